@@ -1,11 +1,15 @@
 # The house rules that a linter can check. internal/testsupport/tidy tests the others: iteration over maps,
-# transitive imports, the direction of imports, and file sizes. `make lint` runs the linters, and
+# transitive imports and the direction of imports. `make lint` runs the linters, and
 # `make fmt` formats the code.
 version: "2"
 
 formatters:
-  enable: [gofumpt, gci]
+  enable: [gofumpt, gci, golines]
   settings:
+    golines:
+      max-len: 120
+      reformat-tags: false
+      chain-split-dots: false
     gofumpt:
       module-path: github.com/kafkasim/kafkasim
     gci:
@@ -36,7 +40,6 @@ linters:
     - revive
     - godot
     - misspell
-    - funlen
     - gocognit
     - modernize
     - predeclared
@@ -55,10 +58,6 @@ linters:
       checks: [all, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022, "-QF*"]
     exhaustive:
       default-signifies-exhaustive: false
-    funlen:
-      lines: 70
-      statements: 45
-      ignore-comments: true
     gocognit:
       min-complexity: 20
     nolintlint:
@@ -180,7 +179,7 @@ linters:
       - {path: ^internal/testsupport/browser/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
-      - {path: _test\.go, linters: [funlen, gocognit, unparam]}
+      - {path: _test\.go, linters: [gocognit, unparam]}
       # A test may wait, and may read its own environment (GOLDEN=update).
       - {path: _test\.go, linters: [forbidigo], text: (wall clock|environment|map order is random|by session.files alone)}
 

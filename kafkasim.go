@@ -88,7 +88,9 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		}
 	}
 	if err == nil && o.Exact {
-		err = exact.AddComparison(ctx, spec, set, models.Options{Workers: o.Workers, Progress: o.Progress, Cache: o.Cache})
+		err = exact.AddComparison(ctx, spec, set, models.Options{
+			Workers: o.Workers, Progress: o.Progress, Cache: o.Cache,
+		})
 	}
 	if err != nil {
 		return set, cmp.Or(ctx.Err(), err)
@@ -117,5 +119,6 @@ func (o Options) withDefaults() Options {
 }
 
 func rejectAlerts(spec *scenario.Spec, _ string) (models.AlertEvaluator, error) {
-	return nil, fmt.Errorf("scenario %s has alert rules; to evaluate them, set Options.Alerts to alerts.Load from package reports/alerts", spec.Name)
+	return nil, fmt.Errorf("scenario %s has alert rules; to evaluate them, "+
+		"set Options.Alerts to alerts.Load from package reports/alerts", spec.Name)
 }

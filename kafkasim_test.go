@@ -33,7 +33,8 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 	}{
 		{"no scenario", nil, kafkasim.Options{}},
 		{"an empty scenario", &scenario.Spec{}, kafkasim.Options{}},
-		{"an unknown model", mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}}, // name: invalid on purpose
+		// name: invalid on purpose
+		{"an unknown model", mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}},
 		{"alerts without a loader", mustLoad(t, "testdata/alerts.yaml"), kafkasim.Options{}},
 	} {
 		set, err := kafkasim.Run(t.Context(), c.spec, c.options)
@@ -47,7 +48,8 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 
 func TestRunAddsRunsUntilThePrecisionIsReached(t *testing.T) {
 	t.Parallel()
-	spec := mustLoad(t, ordersScenarioPath, "replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
+	spec := mustLoad(t, ordersScenarioPath, "replications=2",
+		"precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}")
 	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
 	if err != nil {
 		t.Fatal(err)

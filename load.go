@@ -35,12 +35,14 @@ func Load(name string, assignments ...string) (*scenario.Spec, error) {
 	if err != nil {
 		return nil, err
 	}
-	spec, problems := parse.Scenario(name, source, parse.Options{Overrides: overrides, ReadFile: func(file string) ([]byte, error) {
-		if !filepath.IsAbs(file) {
-			file = filepath.Join(filepath.Dir(name), file)
-		}
-		return readFile(file)
-	}})
+	spec, problems := parse.Scenario(name, source, parse.Options{
+		Overrides: overrides, ReadFile: func(file string) ([]byte, error) {
+			if !filepath.IsAbs(file) {
+				file = filepath.Join(filepath.Dir(name), file)
+			}
+			return readFile(file)
+		},
+	})
 	if len(problems) == 0 {
 		problems = spec.BlockingProblems()
 	}

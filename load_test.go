@@ -71,7 +71,8 @@ func TestLoadRejectsBadFilesAndOverrides(t *testing.T) {
 	} {
 		spec, err := kafkasim.Load(c.name, c.overrides...)
 		if spec != nil || err == nil || !strings.Contains(err.Error(), c.subject) {
-			t.Errorf("Load(%s, %v): got error %v, want one with %q and no scenario", c.name, c.overrides, err, c.subject)
+			t.Errorf("Load(%s, %v): got error %v, want one with %q and no scenario",
+				c.name, c.overrides, err, c.subject)
 			continue
 		}
 		text := strings.ReplaceAll(err.Error(), large, "large.yaml")

@@ -13,7 +13,12 @@ import (
 // simulateUntilPrecisionReached simulates spec. If the scenario has a "precision" key, it doubles
 // the number of runs until the relative error of the chosen metric is small enough. If max_time
 // elapses first, the result is marked as partial.
-func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+func simulateUntilPrecisionReached(
+	ctx context.Context,
+	simulate models.Simulator,
+	spec *scenario.Spec,
+	options models.Options,
+) (*result.Set, error) {
 	precision := spec.Precision
 	if precision == nil {
 		return simulate(ctx, spec, options)
@@ -35,7 +40,8 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
-	if set == nil || (last != nil && set.Replications < last.Replications) { // Fall back to the last completed round if it has more runs; the flow model starts each round from scratch.
+	// Fall back to the last completed round if it has more runs; the flow model starts each round from scratch.
+	if set == nil || (last != nil && set.Replications < last.Replications) {
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
@@ -49,7 +55,12 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 // until the relative error of the chosen metric is small enough. It always finishes the first
 // round, because there is no result before that. It starts no further round after deadlineCtx is
 // done.
-func runYearlyModelUntilPrecisionReached(ctx, deadlineCtx context.Context, simulate models.Simulator, spec *scenario.Spec, options models.Options) (*result.Set, error) {
+func runYearlyModelUntilPrecisionReached(
+	ctx, deadlineCtx context.Context,
+	simulate models.Simulator,
+	spec *scenario.Spec,
+	options models.Options,
+) (*result.Set, error) {
 	var last *result.Set
 	timedOut := false
 	options.DesiredRunCount = func(done *result.Set) int {
@@ -64,7 +75,8 @@ func runYearlyModelUntilPrecisionReached(ctx, deadlineCtx context.Context, simul
 		set = last // The latest round of runs was interrupted, so use the result of the round before it.
 	}
 	if set != nil {
-		set.Partial = err != nil || (timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError)
+		set.Partial = err != nil ||
+			(timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError)
 	}
 	return set, err
 }

@@ -18,9 +18,14 @@ func TestAutoscalingAgreesBetweenModels(t *testing.T) {
 	}
 	for _, file := range files[:effort.ByTestMode(0, 1, len(files))] {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
-			batchSet, flowSet := runBatchAndFlow(t, file, 6, nil) // Six runs are enough, because the number of consumers varies little between runs.
+			// Six runs are enough, because the number of consumers varies little between runs.
+			batchSet, flowSet := runBatchAndFlow(t, file, 6, nil)
 			for _, m := range []metricTolerance{
-				{"consumers.time", 0.1}, {"consumers.members", 0.1}, {"rebalances", 0.2}, {"lag.time", 0.2}, {"lag.records", 0.2},
+				{"consumers.time", 0.1},
+				{"consumers.members", 0.1},
+				{"rebalances", 0.2},
+				{"lag.time", 0.2},
+				{"lag.records", 0.2},
 			} {
 				v := compareMeans(valuesPerRun(batchSet, m.name), valuesPerRun(flowSet, m.name), m.tolerance)
 				t.Logf("%-28s %s", m.name, v.summary)

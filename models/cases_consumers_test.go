@@ -17,7 +17,8 @@ import (
 func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, records := range []string{"500", "1"} {
-		spec := loadTestdataScenario(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
+		spec := loadTestdataScenario(t, "database-slow-for-10s", "replications=2",
+			"consumers.workers.config.max.poll.records="+records)
 		for _, lag := range metricValuesPerRun(t, simulate(t, spec, 2), "lag.time") {
 			if !(lag >= 9 && lag <= 12) {
 				t.Errorf("polls of %s: the longest lag is %.1f s, want about 11", records, lag)
@@ -61,7 +62,8 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 		if delay := firstPosition - firstWrite; delay > 0 {
 			expected += newPartitionRate * delay.Seconds()
 			if delay > 310*time.Second {
-				t.Errorf("replication %d: the group looks %v after the producer, more than metadata.max.age.ms and a rebalance", n, delay)
+				t.Errorf("replication %d: the group looks %v after the producer, "+
+					"more than metadata.max.age.ms and a rebalance", n, delay)
 			}
 		}
 	}
@@ -79,7 +81,8 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 	for restore, restoreSeconds := range map[string]float64{"200 MB/s": 250, "1 GB/s": 50} {
 		longest := map[string]float64{}
 		for _, machine := range []string{"m7g.xlarge", "i3en.2xlarge"} {
-			set := simulateWithModel(t, loadTestdataScenario(t, "state-loaded-anew", "replications=1", "cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
+			set := simulateWithModel(t, loadTestdataScenario(t, "state-loaded-anew", "replications=1",
+				"cluster.hardware="+machine, "consumers.sums.state.restore="+restore), "flow", nil)
 			longest[machine] = metricValuesPerRun(t, set, "lag.time")[0]
 		}
 		one := longest["m7g.xlarge"]
@@ -87,7 +90,8 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 		// The lag also includes the backlog that exists when the last partition starts restoring,
 		// and the records that arrive afterwards.
 		if !(one >= restoreSeconds && one <= 1.2*restoreSeconds+60) || !(math.Abs(one-other) <= 0.02*one) {
-			t.Errorf("%s: up to %.0f s behind, and with other brokers %.0f s; loading takes %.0f s", restore, one, other, restoreSeconds)
+			t.Errorf("%s: up to %.0f s behind, and with other brokers %.0f s; loading takes %.0f s",
+				restore, one, other, restoreSeconds)
 		}
 	}
 }
@@ -108,8 +112,10 @@ func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
 			}
 		}
 	}
-	for _, drain := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
-		if !(drain >= 600 && drain <= 720) { // Expect the time to read 270 GB, less the cached part, from disk at 393 MB/s.
+	for _, drain := range metricValuesPerRun(t,
+		simulateWithModel(t, loadTestdataScenario(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
+		// Expect the time to read 270 GB, less the cached part, from disk at 393 MB/s.
+		if !(drain >= 600 && drain <= 720) {
 			t.Errorf("it is level after %.0f s", drain)
 		}
 	}
@@ -127,7 +133,8 @@ func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 		downtime  float64 // expected downtime of the consumer; it and the lag range are in seconds
 	}{{"streams", [2]float64{44, 50}, 5}, {"spring", [2]float64{0, 4}, 5}, {"connect", [2]float64{0, 4}, 300}} {
 		for _, model := range []string{"batch", "flow"} {
-			set := simulateWithModel(t, loadTestdataScenario(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)
+			set := simulateWithModel(t, loadTestdataScenario(t, "member-of-a-framework", "replications=1",
+				"consumers.sums.framework="+c.framework), model, nil)
 			if lag := metricValuesPerRun(t, set, "lag.time")[0]; !(lag >= c.lag[0] && lag <= c.lag[1]) {
 				t.Errorf("%s, %s: up to %.1f s behind, want %v", c.framework, model, lag, c.lag)
 			}
@@ -145,7 +152,9 @@ func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		for _, lag := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil), "lag.time") {
+		for _, lag := range metricValuesPerRun(t, simulateWithModel(t,
+			loadTestdataScenario(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil),
+			"lag.time") {
 			if !(lag > 0 && lag <= 0.05) {
 				t.Errorf("%s: it is up to %v s behind", model, lag)
 			}
@@ -159,7 +168,8 @@ func TestRetentionDeletesBacklogOfOneTopicOnly(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	set := simulateWithModel(t, loadTestdataScenario(t, "two-topics-one-overtaken"), "flow", nil)
-	generated, delivered, deleted := metricValuesPerRun(t, set, "records.generated")[0], metricValuesPerRun(t, set, "records.delivered")[0], metricValuesPerRun(t, set, "records.lost.retention")[0]
+	generated, delivered, deleted := metricValuesPerRun(t, set, "records.generated")[0],
+		metricValuesPerRun(t, set, "records.delivered")[0], metricValuesPerRun(t, set, "records.lost.retention")[0]
 	if !(deleted >= 0.4*generated && deleted <= 0.5*generated) || delivered < 0.4*generated {
 		t.Errorf("of %v records %v were read and %v deleted; half of them are kept", generated, delivered, deleted)
 	}

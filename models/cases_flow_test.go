@@ -16,7 +16,8 @@ import (
 func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 	t.Parallel()
 	for _, partitions := range []string{"4", "100"} {
-		set := simulateWithModel(t, loadTestdataScenario(t, "consumers-away-for-20min", "topics.events.partitions="+partitions), "flow", nil)
+		set := simulateWithModel(t,
+			loadTestdataScenario(t, "consumers-away-for-20min", "topics.events.partitions="+partitions), "flow", nil)
 		var sum []float64
 		for _, s := range set.Series {
 			if strings.HasPrefix(s.Name, "lag.committed{group=readers,topic=events") {
@@ -31,7 +32,8 @@ func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 		peak := slices.Max(sum)
 		baseline := sum[len(sum)/10]
 		if !(peak >= 234_000 && peak <= 242_000) || !(baseline > 0 && baseline <= 1000) {
-			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well", partitions, peak, baseline)
+			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well",
+				partitions, peak, baseline)
 		}
 	}
 }
@@ -65,8 +67,10 @@ func TestOverloadedDisksFailTheObjectives(t *testing.T) {
 			t.Errorf("%s: %v, want fail: %s", o.Expression, o.Verdict, o.Words)
 		}
 	}
-	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
-	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 { // Expect at least 20,000 of the 120,000 records to be dropped.
+	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"),
+		"batch", nil)
+	// Expect at least 20,000 of the 120,000 records to be dropped.
+	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 {
 		t.Errorf("batch by batch %.0f records find no room, want a quarter", lost)
 	}
 }

@@ -27,7 +27,9 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 		for _, fixed := range []bool{false, true} {
 			var overrides []string
 			if fixed {
-				overrides = []string{"producers.mirror.config.max.request.size=4194304", "topics.copy.config.max.message.bytes=4194304"}
+				overrides = []string{
+					"producers.mirror.config.max.request.size=4194304", "topics.copy.config.max.message.bytes=4194304",
+				}
 			}
 			spec := loadTestdataScenario(t, "mirror-of-large-records", overrides...)
 			set := simulateWithModel(t, spec, model, nil)
@@ -39,7 +41,8 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 			generated := metricValuesPerRun(t, set, "records.generated")
 			for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
 				if stopped := delivered == 0 && lag[i] > 25; stopped == fixed || (fixed && delivered != generated[i]) {
-					t.Errorf("%s, %v: %v of %v records are read, and the mirror is up to %v s behind", model, overrides, delivered, generated[i], lag[i])
+					t.Errorf("%s, %v: %v of %v records are read, and the mirror is up to %v s behind",
+						model, overrides, delivered, generated[i], lag[i])
 				}
 			}
 			if targetLag := metricValuesPerRun(t, set, "lag.records{group=readers}"); !fixed && targetLag[0] > 0 {
@@ -61,7 +64,8 @@ func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
 		set := simulateWithModel(t, spec, "flow", &cache)
 		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=mirror}") {
 			if !(lag >= minLag && lag <= minLag+40) {
-				t.Errorf("with a buffer of %s the mirror is up to %v s behind, want %v and half a minute at most", buffer, lag, minLag)
+				t.Errorf("with a buffer of %s the mirror is up to %v s behind, want %v and half a minute at most",
+					buffer, lag, minLag)
 			}
 		}
 		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=readers}") {
@@ -85,14 +89,23 @@ func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
 	}{
 		{"batch", brokerCrash, 19, 25},
 		{"flow", brokerCrash, 19, 25},
-		{"batch", brokerCrash + ", {at: 15 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}", 45, 65}, // The lag is longer because the group first waits for session.timeout.ms.
+		// The lag is longer because the group first waits for session.timeout.ms.
+		{
+			"batch",
+			brokerCrash + ", {at: 15 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}",
+			45,
+			65,
+		},
 	} {
-		set := simulateWithModel(t, loadTestdataScenario(t, "mirror-of-a-dead-partition", "faults=["+c.faults+"]"), c.model, nil)
+		set := simulateWithModel(t, loadTestdataScenario(t, "mirror-of-a-dead-partition", "faults=["+c.faults+"]"),
+			c.model, nil)
 		generated := metricValuesPerRun(t, set, "records.generated")
 		for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
-			lag, targetLag := metricValuesPerRun(t, set, "lag.time{group=mirror}")[i], metricValuesPerRun(t, set, "lag.time{group=readers}")[i]
+			lag, targetLag := metricValuesPerRun(t, set, "lag.time{group=mirror}")[i],
+				metricValuesPerRun(t, set, "lag.time{group=readers}")[i]
 			if delivered != generated[i] || !(lag >= c.minLag && lag <= c.maxLag) || targetLag > 2 {
-				t.Errorf("%s, %s: %v of %v records are read; the mirror is up to %v s behind, want %v to %v, and readers of the copy %v s",
+				t.Errorf("%s, %s: %v of %v records are read; the mirror is up to %v s behind, want %v to %v, "+
+					"and readers of the copy %v s",
 					c.model, c.faults, delivered, generated[i], lag, c.minLag, c.maxLag, targetLag)
 			}
 		}

@@ -37,7 +37,9 @@ func TestProduceStallWithUnresponsiveLeader(t *testing.T) {
 func TestConsumerLagWithUnresponsiveLeader(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, model := range []string{"batch", "flow"} {
-		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"), models.Options{Plane: model})
+		set, err := models.Simulate(t.Context(),
+			loadTestdataScenario(t, "leader-frozen-65s-java", "consumers.r.processing.time=1 ms", "replications=6"),
+			models.Options{Plane: model})
 		if err != nil {
 			t.Fatal(err)
 		}

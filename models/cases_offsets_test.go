@@ -20,7 +20,8 @@ func TestBatchModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 			if factor != "" {
 				overrides = append(overrides, "cluster.config."+setting+"="+factor)
 			}
-			set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "two-brokers-default-settings", overrides...), models.Options{})
+			set, err := models.Simulate(t.Context(),
+				loadTestdataScenario(t, "two-brokers-default-settings", overrides...), models.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -32,7 +33,8 @@ func TestBatchModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 					wantDelivered = n
 				}
 				if n == 0 || acked[i] != n || delivered[i] != wantDelivered {
-					t.Errorf("%v: of %v records %v were acknowledged and %v read, want %v read", overrides, n, acked[i], delivered[i], wantDelivered)
+					t.Errorf("%v: of %v records %v were acknowledged and %v read, want %v read",
+						overrides, n, acked[i], delivered[i], wantDelivered)
 				}
 			}
 			warned := len(set.Warnings) > 0 && strings.Contains(set.Warnings[0].Text, setting+": 2")
@@ -66,10 +68,12 @@ func TestFlowModelConsumesNothingWithoutOffsetsTopic(t *testing.T) {
 func TestYearlyModelRejectsTooFewBrokersForOffsetsTopic(t *testing.T) {
 	t.Parallel()
 	const setting = "offsets.topic.replication.factor"
-	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings"), "years"); err == nil || !strings.Contains(err.Error(), setting+": 2") {
+	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings"), "years"); err == nil ||
+		!strings.Contains(err.Error(), setting+": 2") {
 		t.Errorf("years of a group that never starts: %v", err)
 	}
-	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings", "cluster.config."+setting+"=2"), "years"); err != nil {
+	if _, err := models.ChooseModel(loadTestdataScenario(t, "two-brokers-default-settings",
+		"cluster.config."+setting+"=2"), "years"); err != nil {
 		t.Error(err)
 	}
 }

@@ -11,7 +11,8 @@ import (
 // acknowledged (measured: 0 of 20). The producer fails each record, and the consumers receive none.
 func TestOversizedRecordsAreRejected(t *testing.T) {
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "records-above-the-brokers-limit"), models.Options{})
+	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "records-above-the-brokers-limit"),
+		models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +22,8 @@ func TestOversizedRecordsAreRejected(t *testing.T) {
 	expired := metricValuesPerRun(t, set, "records.lost.expired")
 	for i, n := range generated {
 		if n == 0 || acked[i] != 0 || delivered[i] != 0 || expired[i] != n {
-			t.Errorf("replication %d: of %v records %v were acknowledged, %v delivered, %v given up; want all given up", i+1, n, acked[i], delivered[i], expired[i])
+			t.Errorf("replication %d: of %v records %v were acknowledged, %v delivered, %v given up; want all given up",
+				i+1, n, acked[i], delivered[i], expired[i])
 		}
 	}
 }
@@ -30,7 +32,9 @@ func TestOversizedRecordsAreRejected(t *testing.T) {
 // the topic's max.message.bytes matches the client's request size.
 func TestRaisingMaxMessageBytesAcceptsLargeRecords(t *testing.T) {
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "records-above-the-brokers-limit", "topics.t.config.max.message.bytes=4000000"), models.Options{})
+	set, err := models.Simulate(t.Context(),
+		loadTestdataScenario(t, "records-above-the-brokers-limit", "topics.t.config.max.message.bytes=4000000"),
+		models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +53,8 @@ func TestRaisingMaxMessageBytesAcceptsLargeRecords(t *testing.T) {
 func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "transaction-left-open", "replications=2"), models.Options{})
+	set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "transaction-left-open", "replications=2"),
+		models.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -33,6 +33,7 @@ func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 	}
 	mean := sum / float64(len(stalls))
 	if !(mean >= 12.5 && mean <= 16.5) || slices.Min(stalls) < 9 || slices.Max(stalls) > 18 {
-		t.Errorf("writes stand still for %.4g s in the mean, and from %v to %v s", mean, slices.Min(stalls), slices.Max(stalls))
+		t.Errorf("writes stand still for %.4g s in the mean, and from %v to %v s",
+			mean, slices.Min(stalls), slices.Max(stalls))
 	}
 }

@@ -23,7 +23,9 @@ func TestYearlyModelAcceptsExactlyOnceGroup(t *testing.T) {
 	if !slices.Equal(set.Years.UncountedDuplicates, []string{"settle"}) {
 		t.Errorf("duplicates are not counted for %v, want settle", set.Years.UncountedDuplicates)
 	}
-	for _, name := range []string{"records.duplicated.consumed", "records.duplicated.consumed{group=settle}", "records.duplicated.produced"} {
+	for _, name := range []string{
+		"records.duplicated.consumed", "records.duplicated.consumed{group=settle}", "records.duplicated.produced",
+	} {
 		if m, _ := set.Metric(name); !math.IsNaN(m.Mean) || set.FindOmission(name) == nil {
 			t.Errorf("%s is %v, with the omission %v", name, m.Mean, set.FindOmission(name))
 		}

@@ -39,13 +39,15 @@ func TestLostQuorumStopsAllWrites(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "quorum-lost-with-a-zone"), models.Options{Plane: model})
+		set, err := models.Simulate(t.Context(), loadTestdataScenario(t, "quorum-lost-with-a-zone"),
+			models.Options{Plane: model})
 		if err != nil {
 			t.Fatal(err)
 		}
 		const want = 50 * (6 - 2) * 60
 		for i, expired := range metricValuesPerRun(t, set, "records.lost.expired") {
-			if !(expired >= 0.9*want && expired <= 1.1*want) { // Allow 10 %, because the brokers take up to 20 s to restart.
+			// Allow 10 %, because the brokers take up to 20 s to restart.
+			if !(expired >= 0.9*want && expired <= 1.1*want) {
 				t.Errorf("%s, replication %d: %v records expired, want %v", model, i+1, expired, want)
 			}
 		}
@@ -58,7 +60,8 @@ func TestLostQuorumStopsAllWrites(t *testing.T) {
 func TestEarlyZoneLossLosesAllWrittenRecords(t *testing.T) {
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		for i, lost := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
+		for i, lost := range metricValuesPerRun(t,
+			simulateWithModel(t, loadTestdataScenario(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
 			if !(lost >= 1800 && lost <= 2200) {
 				t.Errorf("%s, run %d: %v records are lost, want about 2000", model, i+1, lost)
 			}

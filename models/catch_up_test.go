@@ -42,10 +42,15 @@ func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
 	t.Parallel()
 	const want = 12 * 6 * 3600
 	for _, fault := range []string{
-		"kind: broker_stop", "kind: broker_crash", "kind: broker_pause, duration: 7 h", "kind: disk_loss, duration: 350 min",
-		"kind: replace_broker, duration: 7 h", "kind: machine_loss, duration: 359 min",
+		"kind: broker_stop",
+		"kind: broker_crash",
+		"kind: broker_pause, duration: 7 h",
+		"kind: disk_loss, duration: 350 min",
+		"kind: replace_broker, duration: 7 h",
+		"kind: machine_loss, duration: 359 min",
 	} {
-		got := meanMetricOfRegressionScenario(t, "unfinished-replacement", "under_replicated.time", "faults=[{at: 6 h, target: broker 1, "+fault+"}]")
+		got := meanMetricOfRegressionScenario(t, "unfinished-replacement", "under_replicated.time",
+			"faults=[{at: 6 h, target: broker 1, "+fault+"}]")
 		if !(got <= want && got >= want-12*15) {
 			t.Errorf("%s: under_replicated.time is %.0f s, want %d s", fault, got, want)
 		}
@@ -55,7 +60,8 @@ func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
 func TestUnfinishedReassignmentCannotPassTimeObjective(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	spec, set := runRegressionScenario(t, "unfinished-replacement", "objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
+	spec, set := runRegressionScenario(t, "unfinished-replacement",
+		"objectives=[max(reassign.time) < 1 h, max(reassign.time) < 7 h]")
 	for i, want := range []result.Verdict{result.Fail, result.NoData} {
 		if got := objectives.Evaluate(set, spec)[i]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", got.Expression, got.Verdict, got.Words, want)
@@ -83,7 +89,8 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateWithModel(t, spec, model, &cache)
 		for _, name := range []string{"leaderless.time", "produce.stall", "rebalance.pause"} {
-			if got := metricValuesPerRun(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // Allow up to 45 s, because the metric may include the 5 s after the producers stop.
+			// Allow up to 45 s, because the metric may include the 5 s after the producers stop.
+			if got := metricValuesPerRun(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) {
 				t.Errorf("%s: %s is %v s, want 40 to 45 s", model, name, got)
 			}
 		}
@@ -101,7 +108,8 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 func TestLogRecoveryInTheFlowModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // Expected log recovery times in seconds, with and without page cache: MB to read divided by MB/s.
+	// Expected log recovery times in seconds, with and without page cache: MB to read divided by MB/s.
+	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072
 	for _, c := range []struct {
 		name      string
 		want      float64
@@ -111,13 +119,23 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 		{"a lost machine has no page cache", 60 + cold, []string{"faults.0.kind=machine_loss"}},
 		{"segments roll by size", 60 + (26400-9664)/131.072, []string{"topics.events.config.segment.bytes=300000000"}},
 		{"segments roll by time", 60 + (14400-9664)/131.072, []string{"topics.events.config.segment.ms=36000000"}},
-		{"one thread", 60 + 86400/250., []string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=1"}},
-		{"four threads", 60 + 86400/1000., []string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=4"}},
+		{
+			"one thread",
+			60 + 86400/250.,
+			[]string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=1"},
+		},
+		{
+			"four threads",
+			60 + 86400/1000.,
+			[]string{"cluster.hardware=i3en.2xlarge", "cluster.config.num.recovery.threads.per.data.dir=4"},
+		},
 		{"a stop during recovery restarts it", 360 + cached, []string{
-			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
+			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, " +
+				"kind: broker_stop, target: broker 1, duration: 1 min}]",
 		}},
 	} {
-		got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100
+		got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time",
+			c.overrides...) / 100
 		if !(math.Abs(got-c.want) <= 15) {
 			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
 		}
@@ -140,7 +158,8 @@ producers: [{name: app, topic: events, rate: 1 MB/s, record_size: 1 KB}]
 faults: [{process: exponential, mtbf: 2190 h, each: broker, kind: broker_crash, duration: 1 min}]
 `))
 	const want = 12 * 100 * (100 * (1 << 29) / 4e6)
-	got := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "years", new(models.Cache)), "under_replicated.time"), nil)
+	got := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "years", new(models.Cache)),
+		"under_replicated.time"), nil)
 	if !(math.Abs(got/want-1) < 0.2) {
 		t.Errorf("under_replicated.time is %.3g s a year, want %.3g s", got, want)
 	}
@@ -184,7 +203,8 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 			a, _ := batch.Metric(name)
 			b, _ := flow.Metric(name)
 			if want, got := a.PerRunValues("p99")[0], b.PerRunValues("p99")[0]; !(got > want/2 && got < 2*want) {
-				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model", overrides, name, got, want)
+				t.Errorf("%s: the p99 of %s is %.3f s in the flow model and %.3f s in the batch model",
+					overrides, name, got, want)
 			}
 		}
 	}
@@ -197,7 +217,8 @@ func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	got := meanMetricOfRegressionScenario(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
-		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
+		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, "+
+			"partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
 	if !(got >= 500 && got <= 4000) {
 		t.Errorf("%.0f records expired, want 500 to 4,000", got)
 	}
@@ -210,7 +231,8 @@ func TestReassignmentBlamesSlotsThatLeaveLeadersIdle(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, slots := range []string{"1", "2"} {
-		_, set := runRegressionScenario(t, "one-move-is-limited-by-its-fetcher", "duration=10 min", "cluster.brokers=6", "topics.events.assignment=[[1, 2, 3], [2, 3, 1]]",
+		_, set := runRegressionScenario(t, "one-move-is-limited-by-its-fetcher", "duration=10 min", "cluster.brokers=6",
+			"topics.events.assignment=[[1, 2, 3], [2, 3, 1]]",
 			"faults.0.to=[4, 5, 6]", "faults.0.throttle=30 MB/s", "faults.0.moves_per_broker="+slots)
 		if set.Reassignment == nil {
 			t.Fatalf("%s slots: the result has no reassignment", slots)

@@ -81,7 +81,8 @@ func isQuickInBatchModel(spec *scenario.Spec) bool {
 	}
 	rounds := (runs + assumedCores - 1) / assumedCores
 	rounds += max(rounds, minRoundsOfSearch)
-	return float64(rounds)*batch.EstimateTime(spec) <= maxSecondsToAnswer && batch.EstimateMemory(spec) <= maxMemoryOfRun
+	return float64(rounds)*batch.EstimateTime(spec) <= maxSecondsToAnswer &&
+		batch.EstimateMemory(spec) <= maxMemoryOfRun
 }
 
 // DependsOnRunCount reports whether ChooseModel picks the batch model for a single run of spec, but the flow model
@@ -148,7 +149,8 @@ func checkSharedDiskLimit(spec *scenario.Spec) error {
 		shared = max(shared, inCluster)
 	}
 	if shared > maxBrokersPerSharedDisk {
-		return fmt.Errorf("scenario %s: the batch model cannot simulate %d brokers on one shared disk (the limit is %d, and a profile such as m7g.xlarge gives each broker its own)",
+		return fmt.Errorf("scenario %s: the batch model cannot simulate %d brokers on one shared disk (the limit is "+
+			"%d, and a profile such as m7g.xlarge gives each broker its own)",
 			spec.Name, shared, maxBrokersPerSharedDisk)
 	}
 	return nil

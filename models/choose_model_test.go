@@ -76,7 +76,9 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		{"consumers", "[{group: g-*, count: 32, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "batch"},
 		{"consumers", "[{group: g-*, count: 33, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "flow"},
 	} {
-		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
+		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{
+			{Path: c.path, Value: c.value},
+		})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -202,7 +204,8 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B}]
 
 // With keys, a request carries many batches, so the events of a run are only a quarter of its work.
 func TestKeyedBatchesAreChargedAsEstimated(t *testing.T) {
-	spec := busyScenario(t, "duration=2 s", "drain=0 s", "producers.p.keys={count: 100000}", "producers.p.config.linger.ms=50")
+	spec := busyScenario(t, "duration=2 s", "drain=0 s", "producers.p.keys={count: 100000}",
+		"producers.p.config.linger.ms=50")
 	model, err := batch.New(spec)
 	if err != nil {
 		t.Fatal(err)
@@ -256,9 +259,15 @@ faults: [{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, 
 	}{
 		{"seed", "2", false},
 		{"consumers.g.processing.failures", "{share: 1 %, lasts: 1 s}", true},
-		{"faults", "[{kind: controller_crash, each: controller, process: exponential, mtbf: 4000 h, duration: 5 min}]", true},
+		{
+			"faults",
+			"[{kind: controller_crash, each: controller, process: exponential, mtbf: 4000 h, duration: 5 min}]",
+			true,
+		},
 	} {
-		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
+		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{
+			{Path: c.path, Value: c.value},
+		})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -58,12 +58,18 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 		{topic + "cleanup.policy=compact,delete", topic + "retention.bytes=5000000"},
 		{"consumers.g.forward=u"},
 		{"consumers.g.protocol=share", "consumers.g.config={max.poll.records: 20}"},
-		{"faults=[{at: 60 s, kind: disk_loss, target: broker 1, duration: 10 s}]", "cluster.hardware={profile: m7g.xlarge, disk: 1 GB}"},
+		{
+			"faults=[{at: 60 s, kind: disk_loss, target: broker 1, duration: 10 s}]",
+			"cluster.hardware={profile: m7g.xlarge, disk: 1 GB}",
+		},
 		{"faults=[{at: 30 s, kind: config_change, topic: t, config: {min.cleanable.dirty.ratio: 0.1}}]"},
 	} {
 		batch := simulateCompacted(t, "batch", settings...)
 		flow := simulateCompacted(t, "flow", settings...)
-		names := []string{"records.superseded", "records.delivered", "records.lost.retention", "cleaner.passes", "cleaner.read", "cleaner.written", "lag.records", "delivery.latency"}
+		names := []string{
+			"records.superseded", "records.delivered", "records.lost.retention", "cleaner.passes", "cleaner.read",
+			"cleaner.written", "lag.records", "delivery.latency",
+		}
 		if strings.Contains(strings.Join(settings, " "), "disk: ") { // Disks are unlimited by default.
 			names = append(names, "disk.used")
 		}
@@ -81,14 +87,20 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 // of these rolls after 90 s and 18,000 records. Four standard errors of two Poisson runs are 380.
 func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 	t.Parallel()
-	settings := []string{"topics.t.config={cleanup.policy: compact, segment.ms: 30000}", "faults=[{at: 0 s, kind: consumer_crash, target: members of g}]"}
+	settings := []string{
+		"topics.t.config={cleanup.policy: compact, segment.ms: 30000}",
+		"faults=[{at: 0 s, kind: consumer_crash, target: members of g}]",
+	}
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateCompacted(t, model, settings...)
 		superseded := set.MeanOrZero("records.superseded")
-		if !(math.Abs(superseded-(18_000-1500)) <= 380) || !(math.Abs(set.MeanOrZero("records.delivered")-superseded) <= 1) {
-			t.Errorf("%s: %g records are superseded and %g delivered, want 16,500", model, superseded, set.MeanOrZero("records.delivered"))
+		if !(math.Abs(superseded-(18_000-1500)) <= 380) ||
+			!(math.Abs(set.MeanOrZero("records.delivered")-superseded) <= 1) {
+			t.Errorf("%s: %g records are superseded and %g delivered, want 16,500",
+				model, superseded, set.MeanOrZero("records.delivered"))
 		}
-		// Three replicas hold 1,500 live and 2,000 newer records. The count of the latter varies by 130, and headers add 1 %.
+		// Three replicas hold 1,500 live and 2,000 newer records. The count of the latter varies by
+		// 130, and headers add 1 %.
 		if size := set.MeanOrZero("compaction.size"); !(math.Abs(size/(3*3500*4000)-1) <= 0.06) {
 			t.Errorf("%s: the logs hold %g bytes, want 42 MB", model, size)
 		}
@@ -104,7 +116,8 @@ func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 func TestYearlyModelReportsCompaction(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	set := simulateCompacted(t, "years", "duration=365 d", "consumers=[]", "faults=[{process: exponential, mtbf: 1000 d, each: broker, kind: broker_stop, duration: 10 s}]")
+	set := simulateCompacted(t, "years", "duration=365 d", "consumers=[]",
+		"faults=[{process: exponential, mtbf: 1000 d, each: broker, kind: broker_stop, duration: 10 s}]")
 	if got, want := set.MeanOrZero("cleaner.passes"), 3*800e3*365*86400/(2<<20); !(math.Abs(got/want-1) <= 0.01) {
 		t.Errorf("%g passes, want %g", got, want)
 	}
@@ -123,7 +136,8 @@ func TestSlowGroupCanMissDeletes(t *testing.T) {
 	both := []string{"batch", "flow"}
 	// The group reads topic u, and restores two partitions of t. Each has 1.4 to 3.7 MB.
 	restore := []string{
-		"producers=[{name: p, topic: t, rate: 20/s, record_size: 4 KB, keys: {count: 1500}}, {name: q, topic: u, rate: 5/s, record_size: 1 KB}]",
+		"producers=[{name: p, topic: t, rate: 20/s, record_size: 4 KB, keys: {count: 1500}}, {name: q, topic: u, " +
+			"rate: 5/s, record_size: 1 KB}]",
 		retention, "cluster.logs=full", "consumers.g.topics=[u]", "consumers.g.state={changelog: t, restore: 10 KB/s}",
 	}
 	for _, c := range []struct {
@@ -133,15 +147,32 @@ func TestSlowGroupCanMissDeletes(t *testing.T) {
 		{both, []string{stop}, 0, 0},
 		{both, []string{stop, retention}, 39, 51}, // The latest commit can be 5 s old.
 		{both, []string{stop, retention, "topics.t.config.min.compaction.lag.ms=30000"}, 9, 21},
-		{[]string{"flow"}, append([]string{"duration=1 h", "faults=[{at: 1 min, kind: consumer_crash, target: member 1 of g}]"}, restore...), 260, 720},
-		{[]string{"years"}, []string{"duration=365 d", "topics.t.config.delete.retention.ms=1000", "faults=[{process: exponential, mtbf: 30 d, each: broker, kind: broker_crash, duration: 1 min}]"}, 5, 60},
+		{
+			[]string{"flow"},
+			append([]string{"duration=1 h", "faults=[{at: 1 min, kind: consumer_crash, target: member 1 of g}]"},
+				restore...),
+			260,
+			720,
+		},
+		{
+			[]string{"years"},
+			[]string{
+				"duration=365 d",
+				"topics.t.config.delete.retention.ms=1000",
+				"faults=[{process: exponential, mtbf: 30 d, each: broker, kind: broker_crash, duration: 1 min}]",
+			},
+			5,
+			60,
+		},
 	} {
 		for _, model := range c.models {
-			set := simulateCompacted(t, model, append(c.settings, "producers.p.rate=20/s", "consumers.g.processing=1 ms")...)
+			set := simulateCompacted(t, model,
+				append(c.settings, "producers.p.rate=20/s", "consumers.g.processing=1 ms")...)
 			overrun := set.MaxOrZero(result.MetricTombstoneOverrun)
 			warns := set.HasWarning(diag.TombstonesMissed)
 			if !(overrun >= c.least && overrun <= c.most) || warns != (c.most > 0) {
-				t.Errorf("%s with %q: the overrun is %g s, want %g to %g s; warnings: %q", model, c.settings, overrun, c.least, c.most, set.Warnings)
+				t.Errorf("%s with %q: the overrun is %g s, want %g to %g s; warnings: %q",
+					model, c.settings, overrun, c.least, c.most, set.Warnings)
 			}
 		}
 	}

@@ -16,11 +16,18 @@ import (
 
 // runYAMLInBatchAndFlowModels runs a scenario in the batch model and in the flow model, with different
 // seeds.
-func runYAMLInBatchAndFlowModels(t *testing.T, text string, runs int, overrides ...scenario.Override) (batchSet, flowSet *result.Set) {
+func runYAMLInBatchAndFlowModels(
+	t *testing.T,
+	text string,
+	runs int,
+	overrides ...scenario.Override,
+) (batchSet, flowSet *result.Set) {
 	t.Helper()
 	sets := make([]*result.Set, 2)
 	for i, model := range []string{"batch", "flow"} {
-		overrides := append([]scenario.Override{{Path: "replications", Value: fmt.Sprint(runs)}, {Path: "seed", Value: fmt.Sprint(i + 1)}}, overrides...)
+		overrides := append([]scenario.Override{
+			{Path: "replications", Value: fmt.Sprint(runs)}, {Path: "seed", Value: fmt.Sprint(i + 1)},
+		}, overrides...)
 		spec, problems := scenarios.Parse("group.yaml", []byte(text), overrides)
 		if len(problems) > 0 {
 			t.Fatal(problems)
@@ -49,18 +56,23 @@ producers: [{name: p, topic: t, rate: 400/s, record_size: 1 KiB, client: java}]
 consumers: [{group: g, topics: [t], members: 2, processing: {time: 1 ms}, client: java, protocol: cooperative, config: {session.timeout.ms: 6000}}]
 faults:
 `
-	const memberCrash = "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 10}\n  - {at: 20 s, kind: consumer_crash, target: member 1 of g}\n"
-	const otherMemberStop = "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 6}\n  - {at: 12 s, kind: consumer_stop, target: member 2 of g, duration: 10 s}\n"
+	const memberCrash = "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 10}\n  - {at: 20 s, " +
+		"kind: consumer_crash, target: member 1 of g}\n"
+	const otherMemberStop = "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 6}\n  - {at: 12 s, " +
+		"kind: consumer_stop, target: member 2 of g, duration: 10 s}\n"
 	for _, c := range []struct{ commit, fault, affectedMetric, zeroMetric string }{
 		{"after_each_poll", memberCrash, "records.duplicated.consumed", "records.lost.skipped"},
 		{"before_processing", memberCrash, "records.lost.skipped", "records.duplicated.consumed"},
 		{"after_processing", otherMemberStop, "records.duplicated.consumed", "records.lost.skipped"},
 	} {
-		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text+c.fault, 20, scenario.Override{Path: "consumers.g.commit", Value: c.commit})
+		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text+c.fault, 20, scenario.Override{
+			Path: "consumers.g.commit", Value: c.commit,
+		})
 		v := compareMeans(valuesPerRun(batchSet, c.affectedMetric), valuesPerRun(flowSet, c.affectedMetric), 0.2)
 		t.Logf("%s: %s: %s", c.commit, c.affectedMetric, v.summary)
 		if v.exceedsTolerance || stat.Mean(valuesPerRun(flowSet, c.affectedMetric), nil) < 100 {
-			t.Errorf("%s: %s: %s; 20 %% is allowed, and it is a good part of a poll", c.commit, c.affectedMetric, v.summary)
+			t.Errorf("%s: %s: %s; 20 %% is allowed, and it is a good part of a poll",
+				c.commit, c.affectedMetric, v.summary)
 		}
 		n := floats.Sum(valuesPerRun(flowSet, c.zeroMetric)) + floats.Sum(valuesPerRun(batchSet, c.zeroMetric))
 		if n > 0 {
@@ -87,7 +99,9 @@ faults:
   - {at: 10 s, kind: consumer_stop, target: member 2 of g, duration: 60 s}
 `
 	for _, reset := range []string{"earliest", "latest"} {
-		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 6, scenario.Override{Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}"})
+		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 6, scenario.Override{
+			Path: "consumers.g.config", Value: "{auto.offset.reset: " + reset + "}",
+		})
 		// With auto.offset.reset=latest, the group skips the remaining records, most of which are
 		// deleted soon afterwards. The batch model counts these records as lost to retention and
 		// the flow model as skipped, so the test compares the sum of both counts.

@@ -38,7 +38,8 @@ func TestResultsAreByteForByteReproducible(t *testing.T) {
 			got := resultJSON(t, again, 2)
 			runtime.GOMAXPROCS(before)
 			if got != want {
-				t.Errorf("%s: two workers on %d cores give another result: %s", name, cores+1, firstDifference(want, got))
+				t.Errorf("%s: two workers on %d cores give another result: %s",
+					name, cores+1, firstDifference(want, got))
 			}
 		}
 		if other := resultJSON(t, loadEmbeddedScenario(t, name, append(overrides, "seed=2")...), 2); other == want {
@@ -87,7 +88,8 @@ func compareLabelledMetrics(t *testing.T, name string, with, without *result.Set
 	n := 0
 	for i := range without.Metrics {
 		m := &without.Metrics[i]
-		if !strings.Contains(m.Name, "{topic=") && !strings.Contains(m.Name, "{producer=") && !strings.Contains(m.Name, "{group=") {
+		if !strings.Contains(m.Name, "{topic=") && !strings.Contains(m.Name, "{producer=") &&
+			!strings.Contains(m.Name, "{group=") {
 			continue
 		}
 		other, ok := with.Metric(m.Name)

@@ -17,7 +17,8 @@ func registerDifferenceTableFlag() *string {
 	return flag.String("day.table", "", "a file for a table of the differences that TestFlowModelAccuracy finds")
 }
 
-var differenceTableFlag = registerDifferenceTableFlag() //nolint:gochecknoglobals // flags must be registered before the tests run
+//nolint:gochecknoglobals // flags must be registered before the tests run
+var differenceTableFlag = registerDifferenceTableFlag()
 
 // A modelDifference is the error of the flow model's mean for one metric and scenario, and the
 // uncertainty of that error. Both are fractions of the batch model's mean.
@@ -60,7 +61,8 @@ func writeModelDifferenceTable(t *testing.T, all []modelDifference) {
 				break
 			}
 		}
-		fmt.Fprintf(&b, "| `%s` | %d | %.0f %% | %s |\n", m.name, len(ofMetric), 100*math.Abs(ofMetric[len(ofMetric)/2].relativeError), largest)
+		fmt.Fprintf(&b, "| `%s` | %d | %.0f %% | %s |\n",
+			m.name, len(ofMetric), 100*math.Abs(ofMetric[len(ofMetric)/2].relativeError), largest)
 	}
 	if err := os.WriteFile(*differenceTableFlag, []byte(b.String()), 0o600); err != nil {
 		t.Fatal(err)

@@ -24,13 +24,15 @@ import (
 )
 
 //nolint:gochecknoglobals // flags must be registered before the tests run
-var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
+var accuracyRunsFlag = flag.Int("day.runs", 0,
+	"runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
 
 // detectsDeliberateBug reports whether a scenario of TestFlowModelAccuracy must detect a deliberate
 // bug, here or in internal/testsupport/mutation. Without -day.runs, make test runs only these scenarios.
 func detectsDeliberateBug(name string) bool {
 	switch name {
-	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies", "member-frozen",
+	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies",
+		"member-frozen",
 		"member-pauses", "only-leader-frozen", "two-racks-die":
 		return true
 	}
@@ -73,7 +75,8 @@ func TestFlowModelAccuracy(t *testing.T) {
 			if *accuracyRunsFlag == 0 && !detectsDeliberateBug(name) {
 				effort.SkipUnlessLong(t, "the scenarios that detect deliberate bugs")
 			}
-			batchResult, flowResult := runBatchAndFlow(t, file, cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60)), nil)
+			batchResult, flowResult := runBatchAndFlow(t, file, cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60)),
+				nil)
 			if name == "leader-dies" {
 				checkDetectsWrongSessionTimeout(t, file, batchResult)
 			}
@@ -82,7 +85,8 @@ func TestFlowModelAccuracy(t *testing.T) {
 				compareSteadyStateLag(t, batchResult, flowResult)
 			}
 			for _, m := range comparedMetrics() {
-				if (caughtUp && strings.HasPrefix(m.name, "lag.")) || (m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult)) {
+				if (caughtUp && strings.HasPrefix(m.name, "lag.")) ||
+					(m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult)) {
 					continue
 				}
 				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)
@@ -93,7 +97,8 @@ func TestFlowModelAccuracy(t *testing.T) {
 					t.Errorf("%s: %s; %.0f %% is allowed", m.name, v.summary, 100*m.tolerance)
 				}
 				if tails.exceedsTolerance {
-					t.Errorf("%s, 90th percentile: %s; %.0f %% is allowed", m.name, tails.summary, 100*p90RelativeTolerance)
+					t.Errorf("%s, 90th percentile: %s; %.0f %% is allowed",
+						m.name, tails.summary, 100*p90RelativeTolerance)
 				}
 			}
 		})
@@ -132,7 +137,8 @@ func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
 // too long, and checks that the comparison detects the difference.
 func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult *result.Set) {
 	t.Helper()
-	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // Use 11.25 s, which is 25 % more than the default of 9 s.
+	// Use 11.25 s, which is 25 % more than the default of 9 s.
+	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}}
 	flowResult := runFileWithModel(t, "flow", file, batchResult.Replications, 2002, wrong)
 	v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1)
 	if !v.exceedsTolerance {
@@ -151,30 +157,51 @@ func accuracyScenarioFiles(t *testing.T) []string {
 
 // runBatchAndFlow runs a scenario file in the batch model, and in the flow model with overrides and
 // a different seed.
-func runBatchAndFlow(t *testing.T, file string, runs int, overrides []scenario.Override) (batchResult, flowResult *result.Set) {
+func runBatchAndFlow(
+	t *testing.T,
+	file string,
+	runs int,
+	overrides []scenario.Override,
+) (batchResult, flowResult *result.Set) {
 	t.Helper()
 	return runBatchAndGivenModel(t, file, runs, overrides, "flow")
 }
 
 // runBatchAndGivenModel runs a scenario file in the batch model, and in the given model with overrides
 // and a different seed.
-func runBatchAndGivenModel(t *testing.T, file string, runs int, overrides []scenario.Override, model string) (batchResult, other *result.Set) {
+func runBatchAndGivenModel(
+	t *testing.T,
+	file string,
+	runs int,
+	overrides []scenario.Override,
+	model string,
+) (batchResult, other *result.Set) {
 	t.Helper()
 	return runFileWithModel(t, "batch", file, runs, 1001, nil), runFileWithModel(t, model, file, runs, 2002, overrides)
 }
 
-func runFileWithModel(t *testing.T, model, file string, runs int, seed uint64, overrides []scenario.Override) *result.Set {
+func runFileWithModel(
+	t *testing.T,
+	model, file string,
+	runs int,
+	seed uint64,
+	overrides []scenario.Override,
+) *result.Set {
 	t.Helper()
 	source, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	overrides = append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenario.Override{Path: "seed", Value: fmt.Sprint(seed)})
+	overrides = append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)}, scenario.Override{
+		Path: "seed", Value: fmt.Sprint(seed),
+	})
 	spec, problems := scenarios.Parse(file, source, overrides)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{Plane: model, Workers: runtime.GOMAXPROCS(0), SamplesPerIncident: max(1, runs/2)})
+	set, err := Simulate(context.Background(), spec, Options{
+		Plane: model, Workers: runtime.GOMAXPROCS(0), SamplesPerIncident: max(1, runs/2),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -201,9 +228,10 @@ func valuesPerRun(set *result.Set, name string) []float64 {
 // A statisticalComparison is the result of testing whether two samples differ by more than a
 // tolerance.
 type statisticalComparison struct {
-	exceedsTolerance           bool
-	summary                    string
-	relativeError, uncertainty float64 // difference and its confidence half-width, as fractions of the batch model's value
+	exceedsTolerance bool
+	summary          string
+	// difference and its confidence half-width, as fractions of the batch model's value
+	relativeError, uncertainty float64
 }
 
 // compareMeans tests whether the means of the two models differ by more than the tolerance, using
@@ -212,8 +240,10 @@ type statisticalComparison struct {
 func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) statisticalComparison {
 	if len(batchResult) < 2 || len(flowResult) < 2 {
 		return statisticalComparison{
-			exceedsTolerance: len(batchResult) > 10 != (len(flowResult) > 10), relativeError: math.NaN(), uncertainty: math.Inf(1),
-			summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)),
+			exceedsTolerance: len(batchResult) > 10 != (len(flowResult) > 10),
+			relativeError:    math.NaN(),
+			uncertainty:      math.Inf(1),
+			summary:          fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)),
 		}
 	}
 	a, va := stat.MeanVariance(batchResult, nil)
@@ -235,7 +265,11 @@ func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) 
 // because the worst tenth of the runs often forms a separate mode.
 func compare90thPercentiles(batchResult, flowResult []float64) statisticalComparison {
 	if len(batchResult) < minRunsForP90 || len(flowResult) < minRunsForP90 {
-		return statisticalComparison{summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)), relativeError: math.NaN(), uncertainty: math.Inf(1)}
+		return statisticalComparison{
+			summary:       fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)),
+			relativeError: math.NaN(),
+			uncertainty:   math.Inf(1),
+		}
 	}
 	const tail, resamples = 0.9, 4000
 	draws := rng.New(1, "tails", "bootstrap")
@@ -278,7 +312,8 @@ func compareWithTolerance(a, b, halfWidth, relativeTolerance float64) statistica
 	allowed := relativeTolerance * math.Abs(a)
 	return statisticalComparison{
 		exceedsTolerance: difference-halfWidth > allowed || difference+halfWidth < -allowed,
-		summary:          fmt.Sprintf("truth %.4g, day %.4g (%+.0f %% ± %.0f %%)", a, b, 100*difference/a, 100*halfWidth/math.Abs(a)),
-		relativeError:    difference / a, uncertainty: halfWidth / math.Abs(a),
+		summary: fmt.Sprintf("truth %.4g, day %.4g (%+.0f %% ± %.0f %%)",
+			a, b, 100*difference/a, 100*halfWidth/math.Abs(a)),
+		relativeError: difference / a, uncertainty: halfWidth / math.Abs(a),
 	}
 }

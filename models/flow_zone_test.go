@@ -49,7 +49,8 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 		before := meanOverLiveBrokers(set, c.series, 20*time.Minute, 50*time.Minute)
 		during := meanOverLiveBrokers(set, c.series, 75*time.Minute, 105*time.Minute)
 		if !(math.Abs(before/c.before-1) <= 0.1) || !(math.Abs(during/c.lost-1) <= 0.1) {
-			t.Errorf("%s: %.1f MB/s before and %.1f while the zone is gone, want %.1f and %.1f within a tenth", c.series, before, during, c.before, c.lost)
+			t.Errorf("%s: %.1f MB/s before and %.1f while the zone is gone, want %.1f and %.1f within a tenth",
+				c.series, before, during, c.before, c.lost)
 		}
 	}
 }

@@ -61,7 +61,8 @@ func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
 		inTemplate := regexp.MustCompile(`(kind: |")` + kind.String() + `\b`) // The quote matches an argument of pick.
 		// Exempt cluster evacuation, because it needs two clusters. TestModelsFailOverProducer in
 		// package agreement compares it.
-		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) && !inTemplate.MatchString(templates.String()) {
+		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) &&
+			!inTemplate.MatchString(templates.String()) {
 			t.Errorf("no scenario compares %s between the models; add a template to agreement/testdata", kind)
 		}
 	}
@@ -77,10 +78,14 @@ func compareModels(text string) (found []propertyViolation, err error) {
 		differs func(batch, flow []float64, allowed float64) bool
 	}{{4, meansMayDiffer}, {20, differsSignificantly}} {
 		c := modelComparison{differsBeyondTolerance: stage.differs}
-		if c.batchResult, err = (generatedScenarioRunner{scenarioYAML: text, modelName: "batch", runCount: stage.runs}).simulate(); err != nil {
+		if c.batchResult, err = (generatedScenarioRunner{
+			scenarioYAML: text, modelName: "batch", runCount: stage.runs,
+		}).simulate(); err != nil {
 			return nil, err
 		}
-		if c.flowResult, err = (generatedScenarioRunner{scenarioYAML: text, modelName: "flow", runCount: stage.runs, cache: cache}).simulate(); err != nil {
+		if c.flowResult, err = (generatedScenarioRunner{
+			scenarioYAML: text, modelName: "flow", runCount: stage.runs, cache: cache,
+		}).simulate(); err != nil {
 			return nil, err
 		}
 		found, err = c.violations()
@@ -178,10 +183,12 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 		// model never has a value, the other may still have one in only some of its runs, or a
 		// negligible one.
 		values := slices.Concat(a, b)
-		if len(values) < c.batchResult.Replications || stat.Mean(values, nil) <= limit.absolute || c.reportedFactor(name, statistic, "") > 0 {
+		if len(values) < c.batchResult.Replications || stat.Mean(values, nil) <= limit.absolute ||
+			c.reportedFactor(name, statistic, "") > 0 {
 			return ""
 		}
-		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g", len(a), len(b), stat.Mean(values, nil))
+		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g",
+			len(a), len(b), stat.Mean(values, nil))
 	}
 	want := stat.Mean(a, nil)
 	got := stat.Mean(b, nil)
@@ -190,7 +197,8 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 	if got > want {
 		bias = "high"
 	}
-	if len(a) < c.batchResult.Replications/2 || len(b) < c.flowResult.Replications/2 || !c.differsBeyondTolerance(a, b, allowed) ||
+	if len(a) < c.batchResult.Replications/2 || len(b) < c.flowResult.Replications/2 ||
+		!c.differsBeyondTolerance(a, b, allowed) ||
 		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) {
 		return ""
 	}
@@ -223,7 +231,8 @@ func (c *modelComparison) reportedFactor(name, statistic, bias string) (factor f
 // longest stall or the peak lag. It also returns a difference that would not change a decision.
 func negligibleHeadlineDifference(m *result.Metric, statistic string) (difference float64, isHeadline bool) {
 	name := withoutLabels(m.Name)
-	isHeadline = strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "records.duplicated.") || name == "produce.stall" ||
+	isHeadline = strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "records.duplicated.") ||
+		name == "produce.stall" ||
 		(statistic == "max" && (name == "lag.time" || name == "lag.records"))
 	if m.Unit == "s" {
 		return 5, isHeadline
@@ -241,7 +250,8 @@ func isBetweenNeighbouringPercentiles(batch *result.Metric, statistic string, va
 		return false
 	}
 	at := func(p float64) float64 {
-		return batch.Quantiles[slices.IndexFunc(batch.Quantiles, func(q result.Quantile) bool { return q.P == p })].Value
+		return batch.Quantiles[slices.IndexFunc(batch.Quantiles,
+			func(q result.Quantile) bool { return q.P == p })].Value
 	}
 	return at(ranks[0])-allowed <= value && value <= at(ranks[1])+allowed
 }
@@ -259,7 +269,9 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 	recordsPerSecond := firstRunValue(batch, "records.generated") / batch.About.Duration.Seconds()
 	switch m.Unit {
 	case "records", "requests":
-		if slices.Contains([]string{"records.generated", "records.acked", "records.delivered", "requests.total", "requests.answered"}, name) {
+		if slices.Contains([]string{
+			"records.generated", "records.acked", "records.delivered", "requests.total", "requests.answered",
+		}, name) {
 			return tolerance{0.03, recordsPerSecond}, true
 		}
 		if strings.HasPrefix(name, "lag.") {
@@ -277,9 +289,11 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 	case "ratio":
 		return tolerance{0, 0.03}, true
 	case "nines":
-		return tolerance{0, 0.5}, true // Allow half a nine, a factor of 3 in lost records, because few records may be lost.
+		// Allow half a nine, a factor of 3 in lost records, because few records may be lost.
+		return tolerance{0, 0.5}, true
 	case "", "members":
-		return tolerance{0.2, 1}, true // Allow one more or fewer event, because it may fall just before or after the end of the run.
+		// Allow one more or fewer event, because it may fall just before or after the end of the run.
+		return tolerance{0.2, 1}, true
 	case "records/s":
 		return tolerance{0.1, 1}, true
 	}
@@ -289,11 +303,14 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 func timeTolerance(m *result.Metric, statistic string) tolerance {
 	switch {
 	case statistic == "p50":
-		return tolerance{0.25, 0.02} // Allow 20 ms, because the median is a fault-free latency that depends on batch and poll timing.
+		// Allow 20 ms, because the median is a fault-free latency that depends on batch and poll timing.
+		return tolerance{0.25, 0.02}
 	case statistic == "mean":
-		return tolerance{0.25, 0.1} // Allow 0.1 s, which equals a tenth of the records being delayed by one more second.
+		// Allow 0.1 s, which equals a tenth of the records being delayed by one more second.
+		return tolerance{0.25, 0.1}
 	case m.Kind == result.Distribution, strings.HasPrefix(m.Name, "produce.stall"):
 		return tolerance{0.2, 1}
 	}
-	return tolerance{0.2, 3} // Allow 3 s, because other durations end on a heartbeat (every 2 or 3 s) or sum over partitions.
+	// Allow 3 s, because other durations end on a heartbeat (every 2 or 3 s) or sum over partitions.
+	return tolerance{0.2, 3}
 }

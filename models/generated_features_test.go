@@ -16,7 +16,10 @@ type generatedScenarioFeature struct {
 func clusterScenarioFeatures() []generatedScenarioFeature {
 	return []generatedScenarioFeature{
 		{"plain", func(*scenarioDraft) {}},
-		{"combined-controllers", func(d *scenarioDraft) { d.clusterEntries = append(d.clusterEntries, "controllers: 0") }},
+		{
+			"combined-controllers",
+			func(d *scenarioDraft) { d.clusterEntries = append(d.clusterEntries, "controllers: 0") },
+		},
 		{"two-replicas", func(d *scenarioDraft) { d.replicationFactor = 2 }},
 		{"one-replica", func(d *scenarioDraft) { d.replicationFactor = 1 }},
 		{"min-isr", func(d *scenarioDraft) {
@@ -32,9 +35,12 @@ func clusterScenarioFeatures() []generatedScenarioFeature {
 
 // addSecondTopic adds a topic with a producer and a consumer group of its own.
 func addSecondTopic(d *scenarioDraft) {
-	d.extraTopics = append(d.extraTopics, fmt.Sprintf("{name: audit, partitions: %d, replication_factor: 3}", d.brokerCount))
-	d.extraProducers = append(d.extraProducers, "{name: auditor, topic: audit, rate: 40/s, record_size: 1 KB, keys: {count: 10000}}")
-	d.extraConsumerGroups = append(d.extraConsumerGroups, "{group: archivers, topics: [audit], members: 1, processing: {time: 1 ms}}")
+	d.extraTopics = append(d.extraTopics,
+		fmt.Sprintf("{name: audit, partitions: %d, replication_factor: 3}", d.brokerCount))
+	d.extraProducers = append(d.extraProducers,
+		"{name: auditor, topic: audit, rate: 40/s, record_size: 1 KB, keys: {count: 10000}}")
+	d.extraConsumerGroups = append(d.extraConsumerGroups,
+		"{group: archivers, topics: [audit], members: 1, processing: {time: 1 ms}}")
 }
 
 func producerScenarioFeatures() []generatedScenarioFeature {
@@ -60,13 +66,19 @@ func producerScenarioFeatures() []generatedScenarioFeature {
 			d.groupConfig = append(d.groupConfig, "isolation.level: read_committed")
 		}},
 		{"burst", func(d *scenarioDraft) {
-			d.rateOverrideYAML = fmt.Sprintf("{shape: constant, rate: %d/s, bursts: [{at: 40 s, factor: 4, hold: 15 s}]}", d.recordsPerSecond)
+			d.rateOverrideYAML = fmt.Sprintf(
+				"{shape: constant, rate: %d/s, bursts: [{at: 40 s, factor: 4, hold: 15 s}]}", d.recordsPerSecond,
+			)
 		}},
 		{"diurnal", func(d *scenarioDraft) {
-			d.rateOverrideYAML = fmt.Sprintf("{shape: diurnal, peak: %d/s, peak_to_trough: 3, period: 90 s}", d.recordsPerSecond)
+			d.rateOverrideYAML = fmt.Sprintf("{shape: diurnal, peak: %d/s, peak_to_trough: 3, period: 90 s}",
+				d.recordsPerSecond)
 		}},
 		{"producer-quota", func(d *scenarioDraft) {
-			d.topLevelEntries = append(d.topLevelEntries, fmt.Sprintf("users: [{name: tenant, config: {producer_byte_rate: %d}}]", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount*2/3))
+			d.topLevelEntries = append(
+				d.topLevelEntries, fmt.Sprintf("users: [{name: tenant, config: {producer_byte_rate: %d}}]",
+					d.recordsPerSecond*d.recordSizeBytes/d.brokerCount*2/3),
+			)
 			d.producerEntries = append(d.producerEntries, "user: tenant")
 		}},
 	}
@@ -91,14 +103,19 @@ func consumerScenarioFeatures() []generatedScenarioFeature {
 		}},
 		{"overloaded-consumers", func(d *scenarioDraft) { d.consumerUtilization = 1.25 }},
 		{"autoscaler", func(d *scenarioDraft) {
-			d.consumerGroupEntries = append(d.consumerGroupEntries, fmt.Sprintf("autoscaler: {kind: keda, min: %d, max: 6, lag_threshold: 500}", d.consumerCount))
+			d.consumerGroupEntries = append(d.consumerGroupEntries,
+				fmt.Sprintf("autoscaler: {kind: keda, min: %d, max: 6, lag_threshold: 500}", d.consumerCount))
 		}},
 		{"forward", func(d *scenarioDraft) {
-			d.extraTopics = append(d.extraTopics, fmt.Sprintf("{name: copies, partitions: %d, replication_factor: 3}", d.partitionCount))
+			d.extraTopics = append(d.extraTopics,
+				fmt.Sprintf("{name: copies, partitions: %d, replication_factor: 3}", d.partitionCount))
 			d.consumerGroupEntries = append(d.consumerGroupEntries, "forward: copies")
 		}},
 		{"consumer-quota", func(d *scenarioDraft) {
-			d.topLevelEntries = append(d.topLevelEntries, fmt.Sprintf("users: [{name: tenant, config: {consumer_byte_rate: %d}}]", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount*2/3))
+			d.topLevelEntries = append(
+				d.topLevelEntries, fmt.Sprintf("users: [{name: tenant, config: {consumer_byte_rate: %d}}]",
+					d.recordsPerSecond*d.recordSizeBytes/d.brokerCount*2/3),
+			)
 			d.consumerGroupEntries = append(d.consumerGroupEntries, "user: tenant")
 		}},
 	}
@@ -142,8 +159,13 @@ func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bo
 		d.brokerCount = max(d.brokerCount, 4)
 		add("target: broker 4, %s", throttle)
 	case scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ServiceWrong:
-		d.topLevelEntries = append(d.topLevelEntries, "services: {api: {instances: 2, threads: 4, time: 20 ms}}", "requests: [{name: devices, to: api, rate: 100/s, timeout: 1 s}]")
-		detail := map[scenario.FaultKind]string{scenario.ServiceSlow: ", factor: 10", scenario.ServiceErrors: ", share: 30 %", scenario.ServiceWrong: ", share: 30 %"}
+		d.topLevelEntries = append(d.topLevelEntries, "services: {api: {instances: 2, threads: 4, time: 20 ms}}",
+			"requests: [{name: devices, to: api, rate: 100/s, timeout: 1 s}]")
+		detail := map[scenario.FaultKind]string{
+			scenario.ServiceSlow:   ", factor: 10",
+			scenario.ServiceErrors: ", share: 30 %",
+			scenario.ServiceWrong:  ", share: 30 %",
+		}
 		add("target: instance 1 of api, duration: %d s%s", duration, detail[kind])
 	default:
 		return false

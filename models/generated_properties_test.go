@@ -26,7 +26,13 @@ type propertyCheck func(g generatedScenarioRunner, spec *scenario.Spec) ([]prope
 
 // checkPropertyOnGeneratedScenarios checks a property on count generated scenarios, in each of the models that accepts
 // the scenario.
-func checkPropertyOnGeneratedScenarios(t *testing.T, models []string, count int, generate func(seed int) *scenarioDraft, check propertyCheck) {
+func checkPropertyOnGeneratedScenarios(
+	t *testing.T,
+	models []string,
+	count int,
+	generate func(seed int) *scenarioDraft,
+	check propertyCheck,
+) {
 	t.Helper()
 	for seed := range count {
 		text := generate(seed).toYAML()
@@ -115,24 +121,26 @@ func singleClientFaults() []string {
 // client.
 func TestClientFaultDoesNotAffectOtherClients(t *testing.T) {
 	faults := singleClientFaults()
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(2, len(faults), 8*len(faults)), func(seed int) *scenarioDraft {
-		d := newScenarioDraft("client fault", seed)
-		d.durationSeconds = 60
-		addSecondTopic(d)
-		d.extraConsumerGroups = append(d.extraConsumerGroups, "{group: indexers, topics: [events], members: 2, processing: {time: 1 ms}}")
-		brokers := make([]string, d.brokerCount)
-		for i := range brokers {
-			brokers[i] = fmt.Sprint("broker ", i+1)
-		}
-		fault := strings.ReplaceAll(faults[seed%len(faults)], "BROKERS", strings.Join(brokers, ", "))
-		if strings.Contains(fault, "node_loss") {
-			d.consumerGroupEntries = append(d.consumerGroupEntries, "nodes: {members: 1, start: 20 s, pool: own}")
-		} else {
-			fault += fmt.Sprintf(", duration: %d s", randomChoice(d, 10, 40))
-		}
-		d.addFault("at: 10 s, %s", fault)
-		return d
-	}, checkOtherClientsAreUnaffected)
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(2, len(faults), 8*len(faults)),
+		func(seed int) *scenarioDraft {
+			d := newScenarioDraft("client fault", seed)
+			d.durationSeconds = 60
+			addSecondTopic(d)
+			d.extraConsumerGroups = append(d.extraConsumerGroups,
+				"{group: indexers, topics: [events], members: 2, processing: {time: 1 ms}}")
+			brokers := make([]string, d.brokerCount)
+			for i := range brokers {
+				brokers[i] = fmt.Sprint("broker ", i+1)
+			}
+			fault := strings.ReplaceAll(faults[seed%len(faults)], "BROKERS", strings.Join(brokers, ", "))
+			if strings.Contains(fault, "node_loss") {
+				d.consumerGroupEntries = append(d.consumerGroupEntries, "nodes: {members: 1, start: 20 s, pool: own}")
+			} else {
+				fault += fmt.Sprintf(", duration: %d s", randomChoice(d, 10, 40))
+			}
+			d.addFault("at: 10 s, %s", fault)
+			return d
+		}, checkOtherClientsAreUnaffected)
 }
 
 func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Spec) ([]propertyViolation, error) {
@@ -159,7 +167,8 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 		switch {
 		case base == "consumers.time", base == "nodes.time":
 			continue // Skip these times, because they last until the slowest group has caught up.
-		case base == "records.delivered", base == "records.in_flight_at_end", strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
+		case base == "records.delivered", base == "records.in_flight_at_end",
+			strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
 			continue // Skip these metrics, because a record counts as delivered only when every group has consumed it.
 		case m.Unit == "s":
 			allowed = 0.5 + 0.2*want
@@ -167,7 +176,8 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 			allowed = 20 + 0.2*want
 		}
 		if math.Abs(got-want) > allowed || math.IsNaN(got) != math.IsNaN(want) {
-			found = append(found, newViolation(m.Name, "%.4g with the fault of another client, %.4g without", got, want))
+			found = append(found,
+				newViolation(m.Name, "%.4g with the fault of another client, %.4g without", got, want))
 		}
 	}
 	return found, nil
@@ -207,20 +217,27 @@ func labelsOfUnaffectedClients(spec *scenario.Spec, f *scenario.Fault) (labels [
 // broker is down, while it starts or catches up, and afterwards.
 func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 	faults := []string{
-		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause", "machine_loss",
+		"replace_broker, throttle: SLOW", "disk_loss", "replace_broker", "broker_crash", "broker_stop", "broker_pause",
+		"machine_loss",
 	}
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)), func(seed int) *scenarioDraft {
-		d := newScenarioDraft("longer run", seed)
-		d.replicationFactor = randomChoice(d, 3, 3, 2)
-		d.consumerCount = 0
-		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
-		slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount) // Use a replication throttle below the broker's incoming traffic.
-		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
-		return d
-	}, checkOutageTimesNeverDecrease)
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)),
+		func(seed int) *scenarioDraft {
+			d := newScenarioDraft("longer run", seed)
+			d.replicationFactor = randomChoice(d, 3, 3, 2)
+			d.consumerCount = 0
+			d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
+			// Use a replication throttle below the broker's incoming traffic.
+			slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount)
+			d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s",
+				strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
+			return d
+		}, checkOutageTimesNeverDecrease)
 }
 
-func checkOutageTimesNeverDecrease(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
+func checkOutageTimesNeverDecrease(
+	g generatedScenarioRunner,
+	spec *scenario.Spec,
+) (found []propertyViolation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].At > spec.Duration/3 {
 		return nil, errNotApplicable
 	}
@@ -231,7 +248,9 @@ func checkOutageTimesNeverDecrease(g generatedScenarioRunner, spec *scenario.Spe
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range []string{"under_replicated.time", "under_min_isr.time", "leaderless.time", "records.generated"} {
+		for _, name := range []string{
+			"under_replicated.time", "under_min_isr.time", "leaderless.time", "records.generated",
+		} {
 			// The 5 % margin is needed because the flow model rounds the times in an incident. A
 			// run that ends during the incident can therefore report slightly more time than a run
 			// that covers all of it.
@@ -243,7 +262,8 @@ func checkOutageTimesNeverDecrease(g generatedScenarioRunner, spec *scenario.Spe
 		// A run that ends 15 s or more after the fault includes the broker's fencing, which takes up
 		// to broker.session.timeout.ms and one check, about 10 s.
 		if duration-spec.Faults[0].At >= 15*time.Second && !(firstRunValue(longer, "under_replicated.time") > 0) {
-			found = append(found, newViolation("under_replicated.time", "0 in a run of %v in which a broker was down", duration))
+			found = append(found,
+				newViolation("under_replicated.time", "0 in a run of %v in which a broker was down", duration))
 		}
 		shorter = longer
 	}
@@ -267,26 +287,28 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	loads := []float64{0.55, 0.1, 0.3, 0.7}
 	lengths := []float64{4, 1.2, 2.5}
 	t.Run("hours", func(t *testing.T) {
-		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.ByTestMode(2, 6, 36), func(seed int) *scenarioDraft {
-			d := draft(seed)
-			d.hardware = "{profile: m7g.xlarge, disk_write: 100 MB/s}"
-			d.recordSizeBytes = 100_000
-			d.recordsPerSecond = int(loads[seed%len(loads)] * 1000 * float64(d.brokerCount) / 3)
-			d.durationSeconds = int(lengths[seed%len(lengths)] * 7200)
-			d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", randomChoice(d, 2, 10))
-			return d
-		}, checkReplacementMatchesDiskLoss)
+		checkPropertyOnGeneratedScenarios(t, []string{"flow"}, effort.ByTestMode(2, 6, 36),
+			func(seed int) *scenarioDraft {
+				d := draft(seed)
+				d.hardware = "{profile: m7g.xlarge, disk_write: 100 MB/s}"
+				d.recordSizeBytes = 100_000
+				d.recordsPerSecond = int(loads[seed%len(loads)] * 1000 * float64(d.brokerCount) / 3)
+				d.durationSeconds = int(lengths[seed%len(lengths)] * 7200)
+				d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", randomChoice(d, 2, 10))
+				return d
+			}, checkReplacementMatchesDiskLoss)
 	})
 	t.Run("minutes", func(t *testing.T) {
-		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(0, 2, 12), func(seed int) *scenarioDraft {
-			d := draft(seed)
-			d.hardware = "{profile: i3en.2xlarge, network: 20 MB/s}"
-			d.recordSizeBytes = 100_000
-			d.recordsPerSecond = int(loads[seed%len(loads)] * 100 * float64(d.brokerCount) / 3)
-			d.durationSeconds = int(lengths[seed%len(lengths)]*120) + 60
-			d.addFault("at: 2 min, kind: replace_broker, target: broker 1, duration: 60 s")
-			return d
-		}, checkReplacementMatchesDiskLoss)
+		checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(0, 2, 12),
+			func(seed int) *scenarioDraft {
+				d := draft(seed)
+				d.hardware = "{profile: i3en.2xlarge, network: 20 MB/s}"
+				d.recordSizeBytes = 100_000
+				d.recordsPerSecond = int(loads[seed%len(loads)] * 100 * float64(d.brokerCount) / 3)
+				d.durationSeconds = int(lengths[seed%len(lengths)]*120) + 60
+				d.addFault("at: 2 min, kind: replace_broker, target: broker 1, duration: 60 s")
+				return d
+			}, checkReplacementMatchesDiskLoss)
 	})
 }
 
@@ -318,25 +340,32 @@ func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 	backlogs := []func(d *scenarioDraft){
 		func(d *scenarioDraft) { d.consumerUtilization = randomChoice(d, 1.5, 3) },
 		func(d *scenarioDraft) {
-			d.rateOverrideYAML = fmt.Sprintf("{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.recordsPerSecond)
+			d.rateOverrideYAML = fmt.Sprintf(
+				"{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.recordsPerSecond,
+			)
 		},
 		func(d *scenarioDraft) { d.addFault("at: 15 s, kind: broker_pause, target: each, duration: 25 s") },
 		func(d *scenarioDraft) {
-			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s", randomChoice(d, "consumer_crash", "consumer_pause", "consumer_stop"))
+			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s",
+				randomChoice(d, "consumer_crash", "consumer_pause", "consumer_stop"))
 		},
 	}
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
-		d := newScenarioDraft("capacity", seed)
-		d.consumerUtilization = randomChoice(d, 0.5, 0.8)
-		d.threadsPerConsumer = randomChoice(d, 1, 1, 4)
-		d.consumerGroupEntries[0] = "client: java"
-		d.groupConfig = []string{"max.poll.records: 20"}
-		backlogs[seed%len(backlogs)](d)
-		return d
-	}, checkDeliveryIsWithinCapacity)
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
+		effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
+			d := newScenarioDraft("capacity", seed)
+			d.consumerUtilization = randomChoice(d, 0.5, 0.8)
+			d.threadsPerConsumer = randomChoice(d, 1, 1, 4)
+			d.consumerGroupEntries[0] = "client: java"
+			d.groupConfig = []string{"max.poll.records: 20"}
+			backlogs[seed%len(backlogs)](d)
+			return d
+		}, checkDeliveryIsWithinCapacity)
 }
 
-func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
+func checkDeliveryIsWithinCapacity(
+	g generatedScenarioRunner,
+	spec *scenario.Spec,
+) (found []propertyViolation, err error) {
 	if len(spec.Groups) != 1 {
 		return nil, errNotApplicable
 	}
@@ -370,7 +399,8 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 		maxAhead = max(maxAhead, ahead)
 	}
 	if maxAhead > pollAllowance {
-		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow", maxAhead, perSecond))
+		found = append(found, newViolation(name, "the time series shows %.0f records more than %.0f records/s allow",
+			maxAhead, perSecond))
 	}
 	// The series can end up to one step before the run does. In the flow model it also includes acknowledged
 	// records that were lost, because consumers still receive them (docs/days.md).
@@ -380,7 +410,8 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 		lost = firstRunValue(set, "records.lost.acked")
 	}
 	if !(sum >= total-slack && sum <= total+lost+slack) {
-		found = append(found, newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
+		found = append(found,
+			newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
 	}
 	return found, nil
 }
@@ -388,21 +419,31 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 // TestReassignmentTimeFollowsItsThrottle checks that a higher throttle never slows a reassignment
 // down, and that a consumer group, which is not throttled, hardly changes its duration.
 func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
-	reassignments := []string{"add_brokers, count: 2", "reassign, to: [2, 3, 4]", "remove_broker, target: broker 4", "replace_broker, target: broker 1, duration: 10 s"}
-	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
-		d := newScenarioDraft("throttle", seed)
-		d.brokerCount = randomChoice(d, 4, 6)
-		d.recordsPerSecond = 20
-		d.recordSizeBytes = 100_000
-		d.durationSeconds = 240
-		d.partitionCount = 3 * d.brokerCount
-		d.producerEntries = append(d.producerEntries[:2], "keys: {count: 10000}")
-		d.addFault("at: 90 s, kind: %s, throttle: %d MB/s", reassignments[seed%len(reassignments)], randomChoice(d, 5, 8))
-		return d
-	}, checkReassignmentTimeFollowsThrottle)
+	reassignments := []string{
+		"add_brokers, count: 2",
+		"reassign, to: [2, 3, 4]",
+		"remove_broker, target: broker 4",
+		"replace_broker, target: broker 1, duration: 10 s",
+	}
+	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
+		effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
+			d := newScenarioDraft("throttle", seed)
+			d.brokerCount = randomChoice(d, 4, 6)
+			d.recordsPerSecond = 20
+			d.recordSizeBytes = 100_000
+			d.durationSeconds = 240
+			d.partitionCount = 3 * d.brokerCount
+			d.producerEntries = append(d.producerEntries[:2], "keys: {count: 10000}")
+			d.addFault("at: 90 s, kind: %s, throttle: %d MB/s",
+				reassignments[seed%len(reassignments)], randomChoice(d, 5, 8))
+			return d
+		}, checkReassignmentTimeFollowsThrottle)
 }
 
-func checkReassignmentTimeFollowsThrottle(g generatedScenarioRunner, spec *scenario.Spec) (found []propertyViolation, err error) {
+func checkReassignmentTimeFollowsThrottle(
+	g generatedScenarioRunner,
+	spec *scenario.Spec,
+) (found []propertyViolation, err error) {
 	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
 		return nil, errNotApplicable
 	}

@@ -52,7 +52,9 @@ func newScenarioDraft(purpose string, seed int) *scenarioDraft {
 	d.recordSizeBytes = randomChoice(d, 500, 2000, 8000)
 	d.consumerUtilization = randomChoice(d, 0.001, 0.02, 0.2, 0.4)
 	d.acks = randomChoice(d, "1", "all")
-	d.producerEntries = []string{"client: " + randomChoice(d, "java", "java", "franz-go"), fmt.Sprint("instances: ", randomChoice(d, 1, 3))}
+	d.producerEntries = []string{
+		"client: " + randomChoice(d, "java", "java", "franz-go"), fmt.Sprint("instances: ", randomChoice(d, 1, 3)),
+	}
 	if randomChoice(d, true, false) {
 		d.producerEntries = append(d.producerEntries, "keys: {count: 10000}")
 	}
@@ -95,13 +97,17 @@ func (d *scenarioDraft) toYAML() string {
 			fmt.Fprintf(&b, "%s:\n  - %s\n", key, strings.Join(items, "\n  - "))
 		}
 	}
-	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n", d.durationSeconds, d.drainSeconds)
-	fmt.Fprintf(&b, "cluster: %s\n", yamlMap([]string{fmt.Sprint("brokers: ", d.brokerCount), "hardware: " + d.hardware}, d.clusterEntries))
+	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n",
+		d.durationSeconds, d.drainSeconds)
+	fmt.Fprintf(&b, "cluster: %s\n",
+		yamlMap([]string{fmt.Sprint("brokers: ", d.brokerCount), "hardware: " + d.hardware}, d.clusterEntries))
 	for _, entry := range d.topLevelEntries {
 		fmt.Fprintln(&b, entry)
 	}
 	list("topics", append([]string{yamlMap([]string{
-		"name: events", fmt.Sprint("partitions: ", d.partitionCount), fmt.Sprint("replication_factor: ", d.replicationFactor),
+		"name: events",
+		fmt.Sprint("partitions: ", d.partitionCount),
+		fmt.Sprint("replication_factor: ", d.replicationFactor),
 		"config: " + yamlMap(d.topicConfig),
 	})}, d.extraTopics...)...)
 	rate := d.rateOverrideYAML
@@ -114,10 +120,16 @@ func (d *scenarioDraft) toYAML() string {
 	}, d.producerEntries)}, d.extraProducers...)...)
 	var groups []string
 	if d.consumerCount > 0 {
-		millis := 1000 * d.consumerUtilization * float64(d.consumerCount*d.threadsPerConsumer) / float64(d.recordsPerSecond)
+		millis := 1000 * d.consumerUtilization * float64(d.consumerCount*d.threadsPerConsumer) /
+			float64(d.recordsPerSecond)
 		groups = []string{yamlMap([]string{
-			"group: readers", "topics: [events]", fmt.Sprint("members: ", d.consumerCount), "config: " + yamlMap(d.groupConfig),
-			"processing: " + yamlMap([]string{fmt.Sprintf("time: %.2f ms", millis), fmt.Sprint("threads: ", d.threadsPerConsumer)}, d.processingEntries),
+			"group: readers",
+			"topics: [events]",
+			fmt.Sprint("members: ", d.consumerCount),
+			"config: " + yamlMap(d.groupConfig),
+			"processing: " + yamlMap([]string{
+				fmt.Sprintf("time: %.2f ms", millis), fmt.Sprint("threads: ", d.threadsPerConsumer),
+			}, d.processingEntries),
 		}, d.consumerGroupEntries)}
 	}
 	list("consumers", append(groups, d.extraConsumerGroups...)...)
@@ -152,7 +164,9 @@ func (g generatedScenarioRunner) simulate(overrides ...string) (*result.Set, err
 	if err != nil {
 		return nil, err
 	}
-	return Simulate(context.Background(), spec, Options{Plane: g.modelName, Workers: runtime.GOMAXPROCS(0), Cache: g.cache})
+	return Simulate(context.Background(), spec, Options{
+		Plane: g.modelName, Workers: runtime.GOMAXPROCS(0), Cache: g.cache,
+	})
 }
 
 // A propertyViolation is one way in which a scenario breaks a property.
@@ -186,7 +200,8 @@ func checkGeneratedScenario(t *testing.T, text string, check scenarioCheck) {
 	if effort.ByTestMode(false, false, true) {
 		t.Logf("shrunk to:\n%s", shrink.MinimizeYAML(text, func(smaller string) bool {
 			again, err := check(smaller)
-			return err == nil && slices.ContainsFunc(again, func(v propertyViolation) bool { return v.metric == found[0].metric })
+			return err == nil &&
+				slices.ContainsFunc(again, func(v propertyViolation) bool { return v.metric == found[0].metric })
 		}))
 	}
 }

@@ -17,7 +17,14 @@ type Simulator func(ctx context.Context, spec *scenario.Spec, o Options) (*resul
 // SimulateOnHardwareProfiles runs a scenario on each of several equally plausible hardware profiles, so
 // that the results include the uncertainty of a calibration. Each profile gets its own seed and an
 // equal share of the runs, rounded up.
-func SimulateOnHardwareProfiles(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
+func SimulateOnHardwareProfiles(
+	ctx context.Context,
+	simulate Simulator,
+	machines []scenario.Hardware,
+	spec *scenario.Spec,
+	runs int,
+	o Options,
+) ([]*result.Set, error) {
 	runsPerMachine := (runs + len(machines) - 1) / len(machines)
 	report := o.Progress
 	ctx = progress.BeginPhase(ctx, simulationPhase)

@@ -25,7 +25,8 @@ func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
 	for c := range spec.Clusters {
 		for _, resource := range []string{"cpu", "network", "disk"} {
 			for b, broker := range spec.Clusters[c].Brokers {
-				if broker.Omitted.Has(resource) && isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
+				if broker.Omitted.Has(resource) &&
+					isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
 					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource)
 					set.Warnings = slices.Insert(set.Warnings, 0, diag.HardwareGuess.Warning(set.HardwareGuess.Words))
 					return
@@ -55,7 +56,8 @@ func isBottleneck(set *result.Set, spec *scenario.Spec, x result.Overload) bool 
 		broker = metricname.InCluster(cluster.Name, broker)
 	}
 	isSaturated := func(metric string) bool {
-		return min(set.MeanOrZero(metric+broker), set.MeanOrZero(metric+metricname.OfResource(x.Resource))) >= saturatedUtilization
+		return min(set.MeanOrZero(metric+broker),
+			set.MeanOrZero(metric+metricname.OfResource(x.Resource))) >= saturatedUtilization
 	}
 	if !isSaturated(metricname.BrokerUtilizationPeak) {
 		return false

@@ -32,7 +32,8 @@ func TestSaturatedDefaultHardwareMakesVerdictsInconclusive(t *testing.T) {
 	const slowCPU = "faults=[{at: 1 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 3 s}]"
 	const crash = "faults=[{at: 3 s, kind: broker_crash, target: broker 1, duration: 1 s}]"
 	const crashes = "faults=[{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, duration: 1 min}]"
-	const shortBurst = "producers.app.rate={shape: constant, rate: 10/s, bursts: [{at: 62 min, hold: 20 s, factor: 40}]}"
+	const shortBurst = "producers.app.rate={shape: constant, rate: 10/s, bursts: [{at: 62 min, hold: 20 s, " +
+		"factor: 40}]}"
 	for _, c := range []struct {
 		name, model string
 		overrides   []string
@@ -53,7 +54,9 @@ func TestSaturatedDefaultHardwareMakesVerdictsInconclusive(t *testing.T) {
 			t.Parallel()
 			run := func(overrides ...string) *result.Set {
 				spec := mustParse(t, "busy.yaml", []byte(busyScenario), overrides...)
-				set, err := models.Simulate(t.Context(), spec, models.Options{Plane: c.model, Workers: 1, SamplesPerIncident: 1})
+				set, err := models.Simulate(t.Context(), spec, models.Options{
+					Plane: c.model, Workers: 1, SamplesPerIncident: 1,
+				})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -92,7 +95,8 @@ func assertHardwareGuessIsStored(t *testing.T, set *result.Set) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if g := read.HardwareGuess; g == nil || g.Resource != "cpu" || read.Warnings[0] != diag.HardwareGuess.Warning(g.Words) ||
+	if g := read.HardwareGuess; g == nil || g.Resource != "cpu" ||
+		read.Warnings[0] != diag.HardwareGuess.Warning(g.Words) ||
 		read.Objectives[0].Withheld != set.Objectives[0].Withheld {
 		t.Errorf("read %+v, with the warnings %q", g, read.Warnings)
 	}

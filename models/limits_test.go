@@ -27,21 +27,40 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 		name, path, value string
 		pendingAtEnd      bool // whether records are still in flight when the run ends
 	}{
-		{"no copy is left", "topics.t.assignment", "[[1], [2], [3], [4], [5], [6], [1], [2], [3], [4], [5], [6]]", true},
+		{
+			"no copy is left",
+			"topics.t.assignment",
+			"[[1], [2], [3], [4], [5], [6], [1], [2], [3], [4], [5], [6]]",
+			true,
+		},
 		{"too few are left", "topics.t.config.min.insync.replicas", "3", true},
-		{"too few are there for a while", "faults", "[{at: 2 min, kind: broker_crash, target: broker 1, duration: 5 min}, {at: 2 min, kind: broker_crash, target: broker 2, duration: 5 min}]", false},
+		{
+			"too few are there for a while",
+			"faults",
+			"[{at: 2 min, kind: broker_crash, target: broker 1, duration: 5 min}, {at: 2 min, kind: broker_crash, " +
+				"target: broker 2, duration: 5 min}]",
+			false,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			overrides := []scenario.Override{{Path: c.path, Value: c.value}}
 			if !c.pendingAtEnd {
-				overrides = append(overrides, scenario.Override{Path: "topics.t.config.min.insync.replicas", Value: "2"})
+				overrides = append(overrides, scenario.Override{
+					Path: "topics.t.config.min.insync.replicas", Value: "2",
+				})
 			}
 			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 1, overrides...)
 			for _, m := range []struct {
-				name              string
-				relativeTolerance float64 // allowed difference between the models, due to key distribution and fault timing
-			}{{"records.lost.expired", 0.1}, {"records.in_flight_at_end", 0.15}, {"produce.stall", 0.02}, {"records.delivered", 0.02}} {
+				name string
+				// allowed difference between the models, due to key distribution and fault timing
+				relativeTolerance float64
+			}{
+				{"records.lost.expired", 0.1},
+				{"records.in_flight_at_end", 0.15},
+				{"produce.stall", 0.02},
+				{"records.delivered", 0.02},
+			} {
 				want, got := valuesPerRun(batchSet, m.name)[0], valuesPerRun(flowSet, m.name)[0]
 				if !(math.Abs(got-want) <= m.relativeTolerance*want+1) {
 					t.Errorf("%s is %g in a day, and %g batch by batch", m.name, got, want)

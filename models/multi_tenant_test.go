@@ -49,60 +49,107 @@ func TestQuotasAndSharedPodNodesMatchHandCalculations(t *testing.T) {
 		overrides []string
 		want      []expectedMetric
 	}{
-		{"a producer with twice its quota takes twice as long", []string{"producers.p.config.producer_byte_rate=100000"}, []expectedMetric{
-			{"produce.latency{producer=p}", 120, 12},
-			{"lag.time{group=g}", 120, 12},
-			{"throttled.time", 240, 24},
-			{"records.delivered", 4800, 0},
-			{"produce.latency{producer=q}", 0, 0.1},
-		}},
-		{"within its quota it notices nothing", []string{"producers.p.config.producer_byte_rate=300000"}, []expectedMetric{
-			{"produce.latency{producer=p}", 0, 0.1}, {"throttled.time", 0, 0},
-		}},
+		{
+			"a producer with twice its quota takes twice as long",
+			[]string{"producers.p.config.producer_byte_rate=100000"},
+			[]expectedMetric{
+				{"produce.latency{producer=p}", 120, 12},
+				{"lag.time{group=g}", 120, 12},
+				{"throttled.time", 240, 24},
+				{"records.delivered", 4800, 0},
+				{"produce.latency{producer=q}", 0, 0.1},
+			},
+		},
+		{
+			"within its quota it notices nothing",
+			[]string{"producers.p.config.producer_byte_rate=300000"},
+			[]expectedMetric{
+				{"produce.latency{producer=p}", 0, 0.1}, {"throttled.time", 0, 0},
+			},
+		},
 		{
 			"what finds no room is dropped: half of it, less the buffer",
-			[]string{"producers.p.config={acks: 1, producer_byte_rate: 100000, buffer.memory: 2000000, max.block.ms: 0}"},
+			[]string{
+				"producers.p.config={acks: 1, producer_byte_rate: 100000, buffer.memory: 2000000, max.block.ms: 0}",
+			},
 			[]expectedMetric{{"records.lost.buffer", 1100, 120}, {"records.lost.expired", 0, 0}},
 		},
 		{
 			"what waits for too long expires: all but 150 s of the quota",
-			[]string{"producers.p.config={acks: 1, producer_byte_rate: 100000, delivery.timeout.ms: 30000, request.timeout.ms: 25000}"},
+			[]string{
+				"producers.p.config={acks: 1, producer_byte_rate: 100000, delivery.timeout.ms: 30000, " +
+					"request.timeout.ms: 25000}",
+			},
 			[]expectedMetric{{"records.lost.expired", 900, 120}, {"records.lost.buffer", 0, 0}},
 		},
 		{
 			"with acks=0 it is the socket that holds it back",
-			[]string{"producers.p.config={acks: 0, producer_byte_rate: 100000, buffer.memory: 2000000, max.block.ms: 0}"},
+			[]string{
+				"producers.p.config={acks: 0, producer_byte_rate: 100000, buffer.memory: 2000000, max.block.ms: 0}",
+			},
 			[]expectedMetric{{"records.lost.buffer", 1100, 120}, {"records.lost.unconfirmed", 0, 0}},
 		},
-		{"producers share their user's quota", []string{"producers.p.user=team", "producers.q.user=team"}, []expectedMetric{
-			{"produce.latency", 120, 24}, {"records.delivered", 4800, 0},
-		}},
-		{"a group with twice its quota takes twice as long", []string{"consumers.g.config.consumer_byte_rate=100000"}, []expectedMetric{
-			{"lag.time{group=g}", 120, 12}, {"lag.time{group=h}", 0, 0.1}, {"records.delivered", 4800, 0}, {"rebalances", 0, 0},
-		}},
-		{"groups share their user's quota", []string{"consumers.g.user=readers", "consumers.h.user=readers", "drain=20 s"}, []expectedMetric{
-			{"records.delivered", 2800, 240},
-		}},
+		{
+			"producers share their user's quota",
+			[]string{"producers.p.user=team", "producers.q.user=team"},
+			[]expectedMetric{
+				{"produce.latency", 120, 24}, {"records.delivered", 4800, 0},
+			},
+		},
+		{
+			"a group with twice its quota takes twice as long",
+			[]string{"consumers.g.config.consumer_byte_rate=100000"},
+			[]expectedMetric{
+				{"lag.time{group=g}", 120, 12},
+				{"lag.time{group=h}", 0, 0.1},
+				{"records.delivered", 4800, 0},
+				{"rebalances", 0, 0},
+			},
+		},
+		{
+			"groups share their user's quota",
+			[]string{"consumers.g.user=readers", "consumers.h.user=readers", "drain=20 s"},
+			[]expectedMetric{
+				{"records.delivered", 2800, 240},
+			},
+		},
 		{
 			"a lost node is waited for, and the session of its members",
-			[]string{"consumers.g.nodes={members: 2, start: 70 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"},
-			[]expectedMetric{{"nodes.wait", 70, 0}, {"nodes.time", 120, 0}, {"lag.time{group=g}", 75, 6}, {"lag.time{group=h}", 0, 0.1}},
+			[]string{
+				"consumers.g.nodes={members: 2, start: 70 s}",
+				"faults=[{at: 10 s, kind: node_loss, target: node of g}]",
+			},
+			[]expectedMetric{
+				{"nodes.wait", 70, 0},
+				{"nodes.time", 120, 0},
+				{"lag.time{group=g}", 75, 6},
+				{"lag.time{group=h}", 0, 0.1},
+			},
 		},
 		{
 			"its members are evicted first",
-			[]string{"consumers.g.nodes={members: 2, start: 10 s, evict_after: 60 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"},
+			[]string{
+				"consumers.g.nodes={members: 2, start: 10 s, evict_after: 60 s}",
+				"faults=[{at: 10 s, kind: node_loss, target: node of g}]",
+			},
 			[]expectedMetric{{"nodes.wait", 10, 0}, {"lag.time{group=g}", 75, 6}},
 		},
 		{
 			"it takes members of other groups along",
-			[]string{"consumers.g.nodes={members: 4, start: 70 s}", "consumers.h.nodes={members: 4, start: 70 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"},
+			[]string{
+				"consumers.g.nodes={members: 4, start: 70 s}",
+				"consumers.h.nodes={members: 4, start: 70 s}",
+				"faults=[{at: 10 s, kind: node_loss, target: node of g}]",
+			},
 			[]expectedMetric{{"nodes.wait{group=h}", 70, 0}, {"lag.time{group=h}", 75, 6}},
 		},
 		{
 			"a member gets the room that another group frees",
 			[]string{
-				"consumers.g.nodes=" + nodes, "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 3}]}",
-				"consumers.h.nodes=" + nodes, "consumers.h.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 45 s, members: 1}]}",
+				"consumers.g.nodes=" + nodes,
+				"consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 3}]}",
+				"consumers.h.nodes=" + nodes,
+				"consumers.h.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 45 s, members: 1}]}",
 			},
 			[]expectedMetric{{"nodes.wait", 15, 0}, {"consumers.time{group=g}", 2*120 + 75, 4}},
 		},
@@ -110,8 +157,15 @@ func TestQuotasAndSharedPodNodesMatchHandCalculations(t *testing.T) {
 		for _, model := range []string{"batch", "flow"} {
 			t.Run(c.name+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set, err := models.Simulate(t.Context(), mustParse(t, "neighbours", []byte(twoTenantScenario), c.overrides...),
-					models.Options{Plane: model, Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
+				set, err := models.Simulate(t.Context(),
+					mustParse(t, "neighbours", []byte(twoTenantScenario), c.overrides...),
+					models.Options{
+						Plane:              model,
+						Workers:            1,
+						Version:            "test",
+						SamplesPerIncident: minIncidentSamples,
+						Cache:              &cache,
+					})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -134,8 +188,11 @@ func TestBackfillEvictsPageCacheOfOtherGroups(t *testing.T) {
 	var cache impact.Cache
 	for _, model := range []string{"batch", "flow"} {
 		drain := func(overrides ...string) float64 {
-			set, err := models.Simulate(t.Context(), loadEmbeddedScenario(t, "backfill", append(overrides, "replications=1")...),
-				models.Options{Plane: model, Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
+			set, err := models.Simulate(t.Context(),
+				loadEmbeddedScenario(t, "backfill", append(overrides, "replications=1")...),
+				models.Options{
+					Plane: model, Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache,
+				})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -154,8 +211,11 @@ func TestFlowModelWarnsAboutRequestPercentageQuota(t *testing.T) {
 	t.Parallel()
 	var cache impact.Cache
 	for percent, warns := range map[string]bool{"0.01": true, "1": false} {
-		set, err := models.Simulate(t.Context(), mustParse(t, "neighbours", []byte(twoTenantScenario), "consumers.g.config.request_percentage="+percent),
-			models.Options{Plane: "flow", Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache})
+		set, err := models.Simulate(t.Context(),
+			mustParse(t, "neighbours", []byte(twoTenantScenario), "consumers.g.config.request_percentage="+percent),
+			models.Options{
+				Plane: "flow", Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: &cache,
+			})
 		if err != nil {
 			t.Fatal(err)
 		}

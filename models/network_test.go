@@ -59,7 +59,8 @@ func TestSocketBuffersLimitDistantConsumers(t *testing.T) {
 	}{
 		{"", "-1", "", 65536},
 		{", tcp_window_ratio: 1.8", "-1", "", 1.8 * 65536},
-		{", tcp_window_ratio: 1.8", "-1", ", config: {receive.buffer.bytes: 102400}", 2 * 65535}, // limited by the window scale
+		// limited by the window scale
+		{", tcp_window_ratio: 1.8", "-1", ", config: {receive.buffer.bytes: 102400}", 2 * 65535},
 		{"", "102400", ", config: {receive.buffer.bytes: -1}", 102400},
 		{"", "-1", ", config: {receive.buffer.bytes: -1}", 200e3},
 		{"", "-1", ", client: franz-go", 200e3},
@@ -88,7 +89,9 @@ drain: 0 s
 cluster: {brokers: 1, config: {socket.receive.buffer.bytes: -1}}
 topics: [{name: t, partitions: 1, replication_factor: 1}]
 producers: [{name: p, topic: t, client: librdkafka, rate: 100/s, arrivals: even, record_size: 10 KB, config: {batch.size: 16384, socket.send.buffer.bytes: %d}}]
-faults: [{at: 0 s, kind: network_delay, target: clients, delay: 100 ms}]`, buffer), []string{"batch"}, expectedRange{"max(records.acked)", 0.9 * acked, 1.01 * acked, ""})
+faults: [{at: 0 s, kind: network_delay, target: clients, delay: 100 ms}]`, buffer), []string{"batch"}, expectedRange{
+			"max(records.acked)", 0.9 * acked, 1.01 * acked, "",
+		})
 	}
 }
 
@@ -132,8 +135,12 @@ func TestSocketBuffersLimitOrdinaryZones(t *testing.T) {
 cluster: {brokers: 3, racks: 3, hardware: {profile: i3en.6xlarge, rtt_cross_rack: 1 ms, rtt_cross_rack_p99: 1 ms, tcp_window_ratio: 1, cpu_per_mb: 0.5 ms}}
 topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, instances: 24, arrivals: even, record_size: 500 KB, `
-	checkRanges(t, text+"rate: 200/s}]\nduration: 10 s", batchAndFlow(), expectedRange{"max(records.acked)", 0.7 * 1310, 1310, ""})
-	checkRanges(t, text+"rate: 85/s}]\nduration: 10 s", batchAndFlow(), expectedRange{"max(records.acked)", 840, 860, ""})
+	checkRanges(t, text+"rate: 200/s}]\nduration: 10 s", batchAndFlow(), expectedRange{
+		"max(records.acked)", 0.7 * 1310, 1310, "",
+	})
+	checkRanges(t, text+"rate: 85/s}]\nduration: 10 s", batchAndFlow(), expectedRange{
+		"max(records.acked)", 840, 860, "",
+	})
 	// With acks=1, the followers leave the ISR during a peak of 2 min, and not for the whole hour.
 	checkRanges(t, text+`config: {acks: 1, enable.idempotence: false},
   rate: {shape: steps, steps: [{at: 0 s, rate: 10/s}, {at: 10 min, rate: 300/s}, {at: 12 min, rate: 10/s}]}}]
@@ -154,7 +161,9 @@ cluster: {brokers: 3, racks: [a, b, c], controllers: 3}
 topics: [{name: t, assignment: [[1, 3], [2, 3]]}]
 producers: [{name: p, topic: t, zones: [a], rate: 4/s, record_size: 1 KB, keys: {count: 1000}}]
 consumers: [{group: g, client: %s, topics: [t], members: 2, zones: [a, b], processing: {time: 0.01 ms}}]
-faults: [{at: 5 s, kind: rack_loss, target: rack b}]`, client), batchAndFlow(), expectedRange{"max(lag.time)", lag, 130, "s"})
+faults: [{at: 5 s, kind: rack_loss, target: rack b}]`, client), batchAndFlow(), expectedRange{
+			"max(lag.time)", lag, 130, "s",
+		})
 	}
 }
 
@@ -174,10 +183,17 @@ consumers:
   - {group: far, topics: [t], members: 1, zones: [b], processing: {time: 0.01 ms}}
   - {group: near, topics: [t], members: 1, processing: {time: 0.01 ms}, config: {client.rack: b}}
 `
-	traffic := []expectedRange{{"max(network.cross_zone)", 2.97, 3.06, "MB/s"}, {"max(network.cross_zone{traffic=consumers})", 0.99, 1.02, "MB/s"}}
-	checkRanges(t, text+"duration: 20 s", batchAndFlow(), append(traffic, expectedRange{"p50(network.out{broker=2})", 0.95, 1.05, "MB/s"})...)
+	traffic := []expectedRange{
+		{"max(network.cross_zone)", 2.97, 3.06, "MB/s"},
+		{"max(network.cross_zone{traffic=consumers})", 0.99, 1.02, "MB/s"},
+	}
+	checkRanges(t, text+"duration: 20 s", batchAndFlow(), append(traffic, expectedRange{
+		"p50(network.out{broker=2})", 0.95, 1.05, "MB/s",
+	})...)
 	checkRanges(t, text+"duration: 20 s", []string{"batch"},
-		expectedRange{"p50(delivery.latency{group=far})", 0, 15, "ms"}, expectedRange{"p50(delivery.latency{group=near})", 100, 115, "ms"})
+		expectedRange{"p50(delivery.latency{group=far})", 0, 15, "ms"}, expectedRange{
+			"p50(delivery.latency{group=near})", 100, 115, "ms",
+		})
 }
 
 func TestConsumersOfAFailedFollower(t *testing.T) {
@@ -204,7 +220,9 @@ func TestConsumersOfAFailedFollower(t *testing.T) {
 		checkRanges(t, fmt.Sprintf(`%sduration: 100 s
 drain: 0 s
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0.01 ms}, %s}]
-faults: [{at: 10 s, kind: %s}]`, followerScenario, c.group, c.fault), batchAndFlow(), expectedRange{"max(lag.time)", c.low, c.high, "s"})
+faults: [{at: 10 s, kind: %s}]`, followerScenario, c.group, c.fault), batchAndFlow(), expectedRange{
+			"max(lag.time)", c.low, c.high, "s",
+		})
 	}
 }
 
@@ -228,7 +246,9 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB%s}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0.01 ms}, config: {client.rack: a}}]
 faults: [{at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 40 s}]`,
 			kafkaconfig.RackAwareReplicaSelector, strings.Repeat("[1, 2, 3], ", c.partitions-1), c.producer),
-			batchAndFlow(), expectedRange{"max(produce.stall)", c.low, c.high, "s"}, expectedRange{"max(lag.time)", 0, c.high, "s"})
+			batchAndFlow(), expectedRange{"max(produce.stall)", c.low, c.high, "s"}, expectedRange{
+				"max(lag.time)", 0, c.high, "s",
+			})
 	}
 }
 

@@ -66,12 +66,15 @@ func TestWaitHasTheRatesOfABurst(t *testing.T) {
 	t.Parallel()
 	for _, plane := range []string{"batch", "flow"} {
 		_, set := simulateNoisyNeighbour(t, plane)
-		i := slices.IndexFunc(set.MeasuredWaits, func(w wait.Wait) bool { return w.Metric == "produce.latency{producer=logger}" })
+		i := slices.IndexFunc(set.MeasuredWaits, func(w wait.Wait) bool {
+			return w.Metric == "produce.latency{producer=logger}"
+		})
 		if i < 0 || len(set.MeasuredWaits[i].Users) == 0 {
 			t.Fatalf("%s: the longest write has no users in %+v", plane, set.MeasuredWaits)
 		}
 		u := set.MeasuredWaits[i].Users[0]
-		if u.Name != "logger" || math.Abs(u.OfferedRate/200-1) > 0.01 || u.WrittenByteRate < 5e6 || u.WrittenByteRate > 20e6 {
+		if u.Name != "logger" || math.Abs(u.OfferedRate/200-1) > 0.01 || u.WrittenByteRate < 5e6 ||
+			u.WrittenByteRate > 20e6 {
 			t.Errorf("%s: the main user is %+v, want logger, which offers 200 records/s and writes 10 MB/s", plane, u)
 		}
 	}

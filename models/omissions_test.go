@@ -44,7 +44,9 @@ func simulateInModel(t *testing.T, spec *scenario.Spec, model string) *result.Se
 // evaluateAtMost evaluates max(metric) <= limit, without a minimum number of runs.
 func evaluateAtMost(spec *scenario.Spec, set *result.Set, metric string, limit float64) result.ObjectiveResult {
 	own := *spec
-	own.Expectations = []scenario.Objective{{Aggregate: scenario.AggregateMax, Metric: metric, Op: scenario.OpLessEqual, Value: limit}}
+	own.Expectations = []scenario.Objective{
+		{Aggregate: scenario.AggregateMax, Metric: metric, Op: scenario.OpLessEqual, Value: limit},
+	}
 	return objectives.EvaluateExpectations(set, &own)[0]
 }
 
@@ -88,7 +90,9 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 				t.Skip(x.RejectionError)
 			}
 			t.Log(x.YAMLText)
-			spec, problems := parse.Scenario("generated.yaml", []byte(x.YAMLText), parse.Options{ReadFile: parse.ReadFiles(catalog.Files)})
+			spec, problems := parse.Scenario("generated.yaml", []byte(x.YAMLText), parse.Options{
+				ReadFile: parse.ReadFiles(catalog.Files),
+			})
 			if spec == nil {
 				t.Fatal(problems)
 			}
@@ -114,9 +118,15 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 		name, harmed string // harmed is a metric that the scenario must raise above 0
 		overrides    []string
 	}{
-		{"paused leader", "records.out_of_order", []string{acksOne, "faults=[{at: 15 s, kind: broker_pause, target: leader of events-0, duration: 15 s}]"}},
+		{
+			"paused leader",
+			"records.out_of_order",
+			[]string{acksOne, "faults=[{at: 15 s, kind: broker_pause, target: leader of events-0, duration: 15 s}]"},
+		},
 		{"slow network", "isr.shrinks", []string{
-			acksOne, shortSession, "faults=[{at: 15 s, kind: network_delay, target: broker 1, delay: 5 s, duration: 30 s}]",
+			acksOne,
+			shortSession,
+			"faults=[{at: 15 s, kind: network_delay, target: broker 1, delay: 5 s, duration: 30 s}]",
 		}},
 		{"silent coordinator", "rebalances", []string{
 			"consumers.g.client=librdkafka", shortSession, "cluster.brokers=1", "topics.events.replication_factor=1",
@@ -124,9 +134,13 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"faults=[{at: 15 s, kind: broker_pause, target: broker 1, duration: 20 s}]",
 		}},
 		{"rebalance behind a failing record", "records.lost.skipped", []string{
-			"consumers.g.commit=before_processing", "faults=[{at: 15 s, kind: consumer_stop, target: member 1 of g, duration: 5 s}]",
-			"consumers.g.processing={time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}",
-			"consumers.g.framework=streams", "duration=30 s", "producers.app.rate=50/s",
+			"consumers.g.commit=before_processing",
+			"faults=[{at: 15 s, kind: consumer_stop, target: member 1 of g, duration: 5 s}]",
+			"consumers.g.processing={time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], " +
+				"then: block}}",
+			"consumers.g.framework=streams",
+			"duration=30 s",
+			"producers.app.rate=50/s",
 		}},
 		{"evicted after an early commit", "records.duplicated.consumed", []string{
 			"consumers.g.commit=before_processing", "consumers.g.processing.time=9 ms", shortSession,
@@ -137,7 +151,8 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 		}},
 		{"records expire while a producer is cut off", "records.phantom", []string{
 			"duration=40 s", "producers.app.config={acks: 1, delivery.timeout.ms: 10000, request.timeout.ms: 5000}",
-			"faults=[{at: 10 s, kind: partition, between: [[producer app], [broker 1, broker 2, broker 3]], duration: 15 s}]",
+			"faults=[{at: 10 s, kind: partition, between: [[producer app], [broker 1, broker 2, broker 3]], " +
+				"duration: 15 s}]",
 		}},
 		{"restart during a group switch", "records.lost.skipped", []string{
 			"duration=45 s", "producers.app.rate=50/s",
@@ -148,7 +163,11 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"duration=10 s", "cluster.brokers=4", "topics.events.partitions=1", "topics.copies.partitions=1",
 			"topics.events.assignment=[[1, 2, 3]]",
 		}},
-		{"no drain", "records.in_flight_at_end", []string{"duration=10 s", "drain=0 s", "consumers.g.processing.time=8 ms"}},
+		{
+			"no drain",
+			"records.in_flight_at_end",
+			[]string{"duration=10 s", "drain=0 s", "consumers.g.processing.time=8 ms"},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -185,7 +204,8 @@ func TestDuplicatesWithoutAQuorumHaveNoData(t *testing.T) {
 func TestOmittedMetricHasNoValueAndNoData(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	spec, set := simulateOmissionScenario(t, "flow", "replications=1", "producers.app.config={enable.idempotence: false}",
+	spec, set := simulateOmissionScenario(t, "flow", "replications=1",
+		"producers.app.config={enable.idempotence: false}",
 		"faults=[{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
 	for _, name := range []string{"records.out_of_order", "records.out_of_order{group=g}"} {
 		m, _ := set.Metric(name)
@@ -206,7 +226,8 @@ func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const acksOne = "producers.app.config={acks: 1}"
-	_, flow := simulateOmissionScenario(t, "flow", acksOne, "faults=[{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]")
+	_, flow := simulateOmissionScenario(t, "flow", acksOne,
+		"faults=[{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]")
 	spec, yearly := simulateOmissionScenario(t, "years", acksOne, "duration=365 d",
 		"faults=[{kind: broker_crash, each: broker, process: exponential, mtbf: 1000 h, duration: 20 s}]")
 	for _, metric := range scenario.Metrics() {
@@ -229,7 +250,8 @@ func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 func TestProducerMetricsOfAForwardedTopicHaveNoData(t *testing.T) {
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
-		spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s", "consumers.g.forward={topic: copies}")
+		spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s",
+			"consumers.g.forward={topic: copies}")
 		for _, metric := range scenario.Metrics() {
 			if !slices.Contains(metric.AllowedLabels, "producer") || metric.Name == "records.generated" {
 				continue
@@ -248,7 +270,8 @@ func TestProducerMetricsOfAForwardedTopicHaveNoData(t *testing.T) {
 // duplicates. That withholds only a 0, and leaves the verdicts of a group with a fixed size alone.
 func TestOnlyUnconfirmedZerosAreWithheld(t *testing.T) {
 	t.Parallel()
-	const outage, crash = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 17 s, kind: consumer_crash, target: member 1 of g}"
+	const outage, crash = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 17 s, " +
+		"kind: consumer_crash, target: member 1 of g}"
 	const autoscaler = "consumers.g.autoscaler={kind: keda, min: 2, max: 3, lag_threshold: 100000}"
 	for _, c := range []struct {
 		overrides []string
@@ -268,7 +291,8 @@ func TestOnlyUnconfirmedZerosAreWithheld(t *testing.T) {
 // The clients of the topic events have default settings. The clients of the topic copies cause an omission.
 func TestOmissionsApplyOnlyToTheClientsThatTheyConcern(t *testing.T) {
 	t.Parallel()
-	const stop, pause = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 15 s, kind: broker_pause, target: broker 1, duration: 5 s}"
+	const stop, pause = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 15 s, " +
+		"kind: broker_pause, target: broker 1, duration: 5 s}"
 	const crash = ", {at: 17 s, kind: consumer_crash, target: member 1 of g}"
 	for _, c := range []struct{ producer, group, faults, omitted, computed string }{
 		{
@@ -276,8 +300,20 @@ func TestOmissionsApplyOnlyToTheClientsThatTheyConcern(t *testing.T) {
 			"records.duplicated.consumed{group=h}", "records.duplicated.consumed",
 		},
 		{"", ", client: librdkafka", pause, "rebalances{group=h}", "rebalances{group=g}"},
-		{", config: {acks: 0}", "", stop, "records.lost.unconfirmed{producer=other}", "records.lost.unconfirmed{producer=app}"},
-		{", config: {enable.idempotence: false}", "", stop, "records.out_of_order{group=h}", "records.out_of_order{group=g}"},
+		{
+			", config: {acks: 0}",
+			"",
+			stop,
+			"records.lost.unconfirmed{producer=other}",
+			"records.lost.unconfirmed{producer=app}",
+		},
+		{
+			", config: {enable.idempotence: false}",
+			"",
+			stop,
+			"records.out_of_order{group=h}",
+			"records.out_of_order{group=g}",
+		},
 	} {
 		spec, set := simulateOmissionScenario(t, "flow", "replications=1", "faults=["+c.faults+"]",
 			"producers=[{name: app, topic: events, rate: 200/s, record_size: 1 KB}, "+
@@ -299,7 +335,8 @@ func TestForwardedDuplicatesAreCounted(t *testing.T) {
 		for faults, want := range map[string]result.Verdict{
 			"[]": result.Pass, "[{at: 7 s, kind: consumer_crash, target: members of g, duration: 1 s}]": result.Fail,
 		} {
-			spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s", "consumers.g.forward={topic: copies}",
+			spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s",
+				"consumers.g.forward={topic: copies}",
 				"consumers.g.config={session.timeout.ms: 6000, heartbeat.interval.ms: 2000}", "faults="+faults)
 			if got := evaluateAtMost(spec, set, "records.duplicated.produced", 0); got.Verdict != want {
 				t.Errorf("%s model with the faults %s: %v (%s), want %v", model, faults, got.Verdict, got.Words, want)

@@ -15,7 +15,9 @@ func TestOverlappingOutagesAgreeBetweenModels(t *testing.T) {
 	const runs = 8
 	for _, name := range []string{"last-leader-dies-alone", "all-disks-lost"}[:effort.ByTestMode(0, 1, 2)] {
 		batchSet, flowSet := runBatchAndFlow(t, filepath.Join("testdata", "overlap", name+".yaml"), runs, nil)
-		for _, metric := range []string{"records.lost.acked", "records.truncated", "leaderless.time", "elections.unclean", "produce.stall"} {
+		for _, metric := range []string{
+			"records.lost.acked", "records.truncated", "leaderless.time", "elections.unclean", "produce.stall",
+		} {
 			v := compareMeans(valuesPerRun(batchSet, metric), valuesPerRun(flowSet, metric), 0.1)
 			t.Logf("%s %s: %s", name, metric, v.summary)
 			if v.exceedsTolerance || len(valuesPerRun(batchSet, metric)) < runs {

@@ -13,13 +13,19 @@ import (
 // SimulateRunRange simulates a range of a scenario's runs, so that the work can be split across
 // machines and combined later by part.Merge. If ctx ends early, it returns the runs finished so far
 // together with the error of ctx.
-func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options, span part.RunRange) (*part.PartialResultRecorder, error) {
+func SimulateRunRange(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options Options,
+	span part.RunRange,
+) (*part.PartialResultRecorder, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, err
 	}
 	if name == modelname.Yearly {
-		return nil, fmt.Errorf("--part cannot split scenario %s, because all runs of the yearly model share the same simulated incidents; run it on one machine", spec.Name)
+		return nil, fmt.Errorf("--part cannot split scenario %s, because all runs of the yearly model share the "+
+			"same simulated incidents; run it on one machine", spec.Name)
 	}
 	prepared, err := prepareModel(spec, name, options)
 	if err != nil {

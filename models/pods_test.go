@@ -31,7 +31,9 @@ consumers: [{group: g, topics: [t], members: 2, concurrency: 3, processing: {tim
 
 func simulateTwoPodScenario(t *testing.T, model string, overrides ...string) *result.Set {
 	t.Helper()
-	spec, problems := parse.Scenario("pods.yaml", []byte(twoPodScenario), parse.Options{Overrides: parseOverrides(t, overrides)})
+	spec, problems := parse.Scenario("pods.yaml", []byte(twoPodScenario), parse.Options{
+		Overrides: parseOverrides(t, overrides),
+	})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -44,19 +46,42 @@ func simulateTwoPodScenario(t *testing.T, model string, overrides ...string) *re
 
 func TestPodsWithSeveralConsumersInBatchAndFlowModels(t *testing.T) {
 	effort.SkipIfShort(t)
-	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, {at: 90 s, members: 1}]}"
+	const grow = "consumers.g.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 30 s, members: 4}, " +
+		"{at: 90 s, members: 1}]}"
 	// Times may be off by a few seconds, as the batch model runs until the last record is processed.
 	for name, c := range map[string]struct {
 		overrides []string
 		want      []expectedMetric
 	}{
-		"fixed size":                       {nil, []expectedMetric{{"consumers.members", 6, 0}, {"consumers.time", 2 * 120, 5}}},
-		"the autoscaler counts pods":       {[]string{grow}, []expectedMetric{{"consumers.members", 12, 0}, {"consumers.time", 2*30 + 4*60 + 30, 15}}},
-		"a node has room for pods":         {[]string{grow, "consumers.g.nodes={members: 4, start: 40 s}"}, []expectedMetric{{"nodes.wait", 0, 0}, {"nodes.time", 120, 0}}},
-		"a pod waits for its node":         {[]string{grow, "consumers.g.nodes={members: 2, start: 40 s}"}, []expectedMetric{{"nodes.wait", 40, 0}, {"consumers.members", 12, 0}}},
-		"a fault targets one consumer":     {[]string{"faults=[{at: 30 s, kind: consumer_stop, target: member 6 of g, duration: 30 s}]"}, []expectedMetric{{"consumers.time", 2*120 - 30/3, 5}}},
-		"a lost node takes whole pods":     {[]string{"consumers.g.nodes={members: 1, start: 20 s}", "faults=[{at: 10 s, kind: node_loss, target: node of g}]"}, []expectedMetric{{"consumers.time", 2*120 - 20, 5}}},
-		"a deploy restarts one pod a time": {[]string{"faults=[{at: 10 s, kind: rolling_restart, target: members of g, duration: 20 s, pause: 10 s}]"}, []expectedMetric{{"rebalances", 4, 0}, {"consumers.time", 2*120 - 2*20, 5}}},
+		"fixed size": {
+			nil, []expectedMetric{{"consumers.members", 6, 0}, {"consumers.time", 2 * 120, 5}},
+		},
+		"the autoscaler counts pods": {
+			[]string{grow}, []expectedMetric{{"consumers.members", 12, 0}, {"consumers.time", 2*30 + 4*60 + 30, 15}},
+		},
+		"a node has room for pods": {
+			[]string{grow, "consumers.g.nodes={members: 4, start: 40 s}"},
+			[]expectedMetric{{"nodes.wait", 0, 0}, {"nodes.time", 120, 0}},
+		},
+		"a pod waits for its node": {
+			[]string{grow, "consumers.g.nodes={members: 2, start: 40 s}"},
+			[]expectedMetric{{"nodes.wait", 40, 0}, {"consumers.members", 12, 0}},
+		},
+		"a fault targets one consumer": {
+			[]string{"faults=[{at: 30 s, kind: consumer_stop, target: member 6 of g, duration: 30 s}]"},
+			[]expectedMetric{{"consumers.time", 2*120 - 30/3, 5}},
+		},
+		"a lost node takes whole pods": {
+			[]string{
+				"consumers.g.nodes={members: 1, start: 20 s}",
+				"faults=[{at: 10 s, kind: node_loss, target: node of g}]",
+			},
+			[]expectedMetric{{"consumers.time", 2*120 - 20, 5}},
+		},
+		"a deploy restarts one pod a time": {
+			[]string{"faults=[{at: 10 s, kind: rolling_restart, target: members of g, duration: 20 s, pause: 10 s}]"},
+			[]expectedMetric{{"rebalances", 4, 0}, {"consumers.time", 2*120 - 2*20, 5}},
+		},
 		// At 30 records/s and a target of 8 per pod, the HPA needs 4 pods.
 		"metrics are per pod": {
 			[]string{"consumers.g.autoscaler={kind: hpa, min: 1, max: 4, metric: records_per_second, target: 8/s}"},
@@ -103,13 +128,20 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 		overrides []string
 		capacity  float64
 	}{
-		"overloaded":     {[]string{overload}, 60},
-		"a crash":        {[]string{overload, "faults=[{at: 20 s, kind: consumer_crash, target: member 1 of g, duration: 10 s}]"}, 60},
-		"a deploy":       {[]string{overload, "faults=[{at: 30 s, kind: rolling_restart, target: members of g, duration: 5 s}]"}, 60},
-		"a pause":        {[]string{overload, "faults=[{at: 20 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]"}, 60},
+		"overloaded": {[]string{overload}, 60},
+		"a crash": {
+			[]string{overload, "faults=[{at: 20 s, kind: consumer_crash, target: member 1 of g, duration: 10 s}]"}, 60,
+		},
+		"a deploy": {
+			[]string{overload, "faults=[{at: 30 s, kind: rolling_restart, target: members of g, duration: 5 s}]"}, 60,
+		},
+		"a pause": {
+			[]string{overload, "faults=[{at: 20 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]"}, 60,
+		},
 		"a broker crash": {[]string{"faults=[{at: 20 s, kind: broker_crash, target: broker 1, duration: 30 s}]"}, 60},
 		"two groups": {[]string{
-			"consumers=[{group: g, topics: [t], members: 6, processing: {time: 1 ms}}, {group: h, topics: [t], members: 2, processing: {time: 100 ms}}]",
+			"consumers=[{group: g, topics: [t], members: 6, processing: {time: 1 ms}}, {group: h, topics: [t], " +
+				"members: 2, processing: {time: 100 ms}}]",
 		}, 20},
 	} {
 		for _, model := range []string{"batch", "flow"} {
@@ -125,7 +157,8 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 				// In one step of the time series, each of the 6 consumers may finish one more
 				// record than its mean rate allows.
 				if limit := c.capacity + 6/set.Grid.Step.Seconds(); slices.Max(rates) > limit {
-					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v", slices.Max(rates), c.capacity)
+					t.Errorf("the series peaks at %.1f records/s, and the consumers can process %v",
+						slices.Max(rates), c.capacity)
 				}
 				// The time series omits the last partial step of the run, so its sum may be short
 				// by one step's records.
@@ -161,16 +194,38 @@ func TestStreamsTaskAssignment(t *testing.T) {
 		// Distributing 12 tasks over 3 instances instead of 2 moves 8 of them, two at a time. Each
 		// of the four rounds takes a probing rebalance and another rebalance to hand over the
 		// tasks.
-		"two warm-ups at a time":     {nil, []expectedMetric{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
-		"all warm-ups at once":       {[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"}, []expectedMetric{{"rebalances", 1 + 2, 0}}},
-		"any lag is acceptable":      {[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"}, []expectedMetric{{"rebalance.pause", 4 * restore, 7}}},
-		"several threads":            {[]string{"consumers.view.concurrency=2"}, []expectedMetric{{"rebalance.pause", 3, 1}}},
-		"eager":                      {[]string{"consumers.view.protocol=eager"}, []expectedMetric{{"rebalances", 1 + 4, 0}, {"rebalance.pause", 2, 2}}},
-		"scale-in restores":          {[]string{scaleIn, members}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}}},
-		"scale-in with a standby":    {[]string{scaleIn, members, standby}, []expectedMetric{{"rebalance.pause", session, 7}}},
-		"a crash restores":           {[]string{three, members, crash}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}}},
-		"a crash with a standby":     {[]string{three, members, crash, standby}, []expectedMetric{{"rebalance.pause", session, 7}}},
-		"a static member loses disk": {[]string{three, members, "consumers.view.config={group.instance.id: a, session.timeout.ms: 600000}", crash}, []expectedMetric{{"rebalance.pause", 300 + 4*restore, 7}}},
+		"two warm-ups at a time": {nil, []expectedMetric{{"rebalances", 1 + 4*2, 0}, {"rebalance.pause", 3, 1}}},
+		"all warm-ups at once": {
+			[]string{"consumers.view.config={max.warmup.replicas: 8, probing.rebalance.interval.ms: 900000}"},
+			[]expectedMetric{{"rebalances", 1 + 2, 0}},
+		},
+		"any lag is acceptable": {
+			[]string{"consumers.view.config={acceptable.recovery.lag: 9223372036854775807}"},
+			[]expectedMetric{{"rebalance.pause", 4 * restore, 7}},
+		},
+		"several threads": {
+			[]string{"consumers.view.concurrency=2"}, []expectedMetric{{"rebalance.pause", 3, 1}},
+		},
+		"eager": {
+			[]string{"consumers.view.protocol=eager"},
+			[]expectedMetric{{"rebalances", 1 + 4, 0}, {"rebalance.pause", 2, 2}},
+		},
+		"scale-in restores": {
+			[]string{scaleIn, members}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}},
+		},
+		"scale-in with a standby": {
+			[]string{scaleIn, members, standby}, []expectedMetric{{"rebalance.pause", session, 7}},
+		},
+		"a crash restores": {
+			[]string{three, members, crash}, []expectedMetric{{"rebalance.pause", session + 2*restore, 7}},
+		},
+		"a crash with a standby": {
+			[]string{three, members, crash, standby}, []expectedMetric{{"rebalance.pause", session, 7}},
+		},
+		"a static member loses disk": {
+			[]string{three, members, "consumers.view.config={group.instance.id: a, session.timeout.ms: 600000}", crash},
+			[]expectedMetric{{"rebalance.pause", 300 + 4*restore, 7}},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -197,9 +252,13 @@ func TestCauseOfLagAfterConsumerRescaling(t *testing.T) {
 		"a handover": {"streams-scale-out", nil, "rebalance"},
 		// Two instances can process 4,000 records/s and three can process 6,000, so a load of 5,000
 		// records/s builds up lag until the third has warmed up.
-		"slow warm-ups": {"streams-scale-out", []string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"}, "processing"},
-		"a restore":     {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "restore"},
-		"too few pods":  {"listener-concurrency", []string{"consumers.g.autoscaler.maxReplicaCount=4"}, "processing"},
+		"slow warm-ups": {
+			"streams-scale-out",
+			[]string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"},
+			"processing",
+		},
+		"a restore":    {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "restore"},
+		"too few pods": {"listener-concurrency", []string{"consumers.g.autoscaler.maxReplicaCount=4"}, "processing"},
 		// With a higher threshold, the first scale-up may stop at 7 pods and cause as much lag as a scale-in.
 		"a scale-in": {"listener-concurrency", []string{"consumers.g.autoscaler.lagThreshold=4000"}, "processing"},
 	} {

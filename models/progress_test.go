@@ -32,13 +32,17 @@ func TestProgressMovesWithinOneRun(t *testing.T) {
 	const crash = "duration: 30 s\nfaults: [{at: 10 s, kind: broker_crash, target: broker 1, duration: 5 s}]"
 	for model, rest := range map[string]string{
 		"batch": crash, "flow": crash,
-		"years": "duration: 8760 h\nfaults: [{kind: broker_stop, each: broker, process: exponential, mtbf: 4000 h, duration: 10 s}]",
+		"years": "duration: 8760 h\nfaults: [{kind: broker_stop, each: broker, process: exponential, mtbf: 4000 h, " +
+			"duration: 10 s}]",
 	} {
 		t.Run(model, func(t *testing.T) {
 			t.Parallel()
 			var fractions []float64
-			ctx := progress.Observe(t.Context(), func(_ progress.Phase, done float64) { fractions = append(fractions, done) })
-			if _, err := models.Simulate(ctx, progressScenario(t, rest), models.Options{Plane: model, Workers: 1}); err != nil {
+			ctx := progress.Observe(t.Context(), func(_ progress.Phase, done float64) {
+				fractions = append(fractions, done)
+			})
+			if _, err := models.Simulate(ctx, progressScenario(t, rest),
+				models.Options{Plane: model, Workers: 1}); err != nil {
 				t.Fatal(err)
 			}
 			// The stages of a model give fewer than ten values. The others come from within the batch model's runs.
@@ -56,7 +60,8 @@ func TestProgressMovesWithinOneRun(t *testing.T) {
 // RerunCountsOnly runs in the caller's goroutine, so it returns only when the model itself stops.
 func TestCancellationStopsALaggingGroup(t *testing.T) {
 	t.Parallel()
-	spec := progressScenario(t, "duration: 24 h\nconsumers: [{group: slow, topics: [events], members: 1, processing: {time: 200 ms}}]")
+	spec := progressScenario(t,
+		"duration: 24 h\nconsumers: [{group: slow, topics: [events], members: 1, processing: {time: 200 ms}}]")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	const amongGroups = 0.36 // just after the stage of the groups has begun

@@ -29,7 +29,11 @@ producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count:
 		{"reassign.time", "faults=[{at: 60 s, kind: add_brokers, count: 2, throttle: 5 MB/s}]"},
 		{"reassign.time", "faults=[{at: 60 s, kind: remove_broker, target: broker 1, throttle: 4 MB/s}]"},
 		{"reassign.time", "faults=[{at: 60 s, kind: replace_broker, target: broker 1, throttle: 8 MB/s}]"},
-		{"reassign.time", "faults=[{at: 60 s, kind: reassign, to: [4, 5, 6], throttle: 15 MB/s}, {at: 50 s, kind: broker_crash, target: broker 4, duration: 1 min}]"},
+		{
+			"reassign.time",
+			"faults=[{at: 60 s, kind: reassign, to: [4, 5, 6], throttle: 15 MB/s}, {at: 50 s, kind: broker_crash, " +
+				"target: broker 4, duration: 1 min}]",
+		},
 		{"disk.full.after", "cluster.hardware={profile: m7g.xlarge, disk: 300 MB}"},
 	}[:effort.ByTestMode(1, 6, 6)] {
 		spec := mustParse(t, "moving", []byte(text), c.override)

@@ -26,7 +26,12 @@ var ErrNoIncident = errors.New("no broker fails in this run, so there is no inci
 // RecordEventLog reruns the replication of spec with the given zero-based number and returns its
 // event log. The result is the same as in Simulate. For the flow model, it records the first
 // incident that the replication drew.
-func RecordEventLog(ctx context.Context, spec *scenario.Spec, options Options, number int) (*eventlog.Log, result.Replication, error) {
+func RecordEventLog(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options Options,
+	number int,
+) (*eventlog.Log, result.Replication, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, result.Replication{}, err
@@ -54,7 +59,8 @@ func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, re
 		log.Spec = replay.SpecWithOriginalNames
 		for i := range log.Partitions { // Replace the scaled-down scenario's generic topic name with the original name.
 			if p := &log.Partitions[i]; !p.IsInternalTopic {
-				p.Name = replay.SpecWithOriginalNames.Topics[p.Topic].Name + strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
+				p.Name = replay.SpecWithOriginalNames.Topics[p.Topic].Name +
+					strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
 			}
 		}
 	}
@@ -72,7 +78,9 @@ func labelSample(log *eventlog.Log, x *impact.Incident) {
 	log.IsObjectStoreDown = x.IsObjectStoreDown
 	for _, f := range log.Faults {
 		standIn := &log.Spec.Faults[f.ScenarioFaultIndex]
-		if f.IsStart && standIn.Kind == scenario.BrokerCrash && (standIn.Duration == scenario.Forever || x.IsObjectStoreDown) && slices.Contains(x.FullDiskBrokers, standIn.Target.Node) {
+		if f.IsStart && standIn.Kind == scenario.BrokerCrash &&
+			(standIn.Duration == scenario.Forever || x.IsObjectStoreDown) &&
+			slices.Contains(x.FullDiskBrokers, standIn.Target.Node) {
 			log.DiskFullEvents = append(log.DiskFullEvents, eventlog.DiskFullEvent{At: f.At, Broker: f.Node})
 		}
 	}
@@ -139,7 +147,8 @@ func restoreNames(r *result.Replication, reduced, named *scenario.Spec) {
 	}
 	for i := range r.Waits {
 		w := &r.Waits[i]
-		w.Metric, w.Topic, w.Producer, w.Group = relabel(w.Metric), topics[w.Topic], producers[w.Producer], groups[w.Group]
+		w.Metric, w.Topic, w.Producer, w.Group = relabel(w.Metric), topics[w.Topic], producers[w.Producer],
+			groups[w.Group]
 		for k := range w.Users {
 			w.Users[k].Name = cmp.Or(producers[w.Users[k].Name], groups[w.Users[k].Name])
 		}
@@ -154,7 +163,12 @@ func restoreNames(r *result.Replication, reduced, named *scenario.Spec) {
 }
 
 // replayOfFirstIncident returns the replay of the first incident that a run of the flow model sampled.
-func replayOfFirstIncident(ctx context.Context, spec *scenario.Spec, options Options, number int) (*impact.Replay, error) {
+func replayOfFirstIncident(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options Options,
+	number int,
+) (*impact.Replay, error) {
 	sampler := newSampler(spec, options)
 	drawn, err := flow.New(spec).NewRunner(sampler).FirstIncident(ctx, number)
 	switch {

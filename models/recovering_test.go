@@ -39,11 +39,14 @@ objectives: [max(under_replicated.time) < 1 h]
 			all, _ := set.Metric("under_replicated.time")
 			warned := set.HasWarning(diag.ReplicasOutOfSync)
 			verdict := objectives.Evaluate(set, spec)[0]
-			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || (c.recovering && verdict.Verdict == result.Pass) {
-				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q", model, c.fault, all.Unfinished, set.Warnings, verdict.Words)
+			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering ||
+				(c.recovering && verdict.Verdict == result.Pass) {
+				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q",
+					model, c.fault, all.Unfinished, set.Warnings, verdict.Words)
 			}
 			if other, found := set.Metric("under_replicated.time{topic=b}"); !found || other.Unfinished.Runs > 0 {
-				t.Errorf("%s, %s: topic b has no replica on the broker, but its metric is missing or unfinished", model, c.fault)
+				t.Errorf("%s, %s: topic b has no replica on the broker, but its metric is missing or unfinished",
+					model, c.fault)
 			}
 		}
 	}
@@ -53,7 +56,8 @@ func TestUnfinishedBrokerReplacementCannotPassTimeObjectives(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	spec, set := runRegressionScenario(t, "unfinished-replacement", "replications=6", "objectives=[max(under_replicated.time) < 900 h, max(reassign.time) < 7 h]")
+	spec, set := runRegressionScenario(t, "unfinished-replacement", "replications=6",
+		"objectives=[max(under_replicated.time) < 900 h, max(reassign.time) < 7 h]")
 	if m, _ := set.Metric("under_replicated.time"); !(set.EstimateMax(m).Value < 263000) {
 		t.Errorf("under_replicated.time is %.0f s, want about 259,200 s", set.EstimateMax(m).Value)
 	}

@@ -60,11 +60,14 @@ func loadRegressionScenario(t *testing.T, name string, overrides []string) (spec
 	if err != nil {
 		t.Fatal(err)
 	}
-	spec, problems := parse.Scenario(name+".yaml", source, parse.Options{Overrides: parseOverrides(t, overrides), ReadFile: read})
+	spec, problems := parse.Scenario(name+".yaml", source, parse.Options{
+		Overrides: parseOverrides(t, overrides), ReadFile: read,
+	})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	for _, match := range regexp.MustCompile(`(?m)^# (model|long): ([\w ]+)$`).FindAllStringSubmatch(string(source), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^# (model|long): ([\w ]+)$`).FindAllStringSubmatch(string(source),
+		-1) {
 		if match[1] == "model" || effort.ByTestMode(0, 0, 1) > 0 {
 			planes = append(planes, strings.Fields(match[2])...)
 		}

@@ -46,7 +46,9 @@ func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, 
 		return nil, err
 	}
 	builder := result.NewBuilder(newHeader(spec, name, options, flowModel.TimeGrid()))
-	if err := builder.Add(result.Replication{Index: number, Observations: counts.MetricObservations(), Ways: counts.Ways()}); err != nil {
+	if err := builder.Add(result.Replication{
+		Index: number, Observations: counts.MetricObservations(), Ways: counts.Ways(),
+	}); err != nil {
 		return nil, err
 	}
 	set := builder.Build()

@@ -83,7 +83,8 @@ func rerunInModelOf(
 ) (*result.Set, error) {
 	options.Plane = original.Plane
 	if options.Plane != modelname.Batch && options.Plane != modelname.Flow {
-		return nil, fmt.Errorf("scenario %s: only a run of the batch or flow model can be repeated without its faults", spec.Name)
+		return nil, fmt.Errorf("scenario %s: only a run of the batch or flow model can be repeated without its faults",
+			spec.Name)
 	}
 	return Rerun(ctx, spec, options, number)
 }

@@ -189,7 +189,8 @@ func TestWorkDependsOnNeitherWorkersNorCache(t *testing.T) {
 		}
 		var meter work.Meter
 		meter.Add(f.original.Work)
-		changed := newRerunFixture(t, f.options, append(slices.Clip(setArgs), "producers.to-a.config.acks=1")...).original
+		changed := newRerunFixture(t, f.options,
+			append(slices.Clip(setArgs), "producers.to-a.config.acks=1")...).original
 		hasNewSamples := meter.Add(changed.Work) > changed.Work.Own()
 		if hasNewSamples != (f.options.Plane == "flow") {
 			t.Errorf("a changed scenario is charged for new samples: %v", hasNewSamples)

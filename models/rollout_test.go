@@ -73,11 +73,14 @@ func TestDetectionTimeIsErlang(t *testing.T) {
 				erlang := distuv.Gamma{Alpha: 5, Beta: 2}
 				checkMean(t, set, "rollout.detection_time", erlang.Mean(), erlang.StdDev())
 				distance := 0.0
-				for i, seconds := range slices.Sorted(slices.Values(statisticPerRun(t, set, "rollout.detection_time"))) {
+				for i, seconds := range slices.Sorted(
+					slices.Values(statisticPerRun(t, set, "rollout.detection_time")),
+				) {
 					distance = max(distance, erlang.CDF(seconds)-float64(i)/runs, float64(i+1)/runs-erlang.CDF(seconds))
 				}
 				if limit := 1.95 / math.Sqrt(runs); !(distance < limit) { // Kolmogorov-Smirnov test at the 0.1 % level.
-					t.Errorf("the distribution differs from Erlang(5, 2/s) by %.3f, want less than %.3f", distance, limit)
+					t.Errorf("the distribution differs from Erlang(5, 2/s) by %.3f, want less than %.3f",
+						distance, limit)
 				}
 				// Users get 2 bad results per second for 2.5 s + 2 s. The variance is the Poisson
 				// variance of 9 plus 2² times that of the detection time.
@@ -109,7 +112,8 @@ faults: [{at: 1 h, kind: service_wrong, target: new, share: 0.00001 %}]
 	// 40,000 pairs per second, of which one in ten million differs.
 	erlang := distuv.Gamma{Alpha: 25, Beta: 0.004}
 	checkMean(t, set, "rollout.detection_time", erlang.Mean(), erlang.StdDev())
-	checkMean(t, set, "requests.wrong", 25, math.Sqrt(25+25)) // Users' requests on the new path are as frequent as the pairs.
+	// Users' requests on the new path are as frequent as the pairs.
+	checkMean(t, set, "requests.wrong", 25, math.Sqrt(25+25))
 }
 
 // A slow new path is noticed only when its calls time out.
@@ -134,7 +138,8 @@ func TestStepsShadowCostAndAffectedUsers(t *testing.T) {
 		series, _ := set.SeriesByName("requests.wrong")
 		for at, want := range map[time.Duration]float64{0: 20, 10 * time.Second: 60} {
 			got := floats.Sum(series.Mean[1+at/set.Grid.Step:][:10*time.Second/set.Grid.Step]) * set.Grid.Step.Seconds()
-			if !(math.Abs(got-want) <= 4*math.Sqrt(want/30)+6*set.Grid.Step.Seconds()) { // Four standard errors, and one point at 6/s.
+			// Four standard errors, and one point at 6/s.
+			if !(math.Abs(got-want) <= 4*math.Sqrt(want/30)+6*set.Grid.Step.Seconds()) {
 				t.Errorf("the series has %.1f wrong results in the step at %v, want %g", got, at, want)
 			}
 		}
@@ -150,7 +155,8 @@ func TestStepsShadowCostAndAffectedUsers(t *testing.T) {
 			t.Errorf("%g alarms without a validator", alarms)
 		}
 	}, "faults", "[{at: 0 s, kind: service_wrong, target: new, share: 10 %}]",
-		"requests.devices.rollout", "{to: new, users: 100, steps: [{at: 0 s, share: 20 %}, {at: 10 s, share: 60 %}], shadow: 50 %}")
+		"requests.devices.rollout",
+		"{to: new, users: 100, steps: [{at: 0 s, share: 20 %}, {at: 10 s, share: 60 %}], shadow: 50 %}")
 }
 
 // meanOverRuns returns the mean of a metric. Unlike Set.MeanOrZero, it fails the test if there is none.

@@ -39,7 +39,8 @@ func hasBusyThreads(n *scrape.Node, scrapes int) bool {
 	const samples = 100
 	wasBusy := false
 	for k := 1; n.IsBroker && k < scrapes; k += 1 + scrapes/samples {
-		isBusy := n.UpSeries.At(k) == 1 && (n.RequestHandlerIdleFraction.At(k) < minIdleRatio || n.NetworkThreadIdleFraction.At(k) < minIdleRatio)
+		isBusy := n.UpSeries.At(k) == 1 &&
+			(n.RequestHandlerIdleFraction.At(k) < minIdleRatio || n.NetworkThreadIdleFraction.At(k) < minIdleRatio)
 		if isBusy && wasBusy {
 			return true
 		}

@@ -57,18 +57,37 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 	}{
 		{
 			"a slow instance at the peak", directCallScenario,
-			[]string{"faults=[{at: 30 min, kind: service_slow, target: instance 1 of store, factor: 5, duration: 1 min}]"},
-			[]metricTolerance{{"requests.failed", 0.1}, {"requests.total", 0.01}, {"service.busy{service=store}", 0.05}, {"requests.latency p50", 0.1}},
+			[]string{
+				"faults=[{at: 30 min, kind: service_slow, target: instance 1 of store, factor: 5, duration: 1 min}]",
+			},
+			[]metricTolerance{
+				{"requests.failed", 0.1},
+				{"requests.total", 0.01},
+				{"service.busy{service=store}", 0.05},
+				{"requests.latency p50", 0.1},
+			},
 		},
 		{
 			"retries keep the store down from the peak until the evening", directCallScenario,
-			[]string{"duration=3 h", "requests.devices.rate.period=3 h", "requests.devices.rate.peak=110/s", "requests.devices.retries=1", "requests.devices.backoff=1 s", "requests.devices.buffer=30"},
+			[]string{
+				"duration=3 h",
+				"requests.devices.rate.period=3 h",
+				"requests.devices.rate.peak=110/s",
+				"requests.devices.retries=1",
+				"requests.devices.backoff=1 s",
+				"requests.devices.buffer=30",
+			},
 			[]metricTolerance{{"requests.availability", 0.1}, {"requests.dropped", 0.15}, {"requests.failed", 0.15}},
 		},
 		{
 			"consumers wait for a store that is down", queuedCallScenario,
 			[]string{"faults=[{at: 9 min, kind: service_crash, target: store, duration: 2 min}]"},
-			[]metricTolerance{{"lag.time max", oldestRecordAgeTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordAgeTolerance}, {"rebalances", 0}},
+			[]metricTolerance{
+				{"lag.time max", oldestRecordAgeTolerance},
+				{"lag.records max", 0.1},
+				{"view.age max", oldestRecordAgeTolerance},
+				{"rebalances", 0},
+			},
 		},
 		{
 			"what fails is not published", queuedCallScenario,
@@ -77,19 +96,35 @@ func TestServicesAgreeBetweenModels(t *testing.T) {
 		},
 		{
 			"a service waits for a dead broker's acknowledgements", queuedCallScenario,
-			[]string{"services.api.answers=acknowledged", "faults=[{at: 10 min, kind: broker_crash, target: broker 1, duration: 1 min}]"},
+			[]string{
+				"services.api.answers=acknowledged",
+				"faults=[{at: 10 min, kind: broker_crash, target: broker 1, duration: 1 min}]",
+			},
 			[]metricTolerance{{"requests.failed", 0.2}, {"requests.latency p50", 0.2}},
 		},
-		{"a few calls take too long at the peak", directCallScenario, nil, []metricTolerance{{"requests.failed", 0.3}, {"requests.latency p99", 0.1}}},
 		{
-			"callers who never give up wait for what the peak has left", strings.NewReplacer(", timeout: 1 s", "", ", timeout: 300 ms", "").Replace(directCallScenario),
+			"a few calls take too long at the peak",
+			directCallScenario,
+			nil,
+			[]metricTolerance{{"requests.failed", 0.3}, {"requests.latency p99", 0.1}},
+		},
+		{
+			"callers who never give up wait for what the peak has left",
+			strings.NewReplacer(", timeout: 1 s", "", ", timeout: 300 ms", "").Replace(directCallScenario),
 			[]string{"duration=3 h", "requests.devices.rate.period=3 h", "requests.devices.rate.peak=120/s"},
 			[]metricTolerance{{"requests.answered", 0.01}, {"requests.latency max", 0.1}},
 		},
 		{
 			"and for one that is slow", queuedCallScenario,
-			[]string{"faults=[{at: 9 min, kind: service_slow, target: instance 1 of store, factor: 10, duration: 2 min}]"},
-			[]metricTolerance{{"lag.time max", oldestRecordAgeTolerance}, {"lag.records max", 0.1}, {"view.age max", oldestRecordAgeTolerance}, {"requests.availability", 0}},
+			[]string{
+				"faults=[{at: 9 min, kind: service_slow, target: instance 1 of store, factor: 10, duration: 2 min}]",
+			},
+			[]metricTolerance{
+				{"lag.time max", oldestRecordAgeTolerance},
+				{"lag.records max", 0.1},
+				{"view.age max", oldestRecordAgeTolerance},
+				{"requests.availability", 0},
+			},
 		},
 	} {
 		if i == effort.ByTestMode(0, 5, 8) {
@@ -139,7 +174,9 @@ func statisticPerRun(t *testing.T, set *result.Set, name string) []float64 {
 
 func TestYearlyModelRejectsServices(t *testing.T) {
 	t.Parallel()
-	spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{{Path: "duration", Value: "8760 h"}})
+	spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{
+		{Path: "duration", Value: "8760 h"},
+	})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

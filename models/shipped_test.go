@@ -81,14 +81,18 @@ func TestShippedScenarios(t *testing.T) {
 			if spec.Name != e.Name {
 				t.Errorf("scenario: %s in the file %s/%s.yaml", spec.Name, e.Folder, e.Name)
 			}
-			if e.Folder == "verify" { // Check the objectives as expectations, because these scenarios list their expected results there.
+			// Check the objectives as expectations, because these scenarios list their expected results there.
+			if e.Folder == "verify" {
 				spec.Expectations = spec.Objectives
 				spec.Objectives = nil
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
-			if e.Name == "follower-kill-acks-1" { // Drop the objective that TestDeadFollowerDelaysConsumersUntilItIsFenced checks instead.
-				spec.Expectations = slices.DeleteFunc(spec.Expectations, func(o scenario.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
+			// Drop the objective that TestDeadFollowerDelaysConsumersUntilItIsFenced checks instead.
+			if e.Name == "follower-kill-acks-1" {
+				spec.Expectations = slices.DeleteFunc(spec.Expectations, func(o scenario.Objective) bool {
+					return o.Expression == "max(delivery.latency) < 11 s"
+				})
 			}
 			if len(spec.Expectations) == 0 {
 				t.Error("it expects nothing of the model")
@@ -139,10 +143,12 @@ func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
 		}
 		late++
 		if result.DropNaN(rebalances.PerRunValues("value"))[run] == 0 {
-			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
+			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance",
+				run+1, longest)
 		}
 	}
-	if late > set.Replications/3 { // Allow a third of the runs to be late, because the dead broker is the coordinator that often.
+	// Allow a third of the runs to be late, because the dead broker is the coordinator that often.
+	if late > set.Replications/3 {
 		t.Errorf("delivery took more than 11 s in %d of %d runs", late, set.Replications)
 	}
 }
@@ -155,8 +161,10 @@ const flowScenarioForShortMode = "consumers-away"
 // skips it, such as the name of a similar, faster scenario. It returns "" for all other scenarios.
 func fasterSubstituteForSlowScenario(name string) string {
 	switch name {
-	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
-		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing",
+	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year",
+		"zones-lost-over-years",
+		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured",
+		"commit-before-processing",
 		"machines-fail-in-pairs":
 		return "none, and .ci/run holds it against its baseline"
 	case "healthy-2000", "healthy-10000", "leader-kill-acks-1-2000", "leader-kill-acks-1-10000":
@@ -183,13 +191,14 @@ func fasterSubstituteForSlowScenario(name string) string {
 	return ""
 }
 
-// mayEndBeforeBrokerRejoinsISR reports whether a scenario's load ends so soon after a broker returns that a run can end before
-// the broker is back in the ISR.
+// mayEndBeforeBrokerRejoinsISR reports whether a scenario's load ends so soon after a broker
+// returns that a run can end before the broker is back in the ISR.
 func mayEndBeforeBrokerRejoinsISR(spec *scenario.Spec) bool {
 	const rejoin = 20 * time.Second // time for a broker to start, register after its old session expires, and catch up
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
-		return f.Kind.AffectsServers() && (returnsLate || f.Process != nil) // Include every random fault, because it can occur at any time.
+		// Include every random fault, because it can occur at any time.
+		return f.Kind.AffectsServers() && (returnsLate || f.Process != nil)
 	})
 }
 
@@ -220,7 +229,13 @@ func expectedWarnings(name string) []diag.Kind {
 // run by default. If conclusive is set, it uses six runs, the fewest that give a confidence
 // interval. If a verdict is then still inconclusive, it repeats the scenario with its full number
 // of runs.
-func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *scenario.Spec, cache *impact.Cache, conclusive bool) *result.Set {
+func runAndCheckExpectations(
+	t *testing.T,
+	e scenarios.EmbeddedScenario,
+	spec *scenario.Spec,
+	cache *impact.Cache,
+	conclusive bool,
+) *result.Set {
 	t.Helper()
 	n := min(spec.Replications, effort.ByTestMode(1, 1, spec.Replications))
 	if conclusive {
@@ -229,7 +244,8 @@ func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *s
 	if model, err := models.ChooseModel(spec, "auto"); err == nil && model != "batch" {
 		n = spec.Replications // Use all runs, because flow and yearly runs share simulated incidents and are cheap.
 	}
-	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: cache})
+	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)),
+		models.Options{Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: cache})
 	if err != nil {
 		t.Fatalf("%s: %v", e.Name, err)
 	}
@@ -267,7 +283,8 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 		t.Errorf("%d replications do not settle its objectives", set.Replications)
 	}
 	// A number of nines and a recovery point objective both accept some loss.
-	acceptsLoss := set.Years != nil || slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Metric == "rpo.time" })
+	acceptsLoss := set.Years != nil ||
+		slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Metric == "rpo.time" })
 	if code != 0 || len(spec.Objectives) == 0 || acceptsLoss {
 		return
 	}
@@ -287,14 +304,17 @@ func checkAnalyticalBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	bounds := metricValuesPerRun(t, set, "loss.bound.acked")
 	generated := metricValuesPerRun(t, set, "records.generated")
 	for i := range lost {
-		if lost[i] > 0 && lost[i] >= bounds[i] && lost[i] < generated[i] { // A bound that equals the loss was raised to it.
-			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most", i+1, lost[i], bounds[i])
+		// A bound that equals the loss was raised to it.
+		if lost[i] > 0 && lost[i] >= bounds[i] && lost[i] < generated[i] {
+			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most",
+				i+1, lost[i], bounds[i])
 		}
 	}
 	for _, b := range guarantee.Bounds(spec) {
 		for i, v := range metricValuesPerRun(t, set, b.Metric) {
 			if b.IsExceededBy(v) {
-				t.Errorf("replication %d: %s is %.6g, and the scenario's bound is %.6g: %+v", i+1, b.Metric, v, b.Value, b.Terms)
+				t.Errorf("replication %d: %s is %.6g, and the scenario's bound is %.6g: %+v",
+					i+1, b.Metric, v, b.Value, b.Terms)
 			}
 		}
 	}

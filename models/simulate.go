@@ -81,7 +81,8 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 			return set, nil
 		}
 		total = wanted
-		if name == modelname.Flow { // Start over with more incident samples, because the new runs would otherwise reuse the old ones.
+		// Start over with more incident samples, because the new runs would otherwise reuse the old ones.
+		if name == modelname.Flow {
 			options.SamplesPerIncident = total
 			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err
@@ -122,7 +123,8 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 
 // runUntilCount runs further replications until total are done, and returns the result of all of them.
 func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set, error) {
-	err := runInParallel(progress.BeginPhase(ctx, simulationPhase), s.model, s.completedRunCount, total, s.options, s.builder.Add)
+	err := runInParallel(progress.BeginPhase(ctx, simulationPhase), s.model, s.completedRunCount, total, s.options,
+		s.builder.Add)
 	set := s.builder.BuildWith(parallel.For)
 	s.completedRunCount = set.Replications
 	set.Partial = set.Replications < total
@@ -174,7 +176,9 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		sampler := newSampler(repeats.declared, options)
 		flowModel := flow.New(spec)
 		return preparedModel{
-			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(), sharedWork: sharedWorkOfFlowRuns,
+			timeSeriesGrid: flowModel.TimeGrid(),
+			approximations: flowModel.Approximations(),
+			sharedWork:     sharedWorkOfFlowRuns,
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				runner := flowModel.NewRunner(sampler)
 				runner.RepeatedSamples = repeats.samples
@@ -204,14 +208,20 @@ type modelRunner interface {
 
 // withAlerts returns a function that runs a replication and, if Options.EvaluateAlerts is set,
 // evaluates its alerts.
-func withAlerts(r modelRunner, runControl faultFreeRunner, options *Options) func(context.Context, int) (result.Replication, error) {
+func withAlerts(
+	r modelRunner,
+	runControl faultFreeRunner,
+	options *Options,
+) func(context.Context, int) (result.Replication, error) {
 	if options.EvaluateAlerts == nil {
 		return r.Run
 	}
 	return func(ctx context.Context, number int) (result.Replication, error) {
 		out, scrapes, err := runAndAnnotateScrapes(ctx, r, number)
 		if err == nil {
-			scrapes.SimulateWithoutFaults = func(ctx context.Context) (*scrape.Run, error) { return runControl(ctx, number) }
+			scrapes.SimulateWithoutFaults = func(ctx context.Context) (*scrape.Run, error) {
+				return runControl(ctx, number)
+			}
 			out.Alerts, err = options.EvaluateAlerts(ctx, scrapes)
 		}
 		return out, err
@@ -221,7 +231,10 @@ func withAlerts(r modelRunner, runControl faultFreeRunner, options *Options) fun
 // newSampler returns the incident sampler that all flow-model runs of spec share.
 func newSampler(spec *scenario.Spec, options Options) *impact.Sampler {
 	return impact.NewSampler(spec, impact.Options{
-		Workers: options.Workers, SamplesPerIncident: options.SamplesPerIncident, Progress: options.SamplingProgress, Cache: options.Cache,
+		Workers:            options.Workers,
+		SamplesPerIncident: options.SamplesPerIncident,
+		Progress:           options.SamplingProgress,
+		Cache:              options.Cache,
 	})
 }
 
@@ -239,13 +252,21 @@ const maxPendingRunsPerWorker = 2
 // order. A finished run waits for its predecessors, and only a few per worker are held in memory.
 // The first error in run order stops the simulation. When ctx ends, runInParallel returns at once,
 // and the workers stop when they next check ctx.
-func runInParallel(ctx context.Context, model preparedModel, first, total int, options Options, add func(result.Replication) error) error {
+func runInParallel(
+	ctx context.Context,
+	model preparedModel,
+	first, total int,
+	options Options,
+	add func(result.Replication) error,
+) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	workers := max(1, min(options.Workers, total-first))
 	numbers := make(chan int)
-	pendingRunTokens := make(chan struct{}, maxPendingRunsPerWorker*workers) // This semaphore holds one token for each run that has started but has not been collected.
-	outcomes := make(chan runOutcome, cap(pendingRunTokens))                 // The buffer holds all pending runs, so that workers never block.
+	// This semaphore holds one token for each run that has started but has not been collected.
+	pendingRunTokens := make(chan struct{}, maxPendingRunsPerWorker*workers)
+	// The buffer holds all pending runs, so that workers never block.
+	outcomes := make(chan runOutcome, cap(pendingRunTokens))
 	go func() {
 		defer close(numbers)
 		for i := first; i < total; i++ {
@@ -276,7 +297,14 @@ func runInParallel(ctx context.Context, model preparedModel, first, total int, o
 			}
 		}()
 	}
-	c := orderedRunCollector{addResult: add, pendingRunTokens: pendingRunTokens, totalRunCount: total, progress: options.Progress, outOfOrderOutcomes: map[int]runOutcome{}, nextRunIndex: first}
+	c := orderedRunCollector{
+		addResult:          add,
+		pendingRunTokens:   pendingRunTokens,
+		totalRunCount:      total,
+		progress:           options.Progress,
+		outOfOrderOutcomes: map[int]runOutcome{},
+		nextRunIndex:       first,
+	}
 	for c.nextRunIndex < total {
 		select {
 		case o := <-outcomes:

@@ -18,11 +18,13 @@ func TestCancellationReturnsFinishedReplications(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	set, err := models.Simulate(ctx, loadEmbeddedScenario(t, "healthy-500", "replications=100"), models.Options{Workers: 2, Progress: func(done, _ int) {
-		if done == 3 {
-			cancel()
-		}
-	}})
+	set, err := models.Simulate(ctx, loadEmbeddedScenario(t, "healthy-500", "replications=100"), models.Options{
+		Workers: 2, Progress: func(done, _ int) {
+			if done == 3 {
+				cancel()
+			}
+		},
+	})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("the run ends with %v", err)
 	}

@@ -22,7 +22,8 @@ func TestDestroyedClusterLosesWhatWasNotMirrored(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, set := runRegressionScenario(t, "destroyed-primary-loses-the-mirror-lag", append(c.overrides, "duration=20 min", "expect=[]")...)
+			_, set := runRegressionScenario(t, "destroyed-primary-loses-the-mirror-lag",
+				append(c.overrides, "duration=20 min", "expect=[]")...)
 			if lost := set.MaxOrZero("records.lost.acked"); !(lost >= c.lost-500 && lost <= c.lost+700) {
 				t.Errorf("%g acknowledged records are lost, want about %g", lost, c.lost)
 			}

@@ -41,7 +41,8 @@ consumers:
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("timeouts.yaml", fmt.Appendf(nil, source, x.job, x.relay, x.isolation), nil)
+			spec, problems := scenarios.Parse("timeouts.yaml", fmt.Appendf(nil, source, x.job, x.relay, x.isolation),
+				nil)
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}

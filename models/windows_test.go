@@ -25,10 +25,18 @@ consumers:
 faults: [{at: 70 s, kind: consumer_crash, target: member 1 of history}]
 `
 	for grace, spoiledShare := range map[string]float64{"0 s": 1, "2 s": 0} {
-		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 4, scenario.Override{Path: "consumers.history.windows.grace", Value: grace})
+		batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 4, scenario.Override{
+			Path: "consumers.history.windows.grace", Value: grace,
+		})
 		for model, values := range map[string][2][]float64{
-			"batch": {statisticPerRun(t, batchSet, "records.duplicated.consumed"), statisticPerRun(t, batchSet, "windows.wrong")},
-			"flow":  {statisticPerRun(t, flowSet, "records.duplicated.consumed"), statisticPerRun(t, flowSet, "windows.wrong")},
+			"batch": {
+				statisticPerRun(t, batchSet, "records.duplicated.consumed"),
+				statisticPerRun(t, batchSet, "windows.wrong"),
+			},
+			"flow": {
+				statisticPerRun(t, flowSet, "records.duplicated.consumed"),
+				statisticPerRun(t, flowSet, "windows.wrong"),
+			},
 		} {
 			closed := 0.0
 			for run, replayed := range values[0] {
@@ -37,7 +45,8 @@ faults: [{at: 70 s, kind: consumer_crash, target: member 1 of history}]
 				closed += want
 				// The 500 records of the open window are a Poisson count. Allow four standard deviations.
 				if !(math.Abs(got-spoiledShare*want) <= spoiledShare*4*math.Sqrt(500)) {
-					t.Errorf("%s model, grace %s: %g wrong results after %g replayed records, want %g", model, grace, got, replayed, spoiledShare*want)
+					t.Errorf("%s model, grace %s: %g wrong results after %g replayed records, want %g",
+						model, grace, got, replayed, spoiledShare*want)
 				}
 			}
 			if closed == 0 {

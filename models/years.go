@@ -44,20 +44,27 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		f := &spec.Faults[i]
 		switch {
 		case f.Process == nil:
-			return fmt.Errorf("%s:%d: the yearly model supports only random faults, but this fault has a fixed time; remove it, or give it a frequency, as in process: exponential, mtbf: 4000 h", spec.Source, f.Line)
-		case f.Process.Duration.Mean == scenario.Forever && f.Process.Each == "cluster" && f.Kind == scenario.MachineLoss:
+			return fmt.Errorf("%s:%d: the yearly model supports only random faults, "+
+				"but this fault has a fixed time; remove it, or give it a frequency, as in process: exponential, "+
+				"mtbf: 4000 h", spec.Source, f.Line)
+		case f.Process.Duration.Mean == scenario.Forever && f.Process.Each == "cluster" &&
+			f.Kind == scenario.MachineLoss:
 			return fmt.Errorf("%s:%d: the yearly model needs every fault to end, but this fault has no duration; "+
-				"for the loss of a region with its data, write kind: disk_loss and the time to rebuild it, as in duration: 1 d", spec.Source, f.Line)
+				"for the loss of a region with its data, write kind: disk_loss and the time to rebuild it, "+
+				"as in duration: 1 d", spec.Source, f.Line)
 		case f.Process.Duration.Mean == scenario.Forever:
-			return fmt.Errorf("%s:%d: the yearly model needs every fault to end, but this fault has no duration; add one, as in duration: 1 h", spec.Source, f.Line)
+			return fmt.Errorf("%s:%d: the yearly model needs every fault to end, but this fault has no duration; "+
+				"add one, as in duration: 1 h", spec.Source, f.Line)
 		}
 	}
 	if spec.HasReplicaMoves() {
 		return fmt.Errorf("%s: %s", spec.Source, parse.YearlyModelRejection("an operator's replace_after"))
 	}
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // Reject a group that can never start, because the impact of incidents on it cannot be measured.
-			return fmt.Errorf("%s: group %s can never start, because the offsets topic cannot be created; set offsets.topic.replication.factor: %d in the cluster's config, or remove the group",
+		// Reject a group that can never start, because the impact of incidents on it cannot be measured.
+		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() {
+			return fmt.Errorf("%s: group %s can never start, because the offsets topic cannot be created; "+
+				"set offsets.topic.replication.factor: %d in the cluster's config, or remove the group",
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
@@ -68,7 +75,10 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		return err
 	}
 	if years.FaultFreeDiskUsage(context.Background(), spec) >= 1 {
-		return fmt.Errorf("%s: %s", spec.Source, parse.YearlyModelRejection("disks that fill up without any failure (raise hardware.disk or lower the retention)"))
+		return fmt.Errorf("%s: %s",
+			spec.Source, parse.YearlyModelRejection(
+				"disks that fill up without any failure (raise hardware.disk or lower the retention)",
+			))
 	}
 	return nil
 }
@@ -78,7 +88,8 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 func simulateYearlyModel(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
 	for sampleCount := max(defaultSamplesPerIncidentClass, options.SamplesPerIncident); ; sampleCount *= 2 {
 		set, err := simulateYearlyModelWithSamples(ctx, spec, options, sampleCount)
-		if err != nil || options.DesiredRunCount == nil || options.DesiredRunCount(set) <= set.Replications || sampleCount >= maxSamplesPerIncidentClass {
+		if err != nil || options.DesiredRunCount == nil || options.DesiredRunCount(set) <= set.Replications ||
+			sampleCount >= maxSamplesPerIncidentClass {
 			return set, err
 		}
 	}
@@ -86,7 +97,12 @@ func simulateYearlyModel(ctx context.Context, spec *scenario.Spec, options Optio
 
 // simulateYearlyModelWithSamples runs the yearly model with sampleCount simulations per kind of
 // incident, and draws each run's result from those simulations.
-func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int) (*result.Set, error) {
+func simulateYearlyModelWithSamples(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options Options,
+	sampleCount int,
+) (*result.Set, error) {
 	const shareOfStudy = 0.9 // The sensitivity analysis reuses most of its incidents.
 	ctx = progress.BeginPhase(ctx, simulationPhase)
 	study, err := newYearlyStudy(progress.Part(ctx, shareOfStudy), spec, options, sampleCount, nil)
@@ -136,7 +152,13 @@ func unreportedYearlyMetricWarnings(spec *scenario.Spec) (warnings []diag.Warnin
 	return warnings
 }
 
-func newYearlyStudy(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int, base *years.Study) (*years.Study, error) {
+func newYearlyStudy(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options Options,
+	sampleCount int,
+	base *years.Study,
+) (*years.Study, error) {
 	samplesPerFault := sampleCount
 	isCoarse := years.StallsLoseNoRecords(spec)
 	if isCoarse {
@@ -144,24 +166,48 @@ func newYearlyStudy(ctx context.Context, spec *scenario.Spec, options Options, s
 	}
 	samplerWith := func(sampleCount int) *impact.Sampler {
 		return impact.NewSampler(spec, impact.Options{
-			Workers: options.Workers, SamplesPerIncident: sampleCount, Progress: options.SamplingProgress, Cache: options.Cache, ExtrapolateHighRates: true,
-			CoarseStalls: isCoarse,
+			Workers:              options.Workers,
+			SamplesPerIncident:   sampleCount,
+			Progress:             options.SamplingProgress,
+			Cache:                options.Cache,
+			ExtrapolateHighRates: true,
+			CoarseStalls:         isCoarse,
 		})
 	}
-	return years.New(ctx, spec, years.Options{Sampler: samplerWith(samplesPerFault), MultiFaultSampler: samplerWith(multiFaultSampleCount), HighPrecisionSampler: samplerWith(years.HighPrecisionSampleFactor * sampleCount), SamplesPerIncidentClass: sampleCount, ParallelFor: parallel.For, BaseStudy: base, Progress: options.SamplingProgress})
+	return years.New(ctx, spec, years.Options{
+		Sampler:                 samplerWith(samplesPerFault),
+		MultiFaultSampler:       samplerWith(multiFaultSampleCount),
+		HighPrecisionSampler:    samplerWith(years.HighPrecisionSampleFactor * sampleCount),
+		SamplesPerIncidentClass: sampleCount,
+		ParallelFor:             parallel.For,
+		BaseStudy:               base,
+		Progress:                options.SamplingProgress,
+	})
 }
 
 // addSensitivityAnalysis adds the durability at other failure rates, and without human error, to y.
-func addSensitivityAnalysis(ctx context.Context, y *result.YearlyResult, study *years.Study, spec *scenario.Spec, options Options, sampleCount int) error {
+func addSensitivityAnalysis(
+	ctx context.Context,
+	y *result.YearlyResult,
+	study *years.Study,
+	spec *scenario.Spec,
+	options Options,
+	sampleCount int,
+) error {
 	if spec.HasFailurePreset() {
 		for _, x := range []struct {
 			name  string
 			rates scenario.FailureRateLevel
-		}{{"low failure rates", scenario.LowFailureRates}, {"likely failure rates", scenario.LikelyFailureRates}, {"high failure rates", scenario.HighFailureRates}} {
+		}{
+			{"low failure rates", scenario.LowFailureRates},
+			{"likely failure rates", scenario.LikelyFailureRates},
+			{"high failure rates", scenario.HighFailureRates},
+		} {
 			other := study
 			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
-				if other, err = newYearlyStudy(progress.NextPart(ctx), variant, options, sampleCount, study); err != nil {
+				if other, err = newYearlyStudy(progress.NextPart(ctx), variant, options, sampleCount,
+					study); err != nil {
 					return err
 				}
 			}

@@ -16,8 +16,10 @@ func registerYearlyTestFlag(name, usage string) *int { return flag.Int("years."+
 
 //nolint:gochecknoglobals // flags must be registered before the tests run
 var (
-	batchRunCountFlag       = registerYearlyTestFlag("runs", "runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
-	yearlyEstimateCountFlag = registerYearlyTestFlag("estimates", "years that TestYearlyIntervalCoverage estimates; 0: it is skipped")
+	batchRunCountFlag = registerYearlyTestFlag("runs",
+		"runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")
+	yearlyEstimateCountFlag = registerYearlyTestFlag("estimates",
+		"years that TestYearlyIntervalCoverage estimates; 0: it is skipped")
 )
 
 // TestYearlyModelMatchesBatchModel compares the yearly model with a batch simulation of a cluster
@@ -27,8 +29,16 @@ func TestYearlyModelMatchesBatchModel(t *testing.T) {
 	if *batchRunCountFlag == 0 {
 		t.Skip("asked for with -years.runs")
 	}
-	batchSet, yearlySet := runBatchAndGivenModel(t, "testdata/overlap/broker-dies-every-half-hour.yaml", *batchRunCountFlag, nil, "years")
-	for _, name := range []string{"records.lost.acked", "records.truncated", "leaderless.time", "under_replicated.time", "elections.clean", "elections.unclean"} {
+	batchSet, yearlySet := runBatchAndGivenModel(t, "testdata/overlap/broker-dies-every-half-hour.yaml",
+		*batchRunCountFlag, nil, "years")
+	for _, name := range []string{
+		"records.lost.acked",
+		"records.truncated",
+		"leaderless.time",
+		"under_replicated.time",
+		"elections.clean",
+		"elections.unclean",
+	} {
 		values := valuesPerRun(batchSet, name)
 		mean, deviation := stat.MeanStdDev(values, nil)
 		m, _ := yearlySet.Metric(name)

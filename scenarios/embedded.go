@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 //go:embed seeds services verify capacity autoscaling operations tenants regions durability
@@ -40,7 +40,9 @@ func (e *EmbeddedScenario) Description() string {
 
 // embeddedFolders returns the folders of embedded scenarios in listing order.
 func embeddedFolders() []string {
-	return []string{"seeds", "services", "verify", "capacity", "autoscaling", "operations", "tenants", "regions", "durability"}
+	return []string{
+		"seeds", "services", "verify", "capacity", "autoscaling", "operations", "tenants", "regions", "durability",
+	}
 }
 
 // Embedded returns all embedded scenarios, sorted by folder and then by name.
@@ -61,7 +63,9 @@ func Embedded() []EmbeddedScenario {
 			if err != nil {
 				panic("scenarios: an embedded file cannot be read: " + err.Error())
 			}
-			inFolder = append(inFolder, EmbeddedScenario{Name: name, Folder: folder, Question: questionAnsweredBy(folder, source), Source: source})
+			inFolder = append(inFolder, EmbeddedScenario{
+				Name: name, Folder: folder, Question: questionAnsweredBy(folder, source), Source: source,
+			})
 		}
 		// ReadDir sorts by file name including ".yaml", which puts "a-b" before "a". Sort by
 		// scenario name instead.
@@ -90,7 +94,8 @@ func Suites() map[string][]string {
 		}
 		suites["all"] = append(suites["all"], e.Name)
 		prefix, _, _ := strings.Cut(e.Name, "-")
-		if slices.Contains([]string{"clients", "cloud", "java", "kafka3", "librdkafka", "regions", "share", "streams"}, prefix) {
+		if slices.Contains([]string{"clients", "cloud", "java", "kafka3", "librdkafka", "regions", "share", "streams"},
+			prefix) {
 			suites[prefix] = append(suites[prefix], e.Name)
 		}
 	}

@@ -19,7 +19,8 @@ func TestEveryScenarioIsListedUnderAKnownQuestion(t *testing.T) {
 	unanswered := Questions()
 	for _, e := range Embedded() {
 		if !slices.Contains(Questions(), e.Question) {
-			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q", e.Folder, e.Name, questionCommentPrefix, Questions())
+			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q",
+				e.Folder, e.Name, questionCommentPrefix, Questions())
 		}
 		unanswered = slices.DeleteFunc(unanswered, func(q string) bool { return q == e.Question })
 	}
@@ -40,7 +41,9 @@ func TestEveryScenarioIsListedUnderAKnownQuestion(t *testing.T) {
 
 // Parsing only the description key must give the same text as parsing the whole scenario.
 func TestDescriptionMatchesFullParse(t *testing.T) {
-	folded := EmbeddedScenario{Source: []byte("scenario: a\ndescription: >-\n  One line,\n\n  and another.\nduration: 1 s\n")}
+	folded := EmbeddedScenario{
+		Source: []byte("scenario: a\ndescription: >-\n  One line,\n\n  and another.\nduration: 1 s\n"),
+	}
 	for _, e := range append(Embedded(), folded) {
 		root, _ := yamltree.Read(e.Source, false)
 		if got, want := e.Description(), root.Get("description").Text; got != want {
@@ -112,12 +115,17 @@ func TestPairedScenariosDifferOnlyInIntendedKeys(t *testing.T) {
 	}{
 		{"netflix-incident", "netflix-incident-cured", []string{"partitioner:", "config: {acks:"}},
 		{"hot-partition-keyed", "hot-partition-spread", []string{"keys:"}},
-		{"leader-pause-15s", "leader-pause-5s", []string{"duration:", "replications:", "- {at: 20 s, kind: broker_pause"}},
+		{
+			"leader-pause-15s",
+			"leader-pause-5s",
+			[]string{"duration:", "replications:", "- {at: 20 s, kind: broker_pause"},
+		},
 	} {
 		mayDiffer := func(line string) bool {
-			return slices.ContainsFunc(append(pair.allowedPrefixes, "scenario:", "description:"), func(prefix string) bool {
-				return strings.HasPrefix(line, prefix)
-			})
+			return slices.ContainsFunc(append(pair.allowedPrefixes, "scenario:", "description:"),
+				func(prefix string) bool {
+					return strings.HasPrefix(line, prefix)
+				})
 		}
 		if a, b := normalizedSource(t, pair.a, mayDiffer), normalizedSource(t, pair.b, mayDiffer); a != b {
 			t.Errorf("%s and %s differ in more than they may:\n%s\nagainst\n%s", pair.a, pair.b, a, b)

@@ -113,14 +113,16 @@ func testbedProblems(s *Spec, client scenario.Client, short bool) (problems []st
 	reportIf(s.Duration > 70*time.Second || s.Drain > time.Minute, "it takes %v and %v", s.Duration, s.Drain)
 	reportIf(short && (s.Duration > 35*time.Second || c.Controllers > 1), "too much for the short suite")
 	reportIf(s.Warmup < 4*time.Second, "a warm-up of %v", s.Warmup)
-	reportIf((!s.UsesClient(client) && len(s.Producers) > 0) || (hasJava && s.UsesClient(scenario.FranzGo)), "its clients are not all of the library that it is for")
+	reportIf((!s.UsesClient(client) && len(s.Producers) > 0) || (hasJava && s.UsesClient(scenario.FranzGo)),
+		"its clients are not all of the library that it is for")
 	for i := range s.Topics {
 		reportIf(s.Topics[i].Assignment == nil, "nobody says where %s is", s.Topics[i].Name)
 	}
 	for i := range s.Producers {
 		p := &s.Producers[i]
 		reportIf(p.Config.CompressionRatio < 1, "producer %s compresses", p.Name)
-		reportIf(p.Config.MetadataMinAge > time.Second, "producer %s looks for leaders every %v", p.Name, p.Config.MetadataMinAge)
+		reportIf(p.Config.MetadataMinAge > time.Second, "producer %s looks for leaders every %v",
+			p.Name, p.Config.MetadataMinAge)
 		reportIf(p.Rate.Peak > 10000, "producer %s sends %v", p.Name, p.Rate.Peak)
 	}
 	for i := range s.Groups {

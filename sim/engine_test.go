@@ -57,7 +57,9 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 			switch p := r.Float64(); {
 			case p < pushProbability:
 				d := tick * time.Duration(r.IntN(spread))
-				x := Event{At: ref.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64())}
+				x := Event{
+					At: ref.now.Add(d), Kind: Kind(r.Uint32()), Entity: Entity(r.Uint32()), Arg: int64(r.Uint64()),
+				}
 				e.Schedule(e.Now().Add(d), x.Kind, x.Entity, x.Arg)
 				ref.schedule(x)
 			default:
@@ -68,7 +70,8 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 				}
 			}
 			if e.Len() != len(ref.pending) || e.Now() != ref.now {
-				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v", seed, step, e.Len(), e.Now(), len(ref.pending), ref.now)
+				t.Fatalf("seed %d, step %d: %d pending at %v; the twin has %d at %v",
+					seed, step, e.Len(), e.Now(), len(ref.pending), ref.now)
 			}
 			if step%100 == 0 && !slices.Equal(sortedByArg(e.PendingEvents), sortedByArg(slices.Values(ref.pending))) {
 				t.Fatalf("seed %d, step %d: other events are pending than the twin has", seed, step)
@@ -120,7 +123,8 @@ func TestEqualTimesFireInOrderOfScheduling(t *testing.T) {
 func fireAndReschedule(e *Engine, n int) {
 	for range n {
 		x, _ := e.Next()
-		e.Schedule(e.Now().Add(time.Duration(uint64(x.Arg)>>50)), x.Kind+1, x.Entity, x.Arg*6364136223846793005+1442695040888963407)
+		e.Schedule(e.Now().Add(time.Duration(uint64(x.Arg)>>50)), x.Kind+1, x.Entity,
+			x.Arg*6364136223846793005+1442695040888963407)
 	}
 }
 
@@ -138,7 +142,8 @@ func TestResetRestoresInitialState(t *testing.T) {
 	first := e.Fingerprint()
 	e.Reset()
 	if e.Len() != 0 || e.Now() != 0 || e.FiredCount() != 0 || e.Fingerprint() != 0 {
-		t.Fatalf("after Reset: %d pending at %v, %d fired, fingerprint %x", e.Len(), e.Now(), e.FiredCount(), e.Fingerprint())
+		t.Fatalf("after Reset: %d pending at %v, %d fired, fingerprint %x",
+			e.Len(), e.Now(), e.FiredCount(), e.Fingerprint())
 	}
 	for i := range 100 {
 		e.Schedule(Time(i%7), 1, Entity(i), int64(i)*0x9E3779B9)
@@ -228,12 +233,13 @@ func TestEngineDoesNotAllocatePerEvent(t *testing.T) {
 	if n := testing.AllocsPerRun(10, func() { fireAndReschedule(&e, 10_000) }); n != 0 {
 		t.Errorf("10,000 events cost %g allocations", n)
 	}
-	if n := testing.AllocsPerRun(10, func() {
+	n := testing.AllocsPerRun(10, func() {
 		e.Reset()
 		for i := range 1000 {
 			e.Schedule(Time(i), 1, 0, 0)
 		}
-	}); n != 0 {
+	})
+	if n != 0 {
 		t.Errorf("a run after Reset costs %g allocations", n)
 	}
 }

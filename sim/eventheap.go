@@ -25,7 +25,8 @@ const heapRootIndex = 3
 // An eventKey orders events by time, and by scheduling order for equal times. sequenceAndPayloadIndex holds
 // the sequence number in its high bits and the index of the event's payload in its low bits.
 type eventKey struct {
-	at                      uint64 // time at which the event fires; unsigned, because simulated times are never negative
+	// time at which the event fires; unsigned, because simulated times are never negative
+	at                      uint64
 	sequenceAndPayloadIndex uint64
 }
 

@@ -121,7 +121,8 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 		t.Errorf("standard error = %.4f service times, theory %.4f", standardError, want)
 	}
 	meanCustomers := m.customerCountIntegral / float64(e.Now()-from)
-	if !(math.Abs(meanCustomers-9) <= 4*0.9*standardError*1.2) { // The tolerance follows from Little's law, L = λW, with a factor of 1.2 for noise in the arrival rate λ.
+	// The tolerance follows from Little's law, L = λW, with a factor of 1.2 for noise in the arrival rate λ.
+	if !(math.Abs(meanCustomers-9) <= 4*0.9*standardError*1.2) {
 		t.Errorf("mean number in the system = %.3f, closed form 9", meanCustomers)
 	}
 }

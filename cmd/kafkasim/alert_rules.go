@@ -16,7 +16,8 @@ import (
 
 // addAlertsFlag registers the repeatable --alerts flag on cmd.
 func (s *session) addAlertsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&s.alertRuleFiles, "alerts", nil, "evaluate the Prometheus alert rules in `FILE` (a rule file or a PrometheusRule) in each run; repeatable")
+	cmd.Flags().StringArrayVar(&s.alertRuleFiles, "alerts", nil,
+		"evaluate the Prometheus alert rules in `FILE` (a rule file or a PrometheusRule) in each run; repeatable")
 }
 
 // withAlertRules returns t with the --alerts rule files added, as if the scenario listed them. The
@@ -31,13 +32,17 @@ func (s *session) withAlertRules(t scenarioText) scenarioText {
 			name = filepath.ToSlash(relative)
 		}
 		names = append(names, name)
-		t.alertOverrides = append(t.alertOverrides, scenario.Override{Path: scenario.AppendAlertsOverridePath, Value: name})
+		t.alertOverrides = append(t.alertOverrides, scenario.Override{
+			Path: scenario.AppendAlertsOverridePath, Value: name,
+		})
 	}
 	read := s.relativeFileReader(t.name)
 	if t.readFile == nil && len(names) > 0 { // Let a scenario from stdin read the --alerts files, but no other files.
 		t.readFile = func(name string) ([]byte, error) {
 			if !slices.Contains(names, name) {
-				return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("a scenario read from stdin cannot refer to other files")}
+				return nil, &fs.PathError{
+					Op: "open", Path: name, Err: errors.New("a scenario read from stdin cannot refer to other files"),
+				}
 			}
 			return read(name)
 		}

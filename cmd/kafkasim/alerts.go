@@ -45,7 +45,8 @@ func (s *session) alertsCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "test the rules in `FILE` (a rule file or a PrometheusRule); repeatable")
+	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil,
+		"test the rules in `FILE` (a rule file or a PrometheusRule); repeatable")
 	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "test the rules listed under the scenario's alerts key")
 	flags.StringVar(&o.detectWithin, "within", "5min", "maximum `TIME` to detect a failure")
 	flags.IntVar(&o.HealthyDayCount, "days", 0, "simulate `N` healthy days (default 30, or fewer for a large cluster)")
@@ -59,7 +60,8 @@ func (s *session) alertsCommand() *cobra.Command {
 // validate parses --within and returns a usage error if the flags are invalid for spec.
 func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	o.DetectionDeadline, err = quantity.ParseDuration(o.detectWithin)
-	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil { // Also accept Prometheus-style durations such as 5m.
+	// Also accept Prometheus-style durations such as 5m.
+	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil {
 		o.DetectionDeadline = parsed
 		err = nil
 	}
@@ -67,7 +69,8 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	case err != nil:
 		return usageError(fmt.Errorf("--within %s %w", o.detectWithin, err))
 	case o.DetectionDeadline < step || o.DetectionDeadline > 6*time.Hour:
-		return usageError(fmt.Errorf("--within %s is out of range; use a time from %v (the scrape interval) to 6h", o.detectWithin, step))
+		return usageError(fmt.Errorf("--within %s is out of range; use a time from %v (the scrape interval) to 6h",
+			o.detectWithin, step))
 	case o.HealthyDayCount < 0 || o.HealthyDayCount > 3660:
 		return usageError(fmt.Errorf("--days %d is out of range; use 1 to 3660", o.HealthyDayCount))
 	case o.RunsPerFailure < 1 || o.RunsPerFailure > 1000:
@@ -77,7 +80,8 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	case o.jsonPath == "-" && !o.shouldEvaluateRules:
 		return usageError(errors.New("--json - is not possible because the rules go to stdout; use --json FILE"))
 	case len(spec.Topics) == 0 || len(spec.Producers) == 0:
-		return usageError(fmt.Errorf("scenario %s has no traffic to alert on; add a producer that writes to a topic", spec.Name))
+		return usageError(fmt.Errorf("scenario %s has no traffic to alert on; add a producer that writes to a topic",
+			spec.Name))
 	}
 	return nil
 }
@@ -133,7 +137,10 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 // generateOrEvaluateRules generates alert rules for spec, or evaluates the scenario's own rules if
 // o.shouldEvaluateRules is set. It returns the generated rule file, if any, and a report on how
 // well the rules detect failures.
-func (o *alertsOptions) generateOrEvaluateRules(ctx context.Context, spec *scenario.Spec) (text string, q *quality.Quality, err error) {
+func (o *alertsOptions) generateOrEvaluateRules(
+	ctx context.Context,
+	spec *scenario.Spec,
+) (text string, q *quality.Quality, err error) {
 	d, err := drill.New(ctx, spec, o.Options)
 	if err != nil {
 		return "", nil, err
@@ -141,7 +148,8 @@ func (o *alertsOptions) generateOrEvaluateRules(ctx context.Context, spec *scena
 	if !o.shouldEvaluateRules {
 		return d.GenerateRules(ctx)
 	}
-	rules, _ := alerts.Read(spec.Alerts) // Ignore problems in the rules, because they were reported when the scenario was parsed.
+	// Ignore problems in the rules, because they were reported when the scenario was parsed.
+	rules, _ := alerts.Read(spec.Alerts)
 	q, err = d.EvaluateRules(ctx, rules)
 	return "", q, err
 }

@@ -37,17 +37,26 @@ func (s *session) auditCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "audit PATH...",
 		Short: "Find settings that can lose records or stop writes",
-		Long: "Find the environments that the given files and folders define, simulate ordinary failures, and list the findings, worst first. " +
-			"Each finding has its file and line, its simulated consequence and a tested fix. Your files are never changed.\n\n" +
-			"Environments come from overlays, values files, tfvars files, profiles and folder names. An environment is production unless " +
-			"its name or content shows that it is not. Findings outside production do not affect the exit code and are not patched.\n\n" +
-			"Clusters and topics are read from server.properties, Docker Compose, Strimzi, Confluent for Kubernetes, Terraform, StatefulSets, " +
-			"Ansible variables, and the output of Kafka's tools with --describe. Helm charts are rendered and Kustomize overlays are built. " +
-			"Clients are read from source code, and from the settings of Spring, Quarkus, Micronaut, Connect, Streams, .NET and librdkafka, " +
+		Long: "Find the environments that the given files and folders define, simulate ordinary failures, " +
+			"and list the findings, worst first. " +
+			"Each finding has its file and line, its simulated consequence and a tested fix. " +
+			"Your files are never changed.\n\n" +
+			"Environments come from overlays, values files, tfvars files, profiles and folder names. " +
+			"An environment is production unless " +
+			"its name or content shows that it is not. Findings outside production do not affect the exit code and " +
+			"are not patched.\n\n" +
+			"Clusters and topics are read from server.properties, Docker Compose, Strimzi, " +
+			"Confluent for Kubernetes, Terraform, StatefulSets, " +
+			"Ansible variables, and the output of Kafka's tools with --describe. " +
+			"Helm charts are rendered and Kustomize overlays are built. " +
+			"Clients are read from source code, and from the settings of Spring, Quarkus, Micronaut, Connect, " +
+			"Streams, .NET and librdkafka, " +
 			"also in Deployments and ConfigMaps.\n\n" +
-			"To accept a finding, write the comment `kafkasim:ignore RULE REASON` on its line or the line above, or list it in " +
+			"To accept a finding, write the comment `kafkasim:ignore RULE REASON` on its line or the line above, " +
+			"or list it in " +
 			".kafkasim.yaml. That file can also exclude paths and mark environments as production.\n\n" +
-			"The exit code is 99 if production has a critical finding. It is 98 if a guess or something unread could hide one, " +
+			"The exit code is 99 if production has a critical finding. " +
+			"It is 98 if a guess or something unread could hide one, " +
 			"or if no environment is production, and 0 otherwise.",
 		Example: "  kafkasim audit .\n" +
 			"  kafkasim audit . --environment staging\n" +
@@ -57,7 +66,9 @@ func (s *session) auditCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, paths []string) error {
 			switch isLive := o.live.isRequested(cmd); {
 			case isLive == (len(paths) > 0):
-				return usageError(errors.New("give either files and folders, as in `kafkasim audit .`, or --from-cluster HOST:PORT"))
+				return usageError(errors.New(
+					"give either files and folders, as in `kafkasim audit .`, or --from-cluster HOST:PORT",
+				))
 			case isLive && o.patchPath+o.files.environment+o.files.cluster+o.files.profile != "":
 				return usageError(errors.New("--patch, --environment, --cluster and --profile apply to files; " +
 					"for a live cluster, the findings include the commands that fix them"))
@@ -78,9 +89,11 @@ func (s *session) auditCommand() *cobra.Command {
 	flags.StringVar(&o.scenarioPath, "write", "", "save the scenario of the first production environment to `FILE`")
 	flags.StringVar(&o.patchPath, "patch", "", "write the fixes to `FILE` as a diff for git apply or patch -p1")
 	flags.StringVar(&o.formats.jsonPath, "json", "", "write the findings as JSON to `FILE`, or - for stdout")
-	flags.StringVar(&o.formats.markdownPath, "markdown", "", "write the findings as Markdown to `FILE`, or - for stdout")
+	flags.StringVar(&o.formats.markdownPath, "markdown", "",
+		"write the findings as Markdown to `FILE`, or - for stdout")
 	flags.StringVar(&o.sarifPath, "sarif", "", "write the findings as SARIF 2.1.0 to `FILE`")
-	flags.BoolVar(&s.printAllTables, "full", false, "show all findings in detail, and all failures, assumptions and notes")
+	flags.BoolVar(&s.printAllTables, "full", false,
+		"show all findings in detail, and all failures, assumptions and notes")
 	flags.BoolVar(&o.quiet, "quiet", false, "do not show progress")
 	return cmd
 }
@@ -135,13 +148,17 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if o.patchPath != "" {
 		patchErr = in.writePatch(report, outputs[o.patchPath])
 	}
-	if err := errors.Join(patchErr, outputs[o.scenarioPath].commit(in.text), s.writeAudit(report, o, outputs)); err != nil {
+	if err := errors.Join(patchErr, outputs[o.scenarioPath].commit(in.text),
+		s.writeAudit(report, o, outputs)); err != nil {
 		return err
 	}
-	return silentExitError(map[string]int{"fail": exitObjectiveFailed, "inconclusive": exitInconclusive}[report.Verdict])
+	return silentExitError(
+		map[string]int{"fail": exitObjectiveFailed, "inconclusive": exitInconclusive}[report.Verdict],
+	)
 }
 
-// printUnsimulatedAudit prints the findings of an interrupted audit of files, which the rules find without a simulation.
+// printUnsimulatedAudit prints the findings of an interrupted audit of files, which the rules find
+// without a simulation.
 func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
 	report, err := in.run(ctx, nil)
 	if err != nil {
@@ -150,13 +167,16 @@ func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
 	report.Version = kafkasim.Version
 	report.MarkInterrupted()
 	_ = s.writeFormats(formatPaths{}, nil, formatWriters{ // The session reports an error of stdout.
-		writeTable: func(w io.Writer, options render.TerminalOptions) error { return render.WriteAudit(w, report, options) },
+		writeTable: func(w io.Writer, options render.TerminalOptions) error {
+			return render.WriteAudit(w, report, options)
+		},
 	})
 }
 
 // isAuditBrief reports whether the only output is the short one in the terminal.
 func (s *session) isAuditBrief(o *auditOptions) bool {
-	return !s.printAllTables && o.formats.jsonPath+o.formats.markdownPath+o.sarifPath+o.report.path == "" && !s.isInGitHubActions()
+	return !s.printAllTables && o.formats.jsonPath+o.formats.markdownPath+o.sarifPath+o.report.path == "" &&
+		!s.isInGitHubActions()
 }
 
 func (s *session) isInGitHubActions() bool { return s.getenv("GITHUB_ACTIONS") == "true" }
@@ -179,7 +199,9 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 	err := s.writeFormats(o.formats, outputs, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, r) },
 		writeMarkdown: func(w io.Writer) error { return render.WriteAuditMarkdown(w, r) },
-		writeTable:    func(w io.Writer, options render.TerminalOptions) error { return render.WriteAudit(w, r, options) },
+		writeTable: func(w io.Writer, options render.TerminalOptions) error {
+			return render.WriteAudit(w, r, options)
+		},
 	})
 	if s.isInGitHubActions() {
 		log := s.stdout
@@ -188,7 +210,9 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 		}
 		err = errors.Join(err, render.WriteAuditAnnotations(log, r))
 	}
-	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error { return render.WriteAuditSARIF(w, r) }))
+	err = errors.Join(err, outputs[o.sarifPath].commitWith(func(w io.Writer) error {
+		return render.WriteAuditSARIF(w, r)
+	}))
 	return errors.Join(err, o.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteAuditHTML(w, r) }))
 }
 

@@ -21,7 +21,12 @@ import (
 // auditScenarioName is the name of the generated scenario in messages.
 const auditScenarioName = "audit"
 
-func (s *session) auditInputFromFiles(ctx context.Context, paths []string, o *auditOptions, overrides []scenario.Override) (*auditInput, error) {
+func (s *session) auditInputFromFiles(
+	ctx context.Context,
+	paths []string,
+	o *auditOptions,
+	overrides []scenario.Override,
+) (*auditInput, error) {
 	project, err := s.loadProject(ctx, paths, &o.files, overrides)
 	if err != nil {
 		return nil, err
@@ -40,13 +45,18 @@ func (s *session) auditInputFromFiles(ctx context.Context, paths []string, o *au
 		}
 		in.text = d.Text
 		if len(project.Targets) > 1 && !o.quiet {
-			s.logWrapped("", fmt.Sprintf("%s will have the scenario of the environment %s.", o.scenarioPath, project.Targets[0].Name))
+			s.logWrapped("", fmt.Sprintf("%s will have the scenario of the environment %s.",
+				o.scenarioPath, project.Targets[0].Name))
 		}
 	}
 	return in, nil
 }
 
-func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, overrides []scenario.Override) (*auditInput, error) {
+func (s *session) auditInputFromCluster(
+	ctx context.Context,
+	o *auditOptions,
+	overrides []scenario.Override,
+) (*auditInput, error) {
 	if err := o.live.validate(); err != nil {
 		return nil, usageError(err)
 	}
@@ -67,13 +77,24 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 		return nil, err
 	}
 	in := &auditInput{}
-	assumptions := []string{"Kafka does not show the settings of producers, so they are assumed to use acks=all. To check them, audit the applications' files."}
-	in.setup = &audit.Setup{Address: o.live.brokerAddress, Notes: liveClusterNotes(cluster), ReadFile: func(string) ([]byte, error) { return cluster.HistoryCSV(), nil }}
+	assumptions := []string{
+		"Kafka does not show the settings of producers, so they are assumed to use acks=all. To check them, " +
+			"audit the applications' files.",
+	}
+	in.setup = &audit.Setup{
+		Address:  o.live.brokerAddress,
+		Notes:    liveClusterNotes(cluster),
+		ReadFile: func(string) ([]byte, error) { return cluster.HistoryCSV(), nil },
+	}
 	if count := bytes.Count(text, []byte(describe.RatePlaceholder)); count > 0 {
 		rate := cmp.Or(givenRate, draft.AssumedRate)
 		in.setup.IsTrafficAssumed = givenRate == 0
-		text = bytes.ReplaceAll(text, []byte(describe.RatePlaceholder), fmt.Appendf(nil, "rate: %.2f/s", max(0.01, rate/float64(count))))
-		assumptions = append(assumptions, fmt.Sprintf("The traffic is assumed to be %s records/s, divided equally among the topics. Set it with --rate, or measure it with --look or --prometheus.", format.RoundedCount(rate)))
+		text = bytes.ReplaceAll(text, []byte(describe.RatePlaceholder),
+			fmt.Appendf(nil, "rate: %.2f/s", max(0.01, rate/float64(count))))
+		assumptions = append(
+			assumptions, fmt.Sprintf("The traffic is assumed to be %s records/s, divided equally among the topics. "+
+				"Set it with --rate, or measure it with --look or --prometheus.", format.RoundedCount(rate)),
+		)
 	}
 	in.text = text
 	if in.setup.Spec, err = audit.ParseScenario(text, overrides, in.setup.ReadFile); err != nil {
@@ -86,13 +107,17 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 	in.run = func(ctx context.Context, simulate audit.Simulator) (*audit.Report, error) {
 		r, err := audit.Run(ctx, in.setup, simulate)
 		if err == nil {
-			r.Summary = draft.DescribeCluster(spec, false) + ", " + format.Count(len(spec.Topics), "topic") + ", " + format.Count(len(spec.Groups), "consumer group")
+			r.Summary = draft.DescribeCluster(spec, false) + ", " + format.Count(len(spec.Topics), "topic") + ", " +
+				format.Count(len(spec.Groups), "consumer group")
 			r.Assumptions = append(r.Assumptions, assumptions...)
 		}
 		return r, err
 	}
 	if history != nil && o.scenarioPath != "" {
-		err = s.writeFile(history.csvPath, func(w io.Writer) error { _, err := w.Write(cluster.HistoryCSV()); return err })
+		err = s.writeFile(history.csvPath, func(w io.Writer) error {
+			_, err := w.Write(cluster.HistoryCSV())
+			return err
+		})
 	}
 	return in, err
 }
@@ -101,7 +126,9 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 func liveClusterNotes(c *describe.Cluster) (notes []inventory.Note) {
 	at := configfile.Location{File: c.BootstrapAddress}
 	for _, p := range c.FetchProblems {
-		notes = append(notes, inventory.Note{Location: at, Text: "could not read " + p.Text, AffectsDurability: p.IsAboutSettings, IsUnread: true})
+		notes = append(notes, inventory.Note{
+			Location: at, Text: "could not read " + p.Text, AffectsDurability: p.IsAboutSettings, IsUnread: true,
+		})
 	}
 	for _, text := range slices.Concat(c.Omissions(), c.MetricHistoryWarnings) {
 		notes = append(notes, inventory.Note{Location: at, Text: text})

@@ -57,7 +57,8 @@ func patchFolder(paths []string) string {
 		folder = filepath.Dir(folder)
 	}
 	for _, name := range paths {
-		for folder != filepath.Dir(folder) && !filepath.IsLocal(pathRelativeToScenario(filepath.Join(folder, "patch"), name)) {
+		for folder != filepath.Dir(folder) &&
+			!filepath.IsLocal(pathRelativeToScenario(filepath.Join(folder, "patch"), name)) {
 			folder = filepath.Dir(folder)
 		}
 	}
@@ -69,7 +70,9 @@ func patchFolder(paths []string) string {
 func (s *session) logUnpatched(r *audit.Report) {
 	warnings := 0
 	for _, g := range r.Groups() {
-		omitted := slices.DeleteFunc(slices.Clone(g.Findings), func(f *audit.Finding) bool { return f.Omission == "" || f.Severity == audit.Info })
+		omitted := slices.DeleteFunc(slices.Clone(g.Findings), func(f *audit.Finding) bool {
+			return f.Omission == "" || f.Severity == audit.Info
+		})
 		for _, f := range omitted {
 			if f.Severity == audit.Critical {
 				s.logf("Not in the patch: %s (%s)", cmp.Or(f.Location().String(), "--set"), f.Rule)

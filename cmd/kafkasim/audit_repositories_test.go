@@ -52,8 +52,10 @@ func TestAuditOfRepositories(t *testing.T) {
 		"ephemeral-storage":     {0, "prod", "ephemeral-storage"},
 		"cluster-only":          {0, "default", "unclean-election"},
 		"lock-file":             {0, "default", ""},
-		"ignored-settings/apache-image.compose.yaml":  {99, "default", "ineffective-setting single-replica"},
-		"ignored-settings/bitnami-image.compose.yaml": {0, "default", "ineffective-setting min-isr offsets-topic single-replica"},
+		"ignored-settings/apache-image.compose.yaml": {99, "default", "ineffective-setting single-replica"},
+		"ignored-settings/bitnami-image.compose.yaml": {
+			0, "default", "ineffective-setting min-isr offsets-topic single-replica",
+		},
 		"ignored-settings/kafka-values-chart32.yaml":  {98, "default", "ineffective-setting min-isr"},
 		"ignored-settings/kafka-values-old-keys.yaml": {99, "default", "ineffective-setting single-replica"},
 		"false-alarms/confluent-operator.yaml":        {0, "default", ""},
@@ -69,13 +71,16 @@ func TestAuditOfRepositories(t *testing.T) {
 			}
 			for _, place := range places[path] {
 				found := listPlaces(&r)
-				if !slices.ContainsFunc(found, func(text string) bool { return strings.HasPrefix(text, place+" ") || text == place }) {
+				if !slices.ContainsFunc(found, func(text string) bool {
+					return strings.HasPrefix(text, place+" ") || text == place
+				}) {
 					t.Errorf("no %q among %q", place, found)
 				}
 			}
 			environments, rules := summarizeAudit(&r)
 			if got.exitCode != want.exitCode || environments != want.environments || rules != want.rules {
-				t.Errorf("got {%d, %q, %q}, want %+v; undecided: %q", got.exitCode, environments, rules, want, r.Undecided)
+				t.Errorf("got {%d, %q, %q}, want %+v; undecided: %q",
+					got.exitCode, environments, rules, want, r.Undecided)
 			}
 		})
 	}

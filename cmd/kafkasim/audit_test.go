@@ -26,7 +26,8 @@ func TestAuditOfLiveClusterGivesCommands(t *testing.T) {
 	t.Cleanup(cluster.Close)
 	address := cluster.ListenAddrs()[0]
 	got := executeCommand(models.Simulate, "audit", "--from-cluster", address, "--rate", "20/s", "--json", "-")
-	want := "kafka-configs.sh --bootstrap-server " + address + " --alter --entity-type topics --entity-name events --add-config min.insync.replicas=2"
+	want := "kafka-configs.sh --bootstrap-server " + address +
+		" --alter --entity-type topics --entity-name events --add-config min.insync.replicas=2"
 	if !strings.Contains(got.stdout, want) {
 		t.Errorf("no %q in %+v", want, got)
 	}
@@ -57,16 +58,20 @@ func TestInterruptedAuditPrintsItsFindings(t *testing.T) {
 			t.Fatal(err)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
-		p := program{getenv: func(string) string { return "" }, simulate: func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
-			cancel()
-			return nil, ctx.Err()
-		}}
+		p := program{
+			getenv: func(string) string { return "" },
+			simulate: func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
+				cancel()
+				return nil, ctx.Err()
+			},
+		}
 		var stdout, stderr strings.Builder
 		code := p.run(ctx, []string{"audit", path, "--json", jsonPath}, strings.NewReader(""), &stdout, &stderr)
 		cancel()
 		text := stdout.String()
 		if code != exitInterrupted || !strings.Contains(text, want) || !strings.Contains(text, "untested") {
-			t.Errorf("acks=%s: exit code %d, want %q and untested fixes in:\n%s%s", acks, code, want, text, stderr.String())
+			t.Errorf("acks=%s: exit code %d, want %q and untested fixes in:\n%s%s",
+				acks, code, want, text, stderr.String())
 		}
 		if _, err := os.Lstat(jsonPath); err == nil {
 			t.Errorf("acks=%s: the incomplete result was saved", acks)

@@ -99,7 +99,8 @@ func inspectPage(t *testing.T, chromium, page string) map[int]pageInspection {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, chromium,
-		"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+		"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+		"--disable-background-networking",
 		"--disable-component-update", "--disable-sync", "--hide-scrollbars", "--enable-logging=stderr",
 		"--user-data-dir="+t.TempDir(), "--window-size=1400,1100", "--dump-dom", "file://"+path)
 	var stdout, stderr bytes.Buffer
@@ -138,7 +139,9 @@ func programWithSimulatedKafka() program {
 		measured := *spec
 		measured.Replications = o.repetitions
 		measured.Seed = o.seed
-		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: kafkasim.Version})
+		set, err := models.Simulate(ctx, &measured, models.Options{
+			Plane: "auto", Workers: 1, Version: kafkasim.Version,
+		})
 		set.Origin = result.Measured
 		set.Plane = "kafka"
 		set.Fingerprints = nil
@@ -202,7 +205,8 @@ func TestReportsRenderInBrowser(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "crowded.yaml")
 	autoscalingPath := filepath.Join(dir, "scaled.yaml")
-	if err := errors.Join(os.WriteFile(path, []byte(layoutStressScenario), 0o600), os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(path, []byte(layoutStressScenario), 0o600),
+		os.WriteFile(autoscalingPath, []byte(autoscalingScenario), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -214,10 +218,21 @@ func TestReportsRenderInBrowser(t *testing.T) {
 		{"one", 10, []string{"run", "healthy-baseline", "--replications", "1"}},
 		{"crowded", 15, []string{"run", path}},
 		{"scaled", 10, []string{"run", autoscalingPath}},
-		{"compared", 2, []string{"compare", "frozen-leader", "--set-b", "producers.playback.config.acks=all", "--runs", "3"}},
+		{
+			"compared",
+			2,
+			[]string{"compare", "frozen-leader", "--set-b", "producers.playback.config.acks=all", "--runs", "3"},
+		},
 		{"varied", 2, []string{"compare", path, "--vary", "consumers.search.members=1,2"}},
 		{"measured", 10, []string{"measure", "consumer-crash-eager", "--repetitions", "2"}},
-		{"verified", 20, []string{"verify", "leader-kill-acks-1-500", "leader-kill-acks-1-2000", "--replications", "40", "--repetitions", "2", "--set", "producers.playback.rate=100/s"}},
+		{
+			"verified",
+			20,
+			[]string{
+				"verify", "leader-kill-acks-1-500", "leader-kill-acks-1-2000", "--replications", "40", "--repetitions",
+				"2", "--set", "producers.playback.rate=100/s",
+			},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -225,14 +240,16 @@ func TestReportsRenderInBrowser(t *testing.T) {
 			var stdout, stderr strings.Builder
 			p := programWithSimulatedKafka()
 			p.skipSearch = effort.ByTestMode(true, c.name != "crowded", false) // One page shows the layout of fixes.
-			code := p.run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
+			code := p.run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout,
+				&stderr)
 			if code == exitRuntimeError || code == exitUsage || code == exitInvalidInput {
 				t.Fatalf("exit code %d: %s", code, stderr.String())
 			}
 			savePageForReview(t, page)
 			for width, s := range inspectPage(t, chromium, page) {
 				if s.Figures < c.minFigures || s.Texts < 10*s.Figures || s.Spots < 10 {
-					t.Errorf("a window of %d shows %d figures with %d texts and %d values to point at", width, s.Figures, s.Texts, s.Spots)
+					t.Errorf("a window of %d shows %d figures with %d texts and %d values to point at",
+						width, s.Figures, s.Texts, s.Spots)
 				}
 				for _, problem := range s.Found {
 					t.Errorf("%d wide: %s", width, problem)
@@ -246,7 +263,8 @@ func TestReportsRenderInBrowser(t *testing.T) {
 func savePageForReview(t *testing.T, page string) {
 	t.Helper()
 	if dir := os.Getenv("PAGES"); dir != "" {
-		if err := os.WriteFile(filepath.Join(dir, filepath.Base(page)), []byte(mustReadFile(t, page)), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, filepath.Base(page)), []byte(mustReadFile(t, page)),
+			0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -257,14 +275,21 @@ func savePageForReview(t *testing.T, page string) {
 func TestPageInspectionDetectsOverflow(t *testing.T) {
 	chromium := browser.Require(t)
 	page := filepath.Join(t.TempDir(), "bad.html")
-	bad := `<!DOCTYPE html><meta name="viewport" content="width=device-width"><body><p style="white-space:nowrap">` + strings.Repeat("wide ", 200) +
+	bad := `<!DOCTYPE html><meta name="viewport" content="width=device-width"><body><p style="white-space:nowrap">` +
+		strings.Repeat("wide ", 200) +
 		`</p><svg viewBox="0 0 100 20" width="100"><text x="90" y="10">outside</text><text x="70" y="10">covered</text></svg>` +
 		`<h2 style="width:40px;overflow-wrap:anywhere">objectives</h2></body>`
 	if err := os.WriteFile(page, []byte(bad), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	text := strings.Join(inspectPage(t, chromium, page)[400].Found, "\n")
-	for _, want := range []string{`the page is \d+ wide, its window 400`, `P "wide .* needs`, `"outside" leaves the paper`, `"covered" overlaps text "outside"`, `breaks inside objectives`} {
+	for _, want := range []string{
+		`the page is \d+ wide, its window 400`,
+		`P "wide .* needs`,
+		`"outside" leaves the paper`,
+		`"covered" overlaps text "outside"`,
+		`breaks inside objectives`,
+	} {
 		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("nobody saw %s in:\n%s", want, text)
 		}

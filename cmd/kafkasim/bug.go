@@ -13,7 +13,8 @@ import (
 // reportBug prints a one-line summary of an internal kafkasim error and the command that reproduces
 // it. With KAFKASIM_DEBUG=1, it also prints the stack trace or the last simulation events.
 func (s *session) reportBug(bugErr *bug.Error, args []string) {
-	s.logf("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s", kafkasim.Version, bugErr.Summary)
+	s.logf("kafkasim: this is a bug in kafkasim %s, not a problem with your input: %s",
+		kafkasim.Version, bugErr.Summary)
 	s.logf("To reproduce it: KAFKASIM_DEBUG=1 %s", formatCommandLine(args))
 	if s.getenv("KAFKASIM_DEBUG") == "1" && bugErr.Details != "" {
 		s.logf("%s", strings.TrimSpace(bugErr.Details))

@@ -26,15 +26,17 @@ type measureHealthyClusterFunc func(ctx context.Context, spec *scenario.Spec, o 
 
 // calibrateFlags holds the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
-	profilePath, plotPath, jsonPath string   // output files for the hardware profile, its plot and the measurement; "" if not requested
+	// output files for the hardware profile, its plot and the measurement; "" if not requested
+	profilePath, plotPath, jsonPath string
 	measurementPaths                []string // files with earlier measurements to fit the hardware profile to (--from)
-	perfTestPath, scenarioPath      string   // output of kafka-producer-perf-test, and the scenario of the tested cluster
-	initialHardwareProfile          string
-	repetitions                     int
-	seed                            uint64
-	kafkaImage, artifactDir         string
-	quiet                           bool
-	parallelism                     int
+	// output of kafka-producer-perf-test, and the scenario of the tested cluster
+	perfTestPath, scenarioPath string
+	initialHardwareProfile     string
+	repetitions                int
+	seed                       uint64
+	kafkaImage, artifactDir    string
+	quiet                      bool
+	parallelism                int
 }
 
 // calibrationRepetitions is the default number of times that a calibration measures the cluster.
@@ -58,8 +60,9 @@ func (s *session) calibrateCommand() *cobra.Command {
 			"With --perf-test, it instead fits the latencies of your own cluster to the output of " +
 			"kafka-producer-perf-test, and needs no Docker. Run that test for some minutes at a fixed --throughput, " +
 			"with the settings of the scenario's first producer. Latency objectives then pass without a caveat.",
-		Example: "  kafkasim calibrate --out profile.yaml --plot fitted.svg\n  kafkasim calibrate --perf-test perf.txt --cluster prod.yaml --out profile.yaml",
-		Args:    argCountBetween(0, 0),
+		Example: "  kafkasim calibrate --out profile.yaml --plot fitted.svg\n" +
+			"  kafkasim calibrate --perf-test perf.txt --cluster prod.yaml --out profile.yaml",
+		Args: argCountBetween(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.perfTestPath != "" || o.scenarioPath != "" {
 				return s.calibrateFromPerfTest(cmd.Context(), &o, cmd.Flags().Changed)
@@ -71,16 +74,21 @@ func (s *session) calibrateCommand() *cobra.Command {
 	flags.StringVar(&o.profilePath, "out", "", "write the profile to `FILE` (- for stdout, in place of the table)")
 	flags.StringVar(&o.plotPath, "plot", "", "plot fitted against measured latencies in `FILE` (.svg or .png)")
 	flags.StringVar(&o.jsonPath, "json", "", "write the measurements as JSON to `FILE`")
-	flags.StringArrayVar(&o.measurementPaths, "from", nil, "skip measuring, and fit to `FILE`: earlier --json output (repeatable) or a single profile.yaml")
-	flags.StringVar(&o.initialHardwareProfile, "base", "container", "start from `PROFILE`, a name or a file; parameters that are not fitted keep its values")
-	flags.StringVar(&o.perfTestPath, "perf-test", "", "skip measuring, and fit to the output of kafka-producer-perf-test in `FILE`")
-	flags.StringVar(&o.scenarioPath, "cluster", "", "with --perf-test, read the tested cluster from the scenario in `FILE`")
+	flags.StringArrayVar(&o.measurementPaths, "from", nil,
+		"skip measuring, and fit to `FILE`: earlier --json output (repeatable) or a single profile.yaml")
+	flags.StringVar(&o.initialHardwareProfile, "base", "container",
+		"start from `PROFILE`, a name or a file; parameters that are not fitted keep its values")
+	flags.StringVar(&o.perfTestPath, "perf-test", "",
+		"skip measuring, and fit to the output of kafka-producer-perf-test in `FILE`")
+	flags.StringVar(&o.scenarioPath, "cluster", "",
+		"with --perf-test, read the tested cluster from the scenario in `FILE`")
 	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "measure `N` times, each on a new cluster")
 	flags.Uint64Var(&o.seed, "seed", 1, "use `N` as the random seed for the load and the simulations")
 	flags.StringVar(&o.kafkaImage, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.artifactDir, "keep", "", "save the raw measurement data in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "run `N` simulations at a time; does not affect the profile")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
+		"run `N` simulations at a time; does not affect the profile")
 	return cmd
 }
 
@@ -97,7 +105,9 @@ func (o *calibrateFlags) validate() error {
 	case o.jsonPath == "-":
 		return usageError(errors.New("--json cannot write measurements to stdout; use --json FILE"))
 	case len(o.measurementPaths) > 0 && o.jsonPath != "":
-		return usageError(errors.New("--json cannot be combined with --from, which takes no new measurements; remove one of them"))
+		return usageError(
+			errors.New("--json cannot be combined with --from, which takes no new measurements; remove one of them"),
+		)
 	}
 	return nil
 }
@@ -130,7 +140,8 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 		}
 		// Save the measurement before fitting, so that a failed fit can be repeated without
 		// measuring again.
-		if err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) }); err != nil {
+		if err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) }); err !=
+			nil {
 			return err
 		}
 	}
@@ -172,7 +183,12 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 		}
 		defer s.useInterruptPolicy(awaitCleanup)()
 		m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
-			image: o.kafkaImage, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, progressLog: log,
+			image:              o.kafkaImage,
+			repetitions:        o.repetitions,
+			seed:               o.seed,
+			includeJavaClients: true,
+			artifactDir:        o.artifactDir,
+			progressLog:        log,
 		})
 		return []calibrate.Measurement{m}, err
 	}
@@ -191,13 +207,22 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 
 // profileFitOptions returns the options for fitting a hardware profile to the local machine. The fit
 // starts from base, with the core count replaced by that of the local machine.
-func profileFitOptions(base scenario.Hardware, simulate models.Simulator, seed uint64, parallel int, imageName string) calibrate.Options {
+func profileFitOptions(
+	base scenario.Hardware,
+	simulate models.Simulator,
+	seed uint64,
+	parallel int,
+	imageName string,
+) calibrate.Options {
 	machine := calibrate.LocalMachine()
 	base.Cores = machine.Cores
 	return calibrate.Options{
 		InitialHardware: base, Simulate: calibrate.SimulateFunc(simulate), Seed: seed, Workers: parallel,
 		Provenance: calibrate.Provenance{
-			ProgramVersion: kafkasim.Version, Machine: machine, Image: imageName, KafkaVersion: image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
+			ProgramVersion: kafkasim.Version,
+			Machine:        machine,
+			Image:          imageName,
+			KafkaVersion:   image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
 		},
 	}
 }
@@ -269,7 +294,13 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 	o.reportProgress("measuring a healthy cluster")
 	restore := s.useInterruptPolicy(awaitCleanup)
 	m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
-		image: o.kafkaImage, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
+		image:              o.kafkaImage,
+		repetitions:        calibrationRepetitions,
+		seed:               o.seed,
+		includeJavaClients: o.includeJavaClients,
+		artifactDir:        o.artifactDir,
+		progressLog:        io.Discard,
+		engineLog:          logFuncWriter(o.reportProgress),
 	})
 	restore()
 	if err != nil {

@@ -30,7 +30,9 @@ func fakeLatencySimulator(_ context.Context, spec *scenario.Spec, _ models.Optio
 }
 
 func syntheticLatencies(spec *scenario.Spec, h *scenario.Hardware, origin result.Origin) (*result.Set, error) {
-	b := result.NewBuilder(result.Header{Origin: origin, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, Version: kafkasim.Version})
+	b := result.NewBuilder(result.Header{
+		Origin: origin, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, Version: kafkasim.Version,
+	})
 	var names []string
 	for i := range spec.Producers {
 		names = append(names, "produce.latency{producer="+spec.Producers[i].Name+"}")
@@ -44,8 +46,10 @@ func syntheticLatencies(spec *scenario.Spec, h *scenario.Hardware, origin result
 			stream := rng.New(rng.DeriveSeed(spec.Seed, uint64(r)), name, "imagined")
 			values := make([]int64, 300)
 			for k := range values {
-				wakeup := float64(h.Wakeup.Median) * math.Pow(float64(h.Wakeup.P99)/float64(h.Wakeup.Median), stream.Norm()/rng.StdNormalP99)
-				values[k] = int64(float64(1+i%3)*float64(h.CPUPerRequest) + 0.05*float64(i%4)*float64(h.CPUPerMB) + wakeup)
+				wakeup := float64(h.Wakeup.Median) *
+					math.Pow(float64(h.Wakeup.P99)/float64(h.Wakeup.Median), stream.Norm()/rng.StdNormalP99)
+				values[k] = int64(float64(1+i%3)*float64(h.CPUPerRequest) + 0.05*float64(i%4)*float64(h.CPUPerMB) +
+					wakeup)
 			}
 			run.WithDistribution(name, values...)
 		}
@@ -58,7 +62,11 @@ func syntheticLatencies(spec *scenario.Spec, h *scenario.Hardware, origin result
 
 // fakeSlowMachineMeasurement fakes the measurement of a machine that needs three times as much CPU time per
 // request as the "container" profile.
-func fakeSlowMachineMeasurement(_ context.Context, spec *scenario.Spec, o realKafkaOptions) (calibrate.Measurement, error) {
+func fakeSlowMachineMeasurement(
+	_ context.Context,
+	spec *scenario.Spec,
+	o realKafkaOptions,
+) (calibrate.Measurement, error) {
 	h := *spec.Clusters[0].Brokers[0].Hardware
 	h.CPUPerRequest *= 3
 	measured := *spec
@@ -66,12 +74,19 @@ func fakeSlowMachineMeasurement(_ context.Context, spec *scenario.Spec, o realKa
 	measured.Seed = o.seed + 100
 	set, err := syntheticLatencies(&measured, &h, result.Measured)
 	starts := []time.Duration{2 * time.Second, 2200 * time.Millisecond, 2100 * time.Millisecond}
-	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: starts}, BackgroundCPUUtilization: 0.05}, err
+	return calibrate.Measurement{
+		Spec:                     spec,
+		Results:                  set,
+		HardwareReadings:         calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: starts},
+		BackgroundCPUUtilization: 0.05,
+	}, err
 }
 
 func executeCalibrate(healthy measureHealthyClusterFunc, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
-	p := program{simulate: fakeLatencySimulator, measureHealthyCluster: healthy, getenv: func(string) string { return "" }}
+	p := program{
+		simulate: fakeLatencySimulator, measureHealthyCluster: healthy, getenv: func(string) string { return "" },
+	}
 	code := p.run(context.Background(), append([]string{"calibrate"}, args...), strings.NewReader(""), &stdout, &stderr)
 	return commandResult{code, stdout.String(), stderr.String()}
 }
@@ -81,7 +96,8 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	messages := golden.NewMessages(t)
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
-	got := executeCalibrate(fakeSlowMachineMeasurement, "--out", in("p.yaml"), "--plot", in("f.svg"), "--json", in("m.json"), "--quiet")
+	got := executeCalibrate(fakeSlowMachineMeasurement, "--out", in("p.yaml"), "--plot", in("f.svg"), "--json",
+		in("m.json"), "--quiet")
 	if got.exitCode != exitOK || got.stderr != "" {
 		t.Fatalf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
@@ -103,7 +119,8 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if relativeError := float64(p.Hardware.CPUPerRequest)/360e3 - 1; !(math.Abs(relativeError) <= 0.1) {
 		t.Errorf("cpu_per_request %v", p.Hardware.CPUPerRequest)
 	}
-	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != kafkasim.Version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
+	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != kafkasim.Version ||
+		p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
 		t.Errorf("provenance %+v", p.Provenance)
 	}
 	svg := mustReadFile(t, in("f.svg"))
@@ -120,11 +137,13 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 		t.Fatal(err)
 	}
 	q.Hardware.Name = p.Hardware.Name
-	if twice := executeCalibrate(nil, "--from", in("m.json"), "--from", in("m.json"), "--out", "-", "--quiet"); twice.exitCode != exitOK ||
+	if twice := executeCalibrate(nil, "--from", in("m.json"), "--from", in("m.json"), "--out", "-",
+		"--quiet"); twice.exitCode != exitOK ||
 		strings.Count(twice.stdout, `"scenario":"calibration","spec_sha256"`) != 2 {
 		t.Errorf("from two measurements: exit code %d\n%s%s", twice.exitCode, twice.stderr, twice.stdout)
 	}
-	if q.Hardware != p.Hardware || !slices.Equal(q.Parameters, p.Parameters) || q.Provenance.Machine != p.Provenance.Machine {
+	if q.Hardware != p.Hardware || !slices.Equal(q.Parameters, p.Parameters) ||
+		q.Provenance.Machine != p.Provenance.Machine {
 		t.Errorf("from what was measured: %+v, %v\nwas %+v", q, err, p)
 	}
 	// Refitting from the profile file gives nearly the same hardware profile. It is not identical,
@@ -138,8 +157,10 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; !(math.Abs(relativeError) <= 0.05) || len(q.MetricComparisons) != len(p.MetricComparisons) {
-		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.MetricComparisons), p.Hardware.CPUPerRequest, len(p.MetricComparisons))
+	relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1
+	if !(math.Abs(relativeError) <= 0.05) || len(q.MetricComparisons) != len(p.MetricComparisons) {
+		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d",
+			q.Hardware.CPUPerRequest, len(q.MetricComparisons), p.Hardware.CPUPerRequest, len(p.MetricComparisons))
 	}
 }
 
@@ -183,7 +204,8 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 	failing := func(context.Context, *scenario.Spec, realKafkaOptions) (calibrate.Measurement, error) {
 		return calibrate.Measurement{}, errors.New("no container engine answers")
 	}
-	if got := executeCalibrate(failing, "--out", out); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "no container engine answers") {
+	got := executeCalibrate(failing, "--out", out)
+	if got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "no container engine answers") {
 		t.Errorf("without an engine: exit code %d, %q", got.exitCode, got.stderr)
 	}
 	if left := listDir(t, dir); len(left) != 1 {
@@ -202,12 +224,19 @@ func TestVerifySamplesHardwareFromProfile(t *testing.T) {
 		files:   &fileManager{},
 	}
 	var stages []string
-	o := verifyCalibrationOptions{hardwareSampleCount: 12, seed: 3, parallelism: 2, artifactDir: dir, reportProgress: func(stage string) { stages = append(stages, stage) }}
+	o := verifyCalibrationOptions{
+		hardwareSampleCount: 12,
+		seed:                3,
+		parallelism:         2,
+		artifactDir:         dir,
+		reportProgress:      func(stage string) { stages = append(stages, stage) },
+	}
 	local, err := s.hardwareForVerify(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(local.hardwareSamples) != 12 || local.hardwareSamples[0] == local.hardwareSamples[1] || len(local.provenance.Provenance) < 5 || len(stages) < 2 {
+	if len(local.hardwareSamples) != 12 || local.hardwareSamples[0] == local.hardwareSamples[1] ||
+		len(local.provenance.Provenance) < 5 || len(stages) < 2 {
 		t.Errorf("%d draws, %+v, said %q", len(local.hardwareSamples), local.provenance, stages)
 	}
 	messages.Check(t, "source", local.provenance.Source)
@@ -219,11 +248,13 @@ func TestVerifySamplesHardwareFromProfile(t *testing.T) {
 	for i := range saved.hardwareSamples {
 		saved.hardwareSamples[i].Name = local.hardwareSamples[i].Name
 		if saved.hardwareSamples[i] != local.hardwareSamples[i] {
-			t.Fatalf("draw %d of the profile that was kept: %+v, calibrated %+v", i, saved.hardwareSamples[i], local.hardwareSamples[i])
+			t.Fatalf("draw %d of the profile that was kept: %+v, calibrated %+v",
+				i, saved.hardwareSamples[i], local.hardwareSamples[i])
 		}
 	}
 	o.hardwareProfile = "m7g.xlarge"
-	if shipped, err := s.hardwareForVerify(t.Context(), o); err != nil || len(shipped.hardwareSamples) != 1 || shipped.hardwareSamples[0].Name != "m7g.xlarge" {
+	if shipped, err := s.hardwareForVerify(t.Context(), o); err != nil || len(shipped.hardwareSamples) != 1 ||
+		shipped.hardwareSamples[0].Name != "m7g.xlarge" {
 		t.Errorf("a shipped profile: %+v, %v", shipped, err)
 	}
 }

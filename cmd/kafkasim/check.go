@@ -23,13 +23,14 @@ import (
 
 // checkOptions holds the flags of `kafkasim check`.
 type checkOptions struct {
-	overrides          []string
-	baselinePath       string
-	updateBaseline     bool
-	junitPath          string
-	summaryPath        string
-	faultSetName       string
-	guaranteesOnly     bool // if true, only compare the configuration's guarantees with the baseline, without simulating
+	overrides      []string
+	baselinePath   string
+	updateBaseline bool
+	junitPath      string
+	summaryPath    string
+	faultSetName   string
+	// if true, only compare the configuration's guarantees with the baseline, without simulating
+	guaranteesOnly     bool
 	failOnVersionDrift bool
 	requiresRuns       bool
 	maxTime            time.Duration
@@ -72,15 +73,21 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.StringVar(&o.baselinePath, "baseline", "", "compare with the baseline in `FILE`")
 	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "save the current results as the new baseline")
 	flags.StringVar(&o.junitPath, "junit", "", "write the result as JUnit XML to `FILE`")
-	flags.StringVar(&o.summaryPath, "summary", "", "write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
-	flags.StringVar(&o.faultSetName, "faults", "own", "the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
+	flags.StringVar(&o.summaryPath, "summary", "",
+		"write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
+	flags.StringVar(&o.faultSetName, "faults", "own",
+		"the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
-	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "also fail if metrics changed only because of a different kafkasim version")
-	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until all verdicts are conclusive, for at most `TIME` in total")
-	flags.BoolVar(&o.requiresRuns, "require-runs", false, "exit with 1 instead of 98 if no run at all finishes within --max-time")
+	flags.BoolVar(&o.failOnVersionDrift, "figures", false,
+		"also fail if metrics changed only because of a different kafkasim version")
+	flags.DurationVar(&o.maxTime, "max-time", time.Minute,
+		"add runs until all verdicts are conclusive, for at most `TIME` in total")
+	flags.BoolVar(&o.requiresRuns, "require-runs", false,
+		"exit with 1 instead of 98 if no run at all finishes within --max-time")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
+		"simulate up to `N` runs at a time, or fewer if memory is low")
 	return cmd
 }
 
@@ -90,7 +97,9 @@ func (o *checkOptions) validate() error {
 	case o.faultSetName != "own" && o.faultSetName != "standard":
 		return usageError(fmt.Errorf("--faults %s is not valid; use own or standard", o.faultSetName))
 	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
-		return usageError(errors.New("--baseline, --junit and --summary cannot use stdout, which shows the text report; give a file name"))
+		return usageError(errors.New(
+			"--baseline, --junit and --summary cannot use stdout, which shows the text report; give a file name",
+		))
 	case o.maxTime <= 0:
 		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime))
 	case o.guaranteesOnly && (o.updateBaseline || o.faultSetName == "standard"):
@@ -98,7 +107,8 @@ func (o *checkOptions) validate() error {
 	case o.guaranteesOnly && o.baselinePath == "":
 		return usageError(errors.New("--guarantees needs a baseline to compare with; add --baseline FILE"))
 	case o.updateBaseline && o.faultSetName == "standard":
-		return usageError(errors.New("--update-baseline cannot be combined with --faults standard, because a baseline stores each scenario's own faults; remove one of them"))
+		return usageError(errors.New("--update-baseline cannot be combined with --faults standard, " +
+			"because a baseline stores each scenario's own faults; remove one of them"))
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -106,10 +116,12 @@ func (o *checkOptions) validate() error {
 // A checkedScenario is a scenario that `kafkasim check` evaluates, together with its version in the
 // baseline.
 type checkedScenario struct {
-	text               scenarioText
-	spec               *scenario.Spec
-	baselineSpec       *scenario.Spec       // earlier version of the scenario from the baseline file; nil if there is none
-	changeFromBaseline *gate.ScenarioChange // how the scenario differs from its version in the baseline file; nil if it has none
+	text scenarioText
+	spec *scenario.Spec
+	// earlier version of the scenario from the baseline file; nil if there is none
+	baselineSpec *scenario.Spec
+	// how the scenario differs from its version in the baseline file; nil if it has none
+	changeFromBaseline *gate.ScenarioChange
 }
 
 // runCheck evaluates the named scenarios, compares them with the baseline if there is one, and
@@ -132,7 +144,8 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	report := &gate.Report{BaselinePath: o.baselinePath, RequiresRuns: o.requiresRuns}
 	if skippedFiles > 0 {
-		report.Notes = append(report.Notes, format.Count(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
+		report.Notes = append(report.Notes,
+			format.Count(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
 	}
 	candidates, invalid, problems := parseCheckedScenarios(texts)
 	out, err := s.createCheckOutputs(o)
@@ -151,9 +164,11 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	entries, err := s.evaluateScenarios(ctx, candidates, o, report)
 	if err != nil {
-		if ctx.Err() != nil && len(report.Scenarios) > 0 { // After an interrupt, report the finished scenarios but do not update the baseline.
+		// After an interrupt, report the finished scenarios but do not update the baseline.
+		if ctx.Err() != nil && len(report.Scenarios) > 0 {
 			s.files.setResultPartial(true)
-			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.", len(report.Scenarios), format.Count(len(candidates), "scenario")))
+			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.",
+				len(report.Scenarios), format.Count(len(candidates), "scenario")))
 			return errors.Join(s.writeCheckReport(report, out), err)
 		}
 		return err
@@ -163,7 +178,8 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	removed.addToReport(report)
 	if o.baselinePath != "" && report.CountScenariosInState(gate.StateRegressed) > 0 {
-		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
+		report.Notes = append(report.Notes,
+			"If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
 	}
 	return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 }
@@ -171,17 +187,27 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 // parseCheckedScenarios parses the scenario texts and returns the valid scenarios as candidates.
 // For each invalid scenario, it adds a failed report to invalid and appends the problems, formatted
 // for the terminal, to messages.
-func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
+func parseCheckedScenarios(
+	texts []scenarioText,
+) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
 	fileByName := map[string]string{}
 	for _, t := range texts {
 		spec, problems := t.parseWithAllRuns()
 		if len(problems) == 0 && fileByName[spec.Name] != "" {
-			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the same name as the one in %s; rename one, because a baseline identifies scenarios by name", fileByName[spec.Name])}}
+			problems = []scenario.Problem{
+				{
+					File: t.name,
+					Message: fmt.Sprintf("the scenario has the same name as the one in %s; rename one, "+
+						"because a baseline identifies scenarios by name", fileByName[spec.Name]),
+				},
+			}
 		}
 		if len(problems) > 0 {
 			c := gate.ScenarioReport{Name: t.name, Source: t.name, IsInvalid: true}
 			for _, p := range problems {
-				c.Findings = append(c.Findings, gate.Finding{Severity: gate.SeverityFailure, Message: p.Message, Line: p.Line})
+				c.Findings = append(c.Findings, gate.Finding{
+					Severity: gate.SeverityFailure, Message: p.Message, Line: p.Line,
+				})
 			}
 			invalid = append(invalid, c)
 			messages += parse.RenderProblems(t.source, problems)
@@ -195,14 +221,24 @@ func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, 
 
 // evaluateScenarios evaluates the scenarios in order, adds their results to report, and returns the
 // entries to store in the baseline file.
-func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedScenario, o *checkOptions, report *gate.Report) ([]gate.BaselineEntry, error) {
+func (s *session) evaluateScenarios(
+	ctx context.Context,
+	candidates []checkedScenario,
+	o *checkOptions,
+	report *gate.Report,
+) ([]gate.BaselineEntry, error) {
 	changed := 0
 	for i := range candidates {
 		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsScenarioUnchanged(b.baselineSpec, b.spec) {
 			changed++
 		}
 	}
-	ck := scenarioChecker{session: s, opts: o, deadline: time.Now().Add(o.maxTime), significanceLevel: familywiseAlpha / float64(max(changed, 1))}
+	ck := scenarioChecker{
+		session:           s,
+		opts:              o,
+		deadline:          time.Now().Add(o.maxTime),
+		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
+	}
 	var entries []gate.BaselineEntry
 	for i := range candidates {
 		ck.remainingEvaluationCount = len(candidates) - i
@@ -253,15 +289,24 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 	if s.getenv("GITHUB_ACTIONS") == "true" {
 		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(s.stdout, r))
 	}
-	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour()}))
+	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{
+		Width: s.outputWidth(), UseColour: s.shouldUseColour(),
+	}))
 }
 
 // updateBaseline rewrites the baseline file with the new entries and without the removed scenarios,
 // and then writes the check report. It rereads the file under a lock, because another `kafkasim
 // check` process may have changed the file in the meantime.
-func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry, o *checkOptions, report *gate.Report, out checkOutputs) error {
+func (s *session) updateBaseline(
+	removed []string,
+	entries []gate.BaselineEntry,
+	o *checkOptions,
+	report *gate.Report,
+	out checkOutputs,
+) error {
 	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
-		report.Notes = append(report.Notes, o.baselinePath+" was not written because the runs did not finish in time. Increase --max-time.")
+		report.Notes = append(report.Notes,
+			o.baselinePath+" was not written because the runs did not finish in time. Increase --max-time.")
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline
@@ -278,7 +323,8 @@ func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry,
 	for i := range report.Scenarios {
 		report.Scenarios[i].MarkFindingsPreexisting()
 	}
-	note := fmt.Sprintf("Wrote %s with %s. Commit this file.", o.baselinePath, format.Count(len(next.Scenarios), "scenario"))
+	note := fmt.Sprintf("Wrote %s with %s. Commit this file.",
+		o.baselinePath, format.Count(len(next.Scenarios), "scenario"))
 	if len(removed) > 0 {
 		note += " Removed because they were deleted or renamed: " + strings.Join(removed, ", ")
 	}

@@ -15,7 +15,11 @@ import (
 // standard) and returns one report per fault. A report fails if a guarantee is violated or if the
 // scenario's baseline version performs better. Without a baseline, the metrics are reported but
 // cause no failure.
-func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checkedScenario, in *gate.Input) ([]gate.ScenarioReport, error) {
+func (ck *scenarioChecker) evaluateStandardFaults(
+	ctx context.Context,
+	b *checkedScenario,
+	in *gate.Input,
+) ([]gate.ScenarioReport, error) {
 	out := []gate.ScenarioReport{gate.EvaluateWithoutRuns(in)}
 	cases, skipped := standard.FaultCasesFor(b.spec, b.text.readFile)
 	var baselineCases []standard.FaultCase
@@ -32,7 +36,13 @@ func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checke
 			variant.baselineSpec = baselineCases[k].Spec
 		}
 		ck.remainingEvaluationCount = len(cases) - i + len(cases)*ck.remainingScenarioCount
-		input := gate.Input{ScenarioPath: in.ScenarioPath, Current: gate.ScenarioResult{Spec: c.Spec}, SignificanceLevel: ck.significanceLevel / float64(len(cases)), ReportOnly: true, ComparisonScope: in.ComparisonScope}
+		input := gate.Input{
+			ScenarioPath:      in.ScenarioPath,
+			Current:           gate.ScenarioResult{Spec: c.Spec},
+			SignificanceLevel: ck.significanceLevel / float64(len(cases)),
+			ReportOnly:        true,
+			ComparisonScope:   in.ComparisonScope,
+		}
 		input.IsUnchanged = variant.baselineSpec != nil && gate.IsScenarioUnchanged(variant.baselineSpec, c.Spec)
 		err := ck.simulateCurrentAndBaseline(ctx, &variant, &input)
 		var outcome gate.ScenarioReport

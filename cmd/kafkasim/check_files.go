@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // findScenarios expands names into a list of scenarios. A name is a file, an embedded scenario or a
@@ -42,7 +42,8 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			source, err := s.files.readUnprotected(path)
 			switch {
 			case errors.Is(err, fs.ErrNotExist): // Skip a dangling symlink, such as an editor's lock file.
-			case err != nil && exitCode(err) != exitInvalidInput: // Fail on a read error, unless it only means that the file is too large to be a scenario.
+			case err != nil && exitCode(err) != exitInvalidInput:
+				// Fail on a read error, unless it only means that the file is too large to be a scenario.
 				return err
 			case isScenario(source):
 				found = append(found, path)
@@ -55,7 +56,8 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			return nil, 0, fmt.Errorf("cannot search for scenarios: %w", err)
 		}
 		if len(found) == before {
-			return nil, 0, usageError(fmt.Errorf("no scenarios found in %s; a scenario file has a top-level scenario key", name))
+			return nil, 0,
+				usageError(fmt.Errorf("no scenarios found in %s; a scenario file has a top-level scenario key", name))
 		}
 	}
 	return found, skippedFiles, nil
@@ -95,7 +97,8 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 	case errors.Is(err, fs.ErrNotExist) && update:
 		return nil, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, usageError(fmt.Errorf("baseline %s does not exist; create it with --update-baseline and commit it", path))
+		return nil, usageError(fmt.Errorf("baseline %s does not exist; create it with --update-baseline and commit it",
+			path))
 	case err != nil:
 		return nil, fmt.Errorf("cannot read the baseline: %w", err)
 	}
@@ -110,7 +113,8 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 func baselineEntrySpec(e *gate.BaselineEntry) (*scenario.Spec, error) {
 	spec, err := parseStoredSpec(e.ScenarioPath, e.ScenarioText, e.Overrides, e.Files)
 	if err != nil {
-		return nil, fmt.Errorf("the scenario stored in the baseline is no longer valid (%w); recreate the baseline with --update-baseline", err)
+		return nil, fmt.Errorf("the scenario stored in the baseline is no longer valid (%w); "+
+			"recreate the baseline with --update-baseline", err)
 	}
 	return spec, nil
 }
@@ -122,7 +126,9 @@ func parseStoredSpec(name, source string, overrides []string, files []scenario.F
 	if err != nil {
 		return nil, err
 	}
-	spec, problems := scenarioText{name: name, source: []byte(source), overrides: changes, readFile: parse.ReadFiles(files)}.parseWithAllRuns()
+	spec, problems := scenarioText{
+		name: name, source: []byte(source), overrides: changes, readFile: parse.ReadFiles(files),
+	}.parseWithAllRuns()
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}
@@ -134,7 +140,9 @@ func parseStoredSpec(name, source string, overrides []string, files []scenario.F
 func mergeBaseline(b *gate.Baseline, removed []string, entries []gate.BaselineEntry) *gate.Baseline {
 	out := &gate.Baseline{}
 	if b != nil {
-		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.BaselineEntry) bool { return slices.Contains(removed, e.Name) })
+		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.BaselineEntry) bool {
+			return slices.Contains(removed, e.Name)
+		})
 	}
 	for _, e := range entries {
 		out = out.WithEntry(e)

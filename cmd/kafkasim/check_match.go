@@ -21,9 +21,12 @@ type scenarioFileState uint8
 
 const (
 	fileNotInArguments scenarioFileState = iota // the scenario file exists, but is not among the command's arguments
-	fileNotFound                                // the file and its folder are missing; the baseline may have been written in another directory
-	filePossiblyMoved                           // the file is missing, but the scenario may have moved to a file outside the arguments
-	fileDeleted                                 // the scenario was deleted: it is in none of the checked files, which cover its old location
+	// the file and its folder are missing; the baseline may have been written in another directory
+	fileNotFound
+	// the file is missing, but the scenario may have moved to a file outside the arguments
+	filePossiblyMoved
+	// the scenario was deleted: it is in none of the checked files, which cover its old location
+	fileDeleted
 )
 
 // removedScenarios lists the baseline's scenarios that no longer exist under their stored name.
@@ -37,17 +40,24 @@ type removedScenarios struct {
 func (r *removedScenarios) addToReport(report *gate.Report) {
 	report.Scenarios = append(report.Scenarios, r.deletedScenarioReports...)
 	if len(r.deletedNames) > 0 {
-		report.Notes = append(report.Notes, "In the baseline, but not compared because they were deleted or renamed: "+strings.Join(r.deletedNames, ", "))
+		report.Notes = append(report.Notes, "In the baseline, but not compared because they were deleted or renamed: "+
+			strings.Join(r.deletedNames, ", "))
 	}
 	if len(r.notFoundNames) > 0 {
-		report.Notes = append(report.Notes, "In the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
+		report.Notes = append(report.Notes,
+			"In the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
 	}
 }
 
 // matchBaseline pairs each scenario being checked with its earlier version in the baseline file. It
 // returns the baseline's scenarios that have been removed or renamed. The args are the command's
 // positional arguments.
-func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args []string, candidates []checkedScenario) (*removedScenarios, error) {
+func (s *session) matchBaseline(
+	baseline *gate.Baseline,
+	o *checkOptions,
+	args []string,
+	candidates []checkedScenario,
+) (*removedScenarios, error) {
 	r := &removedScenarios{}
 	if baseline == nil {
 		return r, nil
@@ -57,7 +67,8 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		current[i] = gate.CurrentScenario{FilePath: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
 	}
 	var stored []gate.StoredScenario
-	states := map[string]scenarioFileState{} // file state of each baseline entry that matches no checked scenario, keyed by scenario name
+	// file state of each baseline entry that matches no checked scenario, keyed by scenario name
+	states := map[string]scenarioFileState{}
 	for i := range baseline.Scenarios {
 		e := &baseline.Scenarios[i]
 		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
@@ -71,7 +82,8 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		switch {
 		case err == nil:
 			stored = append(stored, withDetectedClients(gate.StoredScenario{Entry: e, Spec: spec}, candidates))
-		case nameMatches && !o.updateBaseline: // An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
+		case nameMatches && !o.updateBaseline:
+			// An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
 			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
 		}
 	}
@@ -141,7 +153,12 @@ func (r *removedScenarios) addScenario(name string, state scenarioFileState, has
 // moved or was deleted. The baseline may have been written from another working directory, so the
 // scenario file is also looked up in the baseline's directory and relative to each parent
 // directory.
-func (s *session) baselineFileState(e *gate.BaselineEntry, baseline string, args []string, current []gate.CurrentScenario) scenarioFileState {
+func (s *session) baselineFileState(
+	e *gate.BaselineEntry,
+	baseline string,
+	args []string,
+	current []gate.CurrentScenario,
+) scenarioFileState {
 	source := filepath.FromSlash(e.ScenarioPath)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
@@ -176,7 +193,8 @@ func isCoveredByArguments(path string, args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
 		rel, err := filepath.Rel(absolutePath(arg), absolutePath(path))
 		dir := filepath.ToSlash(filepath.Dir(rel))
-		hidden := dir != "." && strings.Contains("/"+dir, "/.") // Hidden folders do not count as covered, because findScenarios skips them.
+		// Hidden folders do not count as covered, because findScenarios skips them.
+		hidden := dir != "." && strings.Contains("/"+dir, "/.")
 		return err == nil && filepath.IsLocal(rel) && !hidden
 	})
 }
@@ -187,7 +205,9 @@ func isCoveredByArguments(path string, args []string) bool {
 func (s *session) areAllScenariosInFolderChecked(dir string, current []gate.CurrentScenario) bool {
 	files, _, err := s.findScenarios([]string{dir}, "")
 	return err == nil && !slices.ContainsFunc(files, func(file string) bool {
-		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return absolutePath(c.FilePath) == absolutePath(file) })
+		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool {
+			return absolutePath(c.FilePath) == absolutePath(file)
+		})
 	})
 }
 

@@ -31,10 +31,11 @@ var errMaxTimeExceeded = errors.New("the time limit expired before the first run
 // A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
 type scenarioChecker struct {
 	*session
-	opts                     *checkOptions
-	deadline                 time.Time
-	significanceLevel        float64
-	remainingEvaluationCount int // simulations left that share the time limit (one per scenario or standard fault), including the current one
+	opts              *checkOptions
+	deadline          time.Time
+	significanceLevel float64
+	// simulations left that share the time limit (one per scenario or standard fault), including the current one
+	remainingEvaluationCount int
 	remainingScenarioCount   int // number of scenarios after the one being evaluated
 	reportNotes              []string
 	modelName                string // for both versions of the scenario being evaluated
@@ -42,9 +43,17 @@ type scenarioChecker struct {
 
 // evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
 // baseline file. The entry is empty if not all runs finished.
-func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScenario) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
+func (ck *scenarioChecker) evaluateScenario(
+	ctx context.Context,
+	b *checkedScenario,
+) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
 	start := time.Now()
-	in := gate.Input{ScenarioPath: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, SignificanceLevel: ck.significanceLevel, FailOnVersionDrift: ck.opts.failOnVersionDrift}
+	in := gate.Input{
+		ScenarioPath:       b.text.name,
+		Current:            gate.ScenarioResult{Spec: b.spec},
+		SignificanceLevel:  ck.significanceLevel,
+		FailOnVersionDrift: ck.opts.failOnVersionDrift,
+	}
 	if b.baselineSpec != nil {
 		in.WeakenedGuarantees = b.changeFromBaseline.WeakenedGuarantees
 		in.StrengthenedGuarantees = b.changeFromBaseline.StrengthenedGuarantees
@@ -52,7 +61,9 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 		in.ComparisonScope = b.changeFromBaseline.ComparisonScope
 		in.IsUnchanged = gate.IsScenarioUnchanged(b.baselineSpec, b.spec)
 		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
-		if ck.opts.faultSetName != "standard" { // Treat injected faults that are no longer tested as a regression, unless --faults standard replaces them anyway.
+		// Treat injected faults that are no longer tested as a regression, unless --faults standard
+		// replaces them anyway.
+		if ck.opts.faultSetName != "standard" {
 			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
 	}
@@ -70,7 +81,8 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 	}
 	c, err := gate.Evaluate(&in)
 	c.ElapsedSeconds = time.Since(start).Seconds()
-	if in.Current.Set.Partial { // Return no baseline entry, because metrics from a partial set of runs are not reproducible.
+	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
+	if in.Current.Set.Partial {
 		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
 	}
 	entry := gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentKeyMetrics)
@@ -108,7 +120,13 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 // simulateBaseline simulates the baseline's version of a scenario with the current seed and the
 // current topic and client names. Random numbers are derived from the seed and these names, so both
 // versions get the same random numbers.
-func (ck *scenarioChecker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
+func (ck *scenarioChecker) simulateBaseline(
+	ctx context.Context,
+	b *checkedScenario,
+	aligned *scenario.Spec,
+	renamed bool,
+	runs int,
+) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		spec.Seed = b.spec.Seed
 		spec.Replications = runs
@@ -143,9 +161,14 @@ func withVerdicts(set *result.Set, spec *scenario.Spec) *result.Set {
 // simulateUntilConclusive doubles the number of runs until more runs cannot change the verdicts or
 // the scenario's time budget is spent. It returns two results: set covers all runs, and first
 // covers only the number of runs that the scenario configures.
-func (ck *scenarioChecker) simulateUntilConclusive(ctx context.Context, spec *scenario.Spec, paired bool) (set, first *result.Set, err error) {
+func (ck *scenarioChecker) simulateUntilConclusive(
+	ctx context.Context,
+	spec *scenario.Spec,
+	paired bool,
+) (set, first *result.Set, err error) {
 	start := time.Now()
-	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount)) // Give this scenario an equal share of the time that is left for all remaining simulations.
+	// Give this scenario an equal share of the time that is left for all remaining simulations.
+	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount))
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
@@ -193,7 +216,12 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 // simulateWithDeadline simulates spec until it finishes or the checker's deadline passes. If
 // nextRunCount is not nil, it is called with the results so far and returns the total number of
 // runs wanted.
-func (ck *scenarioChecker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
+func (ck *scenarioChecker) simulateWithDeadline(
+	ctx context.Context,
+	spec *scenario.Spec,
+	displayName string,
+	nextRunCount func(*result.Set) int,
+) (*result.Set, error) {
 	if err := checkModelSupport([]*scenario.Spec{spec}, ck.modelName); err != nil {
 		return nil, err
 	}
@@ -202,7 +230,8 @@ func (ck *scenarioChecker) simulateWithDeadline(ctx context.Context, spec *scena
 	displayed := *spec
 	displayed.Name = displayName
 	options := kafkasim.Options{Plane: ck.modelName, Workers: ck.opts.parallelism}
-	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet), func(o *models.Options) { o.DesiredRunCount = nextRunCount })
+	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet),
+		func(o *models.Options) { o.DesiredRunCount = nextRunCount })
 	switch {
 	case ctx.Err() != nil:
 		return nil, &exitError{exitInterrupted, errors.New("interrupted")}

@@ -13,7 +13,8 @@ import (
 func (s *session) warnIfRunCountChoosesModel(specs []*scenario.Spec, o *runOptions) {
 	for _, spec := range specs {
 		if !o.quiet && models.DependsOnRunCount(spec, o.modelName) {
-			s.logf("note: %s gets the batch model for few runs and the flow model for many; use --plane to keep one of them", spec.Name)
+			s.logf("note: %s gets the batch model for few runs and the flow model for many; "+
+				"use --plane to keep one of them", spec.Name)
 		}
 	}
 }
@@ -25,8 +26,10 @@ func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *co
 		model, _ := models.ChooseModel(spec, o.modelName) // The caller has reported any error.
 		return model != common
 	}
-	if !o.quiet && (common == modelname.Flow || common == modelname.Batch) && slices.ContainsFunc(specs, hasOtherModelAlone) {
-		s.logf("note: using the %s model throughout, because part of the comparison uses it; --plane overrides this", common)
+	if !o.quiet && (common == modelname.Flow || common == modelname.Batch) &&
+		slices.ContainsFunc(specs, hasOtherModelAlone) {
+		s.logf("note: using the %s model throughout, because part of the comparison uses it; --plane overrides this",
+			common)
 	}
 	o.modelName = common
 }

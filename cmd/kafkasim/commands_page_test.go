@@ -43,10 +43,14 @@ func commandReferenceMarkdown(root *cobra.Command) string {
 				return
 			}
 			value, description := pflag.UnquoteUsage(f)
-			if f.DefValue != "" && f.DefValue != "0s" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "[]" && f.Name != "parallel" { // Omit empty defaults, and the default of --parallel, which depends on the machine.
+			// Omit empty defaults, and the default of --parallel, which depends on the machine.
+			if f.DefValue != "" && f.DefValue != "0s" && f.DefValue != "false" && f.DefValue != "0" &&
+				f.DefValue != "[]" && f.Name != "parallel" {
 				description += " (default `" + f.DefValue + "`)"
 			}
-			fmt.Fprintf(&out, "%s| `%s` | %s |\n", heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)), strings.ReplaceAll(description, "|", `\|`))
+			fmt.Fprintf(&out, "%s| `%s` | %s |\n",
+				heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)),
+				strings.ReplaceAll(description, "|", `\|`))
 			heading = ""
 		})
 	}

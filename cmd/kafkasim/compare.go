@@ -24,21 +24,25 @@ import (
 type compareOptions struct {
 	formatPaths
 	overrides, overridesA, overridesB []string
-	seed                              *uint64 // random seed for both inputs (--seed); nil to use the seed of the first input
-	runCount                          int     // runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
-	modelName                         string
-	yearsToSimulate                   yearsFlag
-	varyFlagValues                    []string
-	metricGlobs                       []string
-	significanceLevel                 float64
-	regressionThreshold               string // percentage by which a metric may worsen before --fail-on-regression fails; "" if not set
-	quiet, shouldCompareTenants       bool
-	parallelism                       int
-	measuredDayOptions                measuredDayOptions
+	// random seed for both inputs (--seed); nil to use the seed of the first input
+	seed *uint64
+	// runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
+	runCount          int
+	modelName         string
+	yearsToSimulate   yearsFlag
+	varyFlagValues    []string
+	metricGlobs       []string
+	significanceLevel float64
+	// percentage by which a metric may worsen before --fail-on-regression fails; "" if not set
+	regressionThreshold         string
+	quiet, shouldCompareTenants bool
+	parallelism                 int
+	measuredDayOptions          measuredDayOptions
 }
 
 // compareHelp is the description that `kafkasim help compare` prints.
-const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in name) or a result saved by `kafkasim run " +
+const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in name) or a result saved by " +
+	"`kafkasim run " +
 	"--json`. Scenarios are run with the same seed and the same number of runs, so each run of A is " +
 	"paired with a run of B that has the same random numbers.\n\n" +
 	"With --vary, run scenario A once for each value of a key. The output has one row per value and " +
@@ -81,7 +85,9 @@ func (s *session) compareCommand() *cobra.Command {
 			if len(o.varyFlagValues) > 0 {
 				return s.compareScenarioVariants(cmd.Context(), args, &o)
 			}
-			if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // With one scenario and --set-a or --set-b, compare the scenario with a modified copy of itself.
+			// With one scenario and --set-a or --set-b, compare the scenario with a modified copy of itself.
+			if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 &&
+				len(o.overridesA)+len(o.overridesB) > 0 {
 				args = append(args, args[0])
 			}
 			if err := o.measuredDayOptions.validate(args, &o); err != nil {
@@ -99,20 +105,26 @@ func (s *session) compareCommand() *cobra.Command {
 	o.measuredDayOptions.addFlags(cmd)
 	addVaryFlag(cmd, &o.varyFlagValues)
 	flags := cmd.Flags()
-	flags.BoolVar(&o.shouldCompareTenants, "tenants", false, "compare A's tenants on a shared cluster, with and without quotas, and on dedicated clusters; replaces B")
+	flags.BoolVar(&o.shouldCompareTenants, "tenants", false,
+		"compare A's tenants on a shared cluster, with and without quotas, and on dedicated clusters; replaces B")
 	flags.StringArrayVar(&o.overridesA, "set-a", nil, "override a key in A only, as `PATH=VALUE`; repeatable")
 	flags.StringArrayVar(&o.overridesB, "set-b", nil, "override a key in B only, as `PATH=VALUE`; repeatable")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed for both sides instead of A's seed")
-	flags.IntVar(&o.runCount, "replications", 0, "simulate `N` runs per side (default: the larger of the two run counts, at least 12)")
-	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only the metrics (with labels) or row titles that match `GLOB`, where * matches any text; repeatable")
-	flags.Float64Var(&o.significanceLevel, "alpha", 0.05, "significance `LEVEL`: the accepted probability of reporting a difference that does not exist")
-	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "exit with 99 if a metric is worse in B, optionally by more than `PERCENT`")
+	flags.IntVar(&o.runCount, "replications", 0,
+		"simulate `N` runs per side (default: the larger of the two run counts, at least 12)")
+	flags.StringArrayVar(&o.metricGlobs, "metric", nil,
+		"compare only the metrics (with labels) or row titles that match `GLOB`, where * matches any text; repeatable")
+	flags.Float64Var(&o.significanceLevel, "alpha", 0.05,
+		"significance `LEVEL`: the accepted probability of reporting a difference that does not exist")
+	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "",
+		"exit with 99 if a metric is worse in B, optionally by more than `PERCENT`")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
 	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE` (- for stdout)")
 	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE` (- for stdout)")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
+		"simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -128,13 +140,16 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	case o.sharesStdout():
 		return 0, usageError(errSharedStdout)
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
-		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05", o.significanceLevel))
+		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05",
+			o.significanceLevel))
 	case o.regressionThreshold == "":
 		return 0, nil
 	}
 	percent, err = strconv.ParseFloat(o.regressionThreshold, 64)
 	if err != nil || !(percent >= 0) {
-		return 0, usageError(fmt.Errorf("--fail-on-regression=%s is not valid; use a percentage of 0 or more, such as 5", o.regressionThreshold))
+		return 0, usageError(fmt.Errorf(
+			"--fail-on-regression=%s is not valid; use a percentage of 0 or more, such as 5", o.regressionThreshold,
+		))
 	}
 	return percent, nil
 }
@@ -146,7 +161,8 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return err
 	}
-	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0 // Print the full tables if --metric is given, so that the selected rows are always shown.
+	// Print the full tables if --metric is given, so that the selected rows are always shown.
+	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0
 	sides, err := s.readComparisonInputs(names, o)
 	if err != nil {
 		return err
@@ -167,7 +183,11 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
-		KafkasimVersion: kafkasim.Version, SignificanceLevel: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
+		KafkasimVersion:   kafkasim.Version,
+		SignificanceLevel: o.significanceLevel,
+		MetricPatterns:    o.metricGlobs,
+		FailOnRegression:  o.regressionThreshold != "",
+		TolerancePercent:  percent,
 	})
 	if errors.Is(err, compare.ErrNoMetric) {
 		return usageError(err)
@@ -176,7 +196,9 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		return err
 	}
 	if err := errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
+			return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set)
+		}),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     c.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
@@ -194,7 +216,8 @@ func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
 	const minUsefulRuns = 9 // enough for 12 differing metrics at the 5 % level
 	isPaired := sides[0].spec != nil && sides[1].spec != nil
 	if isPaired && !o.quiet && len(o.metricGlobs) == 0 && o.runCount > 0 && o.runCount < minUsefulRuns {
-		s.logf("warning: --runs %d is probably too low to confirm a difference; the default is %d", o.runCount, minCompareRuns)
+		s.logf("warning: --runs %d is probably too low to confirm a difference; the default is %d",
+			o.runCount, minCompareRuns)
 	}
 }
 
@@ -209,7 +232,9 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	p := s.newProgressDisplay(&displayed, o.quiet)
 	ctx, stop := p.start(ctx)
 	defer stop()
-	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
+	replayer := replay.Replayer{
+		Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
+	}
 	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
 	options.OnYearlyStudy = replayer.SetYearlyIncidents
 	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)
@@ -218,7 +243,8 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
 	}
 	side.Set = set
-	if o.measuredDayOptions.report.path == "" || len(o.measuredDayOptions.measurementFiles) > 0 || o.shouldCompareTenants {
+	if o.measuredDayOptions.report.path == "" || len(o.measuredDayOptions.measurementFiles) > 0 ||
+		o.shouldCompareTenants {
 		return nil
 	}
 	replayer.Results = set

@@ -71,7 +71,8 @@ func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]com
 // readComparisonInput reads the named input as a saved result if it is a JSON object with a "metrics" key, and
 // as a scenario otherwise.
 func (s *session) readComparisonInput(name string) (comparisonInput, error) {
-	data, err := s.readInput(name, noSizeLimit) // Read without a size limit, because a result may be larger than any scenario.
+	// Read without a size limit, because a result may be larger than any scenario.
+	data, err := s.readInput(name, noSizeLimit)
 	if errors.Is(err, fs.ErrNotExist) {
 		t, err := s.readScenarioText(name)
 		return comparisonInput{text: s.withAlertRules(t), Input: compare.Input{Source: name}}, err
@@ -88,7 +89,9 @@ func (s *session) readComparisonInput(name string) (comparisonInput, error) {
 		return comparisonInput{text: s.withAlertRules(t), Input: in}, nil
 	}
 	if len(s.alertRuleFiles) > 0 {
-		return comparisonInput{}, usageError(fmt.Errorf("--alerts cannot be applied to the saved result %s; pass its scenario, or create the result with `kafkasim run --alerts`", name))
+		return comparisonInput{},
+			usageError(fmt.Errorf("--alerts cannot be applied to the saved result %s; pass its scenario, "+
+				"or create the result with `kafkasim run --alerts`", name))
 	}
 	if in.Set, err = result.Read(bytes.NewReader(textfile.Normalize(data))); err != nil {
 		return comparisonInput{}, usageError(fmt.Errorf("%s: %w", name, err))
@@ -106,11 +109,13 @@ func rejectOverridesOnResults(sides []comparisonInput, sideOverrides [][]string,
 		}
 		results++
 		if len(sideOverrides[i]) > 0 {
-			return usageError(fmt.Errorf("--set-%s cannot change the saved result %s; pass its scenario instead", letter, sides[i].Source))
+			return usageError(fmt.Errorf("--set-%s cannot change the saved result %s; pass its scenario instead",
+				letter, sides[i].Source))
 		}
 	}
 	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.runCount > 0) {
-		return usageError(errors.New("--set, --traffic, --seed and --runs apply only to scenarios, but A and B are saved results; remove these flags or pass the scenarios"))
+		return usageError(errors.New("--set, --traffic, --seed and --runs apply only to scenarios, " +
+			"but A and B are saved results; remove these flags or pass the scenarios"))
 	}
 	return nil
 }
@@ -139,7 +144,8 @@ func (s *session) parseComparisonInputs(sides []comparisonInput) ([]*scenario.Sp
 	}
 	for i, side := range toRun {
 		side.spec = specs[i]
-		for k, o := range side.spec.Overrides[:len(side.Overrides)] { // Replace each override with its parsed form, which masks passwords.
+		// Replace each override with its parsed form, which masks passwords.
+		for k, o := range side.spec.Overrides[:len(side.Overrides)] {
 			side.Overrides[k] = o.String()
 		}
 	}
@@ -164,7 +170,8 @@ func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 		if !ok {
 			continue
 		}
-		isSaved := sides[i].Set != nil // A saved result takes precedence, because its seed and run count cannot be changed.
+		// A saved result takes precedence, because its seed and run count cannot be changed.
+		isSaved := sides[i].Set != nil
 		if seed == nil || isSaved {
 			seed = &sideSeed
 		}

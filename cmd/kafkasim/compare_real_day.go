@@ -28,10 +28,13 @@ type measuredDayOptions struct {
 
 func (o *measuredDayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringArrayVar(&o.measurementFiles, "with", nil, "compare A with production metrics in `FILE`: a CSV file with time, incoming records/s, lag and "+
-		"consumer count, or a Prometheus export; use a prefix such as lag=FILE if the file does not name its "+
-		"metric; replaces B; repeatable")
-	flags.StringVar(&o.startTime, "starts", "", "with --with, start the simulated run at `HH:MM` if its traffic has no start time; may include a date or a UTC offset, as in 14:30+02:00")
+	flags.StringArrayVar(&o.measurementFiles, "with", nil,
+		"compare A with production metrics in `FILE`: a CSV file with time, incoming records/s, lag and "+
+			"consumer count, or a Prometheus export; use a prefix such as lag=FILE if the file does not name its "+
+			"metric; replaces B; repeatable")
+	flags.StringVar(&o.startTime, "starts",
+		"", "with --with, start the simulated run at `HH:MM` if its traffic has no start time; "+
+			"may include a date or a UTC offset, as in 14:30+02:00")
 	flags.StringVar(&o.report.path, "report", "", "write the comparison as an HTML page with charts to `FILE`")
 }
 
@@ -41,7 +44,8 @@ func (o *measuredDayOptions) validate(names []string, other *compareOptions) err
 	if len(o.measurementFiles) == 0 {
 		switch {
 		case len(names) < 2:
-			return usageError(errors.New("missing argument; usage: kafkasim compare A B, kafkasim compare A --vary PATH=VALUE,VALUE or kafkasim compare A --with FILE"))
+			return usageError(errors.New("missing argument; usage: kafkasim compare A B, " +
+				"kafkasim compare A --vary PATH=VALUE,VALUE or kafkasim compare A --with FILE"))
 		case o.startTime != "":
 			return usageError(errors.New("--starts requires --with FILE"))
 		}
@@ -50,8 +54,11 @@ func (o *measuredDayOptions) validate(names []string, other *compareOptions) err
 	if len(names) > 1 {
 		return usageError(fmt.Errorf("unexpected argument %s; --with takes only one scenario or result", names[1]))
 	}
-	if other.jsonPath != "" || other.regressionThreshold != "" || len(other.metricGlobs)+len(other.overridesA)+len(other.overridesB) > 0 {
-		return usageError(errors.New("--with cannot be combined with --json, --metric, --fail-on-regression, --set-a or --set-b"))
+	if other.jsonPath != "" || other.regressionThreshold != "" ||
+		len(other.metricGlobs)+len(other.overridesA)+len(other.overridesB) > 0 {
+		return usageError(
+			errors.New("--with cannot be combined with --json, --metric, --fail-on-regression, --set-a or --set-b"),
+		)
 	}
 	if err := realday.ValidateStartTime(o.startTime); err != nil {
 		return usageError(fmt.Errorf("--starts %s %w", o.startTime, err))
@@ -85,10 +92,14 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 		return usageError(err)
 	}
 	return errors.Join(
-		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteMeasuredDayHTML(w, d) }),
+		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error {
+			return render.WriteMeasuredDayHTML(w, d)
+		}),
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeMarkdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
-			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteMeasuredDayComparison(w, d, t) },
+			writeTable: func(w io.Writer, t render.TerminalOptions) error {
+				return render.WriteMeasuredDayComparison(w, d, t)
+			},
 		}),
 	)
 }
@@ -136,10 +147,14 @@ func (s *session) readMeasurementFiles(args, groups []string) ([]realday.Measure
 		kind, path := realday.CutQuantityPrefix(argument)
 		text, err := s.files.read(path, maxMeasurementFileBytes)
 		if exitCode(err) == exitInvalidInput {
-			return nil, usageError(fmt.Errorf("%w; export one value per minute, or only the columns for incoming records, lag and consumer count", err))
+			return nil, usageError(fmt.Errorf(
+				"%w; export one value per minute, or only the columns for incoming records, lag and consumer count",
+				err,
+			))
 		}
 		if errors.Is(err, fs.ErrNotExist) && kind == 0 && strings.Contains(path, "=") {
-			return nil, usageError(fmt.Errorf("--with %s: no such file; to name the metric in a file, use %s", path, realday.DescribeQuantityPrefixes()))
+			return nil, usageError(fmt.Errorf("--with %s: no such file; to name the metric in a file, use %s",
+				path, realday.DescribeQuantityPrefixes()))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the measurements: %w", err)

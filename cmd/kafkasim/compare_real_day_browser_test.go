@@ -28,7 +28,8 @@ consumers: [{group: readers, topics: [t], members: 2, client: java, processing: 
 faults: [{at: 20 s, kind: consumer_pause, target: member 1 of readers, duration: 5 s}]
 `
 	for path, content := range map[string]string{
-		scenario: text, measured: "time,records/s,lag,members\n14:30:00,200,0,2\n14:30:30,300,500,2\n14:31:00,200,0,2\n",
+		scenario: text,
+		measured: "time,records/s,lag,members\n14:30:00,200,0,2\n14:30:30,300,500,2\n14:31:00,200,0,2\n",
 	} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
@@ -42,7 +43,8 @@ faults: [{at: 20 s, kind: consumer_pause, target: member 1 of readers, duration:
 	savePageForReview(t, page)
 	for width, s := range inspectPage(t, chromium, page) {
 		if s.Figures != 3 || s.Spots < 10 || len(s.Found) > 0 {
-			t.Errorf("a window of %d shows %d figures with %d values to point at; %v", width, s.Figures, s.Spots, s.Found)
+			t.Errorf("a window of %d shows %d figures with %d values to point at; %v",
+				width, s.Figures, s.Spots, s.Found)
 		}
 	}
 }

@@ -17,11 +17,13 @@ func TestCompareRejectsOversizedMeasurementFile(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Truncate(path, maxMeasurementFileBytes+1); err != nil { // Truncating creates an oversized sparse file, which uses no disk space.
+	// Truncating creates an oversized sparse file, which uses no disk space.
+	if err := os.Truncate(path, maxMeasurementFileBytes+1); err != nil {
 		t.Fatal(err)
 	}
 	var stdout, stderr strings.Builder
-	code := run(t.Context(), []string{"compare", "frozen-leader", "--with", path}, strings.NewReader(""), &stdout, &stderr)
+	code := run(t.Context(), []string{"compare", "frozen-leader", "--with", path}, strings.NewReader(""), &stdout,
+		&stderr)
 	if code != exitUsage {
 		t.Errorf("exit code %d, want %d", code, exitUsage)
 	}

@@ -25,26 +25,35 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	}
 	all := spec.Tenants()
 	if n := len(all); n < 2 || n > maxScenarioVariants {
-		return usageError(fmt.Errorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; a tenant is a set of topics with all their producers and consumers", spec.Name, n, maxScenarioVariants))
+		return usageError(fmt.Errorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; "+
+			"a tenant is a set of topics with all their producers and consumers", spec.Name, n, maxScenarioVariants))
 	}
-	model, err := models.ChooseModel(spec, o.modelName) // Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
+	// Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
+	model, err := models.ChooseModel(spec, o.modelName)
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
 	o.modelName = model
 	if model == modelname.Yearly {
-		return usageError(errors.New("--tenants does not support the yearly model; shorten the scenario's duration to minutes or days"))
+		return usageError(errors.New(
+			"--tenants does not support the yearly model; shorten the scenario's duration to minutes or days",
+		))
 	}
 	runs, notes := tenantClusterLayouts(base, spec, all)
 	if model == modelname.Flow {
-		notes = append(notes, "The flow model does not count queueing at an overloaded broker. Simulate the minutes around a burst with --plane batch.")
+		notes = append(
+			notes, "The flow model does not count queueing at an overloaded broker. "+
+				"Simulate the minutes around a burst with --plane batch.",
+		)
 	}
 	out, err := s.createFormatOutputs(o.formatPaths)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
 	for i := range runs {
-		side := comparisonInput{spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs))}
+		side := comparisonInput{
+			spec: runs[i].Spec, progressLabel: fmt.Sprintf("%s (%d of %d)", runs[i].Layout, i+1, len(runs)),
+		}
 		if err := s.simulateComparisonInput(ctx, &side, o); err != nil {
 			return err
 		}
@@ -59,7 +68,9 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
-			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteTenantComparison(w, t, o) },
+			writeTable: func(w io.Writer, o render.TerminalOptions) error {
+				return render.WriteTenantComparison(w, t, o)
+			},
 		}),
 	)
 }
@@ -69,9 +80,14 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
 	switch {
 	case len(names) > 1:
-		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s; --tenants takes only one scenario", names[1]))
-	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" || o.yearsToSimulate != 0:
-		return scenarioText{}, nil, usageError(errors.New("--tenants cannot be combined with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a or --set-b"))
+		return scenarioText{}, nil,
+			usageError(fmt.Errorf("unexpected argument %s; --tenants takes only one scenario", names[1]))
+	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+
+		len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" ||
+		o.yearsToSimulate != 0:
+		return scenarioText{},
+			nil, usageError(errors.New("--tenants cannot be combined with --vary, --with, --starts, --years, " +
+				"--metric, --fail-on-regression, --set-a or --set-b"))
 	}
 	if err := o.validateVaryFlags(names); err != nil {
 		return scenarioText{}, nil, err
@@ -85,28 +101,40 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	case err != nil:
 		return scenarioText{}, nil, err
 	case len(specs[0].Clusters) != 1 || len(specs[0].Services) > 0:
-		return scenarioText{}, nil, usageError(errors.New("--tenants requires a scenario with exactly one cluster and no services"))
+		return scenarioText{}, nil,
+			usageError(errors.New("--tenants requires a scenario with exactly one cluster and no services"))
 	}
 	return texts[0], specs[0], nil
 }
 
 // tenantClusterLayouts returns the configurations to simulate (shared, shared with quotas, and one
 // dedicated cluster per tenant) and explanatory notes for the report.
-func tenantClusterLayouts(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.ClusterRun, notes []string) {
+func tenantClusterLayouts(
+	base scenarioText,
+	spec *scenario.Spec,
+	all []scenario.Tenant,
+) (runs []tenants.ClusterRun, notes []string) {
 	runs = []tenants.ClusterRun{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
-	notes = []string{"A dedicated cluster has the same hardware and faults, and enough brokers for its tenant's peak load with one broker down."}
+	notes = []string{
+		"A dedicated cluster has the same hardware and faults, and enough brokers for its tenant's peak load with " +
+			"one broker down.",
+	}
 	if spec.HasQuotas() {
 		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutQuotas, Spec: spec})
 	} else {
-		notes = append(notes, "The scenario has no quotas. To add one, use --set producers."+spec.Producers[0].Name+".config.producer_byte_rate=10MB/s.")
+		notes = append(notes, "The scenario has no quotas. To add one, use --set producers."+spec.Producers[0].Name+
+			".config.producer_byte_rate=10MB/s.")
 	}
 	for k := range all {
 		dedicated, err := dedicatedClusterSpec(base, spec, &all[k])
 		if err != nil {
 			dedicated = spec.WithOnlyTenant(&all[k])
-			notes = append(notes, fmt.Sprintf("The dedicated cluster of %s is as large as the shared cluster: %v.", all[k].Name, err))
+			notes = append(notes,
+				fmt.Sprintf("The dedicated cluster of %s is as large as the shared cluster: %v.", all[k].Name, err))
 		}
-		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutDedicatedClusters, TenantIndex: k, Spec: dedicated})
+		runs = append(runs, tenants.ClusterRun{
+			Layout: tenants.LayoutDedicatedClusters, TenantIndex: k, Spec: dedicated,
+		})
 	}
 	return runs, notes
 }
@@ -136,12 +164,15 @@ func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Te
 	if n == len(c.InitialBrokers()) {
 		return spec.WithOnlyTenant(t), nil
 	}
-	base.overrides = append(slices.Clip(base.overrides), scenario.Override{Path: "cluster.brokers", Value: strconv.Itoa(n)})
+	base.overrides = append(slices.Clip(base.overrides), scenario.Override{
+		Path: "cluster.brokers", Value: strconv.Itoa(n),
+	})
 	resized, problems := base.parse()
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("with %d brokers, %s", n, problems[0].Message)
 	}
-	if hardware.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenario.Broker) bool { return *x.Hardware != *hardware }) {
+	if hardware.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers),
+		func(x scenario.Broker) bool { return *x.Hardware != *hardware }) {
 		return nil, errors.New("the brokers share a host or differ in their hardware")
 	}
 	return resized.WithOnlyTenant(t), nil

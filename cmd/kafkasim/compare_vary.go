@@ -36,7 +36,8 @@ type scenarioVariant struct {
 }
 
 func addVaryFlag(cmd *cobra.Command, vary *[]string) {
-	cmd.Flags().StringArrayVar(vary, "vary", nil, "run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
+	cmd.Flags().StringArrayVar(vary, "vary", nil,
+		"run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
 }
 
 // validateVaryFlags returns a usage error if an argument or flag conflicts with --vary.
@@ -47,7 +48,9 @@ func (o *compareOptions) validateVaryFlags(names []string) error {
 	case len(o.measuredDayOptions.measurementFiles) > 0 || o.measuredDayOptions.startTime != "":
 		return usageError(errors.New("--vary cannot be combined with --with or --starts"))
 	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
-		return usageError(errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"))
+		return usageError(
+			errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"),
+		)
 	case o.sharesStdout():
 		return usageError(errSharedStdout)
 	}
@@ -62,19 +65,27 @@ func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVari
 		key, list, found := strings.Cut(text, "=")
 		key = strings.TrimSpace(key)
 		if !found || key == "" {
-			return nil, nil, usageError(fmt.Errorf("--vary %s is not valid; use PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
+			return nil, nil,
+				usageError(fmt.Errorf(
+					"--vary %s is not valid; use PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text,
+				))
 		}
 		values, err := vary.SplitValues(list)
 		isSecret := func(value string) bool { return scenario.Override{Path: key, Value: value}.ContainsSecret() }
 		switch {
 		case isSecret(list) || slices.ContainsFunc(values, isSecret):
-			return nil, nil, usageError(fmt.Errorf("--vary %s: passwords and private keys do not affect the results; vary another key", key))
+			return nil, nil,
+				usageError(fmt.Errorf(
+					"--vary %s: passwords and private keys do not affect the results; vary another key", key,
+				))
 		case err != nil:
 			return nil, nil, usageError(fmt.Errorf("--vary %s: %w", key, err))
 		case slices.Contains(keys, key):
 			return nil, nil, usageError(fmt.Errorf("--vary %s is given twice; list all its values in one flag", key))
 		case len(out)*len(values) > maxScenarioVariants:
-			return nil, nil, usageError(fmt.Errorf("--vary %s gives %d combinations, but the limit is %d; use fewer values", key, len(out)*len(values), maxScenarioVariants))
+			return nil, nil,
+				usageError(fmt.Errorf("--vary %s gives %d combinations, but the limit is %d; use fewer values",
+					key, len(out)*len(values), maxScenarioVariants))
 		}
 		keys = append(keys, key)
 		before := out
@@ -90,7 +101,9 @@ func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVari
 		}
 	}
 	if len(out) < 2 {
-		return nil, nil, usageError(fmt.Errorf("--vary %s has only one value; list several, as in 1,2, or use `kafkasim run --set`", keys[0]))
+		return nil, nil,
+			usageError(fmt.Errorf("--vary %s has only one value; list several, as in 1,2, or use `kafkasim run --set`",
+				keys[0]))
 	}
 	return keys, out, nil
 }
@@ -142,7 +155,9 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
-			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteParameterSweep(w, t, o) },
+			writeTable: func(w io.Writer, o render.TerminalOptions) error {
+				return render.WriteParameterSweep(w, t, o)
+			},
 		}),
 		interrupted,
 	)
@@ -163,7 +178,12 @@ func (o *compareOptions) commonOverrides() []string {
 // simulateScenarioVariants simulates and evaluates a scenario once for each combination of --vary
 // values. Progress output shows the label of each combination. After an interrupt it returns the
 // finished simulations, provided that there are at least two to compare.
-func (s *session) simulateScenarioVariants(ctx context.Context, variants []scenarioVariant, labels []string, o *compareOptions) (runs []vary.VariantRun, interrupted, err error) {
+func (s *session) simulateScenarioVariants(
+	ctx context.Context,
+	variants []scenarioVariant,
+	labels []string,
+	o *compareOptions,
+) (runs []vary.VariantRun, interrupted, err error) {
 	runs = make([]vary.VariantRun, 0, len(variants))
 	for i := range variants {
 		if len(variants[i].label) <= maxProgressLabelLen {
@@ -172,15 +192,21 @@ func (s *session) simulateScenarioVariants(ctx context.Context, variants []scena
 		spec := variants[i].spec
 		displayed := *variants[i].spec
 		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
-		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.modelName, Workers: o.parallelism}, s.newProgressDisplay(&displayed, o.quiet), nil)
+		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.modelName, Workers: o.parallelism},
+			s.newProgressDisplay(&displayed, o.quiet), nil)
 		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
 				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 			}
-			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; showing the first %d of %d variants", len(runs), len(variants))}
+			interrupted = &exitError{
+				exitInterrupted,
+				fmt.Errorf("interrupted; showing the first %d of %d variants", len(runs), len(variants)),
+			}
 			break
 		}
-		runs = append(runs, vary.VariantRun{VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec)})
+		runs = append(runs, vary.VariantRun{
+			VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec),
+		})
 	}
 	return runs, interrupted, nil
 }
@@ -189,17 +215,24 @@ func (s *session) simulateScenarioVariants(ctx context.Context, variants []scena
 // of autoscaler. It adds the overrides that the new autoscaler requires, and returns notes that
 // describe them. It does nothing if the base scenario is invalid, because settings that both
 // autoscalers share are copied from that scenario.
-func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []string, variants []scenarioVariant) (notes []string, err error) {
+func addAutoscalerSwitchOverrides(
+	base scenarioText,
+	commonOverrides, keys []string,
+	variants []scenarioVariant,
+) (notes []string, err error) {
 	if base.overrides, err = parseOverrides(commonOverrides); err != nil {
 		return nil, err
 	}
-	spec, problems := parse.Scenario(base.name, base.source, parse.Options{Overrides: base.overrides, ReadFile: base.readFile})
+	spec, problems := parse.Scenario(base.name, base.source, parse.Options{
+		Overrides: base.overrides, ReadFile: base.readFile,
+	})
 	if len(problems) > 0 {
 		return nil, nil
 	}
 	for i := range variants {
 		t := &variants[i]
-		var first, rest []string // Put the overrides that replace an autoscaler first, so that the others modify the new one.
+		// Put the overrides that replace an autoscaler first, so that the others modify the new one.
+		var first, rest []string
 		for k, key := range keys {
 			changes, note := vary.AutoscalerOverrides(spec, key, t.variedValues[k])
 			first = append(first, changes...)
@@ -218,7 +251,12 @@ func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []str
 // parseScenarioVariants parses the scenario once for each combination of --vary values. A problem
 // that all combinations have is printed once. Other problems are printed with the values that cause
 // them.
-func (s *session) parseScenarioVariants(base scenarioText, commonOverrides []string, variants []scenarioVariant, o *compareOptions) error {
+func (s *session) parseScenarioVariants(
+	base scenarioText,
+	commonOverrides []string,
+	variants []scenarioVariant,
+	o *compareOptions,
+) error {
 	messages := make([]string, len(variants))
 	anyInvalid := false
 	for i := range variants {

@@ -33,7 +33,9 @@ consumers: [{group: g, topics: [t], members: 3, processing: {time: 0.1 ms}}]
 func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	set := emptyPartialResult(spec, spec.Replications)
 	set.Partial, set.Plane, set.About = false, "years", result.NewAbout(spec)
-	nines := result.Metric{Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4}}
+	nines := result.Metric{
+		Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4},
+	}
 	set.Years = &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{Median: 0.002, P99: 0.005}}
 	if spec.Producers[0].Config.Acks == scenario.AcksAll {
 		set.Years.Latency.P99 = 0.009
@@ -45,7 +47,13 @@ func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Option
 			nines.Bound = true
 		}
 	}
-	available := result.Metric{Name: "produce.availability", Unit: "ratio", Kind: result.Ratio, Mean: 0.9999, CI95: result.Interval{Low: 0.9998, High: 0.99995}}
+	available := result.Metric{
+		Name: "produce.availability",
+		Unit: "ratio",
+		Kind: result.Ratio,
+		Mean: 0.9999,
+		CI95: result.Interval{Low: 0.9998, High: 0.99995},
+	}
 	set.Metrics = []result.Metric{nines, available}
 	return set, nil
 }
@@ -62,7 +70,10 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 	if err := os.WriteFile(file, []byte(yearlyComparisonScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"compare", file, "--years", "1", "--vary", "producers.p.config.acks=1,all", "--vary", "topics.t.replication_factor=2,3", "--quiet", "--report", page}
+	args := []string{
+		"compare", file, "--years", "1", "--vary", "producers.p.config.acks=1,all", "--vary",
+		"topics.t.replication_factor=2,3", "--quiet", "--report", page,
+	}
 	got := executeCommand(fakeYearlySimulator, append(args, "--json", table)...)
 	if got.exitCode != exitOK {
 		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
@@ -80,7 +91,8 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		t.Fatalf("there is no %s in %+v", name, decoded.Columns)
 		return 0
 	}
-	if two, three := cell(0, vary.PriceColumnName), cell(1, vary.PriceColumnName); two <= 0 || three < two*1.1 { // Three replicas must cost at least 10 % more than two, because of the extra storage and traffic.
+	// Three replicas must cost at least 10 % more than two, because of the extra storage and traffic.
+	if two, three := cell(0, vary.PriceColumnName), cell(1, vary.PriceColumnName); two <= 0 || three < two*1.1 {
 		t.Errorf("two copies cost %.0f a month, three %.0f", two, three)
 	}
 	// The price is for the scenario's own 6 brokers, which alone cost 6 × $0.904 per hour.

@@ -24,7 +24,8 @@ func (s *session) registerCompletions(root *cobra.Command) {
 		}
 		switch {
 		case strings.Contains(c.Use, "FILE|NAME"), c.Name() == "compare":
-			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveDefault) // The default directive makes the shell complete file names as well.
+			// The default directive makes the shell complete file names as well.
+			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveDefault)
 		case c.Name() == "show":
 			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveNoFileComp)
 		}
@@ -51,7 +52,11 @@ func registerFlagCompletion(cmd *cobra.Command, name string, complete cobra.Comp
 
 // completeOverridePaths completes --set with the key paths of the scenario named earlier on the command
 // line.
-func (s *session) completeOverridePaths(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+func (s *session) completeOverridePaths(
+	_ *cobra.Command,
+	args []string,
+	_ string,
+) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -145,8 +145,11 @@ func TestDocsLinksResolve(t *testing.T) {
 				t.Errorf("%s links to %s%s, and there is no such heading", p.name, link[1], link[2])
 			}
 		}
-		for _, file := range regexp.MustCompile("`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`").FindAllStringSubmatch(p.text, -1) {
-			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // Exempt docs/kafka.md, because it names files in Apache Kafka's repository.
+		for _, file := range regexp.MustCompile(
+			"`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`",
+		).FindAllStringSubmatch(p.text, -1) {
+			// Exempt docs/kafka.md, because it names files in Apache Kafka's repository.
+			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc {
 				t.Errorf("%s names %s: %v", p.name, file[1], err)
 			}
 		}
@@ -163,22 +166,27 @@ func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 	text := mustReadFile(t, filepath.Join(repoRoot, kafkaRulesDoc))
 	cited := 0
 	for _, folder := range []string{"cmd", "harness", "models", "reports", "scenarios"} {
-		err := fs.WalkDir(os.DirFS(filepath.Join(repoRoot, folder)), ".", func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || !slices.Contains([]string{".go", ".txt", ".yaml"}, filepath.Ext(path)) {
-				return err
-			}
-			for _, citation := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(mustReadFile(t, filepath.Join(repoRoot, folder, path)), -1) {
-				heading := "\n## " + citation[1] + ". "
-				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // Look for a subheading only in sections 0, A, B, C and K of docs/kafka.md; the others have no numbered ones.
-					heading = "\n### " + citation[1] + citation[2] + " "
+		err := fs.WalkDir(os.DirFS(filepath.Join(repoRoot, folder)), ".",
+			func(path string, _ fs.DirEntry, err error) error {
+				if err != nil || !slices.Contains([]string{".go", ".txt", ".yaml"}, filepath.Ext(path)) {
+					return err
 				}
-				cited++
-				if !strings.Contains(text, heading) {
-					t.Errorf("%s/%s cites %s, which %s does not have", folder, path, citation[0], kafkaRulesDoc)
+				for _, citation := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(
+					mustReadFile(t, filepath.Join(repoRoot, folder, path)), -1,
+				) {
+					heading := "\n## " + citation[1] + ". "
+					// Look for a subheading only in sections 0, A, B, C and K of docs/kafka.md; the
+					// others have no numbered ones.
+					if strings.Contains("0ABCK", citation[1]) && citation[2] != "" {
+						heading = "\n### " + citation[1] + citation[2] + " "
+					}
+					cited++
+					if !strings.Contains(text, heading) {
+						t.Errorf("%s/%s cites %s, which %s does not have", folder, path, citation[0], kafkaRulesDoc)
+					}
 				}
-			}
-			return nil
-		})
+				return nil
+			})
 		if err != nil {
 			t.Error(err)
 		}

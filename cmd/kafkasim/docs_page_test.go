@@ -60,7 +60,8 @@ func parseDocPage(name, text string) docPage {
 // code or starts with a known program; for any other block it returns nil.
 func (b codeBlock) shellCommands() []docCommand {
 	const programs = `(bin/)?kafkasim|make|go|git|curl|podman|docker|sha256sum|sudo|source|[a-z]+=`
-	isShell := b.language == "sh" || b.language == "bash" || (b.language == "" && regexp.MustCompile(`^(`+programs+`)\b`).MatchString(b.text))
+	isShell := b.language == "sh" || b.language == "bash" ||
+		(b.language == "" && regexp.MustCompile(`^(`+programs+`)\b`).MatchString(b.text))
 	if !isShell {
 		return nil
 	}

@@ -66,8 +66,16 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 		{"```\nbin/kafkasim version\n```\n\n```\nversion 0\n```", "GOLDEN=update"},
 		{"```\nbin/kafkasim version\n```\nprints among others\n```\nversion 0\n```", "no command above prints this"},
 		{"```\njq . result.json\n```", "no command above prints this"},
-		{"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7}, {run: ls kafkasim/go.mod}]}}\n```", "ends with 2"},
-		{"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7, with: {repository: a/kafkasim, path: kafkasim}}]}}\n```", "nobody says"},
+		{
+			"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7}, " +
+				"{run: ls kafkasim/go.mod}]}}\n```",
+			"ends with 2",
+		},
+		{
+			"```yaml\n# .github/workflows/a.yaml\njobs: {a: {steps: [{uses: actions/checkout@v7, " +
+				"with: {repository: a/kafkasim, path: kafkasim}}]}}\n```",
+			"nobody says",
+		},
 	} {
 		got := strings.Join(parseDocPage("docs/page.md", c.text+"\n").runCommandsAndCheckOutput(t, false), "\n")
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
@@ -95,19 +103,52 @@ func commandStubs() []commandStub {
 	archive := `kafkasim-` + regexp.QuoteMeta(kafkasim.Version) + `-linux-amd64`
 	return []commandStub{
 		{`^git clone <this repository> kafkasim && cd kafkasim$`, "commands run in a clone's root already", ""},
-		{`(?m)^go build -C "\$GITHUB_ACTION_PATH" `, "a build takes seconds, and .ci/install does it", `mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`},
-		{`(?s)^rm -rf .*git clone .* "<URL of kafkasim>" .* go build -C `, "TestGitLabJobRebuildsWhenTheSourceChanges runs it", "mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/"},
+		{
+			`(?m)^go build -C "\$GITHUB_ACTION_PATH" `,
+			"a build takes seconds, and .ci/install does it",
+			`mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`,
+		},
+		{
+			`(?s)^rm -rf .*git clone .* "<URL of kafkasim>" .* go build -C `,
+			"TestGitLabJobRebuildsWhenTheSourceChanges runs it",
+			"mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/",
+		},
 		{`^make build$`, "bin/kafkasim is there", ""},
-		{`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`, "TestRealYourCluster does that to a cluster, which wrote this", "cp docs/your-cluster/mine.yaml mine.yaml"},
+		{
+			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,
+			"TestRealYourCluster does that to a cluster, which wrote this",
+			"cp docs/your-cluster/mine.yaml mine.yaml",
+		},
 		{`^bin/kafkasim init --from-cluster .* --prometheus `, "TestInitFromPrometheus does it", ""},
-		{`^go install -C kafkasim ./cmd/kafkasim$`, "a build takes seconds, and .ci/install does it", "ls kafkasim/go.mod kafkasim/cmd/kafkasim/main.go"},
+		{
+			`^go install -C kafkasim ./cmd/kafkasim$`,
+			"a build takes seconds, and .ci/install does it",
+			"ls kafkasim/go.mod kafkasim/cmd/kafkasim/main.go",
+		},
 		{`^go install \./cmd/kafkasim `, ".ci/install installs it", ""},
-		{`^(sha256sum --ignore-missing -c SHA256SUMS$|tar xzf ` + archive + `.tar.gz$|` + archive + `/kafkasim run )`, ".ci/install unpacks an archive and runs it", ""},
-		{`^sudo (dpkg|rpm) -i ` + archive + `\.(deb|rpm)$`, "it changes the system; .ci/install installs the Debian package", ""},
+		{
+			`^(sha256sum --ignore-missing -c SHA256SUMS$|tar xzf ` + archive + `.tar.gz$|` + archive +
+				`/kafkasim run )`,
+			".ci/install unpacks an archive and runs it",
+			"",
+		},
+		{
+			`^sudo (dpkg|rpm) -i ` + archive + `\.(deb|rpm)$`,
+			"it changes the system; .ci/install installs the Debian package",
+			"",
+		},
 		{`^bin/kafkasim serve`, "it runs until it is interrupted; TestServeGivesTheSameBytesAsRun starts it", ""},
 		{`^podman (build|run) `, "it needs a container engine", ""},
-		{`^bin/kafkasim plan .* --optimize --safety --report decision.html$`, "it takes a minute; costs.txtar calculates the same page", ""},
-		{`^bin/kafkasim run payments-across-regions --nines `, "it takes half a minute; pipeline_job.txtar writes the page at a low rate", ""},
+		{
+			`^bin/kafkasim plan .* --optimize --safety --report decision.html$`,
+			"it takes a minute; costs.txtar calculates the same page",
+			"",
+		},
+		{
+			`^bin/kafkasim run payments-across-regions --nines `,
+			"it takes half a minute; pipeline_job.txtar writes the page at a low rate",
+			"",
+		},
 		{`^kafka-producer-perf-test.sh `, "it needs a cluster", ""},
 		{`^promtool `, "it needs Prometheus", ""},
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
@@ -138,7 +179,8 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 			if placeholder.MatchString(c.text) {
 				addProblem(c.lineNumber, "nobody has filled in what is left open: %s", c.text)
 			} else if strings.HasPrefix(c.text, "kafkasim ") && !installed && !c.isWorkflowStep {
-				addProblem(c.lineNumber, "a clone has bin/kafkasim, and the page does not say to install it: %s", c.text)
+				addProblem(c.lineNumber, "a clone has bin/kafkasim, and the page does not say to install it: %s",
+					c.text)
 			} else if c.text != "" {
 				c.isOutputShown = i+1 < len(p.codeBlocks) && p.isOutputBlock(i+1)
 				all = append(all, &c)
@@ -153,9 +195,11 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	for _, c := range all {
 		// Exit codes 99 (an objective failed) and 98 (too few runs to decide an objective) are
 		// valid outcomes for a documented command.
-		isVerdict := regexp.MustCompile(`kafkasim (run|verify|audit|plan .* --traffic) `).MatchString(c.text) && (c.exitCode == "99" || c.exitCode == "98")
+		isVerdict := regexp.MustCompile(`kafkasim (run|verify|audit|plan .* --traffic) `).MatchString(c.text) &&
+			(c.exitCode == "99" || c.exitCode == "98")
 		if c.exitCode != "0" && !isVerdict {
-			addProblem(c.lineNumber, "%s\nends with %s: %s%s", c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
+			addProblem(c.lineNumber, "%s\nends with %s: %s%s",
+				c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}
 	}
 	return append(problems, p.compareOutputs(t, dir, last, update)...)
@@ -182,7 +226,8 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 			}
 			text = text[:b.byteOffset] + c.stdout + text[b.byteOffset+len(b.text):]
 			if !update {
-				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s", p.name, b.lineNumber, c.text, c.stdout))
+				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s",
+					p.name, b.lineNumber, c.text, c.stdout))
 			}
 		default:
 			printed := readRegularFiles(t, dir, repoRoot+"/"+strings.TrimSuffix(p.name, ".md"))
@@ -190,7 +235,8 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 				printed = append(printed, c.stdout)
 			}
 			if !slices.ContainsFunc(printed, func(output string) bool { return containsLinesInOrder(output, b.text) }) {
-				problems = append(problems, fmt.Sprintf("%s:%d: no command above prints this, and no file has it:\n%s", p.name, b.lineNumber, b.text))
+				problems = append(problems, fmt.Sprintf("%s:%d: no command above prints this, and no file has it:\n%s",
+					p.name, b.lineNumber, b.text))
 			}
 		}
 	}
@@ -221,7 +267,8 @@ func readRegularFiles(t *testing.T, folders ...string) []string {
 	t.Helper()
 	var all []string
 	for _, folder := range folders {
-		entries, _ := os.ReadDir(folder) // Ignore the error, because most documentation pages have no directory of example files.
+		// Ignore the error, because most documentation pages have no directory of example files.
+		entries, _ := os.ReadDir(folder)
 		for _, e := range entries {
 			if e.Type().IsRegular() {
 				all = append(all, mustReadFile(t, filepath.Join(folder, e.Name())))
@@ -249,13 +296,15 @@ func (p docPage) newWorkDir(t *testing.T) string {
 			}
 		}
 	}
-	writeFileUnder(t, dir, "bin/kafkasim", "#!/bin/sh\nexec kafkasim \"$@\"\n") // This wrapper script replaces the binary that `make build` would create.
+	// This wrapper script replaces the binary that `make build` would create.
+	writeFileUnder(t, dir, "bin/kafkasim", "#!/bin/sh\nexec kafkasim \"$@\"\n")
 	if err := os.Chmod(dir+"/bin/kafkasim", 0o700); err != nil {
 		t.Fatal(err)
 	}
 	userFiles := txtar.Parse([]byte(mustReadFile(t, "testdata/docs/reader.txtar")))
 	for _, f := range userFiles.Files {
-		if !strings.Contains(p.text, "init --from server.properties "+f.Name) { // Skip example files that a command on the documentation page creates itself.
+		// Skip example files that a command on the documentation page creates itself.
+		if !strings.Contains(p.text, "init --from server.properties "+f.Name) {
 			writeFileUnder(t, dir, f.Name, string(f.Data))
 		}
 	}
@@ -282,19 +331,22 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	// Disable programs that could have effects outside the test directory; commands that use them
 	// need a commandStub. Also unset make's environment variables. Otherwise a nested make would
 	// print its working directory, which a user would not see.
-	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman sudo; do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
+	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman sudo; " +
+		"do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
 	out := t.TempDir()
 	for i, c := range commands {
 		text := c.text
 		brief := "1"
 		if c.isWorkflowStep {
-			text = "(set -eo pipefail\nexport GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md GITHUB_OUTPUT=output.txt GITHUB_ACTION_PATH=\"$CLONE\" RUNNER_TEMP=\"$PWD/temp\"\n" + text + "\n)"
+			text = "(set -eo pipefail\nexport GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md " +
+				"GITHUB_OUTPUT=output.txt GITHUB_ACTION_PATH=\"$CLONE\" RUNNER_TEMP=\"$PWD/temp\"\n" + text + "\n)"
 		}
 		if c.isOutputShown {
 			brief = ""
 		}
 		writeFileUnder(t, out, strconv.Itoa(i), text+"\n")
-		script += fmt.Sprintf("export KAFKASIM_BRIEF=%s\n. %s/%d >%[2]s/%[3]d.stdout 2>%[2]s/%[3]d.stderr </dev/null\necho -n $? >%[2]s/%[3]d.code\n", brief, out, i)
+		script += fmt.Sprintf("export KAFKASIM_BRIEF=%s\n. %s/%d >%[2]s/%[3]d.stdout 2>%[2]s/%[3]d.stderr "+
+			"</dev/null\necho -n $? >%[2]s/%[3]d.code\n", brief, out, i)
 	}
 	shell := exec.CommandContext(t.Context(), "bash", "-c", script)
 	shell.Dir = dir
@@ -304,7 +356,8 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	}
 	for i, c := range commands {
 		read := func(suffix string) string {
-			text, _ := os.ReadFile(fmt.Sprintf("%s/%d.%s", out, i, suffix)) // Ignore the error, because the output file is missing if the shell exited early.
+			// Ignore the error, because the output file is missing if the shell exited early.
+			text, _ := os.ReadFile(fmt.Sprintf("%s/%d.%s", out, i, suffix))
 			return string(text)
 		}
 		c.stdout, c.stderr, c.exitCode = read("stdout"), read("stderr"), read("code")
@@ -315,23 +368,37 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 // if the page does not show the command's output. In that case the command uses few runs and no
 // search, and the flow and yearly models return an empty result instead of simulating.
 func mainForDocCommands() {
-	few := map[string]string{"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2"}
+	few := map[string]string{
+		"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2",
+	}
 	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2; {
 	case isBrief:
 	case os.Getenv(skipSearchVariable) == "":
 		main()
 	default:
-		os.Exit(subprocessProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // as below
+		//nolint:forbidigo // as below
+		os.Exit(subprocessProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 	}
 	if few[os.Args[1]] != "" && !slices.Contains(os.Args, "--runs") {
 		os.Args = append(os.Args, few[os.Args[1]])
 	}
-	p := program{simulateRunRange: simulateRunRangeWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv, skipSearch: true}
+	p := program{
+		simulateRunRange: simulateRunRangeWithMemoryLimit,
+		checkMeasurable:  checkMeasurable,
+		getenv:           os.Getenv,
+		skipSearch:       true,
+	}
 	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if plane, err := models.ChooseModel(spec, o.Plane); err == nil && plane != "batch" {
-			return &result.Set{Header: result.Header{Version: kafkasim.Version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil
+			return &result.Set{
+				Header: result.Header{
+					Version: kafkasim.Version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name,
+				},
+				Replications: spec.Replications,
+			}, nil
 		}
 		return models.Simulate(ctx, spec, o)
 	}
-	os.Exit(p.run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // this function is the entry point of a test command
+	//nolint:forbidigo // this function is the entry point of a test command
+	os.Exit(p.run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }

@@ -17,7 +17,8 @@ import (
 // order.
 func (b codeBlock) workflowSteps() []docCommand {
 	var workflow yaml.MapSlice
-	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil { // Skip YAML that does not parse; TestDocsShowValidFiles reports it.
+	// Skip YAML that does not parse; TestDocsShowValidFiles reports it.
+	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil {
 		return nil
 	}
 	var all []docCommand
@@ -84,7 +85,8 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 	if err != nil {
 		return []string{"echo 'there is no " + file + "'; false"}
 	}
-	head, body, hasHeader := strings.Cut(string(source), "\n---\n") // Split off the header, because a GitLab template declares its inputs in a separate YAML document.
+	// Split off the header, because a GitLab template declares its inputs in a separate YAML document.
+	head, body, hasHeader := strings.Cut(string(source), "\n---\n")
 	if !hasHeader {
 		body = head
 	}
@@ -95,10 +97,13 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 		}
 	}
 	var job yaml.MapSlice
-	if err := errors.Join(yaml.Unmarshal([]byte(head), &declared), yaml.UnmarshalWithOptions([]byte(body), &job, yaml.UseOrderedMap())); err != nil {
+	if err := errors.Join(yaml.Unmarshal([]byte(head), &declared),
+		yaml.UnmarshalWithOptions([]byte(body), &job, yaml.UseOrderedMap())); err != nil {
 		return []string{"echo '" + file + " is broken'; false"}
 	}
-	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH", "${{ github.action_ref }}": "v" + kafkasim.Version}
+	values := map[string]string{
+		"${{ github.action_path }}": "$GITHUB_ACTION_PATH", "${{ github.action_ref }}": "v" + kafkasim.Version,
+	}
 	for _, inputs := range []map[string]struct{ Default string }{declared.Inputs, declared.Spec.Inputs} {
 		for name, input := range inputs {
 			values[fmt.Sprintf(placeholderFormat, name)] = input.Default
@@ -223,11 +228,14 @@ func mergeBlockReason(text string) string {
 	}
 	on := fmt.Sprint(workflow.On)
 	switch {
-	case strings.Contains(on, "pull_request") && strings.Contains(on, "paths"): // A path filter can skip a required check; see "Troubleshooting required status checks" on docs.github.com.
+	case strings.Contains(on, "pull_request") && strings.Contains(on, "paths"):
+		// A path filter can skip a required check; see "Troubleshooting required status checks" on docs.github.com.
 		return "GitHub waits for ever for a required check that paths leave out"
-	case strings.Contains(on, "pull_request") && !strings.Contains(on, "merge_group"): // A merge queue needs the merge_group trigger; see "Managing a merge queue" on docs.github.com.
+	case strings.Contains(on, "pull_request") && !strings.Contains(on, "merge_group"):
+		// A merge queue needs the merge_group trigger; see "Managing a merge queue" on docs.github.com.
 		return "a merge queue waits for a check that does not run on merge_group"
-	case strings.Contains(text, "rules:") && strings.Contains(text, "changes:"): // A "changes" rule can leave a merge request without a pipeline; see "Auto-merge" on docs.gitlab.com.
+	case strings.Contains(text, "rules:") && strings.Contains(text, "changes:"):
+		// A "changes" rule can leave a merge request without a pipeline; see "Auto-merge" on docs.gitlab.com.
 		return "GitLab merges nothing without a pipeline, and changes may leave none"
 	}
 	return ""

@@ -27,11 +27,15 @@ type replayOptions struct {
 // addFlags registers --trace, --explain and --run on cmd.
 func (o *replayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.tracePath, "trace", "", "write a trace of one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
-	flags.StringVar(&o.metricsToExplain, "explain", "", "show a timeline of what went wrong; to choose the problem, name a `METRIC`, as in "+
-		"--explain=lost.buffer, --explain=autoscaler or --explain=all")
+	flags.StringVar(&o.tracePath, "trace", "",
+		"write a trace of one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
+	flags.StringVar(&o.metricsToExplain, "explain", "",
+		"show a timeline of what went wrong; to choose the problem, name a `METRIC`, as in "+
+			"--explain=lost.buffer, --explain=autoscaler or --explain=all")
 	flags.Lookup("explain").NoOptDefVal = replay.SelectWorstMetrics
-	flags.IntVar(&o.runNumber, "replication", 0, "use run `N` (counted from 1) for --trace and --explain instead of the run with the longest wait or the first loss")
+	flags.IntVar(&o.runNumber, "replication",
+		0, "use run `N` (counted from 1) for --trace and --explain instead of the run with the longest wait or the "+
+			"first loss")
 }
 
 // isRequested reports whether --trace or --explain was given.
@@ -48,7 +52,9 @@ func (o *replayOptions) validate(disk *folder.Root, names []string, jsonPath str
 	case o.tracePath == "-":
 		return usageError(errors.New("--trace cannot write to stdout; use a file, as in --trace run.trace.json"))
 	case o.runNumber != 0 && !o.isRequested():
-		return usageError(errors.New("--run selects a run for --trace or --explain; add one of them, or use --runs to set the number of runs"))
+		return usageError(errors.New(
+			"--run selects a run for --trace or --explain; add one of them, or use --runs to set the number of runs",
+		))
 	case o.runNumber < 0:
 		return usageError(fmt.Errorf("--run %d is out of range; runs are numbered from 1", o.runNumber))
 	}
@@ -68,7 +74,12 @@ func (o *replayOptions) replayRequest() replay.ExplainRequest {
 
 // explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
 // not nil.
-func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *outputFile) error {
+func (s *session) explainAndTrace(
+	ctx context.Context,
+	replayer *replay.Replayer,
+	o *runOptions,
+	file *outputFile,
+) error {
 	if o.replayFlags.metricsToExplain != "" {
 		text, err := replayer.Explain(ctx, o.replayFlags.replayRequest(), s.outputWidth())
 		if err != nil {

@@ -27,9 +27,10 @@ var errReadOnly = errors.New("kafkasim mcp writes no files; use the command line
 // the same command. Files are written atomically: first to a temporary file in the same directory,
 // which is then renamed.
 type fileManager struct {
-	root             *folder.Root // if not nil, only the files below it can be read, and none can be written
-	logf             func(format string, args ...any)
-	appendOnlyPath   string // path of a file that other programs also write; output is appended to it instead of replacing it
+	root *folder.Root // if not nil, only the files below it can be read, and none can be written
+	logf func(format string, args ...any)
+	// path of a file that other programs also write; output is appended to it instead of replacing it
+	appendOnlyPath   string
 	mutex            sync.Mutex
 	uncommittedFiles map[*outputFile]bool
 	closed           bool // true after shutdown has begun, when no more files may be created or committed
@@ -240,7 +241,8 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 	if info.IsDir() {
 		return nil, wrapWriteError(fmt.Errorf("%s is a directory", path))
 	}
-	if strings.HasPrefix(path, "/dev/") { // Reuse the open stream for a path such as /dev/stdout, even if it is redirected to a regular file.
+	// Reuse the open stream for a path such as /dev/stdout, even if it is redirected to a regular file.
+	if strings.HasPrefix(path, "/dev/") {
 		for _, stream := range m.stdStreams {
 			if to, err := stream.Stat(); err == nil && os.SameFile(to, info) {
 				return &outputFile{handle: stream, isWrittenInPlace: true, isStdStream: true}, nil
@@ -292,15 +294,18 @@ func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	dir, base := filepath.Split(target)
 	for attempt := 0; ; attempt++ {
 		tempPath := filepath.Join(dir, fmt.Sprintf(".%s.%d-%d.tmp", base, os.Getpid(), attempt))
-		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // The umask reduces the permissions 0o666, as for any new file.
+		// The umask reduces the permissions 0o666, as for any new file.
+		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		switch path := (*fs.PathError)(nil); {
 		case err == nil:
 			return &outputFile{targetPath: target, handle: created}, nil
 		case errors.Is(err, fs.ErrExist) && m.isUncommittedOutput(tempPath):
 			return nil, usageError(fmt.Errorf("%s %s", name, fileIsOutputMessage))
-		case errors.Is(err, fs.ErrExist) && attempt < 100: // Try the next name, because a killed process left this temporary file behind.
+		case errors.Is(err, fs.ErrExist) && attempt < 100:
+			// Try the next name, because a killed process left this temporary file behind.
 		case errors.As(err, &path):
-			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // Name the target in the error instead of the temporary file.
+			// Name the target in the error instead of the temporary file.
+			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err})
 		default:
 			return nil, wrapWriteError(err)
 		}
@@ -369,11 +374,13 @@ func (f *outputFile) moveIntoPlace() error {
 		f.displayName = partialResultPath(f.displayName)
 		f.targetPath = partialResultPath(f.targetPath)
 	}
-	if err := f.manager.checkReplaceable(f.displayName, f.targetPath); err != nil { // Check again, because the command may have read the target as an input since the output was created.
+	// Check again, because the command may have read the target as an input since the output was created.
+	if err := f.manager.checkReplaceable(f.displayName, f.targetPath); err != nil {
 		return err
 	}
 	err := os.Rename(f.handle.Name(), f.targetPath)
-	if errors.Is(err, syscall.EBUSY) { // Overwrite in place, because a file that is bind-mounted into a container cannot be replaced.
+	// Overwrite in place, because a file that is bind-mounted into a container cannot be replaced.
+	if errors.Is(err, syscall.EBUSY) {
 		err = f.overwriteTarget()
 	}
 	if err != nil {

@@ -205,7 +205,8 @@ func TestResultWithByteOrderMarkIsRead(t *testing.T) {
 	if err := os.WriteFile(path, []byte("\ufeff"+got.stdout), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := executeCommand(nil, "report", path); got.exitCode != exitOK || !strings.Contains(got.stdout, "leader-crash-acks-1") {
+	if got := executeCommand(nil, "report", path); got.exitCode != exitOK ||
+		!strings.Contains(got.stdout, "leader-crash-acks-1") {
 		t.Errorf("exit code %d: %s%s", got.exitCode, got.stdout, got.stderr)
 	}
 }

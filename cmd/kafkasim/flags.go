@@ -18,7 +18,10 @@ import (
 
 // addSimulationFlags registers --plane and --quiet, which every subcommand that simulates has.
 func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
-	cmd.Flags().StringVar(model, "plane", modelname.Auto, "the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, years adds up random failures, and auto chooses one for the scenario")
+	cmd.Flags().StringVar(model, "plane",
+		modelname.Auto,
+		"the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, "+
+			"years adds up random failures, and auto chooses one for the scenario")
 	cmd.Flags().BoolVar(quiet, "quiet", false, "hide progress messages")
 }
 
@@ -44,7 +47,12 @@ func (s *session) addFullOutputFlag(cmd *cobra.Command) {
 
 // terminalOptions returns the width, color and verbosity for printing a result.
 func (s *session) terminalOptions() render.TerminalOptions {
-	return render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "Add --full for all tables."}
+	return render.TerminalOptions{
+		Width:         s.outputWidth(),
+		UseColour:     s.shouldUseColour(),
+		ShowAllTables: s.printAllTables,
+		Footer:        "Add --full for all tables.",
+	}
 }
 
 // rewriteFlagError replaces pflag's message for an unknown flag or an invalid value with one that
@@ -76,9 +84,11 @@ func unknownFlagError(cmd *cobra.Command, unknown *pflag.NotExistError) error {
 	dashes := "--"
 	name := unknown.GetSpecifiedName()
 	if name == "region" && cmd.Flags().Lookup("catalogue") != nil {
-		return errors.New("there is no --region, because the built-in prices cover one US region per cloud; supply other prices with --catalogue FILE (see docs/planning.md)")
+		return errors.New("there is no --region, because the built-in prices cover one US region per cloud; " +
+			"supply other prices with --catalogue FILE (see docs/planning.md)")
 	}
-	if letters := unknown.GetSpecifiedShortnames(); letters != "" { // pflag reads -json as the shorthands -j, -s, -o and -n.
+	// pflag reads -json as the shorthands -j, -s, -o and -n.
+	if letters := unknown.GetSpecifiedShortnames(); letters != "" {
 		dashes = "-"
 		name, _, _ = strings.Cut(letters, "=")
 	}

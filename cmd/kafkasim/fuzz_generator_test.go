@@ -20,12 +20,14 @@ type scenarioGenerator struct {
 	rng.Stream
 	scenarioYAML strings.Builder
 
-	timeScale                         string // rough duration of the generated scenario: "seconds", "a day" or "years"
-	brokerCount, rackCount            int
-	clusterNames                      []string // names of the generated clusters; nil if the scenario has a single unnamed cluster
+	timeScale              string // rough duration of the generated scenario: "seconds", "a day" or "years"
+	brokerCount, rackCount int
+	// names of the generated clusters; nil if the scenario has a single unnamed cluster
+	clusterNames                      []string
 	topicNames, partitionNames        []string
 	producerNames, consumerGroupNames []string
-	settingsBySection                 map[string][][]string // documented Kafka settings by config section; each is {docs table row, name, default value}
+	// documented Kafka settings by config section; each is {docs table row, name, default value}
+	settingsBySection map[string][][]string
 }
 
 // generatorInputFiles returns the CSV files that generated scenarios may reference.
@@ -41,10 +43,12 @@ func generateScenario(seed uint64) string {
 	g := &scenarioGenerator{Stream: rng.New(seed, "anyone", "scenario"), settingsBySection: documentedKafkaSettings()}
 	g.timeScale = g.pickString("seconds", "seconds", "seconds", "seconds", "a day", "a day", "years")
 	g.writeLine("scenario: anyone-%d", seed)
-	g.writeLine("duration: %s", g.pickByTimeScale([]string{"1 ms", "800 ms", "20 s", "30 s", "1 min", "90 s", "5 min", "5 min"},
-		[]string{"1 h", "12 h", "24 h", "24 h"}, []string{"365 d", "8760 h"}))
+	g.writeLine("duration: %s",
+		g.pickByTimeScale([]string{"1 ms", "800 ms", "20 s", "30 s", "1 min", "90 s", "5 min", "5 min"},
+			[]string{"1 h", "12 h", "24 h", "24 h"}, []string{"365 d", "8760 h"}))
 	g.maybeWriteLine(0.4, "drain: %s", g.pickString("0 s", "1 s", "60 s", "10 min", "1 h", "7 d"))
-	g.writeLine("replications: %s", g.pickByTimeScale([]string{"1", "2", "2", "5"}, []string{"1", "2"}, []string{"1", "2"}))
+	g.writeLine("replications: %s",
+		g.pickByTimeScale([]string{"1", "2", "2", "5"}, []string{"1", "2"}, []string{"1", "2"}))
 	g.maybeWriteLine(0.2, "seed: %d", g.Uint64())
 	g.writeTopology()
 	warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"
@@ -57,7 +61,8 @@ func generateScenario(seed uint64) string {
 	}
 	g.writeList("faults", g.IntN(faults), g.randomFault)
 	g.writeList("objectives", g.IntN(3), func(int) string {
-		return g.pickString("records.lost.acked == 0", "max(lag.time) < 1 min", "p99(produce.latency) < 50 ms", "durability.acked.nines >= 5",
+		return g.pickString("records.lost.acked == 0", "max(lag.time) < 1 min", "p99(produce.latency) < 50 ms",
+			"durability.acked.nines >= 5",
 			"P(records.lost.acked > 0) <= 1 %", "max(produce.stall) < 10 s", "lag.drain < 5 min")
 	})
 	return g.scenarioYAML.String()
@@ -135,11 +140,14 @@ const maxGeneratedEvents = 3e6
 // isValid reports whether text is a scenario that a model can run and that is not too large for a
 // test.
 func (g *scenarioGenerator) isValid(text string) bool {
-	spec, problems := parse.Scenario("anyone.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(generatorInputFiles())})
+	spec, problems := parse.Scenario("anyone.yaml", []byte(text), parse.Options{
+		ReadFile: parse.ReadFiles(generatorInputFiles()),
+	})
 	if len(problems) > 0 || len(problemsPreventingRun(spec)) > 0 {
 		return false
 	}
-	model, _ := models.ChooseModel(spec, "auto") // Ignore the error, because the check above showed that a model can run the scenario.
+	// Ignore the error, because the check above showed that a model can run the scenario.
+	model, _ := models.ChooseModel(spec, "auto")
 	return model != "batch" || batch.EstimateWork(spec)*float64(spec.Replications) < maxGeneratedEvents
 }
 
@@ -160,7 +168,8 @@ func documentedKafkaSettings() map[string][][]string {
 func (g *scenarioGenerator) randomCluster() string {
 	keys := []string{
 		fmt.Sprintf("brokers: %d", g.brokerCount), fmt.Sprintf("racks: %d", min(g.rackCount, g.brokerCount)),
-		"hardware: " + g.pickString("container", "m5.large-gp2", "m5.large-gp3", "i3en.2xlarge", "d2.xlarge-2016", "m7g.xlarge"),
+		"hardware: " +
+			g.pickString("container", "m5.large-gp2", "m5.large-gp3", "i3en.2xlarge", "d2.xlarge-2016", "m7g.xlarge"),
 	}
 	if g.withProbability(0.7) {
 		keys = append(keys, "controllers: "+g.pickString("0", "1", "3", "3", "5"))
@@ -173,7 +182,8 @@ func (g *scenarioGenerator) randomCluster() string {
 	}
 	entries := strings.Join(keys, ", ")
 	return "{" + entries + g.randomConfig("cluster.config", func(config string) string {
-		return "scenario: x\nduration: 1 s\ncluster: {" + entries + config + "}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n"
+		return "scenario: x\nduration: 1 s\ncluster: {" + entries + config +
+			"}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n"
 	}) + "}"
 }
 
@@ -220,10 +230,12 @@ func (g *scenarioGenerator) unusualSettingValue(defaultValue string) string {
 	if err != nil {
 		return "x"
 	}
-	if g.timeScale != "seconds" { // Only halve or double the default in long scenarios, because extreme values would take hours to simulate.
+	// Only halve or double the default in long scenarios, because extreme values would take hours to simulate.
+	if g.timeScale != "seconds" {
 		return g.pickString(fmt.Sprint(n/2), fmt.Sprint(2*n))
 	}
-	return g.pickString("0", "1", "2", fmt.Sprint(n/10), fmt.Sprint(n/2), fmt.Sprint(2*n), fmt.Sprint(10*n), "2147483647")
+	return g.pickString("0", "1", "2", fmt.Sprint(n/10), fmt.Sprint(n/2), fmt.Sprint(2*n), fmt.Sprint(10*n),
+		"2147483647")
 }
 
 func (g *scenarioGenerator) writeTopic(i int) {
@@ -235,14 +247,18 @@ func (g *scenarioGenerator) writeTopic(i int) {
 		entry += ", cluster: " + g.clusterNames[i%len(g.clusterNames)]
 	}
 	before := g.scenarioYAML.String()
-	g.writeLine("  - {%s%s}", entry, g.randomConfig("topics.config", func(config string) string { return before + "  - {" + entry + config + "}\n" }))
+	g.writeLine("  - {%s%s}", entry, g.randomConfig("topics.config", func(config string) string {
+		return before + "  - {" + entry + config + "}\n"
+	}))
 	g.topicNames = append(g.topicNames, name)
 	g.partitionNames = append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
 }
 
 func (g *scenarioGenerator) randomProducer(i int) string {
 	name := fmt.Sprintf("p%d", i)
-	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s", name, g.pickString(g.topicNames...), g.randomRate(), g.pickString("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
+	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s",
+		name, g.pickString(g.topicNames...), g.randomRate(),
+		g.pickString("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
 	if g.withProbability(0.5) {
 		entry += ", instances: " + g.pickString("1", "3", "20", "200")
 	}
@@ -250,7 +266,8 @@ func (g *scenarioGenerator) randomProducer(i int) string {
 		entry += ", arrivals: even"
 	}
 	if g.withProbability(0.4) {
-		entry += ", keys: {count: " + g.pickString("1", "100", "10000", "1000000000") + ", skew: " + g.pickString("0", "0.9", "1", "3", "10") + "}"
+		entry += ", keys: {count: " + g.pickString("1", "100", "10000", "1000000000") + ", skew: " +
+			g.pickString("0", "0.9", "1", "3", "10") + "}"
 	} else if g.withProbability(0.3) {
 		entry += ", partitioner: " + g.pickString("avoid_under_replicated", "avoid_unavailable")
 	}
@@ -258,7 +275,8 @@ func (g *scenarioGenerator) randomProducer(i int) string {
 		entry += ", client: franz-go"
 	}
 	if len(g.clusterNames) > 0 && g.withProbability(0.4) {
-		entry += ", standby: {topic: " + g.pickString(g.topicNames...) + ", after: " + g.pickString("0 s", "30 s") + ", back: " + g.pickString("0 s", "10 min") + "}"
+		entry += ", standby: {topic: " + g.pickString(g.topicNames...) + ", after: " + g.pickString("0 s", "30 s") +
+			", back: " + g.pickString("0 s", "10 min") + "}"
 	}
 	g.producerNames = append(g.producerNames, name)
 	return g.entryWithConfig("producers", entry)
@@ -268,20 +286,26 @@ func (g *scenarioGenerator) randomProducer(i int) string {
 // braces.
 func (g *scenarioGenerator) entryWithConfig(key, entry string) string {
 	before := g.scenarioYAML.String()
-	return "{" + entry + g.randomConfig(key+".config", func(config string) string { return before + key + ":\n  - {" + entry + config + "}\n" }) + "}"
+	return "{" + entry + g.randomConfig(key+".config", func(config string) string {
+		return before + key + ":\n  - {" + entry + config + "}\n"
+	}) + "}"
 }
 
 func (g *scenarioGenerator) randomRate() string {
-	peak := g.pickByTimeScale([]string{"1/s", "50/s", "200/s", "1000/s", "5000/s", "1 MB/s"}, []string{"10/s", "2000/s", "2000/s", "100k/s", "50 MB/s"}, []string{"10/s", "1000/s"})
+	peak := g.pickByTimeScale([]string{"1/s", "50/s", "200/s", "1000/s", "5000/s", "1 MB/s"},
+		[]string{"10/s", "2000/s", "2000/s", "100k/s", "50 MB/s"}, []string{"10/s", "1000/s"})
 	switch g.IntN(8) {
 	case 0:
-		return "{shape: diurnal, peak: " + peak + ", peak_to_trough: 5, period: " + g.pickString("1 s", "1 min", "24 h") + ", weekend: " + g.pickString("0", "0.5", "2") + "}"
+		return "{shape: diurnal, peak: " + peak + ", peak_to_trough: 5, period: " +
+			g.pickString("1 s", "1 min", "24 h") + ", weekend: " + g.pickString("0", "0.5", "2") + "}"
 	case 1:
-		return "{shape: steps, steps: [{at: 0 s, rate: " + peak + "}, {at: 10 s, rate: 0/s}, {at: 15 s, rate: " + peak + "}]}"
+		return "{shape: steps, steps: [{at: 0 s, rate: " + peak + "}, {at: 10 s, rate: 0/s}, {at: 15 s, rate: " + peak +
+			"}]}"
 	case 2:
 		return "{shape: trace, points: [{at: 0 s, rate: 0/s}, {at: 30 s, rate: " + peak + "}, {at: 2 h, rate: 5/s}]}"
 	case 3:
-		return "{shape: constant, rate: " + peak + ", bursts: [{at: 5 s, factor: " + g.pickString("0", "3", "20") + ", rise: 1 s, hold: 4 s, decay: 1 s}]}"
+		return "{shape: constant, rate: " + peak + ", bursts: [{at: 5 s, factor: " + g.pickString("0", "3", "20") +
+			", rise: 1 s, hold: 4 s, decay: 1 s}]}"
 	case 4:
 		return "{shape: trace, file: traffic.csv}"
 	}
@@ -295,14 +319,18 @@ func (g *scenarioGenerator) randomConsumerGroup(i int) string {
 		topics += ", " + other
 	}
 	entry := fmt.Sprintf("group: %s, topics: [%s], processing: {time: %s, distribution: %s, threads: %s}", name, topics,
-		g.pickByTimeScale([]string{"0 s", "0.01 ms", "0.5 ms", "2 ms", "100 ms"}, []string{"0 s", "0.01 ms", "0.5 ms", "2 ms"}, []string{"0 s", "0.5 ms"}), g.pickString("fixed", "exponential"), g.pickString("1", "1", "8"))
+		g.pickByTimeScale([]string{"0 s", "0.01 ms", "0.5 ms", "2 ms", "100 ms"},
+			[]string{"0 s", "0.01 ms", "0.5 ms", "2 ms"}, []string{"0 s", "0.5 ms"}),
+		g.pickString("fixed", "exponential"), g.pickString("1", "1", "8"))
 	if g.withProbability(0.35) {
 		entry += ", autoscaler: " + g.randomAutoscaler()
 	} else {
 		entry += ", members: " + g.pickString("1", "3", "3", "12", "100")
 	}
 	for _, key := range []string{
-		"protocol: " + g.pickString("eager", "cooperative"), "client: franz-go", "startup: " + g.pickString("0 s", "2 s", "5 min"),
+		"protocol: " + g.pickString("eager", "cooperative"),
+		"client: franz-go",
+		"startup: " + g.pickString("0 s", "2 s", "5 min"),
 		"commit: " + g.pickString("after_each_poll", "before_processing"),
 	} {
 		if g.withProbability(0.4) {
@@ -321,11 +349,14 @@ func (g *scenarioGenerator) randomConsumerGroup(i int) string {
 
 func (g *scenarioGenerator) randomAutoscaler() string {
 	rules := g.pickString("kind: fixed, min: 2", "kind: keda", "kind: keda, lag_threshold: 1000, min: 1",
-		"kind: threshold, metric: lag, scale_up_above: 100, scale_down_below: 5", "kind: threshold, metric: cpu, scale_up_above: 80 %, scale_down_below: 20 %, cooldown: 0 s",
+		"kind: threshold, metric: lag, scale_up_above: 100, scale_down_below: 5",
+		"kind: threshold, metric: cpu, scale_up_above: 80 %, scale_down_below: 20 %, cooldown: 0 s",
 		"kind: target_tracking, metric: records_per_second, target: 500/s", "kind: hpa, metric: cpu, target: 70 %",
-		"kind: clutch", "kind: clutch_rps", "kind: flink", "kind: schedule, steps: [{at: 0 h, members: 2}, {at: 6 h, members: 9}]")
+		"kind: clutch", "kind: clutch_rps", "kind: flink",
+		"kind: schedule, steps: [{at: 0 h, members: 2}, {at: 6 h, members: 9}]")
 	if strings.Contains(rules, "schedule") {
 		return "{" + rules + "}"
 	}
-	return "{" + rules + ", max: " + g.pickString("3", "12", "60") + ", interval: " + g.pickByTimeScale([]string{"1 s", "15 s"}, []string{"15 s", "1 min"}, []string{"5 min"}) + "}"
+	return "{" + rules + ", max: " + g.pickString("3", "12", "60") + ", interval: " +
+		g.pickByTimeScale([]string{"1 s", "15 s"}, []string{"15 s", "1 min"}, []string{"5 min"}) + "}"
 }

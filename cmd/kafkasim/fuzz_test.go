@@ -20,7 +20,8 @@ func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 			t.Parallel()
 			text := generateScenario(seed)
 			_, validated := runInSubprocess(t, generatorInputFiles(), text, "validate", generatedScenarioFile)
-			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet", "--json", "out.json")
+			output, err := runInSubprocess(t, generatorInputFiles(), text, "run", generatedScenarioFile, "--quiet",
+				"--json", "out.json")
 			rejected := errors.Is(err, errScenarioRejected)
 			if rejected != errors.Is(validated, errScenarioRejected) || (err != nil && !rejected) {
 				t.Errorf("validate: %v; run: %v\n%s\n%s", validated, err, text, output)

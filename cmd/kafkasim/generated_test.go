@@ -55,7 +55,8 @@ func TestGeneratedPairs(t *testing.T) {
 					continue
 				}
 				commands := tester.commandLines(row)
-				if name == "years" && row%8 != 0 { // Run `compare` for only every eighth scenario, because it repeats the 9 s simulation that `run` does.
+				// Run `compare` for only every eighth scenario, because it repeats the 9 s simulation that `run` does.
+				if name == "years" && row%8 != 0 {
 					commands = commands[:2]
 				}
 				if isLong || slices.Contains(sample, row) {
@@ -74,11 +75,14 @@ func TestGeneratedPairs(t *testing.T) {
 func TestGeneratedScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for model, count := range map[string]int{"batch": effort.ByTestMode(0, 8, 1500), "flow": effort.ByTestMode(0, 2, 200)} {
+	for model, count := range map[string]int{
+		"batch": effort.ByTestMode(0, 8, 1500), "flow": effort.ByTestMode(0, 2, 200),
+	} {
 		tester := newScenarioTester(t, model)
 		for seed := range count {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
-				tester.checkAccepted(t, tester.featureCatalog.RandomScenario(tester.generatorTarget, uint64(seed)), tester.commandLines(seed)[:1])
+				tester.checkAccepted(t, tester.featureCatalog.RandomScenario(tester.generatorTarget, uint64(seed)),
+					tester.commandLines(seed)[:1])
 			})
 		}
 	}
@@ -88,10 +92,11 @@ func TestGeneratedScenarios(t *testing.T) {
 // generates its own scenarios. Otherwise a single feature that its model rejects would leave the
 // other features of the same scenario untested.
 type scenarioTester struct {
-	modelName         string // the model to test (a value of --plane), or planTarget for `kafkasim plan --cluster`
-	featureCatalog    *generate.FeatureCatalog
-	generatorTarget   generate.TestTarget
-	minimizedFailures sync.Map // set of error messages whose failing scenario has already been shrunk to a minimal example
+	modelName       string // the model to test (a value of --plane), or planTarget for `kafkasim plan --cluster`
+	featureCatalog  *generate.FeatureCatalog
+	generatorTarget generate.TestTarget
+	// set of error messages whose failing scenario has already been shrunk to a minimal example
+	minimizedFailures sync.Map
 }
 
 func newScenarioTester(t *testing.T, name string) *scenarioTester {
@@ -113,7 +118,8 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 				return errors.New(problems[0].Message)
 			}
 			var err error
-			if len(spec.Producers) > 0 { // Check the load only if there are producers; otherwise `kafkasim plan` assumes a default write rate.
+			// Check the load only if there are producers; otherwise `kafkasim plan` assumes a default write rate.
+			if len(spec.Producers) > 0 {
 				err = new(plan.Demand).SetLoadFromScenario(spec)
 			}
 			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
@@ -145,7 +151,9 @@ func (s *scenarioTester) commandLines(row int) [][]string {
 	return [][]string{
 		append([]string{"run", generatedScenarioFile, "--plane", s.modelName, "--full", "--explain"}, outputs...),
 		{"check", generatedScenarioFile, "--plane", s.modelName, "--quiet", "--max-time", "1s", "--summary", "out.md"},
-		append([]string{"compare", generatedScenarioFile, "--plane", s.modelName, "--runs", "2", "--set-b", "drain=45 s"}, outputs...),
+		append([]string{
+			"compare", generatedScenarioFile, "--plane", s.modelName, "--runs", "2", "--set-b", "drain=45 s",
+		}, outputs...),
 	}
 }
 
@@ -153,7 +161,9 @@ func (s *scenarioTester) commandLines(row int) [][]string {
 func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario) {
 	t.Helper()
 	dir := writeScenario(t, s.featureCatalog.Files, scenario.YAMLText)
-	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.RejectionError.Error(), "")
+	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(
+		scenario.RejectionError.Error(), "",
+	)
 	for _, args := range s.commandLines(1) {
 		for i, arg := range args {
 			if arg == generatedScenarioFile || strings.HasPrefix(arg, "out.") {
@@ -162,8 +172,10 @@ func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario)
 		}
 		var output strings.Builder
 		code := run(t.Context(), args, strings.NewReader(""), io.Discard, &output)
-		if (code != exitInvalidInput && code != exitUsage) || !strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
-			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s", args[0], scenario.FeatureNames, code, reason, &output)
+		if (code != exitInvalidInput && code != exitUsage) ||
+			!strings.Contains(strings.Join(strings.Fields(output.String()), " "), reason) {
+			t.Errorf("%s of %v: exit code %d, want a rejection with the reason %q:\n%s",
+				args[0], scenario.FeatureNames, code, reason, &output)
 		}
 	}
 }
@@ -231,23 +243,29 @@ var (
 func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...string) (output string, err error) {
 	t.Helper()
 	// The limit on address space stops a runaway process before the machine runs out of memory.
-	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
+	cmd := exec.CommandContext(t.Context(), "sh",
+		append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
-	cmd.Env = append(os.Environ(), "GOGC=") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
+	// Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
+	cmd.Env = append(os.Environ(), "GOGC=")
 	cmd.Env = append(cmd.Env, skipSearchVariable+"="+effort.ByTestMode("1", "1", ""))
 	printed, _ := cmd.CombinedOutput() // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState
-	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // Ignore the error, because the status file is missing after a crash or on a system without /proc.
+	// Ignore the error, because the status file is missing after a crash or on a system without /proc.
+	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile))
 	var peak int64
 	if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
 		peak, _ = strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
 		peak <<= 10 // Convert the peak memory use from KiB to bytes.
 	}
-	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
+	t.Logf("%s: exit code %d, %.2f s, %d MB",
+		args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
 	// Detect badly formatted numbers in the output. Nine consecutive zeros or nines in a fraction
 	// indicate a floating-point rounding error, except in a durability such as 99.99999999989%.
-	misprint := regexp.MustCompile(`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\b(\d|[0-8]\d|9[0-8]|\d{3,})\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`)
+	misprint := regexp.MustCompile(
+		`\bNaN\b|[+-]Inf\b|%!\w\(|\.\d*0{9}|\b(\d|[0-8]\d|9[0-8]|\d{3,})\.\d*9{9}|\b1 (members|brokers|partitions|consumers|pods)\b`,
+	)
 	written, readErr := os.ReadFile(filepath.Join(cmd.Dir, "out.json"))
 	switch code := state.ExitCode(); {
 	case peak > 1e9 || !state.Exited():

@@ -9,7 +9,9 @@ import (
 // arrangeCommandsInHelp lists the named commands first in the help, because new users need them most.
 // It also installs the usage template, which ends with the exit codes.
 func arrangeCommandsInHelp(root *cobra.Command, first ...string) {
-	root.AddGroup(&cobra.Group{ID: "first", Title: "Getting started:"}, &cobra.Group{ID: "more", Title: "Other commands:"})
+	root.AddGroup(&cobra.Group{ID: "first", Title: "Getting started:"}, &cobra.Group{
+		ID: "more", Title: "Other commands:",
+	})
 	for _, c := range root.Commands() {
 		c.GroupID = "more"
 		for _, name := range first {

@@ -35,7 +35,8 @@ func (s *session) initCommand() *cobra.Command {
 		Long: "Write a commented starter scenario to stdout or to a new file. " +
 			"Beside a file, also write " + schemaFileName + " for completion in editors, unless it exists.\n\n" +
 			"With --from, write a scenario for the cluster, topics and applications that your files define. " +
-			"It reads the same formats as `kafkasim audit`, and uses the first production environment unless --environment names another. " +
+			"It reads the same formats as `kafkasim audit`, and uses the first production environment unless " +
+			"--environment names another. " +
 			"Each value has a comment with its file and line, or is marked as a guess.\n\n" +
 			"With --from-cluster, connect to a running cluster and describe its brokers, controllers, settings, " +
 			"topics and consumer groups. The cluster is not modified. For TLS or SASL, pass the " +
@@ -55,7 +56,9 @@ func (s *session) initCommand() *cobra.Command {
 			}
 			if len(args) == 1 {
 				if args[0] == "" {
-					return usageError(errors.New("the file name is empty; give a name such as mine.yaml, or omit it to write to stdout"))
+					return usageError(errors.New(
+						"the file name is empty; give a name such as mine.yaml, or omit it to write to stdout",
+					))
 				}
 				if err := checkNotExists(args[0]); err != nil {
 					return err
@@ -86,7 +89,8 @@ func (s *session) initCommand() *cobra.Command {
 	}
 	from.addFlags(cmd)
 	files.addFlags(cmd)
-	cmd.Flags().StringArrayVar(&paths, "from", nil, "import the configuration files in `PATH`, a file or a folder; repeatable")
+	cmd.Flags().StringArrayVar(&paths, "from", nil,
+		"import the configuration files in `PATH`, a file or a folder; repeatable")
 	cmd.Flags().StringArrayVar(&properties, "from-properties", nil, "import the broker settings in `FILE`, like --from")
 	return cmd
 }
@@ -120,7 +124,8 @@ func (s *session) isCurrentSchema(path string) bool {
 	}
 	var found, current any
 	text, err := s.files.read(path, maxInputBytes)
-	return errors.Join(err, json.Unmarshal(text, &found), json.Unmarshal(scenarios.Schema(), &current)) == nil && reflect.DeepEqual(found, current)
+	return errors.Join(err, json.Unmarshal(text, &found), json.Unmarshal(scenarios.Schema(), &current)) == nil &&
+		reflect.DeepEqual(found, current)
 }
 
 // writeSchemaIfMissing writes the JSON Schema to path. If something else exists there, it prints how to update it.

@@ -36,21 +36,30 @@ type fromClusterFlags struct {
 }
 
 func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.brokerAddress, "from-cluster", "", "describe the running cluster with the bootstrap server `HOST:PORT`")
-	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "read TLS and SASL settings from `FILE`, as Kafka's own tools do")
-	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0, "measure produce rates by sampling the log end offsets twice, `TIME` apart, as in 10s")
-	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "import rates, lag and consumer counts from the Prometheus at `URL` into a CSV file next to the scenario")
-	cmd.Flags().StringVar(&f.prometheusCredentialsPath, "prometheus-login", "", "read Prometheus credentials from `FILE`: a bearer token or NAME:PASSWORD")
-	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
-	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "", "select only series with these `LABELS`, as in 'cluster=\"orders\"'")
-	cmd.Flags().StringVar(&f.historyLookback, "past", "", "query this much `TIME` of history from Prometheus, from 1h to 14d (default 1d)")
+	cmd.Flags().StringVar(&f.brokerAddress, "from-cluster", "",
+		"describe the running cluster with the bootstrap server `HOST:PORT`")
+	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "",
+		"read TLS and SASL settings from `FILE`, as Kafka's own tools do")
+	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0,
+		"measure produce rates by sampling the log end offsets twice, `TIME` apart, as in 10s")
+	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "",
+		"import rates, lag and consumer counts from the Prometheus at `URL` into a CSV file next to the scenario")
+	cmd.Flags().StringVar(&f.prometheusCredentialsPath, "prometheus-login", "",
+		"read Prometheus credentials from `FILE`: a bearer token or NAME:PASSWORD")
+	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "",
+		"send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
+	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "",
+		"select only series with these `LABELS`, as in 'cluster=\"orders\"'")
+	cmd.Flags().StringVar(&f.historyLookback, "past", "",
+		"query this much `TIME` of history from Prometheus, from 1h to 14d (default 1d)")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "maximum `TIME` for all requests to the cluster")
 }
 
 // isRequested reports whether --from-cluster or one of its related flags was given.
 func (f *fromClusterFlags) isRequested(cmd *cobra.Command) bool {
 	return slices.ContainsFunc([]string{
-		"from-cluster", "command-config", "look", "timeout", "prometheus", "prometheus-login", "prometheus-tenant", "prometheus-labels", "past",
+		"from-cluster", "command-config", "look", "timeout", "prometheus", "prometheus-login", "prometheus-tenant",
+		"prometheus-labels", "past",
 	}, cmd.Flags().Changed)
 }
 
@@ -63,13 +72,17 @@ func (f *fromClusterFlags) validate() error {
 	number, portErr := strconv.Atoi(port)
 	switch {
 	case err != nil || host == "" || portErr != nil || number < 1 || number > 65535:
-		return fmt.Errorf("--from-cluster %q is not a broker address; use HOST:PORT, as in localhost:9092", f.brokerAddress)
+		return fmt.Errorf("--from-cluster %q is not a broker address; use HOST:PORT, as in localhost:9092",
+			f.brokerAddress)
 	case f.offsetSampleInterval < 0 || f.offsetSampleInterval > 24*time.Hour:
 		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.offsetSampleInterval)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
-	case f.prometheusURL == "" && f.prometheusCredentialsPath+f.prometheusTenant+f.prometheusLabels+f.historyLookback != "":
-		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past require --prometheus URL")
+	case f.prometheusURL == "" &&
+		f.prometheusCredentialsPath+f.prometheusTenant+f.prometheusLabels+f.historyLookback != "":
+		return errors.New(
+			"--prometheus-tenant, --prometheus-login, --prometheus-labels and --past require --prometheus URL",
+		)
 	}
 	return nil
 }
@@ -84,7 +97,9 @@ func (s *session) readClientCredentials(config string) (login.Login, error) {
 	if err != nil {
 		return login.Login{}, usageError(fmt.Errorf("cannot read the credentials: %w", err))
 	}
-	credentials, err := login.ParseClientProperties(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxInputBytes) })
+	credentials, err := login.ParseClientProperties(config, text, func(path string) ([]byte, error) {
+		return s.files.read(path, maxInputBytes)
+	})
 	if err != nil {
 		return login.Login{}, &exitError{exitInvalidInput, err}
 	}
@@ -92,7 +107,11 @@ func (s *session) readClientCredentials(config string) (login.Login, error) {
 }
 
 // fetchCluster queries a live cluster, and Prometheus unless history is nil.
-func (s *session) fetchCluster(ctx context.Context, flags *fromClusterFlags, history *metricHistoryQuery) (*describe.Cluster, error) {
+func (s *session) fetchCluster(
+	ctx context.Context,
+	flags *fromClusterFlags,
+	history *metricHistoryQuery,
+) (*describe.Cluster, error) {
 	credentials, err := s.readClientCredentials(flags.commandConfigPath)
 	if err != nil {
 		return nil, err
@@ -108,7 +127,9 @@ func (s *session) fetchCluster(ctx context.Context, flags *fromClusterFlags, his
 		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
 	}
 	if ctx.Err() != nil {
-		return nil, &exitError{exitInterrupted, errors.New("interrupted while reading the cluster; nothing was written")}
+		return nil, &exitError{
+			exitInterrupted, errors.New("interrupted while reading the cluster; nothing was written"),
+		}
 	}
 	return cluster, err
 }
@@ -162,7 +183,8 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 		return nil, nil //nolint:nilnil // nil means that no Prometheus URL was given
 	}
 	if target == "" {
-		return nil, usageError(errors.New("--prometheus writes a CSV file next to the scenario, so the scenario needs a file name, such as mine.yaml"))
+		return nil, usageError(errors.New("--prometheus writes a CSV file next to the scenario, " +
+			"so the scenario needs a file name, such as mine.yaml"))
 	}
 	p := &metricHistoryQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
 	if err := checkNotExists(p.csvPath); err != nil {
@@ -171,7 +193,8 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 	var err error
 	p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d"))
 	if err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
-		return nil, usageError(fmt.Errorf("--past %q is not valid; use a duration from 1h to 14d", flags.historyLookback))
+		return nil, usageError(fmt.Errorf("--past %q is not valid; use a duration from 1h to 14d",
+			flags.historyLookback))
 	}
 	var token []byte
 	if flags.prometheusCredentialsPath != "" {
@@ -179,7 +202,8 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 			return nil, usageError(fmt.Errorf("cannot read the credentials: %w", err))
 		}
 	}
-	if p.prometheus, err = monitor.NewPrometheus(flags.prometheusURL, string(token), flags.prometheusTenant); err != nil {
+	if p.prometheus, err = monitor.NewPrometheus(flags.prometheusURL, string(token),
+		flags.prometheusTenant); err != nil {
 		return nil, usageError(err)
 	}
 	return p, nil

@@ -44,7 +44,8 @@ func TestInitFromCluster(t *testing.T) {
 	if !strings.Contains(string(text), "name: events") || !strings.Contains(string(text), "rate: fill-in") {
 		t.Errorf("the file is\n%s", text)
 	}
-	if got := executeCommand(nil, "validate", path); got.exitCode != exitInvalidInput || !strings.Contains(got.stdout, `"fill-in"`) {
+	if got := executeCommand(nil, "validate", path); got.exitCode != exitInvalidInput ||
+		!strings.Contains(got.stdout, `"fill-in"`) {
 		t.Errorf("%+v", got)
 	}
 	if got := executeCommand(nil, "validate", path, "--set", "producers.events.rate=100/s"); got.exitCode != exitOK {
@@ -56,7 +57,8 @@ func TestInitFromCluster(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 	comment := stableText(linesMatching(got.stdout, `^\s*#.*\bevents([^-]|$)`))
-	messages.Check(t, "comment on an idle topic", regexp.MustCompile(`\d[\d.]* ?m?s\b`).ReplaceAllString(comment, "TIME"))
+	messages.Check(t, "comment on an idle topic",
+		regexp.MustCompile(`\d[\d.]* ?m?s\b`).ReplaceAllString(comment, "TIME"))
 }
 
 // TestInterruptedInitWritesNoFile interrupts init while it is sampling the log end offsets.
@@ -130,7 +132,8 @@ func TestInitWarnsAboutPartialPrometheusResponses(t *testing.T) {
 	}))
 	t.Cleanup(server.Close)
 	path := filepath.Join(t.TempDir(), "mine.yaml")
-	got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL, "--prometheus-tenant", "team-a", path)
+	got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", server.URL,
+		"--prometheus-tenant", "team-a", path)
 	if got.exitCode != exitOK || strings.Count(got.stderr, "a store did not answer") != 1 {
 		t.Fatalf("%+v", got)
 	}
@@ -155,18 +158,22 @@ func TestInitFromPrometheus(t *testing.T) {
 	if err := os.WriteFile(token, []byte("hunter2\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", startFakePrometheus(t, "hunter2"), path}
+	args := []string{
+		"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", startFakePrometheus(t, "hunter2"), path,
+	}
 	got := executeCommand(nil, args...)
 	if got.exitCode != exitRuntimeError {
 		t.Errorf("%+v", got)
 	}
 	messages.Check(t, "no token", stableText(lastLine(got.stderr)))
 	args = append(args, "--prometheus-login", token)
-	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "kafkasim run") || strings.Contains(got.stderr, "hunter2") {
+	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "kafkasim run") ||
+		strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
 	got = executeWithoutSearch(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) ||
+		strings.Contains(got.stdout, "hunter2") {
 		t.Errorf("%+v", got)
 	}
 	got = executeCommand(models.Simulate, "compare", path, "--with", measured, "--runs", "2", "--quiet")

@@ -28,10 +28,14 @@ import (
 type fromFilesFlags struct{ environment, cluster, profile, rate string }
 
 func (f *fromFilesFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.environment, "environment", "", "use only the environment with this `NAME`, and treat it as production")
-	cmd.Flags().StringVar(&f.cluster, "cluster", "", "use only the cluster with this `NAME` if the files define several")
-	cmd.Flags().StringVar(&f.profile, "profile", "", "read the Spring, Quarkus or .NET profile with this `NAME` (default: that of each environment)")
-	cmd.Flags().StringVar(&f.rate, "rate", "", "total `RATE` of all topics, such as 20MB/s (default: the peak of a traffic CSV among the files, or 1000/s)")
+	cmd.Flags().StringVar(&f.environment, "environment", "",
+		"use only the environment with this `NAME`, and treat it as production")
+	cmd.Flags().StringVar(&f.cluster, "cluster", "",
+		"use only the cluster with this `NAME` if the files define several")
+	cmd.Flags().StringVar(&f.profile, "profile", "",
+		"read the Spring, Quarkus or .NET profile with this `NAME` (default: that of each environment)")
+	cmd.Flags().StringVar(&f.rate, "rate", "",
+		"total `RATE` of all topics, such as 20MB/s (default: the peak of a traffic CSV among the files, or 1000/s)")
 }
 
 // recordsPerSecond returns the value of --rate, or 0.
@@ -47,7 +51,12 @@ func (f *fromFilesFlags) recordsPerSecond() (float64, error) {
 }
 
 // loadProject reads the environments that the files below some paths define.
-func (s *session) loadProject(ctx context.Context, paths []string, flags *fromFilesFlags, overrides []scenario.Override) (*audit.Project, error) {
+func (s *session) loadProject(
+	ctx context.Context,
+	paths []string,
+	flags *fromFilesFlags,
+	overrides []scenario.Override,
+) (*audit.Project, error) {
 	rate, err := flags.recordsPerSecond()
 	if err != nil {
 		return nil, err
@@ -64,13 +73,16 @@ func (s *session) loadProject(ctx context.Context, paths []string, flags *fromFi
 	project, err := audit.Load(ctx, audit.Input{
 		Resolve: repo.Resolve, RecordsPerSecond: rate, Overrides: overrides, Config: config,
 		ReadFile: func(path string) (string, error) {
-			if info, err := s.files.root.Stat(path); err != nil || !info.Mode().IsRegular() { // A pipe cannot be read twice.
+			// A pipe cannot be read twice.
+			if info, err := s.files.root.Stat(path); err != nil || !info.Mode().IsRegular() {
 				return "", os.ErrNotExist
 			}
 			source, err := s.files.read(path, maxInputBytes)
 			return string(source), err
 		},
-		Selection: environment.Options{Roots: paths, Name: flags.environment, Cluster: flags.cluster, Profile: flags.profile},
+		Selection: environment.Options{
+			Roots: paths, Name: flags.environment, Cluster: flags.cluster, Profile: flags.profile,
+		},
 		CheckAlerts: func(f scenario.RuleFile) []scenario.Problem {
 			_, problems := alerts.Read([]scenario.RuleFile{f})
 			return problems
@@ -132,7 +144,11 @@ func (s *session) readAuditConfig(paths []string) (config auditconfig.Config, er
 }
 
 // scanPaths reads the files below some paths.
-func (s *session) scanPaths(ctx context.Context, paths []string, config *auditconfig.Config) (*repository.Repository, error) {
+func (s *session) scanPaths(
+	ctx context.Context,
+	paths []string,
+	config *auditconfig.Config,
+) (*repository.Repository, error) {
 	repo, err := repository.Scan(ctx, paths, s.files.root, s.files.read, config.IsExcluded)
 	if err != nil && ctx.Err() == nil {
 		err = usageError(err)
@@ -154,7 +170,12 @@ func firstScenario(project *audit.Project, target string) (*draft.Draft, error) 
 }
 
 // scenarioFromFiles returns a scenario for the configuration files in paths, and prints what was read.
-func (s *session) scenarioFromFiles(ctx context.Context, paths []string, flags *fromFilesFlags, target string) ([]byte, error) {
+func (s *session) scenarioFromFiles(
+	ctx context.Context,
+	paths []string,
+	flags *fromFilesFlags,
+	target string,
+) ([]byte, error) {
 	project, err := s.loadProject(ctx, paths, flags, nil)
 	if err != nil {
 		return nil, err
@@ -177,7 +198,9 @@ func (s *session) scenarioFromFiles(ctx context.Context, paths []string, flags *
 		s.logWrapped("", fmt.Sprintf("This is the environment %s. With --environment NAME, you can choose %s.",
 			project.Targets[0].Name, format.Alternatives(others)))
 	}
-	for _, g := range slices.CompactFunc(d.Spec.DecisiveGuesses(), func(a, b scenario.Guess) bool { return a.Reason == b.Reason }) {
+	for _, g := range slices.CompactFunc(d.Spec.DecisiveGuesses(), func(a, b scenario.Guess) bool {
+		return a.Reason == b.Reason
+	}) {
 		s.logWrapped("guess: ", g.Path+": "+g.Reason)
 	}
 	for _, n := range d.Notes {

@@ -41,13 +41,15 @@ func TestPartsOfLargeScenarioCoverAllDefaultRuns(t *testing.T) {
 	merge := []string{"merge"}
 	for _, runs := range []string{"1..10", "11..20"} {
 		merge = append(merge, path+runs+".json")
-		got := executeProgram(program{simulateRunRange: models.SimulateRunRange}, "run", path, "--part", runs, "--json", path+runs+".json")
+		got := executeProgram(program{simulateRunRange: models.SimulateRunRange}, "run", path, "--part", runs, "--json",
+			path+runs+".json")
 		if got.exitCode != exitOK {
 			t.Fatalf("--part %s: %+v", runs, got)
 		}
 	}
 	got := executeWithoutSearch(nil, merge...)
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, " 20 runs ") || strings.Contains(got.stdout, "--runs 20") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, " 20 runs ") ||
+		strings.Contains(got.stdout, "--runs 20") {
 		t.Errorf("want a result of 20 runs without the advice to add runs, got %+v", got)
 	}
 }

@@ -101,8 +101,10 @@ func formatShortScenarioList(all []scenarioListing, width int) []byte {
 			render.WriteHangingIndent(&out, "  More: ", strings.Join(others, ", "), width)
 		}
 	}
-	render.WriteHangingIndent(&out, "", "Run a scenario with `kafkasim run NAME`, or read it with `kafkasim show NAME`.", width)
-	render.WriteHangingIndent(&out, "", fmt.Sprintf("Add --all for all descriptions and %d validation scenarios.", len(all)-len(shown)), width)
+	render.WriteHangingIndent(&out, "",
+		"Run a scenario with `kafkasim run NAME`, or read it with `kafkasim show NAME`.", width)
+	render.WriteHangingIndent(&out, "",
+		fmt.Sprintf("Add --all for all descriptions and %d validation scenarios.", len(all)-len(shown)), width)
 	return out.Bytes()
 }
 

@@ -34,7 +34,9 @@ func TestShortListFitsOnTwoScreens(t *testing.T) {
 
 func TestTruncateWords(t *testing.T) {
 	t.Parallel()
-	for width, want := range map[int]string{15: "One, two three.", 14: "One, two…", 9: "One, two…", 8: "One…", 3: "…", -1: "…"} {
+	for width, want := range map[int]string{
+		15: "One, two three.", 14: "One, two…", 9: "One, two…", 8: "One…", 3: "…", -1: "…",
+	} {
 		if got := truncateWords("One, two three.", width); got != want {
 			t.Errorf("width %d: got %q, want %q", width, got, want)
 		}

@@ -29,7 +29,12 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // newProgram returns the program with its real dependencies.
 func newProgram() program {
 	return program{
-		simulate: withMemoryLimit(models.Simulate), simulateRunRange: simulateRunRangeWithMemoryLimit, measureOnRealKafka: measureKafka, checkMeasurable: checkMeasurable, measureHealthyCluster: measureHealthy, getenv: os.Getenv,
-		startGracePeriod: func() <-chan time.Time { return time.After(interruptGracePeriod) },
+		simulate:              withMemoryLimit(models.Simulate),
+		simulateRunRange:      simulateRunRangeWithMemoryLimit,
+		measureOnRealKafka:    measureKafka,
+		checkMeasurable:       checkMeasurable,
+		measureHealthyCluster: measureHealthy,
+		getenv:                os.Getenv,
+		startGracePeriod:      func() <-chan time.Time { return time.After(interruptGracePeriod) },
 	}
 }

@@ -18,7 +18,9 @@ import (
 func TestMain(m *testing.M) {
 	render.ServeIfChild()
 	kafkasim.Version = "0.1.0" // Docs and golden files must not depend on the tag or commit.
-	testscript.Main(m, map[string]func(){"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
+	testscript.Main(m, map[string]func(){
+		"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory,
+	})
 }
 
 // skipSearchVariable is set for the subprocesses whose output is checked for neither the faults that matter nor the

@@ -29,9 +29,11 @@ func (s *session) mcpCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mcp",
 		Short: "Offer run, audit and plan to a coding assistant",
-		Long: "Serve the Model Context Protocol on stdin and stdout. A coding assistant starts this command, and can then " +
+		Long: "Serve the Model Context Protocol on stdin and stdout. A coding assistant starts this command, " +
+			"and can then " +
 			"call the tools run, audit, plan and lookup.\n\n" +
-			"The server reads only below the folder in which it was started. It writes no files and makes no network connections.",
+			"The server reads only below the folder in which it was started. " +
+			"It writes no files and makes no network connections.",
 		Example: "  kafkasim mcp --max-time 5m\n  kafkasim mcp --skill > SKILL.md",
 		Args:    argCountBetween(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -43,7 +45,10 @@ func (s *session) mcpCommand() *cobra.Command {
 				return err
 			}
 			if _, isTerminal := terminalWidth(s.stdout.dest); isTerminal {
-				s.logWrapped("", "Waiting for an MCP client on stdin. Add this command to your assistant's MCP servers. Press Ctrl+C to stop it.")
+				s.logWrapped(
+					"", "Waiting for an MCP client on stdin. Add this command to your assistant's MCP servers. "+
+						"Press Ctrl+C to stop it.",
+				)
 			}
 			config.Home = s.getenv("HOME")
 			s.interruptPolicy.Store(awaitNormalEnd)
@@ -65,7 +70,8 @@ func (s *session) mcpCallCommand() *cobra.Command {
 	}
 }
 
-// executeToolCall runs the command line on stdin. The command can write no file, and reads only below the working directory.
+// executeToolCall runs the command line on stdin. The command can write no file, and reads only
+// below the working directory.
 func (s *session) executeToolCall(ctx context.Context) error {
 	debug.SetTraceback("single") // A crash must not write a core file.
 	ctx, call, err := assistant.ReadCall(ctx, s.stdin)
@@ -96,20 +102,24 @@ func (s *session) checkToolScenario() error {
 	name := strings.TrimSpace(string(s.toolScenario))
 	_, isBuiltIn := scenarios.ByName(name)
 	if _, err := s.files.root.Stat(name); isBuiltIn || err == nil {
-		return usageError(fmt.Errorf(`the argument scenario takes YAML text; pass a built-in name or a path as {"file": %q}`, name))
+		return usageError(
+			fmt.Errorf(`the argument scenario takes YAML text; pass a built-in name or a path as {"file": %q}`, name),
+		)
 	}
 	if draft.IsManifest(s.toolScenario) {
-		return usageError(errors.New("the text is a cluster configuration, not a scenario; pass its file to the tool audit, " +
+		return usageError(errors.New("the text is a cluster configuration, not a scenario; " +
+			"pass its file to the tool audit, " +
 			"or write a scenario with its values (lookup with the topic guide shows how)"))
 	}
 	return nil
 }
 
-// toolAlternativeToInit returns the words that precede advice to run `kafkasim init`, which is not a tool. They are empty
-// on the command line.
+// toolAlternativeToInit returns the words that precede advice to run `kafkasim init`, which is not a
+// tool. They are empty on the command line.
 func (s *session) toolAlternativeToInit() string {
 	if s.toolScenario == nil {
 		return ""
 	}
-	return "pass it to the tool audit in paths, write a scenario with its values (lookup with the topic guide shows how), or in a shell "
+	return "pass it to the tool audit in paths, write a scenario with its values (lookup with the topic guide shows " +
+		"how), or in a shell "
 }

@@ -46,7 +46,8 @@ func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
 	outside := filepath.Join(base, "outside")
 	if err := errors.Join(
 		txtar.Write(txtar.Parse([]byte(mustReadFile(t, "testdata/mcp/files.txtar"))), base),
-		os.Symlink("../../outside", filepath.Join(project, "links/kafka")), syscall.Mkfifo(filepath.Join(project, "pipe"), 0o600),
+		os.Symlink("../../outside", filepath.Join(project, "links/kafka")),
+		syscall.Mkfifo(filepath.Join(project, "pipe"), 0o600),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -54,8 +55,15 @@ func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
 	cmd := exec.Command("kafkasim", append([]string{"mcp"}, flags...)...)
 	cmd.Dir = filepath.Join(base, dir)
 	cmd.Stderr = os.Stderr
-	cmd.Env = []string{"HOME=" + outside, "TMPDIR=" + outside, "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=summary.md", "TOKEN=" + privateText}
-	session, err := mcp.NewClient(&mcp.Implementation{Name: "test"}, nil).Connect(t.Context(), &mcp.CommandTransport{Command: cmd}, nil)
+	cmd.Env = []string{
+		"HOME=" + outside,
+		"TMPDIR=" + outside,
+		"GITHUB_ACTIONS=true",
+		"GITHUB_STEP_SUMMARY=summary.md",
+		"TOKEN=" + privateText,
+	}
+	session, err := mcp.NewClient(&mcp.Implementation{Name: "test"}, nil).Connect(t.Context(),
+		&mcp.CommandTransport{Command: cmd}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,8 +103,10 @@ func (c mcpClient) expect(tool string, args toolArgs, isError bool, pattern stri
 		c.t.Fatal(err)
 	}
 	text := r.Content[0].(*mcp.TextContent).Text
-	if r.IsError != isError || !regexp.MustCompile("(?s)"+pattern).MatchString(text) || strings.Contains(text, privateText) {
-		c.t.Errorf("%s %v: got isError=%v and\n%s\nwant isError=%v, %s and no private text", tool, args, r.IsError, text, isError, pattern)
+	if r.IsError != isError || !regexp.MustCompile("(?s)"+pattern).MatchString(text) ||
+		strings.Contains(text, privateText) {
+		c.t.Errorf("%s %v: got isError=%v and\n%s\nwant isError=%v, %s and no private text",
+			tool, args, r.IsError, text, isError, pattern)
 	}
 	return text
 }
@@ -130,14 +140,16 @@ func TestMCPRunsTheSkillsExampleAndItsFix(t *testing.T) {
 	t.Parallel()
 	c := startMCP(t)
 	fix := regexp.MustCompile(`set: \["(.*)"\]`).FindStringSubmatch(assistant.Skill)[1]
-	c.expect("run", toolArgs{"scenario": skillScenario()}, false, `^leader-crash\n[^\n]*1 of 3 objectives fails.*Why .*Fix .*Try +--set `+fix+`.*fail  loss.bound.acked`)
+	c.expect("run", toolArgs{"scenario": skillScenario()}, false,
+		`^leader-crash\n[^\n]*1 of 3 objectives fails.*Why .*Fix .*Try +--set `+fix+`.*fail  loss.bound.acked`)
 	c.expect("run", toolArgs{"scenario": skillScenario(), "set": []string{fix}}, false, `(pass  .*){3}`)
 }
 
 func TestMCPAuditsAndPlans(t *testing.T) {
 	t.Parallel()
 	c := startMCP(t)
-	text := c.expect("audit", toolArgs{"paths": []string{filepath.Join(c.base, "project/app")}, "rate": "10/s"}, false, `app/producer.properties:2.*acks=all`)
+	text := c.expect("audit", toolArgs{"paths": []string{filepath.Join(c.base, "project/app")}, "rate": "10/s"}, false,
+		`app/producer.properties:2.*acks=all`)
 	if strings.Contains(text, "::error") {
 		t.Errorf("the server's GITHUB_ACTIONS reached the command:\n%s", text)
 	}
@@ -172,14 +184,17 @@ func TestMCPErrorsShowTheCorrection(t *testing.T) {
 	c := startMCP(t)
 	c.expect("run", toolArgs{}, true, "as scenario, or its path as file")
 	c.expect("run", toolArgs{"scenario": "a: 1", "file": "small.yaml"}, true, "not both")
-	c.expect("run", toolArgs{"scenario": strings.Replace(skillScenario(), "brokers:", "brokerz:", 1)}, true, `scenario:4:.*did you mean "?brokers`)
+	c.expect("run", toolArgs{"scenario": strings.Replace(skillScenario(), "brokers:", "brokerz:", 1)}, true,
+		`scenario:4:.*did you mean "?brokers`)
 	c.expect("run", toolArgs{"file": "small.yaml", "runs": 0}, true, "use 1 or more")
 	c.expect("plan", toolArgs{"traffic": "3x"}, true, "as scenario, or its path as file")
 	c.expect("lookup", toolArgs{"topic": "keys"}, true, "use guide, key, example or metrics")
 	c.expect("run", toolArgs{"file": "small.yaml", "set": []string{"acks=all"}}, true, "use producers.app.config.acks$")
-	c.expect("run", toolArgs{"scenario": skillScenario() + "linger.ms: 5\n"}, true, "use producers.checkout.config.linger.ms")
+	c.expect("run", toolArgs{"scenario": skillScenario() + "linger.ms: 5\n"}, true,
+		"use producers.checkout.config.linger.ms")
 	c.expect("lookup", toolArgs{"topic": "key", "name": "acks"}, true, "use producers.config.acks$")
-	c.expect("lookup", toolArgs{"topic": "key", "name": "producers.app.config.acks"}, true, "use producers.config.acks$")
+	c.expect("lookup", toolArgs{"topic": "key", "name": "producers.app.config.acks"}, true,
+		"use producers.config.acks$")
 	c.expect("run", toolArgs{"scenario": "frozen-leader"}, true, `{"file": "frozen-leader"}`)
 	c.expect("plan", toolArgs{"scenario": "small.yaml"}, true, `{"file": "small.yaml"}`)
 	c.expect("run", toolArgs{"file": "app/producer.properties"}, true, "tool audit.*in a shell.*kafkasim init")
@@ -190,8 +205,10 @@ func TestMCPErrorsShowTheCorrection(t *testing.T) {
 func TestMCPListsTheArgumentsOfARejectedCall(t *testing.T) {
 	t.Parallel()
 	c := startMCP(t)
-	c.expect("audit", toolArgs{"path": ".", "patch": "x"}, true, `^Unknown arguments: patch, path\..*command line.*paths \(array of strings\)`)
-	c.expect("run", toolArgs{"scenario": toolArgs{"duration": "1 s"}, "runs": "6"}, true, `^The argument scenario must have the type string.*runs must have the type integer`)
+	c.expect("audit", toolArgs{"path": ".", "patch": "x"}, true,
+		`^Unknown arguments: patch, path\..*command line.*paths \(array of strings\)`)
+	c.expect("run", toolArgs{"scenario": toolArgs{"duration": "1 s"}, "runs": "6"}, true,
+		`^The argument scenario must have the type string.*runs must have the type integer`)
 	c.expect("lookup", nil, true, `^The argument topic is missing`)
 	for tool, err := range c.Tools(t.Context(), nil) {
 		if err != nil {
@@ -201,7 +218,8 @@ func TestMCPListsTheArgumentsOfARejectedCall(t *testing.T) {
 			c.expect(tool.Name, toolArgs{name: toolArgs{}}, true, name+` must have the type \w.* `+name+` \(\w`)
 		}
 	}
-	if _, err := c.CallTool(t.Context(), &mcp.CallToolParams{Name: "simulate"}); err == nil || !strings.Contains(err.Error(), "the tools are audit, lookup, plan, run") {
+	if _, err := c.CallTool(t.Context(), &mcp.CallToolParams{Name: "simulate"}); err == nil ||
+		!strings.Contains(err.Error(), "the tools are audit, lookup, plan, run") {
 		t.Errorf("an unknown tool gives %v, want the list of tools", err)
 	}
 }
@@ -231,7 +249,8 @@ func TestMCPReadsOnlyBelowItsFolder(t *testing.T) {
 	} {
 		c.expect("run", toolArgs{"file": "small.yaml", "set": []string{set}}, true, rejected)
 	}
-	inline := strings.Replace(mustReadFile(t, filepath.Join(c.base, "project/small.yaml")), "config: {}", "config: {file: app/producer.properties}", 1)
+	inline := strings.Replace(mustReadFile(t, filepath.Join(c.base, "project/small.yaml")), "config: {}",
+		"config: {file: app/producer.properties}", 1)
 	c.expect("run", toolArgs{"scenario": inline}, false, "acks=1")
 	c.expect("run", toolArgs{"file": "pipe"}, true, "give a regular file")
 	c.expect("audit", toolArgs{"paths": []string{"app", "links"}, "rate": "10/s", "full": true}, false,
@@ -253,7 +272,8 @@ func TestToolCallCannotWriteFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_ = json.NewEncoder(stdin).Encode(assistant.Call{Args: []string{"run", "frozen-leader", "--json=out.json"}}) // The check below fails after an error.
+	// The check below fails after an error.
+	_ = json.NewEncoder(stdin).Encode(assistant.Call{Args: []string{"run", "frozen-leader", "--json=out.json"}})
 	output, _ := cmd.CombinedOutput()
 	if !strings.Contains(string(output), errReadOnly.Error()) || len(describeFiles(t, cmd.Dir)) != 1 {
 		t.Errorf("got %s and the files %v, want a rejection", output, describeFiles(t, cmd.Dir))
@@ -268,12 +288,15 @@ func TestMCPStopsAtTheTimeLimit(t *testing.T) {
 	startMCP(t, "--max-time=1ms").expect("run", slowRun(), true, "time limit of 1ms; use fewer runs")
 }
 
-// TestMCPReturnsTheRunsThatFinishInTime raises the limit until a run finishes, because that depends on the machine's load.
+// TestMCPReturnsTheRunsThatFinishInTime raises the limit until a run finishes, because that depends
+// on the machine's load.
 func TestMCPReturnsTheRunsThatFinishInTime(t *testing.T) {
 	t.Parallel()
 	var text string
 	for _, limit := range []string{"500ms", "2s", "8s"} {
-		r, err := startMCP(t, "--max-time="+limit).CallTool(t.Context(), &mcp.CallToolParams{Name: "run", Arguments: slowRun()})
+		r, err := startMCP(t, "--max-time="+limit).CallTool(t.Context(), &mcp.CallToolParams{
+			Name: "run", Arguments: slowRun(),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -302,7 +325,8 @@ func TestMCPCancellationFreesTheServer(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if r, err := c.CallTool(ctx, &mcp.CallToolParams{Name: "run", Arguments: toolArgs{"file": "small.yaml"}}); err != nil || r.IsError {
+	if r, err := c.CallTool(ctx,
+		&mcp.CallToolParams{Name: "run", Arguments: toolArgs{"file": "small.yaml"}}); err != nil || r.IsError {
 		t.Errorf("the next call returned %v, %v", r, err)
 	}
 }

@@ -60,7 +60,8 @@ func (s *session) measureCommand() *cobra.Command {
 		Long: "Run a scenario on a real Kafka cluster in containers on this machine, with the scenario's faults " +
 			"and with its real client libraries. Every record is tracked by its own ID. The result has the same " +
 			"metrics as that of `kafkasim run`.\n\n" +
-			"You need Docker, about 3 GiB of free memory and a Kafka image. Clients other than franz-go, and network faults, need " +
+			"You need Docker, about 3 GiB of free memory and a Kafka image. Clients other than franz-go, " +
+			"and network faults, need " +
 			"the image that `make kafka-image` builds. A network_delay fault also needs Linux and root.\n\n" +
 			"Each repetition takes the scenario's duration plus about a minute. All containers are removed " +
 			"afterwards.",
@@ -75,12 +76,14 @@ func (s *session) measureCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed for arrivals and keys instead of the scenario's seed")
+	flags.Uint64Var(&o.seed, "seed", 0,
+		"use `N` as the random seed for arrivals and keys instead of the scenario's seed")
 	flags.IntVar(&o.repetitions, "repetitions", 3, "run the scenario `N` times")
 	flags.StringVar(&o.image, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	o.report.addFlags(cmd)
-	flags.StringVar(&o.artifactDir, "keep", "", "save the client journals, metadata logs, and broker and controller logs in `DIR`")
+	flags.StringVar(&o.artifactDir, "keep", "",
+		"save the client journals, metadata logs, and broker and controller logs in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	s.addFullOutputFlag(cmd)
 	return cmd
@@ -104,7 +107,9 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	if err := o.report.createFile(s); err != nil {
 		return err
 	}
-	kafka := realKafkaOptions{image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr}
+	kafka := realKafkaOptions{
+		image: o.image, repetitions: o.repetitions, seed: spec.Seed, artifactDir: o.artifactDir, progressLog: s.stderr,
+	}
 	if o.quiet {
 		kafka.progressLog = io.Discard
 	}
@@ -113,7 +118,9 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {
 		if interrupted {
-			return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition finished", spec.Name)}
+			return &exitError{
+				exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition finished", spec.Name),
+			}
 		}
 		return runError
 	}
@@ -124,7 +131,11 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	case err != nil:
 		return errors.Join(runError, err)
 	case interrupted:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %d of %d repetitions; the result covers only the finished ones", spec.Name, set.Replications, o.repetitions)}
+		return &exitError{
+			exitInterrupted,
+			fmt.Errorf("%s: interrupted after %d of %d repetitions; the result covers only the finished ones",
+				spec.Name, set.Replications, o.repetitions),
+		}
 	case runError != nil:
 		return runError
 	}

@@ -28,14 +28,20 @@ func withMemoryLimit(simulate models.Simulator) models.Simulator {
 
 // simulateRunRangeWithMemoryLimit calls models.SimulateRunRange with the parallelism limited to what fits
 // in memory.
-func simulateRunRangeWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, runRange part.RunRange) (*part.PartialResultRecorder, error) {
+func simulateRunRangeWithMemoryLimit(
+	ctx context.Context,
+	spec *scenario.Spec,
+	options models.Options,
+	runRange part.RunRange,
+) (*part.PartialResultRecorder, error) {
 	options.Workers = memoryLimitedWorkerCount(spec, options)
 	return models.SimulateRunRange(ctx, spec, options, runRange)
 }
 
 func memoryLimitedWorkerCount(spec *scenario.Spec, options models.Options) int {
 	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != modelname.Batch {
-		return options.Workers // Do not limit the flow and yearly models, which store no individual records and need little memory.
+		// Do not limit the flow and yearly models, which store no individual records and need little memory.
+		return options.Workers
 	}
 	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
 }
@@ -66,14 +72,16 @@ func freeMemory(read func(name string) ([]byte, error)) unit.Bytes {
 		n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 		return unit.Bytes(n), err == nil
 	}
-	if text, err := read("/proc/meminfo"); err == nil { // Read the kernel's estimate of available memory; see proc_meminfo(5).
+	// Read the kernel's estimate of available memory; see proc_meminfo(5).
+	if text, err := read("/proc/meminfo"); err == nil {
 		_, rest, _ := strings.Cut(string(text), "MemAvailable:")
 		kibibytes, _, _ := strings.Cut(rest, "kB")
 		if n, ok := parseBytes(kibibytes); ok {
 			free = n << 10
 		}
 	}
-	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil { // Apply the cgroup v2 memory limit. The file contains "max" if there is no limit.
+	// Apply the cgroup v2 memory limit. The file contains "max" if there is no limit.
+	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil {
 		if limit, limited := parseBytes(string(text)); limited {
 			free = min(free, limit)
 		}

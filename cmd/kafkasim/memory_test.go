@@ -26,7 +26,8 @@ func TestLowMemoryLimitsParallelism(t *testing.T) {
 		{requested: 64, bytesPerRun: gib, free: math.MaxInt64, want: 64},
 	} {
 		if got := workersThatFitInMemory(c.requested, c.bytesPerRun, c.free); got != c.want {
-			t.Errorf("%d replications of %d bytes with %d free: %d at a time, want %d", c.requested, c.bytesPerRun, c.free, got, c.want)
+			t.Errorf("%d replications of %d bytes with %d free: %d at a time, want %d",
+				c.requested, c.bytesPerRun, c.free, got, c.want)
 		}
 	}
 }

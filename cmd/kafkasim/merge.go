@@ -53,7 +53,8 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 		return err
 	}
 	if v := parts[0].SharedRunInfo.Header.Version; len(parts) > 1 && !isExactVersion(v) {
-		s.logWrapped("warning: ", "Version "+v+" does not identify the source code, so check that one build wrote all parts.")
+		s.logWrapped("warning: ",
+			"Version "+v+" does not identify the source code, so check that one build wrote all parts.")
 	}
 	spec, err := specFromPartialResults(&parts[0].SharedRunInfo)
 	if err != nil {
@@ -70,10 +71,13 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	models.MarkExceededQuotas(set, spec)
 	models.MarkHardwareGuess(set, spec)
 	objectives.Evaluate(set, spec)
-	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
+	replayer := replay.Replayer{
+		Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
+	}
 	// A run from a partial result that an earlier kafkasim version wrote may not replay
 	// identically. In that case the results are still merged, but no root cause is reported.
-	if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
+	if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause); err != nil &&
+		!errors.Is(err, replay.ErrFingerprintMismatch) {
 		return err
 	}
 	if o.needsReplay() {
@@ -130,7 +134,10 @@ func specFromPartialResults(run *part.Run) (*scenario.Spec, error) {
 	about := &run.Header.About
 	spec, err := parseStoredSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
 	if err != nil {
-		return nil, fmt.Errorf("this version cannot read the scenario stored in the parts (%w); merge them with kafkasim %s", err, run.Header.Version)
+		return nil, fmt.Errorf(
+			"this version cannot read the scenario stored in the parts (%w); merge them with kafkasim %s",
+			err, run.Header.Version,
+		)
 	}
 	return spec, nil
 }

@@ -26,11 +26,14 @@ func (s *session) metricsCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "metrics [TEXT]",
 		Short: "List the metrics available in results and objectives",
-		Long:  "List the metrics available in results and objectives. With TEXT, list only those whose names contain it.",
-		Args:  argCountBetween(0, 1),
+		Long: "List the metrics available in results and objectives. With TEXT, " +
+			"list only those whose names contain it.",
+		Args: argCountBetween(0, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			text := strings.Join(args, "")
-			all := slices.DeleteFunc(listMetrics(), func(m metricListing) bool { return !strings.Contains(m.Name, text) })
+			all := slices.DeleteFunc(listMetrics(), func(m metricListing) bool {
+				return !strings.Contains(m.Name, text)
+			})
 			if len(all) == 0 {
 				return usageError(fmt.Errorf("no metric has %q in its name; `kafkasim metrics` lists them all", text))
 			}
@@ -65,15 +68,17 @@ func formatMetricList(all []metricListing, width int) []byte {
 	}
 	var out bytes.Buffer
 	row := func(m metricListing) {
-		render.WriteHangingIndent(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Description, width)
+		render.WriteHangingIndent(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind),
+			m.Description, width)
 	}
 	row(metricListing{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Description: "MEANING"})
 	for _, m := range all {
 		row(m)
 	}
 	out.WriteByte('\n')
-	render.WriteHangingIndent(&out, "", "Without a label, a metric is the total or the worst value overall. A label selects one cluster, "+
-		"topic, producer, group or broker, as in lag.records{group=readers}. Use --json to list the labels "+
-		"of each metric.", width)
+	render.WriteHangingIndent(&out, "",
+		"Without a label, a metric is the total or the worst value overall. A label selects one cluster, "+
+			"topic, producer, group or broker, as in lag.records{group=readers}. Use --json to list the labels "+
+			"of each metric.", width)
 	return out.Bytes()
 }

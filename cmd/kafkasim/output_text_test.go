@@ -23,7 +23,9 @@ func shows(output, text string) bool {
 // value, not the words around it.
 func linesMatching(output, pattern string) string {
 	matcher := regexp.MustCompile(pattern)
-	lines := slices.DeleteFunc(strings.Split(output, "\n"), func(line string) bool { return !matcher.MatchString(line) })
+	lines := slices.DeleteFunc(strings.Split(output, "\n"), func(line string) bool {
+		return !matcher.MatchString(line)
+	})
 	return strings.Join(lines, "\n")
 }
 

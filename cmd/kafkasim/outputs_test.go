@@ -42,7 +42,8 @@ func setUpInputFiles(t *testing.T) map[string]string {
 	profile, _ := scenario.HardwareSource("container")
 	all := map[string]string{
 		"small.yaml": smallScenario, "server.properties": "min.insync.replicas=2\n", "profile.yaml": string(profile),
-		"own.yaml": "currency: EUR\nregion: here\npriced: 2026-12-01\nmachines:\n  - {name: rack-server, cores: 32, speed: 1.2, page_cache: 100 GiB, " +
+		"own.yaml": "currency: EUR\nregion: here\npriced: 2026-12-01\nmachines:\n  - {name: rack-server, cores: 32, " +
+			"speed: 1.2, page_cache: 100 GiB, " +
 			"network: 1250 MB/s, disk: 8 TB, disk_write: 2000 MB/s, disk_read: 4000 MB/s, price_per_hour: 0.5}\n",
 		"measured.csv": "time,records/s\n00:00,20\n12:00,30\n",
 	}
@@ -151,15 +152,20 @@ func TestPartialResultDoesNotOverwriteCompleteResult(t *testing.T) {
 		return emptyPartialResult(spec, 2), ctx.Err()
 	}
 	chdirToTempDirWith(t, map[string]string{"result.json": "whole", "page.html": "whole", "empty": ""})
-	got := executeCommand(simulateUntilInterrupt, "run", "leader-crash-acks-1", "--json", "result.json", "--report", "page.html", "--metrics", "empty")
+	got := executeCommand(simulateUntilInterrupt, "run", "leader-crash-acks-1", "--json", "result.json", "--report",
+		"page.html", "--metrics", "empty")
 	if got.exitCode != exitInterrupted {
 		t.Errorf("exit code %d", got.exitCode)
 	}
 	messages.Check(t, "stderr", linesMatching(got.stderr, `\.partial\.`))
-	if result, page := mustReadFile(t, "result.json"), mustReadFile(t, "page.html"); result != "whole" || page != "whole" {
+	if result, page := mustReadFile(t, "result.json"),
+		mustReadFile(t, "page.html"); result != "whole" || page != "whole" {
 		t.Errorf("the earlier files hold %.20q and %.20q", result, page)
 	}
-	if got, want := listDir(t, "."), []string{"empty", "page.html", "page.partial.html", "result.json", "result.partial.json"}; !slices.Equal(got, want) {
+	if got, want := listDir(t, "."),
+		[]string{
+			"empty", "page.html", "page.partial.html", "result.json", "result.partial.json",
+		}; !slices.Equal(got, want) {
 		t.Errorf("the folder holds %v, want %v", got, want)
 	}
 	if mustReadFile(t, "empty") == "" { // A partial result must replace an empty file, such as one that mktemp creates.
@@ -180,11 +186,13 @@ func TestConcurrentBaselineUpdatesKeepAllEntries(t *testing.T) {
 	var done sync.WaitGroup
 	for _, name := range all {
 		done.Go(func() {
-			got := executeCommand(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-				barrier.Done()
-				barrier.Wait() // Wait until all concurrent `kafkasim check` commands have read the baseline file.
-				return simulateEmptyResult(ctx, spec, o)
-			}, "check", name+".yaml", "--baseline", "baseline.yaml", "--update-baseline", "--quiet")
+			got := executeCommand(
+				func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+					barrier.Done()
+					barrier.Wait() // Wait until all concurrent `kafkasim check` commands have read the baseline file.
+					return simulateEmptyResult(ctx, spec, o)
+				}, "check", name+".yaml", "--baseline", "baseline.yaml", "--update-baseline", "--quiet",
+			)
 			if got.exitCode != exitOK {
 				t.Errorf("exit code %d: %s", got.exitCode, got.stderr)
 			}

@@ -24,7 +24,8 @@ type runRangeFlag struct {
 }
 
 func (f *runRangeFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.rawValue, "part", "", "simulate only runs `FIRST..LAST`, as in 201..400, and write them to --json for \"kafkasim merge\"")
+	cmd.Flags().StringVar(&f.rawValue, "part", "",
+		"simulate only runs `FIRST..LAST`, as in 201..400, and write them to --json for \"kafkasim merge\"")
 }
 
 // validate parses --part and rejects flags that need the complete result.
@@ -34,26 +35,36 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 	}
 	match := regexp.MustCompile(`^(\d{1,9})\.\.(\d{1,9})$`).FindStringSubmatch(f.rawValue)
 	if match != nil {
-		f.runRange.First, _ = strconv.Atoi(match[1]) // Atoi cannot fail here, because the pattern allows at most nine digits.
+		// Atoi cannot fail here, because the pattern allows at most nine digits.
+		f.runRange.First, _ = strconv.Atoi(match[1])
 		f.runRange.Last, _ = strconv.Atoi(match[2])
 	}
 	switch {
 	case f.runRange.First < 1 || f.runRange.Last < f.runRange.First:
-		return usageError(fmt.Errorf("--part %s is not valid; give the first and last run, counted from 1, as in 201..400", f.rawValue))
+		return usageError(fmt.Errorf(
+			"--part %s is not valid; give the first and last run, counted from 1, as in 201..400", f.rawValue,
+		))
 	case o.jsonPath == "":
 		return usageError(errors.New("--part needs an output file for `kafkasim merge`; add --json PART.json"))
 	case o.report.path != "":
-		return usageError(errors.New("--report needs the complete result and cannot be combined with --part; pass --report to `kafkasim merge`"))
+		return usageError(errors.New("--report needs the complete result and cannot be combined with --part; " +
+			"pass --report to `kafkasim merge`"))
 	case o.openMetricsOutput.path != "":
-		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; pass --metrics to `kafkasim merge`"))
+		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; " +
+			"pass --metrics to `kafkasim merge`"))
 	case o.replayFlags.metricsToExplain != "":
-		return usageError(errors.New("--explain needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
+		return usageError(errors.New("--explain needs the complete result and cannot be combined with --part; " +
+			"remove --part and use fewer --runs"))
 	case o.isExact:
-		return usageError(errors.New("--exact needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
+		return usageError(errors.New("--exact needs the complete result and cannot be combined with --part; " +
+			"remove --part and use fewer --runs"))
 	case o.addsNines:
-		return usageError(errors.New("--nines cannot be combined with --part; remove it, and run the scenario once more with --years 1"))
+		return usageError(errors.New(
+			"--nines cannot be combined with --part; remove it, and run the scenario once more with --years 1",
+		))
 	case o.replayFlags.tracePath != "":
-		return usageError(errors.New("--trace needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
+		return usageError(errors.New("--trace needs the complete result and cannot be combined with --part; " +
+			"remove --part and use fewer --runs"))
 	}
 	return nil
 }
@@ -63,12 +74,15 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 func (f *runRangeFlag) validateForSpec(spec *scenario.Spec) error {
 	switch {
 	case spec.Precision != nil:
-		return usageError(fmt.Errorf("--part cannot split %s, because its precision key chooses the number of runs from the complete "+
+		return usageError(fmt.Errorf("--part cannot split %s, because its precision key chooses the number of runs "+
+			"from the complete "+
 			"result; remove precision and set --runs instead", spec.Name))
 	case len(spec.Alerts) > 0:
-		return usageError(fmt.Errorf("--part does not support alert rules; remove them, or run %s on one machine", spec.Name))
+		return usageError(fmt.Errorf("--part does not support alert rules; remove them, or run %s on one machine",
+			spec.Name))
 	case f.runRange.Last > spec.Replications:
-		return usageError(fmt.Errorf("--part %s is out of range, because %s has %d runs; pass the total number of runs to every part with --runs", f.runRange, spec.Name, spec.Replications))
+		return usageError(fmt.Errorf("--part %s is out of range, because %s has %d runs; "+
+			"pass the total number of runs to every part with --runs", f.runRange, spec.Name, spec.Replications))
 	}
 	return nil
 }
@@ -109,7 +123,11 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	case err != nil:
 		return err
 	case interrupted:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %s; run this part again", spec.Name, formatRunCount(recorder.RunCount(), runRange.Count()))}
+		return &exitError{
+			exitInterrupted,
+			fmt.Errorf("%s: interrupted after %s; run this part again",
+				spec.Name, formatRunCount(recorder.RunCount(), runRange.Count())),
+		}
 	case !o.quiet:
 		s.logf("part: %s, runs %s of %d", o.jsonPath, runRange, spec.Replications)
 	}

@@ -22,17 +22,22 @@ func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	path := filepath.Join(t.TempDir(), "part.json")
-	p := program{getenv: func(string) string { return "" }, simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
-		o.Progress = func(done, _ int) {
-			if done == 2 {
-				sendInterrupt(t)
-				<-ctx.Done()
+	p := program{
+		getenv: func(string) string { return "" },
+		simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
+			o.Progress = func(done, _ int) {
+				if done == 2 {
+					sendInterrupt(t)
+					<-ctx.Done()
+				}
 			}
-		}
-		return models.SimulateRunRange(ctx, spec, o, span)
-	}}
+			return models.SimulateRunRange(ctx, spec, o, span)
+		},
+	}
 	var stdout, stderr strings.Builder
-	args := []string{"run", "leader-crash-acks-1", "--replications", "40", "--part", "1..20", "--json", path, "--parallel", "1"}
+	args := []string{
+		"run", "leader-crash-acks-1", "--replications", "40", "--part", "1..20", "--json", path, "--parallel", "1",
+	}
 	code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr)
 	if code != exitInterrupted || stdout.String() != "" {
 		t.Errorf("exit code %d, want %d; stdout %q", code, exitInterrupted, stdout.String())
@@ -86,17 +91,21 @@ func TestMergeComparesTheCommitsOfVersions(t *testing.T) {
 		{"0.0.0-dev", "0.0.0-dev"}:                         "does not identify the source code",
 	} {
 		for i, path := range paths {
-			p := program{simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
-				o.Version = versions[i]
-				return models.SimulateRunRange(ctx, spec, o, span)
-			}}
-			got := executeProgram(p, "run", "leader-crash-acks-1", "--runs", "2", "--part", filepath.Base(path), "--json", path)
+			p := program{
+				simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
+					o.Version = versions[i]
+					return models.SimulateRunRange(ctx, spec, o, span)
+				},
+			}
+			got := executeProgram(p, "run", "leader-crash-acks-1", "--runs", "2", "--part", filepath.Base(path),
+				"--json", path)
 			if got.exitCode != exitOK {
 				t.Fatalf("%+v", got)
 			}
 		}
 		got := executeWithoutSearch(nil, "merge", "--quiet", paths[0], paths[1])
-		if !strings.Contains(got.stderr, want) || (want == "" && got.stderr != "") || (got.stdout == "") != (want == "different versions") {
+		if !strings.Contains(got.stderr, want) || (want == "" && got.stderr != "") ||
+			(got.stdout == "") != (want == "different versions") {
 			t.Errorf("%v: got %+v, want %q on stderr", versions, got, want)
 		}
 	}

@@ -39,15 +39,25 @@ type planOptions struct {
 	scenarioOutPath                                                    string
 	overrides                                                          []string
 	skipSimulation, quiet, findsCeiling                                bool
-	maxTime                                                            time.Duration // time limit for simulating all candidate clusters
-	report                                                             reportFlag
+	// time limit for simulating all candidate clusters
+	maxTime time.Duration
+	report  reportFlag
 }
 
 // defaultPlanOptions returns the default values of the `kafkasim plan` flags.
 func defaultPlanOptions() planOptions {
 	return planOptions{
-		retention: "7d", failureToSurvive: "zone", recordSize: "1KiB", throughputPerConsumer: "10MB/s", consumerDowntimeAndCatchUpTime: "10min/30min", reReplicationTime: "2d",
-		consumerGroupCount: 1, peakToTroughRatio: 1, monthlyGrowthPercent: 5, instanceTypeGlob: "*", maxTime: 55 * time.Second,
+		retention:                      "7d",
+		failureToSurvive:               "zone",
+		recordSize:                     "1KiB",
+		throughputPerConsumer:          "10MB/s",
+		consumerDowntimeAndCatchUpTime: "10min/30min",
+		reReplicationTime:              "2d",
+		consumerGroupCount:             1,
+		peakToTroughRatio:              1,
+		monthlyGrowthPercent:           5,
+		instanceTypeGlob:               "*",
+		maxTime:                        55 * time.Second,
 	}
 }
 
@@ -57,10 +67,12 @@ func (s *session) planCommand() *cobra.Command {
 		Use:   "plan [FILE|NAME]",
 		Short: "Find the cheapest cluster for a workload",
 		Long: "Size a cluster for a workload. The output shows the cheapest cluster, the next two alternatives, " +
-			"ways to save money, and how far the load can grow. --full adds why other instance types were not chosen. " +
+			"ways to save money, and how far the load can grow. --full adds why other instance types were not " +
+			"chosen. " +
 			"Describe the workload with flags or with a scenario.\n\n" +
 			"With --cluster, report the capacity and the cost of an existing cluster instead. " +
-			"Add --traffic to check whether it holds at more traffic, what breaks first, and which changes make it hold.",
+			"Add --traffic to check whether it holds at more traffic, what breaks first, " +
+			"and which changes make it hold.",
 		Example: "  kafkasim plan --in 200MB/s --groups 2 --retention 3d --survive zone\n" +
 			"  kafkasim plan --in 150..250MB/s --swing 5\n" +
 			"  kafkasim plan --in 200MB/s --provider all --optimize --safety --report a.html\n" +
@@ -73,34 +85,54 @@ func (s *session) planCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.ingressRate, "in", "", "peak produce `RATE` after compression, in bytes (200MB/s), in records (1M/s) or as a range (150..250MB/s)")
-	f.Float64Var(&o.peakToTroughRatio, "swing", o.peakToTroughRatio, "`RATIO` of the daily peak to the daily trough; 1 means constant traffic")
-	f.IntVar(&o.consumerGroupCount, "groups", o.consumerGroupCount, "plan for `N` consumer groups that each read all records")
+	f.StringVar(&o.ingressRate, "in", "",
+		"peak produce `RATE` after compression, in bytes (200MB/s), in records (1M/s) or as a range (150..250MB/s)")
+	f.Float64Var(&o.peakToTroughRatio, "swing", o.peakToTroughRatio,
+		"`RATIO` of the daily peak to the daily trough; 1 means constant traffic")
+	f.IntVar(&o.consumerGroupCount, "groups", o.consumerGroupCount,
+		"plan for `N` consumer groups that each read all records")
 	f.StringVar(&o.retention, "retention", o.retention, "retention `TIME`")
-	f.StringVar(&o.localRetention, "local-retention", "", "retention `TIME` on the brokers' disks; older records are in tiered storage")
-	f.IntVar(&o.replicationFactor, "copies", 0, "use replication factor `N` (default: what --survive and durability objectives require); also --rf or --replication-factor")
-	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive, "the `FAILURE` to survive at peak load: nothing, broker or zone")
+	f.StringVar(&o.localRetention, "local-retention", "",
+		"retention `TIME` on the brokers' disks; older records are in tiered storage")
+	f.IntVar(&o.replicationFactor, "copies",
+		0, "use replication factor `N` (default: what --survive and durability objectives require); "+
+			"also --rf or --replication-factor")
+	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive,
+		"the `FAILURE` to survive at peak load: nothing, broker or zone")
 	f.StringVar(&o.recordSize, "record", o.recordSize, "mean record `SIZE`")
-	f.StringVar(&o.throughputPerConsumer, "member", o.throughputPerConsumer, "processing `RATE` of one consumer, in bytes or in records (2500/s)")
-	f.StringVar(&o.consumerDowntimeAndCatchUpTime, "catch-up", o.consumerDowntimeAndCatchUpTime, "how long all consumers may be down, and how long they may then take to catch up, as `DOWN/CATCHUP`")
+	f.StringVar(&o.throughputPerConsumer, "member", o.throughputPerConsumer,
+		"processing `RATE` of one consumer, in bytes or in records (2500/s)")
+	f.StringVar(&o.consumerDowntimeAndCatchUpTime, "catch-up", o.consumerDowntimeAndCatchUpTime,
+		"how long all consumers may be down, and how long they may then take to catch up, as `DOWN/CATCHUP`")
 	f.BoolVar(&o.autoscale, "autoscale", false, "scale the consumers with KEDA")
-	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime, "maximum `TIME` to re-replicate a lost disk; 0s means no limit")
-	f.StringArrayVar(&o.objectives, "objective", nil, "an `OBJECTIVE` to meet, such as 'p99(produce.latency) < 50 ms'; repeatable")
+	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime,
+		"maximum `TIME` to re-replicate a lost disk; 0s means no limit")
+	f.StringArrayVar(&o.objectives, "objective", nil,
+		"an `OBJECTIVE` to meet, such as 'p99(produce.latency) < 50 ms'; repeatable")
 	f.Var((*percentFlag)(&o.monthlyGrowthPercent), "growth", "monthly traffic growth in `PERCENT`")
-	f.StringVar(&o.cataloguePath, "catalogue", "", "read your own instance types, volumes and prices from `FILE`; see docs/planning.md")
-	f.StringVar(&o.instanceTypeGlob, "machines", o.instanceTypeGlob, "consider only instance types that match `GLOB`, as in 'm7g.*'")
-	f.StringVar(&o.existingClusterScenario, "cluster", "", "report the capacity of the cluster in scenario `FILE`, how long it will last, and the effect of adding brokers")
-	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster, check whether the topics, producers and consumers in `FILE` also fit; exit with 99 if not")
-	f.BoolVar(&o.findsCeiling, "ceiling", false, "with --cluster, find the highest load that meets the objectives with no growing backlog; lowers the default --max-time to 29s")
+	f.StringVar(&o.cataloguePath, "catalogue", "",
+		"read your own instance types, volumes and prices from `FILE`; see docs/planning.md")
+	f.StringVar(&o.instanceTypeGlob, "machines", o.instanceTypeGlob,
+		"consider only instance types that match `GLOB`, as in 'm7g.*'")
+	f.StringVar(&o.existingClusterScenario, "cluster",
+		"", "report the capacity of the cluster in scenario `FILE`, how long it will last, "+
+			"and the effect of adding brokers")
+	f.StringVar(&o.addedWorkloadPath, "add", "",
+		"with --cluster, check whether the topics, producers and consumers in `FILE` also fit; exit with 99 if not")
+	f.BoolVar(&o.findsCeiling, "ceiling",
+		false, "with --cluster, find the highest load that meets the objectives with no growing backlog; "+
+			"lowers the default --max-time to 29s")
 	f.StringVar(&o.diskSize, "disk", "", "with --cluster, the disk `SIZE` per broker, such as 2TB")
-	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan to `FILE` as a scenario for run, check and compare")
+	f.StringVar(&o.scenarioOutPath, "write", "",
+		"write the cheapest plan to `FILE` as a scenario for run, check and compare")
 	o.traffic.addFlags(cmd)
 	o.addCostFlags(cmd)
 	o.addEmitFlags(cmd)
 	addOverrideFlag(cmd, &o.overrides)
 	o.report.addFlags(cmd)
 	f.BoolVar(&o.skipSimulation, "no-proof", false, "only calculate the plans, without simulating them")
-	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "simulate plans for at most `TIME`, and list those that remain unverified")
+	f.DurationVar(&o.maxTime, "max-time", o.maxTime,
+		"simulate plans for at most `TIME`, and list those that remain unverified")
 	f.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	f.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	f.StringVar(&o.markdownPath, "markdown", "", "write the report as Markdown to `FILE` (- for stdout)")
@@ -113,7 +145,8 @@ func (s *session) planCommand() *cobra.Command {
 type capacityPlanningState struct {
 	capacity.Planner
 	workloadScenario *scenarioText // scenario that defines the workload; nil if the workload is given by flags
-	exitErr          error         // sets the exit code if this provider is recommended; it is returned after all outputs are written
+	// sets the exit code if this provider is recommended; it is returned after all outputs are written
+	exitErr error
 }
 
 // runPlan finds the cheapest clusters for the load, verifies them by simulation and writes the
@@ -124,10 +157,13 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	}
 	if o.existingClusterScenario != "" {
 		if len(args) > 0 {
-			return usageError(errors.New("--cluster takes the workload from its own scenario; remove the other scenario, or pass extra load with --add FILE"))
+			return usageError(errors.New("--cluster takes the workload from its own scenario; " +
+				"remove the other scenario, or pass extra load with --add FILE"))
 		}
-		if o.scenarioOutPath != "" { // Warn instead of failing, because released versions accepted --write together with --cluster.
-			s.logf("kafkasim: --write is ignored with --cluster; to write a planned cluster, use `kafkasim plan FILE --write NEW`")
+		// Warn instead of failing, because released versions accepted --write together with --cluster.
+		if o.scenarioOutPath != "" {
+			s.logf("kafkasim: --write is ignored with --cluster; to write a planned cluster, " +
+				"use `kafkasim plan FILE --write NEW`")
 		}
 		if o.findsCeiling && !isFlagSet("max-time") {
 			o.maxTime = defaultCeilingMaxTime
@@ -179,7 +215,8 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*capacity
 		return err
 	}
 	s.files.setResultPartial(exitCode(p.exitErr) == exitInterrupted)
-	return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), s.writePlannedScenario(scenarioFile, p), s.emitDeployment(p, o), p.exitErr)
+	return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), s.writePlannedScenario(scenarioFile, p),
+		s.emitDeployment(p, o), p.exitErr)
 }
 
 // validate returns a usage error if a flag is invalid for planning a new cluster, that is, without
@@ -205,11 +242,17 @@ func (o *planOptions) validate(args []string) error {
 
 // fillPlanRequest sets the planning request in p from the scenario named in args, or from the flags
 // if args is empty.
-func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag string) bool, args []string, o *planOptions) (err error) {
+func (s *session) fillPlanRequest(
+	p *capacityPlanningState,
+	isFlagSet func(flag string) bool,
+	args []string,
+	o *planOptions,
+) (err error) {
 	if len(args) == 0 {
 		p.ObjectiveExpressions = o.objectives
 		if isFlagSet("copies") && o.replicationFactor < 1 {
-			return usageError(fmt.Errorf("--copies: %d is out of range; use a replication factor from 1 to 9", o.replicationFactor))
+			return usageError(fmt.Errorf("--copies: %d is out of range; use a replication factor from 1 to 9",
+				o.replicationFactor))
 		}
 		p.Request, p.DailyLoad, p.ReplicationFactorReason, err = o.planRequestFromFlags()
 		return usageError(err)
@@ -240,7 +283,8 @@ func (s *session) writePlannedScenario(file *outputFile, p *capacityPlanningStat
 	if p.workloadScenario != nil && len(p.workloadScenario.overrides) > 0 {
 		flags := formatOverrideFlags(p.workloadScenario.overrides)
 		text = "# The plan also assumes " + strings.Join(strings.Fields(flags), " ") + "\n" + text
-		s.logf("kafkasim: settings of imported or repeated entries cannot be saved; run the plan with `kafkasim run %s %s`", result.ShellQuote(p.OutputPath), flags)
+		s.logf("kafkasim: settings of imported or repeated entries cannot be saved; "+
+			"run the plan with `kafkasim run %s %s`", result.ShellQuote(p.OutputPath), flags)
 	}
 	return file.commit([]byte(text))
 }
@@ -254,7 +298,8 @@ func (p *capacityPlanningState) bestPlanScenario(path string) string {
 	}
 	return rewrite.ReplaceFilePaths(text, p.Spec.Files, func(name string) string {
 		resolved := filepath.Join(filepath.Dir(p.workloadScenario.name), name)
-		if filepath.IsAbs(name) || pathRelativeToScenario(p.workloadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
+		if filepath.IsAbs(name) ||
+			pathRelativeToScenario(p.workloadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
 			return name
 		}
 		return pathRelativeToScenario(path, resolved)
@@ -286,13 +331,17 @@ func (o *planOptions) planRequestFromFlags() (q *plan.SizingRequest, l plan.Dail
 	errs.add("retention", err)
 	switch {
 	case o.peakToTroughRatio < 1:
-		errs.add("swing", fmt.Errorf("%g is out of range; use a peak-to-trough ratio of 1 or more", o.peakToTroughRatio))
+		errs.add("swing",
+			fmt.Errorf("%g is out of range; use a peak-to-trough ratio of 1 or more", o.peakToTroughRatio))
 	case o.consumerGroupCount < 0 || o.consumerGroupCount > 100:
 		errs.add("groups", fmt.Errorf("%d is out of range; use 0 to 100", o.consumerGroupCount))
 	case o.replicationFactor < 0 || o.replicationFactor > 9:
 		errs.add("copies", fmt.Errorf("%d is out of range; use a replication factor from 1 to 9", o.replicationFactor))
 	case o.replicationFactor == 1 && q.Demand.ToleratedFailure != plan.Healthy:
-		errs.add("copies", errors.New("a partition with one replica cannot survive a broker failure; use --survive nothing or a higher replication factor"))
+		errs.add(
+			"copies", errors.New("a partition with one replica cannot survive a broker failure; "+
+				"use --survive nothing or a higher replication factor"),
+		)
 	}
 	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTroughRatio, Retention: retention}
 	l.LocalRetention, err = o.parseLocalRetention()
@@ -323,7 +372,8 @@ func (o *planOptions) parseLocalRetention() (time.Duration, error) {
 		return 0, nil
 	}
 	local, err := quantity.ParseDuration(o.localRetention)
-	if retention, _ := quantity.ParseDuration(o.retention); err == nil && (local <= 0 || (o.ingressRate != "" && local > retention)) {
+	if retention, _ := quantity.ParseDuration(o.retention); err == nil &&
+		(local <= 0 || (o.ingressRate != "" && local > retention)) {
 		err = fmt.Errorf("%s is out of range; it must be greater than 0 and at most --retention", o.localRetention)
 	}
 	return local, err
@@ -358,7 +408,12 @@ func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.SizingRequ
 // basePlanRequest returns a planning request with the flags that apply whether the load comes from
 // flags or from a scenario. It appends invalid flags to errs.
 func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *plan.SizingRequest {
-	q := &plan.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
+	q := &plan.SizingRequest{
+		LowLoadFactor:  1,
+		HighLoadFactor: 1,
+		MonthlyGrowth:  o.monthlyGrowthPercent / 100,
+		Demand:         plan.Demand{RecordSize: recordSize, Zones: 3},
+	}
 	d := &q.Demand
 	q.CompressionRatio = o.compressionRatio
 	d.FetchesFromFollowers = o.readFrom == "nearest"
@@ -373,7 +428,8 @@ func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *
 	d.ToleratedFailure, err = parseFailureToSurvive(o.failureToSurvive)
 	errs.add("survive", err)
 	if o.monthlyGrowthPercent <= 0 || o.monthlyGrowthPercent > 1000 {
-		errs.add("growth", fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.monthlyGrowthPercent))
+		errs.add("growth",
+			fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.monthlyGrowthPercent))
 	}
 	return q
 }
@@ -385,10 +441,14 @@ func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
-	source := "scenario: planned\nduration: 24 h\ncluster: {brokers: 3}\ntopics: [{name: events, partitions: 1, replication_factor: 3}]\n" +
+	source := "scenario: planned\nduration: 24 h\ncluster: {brokers: 3}\ntopics: [{name: events, partitions: 1, " +
+		"replication_factor: 3}]\n" +
 		"producers: [{name: apps, topic: events, rate: 1/s, record_size: 1 KiB}]\n"
 	if groups > 0 {
-		source += fmt.Sprintf("consumers: [{group: readers-*, count: %d, topics: [events], members: 1, processing: {time: 1 ms}}]\n", groups)
+		source += fmt.Sprintf(
+			"consumers: [{group: readers-*, count: %d, topics: [events], members: 1, processing: {time: 1 ms}}]\n",
+			groups,
+		)
 	}
 	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
 	if len(problems) > 0 {
@@ -405,7 +465,8 @@ func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 // such as "1M/s", which is multiplied by recordSize. The likely value is the midpoint of the range.
 func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.ByteRate, err error) {
 	if text == "" {
-		return 0, 1, 0, errors.New("the peak produce rate is missing; add --in 200MB/s, for example, or pass a scenario")
+		return 0, 1, 0,
+			errors.New("the peak produce rate is missing; add --in 200MB/s, for example, or pass a scenario")
 	}
 	from, to, isRange := strings.Cut(text, "..")
 	if !isRange {

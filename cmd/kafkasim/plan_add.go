@@ -10,7 +10,12 @@ import (
 
 // reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
 // in the --add file. If it cannot, the returned error carries exitObjectiveFailed.
-func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Cluster, out map[string]*outputFile, o *planOptions) error {
+func (s *session) reportAddedWorkload(
+	base scenarioText,
+	cluster *capacity.Cluster,
+	out map[string]*outputFile,
+	o *planOptions,
+) error {
 	spec, err := s.parseWithAddedWorkload(base, o.addedWorkloadPath)
 	if err != nil {
 		return err
@@ -39,14 +44,18 @@ func (s *session) parseWithAddedWorkload(base scenarioText, name string) (*scena
 		return nil, usageError(fmt.Errorf("--add: %w", err))
 	}
 	specs, err := s.parseScenarios([]scenarioText{base}, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
-		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, Added: &scenario.File{Name: name, Text: string(source)}, ReadFile: func(file string) ([]byte, error) {
-			if t.readFile != nil {
-				if found, err := t.readFile(file); err == nil {
-					return found, nil
+		return parse.Scenario(t.name, t.source, parse.Options{
+			Overrides: t.overrides,
+			Added:     &scenario.File{Name: name, Text: string(source)},
+			ReadFile: func(file string) ([]byte, error) {
+				if t.readFile != nil {
+					if found, err := t.readFile(file); err == nil {
+						return found, nil
+					}
 				}
-			}
-			return s.relativeFileReader(name)(file)
-		}})
+				return s.relativeFileReader(name)(file)
+			},
+		})
 	})
 	if err != nil {
 		return nil, err

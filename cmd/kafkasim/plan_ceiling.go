@@ -22,15 +22,25 @@ import (
 const defaultCeilingMaxTime = 29 * time.Second
 
 // reportCeiling implements `kafkasim plan --cluster FILE --ceiling`.
-func (s *session) reportCeiling(ctx context.Context, text scenarioText, cluster *capacity.Cluster, out map[string]*outputFile, o *planOptions) error {
+func (s *session) reportCeiling(
+	ctx context.Context,
+	text scenarioText,
+	cluster *capacity.Cluster,
+	out map[string]*outputFile,
+	o *planOptions,
+) error {
 	if err := ceiling.CheckSupported(cluster.Spec); err != nil {
 		return usageError(err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
-	search := ceiling.Search{Spec: cluster.Spec, Demand: &cluster.PlanningRequest.Demand, Capacity: cluster.BrokerCapacity}
+	search := ceiling.Search{
+		Spec: cluster.Spec, Demand: &cluster.PlanningRequest.Demand, Capacity: cluster.BrokerCapacity,
+	}
 	if c := &cluster.Spec.Clusters[0]; c.FullLogs {
-		text.overrides = append(slices.Clone(text.overrides), scenario.Override{Path: c.OverridePath() + ".logs", Value: "empty"})
+		text.overrides = append(slices.Clone(text.overrides), scenario.Override{
+			Path: c.OverridePath() + ".logs", Value: "empty",
+		})
 		search.WithEmptyLogs, _ = text.parse() // If it is invalid, the trials use the scenario's own model.
 	}
 	search.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
@@ -40,7 +50,10 @@ func (s *session) reportCeiling(ctx context.Context, text scenarioText, cluster 
 			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		}
 		spec.Name = format.ByteRate(bytes, 3)
-		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: model}, s.newProgressDisplay(spec, o.quiet), func(o *models.Options) { o.SamplesPerIncident = simulatedIncidentsPerPlan })
+		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: model},
+			s.newProgressDisplay(spec, o.quiet), func(o *models.Options) {
+				o.SamplesPerIncident = simulatedIncidentsPerPlan
+			})
 		return set, cmp.Or(err, ctx.Err())
 	}
 	found, err := search.Run()
@@ -67,6 +80,8 @@ func (w *planWorkload) addObjectives(s *session, added []string) error {
 	for _, expression := range added {
 		quoted = append(quoted, strconv.Quote(expression))
 	}
-	w.scenarioText.overrides = append(w.scenarioText.overrides, scenario.Override{Path: "objectives", Value: "[" + strings.Join(quoted, ", ") + "]"})
+	w.scenarioText.overrides = append(w.scenarioText.overrides, scenario.Override{
+		Path: "objectives", Value: "[" + strings.Join(quoted, ", ") + "]",
+	})
 	return w.parse(s)
 }

@@ -58,7 +58,13 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 	if err != nil {
 		return err
 	}
-	cluster := &capacity.Cluster{Spec: spec, PlanningRequest: q, BrokerCapacity: &b, ScenarioSource: l.scenarioText.source, LoadAssumption: l.assumedLoadNote}
+	cluster := &capacity.Cluster{
+		Spec:            spec,
+		PlanningRequest: q,
+		BrokerCapacity:  &b,
+		ScenarioSource:  l.scenarioText.source,
+		LoadAssumption:  l.assumedLoadNote,
+	}
 	cluster.HasAssumedGroups = l.hasAssumedGroups
 	if o.addedWorkloadPath != "" {
 		return s.reportAddedWorkload(l.scenarioText, cluster, out, o)
@@ -71,13 +77,19 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 		return s.reportCeiling(ctx, l.scenarioText, cluster, out, o)
 	}
 	if traffic != nil {
-		return s.reportPeak(ctx, newPeakSearch(l, cluster, catalogues, *traffic), &capacity.PeakPage{Cluster: cluster, RunCommand: o.peakRunCommand(l.overrides)}, out, o)
+		return s.reportPeak(ctx, newPeakSearch(l, cluster, catalogues, *traffic),
+			&capacity.PeakPage{Cluster: cluster, RunCommand: o.peakRunCommand(l.overrides)}, out, o)
 	}
 	return s.reportTodaysCapacity(newPeakSearch(l, cluster, catalogues, scenario.Traffic{Factor: 1}), cluster, out, o)
 }
 
 // reportTodaysCapacity writes the report on a cluster. Only its JSON needs the search for changes.
-func (s *session) reportTodaysCapacity(search *peak.Search, cluster *capacity.Cluster, out map[string]*outputFile, o *planOptions) error {
+func (s *session) reportTodaysCapacity(
+	search *peak.Search,
+	cluster *capacity.Cluster,
+	out map[string]*outputFile,
+	o *planOptions,
+) error {
 	if o.jsonPath == "" {
 		return s.writeCapacityReport(o, out, cluster.Report(), nil)
 	}
@@ -98,7 +110,8 @@ func withOwnCatalogueFirst(catalogues []*plan.Catalogue, h *scenario.Hardware, o
 	}
 	own := plan.ProviderCatalogue(provider)
 	own.Discounts = catalogues[0].Discounts
-	return slices.Insert(slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return c.Provider == provider }), 0, own)
+	return slices.Insert(slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return c.Provider == provider }),
+		0, own)
 }
 
 func parseDiskSize(text string) (unit.Bytes, error) {

@@ -22,7 +22,8 @@ func TestPlanReportsCapacityOfLiveCluster(t *testing.T) {
 	if got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], path); got.exitCode != exitOK {
 		t.Fatalf("%+v", got)
 	}
-	got := executeCommand(nil, "plan", "--cluster", path, "--set", "producers.events.rate=20 MB/s", "--set", "cluster.hardware=m7g.xlarge", "--disk", "8TB")
+	got := executeCommand(nil, "plan", "--cluster", path, "--set", "producers.events.rate=20 MB/s", "--set",
+		"cluster.hardware=m7g.xlarge", "--disk", "8TB")
 	if got.exitCode != exitOK {
 		t.Errorf("%+v", got)
 	}

@@ -47,13 +47,17 @@ func generateDeployment(random *rng.Stream) deployment {
 	}
 	return deployment{
 		version: scenario.Versions()[random.IntN(len(scenario.Versions()))].String(),
-		broker: pick(`auto.create.topics.enable=true broker.session.timeout.ms=12000 group.min.session.timeout.ms=3000 log.retention.hours=12|96
+		broker: pick(
+			`auto.create.topics.enable=true broker.session.timeout.ms=12000 group.min.session.timeout.ms=3000 log.retention.hours=12|96
 			log.roll.hours=6 log.segment.bytes=268435456 log.segment.delete.delay.ms=1000 message.max.bytes=2000000 min.insync.replicas=1|2
 			num.io.threads=12 num.network.threads=6 num.replica.fetchers=4 replica.fetch.max.bytes=4000000 replica.fetch.wait.max.ms=400
 			replica.lag.time.max.ms=5000|20000|60000 security.inter.broker.protocol=PLAINTEXT|SSL ssl.keystore.password=hunter2
-			unclean.leader.election.enable=true log.dirs=/data leader.imbalance.per.broker.percentage=5 metric.reporters=com.example.Reporter`),
-		topic: pick(`flush.ms=60000 max.compaction.lag.ms=3600000 max.message.bytes=3000000 message.timestamp.type=LogAppendTime
-			min.insync.replicas=1|2 retention.ms=43200000|432000000 segment.bytes=536870912 segment.ms=3600000 unclean.leader.election.enable=false`),
+			unclean.leader.election.enable=true log.dirs=/data leader.imbalance.per.broker.percentage=5 metric.reporters=com.example.Reporter`,
+		),
+		topic: pick(
+			`flush.ms=60000 max.compaction.lag.ms=3600000 max.message.bytes=3000000 message.timestamp.type=LogAppendTime
+			min.insync.replicas=1|2 retention.ms=43200000|432000000 segment.bytes=536870912 segment.ms=3600000 unclean.leader.election.enable=false`,
+		),
 	}
 }
 
@@ -79,17 +83,28 @@ func readDeployment(t *testing.T, dir, format string) (d deployment) {
 	}
 	find := func(file, pattern string) map[string]string {
 		found := map[string]string{}
-		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(mustReadFile(t, filepath.Join(dir, file)), -1) {
+		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(mustReadFile(t,
+			filepath.Join(dir, file)), -1) {
 			found[match[1]] = match[2]
 		}
 		return found
 	}
-	return deployment{find("main.tf", `(default) += "(.*)"`)["default"], find("main.tf", `(?m)^    ([a-z.]+)=(.*)`), find("topics.tf", `(?m)^    "(.*)" += "(.*)"`)}
+	return deployment{
+		find("main.tf", `(default) += "(.*)"`)["default"],
+		find("main.tf", `(?m)^    ([a-z.]+)=(.*)`),
+		find("topics.tf", `(?m)^    "(.*)" += "(.*)"`),
+	}
 }
 
 // checkEmittedSettings checks that the emitted settings are allowed, that they include
 // the simulated ones, and that each written setting is either kept or named in the notes.
-func checkEmittedSettings(t *testing.T, rules *platform.Rules, written, emitted map[string]string, simulated []scenario.Setting, notes string) {
+func checkEmittedSettings(
+	t *testing.T,
+	rules *platform.Rules,
+	written, emitted map[string]string,
+	simulated []scenario.Setting,
+	notes string,
+) {
 	t.Helper()
 	for name, value := range emitted {
 		r := rules.Ranges[name]
@@ -106,7 +121,8 @@ func checkEmittedSettings(t *testing.T, rules *platform.Rules, written, emitted 
 	for name, value := range written {
 		s, _ := kafkaconfig.FindSetting(simulated, name)
 		isConverted := strings.HasSuffix(name, ".hours") && emitted[strings.TrimSuffix(name, "hours")+"ms"] != ""
-		if s.Value != value && !isConverted && !strings.Contains(notes, name) && (name != "retention.ms" || !strings.Contains(notes, "raises the retention")) {
+		if s.Value != value && !isConverted && !strings.Contains(notes, name) &&
+			(name != "retention.ms" || !strings.Contains(notes, "raises the retention")) {
 			t.Errorf("%s=%s is silently lost", name, value)
 		}
 	}
@@ -114,7 +130,11 @@ func checkEmittedSettings(t *testing.T, rules *platform.Rules, written, emitted 
 
 func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *testing.T) {
 	t.Parallel()
-	targets := [][3]string{{"msk", "msk", emitTerraform}, {"msk-express", "msk-express", emitTerraform}, {"gcp", platform.Strimzi, emitStrimzi}}
+	targets := [][3]string{
+		{"msk", "msk", emitTerraform},
+		{"msk-express", "msk-express", emitTerraform},
+		{"gcp", platform.Strimzi, emitStrimzi},
+	}
 	for seed := range effort.ByTestMode(6, 15, 300) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			random := rng.New(uint64(seed), "emit", "settings")
@@ -125,15 +145,18 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 			path := filepath.Join(dir, "mine.yaml")
 			broker, _ := json.Marshal(written.broker)
 			topic, _ := json.Marshal(written.topic)
-			source := fmt.Sprintf("scenario: mine\nduration: 24 h\ncluster: {kafka: %q, brokers: 3, racks: 3, controllers: 3, config: %s}\n"+
-				"topics: [{name: events, partitions: 24, replication_factor: 3, config: %s}]\nproducers: [{name: app, topic: events, rate: %d MB/s, record_size: 1 KiB}]\n",
+			source := fmt.Sprintf("scenario: mine\nduration: 24 h\ncluster: {kafka: %q, brokers: 3, racks: 3, "+
+				"controllers: 3, config: %s}\n"+
+				"topics: [{name: events, partitions: 24, replication_factor: 3, config: %s}]\n"+
+				"producers: [{name: app, topic: events, rate: %d MB/s, record_size: 1 KiB}]\n",
 				written.version, broker, topic, 1+random.IntN(200))
 			if err := os.WriteFile(path, []byte(source), 0o600); err != nil {
 				t.Fatal(err)
 			}
 			t.Log(source)
 			var spec *scenario.Spec
-			flags := []string{"", "--local-retention 4h", "--optimize"}[random.IntN(3)] + " --provider " + target[0] + " --emit " + target[2]
+			flags := []string{"", "--local-retention 4h", "--optimize"}[random.IntN(3)] + " --provider " + target[0] +
+				" --emit " + target[2]
 			got := mustPlan(t, func(ctx context.Context, s *scenario.Spec, o models.Options) (*result.Set, error) {
 				if spec == nil { // The best plan is simulated first.
 					spec = s
@@ -145,18 +168,28 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 	}
 }
 
-func checkDeployment(t *testing.T, rules *platform.Platform, written, emitted deployment, spec *scenario.Spec, got *capacity.RecommendationJSON) {
+func checkDeployment(
+	t *testing.T,
+	rules *platform.Platform,
+	written, emitted deployment,
+	spec *scenario.Spec,
+	got *capacity.RecommendationJSON,
+) {
 	t.Helper()
 	c := &spec.Clusters[0]
 	topic := &spec.Topics[0]
 	notes := strings.Join(got.PlatformNotes, "\n")
 	version := c.Version.String()
-	if emitted.version == "" || emitted.version != rules.Versions[version] || (version != written.version && !strings.Contains(notes, version)) {
+	if emitted.version == "" || emitted.version != rules.Versions[version] ||
+		(version != written.version && !strings.Contains(notes, version)) {
 		t.Errorf("%s is simulated and %q is emitted, with the notes %q", version, emitted.version, notes)
 	}
-	checkEmittedSettings(t, &rules.Broker, written.broker, emitted.broker, slices.Concat(c.Settings, c.OtherSettings), notes)
-	checkEmittedSettings(t, &rules.Topic, written.topic, emitted.topic, slices.Concat(topic.Settings, topic.OtherSettings), notes)
-	if topic.Config.IsTiered() && (!rules.HasTieredStorage() || topic.Config.RetentionTime < rules.MinTieredRetention()) {
+	checkEmittedSettings(t, &rules.Broker, written.broker, emitted.broker, slices.Concat(c.Settings, c.OtherSettings),
+		notes)
+	checkEmittedSettings(t, &rules.Topic, written.topic, emitted.topic,
+		slices.Concat(topic.Settings, topic.OtherSettings), notes)
+	if topic.Config.IsTiered() &&
+		(!rules.HasTieredStorage() || topic.Config.RetentionTime < rules.MinTieredRetention()) {
 		t.Errorf("a tiered topic is kept for %v", topic.Config.RetentionTime)
 	}
 	if text := fmt.Sprint(emitted, notes); strings.Contains(text, "hunter2") {

@@ -31,7 +31,11 @@ type planWorkload struct {
 
 // readPlanWorkload reads the scenario that defines the load to plan for. If the scenario has no
 // producer rates, --in gives the total rate of all its topics.
-func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool, o *planOptions) (*planWorkload, error) {
+func (s *session) readPlanWorkload(
+	name string,
+	isFlagSet func(flag string) bool,
+	o *planOptions,
+) (*planWorkload, error) {
 	texts, err := s.readScenarioTexts([]string{name}, o.overrides)
 	if err != nil {
 		return nil, err
@@ -53,8 +57,11 @@ func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool
 		}
 	case len(blanks) > 0:
 		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
-	case slices.ContainsFunc(guessedRates(w.spec), func(g scenario.Guess) bool { return !strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic) }):
-		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, or edit the scenario and delete the guess mark"
+	case slices.ContainsFunc(guessedRates(w.spec), func(g scenario.Guess) bool {
+		return !strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+	}):
+		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, " +
+			"or edit the scenario and delete the guess mark"
 	}
 	if err := w.parse(s); err != nil {
 		return nil, err
@@ -82,21 +89,31 @@ func guessedRates(spec *scenario.Spec) []scenario.Guess {
 func (w *planWorkload) checkWorkloadFlags(s *session, isFlagSet func(flag string) bool, o *planOptions) error {
 	for _, flag := range []string{"swing", "groups", "retention", "copies", "objective", "autoscale"} {
 		switch {
-		case !isFlagSet(flag), flag == "groups" && capacity.HasGuessedConsumers(w.spec), flag == "objective" && o.findsCeiling:
+		case !isFlagSet(flag), flag == "groups" && capacity.HasGuessedConsumers(w.spec),
+			flag == "objective" && o.findsCeiling:
 		case isFlagSet("cluster"): // Warn instead of failing, because released versions accepted these flags.
-			s.logWrapped("kafkasim: ", "--"+flag+" is ignored, because the scenario defines it; edit the scenario or use --set")
+			s.logWrapped("kafkasim: ",
+				"--"+flag+" is ignored, because the scenario defines it; edit the scenario or use --set")
 		default:
-			return fmt.Errorf("--%s cannot be combined with a scenario, which already defines it; edit the scenario or use --set", flag)
+			return fmt.Errorf(
+				"--%s cannot be combined with a scenario, which already defines it; edit the scenario or use --set",
+				flag,
+			)
 		}
 	}
 	if isFlagSet("survive") && o.findsCeiling && o.failureToSurvive != "nothing" {
-		return errors.New("--ceiling does not use --survive; add the fault to the scenario, with an objective that must hold during it")
+		return errors.New("--ceiling does not use --survive; add the fault to the scenario, " +
+			"with an objective that must hold during it")
 	}
 	if isFlagSet("in") && plan.HasTraffic(w.spec) && len(guessedRates(w.spec)) < len(w.spec.Producers) {
 		if len(w.spec.Producers) > 1 {
-			return fmt.Errorf("--in cannot be combined with a scenario that has its own rates; set each producer's share, as in --set producers.%s.rate=RATE", w.spec.Producers[0].Name)
+			return fmt.Errorf("--in cannot be combined with a scenario that has its own rates; "+
+				"set each producer's share, as in --set producers.%s.rate=RATE", w.spec.Producers[0].Name)
 		}
-		return fmt.Errorf("--in cannot be combined with a scenario that has its own rates; use --set producers.%s.rate=%s", w.spec.Producers[0].Name, o.ingressRate)
+		return fmt.Errorf(
+			"--in cannot be combined with a scenario that has its own rates; use --set producers.%s.rate=%s",
+			w.spec.Producers[0].Name, o.ingressRate,
+		)
 	}
 	return nil
 }
@@ -112,7 +129,8 @@ func (w *planWorkload) assignGroups(s *session, o *planOptions) error {
 	if err != nil {
 		return usageError(err)
 	}
-	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.GroupsOverride(w.spec, q.Demand, o.consumerGroupCount))
+	w.scenarioText.overrides = append(w.scenarioText.overrides,
+		plan.GroupsOverride(w.spec, q.Demand, o.consumerGroupCount))
 	return w.parse(s)
 }
 
@@ -142,7 +160,8 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		w.minLoadFactor = float64(low / middle)
 		w.maxLoadFactor = float64(high / middle)
 	} else {
-		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; set the actual rate with --in, as in --in 50MB/s",
+		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; "+
+			"set the actual rate with --in, as in --in 50MB/s",
 			format.ByteRate(float64(likely), 3), format.Count(topics, "topic"))
 	}
 	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.RateOverrides(w.spec, likely, recordSize)...)
@@ -166,7 +185,8 @@ func (w *planWorkload) writeOverridesIntoSource() error {
 	w.scenarioText.overrides = skipped
 	spec, problems := w.scenarioText.parse()
 	if len(problems) > 0 || spec.SHA256 != w.spec.SHA256 {
-		return usageError(fmt.Errorf("%s cannot be applied to the planned scenario; make this change in %s", formatOverrideFlags(all), w.scenarioText.name))
+		return usageError(fmt.Errorf("%s cannot be applied to the planned scenario; make this change in %s",
+			formatOverrideFlags(all), w.scenarioText.name))
 	}
 	spec.Guesses = w.spec.Guesses // Rewritten sections have lost their comments.
 	w.spec = spec

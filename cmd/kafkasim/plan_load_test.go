@@ -52,13 +52,20 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 		{"a blank that is filled in", blank, []string{"--set", "producers.app.rate=500/s"}, exitOK},
 		{"nobody writes", "", []string{"--in", "1MB/s", "--set", finiteRetention}, exitOK},
 		{"kept forever", "", []string{"--in", "1MB/s"}, exitUsage},
-		{"one that breaks brokers", blank + "faults: [{at: 1 s, kind: broker_crash, target: broker 5}, {at: 1 s, kind: rack_loss, target: rack c}]\n", nil, exitOK},
+		{
+			"one that breaks brokers",
+			blank + "faults: [{at: 1 s, kind: broker_crash, target: broker 5}, {at: 1 s, kind: rack_loss, " +
+				"target: rack c}]\n",
+			nil,
+			exitOK,
+		},
 		{"two loads", strings.Replace(blank, "fill-in", "10/s", 1), []string{"--in", "1MB/s"}, exitUsage},
 	} {
 		if err := os.WriteFile(file, []byte(discoveredClusterScenario+c.extraYAML), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got, plans := executePlan(t, nil, append([]string{"plan", file, "--no-proof", "--write", planned}, c.args...)...)
+		got, plans := executePlan(t, nil,
+			append([]string{"plan", file, "--no-proof", "--write", planned}, c.args...)...)
 		if got.exitCode != c.code {
 			t.Errorf("%s: got %+v, want exit code %d", c.name, got, c.code)
 		}
@@ -67,8 +74,10 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 			continue
 		}
 		messages.Check(t, c.name, firstSentence(plans.Headline)+"\n"+paragraphWith(got.stdout, "--in "))
-		if got := executeWithoutSearch(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
-			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
+		if got := executeWithoutSearch(models.Simulate, "run", planned, "--replications", "1", "--set",
+			"producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
+			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s",
+				c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
 		}
 	}
 	got := executeCommand(nil, "plan", "--cluster", file, "--write", planned)
@@ -84,14 +93,22 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	planned := filepath.Join(t.TempDir(), "planned.yaml")
-	load := []string{"--set", "duration=1 s", "--set", "warmup=0 s", "--set", "producers.playback.rate=10/s", "--set", "faults=[]", "--set", "objectives=[]"}
+	load := []string{
+		"--set", "duration=1 s", "--set", "warmup=0 s", "--set", "producers.playback.rate=10/s", "--set", "faults=[]",
+		"--set", "objectives=[]",
+	}
 	for _, m := range plan.AWSCatalogue().Machines {
-		if got := executeCommand(nil, append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned}, load...)...); got.exitCode != exitOK {
+		if got := executeCommand(nil,
+			append([]string{"plan", "frozen-leader", "--machines", m.Name, "--no-proof", "--write", planned},
+				load...)...); got.exitCode != exitOK {
 			t.Errorf("%s: %+v", m.Name, got)
 			continue
 		}
-		for _, args := range [][]string{{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...)} {
-			got := executeWithoutSearch(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...)
+		for _, args := range [][]string{
+			{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...),
+		} {
+			got := executeWithoutSearch(models.Simulate,
+				append([]string{"run", "--replications", "1", "--quiet"}, args...)...)
 			if got.exitCode != exitOK {
 				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.exitCode, got.stderr)
 			}
@@ -116,17 +133,18 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 		{"in the second day", 1, 0, exitOK, "3 m7g.xlarge, 3 m8g.large"},
 	} {
 		simulations := 0
-		got, plans := executePlan(t, func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-			simulations++
-			if simulations <= c.simulations {
-				return emptyPartialResult(spec, 30), nil
-			}
-			<-ctx.Done()
-			if simulations == 1 {
-				return emptyPartialResult(spec, c.runs), ctx.Err()
-			}
-			return nil, ctx.Err()
-		}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
+		got, plans := executePlan(t,
+			func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+				simulations++
+				if simulations <= c.simulations {
+					return emptyPartialResult(spec, 30), nil
+				}
+				<-ctx.Done()
+				if simulations == 1 {
+					return emptyPartialResult(spec, c.runs), ctx.Err()
+				}
+				return nil, ctx.Err()
+			}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
 		if got.exitCode != c.code || !strings.Contains(plans.NotSimulatedReason, c.wantUnverified) ||
 			!shows(got.stdout, plans.NotSimulatedReason) {
 			t.Errorf("%s: %+v", c.name, got)

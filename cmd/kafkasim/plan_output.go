@@ -22,7 +22,12 @@ func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, err
 }
 
 // writeCapacityReport writes a report in every format that the flags request.
-func (s *session) writeCapacityReport(o *planOptions, out map[string]*outputFile, r *render.CapacityReport, jsonValue any) error {
+func (s *session) writeCapacityReport(
+	o *planOptions,
+	out map[string]*outputFile,
+	r *render.CapacityReport,
+	jsonValue any,
+) error {
 	page := *r
 	page.Metadata = []string{"kafkasim " + kafkasim.Version}
 	return errors.Join(s.writeFormats(o.formatPaths, out, formatWriters{

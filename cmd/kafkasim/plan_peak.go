@@ -28,10 +28,19 @@ import (
 const maxWorkPerPeakTrial = 4 * work.PerCPUSecond
 
 // newPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
-func newPeakSearch(w *planWorkload, cluster *capacity.Cluster, catalogues []*plan.Catalogue, traffic scenario.Traffic) *peak.Search {
-	search := &peak.Search{Traffic: traffic, Demand: cluster.PlanningRequest.Demand, Catalogue: catalogues[0], Others: catalogues[1:]}
+func newPeakSearch(
+	w *planWorkload,
+	cluster *capacity.Cluster,
+	catalogues []*plan.Catalogue,
+	traffic scenario.Traffic,
+) *peak.Search {
+	search := &peak.Search{
+		Traffic: traffic, Demand: cluster.PlanningRequest.Demand, Catalogue: catalogues[0], Others: catalogues[1:],
+	}
 	if size := cluster.BrokerCapacity.DiskSize; size != w.spec.Clusters[0].Brokers[0].Hardware.Disk {
-		search.Overrides = []scenario.Override{{Path: w.spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)}}
+		search.Overrides = []scenario.Override{
+			{Path: w.spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)},
+		}
 	}
 	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(w.spec)...)
 	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
@@ -46,18 +55,31 @@ func newPeakSearch(w *planWorkload, cluster *capacity.Cluster, catalogues []*pla
 	search.Limits = func(spec *scenario.Spec, b *plan.BrokerCapacity) []plan.Limit {
 		guessed := *spec
 		guessed.Guesses = w.spec.Guesses // The rewritten source may have lost its comments.
-		return (&capacity.Cluster{Spec: &guessed, BrokerCapacity: b, LoadAssumption: cluster.LoadAssumption, HasAssumedGroups: cluster.HasAssumedGroups}).Limits(traffic.For)
+		return (&capacity.Cluster{
+			Spec:             &guessed,
+			BrokerCapacity:   b,
+			LoadAssumption:   cluster.LoadAssumption,
+			HasAssumedGroups: cluster.HasAssumedGroups,
+		}).Limits(traffic.For)
 	}
 	return search
 }
 
 // reportPeak implements `kafkasim plan --cluster FILE --traffic FACTOR`.
-func (s *session) reportPeak(ctx context.Context, search *peak.Search, page *capacity.PeakPage, out map[string]*outputFile, o *planOptions) error {
+func (s *session) reportPeak(
+	ctx context.Context,
+	search *peak.Search,
+	page *capacity.PeakPage,
+	out map[string]*outputFile,
+	o *planOptions,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
 	if !o.skipSimulation {
 		search.Simulate = func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePeak(ctx, spec) }
-		search.FindFix = func(spec *scenario.Spec, set *result.Set) []scenario.Override { return s.findSafeFix(ctx, spec, set) }
+		search.FindFix = func(spec *scenario.Spec, set *result.Set) []scenario.Override {
+			return s.findSafeFix(ctx, spec, set)
+		}
 	}
 	_, stop := s.showSteps(ctx, "plan", "simulating the peak", o.quiet || o.skipSimulation)
 	answer, err := search.Run()
@@ -69,14 +91,18 @@ func (s *session) reportPeak(ctx context.Context, search *peak.Search, page *cap
 	exitErr := error(nil)
 	switch {
 	case errors.Is(ctx.Err(), context.Canceled):
-		page.NotSimulatedReason, exitErr = "the command was interrupted", earlyStopError(ctx, "not all simulations have finished")
+		page.NotSimulatedReason, exitErr = "the command was interrupted",
+			earlyStopError(ctx, "not all simulations have finished")
 		s.files.setResultPartial(true)
 	case answer.Err != nil && ctx.Err() != nil:
-		page.NotSimulatedReason = fmt.Sprintf("it takes longer than %v; allow more with --max-time %.0fm", o.maxTime, math.Ceil(10*o.maxTime.Minutes()))
+		page.NotSimulatedReason = fmt.Sprintf("it takes longer than %v; allow more with --max-time %.0fm",
+			o.maxTime, math.Ceil(10*o.maxTime.Minutes()))
 	case answer.Err != nil:
 		page.NotSimulatedReason = answer.Err.Error()
 	}
-	code := map[result.Verdict]int{result.Fail: exitObjectiveFailed, result.Inconclusive: exitInconclusive}[page.Verdict()]
+	code := map[result.Verdict]int{
+		result.Fail: exitObjectiveFailed, result.Inconclusive: exitInconclusive,
+	}[page.Verdict()]
 	if code != exitOK {
 		exitErr = cmp.Or(exitErr, silentExitError(code))
 	}
@@ -148,10 +174,14 @@ func canSkipBaselines(spec *scenario.Spec) bool {
 }
 
 // simulatePeakWithoutBaselines returns the first run that misses an objective, or else the first run.
-func (s *session) simulatePeakWithoutBaselines(ctx context.Context, spec *scenario.Spec) (first *result.Set, err error) {
+func (s *session) simulatePeakWithoutBaselines(
+	ctx context.Context,
+	spec *scenario.Spec,
+) (first *result.Set, err error) {
 	var meter work.Meter
 	for run, spent := 0, work.Units(0); run < spec.Replications && spent < maxWorkPerPeakTrial; run++ {
-		set, err := models.RerunCountsOnly(ctx, spec, models.Options{Plane: modelname.Flow, Workers: 1, Cache: &s.incidentCache}, run)
+		set, err := models.RerunCountsOnly(ctx, spec,
+			models.Options{Plane: modelname.Flow, Workers: 1, Cache: &s.incidentCache}, run)
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
@@ -160,7 +190,8 @@ func (s *session) simulatePeakWithoutBaselines(ctx context.Context, spec *scenar
 		for i := range set.Objectives { // Without baselines, only a group that falls behind has any lag.
 			o := &set.Objectives[i]
 			name, _ := result.SplitMetricName(o.Metric)
-			if name == metricname.LagTime && o.Verdict == result.NoData && len(spec.Groups) > 0 && set.FindOmission(o.Metric) == nil {
+			if name == metricname.LagTime && o.Verdict == result.NoData && len(spec.Groups) > 0 &&
+				set.FindOmission(o.Metric) == nil {
 				o.Verdict = result.Pass
 			}
 		}
@@ -174,14 +205,19 @@ func (s *session) simulatePeakWithoutBaselines(ctx context.Context, spec *scenar
 
 // findSafeFix returns the overrides of the first fix for a failed simulation that neither deletes data nor weakens a
 // guarantee, with the later steps of its series. It returns nil if there is none.
-func (s *session) findSafeFix(ctx context.Context, spec *scenario.Spec, set *result.Set) (overrides []scenario.Override) {
+func (s *session) findSafeFix(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+) (overrides []scenario.Override) {
 	if set.Plane == modelname.Yearly {
 		return nil
 	}
 	fewer := *spec
 	fewer.Replications = set.Replications
 	fewer.Precision = nil
-	set, err := s.simulateWithProgress(ctx, &fewer, kafkasim.Options{Plane: set.Plane, SkipReplay: true}, silentProgress(), nil)
+	set, err := s.simulateWithProgress(ctx, &fewer, kafkasim.Options{Plane: set.Plane, SkipReplay: true},
+		silentProgress(), nil)
 	if err != nil || set.Cause == nil {
 		return nil
 	}

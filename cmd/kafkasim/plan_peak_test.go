@@ -40,7 +40,8 @@ type peakAnswer struct {
 
 func planPeak(t *testing.T, path string, args ...string) (answer peakAnswer, exitCode int) {
 	t.Helper()
-	got := executeCommand(models.Simulate, slices.Concat([]string{"plan", "--cluster", path, "--json", "-", "--max-time", "1h"}, args)...)
+	got := executeCommand(models.Simulate,
+		slices.Concat([]string{"plan", "--cluster", path, "--json", "-", "--max-time", "1h"}, args)...)
 	if err := json.Unmarshal([]byte(got.stdout), &answer); err != nil {
 		t.Fatalf("%v: %+v", err, got)
 	}
@@ -61,7 +62,15 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 	machines := []struct {
 		name    string
 		diskMBs float64 // sustained write rate
-	}{{"kafka.m5.large", 81}, {"kafka.m7g.large", 78}, {"kafka.m7g.xlarge", 156}, {"m7g.xlarge", 125}, {"m6i.large", 81}, {"i3en.xlarge", 250}, {"express.m7g.large", 48}}
+	}{
+		{"kafka.m5.large", 81},
+		{"kafka.m7g.large", 78},
+		{"kafka.m7g.xlarge", 156},
+		{"m7g.xlarge", 125},
+		{"m6i.large", 81},
+		{"i3en.xlarge", 250},
+		{"express.m7g.large", 48},
+	}
 	m, brokers, topics := machines[r.IntN(len(machines))], pick(3, 3, 6), 1+r.IntN(3)
 	total, hours := m.diskMBs*brokers/3*pick(0.1, 0.25, 0.4, 0.6), pick(2, 6, 24)
 	disk := fmt.Sprintf(", disk: %.0f GB", math.Ceil(total*3.6*hours*3/brokers/pick(0.2, 0.4, 0.6))+200)
@@ -88,13 +97,26 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 		if r.IntN(5) == 0 {
 			scaler = fmt.Sprintf(", autoscaler: {kind: keda, lag_threshold: 1000, min: 2, max: %.0f}", members)
 		}
-		topicLines = append(topicLines, fmt.Sprintf("  - {name: t%d, partitions: %.0f, replication_factor: 3, config: {min.insync.replicas: 2, retention.ms: %.0f}}", i, partitions, hours*3.6e6))
-		producers = append(producers, fmt.Sprintf("  - {name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}", i, size, curve, keys))
-		groups = append(groups, fmt.Sprintf("  - {group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}", i, members, pick(0.1, 0.3, 0.5)*members*size/rate, scaler))
+		topicLines = append(
+			topicLines, fmt.Sprintf("  - {name: t%d, partitions: %.0f, replication_factor: 3, "+
+				"config: {min.insync.replicas: 2, retention.ms: %.0f}}", i, partitions, hours*3.6e6),
+		)
+		producers = append(
+			producers, fmt.Sprintf("  - {name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}",
+				i, size, curve, keys),
+		)
+		groups = append(
+			groups, fmt.Sprintf("  - {group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}",
+				i, members, pick(0.1, 0.3, 0.5)*members*size/rate, scaler),
+		)
 	}
 	lines := slices.Concat([]string{
-		"scenario: generated", "duration: 24 h", "runs: 6",
-		fmt.Sprintf("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}", brokers, m.name, disk), "topics:",
+		"scenario: generated",
+		"duration: 24 h",
+		"runs: 6",
+		fmt.Sprintf("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}",
+			brokers, m.name, disk),
+		"topics:",
 	}, topicLines, []string{"producers:"}, producers, []string{"consumers:"}, groups)
 	if r.IntN(4) == 0 {
 		lines = append(lines, "faults: [{at: 12 h, kind: broker_crash, target: broker 1, duration: 10 min}]")
@@ -131,11 +153,13 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 			flags = append(flags, setFlags(answer.Changes[0].Overrides)...)
 		default:
 			missed++
-			t.Errorf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s", seed, flags, code, answer.Holds, answer.Changes, text)
+			t.Errorf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s",
+				seed, flags, code, answer.Holds, answer.Changes, text)
 			continue
 		}
 		t.Logf("seed %d: %v", seed, flags)
-		got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...)
+		got := executeWithoutSearch(models.Simulate,
+			slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...)
 		if got.exitCode != exitOK {
 			missed++
 			t.Errorf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
@@ -158,8 +182,11 @@ producers: [{name: p, topic: t, record_size: 1 KB, rate: 400/s}]
 consumers: [{group: g, topics: [t], members: 4, processing: 5 ms}]
 objectives: [max(lag.time) < 5 min]
 `
-	for members, want := range map[string]result.Verdict{"4": result.Pass, "1": result.Fail} { // A consumer processes 200 records/s.
-		spec, problems := scenarios.Parse("", []byte(text), []scenario.Override{{Path: "consumers.g.members", Value: members}})
+	// A consumer processes 200 records/s.
+	for members, want := range map[string]result.Verdict{"4": result.Pass, "1": result.Fail} {
+		spec, problems := scenarios.Parse("", []byte(text), []scenario.Override{
+			{Path: "consumers.g.members", Value: members},
+		})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -192,8 +219,10 @@ consumers: [{group: g, topics: [t], members: 30, processing: 0.1 ms}]
 	for _, c := range answer.Providers {
 		want := mustPlan(t, nil, "--no-proof --set producers.app.rate=150MB/s --provider "+c.Provider, path).Plans[0]
 		// The page enlarges volumes for open segments, which the plan estimates more roughly.
-		if !(math.Abs(c.Price/want.MonthlyPrice-1) <= 0.01) || !slices.Contains(c.Overrides, fmt.Sprint("cluster.brokers=", want.BrokerCount)) {
-			t.Errorf("the page has %+v, but the plan has %d %s for %.0f", c, want.BrokerCount, want.InstanceType, want.MonthlyPrice)
+		if !(math.Abs(c.Price/want.MonthlyPrice-1) <= 0.01) ||
+			!slices.Contains(c.Overrides, fmt.Sprint("cluster.brokers=", want.BrokerCount)) {
+			t.Errorf("the page has %+v, but the plan has %d %s for %.0f",
+				c, want.BrokerCount, want.InstanceType, want.MonthlyPrice)
 		}
 		if strings.Contains(c.Words, "minimum for tiered storage") != (c.Provider == "msk") {
 			t.Errorf("only MSK Standard has a minimum retention: %s", c.Words)
@@ -214,15 +243,22 @@ func TestBlackFridayIsCalculated(t *testing.T) {
 	if l := answer.Limits[i]; !strings.Contains(l.Name, "fraud-scoring") || !(math.Abs(l.Traffic-2) <= 0.1) {
 		t.Errorf("the first group's limit is %+v, want fraud-scoring at about 2", l)
 	}
-	if !slices.IsSortedFunc(answer.Limits, func(a, b capacity.LimitJSON) int { return cmp.Compare(a.Traffic, b.Traffic) }) ||
-		!slices.IsSortedFunc(answer.Changes, func(a, b capacity.ChangeJSON) int { return cmp.Compare(a.Price, b.Price) }) {
+	if !slices.IsSortedFunc(answer.Limits, func(a, b capacity.LimitJSON) int {
+		return cmp.Compare(a.Traffic, b.Traffic)
+	}) ||
+		!slices.IsSortedFunc(answer.Changes, func(a, b capacity.ChangeJSON) int {
+			return cmp.Compare(a.Price, b.Price)
+		}) {
 		t.Errorf("the limits or the changes are not sorted: %+v", answer)
 	}
 	for _, c := range answer.Changes {
-		enlargesDisks := slices.ContainsFunc(c.Overrides, func(o string) bool { return strings.HasPrefix(o, "cluster.hardware.disk=") })
+		enlargesDisks := slices.ContainsFunc(c.Overrides, func(o string) bool {
+			return strings.HasPrefix(o, "cluster.hardware.disk=")
+		})
 		staysHigher := c.PriceAfterwards > answer.Bill.Price+1
 		if staysHigher != enlargesDisks || !(c.Price > c.PriceAfterwards) {
-			t.Errorf("only larger disks are paid for after the peak, but today's bill is %.0f and the change is %+v", answer.Bill.Price, c)
+			t.Errorf("only larger disks are paid for after the peak, but today's bill is %.0f and the change is %+v",
+				answer.Bill.Price, c)
 		}
 		if strings.Contains(strings.Join(c.Overrides, " "), "retention") {
 			t.Errorf("%v deletes data", c.Overrides)
@@ -244,7 +280,8 @@ func TestBlackFridayChangesMeetTheObjectives(t *testing.T) {
 		t.Fatalf("%+v", answer)
 	}
 	for _, c := range answer.Changes {
-		got := executeWithoutSearch(models.Simulate, slices.Concat([]string{"run", path}, peak, setFlags(c.Overrides))...)
+		got := executeWithoutSearch(models.Simulate,
+			slices.Concat([]string{"run", path}, peak, setFlags(c.Overrides))...)
 		if !c.IsConfirmed || got.exitCode != exitOK {
 			t.Errorf("%+v: %+v", c, got)
 		}

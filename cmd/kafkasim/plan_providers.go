@@ -46,14 +46,23 @@ func (p *percentFlag) Set(text string) error {
 
 func (o *costFlags) addCostFlags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSliceVar(&o.providers, "provider", nil, "plan for `PROVIDER`: aws (the default), msk, msk-express, gcp or azure; all or a comma-separated list compares them")
-	f.StringVar(&o.readFrom, "read-from", "", "the `REPLICA` that consumers fetch from: leader or nearest (default: nearest only if all groups fetch from followers)")
+	f.StringSliceVar(&o.providers, "provider",
+		nil, "plan for `PROVIDER`: aws (the default), msk, msk-express, gcp or azure; "+
+			"all or a comma-separated list compares them")
+	f.StringVar(&o.readFrom, "read-from",
+		"", "the `REPLICA` that consumers fetch from: leader or nearest (default: nearest only if all groups fetch "+
+			"from followers)")
 	f.Var((*percentFlag)(&o.discountPercent), "discount", "take `PERCENT` off the whole bill")
-	f.Var((*percentFlag)(&o.commitmentPercent), "commitment", "take `PERCENT` off instances, as a savings plan or reservation does; MSK brokers are excluded")
-	f.Float64Var(&o.compressionRatio, "compressible", 0, "count compression as a saving: records that are not compressed yet would shrink by `RATIO`")
-	f.BoolVar(&o.optimizes, "optimize", false, "apply the savings that keep replication and retention, such as follower fetching and tiered storage")
+	f.Var((*percentFlag)(&o.commitmentPercent), "commitment",
+		"take `PERCENT` off instances, as a savings plan or reservation does; MSK brokers are excluded")
+	f.Float64Var(&o.compressionRatio, "compressible", 0,
+		"count compression as a saving: records that are not compressed yet would shrink by `RATIO`")
+	f.BoolVar(&o.optimizes, "optimize", false,
+		"apply the savings that keep replication and retention, such as follower fetching and tiered storage")
 	f.BoolVar(&o.hasStandby, "standby", false, "add a mirrored cluster in another region, and report its RPO and RTO")
-	f.BoolVar(&o.comparesSafety, "safety", false, "compare acks, replication factors, zones and a standby by cost, nines, RPO and RTO; raises the default --max-time to 5m")
+	f.BoolVar(&o.comparesSafety, "safety",
+		false, "compare acks, replication factors, zones and a standby by cost, nines, RPO and RTO; "+
+			"raises the default --max-time to 5m")
 }
 
 // validateCostFlags reports all invalid cost and emit flags together, and expands --provider all.
@@ -69,17 +78,25 @@ func (o *planOptions) validateCostFlags() error {
 		named[i] = "aws"
 	}
 	for _, name := range named {
-		check(name == "all" || slices.Contains(hardware.Providers(), name), "provider", "%q is not valid; use %s or all", name, strings.Join(hardware.Providers(), ", "))
+		check(name == "all" || slices.Contains(hardware.Providers(), name), "provider",
+			"%q is not valid; use %s or all", name, strings.Join(hardware.Providers(), ", "))
 	}
-	o.providers = slices.DeleteFunc(hardware.Providers(), func(name string) bool { return !slices.Contains(named, name) && !slices.Contains(named, "all") })
-	check(len(named) == 0 || o.cataloguePath == "", "provider", "--catalogue replaces the built-in providers; use only one of the two flags")
-	check(slices.Contains([]string{"", "leader", "nearest"}, o.readFrom), "read-from", "%q is not valid; use leader or nearest", o.readFrom)
+	o.providers = slices.DeleteFunc(hardware.Providers(), func(name string) bool {
+		return !slices.Contains(named, name) && !slices.Contains(named, "all")
+	})
+	check(len(named) == 0 || o.cataloguePath == "", "provider",
+		"--catalogue replaces the built-in providers; use only one of the two flags")
+	check(slices.Contains([]string{"", "leader", "nearest"}, o.readFrom), "read-from",
+		"%q is not valid; use leader or nearest", o.readFrom)
 	const percentage = "%g is out of range; use a percentage from 0 to 99"
 	check(o.discountPercent >= 0 && o.discountPercent <= 99, "discount", percentage, o.discountPercent)
 	check(o.commitmentPercent >= 0 && o.commitmentPercent <= 99, "commitment", percentage, o.commitmentPercent)
-	check(o.compressionRatio == 0 || (o.compressionRatio >= 1 && o.compressionRatio <= 100), "compressible", "%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
-	check(slices.Contains([]string{"", emitStrimzi, emitTerraform}, o.emitFormat), "emit", "%q is not valid; use strimzi or terraform", o.emitFormat)
-	check((o.emitFormat == "") == (o.emitDirectory == ""), "emit", "give both a format and a folder, as in --emit strimzi --out deploy")
+	check(o.compressionRatio == 0 || (o.compressionRatio >= 1 && o.compressionRatio <= 100), "compressible",
+		"%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
+	check(slices.Contains([]string{"", emitStrimzi, emitTerraform}, o.emitFormat), "emit",
+		"%q is not valid; use strimzi or terraform", o.emitFormat)
+	check((o.emitFormat == "") == (o.emitDirectory == ""), "emit",
+		"give both a format and a folder, as in --emit strimzi --out deploy")
 	o.checkFlagCombinations(check)
 	return errors.Join(errs...)
 }
@@ -87,33 +104,47 @@ func (o *planOptions) validateCostFlags() error {
 // checkFlagCombinations checks the flags that need or exclude --cluster, --ceiling or --traffic.
 func (o *planOptions) checkFlagCombinations(check func(isValid bool, flag, format string, args ...any)) {
 	if o.findsCeiling {
-		check(o.existingClusterScenario != "", "ceiling", "name the scenario to test, as in --cluster mine.yaml --ceiling")
-		check(o.addedWorkloadPath == "" && !o.skipSimulation && !o.hasStandby && o.readFrom == "" && o.localRetention == "", "ceiling",
-			"it simulates the scenario as written; remove --add, --no-proof, --standby, --read-from and --local-retention, or use --set")
+		check(o.existingClusterScenario != "", "ceiling",
+			"name the scenario to test, as in --cluster mine.yaml --ceiling")
+		check(o.addedWorkloadPath == "" && !o.skipSimulation && !o.hasStandby && o.readFrom == "" &&
+			o.localRetention == "", "ceiling",
+			"it simulates the scenario as written; remove --add, --no-proof, --standby, "+
+				"--read-from and --local-retention, or use --set")
 	}
 	hasTraffic := o.traffic != trafficFlags{}
 	if o.emitFormat == "" {
-		check(!hasTraffic || o.existingClusterScenario != "", "traffic", "name the scenario of the existing cluster, as in --cluster mine.yaml --traffic 3x")
+		check(!hasTraffic || o.existingClusterScenario != "", "traffic",
+			"name the scenario of the existing cluster, as in --cluster mine.yaml --traffic 3x")
 	} else if traffic, _ := o.traffic.parse(); o.existingClusterScenario == "" {
 		factor := cmp.Or(traffic, &scenario.Traffic{Factor: 3}).Factor
-		check(!hasTraffic, "traffic", "--emit writes a new cluster for a permanent load; remove --traffic and --for, and use `kafkasim plan FILE --set %s%s`",
+		check(!hasTraffic,
+			"traffic", "--emit writes a new cluster for a permanent load; remove --traffic and --for, "+
+				"and use `kafkasim plan FILE --set %s%s`",
 			result.ShellQuote(scenario.Traffic{Factor: factor}.Override().String()), o.formatEmitFlags())
 	}
-	check(!hasTraffic || !o.findsCeiling, "ceiling", "it searches for the highest traffic itself, so it cannot be combined with --traffic; remove one of the two flags")
-	check(!hasTraffic || o.addedWorkloadPath == "", "add", "it cannot be combined with --traffic; copy the workload into the scenario, and remove --add")
-	check(!hasTraffic || o.localRetention == "", "local-retention", "it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
+	check(!hasTraffic || !o.findsCeiling,
+		"ceiling", "it searches for the highest traffic itself, so it cannot be combined with --traffic; "+
+			"remove one of the two flags")
+	check(!hasTraffic || o.addedWorkloadPath == "", "add",
+		"it cannot be combined with --traffic; copy the workload into the scenario, and remove --add")
+	check(!hasTraffic || o.localRetention == "", "local-retention",
+		"it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
 	if o.existingClusterScenario != "" {
-		const newCluster = "%s a new cluster, so it cannot be combined with --cluster; remove it, or plan a new cluster with `kafkasim plan %s`"
+		const newCluster = "%s a new cluster, so it cannot be combined with --cluster; remove it, " +
+			"or plan a new cluster with `kafkasim plan %s`"
 		args := o.formatNewClusterArgs()
 		check(!o.optimizes, "optimize", newCluster, "it lowers the cost of", args+" --optimize")
 		check(!o.comparesSafety, "safety", newCluster, "it compares designs for", args+" --safety")
 		check(o.emitFormat == "", "emit", newCluster, "it writes the files for", args+o.formatEmitFlags())
-		check(o.instanceTypeGlob == "*", "machines", newCluster, "it selects the instance types of", args+" --machines "+result.ShellQuote(o.instanceTypeGlob))
-		check(len(o.providers) < 2 || hasTraffic, "provider", "--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
+		check(o.instanceTypeGlob == "*", "machines", newCluster, "it selects the instance types of",
+			args+" --machines "+result.ShellQuote(o.instanceTypeGlob))
+		check(len(o.providers) < 2 || hasTraffic, "provider",
+			"--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
 	}
 }
 
-// formatNewClusterArgs returns the arguments with which `kafkasim plan` sizes a new cluster for the load of --cluster and --traffic.
+// formatNewClusterArgs returns the arguments with which `kafkasim plan` sizes a new cluster for the
+// load of --cluster and --traffic.
 func (o *planOptions) formatNewClusterArgs() string {
 	args := result.ShellQuote(o.existingClusterScenario)
 	if traffic, _ := o.traffic.parse(); traffic != nil { // An invalid factor is reported later.
@@ -164,13 +195,18 @@ func filterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Cat
 	}
 	catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 })
 	if len(catalogues) == 0 {
-		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s", glob, strings.Join(names, ", "))
+		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s",
+			glob, strings.Join(names, ", "))
 	}
 	return catalogues, nil
 }
 
 // planProviders calculates the plans of each requested provider, and returns them cheapest first.
-func (s *session) planProviders(isFlagSet func(flag string) bool, args []string, o *planOptions) (all []*capacityPlanningState, err error) {
+func (s *session) planProviders(
+	isFlagSet func(flag string) bool,
+	args []string,
+	o *planOptions,
+) (all []*capacityPlanningState, err error) {
 	catalogues, err := s.loadCatalogues(o, "aws")
 	if err != nil {
 		return nil, err
@@ -202,7 +238,8 @@ func (s *session) planProviders(isFlagSet func(flag string) bool, args []string,
 		}
 		p.rejectInvalidPlan()
 		if len(catalogues) > 1 && p.BestPlan() != nil {
-			p.Recommendation.Plans, p.RunnersUp = p.Recommendation.Plans[:1], p.Recommendation.Plans[1:] // There is time to simulate only one plan per provider.
+			// There is time to simulate only one plan per provider.
+			p.Recommendation.Plans, p.RunnersUp = p.Recommendation.Plans[:1], p.Recommendation.Plans[1:]
 		}
 		all = append(all, p)
 	}
@@ -229,7 +266,8 @@ func rankProviders(all []*capacityPlanningState) {
 
 // compressWorkload makes the producers of a scenario compress, if the plan counts on that.
 func (s *session) compressWorkload(p *capacityPlanningState) error {
-	if p.Spec == nil || !slices.ContainsFunc(p.AppliedSavings, func(x plan.SavingStep) bool { return x.Kind == plan.Compression }) {
+	if p.Spec == nil ||
+		!slices.ContainsFunc(p.AppliedSavings, func(x plan.SavingStep) bool { return x.Kind == plan.Compression }) {
 		return nil
 	}
 	w := planWorkload{scenarioText: *p.workloadScenario}
@@ -237,7 +275,9 @@ func (s *session) compressWorkload(p *capacityPlanningState) error {
 		if x := &p.Spec.Producers[i]; plan.IsCompressible(x) {
 			w.scenarioText.overrides = append(slices.Clip(w.scenarioText.overrides),
 				scenario.Override{Path: "producers." + x.Name + ".config.compression.type", Value: "zstd"},
-				scenario.Override{Path: "producers." + x.Name + ".compression_ratio", Value: fmt.Sprint(p.Request.CompressionRatio)})
+				scenario.Override{
+					Path: "producers." + x.Name + ".compression_ratio", Value: fmt.Sprint(p.Request.CompressionRatio),
+				})
 		}
 	}
 	if err := w.parse(s); err != nil {
@@ -251,7 +291,11 @@ func (s *session) compressWorkload(p *capacityPlanningState) error {
 }
 
 // chooseProvider simulates the plans of each provider, cheapest first, and returns the best provider.
-func (s *session) chooseProvider(ctx context.Context, all []*capacityPlanningState, o *planOptions) (best *capacityPlanningState, err error) {
+func (s *session) chooseProvider(
+	ctx context.Context,
+	all []*capacityPlanningState,
+	o *planOptions,
+) (best *capacityPlanningState, err error) {
 	for _, p := range all {
 		if p.BestPlan() != nil && !o.skipSimulation {
 			if err = s.verifyProvider(ctx, p, o); err != nil {

@@ -21,7 +21,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func mustPlan(t *testing.T, simulate models.Simulator, flags string, more ...string) (decoded capacity.RecommendationJSON) {
+func mustPlan(
+	t *testing.T,
+	simulate models.Simulator,
+	flags string,
+	more ...string,
+) (decoded capacity.RecommendationJSON) {
 	t.Helper()
 	got := executeCommand(simulate, append(strings.Fields("plan --quiet --json - "+flags), more...)...)
 	if err := json.Unmarshal([]byte(got.stdout), &decoded); err != nil || got.exitCode != exitOK {
@@ -34,7 +39,9 @@ func TestProviderThatFailsItsSimulationIsNotRecommended(t *testing.T) {
 	t.Parallel()
 	const flags = "--in 20MB/s --provider all"
 	calculated := mustPlan(t, nil, flags, "--no-proof").Plans
-	if len(calculated) != 5 || !slices.IsSortedFunc(calculated, func(a, b capacity.ClusterPlanJSON) int { return int(a.MonthlyPrice - b.MonthlyPrice) }) {
+	if len(calculated) != 5 || !slices.IsSortedFunc(calculated, func(a, b capacity.ClusterPlanJSON) int {
+		return int(a.MonthlyPrice - b.MonthlyPrice)
+	}) {
 		t.Fatalf("want five providers, cheapest first: %+v", calculated)
 	}
 	simulated := mustPlan(t, func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
@@ -43,7 +50,8 @@ func TestProviderThatFailsItsSimulationIsNotRecommended(t *testing.T) {
 		}
 		return simulatorOverloadedBelow(0)(ctx, spec, o)
 	}, flags).Plans
-	if simulated[0].Provider != calculated[1].Provider || simulated[4].Provider != calculated[0].Provider || simulated[4].Simulation.Passed {
+	if simulated[0].Provider != calculated[1].Provider || simulated[4].Provider != calculated[0].Provider ||
+		simulated[4].Simulation.Passed {
 		t.Errorf("%s is first and %s is last", simulated[0].Provider, simulated[4].Provider)
 	}
 }
@@ -54,13 +62,15 @@ func TestOptimizedPlanIsLastSavingStepAndIsSimulated(t *testing.T) {
 	const flags = "--in 100MB/s --swing 5 --groups 2 --compressible 2 --provider msk"
 	steps := mustPlan(t, nil, flags, "--no-proof").CheaperPlansWithTradeOffs
 	optimized := mustPlan(t, func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		if !strings.Contains(spec.Text, "peak: 50 MB/s") || !spec.HasFollowerFetching() || spec.Groups[0].Autoscaler == nil || spec.Topics[0].Config.Tiered.LocalRetentionTime.Hours() != 4 {
+		if !strings.Contains(spec.Text, "peak: 50 MB/s") || !spec.HasFollowerFetching() ||
+			spec.Groups[0].Autoscaler == nil || spec.Topics[0].Config.Tiered.LocalRetentionTime.Hours() != 4 {
 			t.Errorf("the simulation lacks a saving:\n%s", spec.Text)
 		}
 		return simulatorOverloadedBelow(0)(ctx, spec, o)
 	}, flags, "--optimize")
 	if last := steps[len(steps)-1]; last.Step != 4 || last.MonthlyPrice != optimized.Plans[0].MonthlyPrice {
-		t.Errorf("step %d costs %g, and the optimized plan %g", last.Step, last.MonthlyPrice, optimized.Plans[0].MonthlyPrice)
+		t.Errorf("step %d costs %g, and the optimized plan %g",
+			last.Step, last.MonthlyPrice, optimized.Plans[0].MonthlyPrice)
 	}
 	if optimized.Plans[0].Simulation == nil {
 		t.Error("the optimized plan was not simulated")
@@ -71,12 +81,14 @@ func TestOptimizedPlanIsLastSavingStepAndIsSimulated(t *testing.T) {
 func TestEmittedFilesImportAsPlannedCluster(t *testing.T) {
 	t.Parallel()
 	describe := func(path string) (string, *scenario.Hardware) {
-		spec, problems := parse.Scenario(path, []byte(mustReadFile(t, path)), parse.Options{ReadFile: func(name string) ([]byte, error) {
-			if !filepath.IsAbs(name) {
-				name = filepath.Join(filepath.Dir(path), name)
-			}
-			return os.ReadFile(name)
-		}})
+		spec, problems := parse.Scenario(path, []byte(mustReadFile(t, path)), parse.Options{
+			ReadFile: func(name string) ([]byte, error) {
+				if !filepath.IsAbs(name) {
+					name = filepath.Join(filepath.Dir(path), name)
+				}
+				return os.ReadFile(name)
+			},
+		})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
@@ -87,19 +99,24 @@ func TestEmittedFilesImportAsPlannedCluster(t *testing.T) {
 			c.Config.ReplicaFetchers = 0 // MSK manages this setting.
 		}
 		// Azure provisions whole MB/s instead of MiB/s, so the throughput is compared in steps of 10 MB/s.
-		return fmt.Sprintln(c.Version, len(c.Brokers), c.Controllers, len(c.AllRacks()), c.Config.ReplicaFetchers, c.Config.NetworkThreads,
-			h.InstanceType(), int(h.DiskWrite/10e6), topic.Name, topic.Partitions, topic.ReplicationFactor, topic.Config), h
+		return fmt.Sprintln(c.Version, len(c.Brokers), c.Controllers, len(c.AllRacks()), c.Config.ReplicaFetchers,
+			c.Config.NetworkThreads,
+			h.InstanceType(), int(h.DiskWrite/10e6), topic.Name, topic.Partitions, topic.ReplicationFactor,
+			topic.Config), h
 	}
 	for _, flags := range []string{
-		"--provider aws --emit strimzi --autoscale --swing 3", "--provider gcp --emit strimzi --read-from nearest", "--provider azure --machines *D16* --emit strimzi",
+		"--provider aws --emit strimzi --autoscale --swing 3", "--provider gcp --emit strimzi --read-from nearest",
+		"--provider azure --machines *D16* --emit strimzi",
 		"--provider msk --machines m7g.4xlarge --emit terraform", "--provider msk-express --emit terraform",
-		"--provider aws --machines m7g.4xlarge --emit strimzi --local-retention 2h", "--provider msk --machines m7g.4xlarge --emit terraform --local-retention 2h",
+		"--provider aws --machines m7g.4xlarge --emit strimzi --local-retention 2h",
+		"--provider msk --machines m7g.4xlarge --emit terraform --local-retention 2h",
 	} {
 		dir := t.TempDir()
 		out := filepath.Join(dir, "out")
 		planned := filepath.Join(dir, "planned.yaml")
 		imported := filepath.Join(dir, "imported.yaml")
-		best := mustPlan(t, nil, "--in 150MB/s --retention 1d --no-proof "+flags, "--out", out, "--write", planned).Plans[0]
+		best := mustPlan(t, nil, "--in 150MB/s --retention 1d --no-proof "+flags, "--out", out, "--write",
+			planned).Plans[0]
 		if got := executeCommand(nil, "init", "--from", out, imported); got.exitCode != exitOK {
 			t.Fatalf("%s: %+v", flags, got)
 		}
@@ -127,7 +144,9 @@ func TestBillUsesSimulatedConsumersAndBestPassingInstanceType(t *testing.T) {
 	if best := got.Plans[0]; best.Provider != first.Provider || best.InstanceType == first.InstanceType {
 		t.Errorf("%s failed, and %s is recommended", first.InstanceType, best.InstanceType)
 	}
-	for _, p := range []capacity.ClusterPlanJSON{got.Plans[0], got.SafetyOptions[2].Cluster, got.AppliedSavings[len(got.AppliedSavings)-1]} {
+	for _, p := range []capacity.ClusterPlanJSON{
+		got.Plans[0], got.SafetyOptions[2].Cluster, got.AppliedSavings[len(got.AppliedSavings)-1],
+	} {
 		if !(math.Abs(p.ConsumersPrice-consumers*720*0.0408) <= 0.01) {
 			t.Errorf("the consumers cost %g", p.ConsumersPrice)
 		}
@@ -138,7 +157,9 @@ func TestWrittenPlanHasSameBillAsExistingCluster(t *testing.T) {
 	t.Parallel()
 	for _, provider := range []string{"aws", "msk", "msk-express", "gcp", "azure"} {
 		path := filepath.Join(t.TempDir(), "planned.yaml")
-		best := mustPlan(t, nil, "--in 150MB/s --swing 3 --groups 4 --retention 3d --no-proof --optimize --provider "+provider, "--write", path).Plans[0]
+		best := mustPlan(t, nil,
+			"--in 150MB/s --swing 3 --groups 4 --retention 3d --no-proof --optimize --provider "+provider, "--write",
+			path).Plans[0]
 		var existing capacity.ClusterJSON
 		got := executeCommand(nil, "plan", "--cluster", path, "--json", "-")
 		if err := json.Unmarshal([]byte(got.stdout), &existing); err != nil {
@@ -164,17 +185,22 @@ func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 		if _, err := models.ChooseModel(spec, "auto"); err != nil {
 			t.Error(err)
 		}
-		code := 1000*len(spec.Clusters[0].Brokers) + 100*len(spec.Clusters[0].AllRacks()) + 10*spec.Topics[0].ReplicationFactor
+		code := 1000*len(spec.Clusters[0].Brokers) + 100*len(spec.Clusters[0].AllRacks()) +
+			10*spec.Topics[0].ReplicationFactor
 		if spec.Producers[0].Config.Acks == scenario.AcksLeader {
 			code++
 		}
-		set.Years = &result.YearlyResult{Cases: []result.SensitivityCase{{Acked: result.NinesEstimate{Mean: float64(code)}}}}
+		set.Years = &result.YearlyResult{
+			Cases: []result.SensitivityCase{{Acked: result.NinesEstimate{Mean: float64(code)}}},
+		}
 		return set, err
 	}, "--in 100MB/s --safety").SafetyOptions
 	for i, want := range []int{330, 331, 320, 130, 330} {
 		o := &options[i]
-		if int(o.Durability.Nines) != 1000*o.Cluster.BrokerCount+want || o.Cluster.InstanceType != options[0].Cluster.InstanceType {
-			t.Errorf("%s is priced with %d %s, but simulated as %g", o.Name, o.Cluster.BrokerCount, o.Cluster.InstanceType, o.Durability.Nines)
+		if int(o.Durability.Nines) != 1000*o.Cluster.BrokerCount+want ||
+			o.Cluster.InstanceType != options[0].Cluster.InstanceType {
+			t.Errorf("%s is priced with %d %s, but simulated as %g",
+				o.Name, o.Cluster.BrokerCount, o.Cluster.InstanceType, o.Durability.Nines)
 		}
 	}
 }
@@ -182,15 +208,19 @@ func TestSafetyOptionsAreSimulatedAsPriced(t *testing.T) {
 func TestSafetyOptionsTradePriceForLosses(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestSafetyOptionsAreSimulatedAsPriced")
 	t.Parallel()
-	options := mustPlan(t, models.Simulate, "--in 1MB/s --record 20KB --retention 1d --groups 0 --machines m7g.large --safety").SafetyOptions
+	options := mustPlan(t, models.Simulate,
+		"--in 1MB/s --record 20KB --retention 1d --groups 0 --machines m7g.large --safety").SafetyOptions
 	planned := options[0]
 	acks := options[1]
 	replicas := options[2]
 	zone := options[3]
 	standby := options[4]
 	for _, o := range []capacity.SafetyOption{acks, replicas, zone} {
-		if o.Durability.IsLowerBound || !planned.Durability.IsLowerBound || o.Cluster.MonthlyPrice > planned.Cluster.MonthlyPrice {
-			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f", o.Name, o.Durability.Nines, o.Cluster.MonthlyPrice, planned.Durability.Nines, planned.Cluster.MonthlyPrice)
+		if o.Durability.IsLowerBound || !planned.Durability.IsLowerBound ||
+			o.Cluster.MonthlyPrice > planned.Cluster.MonthlyPrice {
+			t.Errorf("%s has %g nines for %.0f, and the plan %g for %.0f",
+				o.Name, o.Durability.Nines, o.Cluster.MonthlyPrice, planned.Durability.Nines,
+				planned.Cluster.MonthlyPrice)
 		}
 	}
 	// A year has 50 × 31.5 million records; 1 % allows for its exact length and for failed sends.
@@ -213,7 +243,8 @@ func TestYearOfLargePlanWithAcksOneFinishes(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestSafetyOptionsAreSimulatedAsPriced")
 	path := filepath.Join(t.TempDir(), "planned.yaml")
 	mustPlan(t, nil, "--in 200MB/s --groups 2 --retention 1d --machines m7g.4xlarge --no-proof", "--write", path)
-	spec, problems := parse.Scenario(path, []byte(strings.Replace(mustReadFile(t, path), "acks: all", "acks: 1", 1)), parse.Options{})
+	spec, problems := parse.Scenario(path, []byte(strings.Replace(mustReadFile(t, path), "acks: all", "acks: 1", 1)),
+		parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -29,7 +29,8 @@ objectives: [max(lag.time) < 5 min]
 func TestPlanFailsIfAHotPartitionCannotBeConsumed(t *testing.T) {
 	t.Parallel()
 	out := t.TempDir()
-	got := executeCommand(nil, "plan", writeKeyedWorkload(t, 1.2), "--no-proof", "--provider", "msk", "--emit", "terraform", "--out", out)
+	got := executeCommand(nil, "plan", writeKeyedWorkload(t, 1.2), "--no-proof", "--provider", "msk", "--emit",
+		"terraform", "--out", out)
 	files, _ := os.ReadDir(out)
 	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "can carry only") || len(files) > 0 {
 		t.Errorf("wrote %d files: %+v", len(files), got)
@@ -43,7 +44,8 @@ func TestWrittenPlanHoldsAsAnExistingCluster(t *testing.T) {
 	if len(plan.InputWarnings) > 0 {
 		t.Errorf("the plan warns about the cluster that it replaces: %q", plan.InputWarnings)
 	}
-	if answer, code := planPeak(t, written, "--traffic", "1x", "--no-proof"); code != exitOK { // An unknown disk size is inconclusive.
+	// An unknown disk size is inconclusive.
+	if answer, code := planPeak(t, written, "--traffic", "1x", "--no-proof"); code != exitOK {
 		t.Errorf("exit code %d: %+v", code, answer)
 	}
 }

@@ -63,7 +63,10 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	dir := t.TempDir()
 	written := filepath.Join(dir, "cluster.yaml")
 	page := filepath.Join(dir, "plan.html")
-	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--report", page}
+	args := []string{
+		"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written,
+		"--report", page,
+	}
 	got, decoded := executePlan(t, simulatorOverloadedBelow(12), args...)
 	if got.exitCode != exitOK {
 		t.Errorf("%+v", got)
@@ -134,15 +137,16 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 	dir := t.TempDir()
 	simulations := 0
 	cluster := filepath.Join(dir, "cluster.yaml")
-	got, decoded := executePlan(t, func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		simulations++
-		if simulations == 1 {
-			return emptyPartialResult(spec, 1), nil
-		}
-		sendInterrupt(t)
-		<-ctx.Done()
-		return nil, ctx.Err()
-	}, "plan", "--in", "20MB/s", "--quiet", "--write", cluster)
+	got, decoded := executePlan(t,
+		func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+			simulations++
+			if simulations == 1 {
+				return emptyPartialResult(spec, 1), nil
+			}
+			sendInterrupt(t)
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}, "plan", "--in", "20MB/s", "--quiet", "--write", cluster)
 	if got.exitCode != exitInterrupted {
 		t.Errorf("%+v", got)
 	}
@@ -161,15 +165,16 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 	messages := golden.NewMessages(t)
 	simulations := 0
-	got, decoded := executePlan(t, func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-		simulations++
-		if simulations <= 1+capacity.MaxClusterEnlargements {
-			return simulatorOverloadedBelow(1000)(ctx, spec, o)
-		}
-		sendInterrupt(t)
-		<-ctx.Done()
-		return nil, ctx.Err()
-	}, "plan", "--in", "20MB/s", "--quiet")
+	got, decoded := executePlan(t,
+		func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+			simulations++
+			if simulations <= 1+capacity.MaxClusterEnlargements {
+				return simulatorOverloadedBelow(1000)(ctx, spec, o)
+			}
+			sendInterrupt(t)
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}, "plan", "--in", "20MB/s", "--quiet")
 	if got.exitCode != exitInterrupted || !shows(got.stdout, result.OverloadWarning(3, "disk", "").Text) {
 		t.Errorf("%+v", got)
 	}
@@ -185,7 +190,14 @@ func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
 		simulations++
 		set := emptyPartialResult(spec, 30)
 		set.Partial = false
-		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
+		set.Metrics = []result.Metric{
+			{
+				Name:    "lag.drain",
+				Unit:    "s",
+				Kind:    result.Gauge,
+				Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}},
+			},
+		}
 		return set, nil
 	}, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet")
 	reason := decoded.Plans[0].Simulation.FailureReason
@@ -201,7 +213,8 @@ func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 	effort.SkipIfShort(t)
 	cluster := filepath.Join(t.TempDir(), "cluster.yaml")
 	// Use large records, because fewer records at the same byte rate are faster to simulate.
-	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.exitCode != exitOK {
+	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large",
+		"--quiet", "--write", cluster); got.exitCode != exitOK {
 		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	if got := executeWithoutSearch(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.exitCode != exitOK {
@@ -287,7 +300,9 @@ consumers:
 // keeps the one-day results and shows the command that verifies the durability objective.
 func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 	messages := golden.NewMessages(t)
-	args := []string{"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5"}
+	args := []string{
+		"plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet", "--objective", "durability.acked.nines >= 5",
+	}
 	years := 0
 	simulate := func(nines float64) models.Simulator {
 		return func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
@@ -303,8 +318,13 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 				return nil, ctx.Err()
 			}
 			set.Metrics = []result.Metric{{
-				Name: "durability.acked.nines", Kind: result.Ratio, Mean: nines, CI95: result.Interval{Low: nines - 0.1, High: nines + 0.1},
-				Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)}},
+				Name: "durability.acked.nines",
+				Kind: result.Ratio,
+				Mean: nines,
+				CI95: result.Interval{Low: nines - 0.1, High: nines + 0.1},
+				Samples: []result.PerRunValues{
+					{Name: "value", Values: slices.Repeat([]float64{nines - 1, nines + 1}, 15)},
+				},
 			}}
 			return set, nil
 		}

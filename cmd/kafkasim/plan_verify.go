@@ -32,12 +32,15 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 	if p.NotSimulatedReason != "" {
 		return silentExitError(exitInconclusive), nil
 	}
-	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePlan(ctx, spec, o.quiet) })
+	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) {
+		return s.simulatePlan(ctx, spec, o.quiet)
+	})
 	if err != nil && ctx.Err() == nil {
 		return nil, err
 	}
 	if err != nil {
-		exitErr = earlyStopError(ctx, fmt.Sprintf("%d of %d plans were simulated", len(verifications), len(p.Recommendation.Plans)))
+		exitErr = earlyStopError(ctx,
+			fmt.Sprintf("%d of %d plans were simulated", len(verifications), len(p.Recommendation.Plans)))
 	}
 	p.noteUnverifiedPlans(ctx, p.Recommendation.Plans[len(verifications):], o)
 	if len(verifications) > 0 {
@@ -58,7 +61,12 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 
 // rankVerifiedPlans moves the first passing plan to the front. If the best plan failed for a reason
 // other than overload, it searches for a fix.
-func (s *session) rankVerifiedPlans(ctx context.Context, p *capacityPlanningState, verifications []proof.PlanVerification, quiet bool) error {
+func (s *session) rankVerifiedPlans(
+	ctx context.Context,
+	p *capacityPlanningState,
+	verifications []proof.PlanVerification,
+	quiet bool,
+) error {
 	p.ApplySimulationOutcomes(verifications)
 	if x := &p.SimulationOutcomes[0]; x.FailureReason != "" && !x.Results.HasOverloadedBrokers() {
 		return s.findFixForFailedPlan(ctx, p, x, quiet)
@@ -68,12 +76,23 @@ func (s *session) rankVerifiedPlans(ctx context.Context, p *capacityPlanningStat
 
 // findFixForFailedPlan replays the worst run of a failed plan to find the root cause and a fix, as `kafkasim
 // run` does.
-func (s *session) findFixForFailedPlan(ctx context.Context, p *capacityPlanningState, x *proof.PlanVerification, quiet bool) error {
+func (s *session) findFixForFailedPlan(
+	ctx context.Context,
+	p *capacityPlanningState,
+	x *proof.PlanVerification,
+	quiet bool,
+) error {
 	spec, err := p.SpecForPlan(&x.Plan)
 	if err != nil || x.Results.Plane == modelname.Yearly {
 		return err
 	}
-	replayer := replay.Replayer{Spec: spec, Results: x.Results, ModelName: x.Results.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
+	replayer := replay.Replayer{
+		Spec:          spec,
+		Results:       x.Results,
+		ModelName:     x.Results.Plane,
+		IncidentCache: &s.incidentCache,
+		SkipSearch:    s.skipSearch,
+	}
 	if err := s.showLaterPhases(ctx, spec, quiet, replayer.FindRootCause); err != nil && ctx.Err() == nil {
 		return err
 	}
@@ -110,8 +129,10 @@ func (p *capacityPlanningState) noteUnverifiedPlans(ctx context.Context, plans [
 // simulatePlan simulates a planned scenario. If --max-time expires first, the verdicts are based on
 // the finished runs.
 func (s *session) simulatePlan(ctx context.Context, spec *scenario.Spec, quiet bool) (*result.Set, error) {
-	set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{}, s.newProgressDisplay(spec, quiet), func(o *models.Options) { o.SamplesPerIncident = simulatedIncidentsPerPlan })
-	if timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0; err != nil && !timedOut {
+	set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{}, s.newProgressDisplay(spec, quiet),
+		func(o *models.Options) { o.SamplesPerIncident = simulatedIncidentsPerPlan })
+	if timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) && set != nil && set.Replications > 0; err != nil &&
+		!timedOut {
 		return nil, err
 	}
 	return set, nil
@@ -119,7 +140,10 @@ func (s *session) simulatePlan(ctx context.Context, spec *scenario.Spec, quiet b
 
 // parsePlannedScenario parses the scenario generated for a capacity plan. If the workload came from
 // a scenario file, referenced files are resolved relative to that file.
-func (p *capacityPlanningState) parsePlannedScenario(source []byte, overrides ...scenario.Override) (*scenario.Spec, error) {
+func (p *capacityPlanningState) parsePlannedScenario(
+	source []byte,
+	overrides ...scenario.Override,
+) (*scenario.Spec, error) {
 	planned := scenarioText{name: "the planned scenario", source: source}
 	if p.workloadScenario != nil {
 		planned.name = p.workloadScenario.name

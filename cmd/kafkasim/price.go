@@ -37,7 +37,8 @@ func addAuditCost(r *audit.Report, in *auditInput) {
 	spec := in.setup.Spec
 	c := &spec.Clusters[0]
 	if in.setup.IsTrafficAssumed && plan.ProviderOf(c.Brokers[0].Hardware) == "" {
-		r.Assumptions = append(r.Assumptions, "The cost is not shown, because the instance type and the traffic are unknown. Add --rate for an estimate.")
+		r.Assumptions = append(r.Assumptions,
+			"The cost is not shown, because the instance type and the traffic are unknown. Add --rate for an estimate.")
 		return
 	}
 	q, err := o.planRequestFromSpec(spec)
@@ -52,7 +53,8 @@ func addAuditCost(r *audit.Report, in *auditInput) {
 	}
 	bill := capacity.NewBill(plan.ProviderCatalogue(provider), spec, q, c.Brokers[0].Hardware.Disk)
 	if bill == nil {
-		r.Notes = append(r.Notes, "The cost is not shown, because no known instance type can carry the load on this number of brokers.")
+		r.Notes = append(r.Notes,
+			"The cost is not shown, because no known instance type can carry the load on this number of brokers.")
 		return
 	}
 	if in.setup.IsTrafficAssumed {

@@ -59,7 +59,8 @@ func BenchmarkReferenceDay(b *testing.B) {
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			timeRuns := func(runs int) time.Duration {
-				return timeRunCommand(b, large.NetflixDayScenario(1, 1000, 0), "--runs", strconv.Itoa(runs), "--set", "consumers.readers.autoscaler="+c.autoscaler)
+				return timeRunCommand(b, large.NetflixDayScenario(1, 1000, 0), "--runs", strconv.Itoa(runs), "--set",
+					"consumers.readers.autoscaler="+c.autoscaler)
 			}
 			var extra time.Duration
 			for b.Loop() {

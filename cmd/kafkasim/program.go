@@ -63,8 +63,12 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 	signal.Ignore(syscall.SIGPIPE)
 	status := &statusLine{terminal: stderr}
 	s := &session{
-		program: p, startedAt: time.Now(), stdin: stdin, files: &fileManager{appendOnlyPath: p.getenv("GITHUB_STEP_SUMMARY")},
-		stdout: &stickyErrorWriter{dest: stdout, status: status}, stderr: &stickyErrorWriter{dest: stderr, status: status},
+		program:   p,
+		startedAt: time.Now(),
+		stdin:     stdin,
+		files:     &fileManager{appendOnlyPath: p.getenv("GITHUB_STEP_SUMMARY")},
+		stdout:    &stickyErrorWriter{dest: stdout, status: status},
+		stderr:    &stickyErrorWriter{dest: stderr, status: status},
 	}
 	s.files.logf = s.logf
 	s.files.protectStdStreams(stdin, stdout, stderr)
@@ -128,11 +132,12 @@ func (s *session) rootCommand() *cobra.Command {
 			"lag.",
 		Example: "  kafkasim run frozen-leader                          # run a built-in scenario\n" +
 			"  kafkasim init mine.yaml && kafkasim run mine.yaml   # start your own",
-		SilenceErrors:              true,
-		SilenceUsage:               true,
-		DisableFlagsInUseLine:      true,
-		CompletionOptions:          cobra.CompletionOptions{HiddenDefaultCmd: true},
-		SuggestionsMinimumDistance: 2, // Suggest commands that are at most two character edits away from a mistyped one.
+		SilenceErrors:         true,
+		SilenceUsage:          true,
+		DisableFlagsInUseLine: true,
+		CompletionOptions:     cobra.CompletionOptions{HiddenDefaultCmd: true},
+		// Suggest commands that are at most two character edits away from a mistyped one.
+		SuggestionsMinimumDistance: 2,
 		Args:                       rejectUnknownSubcommand,
 		Version:                    kafkasim.Version,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -145,8 +150,10 @@ func (s *session) rootCommand() *cobra.Command {
 	root.SetErr(s.stderr)
 	root.SetFlagErrorFunc(rewriteFlagError)
 	root.AddCommand(
-		s.runCommand(), s.auditCommand(), s.serveCommand(), s.mergeCommand(), s.checkCommand(), s.alertsCommand(), s.boundsCommand(), s.compareCommand(), s.reportCommand(), s.measureCommand(), s.verifyCommand(),
-		s.calibrateCommand(), s.validateCommand(), s.settingsCommand(), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
+		s.runCommand(), s.auditCommand(), s.serveCommand(), s.mergeCommand(), s.checkCommand(), s.alertsCommand(),
+		s.boundsCommand(), s.compareCommand(), s.reportCommand(), s.measureCommand(), s.verifyCommand(),
+		s.calibrateCommand(), s.validateCommand(), s.settingsCommand(), s.listCommand(), s.showCommand(),
+		s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
 		s.mcpCommand(), s.mcpCallCommand(), s.clientProcessCommand(),
 	)
 	root.SetGlobalNormalizationFunc(normalizeFlagName)
@@ -164,7 +171,8 @@ func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 	}
 	suggestions := root.SuggestionsFor(args[0])
 	if len(suggestions) > 0 {
-		return usageError(fmt.Errorf("unknown command %q; did you mean %s?", args[0], strings.Join(suggestions, " or ")))
+		return usageError(fmt.Errorf("unknown command %q; did you mean %s?",
+			args[0], strings.Join(suggestions, " or ")))
 	}
 	var all []string
 	for _, c := range root.Commands() {
@@ -181,7 +189,8 @@ func argCountBetween(minArgs, maxArgs int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		switch {
 		case len(args) < minArgs && strings.Contains(cmd.Use, "FILE|NAME"):
-			return usageError(fmt.Errorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s", cmd.Name(), cmd.UseLine()))
+			return usageError(fmt.Errorf("%s needs a scenario: a file, or a name from `kafkasim list`; usage: %s",
+				cmd.Name(), cmd.UseLine()))
 		case len(args) < minArgs:
 			return usageError(fmt.Errorf("missing argument; usage: %s", cmd.UseLine()))
 		case len(args) > maxArgs:

@@ -60,7 +60,9 @@ func sendInterrupt(t *testing.T) {
 // partial.
 func emptyPartialResult(spec *scenario.Spec, n int) *result.Set {
 	return &result.Set{
-		Header:       result.Header{Version: kafkasim.Version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name},
+		Header: result.Header{
+			Version: kafkasim.Version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name,
+		},
 		Replications: n,
 		Partial:      true,
 	}
@@ -305,7 +307,8 @@ func TestHelpFitsANarrowTerminal(t *testing.T) {
 	names := []string{"kafkasim"}
 	for line := range strings.SplitSeq(executeCommand(nil, "help").stdout, "\n") {
 		words := strings.Fields(line)
-		if strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && unicode.IsLetter(rune(words[0][0])) {
+		if strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" &&
+			unicode.IsLetter(rune(words[0][0])) {
 			names = append(names, words[0])
 		}
 	}

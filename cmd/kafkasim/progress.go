@@ -131,7 +131,8 @@ func (p *progressDisplay) setRunProgress(done, total int) {
 	p.state.sample = ""
 }
 
-// setIncidentProgress notes what the batch model is simulating for the flow or yearly model. total is 0 if it is unknown.
+// setIncidentProgress notes what the batch model is simulating for the flow or yearly model. total
+// is 0 if it is unknown.
 func (p *progressDisplay) setIncidentProgress(description string, done, total int) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -150,12 +151,18 @@ func (p *progressDisplay) endRuns() {
 	p.state.runs = 0
 	p.mutex.Unlock()
 	if p.style == plainProgress && state.runsDone > 0 {
-		p.session.logf("%s: %s in %.1f s", state.name, formatRunCount(state.runsDone, state.runs), time.Since(p.startedAt).Seconds())
+		p.session.logf("%s: %s in %.1f s",
+			state.name, formatRunCount(state.runsDone, state.runs), time.Since(p.startedAt).Seconds())
 	}
 }
 
 // showLaterPhases calls work, and shows the progress of its phases, such as the search for a fix.
-func (s *session) showLaterPhases(ctx context.Context, spec *scenario.Spec, quiet bool, work func(context.Context) error) error {
+func (s *session) showLaterPhases(
+	ctx context.Context,
+	spec *scenario.Spec,
+	quiet bool,
+	work func(context.Context) error,
+) error {
 	p := s.newProgressDisplay(spec, quiet)
 	p.endRuns()
 	ctx, stop := p.start(ctx)
@@ -165,7 +172,11 @@ func (s *session) showLaterPhases(ctx context.Context, spec *scenario.Spec, quie
 
 // showSteps shows on a terminal the current step of a command whose amount of work is unknown, until stop is called.
 // The display is silent elsewhere.
-func (s *session) showSteps(ctx context.Context, command, firstStep string, quiet bool) (p *progressDisplay, stop func()) {
+func (s *session) showSteps(
+	ctx context.Context,
+	command, firstStep string,
+	quiet bool,
+) (p *progressDisplay, stop func()) {
 	p = s.newProgressDisplay(&scenario.Spec{Name: command}, quiet)
 	if p.style == plainProgress {
 		p = silentProgress()

@@ -35,7 +35,8 @@ type scenarioText struct {
 // scenarios.
 func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" && s.toolScenario != nil {
-		return scenarioText{name: "scenario", source: s.toolScenario, readFile: s.relativeFileReader(name)}, s.checkToolScenario()
+		return scenarioText{name: "scenario", source: s.toolScenario, readFile: s.relativeFileReader(name)},
+			s.checkToolScenario()
 	}
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
@@ -47,10 +48,15 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 	source, err := s.files.read(name, maxInputBytes)
 	if err == nil {
 		if isResultJSON(source) {
-			return scenarioText{}, usageError(fmt.Errorf("%s is a result, not a scenario; view it with `kafkasim report %s`", name, result.ShellQuote(name)))
+			return scenarioText{},
+				usageError(fmt.Errorf("%s is a result, not a scenario; view it with `kafkasim report %s`",
+					name, result.ShellQuote(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return scenarioText{}, usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; %screate a scenario from it with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(), result.ShellQuote(name)))
+			return scenarioText{},
+				usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; "+
+					"%screate a scenario from it with `kafkasim init --from %s mine.yaml`", name,
+					s.toolAlternativeToInit(), result.ShellQuote(name)))
 		}
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
@@ -63,7 +69,10 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; pass a scenario file in it, or %screate one with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(), result.ShellQuote(name)))
+		return scenarioText{},
+			usageError(fmt.Errorf("%s is a directory; pass a scenario file in it, "+
+				"or %screate one with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(),
+				result.ShellQuote(name)))
 	}
 	return scenarioText{}, unknownScenarioError("no file or built-in scenario is named", name)
 }
@@ -194,7 +203,8 @@ func (s *session) readScenariosForRealKafka(names, setFlagValues []string) ([]*s
 			return spec, problems
 		}
 		path := spec.Clusters[0].OverridePath() + ".logs"
-		s.logf("%s: using %s=empty instead of full, because brokers in new containers have no data. Full logs take longer to recover and copy.", spec.Name, path)
+		s.logf("%s: using %s=empty instead of full, because brokers in new containers have no data. "+
+			"Full logs take longer to recover and copy.", spec.Name, path)
 		t.overrides = append(slices.Clone(t.overrides), scenario.Override{Path: path, Value: "empty"})
 		return t.parse()
 	})
@@ -202,7 +212,10 @@ func (s *session) readScenariosForRealKafka(names, setFlagValues []string) ([]*s
 
 // parseScenarios parses every text with parseFunc. If any is invalid, it prints the problems of all of
 // them and returns an error with exitInvalidInput.
-func (s *session) parseScenarios(texts []scenarioText, parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {
+func (s *session) parseScenarios(
+	texts []scenarioText,
+	parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem),
+) ([]*scenario.Spec, error) {
 	var specs []*scenario.Spec
 	var messages strings.Builder
 	for _, t := range texts {

@@ -28,7 +28,12 @@ func TestFileTypeIsDetectedFromTopLevelKeys(t *testing.T) {
 		{"YAML with a mark", "\ufeff" + yaml, true, false},
 		{"UTF-16", encodeUTF16(yaml), true, false},
 		{"indented YAML", "  cluster: {brokers: 3}\n  scenario: x\n", true, false},
-		{"JSON with sorted keys", `{"cluster": {"brokers": 3}, "scenario": "x", "topics": [{"name": "metrics"}]}`, true, false},
+		{
+			"JSON with sorted keys",
+			`{"cluster": {"brokers": 3}, "scenario": "x", "topics": [{"name": "metrics"}]}`,
+			true,
+			false,
+		},
 		{"JSON in lines", "{\n  \"cluster\": {\"brokers\": 3},\n  \"scenario\": \"x\"\n}", true, false},
 		{"YAML in brackets", "{cluster: {brokers: 3}, scenario: x}", true, false},
 		{"broken YAML", "cluster: {brokers: 3\nscenario: x\n", true, false},

@@ -48,8 +48,18 @@ func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions
 	}
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
 	set, readings, err := measure.RunHealthyCluster(ctx, spec, options)
-	direct := calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: readings.BrokerStartTimes, ClientCPUPerRequest: readings.ClientCPUPerRequest, JavaClientCPUPerRequest: readings.JavaClientCPUPerRequest, IdleBrokerCoresUsed: readings.IdleBrokerCoresUsed, BackgroundCoresUsed: readings.OverheadCoresUsed, GCIntervals: readings.GCIntervals, GCPauses: readings.GCPauses}
-	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: direct, BackgroundCPUUtilization: busy}, err
+	direct := calibrate.HardwareReadings{
+		BrokerStartToFirstFetchTimes: readings.BrokerStartTimes,
+		ClientCPUPerRequest:          readings.ClientCPUPerRequest,
+		JavaClientCPUPerRequest:      readings.JavaClientCPUPerRequest,
+		IdleBrokerCoresUsed:          readings.IdleBrokerCoresUsed,
+		BackgroundCoresUsed:          readings.OverheadCoresUsed,
+		GCIntervals:                  readings.GCIntervals,
+		GCPauses:                     readings.GCPauses,
+	}
+	return calibrate.Measurement{
+		Spec: spec, Results: set, HardwareReadings: direct, BackgroundCPUUtilization: busy,
+	}, err
 }
 
 // harnessOptions connects to the container engine, resolves the Kafka image and returns the options
@@ -79,9 +89,19 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 		return measure.Options{}, fmt.Errorf("cannot locate the kafkasim executable to start client processes: %w", err)
 	}
 	return measure.Options{
-		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: kafkasim.Version,
-		ClientCommand: []string{self, clientSubcommand}, RawDataDir: o.artifactDir, Grid: grid, Log: o.progressLog,
-		FirstRepetition: o.firstRepetition, OnRepetition: o.onRepetition, OnDisturbance: o.onDisturbance,
+		Engine:          e,
+		Image:           kafkaImage,
+		Repetitions:     o.repetitions,
+		MaxRetries:      o.maxRetries,
+		Seed:            o.seed,
+		Version:         kafkasim.Version,
+		ClientCommand:   []string{self, clientSubcommand},
+		RawDataDir:      o.artifactDir,
+		Grid:            grid,
+		Log:             o.progressLog,
+		FirstRepetition: o.firstRepetition,
+		OnRepetition:    o.onRepetition,
+		OnDisturbance:   o.onDisturbance,
 	}, nil
 }
 

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // reportOptions holds the flags of `kafkasim report`.
@@ -76,7 +76,8 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 	r, err := s.parseSavedReport(text)
 	switch {
 	case err != nil && isScenario(text):
-		return fmt.Errorf("%s is a scenario, not a result; run it with `kafkasim run %s`", name, result.ShellQuote(name))
+		return fmt.Errorf("%s is a scenario, not a result; run it with `kafkasim run %s`",
+			name, result.ShellQuote(name))
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -181,7 +182,9 @@ func verificationRenderers(v *verify.Verification) *reportRenderers {
 		writeTerminal: func(w io.Writer, o render.TerminalOptions) error { return render.WriteVerification(w, v, o) },
 	}
 	for i := range v.Scenarios {
-		r.figureFolders = append(r.figureFolders, figureFolder{v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i])})
+		r.figureFolders = append(r.figureFolders, figureFolder{
+			v.Scenarios[i].Name, plot.VerificationFigures(&v.Scenarios[i]),
+		})
 	}
 	return r
 }

@@ -38,7 +38,8 @@ func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 			if c.isLongTest {
 				effort.SkipUnlessLong(t, "the other scenarios")
 			}
-			out := executeWithoutSearch(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml", "--plane", c.model, "--runs", "1", "--quiet", "--explain")
+			out := executeWithoutSearch(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml",
+				"--plane", c.model, "--runs", "1", "--quiet", "--explain")
 			why := whyLine.FindStringSubmatch(out.stdout)
 			causes := rootCause.FindAllStringSubmatch(out.stdout, -1)
 			if out.exitCode != 0 || why == nil || len(causes) < c.causes {

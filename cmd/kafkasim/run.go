@@ -79,18 +79,22 @@ func (s *session) runCommand() *cobra.Command {
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
-	flags.IntVar(&o.runCount, "replications", 0, "simulate `N` runs, each with different random numbers (default: the scenario's runs)")
+	flags.IntVar(&o.runCount, "replications", 0,
+		"simulate `N` runs, each with different random numbers (default: the scenario's runs)")
 	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	o.runRange.addFlags(cmd)
 	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
+		"simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	o.replayFlags.addFlags(cmd)
-	flags.BoolVar(&o.isExact, "exact", false, "in a long scenario, also simulate every request in the minutes around each scheduled fault, "+
-		"and compare the figures; may take minutes")
-	flags.BoolVar(&o.addsNines, "nines", false, "also simulate a year, as --years 1 does, and add its durability to the result")
+	flags.BoolVar(&o.isExact, "exact", false,
+		"in a long scenario, also simulate every request in the minutes around each scheduled fault, "+
+			"and compare the figures; may take minutes")
+	flags.BoolVar(&o.addsNines, "nines", false,
+		"also simulate a year, as --years 1 does, and add its durability to the result")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -143,7 +147,8 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	}
 	for _, spec := range specs {
 		if n := o.replayFlags.runNumber; n > spec.Replications {
-			return usageError(fmt.Errorf("--run %d is out of range; the last run of %s is %d", n, spec.Name, spec.Replications))
+			return usageError(fmt.Errorf("--run %d is out of range; the last run of %s is %d",
+				n, spec.Name, spec.Replications))
 		}
 	}
 	out, err := s.createRunOutputs(&o)
@@ -161,7 +166,8 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 		if err != nil {
 			return err
 		}
-		code = max(code, scenarioCode) // Keep the worst exit code; the codes increase from success to inconclusive to failed.
+		// Keep the worst exit code; the codes increase from success to inconclusive to failed.
+		code = max(code, scenarioCode)
 	}
 	return silentExitError(code)
 }
@@ -200,7 +206,9 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		collectGarbageEagerly()
 	}
 	var replayer replay.Replayer
-	options := kafkasim.Options{Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay()}
+	options := kafkasim.Options{
+		Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay(),
+	}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if runError != nil && !interrupted {
@@ -229,7 +237,12 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 }
 
 // addRequestedResults runs the further simulations of --exact and --nines.
-func (s *session) addRequestedResults(ctx context.Context, spec *scenario.Spec, set *result.Set, o *runOptions) (err error) {
+func (s *session) addRequestedResults(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	o *runOptions,
+) (err error) {
 	if o.isExact {
 		err = s.addExactWindows(ctx, spec, set, o)
 	}
@@ -244,7 +257,14 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 }
 
 func (s *session) modelOptions(o *runOptions, p *progressDisplay) models.Options {
-	return models.Options{Plane: o.modelName, Workers: o.parallelism, Version: kafkasim.Version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
+	return models.Options{
+		Plane:            o.modelName,
+		Workers:          o.parallelism,
+		Version:          kafkasim.Version,
+		Progress:         p.setRunProgress,
+		SamplingProgress: p.setIncidentProgress,
+		Cache:            &s.incidentCache,
+	}
 }
 
 // writeRunOutputs writes a result in every requested format.
@@ -253,13 +273,15 @@ func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs
 	if !set.Partial {
 		defer s.useInterruptPolicy(awaitOutput)()
 	}
-	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
+	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set),
+		o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 
 // renderResult writes the result to w as text for the terminal.
 func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	uneventful := set.Plane == modelname.Flow && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
+	// Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
+	uneventful := set.Plane == modelname.Flow && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil
 	if set.Origin == result.Simulated && !uneventful {
 		options.Footer += " For a timeline, use kafkasim run --explain."
 	}
@@ -287,7 +309,15 @@ func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile
 // interruptedAfterRuns returns the error for an interrupt after the given number of runs.
 func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
 	if finished == spec.Replications {
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after the simulation had finished; the figures are complete, but the cause and fixes may be missing", spec.Name)}
+		return &exitError{
+			exitInterrupted,
+			fmt.Errorf("%s: interrupted after the simulation had finished; the figures are complete, "+
+				"but the cause and fixes may be missing", spec.Name),
+		}
 	}
-	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %s; the result covers only the finished runs", spec.Name, formatRunCount(finished, spec.Replications))}
+	return &exitError{
+		exitInterrupted,
+		fmt.Errorf("%s: interrupted after %s; the result covers only the finished runs",
+			spec.Name, formatRunCount(finished, spec.Replications)),
+	}
 }

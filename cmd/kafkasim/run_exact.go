@@ -15,10 +15,12 @@ import (
 func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set *result.Set, o *runOptions) error {
 	switch set.Plane {
 	case modelname.Batch:
-		s.logf("%s: --exact adds nothing, because the batch model has simulated every request of this scenario", spec.Name)
+		s.logf("%s: --exact adds nothing, because the batch model has simulated every request of this scenario",
+			spec.Name)
 		return nil
 	case modelname.Yearly:
-		s.logf("%s: --exact does not apply to the yearly model; schedule the fault in a scenario of a day instead", spec.Name)
+		s.logf("%s: --exact does not apply to the yearly model; schedule the fault in a scenario of a day instead",
+			spec.Name)
 		return nil
 	}
 	collectGarbageEagerly()
@@ -30,7 +32,10 @@ func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set 
 	stop()
 	p.endRuns()
 	if err != nil && ctx.Err() != nil {
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted during --exact; the rest of the result is complete", spec.Name)}
+		return &exitError{
+			exitInterrupted,
+			fmt.Errorf("%s: interrupted during --exact; the rest of the result is complete", spec.Name),
+		}
 	}
 	return err
 }

@@ -16,8 +16,9 @@ import (
 type metricsFlag struct {
 	path          string
 	startTimeText string
-	startTime     time.Time   // the wall-clock time of simulated time 0
-	file          *outputFile // OpenMetrics output file, created before the simulation starts; nil if --metrics is not set
+	startTime     time.Time // the wall-clock time of simulated time 0
+	// OpenMetrics output file, created before the simulation starts; nil if --metrics is not set
+	file *outputFile
 }
 
 // defaultMetricsStartTime is the default wall-clock time of simulated time 0. It is a fixed date that is easy
@@ -26,8 +27,11 @@ const defaultMetricsStartTime = "2026-01-01T00:00:00Z"
 
 func (m *metricsFlag) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&m.path, "metrics", "", "write the time series and final counters to `FILE` in OpenMetrics format, for \"promtool tsdb create-blocks-from openmetrics\"")
-	flags.StringVar(&m.startTimeText, "metrics-epoch", defaultMetricsStartTime, "start `TIME` of the run in the --metrics file, in RFC 3339 format")
+	flags.StringVar(&m.path, "metrics",
+		"", "write the time series and final counters to `FILE` in OpenMetrics format, "+
+			"for \"promtool tsdb create-blocks-from openmetrics\"")
+	flags.StringVar(&m.startTimeText, "metrics-epoch", defaultMetricsStartTime,
+		"start `TIME` of the run in the --metrics file, in RFC 3339 format")
 }
 
 // validate checks --metrics and parses --metrics-epoch.
@@ -42,7 +46,8 @@ func (m *metricsFlag) validate(scenarioCount int) (err error) {
 	}
 	m.startTime, err = time.Parse(time.RFC3339, m.startTimeText)
 	if err != nil || m.startTime.Unix() < 0 || m.startTime.Year() > maxMetricsStartYear {
-		return usageError(fmt.Errorf("--metrics-epoch %s is not valid; use a time from 1970 to %d, such as %s", m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
+		return usageError(fmt.Errorf("--metrics-epoch %s is not valid; use a time from 1970 to %d, such as %s",
+			m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
 	}
 	return nil
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// specForNines returns the scenario that --nines simulates. The objectives and alert rules apply only to the main result.
+// specForNines returns the scenario that --nines simulates. The objectives and alert rules apply
+// only to the main result.
 func specForNines(spec *scenario.Spec) *scenario.Spec {
 	yearly := spec.ExtendedToYears(1)
 	yearly.Objectives = nil
@@ -38,7 +39,8 @@ func (s *session) addNines(ctx context.Context, spec *scenario.Spec, set *result
 		return nil
 	}
 	if set.HardwareGuess != nil { // A year of overload takes minutes to simulate, and describes no real cluster.
-		s.logf("%s: --nines adds nothing, because the default hardware is the bottleneck; name your hardware first", spec.Name)
+		s.logf("%s: --nines adds nothing, because the default hardware is the bottleneck; name your hardware first",
+			spec.Name)
 		return nil
 	}
 	yearly := specForNines(spec)
@@ -50,7 +52,10 @@ func (s *session) addNines(ctx context.Context, spec *scenario.Spec, set *result
 	case err == nil:
 		set.Yearly = yearlySet
 	case ctx.Err() != nil:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted during --nines; the rest of the result is complete", spec.Name)}
+		return &exitError{
+			exitInterrupted,
+			fmt.Errorf("%s: interrupted during --nines; the rest of the result is complete", spec.Name),
+		}
 	}
 	return err
 }

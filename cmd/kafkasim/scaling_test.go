@@ -29,7 +29,8 @@ func runWithAllOutputs(tb testing.TB, text string) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		tb.Fatal(err)
 	}
-	got := executeCommand(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report", filepath.Join(dir, "r.html"))
+	got := executeCommand(models.Simulate, "run", path, "--quiet", "--json", filepath.Join(dir, "r.json"), "--report",
+		filepath.Join(dir, "r.html"))
 	if got.exitCode != exitOK {
 		tb.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
@@ -98,7 +99,8 @@ func BenchmarkRunLarge(b *testing.B) {
 func BenchmarkAuditLargeRepository(b *testing.B) {
 	b.Chdir(b.TempDir())
 	for name, text := range large.Repository(1, 50_000) {
-		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte(text), 0o644)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755),
+			os.WriteFile(name, []byte(text), 0o644)); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -39,7 +39,8 @@ func TestServeGivesTheSameBytesAsRun(t *testing.T) {
 		return string(body)
 	}
 	request, _ := json.Marshal(map[string]string{"text": mustReadFile(t, path)})
-	_, id, _ := strings.Cut(read(http.Post(root+token+"/run", "application/json", bytes.NewReader(request))), `{"result":{"id":"`)
+	_, id, _ := strings.Cut(read(http.Post(root+token+"/run", "application/json", bytes.NewReader(request))),
+		`{"result":{"id":"`)
 	id, _, _ = strings.Cut(id, `"`)
 
 	out := filepath.Join(t.TempDir(), "result.")

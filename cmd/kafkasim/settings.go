@@ -40,7 +40,8 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 		return err
 	}
 	specs, err := s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
-		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile}) // Only parse the scenario, because listing its settings does not require that a model can run it.
+		// Only parse the scenario, because listing its settings does not require that a model can run it.
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile})
 	})
 	if err != nil {
 		return err
@@ -48,7 +49,9 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 	all := specs[0].EffectiveSettings()
 	for _, w := range filters {
 		if len(settings.Filter(all, []string{w})) == 0 {
-			return usageError(fmt.Errorf("no setting or path in %s matches %s; `kafkasim settings %s` lists all settings", name, w, name))
+			return usageError(fmt.Errorf(
+				"no setting or path in %s matches %s; `kafkasim settings %s` lists all settings", name, w, name,
+			))
 		}
 	}
 	if len(filters) > 0 {

@@ -12,7 +12,13 @@ import (
 // simulateWithProgress calls kafkasim.Run with the session's simulator, incident cache and alert
 // rules. It shows the progress display p during the simulation and the root cause search
 // that follows. If adjust is not nil, it may change the options that the simulator receives.
-func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
+func (s *session) simulateWithProgress(
+	ctx context.Context,
+	spec *scenario.Spec,
+	o kafkasim.Options,
+	p *progressDisplay,
+	adjust func(*models.Options),
+) (*result.Set, error) {
 	ctx, stop := p.start(ctx)
 	defer stop()
 	o.Progress = p.setRunProgress
@@ -33,7 +39,13 @@ func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec,
 // simulateForVerdicts is simulateWithProgress for commands that need only the verdicts and choose
 // the number of runs themselves. It ignores the scenario's precision setting and does not search
 // for the root cause.
-func (s *session) simulateForVerdicts(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
+func (s *session) simulateForVerdicts(
+	ctx context.Context,
+	spec *scenario.Spec,
+	o kafkasim.Options,
+	p *progressDisplay,
+	adjust func(*models.Options),
+) (*result.Set, error) {
 	fixed := *spec
 	fixed.Precision = nil
 	o.SkipCause = true

@@ -19,7 +19,13 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 		wantJSONKey string // key that must appear in the JSON result
 	}{
 		{"zero options", "orders.yaml", nil, kafkasim.Options{}, `"cures"`},
-		{"precision", "orders.yaml", []string{"replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}"}, kafkasim.Options{}, `"verdict"`},
+		{
+			"precision",
+			"orders.yaml",
+			[]string{"replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}"},
+			kafkasim.Options{},
+			`"verdict"`,
+		},
 		{"alerts", "alerts.yaml", nil, kafkasim.Options{Alerts: alerts.Load}, `"fired"`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -43,7 +49,8 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 			}
 			command := executeCommand(models.Simulate, args...)
 			if command.stdout != library.String() || !strings.Contains(command.stdout, c.wantJSONKey) {
-				t.Errorf("the results differ or lack %s\ncommand: %s%s\nlibrary: %s", c.wantJSONKey, command.stderr, command.stdout, &library)
+				t.Errorf("the results differ or lack %s\ncommand: %s%s\nlibrary: %s",
+					c.wantJSONKey, command.stderr, command.stdout, &library)
 			}
 		})
 	}

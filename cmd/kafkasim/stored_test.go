@@ -46,7 +46,8 @@ func TestStoredResultRoundTrips(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got := executeCommand(nil, "report", path); got.exitCode != exitOK || !strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
+	if got := executeCommand(nil, "report", path); got.exitCode != exitOK ||
+		!strings.Contains(got.stdout, "pass  max(produce.stall) < 20 s") {
 		t.Errorf("report: exit code %d\n%s%s", got.exitCode, got.stdout, got.stderr)
 	}
 	if got := executeCommand(nil, "compare", path, path); got.exitCode != exitOK {
@@ -105,7 +106,8 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 		if !isEmbedded { // A generated scenario is stored beside its measurement.
 			source = []byte(mustReadFile(t, filepath.Join(filepath.Dir(path), "scenario.yaml")))
 		}
-		if _, _, err := (&session{files: &fileManager{}}).readSavedMeasurement(strings.TrimSuffix(path, ".gz"), scenarioText{name: name, source: source}); err != nil {
+		if _, _, err := (&session{files: &fileManager{}}).readSavedMeasurement(strings.TrimSuffix(path, ".gz"),
+			scenarioText{name: name, source: source}); err != nil {
 			t.Error(err)
 		}
 	}
@@ -128,7 +130,8 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := spec.Topics[0].Config.MinInsyncReplicas; got != 2 || spec.Clusters[0].Version != scenario.V42 {
-		t.Errorf("min.insync.replicas is %d, and the version %v: they stand in server.properties and in --set", got, spec.Clusters[0].Version)
+		t.Errorf("min.insync.replicas is %d, and the version %v: they stand in server.properties and in --set",
+			got, spec.Clusters[0].Version)
 	}
 }
 
@@ -136,7 +139,8 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 // still yields the counts, distribution, time series and warnings that it was written with.
 func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 	got := executeCommand(nil, "merge", "testdata/part-1.json", "--json", "-")
-	if got.exitCode != exitInconclusive { // Expect an inconclusive verdict, because the file's two runs are too few to decide an objective.
+	// Expect an inconclusive verdict, because the file's two runs are too few to decide an objective.
+	if got.exitCode != exitInconclusive {
 		t.Fatalf("exit code %d\n%s", got.exitCode, got.stderr)
 	}
 	set, err := result.Read(strings.NewReader(got.stdout))
@@ -157,7 +161,8 @@ func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 	if len(set.About.Faults) == 0 || set.About.Faults[0].Kind == 0 || !strings.Contains(got.stdout, `"warning_kinds"`) {
 		t.Errorf("the faults %+v or the warnings have no kinds", set.About.Faults)
 	}
-	if len(set.Warnings) != 1 || len(set.Guarantees) == 0 || !slices.Equal(set.Fingerprints, []uint64{0x58ef3898051cad5d, 0x6461e6bb7c12dad4}) {
+	if len(set.Warnings) != 1 || len(set.Guarantees) == 0 ||
+		!slices.Equal(set.Fingerprints, []uint64{0x58ef3898051cad5d, 0x6461e6bb7c12dad4}) {
 		t.Errorf("warnings %q, %d guarantees, fingerprints %x", set.Warnings, len(set.Guarantees), set.Fingerprints)
 	}
 }
@@ -171,10 +176,14 @@ func TestStoredSeriesIsResumed(t *testing.T) {
 		t.Fatal(err)
 	}
 	kafka := &fakeSeriesKafka{before: func(string) error { return errors.New("nothing should be measured") }}
-	got := executeSeries(t.Context(), 9, kafka, "--seed", "1", "--count", "1", "--repetitions", "1", "--keep", dir, "--json", "-")
+	got := executeSeries(t.Context(), 9, kafka, "--seed", "1", "--count", "1", "--repetitions", "1", "--keep", dir,
+		"--json", "-")
 	series := parseVerification(t, got.stdout).Series
-	want := []verify.DiscardedRun{{Scenario: "generated-1-01", Repetition: 2, Kind: verify.RunInterrupted, Reason: "the series was stopped"}}
-	if len(kafka.attempts) > 0 || len(series.NotCompared) > 0 || series.Total.All.MeasuredValueCount == 0 || !slices.Equal(series.Discarded, want) {
+	want := []verify.DiscardedRun{
+		{Scenario: "generated-1-01", Repetition: 2, Kind: verify.RunInterrupted, Reason: "the series was stopped"},
+	}
+	if len(kafka.attempts) > 0 || len(series.NotCompared) > 0 || series.Total.All.MeasuredValueCount == 0 ||
+		!slices.Equal(series.Discarded, want) {
 		t.Errorf("measured %v, and scored %+v", kafka.attempts, series)
 	}
 }

@@ -79,7 +79,12 @@ func runWithCauses() result.Replication {
 		Path: wait.Path{
 			Users: []wait.User{{Resource: wait.BrokerDisk, Kind: wait.GroupTraffic, Share: 0.5, Count: 6}},
 			Faults: &wait.PathFaults{
-				Producer: link(1), Consumer: link(2), Forwarder: link(3), Replicas: link(4), CPUFactor: 2, DiskFactor: 3,
+				Producer:   link(1),
+				Consumer:   link(2),
+				Forwarder:  link(3),
+				Replicas:   link(4),
+				CPUFactor:  2,
+				DiskFactor: 3,
 			},
 		},
 		Load: &wait.Load{

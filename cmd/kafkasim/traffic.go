@@ -15,9 +15,11 @@ import (
 type trafficFlags struct{ factor, duration string }
 
 func (f *trafficFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.factor, "traffic", "", "multiply the rates of all producers and requests by `FACTOR`, such as 3x")
-	cmd.Flags().StringVar(&f.duration, "for", "", "with --traffic, change the rates only for the busiest `TIME`, such as 4d, "+
-		"starting from today's disk usage; extends a shorter run")
+	cmd.Flags().StringVar(&f.factor, "traffic", "",
+		"multiply the rates of all producers and requests by `FACTOR`, such as 3x")
+	cmd.Flags().StringVar(&f.duration, "for", "",
+		"with --traffic, change the rates only for the busiest `TIME`, such as 4d, "+
+			"starting from today's disk usage; extends a shorter run")
 }
 
 // parse returns the requested traffic, or nil without --traffic.
@@ -31,14 +33,16 @@ func (f *trafficFlags) parse() (*scenario.Traffic, error) {
 	var t scenario.Traffic
 	var err error
 	if t.Factor, err = quantity.ParseFactor(f.factor); err != nil {
-		return nil, usageError(fmt.Errorf("--traffic %s %w; use a factor from %vx to %vx, such as 3x", f.factor, err, quantity.MinFactor, quantity.MaxFactor))
+		return nil, usageError(fmt.Errorf("--traffic %s %w; use a factor from %vx to %vx, such as 3x",
+			f.factor, err, quantity.MinFactor, quantity.MaxFactor))
 	}
 	if f.duration != "" {
 		if t.For, err = quantity.ParseDuration(f.duration); err != nil {
 			return nil, usageError(fmt.Errorf("--for %w", err))
 		}
 		if t.For < time.Second {
-			return nil, usageError(fmt.Errorf("--for %s is too short; use at least 1s, such as 90min or 4d", f.duration))
+			return nil, usageError(fmt.Errorf("--for %s is too short; use at least 1s, such as 90min or 4d",
+				f.duration))
 		}
 	}
 	return &t, nil

@@ -69,8 +69,10 @@ func (s *session) validateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "validate FILE|NAME...",
 		Short: "Check scenario files for errors",
-		Long:  "Check scenarios without running them, and report every problem with its line number. The exit code is 104 if a scenario is invalid. Warnings about likely mistakes do not affect the exit code.",
-		Args:  argCountBetween(1, math.MaxInt),
+		Long: "Check scenarios without running them, and report every problem with its line number. " +
+			"The exit code is 104 if a scenario is invalid. Warnings about likely mistakes do not affect the " +
+			"exit code.",
+		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
 			return s.runValidate(args, overrides, asJSON)
 		},
@@ -103,7 +105,12 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 		if len(problems) == 0 {
 			problems = problemsPreventingRun(spec)
 		}
-		v := validationResult{File: name, Valid: len(problems) == 0, Problems: toJSONProblems(problems), Warnings: toJSONProblems(warnings)}
+		v := validationResult{
+			File:     name,
+			Valid:    len(problems) == 0,
+			Problems: toJSONProblems(problems),
+			Warnings: toJSONProblems(warnings),
+		}
 		all = append(all, v)
 		if !v.Valid {
 			code = exitInvalidInput
@@ -197,8 +204,11 @@ func formatTracePeaks(spec *scenario.Spec) string {
 	var lines strings.Builder
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Rate.Shape == scenario.TraceRate && len(p.Rate.Points) > 0 {
-			peak := slices.MaxFunc(p.Rate.Points, func(a, b scenario.RatePoint) int { return cmp.Compare(a.Rate, b.Rate) })
-			fmt.Fprintf(&lines, "  producer %s: its trace peaks at %s records/s\n", p.Name, format.Significant(float64(peak.Rate), 3))
+			peak := slices.MaxFunc(p.Rate.Points, func(a, b scenario.RatePoint) int {
+				return cmp.Compare(a.Rate, b.Rate)
+			})
+			fmt.Fprintf(&lines, "  producer %s: its trace peaks at %s records/s\n",
+				p.Name, format.Significant(float64(peak.Rate), 3))
 		}
 	}
 	return lines.String()
@@ -214,7 +224,8 @@ func formatPodCounts(spec *scenario.Spec) string {
 			if g.Autoscaler != nil {
 				minPods = g.Autoscaler.Min
 			}
-			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n", g.Name, g.Concurrency, scenario.FormatGroupSize(minPods, g.MaxPods(), g.Concurrency))
+			fmt.Fprintf(&lines, "  group %s: concurrency %d, %s\n",
+				g.Name, g.Concurrency, scenario.FormatGroupSize(minPods, g.MaxPods(), g.Concurrency))
 		}
 	}
 	return lines.String()

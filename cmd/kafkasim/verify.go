@@ -26,17 +26,19 @@ import (
 
 // verifyOptions holds the flags of `kafkasim verify`.
 type verifyOptions struct {
-	overrides               []string
-	suiteName               string // scenario suite to verify, from scenarios.Suites; "" to verify the scenarios in the arguments
-	seed                    uint64
-	seriesCount             int // number of scenarios in the generated suite
-	measuredRepetitions     int
-	maxRetries              int
-	simulatedRunCount       int
-	kafkaImage              string
-	hardwareProfile         string
-	savedMeasurementDir     string // directory of measurements saved by --keep; "" to measure on real Kafka
-	requiredCoveragePercent string // --pooled: percentage of measured values that must lie in their prediction intervals; "" if not set
+	overrides []string
+	// scenario suite to verify, from scenarios.Suites; "" to verify the scenarios in the arguments
+	suiteName           string
+	seed                uint64
+	seriesCount         int // number of scenarios in the generated suite
+	measuredRepetitions int
+	maxRetries          int
+	simulatedRunCount   int
+	kafkaImage          string
+	hardwareProfile     string
+	savedMeasurementDir string // directory of measurements saved by --keep; "" to measure on real Kafka
+	// --pooled: percentage of measured values that must lie in their prediction intervals; "" if not set
+	requiredCoveragePercent string
 	jsonPath                string // output file for --json; "-" for stdout, "" if not requested
 	report                  reportFlag
 	plotDir                 string // output directory for --plots; "" if not requested
@@ -76,8 +78,10 @@ func (s *session) verifyCommand() *cobra.Command {
 			"--keep DIR` or `measure --json DIR/NAME/measured.json`, along with their --set overrides. A new " +
 			"--set changes only the predictions, so you can test whether a different setting explains the " +
 			"measurements.\n\n" +
-			"--suite generated draws short scenarios with random clients, settings and faults. It saves every repetition " +
-			"in the --keep directory (default generated-SEED), so the same command resumes a series that was stopped.\n\n" +
+			"--suite generated draws short scenarios with random clients, settings and faults. " +
+			"It saves every repetition " +
+			"in the --keep directory (default generated-SEED), so the same command resumes a series that was " +
+			"stopped.\n\n" +
 			"Exit codes: 0 the predictions hold; 98 too few measurements to decide; 99 a prediction missed; 104 " +
 			"a scenario is invalid or cannot be measured. A correct model exits with 99 at most 1 time in 20.",
 		Example: "  kafkasim verify leader-crash-acks-1\n" +
@@ -90,23 +94,35 @@ func (s *session) verifyCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringVar(&o.suiteName, "suite", "", "verify a built-in `SUITE`: short (a representative sample), clients (Sarama, kafka-go, KafkaJS, kafka-python and aiokafka), cloud (zones, links and storage), generated (random scenarios, drawn from --seed), java (scenarios with Java clients), kafka3 (Kafka 3.9), librdkafka, regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
+	flags.StringVar(&o.suiteName, "suite",
+		"", "verify a built-in `SUITE`: short (a representative sample), clients (Sarama, kafka-go, KafkaJS, "+
+			"kafka-python and aiokafka), cloud (zones, links and storage), generated (random scenarios, "+
+			"drawn from --seed), java (scenarios with Java clients), kafka3 (Kafka 3.9), librdkafka, "+
+			"regions (two clusters and MirrorMaker 2), share (share groups), streams (Kafka Streams) or all")
 	flags.IntVar(&o.seriesCount, "count", defaultSeriesCount, "with --suite generated, draw `N` scenarios")
-	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions, "run each scenario `N` times on real Kafka")
-	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "per scenario, retry up to `N` repetitions that other activity on the machine disturbed")
-	flags.IntVar(&o.simulatedRunCount, "replications", 0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)", defaultVerifyRunCount, singleScenarioVerifyRunCount))
+	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions,
+		"run each scenario `N` times on real Kafka")
+	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2,
+		"per scenario, retry up to `N` repetitions that other activity on the machine disturbed")
+	flags.IntVar(&o.simulatedRunCount, "replications",
+		0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)",
+			defaultVerifyRunCount, singleScenarioVerifyRunCount))
 	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
 	flags.StringVar(&o.kafkaImage, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.hardwareProfile, "hardware", "", "use this machine's hardware profile in `FILE` instead of calibrating")
+	flags.StringVar(&o.hardwareProfile, "hardware", "",
+		"use this machine's hardware profile in `FILE` instead of calibrating")
 	flags.StringVar(&o.savedMeasurementDir, "measured", "", "reuse the measurements that --keep saved in `DIR`")
-	flags.StringVar(&o.requiredCoveragePercent, "pooled", "", "check only overall coverage: at least `PERCENT` of all measured values must be within their intervals (default 95)")
+	flags.StringVar(&o.requiredCoveragePercent, "pooled",
+		"", "check only overall coverage: at least `PERCENT` of all measured values must be within their intervals "+
+			"(default 95)")
 	flags.Lookup("pooled").NoOptDefVal = "95"
 	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE` (- for stdout)")
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.plotDir, "plots", "", "write SVG and PNG charts of predictions and measurements to `DIR`")
 	flags.StringVar(&o.artifactDir, "keep", "", "save the predictions, measurements and raw data in `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
+		"simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	return cmd
 }
 
@@ -125,7 +141,10 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 	}
 	for _, name := range []string{"repetitions", "image"} {
 		if o.savedMeasurementDir != "" && isSet(name) {
-			return usageError(fmt.Errorf("--%s cannot be combined with --measured %s, which reuses earlier measurements", name, o.savedMeasurementDir))
+			return usageError(fmt.Errorf(
+				"--%s cannot be combined with --measured %s, which reuses earlier measurements",
+				name, o.savedMeasurementDir,
+			))
 		}
 	}
 	switch {
@@ -149,15 +168,19 @@ func (s *session) runVerify(cmd *cobra.Command, args []string, o *verifyOptions)
 func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
 	case o.suiteName != "" && len(args) > 0:
-		return nil, usageError(fmt.Errorf("--suite %s cannot be combined with scenario names; use one or the other", o.suiteName))
+		return nil, usageError(fmt.Errorf("--suite %s cannot be combined with scenario names; use one or the other",
+			o.suiteName))
 	case o.suiteName != "":
 		if names := scenarios.Suites()[o.suiteName]; names != nil || o.suiteName == generatedSuite {
 			return names, nil
 		}
 		return nil, usageError(fmt.Errorf(
-			"--suite %s is not valid; use short, clients, cloud, generated, java, kafka3, librdkafka, regions, share, streams or all", o.suiteName))
+			"--suite %s is not valid; use short, clients, cloud, generated, java, kafka3, librdkafka, regions, "+
+				"share, streams or all", o.suiteName))
 	case len(args) == 0:
-		return nil, usageError(errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"))
+		return nil, usageError(
+			errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"),
+		)
 	}
 	return args, nil
 }
@@ -167,13 +190,15 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 func (o *verifyOptions) validate() error {
 	switch method := verify.DefaultTestParameters(); {
 	case o.measuredRepetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict", o.measuredRepetitions, method.MinRepetitions))
+		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict",
+			o.measuredRepetitions, method.MinRepetitions))
 	case o.seriesCount < 1:
 		return usageError(fmt.Errorf("--count %d is out of range; use 1 or more", o.seriesCount))
 	case o.maxRetries < 0:
 		return usageError(fmt.Errorf("--repeat-disturbed %d is out of range; use 0 or more", o.maxRetries))
 	case o.simulatedRunCount < method.MinReplications:
-		return usageError(fmt.Errorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs", o.simulatedRunCount, method.MinReplications))
+		return usageError(fmt.Errorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs",
+			o.simulatedRunCount, method.MinReplications))
 	case o.parallelism < 1:
 		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
 	}
@@ -191,7 +216,8 @@ func (o *verifyOptions) requiredIntervalCoverage() (coverage float64, err error)
 	maxPercent := 100 * verify.DefaultTestParameters().Confidence
 	percent, err := strconv.ParseFloat(o.requiredCoveragePercent, 64)
 	if err != nil || !(percent > 0 && percent <= maxPercent) {
-		return 0, usageError(fmt.Errorf("--pooled=%s is not valid; use a percentage above 0 and at most %g", o.requiredCoveragePercent, maxPercent))
+		return 0, usageError(fmt.Errorf("--pooled=%s is not valid; use a percentage above 0 and at most %g",
+			o.requiredCoveragePercent, maxPercent))
 	}
 	return percent / 100, nil
 }
@@ -211,9 +237,16 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		return err
 	}
 	hardware, err := s.resolveHardware(ctx, verifyCalibrationOptions{
-		hardwareProfile: o.hardwareProfile, hardwareSampleCount: hardwareSampleCount, seed: specs[0].Seed, parallelism: o.parallelism, kafkaImage: o.kafkaImage,
-		includeJavaClients: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.UsesClient(scenario.Java) }),
-		artifactDir:        joinOptionalDir(o.artifactDir, "calibration"), reportProgress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
+		hardwareProfile:     o.hardwareProfile,
+		hardwareSampleCount: hardwareSampleCount,
+		seed:                specs[0].Seed,
+		parallelism:         o.parallelism,
+		kafkaImage:          o.kafkaImage,
+		includeJavaClients: slices.ContainsFunc(specs, func(s *scenario.Spec) bool {
+			return s.UsesClient(scenario.Java)
+		}),
+		artifactDir:    joinOptionalDir(o.artifactDir, "calibration"),
+		reportProgress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
 	})
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
@@ -310,10 +343,11 @@ func (s *session) checkVerifiable(specs []*scenario.Spec) error {
 // on real Kafka and collects the results.
 type predictionVerifier struct {
 	*session
-	options                    *verifyOptions
-	hardware                   *calibratedHardware
-	savedMeasurements          map[string]*result.Set // measurements read from the --measured directory, keyed by scenario name; nil without that flag
-	specs                      []*scenario.Spec       // specs[i] is the scenario of predictionsAndMeasurements[i]
+	options  *verifyOptions
+	hardware *calibratedHardware
+	// measurements read from the --measured directory, keyed by scenario name; nil without that flag
+	savedMeasurements          map[string]*result.Set
+	specs                      []*scenario.Spec // specs[i] is the scenario of predictionsAndMeasurements[i]
 	predictionsAndMeasurements []verify.ScenarioInput
 	series                     *verify.Series // nil unless the scenarios were generated
 }
@@ -353,8 +387,13 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 // realKafkaOptions returns the options for measuring a scenario.
 func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKafkaOptions {
 	kafka := realKafkaOptions{
-		image: o.kafkaImage, repetitions: o.measuredRepetitions, maxRetries: o.maxRetries, artifactDir: joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)), progressLog: s.stderr,
-		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // Give the measurement a seed that differs from that of every simulated run.
+		image:       o.kafkaImage,
+		repetitions: o.measuredRepetitions,
+		maxRetries:  o.maxRetries,
+		artifactDir: joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
+		progressLog: s.stderr,
+		// Give the measurement a seed that differs from that of every simulated run.
+		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64),
 	}
 	if o.quiet {
 		kafka.progressLog = io.Discard
@@ -369,9 +408,13 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 	ctx, stop := p.start(ctx)
 	defer stop()
 	defer p.endRuns()
-	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec, v.options.simulatedRunCount, models.Options{
-		Plane: modelname.Batch, Workers: v.options.parallelism, Version: kafkasim.Version, Progress: p.setRunProgress,
-	})
+	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec,
+		v.options.simulatedRunCount, models.Options{
+			Plane:    modelname.Batch,
+			Workers:  v.options.parallelism,
+			Version:  kafkasim.Version,
+			Progress: p.setRunProgress,
+		})
 }
 
 // makeOutputDir creates an output directory and any missing parents. It rejects "-", because

@@ -12,7 +12,8 @@ type calibrateFunc func(context.Context, verifyCalibrationOptions) (*calibratedH
 
 // verifyCalibrationOptions configures the calibration step of `kafkasim verify`.
 type verifyCalibrationOptions struct {
-	hardwareProfile     string // hardware profile to use, as a file or a built-in name; "" to calibrate the local machine
+	// hardware profile to use, as a file or a built-in name; "" to calibrate the local machine
+	hardwareProfile     string
 	hardwareSampleCount int    // number of hardware configurations to draw from the profile
 	seed                uint64 // seed for drawing hardware configurations from the profile
 	parallelism         int    // number of concurrent simulations
@@ -28,7 +29,8 @@ type calibratedHardware struct {
 	// hardwareSamples holds hardware configurations that are equally likely given the calibration
 	// measurements. It has one element if the hardware profile is treated as exact.
 	hardwareSamples []scenario.Hardware
-	provenance      verify.Calibration // origin of the hardware profile; its HardwareProfileCount is set when the report is written
+	// origin of the hardware profile; its HardwareProfileCount is set when the report is written
+	provenance verify.Calibration
 }
 
 // resolveHardware returns the hardware that a verification simulates. It uses the injected

@@ -15,12 +15,15 @@ func TestCloudFeaturesAgreeWithSavedMeasurements(t *testing.T) {
 	t.Parallel()
 	const saved = "../../reports/studies/accuracy/2026-12-29-cloud"
 	for name, metrics := range map[string][]string{
-		"cloud-follower-fetching":  {"value network.cross_zone{traffic=consumers}", "p50 delivery.latency{group=nearby}"},
+		"cloud-follower-fetching": {
+			"value network.cross_zone{traffic=consumers}", "p50 delivery.latency{group=nearby}",
+		},
 		"cloud-link-large-buffers": {"p50 delivery.latency"},
 		"cloud-compaction":         {"value records.superseded", "value compaction.size"},
 		"cloud-tiered-storage":     {"value tiered.local.size", "value tiered.read"},
 	} {
-		got := executeCommand(models.Simulate, "verify", name, "--measured", saved, "--hardware", saved+"/profile.yaml", "--runs", "40", "--json", "-")
+		got := executeCommand(models.Simulate, "verify", name, "--measured", saved, "--hardware", saved+"/profile.yaml",
+			"--runs", "40", "--json", "-")
 		ratios := map[string]float64{}
 		for _, row := range parseVerification(t, got.stdout).Scenarios[0].Rows {
 			ratios[row.Statistic+" "+row.Metric] = float64(row.PredictedMedian / row.MeasuredMedian)

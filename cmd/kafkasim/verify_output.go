@@ -76,7 +76,9 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		return compared.ExitCode(), errors.Join(writeErr, err)
 	}
 	writeErr = errors.Join(writeErr, out.jsonFile.commit(asJSON.Bytes()))
-	if err := render.WriteVerification(&table, compared, render.TerminalOptions{Width: v.outputWidth(), UseColour: v.shouldUseColour()}); err != nil {
+	if err := render.WriteVerification(&table, compared, render.TerminalOptions{
+		Width: v.outputWidth(), UseColour: v.shouldUseColour(),
+	}); err != nil {
 		return exitRuntimeError, err
 	}
 	_, err = v.stdout.Write(table.Bytes())
@@ -109,20 +111,25 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) { // Save the measurement, unless it was read from this same directory.
+		// Save the measurement, unless it was read from this same directory.
+		if v.savedMeasurements == nil ||
+			filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) {
 			v.files.setResultPartial(in.Measured.Partial)
 			if err := v.writeFile(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
 				return err
 			}
 		}
-		v.files.setResultPartial(false) // Predictions are never partial, because they finish before the measurement starts.
+		// Predictions are never partial, because they finish before the measurement starts.
+		v.files.setResultPartial(false)
 		for d, set := range in.Predicted {
-			if err := v.writeFile(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)), set.WriteJSON); err != nil {
+			if err := v.writeFile(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)),
+				set.WriteJSON); err != nil {
 				return err
 			}
 		}
 	}
-	v.files.setResultPartial(compared.Partial && v.series == nil) // The latest score of a series replaces the previous one.
+	// The latest score of a series replaces the previous one.
+	v.files.setResultPartial(compared.Partial && v.series == nil)
 	return v.writeFile(filepath.Join(v.options.artifactDir, "verification.json"), compared.WriteJSON)
 }
 
@@ -137,7 +144,8 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 			return err
 		}
 		v.files.setResultPartial(compared.Scenarios[i].Partial)
-		if err := v.writeFigures(dir, plot.VerificationFigures(&compared.Scenarios[i]), formatSVG|formatPNG); err != nil {
+		if err := v.writeFigures(dir, plot.VerificationFigures(&compared.Scenarios[i]),
+			formatSVG|formatPNG); err != nil {
 			return err
 		}
 	}

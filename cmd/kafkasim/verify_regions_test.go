@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 )
 
-// TestRegionsAgreeWithSavedMeasurements checks that at least three of four runs on real Kafka are within the interval of 40
-// simulated runs. Without its rule, each metric has at most one.
+// TestRegionsAgreeWithSavedMeasurements checks that at least three of four runs on real Kafka are
+// within the interval of 40 simulated runs. Without its rule, each metric has at most one.
 func TestRegionsAgreeWithSavedMeasurements(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -20,10 +20,13 @@ func TestRegionsAgreeWithSavedMeasurements(t *testing.T) {
 			"mean lag.committed{group=ledger}",    // The standby has the synced offsets before the group arrives.
 			"value records.truncated",             // Records that were mirrored do not count.
 		},
-		"regions-link-cut":      {"max delivery.latency"},                             // TCP starts slowly after a timeout.
-		"regions-mirror-killed": {"value produce.stall{cluster=west,topic=payments}"}, // The first offset sync blocks the producer.
+		// TCP starts slowly after a timeout.
+		"regions-link-cut": {"max delivery.latency"},
+		// The first offset sync blocks the producer.
+		"regions-mirror-killed": {"value produce.stall{cluster=west,topic=payments}"},
 	} {
-		got := executeCommand(models.Simulate, "verify", name, "--measured", saved, "--hardware", saved+"/profile.yaml", "--runs", "40", "--json", "-")
+		got := executeCommand(models.Simulate, "verify", name, "--measured", saved, "--hardware", saved+"/profile.yaml",
+			"--runs", "40", "--json", "-")
 		var covered []string
 		for _, row := range parseVerification(t, got.stdout).Scenarios[0].Rows {
 			if row.ValuesInsideInterval >= 3 {

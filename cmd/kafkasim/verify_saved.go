@@ -24,7 +24,9 @@ func (s *session) findSavedProfile(o *verifyOptions) error {
 	}
 	o.hardwareProfile = filepath.Join(o.savedMeasurementDir, "calibration", "profile.yaml")
 	if _, err := s.files.readUnprotected(o.hardwareProfile); errors.Is(err, fs.ErrNotExist) {
-		return usageError(fmt.Errorf("--measured %s: %s does not exist; pass the profile of the machine that took the measurements with --hardware FILE", o.savedMeasurementDir, o.hardwareProfile))
+		return usageError(fmt.Errorf("--measured %s: %s does not exist; "+
+			"pass the profile of the machine that took the measurements with --hardware FILE", o.savedMeasurementDir,
+			o.hardwareProfile))
 	}
 	return nil
 }
@@ -32,7 +34,10 @@ func (s *session) findSavedProfile(o *verifyOptions) error {
 // readSavedMeasurements reads the measurements in the --measured directory and the scenarios that
 // they belong to. Each scenario gets the overrides that it was measured with, followed by the
 // current --set overrides, which affect only the predictions.
-func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*scenario.Spec, map[string]*result.Set, error) {
+func (s *session) readSavedMeasurements(
+	names []string,
+	o *verifyOptions,
+) ([]*scenario.Spec, map[string]*result.Set, error) {
 	texts, err := s.readScenarioTexts(names, o.overrides)
 	if err != nil {
 		return nil, nil, err
@@ -46,7 +51,8 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	}
 	sets := make([]*result.Set, len(texts))
 	for i := range texts {
-		set, measured, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
+		set, measured, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir,
+			sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
 		if err != nil {
 			return nil, nil, err
 		}
@@ -59,7 +65,9 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	}
 	saved := map[string]*result.Set{}
 	for i, spec := range specs {
-		spec.SHA256 = sets[i].SpecSHA256 // Copy the measurement's scenario hash, so that the prediction is matched with it even if --set changed the scenario.
+		// Copy the measurement's scenario hash, so that the prediction is matched with it even if
+		// --set changed the scenario.
+		spec.SHA256 = sets[i].SpecSHA256
 		saved[spec.Name] = sets[i]
 	}
 	return specs, saved, checkModelSupport(specs, modelname.Auto)
@@ -83,7 +91,8 @@ func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set
 	if err != nil {
 		return nil, t, fmt.Errorf("%s: %w", path, err)
 	}
-	for _, read := range []parse.ReadFile{t.readFile, parse.WithoutDependencyFiles(t.readFile)} { // Earlier releases did not read those files.
+	// Earlier releases did not read those files.
+	for _, read := range []parse.ReadFile{t.readFile, parse.WithoutDependencyFiles(t.readFile)} {
 		t.readFile = read
 		changes, found := verify.MatchOverrides(set, savedOverrides, func(changes []scenario.Override) *scenario.Spec {
 			t.overrides = changes
@@ -95,7 +104,8 @@ func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set
 			return set, t, nil
 		}
 	}
-	return nil, t, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
+	return nil, t, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)",
+		path, set.Scenario, set.SpecSHA256)
 }
 
 // readPlainOrGzip reads the file at path. If it does not exist, it decompresses path.gz instead.

@@ -50,7 +50,8 @@ func (s *session) verifySeries(ctx context.Context, o *verifyOptions) error {
 	x := &series{session: s, options: o, dir: o.savedMeasurementDir}
 	if x.dir == "" {
 		if len(o.overrides) > 0 {
-			return usageError(errors.New("--set cannot change the scenarios of a generated series; add --measured DIR to change only its predictions"))
+			return usageError(errors.New("--set cannot change the scenarios of a generated series; " +
+				"add --measured DIR to change only its predictions"))
 		}
 		o.artifactDir = cmp.Or(o.artifactDir, fmt.Sprintf("%s-%d", generatedSuite, o.seed))
 		x.dir = o.artifactDir
@@ -94,7 +95,9 @@ func (x *series) loadScenarios() error {
 		case o.savedMeasurementDir == "":
 			text, err = x.drawScenario(number, c)
 		case number == 1:
-			return usageError(fmt.Errorf("--measured %s has no folder %s; pass the directory and the --seed of a kept series", x.dir, name))
+			return usageError(fmt.Errorf(
+				"--measured %s has no folder %s; pass the directory and the --seed of a kept series", x.dir, name,
+			))
 		default:
 			return nil
 		}
@@ -138,15 +141,27 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 		saved.hardwareProfile = ""
 	}
 	return x.resolveHardware(ctx, verifyCalibrationOptions{
-		hardwareProfile: saved.hardwareProfile, hardwareSampleCount: hardwareSampleCount, seed: o.seed, parallelism: o.parallelism, kafkaImage: o.kafkaImage,
-		includeJavaClients: true, artifactDir: dir, reportProgress: func(stage string) { o.logProgress(x.session, "calibration: %s", stage) },
+		hardwareProfile:     saved.hardwareProfile,
+		hardwareSampleCount: hardwareSampleCount,
+		seed:                o.seed,
+		parallelism:         o.parallelism,
+		kafkaImage:          o.kafkaImage,
+		includeJavaClients:  true,
+		artifactDir:         dir,
+		reportProgress:      func(stage string) { o.logProgress(x.session, "calibration: %s", stage) },
 	})
 }
 
 // predict simulates each scenario that has a measurement. A scenario without one, or whose simulation fails, is
 // listed as not compared.
 func (x *series) predict(ctx context.Context, hardware *calibratedHardware) (*predictionVerifier, error) {
-	summary := &verify.Series{Seed: x.options.seed, ScenarioCount: len(x.scenarios), Misses: []verify.Miss{}, Discarded: []verify.DiscardedRun{}, NotCompared: []verify.ScenarioProblem{}}
+	summary := &verify.Series{
+		Seed:          x.options.seed,
+		ScenarioCount: len(x.scenarios),
+		Misses:        []verify.Miss{},
+		Discarded:     []verify.DiscardedRun{},
+		NotCompared:   []verify.ScenarioProblem{},
+	}
 	v := &predictionVerifier{session: x.session, options: x.options, hardware: hardware, series: summary}
 	for i, c := range x.scenarios {
 		summary.Discarded = append(summary.Discarded, c.discarded...)
@@ -163,14 +178,19 @@ func (x *series) predict(ctx context.Context, hardware *calibratedHardware) (*pr
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case errors.Is(err, fs.ErrNotExist):
-			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{Scenario: c.name, Reason: "no repetition was measured"})
+			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{
+				Scenario: c.name, Reason: "no repetition was measured",
+			})
 		case err != nil:
-			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{Scenario: c.name, Reason: cmp.Or(err.Error(), "the scenario is invalid")})
+			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{
+				Scenario: c.name, Reason: cmp.Or(err.Error(), "the scenario is invalid"),
+			})
 		}
 	}
 	if len(v.specs) == 0 {
 		first := summary.NotCompared[0]
-		return nil, fmt.Errorf("none of the scenarios in %s could be compared; %s: %s", x.dir, first.Scenario, first.Reason)
+		return nil, fmt.Errorf("none of the scenarios in %s could be compared; %s: %s",
+			x.dir, first.Scenario, first.Reason)
 	}
 	summary.Score(v.predictionsAndMeasurements)
 	return v, nil
@@ -187,7 +207,9 @@ func (x *series) writeMisses(summary *verify.Series) error {
 	runs := strconv.Itoa(o.simulatedRunCount) // A single scenario has another default, and so other intervals.
 	for _, c := range x.scenarios {
 		path := filepath.Join(dir, c.name+".yaml")
-		misses := slices.DeleteFunc(slices.Clone(summary.Misses), func(m verify.Miss) bool { return m.Scenario != c.name })
+		misses := slices.DeleteFunc(slices.Clone(summary.Misses), func(m verify.Miss) bool {
+			return m.Scenario != c.name
+		})
 		if len(misses) == 0 {
 			if err := x.files.removeIfExists(path); err != nil {
 				return err
@@ -196,7 +218,8 @@ func (x *series) writeMisses(summary *verify.Series) error {
 		}
 		var w writer.Writer
 		w.WithPrefix("# ", func() {
-			w.Lines("Measure again:", "  "+x.commandFor(path, "--runs", runs), "Compare the saved measurement:", "  "+x.commandFor(path, "--runs", runs, "--measured", x.dir),
+			w.Lines("Measure again:", "  "+x.commandFor(path, "--runs", runs), "Compare the saved measurement:",
+				"  "+x.commandFor(path, "--runs", runs, "--measured", x.dir),
 				"Missed by kafkasim "+kafkasim.Version+":")
 			for i := range misses {
 				w.Lines("  " + misses[i].Describe())

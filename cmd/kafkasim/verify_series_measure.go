@@ -101,19 +101,26 @@ func (x *series) measure(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return nil
 	}
-	return &exitError{exitInterrupted, fmt.Errorf("interrupted after %d of %d repetitions; repeat the command to resume, or score them with: %s",
-		x.finishedRepetitions(), x.plannedRepetitions(), x.commandFor("--suite", generatedSuite, "--seed", strconv.FormatUint(x.options.seed, 10), "--measured", x.dir))}
+	return &exitError{
+		exitInterrupted,
+		fmt.Errorf("interrupted after %d of %d repetitions; repeat the command to resume, or score them with: %s",
+			x.finishedRepetitions(),
+			x.plannedRepetitions(), x.commandFor("--suite", generatedSuite, "--seed",
+				strconv.FormatUint(x.options.seed, 10), "--measured", x.dir)),
+	}
 }
 
 // measureScenario runs a scenario's missing repetitions, and records its failures as discarded runs. It returns an
 // error only if no other scenario could be measured or saved either.
 func (x *series) measureScenario(ctx context.Context, c *seriesScenario, p *seriesProgress) error {
-	for failures := 0; failures < maxFailuresPerScenario && len(c.repetitions) < x.options.measuredRepetitions && ctx.Err() == nil; failures++ {
+	for failures := 0; failures < maxFailuresPerScenario && len(c.repetitions) < x.options.measuredRepetitions &&
+		ctx.Err() == nil; failures++ {
 		err := bug.Catch(func() error { return x.runRepetitions(ctx, c, p) })
 		switch {
 		case errors.As(err, new(testbedError)) && ctx.Err() == nil:
 			return err
-		case err == nil || len(c.repetitions) >= x.options.measuredRepetitions: // The next cluster removes what this one has left behind.
+		case err == nil || len(c.repetitions) >= x.options.measuredRepetitions:
+			// The next cluster removes what this one has left behind.
 			return nil
 		case ctx.Err() != nil:
 			err = x.discard(c, verify.RunInterrupted, "the series was stopped")
@@ -145,7 +152,12 @@ func (x *series) runRepetitions(ctx context.Context, c *seriesScenario, p *serie
 	return err
 }
 
-func (x *series) saveRepetition(c *seriesScenario, spec *scenario.Spec, header result.Header, r result.Replication) error {
+func (x *series) saveRepetition(
+	c *seriesScenario,
+	spec *scenario.Spec,
+	header result.Header,
+	r result.Replication,
+) error {
 	recorder, err := part.NewRecorder(part.NewRun(header, spec), part.RunRange{First: r.Index + 1, Last: r.Index + 1})
 	if err == nil {
 		err = recorder.Add(r)
@@ -196,7 +208,8 @@ func (p *seriesProgress) report() {
 	measured := time.Duration(done - p.doneBefore)
 	perRepetition := (time.Since(p.began) + typicalRepetitionTime) / (measured + 1)
 	if left := p.plannedRepetitions() - done; left > 0 {
-		p.options.logProgress(p.session, "series: %d of %d repetitions are done, about %s left", done, p.plannedRepetitions(),
+		p.options.logProgress(p.session, "series: %d of %d repetitions are done, about %s left",
+			done, p.plannedRepetitions(),
 			format.DurationInTwoUnits(max(time.Minute, (time.Duration(left)*perRepetition).Round(time.Minute))))
 	}
 }

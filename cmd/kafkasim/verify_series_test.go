@@ -54,7 +54,9 @@ func executeSeries(ctx context.Context, sessionTimeout float64, kafka *fakeSerie
 	p.measureOnRealKafka = kafka.measure
 	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
-	args = append([]string{"verify", "--suite", "generated", "--seed", "5", "--count", "3", "--runs", "39", "--hardware", "container"}, args...)
+	args = append([]string{
+		"verify", "--suite", "generated", "--seed", "5", "--count", "3", "--runs", "39", "--hardware", "container",
+	}, args...)
 	return commandResult{p.run(ctx, args, strings.NewReader(""), &stdout, &stderr), stdout.String(), stderr.String()}
 }
 
@@ -76,24 +78,29 @@ func TestSeriesResumesAfterInterruptAndFailure(t *testing.T) {
 		}
 		return ctx.Err()
 	}}
-	if got := executeSeries(ctx, 9, kafka, "--keep", resumed, "--repeat-disturbed", "1"); got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "1 of 6 repetitions") {
+	if got := executeSeries(ctx, 9, kafka, "--keep", resumed, "--repeat-disturbed",
+		"1"); got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "1 of 6 repetitions") {
 		t.Fatalf("the interrupted series: %+v", got)
 	}
 	kafka.attempts = nil
 	kafka.before = succeed
 	got := executeSeries(t.Context(), 9, kafka, "--keep", resumed, "--json", "-")
-	if want := []string{"generated-5-02/2", "generated-5-03/1", "generated-5-03/2", "generated-5-01/1", "generated-5-01/2"}; !slices.Equal(kafka.attempts, want) {
+	if want := []string{
+		"generated-5-02/2", "generated-5-03/1", "generated-5-03/2", "generated-5-01/1", "generated-5-01/2",
+	}; !slices.Equal(kafka.attempts, want) {
 		t.Errorf("the resumed series measured %v, want %v", kafka.attempts, want)
 	}
 	var kinds []verify.DiscardKind
 	for _, d := range parseVerification(t, got.stdout).Series.Discarded {
 		kinds = append(kinds, d.Kind)
 	}
-	if want := []verify.DiscardKind{verify.RunFailed, verify.RunFailed, verify.RunDisturbed, verify.RunInterrupted}; !slices.Equal(kinds, want) {
+	want := []verify.DiscardKind{verify.RunFailed, verify.RunFailed, verify.RunDisturbed, verify.RunInterrupted}
+	if !slices.Equal(kinds, want) {
 		t.Errorf("the discarded runs are %v, want %v", kinds, want)
 	}
 	for _, name := range []string{"generated-5-01", "generated-5-02", "generated-5-03"} {
-		if mustReadFile(t, filepath.Join(whole, name, "measured.json")) != mustReadFile(t, filepath.Join(resumed, name, "measured.json")) {
+		if mustReadFile(t, filepath.Join(whole, name, "measured.json")) != mustReadFile(t,
+			filepath.Join(resumed, name, "measured.json")) {
 			t.Errorf("the measurement of %s differs from that of an uninterrupted series", name)
 		}
 	}
@@ -115,20 +122,24 @@ func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
 	golden.File(t, "testdata/verify-series.golden", got.stdout)
 	miss := filepath.Join(dir, "misses", "generated-5-03.yaml")
 	text := mustReadFile(t, miss)
-	if !strings.Contains(text, "#   produce.stall was ") || !strings.Contains(text, "kafkasim verify "+result.ShellQuote(miss)) {
+	if !strings.Contains(text, "#   produce.stall was ") ||
+		!strings.Contains(text, "kafkasim verify "+result.ShellQuote(miss)) {
 		t.Errorf("the file of a miss lacks its value or its command:\n%s", text)
 	}
 	p := fakeProgram()
 	p.simulate = fakeLeaderCrashSimulator(3)
 	var output bytes.Buffer
-	code := p.run(t.Context(), []string{"verify", miss, "--measured", dir, "--hardware", "container"}, strings.NewReader(""), &output, &output)
+	code := p.run(t.Context(), []string{"verify", miss, "--measured", dir, "--hardware", "container"},
+		strings.NewReader(""), &output, &output)
 	if code != exitObjectiveFailed {
 		t.Errorf("the file does not reproduce the miss; exit code %d:\n%s", code, &output)
 	}
 
 	kafka.attempts = nil
-	series := parseVerification(t, executeSeries(t.Context(), 9, kafka, "--measured", dir, "--keep", dir, "--json", "-").stdout).Series
-	if len(kafka.attempts) > 0 || len(series.NotCompared) != 1 || len(series.Discarded) != maxFailuresPerScenario || len(series.Misses) > 0 {
+	series := parseVerification(t,
+		executeSeries(t.Context(), 9, kafka, "--measured", dir, "--keep", dir, "--json", "-").stdout).Series
+	if len(kafka.attempts) > 0 || len(series.NotCompared) != 1 || len(series.Discarded) != maxFailuresPerScenario ||
+		len(series.Misses) > 0 {
 		t.Errorf("the corrected model measured %v, and scored %+v", kafka.attempts, series)
 	}
 	if _, err := os.Stat(miss); !errors.Is(err, os.ErrNotExist) {

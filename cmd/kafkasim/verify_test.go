@@ -28,7 +28,11 @@ import (
 )
 
 // syntheticLeaderCrashResult returns a result whose runs are drawn by syntheticLeaderCrashRun.
-func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessionTimeout float64) (*result.Set, error) {
+func syntheticLeaderCrashResult(
+	spec *scenario.Spec,
+	origin result.Origin,
+	sessionTimeout float64,
+) (*result.Set, error) {
 	b := result.NewBuilder(syntheticHeader(spec, origin, spec.Seed))
 	for i := range spec.Replications {
 		if err := b.Add(syntheticLeaderCrashRun(spec, spec.Seed, i, sessionTimeout)); err != nil {
@@ -40,8 +44,15 @@ func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessi
 
 func syntheticHeader(spec *scenario.Spec, origin result.Origin, seed uint64) result.Header {
 	return result.Header{
-		Version: kafkasim.Version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: seed, // name: made up
-		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.NewAbout(spec),
+		// name: made up
+		Version:    kafkasim.Version,
+		Origin:     origin,
+		Plane:      "law",
+		Scenario:   spec.Name,
+		SpecSHA256: spec.SHA256,
+		Seed:       seed,
+		Grid:       result.Grid{Step: time.Second, Count: 21},
+		About:      result.NewAbout(spec),
 	}
 }
 
@@ -124,7 +135,8 @@ func fakeCalibration(_ context.Context, o verifyCalibrationOptions) (*calibrated
 func rejectTransactionalProducers(spec *scenario.Spec) error {
 	for i := range spec.Producers {
 		if spec.Producers[i].Config.Transactional {
-			return errors.New("this scenario cannot be measured: producer " + spec.Producers[i].Name + " has a transactional.id")
+			return errors.New("this scenario cannot be measured: producer " + spec.Producers[i].Name +
+				" has a transactional.id")
 		}
 	}
 	return nil
@@ -134,7 +146,11 @@ func rejectTransactionalProducers(spec *scenario.Spec) error {
 // the simulator wrong: it fences brokers after 6 s instead of 9 s.
 func fakeProgram() program {
 	p := program{
-		simulate: fakeLeaderCrashSimulator(9), measureOnRealKafka: fakeKafkaMeasurement, checkMeasurable: rejectTransactionalProducers, calibrateHardware: fakeCalibration, getenv: os.Getenv,
+		simulate:           fakeLeaderCrashSimulator(9),
+		measureOnRealKafka: fakeKafkaMeasurement,
+		checkMeasurable:    rejectTransactionalProducers,
+		calibrateHardware:  fakeCalibration,
+		getenv:             os.Getenv,
 	}
 	if os.Getenv("MODEL") == "hasty" {
 		p.simulate = fakeLeaderCrashSimulator(6)
@@ -144,7 +160,8 @@ func fakeProgram() program {
 
 // fakeMain is the entry point of the kafkasim-fake command in the test scripts.
 func fakeMain() {
-	os.Exit(fakeProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // this function is the entry point of a test command
+	//nolint:forbidigo // this function is the entry point of a test command
+	os.Exit(fakeProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // leaderCrashScenario is a small scenario in which a partition leader crashes.
@@ -172,7 +189,8 @@ func executeVerify(t *testing.T, p program, args ...string) (commandResult, stri
 	}
 	p.getenv = func(string) string { return "" }
 	var stdout, stderr bytes.Buffer
-	code := p.run(context.Background(), append([]string{"verify", path}, args...), strings.NewReader(""), &stdout, &stderr)
+	code := p.run(context.Background(), append([]string{"verify", path}, args...), strings.NewReader(""), &stdout,
+		&stderr)
 	return commandResult{code, stdout.String(), stderr.String()}, dir
 }
 
@@ -194,7 +212,8 @@ func TestVerifyWritesRequestedOutputs(t *testing.T) {
 		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.exitCode, got.stderr, got.stdout)
 	}
 	v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json")))
-	if v.Verdict != verify.Pass || v.Version != kafkasim.Version || v.Calibration.Profile != "container" || v.Calibration.HardwareProfileCount != 1 ||
+	if v.Verdict != verify.Pass || v.Version != kafkasim.Version || v.Calibration.Profile != "container" ||
+		v.Calibration.HardwareProfileCount != 1 ||
 		!slices.Equal(v.Environment.KafkaVersions, []string{"4.3.1"}) || v.Partial {
 		t.Errorf("the JSON says %s, %+v, %+v", v.Verdict, v.Calibration, v.Environment)
 	}
@@ -202,7 +221,8 @@ func TestVerifyWritesRequestedOutputs(t *testing.T) {
 		t.Errorf("%d replications of %d draws, %d repetitions", s.SimulatedRuns, s.HardwareProfileCount, s.MeasuredRuns)
 	}
 	for _, path := range []string{
-		"plots/small/overview.svg", "plots/small/overview.png", "plots/small/leader.failover.svg", "plots/small/time-records.acked.png",
+		"plots/small/overview.svg", "plots/small/overview.png", "plots/small/leader.failover.svg",
+		"plots/small/time-records.acked.png",
 		"keep/verification.json", "keep/small/measured.json", "keep/small/predicted-01.json",
 	} {
 		if mustReadFile(t, filepath.Join(dir, filepath.FromSlash(path))) == "" {
@@ -244,7 +264,8 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	messages.Check(t, "no profile", stableText(got.stderr))
 	reuseArgs = append(reuseArgs, "--hardware", "container")
 	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitOK || got.stdout != first.stdout {
-		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s", got.exitCode, got.stderr, got.stdout, first.stdout)
+		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s",
+			got.exitCode, got.stderr, got.stdout, first.stdout)
 	}
 	got, _ = executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...)
 	if got.exitCode != exitUsage {
@@ -260,7 +281,8 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	got, _ = executeVerify(t, p, append(reuseArgs, "--set", "cluster.config.broker.session.timeout.ms=6000")...)
 	v := parseVerification(t, got.stdout)
 	if got.exitCode != exitObjectiveFailed || sessionTimeout != 6 || len(v.Warnings) != 1 {
-		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q", got.exitCode, sessionTimeout, v.Warnings, got.stderr)
+		t.Errorf("exit code %d with a session of %g s, warnings %q, stderr %q",
+			got.exitCode, sessionTimeout, v.Warnings, got.stderr)
 	}
 	messages.Check(t, "--set", strings.Join(v.Warnings, "\n"))
 
@@ -268,7 +290,8 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	var compressed bytes.Buffer
 	z := gzip.NewWriter(&compressed)
 	_, err := io.WriteString(z, mustReadFile(t, other))
-	if err := errors.Join(err, z.Close(), os.WriteFile(other+".gz", compressed.Bytes(), 0o600), os.Rename(other, other+".plain")); err != nil {
+	if err := errors.Join(err, z.Close(), os.WriteFile(other+".gz", compressed.Bytes(), 0o600),
+		os.Rename(other, other+".plain")); err != nil {
 		t.Fatal(err)
 	}
 	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode == exitRuntimeError {
@@ -277,7 +300,9 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	if err := os.Rename(other+".plain", other); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(other, []byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)), 0o600); err != nil {
+	if err := os.WriteFile(other,
+		[]byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	got, _ = executeVerify(t, p, reuseArgs...)
@@ -311,7 +336,8 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 		}
 		return c, err
 	}
-	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json", "-")
+	got, _ := executeVerify(t, p, "--replications", "100", "--repetitions", "2", "--hardware", "profile.yaml", "--json",
+		"-")
 	v := parseVerification(t, got.stdout)
 	s := v.Scenarios[0]
 	if s.HardwareProfileCount != 3 || s.SimulatedRuns != 102 || v.Calibration.HardwareProfileCount != 3 {
@@ -328,7 +354,8 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 func TestVerifyUsesFewerReplicationsForSingleScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	other := filepath.Join(t.TempDir(), "other.yaml")
-	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
+	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
@@ -420,7 +447,8 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 	}
 	dir := t.TempDir()
 	other := filepath.Join(dir, "other.yaml")
-	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)), 0o600); err != nil {
+	if err := os.WriteFile(other, []byte(strings.Replace(leaderCrashScenario, "scenario: small", "scenario: other", 1)),
+		0o600); err != nil {
 		t.Fatal(err)
 	}
 	got, _ := executeVerify(t, p, other, "--replications", "60", "--repetitions", "2", "--json", "-", "--quiet")
@@ -431,7 +459,8 @@ func TestVerifyKeepsEarlierResultsWhenScenarioFails(t *testing.T) {
 		Partial   bool
 		Scenarios []struct{ Name string }
 	}
-	if err := json.Unmarshal([]byte(got.stdout), &v); err != nil || !v.Partial || len(v.Scenarios) != 1 || v.Scenarios[0].Name != "small" {
+	if err := json.Unmarshal([]byte(got.stdout), &v); err != nil || !v.Partial || len(v.Scenarios) != 1 ||
+		v.Scenarios[0].Name != "small" {
 		t.Errorf("what was done is lost: %+v, %v", v, err)
 	}
 }
@@ -495,7 +524,8 @@ func TestVerifyEmptiesFullLogs(t *testing.T) {
 	if got.exitCode != exitOK || !strings.Contains(got.stderr, "cluster.logs=empty") {
 		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
 	}
-	if got, _ := executeVerify(t, p, "--measured", filepath.Join(dir, "kept"), "--hardware", "any", "--quiet"); got.exitCode != exitOK {
+	if got, _ := executeVerify(t, p, "--measured", filepath.Join(dir, "kept"), "--hardware", "any",
+		"--quiet"); got.exitCode != exitOK {
 		t.Errorf("with --measured, exit code %d: %s", got.exitCode, got.stderr)
 	}
 }

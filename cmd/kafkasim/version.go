@@ -38,7 +38,8 @@ func (s *session) versionCommand() *cobra.Command {
 
 // versionText returns the output of `kafkasim version` and --version.
 func versionText() string {
-	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s", kafkasim.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH, buildCommitLine())
+	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s",
+		kafkasim.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH, buildCommitLine())
 }
 
 // buildCommitLine returns a line with the commit that the program was built from, or "" if the build did

@@ -13,7 +13,9 @@ import (
 type yearsFlag int
 
 func (y *yearsFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVar((*int)(y), "years", 0, "simulate `N` years instead of the scenario's duration, with its random faults or, if it has none, typical hardware failures")
+	cmd.Flags().IntVar((*int)(y), "years",
+		0, "simulate `N` years instead of the scenario's duration, with its random faults or, if it has none, "+
+			"typical hardware failures")
 }
 
 // applyToSpecs replaces each spec with one that lasts y years, unless y is 0. It returns a usage

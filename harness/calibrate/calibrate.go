@@ -72,7 +72,8 @@ type Measurement struct {
 
 // Options configures a calibration.
 type Options struct {
-	InitialHardware scenario.Hardware // hardware profile that the fit starts from; supplies all parameters that are not estimated
+	// hardware profile that the fit starts from; supplies all parameters that are not estimated
+	InitialHardware scenario.Hardware
 	Simulate        SimulateFunc
 	Seed            uint64
 	Workers         int        // number of concurrent simulations, at least 1; does not affect the result
@@ -103,7 +104,8 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 			return nil, err
 		}
 		readings.merge(m.HardwareReadings)
-		p.Provenance.Machine.BackgroundCPUUtilization = max(p.Provenance.Machine.BackgroundCPUUtilization, m.BackgroundCPUUtilization)
+		p.Provenance.Machine.BackgroundCPUUtilization = max(p.Provenance.Machine.BackgroundCPUUtilization,
+			m.BackgroundCPUUtilization)
 		p.Provenance.Measurements = append(p.Provenance.Measurements, newMeasurementInfo(m))
 	}
 	directParams := readings.applyToHardware(&p.Hardware)
@@ -137,7 +139,12 @@ func newProfileSearch(o Options, base scenario.Hardware, directParams []Estimate
 // fitHardwareProfile completes p by fitting all hardware parameters that are not in directParams.
 // For each compared statistic, before holds the logarithm of the initial profile's prediction, and
 // stdErrors holds the standard error of the measurement.
-func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profile, directParams []EstimatedParameter, before, stdErrors []float64) (*Profile, error) {
+func (s *hardwareProfileSearch) fitHardwareProfile(
+	ctx context.Context,
+	p *Profile,
+	directParams []EstimatedParameter,
+	before, stdErrors []float64,
+) (*Profile, error) {
 	found, jacobian, err := s.findBestCandidate(ctx)
 	if err != nil {
 		return nil, err
@@ -181,7 +188,10 @@ func newMeasurementInfo(m Measurement) MeasurementInfo {
 // how much it varies between runs. It simulates the initial profile to estimate that variation. It
 // returns the logarithms of the initial profile's predictions and the standard error of each
 // measurement.
-func (s *hardwareProfileSearch) estimateTargetWeights(ctx context.Context, measurements []Measurement) (before, stdErrors []float64, err error) {
+func (s *hardwareProfileSearch) estimateTargetWeights(
+	ctx context.Context,
+	measurements []Measurement,
+) (before, stdErrors []float64, err error) {
 	sets, err := s.simulateScenarios(ctx, s.priorLogMeans, varianceEstimateRunCount, s.seed+2)
 	if err != nil {
 		return nil, nil, err
@@ -209,13 +219,18 @@ func (s *hardwareProfileSearch) estimateTargetWeights(ctx context.Context, measu
 // addTargetWeight appends the residual standard deviation and the weight of statistic f in
 // measurement i. sd is the standard deviation of the statistic's logarithm between single runs.
 func (s *hardwareProfileSearch) addTargetWeight(i int, f fitTarget, sd float64) {
-	measurementCount := 0.0 // Count the measurements of this scenario; they share one model error and so split one weight.
+	// Count the measurements of this scenario; they share one model error and so split one weight.
+	measurementCount := 0.0
 	for k := range s.specs {
 		if s.firstIndexOfSameScenario(k) == s.firstIndexOfSameScenario(i) {
 			measurementCount++
 		}
 	}
-	s.residualStdDevs = append(s.residualStdDevs, math.Sqrt(sd*sd/float64(s.repetitionsBySpec[i])+sd*sd/refinementRunCount+f.modelErrorLogStdDev*f.modelErrorLogStdDev))
+	s.residualStdDevs = append(
+		s.residualStdDevs,
+		math.Sqrt(sd*sd/float64(s.repetitionsBySpec[i])+sd*sd/refinementRunCount+
+			f.modelErrorLogStdDev*f.modelErrorLogStdDev),
+	)
 	s.targetWeights = append(s.targetWeights, f.weight/measurementCount)
 }
 
@@ -229,7 +244,8 @@ func (s *hardwareProfileSearch) checkEnoughMeasuredValues() error {
 		}
 	}
 	if available < len(s.fittedParams) {
-		return fmt.Errorf("the measurement has only %d data points, but the fit needs %d", available, len(s.fittedParams))
+		return fmt.Errorf("the measurement has only %d data points, but the fit needs %d",
+			available, len(s.fittedParams))
 	}
 	return nil
 }
@@ -241,7 +257,12 @@ const minPriorVarianceReduction = 0.75
 
 // addParameters stores the parameters and their covariance in the profile, with the fitted
 // parameters first.
-func (p *Profile) addParameters(s *hardwareProfileSearch, x []float64, covariance *mat.SymDense, directParams []EstimatedParameter) {
+func (p *Profile) addParameters(
+	s *hardwareProfileSearch,
+	x []float64,
+	covariance *mat.SymDense,
+	directParams []EstimatedParameter,
+) {
 	fittedCount := len(s.fittedParams)
 	p.Covariance = make([][]float64, fittedCount+len(directParams))
 	for i := range p.Covariance {
@@ -250,7 +271,11 @@ func (p *Profile) addParameters(s *hardwareProfileSearch, x []float64, covarianc
 	for i, c := range s.fittedParams {
 		variance := covariance.At(i, i)
 		p.Parameters = append(p.Parameters, EstimatedParameter{
-			Name: c.name, InitialValue: math.Exp(s.priorLogMeans[i]), Value: math.Exp(x[i]), LogStdError: math.Sqrt(variance), Source: SourceFitted,
+			Name:             c.name,
+			InitialValue:     math.Exp(s.priorLogMeans[i]),
+			Value:            math.Exp(x[i]),
+			LogStdError:      math.Sqrt(variance),
+			Source:           SourceFitted,
 			DeterminedByData: 1-variance/(c.priorStdDev*c.priorStdDev) >= minPriorVarianceReduction,
 		})
 		for k := range s.fittedParams {
@@ -271,8 +296,13 @@ func (p *Profile) addMetricComparisons(s *hardwareProfileSearch, before, fitted,
 		for _, f := range fitTargets(spec) {
 			if !math.IsNaN(s.measuredLogValues[i]) && !math.IsNaN(fitted[i]) {
 				p.MetricComparisons = append(p.MetricComparisons, MetricComparison{
-					Scenario: spec.Name, Metric: f.metric, Statistic: f.statistic,
-					Measured: math.Exp(s.measuredLogValues[i]), InitialPrediction: math.Exp(before[i]), FittedPrediction: math.Exp(fitted[i]), LogStdError: stdErrors[i],
+					Scenario:          spec.Name,
+					Metric:            f.metric,
+					Statistic:         f.statistic,
+					Measured:          math.Exp(s.measuredLogValues[i]),
+					InitialPrediction: math.Exp(before[i]),
+					FittedPrediction:  math.Exp(fitted[i]),
+					LogStdError:       stdErrors[i],
 				})
 			}
 			i++
@@ -295,7 +325,10 @@ const highCorrelationThreshold = 0.9
 // addMeasurementWarnings adds warnings about problems that occurred while the cluster was measured.
 func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 	if busy := p.Provenance.Machine.BackgroundCPUUtilization; busy > 1-minIdleFraction {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("other processes used %.0f %% of the CPU when the measurement began, so the profile describes a busy machine", 100*busy))
+		p.Warnings = append(
+			p.Warnings, fmt.Sprintf("other processes used %.0f %% of the CPU when the measurement began, "+
+				"so the profile describes a busy machine", 100*busy),
+		)
 	}
 	for _, m := range measurements {
 		var disturbances []string
@@ -307,8 +340,11 @@ func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 			}
 		}
 		if n := len(disturbances); n > 0 {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
-				m.Spec.Name, disturbances[0], andMoreSuffix(n-1)))
+			p.Warnings = append(p.Warnings,
+				fmt.Sprintf(
+					"the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
+					m.Spec.Name, disturbances[0], andMoreSuffix(n-1),
+				))
 		}
 	}
 }
@@ -323,8 +359,10 @@ func (p *Profile) addCPUContentionWarning() {
 		}
 	}
 	if peakCores > cpuContentionThreshold*cores {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the brokers alone used %.1f of %.0f cores, so latencies are mostly CPU waits, which are predicted "+
-			"less accurately; use a faster machine or one with more cores", peakCores, cores))
+		p.Warnings = append(p.Warnings,
+			fmt.Sprintf("the brokers alone used %.1f of %.0f cores, so latencies are mostly CPU waits, "+
+				"which are predicted "+
+				"less accurately; use a faster machine or one with more cores", peakCores, cores))
 	}
 }
 
@@ -344,18 +382,28 @@ func (p *Profile) addFitWarnings() {
 	}
 	if poorCount > 0 {
 		w := &p.MetricComparisons[worst]
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the fit is poor: %d of %d values are more than %.0f %% off; the worst is the %s of %s, measured %s "+
-			"and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
+		p.Warnings = append(p.Warnings,
+			fmt.Sprintf("the fit is poor: %d of %d values are more than %.0f %% off; the worst is the %s of %s, "+
+				"measured %s "+
+				"and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic,
+				w.Metric,
+				w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
 	}
 	for i := range p.Parameters {
 		a := &p.Parameters[i]
 		if !a.DeterminedByData {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurements do not determine %s, so its value comes mostly from the profile %s", a.Name, p.Provenance.InitialProfileName))
+			p.Warnings = append(
+				p.Warnings, fmt.Sprintf(
+					"the measurements do not determine %s, so its value comes mostly from the profile %s",
+					a.Name, p.Provenance.InitialProfileName,
+				),
+			)
 		}
 		for k := range i {
 			b := &p.Parameters[k]
 			if r := p.Covariance[i][k] / (a.LogStdError * b.LogStdError); math.Abs(r) > highCorrelationThreshold {
-				p.Warnings = append(p.Warnings, fmt.Sprintf("%s and %s cannot be estimated separately (correlation %.2f)", b.Name, a.Name, r))
+				p.Warnings = append(p.Warnings,
+					fmt.Sprintf("%s and %s cannot be estimated separately (correlation %.2f)", b.Name, a.Name, r))
 			}
 		}
 	}

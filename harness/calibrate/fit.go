@@ -50,9 +50,11 @@ type hardwareProfileSearch struct {
 	priorLogMeans     []float64 // logarithms of the fitted parameters in initialHardware
 	repetitionsBySpec []int     // number of measured repetitions of each scenario in specs
 	measuredLogValues []float64 // logarithms of the measured statistics; NaN if missing
-	residualStdDevs   []float64 // expected standard deviation of (simulated - measured) for the logarithm of each statistic
-	targetWeights     []float64 // weight of each measured statistic in the loss function
-	runsPerSimulation int       // number of runs with different seeds per simulated candidate, in the current search phase
+	// expected standard deviation of (simulated - measured) for the logarithm of each statistic
+	residualStdDevs []float64
+	targetWeights   []float64 // weight of each measured statistic in the loss function
+	// number of runs with different seeds per simulated candidate, in the current search phase
+	runsPerSimulation int
 	reportProgress    func(simulations int)
 	simulationCount   int
 }
@@ -84,7 +86,8 @@ func (s *hardwareProfileSearch) standardizedResidual(i int, simulated float64) f
 	case math.IsNaN(s.measuredLogValues[i]):
 		return 0
 	case math.IsNaN(simulated):
-		return 2 * huberThreshold // Return a large residual, because NaN means that no request completed on such slow hardware.
+		// Return a large residual, because NaN means that no request completed on such slow hardware.
+		return 2 * huberThreshold
 	}
 	return (simulated - s.measuredLogValues[i]) / s.residualStdDevs[i]
 }
@@ -99,7 +102,12 @@ func huberLoss(d float64) float64 {
 
 // simulateScenarios simulates each measured scenario on the hardware whose fitted parameters have
 // the logarithms x.
-func (s *hardwareProfileSearch) simulateScenarios(ctx context.Context, x []float64, replications int, seed uint64) ([]*result.Set, error) {
+func (s *hardwareProfileSearch) simulateScenarios(
+	ctx context.Context,
+	x []float64,
+	replications int,
+	seed uint64,
+) ([]*result.Set, error) {
 	h := hardwareWithLogValues(s.initialHardware, s.fittedParams, x)
 	sets := make([]*result.Set, len(s.specs))
 	for i, spec := range s.specs {
@@ -208,7 +216,11 @@ func (s *hardwareProfileSearch) refineCandidate(ctx context.Context, x []float64
 
 // takeTrustRegionStep returns a candidate with a lower loss than current, shrinking the trust
 // region until a step succeeds. It returns current if no step lowers the loss.
-func (s *hardwareProfileSearch) takeTrustRegionStep(ctx context.Context, current fitCandidate, jacobian *mat.Dense) (fitCandidate, error) {
+func (s *hardwareProfileSearch) takeTrustRegionStep(
+	ctx context.Context,
+	current fitCandidate,
+	jacobian *mat.Dense,
+) (fitCandidate, error) {
 	for radius := initialTrustRadius; radius >= minTrustRadius; radius /= 3 {
 		step, err := s.solveTrustRegionStep(current.logParams, current.simulatedLogValues, jacobian, radius)
 		if err != nil {
@@ -269,7 +281,11 @@ func (s *hardwareProfileSearch) estimateJacobian(ctx context.Context, x []float6
 
 // solveTrustRegionStep returns the step that minimizes the loss within the trust region, assuming
 // that the simulated statistics are linear in the parameters.
-func (s *hardwareProfileSearch) solveTrustRegionStep(x, simulated []float64, jacobian *mat.Dense, radius float64) ([]float64, error) {
+func (s *hardwareProfileSearch) solveTrustRegionStep(
+	x, simulated []float64,
+	jacobian *mat.Dense,
+	radius float64,
+) ([]float64, error) {
 	extrapolated := make([]float64, len(simulated))
 	linear := optimize.Problem{
 		Func: func(step []float64) float64 {
@@ -320,7 +336,10 @@ func extrapolateLinearly(extrapolated, simulated []float64, jacobian *mat.Dense,
 
 // normalEquations returns half the Gauss-Newton Hessian and half the negative gradient of the loss
 // function at x, given the Jacobian of the simulated statistics.
-func (s *hardwareProfileSearch) normalEquations(x, simulated []float64, jacobian *mat.Dense) (hessian *mat.SymDense, descent *mat.VecDense) {
+func (s *hardwareProfileSearch) normalEquations(
+	x, simulated []float64,
+	jacobian *mat.Dense,
+) (hessian *mat.SymDense, descent *mat.VecDense) {
 	n := len(x)
 	hessian, descent = mat.NewSymDense(n, nil), mat.NewVecDense(n, nil)
 	for k := range simulated {

@@ -74,8 +74,9 @@ func fitTargets(spec *scenario.Spec) []fitTarget {
 	}
 	return append(all, fitTarget{
 		metric: coresInUseMetric, statistic: "mean", modelErrorLogStdDev: 0.1, weight: 1,
-		extractValue:      func(set *result.Set) float64 { return coresInUse(spec, set) },
-		runToRunLogStdDev: func(*result.Set) float64 { return 0.02 }, // Assume 2% variation, because CPU usage is a mean over all requests of a run and varies little.
+		extractValue: func(set *result.Set) float64 { return coresInUse(spec, set) },
+		// Assume 2% variation, because CPU usage is a mean over all requests of a run and varies little.
+		runToRunLogStdDev: func(*result.Set) float64 { return 0.02 },
 	})
 }
 
@@ -201,11 +202,13 @@ func checkHealthy(spec *scenario.Spec, set *result.Set) error {
 		metricname.ISRShrinks, metricname.RecordsLostAcked, metricname.RecordsLostExpired,
 	} {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
-			failures = append(failures, fmt.Sprintf("%s %g", name, m.Mean*float64(len(result.DropNaN(m.PerRunValues("value"))))))
+			failures = append(failures,
+				fmt.Sprintf("%s %g", name, m.Mean*float64(len(result.DropNaN(m.PerRunValues("value"))))))
 		}
 	}
 	if len(failures) > 0 {
-		return errors.New("the cluster was not healthy while " + spec.Name + " was measured (" + strings.Join(failures, ", ") +
+		return errors.New("the cluster was not healthy while " + spec.Name + " was measured (" +
+			strings.Join(failures, ", ") +
 			"); stop other work on this machine and calibrate again")
 	}
 	return nil

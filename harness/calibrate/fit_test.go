@@ -91,13 +91,15 @@ func TestCoresInUseForMeasuredAndSimulatedResults(t *testing.T) {
 	spec := HealthyScenario().WithHardware(&h) // containerHardware has 2 cores, which the expected values below assume.
 	header := resulttest.NewExampleHeader()
 	header.Origin = result.Measured
-	run := resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.2).WithValue("broker.utilization{broker=2}", 0.25).
+	run := resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}",
+		0.2).WithValue("broker.utilization{broker=2}", 0.25).
 		WithValue("broker.utilization{broker=3}", 0.3).WithValue("broker.utilization{resource=cpu}", 0.3)
 	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); !(math.Abs(got-1.5) <= 1e-9) {
 		t.Errorf("measured: %g, want 2·(0.2+0.25+0.3)", got)
 	}
 	header.Origin = result.Simulated
-	run = resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{resource=cpu}", 0.5)
+	run = resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}",
+		0.5).WithValue("broker.utilization{resource=cpu}", 0.5)
 	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); !(math.Abs(got-1) <= 1e-9) {
 		t.Errorf("simulated: %g, want 2·0.5", got)
 	}
@@ -110,13 +112,16 @@ func TestCoresInUseForMeasuredAndSimulatedResults(t *testing.T) {
 // weighted sum of the hardware parameters, with different weights for each latency metric.
 func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 	h := spec.Clusters[0].Brokers[0].Hardware
-	b := result.NewBuilder(result.Header{Origin: result.Simulated, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed})
+	b := result.NewBuilder(result.Header{
+		Origin: result.Simulated, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed,
+	})
 	sampler := func(l scenario.Latency) func(z float64) float64 {
 		median := float64(l.Median)
 		sigma := lognormalSigma(l)
 		return func(z float64) float64 { return median * math.Exp(float64(sigma*z)) }
 	}
-	wakeup, rtt, client, replica := sampler(h.Wakeup), sampler(h.RTTSameRack), sampler(h.ClientDelay), sampler(h.ReplicaDelay)
+	wakeup, rtt, client, replica := sampler(h.Wakeup), sampler(h.RTTSameRack), sampler(h.ClientDelay),
+		sampler(h.ReplicaDelay)
 	for r := range spec.Replications {
 		run := resulttest.NewRunBuilder()
 		for i, name := range latencyMetricNames(spec) {
@@ -130,7 +135,8 @@ func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*re
 			}
 			run.WithDistribution(name, values...)
 		}
-		run.WithValue("broker.utilization{resource=cpu}", (3*h.CPUIdle+1000*h.CPUPerRequest.Seconds()+10*h.CPUPerMB.Seconds())/float64(h.Cores))
+		run.WithValue("broker.utilization{resource=cpu}",
+			(3*h.CPUIdle+1000*h.CPUPerRequest.Seconds()+10*h.CPUPerMB.Seconds())/float64(h.Cores))
 		if err := b.Add(run.Build(r)); err != nil {
 			return nil, err
 		}
@@ -152,7 +158,9 @@ func testOptions(t *testing.T, simulate SimulateFunc, workers int) Options {
 	t.Helper()
 	return Options{
 		InitialHardware: containerHardware(t), Simulate: simulate, Seed: 1, Workers: workers,
-		Provenance: Provenance{Date: "2026-01-31", ProgramVersion: "0.1.0", Machine: Machine{Cores: 2, OSArch: "linux/amd64"}},
+		Provenance: Provenance{
+			Date: "2026-01-31", ProgramVersion: "0.1.0", Machine: Machine{Cores: 2, OSArch: "linux/amd64"},
+		},
 	}
 }
 
@@ -173,7 +181,8 @@ func checkFitMatchesGroundTruth(t *testing.T, p *Profile, truth scenario.Hardwar
 		c, _ := logScaleParameterByName(q.Name)
 		want := c.getLogValue(&truth)
 		if zScore := (math.Log(q.Value) - want) / q.LogStdError; !(math.Abs(zScore) <= 4) {
-			t.Errorf("%s is %s where it was %s: %.1f standard errors off", q.Name, formatParameter(q.Name, q.Value), formatParameter(q.Name, math.Exp(want)), zScore)
+			t.Errorf("%s is %s where it was %s: %.1f standard errors off",
+				q.Name, formatParameter(q.Name, q.Value), formatParameter(q.Name, math.Exp(want)), zScore)
 		}
 	}
 }
@@ -185,7 +194,8 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 	effort.SkipUnlessLong(t, "fits to imagined measurements, and TestCalibrateWritesFittedProfile")
 	t.Parallel()
 	truth := groundTruthHardware(t)
-	p := mustFit(t, testOptions(t, models.Simulate, 2), simulateMeasurement(t, models.Simulate, shortCalibrationScenario(t), truth))
+	p := mustFit(t, testOptions(t, models.Simulate, 2),
+		simulateMeasurement(t, models.Simulate, shortCalibrationScenario(t), truth))
 	checkFitMatchesGroundTruth(t, p, truth)
 	// Check only the CPU costs. The broker thread wake-up and the client delay are both part of
 	// every latency, so the fit determines their sum better than either one.
@@ -195,7 +205,8 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 		// The initial and true values differ by a factor of 2. After the fit, the 95% uncertainty
 		// must be at most a factor of 1.5, and the estimate must be closer to the true value than
 		// to the initial one.
-		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 || !(math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) <= math.Ln2/2) {
+		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 ||
+			!(math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) <= math.Ln2/2) {
 			t.Errorf("%s: %+v", name, q)
 		}
 	}
@@ -204,7 +215,8 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 		t.Errorf("a figure that nothing was fitted to was changed: %+v", p.Hardware)
 	}
 	if len(p.MetricComparisons) != 61 {
-		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors", len(p.MetricComparisons))
+		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors",
+			len(p.MetricComparisons))
 	}
 	for _, q := range p.MetricComparisons {
 		// Allow an error of 10% plus four standard errors. Just under three seconds at 50 records/s
@@ -218,7 +230,8 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 			limit += 0.15
 		}
 		if !(math.Abs(q.RelativeError()) <= limit) {
-			t.Errorf("%s of %s: measured %.3g, fitted %.3g, more than %.2f off", q.Statistic, q.Metric, q.Measured, q.FittedPrediction, limit)
+			t.Errorf("%s of %s: measured %.3g, fitted %.3g, more than %.2f off",
+				q.Statistic, q.Metric, q.Measured, q.FittedPrediction, limit)
 		}
 	}
 }
@@ -259,8 +272,10 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 		// The tolerances are five standard errors of the mean and of the standard deviation of 4000
 		// samples. Clamping the samples at three standard errors reduces the standard deviation by
 		// 1.4%.
-		if !(math.Abs(mean-math.Log(q.Value)) <= 5*deviation/math.Sqrt(4000)) || !(math.Abs(sd/deviation-0.986) <= 5/math.Sqrt(8000)) {
-			t.Errorf("%s: draws have the mean %.3f and the deviation %.3f, the fit and the lives %.3f and %.3f", q.Name, mean, sd, math.Log(q.Value), deviation)
+		if !(math.Abs(mean-math.Log(q.Value)) <= 5*deviation/math.Sqrt(4000)) ||
+			!(math.Abs(sd/deviation-0.986) <= 5/math.Sqrt(8000)) {
+			t.Errorf("%s: draws have the mean %.3f and the deviation %.3f, the fit and the lives %.3f and %.3f",
+				q.Name, mean, sd, math.Log(q.Value), deviation)
 		}
 		if got := math.Sqrt(one.Covariance[i][i]); !(math.Abs(got-q.LogStdError) <= 1e-9) {
 			t.Errorf("%s: deviation %g, covariance says %g", q.Name, q.LogStdError, got)
@@ -279,7 +294,8 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 // be simulated only once.
 func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	t.Parallel()
-	const logOffset = 0.2 // CPU-bound times are e^0.2 times longer in the slow run and e^0.2 times shorter in the fast run.
+	// CPU-bound times are e^0.2 times longer in the slow run and e^0.2 times shorter in the fast run.
+	const logOffset = 0.2
 	measureRun := func(x float64) Measurement {
 		h := groundTruthHardware(t)
 		for _, c := range fittedLogScaleParameters() {
@@ -297,7 +313,8 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	slow, fast := measureRun(logOffset), measureRun(-logOffset)
 	one := mustFit(t, testOptions(t, fakeSimulate, 2), slow)
 	both := mustFit(t, testOptions(t, counting, 2), slow, fast)
-	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // SimulationCount excludes two simulations: the variance estimate and the final prediction.
+	// SimulationCount excludes two simulations: the variance estimate and the final prediction.
+	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 {
 		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}
 	off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1
@@ -306,13 +323,17 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	}
 	// The expected value pools the prior variance with the variance of the two runs, which add one
 	// degree of freedom.
-	want := math.Sqrt((priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev + 2*logOffset*logOffset) / (priorWeightInRuns + 1))
-	if !(math.Abs(one.RunToRunLogStdDev-priorRunToRunLogStdDev) <= 1e-9) || !(math.Abs(both.RunToRunLogStdDev/want-1) <= 0.1) {
-		t.Errorf("lives differ by %.3f after one and by %.3f after two, want %.3f and %.3f", one.RunToRunLogStdDev, both.RunToRunLogStdDev, priorRunToRunLogStdDev, want)
+	want := math.Sqrt((priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev + 2*logOffset*logOffset) /
+		(priorWeightInRuns + 1))
+	if !(math.Abs(one.RunToRunLogStdDev-priorRunToRunLogStdDev) <= 1e-9) ||
+		!(math.Abs(both.RunToRunLogStdDev/want-1) <= 0.1) {
+		t.Errorf("lives differ by %.3f after one and by %.3f after two, want %.3f and %.3f",
+			one.RunToRunLogStdDev, both.RunToRunLogStdDev, priorRunToRunLogStdDev, want)
 	}
 	for i, q := range both.Parameters {
 		if q.LogStdError < 0.7*one.Parameters[i].LogStdError {
-			t.Errorf("%s: two measurements say it within %.3f, one within %.3f", q.Name, q.LogStdError, one.Parameters[i].LogStdError)
+			t.Errorf("%s: two measurements say it within %.3f, one within %.3f",
+				q.Name, q.LogStdError, one.Parameters[i].LogStdError)
 		}
 	}
 }
@@ -352,7 +373,8 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		for i := range set.Metrics {
 			if q := &set.Metrics[i]; q.Name == "produce.latency{producer=large-all}" {
 				for k := range q.Quantiles {
-					q.Quantiles[k].Value *= 4 // Quadruple this one latency metric, an error that no hardware profile can compensate for.
+					// Quadruple this one latency metric, an error that no hardware profile can compensate for.
+					q.Quantiles[k].Value *= 4
 				}
 				q.Mean *= 4
 			}
@@ -364,7 +386,8 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		t.Fatalf("warnings %q", p.Warnings)
 	}
 	messages.Check(t, "one outlier", p.Warnings[0])
-	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t)) // The one outlying metric must not distort the estimated parameters.
+	// The one outlying metric must not distort the estimated parameters.
+	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t))
 	goodFit := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	if p.Parameters[0].LogStdError <= goodFit.Parameters[0].LogStdError {
 		t.Error("a poor fit is as certain as a good one")
@@ -376,7 +399,8 @@ func TestFitWarnsAboutInterferenceDuringMeasurement(t *testing.T) {
 	messages := golden.NewMessages(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
 	m.Results.Warnings = []diag.Warning{
-		result.DisturbedMeasurementWarning(1, "the clock jumped"), result.DisturbedMeasurementWarning(1, "a generator was late"),
+		result.DisturbedMeasurementWarning(1, "the clock jumped"),
+		result.DisturbedMeasurementWarning(1, "a generator was late"),
 		diag.Unclassified.Warning("the JVM compiles in one tier"),
 	}
 	m.BackgroundCPUUtilization = 0.87
@@ -396,8 +420,11 @@ func TestCPUContentionProducesWarning(t *testing.T) {
 		wantWarning bool
 	}{{2, true}, {4, false}} {
 		p := Profile{
-			MetricComparisons: []MetricComparison{{Metric: coresInUseMetric, Measured: 0.9, FittedPrediction: 0.9}, {Metric: coresInUseMetric, Measured: 1.4, FittedPrediction: 1.4}},
-			Provenance:        Provenance{Machine: Machine{Cores: test.cores}},
+			MetricComparisons: []MetricComparison{
+				{Metric: coresInUseMetric, Measured: 0.9, FittedPrediction: 0.9},
+				{Metric: coresInUseMetric, Measured: 1.4, FittedPrediction: 1.4},
+			},
+			Provenance: Provenance{Machine: Machine{Cores: test.cores}},
 		}
 		p.addFitWarnings()
 		if (len(p.Warnings) == 1) != test.wantWarning {
@@ -416,7 +443,8 @@ func TestFitRejectsUnhealthyOrEmptyMeasurements(t *testing.T) {
 	faulty.Faults = []scenario.Fault{{Kind: scenario.BrokerCrash}}
 	_, err := Fit(t.Context(), []Measurement{{Spec: &faulty, Results: m.Results}}, testOptions(t, fakeSimulate, 1))
 	checkError(t, messages, "a scenario with faults", err)
-	broken := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithValue("isr.shrinks", 2))
+	broken := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		resulttest.NewRunBuilder().WithValue("isr.shrinks", 2))
 	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Results: broken}}, testOptions(t, fakeSimulate, 1))
 	checkError(t, messages, "a run whose ISR shrank", err)
 	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder())
@@ -432,15 +460,23 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	truth := groundTruthHardware(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth)
 	m.HardwareReadings = HardwareReadings{
-		BrokerStartToFirstFetchTimes: []time.Duration{2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond}, // The first fetches come at 91% of full startup times of 3, 4 and 5 s.
-		MetadataApplyDelays:          []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond},
-		FsyncDurations:               []time.Duration{time.Millisecond}, // One reading is too few, so the fsync parameter must keep its initial value.
-		IdleBrokerCoresUsed:          []float64{0.12, 0.14, 0.14, 0.16},
-		JavaClientCPUPerRequest:      []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
-		BackgroundCoresUsed:          []float64{0.08, 0.12},
-		GCIntervals:                  []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
-		GCPauses:                     []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
-		RoundTripTimes:               []time.Duration{60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond},
+		// The first fetches come at 91% of full startup times of 3, 4 and 5 s.
+		BrokerStartToFirstFetchTimes: []time.Duration{
+			2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond,
+		},
+		MetadataApplyDelays: []time.Duration{
+			10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond,
+		},
+		// One reading is too few, so the fsync parameter must keep its initial value.
+		FsyncDurations:          []time.Duration{time.Millisecond},
+		IdleBrokerCoresUsed:     []float64{0.12, 0.14, 0.14, 0.16},
+		JavaClientCPUPerRequest: []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
+		BackgroundCoresUsed:     []float64{0.08, 0.12},
+		GCIntervals:             []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
+		GCPauses:                []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
+		RoundTripTimes: []time.Duration{
+			60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond,
+		},
 	}
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	var read, fitted []string
@@ -451,10 +487,17 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 			fitted = append(fitted, q.Name)
 		}
 	}
-	if want := []string{"cpu_idle", "java_client_cpu", "cpu_other", "clean_load", "clean_load_spread", "metadata_apply", "metadata_apply_spread", "rtt", "rtt_spread", "gc_every", "gc_every_spread", "gc_pause", "gc_pause_spread"}; !slices.Equal(read, want) {
+	if want := []string{
+		"cpu_idle", "java_client_cpu", "cpu_other", "clean_load", "clean_load_spread", "metadata_apply",
+		"metadata_apply_spread", "rtt", "rtt_spread", "gc_every", "gc_every_spread", "gc_pause", "gc_pause_spread",
+	}; !slices.Equal(read, want) {
 		t.Errorf("read %q, want %q", read, want)
 	}
-	if want := []string{"cpu_per_request", "cpu_per_mb", "wakeup", "wakeup_spread", "client_delay", "client_delay_spread", "client_cpu", "replica_delay", "replica_delay_spread"}; !slices.Equal(fitted, want) {
+	want := []string{
+		"cpu_per_request", "cpu_per_mb", "wakeup", "wakeup_spread", "client_delay", "client_delay_spread", "client_cpu",
+		"replica_delay", "replica_delay_spread",
+	}
+	if !slices.Equal(fitted, want) {
 		t.Errorf("fitted %q, want %q", fitted, want)
 	}
 	h := p.Hardware
@@ -465,27 +508,32 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	}
 	// The standard deviation of the logarithms is ln 2·√(2/3), and the 99th percentile lies 2.326
 	// standard deviations above the median.
-	if off := h.MetadataApply.Median - 20*time.Millisecond; off.Abs() > time.Microsecond || h.MetadataApply.P99.Round(time.Millisecond) != 75*time.Millisecond {
+	off := h.MetadataApply.Median - 20*time.Millisecond
+	if off.Abs() > time.Microsecond || h.MetadataApply.P99.Round(time.Millisecond) != 75*time.Millisecond {
 		t.Errorf("metadata_apply %v", h.MetadataApply)
 	}
-	if !(math.Abs(h.CPUIdle-0.139) <= 0.001) { // Expect the geometric mean of the readings, (0.12·0.14·0.14·0.16)^(1/4).
+	// Expect the geometric mean of the readings, (0.12·0.14·0.14·0.16)^(1/4).
+	if !(math.Abs(h.CPUIdle-0.139) <= 0.001) {
 		t.Errorf("cpu_idle %v", h.CPUIdle)
 	}
 	if !(math.Abs(h.CPUOther-0.1) <= 1e-9) { // Expect the arithmetic mean of the two background CPU readings.
 		t.Errorf("cpu_other %v", h.CPUOther)
 	}
-	if h.Fsync != containerHardware(t).Fsync || h.RTTSameRack != h.RTTCrossRack || h.RTTSameRack.Median.Round(time.Microsecond) != 60*time.Microsecond {
+	if h.Fsync != containerHardware(t).Fsync || h.RTTSameRack != h.RTTCrossRack ||
+		h.RTTSameRack.Median.Round(time.Microsecond) != 60*time.Microsecond {
 		t.Errorf("fsync %v, rtt %v and %v", h.Fsync, h.RTTSameRack, h.RTTCrossRack)
 	}
 	// The GC interval distribution keeps the arithmetic mean of the readings, so that the GC
 	// frequency is correct.
 	sd := lognormalSigma(h.GCEvery)
-	if !(math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) <= 1e-6) || h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
+	if !(math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) <= 1e-6) ||
+		h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
 		t.Errorf("gc_every %v, gc_pause %v", h.GCEvery, h.GCPause)
 	}
 	// The mean of the logarithms of 3, 4 and 5 has a standard error of 0.256/√3.
 	for _, q := range p.Parameters {
-		if q.Name == "clean_load" && (!(math.Abs(q.LogStdError-0.148) <= 0.001) || q.ReadingCount != 3 || !q.DeterminedByData) {
+		if q.Name == "clean_load" &&
+			(!(math.Abs(q.LogStdError-0.148) <= 0.001) || q.ReadingCount != 3 || !q.DeterminedByData) {
 			t.Errorf("clean_load: %+v", q)
 		}
 	}
@@ -496,7 +544,8 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 func TestLegacyCalibrationScenarioIsFoundByHash(t *testing.T) {
 	t.Parallel()
 	const published = "7141687894ba4f2d2d74a7536a3165b961a09089d4c472c39ceea50c64ffb454"
-	if spec := healthyScenarioByHash(published); spec == nil || len(fitTargets(spec)) != len(fitTargets(HealthyScenario())) {
+	if spec := healthyScenarioByHash(published); spec == nil ||
+		len(fitTargets(spec)) != len(fitTargets(HealthyScenario())) {
 		t.Errorf("the scenario of then is %v", spec)
 	}
 	if spec := healthyScenarioByHash(HealthyScenario().SHA256); spec == nil || spec.SHA256 == published {

@@ -39,7 +39,9 @@ func fittedLogScaleParameters() []logScaleParameter {
 	wide := math.Log(widePriorUncertaintyFactor)
 	narrow := math.Log(narrowPriorUncertaintyFactor)
 	return []logScaleParameter{
-		newDurationParameter("cpu_per_request", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerRequest }),
+		newDurationParameter("cpu_per_request", wide, func(h *scenario.Hardware) *time.Duration {
+			return &h.CPUPerRequest
+		}),
 		newDurationParameter("cpu_per_mb", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerMB }),
 		newMedianParameter("wakeup", wide, wakeup),
 		newLognormalSigmaParameter("wakeup_spread", narrow, wakeup),
@@ -79,7 +81,9 @@ func directlyMeasuredLogScaleParameters() []logScaleParameter {
 				h.CPUOther = min(math.Exp(x), maxBackgroundCPUFraction*float64(h.Cores))
 			},
 		},
-		newDurationParameter("java_client_cpu", wide, func(h *scenario.Hardware) *time.Duration { return &h.JavaClientCPU }),
+		newDurationParameter("java_client_cpu", wide, func(h *scenario.Hardware) *time.Duration {
+			return &h.JavaClientCPU
+		}),
 		newMedianParameter("metadata_apply", wide, apply),
 		newLognormalSigmaParameter("metadata_apply_spread", narrow, apply),
 		newMedianParameter("fsync", wide, fsync),
@@ -107,7 +111,11 @@ func logScaleParameterByName(name string) (logScaleParameter, bool) {
 func sameRackRTT(h *scenario.Hardware) *scenario.Latency  { return &h.RTTSameRack }
 func crossRackRTT(h *scenario.Hardware) *scenario.Latency { return &h.RTTCrossRack }
 
-func newDurationParameter(name string, priorSD float64, field func(*scenario.Hardware) *time.Duration) logScaleParameter {
+func newDurationParameter(
+	name string,
+	priorSD float64,
+	field func(*scenario.Hardware) *time.Duration,
+) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(*field(h)) },
@@ -117,7 +125,11 @@ func newDurationParameter(name string, priorSD float64, field func(*scenario.Har
 
 // newMedianParameter returns a parameter that changes the median of a lognormal latency
 // distribution and keeps its sigma. The parameter is read from fields[0] and written to all fields.
-func newMedianParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logScaleParameter {
+func newMedianParameter(
+	name string,
+	priorSD float64,
+	fields ...func(*scenario.Hardware) *scenario.Latency,
+) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(fields[0](h).Median) },
@@ -132,7 +144,11 @@ func newMedianParameter(name string, priorSD float64, fields ...func(*scenario.H
 
 // newLognormalSigmaParameter returns a parameter that changes the sigma of a lognormal latency
 // distribution and keeps its median.
-func newLognormalSigmaParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logScaleParameter {
+func newLognormalSigmaParameter(
+	name string,
+	priorSD float64,
+	fields ...func(*scenario.Hardware) *scenario.Latency,
+) logScaleParameter {
 	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return math.Log(lognormalSigma(*fields[0](h))) },
@@ -147,11 +163,14 @@ func newLognormalSigmaParameter(name string, priorSD float64, fields ...func(*sc
 
 // These bounds limit the values of calibrated hardware parameters.
 const (
-	minParameterDuration     = time.Microsecond
-	maxParameterDuration     = time.Minute // upper bound, equal to the longest hardware duration that a scenario file accepts
-	minIdleCores             = 1e-4        // lower bound on idle and background CPU use, in cores
-	maxIdleCPUFraction       = 0.25        // largest fraction of the cores that an idle broker may use; leaves enough for three brokers
-	maxBackgroundCPUFraction = 0.2         // largest fraction of the cores that other processes may use; leaves enough for the brokers
+	minParameterDuration = time.Microsecond
+	// upper bound, equal to the longest hardware duration that a scenario file accepts
+	maxParameterDuration = time.Minute
+	minIdleCores         = 1e-4 // lower bound on idle and background CPU use, in cores
+	// largest fraction of the cores that an idle broker may use; leaves enough for three brokers
+	maxIdleCPUFraction = 0.25
+	// largest fraction of the cores that other processes may use; leaves enough for the brokers
+	maxBackgroundCPUFraction = 0.2
 	minLognormalSigma        = 0.01
 	maxLognormalSigma        = 3.0
 )
@@ -170,7 +189,9 @@ func lognormalSigma(l scenario.Latency) float64 {
 func lognormalLatency(logMedian, sigma float64) scenario.Latency {
 	sigma = min(max(sigma, minLognormalSigma), maxLognormalSigma)
 	median := durationFromLog(logMedian)
-	return scenario.Latency{Median: median, P99: durationFromLog(math.Log(float64(median)) + float64(rng.StdNormalP99*sigma))}
+	return scenario.Latency{
+		Median: median, P99: durationFromLog(math.Log(float64(median)) + float64(rng.StdNormalP99*sigma)),
+	}
 }
 
 func logDuration(d time.Duration) float64 { return math.Log(float64(max(d, minParameterDuration))) }
@@ -178,7 +199,9 @@ func logDuration(d time.Duration) float64 { return math.Log(float64(max(d, minPa
 // durationFromLog returns exp(x) nanoseconds, rounded and clamped to [minParameterDuration,
 // maxParameterDuration].
 func durationFromLog(x float64) time.Duration {
-	return time.Duration(math.Round(math.Exp(min(max(x, logDuration(minParameterDuration)), logDuration(maxParameterDuration)))))
+	return time.Duration(
+		math.Round(math.Exp(min(max(x, logDuration(minParameterDuration)), logDuration(maxParameterDuration)))),
+	)
 }
 
 // hardwareToLogValues returns the logarithm of each of the given parameters of hardware profile h.

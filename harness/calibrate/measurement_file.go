@@ -14,7 +14,8 @@ import (
 type measurementFile struct {
 	BackgroundCPUUtilization float64          `json:"busy"`
 	Readings                 HardwareReadings `json:"direct"`
-	Result                   json.RawMessage  `json:"measured"` // the measured result, in the JSON format that the measure command writes
+	// the measured result, in the JSON format that the measure command writes
+	Result json.RawMessage `json:"measured"`
 }
 
 // WriteJSON writes the measurement as JSON in the format that ReadMeasurement reads. The output
@@ -45,9 +46,15 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	spec := healthyScenarioByHash(set.SpecSHA256)
 	switch {
 	case set.Scenario != HealthyScenario().Name || set.Origin != result.Measured:
-		return Measurement{}, fmt.Errorf("this is a %s result of %s, not a calibration measurement", set.Origin, set.Scenario)
+		return Measurement{},
+			fmt.Errorf("this is a %s result of %s, not a calibration measurement", set.Origin, set.Scenario)
 	case spec == nil:
-		return Measurement{}, errors.New("this was measured by a version of kafkasim with a different calibration scenario; calibrate again")
+		return Measurement{},
+			errors.New(
+				"this was measured by a version of kafkasim with a different calibration scenario; calibrate again",
+			)
 	}
-	return Measurement{Spec: spec, Results: set, HardwareReadings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization}, nil
+	return Measurement{
+		Spec: spec, Results: set, HardwareReadings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization,
+	}, nil
 }

@@ -18,11 +18,17 @@ func (p *Profile) Plot() *plot.Figure {
 				continue
 			}
 			kind, _, _ := strings.Cut(q.Metric, "{")
-			pairs = append(pairs, plot.CalibrationPoint{Category: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.FittedPrediction, LogStdErr: q.LogStdError})
+			pairs = append(pairs, plot.CalibrationPoint{
+				Category:  kind + " " + q.Statistic,
+				Measured:  q.Measured,
+				Fitted:    q.FittedPrediction,
+				LogStdErr: q.LogStdError,
+			})
 		}
 	}
 	title := "Latencies of a healthy cluster: measured, and simulated with the fitted profile"
 	m := &p.Provenance.Machine
-	subtitle := fmt.Sprintf("%s, %d cores, %s; kafkasim %s", m.CPUModel, m.Cores, p.Provenance.Date, p.Provenance.ProgramVersion)
+	subtitle := fmt.Sprintf("%s, %d cores, %s; kafkasim %s",
+		m.CPUModel, m.Cores, p.Provenance.Date, p.Provenance.ProgramVersion)
 	return plot.FittedVsMeasured(title, strings.TrimPrefix(subtitle, ", "), "s", pairs)
 }

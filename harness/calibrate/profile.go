@@ -33,9 +33,10 @@ type EstimatedParameter struct {
 	InitialValue float64 `json:"before"` // value in the hardware profile that the fit started from; 0 if it had none
 	Value        float64 `json:"after"`
 	// LogStdError is the standard error of the logarithm of Value.
-	LogStdError  float64         `json:"deviation"`
-	Source       ParameterSource `json:"source"`
-	ReadingCount int             `json:"readings,omitempty"` // number of direct measurements behind Value; 0 for a fitted parameter
+	LogStdError float64         `json:"deviation"`
+	Source      ParameterSource `json:"source"`
+	// number of direct measurements behind Value; 0 for a fitted parameter
+	ReadingCount int `json:"readings,omitempty"`
 	// DeterminedByData reports whether the value is determined by the measurements rather than by
 	// the prior. This requires the measurements to remove at least three quarters of the prior
 	// variance.
@@ -47,8 +48,9 @@ type ParameterSource string
 
 // A hardware parameter is either fitted by simulation or measured directly.
 const (
-	SourceFitted           ParameterSource = "fitted" // the value was fitted so that simulated latencies match those of a healthy cluster
-	SourceMeasuredDirectly ParameterSource = "read"   // the value was measured directly on the cluster, without a model
+	// the value was fitted so that simulated latencies match those of a healthy cluster
+	SourceFitted           ParameterSource = "fitted"
+	SourceMeasuredDirectly ParameterSource = "read" // the value was measured directly on the cluster, without a model
 )
 
 // UncertaintyFactor returns the half-width of the parameter's 95% confidence interval as a factor.

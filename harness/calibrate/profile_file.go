@@ -34,12 +34,14 @@ func (p *Profile) Write(w io.Writer) error {
 		out.WriteString(strings.TrimRight("# "+fmt.Sprintf(format, args...), " ") + "\n")
 	}
 	provenance := &p.Provenance
-	comment("Hardware profile calibrated by kafkasim %s on %s, from healthy runs only.", provenance.ProgramVersion, provenance.Date)
+	comment("Hardware profile calibrated by kafkasim %s on %s, from healthy runs only.",
+		provenance.ProgramVersion, provenance.Date)
 	comment("%s", provenance.Machine)
 	if kafka := provenance.formatKafkaSetup(); kafka != "" {
 		comment("%s", kafka)
 	}
-	comment("Values that were not fitted come from %s. Factors give two-sided 95 %% intervals.", p.Provenance.InitialProfileName)
+	comment("Values that were not fitted come from %s. Factors give two-sided 95 %% intervals.",
+		p.Provenance.InitialProfileName)
 	for _, warning := range p.Warnings {
 		comment("Warning: %s.", strings.TrimSuffix(warning, "."))
 	}
@@ -140,7 +142,8 @@ func Read(name string, source []byte) (*Profile, error) {
 	if text == "" {
 		return p, nil
 	}
-	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev} // Default to the prior estimate, because older files lack this field.
+	// Default to the prior estimate, because older files lack this field.
+	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev}
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration section is malformed: %w; calibrate again, or remove it", name, err)
 	}
@@ -180,12 +183,14 @@ func (c *calibrationData) validate(h *scenario.Hardware) error {
 		case !found:
 			return fmt.Errorf("unknown parameter %s", q.Name)
 		case len(c.Covariance[i]) != len(c.Parameters):
-			return fmt.Errorf("%s has %d entries of covariance for %d parameters", q.Name, len(c.Covariance[i]), len(c.Parameters))
+			return fmt.Errorf("%s has %d entries of covariance for %d parameters",
+				q.Name, len(c.Covariance[i]), len(c.Parameters))
 		case !(q.Value > 0) || math.IsInf(q.Value, 0) || !(q.LogStdError >= 0):
 			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.Value, q.LogStdError)
 		}
 		if x := coord.getLogValue(h); math.Abs(x-math.Log(q.Value)) > roundTripLogTolerance {
-			return fmt.Errorf("%s is %s in the profile but %s in its calibration section", q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
+			return fmt.Errorf("%s is %s in the profile but %s in its calibration section",
+				q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
 		}
 	}
 	return nil

@@ -38,7 +38,9 @@ func TestProfileFileRoundTrip(t *testing.T) {
 	if len(problems) > 0 || *h != p.Hardware {
 		t.Errorf("the language reads it as %+v, %v", h, problems)
 	}
-	for _, want := range []string{"\ncpu_per_request: 0.2", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"parameters\": [\n"} {
+	for _, want := range []string{
+		"\ncpu_per_request: 0.2", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"parameters\": [\n",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the file lacks %q:\n%.1500s", want, text)
 		}
@@ -70,7 +72,8 @@ func TestBuiltInProfilesHaveNoUncertainty(t *testing.T) {
 func TestReadRejectsInvalidProfiles(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	good := profileFileText(t, mustFit(t, testOptions(t, fakeSimulate, 2), simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))))
+	good := profileFileText(t, mustFit(t, testOptions(t, fakeSimulate, 2),
+		simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))))
 	replace := func(old, with string) string {
 		if !strings.Contains(good, old) {
 			t.Fatalf("the file has no %q", old)
@@ -103,14 +106,47 @@ func TestWriteTextFormatsCalibrationReport(t *testing.T) {
 	t.Parallel()
 	p := &Profile{
 		Parameters: []EstimatedParameter{
-			{Name: "cpu_per_request", InitialValue: 120e3, Value: 250e3, LogStdError: 0.05, Source: SourceFitted, DeterminedByData: true},
+			{
+				Name:             "cpu_per_request",
+				InitialValue:     120e3,
+				Value:            250e3,
+				LogStdError:      0.05,
+				Source:           SourceFitted,
+				DeterminedByData: true,
+			},
 			{Name: "rtt_spread", InitialValue: 0.3, Value: 0.31, LogStdError: 0.4, Source: SourceFitted},
-			{Name: "clean_load", InitialValue: 2e9, Value: 3.5e9, LogStdError: 0.2, Source: SourceMeasuredDirectly, ReadingCount: 4, DeterminedByData: true},
+			{
+				Name:             "clean_load",
+				InitialValue:     2e9,
+				Value:            3.5e9,
+				LogStdError:      0.2,
+				Source:           SourceMeasuredDirectly,
+				ReadingCount:     4,
+				DeterminedByData: true,
+			},
 		},
 		MetricComparisons: []MetricComparison{
-			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p50", Measured: 1e-3, FittedPrediction: 1.1e-3},
-			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p99", Measured: 4e-3, FittedPrediction: 3e-3},
-			{Scenario: "s", Metric: "delivery.latency{topic=b}", Statistic: "mean", Measured: 200e-6, FittedPrediction: 200e-6},
+			{
+				Scenario:         "s",
+				Metric:           "produce.latency{producer=a}",
+				Statistic:        "p50",
+				Measured:         1e-3,
+				FittedPrediction: 1.1e-3,
+			},
+			{
+				Scenario:         "s",
+				Metric:           "produce.latency{producer=a}",
+				Statistic:        "p99",
+				Measured:         4e-3,
+				FittedPrediction: 3e-3,
+			},
+			{
+				Scenario:         "s",
+				Metric:           "delivery.latency{topic=b}",
+				Statistic:        "mean",
+				Measured:         200e-6,
+				FittedPrediction: 200e-6,
+			},
 		},
 		Warnings: []string{"something"},
 	}

@@ -53,7 +53,8 @@ func (p *Profile) SummaryLines() []string {
 	}
 	provenance := &p.Provenance
 	lines := []string{
-		fmt.Sprintf("calibrated on %s by kafkasim %s, from healthy runs only", provenance.Date, provenance.ProgramVersion),
+		fmt.Sprintf("calibrated on %s by kafkasim %s, from healthy runs only",
+			provenance.Date, provenance.ProgramVersion),
 		provenance.Machine.String(),
 	}
 	if kafka := provenance.formatKafkaSetup(); kafka != "" {
@@ -65,13 +66,15 @@ func (p *Profile) SummaryLines() []string {
 	}
 	for i := range p.Parameters {
 		q := &p.Parameters[i]
-		line := fmt.Sprintf("%s %s within a factor of %.2f", q.Name, formatParameter(q.Name, q.Value), q.UncertaintyFactor())
+		line := fmt.Sprintf("%s %s within a factor of %.2f",
+			q.Name, formatParameter(q.Name, q.Value), q.UncertaintyFactor())
 		if !q.DeterminedByData {
 			line += ", not determined by the data"
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, fmt.Sprintf("latency varies by up to %.0f %% from one cluster start to the next", 100*1.96*p.RunToRunLogStdDev))
+	lines = append(lines,
+		fmt.Sprintf("latency varies by up to %.0f %% from one cluster start to the next", 100*1.96*p.RunToRunLogStdDev))
 	for _, w := range p.Warnings {
 		lines = append(lines, "warning: "+w)
 	}
@@ -80,7 +83,8 @@ func (p *Profile) SummaryLines() []string {
 
 // String returns a one-line description of the machine.
 func (m Machine) String() string {
-	return strings.Join(nonEmpty(m.CPUModel, fmt.Sprintf("%d cores", m.Cores), m.Memory, m.Kernel, m.OSArch, m.ContainerEngine), ", ")
+	return strings.Join(nonEmpty(m.CPUModel, fmt.Sprintf("%d cores", m.Cores), m.Memory, m.Kernel, m.OSArch,
+		m.ContainerEngine), ", ")
 }
 
 // formatKafkaSetup returns the Kafka version, image and JVM options on one line, or "" if none is
@@ -102,7 +106,8 @@ func nonEmpty(values ...string) []string {
 func LocalMachine() Machine {
 	m := Machine{Cores: runtime.NumCPU(), OSArch: runtime.GOOS + "/" + runtime.GOARCH}
 	m.CPUModel = readProcField("/proc/cpuinfo", "model name")
-	if kibibytes, err := strconv.ParseFloat(strings.TrimSuffix(readProcField("/proc/meminfo", "MemTotal"), " kB"), 64); err == nil {
+	if kibibytes, err := strconv.ParseFloat(strings.TrimSuffix(readProcField("/proc/meminfo", "MemTotal"), " kB"),
+		64); err == nil {
 		m.Memory = fmt.Sprintf("%.1f GiB", kibibytes/(1<<20))
 	}
 	if text, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {

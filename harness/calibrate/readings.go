@@ -81,16 +81,27 @@ func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedPara
 	addParameter := func(name string, before, sd float64, readings int) {
 		c, _ := logScaleParameterByName(name)
 		if (!hadGC && strings.HasPrefix(name, "gc_")) || (!hadJavaCPU && name == "java_client_cpu") {
-			before = math.Inf(-1) // Report an initial value of 0 (logarithm -Inf), because the initial profile lacked this parameter.
+			// Report an initial value of 0 (logarithm -Inf), because the initial profile lacked this parameter.
+			before = math.Inf(-1)
 		}
 		params = append(params, EstimatedParameter{
-			Name: name, InitialValue: math.Exp(before), Value: math.Exp(c.getLogValue(h)), LogStdError: sd, Source: SourceMeasuredDirectly, ReadingCount: readings, DeterminedByData: true,
+			Name:             name,
+			InitialValue:     math.Exp(before),
+			Value:            math.Exp(c.getLogValue(h)),
+			LogStdError:      sd,
+			Source:           SourceMeasuredDirectly,
+			ReadingCount:     readings,
+			DeterminedByData: true,
 		})
 	}
 	for _, param := range []struct {
 		name     string
 		readings []float64
-	}{{"cpu_idle", d.IdleBrokerCoresUsed}, {"client_cpu", toNanoseconds(d.ClientCPUPerRequest)}, {"java_client_cpu", toNanoseconds(d.JavaClientCPUPerRequest)}} {
+	}{
+		{"cpu_idle", d.IdleBrokerCoresUsed},
+		{"client_cpu", toNanoseconds(d.ClientCPUPerRequest)},
+		{"java_client_cpu", toNanoseconds(d.JavaClientCPUPerRequest)},
+	} {
 		mean, sd, known := logMoments(param.readings)
 		if !known {
 			continue
@@ -102,7 +113,8 @@ func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedPara
 	}
 	if n := len(d.BackgroundCoresUsed); n > 0 {
 		c, _ := logScaleParameterByName("cpu_other")
-		before := math.Inf(-1) // The initial value is reported as 0 (logarithm -Inf) if the initial profile lacked this parameter.
+		// The initial value is reported as 0 (logarithm -Inf) if the initial profile lacked this parameter.
+		before := math.Inf(-1)
 		if h.CPUOther > 0 {
 			before = c.getLogValue(h)
 		}
@@ -124,7 +136,8 @@ func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedPara
 		if !known {
 			continue
 		}
-		if dist.name == "gc_every" { // Fit the distribution to the arithmetic mean of the intervals, which determines the GC frequency.
+		// Fit the distribution to the arithmetic mean of the intervals, which determines the GC frequency.
+		if dist.name == "gc_every" {
 			sd = min(sd, maxLognormalSigma)
 			mean = math.Log(stat.Mean(toNanoseconds(dist.readings), nil)) - sd*sd/2
 		}

@@ -28,7 +28,8 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 			directParams = append(directParams, q)
 			continue
 		}
-		c.setLogValue(&p.Hardware, math.Log(q.InitialValue)) // Reset the fitted parameter to its initial value. Each median precedes its sigma, as required.
+		// Reset the fitted parameter to its initial value. Each median precedes its sigma, as required.
+		c.setLogValue(&p.Hardware, math.Log(q.InitialValue))
 	}
 	s := newProfileSearch(o, p.Hardware, directParams)
 	stdErrors, err := s.loadMeasuredTargets(old)
@@ -49,7 +50,9 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 	for _, run := range old.Provenance.Measurements {
 		spec := healthyScenarioByHash(run.SpecSHA256)
 		if spec == nil {
-			return nil, errors.New("the profile comes from a version of kafkasim with a different calibration scenario; calibrate again")
+			return nil, errors.New(
+				"the profile comes from a version of kafkasim with a different calibration scenario; calibrate again",
+			)
 		}
 		s.specs = append(s.specs, spec.WithHardware(&s.initialHardware))
 		s.repetitionsBySpec = append(s.repetitionsBySpec, run.Repetitions)
@@ -70,8 +73,10 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 		}
 	}
 	if len(points) > 0 {
-		return nil, fmt.Errorf("the profile's data points do not match its %d measurements: the %s of %s is out of place",
-			len(s.specs), points[0].Statistic, points[0].Metric)
+		return nil, fmt.Errorf(
+			"the profile's data points do not match its %d measurements: the %s of %s is out of place",
+			len(s.specs), points[0].Statistic, points[0].Metric,
+		)
 	}
 	return stdErrors, s.checkEnoughMeasuredValues()
 }

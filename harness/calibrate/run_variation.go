@@ -23,7 +23,8 @@ const (
 // This is true of the parameters that depend on CPU speed.
 func parameterVariesBetweenRuns(name string) bool {
 	switch name {
-	case "cpu_per_request", "cpu_per_mb", "wakeup", "client_delay", "client_cpu", "java_client_cpu", "replica_delay", "clean_load":
+	case "cpu_per_request", "cpu_per_mb", "wakeup", "client_delay", "client_cpu", "java_client_cpu", "replica_delay",
+		"clean_load":
 		return true
 	}
 	return false

@@ -29,8 +29,12 @@ func (p *Profile) WriteText(w io.Writer) error {
 			before = format.Missing
 		}
 		rows = append(rows, []string{
-			q.Name, before, formatParameter(q.Name, q.Value),
-			formatParameter(q.Name, q.Value/q.UncertaintyFactor()) + " … " + formatParameter(q.Name, q.Value*q.UncertaintyFactor()), source,
+			q.Name,
+			before,
+			formatParameter(q.Name, q.Value),
+			formatParameter(q.Name, q.Value/q.UncertaintyFactor()) + " … " +
+				formatParameter(q.Name, q.Value*q.UncertaintyFactor()),
+			source,
 		})
 	}
 	writeTable(&out, rows)
@@ -56,8 +60,10 @@ func (p *Profile) relativeErrorTable() [][]string {
 		first := &p.MetricComparisons[i]
 		row := []string{first.Metric}
 		for _, k := range kinds {
-			if i < len(p.MetricComparisons) && p.MetricComparisons[i].Metric == first.Metric && p.MetricComparisons[i].Scenario == first.Scenario && p.MetricComparisons[i].Statistic == k {
-				row = append(row, p.MetricComparisons[i].formatValue(p.MetricComparisons[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.MetricComparisons[i].RelativeError()))
+			if i < len(p.MetricComparisons) && p.MetricComparisons[i].Metric == first.Metric &&
+				p.MetricComparisons[i].Scenario == first.Scenario && p.MetricComparisons[i].Statistic == k {
+				row = append(row, p.MetricComparisons[i].formatValue(p.MetricComparisons[i].Measured),
+					fmt.Sprintf("%+.0f %%", 100*p.MetricComparisons[i].RelativeError()))
 				i++
 			} else {
 				row = append(row, format.Missing, "")

@@ -86,7 +86,8 @@ func (s *clusterFixture) checkResourceUsageGrows() {
 		}
 	}
 	after := s.resourceUsageOf(n)
-	if after.ClientBytesIn <= before.ClientBytesIn || after.ClientBytesOut <= before.ClientBytesOut || after.CPUTime <= 0 || after.DiskBytesWritten <= 0 ||
+	if after.ClientBytesIn <= before.ClientBytesIn || after.ClientBytesOut <= before.ClientBytesOut ||
+		after.CPUTime <= 0 || after.DiskBytesWritten <= 0 ||
 		after.InternalBytesIn < before.InternalBytesIn || after.InternalBytesOut < before.InternalBytesOut {
 		s.Errorf("used %+v, and after 40 requests %+v", before, after)
 	}
@@ -95,7 +96,8 @@ func (s *clusterFixture) checkResourceUsageGrows() {
 	fromEngine := s.resourceUsageOf(n)
 	n.sidecarPID = pid
 	last := s.resourceUsageOf(n)
-	if fromEngine.ClientBytesIn < after.ClientBytesIn || fromEngine.ClientBytesIn > last.ClientBytesIn || fromEngine.InternalBytesOut < after.InternalBytesOut || fromEngine.InternalBytesOut > last.InternalBytesOut {
+	if fromEngine.ClientBytesIn < after.ClientBytesIn || fromEngine.ClientBytesIn > last.ClientBytesIn ||
+		fromEngine.InternalBytesOut < after.InternalBytesOut || fromEngine.InternalBytesOut > last.InternalBytesOut {
 		s.Errorf("the engine says %+v, between %+v and %+v", fromEngine, after, last)
 	}
 }
@@ -176,7 +178,8 @@ func (s *clusterFixture) checkPauseAndResume() {
 	}
 	at, err = n.Kill(s.Context())
 	s.checkReportedActionTime("the kill of a frozen process", at, at, err)
-	if _, err := n.Start(s.Context()); err != nil { // Restart immediately, because Start itself waits for the killed process to exit.
+	// Restart immediately, because Start itself waits for the killed process to exit.
+	if _, err := n.Start(s.Context()); err != nil {
 		s.Fatal(err)
 	}
 	s.awaitReady()
@@ -188,7 +191,8 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	two := s.node(2)
 	three := s.node(3)
 	before := time.Now()
-	partition, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}})
+	partition, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}},
+		[]FaultEndpoint{{NodeID: 2}})
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -200,7 +204,8 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	if err := s.dial(one); err != nil {
 		s.Errorf("clients are cut off from %s by a cut between brokers: %v", one, err)
 	}
-	clients, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{AllClients: true}})
+	clients, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}},
+		[]FaultEndpoint{{AllClients: true}})
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -293,7 +298,8 @@ func (s *clusterFixture) checkMetadataLog() {
 	s.createTopic(topic)
 	first, err := s.node(101).MetadataLog(s.Context())
 	if err != nil || !bytes.Contains(first, []byte(topic)) {
-		s.Fatalf("the controller's metadata log (%d bytes) has nothing of a topic that it has made: %v", len(first), err)
+		s.Fatalf("the controller's metadata log (%d bytes) has nothing of a topic that it has made: %v",
+			len(first), err)
 	}
 	for _, n := range s.cluster.Nodes() {
 		var got []byte

@@ -79,7 +79,8 @@ func TestRealFailedStartLeavesNoResources(t *testing.T) {
 	o := realKafkaOptions(t)
 	o.JavaOptions = []string{"-XX:NoSuchOption"}
 	_, err := Start(t.Context(), parseClusterSpec(t, `{brokers: 1}`), 0, o)
-	if err == nil || !strings.Contains(err.Error(), "did not start; its log ends with:") || !strings.Contains(err.Error(), "NoSuchOption") {
+	if err == nil || !strings.Contains(err.Error(), "did not start; its log ends with:") ||
+		!strings.Contains(err.Error(), "NoSuchOption") {
 		t.Errorf("a broker that cannot start: %v", err)
 	}
 	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
@@ -129,13 +130,15 @@ func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := o.ContainerEngine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].sidecar.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
+	if _, err := o.ContainerEngine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].sidecar.GetContainerID(),
+		client.ContainerPauseOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := RemoveOrphanedClusters(t.Context(), o.ContainerEngine, o.ProgressLog); err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []int{4, 0} { // The live cluster must keep its container, two networks and volume; the orphaned one keeps nothing.
+	// The live cluster must keep its container, two networks and volume; the orphaned one keeps nothing.
+	for i, want := range []int{4, 0} {
 		found, err := listResources(t.Context(), o.ContainerEngine, runIDLabel+"="+clusters[i].runID)
 		if err != nil {
 			t.Fatal(err)
@@ -156,11 +159,14 @@ func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 	if err := other.nodes[0].startSidecar(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := o.ContainerEngine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].sidecar.GetContainerID()}); err != nil {
+	if _, err := o.ContainerEngine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{
+		Container: other.nodes[0].sidecar.GetContainerID(),
+	}); err != nil {
 		t.Fatal(err)
 	}
 	var logOutput strings.Builder
-	if err := removeRunResources(t.Context(), o.ContainerEngine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "remains until the container engine restarts") {
+	if err := removeRunResources(t.Context(), o.ContainerEngine, c.runID, &logOutput); err != nil ||
+		!strings.Contains(logOutput.String(), "remains until the container engine restarts") {
 		t.Errorf("a network that cannot go: %v, and in words %q", err, logOutput.String())
 	}
 	if err := errors.Join(other.Close(), c.Close()); err != nil {
@@ -176,11 +182,14 @@ func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 func TestRealSubnetConflictIsRecognized(t *testing.T) {
 	o := realKafkaOptions(t)
 	c := newClusterWithNetworks(t, o, mustCurrentOwner(t))
-	inspected, err := o.ContainerEngine.Client().NetworkInspect(t.Context(), c.networks[0].ID, client.NetworkInspectOptions{})
+	inspected, err := o.ContainerEngine.Client().NetworkInspect(t.Context(), c.networks[0].ID,
+		client.NetworkInspectOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = o.ContainerEngine.Client().NetworkCreate(t.Context(), c.resourceName("again"), client.NetworkCreateOptions{Labels: c.labels(), IPAM: &inspected.Network.IPAM})
+	_, err = o.ContainerEngine.Client().NetworkCreate(t.Context(), c.resourceName("again"), client.NetworkCreateOptions{
+		Labels: c.labels(), IPAM: &inspected.Network.IPAM,
+	})
 	if !engine.IsSubnetConflict(err) {
 		t.Errorf("a subnet that another network has: %v", err)
 	}

@@ -50,7 +50,8 @@ func (c *Cluster) CheckJavaClientImage() error {
 	if c.options.Image.KafkaVersion != "" {
 		version = " KAFKA_VERSION=" + c.options.Image.KafkaVersion
 	}
-	return fmt.Errorf("the image %s has no Java clients; build one with `make kafka-image%s` (the brokers can still use another image)", c.options.Image.Name, version)
+	return fmt.Errorf("the image %s has no Java clients; build one with `make kafka-image%s` (the brokers can still "+
+		"use another image)", c.options.Image.Name, version)
 }
 
 // StartClient starts a client of a library with the workload in file. The file's directory is
@@ -66,7 +67,9 @@ func (c *Cluster) StartClient(
 	if err != nil {
 		return nil, nil, nil, engine.ExplainError(err)
 	}
-	streams, err := c.engine.Client().ContainerAttach(ctx, created.GetContainerID(), client.ContainerAttachOptions{Stream: true, Stdin: true, Stdout: true, Stderr: true})
+	streams, err := c.engine.Client().ContainerAttach(ctx, created.GetContainerID(), client.ContainerAttachOptions{
+		Stream: true, Stdin: true, Stdout: true, Stderr: true,
+	})
 	if err == nil && remote != nil {
 		err = remote.connectRemoteClient(engineCtx, created.GetContainerID())
 	}
@@ -100,7 +103,8 @@ func (c *Cluster) clientCommand(library scenario.Client, file string) []string {
 	}
 	const run = `exec java "$@" -cp "$(printf %s: /opt/kafka/libs/*.jar)/opt/kafka/clients.jar:/opt/kafka/kafka-streams.jar` +
 		`:/opt/kafka/connect/*" kafkasim.Main "$0"`
-	options := append([]string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:SharedArchiveFile=/opt/kafka/classes.jsa"}, c.jitOptions()...)
+	options := append([]string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:SharedArchiveFile=/opt/kafka/classes.jsa"},
+		c.jitOptions()...)
 	return append([]string{"/bin/sh", "-c", run, file}, options...)
 }
 
@@ -135,7 +139,9 @@ func (j *ContainerClient) Wait() error {
 	err := <-j.outputDone
 	ctx, cancel := detachedContext(context.Background())
 	defer cancel()
-	ended := j.cluster.engine.Client().ContainerWait(ctx, j.container.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
+	ended := j.cluster.engine.Client().ContainerWait(ctx, j.container.GetContainerID(), client.ContainerWaitOptions{
+		Condition: container.WaitConditionNotRunning,
+	})
 	select {
 	case waitErr := <-ended.Error:
 		err = errors.Join(err, engine.ExplainError(waitErr))

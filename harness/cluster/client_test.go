@@ -12,7 +12,8 @@ import (
 func TestMissingJavaClientImageErrorShowsBuildCommand(t *testing.T) {
 	t.Parallel()
 	c := &Cluster{options: Options{Image: image.Image{Name: "apache/kafka:4.2.1", KafkaVersion: "4.2.1"}}}
-	if err := c.CheckJavaClientImage(); err == nil || !strings.Contains(err.Error(), "`make kafka-image KAFKA_VERSION=4.2.1`") {
+	if err := c.CheckJavaClientImage(); err == nil ||
+		!strings.Contains(err.Error(), "`make kafka-image KAFKA_VERSION=4.2.1`") {
 		t.Errorf("from the official image alone: %v", err)
 	}
 	c.options.Image.JavaClientImage = "kafkasim/kafka:4.2.1"

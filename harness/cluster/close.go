@@ -32,7 +32,8 @@ func (c *Cluster) Close() error {
 	defer cancel()
 	c.removeContainersAndNetworks(ctx)
 	if err := removeRunResources(ctx, c.engine, c.runID, c.options.ProgressLog); err != nil {
-		return fmt.Errorf("the cluster was not completely removed (see docker ps -a --filter label=%s=%s): %w", runIDLabel, c.runID, err)
+		return fmt.Errorf("the cluster was not completely removed (see docker ps -a --filter label=%s=%s): %w",
+			runIDLabel, c.runID, err)
 	}
 	c.closed = true
 	return nil
@@ -168,7 +169,8 @@ func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log
 		case onlyNetworksSince.IsZero():
 			onlyNetworksSince = time.Now()
 		case time.Since(onlyNetworksSince) > networkRemovalTimeout:
-			_, _ = fmt.Fprintf(log, "a network of cluster %s remains until the container engine restarts: %v\n", runID, err)
+			_, _ = fmt.Fprintf(log, "a network of cluster %s remains until the container engine restarts: %v\n",
+				runID, err)
 			return nil
 		}
 		select {
@@ -185,7 +187,8 @@ func removeResources(ctx context.Context, e *engine.Engine, found *labeledContai
 	var wg bug.WaitGroup
 	for i := range found.containers {
 		wg.Go(func() {
-			if found.containers[i].State == container.StatePaused { // Unpause the container first, because some engines cannot kill a paused container.
+			// Unpause the container first, because some engines cannot kill a paused container.
+			if found.containers[i].State == container.StatePaused {
 				_, _ = e.Client().ContainerUnpause(ctx, found.containers[i].ID, client.ContainerUnpauseOptions{})
 			}
 			resource, err := e.ContainerFromType(ctx, found.containers[i])

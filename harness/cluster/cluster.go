@@ -51,8 +51,9 @@ type Options struct {
 	ReadyTimeout    time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
 	// SecurityProtocol, if not empty, is the security.protocol of an additional listener named
 	// SECURED on each broker.
-	SecurityProtocol      string
-	ExtraServerProperties map[string]string // server.properties entries for all nodes, in addition to the scenario's settings
+	SecurityProtocol string
+	// server.properties entries for all nodes, in addition to the scenario's settings
+	ExtraServerProperties map[string]string
 	// CountCrossZone enables CrossZoneTraffic. It needs an image with network tools.
 	CountCrossZone bool
 }
@@ -89,19 +90,25 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err != nil {
 		return nil, err
 	}
-	if err := lay.renumberNodes(nodeid.Brokers(spec, clusterIndex), nodeid.Controllers(spec, clusterIndex)); err != nil {
+	if err := lay.renumberNodes(nodeid.Brokers(spec, clusterIndex),
+		nodeid.Controllers(spec, clusterIndex)); err != nil {
 		return nil, err
 	}
 	lay.securityProtocol = o.SecurityProtocol
 	lay.extraServerProperties = o.ExtraServerProperties
 	lay.hasObjectStore = spec.HasTieredStorage()
-	lay.hasPacketLoss = slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkLoss })
+	lay.hasPacketLoss = slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.NetworkLoss
+	})
 	if o.CountCrossZone {
 		lay.zoneListeners = newZoneListeners(lay.spec.AllRacks())
 	}
 	releaseLine := lay.spec.Version.String()
 	if o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
-		return nil, fmt.Errorf("the scenario uses Kafka %s, but the image %s has %s; use an image of the same minor version", releaseLine, o.Image.Name, o.Image.KafkaVersion)
+		return nil, fmt.Errorf(
+			"the scenario uses Kafka %s, but the image %s has %s; use an image of the same minor version",
+			releaseLine, o.Image.Name, o.Image.KafkaVersion,
+		)
 	}
 	if o.ProgressLog == nil {
 		o.ProgressLog = io.Discard
@@ -113,7 +120,14 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{engine: o.ContainerEngine, options: o, layout: lay, ownerProcess: process, runID: randomRunID(), clusterID: randomClusterID()}
+	c := &Cluster{
+		engine:       o.ContainerEngine,
+		options:      o,
+		layout:       lay,
+		ownerProcess: process,
+		runID:        randomRunID(),
+		clusterID:    randomClusterID(),
+	}
 	if err := c.start(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -210,7 +224,10 @@ func (c *Cluster) jvmOptions(broker bool) []string {
 	if broker {
 		heap = "512m"
 	}
-	options := []string{"-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Xlog:gc:stdout:none"}
+	options := []string{
+		"-Xms" + heap, "-Xmx" + heap, "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
+		"-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Xlog:gc:stdout:none",
+	}
 	return append(append(options, c.jitOptions()...), c.options.JavaOptions...)
 }
 

@@ -70,7 +70,8 @@ func (c *Cluster) ZoneBootstrapServers() (producers, consumers map[string][]stri
 func (l *clusterLayout) crossZoneRules(broker *nodeConfig) (rules []string) {
 	count := func(peer fmt.Stringer, port uint16) {
 		rules = append(rules, fmt.Sprintf("PREROUTING -s %v -p tcp --dport %d", peer, port),
-			fmt.Sprintf("OUTPUT -d %v -p tcp --sport %d -m mark --mark 0", peer, port)) // A delayed packet passes again, with a mark.
+			// A delayed packet passes again, with a mark.
+			fmt.Sprintf("OUTPUT -d %v -p tcp --sport %d -m mark --mark 0", peer, port))
 	}
 	for _, z := range l.zoneListeners {
 		if z.rack != broker.rack {
@@ -118,11 +119,14 @@ func (c *Cluster) CrossZoneTraffic(ctx context.Context) (tally.CrossZoneTraffic,
 
 // parseCrossZoneCounters sums the output of iptables-save, whose rules start with [PACKETS:BYTES].
 func (l *clusterLayout) parseCrossZoneCounters(rules string) (traffic tally.CrossZoneTraffic) {
-	for _, match := range regexp.MustCompile(`(?m)^\[(\d+):(\d+)\] .* --[sd]port (\d+)`).FindAllStringSubmatch(rules, -1) {
+	for _, match := range regexp.MustCompile(`(?m)^\[(\d+):(\d+)\] .* --[sd]port (\d+)`).FindAllStringSubmatch(rules,
+		-1) {
 		packets, _ := strconv.ParseFloat(match[1], 64) // The pattern matches only valid numbers.
 		bytes, _ := strconv.ParseFloat(match[2], 64)
 		payload := max(0, bytes-packetHeaderBytes*packets)
-		switch i := slices.IndexFunc(l.zoneListeners, func(z zoneListener) bool { return strconv.Itoa(int(z.port)) == match[3] }); {
+		switch i := slices.IndexFunc(l.zoneListeners, func(z zoneListener) bool {
+			return strconv.Itoa(int(z.port)) == match[3]
+		}); {
 		case i < 0:
 			traffic.Replication += payload
 		case l.zoneListeners[i].isForProducer:

@@ -23,7 +23,11 @@ type delayQueueKey struct {
 // and delays all traffic leaving an interface regardless of its destination. Instead, iptables
 // rules send the packets to queues that this process reads (see delayQueue). If this process dies,
 // the kernel lets all packets through.
-func (c *Cluster) InjectDelay(ctx context.Context, a, b []FaultEndpoint, delay, jitter time.Duration) (*NetworkFault, error) {
+func (c *Cluster) InjectDelay(
+	ctx context.Context,
+	a, b []FaultEndpoint,
+	delay, jitter time.Duration,
+) (*NetworkFault, error) {
 	if delay <= 0 || jitter < 0 || jitter > delay {
 		return nil, fmt.Errorf("invalid packet delay %v ± %v", delay, jitter)
 	}
@@ -35,7 +39,11 @@ func (c *Cluster) InjectDelay(ctx context.Context, a, b []FaultEndpoint, delay, 
 }
 
 // delayMatchingPackets adds a delay to the packets that each node's iptables matches select.
-func (c *Cluster) delayMatchingPackets(ctx context.Context, matches map[*Node][]string, added packetDelay) (*NetworkFault, error) {
+func (c *Cluster) delayMatchingPackets(
+	ctx context.Context,
+	matches map[*Node][]string,
+	added packetDelay,
+) (*NetworkFault, error) {
 	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err
 	}
@@ -77,7 +85,8 @@ func (c *Cluster) CheckDelaySupported() error {
 	if err := c.CheckNetworkTools(); err != nil {
 		return err
 	}
-	const probeQueueNumber = 0 // Test with NFQUEUE number 0, which is free because real delay queues are numbered from 1.
+	// Test with NFQUEUE number 0, which is free because real delay queues are numbered from 1.
+	const probeQueueNumber = 0
 	q, err := c.nodes[0].openDelayQueue(probeQueueNumber, "")
 	if err != nil {
 		return err
@@ -87,7 +96,12 @@ func (c *Cluster) CheckDelaySupported() error {
 
 // removeDelay waits until all packets held by a delay that ended at endedAt have been released, and
 // then removes the delay's rules and queues.
-func (c *Cluster) removeDelay(ctx context.Context, queues []*delayQueue, rules map[*Node][]string, endedAt time.Time) (time.Time, error) {
+func (c *Cluster) removeDelay(
+	ctx context.Context,
+	queues []*delayQueue,
+	rules map[*Node][]string,
+	endedAt time.Time,
+) (time.Time, error) {
 	for _, q := range queues {
 		q.drain(ctx)
 	}

@@ -120,7 +120,9 @@ func shortestOfAttempts(limit time.Duration, maxAttempts int, measure func() tim
 func checkRoundTripTime(t *testing.T, what string, conn net.Conn, want time.Duration) {
 	t.Helper()
 	const tolerance = 15 * time.Millisecond
-	got := shortestOfAttempts(want+tolerance, 20, func() time.Duration { return measureRoundTrips(t, conn, 10, time.Millisecond)[0] })
+	got := shortestOfAttempts(want+tolerance, 20, func() time.Duration {
+		return measureRoundTrips(t, conn, 10, time.Millisecond)[0]
+	})
 	if got < want || got > want+tolerance {
 		t.Errorf("%s: a round trip takes %v, want %v to %v", what, got, want, want+tolerance)
 	}
@@ -169,14 +171,17 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	}
 	checkRoundTripTime(t, "on a new connection", fresh, 120*time.Millisecond)
 
-	extra, clients := delay(FaultEndpoint{NodeID: 2}, 20*time.Millisecond), delay(FaultEndpoint{AllClients: true}, 100*time.Millisecond)
+	extra, clients := delay(FaultEndpoint{NodeID: 2}, 20*time.Millisecond),
+		delay(FaultEndpoint{AllClients: true}, 100*time.Millisecond)
 	checkRoundTripTime(t, "between nodes, 60 and 20 ms", peer, 160*time.Millisecond)
 	checkRoundTripTime(t, "from a client, 100 ms each way", client, 200*time.Millisecond)
 	// A delayed response must not wait for earlier responses to arrive. If it did, as happens when
 	// outbound packets stay in the kernel's queue, the median round trip would be 250 ms instead of
 	// 200 ms.
 	const maxMedian = 225 * time.Millisecond
-	got := shortestOfAttempts(maxMedian, 10, func() time.Duration { return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50] })
+	got := shortestOfAttempts(maxMedian, 10, func() time.Duration {
+		return measureRoundTrips(t, client, 100, 2*time.Millisecond)[50]
+	})
 	if got > maxMedian {
 		t.Errorf("of 100 round trips under way together the median takes %v, want 200 ms", got)
 	}
@@ -207,7 +212,8 @@ func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
 	c := startSidecarsOnly(t, 2)
 	startEchoServer(t, c.nodes[1], interBrokerPort)
 	peer := dialFrom(t, c.nodes[0], internalAddress(c.nodes[1]))
-	fault, err := c.InjectDelay(t.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
+	fault, err := c.InjectDelay(t.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}},
+		50*time.Millisecond, 10*time.Millisecond)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +230,8 @@ func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
 			t.Fatal("packets are still held back, or lost")
 		}
 	}
-	if _, err := fault.Heal(t.Context()); err == nil || !strings.Contains(err.Error(), "delayed for only part of the fault") {
+	if _, err := fault.Heal(t.Context()); err == nil ||
+		!strings.Contains(err.Error(), "delayed for only part of the fault") {
 		t.Errorf("healing a delay that has ended: %v", err)
 	}
 }

@@ -21,10 +21,11 @@ import (
 // These constants size the kernel side of a delay queue. The limits are not reached as long as this
 // process keeps reading. The kernel drops and counts packets that exceed them.
 const (
-	maxQueuedPackets   = 1 << 20   // maximum number of packets that the kernel queue holds at one time
-	netlinkBufferBytes = 16 << 20  // size of the buffer for packet notifications that have not been read yet
-	headerCopyBytes    = 64        // bytes copied per packet to identify its TCP connection: the longest IPv4 header and two ports
-	maxPacketBytes     = 1<<16 - 1 // size of the largest IP packet
+	maxQueuedPackets   = 1 << 20  // maximum number of packets that the kernel queue holds at one time
+	netlinkBufferBytes = 16 << 20 // size of the buffer for packet notifications that have not been read yet
+	// bytes copied per packet to identify its TCP connection: the longest IPv4 header and two ports
+	headerCopyBytes = 64
+	maxPacketBytes  = 1<<16 - 1 // size of the largest IP packet
 )
 
 // reinjectedPacketMark is the firewall mark on packets that have already been delayed and were sent
@@ -87,8 +88,12 @@ func (q *delayQueue) isOutbound() bool { return strings.HasPrefix(q.match, outbo
 func (q *delayQueue) open(ctx context.Context) (err error) {
 	outbound := q.isOutbound()
 	config := nfqueue.Config{
-		NfQueue: q.queueNumber, MaxQueueLen: maxQueuedPackets, Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: headerCopyBytes,
-		Flags: nfqueue.NfQaCfgFlagGSO, // Queue generic segmentation offload (GSO) packets whole instead of splitting them.
+		NfQueue:      q.queueNumber,
+		MaxQueueLen:  maxQueuedPackets,
+		Copymode:     nfqueue.NfQnlCopyPacket,
+		MaxPacketLen: headerCopyBytes,
+		// Queue generic segmentation offload (GSO) packets whole instead of splitting them.
+		Flags: nfqueue.NfQaCfgFlagGSO,
 	}
 	if outbound {
 		config.MaxPacketLen = maxPacketBytes
@@ -122,7 +127,8 @@ func openRawSocket() (int, error) {
 	if err != nil {
 		return -1, os.NewSyscallError("socket", err)
 	}
-	return s, os.NewSyscallError("setsockopt", unix.SetsockoptInt(s, unix.SOL_SOCKET, unix.SO_MARK, reinjectedPacketMark))
+	return s, os.NewSyscallError("setsockopt",
+		unix.SetsockoptInt(s, unix.SOL_SOCKET, unix.SO_MARK, reinjectedPacketMark))
 }
 
 // handleQueuedPacket is the nfqueue callback that schedules a packet for release. It returns 0 to keep
@@ -227,7 +233,8 @@ func (q *delayQueue) deliveryError() error {
 		return fmt.Errorf("cannot check whether all delayed packets of %s were delivered: %w", q.node, err)
 	}
 	if lost := parseDroppedPackets(string(queues), q.queueNumber); lost != 0 {
-		return fmt.Errorf("%d packets of %s were dropped instead of delayed, because the queue overflowed", lost, q.node)
+		return fmt.Errorf("%d packets of %s were dropped instead of delayed, because the queue overflowed",
+			lost, q.node)
 	}
 	return nil
 }

@@ -24,7 +24,8 @@ func (n *Node) runInNetNamespace(work func() error) error {
 	defer func() { _ = namespace.Close() }()
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // Never unlock the thread, so that it exits instead of being reused in the wrong namespace.
+		// Never unlock the thread, so that it exits instead of being reused in the wrong namespace.
+		runtime.LockOSThread()
 		err := os.NewSyscallError("setns", unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET))
 		if err == nil {
 			err = bug.Catch(work)

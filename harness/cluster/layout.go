@@ -49,11 +49,12 @@ type clusterLayout struct {
 
 // nodeConfig holds the ID, roles and published ports of one node.
 type nodeConfig struct {
-	id               int
-	isBroker         bool
-	isController     bool
-	rack             string
-	hostPort         int // port on the host's loopback interface at which clients reach the broker; 0 for a dedicated controller
+	id           int
+	isBroker     bool
+	isController bool
+	rack         string
+	// port on the host's loopback interface at which clients reach the broker; 0 for a dedicated controller
+	hostPort         int
 	observerHostPort int // port of the OBSERVER listener on the host's loopback
 	securedHostPort  int // port of the SECURED listener on the host's loopback
 }
@@ -71,7 +72,9 @@ func newLayout(spec *scenario.Cluster) (*clusterLayout, error) {
 		voting = spec.VoterBrokerIndexes()
 	}
 	for i, b := range spec.Brokers {
-		l.nodes = append(l.nodes, nodeConfig{id: b.ID, isBroker: true, isController: slices.Contains(voting, i), rack: b.Rack})
+		l.nodes = append(l.nodes, nodeConfig{
+			id: b.ID, isBroker: true, isController: slices.Contains(voting, i), rack: b.Rack,
+		})
 	}
 	for i := range spec.Controllers {
 		l.nodes = append(l.nodes, nodeConfig{id: firstControllerID + i, isController: true})
@@ -84,7 +87,8 @@ func (l *clusterLayout) renumberNodes(brokers, controllers []int) error {
 	for i, id := range slices.Concat(brokers, controllers) {
 		l.nodes[i].id = id
 		if (l.nodes[i].isBroker && id > maxBrokers) || id >= firstControllerID+maxControllers {
-			return fmt.Errorf("the clusters together have more than %d brokers or %d controllers, which is too many for one machine",
+			return fmt.Errorf("the clusters together have more than %d brokers or %d controllers, "+
+				"which is too many for one machine",
 				maxBrokers, maxControllers)
 		}
 	}
@@ -130,13 +134,16 @@ func (l *clusterLayout) serverProperties(node *nodeConfig) string {
 	var roles, voters, listeners, advertised []string
 	for i := range l.nodes {
 		if other := &l.nodes[i]; other.isController {
-			voters = append(voters, fmt.Sprintf("%d@%v:%d", other.id, nodeAddress(l.internalSubnet, other.id), controllerPort))
+			voters = append(voters,
+				fmt.Sprintf("%d@%v:%d", other.id, nodeAddress(l.internalSubnet, other.id), controllerPort))
 		}
 	}
 	if node.isBroker {
 		roles = append(roles, "broker")
-		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
-		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", node.hostPort), fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
+		listeners = append(listeners, fmt.Sprintf("CLIENTS://0.0.0.0:%d", clientPort),
+			fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
+		advertised = append(advertised, fmt.Sprintf("CLIENTS://127.0.0.1:%d", node.hostPort),
+			fmt.Sprintf("INTERNAL://%v:%d", internalAddr, interBrokerPort))
 		containerListener := fmt.Sprintf("NEAR://%v", l.containerClientAddress(node))
 		listeners = append(listeners, containerListener)
 		advertised = append(advertised, containerListener)
@@ -196,7 +203,9 @@ func (l *clusterLayout) setCommonProperties(set func(name, format string, args .
 	set("transaction.state.log.min.isr", "%d", min(2, replicationFactor))
 	set("share.coordinator.state.topic.replication.factor", "%d", replicationFactor)
 	set("share.coordinator.state.topic.min.isr", "%d", min(2, replicationFactor))
-	settings := slices.SortedFunc(slices.Values(l.spec.Settings), func(a, b scenario.Setting) int { return strings.Compare(a.Name, b.Name) })
+	settings := slices.SortedFunc(slices.Values(l.spec.Settings), func(a, b scenario.Setting) int {
+		return strings.Compare(a.Name, b.Name)
+	})
 	for _, s := range settings {
 		if s.Name != "security.inter.broker.protocol" { // The listener between brokers has no TLS.
 			set(s.Name, "%s", s.Value)

@@ -14,7 +14,8 @@ import (
 // parseClusterSpec returns a minimal scenario with the given one-line YAML cluster definition.
 func parseClusterSpec(t *testing.T, cluster string) *scenario.Spec {
 	t.Helper()
-	text := "scenario: test\nduration: 1 s\ncluster: " + cluster + "\ntopics: [{name: events, partitions: 1, replication_factor: 1}]\n"
+	text := "scenario: test\nduration: 1 s\ncluster: " + cluster +
+		"\ntopics: [{name: events, partitions: 1, replication_factor: 1}]\n"
 	spec, problems := scenarios.Parse("test.yaml", []byte(text), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
@@ -39,7 +40,10 @@ func newTestLayout(t *testing.T, cluster string) *clusterLayout {
 
 func TestServerPropertiesWithDedicatedController(t *testing.T) {
 	t.Parallel()
-	l := newTestLayout(t, `{brokers: 2, controllers: 1, racks: [north, south], config: {num.replica.fetchers: 4, broker.session.timeout.ms: 6000, offsets.topic.replication.factor: 3}}`)
+	l := newTestLayout(
+		t,
+		`{brokers: 2, controllers: 1, racks: [north, south], config: {num.replica.fetchers: 4, broker.session.timeout.ms: 6000, offsets.topic.replication.factor: 3}}`,
+	)
 	shared := `auto.create.topics.enable=false
 transaction.state.log.replication.factor=2
 transaction.state.log.min.isr=2
@@ -93,7 +97,8 @@ func TestCombinedModeVotersMatchSimulator(t *testing.T) {
 	l := newTestLayout(t, `{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: c}], controllers: 0}`)
 	for i, want := range []string{"broker,controller", "broker", "broker,controller", "broker,controller"} {
 		got := l.serverProperties(&l.nodes[i])
-		if !strings.Contains(got, "process.roles="+want+"\n") || !strings.Contains(got, "controller.quorum.voters=1@10.213.2.11:9093,3@10.213.2.13:9093,4@10.213.2.14:9093\n") {
+		if !strings.Contains(got, "process.roles="+want+"\n") || !strings.Contains(got,
+			"controller.quorum.voters=1@10.213.2.11:9093,3@10.213.2.13:9093,4@10.213.2.14:9093\n") {
 			t.Errorf("broker %d:\n%s", i+1, got)
 		}
 	}
@@ -146,7 +151,9 @@ func TestStartRejectsUnsupportedClusters(t *testing.T) {
 		{`{brokers: 91}`, "4.3.1"},
 		{`{brokers: 1, kafka: "4.1"}`, "4.3.1"},
 	} {
-		_, err := Start(t.Context(), parseClusterSpec(t, c.cluster), 0, Options{Image: image.Image{Name: "some/image:tag", KafkaVersion: c.kafka}})
+		_, err := Start(t.Context(), parseClusterSpec(t, c.cluster), 0, Options{
+			Image: image.Image{Name: "some/image:tag", KafkaVersion: c.kafka},
+		})
 		if err == nil {
 			t.Errorf("%q: got no error", c.cluster)
 		} else {

@@ -65,7 +65,9 @@ func (c *Cluster) linkMatches() map[*Node][]string {
 	remote := netip.PrefixFrom(c.clientAddress(firstRemoteOctet), remotePrefixLength)
 	matches := map[*Node][]string{}
 	for _, n := range c.brokers() {
-		matches[n] = []string{fmt.Sprintf("INPUT -s %v", remote), fmt.Sprintf("%s -d %v", outboundClientTrafficMatch, remote)}
+		matches[n] = []string{
+			fmt.Sprintf("INPUT -s %v", remote), fmt.Sprintf("%s -d %v", outboundClientTrafficMatch, remote),
+		}
 	}
 	return matches
 }

@@ -17,7 +17,8 @@ import (
 // temporary directory. It is not reentrant.
 func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 	path := filepath.Join(os.TempDir(), "kafkasim-kafka.lock")
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644) //nolint:gosec // other users must be able to open the lock file
+	//nolint:gosec // other users must be able to open the lock file
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the lock file that prevents concurrent measurements: %w", err)
 	}
@@ -31,7 +32,9 @@ func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 		}
 		select {
 		case <-ctx.Done():
-			return nil, errors.Join(fmt.Errorf("another process is running real Kafka on this machine (it holds %s): %w", path, ctx.Err()), file.Close())
+			return nil, errors.Join(fmt.Errorf(
+				"another process is running real Kafka on this machine (it holds %s): %w", path, ctx.Err(),
+			), file.Close())
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

@@ -30,7 +30,9 @@ func (n *Node) Logs(ctx context.Context) ([]byte, error) {
 // "all". Each line is prefixed with the time at which the engine received it (RFC 3339 with
 // nanoseconds, UTC) and a space.
 func (n *Node) containerLogs(ctx context.Context, tail string) ([]byte, error) {
-	stream, err := n.dockerClient().ContainerLogs(ctx, n.kafkaContainer.GetContainerID(), client.ContainerLogsOptions{ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: tail})
+	stream, err := n.dockerClient().ContainerLogs(ctx, n.kafkaContainer.GetContainerID(), client.ContainerLogsOptions{
+		ShowStdout: true, ShowStderr: true, Timestamps: true, Tail: tail,
+	})
 	var lines bytes.Buffer
 	if err == nil {
 		_, err = stdcopy.StdCopy(&lines, &lines, stream)

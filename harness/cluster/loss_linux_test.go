@@ -24,7 +24,9 @@ func retransmittedShare(t *testing.T, from, to net.Conn) (share float64, sent ui
 		t.Fatal(err)
 	}
 	var info *unix.TCPInfo
-	controlErr := socket.Control(func(fd uintptr) { info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) })
+	controlErr := socket.Control(func(fd uintptr) {
+		info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
+	})
 	if controlErr != nil || err != nil {
 		t.Fatal(controlErr, err)
 	}
@@ -57,22 +59,28 @@ func TestRealLossAffectsClientsButNotTheObserver(t *testing.T) {
 	client, broker := connect(clientPort, n.Address())
 	startEchoServer(t, n, observerPort)
 	const loss = 0.05
-	if _, err := c.InjectPacketLoss(t.Context(), []FaultEndpoint{{AllClients: true}}, []FaultEndpoint{{NodeID: 1}}, loss); err != nil {
+	if _, err := c.InjectPacketLoss(t.Context(), []FaultEndpoint{{AllClients: true}}, []FaultEndpoint{{NodeID: 1}},
+		loss); err != nil {
 		t.Fatal(err)
 	}
 	for _, ends := range [][2]net.Conn{{client, broker}, {broker, client}} {
 		share, sent := retransmittedShare(t, ends[0], ends[1])
 		t.Logf("%.3f of %d segments from %v were retransmitted", share, sent, ends[0].LocalAddr())
-		// The margin is 4 standard errors for about 1,500 segments. Lost acknowledgements add up to as many retransmissions again.
+		// The margin is 4 standard errors for about 1,500 segments. Lost acknowledgements add up to
+		// as many retransmissions again.
 		if margin := 4 * math.Sqrt(loss*(1-loss)/float64(sent)); !(share >= loss-margin && share <= 2*loss+margin) {
-			t.Errorf("%.3f of %d segments from %v were retransmitted, want about %v", share, sent, ends[0].LocalAddr(), loss)
+			t.Errorf("%.3f of %d segments from %v were retransmitted, want about %v",
+				share, sent, ends[0].LocalAddr(), loss)
 		}
 	}
-	if _, err := c.PartitionNetwork(t.Context(), []FaultEndpoint{{AllClients: true}}, []FaultEndpoint{{NodeID: 1}}); err != nil {
+	if _, err := c.PartitionNetwork(t.Context(), []FaultEndpoint{{AllClients: true}},
+		[]FaultEndpoint{{NodeID: 1}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.InjectDelay(t.Context(), []FaultEndpoint{{AllClients: true}}, []FaultEndpoint{{NodeID: 1}}, 100*time.Millisecond, 0); err != nil {
+	if _, err := c.InjectDelay(t.Context(), []FaultEndpoint{{AllClients: true}}, []FaultEndpoint{{NodeID: 1}},
+		100*time.Millisecond, 0); err != nil {
 		t.Fatal(err)
 	}
-	checkRoundTripTime(t, "from the observer, despite a loss, a partition and a delay", dialFrom(t, nil, n.ObserverAddress()), 0)
+	checkRoundTripTime(t, "from the observer, despite a loss, a partition and a delay",
+		dialFrom(t, nil, n.ObserverAddress()), 0)
 }

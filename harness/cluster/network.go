@@ -107,7 +107,11 @@ func (c *Cluster) endpointsExcept(a []FaultEndpoint) []FaultEndpoint {
 
 // installDropRules installs iptables rules that apply verdict to the matching packets, dropping
 // some or all of them.
-func (c *Cluster) installDropRules(ctx context.Context, rules map[*Node][]string, verdict string) (*NetworkFault, error) {
+func (c *Cluster) installDropRules(
+	ctx context.Context,
+	rules map[*Node][]string,
+	verdict string,
+) (*NetworkFault, error) {
 	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err
 	}
@@ -138,7 +142,10 @@ func (c *Cluster) CheckNetworkTools() error {
 	if c.options.Image.HasNetworkTools {
 		return nil
 	}
-	return fmt.Errorf("network faults need tools that the image %s lacks; build a suitable image with `make kafka-image`", c.options.Image.SidecarImage)
+	return fmt.Errorf(
+		"network faults need tools that the image %s lacks; build a suitable image with `make kafka-image`",
+		c.options.Image.SidecarImage,
+	)
 }
 
 // iptablesMatchesOnOneSide returns, by node, the iptables chains and matches for the packets between a and
@@ -166,7 +173,10 @@ func (c *Cluster) iptablesMatchesAtReceivers(a, b []FaultEndpoint) (map[*Node][]
 // buildIptablesMatches calls addPair for each pair of a node in a and a node in b, and returns the
 // collected iptables matches by node. Client traffic is always matched at the Kafka node, because
 // the harness does not control the clients' end. The harness's own connections are never matched.
-func (c *Cluster) buildIptablesMatches(a, b []FaultEndpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
+func (c *Cluster) buildIptablesMatches(
+	a, b []FaultEndpoint,
+	addPair func(add func(*Node, string), one, other *Node),
+) (map[*Node][]string, error) {
 	matches := make(map[*Node][]string)
 	add := func(n *Node, match string) {
 		if !slices.Contains(matches[n], match) {
@@ -219,7 +229,12 @@ func (c *Cluster) nodeOf(p FaultEndpoint) (*Node, error) {
 
 // applyIptablesRules adds (-A) or deletes (-D) iptables rules, atomically within each node and concurrently
 // across nodes. It returns the host times at which the first and the last node finished.
-func (c *Cluster) applyIptablesRules(ctx context.Context, table string, rules map[*Node][]string, action string) (first, last time.Time, err error) {
+func (c *Cluster) applyIptablesRules(
+	ctx context.Context,
+	table string,
+	rules map[*Node][]string,
+	action string,
+) (first, last time.Time, err error) {
 	var mu sync.Mutex
 	err = forEachNode(c.nodes, func(n *Node) error {
 		if len(rules[n]) == 0 {
@@ -257,7 +272,9 @@ func (n *Node) updateIptables(ctx context.Context, table string, rules []string,
 	text.WriteString("COMMIT\n")
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if program, err := exec.LookPath("iptables-restore"); err == nil && n.sidecarPID != 0 && table != iptablesCounterTable { // The sidecar reads the counters.
+	// The sidecar reads the counters.
+	if program, err := exec.LookPath("iptables-restore"); err == nil && n.sidecarPID != 0 &&
+		table != iptablesCounterTable {
 		command := exec.CommandContext(engineCtx, program, "-w", "5", "-n")
 		command.Stdin = strings.NewReader(text.String())
 		err := n.runInNetNamespace(func() error {
@@ -268,7 +285,8 @@ func (n *Node) updateIptables(ctx context.Context, table string, rules []string,
 		})
 		return time.Now(), err
 	}
-	out, err := n.execInSidecar(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && `+printTime, "sh", text.String())
+	out, err := n.execInSidecar(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && `+printTime, "sh",
+		text.String())
 	if err != nil {
 		return time.Time{}, fmt.Errorf("cannot change the packet filter of %s: %w", n, err)
 	}

@@ -54,7 +54,8 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 		name                   string
 		a, b                   []FaultEndpoint
 		wantMatchesAtReceivers map[int][]string // expected iptables matches at the receiving nodes, by node ID
-		wantMatchesOnOneSide   map[int][]string // expected iptables matches when one side of the fault filters both directions, by node ID
+		// expected iptables matches when one side of the fault filters both directions, by node ID
+		wantMatchesOnOneSide map[int][]string
 	}{
 		{
 			"a broker from a peer",
@@ -78,16 +79,27 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 				1: {"INPUT -s 10.213.2.101"}, 2: {"INPUT -s 10.213.2.101"},
 				101: {"INPUT -s 10.213.2.11", "INPUT -s 10.213.2.12"},
 			},
-			map[int][]string{101: {"INPUT -s 10.213.2.11", "OUTPUT -d 10.213.2.11", "INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"}},
+			map[int][]string{
+				101: {"INPUT -s 10.213.2.11", "OUTPUT -d 10.213.2.11", "INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"},
+			},
 		},
 		{
 			"what is on both sides is not cut from itself, nor twice from another",
 			[]FaultEndpoint{one, two},
 			[]FaultEndpoint{two, one},
 			map[int][]string{1: {"INPUT -s 10.213.2.12"}, 2: {"INPUT -s 10.213.2.11"}},
-			map[int][]string{1: {"INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"}, 2: {"INPUT -s 10.213.2.11", "OUTPUT -d 10.213.2.11"}},
+			map[int][]string{
+				1: {"INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"},
+				2: {"INPUT -s 10.213.2.11", "OUTPUT -d 10.213.2.11"},
+			},
 		},
-		{"clients from clients", []FaultEndpoint{clients}, []FaultEndpoint{clients}, map[int][]string{}, map[int][]string{}},
+		{
+			"clients from clients",
+			[]FaultEndpoint{clients},
+			[]FaultEndpoint{clients},
+			map[int][]string{},
+			map[int][]string{},
+		},
 	} {
 		cluster := newUnstartedCluster(t)
 		byNode := func(matches map[*Node][]string, err error) map[int][]string {
@@ -100,14 +112,16 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 			}
 			return got
 		}
-		if diff := cmp.Diff(c.wantMatchesAtReceivers, byNode(cluster.iptablesMatchesAtReceivers(c.a, c.b))); diff != "" {
+		if diff := cmp.Diff(c.wantMatchesAtReceivers,
+			byNode(cluster.iptablesMatchesAtReceivers(c.a, c.b))); diff != "" {
 			t.Errorf("%s, where packets arrive (-want +got):\n%s", c.name, diff)
 		}
 		if diff := cmp.Diff(c.wantMatchesOnOneSide, byNode(cluster.iptablesMatchesOnOneSide(c.a, c.b))); diff != "" {
 			t.Errorf("%s, at one end (-want +got):\n%s", c.name, diff)
 		}
 	}
-	if _, err := newUnstartedCluster(t).iptablesMatchesAtReceivers([]FaultEndpoint{one}, []FaultEndpoint{{NodeID: 7}}); err == nil || !strings.Contains(err.Error(), "7") {
+	if _, err := newUnstartedCluster(t).iptablesMatchesAtReceivers([]FaultEndpoint{one},
+		[]FaultEndpoint{{NodeID: 7}}); err == nil || !strings.Contains(err.Error(), "7") {
 		t.Errorf("a cut from a node that is not there: %v", err)
 	}
 	want := []FaultEndpoint{{AllClients: true}, {NodeID: 3}, {NodeID: 101}}

@@ -115,7 +115,9 @@ func (n *Node) Terminate(ctx context.Context) (time.Time, error) {
 
 // WaitForExit waits until the Kafka process has exited and returns the exit time.
 func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
-	wait := n.dockerClient().ContainerWait(ctx, n.kafkaContainer.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
+	wait := n.dockerClient().ContainerWait(ctx, n.kafkaContainer.GetContainerID(), client.ContainerWaitOptions{
+		Condition: container.WaitConditionNotRunning,
+	})
 	select {
 	case err := <-wait.Error:
 		return time.Time{}, fmt.Errorf("cannot wait for %s to exit: %w", n, engine.ExplainError(err))
@@ -182,7 +184,12 @@ func (n *Node) sendSignal(ctx context.Context, s syscall.Signal) (time.Time, err
 // signals the process directly, which takes microseconds, and returns the time just before.
 // Otherwise it goes through the container engine, which takes tens of milliseconds, and returns the
 // time of the engine's confirmation.
-func (c *Cluster) signalContainerProcess(ctx context.Context, process *os.Process, container string, s syscall.Signal) (time.Time, error) {
+func (c *Cluster) signalContainerProcess(
+	ctx context.Context,
+	process *os.Process,
+	container string,
+	s syscall.Signal,
+) (time.Time, error) {
 	if process != nil {
 		at := time.Now()
 		err := process.Signal(s)
@@ -195,13 +202,15 @@ func (c *Cluster) signalContainerProcess(ctx context.Context, process *os.Proces
 	}
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if _, err := c.engine.Client().ContainerKill(engineCtx, container, client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
+	if _, err := c.engine.Client().ContainerKill(engineCtx, container,
+		client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
 		return time.Time{}, engine.ExplainError(err)
 	}
 	return time.Now(), nil
 }
 
-// settledContainerState is like containerState, but first waits for a killed process to exit. The caller must hold n.mu.
+// settledContainerState is like containerState, but first waits for a killed process to exit. The
+// caller must hold n.mu.
 func (n *Node) settledContainerState(ctx context.Context) (*container.State, error) {
 	if n.killSignalSent {
 		if _, err := n.WaitForExit(ctx); err != nil {
@@ -248,7 +257,8 @@ func findLocalProcess(pid int, container string) (*os.Process, int) {
 	if pid <= 0 {
 		return nil, 0
 	}
-	process, err := os.FindProcess(pid) // FindProcess uses a pidfd where available, so later signals cannot hit a process that reuses the PID.
+	// FindProcess uses a pidfd where available, so later signals cannot hit a process that reuses the PID.
+	process, err := os.FindProcess(pid)
 	if err != nil {
 		return nil, 0
 	}

@@ -61,7 +61,8 @@ func (c *Cluster) FinishObjectStoreRun(ctx context.Context) ([]byte, error) {
 // may overlap.
 func (c *Cluster) BlockObjectStore(ctx context.Context) (*NetworkFault, error) {
 	addOutages := func(ctx context.Context, count int) (time.Time, error) {
-		out, err := c.runInObjectStore(ctx, fmt.Sprintf("flock %[1]s truncate -s %+[2]d %[1]s; %[3]s", outagesFile, count, printTime))
+		out, err := c.runInObjectStore(ctx,
+			fmt.Sprintf("flock %[1]s truncate -s %+[2]d %[1]s; %[3]s", outagesFile, count, printTime))
 		if err != nil {
 			return time.Time{}, err
 		}
@@ -71,5 +72,9 @@ func (c *Cluster) BlockObjectStore(ctx context.Context) (*NetworkFault, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &NetworkFault{StartedAt: at, FullyAppliedAt: at, removeFault: func(ctx context.Context) (time.Time, error) { return addOutages(ctx, -1) }}, nil
+	return &NetworkFault{
+		StartedAt:      at,
+		FullyAppliedAt: at,
+		removeFault:    func(ctx context.Context) (time.Time, error) { return addOutages(ctx, -1) },
+	}, nil
 }

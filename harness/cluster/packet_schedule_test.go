@@ -22,7 +22,8 @@ func TestPacketDelayIsUniformWithinJitter(t *testing.T) {
 		sum += d
 	}
 	// With 10,000 samples from a range of 8 ms, the extremes lie within 0.01 ms of its bounds.
-	if shortest < 6*time.Millisecond || shortest > 6010*time.Microsecond || longest > 14*time.Millisecond || longest < 13_990*time.Microsecond {
+	if shortest < 6*time.Millisecond || shortest > 6010*time.Microsecond || longest > 14*time.Millisecond ||
+		longest < 13_990*time.Microsecond {
 		t.Errorf("between %v and %v, want 6 to 14 ms", shortest, longest)
 	}
 	// The standard error of the mean is 8 ms / sqrt(12 * 10,000) = 0.023 ms. The tolerance is 4
@@ -87,7 +88,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 		}
 	}
 	if schedule.firstReleaseTime() != at(20) || schedule.lastReleaseTime() != at(50) {
-		t.Errorf("from %v to %v, want 20 to 50 ms", schedule.firstReleaseTime().Sub(start), schedule.lastReleaseTime().Sub(start))
+		t.Errorf("from %v to %v, want 20 to 50 ms",
+			schedule.firstReleaseTime().Sub(start), schedule.lastReleaseTime().Sub(start))
 	}
 	for _, want := range []struct {
 		at  int
@@ -111,7 +113,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 	if due := schedule.popDuePackets(at(50)); len(due) != 2 || due[0].id != 5 || due[1].id != 7 {
 		t.Errorf("at 50 ms %v go on, want packets 5 and 7", due)
 	}
-	if len(schedule.lastReleaseTimeByFlow) != 0 || !schedule.firstReleaseTime().IsZero() || !schedule.lastReleaseTime().IsZero() {
+	if len(schedule.lastReleaseTimeByFlow) != 0 || !schedule.firstReleaseTime().IsZero() ||
+		!schedule.lastReleaseTime().IsZero() {
 		t.Errorf("nothing is held, and yet %+v", schedule)
 	}
 }

@@ -51,7 +51,10 @@ func (c *Cluster) createNetworks(ctx context.Context) (err error) {
 
 // createNetwork creates a network on the first /24 subnet of 10.213.0.0/16 that does not overlap an
 // existing network. It starts at a random subnet, so that concurrent clusters rarely collide.
-func (c *Cluster) createNetwork(ctx context.Context, options ...network.NetworkCustomizer) (*testcontainers.DockerNetwork, netip.Prefix, error) {
+func (c *Cluster) createNetwork(
+	ctx context.Context,
+	options ...network.NetworkCustomizer,
+) (*testcontainers.DockerNetwork, netip.Prefix, error) {
 	const tries = 20
 	first := randomBytes(1)[0]
 	var lastErr error
@@ -62,7 +65,8 @@ func (c *Cluster) createNetwork(ctx context.Context, options ...network.NetworkC
 		subnet := netip.PrefixFrom(netip.AddrFrom4([4]byte{10, 213, first + byte(i), 0}), 24)
 		addresses := &dockernet.IPAM{Config: []dockernet.IPAMConfig{{Subnet: subnet, Gateway: gatewayAddress(subnet)}}}
 		engineCtx, cancel := detachedContext(ctx)
-		created, err := network.New(engineCtx, append(options, network.WithLabels(c.labels()), network.WithIPAM(addresses))...)
+		created, err := network.New(engineCtx,
+			append(options, network.WithLabels(c.labels()), network.WithIPAM(addresses))...)
 		cancel()
 		if err == nil {
 			return created, subnet, nil
@@ -118,7 +122,9 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 	}
 	request.LifecycleHooks = []testcontainers.ContainerLifecycleHooks{{
 		PreCreates: []testcontainers.ContainerRequestHook{func(context.Context, testcontainers.ContainerRequest) error {
-			host.PortBindings = ports // Override the port bindings, because testcontainers binds to all interfaces and by default publishes every exposed port.
+			// Override the port bindings, because testcontainers binds to all interfaces and by
+			// default publishes every exposed port.
+			host.PortBindings = ports
 			return nil
 		}},
 		PostStarts: []testcontainers.ContainerHook{func(ctx context.Context, created testcontainers.Container) error {
@@ -143,7 +149,10 @@ func sysctls() map[string]string {
 
 // publishedPorts returns the container ports of a broker that are published to clients on the host.
 func (c *Cluster) publishedPorts() []dockernet.Port {
-	ports := []dockernet.Port{dockernet.MustParsePort(strconv.Itoa(clientPort) + "/tcp"), dockernet.MustParsePort(strconv.Itoa(observerPort) + "/tcp")}
+	ports := []dockernet.Port{
+		dockernet.MustParsePort(strconv.Itoa(clientPort) + "/tcp"),
+		dockernet.MustParsePort(strconv.Itoa(observerPort) + "/tcp"),
+	}
 	if c.layout.securityProtocol != "" {
 		ports = append(ports, dockernet.MustParsePort(strconv.Itoa(securedPort)+"/tcp"))
 	}
@@ -152,7 +161,9 @@ func (c *Cluster) publishedPorts() []dockernet.Port {
 
 // endpointSettings returns the settings that give a node its fixed address in a subnet.
 func endpointSettings(subnet netip.Prefix, n *Node) *dockernet.EndpointSettings {
-	return &dockernet.EndpointSettings{IPAMConfig: &dockernet.EndpointIPAMConfig{IPv4Address: nodeAddress(subnet, n.config.id)}}
+	return &dockernet.EndpointSettings{
+		IPAMConfig: &dockernet.EndpointIPAMConfig{IPv4Address: nodeAddress(subnet, n.config.id)},
+	}
 }
 
 // inspectSidecar records the host ports that the engine has published and the PID of the sidecar.
@@ -202,7 +213,9 @@ func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	} else if c.layout.spec.Version.IsKafka3() {
 		elr = "" // The storage tool rejects a feature that it does not know.
 	}
-	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, c.layout.spec.Version.String(), elr}, c.jvmOptions(n.config.isBroker)...)
+	command := append([]string{
+		"/bin/sh", "-c", startScript, "start.sh", c.clusterID, c.layout.spec.Version.String(), elr,
+	}, c.jvmOptions(n.config.isBroker)...)
 	request := n.baseContainerRequest(n.config.name(), c.options.Image.Name, command...)
 	request.HostConfigModifier = func(h *container.HostConfig) {
 		h.NetworkMode = container.NetworkMode("container:" + n.sidecar.GetContainerID())
@@ -210,7 +223,9 @@ func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	}
 	// The configuration is passed in environment variables. Copying files with testcontainers would
 	// start an engine process for each file, just when all nodes are starting.
-	request.Env = map[string]string{"SERVER_PROPERTIES": c.layout.serverProperties(n.config), "LOG_PROPERTIES": log4jProperties}
+	request.Env = map[string]string{
+		"SERVER_PROPERTIES": c.layout.serverProperties(n.config), "LOG_PROPERTIES": log4jProperties,
+	}
 	return request
 }
 
@@ -238,10 +253,16 @@ func (n *Node) baseContainerRequest(name, image string, command ...string) testc
 }
 
 // memoryVolume returns a mount of the cluster's in-memory volume with the given name.
-func (c *Cluster) memoryVolume(name string, target testcontainers.ContainerMountTarget, labels map[string]string) testcontainers.ContainerMount {
+func (c *Cluster) memoryVolume(
+	name string,
+	target testcontainers.ContainerMountTarget,
+	labels map[string]string,
+) testcontainers.ContainerMount {
 	volume := testcontainers.DockerVolumeMountSource{Name: c.resourceName(name), VolumeOptions: &mount.VolumeOptions{
 		NoCopy: true, Labels: labels,
-		DriverConfig: &mount.Driver{Name: "local", Options: map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"}},
+		DriverConfig: &mount.Driver{
+			Name: "local", Options: map[string]string{"type": "tmpfs", "device": "tmpfs", "o": "mode=1777"},
+		},
 	}}
 	return testcontainers.ContainerMount{Source: volume, Target: target}
 }

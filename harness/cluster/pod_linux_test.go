@@ -28,12 +28,14 @@ func startSidecarsOnly(t *testing.T, count int) *Cluster {
 func TestRealOnlyBrokerPortsArePublished(t *testing.T) {
 	c := startSidecarsOnly(t, 1)
 	docker := c.engine.Client()
-	exposing, err := docker.ContainerCommit(t.Context(), c.nodes[0].sidecar.GetContainerID(), client.ContainerCommitOptions{Changes: []string{"EXPOSE 7777"}})
+	exposing, err := docker.ContainerCommit(t.Context(), c.nodes[0].sidecar.GetContainerID(),
+		client.ContainerCommitOptions{Changes: []string{"EXPOSE 7777"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.options.Image.SidecarImage = exposing.ID
-	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1 9097/tcp 127.0.0.1]", 3: "[]"} { // Expect published ports for the broker at index 1, and none for the controller at index 3.
+	// Expect published ports for the broker at index 1, and none for the controller at index 3.
+	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1 9097/tcp 127.0.0.1]", 3: "[]"} {
 		n := &Node{cluster: c, config: &c.layout.nodes[i]}
 		c.nodes = append(c.nodes, n)
 		if err := n.startSidecar(t.Context()); err != nil {

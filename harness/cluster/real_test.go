@@ -54,7 +54,11 @@ func startTestCluster(t *testing.T, cluster string, o Options) *Cluster {
 // after its session has expired.
 func TestRealCluster(t *testing.T) {
 	o := realKafkaOptions(t)
-	c := startTestCluster(t, `{brokers: 3, controllers: 1, racks: 3, config: {broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500}}`, o)
+	c := startTestCluster(
+		t,
+		`{brokers: 3, controllers: 1, racks: 3, config: {broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500}}`,
+		o,
+	)
 	s := &clusterFixture{T: t, cluster: c}
 	s.checkNodeRolesAndConfig()
 	s.checkELRFeatureLevel(1)
@@ -78,7 +82,8 @@ func TestRealCluster(t *testing.T) {
 // disabled.
 func TestRealCombinedMode(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestRealInterruptReturnsPartialResults, which starts the same cluster")
-	c := startTestCluster(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`, realKafkaOptions(t))
+	c := startTestCluster(t, `{brokers: 1, controllers: 0, features: {eligible_leader_replicas: false}}`,
+		realKafkaOptions(t))
 	s := &clusterFixture{T: t, cluster: c}
 	n := s.node(1)
 	if !n.IsBroker() || !n.config.isController || len(c.Nodes()) != 1 {

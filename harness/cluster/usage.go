@@ -68,7 +68,8 @@ func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
 		return ResourceUsage{}, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
 	}
 	var err error
-	if u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath)); err != nil {
+	if u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath)); err !=
+		nil {
 		return ResourceUsage{}, fmt.Errorf("cannot read the volume usage of %s: %w", n, err)
 	}
 	cpu, err := n.readProcessCPU()
@@ -117,7 +118,8 @@ func readInterfaceBytes(pid int, u *ResourceUsage) error {
 // readProcessCPU returns the CPU time of the Kafka process from fields 14 and 15 of /proc/PID/stat.
 // They count ticks of 10 ms on every Linux that Go supports.
 func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
-	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // Check that Kafka is still running, because after its exit the PID may belong to another process.
+	// Check that Kafka is still running, because after its exit the PID may belong to another process.
+	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil {
 		return 0, errProcessGone
 	}
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.pid))

@@ -63,7 +63,8 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 	for i := range f.cluster.Brokers {
 		ids = append(ids, f.cluster.Brokers[i].ID)
 	}
-	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // Continue after an error, because the response may still hold the configs of some brokers.
+	// Continue after an error, because the response may still hold the configs of some brokers.
+	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...)
 	if ctx.Err() != nil {
 		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
@@ -77,7 +78,8 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 			firstErr = cmp.Or(firstErr, err)
 			continue
 		}
-		b.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
+		b.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig,
+			kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
 	}
 	if len(unanswered) > 0 {
 		f.recordUnavailableSettings("the settings of brokers "+formatIDs(unanswered), firstErr)
@@ -119,7 +121,9 @@ func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
 func filterByConfigSource(all []kadm.Config, sources ...kmsg.ConfigSource) (settings []Setting) {
 	for _, c := range all {
 		if slices.Contains(sources, c.Source) {
-			settings = append(settings, Setting{Name: c.Key, Value: c.MaybeValue(), Sensitive: c.Sensitive || c.Value == nil})
+			settings = append(settings, Setting{
+				Name: c.Key, Value: c.MaybeValue(), Sensitive: c.Sensitive || c.Value == nil,
+			})
 		}
 	}
 	return settings
@@ -170,7 +174,8 @@ func (f *clusterFetcher) fetchLogSizes(ctx context.Context) error {
 	var hidden []string
 	resp.Each(func(d kadm.DescribedLogDir) {
 		for topic := range d.Topics {
-			if !slices.ContainsFunc(f.cluster.Topics, func(t Topic) bool { return t.Name == topic }) && !strings.HasPrefix(topic, "__") {
+			if !slices.ContainsFunc(f.cluster.Topics, func(t Topic) bool { return t.Name == topic }) &&
+				!strings.HasPrefix(topic, "__") {
 				hidden = append(hidden, topic)
 			}
 		}
@@ -205,7 +210,9 @@ func (f *clusterFetcher) fetchClassicGroups(ctx context.Context) error {
 			f.cluster.Groups = append(f.cluster.Groups, Group{Name: g.Group, State: g.State})
 			names = append(names, g.Group)
 		} else {
-			f.cluster.OtherGroups = append(f.cluster.OtherGroups, OtherGroup{Name: g.Group, ProtocolType: g.ProtocolType})
+			f.cluster.OtherGroups = append(f.cluster.OtherGroups, OtherGroup{
+				Name: g.Group, ProtocolType: g.ProtocolType,
+			})
 		}
 	}
 	if len(names) == 0 {
@@ -274,7 +281,8 @@ func (f *clusterFetcher) fetchGroupLag(ctx context.Context) error {
 		g := &f.cluster.Groups[i]
 		commits := all[g.Name]
 		if commits.Err != nil {
-			if err := f.handleRequestError(ctx, "the committed offsets of group "+g.Name+" has committed", commits.Err); err != nil {
+			if err := f.handleRequestError(ctx, "the committed offsets of group "+g.Name+" has committed",
+				commits.Err); err != nil {
 				return err
 			}
 			continue
@@ -285,7 +293,9 @@ func (f *clusterFetcher) fetchGroupLag(ctx context.Context) error {
 				continue
 			}
 			g.Topics = append(g.Topics, o.Topic)
-			g.PartitionLags = append(g.PartitionLags, PartitionLag{Topic: o.Topic, Partition: o.Partition, LagRecords: max(0, end-o.At)})
+			g.PartitionLags = append(g.PartitionLags, PartitionLag{
+				Topic: o.Topic, Partition: o.Partition, LagRecords: max(0, end-o.At),
+			})
 		}
 		slices.Sort(g.Topics)
 		g.Topics = slices.Compact(g.Topics)

@@ -29,7 +29,12 @@ const brokerTimeout = 10 * time.Second
 //
 // Details that cannot be fetched are listed in Cluster.FetchProblems. Fetch returns an error only
 // if it cannot describe the cluster at all; the message is one sentence that gives the reason.
-func Fetch(ctx context.Context, address string, credentials login.Login, sampleInterval time.Duration) (*Cluster, error) {
+func Fetch(
+	ctx context.Context,
+	address string,
+	credentials login.Login,
+	sampleInterval time.Duration,
+) (*Cluster, error) {
 	if err := checkReachable(ctx, address, credentials); err != nil {
 		return nil, err
 	}
@@ -50,7 +55,8 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		return nil, err
 	}
 	for _, fetch := range []func(context.Context) error{
-		f.fetchLogOffsets, f.fetchQuorumVoters, f.fetchBrokerConfigs, f.fetchTopicConfigs, f.fetchLogSizes, f.fetchClassicGroups, f.fetchConsumerProtocolGroups, f.fetchGroupLag, f.fetchShareGroups,
+		f.fetchLogOffsets, f.fetchQuorumVoters, f.fetchBrokerConfigs, f.fetchTopicConfigs, f.fetchLogSizes,
+		f.fetchClassicGroups, f.fetchConsumerProtocolGroups, f.fetchGroupLag, f.fetchShareGroups,
 		f.fetchClientQuotas,
 	} {
 		if err := fetch(ctx); err != nil {
@@ -149,7 +155,13 @@ func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 	for _, t := range metadata.Topics.Sorted() {
 		topic := Topic{Name: t.Topic, Internal: t.IsInternal || strings.HasPrefix(t.Topic, "__")}
 		for _, p := range t.Partitions.Sorted() {
-			topic.Partitions = append(topic.Partitions, Partition{Replicas: p.Replicas, StartOffset: Unknown, EndOffset: Unknown, SecondEndOffset: Unknown, SizeBytes: Unknown})
+			topic.Partitions = append(topic.Partitions, Partition{
+				Replicas:        p.Replicas,
+				StartOffset:     Unknown,
+				EndOffset:       Unknown,
+				SecondEndOffset: Unknown,
+				SizeBytes:       Unknown,
+			})
 		}
 		if t.Err != nil {
 			f.recordUnavailable("topic "+t.Topic, t.Err)
@@ -170,12 +182,14 @@ func (f *clusterFetcher) explainFirstRequestError(ctx context.Context, err error
 	}
 	var netErr net.Error
 	if (errors.As(err, &netErr) && netErr.Timeout()) || errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("the server at %s did not respond to a Kafka request within %v; is it a broker?", f.cluster.BootstrapAddress, brokerTimeout)
+		return fmt.Errorf("the server at %s did not respond to a Kafka request within %v; is it a broker?",
+			f.cluster.BootstrapAddress, brokerTimeout)
 	}
 	if why := login.ExplainAuthError(err); why != "" {
 		return fmt.Errorf("the server at %s %s", f.cluster.BootstrapAddress, why)
 	}
-	return fmt.Errorf("the server at %s is not a Kafka broker, or does not use security.protocol %s; pass your client.properties with --command-config FILE (%w)",
+	return fmt.Errorf("the server at %s is not a Kafka broker, or does not use security.protocol %s; "+
+		"pass your client.properties with --command-config FILE (%w)",
 		f.cluster.BootstrapAddress, f.credentials.SecurityProtocol(), err)
 }
 
@@ -195,7 +209,8 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 			c.SoftwareVersion = guess
 		} else if c.SoftwareVersion != guess {
 			c.FetchProblems = append(c.FetchProblems, FetchProblem{
-				Text: fmt.Sprintf("a single Kafka version: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion),
+				Text: fmt.Sprintf("a single Kafka version: broker %d seems to run %s, others %s",
+					v.NodeID, guess, c.SoftwareVersion),
 			})
 		}
 		if _, supported := v.KeyMaxVersion(kmsg.DescribeClientQuotas.Int16()); supported {
@@ -224,7 +239,8 @@ func (f *clusterFetcher) unreachableBrokerError(ctx context.Context, id int32, e
 	if ctx.Err() != nil {
 		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
-	return fmt.Errorf("broker %d advertises the address %s, which is unreachable from here: %w", id, f.brokerAddresses[id], err)
+	return fmt.Errorf("broker %d advertises the address %s, which is unreachable from here: %w",
+		id, f.brokerAddresses[id], err)
 }
 
 // handleRequestError adds a failed request to Cluster.FetchProblems, so that fetching can continue.

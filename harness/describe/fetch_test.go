@@ -54,10 +54,12 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 	address, client := startFakeCluster(t)
 	admin := kadm.NewClient(client)
 	value := "2"
-	if _, err := admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: &value}}, "events"); err != nil {
+	if _, err := admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "min.insync.replicas", Value: &value}},
+		"events"); err != nil {
 		t.Fatal(err)
 	}
-	consumer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ConsumerGroup("billing & co"), kgo.ConsumeTopics("events"))
+	consumer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ConsumerGroup("billing & co"),
+		kgo.ConsumeTopics("events"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +76,8 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(c.Brokers) != 3 || len(c.userTopics()) != 2 || len(c.Groups) != 1 || c.SoftwareVersion == "" || c.ELRVersion == Unknown {
+	if len(c.Brokers) != 3 || len(c.userTopics()) != 2 || len(c.Groups) != 1 || c.SoftwareVersion == "" ||
+		c.ELRVersion == Unknown {
 		t.Fatalf("found %+v", c)
 	}
 	g := &c.Groups[0]
@@ -92,7 +95,14 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"group: billing___co", "members: 1", "client: franz-go", "protocol: cooperative", "{min.insync.replicas: 2}", RatePlaceholder} {
+	for _, want := range []string{
+		"group: billing___co",
+		"members: 1",
+		"client: franz-go",
+		"protocol: cooperative",
+		"{min.insync.replicas: 2}",
+		RatePlaceholder,
+	} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
@@ -112,7 +122,8 @@ func TestFetchSendsOnlyReadRequests(t *testing.T) {
 	}
 	t.Cleanup(cluster.Close)
 	reads := []kmsg.Key{
-		kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeQuorum, kmsg.DescribeConfigs, kmsg.ListOffsets, kmsg.DescribeLogDirs,
+		kmsg.ApiVersions, kmsg.Metadata, kmsg.DescribeQuorum, kmsg.DescribeConfigs, kmsg.ListOffsets,
+		kmsg.DescribeLogDirs,
 		kmsg.ListGroups, kmsg.FindCoordinator, kmsg.DescribeGroups, kmsg.ConsumerGroupDescribe, kmsg.OffsetFetch,
 		kmsg.DescribeClientQuotas,
 	}
@@ -203,7 +214,8 @@ func TestFetchExplainsConnectionErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	web := startTCPServer(t, func(conn net.Conn) { _, _ = conn.Write([]byte("HTTP/1.1 400 Bad Request\r\n\r\n")) })
-	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // This server closes each connection at once, as a TLS listener does for a plaintext client.
+	// This server closes each connection at once, as a TLS listener does for a plaintext client.
+	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() })
 	silent := startTCPServer(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for _, c := range []struct{ name, address string }{
 		{"closed port", closed},

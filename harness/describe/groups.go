@@ -147,7 +147,8 @@ func librariesOf(g *Group) (names []string, oldest kafkaconfig.LibraryVersion) {
 			if len(parts) < 2 || len(names) > 0 {
 				continue
 			}
-			if v, err := kafkaconfig.ParseLibraryVersion(parts[1]); err == nil && (oldest == kafkaconfig.LibraryVersion{} || v.IsBefore(oldest)) {
+			if v, err := kafkaconfig.ParseLibraryVersion(parts[1]); err == nil &&
+				(oldest == kafkaconfig.LibraryVersion{} || v.IsBefore(oldest)) {
 				oldest = v
 			}
 		}

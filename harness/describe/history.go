@@ -24,7 +24,9 @@ const maxTopicsWithRateSeries = 50
 // FetchHistory reads the cluster's recent metrics from Prometheus. labels selects the cluster's
 // series; "" selects all series.
 func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, labels string, window time.Duration) error {
-	q := monitor.HistoryRequest{Until: c.FetchedAt, Duration: window, BrokerCount: len(c.Brokers), LabelMatchers: labels}
+	q := monitor.HistoryRequest{
+		Until: c.FetchedAt, Duration: window, BrokerCount: len(c.Brokers), LabelMatchers: labels,
+	}
 	for i := range c.Topics {
 		q.Topics = append(q.Topics, c.Topics[i].Name)
 	}
@@ -101,7 +103,8 @@ func (w *scenarioWriter) rateLineFromHistory(t *Topic) (rate string, hasHistory 
 	case average <= 0:
 		return "", true
 	case slices.Contains(w.busiestTopics(), t.Name):
-		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average", w.cluster.MetricHistoryCSVPath, t.Name, format.DecimalRate(average)), true
+		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average",
+			w.cluster.MetricHistoryCSVPath, t.Name, format.DecimalRate(average)), true
 	default:
 		return "rate: " + format.DecimalRate(average) + "         # on average", true
 	}
@@ -135,6 +138,9 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 	if !known {
 		return guess + "; the lag never fell for long enough to estimate it"
 	}
-	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # estimated from %s of falling lag: %s to %s",
-		format.DurationInLargestUnit(estimate.Median), format.DurationInLargestUnit(estimate.FallingLagDuration), format.DurationInLargestUnit(estimate.P5), format.DurationInLargestUnit(estimate.P95))
+	return fmt.Sprintf(
+		"processing: {time: %s, distribution: exponential}  # estimated from %s of falling lag: %s to %s",
+		format.DurationInLargestUnit(estimate.Median), format.DurationInLargestUnit(estimate.FallingLagDuration),
+		format.DurationInLargestUnit(estimate.P5), format.DurationInLargestUnit(estimate.P95),
+	)
 }

@@ -29,7 +29,10 @@ func (c *Cluster) describeOtherGroups() (sentences []string) {
 		var kind string
 		switch protocolType {
 		case "share":
-			sentences = append(sentences, fmt.Sprintf("The scenario omits %s, because share groups could not be read or simulated for this cluster; add them with protocol: share.", formatGroups(namesByType[protocolType])))
+			sentences = append(
+				sentences, fmt.Sprintf("The scenario omits %s, because share groups could not be read or simulated "+
+					"for this cluster; add them with protocol: share.", formatGroups(namesByType[protocolType])),
+			)
 			continue
 		case "streams":
 			kind = "groups that use the Streams rebalance protocol"
@@ -38,7 +41,8 @@ func (c *Cluster) describeOtherGroups() (sentences []string) {
 		default:
 			kind = fmt.Sprintf("groups with protocol type %q", protocolType)
 		}
-		sentences = append(sentences, fmt.Sprintf("The scenario omits %s, because %s are not simulated.", formatGroups(namesByType[protocolType]), kind))
+		sentences = append(sentences, fmt.Sprintf("The scenario omits %s, because %s are not simulated.",
+			formatGroups(namesByType[protocolType]), kind))
 	}
 	return sentences
 }

@@ -109,9 +109,18 @@ func TestFetchReportsClientQuotas(t *testing.T) {
 	produce := kadm.AlterClientQuotaOp{Key: "producer_byte_rate", Value: 1 << 30}
 	consume := kadm.AlterClientQuotaOp{Key: "consumer_byte_rate", Value: 2048}
 	if _, err := kadm.NewClient(client).AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{
-		{Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("etl")}}, Ops: []kadm.AlterClientQuotaOp{consume}},
-		{Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("web")}, {Type: "user", Name: new("shop")}}, Ops: []kadm.AlterClientQuotaOp{produce, consume}},
-		{Entity: kadm.ClientQuotaEntity{{Type: "user"}}, Ops: []kadm.AlterClientQuotaOp{{Key: "request_percentage", Value: 12.5}}},
+		{
+			Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("etl")}},
+			Ops:    []kadm.AlterClientQuotaOp{consume},
+		},
+		{
+			Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new("web")}, {Type: "user", Name: new("shop")}},
+			Ops:    []kadm.AlterClientQuotaOp{produce, consume},
+		},
+		{
+			Entity: kadm.ClientQuotaEntity{{Type: "user"}},
+			Ops:    []kadm.AlterClientQuotaOp{{Key: "request_percentage", Value: 12.5}},
+		},
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +131,9 @@ func TestFetchReportsClientQuotas(t *testing.T) {
 func addedProblems(t *testing.T, c *Cluster) []FetchProblem {
 	t.Helper()
 	usual := fetchCluster(t, startFakeBroker(t).ListenAddrs()[0]).FetchProblems
-	return slices.DeleteFunc(slices.Clone(c.FetchProblems), func(p FetchProblem) bool { return slices.Contains(usual, p) })
+	return slices.DeleteFunc(slices.Clone(c.FetchProblems), func(p FetchProblem) bool {
+		return slices.Contains(usual, p)
+	})
 }
 
 func TestFetchReportsQuotaErrors(t *testing.T) {
@@ -163,7 +174,8 @@ func TestFetchAcceptsBrokersWithoutQuotaAPI(t *testing.T) {
 // The consumer rebalances cooperatively, which aiokafka cannot.
 func TestClientIDThatContradictsTheProtocolIsIgnored(t *testing.T) {
 	address, _ := startFakeCluster(t)
-	consumer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("aiokafka"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("events"))
+	consumer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("aiokafka"), kgo.ConsumerGroup("billing"),
+		kgo.ConsumeTopics("events"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -213,7 +225,12 @@ func TestOmissionsKeepUserTextInsideComments(t *testing.T) {
 	const name = "a\nseed: 2\r\u0085\u2028\x00\xff%s"
 	c := typicalCluster()
 	c.OtherGroups = []OtherGroup{{Name: name, ProtocolType: name}}
-	c.Quotas = []ClientQuota{{Entity: []QuotaEntityPart{{Type: name, Name: name}, {Type: name, IsDefault: true}}, Values: []QuotaValue{{Key: name}}}}
+	c.Quotas = []ClientQuota{
+		{
+			Entity: []QuotaEntityPart{{Type: name, Name: name}, {Type: name, IsDefault: true}},
+			Values: []QuotaValue{{Key: name}},
+		},
+	}
 	c.Groups[0].Name = name
 	c.Groups[0].Members[0].ClientID = "sarama" + name
 	sentences := c.Omissions()

@@ -30,7 +30,8 @@ func (f *clusterFetcher) fetchClientQuotas(ctx context.Context) error {
 	switch err := kerr.ErrorForCode(resp.ErrorCode); {
 	case errors.Is(err, kerr.UnsupportedVersion):
 		return nil
-	case errors.Is(err, kerr.ClusterAuthorizationFailed): // The general message would name the Describe ACL, which is not sufficient here.
+	case errors.Is(err, kerr.ClusterAuthorizationFailed):
+		// The general message would name the Describe ACL, which is not sufficient here.
 		return f.handleRequestError(ctx, what, errors.New("this user has no DescribeConfigs ACL for the cluster"))
 	case err != nil:
 		return f.handleRequestError(ctx, what, err)
@@ -38,7 +39,9 @@ func (f *clusterFetcher) fetchClientQuotas(ctx context.Context) error {
 	for _, entry := range resp.Entries {
 		f.cluster.Quotas = append(f.cluster.Quotas, newClientQuota(entry))
 	}
-	slices.SortFunc(f.cluster.Quotas, func(a, b ClientQuota) int { return slices.CompareFunc(a.Entity, b.Entity, compareEntityParts) })
+	slices.SortFunc(f.cluster.Quotas, func(a, b ClientQuota) int {
+		return slices.CompareFunc(a.Entity, b.Entity, compareEntityParts)
+	})
 	return nil
 }
 

@@ -73,7 +73,8 @@ func (w *scenarioWriter) writeHeader() {
 	if c.ID != "" {
 		idText = ", id " + sanitizeLine(c.ID) + ","
 	}
-	w.Linef("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
+	w.Linef("# Snapshot of the Kafka cluster at %s%s taken on %s.",
+		c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
 	w.Lines("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
 	w.Lines("# any placeholders. Then simulate the cluster with `kafkasim run`.")
 	for _, p := range c.FetchProblems {
@@ -88,7 +89,8 @@ func (w *scenarioWriter) writeHeader() {
 	w.Lines("scenario: found")
 	w.Linef("description: The cluster at %s.", c.BootstrapAddress)
 	if c.MetricHistory != nil {
-		w.Linef("duration: %s          # the period queried from Prometheus", format.DurationInLargestUnit(c.MetricHistory.Duration()))
+		w.Linef("duration: %s          # the period queried from Prometheus",
+			format.DurationInLargestUnit(c.MetricHistory.Duration()))
 	} else {
 		w.Lines("duration: 60 s          # how long the producers write")
 		w.Lines("drain: 30 s             # extra time for records that are still in flight")
@@ -109,7 +111,8 @@ func (w *scenarioWriter) writeCluster() {
 	switch {
 	case version.IsKafka3(): // Kafka 3.x has no eligible leader replicas.
 	case c.ELRVersion == Unknown:
-		w.Lines("  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later")
+		w.Lines("  # features: {eligible_leader_replicas: true}  # unknown; " +
+			"enabled in clusters created with 4.1 or later")
 	default:
 		w.Linef("  features: {eligible_leader_replicas: %t}", c.ELRVersion > 0)
 	}
@@ -185,9 +188,11 @@ func (w *scenarioWriter) writeControllers() {
 	case combined == len(w.brokerIDs) && combined == len(voters) && combined <= 3:
 		w.Lines("  controllers: 0  # combined mode: the brokers are also the controllers")
 	case combined == len(voters):
-		w.Linef("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks", formatIDs(voters))
+		w.Linef("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks",
+			formatIDs(voters))
 	default:
-		w.Linef("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, which a scenario cannot express", len(voters)-combined, formatIDs(voters))
+		w.Linef("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, "+
+			"which a scenario cannot express", len(voters)-combined, formatIDs(voters))
 	}
 }
 
@@ -211,7 +216,8 @@ func sanitizeLine(text string) string {
 // group name in a YAML comment.
 func (w *scenarioWriter) sanitizeName(kind, name string) string {
 	legal := strings.Map(func(r rune) rune {
-		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || strings.ContainsRune("._-", r) {
+		if (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') ||
+			strings.ContainsRune("._-", r) {
 			return r
 		}
 		return '_'
@@ -239,7 +245,9 @@ func (w *scenarioWriter) writeExampleFaults() {
 		target = failure.Leader(topics[0].Name)
 	}
 	if history := w.cluster.MetricHistory; history != nil {
-		period = failure.Period{At: failure.Time(format.DurationInLargestUnit(history.Duration() / 2)), Duration: "10 min"}
+		period = failure.Period{
+			At: failure.Time(format.DurationInLargestUnit(history.Duration() / 2)), Duration: "10 min",
+		}
 	}
 	w.Lines("", "# Uncomment to inject a fault and set objectives:")
 	w.WithPrefix("# ", func() {

@@ -39,8 +39,12 @@ func typicalCluster() *Cluster {
 		Brokers: []Broker{{ID: 1}, {ID: 2}, {ID: 3}}, QuorumVoterIDs: []int32{101},
 		Topics: []Topic{roundRobinTopic("events", 3, 3, 1, 2, 3)},
 		Groups: []Group{{
-			Name: "billing", Assignor: "range", State: "Stable", Members: []Member{{ClientID: "app-1"}, {ClientID: "app-2"}},
-			Topics: []string{"events"}, PartitionLags: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
+			Name:          "billing",
+			Assignor:      "range",
+			State:         "Stable",
+			Members:       []Member{{ClientID: "app-1"}, {ClientID: "app-2"}},
+			Topics:        []string{"events"},
+			PartitionLags: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
 		}},
 		OffsetSampleInterval: 10 * time.Second,
 	}
@@ -68,7 +72,10 @@ func unusualCluster() *Cluster {
 	}
 	compact := roundRobinTopic("1.of-many", 12, 3, 1001, 12, 7)
 	compact.Settings = []Setting{
-		{Name: "retention.ms", Value: "-1"}, {Name: "cleanup.policy", Value: "compact"}, {Name: "delete.retention.ms", Value: "1"}, {Name: "min.insync.replicas", Value: "1"},
+		{Name: "retention.ms", Value: "-1"},
+		{Name: "cleanup.policy", Value: "compact"},
+		{Name: "delete.retention.ms", Value: "1"},
+		{Name: "min.insync.replicas", Value: "1"},
 	}
 	offsets := roundRobinTopic("__consumer_offsets", 5, 1, 7, 12)
 	offsets.Internal = true
@@ -76,14 +83,42 @@ func unusualCluster() *Cluster {
 		BootstrapAddress: "10.0.0.1:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
 		SoftwareVersion: "at least v4.4", MetadataVersion: 31, ELRVersion: Unknown,
 		Brokers: []Broker{
-			{ID: 7, Rack: "zone a", Settings: settings("4")}, {ID: 12, Settings: settings("4")}, {ID: 1001, Rack: "b", Settings: settings("8")},
+			{ID: 7, Rack: "zone a", Settings: settings("4")},
+			{ID: 12, Settings: settings("4")},
+			{ID: 1001, Rack: "b", Settings: settings("8")},
 		},
-		Topics: []Topic{offsets, compact, moving, {Name: "gone", Partitions: nil}, roundRobinTopic("on-a-dead-one", 1, 1, 2000)},
+		Topics: []Topic{
+			offsets, compact, moving, {Name: "gone", Partitions: nil}, roundRobinTopic("on-a-dead-one", 1, 1, 2000),
+		},
 		Groups: []Group{
-			{Name: "a b", Assignor: "roundrobin", State: "PreparingRebalance", Members: []Member{{ClientID: "kgo", IsStatic: true}}, Topics: []string{"1.of-many"}},
-			{Name: "a_b", UsesConsumerProtocol: true, Assignor: "uniform", State: "Stable", Members: []Member{{}}, Topics: []string{"1.of-many", "moving"}},
-			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, PartitionLags: []PartitionLag{{"moving", 0, 77}}},
-			{Name: "elsewhere", State: "Stable", Assignor: "range", Members: []Member{{}}, Topics: []string{"of-another"}},
+			{
+				Name:     "a b",
+				Assignor: "roundrobin",
+				State:    "PreparingRebalance",
+				Members:  []Member{{ClientID: "kgo", IsStatic: true}},
+				Topics:   []string{"1.of-many"},
+			},
+			{
+				Name:                 "a_b",
+				UsesConsumerProtocol: true,
+				Assignor:             "uniform",
+				State:                "Stable",
+				Members:              []Member{{}},
+				Topics:               []string{"1.of-many", "moving"},
+			},
+			{
+				Name:          "left\nlong ago",
+				State:         "Empty",
+				Topics:        []string{"moving"},
+				PartitionLags: []PartitionLag{{"moving", 0, 77}},
+			},
+			{
+				Name:     "elsewhere",
+				State:    "Stable",
+				Assignor: "range",
+				Members:  []Member{{}},
+				Topics:   []string{"of-another"},
+			},
 		},
 		FetchProblems: []FetchProblem{{Text: "the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"}},
 	}
@@ -114,19 +149,33 @@ func clusterWithMetricHistory() *Cluster {
 // rewrites them). It also checks that the scenarios have no validation errors other than the rates
 // left for the user to fill in.
 func TestScenarioMatchesGoldenFiles(t *testing.T) {
-	empty := &Cluster{BootstrapAddress: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, QuorumVoterIDs: []int32{0}}
+	empty := &Cluster{
+		BootstrapAddress: "localhost:9092",
+		FetchedAt:        time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
+		SoftwareVersion:  "v4.0",
+		MetadataVersion:  25,
+		Brokers:          []Broker{{ID: 0}},
+		QuorumVoterIDs:   []int32{0},
+	}
 	for _, c := range []struct {
 		name             string
 		cluster          *Cluster
 		wantPlaceholders int
-	}{{"plain", typicalCluster(), 0}, {"odd", unusualCluster(), 3}, {"empty", empty, 0}, {"watched", clusterWithMetricHistory(), 0}} {
+	}{
+		{"plain", typicalCluster(), 0},
+		{"odd", unusualCluster(), 3},
+		{"empty", empty, 0},
+		{"watched", clusterWithMetricHistory(), 0},
+	} {
 		t.Run(c.name, func(t *testing.T) {
 			text, err := c.cluster.ScenarioYAML()
 			if err != nil {
 				t.Fatal(err)
 			}
 			golden.File(t, filepath.Join("testdata", c.name+".yaml"), string(text))
-			_, problems := parse.Scenario("found", text, parse.Options{ReadFile: func(string) ([]byte, error) { return c.cluster.HistoryCSV(), nil }})
+			_, problems := parse.Scenario("found", text, parse.Options{
+				ReadFile: func(string) ([]byte, error) { return c.cluster.HistoryCSV(), nil },
+			})
 			if len(problems) != c.wantPlaceholders {
 				t.Errorf("%d rates are blank, and the problems are %+v", c.wantPlaceholders, problems)
 			}
@@ -194,7 +243,9 @@ func TestTwoBrokerScenarioKeepsOffsetsTopicReplicationFactor(t *testing.T) {
 		t.Fatal(err)
 	}
 	spec, _ := scenarios.Parse("found", []byte(strings.ReplaceAll(string(text), RatePlaceholder, "rate: 1/s")), nil)
-	warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == "offsets_topic_unavailable" })
+	warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool {
+		return p.Kind == "offsets_topic_unavailable"
+	})
 	if len(spec.Groups) == 0 || !spec.Clusters[0].CanCreateOffsetsTopic() || warned {
 		t.Errorf("%d groups, warnings %+v, in\n%s", len(spec.Groups), spec.Warnings, text)
 	}
@@ -263,11 +314,19 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 		c.ID, c.SoftwareVersion, c.FetchProblems = word(), word(), []FetchProblem{{Text: word()}}
 		for b := range c.Brokers {
 			c.Brokers[b].Rack = word()
-			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()}}
+			c.Brokers[b].Settings = []Setting{
+				{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()},
+			}
 		}
 		c.Topics[0].Settings = []Setting{{Name: "retention.ms", Value: word()}, {Name: "y", Value: word()}}
 		for range 3 {
-			c.Groups = append(c.Groups, Group{Name: word(), Assignor: word(), State: word(), Members: make([]Member, s.IntN(2)), Topics: []string{"events"}})
+			c.Groups = append(c.Groups, Group{
+				Name:     word(),
+				Assignor: word(),
+				State:    word(),
+				Members:  make([]Member, s.IntN(2)),
+				Topics:   []string{"events"},
+			})
 		}
 		if _, err := c.ScenarioYAML(); err != nil {
 			t.Fatalf("case %d: %v\n%s", i, err, fmt.Sprintf("%+v", c))

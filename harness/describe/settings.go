@@ -22,7 +22,8 @@ func (w *scenarioWriter) writeBrokerConfig() {
 	}
 	lines = append(lines, w.offsetsTopicConfigLines()...)
 	if session := w.cluster.zooKeeperSession(); session != "" {
-		lines = append(lines, kafkaconfig.ZooKeeperSessionSetting+": "+session+"  # ZooKeeper is simulated as KRaft controllers with this session timeout")
+		lines = append(lines, kafkaconfig.ZooKeeperSessionSetting+": "+session+
+			"  # ZooKeeper is simulated as KRaft controllers with this session timeout")
 	}
 	if slices.ContainsFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "#") }) {
 		w.Lines("  config:")
@@ -81,7 +82,8 @@ func (w *scenarioWriter) brokerSettingYAMLLines(name string) []string {
 		switch {
 		case v == mostCommon:
 		case v == "":
-			others = append(others, fmt.Sprintf("broker %d has Kafka's default", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID)))
+			others = append(others,
+				fmt.Sprintf("broker %d has Kafka's default", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID)))
 		default:
 			others = append(others, fmt.Sprintf("broker %d has %s", w.scenarioBrokerNumber(w.cluster.Brokers[i].ID), v))
 		}
@@ -126,13 +128,16 @@ func (w *scenarioWriter) offsetsTopicConfigLines() []string {
 func isDeploymentSetting(name string) bool {
 	for _, prefix := range []string{
 		"listener", "advertised.", "inter.broker.listener", "controller.listener", "controller.quorum.voters",
-		"controller.quorum.bootstrap", "early.start.listeners", "node.id", "broker.id", "broker.rack", "process.roles", "log.dir",
-		"metadata.log.dir", "ssl.", "sasl.", "security.", "password.", "principal.", "authorizer.", "super.users", "zookeeper.",
+		"controller.quorum.bootstrap", "early.start.listeners", "node.id", "broker.id", "broker.rack", "process.roles",
+		"log.dir",
+		"metadata.log.dir", "ssl.", "sasl.", "security.", "password.", "principal.", "authorizer.", "super.users",
+		"zookeeper.",
 		"delegation.token", "connection.failed.authentication", "confluent.", "metric.reporters", "config.providers",
 	} {
 		if strings.HasPrefix(name, prefix) {
 			return true
 		}
 	}
-	return strings.Contains(name, ".ssl.") || strings.Contains(name, ".sasl.") || strings.Contains(name, "password") || strings.Contains(name, "secret")
+	return strings.Contains(name, ".ssl.") || strings.Contains(name, ".sasl.") || strings.Contains(name, "password") ||
+		strings.Contains(name, "secret")
 }

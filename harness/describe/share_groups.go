@@ -18,7 +18,12 @@ func (f *clusterFetcher) fetchShareGroups(ctx context.Context) error {
 		if err != nil || !found || d.Err != nil {
 			return false
 		}
-		g := Group{Name: other.Name, IsShareGroup: true, State: d.GroupState, Topics: slices.Sorted(slices.Values(d.SubscribedTopics()))}
+		g := Group{
+			Name:         other.Name,
+			IsShareGroup: true,
+			State:        d.GroupState,
+			Topics:       slices.Sorted(slices.Values(d.SubscribedTopics())),
+		}
 		for _, m := range d.Members {
 			g.Members = append(g.Members, Member{ClientID: m.ClientID})
 		}

@@ -37,7 +37,10 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 	var rows []string
 	for _, p := range t.Partitions {
 		if len(p.Replicas) != rf || rf == 0 {
-			w.Linef("    # Partitions have %d or more replicas, as during a reassignment, so the assignment is omitted.", rf)
+			w.Linef(
+				"    # Partitions have %d or more replicas, as during a reassignment, so the assignment is omitted.",
+				rf,
+			)
 			return
 		}
 		row := make([]string, rf)
@@ -106,7 +109,10 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 	historyRate, hasHistory := w.rateLineFromHistory(t)
 	switch {
 	case hasHistory && historyRate == "":
-		return []string{fmt.Sprintf("  # No records were written to %s within %s.", t.Name, format.DurationInLargestUnit(w.cluster.MetricHistory.Duration()))}
+		return []string{
+			fmt.Sprintf("  # No records were written to %s within %s.",
+				t.Name, format.DurationInLargestUnit(w.cluster.MetricHistory.Duration())),
+		}
 	case hasHistory:
 		rate = historyRate
 	case w.cluster.OffsetSampleInterval > 0:
@@ -115,9 +121,12 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 		case !known:
 			return []string{fmt.Sprintf("  # The log end offsets of %s could not be read.", t.Name)}
 		case n == 0:
-			return []string{fmt.Sprintf("  # No records were written to %s within %v.", t.Name, w.cluster.OffsetSampleInterval)}
+			return []string{
+				fmt.Sprintf("  # No records were written to %s within %v.", t.Name, w.cluster.OffsetSampleInterval),
+			}
 		}
-		rate = fmt.Sprintf("rate: %s         # %d records in %v", format.DecimalRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
+		rate = fmt.Sprintf("rate: %s         # %d records in %v",
+			format.DecimalRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
 	}
 	size := "record_size: 1 KiB  # a guess"
 	if bytes, known := meanRecordSize(t); known {

@@ -62,8 +62,10 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	release = sync.OnceFunc(release)
 	t.Cleanup(release)
 	authority := logintest.NewCertificateAuthority(t)
-	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(testUserPassword), t.Output()
-	spec, problems := scenarios.Parse("shop", []byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
+	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(testUserPassword),
+		t.Output()
+	spec, problems := scenarios.Parse("shop",
+		[]byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
   cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
@@ -78,7 +80,8 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 		}
 	})
 	s := &securedCluster{t, kafka, authority.ClientTLSProperties(), filepath.Join(t.TempDir(), "kafkasim"), release}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.binaryPath, "../../cmd/kafkasim").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", s.binaryPath,
+		"../../cmd/kafkasim").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	internalClient, err := kgo.NewClient(kgo.SeedBrokers(kafka.BootstrapServers()...))
@@ -88,10 +91,12 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	defer internalClient.Close()
 	admin := kadm.NewClient(internalClient)
 	two := "2"
-	if _, err := admin.CreateTopics(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": &two}, "orders", "payments", "parcels", "clicks", "audit", "invoices"); err != nil {
+	if _, err := admin.CreateTopics(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": &two}, "orders",
+		"payments", "parcels", "clicks", "audit", "invoices"); err != nil {
 		t.Fatal(err)
 	}
-	for _, user := range []kadm.UpsertSCRAM{ // Send each credential in its own request, because Kafka accepts only one change per user in a request.
+	// Send each credential in its own request, because Kafka accepts only one change per user in a request.
+	for _, user := range []kadm.UpsertSCRAM{
 		{User: "admin", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: testUserPassword},
 		{User: "admin", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: testUserPassword},
 		{User: "viewer", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: testUserPassword},
@@ -102,8 +107,11 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 			t.Fatal(err, altered.Error())
 		}
 	}
-	topicACL := kadm.NewACLs().Allow("User:viewer", "User:keeper").AllowHosts("*").Topics("orders").Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
-	clusterACL := kadm.NewACLs().Allow("User:keeper").AllowHosts("*").Clusters().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs)
+	topicACL := kadm.NewACLs().Allow("User:viewer", "User:keeper").AllowHosts("*").Topics("orders").Operations(
+		kadm.OpDescribe, kadm.OpDescribeConfigs,
+	)
+	clusterACL := kadm.NewACLs().Allow("User:keeper").AllowHosts("*").Clusters().Operations(kadm.OpDescribe,
+		kadm.OpDescribeConfigs)
 	for _, acl := range []*kadm.ACLBuilder{topicACL, clusterACL} {
 		created, err := admin.CreateACLs(t.Context(), acl.ResourcePatternType(kadm.ACLPatternLiteral))
 		if err != nil || slices.ContainsFunc(created, func(r kadm.CreateACLsResult) bool { return r.Err != nil }) {
@@ -137,7 +145,8 @@ func (s *securedCluster) newClient(options ...kgo.Opt) *kgo.Client {
 	if err != nil {
 		s.Fatal(err)
 	}
-	client, err := kgo.NewClient(append(append(credentials.ClientOptions(), kgo.SeedBrokers(s.securedAddress())), options...)...)
+	client, err := kgo.NewClient(append(append(credentials.ClientOptions(), kgo.SeedBrokers(s.securedAddress())),
+		options...)...)
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -153,7 +162,12 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 	for _, group := range []struct {
 		name   string
 		topics []string
-	}{{"billing", []string{"orders", "payments"}}, {"billing", []string{"orders", "payments"}}, {"shipping", []string{"parcels"}}, {"reports", []string{"clicks", "audit", "invoices"}}} {
+	}{
+		{"billing", []string{"orders", "payments"}},
+		{"billing", []string{"orders", "payments"}},
+		{"shipping", []string{"parcels"}},
+		{"reports", []string{"clicks", "audit", "invoices"}},
+	} {
 		member := s.newClient(kgo.ConsumerGroup(group.name), kgo.ConsumeTopics(group.topics...))
 		all = append(all, member)
 		go func() {
@@ -217,11 +231,13 @@ func TestRealYourCluster(t *testing.T) {
 	if strings.Contains(string(text), "hunter2") {
 		t.Error("it tells a password")
 	}
-	for _, want := range []string{ // Check that the generated scenario has the settings that the cluster was started with.
+	// Check that the generated scenario has the settings that the cluster was started with.
+	for _, want := range []string{
 		`kafka: "4.3"  # inferred from the brokers' API versions; metadata.version is 30 (Kafka 4.3)`,
 		"    - {rack: a}\n    - {rack: b}\n    - {rack: c}\n", "controllers: 1  # dedicated controllers: 101",
 		"features: {eligible_leader_replicas: true}", "    num.replica.fetchers: 2\n", "{min.insync.replicas: 2}",
-		"  - group: billing\n    topics: [orders, payments]\n    members: 2\n    protocol: cooperative\n", "client: franz-go",
+		"  - group: billing\n    topics: [orders, payments]\n    members: 2\n    protocol: cooperative\n",
+		"client: franz-go",
 	} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("there is no %q", want)
@@ -242,8 +258,11 @@ func TestRealYourCluster(t *testing.T) {
 func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.Options) {
 	t := s.T
 	t.Helper()
-	withFault := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}", "duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
-	overrides := []scenario.Override{{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"}}
+	withFault := strings.NewReplacer("# faults:", "faults:", "#   - {at: 20 s,", "  - {at: 6 s,", "duration: 20 s}",
+		"duration: 8 s}", "client: java ", "client: franz-go ").Replace(string(text))
+	overrides := []scenario.Override{
+		{Path: "duration", Value: "18 s"}, {Path: "warmup", Value: "1 s"}, {Path: "runs", Value: "80"},
+	}
 	spec, problems := scenarios.Parse("mine", []byte(withFault), overrides)
 	if len(problems) > 0 || len(spec.Faults) != 1 || len(spec.Topics) != 6 || len(spec.Groups) != 3 {
 		t.Fatalf("%+v in\n%s", problems, withFault)
@@ -267,7 +286,11 @@ func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.O
 
 // measureAndCompare runs a scenario on the cluster and returns a description of the metrics that
 // fell outside their predicted intervals.
-func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *result.Set, o measure.Options) (mismatches string) {
+func (s *securedCluster) measureAndCompare(
+	spec *scenario.Spec,
+	predicted *result.Set,
+	o measure.Options,
+) (mismatches string) {
 	s.Helper()
 	o.Cluster = s.kafka
 	o.Repetitions = 1
@@ -286,7 +309,9 @@ func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *resul
 	seen := 0
 	for i := range v.Scenarios[0].Rows {
 		r := &v.Scenarios[0].Rows[i]
-		if !slices.Contains([]string{"leader.failover max", "produce.stall value", "records.lost.acked value", "elections.clean value"}, r.Metric+" "+r.Statistic) {
+		if !slices.Contains([]string{
+			"leader.failover max", "produce.stall value", "records.lost.acked value", "elections.clean value",
+		}, r.Metric+" "+r.Statistic) {
 			continue
 		}
 		summary := fmt.Sprintf("%s: %v, predicted %s\n", r.Metric, r.Measured, r.FormatInterval())

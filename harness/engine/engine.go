@@ -37,7 +37,8 @@ type Engine struct {
 func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	docker, err := client.New(client.FromEnv)
 	if err != nil {
-		return nil, fmt.Errorf("DOCKER_HOST=%s is not a valid container engine address: %w", os.Getenv("DOCKER_HOST"), err)
+		return nil, fmt.Errorf("DOCKER_HOST=%s is not a valid container engine address: %w",
+			os.Getenv("DOCKER_HOST"), err)
 	}
 	defer func() { _ = docker.Close() }()
 	_, checkErr := checkEngine(ctx, docker)
@@ -69,7 +70,8 @@ func checkEngine(ctx context.Context, docker client.APIClient) (cpus int, err er
 	ping, err := docker.Ping(ctx, client.PingOptions{NegotiateAPIVersion: true})
 	if err != nil {
 		if strings.Contains(err.Error(), "minimum supported API version") {
-			return 0, fmt.Errorf("the container engine is too old (%s); Docker 20.10 or later is needed", ping.APIVersion)
+			return 0, fmt.Errorf("the container engine is too old (%s); Docker 20.10 or later is needed",
+				ping.APIVersion)
 		}
 		return 0, ExplainError(err)
 	}
@@ -93,7 +95,12 @@ func EnsureImage(ctx context.Context, docker client.APIClient, name string) (cli
 	})
 }
 
-func inspectOrPullImage(ctx context.Context, docker client.APIClient, name string, registryAuth func() string) (client.ImageInspectResult, error) {
+func inspectOrPullImage(
+	ctx context.Context,
+	docker client.APIClient,
+	name string,
+	registryAuth func() string,
+) (client.ImageInspectResult, error) {
 	found, err := docker.ImageInspect(ctx, name)
 	if !errdefs.IsNotFound(err) {
 		return found, ExplainError(err)

@@ -84,7 +84,8 @@ func withoutCause(t *testing.T, err error) string {
 // any.
 func TestConnectDisablesReaperWithoutImage(t *testing.T) {
 	t.Setenv("TESTCONTAINERS_RYUK_DISABLED", "")
-	startFakeEngine(t, map[string]string{"Api-Version": "1.41", "Ostype": "linux"}, `{"ServerVersion": "20.10.24", "NCPU": 2}`)
+	startFakeEngine(t, map[string]string{"Api-Version": "1.41", "Ostype": "linux"},
+		`{"ServerVersion": "20.10.24", "NCPU": 2}`)
 	var output strings.Builder
 	e, err := Connect(t.Context(), &output)
 	if err != nil {
@@ -108,7 +109,8 @@ func TestConnectDisablesReaperWithoutImage(t *testing.T) {
 // TestPrivateImageIsPulledWithCredentials checks that a pull sends the credentials that docker
 // login stored for the registry.
 func TestPrivateImageIsPulledWithCredentials(t *testing.T) {
-	t.Setenv("DOCKER_AUTH_CONFIG", `{"auths": {"registry.example": {"username": "me", "password": "mine", "auth": "bWU6bWluZQ=="}}}`)
+	t.Setenv("DOCKER_AUTH_CONFIG",
+		`{"auths": {"registry.example": {"username": "me", "password": "mine", "auth": "bWU6bWluZQ=="}}}`)
 	var login string
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/images/create") {
@@ -132,8 +134,13 @@ func TestPrivateImageIsPulledWithCredentials(t *testing.T) {
 
 func TestReaperPortIsBoundToEngineHost(t *testing.T) {
 	t.Parallel()
-	plain := testcontainers.ContainerRequest{ExposedPorts: []string{"8080/tcp"}, HostConfigModifier: func(host *container.HostConfig) { host.AutoRemove = true }}
-	for engine, want := range map[string]string{"localhost": "127.0.0.1", "172.17.0.1": "172.17.0.1", "far.example": "invalid IP"} {
+	plain := testcontainers.ContainerRequest{
+		ExposedPorts:       []string{"8080/tcp"},
+		HostConfigModifier: func(host *container.HostConfig) { host.AutoRemove = true },
+	}
+	for engine, want := range map[string]string{
+		"localhost": "127.0.0.1", "172.17.0.1": "172.17.0.1", "far.example": "invalid IP",
+	} {
 		var host container.HostConfig
 		withPortsBoundTo(engine, plain).HostConfigModifier(&host)
 		if got := fmt.Sprint(host.AutoRemove, host.PortBindings); got != "true map[8080/tcp:[{"+want+" }]]" {

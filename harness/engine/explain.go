@@ -20,13 +20,19 @@ func ExplainError(err error) error {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return err
 	case strings.Contains(text, "permission denied") && strings.Contains(text, "docker.sock"):
-		return fmt.Errorf("this user has no access to the container engine; join the docker group or run as root: %w", err)
+		return fmt.Errorf("this user has no access to the container engine; join the docker group or run as root: %w",
+			err)
 	case client.IsErrConnectionFailed(err):
-		return fmt.Errorf("cannot connect to a container engine; start Docker, or select its current context with export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}'): %w", err)
+		return fmt.Errorf("cannot connect to a container engine; start Docker, "+
+			"or select its current context with export DOCKER_HOST=$(docker context inspect -f "+
+			"'{{.Endpoints.docker.Host}}'): %w", err)
 	case strings.Contains(text, "no space left on device"):
 		return fmt.Errorf("the container engine's disk is full; free some space (see docker system df): %w", err)
 	case strings.Contains(text, "reaper: "):
-		return fmt.Errorf("the testcontainers reaper did not start; disable it with export TESTCONTAINERS_RYUK_DISABLED=true: %w", err)
+		return fmt.Errorf(
+			"the testcontainers reaper did not start; disable it with export TESTCONTAINERS_RYUK_DISABLED=true: %w",
+			err,
+		)
 	case strings.Contains(text, "cannot allocate memory"):
 		return fmt.Errorf("the machine is out of memory: %w", err)
 	}

@@ -22,12 +22,15 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 	if os.Getenv(disableVar) != "" {
 		return nil
 	}
-	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage) //nolint:staticcheck // only this deprecated constant has the reaper's image name
-	noAuth := func() string { return "" }                                                                   // Pull without credentials, because looking them up would load testcontainers' configuration too early.
+	//nolint:staticcheck // only this deprecated constant has the reaper's image name
+	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage)
+	// Pull without credentials, because looking them up would load testcontainers' configuration too early.
+	noAuth := func() string { return "" }
 	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	_, _ = fmt.Fprintf(out, "the reaper image %s is unavailable; if this run is killed, the next run removes its containers\n", name)
+	_, _ = fmt.Fprintf(out,
+		"the reaper image %s is unavailable; if this run is killed, the next run removes its containers\n", name)
 	return os.Setenv(disableVar, "true")
 }
 
@@ -38,7 +41,8 @@ func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) e
 	if provider.Config().RyukDisabled {
 		return nil
 	}
-	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), restrictedPortProvider{provider}, "") //nolint:staticcheck // only this deprecated function can start a reaper with a restricted port
+	//nolint:staticcheck // only this deprecated function can start a reaper with a restricted port
+	reaper, err := testcontainers.NewReaper(ctx, testcontainers.SessionID(), restrictedPortProvider{provider}, "")
 	if err == nil {
 		_, err = reaper.Connect()
 	}
@@ -51,7 +55,10 @@ func startReaper(ctx context.Context, provider *testcontainers.DockerProvider) e
 type restrictedPortProvider struct{ *testcontainers.DockerProvider }
 
 // RunContainer starts the reaper's container with its ports bound to the engine host's address.
-func (p restrictedPortProvider) RunContainer(ctx context.Context, request testcontainers.ContainerRequest) (testcontainers.Container, error) {
+func (p restrictedPortProvider) RunContainer(
+	ctx context.Context,
+	request testcontainers.ContainerRequest,
+) (testcontainers.Container, error) {
 	host, err := p.DaemonHost(ctx)
 	if err != nil {
 		return nil, err

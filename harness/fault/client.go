@@ -34,7 +34,10 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 
 // applyToRunningClients applies an action to those of the clients that are running. It returns their processes, and the
 // time at which the first action took effect.
-func (e *Executor) applyToRunningClients(refs []ClientRef, action func(Process) (time.Time, error)) (affected []Process, first time.Time, err error) {
+func (e *Executor) applyToRunningClients(
+	refs []ClientRef,
+	action func(Process) (time.Time, error),
+) (affected []Process, first time.Time, err error) {
 	for _, ref := range refs {
 		p, err := e.testbed.ClientProcess(ref)
 		if err != nil {

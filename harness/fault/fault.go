@@ -64,8 +64,9 @@ type ClientRef struct {
 	IsProducer         bool
 	IsService          bool
 	IsRequestGenerator bool
-	SpecIndex          int // the client's index in Spec.Producers, Spec.Services, Spec.Requests or, for a consumer, Spec.Groups
-	MemberNumber       int // 1-based number of the consumer group member or service instance
+	// the client's index in Spec.Producers, Spec.Services, Spec.Requests or, for a consumer, Spec.Groups
+	SpecIndex    int
+	MemberNumber int // 1-based number of the consumer group member or service instance
 }
 
 // A Process controls one client process.
@@ -105,7 +106,8 @@ type InjectionOutcome struct {
 func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 	var reasons []string
 	if spec.HasRollout() {
-		reasons = append(reasons, "the test services cannot split or shadow requests; remove rollout, and verify each path on its own")
+		reasons = append(reasons,
+			"the test services cannot split or shadow requests; remove rollout, and verify each path on its own")
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -114,13 +116,16 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 			why = unsupportedRegionFaultReason(spec, i)
 		}
 		if t := specificClientTarget(f); t != nil {
-			why = "a network fault cannot be limited to " + spec.DescribeTarget(t) + ", because all clients connect from one address; name clients instead, or use consumer_pause"
+			why = "a network fault cannot be limited to " + spec.DescribeTarget(t) +
+				", because all clients connect from one address; name clients instead, or use consumer_pause"
 		}
 		if f.Move != nil && f.Move.MovesPerBroker != nil {
 			why = "all partitions are reassigned at once; remove moves_per_broker"
 		}
-		if f.Kind.Traits().Scope == scenario.AffectsBrokers && !f.IsRegionLoss() && spec.Clusters[f.Target.Cluster].FullLogs {
-			why = "real brokers start with empty logs, which they recover and copy faster than full ones; set logs: empty"
+		if f.Kind.Traits().Scope == scenario.AffectsBrokers && !f.IsRegionLoss() &&
+			spec.Clusters[f.Target.Cluster].FullLogs {
+			why = "real brokers start with empty logs, which they recover and copy faster than full ones; " +
+				"set logs: empty"
 		}
 		if f.Process != nil {
 			why = "random faults cannot be measured; give the fault a fixed time (at: ...)"
@@ -130,7 +135,8 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 		}
 	}
 	if spec.HasDiskCapacityLimit() {
-		reasons = append(reasons, "a disk size (hardware.disk) cannot be enforced, because all containers share one file system")
+		reasons = append(reasons,
+			"a disk size (hardware.disk) cannot be enforced, because all containers share one file system")
 	}
 	return reasons
 }
@@ -184,7 +190,14 @@ const (
 // New returns an Executor for a scenario that begins at startTime. The Executor calls randIntN to
 // select random fault targets, and writes a line to log for each fault event.
 func New(spec *scenario.Spec, testbed Testbed, startTime time.Time, randIntN func(n int) int, log io.Writer) *Executor {
-	e := &Executor{spec: spec, testbed: testbed, startTime: startTime, randIntN: randIntN, log: log, nodeStates: map[int]nodeState{}}
+	e := &Executor{
+		spec:       spec,
+		testbed:    testbed,
+		startTime:  startTime,
+		randIntN:   randIntN,
+		log:        log,
+		nodeStates: map[int]nodeState{},
+	}
 	for i := range spec.Faults {
 		e.injectionOutcomes = append(e.injectionOutcomes, InjectionOutcome{FaultIndex: i})
 	}
@@ -199,7 +212,9 @@ func (e *Executor) Run(ctx context.Context) error {
 		e.runInBackground(ctx, "the operator", func() error { return e.runOperator(ctx) })
 	}
 	for i := range e.spec.Faults {
-		e.runInBackground(ctx, fmt.Sprintf("fault %d (line %d)", i+1, e.spec.Faults[i].Line), func() error { return e.runFault(ctx, i) })
+		e.runInBackground(ctx, fmt.Sprintf("fault %d (line %d)", i+1, e.spec.Faults[i].Line), func() error {
+			return e.runFault(ctx, i)
+		})
 	}
 	e.goroutines.Wait()
 	e.mutex.Lock()
@@ -285,7 +300,8 @@ func (e *Executor) runFault(ctx context.Context, i int) error {
 
 // isHealedByRestart reports whether a kind of fault is healed by restarting processes.
 func isHealedByRestart(kind scenario.FaultKind) bool {
-	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss || kind == scenario.ControllerCrash
+	return kind == scenario.BrokerCrash || kind == scenario.BrokerStop || kind == scenario.DiskLoss ||
+		kind == scenario.ControllerCrash
 }
 
 // A healFunc ends a fault and returns the time at which it ended.
@@ -304,7 +320,8 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 		return e.injectFailover(i, f)
 	case scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss:
 		return e.injectNetworkFault(ctx, i, f)
-	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ProducerCrash, scenario.SlowDownstream, scenario.ConsumerStop, scenario.ServiceCrash:
+	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ProducerCrash, scenario.SlowDownstream,
+		scenario.ConsumerStop, scenario.ServiceCrash:
 		return e.injectClientFault(i, f)
 	case scenario.ServiceSlow, scenario.ServiceErrors:
 		return e.injectServiceFault(i, f)

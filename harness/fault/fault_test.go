@@ -32,7 +32,8 @@ func (tb *fakeTestbed) recordAction(format string, args ...any) (time.Time, erro
 	tb.mutex.Lock()
 	defer tb.mutex.Unlock()
 	now := time.Now()
-	tb.recordedActions = append(tb.recordedActions, fmt.Sprintf("%s ", now.Sub(tb.startTime))+fmt.Sprintf(format, args...))
+	tb.recordedActions = append(tb.recordedActions,
+		fmt.Sprintf("%s ", now.Sub(tb.startTime))+fmt.Sprintf(format, args...))
 	return now, nil
 }
 
@@ -80,12 +81,20 @@ func (tb *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.NetworkEndpo
 	return &fakeNetworkFault{tb, at}, err
 }
 
-func (tb *fakeTestbed) DropPackets(_ context.Context, a, b []fault.NetworkEndpoint, loss float64) (fault.NetworkFault, error) {
+func (tb *fakeTestbed) DropPackets(
+	_ context.Context,
+	a, b []fault.NetworkEndpoint,
+	loss float64,
+) (fault.NetworkFault, error) {
 	at, err := tb.recordAction("lose %v between %v and %v", loss, a, b)
 	return &fakeNetworkFault{tb, at}, err
 }
 
-func (tb *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.NetworkEndpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+func (tb *fakeTestbed) DelayPackets(
+	_ context.Context,
+	a, b []fault.NetworkEndpoint,
+	delay, jitter time.Duration,
+) (fault.NetworkFault, error) {
 	at, err := tb.recordAction("delay by %s ± %s between %v and %v", delay, jitter, a, b)
 	return &fakeNetworkFault{tb, at}, err
 }
@@ -95,7 +104,11 @@ func (tb *fakeTestbed) BlockObjectStore(context.Context) (fault.NetworkFault, er
 	return &fakeNetworkFault{tb, at}, err
 }
 
-func (tb *fakeTestbed) AlterTopicConfig(_ context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+func (tb *fakeTestbed) AlterTopicConfig(
+	_ context.Context,
+	topic int,
+	values []scenario.ConfigChangeValue,
+) (time.Time, error) {
 	return tb.recordAction("set %v of topic %d", values, topic)
 }
 
@@ -204,13 +217,21 @@ faults:
 
 // runFaults runs the faults for up to two minutes, restores the cluster, and returns the recorded
 // actions and outcomes.
-func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []string, outcomes []fault.InjectionOutcome) {
+func runFaults(
+	t *testing.T,
+	testbed *fakeTestbed,
+	faults string,
+) (actions []string, outcomes []fault.InjectionOutcome) {
 	t.Helper()
 	return runScenario(t, testbed, specWithFaults(t, faults))
 }
 
 // runScenario is like runFaults, for any scenario.
-func runScenario(t *testing.T, testbed *fakeTestbed, spec *scenario.Spec) (actions []string, outcomes []fault.InjectionOutcome) {
+func runScenario(
+	t *testing.T,
+	testbed *fakeTestbed,
+	spec *scenario.Spec,
+) (actions []string, outcomes []fault.InjectionOutcome) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		testbed.startTime = time.Now()
@@ -235,33 +256,44 @@ func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 		want         []string
 	}{
 		{
-			"a crashed leader comes back after its time", `  - {at: 10 s, kind: broker_crash, target: leader of events-0, duration: 20 s}`,
+			"a crashed leader comes back after its time",
+			`  - {at: 10 s, kind: broker_crash, target: leader of events-0, duration: 20 s}`,
 			[]string{"10s kill 2", "29s start 2", "29s pause 2", "30s resume 2"},
 		},
 		{
 			"troubles of a service add up, and each ends by itself",
 			"  - {at: 1 s, kind: service_slow, target: instance 2 of store, factor: 3, duration: 3 s}\n" +
-				"  - {at: 2 s, kind: service_errors, target: store, share: 50 %}\n  - {at: 3 s, kind: service_crash, target: instance 1 of store, duration: 2 s}",
+				"  - {at: 2 s, kind: service_errors, target: store, share: 50 %}\n  - {at: 3 s, " +
+				"kind: service_crash, target: instance 1 of store, duration: 2 s}",
 			[]string{
-				"1s client {instance 2} is 3 times as slow, with 0 errors", "2s client {instance 1} is 1 times as slow, with 0.5 errors",
-				"2s client {instance 2} is 3 times as slow, with 0.5 errors", "3s kill client {instance 1}",
-				"4s client {instance 2} is 1 times as slow, with 0.5 errors", "5s start client {instance 1}",
+				"1s client {instance 2} is 3 times as slow, with 0 errors",
+				"2s client {instance 1} is 1 times as slow, with 0.5 errors",
+				"2s client {instance 2} is 3 times as slow, with 0.5 errors",
+				"3s kill client {instance 1}",
+				"4s client {instance 2} is 1 times as slow, with 0.5 errors",
+				"5s start client {instance 1}",
 			},
 		},
 		{
-			"one that stays away is started at the end, so that its log can be read", `  - {at: 10 s, kind: broker_crash, target: broker 1}`,
+			"one that stays away is started at the end, so that its log can be read",
+			`  - {at: 10 s, kind: broker_crash, target: broker 1}`,
 			[]string{"10s kill 1", "10s start 1"},
 		},
 		{
-			"a broker that is asked to stop is started when it has", `  - {at: 10 s, kind: broker_stop, target: broker 3, duration: 1 s}`,
+			"a broker that is asked to stop is started when it has",
+			`  - {at: 10 s, kind: broker_stop, target: broker 3, duration: 1 s}`,
 			[]string{"10s terminate 3", "12s 3 has ended", "12s start 3"},
 		},
 		{
-			"the follower that lives", "  - {at: 1 s, kind: broker_crash, target: broker 1}\n  - {at: 5 s, kind: broker_pause, target: follower of events-0, duration: 15 s}",
+			"the follower that lives",
+			"  - {at: 1 s, kind: broker_crash, target: broker 1}\n  - {at: 5 s, kind: broker_pause, " +
+				"target: follower of events-0, duration: 15 s}",
 			[]string{"1s kill 1", "5s pause 3", "20s resume 3", "20s start 1"},
 		},
 		{
-			"what is down is not hit again", "  - {at: 1 s, kind: broker_crash, target: broker 1, duration: 20 s}\n  - {at: 5 s, kind: broker_pause, target: broker 1, duration: 15 s}",
+			"what is down is not hit again",
+			"  - {at: 1 s, kind: broker_crash, target: broker 1, duration: 20 s}\n  - {at: 5 s, kind: broker_pause, " +
+				"target: broker 1, duration: 15 s}",
 			[]string{"1s kill 1", "20s start 1", "20s pause 1", "21s resume 1"},
 		},
 		{
@@ -269,31 +301,42 @@ func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 			[]string{"1s kill 1", "1s destroy the data of 1", "20s start 1", "20s pause 1", "21s resume 1"},
 		},
 		{
-			"a zombie: cut from controller and peers", `  - {at: 3 s, kind: partition, between: [[leader of events-0], [broker 1, broker 3, controller 101]], duration: 20 s}`,
+			"a zombie: cut from controller and peers",
+			`  - {at: 3 s, kind: partition, between: [[leader of events-0], [broker 1, broker 3, controller 101]], duration: 20 s}`,
 			[]string{"3s cut [{2 false}] from [{1 false} {3 false} {101 false}]", "23s heal the network"},
 		},
 		{
-			"a host alone against all others", `  - {at: 3 s, kind: network_loss, target: broker 1, loss: 10 %, duration: 2 s}`,
-			[]string{"3s lose 0.1 between [{1 false}] and [{2 false} {3 false} {101 false} {0 true}]", "5s heal the network"},
+			"a host alone against all others",
+			`  - {at: 3 s, kind: network_loss, target: broker 1, loss: 10 %, duration: 2 s}`,
+			[]string{
+				"3s lose 0.1 between [{1 false}] and [{2 false} {3 false} {101 false} {0 true}]", "5s heal the network",
+			},
 		},
 		{
-			"a follower that is far away", `  - {at: 3 s, kind: network_delay, between: [[follower of events-0], [broker 2]], delay: 50 ms, jitter: 5 ms, duration: 2 s}`,
+			"a follower that is far away",
+			`  - {at: 3 s, kind: network_delay, between: [[follower of events-0], [broker 2]], delay: 50 ms, jitter: 5 ms, duration: 2 s}`,
 			[]string{"3s delay by 50ms ± 5ms between [{1 false}] and [{2 false}]", "5s heal the network"},
 		},
 		{
-			"all clients against all servers", `  - {at: 3 s, kind: network_loss, target: clients, loss: 10 %, duration: 2 s}`,
-			[]string{"3s lose 0.1 between [{0 true}] and [{1 false} {2 false} {3 false} {101 false}]", "5s heal the network"},
+			"all clients against all servers",
+			`  - {at: 3 s, kind: network_loss, target: clients, loss: 10 %, duration: 2 s}`,
+			[]string{
+				"3s lose 0.1 between [{0 true}] and [{1 false} {2 false} {3 false} {101 false}]", "5s heal the network",
+			},
 		},
 		{
-			"a cut by the name of a loss", `  - {at: 3 s, kind: network_loss, between: [[broker 1], [broker 2]], loss: 100 %, duration: 2 s}`,
+			"a cut by the name of a loss",
+			`  - {at: 3 s, kind: network_loss, between: [[broker 1], [broker 2]], loss: 100 %, duration: 2 s}`,
 			[]string{"3s cut [{1 false}] from [{2 false}]", "5s heal the network"},
 		},
 		{
-			"a network fault that never ends is healed before the logs are read", `  - {at: 3 s, kind: partition, between: [[broker 1], [clients]]}`,
+			"a network fault that never ends is healed before the logs are read",
+			`  - {at: 3 s, kind: partition, between: [[broker 1], [clients]]}`,
 			[]string{"3s cut [{1 false}] from [{0 true}]", "3s heal the network"},
 		},
 		{
-			"a member dies and comes back", `  - {at: 3 s, kind: consumer_crash, target: member 2 of readers, duration: 9 s}`,
+			"a member dies and comes back",
+			`  - {at: 3 s, kind: consumer_crash, target: member 2 of readers, duration: 9 s}`,
 			[]string{"3s kill client {member 2}", "12s start client {member 2}"},
 		},
 		{
@@ -301,7 +344,8 @@ func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 			[]string{"3s kill 101", "11s start 101", "11s pause 101", "12s resume 101"},
 		},
 		{
-			"brokers are restarted one by one", `  - {at: 1 s, kind: rolling_restart, target: each, duration: 1 s, pause: 5 s}`,
+			"brokers are restarted one by one",
+			`  - {at: 1 s, kind: rolling_restart, target: each, duration: 1 s, pause: 5 s}`,
 			[]string{
 				"1s terminate 1", "3s 1 has ended", "3s start 1", "3s pause 1", "4s resume 1",
 				"9s terminate 2", "11s 2 has ended", "11s start 2", "11s pause 2", "12s resume 2",
@@ -309,7 +353,8 @@ func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {
 			},
 		},
 		{
-			"members are restarted one by one", `  - {at: 1 s, kind: rolling_restart, target: members of readers, duration: 1 s, pause: 5 s}`,
+			"members are restarted one by one",
+			`  - {at: 1 s, kind: rolling_restart, target: members of readers, duration: 1 s, pause: 5 s}`,
 			[]string{
 				"1s stop client {member 1}", "2s start client {member 1}",
 				"10s stop client {member 2}", "11s start client {member 2}",
@@ -334,9 +379,12 @@ func TestOutcomesRecordActualInjectionAndHealTimes(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	testbed := &fakeTestbed{leaderID: 2}
-	_, outcomes := runFaults(t, testbed, "  - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 1 s}\n  - {at: 11 s, kind: broker_stop, target: broker 2}")
+	_, outcomes := runFaults(t,
+		testbed, "  - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 1 s}\n  - {at: 11 s, "+
+			"kind: broker_stop, target: broker 2}")
 	first, second := outcomes[0], outcomes[1]
-	if got := first.InjectedAt.Sub(testbed.startTime); got != 10*time.Second || !slices.Equal(first.AffectedBrokerIDs, []int{2}) {
+	if got := first.InjectedAt.Sub(testbed.startTime); got != 10*time.Second ||
+		!slices.Equal(first.AffectedBrokerIDs, []int{2}) {
 		t.Errorf("the stop took effect at %s on %v", got, first.AffectedBrokerIDs)
 	}
 	if got := first.HealedAt.Sub(testbed.startTime); got != 12*time.Second {
@@ -377,7 +425,10 @@ func TestNetworkFaultTargetingIndividualClientsIsUnsupported(t *testing.T) {
 	member := scenario.Target{Kind: scenario.TargetGroupMember, Node: 1}
 	spec.Faults = []scenario.Fault{
 		{Kind: scenario.NetworkDelay, Target: scenario.Target{Kind: scenario.TargetProducer}},
-		{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{{Kind: scenario.TargetBroker, Node: 1}}, {member}}},
+		{
+			Kind:    scenario.NetworkPartition,
+			Between: [2][]scenario.Target{{{Kind: scenario.TargetBroker, Node: 1}}, {member}},
+		},
 	}
 	reasons := fault.UnsupportedFaultReasons(spec)
 	if len(reasons) != 2 {
@@ -389,7 +440,11 @@ func TestNetworkFaultTargetingIndividualClientsIsUnsupported(t *testing.T) {
 func TestUnsupportedFaultsAreReported(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	spec := specWithFaults(t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, topic: events, partitions: 99}")
+	spec := specWithFaults(
+		t, "  - {at: 1 s, kind: machine_loss, target: broker 1}\n  - {at: 1 s, kind: slow_disk, target: broker 2, "+
+			"factor: 3}\n  - {at: 1 s, kind: broker_crash, target: broker 3}\n  - {at: 1 s, kind: add_partitions, "+
+			"topic: events, partitions: 99}",
+	)
 	reasons := fault.UnsupportedFaultReasons(spec)
 	if len(reasons) != 3 {
 		t.Errorf("got %q, want 3 reasons", reasons)
@@ -400,7 +455,9 @@ func TestUnsupportedFaultsAreReported(t *testing.T) {
 func TestBrokersOfOneFaultRestartTogether(t *testing.T) {
 	t.Parallel()
 	actions, _ := runFaults(t, &fakeTestbed{}, "  - {at: 1 s, kind: broker_crash, target: each, duration: 5 s}")
-	for _, want := range []string{"5s start 1", "5s start 2", "5s start 3", "6s resume 1", "6s resume 2", "6s resume 3"} {
+	for _, want := range []string{
+		"5s start 1", "5s start 2", "5s start 3", "6s resume 1", "6s resume 2", "6s resume 3",
+	} {
 		if !slices.Contains(actions, want) {
 			t.Errorf("%q is missing from %q", want, actions)
 		}

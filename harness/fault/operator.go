@@ -22,7 +22,12 @@ func (e *Executor) OperatorLog() []operator.Entry {
 // requestOperatorRollingRestart asks the operator to perform a rolling restart of nodes.
 func (e *Executor) requestOperatorRollingRestart(i int, f *scenario.Fault, nodes []int) {
 	e.recordFaultInjected(i, time.Now(), nodes)
-	roll := operator.RollingRestart{ID: e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now()}), BrokerIDs: nodes, Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
+	roll := operator.RollingRestart{
+		ID:                  e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now()}),
+		BrokerIDs:           nodes,
+		Downtime:            f.Duration,
+		PauseBetweenBrokers: f.Pause,
+	}
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.operator.RequestRollingRestart(roll)
@@ -60,7 +65,8 @@ func (e *Executor) applyOperatorAction(ctx context.Context, action operator.Acti
 			return e.replaceBroker(ctx, task, &scenario.ReplicaMove{Throttle: e.spec.Clusters[0].Operator.Throttle})
 		})
 	case operator.ElectLeaders:
-		_ = e.testbed.ElectPreferredLeaders(ctx) // Ignore a failed election, because the operator then sees non-preferred leaders and retries.
+		// Ignore a failed election, because the operator then sees non-preferred leaders and retries.
+		_ = e.testbed.ElectPreferredLeaders(ctx)
 	case operator.FinishRollingRestart:
 		e.endAdminTask(action.TargetID)
 	case operator.Wait:
@@ -76,7 +82,9 @@ func (e *Executor) stopBrokerForOperator(ctx context.Context, node int) error {
 	}
 	for _, t := range e.AdminTasks() {
 		if t.FaultIndex >= 0 && t.End.IsZero() && e.spec.IsOperatorRestart(&e.spec.Faults[t.FaultIndex]) {
-			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.StopRequestedAt = append(a.StopRequestedAt, at) })
+			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) {
+				a.StopRequestedAt = append(a.StopRequestedAt, at)
+			})
 			break
 		}
 	}
@@ -107,7 +115,8 @@ func (e *Executor) clusterState(ctx context.Context) (*operator.ClusterState, er
 	for _, p := range partitions {
 		if p.Leader == 0 {
 			s.OfflinePartitions++
-		} else if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) && len(p.Replicas) == p.ReplicationFactor {
+		} else if p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0]) &&
+			len(p.Replicas) == p.ReplicationFactor {
 			s.NonPreferredLeaderCount++
 		}
 		if len(p.ISR) < p.ReplicationFactor {
@@ -137,7 +146,8 @@ func (e *Executor) addStrimziRestartConditions(ctx context.Context, s *operator.
 		for _, node := range c.VoterBrokerIndexes() {
 			s.ControllerVoterIDs = append(s.ControllerVoterIDs, node+1)
 		}
-		s.ActiveControllerID, _ = e.testbed.ActiveController(ctx) // Ignore the error. The controller ID is then 0, which delays the restart, as in Strimzi.
+		// Ignore the error. The controller ID is then 0, which delays the restart, as in Strimzi.
+		s.ActiveControllerID, _ = e.testbed.ActiveController(ctx)
 	}
 }
 

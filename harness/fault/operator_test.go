@@ -18,7 +18,9 @@ import (
 type underReplicatedTestbed struct{ fakeTestbed }
 
 func (tb *underReplicatedTestbed) DescribePartitions(context.Context) ([]int, []fault.Partition, error) {
-	return []int{1, 2, 3}, []fault.Partition{{TopicName: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, ReplicationFactor: 3}}, nil
+	return []int{1, 2, 3}, []fault.Partition{
+		{TopicName: "events", Leader: 2, Replicas: []int{2, 3, 1}, ISR: []int{2, 3}, ReplicationFactor: 3},
+	}, nil
 }
 
 // TestStrimziDelaysRestartsThatWouldViolateMinISR checks that the Strimzi operator restarts the two

@@ -20,7 +20,11 @@ type ClusterAdmin interface {
 	StartReassignment(ctx context.Context, to []Partition) error
 	// ThrottleReplication limits the replication rate of the given leader and follower replicas.
 	// The throttle stays in place until the returned function is called.
-	ThrottleReplication(ctx context.Context, rate unit.ByteRate, leaders, followers []Partition) (lift func(context.Context) error, err error)
+	ThrottleReplication(
+		ctx context.Context,
+		rate unit.ByteRate,
+		leaders, followers []Partition,
+	) (lift func(context.Context) error, err error)
 	// ElectPreferredLeaders triggers a preferred leader election.
 	ElectPreferredLeaders(ctx context.Context) error
 }
@@ -78,7 +82,13 @@ const throttleRemovalTimeout = 15 * time.Second
 
 // withReplicationThrottle sets a replication throttle, calls do, and then removes the throttle. The
 // time spent setting the throttle is excluded from the duration of the admin task.
-func (e *Executor) withReplicationThrottle(ctx context.Context, task int, rate unit.ByteRate, leaders, followers []Partition, do func() error) error {
+func (e *Executor) withReplicationThrottle(
+	ctx context.Context,
+	task int,
+	rate unit.ByteRate,
+	leaders, followers []Partition,
+	do func() error,
+) error {
 	if rate == scenario.Unthrottled {
 		return do()
 	}
@@ -98,10 +108,15 @@ func (e *Executor) withReplicationThrottle(ctx context.Context, task int, rate u
 
 // awaitReassignments waits until no partition selected by isRelevant is being reassigned, and
 // returns all partitions. settled is false if ctx is done first.
-func (e *Executor) awaitReassignments(ctx context.Context, isRelevant func(Partition) bool) (all []Partition, settled bool) {
+func (e *Executor) awaitReassignments(
+	ctx context.Context,
+	isRelevant func(Partition) bool,
+) (all []Partition, settled bool) {
 	settled = e.pollUntil(ctx, func() (_ bool, err error) {
 		_, all, err = e.testbed.DescribePartitions(ctx)
-		return !slices.ContainsFunc(all, func(p Partition) bool { return len(p.Replicas) > p.ReplicationFactor && isRelevant(p) }), err
+		return !slices.ContainsFunc(all, func(p Partition) bool {
+			return len(p.Replicas) > p.ReplicationFactor && isRelevant(p)
+		}), err
 	})
 	return all, settled
 }
@@ -110,7 +125,9 @@ func (e *Executor) awaitReassignments(ctx context.Context, isRelevant func(Parti
 // and waits for the reassignment to complete.
 func (e *Executor) injectReassignment(ctx context.Context, i int, f *scenario.Fault) error {
 	task := e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now()})
-	all, settled := e.awaitReassignments(ctx, func(p Partition) bool { return f.Move.Topics == nil || slices.Contains(f.Move.Topics, p.TopicIndex) })
+	all, settled := e.awaitReassignments(ctx, func(p Partition) bool {
+		return f.Move.Topics == nil || slices.Contains(f.Move.Topics, p.TopicIndex)
+	})
 	if !settled {
 		return nil
 	}
@@ -124,7 +141,9 @@ func (e *Executor) injectReassignment(ctx context.Context, i int, f *scenario.Fa
 	for p, replicas := range scenario.PlanReassignment(e.spec, f, assignments, topics) {
 		if replicas != nil {
 			from, to = append(from, all[p]), append(to, all[p].withReplicas(replicas))
-			added = append(added, all[p].withReplicas(slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return slices.Contains(assignments[p], b) })))
+			added = append(added, all[p].withReplicas(slices.DeleteFunc(slices.Clone(replicas), func(b int) bool {
+				return slices.Contains(assignments[p], b)
+			})))
 		}
 	}
 	brokers := f.Move.Fill
@@ -133,7 +152,8 @@ func (e *Executor) injectReassignment(ctx context.Context, i int, f *scenario.Fa
 	}
 	e.recordFaultInjected(i, time.Now(), brokers)
 	return e.withReplicationThrottle(ctx, task, f.Move.Throttle, from, added, func() error {
-		if err := e.testbed.StartReassignment(ctx, to); err != nil || !e.awaitPartitionStates(ctx, to, func(current, want Partition) bool { return slices.Equal(current.Replicas, want.Replicas) }) {
+		if err := e.testbed.StartReassignment(ctx, to); err != nil || !e.awaitPartitionStates(ctx, to,
+			func(current, want Partition) bool { return slices.Equal(current.Replicas, want.Replicas) }) {
 			return err
 		}
 		e.endAdminTask(task)
@@ -146,7 +166,11 @@ func (e *Executor) injectReassignment(ctx context.Context, i int, f *scenario.Fa
 
 // awaitPartitionStates waits until matches(current, want) has returned true for each partition in
 // wanted. It returns false if ctx is done first.
-func (e *Executor) awaitPartitionStates(ctx context.Context, wanted []Partition, matches func(current, want Partition) bool) bool {
+func (e *Executor) awaitPartitionStates(
+	ctx context.Context,
+	wanted []Partition,
+	matches func(current, want Partition) bool,
+) bool {
 	wanted = slices.Clone(wanted)
 	return e.pollUntil(ctx, func() (bool, error) {
 		_, all, err := e.testbed.DescribePartitions(ctx)
@@ -186,7 +210,8 @@ func (e *Executor) injectBrokerReplacement(ctx context.Context, i int, f *scenar
 		return err
 	}
 	e.recordFaultInjected(i, time.Now(), nodes)
-	return e.replaceBroker(ctx, e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now(), replacedBrokerID: nodes[0]}), f.Move)
+	return e.replaceBroker(ctx,
+		e.beginAdminTask(AdminTask{FaultIndex: i, Start: time.Now(), replacedBrokerID: nodes[0]}), f.Move)
 }
 
 // replaceBroker stops the broker that the admin task replaces, restarts it with an empty disk, and
@@ -201,7 +226,9 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 	var others, onBroker []Partition
 	for _, p := range all {
 		if slices.Contains(p.Replicas, node) {
-			others, onBroker = append(others, p.withReplicas(slices.DeleteFunc(slices.Clone(p.Replicas), func(b int) bool { return b == node }))), append(onBroker, p.withReplicas([]int{node}))
+			others, onBroker = append(others,
+				p.withReplicas(slices.DeleteFunc(slices.Clone(p.Replicas), func(b int) bool { return b == node }))),
+				append(onBroker, p.withReplicas([]int{node}))
 		}
 	}
 	return e.withReplicationThrottle(ctx, task, move.Throttle, others, onBroker, func() error {
@@ -216,8 +243,10 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 		if t.FaultIndex >= 0 {
 			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.HealedAt = at })
 		}
-		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err } // Wait for the broker to be fenced first, so that its old registration is not mistaken for the new one.
-		if e.pollUntil(ctx, isFenced) && e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, node) }) &&
+		// Wait for the broker to be fenced first, so that its old registration is not mistaken for the new one.
+		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err }
+		if e.pollUntil(ctx, isFenced) &&
+			e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, node) }) &&
 			e.awaitPartitionStates(ctx, onBroker, func(current, _ Partition) bool {
 				return slices.Contains(current.ISR, node) || !slices.Contains(current.Replicas, node)
 			}) {

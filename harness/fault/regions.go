@@ -38,7 +38,8 @@ func unsupportedRegionFaultReason(spec *scenario.Spec, i int) string {
 	case f.Kind.Traits().Scope == scenario.AffectsClients && f.Target.IsSpecificClient():
 		return f.Kind.Traits().RealKafkaUnsupportedReason
 	}
-	return "with two clusters, a fault must be a partition between them, a machine_loss or broker_crash of a whole cluster, " +
+	return "with two clusters, a fault must be a partition between them, " +
+		"a machine_loss or broker_crash of a whole cluster, " +
 		"or a fault of a producer or a group"
 }
 
@@ -51,13 +52,15 @@ func unsupportedSwitchReason(spec *scenario.Spec, i int) string {
 		return "a group can switch only once, to a cluster that receives the records of all its topics"
 	case g.Forward != nil:
 		return "a group that forwards records cannot fail over; remove forward"
-	case f.Switch.Offsets == scenario.TranslatedOffsets && (f.Switch.Every < time.Second || f.Switch.Every%time.Second != 0):
+	case f.Switch.Offsets == scenario.TranslatedOffsets &&
+		(f.Switch.Every < time.Second || f.Switch.Every%time.Second != 0):
 		return "MirrorMaker 2 takes its intervals in whole seconds; round every"
 	}
 	for _, other := range spec.Failovers() {
 		x := spec.Faults[other.Fault].Switch
 		if x.Offsets == scenario.TranslatedOffsets && x.Offsets == f.Switch.Offsets && x.Every != f.Switch.Every {
-			return "MirrorMaker 2 translates the offsets of all groups at the same interval; give all switches the same every"
+			return "MirrorMaker 2 translates the offsets of all groups at the same interval; " +
+				"give all switches the same every"
 		}
 	}
 	return ""
@@ -132,7 +135,8 @@ func (e *Executor) injectFailover(i int, f *scenario.Fault) (healFunc, error) {
 	e.recordFaultInjected(i, time.Now(), nil)
 	failover, _ := e.spec.FailoverOf(f.Target.Group)
 	resume := func(ctx context.Context) (time.Time, error) { return e.testbed.FailOver(ctx, &failover) }
-	if slices.ContainsFunc(e.spec.Faults, func(x scenario.Fault) bool { // A region loss at the same time may not have been injected yet.
+	// A region loss at the same time may not have been injected yet.
+	if slices.ContainsFunc(e.spec.Faults, func(x scenario.Fault) bool {
 		return x.IsRegionLoss() && x.At <= f.At && e.spec.Groups[failover.Group].Location.IsIn(x.Target.Cluster)
 	}) {
 		return resume, nil

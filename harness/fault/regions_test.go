@@ -53,7 +53,8 @@ func TestRegionFaultsIssueExpectedTestbedCalls(t *testing.T) {
 		faultTimes   []time.Duration // when the last fault took effect and ended
 	}{
 		{
-			"a cut link is healed", "  - {at: 5 s, kind: partition, between: [[cluster east], [cluster west]], duration: 12 s}",
+			"a cut link is healed",
+			"  - {at: 5 s, kind: partition, between: [[cluster east], [cluster west]], duration: 12 s}",
 			[]string{"5s cut the link", "17s heal the network"},
 			[]time.Duration{5 * time.Second, 17 * time.Second},
 		},
@@ -70,7 +71,8 @@ func TestRegionFaultsIssueExpectedTestbedCalls(t *testing.T) {
 			"a group that has moved survives the loss of its former region", loseEast + "  - {at: 2 s, " + failOver,
 			[]string{
 				"2s stop client {member 1 of group 1}", "6s start group 1 in cluster 1",
-				"10s kill client {producer 0}", "10s pause 101", "10s pause 1", "10.03s cut [{1 false}] from [{0 true}]",
+				"10s kill client {producer 0}", "10s pause 101", "10s pause 1",
+				"10.03s cut [{1 false}] from [{0 true}]",
 				"10.03s heal the network", "10.03s resume 101", "10.03s resume 1",
 			},
 			[]time.Duration{2 * time.Second, 6 * time.Second},

@@ -40,7 +40,9 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 	first := times[0]
 	e.recordFaultInjected(i, first, nodes)
 	return func(ctx context.Context) (time.Time, error) {
-		times, err := applyToNodes(nodes, func(n int) (time.Time, error) { return e.recoverNode(ctx, f.Kind, n, first.Add(f.Duration)) })
+		times, err := applyToNodes(nodes, func(n int) (time.Time, error) {
+			return e.recoverNode(ctx, f.Kind, n, first.Add(f.Duration))
+		})
 		return times[len(times)-1], err
 	}, nil
 }
@@ -81,9 +83,15 @@ func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, 
 // recoverNode resumes a paused node or restarts a stopped one. A restarted node does not begin to
 // run before the time given by due. A node that is still shutting down is restarted after it has
 // exited.
-func (e *Executor) recoverNode(ctx context.Context, kind scenario.FaultKind, node int, due time.Time) (at time.Time, err error) {
+func (e *Executor) recoverNode(
+	ctx context.Context,
+	kind scenario.FaultKind,
+	node int,
+	due time.Time,
+) (at time.Time, err error) {
 	switch state := e.nodeStateOf(node); {
-	case state == nodeRunning: // The node needs no recovery, because it is already running again, for example after a replacement.
+	case state == nodeRunning:
+		// The node needs no recovery, because it is already running again, for example after a replacement.
 		at = time.Now()
 	case kind == scenario.BrokerPause:
 		at, err = e.testbed.Resume(ctx, node)
@@ -156,7 +164,8 @@ func (e *Executor) rollingRestartBrokers(ctx context.Context, i int, f *scenario
 			return err
 		}
 		e.setNodeState(n, nodeRunning)
-		if !e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) || !SleepUntil(ctx, time.Now().Add(f.Pause)) {
+		if !e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, n) }) ||
+			!SleepUntil(ctx, time.Now().Add(f.Pause)) {
 			return nil
 		}
 		e.updateOutcome(i, func(a *InjectionOutcome) { a.HealedAt = at })
@@ -220,7 +229,9 @@ func (e *Executor) trackNetworkFault(i int, networkFault NetworkFault, brokers [
 	e.recordFaultInjected(i, networkFault.ActiveSince(), brokers)
 	return func(ctx context.Context) (time.Time, error) {
 		e.mutex.Lock()
-		e.activeNetworkFaults = slices.DeleteFunc(e.activeNetworkFaults, func(o NetworkFault) bool { return o == networkFault })
+		e.activeNetworkFaults = slices.DeleteFunc(e.activeNetworkFaults, func(o NetworkFault) bool {
+			return o == networkFault
+		})
 		e.mutex.Unlock()
 		return networkFault.Heal(ctx)
 	}
@@ -245,13 +256,17 @@ func brokerIDsOf(endpoints []NetworkEndpoint, brokers []int) (nodes []int) {
 
 // resolveNetworkFaultSides returns the endpoints on each side of a network fault. If the fault has a single
 // target, the other side is every other endpoint.
-func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fault) (sides [2][]NetworkEndpoint, skipReason string, err error) {
+func (e *Executor) resolveNetworkFaultSides(
+	ctx context.Context,
+	f *scenario.Fault,
+) (sides [2][]NetworkEndpoint, skipReason string, err error) {
 	if len(f.Between[0]) == 0 {
 		sides[0], skipReason, err = e.resolveEndpoints(ctx, f, []scenario.Target{f.Target})
 		for _, n := range e.allNodeIDs() {
 			sides[1] = append(sides[1], NetworkEndpoint{NodeID: n})
 		}
-		sides[1] = slices.DeleteFunc(append(sides[1], NetworkEndpoint{IsAllClients: true}), func(p NetworkEndpoint) bool { return slices.Contains(sides[0], p) })
+		sides[1] = slices.DeleteFunc(append(sides[1], NetworkEndpoint{IsAllClients: true}),
+			func(p NetworkEndpoint) bool { return slices.Contains(sides[0], p) })
 		return sides, skipReason, err
 	}
 	for s := range sides {
@@ -264,7 +279,11 @@ func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fau
 }
 
 // resolveEndpoints returns the endpoints that a list of targets selects.
-func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []NetworkEndpoint, skipReason string, err error) {
+func (e *Executor) resolveEndpoints(
+	ctx context.Context,
+	f *scenario.Fault,
+	targets []scenario.Target,
+) (list []NetworkEndpoint, skipReason string, err error) {
 	for k := range targets {
 		if targets[k].Kind == scenario.TargetClients {
 			list = append(list, NetworkEndpoint{IsAllClients: true})
@@ -290,7 +309,11 @@ func (e *Executor) allNodeIDs() []int {
 
 // resolveTargetNodes returns the nodes that a fault's target currently selects, or the reason why it
 // selects none.
-func (e *Executor) resolveTargetNodes(ctx context.Context, f *scenario.Fault, t *scenario.Target) (nodes []int, skipReason string, err error) {
+func (e *Executor) resolveTargetNodes(
+	ctx context.Context,
+	f *scenario.Fault,
+	t *scenario.Target,
+) (nodes []int, skipReason string, err error) {
 	switch t.Kind {
 	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}, "", nil
@@ -303,7 +326,9 @@ func (e *Executor) resolveTargetNodes(ctx context.Context, f *scenario.Fault, t 
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
 		return e.resolveReplicaTarget(ctx, t)
 	case scenario.TargetRandomBroker:
-		up := slices.DeleteFunc(slices.Clone(e.testbed.Brokers()), func(n int) bool { return e.nodeStateOf(n) != nodeRunning })
+		up := slices.DeleteFunc(slices.Clone(e.testbed.Brokers()), func(n int) bool {
+			return e.nodeStateOf(n) != nodeRunning
+		})
 		if len(up) == 0 {
 			return nil, "no broker is up", nil
 		}
@@ -321,14 +346,18 @@ func (e *Executor) resolveTargetNodes(ctx context.Context, f *scenario.Fault, t 
 			activeID, err = e.testbed.ActiveController(ctx)
 		}
 		return append(nodes, f.AffectedControllerIDs(&e.spec.Clusters[0], t, activeID)...), "", err
-	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetConsumerNode:
+	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients,
+		scenario.TargetService, scenario.TargetConsumerNode:
 	}
 	return nil, "", errors.New("its target is neither a broker nor a controller")
 }
 
 // resolveReplicaTarget returns a partition's leader or its first running follower, depending on the
 // target.
-func (e *Executor) resolveReplicaTarget(ctx context.Context, t *scenario.Target) (nodes []int, skipReason string, err error) {
+func (e *Executor) resolveReplicaTarget(
+	ctx context.Context,
+	t *scenario.Target,
+) (nodes []int, skipReason string, err error) {
 	leader, replicas, err := e.testbed.LeaderAndReplicas(ctx, t.Topic, t.Partition)
 	if err != nil {
 		return nil, "", err

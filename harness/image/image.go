@@ -64,8 +64,10 @@ func Resolve(ctx context.Context, docker client.APIClient, name, version string)
 	case err != nil && explicit:
 		return Image{}, fmt.Errorf("cannot pull the image %s: %w", name, err)
 	case err != nil:
-		return Image{}, fmt.Errorf("no image of Kafka %s is available: %s does not exist (build it with `make kafka-image KAFKA_VERSION=%s`), and %s cannot be pulled: %w",
-			version, kafkasimImage, version, official, err)
+		return Image{},
+			fmt.Errorf("no image of Kafka %s is available: %s does not exist (build it with `make kafka-image "+
+				"KAFKA_VERSION=%s`), and %s cannot be pulled: %w",
+				version, kafkasimImage, version, official, err)
 	}
 	found := imageFromInspect(name, &info)
 	if inspectErr == nil {

@@ -41,7 +41,9 @@ func newFakeEngine(t *testing.T, images map[string]map[string]string, pullable .
 				_, _ = io.WriteString(w, `{"message": "no such image"}`)
 				return
 			}
-			_ = json.NewEncoder(w).Encode(map[string]any{"Id": "sha256:" + name, "Config": map[string]any{"Labels": labels}})
+			_ = json.NewEncoder(w).Encode(map[string]any{
+				"Id": "sha256:" + name, "Config": map[string]any{"Labels": labels},
+			})
 		}
 	}))
 	t.Cleanup(server.Close)
@@ -67,27 +69,51 @@ func TestResolveSelectsImage(t *testing.T) {
 		wantsError         bool
 	}{
 		{
-			name:               "ours is taken where it is there",
-			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
-			want:               Image{Name: "kafkasim/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
+			name: "ours is taken where it is there",
+			labelsByLocalImage: map[string]map[string]string{
+				"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil,
+			},
+			want: Image{
+				Name:            "kafkasim/kafka:4.3.1",
+				KafkaVersion:    "4.3.1",
+				HasNetworkTools: true,
+				SidecarImage:    "kafkasim/kafka:4.3.1",
+				JavaClientImage: "kafkasim/kafka:4.3.1",
+			},
 		},
 		{
 			name:               "else the official one is pulled",
 			labelsByLocalImage: map[string]map[string]string{},
 			pullableImages:     []string{"apache/kafka:4.3.1"},
-			want:               Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1"},
+			want: Image{
+				Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", SidecarImage: "apache/kafka:4.3.1",
+			},
 		},
 		{
-			name:               "the official one by name borrows our tools and clients",
-			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil},
-			requestedImage:     "apache/kafka:4.3.1",
-			want:               Image{Name: "apache/kafka:4.3.1", KafkaVersion: "4.3.1", HasNetworkTools: true, SidecarImage: "kafkasim/kafka:4.3.1", JavaClientImage: "kafkasim/kafka:4.3.1"},
+			name: "the official one by name borrows our tools and clients",
+			labelsByLocalImage: map[string]map[string]string{
+				"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1"), "apache/kafka:4.3.1": nil,
+			},
+			requestedImage: "apache/kafka:4.3.1",
+			want: Image{
+				Name:            "apache/kafka:4.3.1",
+				KafkaVersion:    "4.3.1",
+				HasNetworkTools: true,
+				SidecarImage:    "kafkasim/kafka:4.3.1",
+				JavaClientImage: "kafkasim/kafka:4.3.1",
+			},
 		},
 		{
 			name:               "the label says what a tag does not",
 			labelsByLocalImage: map[string]map[string]string{"own:latest": kafkasimLabels("4.2.1")},
 			requestedImage:     "own:latest",
-			want:               Image{Name: "own:latest", KafkaVersion: "4.2.1", HasNetworkTools: true, SidecarImage: "own:latest", JavaClientImage: "own:latest"},
+			want: Image{
+				Name:            "own:latest",
+				KafkaVersion:    "4.2.1",
+				HasNetworkTools: true,
+				SidecarImage:    "own:latest",
+				JavaClientImage: "own:latest",
+			},
 		},
 		{
 			name:               "neither can be had",
@@ -102,7 +128,8 @@ func TestResolveSelectsImage(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := Resolve(t.Context(), newFakeEngine(t, c.labelsByLocalImage, c.pullableImages...), c.requestedImage, "4.3.1")
+			got, err := Resolve(t.Context(), newFakeEngine(t, c.labelsByLocalImage, c.pullableImages...),
+				c.requestedImage, "4.3.1")
 			if c.wantsError {
 				cause := errors.Unwrap(err)
 				if cause == nil {
@@ -122,8 +149,14 @@ func TestResolveSelectsImage(t *testing.T) {
 func TestVersionFromImageTag(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
-		"apache/kafka:4.3.1": "4.3.1", "registry:5000/apache/kafka:4.0.2-rc1": "4.0.2", "apache/kafka": "", "apache/kafka:latest": "",
-		"registry:5000/apache/kafka": "", "kafka:4.3": "", "kafka:4.x.1": "", "kafka:4.3.1@sha256:00": "4.3.1",
+		"apache/kafka:4.3.1":                   "4.3.1",
+		"registry:5000/apache/kafka:4.0.2-rc1": "4.0.2",
+		"apache/kafka":                         "",
+		"apache/kafka:latest":                  "",
+		"registry:5000/apache/kafka":           "",
+		"kafka:4.3":                            "",
+		"kafka:4.x.1":                          "",
+		"kafka:4.3.1@sha256:00":                "4.3.1",
 	} {
 		if got := versionFromTag(name); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)

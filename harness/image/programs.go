@@ -15,29 +15,35 @@ const (
 	PythonProgram Programs = 1 << iota
 	GoProgram
 	NodeProgram
-	// librdkafkaOnlyProgram is PythonProgram as earlier releases of kafkasim built it. It has the same command, reads the
-	// same plans and writes the same journals.
+	// librdkafkaOnlyProgram is PythonProgram as earlier releases of kafkasim built it. It has the
+	// same command, reads the same plans and writes the same journals.
 	librdkafkaOnlyProgram
 )
 
 // CanRun reports whether the set has the program of a library, or the library needs none.
 func (p Programs) CanRun(library scenario.Client) bool {
 	releases := LibraryReleases(library)
-	return len(releases) == 0 || p&releases[0].Program != 0 || (library == scenario.Librdkafka && p&librdkafkaOnlyProgram != 0)
+	return len(releases) == 0 || p&releases[0].Program != 0 ||
+		(library == scenario.Librdkafka && p&librdkafkaOnlyProgram != 0)
 }
 
 // Command returns the command that runs a single program in its container. It takes the path of a
 // plan file as one more argument.
 func (p Programs) Command() []string {
 	return map[Programs][]string{
-		PythonProgram: {"/opt/python/run", "-m", "main"}, GoProgram: {"/opt/goclient"}, NodeProgram: {"/opt/node/run", "/opt/node/main.js"},
+		PythonProgram: {"/opt/python/run", "-m", "main"},
+		GoProgram:     {"/opt/goclient"},
+		NodeProgram:   {"/opt/node/run", "/opt/node/main.js"},
 	}[p]
 }
 
 // programsFromLabels returns the programs whose build scripts have labelled an image.
 func programsFromLabels(labels map[string]string) (found Programs) {
 	for program, label := range map[Programs]string{
-		PythonProgram: "kafkasim.python", GoProgram: "kafkasim.go", NodeProgram: "kafkasim.node", librdkafkaOnlyProgram: "kafkasim.librdkafka",
+		PythonProgram:         "kafkasim.python",
+		GoProgram:             "kafkasim.go",
+		NodeProgram:           "kafkasim.node",
+		librdkafkaOnlyProgram: "kafkasim.librdkafka",
 	} {
 		if labels[label] != "" {
 			found |= program

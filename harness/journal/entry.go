@@ -112,11 +112,32 @@ const (
 // String returns the kind's name in lower case.
 func (k EntryKind) String() string {
 	names := [...]string{
-		ClientReady: "ready", RecordSent: "sent", RecordAcked: "acked", RecordFailed: "failed", PartitionAssigned: "assigned", PartitionRevoked: "revoked", PartitionLost: "lost", RecordsPolled: "polled",
-		RecordProcessed: "processed", OffsetCommitted: "committed", ShutdownCompleted: "ended", RecordBuffered: "admitted", CommitFailed: "commit failed", OffsetReset: "reset",
-		ShutdownRequested: "leaving", FirstFetchAfterAssignment: "fetched", ResourceUsage: "used", RequestSent: "requested", RequestCompleted: "replied", ThreadAcquired: "thread taken",
-		ThreadReleased: "thread freed", RecordPublishedForRequest: "caused", WindowUpdated: "window updated", RecordDroppedAsLate: "late",
-		ProcessingFailed: "processing failed", RecordPartitioned: "partitioned",
+		ClientReady:               "ready",
+		RecordSent:                "sent",
+		RecordAcked:               "acked",
+		RecordFailed:              "failed",
+		PartitionAssigned:         "assigned",
+		PartitionRevoked:          "revoked",
+		PartitionLost:             "lost",
+		RecordsPolled:             "polled",
+		RecordProcessed:           "processed",
+		OffsetCommitted:           "committed",
+		ShutdownCompleted:         "ended",
+		RecordBuffered:            "admitted",
+		CommitFailed:              "commit failed",
+		OffsetReset:               "reset",
+		ShutdownRequested:         "leaving",
+		FirstFetchAfterAssignment: "fetched",
+		ResourceUsage:             "used",
+		RequestSent:               "requested",
+		RequestCompleted:          "replied",
+		ThreadAcquired:            "thread taken",
+		ThreadReleased:            "thread freed",
+		RecordPublishedForRequest: "caused",
+		WindowUpdated:             "window updated",
+		RecordDroppedAsLate:       "late",
+		ProcessingFailed:          "processing failed",
+		RecordPartitioned:         "partitioned",
 	}
 	if k >= ClientReady && int(k) < len(names) {
 		return names[k]

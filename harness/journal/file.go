@@ -21,10 +21,12 @@ const (
 
 // A Header identifies the process that wrote a journal.
 type Header struct {
-	Role           string            `json:"role"`   // the kind of client process, such as RoleProducer or RoleConsumer
-	SpecIndex      int               `json:"index"`  // index into Spec.Producers, Groups, Services or Requests, depending on Role
-	MemberNumber   int               `json:"member"` // 1-based number of the group member or service instance; 0 for other roles
-	Incarnation    int               `json:"life"`   // number of times that the process has been restarted
+	Role string `json:"role"` // the kind of client process, such as RoleProducer or RoleConsumer
+	// index into Spec.Producers, Groups, Services or Requests, depending on Role
+	SpecIndex int `json:"index"`
+	// 1-based number of the group member or service instance; 0 for other roles
+	MemberNumber   int               `json:"member"`
+	Incarnation    int               `json:"life"` // number of times that the process has been restarted
 	PID            int               `json:"pid"`
 	ClientSettings map[string]string `json:"notes,omitempty"` // the Kafka client's effective settings, keyed by name
 }

@@ -19,9 +19,19 @@ import (
 // entryWithBoundaryValues returns an entry whose fields have boundary values.
 func entryWithBoundaryValues() Entry {
 	return Entry{
-		Kind: ShutdownRequested, ErrorCode: math.MinInt16, TopicIndex: math.MaxUint16, Partition: -1, Count: math.MinInt32, GroupGeneration: math.MaxInt32,
-		AtUnixNanos: math.MinInt64, RecordID: RecordID{ProducerIndex: math.MaxUint16, InstanceIndex: 1, SequenceNumber: math.MaxUint64}, ScheduledAtUnixNanos: math.MaxInt64,
-		Offset: -1, LoadGeneratorDelayNanos: 1 << 40,
+		Kind:            ShutdownRequested,
+		ErrorCode:       math.MinInt16,
+		TopicIndex:      math.MaxUint16,
+		Partition:       -1,
+		Count:           math.MinInt32,
+		GroupGeneration: math.MaxInt32,
+		AtUnixNanos:     math.MinInt64,
+		RecordID: RecordID{
+			ProducerIndex: math.MaxUint16, InstanceIndex: 1, SequenceNumber: math.MaxUint64,
+		},
+		ScheduledAtUnixNanos:    math.MaxInt64,
+		Offset:                  -1,
+		LoadGeneratorDelayNanos: 1 << 40,
 	}
 }
 
@@ -43,7 +53,14 @@ func TestJournalRoundTrip(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "journal")
 	want := File{
-		Header:  Header{Role: RoleConsumer, SpecIndex: 2, MemberNumber: 3, Incarnation: 1, PID: 7, ClientSettings: map[string]string{"acks": "1\n2"}},
+		Header: Header{
+			Role:           RoleConsumer,
+			SpecIndex:      2,
+			MemberNumber:   3,
+			Incarnation:    1,
+			PID:            7,
+			ClientSettings: map[string]string{"acks": "1\n2"},
+		},
 		Entries: []Entry{{Kind: ClientReady, AtUnixNanos: 1}, entryWithBoundaryValues(), {Kind: ShutdownCompleted}},
 	}
 	writeJournal(t, path, want.Header, want.Entries...)
@@ -126,7 +143,11 @@ func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	for k := range writers {
 		all.Go(func() {
 			for i := range each {
-				w.Append(Entry{Kind: RecordSent, RecordID: RecordID{InstanceIndex: uint16(k), SequenceNumber: uint64(i)}, Offset: int64(k * i)})
+				w.Append(Entry{
+					Kind:     RecordSent,
+					RecordID: RecordID{InstanceIndex: uint16(k), SequenceNumber: uint64(i)},
+					Offset:   int64(k * i),
+				})
 			}
 		})
 	}

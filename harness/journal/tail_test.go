@@ -30,7 +30,9 @@ func TestTailReturnsNewEntries(t *testing.T) {
 	}
 	next()
 	first := journal.Entry{Kind: journal.RecordSent, AtUnixNanos: 1, RecordID: journal.RecordID{SequenceNumber: 7}}
-	second := journal.Entry{Kind: journal.RecordAcked, AtUnixNanos: 2, RecordID: journal.RecordID{SequenceNumber: 7}, Offset: 40}
+	second := journal.Entry{
+		Kind: journal.RecordAcked, AtUnixNanos: 2, RecordID: journal.RecordID{SequenceNumber: 7}, Offset: 40,
+	}
 	w.Append(first)
 	next(first)
 	next()

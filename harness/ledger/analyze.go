@@ -33,9 +33,10 @@ type runAnalyzer struct {
 	// happened.
 	drainedAt scenarioTime
 
-	producerLedgers          []producerLedger
-	forwardedRecords         []*forwardedRecord
-	forwardedIndexByID       map[journal.RecordID]int // maps a record ID to its index in forwardedRecords; never iterated
+	producerLedgers  []producerLedger
+	forwardedRecords []*forwardedRecord
+	// maps a record ID to its index in forwardedRecords; never iterated
+	forwardedIndexByID       map[journal.RecordID]int
 	lineage                  lineage
 	topicLedgers             []topicLedger
 	groupLedgers             []groupLedger
@@ -85,7 +86,8 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 		return result.Replication{}, errors.New("the run ended before the load began")
 	}
 	for _, step := range []func() error{
-		a.readServices, a.readRoutes, a.readProducers, a.readForwardedRecords, a.readFaultHistory, a.readPartitions, a.indexFinalLogs, a.readConsumerGroups,
+		a.readServices, a.readRoutes, a.readProducers, a.readForwardedRecords, a.readFaultHistory, a.readPartitions,
+		a.indexFinalLogs, a.readConsumerGroups,
 	} {
 		if err := step(); err != nil {
 			return result.Replication{}, err
@@ -120,7 +122,8 @@ func (a *runAnalyzer) unixToScenarioTime(unix int64) scenarioTime {
 // addDisturbance records a warning that something outside the scenario, such as a clock jump,
 // interfered with this run.
 func (a *runAnalyzer) addDisturbance(format string, args ...any) {
-	a.disturbanceWarnings = append(a.disturbanceWarnings, result.DisturbedMeasurementWarning(a.runObservations.RepetitionIndex+1, fmt.Sprintf(format, args...)))
+	a.disturbanceWarnings = append(a.disturbanceWarnings,
+		result.DisturbedMeasurementWarning(a.runObservations.RepetitionIndex+1, fmt.Sprintf(format, args...)))
 }
 
 // partitionName formats a partition as Kafka's logs do, for example "events-0".
@@ -185,9 +188,16 @@ func (a *runAnalyzer) findKillTime(last scenarioTime, kills func(*scenario.Fault
 
 // collectRunCounts collects the counts of all producers, topics, groups, services and brokers.
 func (a *runAnalyzer) collectRunCounts() *tally.Counts {
-	s := &tally.Counts{Spec: a.spec, LoadPhaseDuration: a.loadEnd, BrokerFencingCount: a.countFencings(), ClusterOperations: a.runObservations.ClusterOperations}
+	s := &tally.Counts{
+		Spec:               a.spec,
+		LoadPhaseDuration:  a.loadEnd,
+		BrokerFencingCount: a.countFencings(),
+		ClusterOperations:  a.runObservations.ClusterOperations,
+	}
 	for p := range a.producerLedgers {
-		s.Producers = append(s.Producers, tally.Producer{RecordCounts: a.producerLedgers[p].recordCounts, Latency: &a.producerLedgers[p].produceLatency})
+		s.Producers = append(s.Producers, tally.Producer{
+			RecordCounts: a.producerLedgers[p].recordCounts, Latency: &a.producerLedgers[p].produceLatency,
+		})
 	}
 	for t := range a.topicLedgers {
 		s.Topics = append(s.Topics, a.topicLedgers[t].topicStatistics())

@@ -37,7 +37,8 @@ func (t analysisResultChecker) checkAvailability(name string, unavailable time.D
 	o := t.metricByName(name)
 	got := o.Denominator - o.Numerator
 	if !(math.Abs(got-float64(unavailable)) <= 1) || o.Denominator != totalSeconds*float64(time.Second) {
-		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
+		t.Errorf("%s: %v of %v away, want %v of %v s",
+			name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
 	}
 }
 
@@ -74,7 +75,9 @@ func TestLeaderCrashCausesFailover(t *testing.T) {
 			if series := got.Series[2]; series.Name != "leaderless" || series.Values[2] != 1 || series.Values[11] != 0 {
 				t.Errorf("series %s: %v", series.Name, series.Values)
 			}
-			if series := got.Series[3]; series.Name != "under_replicated" || series.Values[9] != 0 || series.Values[10] != 2 || series.Values[21] != 1 {
+			series := got.Series[3]
+			if series.Name != "under_replicated" || series.Values[9] != 0 || series.Values[10] != 2 ||
+				series.Values[21] != 1 {
 				t.Errorf("series %s: %v", series.Name, series.Values)
 			}
 			// A crashed broker counts as leading no partitions, although it stays registered as
@@ -105,12 +108,15 @@ func TestRestartedLeaderCannotLeadUntilRegistered(t *testing.T) {
 
 func TestShortLeaderPauseIsNotCountedAsFailover(t *testing.T) {
 	t.Parallel()
-	s := newBasicRun(t, "1", "[{at: 1 s, kind: broker_pause, target: broker 1, duration: 2 s}, {at: 6 s, kind: broker_pause, target: broker 1}]")
+	s := newBasicRun(t,
+		"1", "[{at: 1 s, kind: broker_pause, target: broker 1, duration: 2 s}, {at: 6 s, kind: broker_pause, "+
+			"target: broker 1}]")
 	s.addFault(time.Second, 3*time.Second, 1)
 	s.addFault(6*time.Second, 0, 1)
 	s.addPartitionChange(8*time.Second, 0, 0, newPartitionRegistration(3, 1, 3))
 	got := s.analyzeWithIdleClients()
-	got.checkFailovers(1, 2*time.Second) // Only the second pause causes a failover, because the leader recovers from the first.
+	// Only the second pause causes a failover, because the leader recovers from the first.
+	got.checkFailovers(1, 2*time.Second)
 	got.checkAvailability("produce.availability", 4*time.Second, 20)
 	got.checkMetricValues(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
 }
@@ -131,13 +137,20 @@ func TestLoweringMinISRRestoresAvailability(t *testing.T) {
 func TestCountsLeaderlessTimeAndUncleanElections(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[]")
-	s.addPartitionChange(2*time.Second, 0, 0, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ELR: []int32{1}})
+	s.addPartitionChange(2*time.Second, 0, 0, metadatalog.PartitionRegistration{
+		Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ELR: []int32{1},
+	})
 	s.addPartitionChange(3*time.Second, 0, 0, newPartitionRegistration(1, 2, 1))
-	s.addPartitionChange(4*time.Second, 0, 1, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2}})
+	s.addPartitionChange(4*time.Second, 0, 1, metadatalog.PartitionRegistration{
+		Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2},
+	})
 	s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(3, 2, 3))
-	s.addPartitionChange(20*time.Second, 0, 1, newPartitionRegistration(1, 3, 1)) // This change comes after the end of the run, so the analysis must ignore it.
+	// This change comes after the end of the run, so the analysis must ignore it.
+	s.addPartitionChange(20*time.Second, 0, 1, newPartitionRegistration(1, 3, 1))
 	got := s.analyzeWithIdleClients()
-	got.checkMetricValues(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
+	got.checkMetricValues(map[string]float64{
+		"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7,
+	})
 	got.checkAvailability("produce.availability", 2*time.Second, 20)
 }
 
@@ -161,7 +174,9 @@ func TestRollingRestartFailoverStartsAtStopRequest(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[{at: 1 s, kind: rolling_restart, target: each}]")
 	s.addFault(time.Second, 6*time.Second, 1, 2, 3)
-	s.observations.Faults[0].StopRequestTimes = []time.Time{runStartTime().Add(time.Second), runStartTime().Add(4950 * time.Millisecond)}
+	s.observations.Faults[0].StopRequestTimes = []time.Time{
+		runStartTime().Add(time.Second), runStartTime().Add(4950 * time.Millisecond),
+	}
 	s.addBrokerMetadataChange(1030*time.Millisecond, metadatalog.BrokerInControlledShutdown, 1, false)
 	s.addPartitionChange(1030*time.Millisecond, 0, 0, newPartitionRegistration(2, 1, 2, 3))
 	s.addBrokerMetadataChange(2*time.Second, metadatalog.BrokerFenced, 1, true)
@@ -179,12 +194,15 @@ func TestRollingRestartFailoverStartsAtStopRequest(t *testing.T) {
 // other brokers while clients can still reach it.
 func TestAvailabilityWhenLeaderIsIsolatedFromBrokersButNotClients(t *testing.T) {
 	t.Parallel()
-	const networkPartition = "[{at: 1 s, kind: partition, between: [[leader of events-0], [broker 2, broker 3, controller 101]], duration: 8 s}]"
+	const networkPartition = "[{at: 1 s, kind: partition, between: [[leader of events-0], [broker 2, broker 3, " +
+		"controller 101]], duration: 8 s}]"
 	for acks, unavailable := range map[string]time.Duration{"1": 0, "all": 6*time.Second - millis(5) + 3*time.Second} {
 		t.Run(acks, func(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, acks, networkPartition)
-			s.observations.MetadataHistory.Changes = append([]metadatalog.MetadataChange{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, NodeID: 101}},
+			s.observations.MetadataHistory.Changes = append([]metadatalog.MetadataChange{
+				{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, NodeID: 101},
+			},
 				s.observations.MetadataHistory.Changes...)
 			s.addFault(time.Second, 9*time.Second, 1)
 			s.addPartitionChange(4*time.Second, 0, 0, newPartitionRegistration(2, 1, 2, 3))
@@ -259,7 +277,8 @@ func TestConsumerLagMetrics(t *testing.T) {
 	// The drain time runs from the lag peak, first sampled at 1.15 s, until the lag is zero.
 	got.checkMetricValues(map[string]float64{"lag.drain{group=g}": 8.05 - 1.15, "lag.drain": 8.05 - 1.15})
 	series := got.Series[4]
-	if series.Name != "lag.records{group=g}" || series.Values[4] != 8 || series.Values[8] != 2 || series.Values[20] != 0 || !math.IsNaN(series.Values[23]) {
+	if series.Name != "lag.records{group=g}" || series.Values[4] != 8 || series.Values[8] != 2 ||
+		series.Values[20] != 0 || !math.IsNaN(series.Values[23]) {
 		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
 	generated := got.Series[0]
@@ -292,7 +311,9 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 		}
 		m.addEntry(1990*time.Millisecond, journal.Entry{Kind: journal.RecordsPolled, Partition: 0, Count: 3})
 		for i, id := range ids {
-			m.addEntry(2060*time.Millisecond, journal.Entry{Kind: journal.RecordProcessed, Partition: 0, Offset: int64(i), RecordID: id})
+			m.addEntry(2060*time.Millisecond, journal.Entry{
+				Kind: journal.RecordProcessed, Partition: 0, Offset: int64(i), RecordID: id,
+			})
 		}
 		for at := time.Duration(0); at < 11*time.Second; at += millis(300) {
 			hw := int64(0)
@@ -300,7 +321,8 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 				hw = next
 			}
 			s.addWatermark(at, 0, 1, hw)
-			s.addWatermark(at+millis(1), 0, 3, 9) // Broker 3 is not the leader, so the analysis must ignore its high watermark.
+			// Broker 3 is not the leader, so the analysis must ignore its high watermark.
+			s.addWatermark(at+millis(1), 0, 3, 9)
 			s.addWatermark(at, 1, 2, 0)
 		}
 		p.shutDown()
@@ -336,9 +358,12 @@ func TestTimeLagIncludesRecordsThatAreLaterTruncated(t *testing.T) {
 	m.shutDown()
 	s.setFinalLog(0, kept)
 	got := s.analyzeWithIdleClients()
-	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.acked": 1, "truncated": 1, "in_flight_at_end": 1})
+	got.checkRecordCounts(map[string]float64{
+		"generated": 2, "acked": 2, "lost.acked": 1, "truncated": 1, "in_flight_at_end": 1,
+	})
 	series := got.Series[5]
-	if series.Name != "lag.time{group=g}" || series.Values[5] != 1.5 || series.Values[7] != 0 || series.Values[10] != 1 {
+	if series.Name != "lag.time{group=g}" || series.Values[5] != 1.5 || series.Values[7] != 0 ||
+		series.Values[10] != 1 {
 		t.Errorf("series %s: %v", series.Name, series.Values)
 	}
 	if len(got.Warnings) != 0 {
@@ -363,7 +388,8 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 		m.consume(at+millis(7), 0, int64(i), 1, id)
 		ids = append(ids, id)
 	}
-	for at := time.Duration(0); at < 11*time.Second; at += millis(39) { // Sample every 39 ms, so that the samples fall on every phase of the 10 ms record interval.
+	// Sample every 39 ms, so that the samples fall on every phase of the 10 ms record interval.
+	for at := time.Duration(0); at < 11*time.Second; at += millis(39) {
 		visible := int64(0)
 		if at >= time.Second+millis(2) {
 			visible = min(800, int64((at-time.Second-millis(2))/millis(10))+1)

@@ -56,7 +56,8 @@ func (a *runAnalyzer) checkLoadGeneratorDelay(clientName string, delays *stats.S
 	p99 := time.Duration(delays.Quantile(0.99))
 	maxDelay := time.Duration(delays.Max())
 	if p99 > maxLoadGeneratorDelayP99 || maxDelay > maxLoadGeneratorDelay {
-		a.addDisturbance("the load generator of %s fell behind schedule by up to %s (99th percentile %s), for reasons unrelated to Kafka",
+		a.addDisturbance("the load generator of %s fell behind schedule by up to %s (99th percentile %s), "+
+			"for reasons unrelated to Kafka",
 			clientName, maxDelay.Round(time.Millisecond), p99.Round(100*time.Microsecond))
 	}
 }
@@ -69,12 +70,16 @@ func (a *runAnalyzer) checkFaultInjectionDelays() {
 			continue
 		}
 		if late := a.toScenarioTime(f.At) - a.spec.Faults[f.FaultIndex].At; late > maxFaultInjectionDelay {
-			a.addDisturbance("fault %d (line %d) took effect %s late", f.FaultIndex+1, a.spec.Faults[f.FaultIndex].Line, late.Round(time.Millisecond))
+			a.addDisturbance("fault %d (line %d) took effect %s late",
+				f.FaultIndex+1, a.spec.Faults[f.FaultIndex].Line, late.Round(time.Millisecond))
 		}
 		planned := &a.spec.Faults[f.FaultIndex]
-		isKilled := planned.Kind == scenario.BrokerCrash || planned.Kind == scenario.ControllerCrash || planned.Kind == scenario.DiskLoss
-		if late := f.HealedAt.Sub(f.At) - planned.Duration; isKilled && !f.HealedAt.IsZero() && late > maxRestartDelay {
-			a.addDisturbance("the restart after fault %d (line %d) was %s late", f.FaultIndex+1, planned.Line, late.Round(time.Millisecond))
+		isKilled := planned.Kind == scenario.BrokerCrash || planned.Kind == scenario.ControllerCrash ||
+			planned.Kind == scenario.DiskLoss
+		late := f.HealedAt.Sub(f.At) - planned.Duration
+		if isKilled && !f.HealedAt.IsZero() && late > maxRestartDelay {
+			a.addDisturbance("the restart after fault %d (line %d) was %s late",
+				f.FaultIndex+1, planned.Line, late.Round(time.Millisecond))
 		}
 	}
 }
@@ -88,12 +93,15 @@ func (a *runAnalyzer) checkLateGroupAssignments() {
 		skipped += a.producerLedgers[p].recordCounts.LostSkipped
 	}
 	for g := range a.groupLedgers {
-		if a.spec.IsMirror(&a.spec.Groups[g]) { // It is running before the load, but journals its partitions at their first poll.
+		// It is running before the load, but journals its partitions at their first poll.
+		if a.spec.IsMirror(&a.spec.Groups[g]) {
 			continue
 		}
 		if late := a.groupLedgers[g].fullyAssignedAt(); skipped > 0 && late > 0 {
-			a.addDisturbance("group %s was fully assigned only %s after the load began, and skipped the earlier records",
-				a.spec.Groups[g].Name, late.Round(time.Millisecond))
+			a.addDisturbance(
+				"group %s was fully assigned only %s after the load began, and skipped the earlier records",
+				a.spec.Groups[g].Name, late.Round(time.Millisecond),
+			)
 		}
 	}
 }
@@ -135,7 +143,8 @@ func (a *runAnalyzer) checkClockSamples() {
 	if n := len(a.runObservations.ClockSamples); n > 1 {
 		first := &a.runObservations.ClockSamples[0]
 		last := &a.runObservations.ClockSamples[n-1]
-		externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime)
+		externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) /
+			float64(last.MonotonicTime-first.MonotonicTime)
 		if externalCores > maxCoresUsedByOtherProcesses {
 			a.addDisturbance("other processes used %.2f cores", externalCores)
 		}
@@ -166,7 +175,8 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 		}
 	})
 	if worst > maxWatermarkSampleGap {
-		a.addDisturbance("the high watermark of %s was not sampled for %s, starting at %s", a.partitionName(worstPartition),
+		a.addDisturbance("the high watermark of %s was not sampled for %s, starting at %s",
+			a.partitionName(worstPartition),
 			worst.Round(time.Millisecond), gapStart.Round(time.Millisecond))
 	}
 }
@@ -188,7 +198,8 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 			until = p.stateIntervals[i+1].startTime
 		}
 		last := s.startTime
-		hasSample := i == 0 || (!p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch)
+		hasSample := i == 0 ||
+			(!p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch)
 		addSample := func(at scenarioTime) {
 			if hasSample && at-last > longest {
 				longest = at - last
@@ -197,7 +208,9 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 			last = at
 			hasSample = true
 		}
-		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int { return compareTimes(m.at, at) })
+		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int {
+			return compareTimes(m.at, at)
+		})
 		for _, m := range p.watermarks[k:] {
 			if m.at < until && m.leader == s.leader && !m.inferredFromPoll {
 				addSample(m.at)

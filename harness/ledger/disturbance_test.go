@@ -20,7 +20,11 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 		"late generator": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
-			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAtUnixNanos: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
+			p.addEntry(millis(300), journal.Entry{
+				Kind:                    journal.RecordSent,
+				ScheduledAtUnixNanos:    runStartTime().Add(millis(5)).UnixNano(),
+				LoadGeneratorDelayNanos: int64(millis(250)),
+			})
 			p.shutDown()
 		},
 		"late producer": func(s *syntheticRun) {
@@ -45,11 +49,14 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 		},
 		"clock jump": func(s *syntheticRun) {
 			for i := range s.observations.ClockSamples[100:] {
-				s.observations.ClockSamples[100+i].WallTime = s.observations.ClockSamples[100+i].WallTime.Add(-millis(30))
+				s.observations.ClockSamples[100+i].WallTime = s.observations.ClockSamples[100+i].WallTime.Add(
+					-millis(30),
+				)
 			}
 		},
 		"frozen machine": func(s *syntheticRun) {
-			s.observations.ClockSamples = append(s.observations.ClockSamples[:100], s.observations.ClockSamples[130:]...)
+			s.observations.ClockSamples = append(s.observations.ClockSamples[:100],
+				s.observations.ClockSamples[130:]...)
 		},
 		"gap in watermarks": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
 		"no watermarks":     func(s *syntheticRun) { s.observations.Watermarks = nil },
@@ -84,11 +91,14 @@ func (s *syntheticRun) removeWatermarks(from, to time.Duration) {
 // disturbance warning.
 func TestWatermarkGapDuringFailoverProducesNoWarning(t *testing.T) {
 	t.Parallel()
-	s := newBasicRun(t, "1", "[{at: 3 s, kind: broker_crash, target: broker 1}, {at: 3 s, kind: broker_crash, target: broker 2}]")
+	s := newBasicRun(t, "1",
+		"[{at: 3 s, kind: broker_crash, target: broker 1}, {at: 3 s, kind: broker_crash, target: broker 2}]")
 	s.addFault(3*time.Second, 0, 1)
 	s.addFault(3*time.Second, 0, 2)
 	for p := range 2 {
-		s.addPartitionChange(5*time.Second, 0, p, metadatalog.PartitionRegistration{Leader: 3, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{3}})
+		s.addPartitionChange(5*time.Second, 0, p, metadatalog.PartitionRegistration{
+			Leader: 3, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{3},
+		})
 	}
 	s.removeWatermarks(3*time.Second, 20*time.Second)
 	for at := 7 * time.Second; at < 11*time.Second; at += millis(40) {
@@ -107,8 +117,14 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	cores := int64(s.observations.Spec.Clusters[0].Brokers[0].Hardware.Cores)
 	sample := func(at time.Duration, node int, n int64) {
 		s.observations.UsageSamples = append(s.observations.UsageSamples, ledger.ResourceUsageSample{
-			At: runStartTime().Add(at), NodeID: node, ClientBytesIn: 1000 * n, InternalBytesIn: 500 * n, ClientBytesOut: 10 * n, InternalBytesOut: n,
-			DiskBytesWritten: 7 * n, CPUTime: time.Duration(n*cores) * 100 * time.Millisecond,
+			At:               runStartTime().Add(at),
+			NodeID:           node,
+			ClientBytesIn:    1000 * n,
+			InternalBytesIn:  500 * n,
+			ClientBytesOut:   10 * n,
+			InternalBytesOut: n,
+			DiskBytesWritten: 7 * n,
+			CPUTime:          time.Duration(n*cores) * 100 * time.Millisecond,
 		})
 	}
 	for n := int64(-1); n <= 11; n++ {
@@ -124,7 +140,8 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	}
 	got := s.analyzeWithIdleClients()
 	in := got.metricByName("network.in{broker=1}").Distribution
-	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 { // Expect one network usage sample per second, from 2 s to 10 s.
+	// Expect one network usage sample per second, from 2 s to 10 s.
+	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 {
 		t.Errorf("network.in of broker 1: %d of %d to %d", in.Count(), in.Min(), in.Max())
 	}
 	if out := got.metricByName("network.out{broker=1}").Distribution; out.Max() != 11 {
@@ -144,7 +161,8 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	broker2 := got.seriesValues("network.in{broker=2}")
 	for at := range 23 {
 		wantNaN := at == 0 || (at > 6 && at <= 18)
-		if !math.IsNaN(broker1[at]) != (at > 0) || (at > 0 && broker1[at] != 1500) || math.IsNaN(broker2[at]) != wantNaN {
+		if !math.IsNaN(broker1[at]) != (at > 0) || (at > 0 && broker1[at] != 1500) ||
+			math.IsNaN(broker2[at]) != wantNaN {
 			t.Errorf("at point %d broker 1 receives %v, broker 2 %v", at, broker1[at], broker2[at])
 		}
 	}

@@ -28,7 +28,9 @@ type standbyPartition struct {
 // readFailover adds the partitions of a group's standby, if the group was stopped for a failover.
 func (a *runAnalyzer) readFailover(b *groupLedger) {
 	failover, found := a.spec.FailoverOf(b.groupIndex)
-	i := slices.IndexFunc(a.runObservations.Faults, func(f AppliedFault) bool { return f.FaultIndex == failover.Fault && !f.At.IsZero() })
+	i := slices.IndexFunc(a.runObservations.Faults, func(f AppliedFault) bool {
+		return f.FaultIndex == failover.Fault && !f.At.IsZero()
+	})
 	if !found || i < 0 {
 		return
 	}
@@ -82,8 +84,9 @@ func (s *partitionConsumptionState) observeStandby(e *groupEvent) {
 	}
 }
 
-// passCopiesInStandby moves a group's position in its standby past the copies of a record that it has processed in the
-// primary cluster. As after a consumer's crash, the position returns to the committed offset only when a partition is assigned.
+// passCopiesInStandby moves a group's position in its standby past the copies of a record that it
+// has processed in the primary cluster. As after a consumer's crash, the position returns to the
+// committed offset only when a partition is assigned.
 func (a *runAnalyzer) passCopiesInStandby(b *groupLedger, r *trackedRecord) {
 	if b.failover == nil {
 		return
@@ -116,7 +119,8 @@ func (a *runAnalyzer) wasSkippedByFailover(r *trackedRecord, group int) bool {
 			return true
 		}
 		for _, at := range copies {
-			if b.hasSkipped(at.Partition, at.offset) && b.partitionStates[b.indexByPartition[at.Partition]].standby.isBeforeResume(at.offset) {
+			if b.hasSkipped(at.Partition, at.offset) &&
+				b.partitionStates[b.indexByPartition[at.Partition]].standby.isBeforeResume(at.offset) {
 				return true
 			}
 		}

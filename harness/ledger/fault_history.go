@@ -109,8 +109,11 @@ func (a *runAnalyzer) addFaultToHistory(f *AppliedFault, s *scenario.Fault) {
 	case scenario.ConfigChange:
 		topic := a.spec.Topics[s.Topic].Config
 		for _, c := range s.Change {
-			if err := kafkaconfig.ApplyTopicSetting(&topic, c.Name, c.Value); err == nil && c.Name == "min.insync.replicas" {
-				a.faults.minISRChanges = append(a.faults.minISRChanges, minISRChange{effectiveAt: a.toScenarioTime(f.At), topicIndex: s.Topic, minISR: topic.MinInsyncReplicas})
+			if err := kafkaconfig.ApplyTopicSetting(&topic, c.Name, c.Value); err == nil &&
+				c.Name == "min.insync.replicas" {
+				a.faults.minISRChanges = append(a.faults.minISRChanges, minISRChange{
+					effectiveAt: a.toScenarioTime(f.At), topicIndex: s.Topic, minISR: topic.MinInsyncReplicas,
+				})
 			}
 		}
 	}
@@ -119,7 +122,12 @@ func (a *runAnalyzer) addFaultToHistory(f *AppliedFault, s *scenario.Fault) {
 // readBrokerFault records the effect of a crash, stop or pause on one broker.
 func (a *runAnalyzer) readBrokerFault(f *AppliedFault, kind scenario.FaultKind, node int) {
 	h := &a.faults
-	c := brokerOutage{brokerID: node, startTime: a.toScenarioTime(f.At), endTime: a.faultEndTime(f), paused: kind == scenario.BrokerPause}
+	c := brokerOutage{
+		brokerID:  node,
+		startTime: a.toScenarioTime(f.At),
+		endTime:   a.faultEndTime(f),
+		paused:    kind == scenario.BrokerPause,
+	}
 	h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.startTime, brokerID: node})
 	if c.paused && !f.HealedAt.IsZero() {
 		h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.endTime, brokerID: node, recovered: true})
@@ -132,7 +140,8 @@ func (a *runAnalyzer) readBrokerFault(f *AppliedFault, kind scenario.FaultKind, 
 		c.startTime = stoppedAt
 	}
 	c.registeredAt = a.nextRegistrationTime(node, c.startTime)
-	c.endTime = min(c.endTime, c.registeredAt) // The outage ends at the latest when a broker registers with this ID again.
+	// The outage ends at the latest when a broker registers with this ID again.
+	c.endTime = min(c.endTime, c.registeredAt)
 	h.outages = append(h.outages, c)
 }
 
@@ -154,7 +163,8 @@ func (a *runAnalyzer) nextRegistrationTime(node int, downAt scenarioTime) scenar
 func (a *runAnalyzer) shutdownApprovalTime(node int, from scenarioTime) (scenarioTime, bool) {
 	for i := range a.runObservations.MetadataHistory.Changes {
 		c := &a.runObservations.MetadataHistory.Changes[i]
-		if c.Kind == metadatalog.BrokerFenced && c.InControlledShutdown && int(c.NodeID) == node && a.toScenarioTime(c.At) >= from {
+		if c.Kind == metadatalog.BrokerFenced && c.InControlledShutdown && int(c.NodeID) == node &&
+			a.toScenarioTime(c.At) >= from {
 			return a.toScenarioTime(c.At), true
 		}
 	}
@@ -177,14 +187,17 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 		switch c.Kind { //nolint:exhaustive // other metadata changes are not part of a restart
 		case metadatalog.BrokerInControlledShutdown:
 			if k := slices.Index(f.BrokerIDs, node); k < len(f.StopRequestTimes) {
-				at = a.toScenarioTime(f.StopRequestTimes[k]) // Date the shutdown from the stop request, which precedes the broker's announcement.
+				// Date the shutdown from the stop request, which precedes the broker's announcement.
+				at = a.toScenarioTime(f.StopRequestTimes[k])
 			}
 			h.healthChanges = append(h.healthChanges, brokerHealthChange{at: at, brokerID: node})
 		case metadatalog.BrokerFenced:
 			stoppedAt[node] = at
 		case metadatalog.BrokerRegistered:
 			if from, stopped := stoppedAt[node]; stopped {
-				h.outages = append(h.outages, brokerOutage{brokerID: node, startTime: from, endTime: at, registeredAt: at})
+				h.outages = append(h.outages, brokerOutage{
+					brokerID: node, startTime: from, endTime: at, registeredAt: at,
+				})
 				delete(stoppedAt, node)
 			}
 		}
@@ -195,7 +208,9 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 // active controller counts as failed, because it will lose its partition leaderships.
 func (a *runAnalyzer) readNetworkPartition(f *AppliedFault, s *scenario.Fault) {
 	h := &a.faults
-	c := networkPartition{nodeIDsBySide: a.resolveNetworkFaultSides(f, s), startTime: a.toScenarioTime(f.At), endTime: a.faultEndTime(f)}
+	c := networkPartition{
+		nodeIDsBySide: a.resolveNetworkFaultSides(f, s), startTime: a.toScenarioTime(f.At), endTime: a.faultEndTime(f),
+	}
 	active, known := a.runObservations.MetadataHistory.ActiveControllerAt(f.At)
 	wasReachable := make([]bool, len(a.spec.Clusters[0].Brokers)+1)
 	for b := 1; known && b < len(wasReachable); b++ {
@@ -206,7 +221,9 @@ func (a *runAnalyzer) readNetworkPartition(f *AppliedFault, s *scenario.Fault) {
 		if wasReachable[b] && !h.isReachable(b, int(active), c.startTime) {
 			h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.startTime, brokerID: b})
 			if !f.HealedAt.IsZero() {
-				h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.endTime, brokerID: b, recovered: true})
+				h.healthChanges = append(h.healthChanges, brokerHealthChange{
+					at: c.endTime, brokerID: b, recovered: true,
+				})
 			}
 		}
 	}
@@ -269,7 +286,8 @@ func (a *runAnalyzer) resolveTargetNodeIDs(f *AppliedFault, t *scenario.Target) 
 			nodes = append(nodes, i+1)
 		}
 		return nodes
-	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetConsumerNode:
+	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients,
+		scenario.TargetService, scenario.TargetConsumerNode:
 	}
 	return []int{clientsNodeID}
 }

@@ -13,7 +13,8 @@ import (
 // that were truncated from it.
 type finalLog struct {
 	startOffset int64
-	records     []*trackedRecord // records in the log, indexed by offset - startOffset; nil at offsets without a harness record
+	// records in the log, indexed by offset - startOffset; nil at offsets without a harness record
+	records []*trackedRecord
 	// truncatedByOffset holds the acknowledged records that were later truncated. The key is the
 	// acknowledged offset, which now holds a different record or none.
 	truncatedByOffset map[int64][]*trackedRecord
@@ -96,7 +97,9 @@ func (a *runAnalyzer) addProduceWait(r *trackedRecord) {
 	b := a.partitionLedgerOf(Partition{r.topicIndex, r.partition})
 	b.pendingRecordEvents = append(b.pendingRecordEvents, pendingRecordEvent{at: r.enqueuedAt})
 	if r.status != sendPending {
-		b.pendingRecordEvents = append(b.pendingRecordEvents, pendingRecordEvent{at: r.completedAt, isCompletion: true, acked: r.status == sendAcked})
+		b.pendingRecordEvents = append(b.pendingRecordEvents, pendingRecordEvent{
+			at: r.completedAt, isCompletion: true, acked: r.status == sendAcked,
+		})
 	}
 }
 
@@ -107,10 +110,12 @@ func (a *runAnalyzer) indexFinalLog(at Partition) error {
 	for _, l := range a.runObservations.FinalLogsByPartition[at] {
 		r := a.recordAtPosition(l.ID, logPosition{at, l.Offset})
 		if r == nil || !r.sent {
-			return fmt.Errorf("%s has a record at offset %d that was never sent to it: %+v", a.partitionName(at), l.Offset, l.ID)
+			return fmt.Errorf("%s has a record at offset %d that was never sent to it: %+v",
+				a.partitionName(at), l.Offset, l.ID)
 		}
 		if l.Offset < log.startOffset {
-			return fmt.Errorf("%s begins at offset %d, and has a record at %d", a.partitionName(at), log.startOffset, l.Offset)
+			return fmt.Errorf("%s begins at offset %d, and has a record at %d",
+				a.partitionName(at), log.startOffset, l.Offset)
 		}
 		for log.startOffset+int64(len(log.records)) <= l.Offset {
 			log.records = append(log.records, nil)
@@ -200,7 +205,8 @@ func (a *runAnalyzer) classifyRecords() error {
 	a.forEachRecord(a.classifyAlongRoutes)
 	for p := range a.producerLedgers {
 		s := &a.producerLedgers[p].recordCounts
-		classified := s.Delivered + s.LostAcked + s.LostToFullBuffer + s.LostExpired + s.LostUnconfirmed + s.LostToClientCrash +
+		classified := s.Delivered + s.LostAcked + s.LostToFullBuffer + s.LostExpired + s.LostUnconfirmed +
+			s.LostToClientCrash +
 			s.LostToRetention + s.LostSkipped + s.InFlightAtEnd
 		if classified != s.Generated {
 			return errors.New("producer " + a.spec.Producers[p].Name + ": not every record has exactly one outcome")
@@ -318,7 +324,8 @@ func (a *runAnalyzer) isInAbortedTransaction(p int, r *trackedRecord) bool {
 		return false
 	}
 	log := &a.partitionLedgerOf(at).log
-	return r.offset >= 0 && r.offset < a.runObservations.LogEndOffsets[at] && log.recordAt(r.offset) == nil && log.skipTransactionMarkers(r.offset) == r.offset
+	return r.offset >= 0 && r.offset < a.runObservations.LogEndOffsets[at] && log.recordAt(r.offset) == nil &&
+		log.skipTransactionMarkers(r.offset) == r.offset
 }
 
 // producerCountsOf returns the record counts of the producer that sent r.

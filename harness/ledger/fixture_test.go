@@ -54,15 +54,21 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 		t.Fatal(problems)
 	}
 	s := &syntheticRun{T: t, observations: &ledger.RunObservations{
-		Spec: spec, TimeSeriesGrid: result.Grid{Step: 500 * time.Millisecond, Count: 40},
-		ScenarioStart: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), RunEndTime: runStartTime().Add(spec.Duration + time.Second),
-		FinalLogsByPartition: map[ledger.Partition][]ledger.LogRecord{}, LogStartOffsets: map[ledger.Partition]int64{},
-		LogEndOffsets: map[ledger.Partition]int64{}, CommittedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
+		Spec:                    spec,
+		TimeSeriesGrid:          result.Grid{Step: 500 * time.Millisecond, Count: 40},
+		ScenarioStart:           runStartTime(),
+		LoadEnd:                 runStartTime().Add(spec.Duration),
+		RunEndTime:              runStartTime().Add(spec.Duration + time.Second),
+		FinalLogsByPartition:    map[ledger.Partition][]ledger.LogRecord{},
+		LogStartOffsets:         map[ledger.Partition]int64{},
+		LogEndOffsets:           map[ledger.Partition]int64{},
+		CommittedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
 	}}
 	// Leave one offset of partition 1 unconsumed, so that the analysis does not end the run early.
 	s.observations.LogEndOffsets[ledger.Partition{Partition: 1}] = 1
 	for p := range spec.Producers {
-		s.observations.RecordScheduledTimes = append(s.observations.RecordScheduledTimes, make([][]time.Duration, spec.Producers[p].Instances))
+		s.observations.RecordScheduledTimes = append(s.observations.RecordScheduledTimes,
+			make([][]time.Duration, spec.Producers[p].Instances))
 	}
 	for topic := range spec.Topics {
 		for p := range spec.Topics[topic].Partitions {
@@ -72,7 +78,9 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 		}
 	}
 	for at := -time.Second; at < spec.Duration+spec.Drain; at += 40 * time.Millisecond {
-		s.observations.ClockSamples = append(s.observations.ClockSamples, ledger.ClockSample{WallTime: runStartTime().Add(at), MonotonicTime: at + time.Hour})
+		s.observations.ClockSamples = append(s.observations.ClockSamples, ledger.ClockSample{
+			WallTime: runStartTime().Add(at), MonotonicTime: at + time.Hour,
+		})
 		for p := range spec.Topics[0].Partitions {
 			s.addWatermark(at, p, p%3+1, 0)
 		}
@@ -85,8 +93,11 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int, r metadatalog.PartitionRegistration) {
 	h := &s.observations.MetadataHistory
 	c := metadatalog.MetadataChange{
-		At: runStartTime().Add(at - 25*time.Millisecond), Kind: metadatalog.PartitionRegistered, Topic: ledger.TopicName(s.observations.Spec, topic),
-		Partition: int32(partition), PartitionRegistration: r,
+		At:                    runStartTime().Add(at - 25*time.Millisecond),
+		Kind:                  metadatalog.PartitionRegistered,
+		Topic:                 ledger.TopicName(s.observations.Spec, topic),
+		Partition:             int32(partition),
+		PartitionRegistration: r,
 	}
 	if before, known := h.PartitionAt(c.At, c.Topic, c.Partition); known {
 		c.Kind = metadatalog.PartitionChanged
@@ -98,7 +109,10 @@ func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int
 // addWatermark records that a broker reported a high watermark.
 func (s *syntheticRun) addWatermark(at time.Duration, partition, leader int, hw int64) {
 	s.observations.Watermarks = append(s.observations.Watermarks, ledger.HighWatermarkReading{
-		At: runStartTime().Add(at), Partition: ledger.Partition{Partition: int32(partition)}, HighWatermark: hw, LeaderID: leader,
+		At:            runStartTime().Add(at),
+		Partition:     ledger.Partition{Partition: int32(partition)},
+		HighWatermark: hw,
+		LeaderID:      leader,
 	})
 }
 
@@ -109,7 +123,9 @@ type clientJournalBuilder struct {
 }
 
 func (s *syntheticRun) addJournal(role string, index, member, incarnation int) clientJournalBuilder {
-	s.observations.Journals = append(s.observations.Journals, journal.File{Header: journal.Header{Role: role, SpecIndex: index, MemberNumber: member, Incarnation: incarnation}})
+	s.observations.Journals = append(s.observations.Journals, journal.File{
+		Header: journal.Header{Role: role, SpecIndex: index, MemberNumber: member, Incarnation: incarnation},
+	})
 	return clientJournalBuilder{s, len(s.observations.Journals) - 1}
 }
 
@@ -140,7 +156,9 @@ func (j clientJournalBuilder) send(at time.Duration) journal.RecordID {
 	list := &j.syntheticRun.observations.RecordScheduledTimes[0][0]
 	*list = append(*list, at)
 	id := journal.RecordID{SequenceNumber: uint64(len(*list) - 1)}
-	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano()})
+	j.addEntry(at, journal.Entry{
+		Kind: journal.RecordSent, RecordID: id, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano(),
+	})
 	return id
 }
 
@@ -154,8 +172,16 @@ func (j clientJournalBuilder) failSend(at time.Duration, id journal.RecordID, pa
 
 // consume polls consecutive records starting at offset and processes the first processedCount of
 // them, taking one millisecond each.
-func (j clientJournalBuilder) consume(at time.Duration, partition int32, offset int64, processedCount int, ids ...journal.RecordID) {
-	j.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, Partition: partition, Offset: offset, Count: int32(len(ids))})
+func (j clientJournalBuilder) consume(
+	at time.Duration,
+	partition int32,
+	offset int64,
+	processedCount int,
+	ids ...journal.RecordID,
+) {
+	j.addEntry(at, journal.Entry{
+		Kind: journal.RecordsPolled, Partition: partition, Offset: offset, Count: int32(len(ids)),
+	})
 	for i, id := range ids[:processedCount] {
 		j.addEntry(at+time.Duration(i+1)*time.Millisecond, journal.Entry{
 			Kind: journal.RecordProcessed, Partition: partition, Offset: offset + int64(i), RecordID: id,
@@ -170,7 +196,9 @@ func (j clientJournalBuilder) shutDown() {
 	j.addEntry(at, journal.Entry{Kind: journal.ShutdownRequested})
 	if h := j.syntheticRun.observations.Journals[j.journalIndex].Header; h.Role == journal.RoleProducer {
 		for i, list := range j.syntheticRun.observations.RecordScheduledTimes[h.SpecIndex] {
-			id := journal.RecordID{ProducerIndex: uint16(h.SpecIndex), InstanceIndex: uint16(i), SequenceNumber: uint64(len(list))}
+			id := journal.RecordID{
+				ProducerIndex: uint16(h.SpecIndex), InstanceIndex: uint16(i), SequenceNumber: uint64(len(list)),
+			}
 			j.addEntry(at, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: id})
 		}
 		return
@@ -182,7 +210,9 @@ func (j clientJournalBuilder) shutDown() {
 func (s *syntheticRun) setFinalLog(partition int32, ids ...journal.RecordID) {
 	at := ledger.Partition{Partition: partition}
 	for i, id := range ids {
-		s.observations.FinalLogsByPartition[at] = append(s.observations.FinalLogsByPartition[at], ledger.LogRecord{Offset: s.observations.LogStartOffsets[at] + int64(i), ID: id})
+		s.observations.FinalLogsByPartition[at] = append(s.observations.FinalLogsByPartition[at], ledger.LogRecord{
+			Offset: s.observations.LogStartOffsets[at] + int64(i), ID: id,
+		})
 	}
 	s.observations.LogEndOffsets[at] = s.observations.LogStartOffsets[at] + int64(len(ids))
 }
@@ -196,7 +226,8 @@ func (s *syntheticRun) addIdleClients() {
 	if roles[journal.RoleProducer] == 0 {
 		s.addProducer(0).shutDown()
 	}
-	for m := roles[journal.RoleConsumer]; len(s.observations.Spec.Groups) > 0 && m < s.observations.Spec.Groups[0].Members; m++ {
+	for m := roles[journal.RoleConsumer]; len(s.observations.Spec.Groups) > 0 &&
+		m < s.observations.Spec.Groups[0].Members; m++ {
 		s.addConsumer(m+1, int32(m)).shutDown()
 	}
 }

@@ -37,7 +37,8 @@ func (a *runAnalyzer) readForwardedRecords() error {
 func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 	var sends []*trackedRecord
 	group := file.Header.SpecIndex
-	processed := map[logPosition]journal.RecordID{} // Map each log position to the ID of the record that was processed there.
+	// Map each log position to the ID of the record that was processed there.
+	processed := map[logPosition]journal.RecordID{}
 	for k := range file.Entries {
 		e := &file.Entries[k]
 		at := a.unixToScenarioTime(e.AtUnixNanos)
@@ -50,9 +51,15 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 				return errors.New("a consumer forwarded a record that it had not processed")
 			}
 			c := &forwardedRecord{sourceRecord: original, trackedRecord: trackedRecord{
-				scheduledAt: a.unixToScenarioTime(e.ScheduledAtUnixNanos), enqueuedAt: at, completedAt: a.runEnd,
-				offset: unknownOffsetOrPartition, partition: unknownOffsetOrPartition, topicIndex: uint16(*a.spec.Groups[group].Forward),
-				producerIndex: uint16(len(a.spec.Producers) + group), sent: true, sentBeforeEnd: at <= a.runEnd,
+				scheduledAt:   a.unixToScenarioTime(e.ScheduledAtUnixNanos),
+				enqueuedAt:    at,
+				completedAt:   a.runEnd,
+				offset:        unknownOffsetOrPartition,
+				partition:     unknownOffsetOrPartition,
+				topicIndex:    uint16(*a.spec.Groups[group].Forward),
+				producerIndex: uint16(len(a.spec.Producers) + group),
+				sent:          true,
+				sentBeforeEnd: at <= a.runEnd,
 			}}
 			a.forwardedIndexByID[e.RecordID] = len(a.forwardedRecords)
 			a.forwardedRecords = append(a.forwardedRecords, c)
@@ -79,8 +86,8 @@ func (a *runAnalyzer) completeCopy(send, source *trackedRecord, group int, e *jo
 	}
 }
 
-// endForwarderSends ends the pending sends of a process that a fault has killed. Those of other processes wait until the
-// end of the run.
+// endForwarderSends ends the pending sends of a process that a fault has killed. Those of other
+// processes wait until the end of the run.
 func (a *runAnalyzer) endForwarderSends(file *journal.File, sends []*trackedRecord) {
 	at, wasKilled := a.memberKillTime(file.Header.SpecIndex, file.Header.MemberNumber, file)
 	for _, send := range sends {
@@ -91,7 +98,8 @@ func (a *runAnalyzer) endForwarderSends(file *journal.File, sends []*trackedReco
 	}
 }
 
-// originalOf returns the producer's record of which id is the ID or a forwarded copy, or nil if the run has no such record.
+// originalOf returns the producer's record of which id is the ID or a forwarded copy, or nil if the
+// run has no such record.
 func (a *runAnalyzer) originalOf(id journal.RecordID) *trackedRecord {
 	if c, isCopy := a.forwardedIndexByID[id]; isCopy {
 		return a.forwardedRecords[c].sourceRecord
@@ -108,7 +116,12 @@ func (a *runAnalyzer) isExactlyOnce(b *groupLedger) bool {
 // countCommittedRecords handles an offset commit of an exactly-once group. It takes the records
 // that were waiting for their transaction to commit, and counts those below the committed offset as
 // processed.
-func (a *runAnalyzer) countCommittedRecords(b *groupLedger, s *partitionConsumptionState, committed int64, now scenarioTime) {
+func (a *runAnalyzer) countCommittedRecords(
+	b *groupLedger,
+	s *partitionConsumptionState,
+	committed int64,
+	now scenarioTime,
+) {
 	rest := s.uncommittedEntries[:0]
 	for _, e := range s.uncommittedEntries {
 		if e.Offset < committed {

@@ -35,7 +35,9 @@ faults: [{at: 1 s, kind: consumer_crash, target: member 1 of g}]
 // record was acknowledged at offset to.
 func (j clientJournalBuilder) forwardRecord(at time.Duration, sequence uint64, from, to int64) journal.RecordID {
 	id := journal.RecordID{ProducerIndex: 1, InstanceIndex: uint16(j.journalIndex), SequenceNumber: sequence}
-	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, Offset: from, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano()})
+	j.addEntry(at, journal.Entry{
+		Kind: journal.RecordSent, RecordID: id, Offset: from, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano(),
+	})
 	j.addEntry(at+millis(5), journal.Entry{Kind: journal.RecordAcked, RecordID: id, TopicIndex: 1, Offset: to})
 	return id
 }
@@ -67,39 +69,56 @@ func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 			successor := s.addConsumer(2)
 			crashed.consume(millis(110), 0, 0, 1, a)
 			first := crashed.forwardRecord(millis(112), 0, 0, 0)
-			crashed.commitOffset(millis(200), 1) // This commit writes a transaction marker at offset 1 of the output topic.
+			// This commit writes a transaction marker at offset 1 of the output topic.
+			crashed.commitOffset(millis(200), 1)
 			crashed.consume(millis(300), 0, 1, 1, b)
-			uncommitted := crashed.forwardRecord(millis(302), 1, 1, 2) // This output record is at offset 2, followed by a transaction marker at offset 3.
+			// This output record is at offset 2, followed by a transaction marker at offset 3.
+			uncommitted := crashed.forwardRecord(millis(302), 1, 1, 2)
 			successor.addEntry(5*time.Second, journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 2})
 			successor.consume(millis(5010), 0, 1, 1, b)
 			second := successor.forwardRecord(millis(5012), 0, 1, 4)
-			successor.commitOffset(millis(5100), 2) // This commit writes a transaction marker at offset 5 of the output topic.
+			// This commit writes a transaction marker at offset 5 of the output topic.
+			successor.commitOffset(millis(5100), 2)
 			successor.shutDown()
 
 			downstream := s.addJournal(journal.RoleConsumer, 1, 1, 0)
-			downstream.addEntry(-3*time.Second, journal.Entry{Kind: journal.PartitionAssigned, TopicIndex: 1, GroupGeneration: 1})
+			downstream.addEntry(-3*time.Second, journal.Entry{
+				Kind: journal.PartitionAssigned, TopicIndex: 1, GroupGeneration: 1,
+			})
 			for i, id := range []journal.RecordID{first, second} {
 				at := []time.Duration{millis(210), millis(5110)}[i]
-				downstream.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, TopicIndex: 1, Offset: int64(4 * i), Count: 1})
-				downstream.addEntry(at+millis(1), journal.Entry{Kind: journal.RecordProcessed, TopicIndex: 1, Offset: int64(4 * i), RecordID: id})
+				downstream.addEntry(at, journal.Entry{
+					Kind: journal.RecordsPolled, TopicIndex: 1, Offset: int64(4 * i), Count: 1,
+				})
+				downstream.addEntry(at+millis(1), journal.Entry{
+					Kind: journal.RecordProcessed, TopicIndex: 1, Offset: int64(4 * i), RecordID: id,
+				})
 			}
 			downstream.shutDown()
 
 			s.setFinalLog(0, a, b)
 			output := ledger.Partition{Topic: 1}
-			s.observations.FinalLogsByPartition[output] = []ledger.LogRecord{{Offset: 0, ID: first}, {Offset: 4, ID: second}}
+			s.observations.FinalLogsByPartition[output] = []ledger.LogRecord{
+				{Offset: 0, ID: first}, {Offset: 4, ID: second},
+			}
 			if c.delivery == "at_least_once" {
-				s.observations.FinalLogsByPartition[output] = append(s.observations.FinalLogsByPartition[output], ledger.LogRecord{Offset: 2, ID: uncommitted})
+				s.observations.FinalLogsByPartition[output] = append(s.observations.FinalLogsByPartition[output],
+					ledger.LogRecord{Offset: 2, ID: uncommitted})
 			}
 			s.observations.TransactionMarkerOffsets = map[ledger.Partition][]int64{output: {1, 3, 5}}
 			s.observations.LogEndOffsets[output] = 6
 			got := s.analyze()
 			got.checkRecordCounts(map[string]float64{
-				"generated": 2, "acked": 2, "delivered": 2, "duplicated.consumed": c.wantDuplicates, "duplicated.produced": c.wantDuplicates,
+				"generated":           2,
+				"acked":               2,
+				"delivered":           2,
+				"duplicated.consumed": c.wantDuplicates,
+				"duplicated.produced": c.wantDuplicates,
 			})
 			d := got.metricByName("delivery.latency{group=g}").Distribution
 			if d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {
-				t.Errorf("the second record counts as processed after %v, want %v ms", time.Duration(d.Max()), c.wantLatencyMs)
+				t.Errorf("the second record counts as processed after %v, want %v ms",
+					time.Duration(d.Max()), c.wantLatencyMs)
 			}
 		})
 	}
@@ -121,7 +140,8 @@ consumers:
   - {group: b, topics: [events], members: 1, forward: copies, processing: 1 ms}
 `
 
-// newTwoForwardersRun returns a run with one record, which both groups process. The listed groups forward it, in that order.
+// newTwoForwardersRun returns a run with one record, which both groups process. The listed groups
+// forward it, in that order.
 func newTwoForwardersRun(t *testing.T, source string, writers ...int) (s *syntheticRun, copies []journal.RecordID) {
 	t.Helper()
 	s = newRunFromYAML(t, source)
@@ -137,7 +157,8 @@ func newTwoForwardersRun(t *testing.T, source string, writers ...int) (s *synthe
 	output := ledger.Partition{Topic: 1}
 	for i, g := range writers {
 		copies = append(copies, members[g].forwardRecord(millis(120+10*i), 0, 0, int64(i)))
-		s.observations.FinalLogsByPartition[output] = append(s.observations.FinalLogsByPartition[output], ledger.LogRecord{Offset: int64(i), ID: copies[i]})
+		s.observations.FinalLogsByPartition[output] = append(s.observations.FinalLogsByPartition[output],
+			ledger.LogRecord{Offset: int64(i), ID: copies[i]})
 		s.observations.LogEndOffsets[output]++
 	}
 	for _, m := range members {
@@ -148,14 +169,17 @@ func newTwoForwardersRun(t *testing.T, source string, writers ...int) (s *synthe
 
 func TestSecondWriterOfATopicCreatesTheDuplicate(t *testing.T) {
 	t.Parallel()
-	source := strings.Replace(twoForwardersScenario, "DELIVERY", "at_least_once", 1) + "  - {group: r, topics: [copies], members: 1, processing: 1 ms}\n"
+	source := strings.Replace(twoForwardersScenario, "DELIVERY", "at_least_once", 1) +
+		"  - {group: r, topics: [copies], members: 1, processing: 1 ms}\n"
 	s, copies := newTwoForwardersRun(t, source, 1, 0)
 	reader := s.addMember(2, 0, -time.Second, 1)
 	reader.process(millis(200), 1, 0, copies...)
 	reader.shutDown()
 
 	got := s.analyze()
-	got.checkRecordCounts(map[string]float64{"generated": 1, "acked": 1, "delivered": 1, "duplicated.produced": 1, "duplicated.consumed": 1})
+	got.checkRecordCounts(map[string]float64{
+		"generated": 1, "acked": 1, "delivered": 1, "duplicated.produced": 1, "duplicated.consumed": 1,
+	})
 	s.checkPath(got, 1, map[string]result.StepCounts{"a": {Duplicated: 1}})
 }
 
@@ -167,14 +191,17 @@ func TestFinalGroupIsJudgedByItsOwnCopies(t *testing.T) {
 		writers     []int
 		outcome     map[string]float64
 	}{
-		"both write":                       {"at_least_once", []int{0, 1}, map[string]float64{"delivered": 1, "duplicated.produced": 1}},
+		"both write": {
+			"at_least_once", []int{0, 1}, map[string]float64{"delivered": 1, "duplicated.produced": 1},
+		},
 		"a has yet to write":               {"at_least_once", []int{1}, map[string]float64{"in_flight_at_end": 1}},
 		"a never writes":                   {"at_most_once", []int{1}, map[string]float64{"lost.skipped": 1}},
 		"a never writes, and b has yet to": {"at_most_once", nil, map[string]float64{"lost.skipped": 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, _ := newTwoForwardersRun(t, strings.Replace(twoForwardersScenario, "DELIVERY", c.deliveryOfA, 1), c.writers...)
+			s, _ := newTwoForwardersRun(t, strings.Replace(twoForwardersScenario, "DELIVERY", c.deliveryOfA, 1),
+				c.writers...)
 			got := s.analyze()
 			c.outcome["generated"] = 1
 			c.outcome["acked"] = 1

@@ -15,27 +15,32 @@ const noOwner = -1
 
 // A groupLedger holds the observed history and the statistics of one consumer group.
 type groupLedger struct {
-	groupIndex            int
-	partitions            []Partition
-	indexByPartition      map[Partition]int           // maps a partition to its index in partitions; never iterated
-	members               []consumerIncarnation       // one entry per incarnation of a consumer process
-	events                []groupEvent                // journal entries, finished polls, exits and pauses of the consumers, sorted by time
-	nextEventIndex        int                         // index of the first event not yet applied
-	partitionStates       []partitionConsumptionState // consumption state of each partition, in the same order as partitions
-	initialGeneration     int32                       // highest group generation before the scenario starts
-	generationsAfterStart map[int32]bool              // set of group generations begun after the scenario starts; its size is the rebalance count
-	lastSequenceByKey     map[orderingKey]uint64      // latest delivered sequence number per producer instance and partition; never iterated
-	groupMaskBit          uint32
+	groupIndex       int
+	partitions       []Partition
+	indexByPartition map[Partition]int     // maps a partition to its index in partitions; never iterated
+	members          []consumerIncarnation // one entry per incarnation of a consumer process
+	// journal entries, finished polls, exits and pauses of the consumers, sorted by time
+	events         []groupEvent
+	nextEventIndex int // index of the first event not yet applied
+	// consumption state of each partition, in the same order as partitions
+	partitionStates   []partitionConsumptionState
+	initialGeneration int32 // highest group generation before the scenario starts
+	// set of group generations begun after the scenario starts; its size is the rebalance count
+	generationsAfterStart map[int32]bool
+	// latest delivered sequence number per producer instance and partition; never iterated
+	lastSequenceByKey map[orderingKey]uint64
+	groupMaskBit      uint32
 
 	lagRecords, lagTime, committedOffsetLag      stats.Sketch
 	memberCount                                  stats.Sketch
 	totalConsumerUptime, longestConsumptionPause scenarioTime
 	hasConsumptionPause                          bool
 	peakLag                                      tally.LagPeakTracker
-	consumptionByTopic                           []topicConsumptionStats // the group's consumption statistics per topic, indexed like Spec.Topics
-	share                                        *ShareGroupState        // nil for a consumer group
-	finalCommittedOffsets                        map[Partition]int64
-	failover                                     *groupFailover // nil unless the group switches to a standby
+	// the group's consumption statistics per topic, indexed like Spec.Topics
+	consumptionByTopic    []topicConsumptionStats
+	share                 *ShareGroupState // nil for a consumer group
+	finalCommittedOffsets map[Partition]int64
+	failover              *groupFailover // nil unless the group switches to a standby
 }
 
 // An orderingKey identifies the records of one producer instance in one partition. Kafka guarantees
@@ -110,8 +115,13 @@ func (a *runAnalyzer) readConsumerGroups() error {
 		spec := &a.spec.Groups[g]
 		b := &a.groupLedgers[g]
 		*b = groupLedger{
-			groupIndex: g, indexByPartition: map[Partition]int{}, lastSequenceByKey: map[orderingKey]uint64{}, generationsAfterStart: map[int32]bool{}, groupMaskBit: 1 << g,
-			consumptionByTopic: make([]topicConsumptionStats, len(a.spec.Topics)), finalCommittedOffsets: a.runObservations.CommittedOffsetsByGroup[g],
+			groupIndex:            g,
+			indexByPartition:      map[Partition]int{},
+			lastSequenceByKey:     map[orderingKey]uint64{},
+			generationsAfterStart: map[int32]bool{},
+			groupMaskBit:          1 << g,
+			consumptionByTopic:    make([]topicConsumptionStats, len(a.spec.Topics)),
+			finalCommittedOffsets: a.runObservations.CommittedOffsetsByGroup[g],
 		}
 		for _, t := range spec.Topics {
 			b.subscribe(t, a.spec.Topics[t].Partitions)
@@ -141,7 +151,9 @@ func (g *groupLedger) subscribe(topic, partitions int) {
 		at := Partition{uint16(topic), int32(p)}
 		g.indexByPartition[at] = len(g.partitions)
 		g.partitions = append(g.partitions, at)
-		g.partitionStates = append(g.partitionStates, partitionConsumptionState{ownerMemberIndex: noOwner, committedOffset: unknownOffsetOrPartition})
+		g.partitionStates = append(g.partitionStates, partitionConsumptionState{
+			ownerMemberIndex: noOwner, committedOffset: unknownOffsetOrPartition,
+		})
 	}
 }
 
@@ -149,7 +161,12 @@ func (g *groupLedger) subscribe(topic, partitions int) {
 func (a *runAnalyzer) addBrokerObservations(b *groupLedger) {
 	commits := a.runObservations.CommitsByGroup[b.groupIndex]
 	for i := range commits {
-		b.events = append(b.events, groupEvent{at: a.unixToScenarioTime(commits[i].AtUnixNanos), kind: eventJournalEntry, memberIndex: noOwner, entry: &commits[i]})
+		b.events = append(b.events, groupEvent{
+			at:          a.unixToScenarioTime(commits[i].AtUnixNanos),
+			kind:        eventJournalEntry,
+			memberIndex: noOwner,
+			entry:       &commits[i],
+		})
 	}
 	slices.SortStableFunc(b.events, func(x, y groupEvent) int { return compareTimes(x.at, y.at) })
 	b.share = a.runObservations.ShareGroups[b.groupIndex]
@@ -222,7 +239,9 @@ func (r *consumerJournalReader) addEntryToCurrentPoll(e *journal.Entry) error {
 		r.currentPoll.offsetRanges = append(r.currentPoll.offsetRanges, polledRange{partitionOf(e), e.Offset, next})
 		if at := r.unixToScenarioTime(e.AtUnixNanos); at >= 0 && r.hasPartition(partitionOf(e)) {
 			b := r.partitionLedgerOf(partitionOf(e))
-			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{at: at, highWatermark: next, inferredFromPoll: true})
+			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{
+				at: at, highWatermark: next, inferredFromPoll: true,
+			})
 		}
 	case journal.RecordProcessed, journal.ProcessingFailed:
 		if r.currentPoll == nil {
@@ -238,14 +257,17 @@ func (r *consumerJournalReader) addEntryToCurrentPoll(e *journal.Entry) error {
 func (r *consumerJournalReader) finishPoll() {
 	if r.currentPoll != nil && len(r.currentPoll.processedEntries) > 0 {
 		last := r.currentPoll.processedEntries[len(r.currentPoll.processedEntries)-1]
-		r.addEvent(groupEvent{at: r.unixToScenarioTime(last.AtUnixNanos), kind: eventPollProcessed, poll: r.currentPoll})
+		r.addEvent(groupEvent{
+			at: r.unixToScenarioTime(last.AtUnixNanos), kind: eventPollProcessed, poll: r.currentPoll,
+		})
 	}
 	r.currentPoll = nil
 }
 
 // isEndedBy reports whether the RecordsPolled entry e starts a new poll instead of continuing p.
 func (p *pollResult) isEndedBy(e *journal.Entry) bool {
-	return len(p.processedEntries) > 0 || slices.ContainsFunc(p.offsetRanges, func(r polledRange) bool { return r.partition == partitionOf(e) })
+	return len(p.processedEntries) > 0 ||
+		slices.ContainsFunc(p.offsetRanges, func(r polledRange) bool { return r.partition == partitionOf(e) })
 }
 
 func partitionOf(e *journal.Entry) Partition { return Partition{e.TopicIndex, e.Partition} }
@@ -253,7 +275,8 @@ func partitionOf(e *journal.Entry) Partition { return Partition{e.TopicIndex, e.
 // memberKillTime returns when an injected fault killed the consumer process that wrote a journal, if one did.
 func (a *runAnalyzer) memberKillTime(group, member int, file *journal.File) (scenarioTime, bool) {
 	return a.findKillTime(a.lastEntryTime(file), func(f *scenario.Fault) bool {
-		isMember := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group && (f.Target.Node == member || f.Target.Node == 0)
+		isMember := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group &&
+			(f.Target.Node == member || f.Target.Node == 0)
 		return (isMember && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.GroupSwitchToMirror)) ||
 			(f.IsRegionLoss() && a.spec.Groups[group].Location.IsIn(f.Target.Cluster))
 	})
@@ -265,7 +288,8 @@ func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) sce
 	last := a.lastEntryTime(file)
 	g := &a.spec.Groups[group]
 	at, expected := a.memberKillTime(group, member, file)
-	if !expected && a.spec.IsMirror(g) { // Workers are killed after the run. The harness reports those that exit earlier.
+	// Workers are killed after the run. The harness reports those that exit earlier.
+	if !expected && a.spec.IsMirror(g) {
 		return a.runEnd
 	}
 	if !expected {
@@ -307,9 +331,15 @@ func (c *consumerIncarnation) isRunning(at scenarioTime) bool {
 // groupStatistics returns the group's statistics, including its reads from each of its topics.
 func (g *groupLedger) groupStatistics(spec *scenario.Group) tally.Group {
 	s := tally.Group{
-		Rebalances: int64(len(g.generationsAfterStart)), LongestRebalancePause: g.longestConsumptionPause, HasRebalancePause: g.hasConsumptionPause, LagPeak: g.peakLag,
-		LagRecords: &g.lagRecords, LagTime: &g.lagTime, CommittedOffsetLag: &g.committedOffsetLag,
-		MemberCountDistribution: &g.memberCount, TotalMemberRunTime: g.totalConsumerUptime,
+		Rebalances:              int64(len(g.generationsAfterStart)),
+		LongestRebalancePause:   g.longestConsumptionPause,
+		HasRebalancePause:       g.hasConsumptionPause,
+		LagPeak:                 g.peakLag,
+		LagRecords:              &g.lagRecords,
+		LagTime:                 &g.lagTime,
+		CommittedOffsetLag:      &g.committedOffsetLag,
+		MemberCountDistribution: &g.memberCount,
+		TotalMemberRunTime:      g.totalConsumerUptime,
 	}
 	if g.share != nil {
 		s.Rebalances = int64(g.share.LastEpoch - g.share.FirstEpoch)
@@ -317,8 +347,12 @@ func (g *groupLedger) groupStatistics(spec *scenario.Group) tally.Group {
 	for _, t := range spec.Topics {
 		r := &g.consumptionByTopic[t]
 		s.ConsumptionByTopic = append(s.ConsumptionByTopic, tally.TopicConsumption{
-			DuplicatedRecords: r.duplicateCount, OutOfOrderRecords: r.outOfOrderCount, DeliveryLatency: &r.deliveryLatency,
-			CanProcessingFail: spec.Processing.Failing != nil, RetriedRecords: r.retriedCount, SupersededRecords: r.supersededCount,
+			DuplicatedRecords: r.duplicateCount,
+			OutOfOrderRecords: r.outOfOrderCount,
+			DeliveryLatency:   &r.deliveryLatency,
+			CanProcessingFail: spec.Processing.Failing != nil,
+			RetriedRecords:    r.retriedCount,
+			SupersededRecords: r.supersededCount,
 		})
 	}
 	return s

@@ -125,11 +125,14 @@ func (s *partitionConsumptionState) markStopped(at scenarioTime) {
 // first unprocessed record. Like the batch model, it handles a whole poll at a time, in log order.
 func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResult) {
 	slices.SortStableFunc(p.processedEntries, func(x, y *journal.Entry) int {
-		return cmp.Or(cmp.Compare(b.indexByPartition[partitionOf(x)], b.indexByPartition[partitionOf(y)]), cmp.Compare(x.Offset, y.Offset))
+		return cmp.Or(cmp.Compare(b.indexByPartition[partitionOf(x)], b.indexByPartition[partitionOf(y)]),
+			cmp.Compare(x.Offset, y.Offset))
 	})
 	for _, e := range p.processedEntries {
 		if partitionIndex, subscribed := b.indexByPartition[partitionOf(e)]; subscribed && a.isExactlyOnce(b) {
-			b.partitionStates[partitionIndex].uncommittedEntries = append(b.partitionStates[partitionIndex].uncommittedEntries, e)
+			b.partitionStates[partitionIndex].uncommittedEntries = append(
+				b.partitionStates[partitionIndex].uncommittedEntries, e,
+			)
 		} else {
 			a.countProcessed(b, e, a.unixToScenarioTime(e.AtUnixNanos))
 		}
@@ -139,7 +142,8 @@ func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResul
 		if !subscribed || b.partitionStates[partitionIndex].ownerMemberIndex != memberIndex {
 			continue
 		}
-		b.partitionStates[partitionIndex].position = max(b.partitionStates[partitionIndex].position, a.firstUnprocessedOffset(p, r))
+		b.partitionStates[partitionIndex].position = max(b.partitionStates[partitionIndex].position,
+			a.firstUnprocessedOffset(p, r))
 	}
 }
 
@@ -150,7 +154,8 @@ func (a *runAnalyzer) firstUnprocessedOffset(p *pollResult, r polledRange) int64
 	log := &a.partitionLedgerOf(r.partition).log
 	isCompacted := a.spec.Topics[r.partition.Topic].Config.IsCompacted()
 	for _, e := range p.processedEntries {
-		if partitionOf(e) == r.partition && (e.Offset == next || (isCompacted && log.isCompactedRange(next, e.Offset))) {
+		if partitionOf(e) == r.partition &&
+			(e.Offset == next || (isCompacted && log.isCompactedRange(next, e.Offset))) {
 			next = log.skipTransactionMarkers(e.Offset + 1)
 		}
 	}

@@ -47,7 +47,8 @@ func (a *runAnalyzer) collectWatermarkSamples() {
 // updateLagSamples processes the watermark samples up to now, pairing each with the offsets that
 // the consumer groups had at that time.
 func (a *runAnalyzer) updateLagSamples(now scenarioTime) {
-	for ; a.nextWatermarkSampleIndex < len(a.watermarkSamples) && a.watermarkSamples[a.nextWatermarkSampleIndex].at <= now; a.nextWatermarkSampleIndex++ {
+	for ; a.nextWatermarkSampleIndex < len(a.watermarkSamples) &&
+		a.watermarkSamples[a.nextWatermarkSampleIndex].at <= now; a.nextWatermarkSampleIndex++ {
 		l := &a.watermarkSamples[a.nextWatermarkSampleIndex]
 		for g := range a.groupLedgers {
 			b := &a.groupLedgers[g]
@@ -67,5 +68,11 @@ func (a *runAnalyzer) lagSampleAt(b *groupLedger, partitionIndex int, now scenar
 	if s.lastLagSample.valid && now-s.lastLagSample.at <= maxLagSampleAge {
 		return s.lastLagSample
 	}
-	return lagSample{true, now, a.partitionLedgerOf(b.partitions[partitionIndex]).highWatermark, s.position, max(s.committedOffset, 0)}
+	return lagSample{
+		true,
+		now,
+		a.partitionLedgerOf(b.partitions[partitionIndex]).highWatermark,
+		s.position,
+		max(s.committedOffset, 0),
+	}
 }

@@ -47,15 +47,20 @@ func TestTruncatedAckedRecordIsLostUnlessConsumed(t *testing.T) {
 	p.ackSend(millis(105), lost, 0, 1)
 	p.ackSend(millis(205), read, 0, 2)
 	p.ackSend(millis(305), kept, 0, 1)
-	m.consume(millis(210), 0, 2, 1, read) // This record is consumed before it is truncated, so it still counts as delivered.
+	// This record is consumed before it is truncated, so it still counts as delivered.
+	m.consume(millis(210), 0, 2, 1, read)
 	m.consume(millis(310), 0, 1, 1, kept)
 	p.shutDown()
 	m.shutDown()
 	s.observations.LogStartOffsets[ledger.Partition{}] = 1
 	s.setFinalLog(0, kept)
 	got := s.analyzeWithIdleClients()
-	got.checkRecordCounts(map[string]float64{"generated": 3, "acked": 3, "delivered": 2, "lost.acked": 1, "truncated": 2})
-	got.checkMetricValues(map[string]float64{"records.lost.acked{producer=p}": 1, "records.lost.acked{topic=events}": 1})
+	got.checkRecordCounts(map[string]float64{
+		"generated": 3, "acked": 3, "delivered": 2, "lost.acked": 1, "truncated": 2,
+	})
+	got.checkMetricValues(map[string]float64{
+		"records.lost.acked{producer=p}": 1, "records.lost.acked{topic=events}": 1,
+	})
 }
 
 func TestFailedSendsAreClassifiedByError(t *testing.T) {
@@ -102,23 +107,32 @@ func TestMissingRecordWithAcksZeroIsLostUnconfirmed(t *testing.T) {
 	p.ackSend(millis(200), b, 0, -1)
 	p.shutDown()
 	s.setFinalLog(0, b)
-	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.unconfirmed": 1, "in_flight_at_end": 1})
+	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{
+		"generated": 2, "acked": 2, "lost.unconfirmed": 1, "in_flight_at_end": 1,
+	})
 }
 
 func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "1", "[{at: 2 s, kind: producer_crash, target: producer p, duration: 3 s}]")
-	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)}}
+	s.observations.Faults = []ledger.AppliedFault{
+		{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)},
+	}
 	p := s.addProducer(0)
 	inMemory := p.send(millis(1998))
 	written := p.send(millis(1999))
-	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000), millis(4000)) // These two records are generated while the producer is down.
+	// These two records are generated while the producer is down.
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000),
+		millis(4000))
 	p = s.addProducer(1)
 	after := p.send(millis(6000))
 	p.ackSend(millis(6004), after, 0, 1)
-	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000)) // This record is still queued in the application when the run ends.
+	// This record is still queued in the application when the run ends.
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000))
 	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownRequested})
-	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: journal.RecordID{SequenceNumber: 5}, Count: 1})
+	p.addEntry(12*time.Second, journal.Entry{
+		Kind: journal.ShutdownCompleted, RecordID: journal.RecordID{SequenceNumber: 5}, Count: 1,
+	})
 	s.setFinalLog(0, written, after)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 1, "lost.client_crash": 3, "in_flight_at_end": 3})
@@ -174,14 +188,17 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	}
 	m.addEntry(millis(1990), journal.Entry{Kind: journal.OffsetCommitted, Partition: 0, Offset: 4, GroupGeneration: 1})
 	m.consume(millis(1990), 0, 0, 2, ids[:4]...)
-	successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 3}) // The group skips generation 2, which had no members and is not counted as a rebalance.
+	// The group skips generation 2, which had no members and is not counted as a rebalance.
+	successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 3})
 	successor.addEntry(millis(7006), journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
 	successor.consume(millis(7010), 0, 4, 1, ids[4:]...)
 	p.shutDown()
 	successor.shutDown()
 	s.setFinalLog(0, ids...)
 	got := s.analyzeWithIdleClients()
-	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 6, "delivered": 3, "lost.skipped": 2, "in_flight_at_end": 1})
+	got.checkRecordCounts(map[string]float64{
+		"generated": 6, "acked": 6, "delivered": 3, "lost.skipped": 2, "in_flight_at_end": 1,
+	})
 	got.checkMetricValues(map[string]float64{"rebalances": 1, "rebalance.pause{group=g}": 5.006})
 	// The consumer group has two members for the first 41 samples and one member afterwards. Each
 	// sample has a weight of 50 ms, the sampling interval.
@@ -207,7 +224,9 @@ func TestRebalancePauseStartsWhenConsumerIsPaused(t *testing.T) {
 		paused.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
 		id := p.send(millis(2500))
 		p.ackSend(millis(2510), id, 0, 0)
-		successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
+		successor.addEntry(millis(7000), journal.Entry{
+			Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2,
+		})
 		successor.addEntry(millis(7006), journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
 		successor.consume(millis(7010), 0, 0, 1, id)
 		p.shutDown()
@@ -263,7 +282,12 @@ func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	}
 	s.setFinalLog(0, b, a, b, c)
 	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{
-		"generated": 3, "acked": 3, "delivered": 3, "duplicated.produced": 1, "duplicated.consumed": 2, "out_of_order": 1,
+		"generated":           3,
+		"acked":               3,
+		"delivered":           3,
+		"duplicated.produced": 1,
+		"duplicated.consumed": 2,
+		"out_of_order":        1,
 	})
 }
 
@@ -334,7 +358,9 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 			s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(2))
 			p.send(millis(3))
 		},
-		"acknowledgement without a send": func(s *syntheticRun) { s.addProducer(0).ackSend(millis(3), journal.RecordID{}, 0, 0) },
+		"acknowledgement without a send": func(s *syntheticRun) {
+			s.addProducer(0).ackSend(millis(3), journal.RecordID{}, 0, 0)
+		},
 		"unscheduled record": func(s *syntheticRun) {
 			s.addProducer(0).send(millis(1))
 			s.observations.RecordScheduledTimes[0][0] = nil
@@ -382,5 +408,7 @@ func TestAbortedRecordIsNotCountedAsTruncated(t *testing.T) {
 	p.ackSend(millis(205), p.send(millis(200)), 0, 1)
 	s.observations.LogEndOffsets[ledger.Partition{}] = 2
 	s.observations.TransactionMarkerOffsets = map[ledger.Partition][]int64{{}: {1}}
-	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "lost.client_crash": 1, "lost.acked": 1, "truncated": 1})
+	s.analyzeWithIdleClients().checkRecordCounts(map[string]float64{
+		"generated": 2, "acked": 2, "lost.client_crash": 1, "lost.acked": 1, "truncated": 1,
+	})
 }

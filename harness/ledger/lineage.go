@@ -17,14 +17,16 @@ type logPosition struct {
 
 // A lineage follows records through forwarding groups, mirrors and failovers. A copy is the same record as its source.
 type lineage struct {
-	// routesByProducer holds the paths of each producer, followed by the routes to the groups that simply read its topic.
-	// It is empty for a producer without paths in a scenario with one cluster.
+	// routesByProducer holds the paths of each producer, followed by the routes to the groups that
+	// simply read its topic. It is empty for a producer without paths in a scenario with one
+	// cluster.
 	routesByProducer [][]route
 	counts           []result.PathCounts // indexed like Spec.Paths
 	copies           map[recordAt][]logPosition
 	visits           map[recordAt]*groupVisit
-	mirrorSends      map[recordAt][]*trackedRecord // by output topic; like a forwarded record, each is as old as its send
-	allMirrorSends   []*trackedRecord
+	// by output topic; like a forwarded record, each is as old as its send
+	mirrorSends    map[recordAt][]*trackedRecord
+	allMirrorSends []*trackedRecord
 }
 
 // A route leads from a producer to a final group.
@@ -80,9 +82,14 @@ func (a *runAnalyzer) addDirectRoutes(p int) {
 		if isOnPath || !slices.Contains(a.spec.Groups[g].Topics, topic) {
 			continue
 		}
-		steps := []scenario.Step{{Kind: scenario.ProducerStep, Index: p}, {Kind: scenario.TopicStep, Index: topic}, {Kind: scenario.GroupStep, Index: g}}
+		steps := []scenario.Step{
+			{Kind: scenario.ProducerStep, Index: p},
+			{Kind: scenario.TopicStep, Index: topic},
+			{Kind: scenario.GroupStep, Index: g},
+		}
 		*routes = append(*routes, route{
-			scenario.Path{Producer: p, Group: g, Steps: steps}, &result.PathCounts{Steps: make([]result.StepCounts, len(steps))},
+			scenario.Path{Producer: p, Group: g, Steps: steps},
+			&result.PathCounts{Steps: make([]result.StepCounts, len(steps))},
 		})
 	}
 }
@@ -149,8 +156,9 @@ func (l *lineage) addAck(r *trackedRecord, group int, at scenarioTime) {
 	}
 }
 
-// classifyAlongRoutes counts the outcome of a record that has routes, and its losses and duplicates in each of their steps.
-// As in the batch model, the record is lost if any route has lost it, and delivered if it has reached the end of all.
+// classifyAlongRoutes counts the outcome of a record that has routes, and its losses and duplicates
+// in each of their steps. As in the batch model, the record is lost if any route has lost it, and
+// delivered if it has reached the end of all.
 func (a *runAnalyzer) classifyAlongRoutes(p int, r *trackedRecord) {
 	if !a.hasRoutes(r) {
 		return
@@ -194,8 +202,8 @@ func (a *runAnalyzer) hasArrived(r *trackedRecord, group int) bool {
 	return a.lineage.visitOf(r, group).readCount > 0 && a.outputCount(r, group) > 0
 }
 
-// lastStepReached returns the position of the last step of a route that had a copy of a record, and whether a step still
-// has one that can reach the end.
+// lastStepReached returns the position of the last step of a route that had a copy of a record, and
+// whether a step still has one that can reach the end.
 func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, canArrive bool) {
 	for i, step := range x.Steps {
 		var hasReached, holds bool
@@ -221,7 +229,8 @@ func (a *runAnalyzer) lastStepReached(r *trackedRecord, x *route) (last int, can
 // wasAppended reports whether a record has entered a topic along a route, even if it was truncated or deleted later.
 func (a *runAnalyzer) wasAppended(r *trackedRecord, topic int, x *route) bool {
 	if topic == int(r.topicIndex) {
-		return (a.isConfirmed(r) && !a.isInAbortedTransaction(int(r.producerIndex), r)) || (r.timesInLog > 0 && !a.isDestroyed(topic))
+		return (a.isConfirmed(r) && !a.isInAbortedTransaction(int(r.producerIndex), r)) ||
+			(r.timesInLog > 0 && !a.isDestroyed(topic))
 	}
 	return slices.ContainsFunc(x.Steps, func(s scenario.Step) bool {
 		return s.Kind == scenario.GroupStep && a.forwardsTo(s.Index, topic) && a.hasForwarded(r, s.Index)
@@ -233,9 +242,9 @@ func (a *runAnalyzer) forwardsTo(group, topic int) bool {
 	return output != nil && *output == topic
 }
 
-// hasForwarded reports whether a forwarding group's own copy of a record was appended. The missing copies of exactly-once
-// groups belong to aborted transactions. A lost cluster is resumed to read its logs, and then appends the requests that
-// were waiting, so its logs are no evidence.
+// hasForwarded reports whether a forwarding group's own copy of a record was appended. The missing
+// copies of exactly-once groups belong to aborted transactions. A lost cluster is resumed to read
+// its logs, and then appends the requests that were waiting, so its logs are no evidence.
 func (a *runAnalyzer) hasForwarded(r *trackedRecord, group int) bool {
 	g := &a.spec.Groups[group]
 	v := a.lineage.visitOf(r, group)
@@ -255,7 +264,8 @@ func (a *runAnalyzer) isWaitingInTopic(r *trackedRecord, topic int, x *route) bo
 		read := a.lineage.visitOf(r, step.Index).positions
 		for _, at := range a.lineage.copies[recordAt{r, topic}] {
 			i, subscribed := b.indexByPartition[at.Partition]
-			if subscribed && b.isReading(i, a.runEnd) && !slices.Contains(read, at) && !b.hasSkipped(at.Partition, at.offset) {
+			if subscribed && b.isReading(i, a.runEnd) && !slices.Contains(read, at) &&
+				!b.hasSkipped(at.Partition, at.offset) {
 				return true
 			}
 		}
@@ -277,7 +287,8 @@ func (a *runAnalyzer) stateInGroup(r *trackedRecord, group int) (hasReached, hol
 	for t := range a.spec.Topics {
 		for _, at := range a.lineage.copies[recordAt{r, t}] {
 			i, subscribed := b.indexByPartition[at.Partition]
-			if subscribed && b.hasSkipped(at.Partition, at.offset) && !b.partitionStates[i].standby.isBeforeResume(at.offset) {
+			if subscribed && b.hasSkipped(at.Partition, at.offset) &&
+				!b.partitionStates[i].standby.isBeforeResume(at.offset) {
 				return true, false
 			}
 		}
@@ -314,8 +325,9 @@ func (a *runAnalyzer) outputCount(r *trackedRecord, group int) int {
 	return v.readCount
 }
 
-// copiesCreatedBy returns the copies of a record that a group added to those that it passed on. Its first copy counts too
-// if another group had already written the record to the same topic. Unless x is nil, that group must be on the route x.
+// copiesCreatedBy returns the copies of a record that a group added to those that it passed on. Its
+// first copy counts too if another group had already written the record to the same topic. Unless x
+// is nil, that group must be on the route x.
 func (a *runAnalyzer) copiesCreatedBy(r *trackedRecord, group int, x *route) int {
 	own := a.lineage.visitOf(r, group)
 	created := max(0, a.outputCount(r, group)-len(own.positions))
@@ -324,8 +336,10 @@ func (a *runAnalyzer) copiesCreatedBy(r *trackedRecord, group int, x *route) int
 	}
 	for g := range a.spec.Groups {
 		other := a.lineage.visitOf(r, g)
-		isEarlier := other.writeCount > 0 && cmp.Or(cmp.Compare(other.firstSentAt, own.firstSentAt), cmp.Compare(g, group)) < 0
-		if isEarlier && a.forwardsTo(g, *a.spec.Groups[group].Forward) && (x == nil || x.StepIndex(scenario.GroupStep, g) >= 0) {
+		isEarlier := other.writeCount > 0 &&
+			cmp.Or(cmp.Compare(other.firstSentAt, own.firstSentAt), cmp.Compare(g, group)) < 0
+		if isEarlier && a.forwardsTo(g, *a.spec.Groups[group].Forward) &&
+			(x == nil || x.StepIndex(scenario.GroupStep, g) >= 0) {
 			return created + 1
 		}
 	}

@@ -15,7 +15,10 @@ import (
 // series, in the same order, as a simulation of the scenario.
 func TestMetricNamesMatchBatchModel(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"healthy-baseline", "consumer-crash-eager", "leader-crash-acks-1", "unclean-election-elr-on", "share-poison-records", "cloud-follower-fetching", "cloud-compaction", "cloud-tiered-storage"} {
+	for _, name := range []string{
+		"healthy-baseline", "consumer-crash-eager", "leader-crash-acks-1", "unclean-election-elr-on",
+		"share-poison-records", "cloud-follower-fetching", "cloud-compaction", "cloud-tiered-storage",
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e, found := scenarios.ByName(name)
@@ -59,7 +62,8 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			}
 			for i, series := range measured.Series {
 				got = append(got, "series "+series.Name)
-				if minPoints := len(simulated.Series[i].Values); len(series.Values) < minPoints { // Allow a longer measured series, because the simulated run may end earlier.
+				// Allow a longer measured series, because the simulated run may end earlier.
+				if minPoints := len(simulated.Series[i].Values); len(series.Values) < minPoints {
 					t.Errorf("series %s has %d points, simulated %d", series.Name, len(series.Values), minPoints)
 				}
 			}

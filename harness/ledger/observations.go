@@ -76,8 +76,9 @@ type ClockSample struct {
 
 // A ShareGroupState holds what the brokers reported about a share group.
 type ShareGroupState struct {
-	FirstEpoch, LastEpoch int32               // group epochs at the start and the end of the run; each rebalance adds 1
-	StartOffsets          map[Partition]int64 // at the end of the run, all earlier records were acknowledged or archived
+	FirstEpoch, LastEpoch int32 // group epochs at the start and the end of the run; each rebalance adds 1
+	// at the end of the run, all earlier records were acknowledged or archived
+	StartOffsets map[Partition]int64
 }
 
 // RunObservations holds all the data collected during one run on real Kafka.
@@ -110,14 +111,15 @@ type RunObservations struct {
 	// TransactionMarkerOffsets holds the offsets of each partition's transaction markers, in ascending order.
 	TransactionMarkerOffsets map[Partition][]int64
 	CommittedOffsetsByGroup  map[int]map[Partition]int64 // committed offsets at the end of the run, by group index
-	CommitsByGroup           map[int][]journal.Entry     // commits and generations from the offsets topic, for groups whose consumers do not journal them
-	ShareGroups              map[int]*ShareGroupState    // has an entry for the index of every share group
-	MetadataHistory          metadatalog.History         // of all clusters; see TopicName and package nodeid
-	Watermarks               []HighWatermarkReading
-	Faults                   []AppliedFault
-	ClusterOperations        tally.ClusterOperations
-	UsageSamples             []ResourceUsageSample
-	ClockSamples             []ClockSample
+	// commits and generations from the offsets topic, for groups whose consumers do not journal them
+	CommitsByGroup    map[int][]journal.Entry
+	ShareGroups       map[int]*ShareGroupState // has an entry for the index of every share group
+	MetadataHistory   metadatalog.History      // of all clusters; see TopicName and package nodeid
+	Watermarks        []HighWatermarkReading
+	Faults            []AppliedFault
+	ClusterOperations tally.ClusterOperations
+	UsageSamples      []ResourceUsageSample
+	ClockSamples      []ClockSample
 
 	CrossZone       tally.CrossZoneTraffic
 	LogBytesByTopic map[string]int64 // size of all replicas when the load ends

@@ -30,16 +30,18 @@ type topicLedger struct {
 
 // A partitionLedger holds the observed history and the statistics of one partition.
 type partitionLedger struct {
-	stateIntervals      []partitionStateInterval // the partition's leader and health over time; the intervals cover the run without gaps
+	// the partition's leader and health over time; the intervals cover the run without gaps
+	stateIntervals      []partitionStateInterval
 	longestProduceStall scenarioTime
 	isDestroyed         bool // true if the cluster is lost during the run
 
 	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime scenarioTime
 
-	log                       finalLog
-	watermarks                []observedWatermark // observed high watermarks of the partition, sorted by time
-	inferredWatermarks        []observedWatermark // high watermarks inferred from consumer polls; emptied by mergeInferredWatermarks
-	highWatermark             int64               // latest high watermark reported by the current leader
+	log        finalLog
+	watermarks []observedWatermark // observed high watermarks of the partition, sorted by time
+	// high watermarks inferred from consumer polls; emptied by mergeInferredWatermarks
+	inferredWatermarks        []observedWatermark
+	highWatermark             int64 // latest high watermark reported by the current leader
 	nextWatermarkIndex        int
 	currentStateIntervalIndex int
 	pendingRecordEvents       []pendingRecordEvent
@@ -103,7 +105,9 @@ func (a *runAnalyzer) readPartitions() error {
 		w := &a.runObservations.Watermarks[i]
 		if a.hasPartition(w.Partition) {
 			pl := a.partitionLedgerOf(w.Partition)
-			pl.watermarks = append(pl.watermarks, observedWatermark{at: a.toScenarioTime(w.At), leader: int32(w.LeaderID), highWatermark: w.HighWatermark})
+			pl.watermarks = append(pl.watermarks, observedWatermark{
+				at: a.toScenarioTime(w.At), leader: int32(w.LeaderID), highWatermark: w.HighWatermark,
+			})
 		}
 	}
 	a.forEachPartition(func(_ Partition, b *partitionLedger) {
@@ -191,10 +195,20 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 
 // newStateInterval returns the partition state that results from registration r and the faults
 // active at the given time.
-func (a *runAnalyzer) newStateInterval(topic int, at scenarioTime, r *metadatalog.PartitionRegistration) partitionStateInterval {
+func (a *runAnalyzer) newStateInterval(
+	topic int,
+	at scenarioTime,
+	r *metadatalog.PartitionRegistration,
+) partitionStateInterval {
 	faults := &a.faults
 	s := partitionStateInterval{startTime: at, leader: r.Leader, leaderEpoch: r.LeaderEpoch, leaderUnresponsive: true}
-	state := tally.PartitionState{ReplicaCount: len(r.Replicas), AddingReplicaCount: len(r.AddingReplicas), ISRSize: len(r.ISR), MinISR: a.minISRAt(topic, at), UsesAcksAll: a.topicLedgers[topic].hasAcksAllProducer}
+	state := tally.PartitionState{
+		ReplicaCount:       len(r.Replicas),
+		AddingReplicaCount: len(r.AddingReplicas),
+		ISRSize:            len(r.ISR),
+		MinISR:             a.minISRAt(topic, at),
+		UsesAcksAll:        a.topicLedgers[topic].hasAcksAllProducer,
+	}
 	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && faults.canLead(leader, at) {
 		state.HasLeader = true
 		state.IsLeaderResponsive = faults.isResponsive(leader, at) && faults.isReachable(clientsNodeID, leader, at)
@@ -276,7 +290,8 @@ func (a *runAnalyzer) countFencings() (n int64) {
 // stateIntervalAt returns the state interval that contains now. Successive calls must not go back in
 // time.
 func (p *partitionLedger) stateIntervalAt(now scenarioTime) *partitionStateInterval {
-	for p.currentStateIntervalIndex+1 < len(p.stateIntervals) && p.stateIntervals[p.currentStateIntervalIndex+1].startTime <= now {
+	for p.currentStateIntervalIndex+1 < len(p.stateIntervals) &&
+		p.stateIntervals[p.currentStateIntervalIndex+1].startTime <= now {
 		p.currentStateIntervalIndex++
 	}
 	return &p.stateIntervals[p.currentStateIntervalIndex]
@@ -312,7 +327,8 @@ func (p *partitionLedger) mergeInferredWatermarks() {
 		for current+1 < len(p.stateIntervals) && p.stateIntervals[current+1].startTime <= r.at {
 			current++
 		}
-		for next < len(p.watermarks) && (p.watermarks[next].at < r.at || p.watermarks[next].leader != p.stateIntervals[current].leader) {
+		for next < len(p.watermarks) &&
+			(p.watermarks[next].at < r.at || p.watermarks[next].leader != p.stateIntervals[current].leader) {
 			next++
 		}
 		if next < len(p.watermarks) && p.watermarks[next].highWatermark >= r.highWatermark {
@@ -326,7 +342,13 @@ func (p *partitionLedger) mergeInferredWatermarks() {
 
 // topicStatistics returns the topic's statistics, aggregated over its partitions.
 func (t *topicLedger) topicStatistics() tally.Topic {
-	s := tally.Topic{CleanElections: t.cleanElections, UncleanElections: t.uncleanElections, ISRShrinks: t.isrShrinks, ISRExpands: t.isrExpansions, FailoverTimes: &t.failoverTimes}
+	s := tally.Topic{
+		CleanElections:   t.cleanElections,
+		UncleanElections: t.uncleanElections,
+		ISRShrinks:       t.isrShrinks,
+		ISRExpands:       t.isrExpansions,
+		FailoverTimes:    &t.failoverTimes,
+	}
 	for p := range t.partitions {
 		b := &t.partitions[p]
 		s.LongestProduceStall = max(s.LongestProduceStall, b.longestProduceStall)

@@ -15,11 +15,12 @@ import (
 type sendStatus uint8
 
 const (
-	sendPending     sendStatus = iota // the record is still queued in the application or in the Kafka client
-	sendAcked                         // the client reported success; with acks=0, the record was only written to the network
-	sendFailed                        // the client reported an error
-	sendDropped                       // the record was dropped because the client's buffer was full
-	sendLostInCrash                   // the producer crashed before the send completed, or was not running
+	sendPending sendStatus = iota // the record is still queued in the application or in the Kafka client
+	// the client reported success; with acks=0, the record was only written to the network
+	sendAcked
+	sendFailed      // the client reported an error
+	sendDropped     // the record was dropped because the client's buffer was full
+	sendLostInCrash // the producer crashed before the send completed, or was not running
 )
 
 // unknownOffsetOrPartition marks an offset or a partition number that is not known.
@@ -27,11 +28,12 @@ const unknownOffsetOrPartition = -1
 
 // A trackedRecord tracks one generated record from its creation to its final outcome.
 type trackedRecord struct {
-	scheduledAt          scenarioTime
-	enqueuedAt           scenarioTime // when the record entered the client's buffer
-	completedAt          scenarioTime // when the send was acknowledged, failed or lost in a crash
-	deliveredAt          scenarioTime // when the last consumer group processed the record; valid only after all groups have processed it
-	offset               int64        // offset from the acknowledgement or from a consumer, or unknownOffsetOrPartition
+	scheduledAt scenarioTime
+	enqueuedAt  scenarioTime // when the record entered the client's buffer
+	completedAt scenarioTime // when the send was acknowledged, failed or lost in a crash
+	// when the last consumer group processed the record; valid only after all groups have processed it
+	deliveredAt          scenarioTime
+	offset               int64 // offset from the acknowledgement or from a consumer, or unknownOffsetOrPartition
 	producerIndex        uint16
 	topicIndex           uint16
 	partition            int32 // partition number, or unknownOffsetOrPartition
@@ -69,7 +71,8 @@ func (a *runAnalyzer) recordByID(id journal.RecordID) *trackedRecord {
 		return nil
 	}
 	p := &a.producerLedgers[id.ProducerIndex]
-	if int(id.InstanceIndex) >= len(p.recordsByInstance) || id.SequenceNumber >= uint64(len(p.recordsByInstance[id.InstanceIndex])) {
+	if int(id.InstanceIndex) >= len(p.recordsByInstance) ||
+		id.SequenceNumber >= uint64(len(p.recordsByInstance[id.InstanceIndex])) {
 		return nil
 	}
 	return &p.recordsByInstance[id.InstanceIndex][id.SequenceNumber]
@@ -95,8 +98,12 @@ func (a *runAnalyzer) readProducer(p int) error {
 		list := make([]trackedRecord, len(times))
 		for k, at := range times {
 			list[k] = trackedRecord{
-				scheduledAt: at, completedAt: a.runEnd, offset: unknownOffsetOrPartition, partition: unknownOffsetOrPartition,
-				producerIndex: uint16(p), topicIndex: uint16(a.spec.Producers[p].Topic),
+				scheduledAt:   at,
+				completedAt:   a.runEnd,
+				offset:        unknownOffsetOrPartition,
+				partition:     unknownOffsetOrPartition,
+				producerIndex: uint16(p),
+				topicIndex:    uint16(a.spec.Producers[p].Topic),
 			}
 		}
 		pl.recordsByInstance = append(pl.recordsByInstance, list)
@@ -136,7 +143,8 @@ func (a *runAnalyzer) readSentRecords(p int, file *journal.File, progress []send
 			continue
 		}
 		if int(e.RecordID.ProducerIndex) != p || int(e.RecordID.InstanceIndex) >= len(progress) {
-			return false, fmt.Errorf("its journal has an entry for producer %d, instance %d", e.RecordID.ProducerIndex, e.RecordID.InstanceIndex)
+			return false, fmt.Errorf("its journal has an entry for producer %d, instance %d",
+				e.RecordID.ProducerIndex, e.RecordID.InstanceIndex)
 		}
 		l := &progress[e.RecordID.InstanceIndex]
 		if e.Kind == journal.ShutdownCompleted {
@@ -159,7 +167,8 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 	case r == nil:
 		return fmt.Errorf("it sent record %d, which is not in the send schedule", e.RecordID.SequenceNumber)
 	case a.unixToScenarioTime(e.ScheduledAtUnixNanos) != r.scheduledAt:
-		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.RecordID.SequenceNumber, a.unixToScenarioTime(e.ScheduledAtUnixNanos), r.scheduledAt)
+		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario",
+			e.RecordID.SequenceNumber, a.unixToScenarioTime(e.ScheduledAtUnixNanos), r.scheduledAt)
 	case r.sent:
 		return fmt.Errorf("it sent record %d twice", e.RecordID.SequenceNumber)
 	case l.hasSent && e.RecordID.SequenceNumber != l.nextSequence:
@@ -183,12 +192,14 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		if e.Kind != journal.RecordAcked && e.Kind != journal.RecordFailed && e.Kind != journal.RecordBuffered && e.Kind != journal.RecordPartitioned {
+		if e.Kind != journal.RecordAcked && e.Kind != journal.RecordFailed && e.Kind != journal.RecordBuffered &&
+			e.Kind != journal.RecordPartitioned {
 			continue
 		}
 		r := a.recordByID(e.RecordID)
 		if r == nil || int(e.RecordID.ProducerIndex) != p || !r.sent {
-			return fmt.Errorf("record %d of instance %d was %s and never sent", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex, e.Kind)
+			return fmt.Errorf("record %d of instance %d was %s and never sent",
+				e.RecordID.SequenceNumber, e.RecordID.InstanceIndex, e.Kind)
 		}
 		at := a.unixToScenarioTime(e.AtUnixNanos)
 		if e.Kind == journal.RecordBuffered {
@@ -202,7 +213,8 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 			continue // A record without a result at the end of the run counts as in flight.
 		}
 		if r.status != sendPending {
-			return fmt.Errorf("record %d of instance %d completed twice", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)
+			return fmt.Errorf("record %d of instance %d completed twice",
+				e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)
 		}
 		switch {
 		case e.Kind == journal.RecordAcked:
@@ -266,7 +278,8 @@ func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) scenarioTime 
 	}
 	last := a.lastEntryTime(file)
 	at, expected := a.findKillTime(last, func(f *scenario.Fault) bool {
-		return (f.Kind == scenario.ProducerCrash && f.Target.Producer == p) || (f.IsRegionLoss() && a.spec.Producers[p].Location.IsIn(f.Target.Cluster))
+		return (f.Kind == scenario.ProducerCrash && f.Target.Producer == p) ||
+			(f.IsRegionLoss() && a.spec.Producers[p].Location.IsIn(f.Target.Cluster))
 	})
 	if !expected {
 		a.addDisturbance("producer %s exited unexpectedly at %s", a.spec.Producers[p].Name, last)

@@ -73,7 +73,8 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 		}
 		for i, o := range r.Observations {
 			p := reversed.Observations[i]
-			if o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator || !o.Distribution.Equal(p.Distribution) {
+			if o.Name != p.Name || o.Value != p.Value || o.Numerator != p.Numerator ||
+				!o.Distribution.Equal(p.Distribution) {
 				t.Fatalf("seed %d, journals reversed: %+v, before %+v", seed, p, o)
 			}
 		}
@@ -85,7 +86,9 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 func (run *randomRunGenerator) checkInvariants(seed uint64, got analysisResultChecker) {
 	run.Helper()
 	value := func(name string) float64 { return got.metricByName(name).Value }
-	for _, name := range append(result.LostRecordMetricNames(), "records.generated", "records.delivered", "records.in_flight_at_end", "records.acked", "records.truncated", "records.phantom", "records.duplicated.produced") {
+	for _, name := range append(result.LostRecordMetricNames(), "records.generated", "records.delivered",
+		"records.in_flight_at_end", "records.acked", "records.truncated", "records.phantom",
+		"records.duplicated.produced") {
 		byTopic := value(name+"{topic=a}") + value(name+"{topic=b}")
 		byProducer := value(name+"{producer=p}") + value(name+"{producer=q}") + value(name+"{producer=r}")
 		if total := value(name); byTopic != total || byProducer != total {
@@ -106,7 +109,8 @@ func (run *randomRunGenerator) checkInvariants(seed uint64, got analysisResultCh
 			logged[r.ID] = true
 		}
 	}
-	if value("records.generated") != float64(generated) || value("records.duplicated.produced") != float64(logEntries-len(logged)) {
+	if value("records.generated") != float64(generated) ||
+		value("records.duplicated.produced") != float64(logEntries-len(logged)) {
 		run.Fatalf("seed %d: generated %v of %d, duplicated %v of %d", seed, value("records.generated"), generated,
 			value("records.duplicated.produced"), logEntries-len(logged))
 	}
@@ -130,7 +134,8 @@ func (run *randomRunGenerator) generateProducerJournals() {
 		for i := range run.observations.RecordScheduledTimes[p] {
 			n := run.rng.IntN(40)
 			for k := range n {
-				run.observations.RecordScheduledTimes[p][i] = append(run.observations.RecordScheduledTimes[p][i], 10*time.Second*time.Duration(k)/time.Duration(n))
+				run.observations.RecordScheduledTimes[p][i] = append(run.observations.RecordScheduledTimes[p][i],
+					10*time.Second*time.Duration(k)/time.Duration(n))
 			}
 		}
 		for incarnation := range incarnations {
@@ -166,9 +171,16 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 			}
 			next++
 			topic := uint16(run.observations.Spec.Producers[p].Topic)
-			e := journal.Entry{Kind: journal.RecordSent, AtUnixNanos: at(due + millis(1)), RecordID: id, ScheduledAtUnixNanos: at(due), TopicIndex: topic}
+			e := journal.Entry{
+				Kind:                 journal.RecordSent,
+				AtUnixNanos:          at(due + millis(1)),
+				RecordID:             id,
+				ScheduledAtUnixNanos: at(due),
+				TopicIndex:           topic,
+			}
 			entries = append(entries, e)
-			e.Partition, e.Offset = int32(run.rng.IntN(run.observations.Spec.Topics[topic].Partitions)), int64(run.rng.IntN(60))
+			e.Partition, e.Offset = int32(run.rng.IntN(run.observations.Spec.Topics[topic].Partitions)),
+				int64(run.rng.IntN(60))
 			answered := due + millis(2+run.rng.IntN(400))
 			if answered >= to || run.withProbability(15) {
 				continue
@@ -185,8 +197,10 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 		}
 		if !killed {
 			entries = append(entries, journal.Entry{
-				Kind: journal.ShutdownCompleted, AtUnixNanos: at(13 * time.Second), Count: int32(uint64(len(list)) - next),
-				RecordID: journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), SequenceNumber: next},
+				Kind:        journal.ShutdownCompleted,
+				AtUnixNanos: at(13 * time.Second),
+				Count:       int32(uint64(len(list)) - next),
+				RecordID:    journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), SequenceNumber: next},
 			})
 		}
 	}
@@ -207,7 +221,8 @@ func (run *randomRunGenerator) generateFinalLogs() {
 						continue
 					}
 					for range 1 + run.rng.IntN(10)/9 {
-						run.observations.FinalLogsByPartition[key] = append(run.observations.FinalLogsByPartition[key], ledger.LogRecord{Offset: offset, ID: e.RecordID})
+						run.observations.FinalLogsByPartition[key] = append(run.observations.FinalLogsByPartition[key],
+							ledger.LogRecord{Offset: offset, ID: e.RecordID})
 						offset++
 					}
 				}
@@ -230,8 +245,13 @@ func (run *randomRunGenerator) generateConsumerJournals() {
 				until = 5 * time.Second
 			}
 			for now := -4 * time.Second; now < until; now += millis(20 + run.rng.IntN(500)) {
-				topic := run.observations.Spec.Groups[g].Topics[run.rng.IntN(len(run.observations.Spec.Groups[g].Topics))]
-				key := ledger.Partition{Topic: uint16(topic), Partition: int32(run.rng.IntN(run.observations.Spec.Topics[topic].Partitions))}
+				topic := run.observations.Spec.Groups[g].Topics[run.rng.IntN(
+					len(run.observations.Spec.Groups[g].Topics),
+				)]
+				key := ledger.Partition{
+					Topic:     uint16(topic),
+					Partition: int32(run.rng.IntN(run.observations.Spec.Topics[topic].Partitions)),
+				}
 				run.generateConsumerAction(l, now, key)
 				if run.withProbability(5) {
 					run.observations.CommittedOffsetsByGroup[g][key] = int64(run.rng.IntN(40))
@@ -247,7 +267,9 @@ func (run *randomRunGenerator) generateConsumerJournals() {
 // generateConsumerAction adds a random assignment, revocation, commit, offset reset or poll for one
 // partition to a consumer's journal.
 func (run *randomRunGenerator) generateConsumerAction(l clientJournalBuilder, now time.Duration, key ledger.Partition) {
-	e := journal.Entry{TopicIndex: key.Topic, Partition: key.Partition, GroupGeneration: int32(1 + (now+5*time.Second)/time.Second)}
+	e := journal.Entry{
+		TopicIndex: key.Topic, Partition: key.Partition, GroupGeneration: int32(1 + (now+5*time.Second)/time.Second),
+	}
 	log := run.observations.FinalLogsByPartition[key]
 	switch n := run.rng.IntN(10); {
 	case n < 2:

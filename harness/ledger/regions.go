@@ -9,8 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// readMirrorJournal reads the copies that a MirrorMaker 2 worker has sent. They keep the ID of their source, so a record
-// that is in the source log twice has two sends. Those complete in order, because they go to the same partition.
+// readMirrorJournal reads the copies that a MirrorMaker 2 worker has sent. They keep the ID of
+// their source, so a record that is in the source log twice has two sends. Those complete in order,
+// because they go to the same partition.
 func (a *runAnalyzer) readMirrorJournal(file *journal.File) {
 	var sends []*trackedRecord
 	group := file.Header.SpecIndex
@@ -23,10 +24,17 @@ func (a *runAnalyzer) readMirrorJournal(file *journal.File) {
 		case key.record == nil || !a.hasPartition(partitionOf(e)):
 		case e.Kind == journal.RecordSent:
 			c := &trackedRecord{
-				scheduledAt: at, enqueuedAt: at, offset: unknownOffsetOrPartition, partition: e.Partition, topicIndex: e.TopicIndex,
-				producerIndex: uint16(len(a.spec.Producers) + group), sent: true, sentBeforeEnd: at <= a.runEnd,
+				scheduledAt:   at,
+				enqueuedAt:    at,
+				offset:        unknownOffsetOrPartition,
+				partition:     e.Partition,
+				topicIndex:    e.TopicIndex,
+				producerIndex: uint16(len(a.spec.Producers) + group),
+				sent:          true,
+				sentBeforeEnd: at <= a.runEnd,
 			}
-			sends, open[key], a.lineage.mirrorSends[key] = append(sends, c), append(open[key], c), append(a.lineage.mirrorSends[key], c)
+			sends, open[key], a.lineage.mirrorSends[key] = append(sends, c), append(open[key], c),
+				append(a.lineage.mirrorSends[key], c)
 		case (e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed) && len(open[key]) > 0 && at <= a.runEnd:
 			a.completeCopy(open[key][0], key.record, group, e)
 			open[key] = open[key][1:]
@@ -36,8 +44,9 @@ func (a *runAnalyzer) readMirrorJournal(file *journal.File) {
 	a.lineage.allMirrorSends = append(a.lineage.allMirrorSends, sends...)
 }
 
-// recordAtPosition returns the record or the copy that a send put at a log position, or nil if there was no such send.
-// A mirror's copy without an acknowledgement is attributed to the first send that has none, or else to the first of all.
+// recordAtPosition returns the record or the copy that a send put at a log position, or nil if
+// there was no such send. A mirror's copy without an acknowledgement is attributed to the first
+// send that has none, or else to the first of all.
 func (a *runAnalyzer) recordAtPosition(id journal.RecordID, at logPosition) *trackedRecord {
 	r := a.recordByID(id)
 	if r == nil || r.topicIndex == at.Topic {
@@ -88,8 +97,9 @@ func (a *runAnalyzer) regionCounts() (counts tally.Regions) {
 	return counts
 }
 
-// linkDelays returns the time from the creation of each record until it had first crossed the link with a client. That is
-// when a producer or a forwarding group received its acknowledgement, or when any other group processed it.
+// linkDelays returns the time from the creation of each record until it had first crossed the link
+// with a client. That is when a producer or a forwarding group received its acknowledgement, or
+// when any other group processed it.
 func (a *runAnalyzer) linkDelays() *stats.Sketch {
 	delays := new(stats.Sketch)
 	for p := range a.spec.Producers {
@@ -155,7 +165,8 @@ func (a *runAnalyzer) failureTime(cluster int, stoppedAt scenarioTime) scenarioT
 	for i := range a.runObservations.Faults {
 		f := &a.runObservations.Faults[i]
 		target := &a.spec.Faults[f.FaultIndex].Target
-		if !f.At.IsZero() && target.Kind == scenario.TargetCluster && target.Cluster == cluster && a.faultEndTime(f) > stoppedAt {
+		if !f.At.IsZero() && target.Kind == scenario.TargetCluster && target.Cluster == cluster &&
+			a.faultEndTime(f) > stoppedAt {
 			failedAt = min(failedAt, a.toScenarioTime(f.At))
 		}
 	}

@@ -36,8 +36,8 @@ const (
 	west
 )
 
-// newRegionsRun returns a run in which east has acknowledged one record every 100 ms, starting at 100 ms. All faults take
-// effect and end on time.
+// newRegionsRun returns a run in which east has acknowledged one record every 100 ms, starting at
+// 100 ms. All faults take effect and end on time.
 func newRegionsRun(t *testing.T, clusterOfGroup, faults string, records int) (s *syntheticRun, ids []journal.RecordID) {
 	t.Helper()
 	s = newRunFromYAML(t, strings.NewReplacer("CLUSTER", clusterOfGroup, "FAULTS", faults).Replace(regionsScenario))
@@ -67,9 +67,13 @@ func (s *syntheticRun) addMember(group, incarnation int, at time.Duration, topic
 
 // process polls and processes consecutive records of a topic.
 func (j clientJournalBuilder) process(at time.Duration, topic uint16, offset int64, ids ...journal.RecordID) {
-	j.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, TopicIndex: topic, Offset: offset, Count: int32(len(ids))})
+	j.addEntry(at, journal.Entry{
+		Kind: journal.RecordsPolled, TopicIndex: topic, Offset: offset, Count: int32(len(ids)),
+	})
 	for i, id := range ids {
-		j.addEntry(at, journal.Entry{Kind: journal.RecordProcessed, TopicIndex: topic, Offset: offset + int64(i), RecordID: id})
+		j.addEntry(at, journal.Entry{
+			Kind: journal.RecordProcessed, TopicIndex: topic, Offset: offset + int64(i), RecordID: id,
+		})
 	}
 }
 
@@ -80,8 +84,12 @@ func (j clientJournalBuilder) mirror(at time.Duration, offset int64, ids ...jour
 	to := ledger.Partition{Topic: west}
 	for _, id := range ids {
 		j.addEntry(at, journal.Entry{Kind: journal.RecordSent, TopicIndex: west, RecordID: id})
-		j.addEntry(at+millis(5), journal.Entry{Kind: journal.RecordAcked, TopicIndex: west, RecordID: id, Offset: o.LogEndOffsets[to]})
-		o.FinalLogsByPartition[to] = append(o.FinalLogsByPartition[to], ledger.LogRecord{Offset: o.LogEndOffsets[to], ID: id})
+		j.addEntry(at+millis(5), journal.Entry{
+			Kind: journal.RecordAcked, TopicIndex: west, RecordID: id, Offset: o.LogEndOffsets[to],
+		})
+		o.FinalLogsByPartition[to] = append(o.FinalLogsByPartition[to], ledger.LogRecord{
+			Offset: o.LogEndOffsets[to], ID: id,
+		})
 		o.LogEndOffsets[to]++
 	}
 }
@@ -100,7 +108,8 @@ func (s *syntheticRun) checkPath(got analysisResultChecker, duplicated float64, 
 
 func TestRecordsThatAMirrorCopiesAgainAreDuplicatesDownstream(t *testing.T) {
 	t.Parallel()
-	s, ids := newRegionsRun(t, "west", "[{at: 1 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}]", 4)
+	s, ids := newRegionsRun(t, "west", "[{at: 1 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}]",
+		4)
 	s.addMember(0, 0, -time.Second, east).mirror(millis(260), 0, ids[:2]...)
 	s.addMember(0, 1, 4*time.Second, east).mirror(millis(4300), 1, ids[1:3]...) // The last record is never copied.
 	g := s.addMember(1, 0, -time.Second, west)
@@ -110,31 +119,47 @@ func TestRecordsThatAMirrorCopiesAgainAreDuplicatesDownstream(t *testing.T) {
 
 	got := s.analyze()
 	got.checkRecordCounts(map[string]float64{
-		"generated": 4, "acked": 4, "delivered": 3, "in_flight_at_end": 1, "duplicated.produced": 1, "duplicated.consumed": 2,
+		"generated":           4,
+		"acked":               4,
+		"delivered":           3,
+		"in_flight_at_end":    1,
+		"duplicated.produced": 1,
+		"duplicated.consumed": 2,
 	})
 	got.checkMetricValues(map[string]float64{"records.duplicated.consumed{group=g}": 1, "regions.lost": 0})
 	s.checkPath(got, 1, map[string]result.StepCounts{"mirror": {Duplicated: 1}})
 	// The delay ends when the copy is acknowledged, 5 ms after the mirror has read the record.
-	for name, want := range map[string]time.Duration{"regions.delay": millis(4005), "delivery.latency{group=g}": millis(20)} {
+	for name, want := range map[string]time.Duration{
+		"regions.delay": millis(4005), "delivery.latency{group=g}": millis(20),
+	} {
 		if d := got.metricByName(name).Distribution; d.Count() != 3 || time.Duration(d.Max()) != want {
 			t.Errorf("%s has %d values of up to %v, want 3 of up to %v", name, d.Count(), time.Duration(d.Max()), want)
 		}
 	}
 }
 
-// The group has processed four of five records, and its checkpoint is at the first. Its members start at 5 s and get their
-// partition at 8 s. They process the other four at 8.1 s.
+// The group has processed four of five records, and its checkpoint is at the first. Its members
+// start at 5 s and get their partition at 8 s. They process the other four at 8.1 s.
 func TestRepeatedRecordsAreLagOnlyOnceTheStandbyIsAssigned(t *testing.T) {
 	t.Parallel()
 	s, ids := newRegionsRun(t, "east, location: east", `
   - {at: 2 s, kind: machine_loss, target: cluster east}
   - {at: 2 s, kind: group_switch, target: members of g, duration: 3 s}`, 5)
-	s.addPartitionChange(-4*time.Second, west, 0, metadatalog.PartitionRegistration{Leader: 4, Replicas: []int32{4, 5, 6}, ISR: []int32{4, 5, 6}})
+	s.addPartitionChange(-4*time.Second, west, 0, metadatalog.PartitionRegistration{
+		Leader: 4, Replicas: []int32{4, 5, 6}, ISR: []int32{4, 5, 6},
+	})
 	s.observations.Watermarks = append(s.observations.Watermarks, ledger.HighWatermarkReading{
 		At: runStartTime().Add(time.Second), Partition: ledger.Partition{Topic: west}, HighWatermark: 5, LeaderID: 4,
 	})
 	s.observations.CommitsByGroup = map[int][]journal.Entry{
-		1: {{Kind: journal.OffsetCommitted, AtUnixNanos: runStartTime().Add(time.Second).UnixNano(), TopicIndex: west, Offset: 1}},
+		1: {
+			{
+				Kind:        journal.OffsetCommitted,
+				AtUnixNanos: runStartTime().Add(time.Second).UnixNano(),
+				TopicIndex:  west,
+				Offset:      1,
+			},
+		},
 	}
 	s.addMember(0, 0, -time.Second, east).mirror(millis(560), 0, ids...)
 	s.addMember(1, 0, -time.Second, east).process(millis(450), east, 0, ids[:4]...)
@@ -148,8 +173,8 @@ func TestRepeatedRecordsAreLagOnlyOnceTheStandbyIsAssigned(t *testing.T) {
 	}
 }
 
-// TestFailoverAfterRegionLoss has five records. The mirror copies the first three. In east, the group processes either the
-// first one, or all but the last.
+// TestFailoverAfterRegionLoss has five records. The mirror copies the first three. In east, the
+// group processes either the first one, or all but the last.
 func TestFailoverAfterRegionLoss(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -184,7 +209,9 @@ func TestFailoverAfterRegionLoss(t *testing.T) {
 			c.records["acked"] = 5
 			c.records["truncated"] = 2
 			got.checkRecordCounts(c.records)
-			got.checkMetricValues(map[string]float64{"rpo.acked": 2, "rpo.time": 0.6, "rto.consumers": 7, "rebalances{group=g}": 1})
+			got.checkMetricValues(map[string]float64{
+				"rpo.acked": 2, "rpo.time": 0.6, "rto.consumers": 7, "rebalances{group=g}": 1,
+			})
 			s.checkPath(got, c.records["duplicated.consumed"], c.steps)
 		})
 	}
@@ -203,9 +230,11 @@ func TestMirrorSendsCountInTheStallOfTheirPartition(t *testing.T) {
 		later        []event
 		stallSeconds float64
 	}{
-		"the target never responds":          {"[]", nil, 10.8},
-		"the send fails":                     {"[]", []event{{3200, failed}}, 3},
-		"the worker is killed":               {"[{at: 1 s, kind: consumer_crash, target: member 1 of mirror}]", nil, 0.8},
+		"the target never responds": {"[]", nil, 10.8},
+		"the send fails":            {"[]", []event{{3200, failed}}, 3},
+		"the worker is killed": {
+			"[{at: 1 s, kind: consumer_crash, target: member 1 of mirror}]", nil, 0.8,
+		},
 		"the record is in the source twice":  {"[]", []event{{700, sent}, {2200, acked}, {2300, acked}}, 2},
 		"only its first copy gets an answer": {"[]", []event{{700, sent}, {2200, acked}}, 8.8},
 	} {
@@ -218,26 +247,34 @@ func TestMirrorSendsCountInTheStallOfTheirPartition(t *testing.T) {
 				mirror.addEntry(millis(e.atMillis), journal.Entry{Kind: e.kind, TopicIndex: west, RecordID: ids[0]})
 			}
 			s.addMember(1, 0, -time.Second, west).shutDown()
-			s.observations.LogEndOffsets[ledger.Partition{Topic: west}] = 1 // An unread offset keeps the run from ending early.
+			// An unread offset keeps the run from ending early.
+			s.observations.LogEndOffsets[ledger.Partition{Topic: west}] = 1
 			s.analyze().checkMetricValues(map[string]float64{"produce.stall": c.stallSeconds})
 		})
 	}
 }
 
-// TestRunEndsWithoutTheLostRegion loses east at 1 s with a record that the mirror has not read. The time without a leader
-// lasts until the load has ended at 10 s and the group has arrived in west, although the observations last until 20 s.
+// TestRunEndsWithoutTheLostRegion loses east at 1 s with a record that the mirror has not read. The
+// time without a leader lasts until the load has ended at 10 s and the group has arrived in west,
+// although the observations last until 20 s.
 func TestRunEndsWithoutTheLostRegion(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ arrival, end time.Duration }{{8 * time.Second, 10 * time.Second}, {14 * time.Second, 14 * time.Second}} {
+	for _, c := range []struct{ arrival, end time.Duration }{
+		{8 * time.Second, 10 * time.Second}, {14 * time.Second, 14 * time.Second},
+	} {
 		s, _ := newRegionsRun(t, "east, location: east", `
   - {at: 1 s, kind: machine_loss, target: cluster east}
   - {at: 2 s, kind: group_switch, target: members of g, duration: 3 s}`, 1)
 		s.observations.Faults[0].BrokerIDs = []int{1, 2, 3}
 		s.observations.RunEndTime = runStartTime().Add(20 * time.Second)
-		s.addPartitionChange(-4*time.Second, west, 0, metadatalog.PartitionRegistration{Leader: 4, Replicas: []int32{4, 5, 6}, ISR: []int32{4, 5, 6}})
+		s.addPartitionChange(-4*time.Second, west, 0, metadatalog.PartitionRegistration{
+			Leader: 4, Replicas: []int32{4, 5, 6}, ISR: []int32{4, 5, 6},
+		})
 		s.addMember(0, 0, -time.Second, east)
 		s.addMember(1, 0, -time.Second, east)
 		s.addMember(1, 1, c.arrival, west).shutDown()
-		s.analyze().checkMetricValues(map[string]float64{"leaderless.time": (c.end - time.Second).Seconds(), "records.lost.acked": 1})
+		s.analyze().checkMetricValues(map[string]float64{
+			"leaderless.time": (c.end - time.Second).Seconds(), "records.lost.acked": 1,
+		})
 	}
 }

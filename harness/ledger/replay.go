@@ -15,7 +15,8 @@ func (a *runAnalyzer) replayTimeline() []result.Series {
 		for g := range a.groupLedgers {
 			a.sampleConsumerGroup(&a.groupLedgers[g], now)
 		}
-		if point < a.runObservations.TimeSeriesGrid.Count && now >= a.runObservations.TimeSeriesGrid.Start+scenarioTime(point)*a.runObservations.TimeSeriesGrid.Step {
+		if point < a.runObservations.TimeSeriesGrid.Count &&
+			now >= a.runObservations.TimeSeriesGrid.Start+scenarioTime(point)*a.runObservations.TimeSeriesGrid.Step {
 			a.sampleSeries(series, point, now)
 			point++
 		}
@@ -30,8 +31,10 @@ func (a *runAnalyzer) replayTimeline() []result.Series {
 			a.warnAboutUnobservedArchiving(b)
 		}
 		for partitionIndex := range b.partitionStates {
-			a.countCommittedRecords(b, &b.partitionStates[partitionIndex], b.finalCommittedOffsets[b.partitions[partitionIndex]], a.runEnd)
-			if b.isReading(partitionIndex, a.runEnd) && !a.hasReachedLogEnd(b, partitionIndex) { // As in the models, a pause that outlasts the run counts.
+			a.countCommittedRecords(b, &b.partitionStates[partitionIndex],
+				b.finalCommittedOffsets[b.partitions[partitionIndex]], a.runEnd)
+			// As in the models, a pause that outlasts the run counts.
+			if b.isReading(partitionIndex, a.runEnd) && !a.hasReachedLogEnd(b, partitionIndex) {
 				b.markResumed(&b.partitionStates[partitionIndex], a.runEnd)
 			}
 		}
@@ -57,7 +60,8 @@ func (a *runAnalyzer) lastCompletionTime() (last scenarioTime) {
 // hasReachedLogEnd reports whether a group's position in a partition is at the end of the final log.
 func (a *runAnalyzer) hasReachedLogEnd(b *groupLedger, partitionIndex int) bool {
 	at := b.partitions[partitionIndex]
-	return a.partitionLedgerOf(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >= a.runObservations.LogEndOffsets[at]
+	return a.partitionLedgerOf(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >=
+		a.runObservations.LogEndOffsets[at]
 }
 
 // isFullyConsumed reports whether every partition has a leader and every group has consumed its
@@ -144,7 +148,8 @@ func (a *runAnalyzer) groupLag(b *groupLedger, now scenarioTime) (lag int64, old
 		if !b.isReading(partitionIndex, now) || !p.hasLeader(now) || s.highWatermark <= s.position {
 			continue
 		}
-		lag += p.log.countRecords(s.position, s.highWatermark) - b.partitionStates[partitionIndex].share.handled.countFinished(s.position, s.highWatermark, s.at)
+		lag += p.log.countRecords(s.position, s.highWatermark) -
+			b.partitionStates[partitionIndex].share.handled.countFinished(s.position, s.highWatermark, s.at)
 		if r := p.log.oldestRecord(max(s.position, p.log.startOffset), s.highWatermark, s.at); r != nil {
 			oldest = max(oldest, s.at-r.scheduledAt)
 		}

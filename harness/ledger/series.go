@@ -60,7 +60,8 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now scenarioTime) {
 	b := &a.groupLedgers[group]
 	for partitionIndex, p := range b.partitions {
-		seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, b.primaryTopic(int(p.Topic)), int(p.Partition))
+		seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, b.primaryTopic(int(p.Topic)),
+			int(p.Partition))
 		if has {
 			tally.AddToSeries(&series[seriesIndex], point, a.committedLag(b, partitionIndex, now))
 		}
@@ -75,7 +76,11 @@ func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
 	for _, l := range []struct {
 		seriesIndex int
 		times       []scenarioTime
-	}{{tally.GeneratedRateSeriesIndex, generatedTimes}, {tally.AckedRateSeriesIndex, ackTimes}, {a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes}} {
+	}{
+		{tally.GeneratedRateSeriesIndex, generatedTimes},
+		{tally.AckedRateSeriesIndex, ackTimes},
+		{a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes},
+	} {
 		a.fillEventRates(series[l.seriesIndex].Values[:points], l.times)
 	}
 	for b := range a.seriesLayout.BrokerCount() {
@@ -85,10 +90,14 @@ func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
 			byteCount   func(s *ResourceUsageSample) int64
 		}{
 			{tally.SeriesNetworkIn, func(s *ResourceUsageSample) int64 { return s.ClientBytesIn + s.InternalBytesIn }},
-			{tally.SeriesNetworkOut, func(s *ResourceUsageSample) int64 { return s.ClientBytesOut + s.InternalBytesOut }},
+			{
+				tally.SeriesNetworkOut,
+				func(s *ResourceUsageSample) int64 { return s.ClientBytesOut + s.InternalBytesOut },
+			},
 			{tally.SeriesDiskWrite, func(s *ResourceUsageSample) int64 { return s.DiskBytesWritten }},
 		} {
-			a.fillByteRates(series[a.seriesLayout.BrokerSeriesIndex(b, l.seriesIndex)].Values[:points], samples, l.byteCount)
+			a.fillByteRates(series[a.seriesLayout.BrokerSeriesIndex(b, l.seriesIndex)].Values[:points], samples,
+				l.byteCount)
 		}
 	}
 }
@@ -115,11 +124,17 @@ func (a *runAnalyzer) seriesPointTime(point int) scenarioTime {
 // samples that surround the middle of the preceding time step. Samples are about a second apart, so
 // shorter bursts are averaged out. If two samples are much farther apart, the broker was down and
 // the value stays NaN. The first element has no rate, as in the batch model.
-func (a *runAnalyzer) fillByteRates(values []float64, samples []ResourceUsageSample, byteCount func(*ResourceUsageSample) int64) {
+func (a *runAnalyzer) fillByteRates(
+	values []float64,
+	samples []ResourceUsageSample,
+	byteCount func(*ResourceUsageSample) int64,
+) {
 	const maxSampleGap = 2500 * time.Millisecond
 	for point := range values {
 		middle := a.seriesPointTime(point) - a.runObservations.TimeSeriesGrid.Step/2
-		next, _ := slices.BinarySearchFunc(samples, middle, func(s ResourceUsageSample, t scenarioTime) int { return compareTimes(a.toScenarioTime(s.At), t) })
+		next, _ := slices.BinarySearchFunc(samples, middle, func(s ResourceUsageSample, t scenarioTime) int {
+			return compareTimes(a.toScenarioTime(s.At), t)
+		})
 		if point == 0 || next == 0 || next == len(samples) {
 			continue
 		}

@@ -14,11 +14,13 @@ import (
 
 // A serviceLedger holds the observed history of the scenario's services and their callers.
 type serviceLedger struct {
-	requestCountsByCaller       []tally.RequestCounts
-	requestTimes, responseTimes []scenarioTime            // times of all callers' requests and successful responses, in ascending order
-	threadChangesByService      [][]busyThreadCountChange // changes in each service's number of busy threads, sorted by time
-	idleSince                   scenarioTime              // time after which no service handles a request
-	originByRecordID            map[journal.RecordID]recordOrigin
+	requestCountsByCaller []tally.RequestCounts
+	// times of all callers' requests and successful responses, in ascending order
+	requestTimes, responseTimes []scenarioTime
+	// changes in each service's number of busy threads, sorted by time
+	threadChangesByService [][]busyThreadCountChange
+	idleSince              scenarioTime // time after which no service handles a request
+	originByRecordID       map[journal.RecordID]recordOrigin
 }
 
 // A busyThreadCountChange is a change in the number of busy threads of a service.
@@ -99,7 +101,10 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 
 // appendBusyThreadChanges reads the journal of one service process and appends each change in its number
 // of busy threads to changes. A crash frees all of the process's threads.
-func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busyThreadCountChange) []busyThreadCountChange {
+func (a *runAnalyzer) appendBusyThreadChanges(
+	file *journal.File,
+	changes []busyThreadCountChange,
+) []busyThreadCountChange {
 	busyThreads := 0
 	leaving := false
 	for k := range file.Entries {
@@ -111,7 +116,9 @@ func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busy
 			busyThreads--
 			changes = append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), -1})
 		case journal.RecordPublishedForRequest:
-			a.serviceHistory.originByRecordID[e.RecordID] = recordOrigin{int(e.Count), a.unixToScenarioTime(e.ScheduledAtUnixNanos)}
+			a.serviceHistory.originByRecordID[e.RecordID] = recordOrigin{
+				int(e.Count), a.unixToScenarioTime(e.ScheduledAtUnixNanos),
+			}
 		case journal.ShutdownRequested:
 			leaving = true
 		}
@@ -121,7 +128,8 @@ func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busy
 	}
 	at, expected := a.serviceInstanceCrashTime(file)
 	if !expected {
-		a.addDisturbance("instance %d of %s exited unexpectedly at %s", file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
+		a.addDisturbance("instance %d of %s exited unexpectedly at %s",
+			file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
 	}
 	return append(changes, busyThreadCountChange{at, -busyThreads})
 }
@@ -168,7 +176,10 @@ func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
 			busy += time.Duration(x.delta) * (a.loadEnd - min(max(x.at, 0), a.loadEnd))
 		}
 		v := &a.spec.Services[i]
-		s.Services = append(s.Services, tally.Service{AvailableThreadSeconds: float64(v.Instances*v.Threads) * a.loadEnd.Seconds(), BusyThreadSeconds: busy.Seconds()})
+		s.Services = append(s.Services, tally.Service{
+			AvailableThreadSeconds: float64(v.Instances*v.Threads) * a.loadEnd.Seconds(),
+			BusyThreadSeconds:      busy.Seconds(),
+		})
 	}
 }
 
@@ -187,7 +198,8 @@ func (a *runAnalyzer) fillServiceSeries(series []result.Series, points int) {
 			for ; len(steps) > 0 && steps[0].at <= a.seriesPointTime(at); steps = steps[1:] {
 				busyThreads += steps[0].delta
 			}
-			series[a.seriesLayout.ServiceBusySeriesIndex(i)].Values[at] = float64(busyThreads) / float64(v.Instances*v.Threads)
+			series[a.seriesLayout.ServiceBusySeriesIndex(i)].Values[at] = float64(busyThreads) /
+				float64(v.Instances*v.Threads)
 		}
 	}
 }

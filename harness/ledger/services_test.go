@@ -12,7 +12,8 @@ import (
 func TestServiceCrashLosesInFlightRecord(t *testing.T) {
 	t.Parallel()
 	s := newRunFromYAML(t, strings.NewReplacer(
-		"  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: franz-go, config: {acks: ACKS}}", `  - {name: api, client: franz-go}
+		"  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: franz-go, config: {acks: ACKS}}",
+		`  - {name: api, client: franz-go}
 services: {api: {threads: 2, time: 1 ms, publishes: events, answers: acknowledged}}
 requests: [{name: devices, to: api, rate: 10/s}]`,
 		"FAULTS", "[{at: 3 s, kind: service_crash, target: api}]").Replace(basicScenario))
@@ -27,7 +28,9 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 	publish := func(at time.Duration, requestedAt int64) journal.RecordID {
 		api.addEntry(at, journal.Entry{Kind: journal.ThreadAcquired})
 		id := api.send(at + millis(100))
-		api.addEntry(at+millis(100), journal.Entry{Kind: journal.RecordPublishedForRequest, RecordID: id, ScheduledAtUnixNanos: requestedAt})
+		api.addEntry(at+millis(100), journal.Entry{
+			Kind: journal.RecordPublishedForRequest, RecordID: id, ScheduledAtUnixNanos: requestedAt,
+		})
 		return id
 	}
 	first := request(time.Second)
@@ -37,8 +40,14 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 	devices.addEntry(millis(1500), journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: first})
 	second := request(2 * time.Second)
 	publish(2*time.Second, second) // This request holds its thread until the service instance crashes.
-	devices.addEntry(3*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: second, ErrorCode: journal.CodeRetriesExhausted})
-	devices.addEntry(4*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: request(4 * time.Second), ErrorCode: journal.CodeBufferFull})
+	devices.addEntry(3*time.Second, journal.Entry{
+		Kind: journal.RequestCompleted, ScheduledAtUnixNanos: second, ErrorCode: journal.CodeRetriesExhausted,
+	})
+	devices.addEntry(4*time.Second, journal.Entry{
+		Kind:                 journal.RequestCompleted,
+		ScheduledAtUnixNanos: request(4 * time.Second),
+		ErrorCode:            journal.CodeBufferFull,
+	})
 	request(5 * time.Second)
 	m := s.addConsumer(1, 0, 1)
 	m.consume(millis(2999), 0, 0, 1, a)
@@ -49,9 +58,15 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 	got := s.analyze()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 1, "delivered": 1, "lost.client_crash": 1})
 	got.checkMetricValues(map[string]float64{
-		"requests.total": 4, "requests.answered": 1, "requests.failed": 1, "requests.dropped": 1, "requests.in_flight_at_end": 1,
+		"requests.total":            4,
+		"requests.answered":         1,
+		"requests.failed":           1,
+		"requests.dropped":          1,
+		"requests.in_flight_at_end": 1,
 	})
-	for name, want := range map[string][2]float64{"requests.availability": {1, 3}, "service.busy{service=api}": {1.5, 20}} {
+	for name, want := range map[string][2]float64{
+		"requests.availability": {1, 3}, "service.busy{service=api}": {1.5, 20},
+	} {
 		if o := got.metricByName(name); o.Numerator != want[0] || o.Denominator != want[1] {
 			t.Errorf("%s is %v of %v, want %v", name, o.Numerator, o.Denominator, want)
 		}

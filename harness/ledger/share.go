@@ -63,7 +63,8 @@ func (a *runAnalyzer) readShareDeliveries(b *groupLedger) {
 func (a *runAnalyzer) readShareDelivery(b *groupLedger, e *journal.Entry, pollEnd scenarioTime) {
 	g := &a.spec.Groups[b.groupIndex]
 	s := &b.partitionStates[b.indexByPartition[partitionOf(e)]].share
-	if e.Kind == journal.ProcessingFailed && g.Processing.Failing.Then != scenario.SkipRecord && int(e.Count) < g.Config.Share.DeliveryLimit {
+	if e.Kind == journal.ProcessingFailed && g.Processing.Failing.Then != scenario.SkipRecord &&
+		int(e.Count) < g.Config.Share.DeliveryLimit {
 		if e.Count == 1 {
 			b.consumptionByTopic[e.TopicIndex].retriedCount++
 		}
@@ -109,7 +110,8 @@ func (a *runAnalyzer) warnAboutUnobservedArchiving(b *groupLedger) {
 	for i, at := range b.partitions {
 		if position := b.partitionStates[i].position; position < b.share.StartOffsets[at] {
 			a.warnings = append(a.warnings, diag.ShareLagOverstated.Warningf(
-				"the lag of group %s is too high: Kafka moved past offset %d of %s, which no consumer finished, at an unknown time",
+				"the lag of group %s is too high: Kafka moved past offset %d of %s, which no consumer finished, "+
+					"at an unknown time",
 				a.spec.Groups[b.groupIndex].Name, position, a.partitionName(at)))
 			return
 		}

@@ -15,7 +15,10 @@ import (
 // four records, which are generated at 0.1 s and visible from 0.2 s on.
 func newRunWithRecords(t *testing.T, groupKeys, faults string) (s *syntheticRun, ids []journal.RecordID) {
 	t.Helper()
-	s = newRunFromYAML(t, strings.NewReplacer("ACKS", "all", "FAULTS", faults, "protocol: eager, processing: {time: 1 ms}, client: franz-go", groupKeys).Replace(basicScenario))
+	s = newRunFromYAML(
+		t, strings.NewReplacer("ACKS", "all", "FAULTS", faults,
+			"protocol: eager, processing: {time: 1 ms}, client: franz-go", groupKeys).Replace(basicScenario),
+	)
 	producer := s.addProducer(0)
 	for offset := range int64(4) {
 		ids = append(ids, producer.send(millis(100)))
@@ -32,7 +35,12 @@ func newRunWithRecords(t *testing.T, groupKeys, faults string) (s *syntheticRun,
 }
 
 // deliver journals a poll with one record of partition 0, and the outcome of processing it.
-func (j clientJournalBuilder) deliver(at time.Duration, id journal.RecordID, deliveryCount int32, outcome journal.EntryKind) {
+func (j clientJournalBuilder) deliver(
+	at time.Duration,
+	id journal.RecordID,
+	deliveryCount int32,
+	outcome journal.EntryKind,
+) {
 	offset := int64(id.SequenceNumber)
 	j.addEntry(at, journal.Entry{Kind: journal.RecordsPolled, Offset: offset, Count: 1})
 	j.addEntry(at+millis(1), journal.Entry{Kind: outcome, Offset: offset, RecordID: id, Count: deliveryCount})
@@ -50,7 +58,10 @@ func (t analysisResultChecker) checkEverySecond(name string, want ...float64) {
 
 func TestShareGroupFinishesRecordsInAnyOrder(t *testing.T) {
 	t.Parallel()
-	s, ids := newRunWithRecords(t, "protocol: share, processing: {time: 1 ms, failures: {share: 1 %, lasts: forever}}, config: {share.delivery.count.limit: 2}", "[]")
+	s, ids := newRunWithRecords(
+		t, "protocol: share, processing: {time: 1 ms, failures: {share: 1 %, lasts: forever}}, "+
+			"config: {share.delivery.count.limit: 2}", "[]",
+	)
 	s.observations.ShareGroups = map[int]*ledger.ShareGroupState{0: {FirstEpoch: 3, LastEpoch: 4}}
 	first, second := s.addConsumer(1), s.addConsumer(2)
 	first.deliver(millis(1500), ids[2], 1, journal.RecordProcessed)
@@ -63,7 +74,14 @@ func TestShareGroupFinishesRecordsInAnyOrder(t *testing.T) {
 	second.shutDown()
 	r := s.analyze()
 	r.checkRecordCounts(map[string]float64{
-		"generated": 4, "acked": 4, "delivered": 2, "lost.skipped": 1, "in_flight_at_end": 1, "duplicated.consumed": 1, "out_of_order": 1, "retried": 2,
+		"generated":           4,
+		"acked":               4,
+		"delivered":           2,
+		"lost.skipped":        1,
+		"in_flight_at_end":    1,
+		"duplicated.consumed": 1,
+		"out_of_order":        1,
+		"retried":             2,
 	})
 	r.checkMetricValues(map[string]float64{"rebalances": 1})
 	r.checkEverySecond("lag.records{group=g}", 4, 3, 3, 2, 1, 1)
@@ -85,9 +103,12 @@ func TestRecordsArchivedWithoutJournalEntryAreLost(t *testing.T) {
 
 func TestBackgroundCommitSkipsRestOfBatchAfterCrash(t *testing.T) {
 	t.Parallel()
-	s, ids := newRunWithRecords(t, "client: librdkafka, processing: {time: 1 ms, batch: 500}", "[{at: 2.5 s, kind: consumer_crash, target: member 1 of g}]")
+	s, ids := newRunWithRecords(t, "client: librdkafka, processing: {time: 1 ms, batch: 500}",
+		"[{at: 2.5 s, kind: consumer_crash, target: member 1 of g}]")
 	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(millis(2500))}}
-	s.observations.CommitsByGroup = map[int][]journal.Entry{0: {{Kind: journal.OffsetCommitted, Offset: 4, AtUnixNanos: runStartTime().Add(millis(1700)).UnixNano()}}}
+	s.observations.CommitsByGroup = map[int][]journal.Entry{
+		0: {{Kind: journal.OffsetCommitted, Offset: 4, AtUnixNanos: runStartTime().Add(millis(1700)).UnixNano()}},
+	}
 	s.addConsumer(1, 0).consume(millis(1500), 0, 0, 1, ids...)
 	survivor := s.addConsumer(2, 1)
 	survivor.addEntry(millis(3500), journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 2})

@@ -44,7 +44,9 @@ func TestCompactionDoesNotHideLostRecords(t *testing.T) {
 		producer.ackSend(millis(100*i+5), id, 0, r.offset)
 		keys = append(keys, r.key)
 		if r.isRead {
-			consumer.addEntry(millis(2001+i), journal.Entry{Kind: journal.RecordProcessed, Offset: r.offset, RecordID: id})
+			consumer.addEntry(millis(2001+i), journal.Entry{
+				Kind: journal.RecordProcessed, Offset: r.offset, RecordID: id,
+			})
 		}
 		if r.isInLog {
 			s.observations.FinalLogsByPartition[at] = []ledger.LogRecord{{Offset: r.offset, ID: id}}
@@ -55,7 +57,9 @@ func TestCompactionDoesNotHideLostRecords(t *testing.T) {
 	producer.shutDown()
 	consumer.shutDown()
 	got := s.analyzeWithIdleClients()
-	got.checkRecordCounts(map[string]float64{"generated": 5, "acked": 5, "delivered": 3, "superseded": 1, "lost.acked": 2, "truncated": 2})
+	got.checkRecordCounts(map[string]float64{
+		"generated": 5, "acked": 5, "delivered": 3, "superseded": 1, "lost.acked": 2, "truncated": 2,
+	})
 	// The position passes the gap, so the run ends with the load: 2 consumers for 201 samples of 50 ms.
 	got.checkMetricValues(map[string]float64{"compaction.size": 900, "consumers.time": 20.1})
 }
@@ -77,6 +81,10 @@ func TestTieredSizesAreThoseAtTheEndOfTheLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.analyzeWithIdleClients().checkMetricValues(map[string]float64{
-		"tiered.local.size": 900, "tiered.uploaded": 300, "tiered.remote.size": 200, "tiered.read": 30, "tiered.upload.lag": math.NaN(),
+		"tiered.local.size":  900,
+		"tiered.uploaded":    300,
+		"tiered.remote.size": 200,
+		"tiered.read":        30,
+		"tiered.upload.lag":  math.NaN(),
 	})
 }

@@ -44,7 +44,11 @@ func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 			s.PeakUtilization = broker.PeakUtilization
 		}
 	}
-	s.UtilizationByResource = []tally.ResourceUtilization{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
+	s.UtilizationByResource = []tally.ResourceUtilization{
+		{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization},
+		{Name: "network"},
+		{Name: "disk"},
+	}
 }
 
 // cpuUtilization returns the fraction of its cores that a broker used during the load, on average
@@ -101,8 +105,10 @@ func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *ResourceUsageSa
 	rate := func(before, after int64) int64 {
 		return int64(math.Round(float64(counterIncrease(before, after)) / length.Seconds()))
 	}
-	b.NetworkInBytesPerSecond.Add(rate(x.ClientBytesIn, y.ClientBytesIn)+rate(x.InternalBytesIn, y.InternalBytesIn), seconds)
-	b.NetworkOutBytesPerSecond.Add(rate(x.ClientBytesOut, y.ClientBytesOut)+rate(x.InternalBytesOut, y.InternalBytesOut), seconds)
+	b.NetworkInBytesPerSecond.Add(rate(x.ClientBytesIn, y.ClientBytesIn)+rate(x.InternalBytesIn, y.InternalBytesIn),
+		seconds)
+	b.NetworkOutBytesPerSecond.Add(rate(x.ClientBytesOut, y.ClientBytesOut)+
+		rate(x.InternalBytesOut, y.InternalBytesOut), seconds)
 	b.DiskWriteBytesPerSecond.Add(rate(x.DiskBytesWritten, y.DiskBytesWritten), seconds)
 }
 

@@ -45,8 +45,14 @@ func (g *groupLedger) finalWindowResults() (resultsBySession map[int32][]windows
 			lateRecords++
 		case e.Kind == journal.WindowUpdated:
 			session := int32(e.Offset)
-			update := windows.Result{Start: sim.Time(e.ScheduledAtUnixNanos), End: sim.Time(e.RecordID.SequenceNumber), Count: int64(e.Count)}
-			results := slices.DeleteFunc(resultsBySession[session], func(r windows.Result) bool { return r.Start == update.Start && r.End == update.End })
+			update := windows.Result{
+				Start: sim.Time(e.ScheduledAtUnixNanos),
+				End:   sim.Time(e.RecordID.SequenceNumber),
+				Count: int64(e.Count),
+			}
+			results := slices.DeleteFunc(resultsBySession[session], func(r windows.Result) bool {
+				return r.Start == update.Start && r.End == update.End
+			})
 			if update.Count > 0 {
 				results = append(results, update)
 			}

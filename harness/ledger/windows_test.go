@@ -12,10 +12,14 @@ import (
 func TestWindowResultsAreScoredAgainstGeneratedRecords(t *testing.T) {
 	t.Parallel()
 	s := newRunFromYAML(t, strings.NewReplacer(
-		"ACKS", "all", "FAULTS", "[]", "record_size: 100 B", "record_size: 100 B, sessions: {length: 5 s, every: 1 s}", "members: 2", "members: 2, windows: {session: 3 s}",
+		"ACKS", "all", "FAULTS", "[]", "record_size: 100 B", "record_size: 100 B, sessions: {length: 5 s, every: 1 s}",
+		"members: 2", "members: 2, windows: {session: 3 s}",
 	).Replace(basicScenario))
 	const correct, countedTwice, partlyLate, neverWritten, partlyInFlight, split = 0, 1, 2, 3, 4, 5
-	sessions := []int32{correct, correct, countedTwice, partlyLate, partlyLate, partlyInFlight, split, split, neverWritten, partlyInFlight}
+	sessions := []int32{
+		correct, correct, countedTwice, partlyLate, partlyLate, partlyInFlight, split, split, neverWritten,
+		partlyInFlight,
+	}
 	s.observations.RecordSessionIDs = [][][]int32{{sessions}}
 	producer := s.addProducer(0)
 	var ids []journal.RecordID
@@ -44,11 +48,16 @@ func TestWindowResultsAreScoredAgainstGeneratedRecords(t *testing.T) {
 		{split, 700, 700, 1},
 	} {
 		consumer.addEntry(3*time.Second, journal.Entry{
-			Kind: journal.WindowUpdated, Offset: int64(update.session), Count: int32(update.count),
-			ScheduledAtUnixNanos: int64(millis(update.startMillis)), RecordID: journal.RecordID{SequenceNumber: uint64(millis(update.endMillis))},
+			Kind:                 journal.WindowUpdated,
+			Offset:               int64(update.session),
+			Count:                int32(update.count),
+			ScheduledAtUnixNanos: int64(millis(update.startMillis)),
+			RecordID:             journal.RecordID{SequenceNumber: uint64(millis(update.endMillis))},
 		})
 	}
 	consumer.addEntry(3*time.Second, journal.Entry{Kind: journal.RecordDroppedAsLate, RecordID: ids[4]})
 	consumer.shutDown()
-	s.analyzeWithIdleClients().checkMetricValues(map[string]float64{"windows.total": 6, "windows.wrong": 4, "windows.missing": 1, "records.late": 1})
+	s.analyzeWithIdleClients().checkMetricValues(map[string]float64{
+		"windows.total": 6, "windows.wrong": 4, "windows.missing": 1, "records.late": 1,
+	})
 }

@@ -36,7 +36,14 @@ type consumer struct {
 // runConsumer runs this process as one member of a consumer group until it is shut down.
 func (r *clientRunner) runConsumer(ctx context.Context) error {
 	g := &r.processConfig.Spec.Groups[r.processConfig.Index]
-	m := &consumer{clientRunner: r, group: g, topicIndexByName: map[string]uint16{}, partitionPositions: newPositionTracker(), processor: newRecordProcessor(&r.processConfig, g), forwarder: newForwarder(r, g)}
+	m := &consumer{
+		clientRunner:       r,
+		group:              g,
+		topicIndexByName:   map[string]uint16{},
+		partitionPositions: newPositionTracker(),
+		processor:          newRecordProcessor(&r.processConfig, g),
+		forwarder:          newForwarder(r, g),
+	}
 	for _, t := range g.Topics {
 		m.topicIndexByName[r.processConfig.Spec.Topics[t].Name] = uint16(t)
 	}
@@ -90,7 +97,8 @@ func (m *consumer) awaitStartDelay(ctx context.Context) {
 // most one auto-commit interval, and at most half of the time left before the load starts.
 func (p *ClientProcessConfig) startDelay() time.Duration {
 	g := &p.Spec.Groups[p.Index]
-	if p.Life > 0 && g.Autoscaler == nil { // Exclude autoscaled groups, because the autoscaler has already waited for the startup time.
+	// Exclude autoscaled groups, because the autoscaler has already waited for the startup time.
+	if p.Life > 0 && g.Autoscaler == nil {
 		return g.Startup
 	}
 	maxStagger := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)
@@ -130,7 +138,8 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 	fetches := m.client.PollRecords(pollCtx, maxRecords)
 	polledAt := nowNanos()
 	if polledAt-pollStart > int64(maxPollTimeWithBacklog) {
-		m.processor.oversleepInLastPoll = 0 // The consumer was idle, so do not shorten this poll's processing to make up for an earlier late wake-up.
+		// The consumer was idle, so do not shorten this poll's processing to make up for an earlier late wake-up.
+		m.processor.oversleepInLastPoll = 0
 	}
 	m.reportFetchErrors(fetches)
 	advanced := m.partitionPositions.markPolled(fetches)
@@ -159,7 +168,11 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 // commitBeforeProcessing commits the offsets of a poll for at-most-once delivery, retrying until it
 // succeeds or the partitions are lost. It returns the records whose offsets were committed, which
 // no other consumer will receive.
-func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced []*partitionPosition, records []polledRecord) []polledRecord {
+func (m *consumer) commitBeforeProcessing(
+	ctx, pollCtx context.Context,
+	advanced []*partitionPosition,
+	records []polledRecord,
+) []polledRecord {
 	for {
 		m.commit(ctx)
 		pending, owned := m.partitionPositions.pendingCommits(advanced)
@@ -197,7 +210,9 @@ func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records 
 // fetch of each assigned partition in the journal.
 func (m *consumer) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, partition int32, _ kgo.FetchBatchMetrics) {
 	if m.partitionPositions.markFirstFetch(topic, partition) {
-		m.journalWithCurrentTime(journal.Entry{Kind: journal.FirstFetchAfterAssignment, TopicIndex: m.topicIndexByName[topic], Partition: partition})
+		m.journalWithCurrentTime(journal.Entry{
+			Kind: journal.FirstFetchAfterAssignment, TopicIndex: m.topicIndexByName[topic], Partition: partition,
+		})
 	}
 }
 
@@ -207,11 +222,16 @@ func (m *consumer) reportFetchErrors(fetches kgo.Fetches) {
 	fetches.EachError(func(topic string, partition int32, err error) {
 		var loss *kgo.ErrDataLoss
 		switch {
-		case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded), errors.Is(err, kgo.ErrClientClosed):
+		case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded),
+			errors.Is(err, kgo.ErrClientClosed):
 		case errors.As(err, &loss):
 			m.journalWithCurrentTime(journal.Entry{
-				Kind: journal.OffsetReset, TopicIndex: m.topicIndexByName[topic], Partition: partition, ErrorCode: journal.CodeDataLoss,
-				Offset: loss.ResetTo, Count: int32(loss.ConsumedTo - loss.ResetTo),
+				Kind:       journal.OffsetReset,
+				TopicIndex: m.topicIndexByName[topic],
+				Partition:  partition,
+				ErrorCode:  journal.CodeDataLoss,
+				Offset:     loss.ResetTo,
+				Count:      int32(loss.ConsumedTo - loss.ResetTo),
 			})
 		default:
 			_, _ = fmt.Fprintf(m.stderr, "poll of %s-%d: %v\n", topic, partition, err)
@@ -228,7 +248,12 @@ func (m *consumer) commit(ctx context.Context) {
 }
 
 // onCommit records the result of an offset commit in the journal.
-func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, response *kmsg.OffsetCommitResponse, err error) {
+func (m *consumer) onCommit(
+	_ *kgo.Client,
+	request *kmsg.OffsetCommitRequest,
+	response *kmsg.OffsetCommitResponse,
+	err error,
+) {
 	at := nowNanos()
 	for i := range request.Topics {
 		t := &request.Topics[i]
@@ -236,7 +261,11 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 		for k := range t.Partitions {
 			p := &t.Partitions[k]
 			e := journal.Entry{
-				Kind: journal.OffsetCommitted, AtUnixNanos: at, TopicIndex: topic, Partition: p.Partition, Offset: p.Offset,
+				Kind:            journal.OffsetCommitted,
+				AtUnixNanos:     at,
+				TopicIndex:      topic,
+				Partition:       p.Partition,
+				Offset:          p.Offset,
 				GroupGeneration: request.Generation,
 			}
 			e.ErrorCode = journalErrorCode(err)
@@ -255,7 +284,12 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 
 // commitErrorCode returns a partition's error code from an OffsetCommit response. Newer protocol
 // versions identify topics by ID instead of by name.
-func commitErrorCode(response *kmsg.OffsetCommitResponse, index int, requested *kmsg.OffsetCommitRequestTopic, partition int32) int16 {
+func commitErrorCode(
+	response *kmsg.OffsetCommitResponse,
+	index int,
+	requested *kmsg.OffsetCommitRequestTopic,
+	partition int32,
+) int16 {
 	for i := range response.Topics {
 		t := &response.Topics[i]
 		if t.Topic != requested.Topic && (t.Topic != "" || (t.TopicID != requested.TopicID && i != index)) {
@@ -283,7 +317,8 @@ func (m *consumer) onAssigned(_ context.Context, cl *kgo.Client, partitions map[
 func (m *consumer) onRevoked(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
 	m.journalAssignmentChange(journal.PartitionRevoked, cl, partitions)
 	if m.isTransactional() {
-		m.forwarder.partitionsRevoked.Store(true) // Do not commit here, because kgo aborts the open transaction after a revocation.
+		// Do not commit here, because kgo aborts the open transaction after a revocation.
+		m.forwarder.partitionsRevoked.Store(true)
 	} else {
 		m.commit(ctx)
 	}
@@ -302,7 +337,13 @@ func (m *consumer) journalAssignmentChange(kind journal.EntryKind, cl *kgo.Clien
 	_, generation := cl.GroupMetadata()
 	at := nowNanos()
 	eachPartition(partitions, func(topic string, partition int32) {
-		m.journal.Append(journal.Entry{Kind: kind, AtUnixNanos: at, TopicIndex: m.topicIndexByName[topic], Partition: partition, GroupGeneration: generation})
+		m.journal.Append(journal.Entry{
+			Kind:            kind,
+			AtUnixNanos:     at,
+			TopicIndex:      m.topicIndexByName[topic],
+			Partition:       partition,
+			GroupGeneration: generation,
+		})
 	})
 }
 

@@ -15,7 +15,8 @@ import (
 func (m *consumer) buildOptions() (*clientOptions, error) {
 	c := &m.group.Config
 	s := &clientOptions{}
-	if m.forwarder != nil { // A forwarding consumer also produces. Add its producer options first, so that consumer options override them.
+	// A forwarding consumer also produces. Add its producer options first, so that consumer options override them.
+	if m.forwarder != nil {
 		var err error
 		if s, err = m.forwarder.buildOptions(); err != nil {
 			return nil, err
@@ -91,11 +92,13 @@ func (m *consumer) setOffsetReset(s *clientOptions) {
 	c := &m.group.Config
 	switch {
 	case c.ResetRewind > 0:
-		s.set("ConsumeResetOffset", "rewind:"+c.ResetRewind.String(), kgo.ConsumeResetOffset(kgo.RewindOffset(c.ResetRewind)))
+		s.set("ConsumeResetOffset", "rewind:"+c.ResetRewind.String(),
+			kgo.ConsumeResetOffset(kgo.RewindOffset(c.ResetRewind)))
 	case c.ResetNone:
 		s.set("ConsumeResetOffset", "none", kgo.ConsumeResetOffset(kgo.NoResetOffset()))
 	case c.ResetDuration > 0:
-		s.set("ConsumeResetOffset", "by_duration:"+c.ResetDuration.String(), kgo.ConsumeResetOffset(kgo.LookbackOffset(c.ResetDuration)))
+		s.set("ConsumeResetOffset", "by_duration:"+c.ResetDuration.String(),
+			kgo.ConsumeResetOffset(kgo.LookbackOffset(c.ResetDuration)))
 	case c.ResetEarliest:
 		s.set("ConsumeResetOffset", "earliest", kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	default:

@@ -19,7 +19,8 @@ import (
 // additional YAML keys and processing settings.
 func consumerGroupYAML(extraKeys, processing string) string {
 	return `consumers:
-  - {group: readers, topics: [events], members: 2, client: franz-go, processing: {` + processing + "}, " + extraKeys + "}\n"
+  - {group: readers, topics: [events], members: 2, client: franz-go, processing: {` + processing + "}, " + extraKeys +
+		"}\n"
 }
 
 // produceRecords produces n records to the topic "events". Each value contains a record ID, as the
@@ -34,7 +35,10 @@ func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for i := range n {
-		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeRecordValue(journal.RecordID{InstanceIndex: 9, SequenceNumber: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
+		cl.Produce(ctx, &kgo.Record{
+			Topic: "events",
+			Value: EncodeRecordValue(journal.RecordID{InstanceIndex: 9, SequenceNumber: uint64(i)}, int64(i), 100, 1),
+		}, func(_ *kgo.Record, err error) {
 			if err != nil {
 				t.Error(err)
 			}
@@ -84,16 +88,20 @@ func ownedPartitions(f journal.File) map[int32]bool {
 func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 	t.Parallel()
 	for _, protocol := range []string{
-		"protocol: eager, config: {", "protocol: eager, config: {partition.assignment.strategy: sticky, ", "protocol: cooperative, config: {",
+		"protocol: eager, config: {",
+		"protocol: eager, config: {partition.assignment.strategy: sticky, ",
+		"protocol: cooperative, config: {",
 	} {
 		t.Run(protocol, func(t *testing.T) {
 			t.Parallel()
 			c := startFakeCluster(t)
 			produceRecords(t, c, 600)
-			spec := specWithClients(t, consumerGroupYAML(protocol+"heartbeat.interval.ms: 100, session.timeout.ms: 6000}", "time: 0.1 ms"))
+			spec := specWithClients(t,
+				consumerGroupYAML(protocol+"heartbeat.interval.ms: 100, session.timeout.ms: 6000}", "time: 0.1 ms"))
 			first := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			one := startInProcessClient(t, first)
-			waitForJournal(t, first.Journal, "the first member has it all", hasAtLeastEntries(600, journal.RecordProcessed))
+			waitForJournal(t, first.Journal, "the first member has it all",
+				hasAtLeastEntries(600, journal.RecordProcessed))
 			second := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			second.Member = 2
 			two := startInProcessClient(t, second)
@@ -101,7 +109,8 @@ func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 				return len(ownedPartitions(journal.File{Entries: entries})) == 3
 			})
 			produceRecords(t, c, 600)
-			waitForJournal(t, second.Journal, "the second member works", hasAtLeastEntries(100, journal.RecordProcessed))
+			waitForJournal(t, second.Journal, "the second member works",
+				hasAtLeastEntries(100, journal.RecordProcessed))
 			f1 := one.shutDown()
 			waitForJournal(t, second.Journal, "the second member owns it all", func(entries []journal.Entry) bool {
 				return len(ownedPartitions(journal.File{Entries: entries})) == 6
@@ -121,7 +130,8 @@ func TestRebalanceHandsOverPartitionsAndCommits(t *testing.T) {
 			for _, f := range []journal.File{f1, f2} {
 				left := ownedPartitions(f)
 				if len(left) > 0 || f.Entries[len(f.Entries)-1].Kind != journal.ShutdownCompleted {
-					t.Errorf("member %d left with %v, its last entry is %v", f.Header.MemberNumber, left, f.Entries[len(f.Entries)-1])
+					t.Errorf("member %d left with %v, its last entry is %v",
+						f.Header.MemberNumber, left, f.Entries[len(f.Entries)-1])
 				}
 			}
 			at := committedOffsets(t, c)
@@ -142,12 +152,15 @@ func TestKIP848ConsumerGetsAssignmentAndCommits(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
 	produceRecords(t, c, 60)
-	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c, journal.RoleConsumer)
+	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("protocol: consumer", "time: 0.1 ms")), c,
+		journal.RoleConsumer)
 	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "all is read", hasAtLeastEntries(60, journal.RecordProcessed))
 	f := r.shutDown()
-	if countEntries(f.Entries, journal.PartitionAssigned) != 6 || countEntries(f.Entries, journal.OffsetCommitted) != 6 {
-		t.Errorf("%d partitions were assigned and %d committed, want 6", countEntries(f.Entries, journal.PartitionAssigned), countEntries(f.Entries, journal.OffsetCommitted))
+	if countEntries(f.Entries, journal.PartitionAssigned) != 6 ||
+		countEntries(f.Entries, journal.OffsetCommitted) != 6 {
+		t.Errorf("%d partitions were assigned and %d committed, want 6",
+			countEntries(f.Entries, journal.PartitionAssigned), countEntries(f.Entries, journal.OffsetCommitted))
 	}
 }
 
@@ -174,15 +187,30 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 		isExpectedCommit func(polledCount, done, committed int64) bool
 		want             string
 	}{
-		{"after_each_poll", func(polledCount, done, committed int64) bool { return committed == done/20*20 }, "the polls before"},
-		{"before_processing", func(polledCount, _, committed int64) bool { return committed == polledCount }, "the poll in hand too"},
-		{"after_processing", func(polledCount, done, committed int64) bool { return committed <= done/20*20 }, "no more than the polls before"},
+		{
+			"after_each_poll",
+			func(polledCount, done, committed int64) bool { return committed == done/20*20 },
+			"the polls before",
+		},
+		{
+			"before_processing",
+			func(polledCount, _, committed int64) bool { return committed == polledCount },
+			"the poll in hand too",
+		},
+		{
+			"after_processing",
+			func(polledCount, done, committed int64) bool { return committed <= done/20*20 },
+			"no more than the polls before",
+		},
 	} {
 		t.Run(test.commit, func(t *testing.T) {
 			t.Parallel()
 			c := startFakeCluster(t)
 			produceRecords(t, c, 600)
-			spec := specWithClients(t, consumerGroupYAML("commit: "+test.commit+", config: {max.poll.records: 20, auto.commit.interval.ms: 200}", "time: 20 ms"))
+			spec := specWithClients(
+				t, consumerGroupYAML("commit: "+test.commit+
+					", config: {max.poll.records: 20, auto.commit.interval.ms: 200}", "time: 20 ms"),
+			)
 			p := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			r := startInProcessClient(t, p)
 			f := waitForJournal(t, p.Journal, "the middle of the third poll", func(entries []journal.Entry) bool {
@@ -205,7 +233,8 @@ func TestCommitModeDeterminesCommittedOffsets(t *testing.T) {
 				sum += offset
 			}
 			if !test.isExpectedCommit(polledCount, done, sum) {
-				t.Errorf("%d records handed out, %d processed, %d committed; want %s", polledCount, done, sum, test.want)
+				t.Errorf("%d records handed out, %d processed, %d committed; want %s",
+					polledCount, done, sum, test.want)
 			}
 			r.shutDown()
 			f = readJournal(t, p.Journal)
@@ -230,7 +259,8 @@ func TestFailedCommitsAreJournaled(t *testing.T) {
 	startInProcessClient(t, p)
 	f := waitForJournal(t, p.Journal, "a commit fails", hasAtLeastEntries(1, journal.CommitFailed))
 	for _, e := range f.Entries {
-		if e.Kind == journal.OffsetCommitted || (e.Kind == journal.CommitFailed && e.ErrorCode != commitRejectionError().Code) {
+		if e.Kind == journal.OffsetCommitted ||
+			(e.Kind == journal.CommitFailed && e.ErrorCode != commitRejectionError().Code) {
 			t.Errorf("%+v, want the code %d", e, commitRejectionError().Code)
 		}
 	}
@@ -241,7 +271,8 @@ func TestAtMostOnceProcessesNothingBeforeItsCommit(t *testing.T) {
 	c := startFakeCluster(t)
 	produceRecords(t, c, 10)
 	c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetCommit}, Err: commitRejectionError(), Count: 2})
-	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("delivery: at_most_once", "time: 0.1 ms")), c, journal.RoleConsumer)
+	p := newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("delivery: at_most_once", "time: 0.1 ms")), c,
+		journal.RoleConsumer)
 	startInProcessClient(t, p)
 	f := waitForJournal(t, p.Journal, "all are processed", hasAtLeastEntries(10, journal.RecordProcessed))
 	upTo := map[int32]int64{}
@@ -249,7 +280,8 @@ func TestAtMostOnceProcessesNothingBeforeItsCommit(t *testing.T) {
 		if e.Kind == journal.OffsetCommitted {
 			upTo[e.Partition] = e.Offset
 		} else if e.Kind == journal.RecordProcessed && e.Offset >= upTo[e.Partition] {
-			t.Errorf("offset %d of partition %d was processed when %d was committed", e.Offset, e.Partition, upTo[e.Partition])
+			t.Errorf("offset %d of partition %d was processed when %d was committed",
+				e.Offset, e.Partition, upTo[e.Partition])
 		}
 	}
 	if countEntries(f.Entries, journal.CommitFailed) == 0 {
@@ -268,7 +300,8 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 	}{
 		{"time: 0.05 ms", 2000, 100 * time.Millisecond},
 		{"time: 2 ms", 50, 100 * time.Millisecond},
-		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond}, // Three threads process 50 records in 17 rounds of 6 ms each.
+		// Three threads process 50 records in 17 rounds of 6 ms each.
+		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond},
 	} {
 		t.Run(test.processing, func(t *testing.T) {
 			t.Parallel()
@@ -276,7 +309,8 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 			m, ends := processOnePoll(t, spec, test.records)
 			took := time.Duration(ends[len(ends)-1] - ends[0])
 			if len(ends)-1 != test.records || took < test.minDuration {
-				t.Errorf("%d records took %v, want %d in no less than %v", len(ends)-1, took, test.records, test.minDuration)
+				t.Errorf("%d records took %v, want %d in no less than %v",
+					len(ends)-1, took, test.records, test.minDuration)
 			}
 			for i := 1; i < len(ends); i++ {
 				if ends[i] < ends[i-1] {
@@ -287,7 +321,9 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 			began := nowNanos()
 			m.processRecords(t.Context(), began, makePolledRecords(10))
 			config := m.group.Processing
-			if time.Duration(nowNanos()-began)+maxOversleepCompensation < 10*3*config.Time/time.Duration(config.Threads)-config.Time {
+			if time.Duration(nowNanos()-began)+
+				maxOversleepCompensation < 10*3*config.Time/time.Duration(config.Threads)-
+				config.Time {
 				t.Errorf("slowed by 3, 10 records of %v took %v", config.Time, time.Duration(nowNanos()-began))
 			}
 		})
@@ -297,7 +333,9 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 func makePolledRecords(n int) []polledRecord {
 	all := make([]polledRecord, n)
 	for i := range all {
-		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeRecordValue(journal.RecordID{SequenceNumber: uint64(i)}, 0, 0, 1)}
+		all[i].record = &kgo.Record{
+			Offset: int64(i), Value: EncodeRecordValue(journal.RecordID{SequenceNumber: uint64(i)}, 0, 0, 1),
+		}
 	}
 	return all
 }
@@ -308,10 +346,13 @@ func makePolledRecords(n int) []polledRecord {
 func TestProcessingTimeSamplesHaveConfiguredMean(t *testing.T) {
 	t.Parallel()
 	for processing, deviation := range map[string]float64{
-		"time: 1 ms": 0, "time: 1 ms, distribution: exponential": 1, "time: 1 ms, distribution: lognormal, p99: 5 ms": 1.2,
+		"time: 1 ms":                                     0,
+		"time: 1 ms, distribution: exponential":          1,
+		"time: 1 ms, distribution: lognormal, p99: 5 ms": 1.2,
 	} {
 		spec := specWithClients(t, consumerGroupYAML("commit: after_each_poll", processing))
-		w := newRecordProcessor(&ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3}, &spec.Groups[0])
+		w := newRecordProcessor(&ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seed: 3},
+			&spec.Groups[0])
 		const n = 20_000
 		sum := 0.0
 		for range n {
@@ -354,7 +395,13 @@ func TestClientProcessRejectsInvalidConfig(t *testing.T) {
 		{Spec: spec, Role: journal.RoleProducer, Seeds: []string{"x"}},
 		{Spec: spec, Role: "controller", Seeds: []string{"x"}},
 		{Spec: java, Role: journal.RoleProducer, Seeds: []string{"x"}},
-		{Spec: spec, Role: journal.RoleConsumer, Member: 1, Seeds: []string{"x"}, Journal: filepath.Join(t.TempDir(), "no", "such", "folder")},
+		{
+			Spec:    spec,
+			Role:    journal.RoleConsumer,
+			Member:  1,
+			Seeds:   []string{"x"},
+			Journal: filepath.Join(t.TempDir(), "no", "such", "folder"),
+		},
 	} {
 		if err := runClientProcess(t.Context(), p, nil, io.Discard, func(string) {}); err == nil {
 			t.Errorf("plan %+v was carried out", fmt.Sprint(p))

@@ -32,28 +32,32 @@ const (
 // A containerClientConfig is the configuration of a process that uses a library other than franz-go.
 // harness/clients/javaclient/Plan.java and harness/clients/pythonclient/plan.py document the JSON fields.
 type containerClientConfig struct {
-	Library               string                `json:"library,omitempty"`
-	Release               string                `json:"release,omitempty"`
-	JournalPath           string                `json:"journal"`
-	SpecIndex             int                   `json:"index"`
-	PropertiesPerClient   []map[string]string   `json:"clients"`
-	Topics                []string              `json:"topics"`
-	EncodedRecordSchedule []byte                `json:"records"`
-	RestartedAtNanos      int64                 `json:"since"`
-	SubscribedTopics      []string              `json:"reads"`
-	StartAtNanos          int64                 `json:"begins"`
-	CommitMode            string                `json:"commits"`
-	Assignor              string                `json:"assignor,omitempty"`
-	WaitsForCommit        bool                  `json:"waits,omitempty"`
-	TransactionInterval   time.Duration         `json:"every,omitempty"`
-	ProcessingThreads     int                   `json:"threads"`
-	ProcessingTimesNanos  []int64               `json:"work"`
-	Forwarding            *javaForwardingConfig `json:"copies,omitempty"`  // how a consumer forwards records to an output topic; nil if it does not
-	Windows               *javaWindowsConfig    `json:"windows,omitempty"` // the windows of a Kafka Streams application; nil for a plain consumer
-	Share                 *javaShareConfig      `json:"share,omitempty"`   // nil unless the consumer belongs to a share group
-	Mirror                *javaMirrorConfig     `json:"mirror,omitempty"`  // nil unless the process is a worker of MirrorMaker 2
-	RecordsPerCall        int64                 `json:"batch,omitempty"`
-	StoresOffsets         bool                  `json:"storesOffsets,omitempty"`
+	Library               string              `json:"library,omitempty"`
+	Release               string              `json:"release,omitempty"`
+	JournalPath           string              `json:"journal"`
+	SpecIndex             int                 `json:"index"`
+	PropertiesPerClient   []map[string]string `json:"clients"`
+	Topics                []string            `json:"topics"`
+	EncodedRecordSchedule []byte              `json:"records"`
+	RestartedAtNanos      int64               `json:"since"`
+	SubscribedTopics      []string            `json:"reads"`
+	StartAtNanos          int64               `json:"begins"`
+	CommitMode            string              `json:"commits"`
+	Assignor              string              `json:"assignor,omitempty"`
+	WaitsForCommit        bool                `json:"waits,omitempty"`
+	TransactionInterval   time.Duration       `json:"every,omitempty"`
+	ProcessingThreads     int                 `json:"threads"`
+	ProcessingTimesNanos  []int64             `json:"work"`
+	// how a consumer forwards records to an output topic; nil if it does not
+	Forwarding *javaForwardingConfig `json:"copies,omitempty"`
+	// the windows of a Kafka Streams application; nil for a plain consumer
+	Windows *javaWindowsConfig `json:"windows,omitempty"`
+	// nil unless the consumer belongs to a share group
+	Share *javaShareConfig `json:"share,omitempty"`
+	// nil unless the process is a worker of MirrorMaker 2
+	Mirror         *javaMirrorConfig `json:"mirror,omitempty"`
+	RecordsPerCall int64             `json:"batch,omitempty"`
+	StoresOffsets  bool              `json:"storesOffsets,omitempty"`
 }
 
 // javaForwardingConfig configures how a Java consumer forwards the records that it reads.
@@ -101,7 +105,12 @@ func (p *ClientProcessConfig) newContainerClientConfig() (*containerClientConfig
 
 // clientProperties returns a client's properties: the scenario's settings unchanged, plus the
 // bootstrap servers and the client ID.
-func (p *ClientProcessConfig) clientProperties(given []scenario.Setting, quota *scenario.Quota, instance int, seedsByRack map[string][]string) map[string]string {
+func (p *ClientProcessConfig) clientProperties(
+	given []scenario.Setting,
+	quota *scenario.Quota,
+	instance int,
+	seedsByRack map[string][]string,
+) map[string]string {
 	all := map[string]string{}
 	for _, s := range given {
 		all[s.Name] = strings.TrimSpace(s.Value)
@@ -126,23 +135,33 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 	j.selectRelease(spec.Client, spec.ClientVersion)
 	var records []journal.Entry
 	for i, s := range newRecordSchedules(p.Spec, p.Index, p.Seed) {
-		j.PropertiesPerClient = append(j.PropertiesPerClient, p.clientProperties(given, &spec.Config.Quota, i, p.ProducerSeedsByRack))
+		j.PropertiesPerClient = append(j.PropertiesPerClient,
+			p.clientProperties(given, &spec.Config.Quota, i, p.ProducerSeedsByRack))
 		if spec.Client.HasOwnNames() {
 			j.PropertiesPerClient[i] = toOwnSettings(spec.Client, kafkaconfig.ProducerScope, j.PropertiesPerClient[i])
 		}
 		if spec.Config.Transactional {
 			j.TransactionInterval = spec.CommitEvery
-			j.PropertiesPerClient[i]["transactional.id"] = j.PropertiesPerClient[i]["transactional.id"] + "-" + strconv.Itoa(i)
+			j.PropertiesPerClient[i]["transactional.id"] = j.PropertiesPerClient[i]["transactional.id"] + "-" +
+				strconv.Itoa(i)
 		}
 		for o, more := s.next(); more; o, more = s.next() {
 			key := int64(-1)
 			size := valueLengthForRecordSize(o.sizeBytes, len(o.key))
 			if o.key != nil {
-				key, _ = strconv.ParseInt(string(o.key), 10, 64) // Ignore the error, because generated keys are always decimal numbers.
+				// Ignore the error, because generated keys are always decimal numbers.
+				key, _ = strconv.ParseInt(string(o.key), 10, 64)
 			}
 			records = append(records, journal.Entry{
-				Kind: journal.RecordSent, RecordID: journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: o.sequence},
-				TopicIndex: uint16(spec.Topic), ScheduledAtUnixNanos: p.unixNanosAt(o.dueAt), Offset: key, Count: int32(size), GroupGeneration: int32(randomBytesEnd(size, noise)),
+				Kind: journal.RecordSent,
+				RecordID: journal.RecordID{
+					ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: o.sequence,
+				},
+				TopicIndex:           uint16(spec.Topic),
+				ScheduledAtUnixNanos: p.unixNanosAt(o.dueAt),
+				Offset:               key,
+				Count:                int32(size),
+				GroupGeneration:      int32(randomBytesEnd(size, noise)),
 			})
 		}
 	}
@@ -173,9 +192,12 @@ func (p *ClientProcessConfig) consumerProperties(g *scenario.Group) map[string]s
 	}
 	switch g.Protocol {
 	case scenario.Eager:
-		if _, given := settings[assignmentStrategyKey]; given { // Set the assignor class only if the scenario names one, because Kafka's default assignor is already eager.
+		// Set the assignor class only if the scenario names one, because Kafka's default assignor is already eager.
+		if _, given := settings[assignmentStrategyKey]; given {
 			settings[assignmentStrategyKey] = assignorPackage + [...]string{
-				scenario.RangeAssignor: "RangeAssignor", scenario.StickyAssignor: "StickyAssignor", scenario.RoundRobinAssignor: "RoundRobinAssignor",
+				scenario.RangeAssignor:      "RangeAssignor",
+				scenario.StickyAssignor:     "StickyAssignor",
+				scenario.RoundRobinAssignor: "RoundRobinAssignor",
 			}[g.Config.Assignor]
 		}
 	case scenario.Cooperative:
@@ -192,7 +214,9 @@ func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
 	g := &p.Spec.Groups[p.Index]
 	j.selectRelease(g.Client, g.ClientVersion)
 	j.CommitMode = map[scenario.CommitMode]string{
-		scenario.CommitAfterProcessing: "client", scenario.CommitAfterEachPoll: "after", scenario.CommitBeforeProcessing: "before",
+		scenario.CommitAfterProcessing:  "client",
+		scenario.CommitAfterEachPoll:    "after",
+		scenario.CommitBeforeProcessing: "before",
 	}[g.Commit]
 	if g.Delivery == scenario.ExactlyOnce {
 		j.CommitMode = "transaction"
@@ -235,8 +259,11 @@ func (p *ClientProcessConfig) newJavaForwardingConfig(g *scenario.Group) *javaFo
 		return nil
 	}
 	c := &javaForwardingConfig{
-		ProducerProperties: p.clientProperties(g.Writer.Settings, &g.Writer.Config.Quota, 0, p.ProducerSeedsByRack), OutputTopic: p.Spec.Topics[g.Writer.Topic].Name,
-		ProducerIndex: len(p.Spec.Producers) + p.Index, InstanceIndex: p.Member - 1, FirstSequence: uint64(p.Life) * sequenceNumbersPerIncarnation,
+		ProducerProperties: p.clientProperties(g.Writer.Settings, &g.Writer.Config.Quota, 0, p.ProducerSeedsByRack),
+		OutputTopic:        p.Spec.Topics[g.Writer.Topic].Name,
+		ProducerIndex:      len(p.Spec.Producers) + p.Index,
+		InstanceIndex:      p.Member - 1,
+		FirstSequence:      uint64(p.Life) * sequenceNumbersPerIncarnation,
 	}
 	if g.Delivery == scenario.ExactlyOnce {
 		c.TransactionInterval = g.Writer.CommitEvery

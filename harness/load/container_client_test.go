@@ -29,7 +29,15 @@ consumers:
 	at := time.Unix(1_700_000_000, 0)
 	read := func(role string, index int) (p containerClientConfig) {
 		path := filepath.Join(t.TempDir(), "plan")
-		plan := ClientProcessConfig{Spec: spec, Role: role, Index: index, Member: 1, Seeds: []string{"10.0.0.1:9096"}, Zero: at, Journal: path + ".journal"}
+		plan := ClientProcessConfig{
+			Spec:    spec,
+			Role:    role,
+			Index:   index,
+			Member:  1,
+			Seeds:   []string{"10.0.0.1:9096"},
+			Zero:    at,
+			Journal: path + ".journal",
+		}
 		if err := plan.writeFile(path); err != nil {
 			t.Fatal(err)
 		}
@@ -40,25 +48,40 @@ consumers:
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f, err := journal.Read(plan.Journal); err != nil || f.Header.Role != role || f.Header.ClientSettings["bootstrap.servers"] != "10.0.0.1:9096" {
+		if f, err := journal.Read(plan.Journal); err != nil || f.Header.Role != role ||
+			f.Header.ClientSettings["bootstrap.servers"] != "10.0.0.1:9096" {
 			t.Errorf("the journal begins with %+v, %v", f.Header, err)
 		}
 		return p
 	}
 	producer := read(journal.RoleProducer, 0)
 	if diff := cmp.Diff(map[string]string{
-		"acks": "1", "linger.ms": "20", "bootstrap.servers": "10.0.0.1:9096", "client.id": "producer-playback-1", "enable.metrics.push": "false",
+		"acks":                "1",
+		"linger.ms":           "20",
+		"bootstrap.servers":   "10.0.0.1:9096",
+		"client.id":           "producer-playback-1",
+		"enable.metrics.push": "false",
 	}, producer.PropertiesPerClient[1]); diff != "" {
 		t.Error(diff)
 	}
 	offered := ScheduledSendTimes(spec, 0, 0)
-	if got, want := len(producer.EncodedRecordSchedule), len(journal.EncodeEntries(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
+	if got, want := len(producer.EncodedRecordSchedule),
+		len(journal.EncodeEntries(make([]journal.Entry, len(offered[0])+len(offered[1])))); got != want || got == 0 {
 		t.Errorf("%d bytes of records, want %d", got, want)
 	}
 	for index, want := range []map[string]string{
 		{"group.id": "defaults", "enable.auto.commit": "true"},
-		{"group.id": "careful", "enable.auto.commit": "false", "group.instance.id": "reader-1", assignmentStrategyKey: assignorPackage + "CooperativeStickyAssignor"},
-		{"group.id": "spread", "enable.auto.commit": "true", assignmentStrategyKey: assignorPackage + "RoundRobinAssignor"},
+		{
+			"group.id":            "careful",
+			"enable.auto.commit":  "false",
+			"group.instance.id":   "reader-1",
+			assignmentStrategyKey: assignorPackage + "CooperativeStickyAssignor",
+		},
+		{
+			"group.id":            "spread",
+			"enable.auto.commit":  "true",
+			assignmentStrategyKey: assignorPackage + "RoundRobinAssignor",
+		},
 	} {
 		member := read(journal.RoleConsumer, index)
 		for _, name := range []string{"bootstrap.servers", "client.id", "enable.metrics.push"} {
@@ -68,14 +91,16 @@ consumers:
 			t.Error(diff)
 		}
 	}
-	if p := read(journal.RoleProducer, 1); p.TransactionInterval != time.Second || p.PropertiesPerClient[1]["transactional.id"] != "ledger-1" || producer.TransactionInterval != 0 {
+	if p := read(journal.RoleProducer, 1); p.TransactionInterval != time.Second ||
+		p.PropertiesPerClient[1]["transactional.id"] != "ledger-1" || producer.TransactionInterval != 0 {
 		t.Errorf("a producer commits every %s, with %v", p.TransactionInterval, p.PropertiesPerClient)
 	}
 	if m := read(journal.RoleConsumer, 4); !m.WaitsForCommit || m.CommitMode != "before" {
 		t.Errorf("a group that processes at most once commits %q, and waits: %v", m.CommitMode, m.WaitsForCommit)
 	}
 	c := read(journal.RoleConsumer, 3).Forwarding
-	if c == nil || c.ProducerProperties["transactional.id"] != "billing-1" || c.OutputTopic != "copies" || c.TransactionInterval != 100*time.Millisecond {
+	if c == nil || c.ProducerProperties["transactional.id"] != "billing-1" || c.OutputTopic != "copies" ||
+		c.TransactionInterval != 100*time.Millisecond {
 		t.Errorf("a group that copies exactly once is told to do so by %+v", c)
 	}
 }

@@ -17,11 +17,14 @@ import (
 type forwarder struct {
 	producerInstance // the producer that writes this consumer's output records
 
-	commitInterval      time.Duration             // how long each transaction stays open before it is committed
-	transactionSession  *kgo.GroupTransactSession // the kgo session that runs the transactions; nil unless delivery is exactly-once
-	commitDeadlineNanos int64                     // when to commit the open transaction, in Unix nanoseconds; 0 if none is open
-	partitionsRevoked   atomic.Bool               // true if the consumer has had partitions revoked or lost since its last transaction ended
-	nextSequence        uint64                    // sequence number of the next output record
+	commitInterval time.Duration // how long each transaction stays open before it is committed
+	// the kgo session that runs the transactions; nil unless delivery is exactly-once
+	transactionSession *kgo.GroupTransactSession
+	// when to commit the open transaction, in Unix nanoseconds; 0 if none is open
+	commitDeadlineNanos int64
+	// true if the consumer has had partitions revoked or lost since its last transaction ended
+	partitionsRevoked atomic.Bool
+	nextSequence      uint64 // sequence number of the next output record
 }
 
 // sequenceNumbersPerIncarnation is the size of the range of record sequence numbers that a
@@ -34,7 +37,10 @@ func newForwarder(r *clientRunner, g *scenario.Group) *forwarder {
 	if g.Writer == nil {
 		return nil
 	}
-	f := &forwarder{commitInterval: g.Writer.CommitEvery, nextSequence: uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation}
+	f := &forwarder{
+		commitInterval: g.Writer.CommitEvery,
+		nextSequence:   uint64(r.processConfig.Life) * sequenceNumbersPerIncarnation,
+	}
 	f.clientRunner = r
 	f.spec = g.Writer
 	f.instanceIndex = r.processConfig.Member - 1
@@ -73,20 +79,38 @@ func (m *consumer) forwardRecords(ctx context.Context, records []polledRecord) e
 		f.forward(r)
 	}
 	if f.transactionSession == nil {
-		return f.client.Flush(ctx) // Flush the output records, so that they are written before their input offsets are committed.
+		// Flush the output records, so that they are written before their input offsets are committed.
+		return f.client.Flush(ctx)
 	}
 	return nil
 }
 
 func (f *forwarder) forward(source polledRecord) {
-	id := journal.RecordID{ProducerIndex: uint16(len(f.processConfig.Spec.Producers) + f.processConfig.Index), InstanceIndex: uint16(f.instanceIndex), SequenceNumber: f.nextSequence}
+	id := journal.RecordID{
+		ProducerIndex:  uint16(len(f.processConfig.Spec.Producers) + f.processConfig.Index),
+		InstanceIndex:  uint16(f.instanceIndex),
+		SequenceNumber: f.nextSequence,
+	}
 	f.nextSequence++
 	at := nowNanos()
 	f.journal.Append(journal.Entry{
-		Kind: journal.RecordSent, AtUnixNanos: at, RecordID: id, TopicIndex: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAtUnixNanos: at,
+		Kind:                 journal.RecordSent,
+		AtUnixNanos:          at,
+		RecordID:             id,
+		TopicIndex:           source.topicIndex,
+		Partition:            source.record.Partition,
+		Offset:               source.record.Offset,
+		ScheduledAtUnixNanos: at,
 	})
-	forwarded := &kgo.Record{Topic: f.topicName(), Key: source.record.Key, Value: EncodeRecordValue(id, at, len(source.record.Value), f.incompressibleFraction), Partition: -1}
-	f.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) { f.journalSendResult(id, at, r, err) })
+	forwarded := &kgo.Record{
+		Topic:     f.topicName(),
+		Key:       source.record.Key,
+		Value:     EncodeRecordValue(id, at, len(source.record.Value), f.incompressibleFraction),
+		Partition: -1,
+	}
+	f.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) {
+		f.journalSendResult(id, at, r, err)
+	})
 }
 
 // pollTimeout returns how long a transactional consumer may wait for records before it must commit
@@ -104,7 +128,8 @@ func (m *consumer) endTransaction(ctx context.Context) {
 	f := m.forwarder
 	if f.commitDeadlineNanos == 0 {
 		if f.partitionsRevoked.Swap(false) {
-			_, _ = f.transactionSession.End(ctx, kgo.TryAbort) // Abort even without an open transaction. This resets the session, so that it detects the next revocation.
+			// Abort even without an open transaction. This resets the session, so that it detects the next revocation.
+			_, _ = f.transactionSession.End(ctx, kgo.TryAbort)
 		}
 		return
 	}

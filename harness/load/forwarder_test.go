@@ -13,7 +13,12 @@ import (
 
 // forwardedCountBySourceOffset returns, for each source record, how many forwarded records a
 // read_committed consumer sees. The consumers' journals map each forwarded record to its source.
-func forwardedCountBySourceOffset(t *testing.T, c *kfake.Cluster, n int, files ...journal.File) map[partitionOffset]int {
+func forwardedCountBySourceOffset(
+	t *testing.T,
+	c *kfake.Cluster,
+	n int,
+	files ...journal.File,
+) map[partitionOffset]int {
 	t.Helper()
 	originals := map[journal.RecordID]partitionOffset{}
 	for _, f := range files {
@@ -62,14 +67,19 @@ func TestConsumeAndProduceLosesNoRecordsDuringRebalance(t *testing.T) {
 			t.Parallel()
 			c := startFakeCluster(t, kfake.SeedTopics(3, "copies"))
 			produceRecords(t, c, 300)
-			spec := specWithClients(t, consumerGroupYAML("forward: copies, delivery: "+delivery+", config: {heartbeat.interval.ms: 100, session.timeout.ms: 6000, auto.offset.reset: earliest}", "time: 0.5 ms"))
+			spec := specWithClients(
+				t, consumerGroupYAML("forward: copies, delivery: "+delivery+
+					", config: {heartbeat.interval.ms: 100, session.timeout.ms: 6000, auto.offset.reset: earliest}",
+					"time: 0.5 ms"),
+			)
 			first := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			one := startInProcessClient(t, first)
 			waitForJournal(t, first.Journal, "the first member works", hasAtLeastEntries(100, journal.RecordProcessed))
 			second := newTestProcessConfig(t, spec, c, journal.RoleConsumer)
 			second.Member = 2
 			two := startInProcessClient(t, second)
-			waitForJournal(t, second.Journal, "the second member has joined", hasAtLeastEntries(3, journal.PartitionAssigned))
+			waitForJournal(t, second.Journal, "the second member has joined",
+				hasAtLeastEntries(3, journal.PartitionAssigned))
 			produceRecords(t, c, 600)
 			waitForJournal(t, second.Journal, "the second member works", hasAtLeastEntries(50, journal.RecordProcessed))
 			f1 := one.shutDown()

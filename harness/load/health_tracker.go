@@ -45,9 +45,11 @@ type partitionHealth struct {
 }
 
 type brokerHealth struct {
-	disconnected                 bool    // true if the connection to the broker has failed and has not been re-established
-	inFlightSendTimes            []int64 // send time of each unanswered produce request, in Unix nanoseconds
-	responsesSeenBeforeWriteHook int     // number of produce responses that kgo reported before it called OnBrokerWrite for their requests
+	// true if the connection to the broker has failed and has not been re-established
+	disconnected      bool
+	inFlightSendTimes []int64 // send time of each unanswered produce request, in Unix nanoseconds
+	// number of produce responses that kgo reported before it called OnBrokerWrite for their requests
+	responsesSeenBeforeWriteHook int
 }
 
 // clearInFlight discards the broker's in-flight requests.
@@ -58,8 +60,11 @@ func (b *brokerHealth) clearInFlight() {
 
 func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) *partitionHealthTracker {
 	h := &partitionHealthTracker{
-		topic: topic, isAcksZero: c.Acks == scenario.AcksNone, maxStallNanos: unavailabilityTimeoutNanos + int64(c.Linger),
-		partitions: make([]partitionHealth, partitions), brokers: map[int32]*brokerHealth{},
+		topic:         topic,
+		isAcksZero:    c.Acks == scenario.AcksNone,
+		maxStallNanos: unavailabilityTimeoutNanos + int64(c.Linger),
+		partitions:    make([]partitionHealth, partitions),
+		brokers:       map[int32]*brokerHealth{},
 	}
 	for p := range h.partitions {
 		h.partitions[p].hasFullISR = true
@@ -80,9 +85,11 @@ func (h *partitionHealthTracker) partitionStatus(at int64, p int) (usable, avail
 		return usable, usable, true, 0
 	}
 	q := &h.partitions[p]
-	available = q.pendingRecordCount == 0 || at-q.lastProgressAt <= h.maxStallNanos // Treat a stalled partition as unavailable, because the client is probably retrying its records.
+	// Treat a stalled partition as unavailable, because the client is probably retrying its records.
+	available = q.pendingRecordCount == 0 || at-q.lastProgressAt <= h.maxStallNanos
 	if b := h.brokers[leader]; b != nil {
-		available = available && !b.disconnected && (len(b.inFlightSendTimes) == 0 || at-b.inFlightSendTimes[0] <= unavailabilityTimeoutNanos)
+		available = available && !b.disconnected &&
+			(len(b.inFlightSendTimes) == 0 || at-b.inFlightSendTimes[0] <= unavailabilityTimeoutNanos)
 	}
 	return usable, available, q.hasFullISR, q.pendingBytes
 }
@@ -109,7 +116,13 @@ func (h *partitionHealthTracker) OnBrokerConnect(meta kgo.BrokerMetadata, _ time
 }
 
 // OnBrokerWrite is a kgo hook that records when a produce request was sent.
-func (h *partitionHealthTracker) OnBrokerWrite(meta kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, err error) {
+func (h *partitionHealthTracker) OnBrokerWrite(
+	meta kgo.BrokerMetadata,
+	key int16,
+	_ int,
+	_, _ time.Duration,
+	err error,
+) {
 	if key != int16(kmsg.Produce) || err != nil || h.isAcksZero {
 		return
 	}
@@ -132,7 +145,8 @@ func (h *partitionHealthTracker) OnBrokerE2E(meta kgo.BrokerMetadata, key int16,
 	case int16(kmsg.Produce):
 		b := h.brokerHealthFor(meta.NodeID)
 		switch {
-		case e2e.Err() != nil: // Discard all in-flight requests, because one failure also fails the connection's other requests.
+		case e2e.Err() != nil:
+			// Discard all in-flight requests, because one failure also fails the connection's other requests.
 			b.disconnected = true
 			b.clearInFlight()
 		case len(b.inFlightSendTimes) > 0:

@@ -61,7 +61,8 @@ topics: [{name: events, partitions: 6, replication_factor: 3}, {name: copies, pa
 // the topic "events".
 func startFakeCluster(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
-	c, err := kfake.NewCluster(append(more, kfake.NumBrokers(3), kfake.SeedTopics(6, "events"), kfake.GroupMinSessionTimeout(time.Second),
+	c, err := kfake.NewCluster(append(more, kfake.NumBrokers(3), kfake.SeedTopics(6, "events"),
+		kfake.GroupMinSessionTimeout(time.Second),
 		kfake.BrokerConfigs(map[string]string{"group.initial.rebalance.delay.ms": "0"}))...)
 	if err != nil {
 		t.Fatal(err)
@@ -78,7 +79,12 @@ func startFakeCluster(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 func newTestProcessConfig(t *testing.T, spec *scenario.Spec, c *kfake.Cluster, role string) ClientProcessConfig {
 	t.Helper()
 	return ClientProcessConfig{
-		Spec: spec, Role: role, Member: 1, Seeds: c.ListenAddrs(), Zero: time.Now().Add(300 * time.Millisecond), Seed: 7,
+		Spec:    spec,
+		Role:    role,
+		Member:  1,
+		Seeds:   c.ListenAddrs(),
+		Zero:    time.Now().Add(300 * time.Millisecond),
+		Seed:    7,
 		Journal: filepath.Join(t.TempDir(), "journal"),
 	}
 }
@@ -137,7 +143,8 @@ func waitForJournal(t *testing.T, path, what string, cond func([]journal.Entry) 
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		f, err := journal.Read(path)
-		if errors.Is(err, os.ErrNotExist) || (err != nil && strings.Contains(err.Error(), "journal: ") && time.Until(end) > 29*time.Second) {
+		if errors.Is(err, os.ErrNotExist) ||
+			(err != nil && strings.Contains(err.Error(), "journal: ") && time.Until(end) > 29*time.Second) {
 			continue
 		}
 		if err != nil {
@@ -169,7 +176,8 @@ func hasAtLeastEntries(n int, kind journal.EntryKind) func([]journal.Entry) bool
 // occurrence of each record ID.
 func readCommittedRecords(t *testing.T, c *kfake.Cluster) map[journal.RecordID][]kgo.Record {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...), kgo.ConsumeTopics("events"), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
+	cl, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...), kgo.ConsumeTopics("events"),
+		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords())
 	if err != nil {
 		t.Fatal(err)
@@ -216,7 +224,9 @@ func rejectCommits(c *kfake.Cluster) {
 // of each record.
 func processOnePoll(t *testing.T, spec *scenario.Spec, records int) (*consumer, []int64) {
 	t.Helper()
-	p := ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
+	p := ClientProcessConfig{
+		Spec: spec, Role: journal.RoleConsumer, Member: 1, Journal: filepath.Join(t.TempDir(), "journal"),
+	}
 	r := &clientRunner{processConfig: p}
 	r.slowdownFactorBits.Store(0x3ff0000000000000) // set the slowdown factor to 1.0, as float64 bits
 	if err := r.createJournal(nil); err != nil {

@@ -56,24 +56,36 @@ func ReplicationPolicy(spec *scenario.Spec, g *scenario.Group) string {
 	return ""
 }
 
-// fillMirrorConfig configures a worker of a dedicated MirrorMaker 2 cluster (MirrorMakerConfig.java), with one task for
-// each member of the group. Heartbeats and the copying of ACLs and topic settings are off, because they are not simulated.
+// fillMirrorConfig configures a worker of a dedicated MirrorMaker 2 cluster
+// (MirrorMakerConfig.java), with one task for each member of the group. Heartbeats and the copying
+// of ACLs and topic settings are off, because they are not simulated.
 func (p *ClientProcessConfig) fillMirrorConfig(j *containerClientConfig) {
 	g := &p.Spec.Groups[p.Index]
 	output := &p.Spec.Topics[*g.Forward]
 	from := &p.Spec.Clusters[g.Cluster]
 	to := &p.Spec.Clusters[output.Cluster]
 	j.Mirror = &javaMirrorConfig{
-		Source: from.Name, Target: to.Name, Topic: output.Name, TopicIndex: *g.Forward, Connectors: []string{MirrorSourceConnector},
+		Source:     from.Name,
+		Target:     to.Name,
+		Topic:      output.Name,
+		TopicIndex: *g.Forward,
+		Connectors: []string{MirrorSourceConnector},
 	}
 	flow := from.Name + "->" + to.Name + "."
 	all := map[string]string{
-		"clusters": from.Name + "," + to.Name, flow + "enabled": "true", "replication.policy.class": ReplicationPolicy(p.Spec, g),
-		flow + "topics": regexp.QuoteMeta(p.Spec.Topics[g.Topics[0]].Name), "tasks.max": strconv.Itoa(g.Members),
-		from.Name + ".bootstrap.servers": strings.Join(p.Seeds, ","), to.Name + ".bootstrap.servers": strings.Join(p.Mirror.TargetSeeds, ","),
-		"emit.heartbeats.enabled": "false", "sync.topic.acls.enabled": "false", "sync.topic.configs.enabled": "false",
-		"offset-syncs.topic.replication.factor": mirrorReplicas(from), "checkpoints.topic.replication.factor": mirrorReplicas(to),
-		"heartbeats.topic.replication.factor": mirrorReplicas(to),
+		"clusters":                              from.Name + "," + to.Name,
+		flow + "enabled":                        "true",
+		"replication.policy.class":              ReplicationPolicy(p.Spec, g),
+		flow + "topics":                         regexp.QuoteMeta(p.Spec.Topics[g.Topics[0]].Name),
+		"tasks.max":                             strconv.Itoa(g.Members),
+		from.Name + ".bootstrap.servers":        strings.Join(p.Seeds, ","),
+		to.Name + ".bootstrap.servers":          strings.Join(p.Mirror.TargetSeeds, ","),
+		"emit.heartbeats.enabled":               "false",
+		"sync.topic.acls.enabled":               "false",
+		"sync.topic.configs.enabled":            "false",
+		"offset-syncs.topic.replication.factor": mirrorReplicas(from),
+		"checkpoints.topic.replication.factor":  mirrorReplicas(to),
+		"heartbeats.topic.replication.factor":   mirrorReplicas(to),
 		// Workers that do not lead the group submit the settings of their tasks through REST (KIP-710).
 		"dedicated.mode.enable.internal.rest": strconv.FormatBool(g.Members > 1),
 	}
@@ -96,7 +108,8 @@ func (p *ClientProcessConfig) fillMirrorConfig(j *containerClientConfig) {
 	}
 }
 
-// addWorkerProperties adds the settings of the worker, which coordinates through the target cluster, and of its clients.
+// addWorkerProperties adds the settings of the worker, which coordinates through the target
+// cluster, and of its clients.
 func (p *ClientProcessConfig) addWorkerProperties(all map[string]string, from, to *scenario.Cluster) {
 	g := &p.Spec.Groups[p.Index]
 	worker := to.Name + "."

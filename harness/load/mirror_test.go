@@ -33,8 +33,8 @@ consumers:
     forward: {topic: COPY, cluster: west}
 `
 
-// TestMirrorWorkerProperties records the properties with which MirrorMaker 2 starts. It ignores unknown ones silently, so
-// check a change to the golden files on real Kafka.
+// TestMirrorWorkerProperties records the properties with which MirrorMaker 2 starts. It ignores
+// unknown ones silently, so check a change to the golden files on real Kafka.
 func TestMirrorWorkerProperties(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -55,7 +55,9 @@ func TestMirrorWorkerProperties(t *testing.T) {
 				Spec: spec, Role: journal.RoleConsumer, Member: 1, GroupID: "mirror-1", Seeds: []string{"east-1:9096"},
 				Journal: filepath.Join(t.TempDir(), "journal"),
 				Mirror: &MirrorConfig{
-					TargetSeeds: []string{"west-1:9096", "west-2:9096"}, SyncedGroupIDs: c.syncedGroups, CheckpointInterval: 2 * time.Second,
+					TargetSeeds:        []string{"west-1:9096", "west-2:9096"},
+					SyncedGroupIDs:     c.syncedGroups,
+					CheckpointInterval: 2 * time.Second,
 				},
 			}
 			config, err := process.newContainerClientConfig()

@@ -65,7 +65,9 @@ func useReno(_, _ string, socket syscall.RawConn) (err error) {
 		return nil
 	}
 	const tcpCongestion = 13 // TCP_CONGESTION, which package syscall defines only for Linux
-	controlErr := socket.Control(func(fd uintptr) { err = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, tcpCongestion, "reno") })
+	controlErr := socket.Control(func(fd uintptr) {
+		err = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, tcpCongestion, "reno")
+	})
 	return errors.Join(controlErr, err)
 }
 
@@ -82,19 +84,20 @@ func ClientID(q *scenario.Quota, entityName string) string {
 // each consecutive failure up to maxBackoff, with ±20 % jitter (kgo config.go defaultCfg).
 func (s *clientOptions) setRetryBackoff(base, maxBackoff time.Duration, stream rng.Stream) {
 	var mutex sync.Mutex
-	s.set("RetryBackoffFn", fmt.Sprintf("%v·2^(n-1) ±20 %%, at most %v", base, maxBackoff), kgo.RetryBackoffFn(func(fails int) time.Duration {
-		if fails <= 0 {
-			return base
-		}
-		mutex.Lock()
-		jitter := 0.8 + 0.4*stream.Float64()
-		mutex.Unlock()
-		d := float64(base) * jitter
-		for range min(fails-1, 40) {
-			d *= 2
-		}
-		return time.Duration(min(d, float64(maxBackoff)))
-	}))
+	s.set("RetryBackoffFn", fmt.Sprintf("%v·2^(n-1) ±20 %%, at most %v", base, maxBackoff),
+		kgo.RetryBackoffFn(func(fails int) time.Duration {
+			if fails <= 0 {
+				return base
+			}
+			mutex.Lock()
+			jitter := 0.8 + 0.4*stream.Float64()
+			mutex.Unlock()
+			d := float64(base) * jitter
+			for range min(fails-1, 40) {
+				d *= 2
+			}
+			return time.Duration(min(d, float64(maxBackoff)))
+		}))
 }
 
 // settingValue returns the value that the scenario gives for a Kafka setting, or "" if it is not

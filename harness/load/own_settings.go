@@ -11,7 +11,11 @@ import (
 // writtenSettings returns the settings to pass to a library with its own setting names. It leaves
 // out the defaults that the parser added, so that a measurement also checks kafkasim's defaults
 // against the library's. Values are normalized, because the client programs parse them strictly.
-func writtenSettings(library scenario.Client, scope kafkaconfig.SettingScope, given []scenario.Setting) (written []scenario.Setting) {
+func writtenSettings(
+	library scenario.Client,
+	scope kafkaconfig.SettingScope,
+	given []scenario.Setting,
+) (written []scenario.Setting) {
 	rules := library.Rules(scope)
 	quotas := []string{"producer_byte_rate", "consumer_byte_rate", "request_percentage"} // They are set on the brokers.
 	for _, s := range given {
@@ -30,7 +34,11 @@ func writtenSettings(library scenario.Client, scope kafkaconfig.SettingScope, gi
 // toOwnSettings converts a client's properties to the library's names and syntax. The bootstrap
 // servers, client.id and group.id keep Kafka's names. The commit mode and the assignor are left out,
 // because the plan has fields for them.
-func toOwnSettings(library scenario.Client, scope kafkaconfig.SettingScope, properties map[string]string) map[string]string {
+func toOwnSettings(
+	library scenario.Client,
+	scope kafkaconfig.SettingScope,
+	properties map[string]string,
+) map[string]string {
 	own := map[string]string{}
 	for name, value := range properties {
 		if name != telemetryKey && name != autoCommitKey && name != assignmentStrategyKey {
@@ -50,5 +58,7 @@ func chosenAssignor(g *scenario.Group) string {
 	if s, found := kafkaconfig.FindSetting(g.Settings, assignmentStrategyKey); !found || s.DefaultSource != "" {
 		return ""
 	}
-	return [...]string{scenario.RangeAssignor: "range", scenario.StickyAssignor: "sticky", scenario.RoundRobinAssignor: "roundrobin"}[g.Config.Assignor]
+	return [...]string{
+		scenario.RangeAssignor: "range", scenario.StickyAssignor: "sticky", scenario.RoundRobinAssignor: "roundrobin",
+	}[g.Config.Assignor]
 }

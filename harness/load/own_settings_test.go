@@ -23,11 +23,25 @@ consumers:
 		release, assignor string
 		want              map[string]string
 	}{
-		{journal.RoleProducer, 0, "0.4.51", "", map[string]string{"RequiredAcks": "RequireAll", "MaxAttempts": "5", "WriteTimeout": "2.5s"}},
+		{
+			journal.RoleProducer,
+			0,
+			"0.4.51",
+			"",
+			map[string]string{"RequiredAcks": "RequireAll", "MaxAttempts": "5", "WriteTimeout": "2.5s"},
+		},
 		{journal.RoleProducer, 1, "2.0.2", "", map[string]string{}},
-		{journal.RoleConsumer, 0, "1.62.0", "cooperative-sticky", map[string]string{"group.id": "g", "Consumer.Group.Session.Timeout": "6s"}},
+		{
+			journal.RoleConsumer,
+			0,
+			"1.62.0",
+			"cooperative-sticky",
+			map[string]string{"group.id": "g", "Consumer.Group.Session.Timeout": "6s"},
+		},
 	} {
-		p := ClientProcessConfig{Spec: spec, Role: c.role, Index: c.index, Member: 1, Journal: filepath.Join(t.TempDir(), "journal")}
+		p := ClientProcessConfig{
+			Spec: spec, Role: c.role, Index: c.index, Member: 1, Journal: filepath.Join(t.TempDir(), "journal"),
+		}
 		plan, err := p.newContainerClientConfig()
 		if err != nil {
 			t.Fatal(err)
@@ -36,7 +50,8 @@ consumers:
 		delete(plan.PropertiesPerClient[0], "client.id")
 		diff := cmp.Diff(c.want, plan.PropertiesPerClient[0])
 		if diff != "" || plan.Release != c.release || plan.Assignor != c.assignor {
-			t.Errorf("%s %s with the assignor %q, want %s and %q\n%s", plan.Library, plan.Release, plan.Assignor, c.release, c.assignor, diff)
+			t.Errorf("%s %s with the assignor %q, want %s and %q\n%s",
+				plan.Library, plan.Release, plan.Assignor, c.release, c.assignor, diff)
 		}
 	}
 }

@@ -16,11 +16,17 @@ const stickyPartitionBytes = 64 * unit.KiB
 func (in *producerInstance) setPartitioner(s *clientOptions, name string) {
 	defaultPartitioner := kgo.UniformBytesPartitioner(int(stickyPartitionBytes), true, true, nil)
 	if in.spec.Partitioner == scenario.DefaultPartitioner {
-		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)", kgo.RecordPartitioner(&probeRejectingPartitioner{defaultPartitioner, in.metadataProbeRecord}))
+		s.set("RecordPartitioner", "UniformBytesPartitioner(64 KiB, adaptive, keys)",
+			kgo.RecordPartitioner(&probeRejectingPartitioner{defaultPartitioner, in.metadataProbeRecord}))
 		return
 	}
 	w := newHealthTracker(in.topicName(), in.processConfig.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
-	avoid := &healthAwarePartitioner{healthTracker: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSizeBytes: int64(in.spec.Config.BatchSize), random: rng.New(in.processConfig.Seed, name, "client")}
+	avoid := &healthAwarePartitioner{
+		healthTracker:        w,
+		avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated,
+		batchSizeBytes:       int64(in.spec.Config.BatchSize),
+		random:               rng.New(in.processConfig.Seed, name, "client"),
+	}
 	label := "avoid_unavailable"
 	if avoid.avoidUnderReplicated {
 		label = "avoid_under_replicated"
@@ -38,7 +44,9 @@ type probeRejectingPartitioner struct {
 
 // ForTopic implements kgo.Partitioner.
 func (p *probeRejectingPartitioner) ForTopic(topic string) kgo.TopicPartitioner {
-	return &probeRejectingTopicPartitioner{p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.metadataProbeRecord}
+	return &probeRejectingTopicPartitioner{
+		p.Partitioner.ForTopic(topic).(kgo.TopicBackupPartitioner), p.metadataProbeRecord,
+	}
 }
 
 type probeRejectingTopicPartitioner struct {

@@ -21,7 +21,8 @@ import (
 
 func producerYAMLWithPartitioner(kind, more string) string {
 	return `producers:
-  - {name: playback, topic: events, rate: 1000/s, record_size: 1 KiB, client: franz-go, partitioner: ` + kind + ", config: {acks: 1, linger.ms: 5}" + more + "}\n"
+  - {name: playback, topic: events, rate: 1000/s, record_size: 1 KiB, client: franz-go, partitioner: ` + kind +
+		", config: {acks: 1, linger.ms: 5}" + more + "}\n"
 }
 
 // countAcksByBroker counts the records that were sent at or after the given time. It returns the
@@ -74,7 +75,9 @@ func checkRoutesAroundFailure(t *testing.T, failure string) bool {
 	t.Helper()
 	var hole blackhole
 	c := startFakeCluster(t, kfake.ListenFn(hole.listen))
-	p := newTestProcessConfig(t, specWithClients(t, producerYAMLWithPartitioner("avoid_unavailable", ", client_options: {metadata_min_age: 50 ms}")), c, journal.RoleProducer)
+	p := newTestProcessConfig(t, specWithClients(t,
+		producerYAMLWithPartitioner("avoid_unavailable", ", client_options: {metadata_min_age: 50 ms}")), c,
+		journal.RoleProducer)
 	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "the producer works", hasAtLeastEntries(300, journal.RecordAcked))
 	switch failure {
@@ -86,19 +89,21 @@ func checkRoutesAroundFailure(t *testing.T, failure string) bool {
 		c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
 			c.KeepControl()
 			if c.CurrentNode() == 1 {
-				return nil, kerr.NetworkException, true // Returning an error makes the fake broker close the connection.
+				// Returning an error makes the fake broker close the connection.
+				return nil, kerr.NetworkException, true
 			}
 			return nil, nil, false
 		})
 	}
 	detectedAt := nowNanos() + 2*unavailabilityTimeoutNanos
 	new(preciseSleeper).sleepUntil(p.unixNanosAt(p.Spec.Duration), nil)
-	f := waitForJournal(t, p.Journal, "all but the records for broker 1 are acknowledged", func(entries []journal.Entry) bool {
-		// The partitioner may try each of the failed broker's two partitions once, which leaves at
-		// most 64 records (64 KiB) unacknowledged in each.
-		_, unacked := countAcksByBroker(c, entries, detectedAt)
-		return unacked <= 2*64 || didLoadGeneratorStall(entries)
-	})
+	f := waitForJournal(t, p.Journal, "all but the records for broker 1 are acknowledged",
+		func(entries []journal.Entry) bool {
+			// The partitioner may try each of the failed broker's two partitions once, which leaves at
+			// most 64 records (64 KiB) unacknowledged in each.
+			_, unacked := countAcksByBroker(c, entries, detectedAt)
+			return unacked <= 2*64 || didLoadGeneratorStall(entries)
+		})
 	if err := r.commandPipe.Close(); err != nil {
 		t.Error(err)
 	}
@@ -168,7 +173,8 @@ func TestProducerWarmUpWritesNoRecords(t *testing.T) {
 		r := startInProcessClient(t, p)
 		waitForJournal(t, p.Journal, "the producer is ready", hasAtLeastEntries(1, journal.ClientReady))
 		f := r.shutDown()
-		if n := len(readCommittedRecords(t, c)); n > 0 || len(f.Entries) != 4 { // expect only the four startup and shutdown journal entries
+		// expect only the four startup and shutdown journal entries
+		if n := len(readCommittedRecords(t, c)); n > 0 || len(f.Entries) != 4 {
 			t.Errorf("%s: %d records are in the log, and the journal says %+v", kind, n, f.Entries)
 		}
 	}
@@ -200,7 +206,9 @@ func newPartitionerFixture(t *testing.T, kind string) *partitionerFixture {
 	spec := specWithClients(t, producerYAMLWithPartitioner(kind, ""))
 	p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 	r := &clientRunner{processConfig: p}
-	in := &producerInstance{clientRunner: r, spec: &spec.Producers[0], metadataProbeRecord: &kgo.Record{Topic: "events"}}
+	in := &producerInstance{
+		clientRunner: r, spec: &spec.Producers[0], metadataProbeRecord: &kgo.Record{Topic: "events"},
+	}
 	s, err := in.buildOptions()
 	if err != nil {
 		t.Fatal(err)
@@ -211,12 +219,17 @@ func newPartitionerFixture(t *testing.T, kind string) *partitionerFixture {
 		t.Fatal(err)
 	}
 	t.Cleanup(in.client.Close)
-	if err := in.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: []byte("x")}).FirstErr(); err != nil {
+	if err := in.client.ProduceSync(t.Context(), &kgo.Record{Topic: "events", Value: []byte("x")}).FirstErr(); err !=
+		nil {
 		t.Fatal(err)
 	}
 	w := newHealthTracker("events", 3, &spec.Producers[0].Config)
 	w.OnNewClient(in.client)
-	fixture = &partitionerFixture{healthAwareTopicPartitioner: (&healthAwarePartitioner{healthTracker: w, avoidUnderReplicated: kind == "avoid_under_replicated", batchSizeBytes: 1000}).ForTopic("events").(*healthAwareTopicPartitioner)}
+	fixture = &partitionerFixture{
+		healthAwareTopicPartitioner: (&healthAwarePartitioner{
+			healthTracker: w, avoidUnderReplicated: kind == "avoid_under_replicated", batchSizeBytes: 1000,
+		}).ForTopic("events").(*healthAwareTopicPartitioner),
+	}
 	for k := range 3 {
 		fixture.leaderByPartition = append(fixture.leaderByPartition, c.LeaderFor("events", int32(k)))
 	}
@@ -236,7 +249,9 @@ func (f *partitionerFixture) countPicksByPartition(buffered ...int64) [3]int {
 }
 
 func (f *partitionerFixture) pickPartition(buffered ...int64) int {
-	return f.PartitionByBackup(&kgo.Record{Value: make([]byte, 100)}, 3, &fakeBackupIter{bufferedRecordsByPartition: buffered, remaining: 3})
+	return f.PartitionByBackup(&kgo.Record{Value: make([]byte, 100)}, 3, &fakeBackupIter{
+		bufferedRecordsByPartition: buffered, remaining: 3,
+	})
 }
 
 // isNearExpectedFraction reports whether a count is consistent with the given fraction of 3,000
@@ -248,7 +263,8 @@ func isNearExpectedFraction(got int, fraction float64) bool {
 func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 	t.Parallel()
 	fixture := newPartitionerFixture(t, "avoid_under_replicated")
-	if got := fixture.countPicksByPartition(0, 1, 3); !isNearExpectedFraction(got[0], 4.0/7) || !isNearExpectedFraction(got[1], 2.0/7) || !isNearExpectedFraction(got[2], 1.0/7) {
+	if got := fixture.countPicksByPartition(0, 1, 3); !isNearExpectedFraction(got[0], 4.0/7) ||
+		!isNearExpectedFraction(got[1], 2.0/7) || !isNearExpectedFraction(got[2], 1.0/7) {
 		t.Errorf("with 0, 1 and 3 records buffered the choices are %v, want weights of 1/(records+1)", got)
 	}
 	q := fixture.healthTracker.partitions
@@ -270,14 +286,18 @@ func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 	if got := fixture.countPicksByPartition(0, 0, 0); got[1] != 3000 {
 		t.Errorf("%v choices, want all for the available partition", got)
 	}
-	fixture.healthTracker.brokerHealthFor(fixture.leaderByPartition[1]).inFlightSendTimes = []int64{nowNanos() - 2*unavailabilityTimeoutNanos}
-	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
+	fixture.healthTracker.brokerHealthFor(fixture.leaderByPartition[1]).inFlightSendTimes = []int64{
+		nowNanos() - 2*unavailabilityTimeoutNanos,
+	}
+	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) ||
+		!isNearExpectedFraction(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none is available", got)
 	}
 	fixture.healthTracker.topic = "no such topic"
 	q[0].pendingBytes = 0
 	q[1].hasFullISR = true
-	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
+	got := fixture.countPicksByPartition(0, 0, 0)
+	if !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none has a leader", got)
 	}
 }

@@ -42,7 +42,9 @@ func (p *positionTracker) assign(partitions map[string][]int32) {
 	defer p.mutex.Unlock()
 	none := kgo.EpochOffset{Epoch: -1, Offset: -1}
 	eachPartition(partitions, func(topic string, partition int32) {
-		p.positionByPartition[topicPartition{topic, partition}] = &partitionPosition{key: topicPartition{topic, partition}, polledOffset: none, processedOffset: none, committedOffset: -1}
+		p.positionByPartition[topicPartition{topic, partition}] = &partitionPosition{
+			key: topicPartition{topic, partition}, polledOffset: none, processedOffset: none, committedOffset: -1,
+		}
 	})
 }
 
@@ -63,7 +65,9 @@ func (p *positionTracker) markFirstFetch(topic string, partition int32) bool {
 func (p *positionTracker) unassign(partitions map[string][]int32) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	eachPartition(partitions, func(topic string, partition int32) { delete(p.positionByPartition, topicPartition{topic, partition}) })
+	eachPartition(partitions, func(topic string, partition int32) {
+		delete(p.positionByPartition, topicPartition{topic, partition})
+	})
 }
 
 // markPolled advances the polled offsets past the fetched records and returns the positions that

@@ -74,7 +74,8 @@ func (p *ClientProcessConfig) ClientLibrary() scenario.Client {
 	return scenario.FranzGo
 }
 
-// Placement returns the cluster that the process reads or, for a producer, writes, and the cluster in whose region it runs.
+// Placement returns the cluster that the process reads or, for a producer, writes, and the cluster
+// in whose region it runs.
 func (p *ClientProcessConfig) Placement() (cluster, region int) {
 	var location *scenario.Location
 	switch p.Role {
@@ -126,7 +127,14 @@ func (p *ClientProcessConfig) unixNanosAt(d time.Duration) int64 { return p.Zero
 
 // journalHeader returns the header for the process's journal.
 func (p *ClientProcessConfig) journalHeader(notes map[string]string) journal.Header {
-	return journal.Header{Role: p.Role, SpecIndex: p.Index, MemberNumber: p.Member, Incarnation: p.Life, PID: os.Getpid(), ClientSettings: notes}
+	return journal.Header{
+		Role:           p.Role,
+		SpecIndex:      p.Index,
+		MemberNumber:   p.Member,
+		Incarnation:    p.Life,
+		PID:            os.Getpid(),
+		ClientSettings: notes,
+	}
 }
 
 // writeFile stores the process configuration as JSON, in the format that the process's client

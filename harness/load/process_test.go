@@ -213,7 +213,8 @@ func TestProcessStartFailuresAreReported(t *testing.T) {
 			t.Errorf("a process over another one's journal: %v, want its own words", err)
 		}
 	}
-	silent, err := Start(t.Context(), CommandLauncher([]string{"sh", "-c", "exec sleep 30"}), newTestProcessConfig(t, spec, c, journal.RoleConsumer))
+	silent, err := Start(t.Context(), CommandLauncher([]string{"sh", "-c", "exec sleep 30"}),
+		newTestProcessConfig(t, spec, c, journal.RoleConsumer))
 	if err == nil {
 		short, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		defer cancel()
@@ -233,7 +234,8 @@ func TestProcessStartFailuresAreReported(t *testing.T) {
 func TestMalformedCommandEndsProcessWithError(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	r := startInProcessClient(t, newTestProcessConfig(t, specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
+	r := startInProcessClient(t, newTestProcessConfig(t,
+		specWithClients(t, consumerGroupYAML("commit: after_each_poll", "time: 1 ms")), c, journal.RoleConsumer))
 	r.sendCommand("stop it")
 	if err := <-r.done; err == nil || !strings.Contains(err.Error(), "stop it") {
 		t.Errorf("the process ended with %v", err)

@@ -35,10 +35,11 @@ type polledRecord struct {
 
 // A recordProcessor simulates the time that an application spends processing records.
 type recordProcessor struct {
-	config              scenario.Processing
-	random              rng.Stream
-	oversleepInLastPoll time.Duration // how much longer than planned the last poll's simulated processing took, because of late wake-ups
-	threadFreeAtNanos   []int64       // when each processing thread becomes free, in Unix nanoseconds
+	config scenario.Processing
+	random rng.Stream
+	// how much longer than planned the last poll's simulated processing took, because of late wake-ups
+	oversleepInLastPoll time.Duration
+	threadFreeAtNanos   []int64 // when each processing thread becomes free, in Unix nanoseconds
 	preciseSleeper
 }
 
@@ -122,7 +123,8 @@ func (m *consumer) processRecords(ctx context.Context, polledAt int64, records [
 		// stays accurate.
 		final := next == len(records) && len(running) == 0
 		wake := nowNanos()
-		if t.endNanos > wake && (final || t.endNanos-wake > int64(minProcessingSleep)) && !w.sleepUntil(t.endNanos, ctx.Done()) {
+		if t.endNanos > wake && (final || t.endNanos-wake > int64(minProcessingSleep)) &&
+			!w.sleepUntil(t.endNanos, ctx.Done()) {
 			return
 		}
 		m.journalProcessedRecord(t.polledRecord, t.endNanos)
@@ -146,7 +148,11 @@ func earliestFreeThread(ends []int64) int {
 // end of processing or the current time, whichever is later.
 func (m *consumer) journalProcessedRecord(p polledRecord, end int64) {
 	e := journal.Entry{
-		Kind: journal.RecordProcessed, AtUnixNanos: max(end, nowNanos()), TopicIndex: p.topicIndex, Partition: p.record.Partition, Offset: p.record.Offset,
+		Kind:        journal.RecordProcessed,
+		AtUnixNanos: max(end, nowNanos()),
+		TopicIndex:  p.topicIndex,
+		Partition:   p.record.Partition,
+		Offset:      p.record.Offset,
 	}
 	var err error
 	if e.RecordID, e.ScheduledAtUnixNanos, err = DecodeRecordValue(p.record.Value); err != nil {

@@ -28,18 +28,21 @@ const (
 // scenario schedules for it.
 type producerInstance struct {
 	*clientRunner
-	spec                       *scenario.Producer
-	instanceIndex              int
-	client                     *kgo.Client
-	recordSchedule             *recordSchedule
-	incompressibleFraction     float64 // fraction of each record value that is random bytes
-	metadataProbeRecord        *kgo.Record
-	recordsMissedBeforeRestart uint64 // number of records that are skipped because they were due before this process was restarted
+	spec                   *scenario.Producer
+	instanceIndex          int
+	client                 *kgo.Client
+	recordSchedule         *recordSchedule
+	incompressibleFraction float64 // fraction of each record value that is random bytes
+	metadataProbeRecord    *kgo.Record
+	// number of records that are skipped because they were due before this process was restarted
+	recordsMissedBeforeRestart uint64
 	sentRecordCount            uint64 // number of records passed to the Kafka client
 	produceBlockedTime         blockedTimeTracker
-	inFlightRecords            sync.WaitGroup // counts the records that have been sent but not yet acknowledged or failed
-	commitDeadlineNanos        int64          // when to commit the open transaction, in Unix nanoseconds; 0 if none is open
-	sleeper                    preciseSleeper // sleeps until the next record is due
+	// counts the records that have been sent but not yet acknowledged or failed
+	inFlightRecords sync.WaitGroup
+	// when to commit the open transaction, in Unix nanoseconds; 0 if none is open
+	commitDeadlineNanos int64
+	sleeper             preciseSleeper // sleeps until the next record is due
 }
 
 // runProducer runs a producer process, which hosts all instances of one producer.
@@ -50,7 +53,11 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 	recordSources := newRecordSchedules(r.processConfig.Spec, r.processConfig.Index, r.processConfig.Seed)
 	for i := range instances {
 		instances[i] = &producerInstance{
-			clientRunner: r, spec: spec, instanceIndex: i, recordSchedule: recordSources[i], metadataProbeRecord: &kgo.Record{},
+			clientRunner:           r,
+			spec:                   spec,
+			instanceIndex:          i,
+			recordSchedule:         recordSources[i],
+			metadataProbeRecord:    &kgo.Record{},
 			incompressibleFraction: incompressibleFractionFor(spec),
 		}
 		if err := instances[i].createClient(); err != nil {
@@ -81,7 +88,8 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 	}
 	generating.Wait()
 	for _, in := range instances {
-		in.inFlightRecords.Wait() // Wait for the callbacks of the buffered records, which failed when the client was closed.
+		// Wait for the callbacks of the buffered records, which failed when the client was closed.
+		in.inFlightRecords.Wait()
 		in.journalShutdownCompleted()
 	}
 	return nil
@@ -130,14 +138,16 @@ func (in *producerInstance) warmUpClient(ctx context.Context) error {
 			return err
 		}
 	}
-	if in.spec.Config.Transactional { // Do not produce a record to load the metadata, because a transactional producer would need a transaction.
+	// Do not produce a record to load the metadata, because a transactional producer would need a transaction.
+	if in.spec.Config.Transactional {
 		return in.client.EnsureProduceConnectionIsOpen(ctx)
 	}
 	// Produce a probe record to make the client load the topic metadata. The partitioner rejects
 	// the probe, so it never reaches a broker.
 	done := make(chan error, 1)
 	in.client.Produce(ctx, in.metadataProbeRecord, func(_ *kgo.Record, err error) { done <- err })
-	if err := <-done; ctx.Err() != nil {
+	err := <-done
+	if ctx.Err() != nil {
 		return err
 	}
 	return in.client.EnsureProduceConnectionIsOpen(ctx)
@@ -160,8 +170,13 @@ func (in *producerInstance) generateRecords(startedAt int64, quit <-chan struct{
 			in.recordsMissedBeforeRestart++
 			continue
 		}
-		id := journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), SequenceNumber: o.sequence}
-		value := EncodeRecordValue(id, due, valueLengthForRecordSize(o.sizeBytes, len(o.key)), in.incompressibleFraction)
+		id := journal.RecordID{
+			ProducerIndex:  uint16(in.processConfig.Index),
+			InstanceIndex:  uint16(in.instanceIndex),
+			SequenceNumber: o.sequence,
+		}
+		value := EncodeRecordValue(id, due, valueLengthForRecordSize(o.sizeBytes, len(o.key)),
+			in.incompressibleFraction)
 		if !in.waitUntilDue(due, quit) || in.isShuttingDown() || in.journal.Err() != nil {
 			in.skipOverdueRecords(o)
 			return
@@ -218,7 +233,9 @@ func (in *producerInstance) beginTransaction() {
 // sendRecord passes a record to the client and returns once the client has accepted it. The result is
 // delivered on outcome, which must be nil or have buffer space.
 func (in *producerInstance) sendRecord(id journal.RecordID, due int64, record *kgo.Record, outcome chan<- error) {
-	e := journal.Entry{Kind: journal.RecordSent, RecordID: id, TopicIndex: uint16(in.spec.Topic), ScheduledAtUnixNanos: due}
+	e := journal.Entry{
+		Kind: journal.RecordSent, RecordID: id, TopicIndex: uint16(in.spec.Topic), ScheduledAtUnixNanos: due,
+	}
 	in.beginTransaction()
 	full := in.isBufferFull(record)
 	called := nowNanos()
@@ -256,8 +273,13 @@ func (in *producerInstance) isBufferFull(record *kgo.Record) bool {
 // journalSendResult writes a RecordAcked or RecordFailed journal entry for a record.
 func (in *producerInstance) journalSendResult(id journal.RecordID, due int64, record *kgo.Record, err error) {
 	e := journal.Entry{
-		Kind: journal.RecordAcked, AtUnixNanos: nowNanos(), RecordID: id, TopicIndex: uint16(in.spec.Topic), Partition: record.Partition,
-		Offset: record.Offset, ScheduledAtUnixNanos: due,
+		Kind:                 journal.RecordAcked,
+		AtUnixNanos:          nowNanos(),
+		RecordID:             id,
+		TopicIndex:           uint16(in.spec.Topic),
+		Partition:            record.Partition,
+		Offset:               record.Offset,
+		ScheduledAtUnixNanos: due,
 	}
 	switch {
 	case err != nil:
@@ -286,8 +308,14 @@ func (in *producerInstance) skipOverdueRecords(o scheduledRecord) {
 func (in *producerInstance) journalShutdownCompleted() {
 	first := in.recordsMissedBeforeRestart + in.sentRecordCount
 	in.journalWithCurrentTime(journal.Entry{
-		Kind: journal.ShutdownCompleted, TopicIndex: uint16(in.spec.Topic), Count: int32(in.recordSchedule.nextSequence - first),
-		RecordID: journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), SequenceNumber: first},
+		Kind:       journal.ShutdownCompleted,
+		TopicIndex: uint16(in.spec.Topic),
+		Count:      int32(in.recordSchedule.nextSequence - first),
+		RecordID: journal.RecordID{
+			ProducerIndex:  uint16(in.processConfig.Index),
+			InstanceIndex:  uint16(in.instanceIndex),
+			SequenceNumber: first,
+		},
 	})
 }
 
@@ -297,7 +325,8 @@ func flushAllProducers(ctx context.Context, instances []*producerInstance) {
 	defer cancel()
 	var flushing sync.WaitGroup
 	for _, in := range instances {
-		flushing.Go(func() { _ = in.client.Flush(ctx) }) // Ignore flush errors, because closing the client later fails any remaining records.
+		// Ignore flush errors, because closing the client later fails any remaining records.
+		flushing.Go(func() { _ = in.client.Flush(ctx) })
 	}
 	flushing.Wait()
 }

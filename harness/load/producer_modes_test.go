@@ -11,8 +11,12 @@ import (
 func TestTransactionalProducerCommitsAllRecords(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	p := newTestProcessConfig(t, specWithClients(t, `producers: [{name: p, topic: events, rate: 300/s, record_size: 200 B, client: franz-go, transactions: {every: 100 ms}}]
-`), c, journal.RoleProducer)
+	p := newTestProcessConfig(t,
+		specWithClients(
+			t,
+			`producers: [{name: p, topic: events, rate: 300/s, record_size: 200 B, client: franz-go, transactions: {every: 100 ms}}]
+`,
+		), c, journal.RoleProducer)
 	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "the load is over", func(entries []journal.Entry) bool {
 		return countEntries(entries, journal.RecordAcked) > 0 && nowNanos() > p.unixNanosAt(p.Spec.Duration)
@@ -24,7 +28,8 @@ func TestTransactionalProducerCommitsAllRecords(t *testing.T) {
 		read += len(records)
 	}
 	if countEntries(f.Entries, journal.RecordAcked) != sent || read != sent || sent == 0 {
-		t.Errorf("%d records were sent, %d acknowledged, and %d can be read", sent, countEntries(f.Entries, journal.RecordAcked), read)
+		t.Errorf("%d records were sent, %d acknowledged, and %d can be read",
+			sent, countEntries(f.Entries, journal.RecordAcked), read)
 	}
 }
 
@@ -33,10 +38,14 @@ func TestTransactionalProducerCommitsAllRecords(t *testing.T) {
 func TestSynchronousProducerHasOneRecordInFlight(t *testing.T) {
 	t.Parallel()
 	c := startFakeCluster(t)
-	p := newTestProcessConfig(t, specWithClients(t, `producers: [{name: p, topic: events, arrivals: after_ack, record_size: 200 B, client: franz-go}]
+	p := newTestProcessConfig(t,
+		specWithClients(t,
+			`producers: [{name: p, topic: events, arrivals: after_ack, record_size: 200 B, client: franz-go}]
 `), c, journal.RoleProducer)
 	r := startInProcessClient(t, p)
-	waitForJournal(t, p.Journal, "the load is over", func([]journal.Entry) bool { return nowNanos() > p.unixNanosAt(p.Spec.Duration) })
+	waitForJournal(t, p.Journal, "the load is over", func([]journal.Entry) bool {
+		return nowNanos() > p.unixNanosAt(p.Spec.Duration)
+	})
 	f := r.shutDown()
 	inFlight := 0
 	for _, e := range f.Entries {

@@ -32,7 +32,8 @@ func (in *producerInstance) buildOptions() (*clientOptions, error) {
 		s.addJournalNote("DisableIdempotentWrite", "false")
 	} else {
 		s.set("DisableIdempotentWrite", true, kgo.DisableIdempotentWrite())
-		s.set("MaxProduceRequestsInflightPerBroker", c.MaxInFlight, kgo.MaxProduceRequestsInflightPerBroker(c.MaxInFlight))
+		s.set("MaxProduceRequestsInflightPerBroker", c.MaxInFlight,
+			kgo.MaxProduceRequestsInflightPerBroker(c.MaxInFlight))
 	}
 	s.set("ProducerLinger", c.Linger, kgo.ProducerLinger(c.Linger))
 	s.set("ProducerBatchMaxBytes", int64(c.BatchSize), kgo.ProducerBatchMaxBytes(int32(c.BatchSize)))
@@ -90,7 +91,10 @@ func (s *clientOptions) setCompression(name string, incompressibleFraction float
 		return fmt.Errorf("unknown compression type %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))
-	s.addJournalNote("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*incompressibleFraction))
+	s.addJournalNote(
+		"value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume",
+			100*incompressibleFraction),
+	)
 	return nil
 }
 

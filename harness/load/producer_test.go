@@ -19,7 +19,9 @@ func scheduledTimesByID(p *ClientProcessConfig) map[journal.RecordID]int64 {
 	all := map[journal.RecordID]int64{}
 	for i, instance := range ScheduledSendTimes(p.Spec, p.Index, p.Seed) {
 		for k, at := range instance {
-			all[journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: uint64(k)}] = p.unixNanosAt(at)
+			all[journal.RecordID{
+				ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: uint64(k),
+			}] = p.unixNanosAt(at)
 		}
 	}
 	return all
@@ -33,11 +35,15 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 		t.Run("acks="+acks, func(t *testing.T) {
 			t.Parallel()
 			c := startFakeCluster(t)
-			spec := specWithClients(t, "producers:\n  - {name: playback, topic: events, instances: 2, rate: 1000/s, record_size: 1 KiB, client: franz-go, config: {acks: "+acks+"}}\n")
+			spec := specWithClients(
+				t, "producers:\n  - {name: playback, topic: events, instances: 2, rate: 1000/s, record_size: 1 KiB, "+
+					"client: franz-go, config: {acks: "+acks+"}}\n",
+			)
 			p := newTestProcessConfig(t, spec, c, journal.RoleProducer)
 			want := scheduledTimesByID(&p)
 			r := startInProcessClient(t, p)
-			waitForJournal(t, p.Journal, "every record is acknowledged", hasAtLeastEntries(len(want), journal.RecordAcked))
+			waitForJournal(t, p.Journal, "every record is acknowledged",
+				hasAtLeastEntries(len(want), journal.RecordAcked))
 			f := r.shutDown()
 			if got := f.Header.ClientSettings["RequiredAcks"]; got != acks {
 				t.Errorf("acks=%s, and the journal says %q", acks, got)
@@ -48,13 +54,15 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 			for _, e := range f.Entries {
 				switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 				case journal.RecordSent:
-					if e.ScheduledAtUnixNanos != want[e.RecordID] || e.AtUnixNanos < e.ScheduledAtUnixNanos || sent[e.RecordID] || e.AtUnixNanos-e.ScheduledAtUnixNanos != e.LoadGeneratorDelayNanos {
+					if e.ScheduledAtUnixNanos != want[e.RecordID] || e.AtUnixNanos < e.ScheduledAtUnixNanos ||
+						sent[e.RecordID] || e.AtUnixNanos-e.ScheduledAtUnixNanos != e.LoadGeneratorDelayNanos {
 						t.Errorf("sent %+v; it is meant for %d, once, and nothing blocked", e, want[e.RecordID])
 					}
 					sent[e.RecordID] = true
 				case journal.RecordAcked:
 					at := log[e.RecordID]
-					if acked[e.RecordID] || !sent[e.RecordID] || len(at) != 1 || at[0].Partition != e.Partition || (acks != "0" && at[0].Offset != e.Offset) || (acks == "0" && e.Offset != -1) {
+					if acked[e.RecordID] || !sent[e.RecordID] || len(at) != 1 || at[0].Partition != e.Partition ||
+						(acks != "0" && at[0].Offset != e.Offset) || (acks == "0" && e.Offset != -1) {
 						t.Errorf("acked %+v, in the log at %+v", e, at)
 					}
 					acked[e.RecordID] = true
@@ -63,7 +71,8 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 				}
 			}
 			if len(sent) != len(want) || len(acked) != len(want) || len(log) != len(want) {
-				t.Errorf("%d offered, %d sent, %d acknowledged, %d in the log", len(want), len(sent), len(acked), len(log))
+				t.Errorf("%d offered, %d sent, %d acknowledged, %d in the log",
+					len(want), len(sent), len(acked), len(log))
 			}
 			if n := countEntries(f.Entries, journal.ShutdownCompleted); n != 2 {
 				t.Errorf("%d instances ended, want 2", n)
@@ -82,7 +91,8 @@ func TestEncodedRecordSizeMatchesScenario(t *testing.T) {
 			if key != "" {
 				record.Key = []byte(key)
 			}
-			record.Value = EncodeRecordValue(journal.RecordID{SequenceNumber: 3}, 5, valueLengthForRecordSize(size, len(key)), 1)
+			record.Value = EncodeRecordValue(journal.RecordID{SequenceNumber: 3}, 5,
+				valueLengthForRecordSize(size, len(key)), 1)
 			record.Length = int32(size)
 			if got := len(record.AppendTo(nil)); got > size || got < size-2 {
 				t.Errorf("a record of %d bytes with the key %q takes %d", size, key, got)
@@ -107,7 +117,8 @@ func TestKeysMapToSamePartitionsAsInSimulator(t *testing.T) {
 	for o, more := source.next(); more; o, more = source.next() {
 		at := log[journal.RecordID{SequenceNumber: o.sequence}]
 		key, err := strconv.Atoi(string(o.key))
-		if err != nil || len(at) != 1 || string(at[0].Key) != string(o.key) || at[0].Partition != workload.PartitionOfKey(0, int32(key), 6) {
+		if err != nil || len(at) != 1 || string(at[0].Key) != string(o.key) ||
+			at[0].Partition != workload.PartitionOfKey(0, int32(key), 6) {
 			t.Fatalf("record %d with key %q is in the log as %+v", o.sequence, o.key, at)
 		}
 	}
@@ -163,7 +174,8 @@ func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 		}
 	}
 	if len(admitted) == 0 || waited < 100 {
-		t.Errorf("%d calls blocked, and %d records waited outside for 100 ms; want one and about 250 at least", len(admitted), waited)
+		t.Errorf("%d calls blocked, and %d records waited outside for 100 ms; want one and about 250 at least",
+			len(admitted), waited)
 	}
 }
 
@@ -176,8 +188,16 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 		fault kfake.Fault
 		want  int16
 	}{
-		{"refused", kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.InvalidRecord, Count: -1}, kerr.InvalidRecord.Code},
-		{"no leader for too long", kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1}, journal.CodeTimedOut},
+		{
+			"refused",
+			kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.InvalidRecord, Count: -1},
+			kerr.InvalidRecord.Code,
+		},
+		{
+			"no leader for too long",
+			kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1},
+			journal.CodeTimedOut,
+		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
@@ -191,7 +211,8 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 			r := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "every record has failed", hasAtLeastEntries(len(want), journal.RecordFailed))
 			for _, e := range r.shutDown().Entries {
-				if e.Kind == journal.RecordAcked || (e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAtUnixNanos != want[e.RecordID])) {
+				if e.Kind == journal.RecordAcked || (e.Kind == journal.RecordFailed &&
+					(e.ErrorCode != test.want || e.ScheduledAtUnixNanos != want[e.RecordID])) {
 					t.Fatalf("%+v, want the code %d", e, test.want)
 				}
 			}

@@ -18,10 +18,12 @@ import (
 
 // A controlCommand is one JSON line that the parent writes to a client process's standard input.
 type controlCommand struct {
-	ShutDown       bool    `json:"leave,omitempty"`
-	SlowdownFactor float64 `json:"slow,omitempty"` // new multiplier for a consumer's processing time per record; 0 means no change
+	ShutDown bool `json:"leave,omitempty"`
+	// new multiplier for a consumer's processing time per record; 0 means no change
+	SlowdownFactor float64 `json:"slow,omitempty"`
 
-	ServiceFault *service.Degradation `json:"trouble,omitempty"` // injected slowdown and error rate for a service instance; nil means no change
+	// injected slowdown and error rate for a service instance; nil means no change
+	ServiceFault *service.Degradation `json:"trouble,omitempty"`
 }
 
 // Status lines that a client process prints: statusReady once it is connected, and statusJoinedGroup
@@ -57,7 +59,8 @@ func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.W
 		return err
 	}
 	debug.SetGCPercent(clientGCPercent)
-	return runClientProcess(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // Ignore write errors, because the process detects a dead parent by EOF on its command input.
+	// Ignore write errors, because the process detects a dead parent by EOF on its command input.
+	return runClientProcess(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) })
 }
 
 // clientGCPercent is the GOGC value of a client process. It trades a few megabytes for fewer
@@ -67,11 +70,19 @@ const clientGCPercent = 400
 // runClientProcess runs a client until it reads a shutdown command, and returns after a graceful
 // shutdown. If ctx is done or the command input reaches EOF first, it returns without a graceful
 // shutdown. If commands is nil, only ctx stops it.
-func runClientProcess(ctx context.Context, p ClientProcessConfig, commands io.Reader, stderr io.Writer, reportStatus func(status string)) error {
+func runClientProcess(
+	ctx context.Context,
+	p ClientProcessConfig,
+	commands io.Reader,
+	stderr io.Writer,
+	reportStatus func(status string),
+) error {
 	if err := p.validate(); err != nil {
 		return err
 	}
-	r := &clientRunner{processConfig: p, reportStatus: reportStatus, stderr: stderr, shutdownRequested: make(chan struct{})}
+	r := &clientRunner{
+		processConfig: p, reportStatus: reportStatus, stderr: stderr, shutdownRequested: make(chan struct{}),
+	}
 	r.slowdownFactorBits.Store(math.Float64bits(1))
 	r.serviceFault.Store(&p.Trouble)
 	ctx, cancel := context.WithCancelCause(ctx)

@@ -23,8 +23,13 @@ func (r *clientRunner) runService(ctx context.Context) error {
 	p := &r.processConfig
 	s := &p.Spec.Services[p.Index]
 	in := &service.Instance{
-		Services: p.Spec.Services, ServiceIndex: p.Index, InstanceIndex: p.Member - 1, SocketDir: p.Sockets, Rand: r.newServiceRNG("times"),
-		CurrentDegradation: func() service.Degradation { return *r.serviceFault.Load() }, OnThreadAcquireOrRelease: r.journalThreadUsage,
+		Services:                 p.Spec.Services,
+		ServiceIndex:             p.Index,
+		InstanceIndex:            p.Member - 1,
+		SocketDir:                p.Sockets,
+		Rand:                     r.newServiceRNG("times"),
+		CurrentDegradation:       func() service.Degradation { return *r.serviceFault.Load() },
+		OnThreadAcquireOrRelease: r.journalThreadUsage,
 	}
 	var producers []*producerInstance
 	if s.Publishes == nil {
@@ -50,7 +55,8 @@ func (r *clientRunner) runService(ctx context.Context) error {
 		r.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
 		flushAllProducers(ctx, producers)
 	}
-	closeProducersWithTimeout(producers) // Close the producer before stopping the service, to unblock threads that are waiting for Kafka.
+	// Close the producer before stopping the service, to unblock threads that are waiting for Kafka.
+	closeProducersWithTimeout(producers)
 	stop()
 	return nil
 }
@@ -59,7 +65,8 @@ func (r *clientRunner) runService(ctx context.Context) error {
 // sequence after each restart of the instance.
 func (r *clientRunner) newServiceRNG(purpose string) rng.Stream {
 	p := &r.processConfig
-	return rng.New(p.Seed, "service/"+p.Spec.Services[p.Index].Name+"/"+strconv.Itoa(p.Member), purpose+", life "+strconv.Itoa(p.Life))
+	return rng.New(p.Seed, "service/"+p.Spec.Services[p.Index].Name+"/"+strconv.Itoa(p.Member),
+		purpose+", life "+strconv.Itoa(p.Life))
 }
 
 func (r *clientRunner) journalThreadUsage(acquired bool) {
@@ -74,25 +81,32 @@ func (r *clientRunner) journalThreadUsage(acquired bool) {
 type serviceProducer struct {
 	producerInstance
 
-	service             *scenario.Service
-	mutex               sync.Mutex // guards the fields below and keeps records in sequence order
-	nextSequence        uint64
-	keySampler          *workload.KeySampler   // picks a random key for each record; nil if records have no key
-	sizeSamplerByCaller []workload.SizeSampler // record size samplers: index 0 for calls from consumers, i+1 for Spec.Requests[i]
+	service      *scenario.Service
+	mutex        sync.Mutex // guards the fields below and keeps records in sequence order
+	nextSequence uint64
+	keySampler   *workload.KeySampler // picks a random key for each record; nil if records have no key
+	// record size samplers: index 0 for calls from consumers, i+1 for Spec.Requests[i]
+	sizeSamplerByCaller []workload.SizeSampler
 	random              rng.Stream
 }
 
 // newServiceProducer creates the journal and the Kafka client of a service instance.
 func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer, error) {
 	spec := &r.processConfig.Spec.Producers[*s.Publishes]
-	sp := &serviceProducer{service: s, nextSequence: r.processConfig.Published, random: r.newServiceRNG("records"), sizeSamplerByCaller: []workload.SizeSampler{workload.NewSizeSampler(spec.RecordSize)}}
+	sp := &serviceProducer{
+		service:             s,
+		nextSequence:        r.processConfig.Published,
+		random:              r.newServiceRNG("records"),
+		sizeSamplerByCaller: []workload.SizeSampler{workload.NewSizeSampler(spec.RecordSize)},
+	}
 	sp.clientRunner = r
 	sp.spec = spec
 	sp.instanceIndex = r.processConfig.Member - 1
 	sp.metadataProbeRecord = &kgo.Record{}
 	sp.incompressibleFraction = incompressibleFractionFor(spec)
 	for i := range r.processConfig.Spec.Requests {
-		sp.sizeSamplerByCaller = append(sp.sizeSamplerByCaller, workload.NewSizeSampler(r.processConfig.Spec.Requests[i].RecordSize))
+		sp.sizeSamplerByCaller = append(sp.sizeSamplerByCaller,
+			workload.NewSizeSampler(r.processConfig.Spec.Requests[i].RecordSize))
 	}
 	if spec.Keys.Count > 0 {
 		sp.keySampler = workload.NewKeySampler(spec.Keys)
@@ -105,16 +119,28 @@ func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer
 func (sp *serviceProducer) publish(from service.RequestOrigin) bool {
 	outcome := make(chan error, 1)
 	sp.mutex.Lock()
-	id := journal.RecordID{ProducerIndex: uint16(*sp.service.Publishes), InstanceIndex: uint16(sp.instanceIndex), SequenceNumber: sp.nextSequence}
+	id := journal.RecordID{
+		ProducerIndex:  uint16(*sp.service.Publishes),
+		InstanceIndex:  uint16(sp.instanceIndex),
+		SequenceNumber: sp.nextSequence,
+	}
 	at := nowNanos()
 	sp.nextSequence++
 	record := &kgo.Record{Topic: sp.topicName(), Partition: -1}
 	if sp.keySampler != nil {
 		record.Key = strconv.AppendInt(nil, int64(sp.keySampler.Next(&sp.random)), 10)
 	}
-	record.Value = EncodeRecordValue(id, at, valueLengthForRecordSize(int(sp.sizeSamplerByCaller[from.RequestGeneratorIndex+1].Next(&sp.random)), len(record.Key)), sp.incompressibleFraction)
+	record.Value = EncodeRecordValue(id,
+		at, valueLengthForRecordSize(int(sp.sizeSamplerByCaller[from.RequestGeneratorIndex+1].Next(&sp.random)),
+			len(record.Key)), sp.incompressibleFraction)
 	if from.RequestGeneratorIndex >= 0 {
-		sp.journal.Append(journal.Entry{Kind: journal.RecordPublishedForRequest, AtUnixNanos: at, RecordID: id, ScheduledAtUnixNanos: from.StartUnixNano, Count: int32(from.RequestGeneratorIndex)})
+		sp.journal.Append(journal.Entry{
+			Kind:                 journal.RecordPublishedForRequest,
+			AtUnixNanos:          at,
+			RecordID:             id,
+			ScheduledAtUnixNanos: from.StartUnixNano,
+			Count:                int32(from.RequestGeneratorIndex),
+		})
 	}
 	sp.sendRecord(id, at, record, outcome)
 	sp.mutex.Unlock()
@@ -136,7 +162,8 @@ func (r *clientRunner) runRequestGenerator(ctx context.Context) error {
 	defer g.client.Close()
 	r.journalWithCurrentTime(journal.Entry{Kind: journal.ClientReady})
 	r.reportStatus(statusReady)
-	arrivals := workload.NewArrivalGenerator(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1, rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
+	arrivals := workload.NewArrivalGenerator(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1,
+		rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
 	callCtx, stop := context.WithCancel(ctx)
 	var inFlight sync.WaitGroup
 	var clock preciseSleeper
@@ -147,7 +174,9 @@ func (r *clientRunner) runRequestGenerator(ctx context.Context) error {
 		if !clock.sleepUntil(due, quit) {
 			break
 		}
-		r.journalWithCurrentTime(journal.Entry{Kind: journal.RequestSent, ScheduledAtUnixNanos: due, LoadGeneratorDelayNanos: nowNanos() - due})
+		r.journalWithCurrentTime(journal.Entry{
+			Kind: journal.RequestSent, ScheduledAtUnixNanos: due, LoadGeneratorDelayNanos: nowNanos() - due,
+		})
 		inFlight.Go(func() { g.sendRequest(callCtx, due) })
 	}
 	<-quit
@@ -171,7 +200,9 @@ type requestGenerator struct {
 // sendRequest performs one request to a service, including its retries. A request that is still in
 // flight when ctx is done gets no RequestCompleted journal entry.
 func (g *requestGenerator) sendRequest(ctx context.Context, due int64) {
-	end := journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: due, ErrorCode: journal.CodeRetriesExhausted}
+	end := journal.Entry{
+		Kind: journal.RequestCompleted, ScheduledAtUnixNanos: due, ErrorCode: journal.CodeRetriesExhausted,
+	}
 	pause := func() bool {
 		if g.spec.Backoff == 0 {
 			return ctx.Err() == nil
@@ -183,7 +214,10 @@ func (g *requestGenerator) sendRequest(ctx context.Context, due int64) {
 		}
 		return service.Sleep(ctx, g.spec.Backoff)
 	}
-	if g.client.Call(ctx, g.spec.To, service.RequestOrigin{RequestGeneratorIndex: g.processConfig.Index, StartUnixNano: due}, service.RetryPolicy{Timeout: g.spec.Timeout, MaxRetries: g.spec.Retries, WaitBeforeRetry: pause}) {
+	if g.client.Call(ctx, g.spec.To,
+		service.RequestOrigin{RequestGeneratorIndex: g.processConfig.Index, StartUnixNano: due}, service.RetryPolicy{
+			Timeout: g.spec.Timeout, MaxRetries: g.spec.Retries, WaitBeforeRetry: pause,
+		}) {
 		end.ErrorCode = 0
 	}
 	if ctx.Err() == nil {
@@ -195,9 +229,14 @@ func (g *requestGenerator) sendRequest(ctx context.Context, due int64) {
 // next record only after the services have responded for the previous one.
 func (m *consumer) processWithServiceCalls(ctx context.Context, records []polledRecord) {
 	if m.serviceClient == nil {
-		m.serviceClient = service.NewClient(m.processConfig.Spec.Services, m.processConfig.Sockets, m.processConfig.Member)
+		m.serviceClient = service.NewClient(m.processConfig.Spec.Services, m.processConfig.Sockets,
+			m.processConfig.Member)
 	}
-	retryPolicy := service.RetryPolicy{Timeout: scenario.Forever, MaxRetries: math.MaxInt, WaitBeforeRetry: service.Backoff(ctx, scenario.DefaultServiceCallBackoff)}
+	retryPolicy := service.RetryPolicy{
+		Timeout:         scenario.Forever,
+		MaxRetries:      math.MaxInt,
+		WaitBeforeRetry: service.Backoff(ctx, scenario.DefaultServiceCallBackoff),
+	}
 	threads := make(chan struct{}, max(1, m.processor.config.Threads))
 	var working sync.WaitGroup
 	for _, record := range records {
@@ -207,7 +246,8 @@ func (m *consumer) processWithServiceCalls(ctx context.Context, records []polled
 			defer func() { <-threads }()
 			done := service.Sleep(ctx, processingTime)
 			for _, to := range m.processor.config.Calls {
-				done = done && m.serviceClient.Call(ctx, to, service.RequestOrigin{RequestGeneratorIndex: -1}, retryPolicy)
+				done = done &&
+					m.serviceClient.Call(ctx, to, service.RequestOrigin{RequestGeneratorIndex: -1}, retryPolicy)
 			}
 			if done {
 				m.journalProcessedRecord(record, 0)

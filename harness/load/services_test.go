@@ -62,7 +62,8 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 			causes[e.RecordID] = e.ScheduledAtUnixNanos
 			next++
 		case e.Kind == journal.RecordAcked && answered[causes[e.RecordID]] < e.AtUnixNanos:
-			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.SequenceNumber)
+			t.Errorf("the request of record %d had its answer before Kafka had the record, or none",
+				e.RecordID.SequenceNumber)
 		}
 	}
 	calls := countEntries(store.shutDown().Entries, journal.ThreadReleased)
@@ -83,8 +84,18 @@ func TestRequestsToFailingServiceExhaustRetriesOrAreDropped(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			spec := specWithClients(t, "services: {api: {threads: 1, time: 1 ms}}\nrequests: [{name: devices, to: api, rate: 2/s, arrivals: even, "+c.extraKeys+"}]\n")
-			p := ClientProcessConfig{Spec: spec, Role: journal.RoleService, Member: 1, Seeds: []string{"unused"}, Sockets: tempSocketDir(t), Trouble: service.Degradation{Errors: 1}}
+			spec := specWithClients(
+				t, "services: {api: {threads: 1, time: 1 ms}}\nrequests: [{name: devices, to: api, rate: 2/s, "+
+					"arrivals: even, "+c.extraKeys+"}]\n",
+			)
+			p := ClientProcessConfig{
+				Spec:    spec,
+				Role:    journal.RoleService,
+				Member:  1,
+				Seeds:   []string{"unused"},
+				Sockets: tempSocketDir(t),
+				Trouble: service.Degradation{Errors: 1},
+			}
 			p.Journal = p.Sockets + "/api"
 			api := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "the service is ready", hasAtLeastEntries(1, journal.ClientReady))
@@ -100,7 +111,8 @@ func TestRequestsToFailingServiceExhaustRetriesOrAreDropped(t *testing.T) {
 				}
 			}
 			gotCalls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
-			if gotCalls != c.wantCalls || ends[journal.CodeRetriesExhausted] != c.wantFailed || ends[journal.CodeBufferFull] != c.wantDropped {
+			if gotCalls != c.wantCalls || ends[journal.CodeRetriesExhausted] != c.wantFailed ||
+				ends[journal.CodeBufferFull] != c.wantDropped {
 				t.Errorf("%d calls, and ends by code %v", gotCalls, ends)
 			}
 		})

@@ -18,7 +18,11 @@ type javaShareConfig struct {
 
 // fillShareConsumerConfig configures a member of a share group. It removes the settings that belong
 // to the group in the cluster from the client's settings.
-func (p *ClientProcessConfig) fillShareConsumerConfig(j *containerClientConfig, g *scenario.Group, settings map[string]string) {
+func (p *ClientProcessConfig) fillShareConsumerConfig(
+	j *containerClientConfig,
+	g *scenario.Group,
+	settings map[string]string,
+) {
 	maps.DeleteFunc(settings, func(name, _ string) bool { return kafkaconfig.IsShareGroupSetting(name) })
 	delete(settings, autoCommitKey)
 	j.Share = &javaShareConfig{Explicit: g.Config.Share.Explicit}

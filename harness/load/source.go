@@ -37,13 +37,20 @@ type recordSchedule struct {
 
 // newRecordSchedule returns the record schedule of a producer instance. The key sampler may be
 // shared between instances, and is nil for keyless records.
-func newRecordSchedule(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.KeySampler) *recordSchedule {
+func newRecordSchedule(
+	spec *scenario.Spec,
+	producer, instance int,
+	seed uint64,
+	curve *workload.Curve,
+	keys *workload.KeySampler,
+) *recordSchedule {
 	p := &spec.Producers[producer]
 	name := simulatedProducerName(spec, producer, instance)
 	return &recordSchedule{
 		scenarioDuration: spec.Duration,
-		arrivals:         workload.NewArrivalGenerator(curve, p.Arrivals, instance, p.Instances, rng.New(seed, name, "arrivals")),
-		keySampler:       keys, keyRNG: rng.New(seed, name, "keys"),
+		arrivals: workload.NewArrivalGenerator(curve, p.Arrivals, instance, p.Instances,
+			rng.New(seed, name, "arrivals")),
+		keySampler: keys, keyRNG: rng.New(seed, name, "keys"),
 		sizeSampler: workload.NewSizeSampler(p.RecordSize), sizeRNG: rng.New(seed, name, "sizes"),
 	}
 }

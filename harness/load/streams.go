@@ -42,7 +42,9 @@ func (p *ClientProcessConfig) streamsSettings(g *scenario.Group, settings map[st
 	if _, given := settings["auto.offset.reset"]; !given && !g.Config.ResetEarliest {
 		settings["auto.offset.reset"] = "latest"
 	}
-	for _, controlledByStreams := range []string{"group.id", autoCommitKey, "auto.commit.interval.ms", "internal.leave.group.on.close", assignmentStrategyKey} {
+	for _, controlledByStreams := range []string{
+		"group.id", autoCommitKey, "auto.commit.interval.ms", "internal.leave.group.on.close", assignmentStrategyKey,
+	} {
 		delete(settings, controlledByStreams)
 	}
 	return settings

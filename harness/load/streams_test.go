@@ -29,15 +29,35 @@ func TestStreamsRunsWithSimulatedSettings(t *testing.T) {
 		settings map[string]string
 	}{
 		{
-			javaWindowsConfig{SizeMillis: 2000, GraceMillis: 500, Deduplicate: true, ScenarioStartNanos: start.UnixNano()},
-			map[string]string{"application.id": "history", "commit.interval.ms": "30000", "max.poll.records": "1000", "auto.offset.reset": "earliest", assignmentStrategyKey: ""},
+			javaWindowsConfig{
+				SizeMillis: 2000, GraceMillis: 500, Deduplicate: true, ScenarioStartNanos: start.UnixNano(),
+			},
+			map[string]string{
+				"application.id":      "history",
+				"commit.interval.ms":  "30000",
+				"max.poll.records":    "1000",
+				"auto.offset.reset":   "earliest",
+				assignmentStrategyKey: "",
+			},
 		},
 		{
 			javaWindowsConfig{GapMillis: 3000, ScenarioStartNanos: start.UnixNano(), LeavesGroup: true},
-			map[string]string{"application.id": "plain", "commit.interval.ms": "5000", "max.poll.records": "500", "auto.offset.reset": "latest"},
+			map[string]string{
+				"application.id":     "plain",
+				"commit.interval.ms": "5000",
+				"max.poll.records":   "500",
+				"auto.offset.reset":  "latest",
+			},
 		},
 	} {
-		plan := ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Index: index, Member: 1, Zero: start, Journal: filepath.Join(t.TempDir(), "journal")}
+		plan := ClientProcessConfig{
+			Spec:    spec,
+			Role:    journal.RoleConsumer,
+			Index:   index,
+			Member:  1,
+			Zero:    start,
+			Journal: filepath.Join(t.TempDir(), "journal"),
+		}
 		config, err := plan.newContainerClientConfig()
 		if err != nil {
 			t.Fatal(err)

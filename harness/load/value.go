@@ -26,7 +26,8 @@ func EncodeRecordValue(id journal.RecordID, scheduledAt int64, size int, incompr
 	order.PutUint16(value[6:], id.InstanceIndex)
 	order.PutUint64(value[8:], id.SequenceNumber)
 	order.PutUint64(value[16:], uint64(scheduledAt))
-	fillRandom(value[recordValueHeaderBytes:randomBytesEnd(len(value), incompressibleFraction)], uint64(id.ProducerIndex)<<48^uint64(id.InstanceIndex)<<32^id.SequenceNumber)
+	fillRandom(value[recordValueHeaderBytes:randomBytesEnd(len(value), incompressibleFraction)],
+		uint64(id.ProducerIndex)<<48^uint64(id.InstanceIndex)<<32^id.SequenceNumber)
 	return value
 }
 
@@ -60,7 +61,11 @@ func DecodeRecordValue(value []byte) (id journal.RecordID, scheduledAt int64, er
 	if len(value) < recordValueHeaderBytes || order.Uint32(value) != recordValueMagic {
 		return id, 0, errors.New("load: the record was not written by kafkasim")
 	}
-	id = journal.RecordID{ProducerIndex: order.Uint16(value[4:]), InstanceIndex: order.Uint16(value[6:]), SequenceNumber: order.Uint64(value[8:])}
+	id = journal.RecordID{
+		ProducerIndex:  order.Uint16(value[4:]),
+		InstanceIndex:  order.Uint16(value[6:]),
+		SequenceNumber: order.Uint64(value[8:]),
+	}
 	return id, int64(order.Uint64(value[16:])), nil
 }
 

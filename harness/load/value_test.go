@@ -57,7 +57,8 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 	} {
 		codec := c.codec
 		want := c.want
-		spec := specWithClients(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+"client: franz-go, config: {compression.type: "+codec+"}}\n")
+		spec := specWithClients(t, "producers:\n  - {name: p, topic: events, rate: 1/s, record_size: 1 KiB, "+c.key+
+			"client: franz-go, config: {compression.type: "+codec+"}}\n")
 		if got := spec.Producers[0].Config.CompressionRatio; got != want {
 			t.Errorf("%s: the models assume %g, this test %g", codec, got, want)
 		}
@@ -74,7 +75,8 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 					r.TimestampDelta64 = int64(i)
 					r.Length = int32(size)
 					id := journal.RecordID{ProducerIndex: 1, InstanceIndex: 2, SequenceNumber: uint64(1000 + i)}
-					r.Value = EncodeRecordValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueLengthForRecordSize(size, 0), incompressibleFractionFor(&spec.Producers[0]))
+					r.Value = EncodeRecordValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567,
+						valueLengthForRecordSize(size, 0), incompressibleFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}
 				ratio := 1.0
@@ -83,7 +85,8 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 					ratio = float64(len(out)) / float64(len(batch))
 				}
 				if !(math.Abs(ratio-want) <= 0.1*want) {
-					t.Errorf("%s: %d records of %d bytes compress to %.3f, want %.1f within a tenth", codec, records, size, ratio, want)
+					t.Errorf("%s: %d records of %d bytes compress to %.3f, want %.1f within a tenth",
+						codec, records, size, ratio, want)
 				}
 			}
 		}
@@ -99,7 +102,10 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 func compressorOf(t *testing.T, name string) kgo.Compressor {
 	t.Helper()
 	codec, known := map[string]kgo.CompressionCodec{
-		"gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
+		"gzip":   kgo.GzipCompression(),
+		"snappy": kgo.SnappyCompression(),
+		"lz4":    kgo.Lz4Compression(),
+		"zstd":   kgo.ZstdCompression(),
 	}[name]
 	if !known {
 		return nil

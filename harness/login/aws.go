@@ -19,16 +19,23 @@ func (f *propertiesFile) loadAWSCredentials(options map[string]string) awsCreden
 			break
 		}
 	}
-	keys := awsCredentials{os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN")}
+	keys := awsCredentials{
+		os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY"), os.Getenv("AWS_SESSION_TOKEN"),
+	}
 	path := os.Getenv("AWS_SHARED_CREDENTIALS_FILE")
 	profile := options["awsProfileName"]
 	if path != "" && (profile != "" || keys.accessKeyID == "") {
-		keys = parseAWSProfile(string(f.readFile(jaasConfigKey, path)), cmp.Or(profile, os.Getenv("AWS_PROFILE"), "default"))
+		keys = parseAWSProfile(string(f.readFile(jaasConfigKey, path)),
+			cmp.Or(profile, os.Getenv("AWS_PROFILE"), "default"))
 	} else if profile != "" {
 		keys = awsCredentials{}
 	}
 	if keys.accessKeyID == "" || keys.secretAccessKey == "" {
-		f.addProblem(jaasConfigKey, "needs AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or point AWS_SHARED_CREDENTIALS_FILE to a file with the profile's keys")
+		f.addProblem(
+			jaasConfigKey,
+			"needs AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, "+
+				"or point AWS_SHARED_CREDENTIALS_FILE to a file with the profile's keys",
+		)
 	}
 	return keys
 }

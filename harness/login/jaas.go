@@ -29,7 +29,8 @@ func parseLoginModule(text string) (jaasLoginModule, error) {
 		switch {
 		case name.punctuation == ';':
 			if t.next() != (jaasToken{}) {
-				return m, errors.New("has text after its semicolon; only one login module is allowed, and a value that contains spaces, =, ; or / needs quotes")
+				return m, errors.New("has text after its semicolon; only one login module is allowed, " +
+					"and a value that contains spaces, =, ; or / needs quotes")
 			}
 			return m, nil
 		case name == (jaasToken{}):
@@ -38,7 +39,8 @@ func parseLoginModule(text string) (jaasLoginModule, error) {
 		equals := t.next()
 		value := t.next()
 		if name.punctuation != 0 || equals.punctuation != '=' || value.punctuation != 0 || value == (jaasToken{}) {
-			return m, errors.New("needs NAME=VALUE options after " + last + "; a value that contains spaces, =, ; or / needs quotes")
+			return m, errors.New("needs NAME=VALUE options after " + last +
+				"; a value that contains spaces, =, ; or / needs quotes")
 		}
 		m.options[name.text] = value.text
 		if known := isKnownJAASOption(name.text); known {
@@ -78,7 +80,8 @@ func (t *jaasTokenizer) next() jaasToken {
 		return jaasToken{text: t.readQuoted(first), isWord: true}
 	}
 	end := 0
-	for end < len(t.remainingInput) && t.remainingInput[end] > ' ' && !strings.ContainsRune(`=;"'/`, t.remainingInput[end]) {
+	for end < len(t.remainingInput) && t.remainingInput[end] > ' ' &&
+		!strings.ContainsRune(`=;"'/`, t.remainingInput[end]) {
 		end++
 	}
 	word := string(t.remainingInput[:end])
@@ -142,7 +145,8 @@ func (t *jaasTokenizer) readEscape() rune {
 		digitsLeft = 2
 	}
 	code := c - '0'
-	for ; digitsLeft > 0 && len(t.remainingInput) > 0 && t.remainingInput[0] >= '0' && t.remainingInput[0] <= '7'; digitsLeft-- {
+	for ; digitsLeft > 0 && len(t.remainingInput) > 0 && t.remainingInput[0] >= '0' &&
+		t.remainingInput[0] <= '7'; digitsLeft-- {
 		code = code*8 + t.remainingInput[0] - '0'
 		t.remainingInput = t.remainingInput[1:]
 	}

@@ -11,7 +11,10 @@ import (
 func TestParseLoginModuleMatchesKafka(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, want string }{
-		{`org.apache.kafka.PlainLoginModule required username="alice" password="a b=c;d/e";`, `org.apache.kafka.PlainLoginModule map[password:a b=c;d/e username:alice]`},
+		{
+			`org.apache.kafka.PlainLoginModule required username="alice" password="a b=c;d/e";`,
+			`org.apache.kafka.PlainLoginModule map[password:a b=c;d/e username:alice]`,
+		},
 		{"P\n  required\n  username='al\"ice'\n  password=plain-word ; ", `P map[password:plain-word username:al"ice]`},
 		{`P REQUIRED // a comment ;` + "\n" + `/* another */ password="\"\\\101\x";`, `P map[password:"\Ax]`},
 		{`P optional;`, `P map[]`},
@@ -30,7 +33,8 @@ func TestParseLoginModuleMatchesKafka(t *testing.T) {
 		if (c.want == "" && err == nil) || (c.want != "" && (err != nil || got != c.want)) {
 			t.Errorf("%s: %s, %v; want %s", c.text, got, err, c.want)
 		}
-		if err != nil && (strings.Contains(err.Error(), "open") || strings.Contains(err.Error(), "two") || strings.Contains(err.Error(), "ends/")) {
+		if err != nil && (strings.Contains(err.Error(), "open") || strings.Contains(err.Error(), "two") ||
+			strings.Contains(err.Error(), "ends/")) {
 			t.Errorf("%s: the error has a part of the password: %v", c.text, err)
 		}
 	}

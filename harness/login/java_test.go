@@ -18,10 +18,14 @@ import (
 func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	clientCA := must[certStore](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))), nil)).trustedCerts[0]
+	clientCA := must[certStore](t)(readPEM(string(must[[]byte](t)(os.ReadFile("testdata/ca.pem"))),
+		nil)).trustedCerts[0]
 	brokerCA := logintest.NewCertificateAuthority(t)
-	port := startMutualTLSHelloServer(t, &logintest.CertificateAuthority{KeyPair: logintest.KeyPair{Certificate: clientCA}}, brokerCA.Issue("broker", "127.0.0.1"))
-	trust := "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(brokerCA.CertificatePEM()))
+	port := startMutualTLSHelloServer(t,
+		&logintest.CertificateAuthority{KeyPair: logintest.KeyPair{Certificate: clientCA}},
+		brokerCA.Issue("broker", "127.0.0.1"))
+	trust := "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=" +
+		logintest.WriteTempFile(t, "ca.pem", []byte(brokerCA.CertificatePEM()))
 	for _, c := range []struct {
 		file, kind, password string
 		isRejected           bool
@@ -32,7 +36,8 @@ func TestClientKeysFromOpenSSLAndKeytool(t *testing.T) {
 		{"client-sha1-3des.pem", "PEM", "ssl.key.password=" + testSecret + "x", true},
 		{"client-sha1-rc2-40.pem", "PEM", "ssl.key.password=" + testSecret, true},
 	} {
-		l, err := readProperties(t, trust, "ssl.keystore.type="+c.kind, "ssl.keystore.location=testdata/"+c.file, c.password)
+		l, err := readProperties(t, trust, "ssl.keystore.type="+c.kind, "ssl.keystore.location=testdata/"+c.file,
+			c.password)
 		if err == nil {
 			err = dialAndExpectHello(t, l, "127.0.0.1:"+port)
 		}
@@ -51,18 +56,23 @@ func TestOneFileAsKeystoreAndTruststore(t *testing.T) {
 	client := ca.Issue("client")
 	port := startMutualTLSHelloServer(t, ca, ca.Issue("broker", "127.0.0.1"))
 	both := logintest.WriteTempFile(t, "both.jks", buildJKS(t, func(k keystore.KeyStore) error {
-		if err := k.SetTrustedCertificateEntry("ca", keystore.TrustedCertificateEntry{Certificate: keystore.Certificate{Type: "X.509", Content: ca.Certificate.Raw}}); err != nil {
+		if err := k.SetTrustedCertificateEntry("ca", keystore.TrustedCertificateEntry{
+			Certificate: keystore.Certificate{Type: "X.509", Content: ca.Certificate.Raw},
+		}); err != nil {
 			return err
 		}
 		chain := []keystore.Certificate{{Type: "X.509", Content: client.Certificate.Raw}}
-		return k.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{PrivateKey: client.KeyDER(t), CertificateChain: chain}, []byte(testSecret+"-key"))
+		return k.SetPrivateKeyEntry("client",
+			keystore.PrivateKeyEntry{PrivateKey: client.KeyDER(t), CertificateChain: chain}, []byte(testSecret+"-key"))
 	}))
 	l := must[Login](t)(readProperties(t, "security.protocol=SSL", "ssl.key.password="+testSecret+"-key",
-		"ssl.truststore.location="+both, "ssl.truststore.password="+testSecret, "ssl.keystore.location="+both, "ssl.keystore.password="+testSecret))
+		"ssl.truststore.location="+both, "ssl.truststore.password="+testSecret, "ssl.keystore.location="+both,
+		"ssl.keystore.password="+testSecret))
 	if err := dialAndExpectHello(t, l, "127.0.0.1:"+port); err != nil {
 		t.Error(err)
 	}
-	if _, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.location=testdata/client-sha1-3des.pem"); err != nil {
+	if _, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.type=PEM",
+		"ssl.truststore.location=testdata/client-sha1-3des.pem"); err != nil {
 		t.Errorf("a PEM truststore that also contains an encrypted key: %v", err)
 	}
 }

@@ -79,7 +79,9 @@ func (l *Login) Dial(ctx context.Context, network, address string) (net.Conn, er
 	}
 	config := l.tlsConfig.Clone()
 	config.ServerName = host
-	config.VerifyConnection = func(state tls.ConnectionState) error { return l.verifier.verify(state.PeerCertificates, host) }
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		return l.verifier.verify(state.PeerCertificates, host)
+	}
 	tlsConn := tls.Client(conn, config)
 	if err := tlsConn.HandshakeContext(ctx); err != nil {
 		_ = conn.Close() // Ignore a close error, so that the handshake error is reported instead.

@@ -39,13 +39,19 @@ func readProperties(t *testing.T, lines ...string) (Login, error) {
 
 // startMutualTLSHelloServer starts a TLS server that writes "hello" to clients with a certificate signed by
 // authority.
-func startMutualTLSHelloServer(t *testing.T, authority *logintest.CertificateAuthority, serverCert logintest.KeyPair) (port string) {
+func startMutualTLSHelloServer(
+	t *testing.T,
+	authority *logintest.CertificateAuthority,
+	serverCert logintest.KeyPair,
+) (port string) {
 	t.Helper()
 	clientCAs := x509.NewCertPool()
 	clientCAs.AddCert(authority.Certificate)
 	listener, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{
-		Certificates: []tls.Certificate{{Certificate: [][]byte{serverCert.Certificate.Raw}, PrivateKey: serverCert.Key}},
-		ClientAuth:   tls.RequireAndVerifyClientCert, ClientCAs: clientCAs, MinVersion: tls.VersionTLS12,
+		Certificates: []tls.Certificate{
+			{Certificate: [][]byte{serverCert.Certificate.Raw}, PrivateKey: serverCert.Key},
+		},
+		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: clientCAs, MinVersion: tls.VersionTLS12,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -125,30 +131,47 @@ func TestMutualTLSWithEachStoreFormat(t *testing.T) {
 		lines []string
 	}{
 		{"PEM files", []string{
-			"ssl.truststore.type=PEM", "ssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(authority.CertificatePEM())),
-			"ssl.keystore.type=PEM", "ssl.keystore.location=" + logintest.WriteTempFile(t, "client.pem", []byte(client.KeyPEM(t)+client.CertificatePEM())),
+			"ssl.truststore.type=PEM",
+			"ssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(authority.CertificatePEM())),
+			"ssl.keystore.type=PEM",
+			"ssl.keystore.location=" +
+				logintest.WriteTempFile(t, "client.pem", []byte(client.KeyPEM(t)+client.CertificatePEM())),
 		}},
 		{"PEM in the file itself", []string{
-			"ssl.truststore.type=PEM", "ssl.truststore.certificates=" + oneLine(authority.CertificatePEM()), "ssl.keystore.type=PEM",
-			"ssl.keystore.key=" + oneLine(client.KeyPEM(t)), "ssl.keystore.certificate.chain=" + oneLine(client.CertificatePEM()),
+			"ssl.truststore.type=PEM",
+			"ssl.truststore.certificates=" + oneLine(authority.CertificatePEM()),
+			"ssl.keystore.type=PEM",
+			"ssl.keystore.key=" + oneLine(client.KeyPEM(t)),
+			"ssl.keystore.certificate.chain=" + oneLine(client.CertificatePEM()),
 		}},
 		{"a key with a password", []string{
-			"ssl.truststore.type=PEM", "ssl.truststore.certificates=" + oneLine(authority.CertificatePEM()), "ssl.keystore.type=PEM", "ssl.key.password=" + testSecret,
-			"ssl.keystore.key=" + oneLine(string(pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: encryptedKey}))), "ssl.keystore.certificate.chain=" + oneLine(client.CertificatePEM()),
+			"ssl.truststore.type=PEM",
+			"ssl.truststore.certificates=" + oneLine(authority.CertificatePEM()),
+			"ssl.keystore.type=PEM",
+			"ssl.key.password=" + testSecret,
+			"ssl.keystore.key=" +
+				oneLine(string(pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: encryptedKey}))),
+			"ssl.keystore.certificate.chain=" + oneLine(client.CertificatePEM()),
 		}},
 		{"PKCS12 by its type", []string{
 			"ssl.truststore.type=PKCS12", "ssl.truststore.password=" + testSecret,
-			"ssl.truststore.location=" + logintest.WriteTempFile(t, "trust.p12", der(pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{authority.Certificate}, testSecret))),
+			"ssl.truststore.location=" + logintest.WriteTempFile(t, "trust.p12",
+				der(pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{authority.Certificate}, testSecret))),
 			"ssl.keystore.type=PKCS12", "ssl.keystore.password=" + testSecret,
-			"ssl.keystore.location=" + logintest.WriteTempFile(t, "client.p12", der(pkcs12.Legacy.Encode(client.Key, client.Certificate, nil, testSecret))),
+			"ssl.keystore.location=" + logintest.WriteTempFile(t, "client.p12",
+				der(pkcs12.Legacy.Encode(client.Key, client.Certificate, nil, testSecret))),
 		}},
 		{"JKS, and PKCS12 that is called so", []string{
 			"ssl.truststore.password=" + testSecret,
-			"ssl.truststore.location=" + logintest.WriteTempFile(t, "trust.jks", der(pkcs12.Legacy.EncodeTrustStore([]*x509.Certificate{authority.Certificate}, testSecret))),
+			"ssl.truststore.location=" + logintest.WriteTempFile(t, "trust.jks",
+				der(pkcs12.Legacy.EncodeTrustStore([]*x509.Certificate{authority.Certificate}, testSecret))),
 			"ssl.keystore.password=" + testSecret, "ssl.key.password=" + testSecret + "-key",
-			"ssl.keystore.location=" + logintest.WriteTempFile(t, "client.jks", buildJKS(t, func(k keystore.KeyStore) error {
-				return k.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{PrivateKey: client.KeyDER(t), CertificateChain: []keystore.Certificate{certificate}}, []byte(testSecret+"-key"))
-			})),
+			"ssl.keystore.location=" +
+				logintest.WriteTempFile(t, "client.jks", buildJKS(t, func(k keystore.KeyStore) error {
+					return k.SetPrivateKeyEntry("client", keystore.PrivateKeyEntry{
+						PrivateKey: client.KeyDER(t), CertificateChain: []keystore.Certificate{certificate},
+					}, []byte(testSecret+"-key"))
+				})),
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -168,9 +191,13 @@ func TestMutualTLSWithEachStoreFormat(t *testing.T) {
 // reads the JKS file without its password, as Java allows.
 func TestReadsKeytoolTruststores(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ file, password string }{{"keytool.jks", "changeit"}, {"keytool.jks", ""}, {"keytool.p12", "changeit"}} {
-		l, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.location=testdata/"+c.file, "ssl.truststore.password="+c.password)
-		if err != nil || len(l.verifier.roots.Subjects()) != 1 { //nolint:staticcheck // Subjects is deprecated only for the system's certificate pool
+	for _, c := range []struct{ file, password string }{
+		{"keytool.jks", "changeit"}, {"keytool.jks", ""}, {"keytool.p12", "changeit"},
+	} {
+		l, err := readProperties(t, "security.protocol=SSL", "ssl.truststore.location=testdata/"+c.file,
+			"ssl.truststore.password="+c.password)
+		//nolint:staticcheck // Subjects is deprecated only for the system's certificate pool
+		if err != nil || len(l.verifier.roots.Subjects()) != 1 {
 			t.Errorf("%s with the password %q: %v", c.file, c.password, err)
 		}
 	}
@@ -183,12 +210,17 @@ func TestBrokerCertificateVerification(t *testing.T) {
 	messages := golden.NewMessages(t)
 	authority := logintest.NewCertificateAuthority(t)
 	client := authority.Issue("client")
-	named := startMutualTLSHelloServer(t, authority, authority.Issue("localhost")) // This certificate has its host name only in the common name, as keytool creates it by default.
+	// This certificate has its host name only in the common name, as keytool creates it by default.
+	named := startMutualTLSHelloServer(t, authority, authority.Issue("localhost"))
 	other := startMutualTLSHelloServer(t, authority, authority.Issue("broker", "elsewhere.example"))
 	trusting := func(a *logintest.CertificateAuthority) []string {
 		return []string{
-			"security.protocol=SSL", "ssl.truststore.type=PEM", "ssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(a.CertificatePEM())),
-			"ssl.keystore.type=PEM", "ssl.keystore.location=" + logintest.WriteTempFile(t, "client.pem", []byte(client.KeyPEM(t)+client.CertificatePEM())),
+			"security.protocol=SSL",
+			"ssl.truststore.type=PEM",
+			"ssl.truststore.location=" + logintest.WriteTempFile(t, "ca.pem", []byte(a.CertificatePEM())),
+			"ssl.keystore.type=PEM",
+			"ssl.keystore.location=" +
+				logintest.WriteTempFile(t, "client.pem", []byte(client.KeyPEM(t)+client.CertificatePEM())),
 		}
 	}
 	const anyHost = "ssl.endpoint.identification.algorithm="
@@ -200,7 +232,12 @@ func TestBrokerCertificateVerification(t *testing.T) {
 		{"by its subject", "localhost:" + named, trusting(authority), false},
 		{"another host's", "localhost:" + other, trusting(authority), true},
 		{"another host's, and any will do", "localhost:" + other, append(trusting(authority), anyHost), false},
-		{"another authority's", "localhost:" + named, append(trusting(logintest.NewCertificateAuthority(t)), anyHost), true},
+		{
+			"another authority's",
+			"localhost:" + named,
+			append(trusting(logintest.NewCertificateAuthority(t)), anyHost),
+			true,
+		},
 		{"without one of its own", "localhost:" + named, trusting(authority)[:3], true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -277,11 +314,24 @@ func TestInvalidSecuritySettingsAreRejected(t *testing.T) {
 		{"security.protocol=SASL_PLAINTEXT\n" + jaas, "client.properties: sasl.mechanism"},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI", "client.properties:2: sasl.mechanism"},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN", "client.properties: sasl.jaas.config"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=P required password=" + testSecret + "/b;", "client.properties:3: sasl.jaas.config"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n" + jaas, "client.properties:3: sasl.jaas.config"},
-		{"security.protocol=SSL\nssl.truststore.location=" + store + "\nssl.truststore.password=" + testSecret, "client.properties:2: ssl.truststore.location"},
+		{
+			"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=P required password=" +
+				testSecret + "/b;",
+			"client.properties:3: sasl.jaas.config",
+		},
+		{
+			"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n" + jaas,
+			"client.properties:3: sasl.jaas.config",
+		},
+		{
+			"security.protocol=SSL\nssl.truststore.location=" + store + "\nssl.truststore.password=" + testSecret,
+			"client.properties:2: ssl.truststore.location",
+		},
 		{"security.protocol=SSL\nssl.truststore.location=missing.jks", "client.properties:2: ssl.truststore.location"},
-		{"config.providers=file\nsecurity.protocol=SASL_SSL\nsasl.mechanism=${file:/a:b}", "client.properties:3: sasl.mechanism"},
+		{
+			"config.providers=file\nsecurity.protocol=SASL_SSL\nsasl.mechanism=${file:/a:b}",
+			"client.properties:3: sasl.mechanism",
+		},
 	} {
 		_, err := readProperties(t, c.text)
 		if (err == nil) != (c.prefix == "") || (err != nil && !strings.HasPrefix(err.Error(), c.prefix)) {
@@ -313,7 +363,8 @@ func TestOAuthTokenSources(t *testing.T) {
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		requestCount++
 		id, password, _ := r.BasicAuth()
-		if id != "kafkasim" || password != testSecret || r.PostFormValue("grant_type") != "client_credentials" || r.PostFormValue("scope") != "read" {
+		if id != "kafkasim" || password != testSecret || r.PostFormValue("grant_type") != "client_credentials" ||
+			r.PostFormValue("scope") != "read" {
 			w.WriteHeader(http.StatusUnauthorized)
 			_, _ = io.WriteString(w, `{"error": "invalid_client", "error_description": "`+password+` is wrong"}`)
 			return
@@ -321,13 +372,17 @@ func TestOAuthTokenSources(t *testing.T) {
 		_, _ = io.WriteString(w, `{"access_token": "of-the-endpoint", "expires_in": 300}`)
 	}))
 	t.Cleanup(endpoint.Close)
-	const module = "sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
-	message, err := firstSASLMessage(t, module+`;`, "sasl.oauthbearer.token.endpoint.url=file://"+logintest.WriteTempFile(t, "token", []byte("of-a-file\n")))
+	const module = "sasl.mechanism=OAUTHBEARER\n" +
+		"sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
+	message, err := firstSASLMessage(t, module+`;`,
+		"sasl.oauthbearer.token.endpoint.url=file://"+logintest.WriteTempFile(t, "token", []byte("of-a-file\n")))
 	if err != nil || !strings.Contains(message, "Bearer of-a-file\x01") {
 		t.Errorf("from a file: %q, %v", message, err)
 	}
 	at := "sasl.oauthbearer.token.endpoint.url=" + endpoint.URL + "/token"
-	l, err := readProperties(t, module+`clientId=kafkasim clientSecret="`+testSecret+`" scope=read extension_logicalCluster=lkc;`, at, "security.protocol=SASL_PLAINTEXT")
+	l, err := readProperties(t,
+		module+`clientId=kafkasim clientSecret="`+testSecret+`" scope=read extension_logicalCluster=lkc;`, at,
+		"security.protocol=SASL_PLAINTEXT")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -356,19 +411,27 @@ func TestAWSCredentialSources(t *testing.T) {
 	const module = "sasl.mechanism=AWS_MSK_IAM\nsasl.jaas.config=software.amazon.msk.auth.iam.IAMLoginModule required "
 	const handler = "sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler"
 	t.Setenv("AWS_REGION", "eu-west-1")
-	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_SHARED_CREDENTIALS_FILE", "AWS_PROFILE"} {
+	for _, name := range []string{
+		"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_SHARED_CREDENTIALS_FILE", "AWS_PROFILE",
+	} {
 		t.Setenv(name, "")
 	}
-	if _, err := readProperties(t, "security.protocol=SASL_SSL", module+";", handler); err == nil || !strings.Contains(err.Error(), "AWS_ACCESS_KEY_ID") {
+	if _, err := readProperties(t, "security.protocol=SASL_SSL", module+";", handler); err == nil ||
+		!strings.Contains(err.Error(), "AWS_ACCESS_KEY_ID") {
 		t.Errorf("without keys: %v", err)
 	}
-	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", logintest.WriteTempFile(t, "credentials", []byte("[default]\naws_access_key_id = OTHER\n[ops]\naws_access_key_id = OPS\naws_secret_access_key = "+testSecret+"\n")))
-	if message, err := firstSASLMessage(t, module+"awsProfileName=ops;", handler); err != nil || !strings.Contains(message, `"x-amz-credential":"OPS/`) {
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", logintest.WriteTempFile(t,
+		"credentials",
+		[]byte("[default]\naws_access_key_id = OTHER\n[ops]\naws_access_key_id = OPS\naws_secret_access_key = "+
+			testSecret+"\n")))
+	if message, err := firstSASLMessage(t, module+"awsProfileName=ops;", handler); err != nil ||
+		!strings.Contains(message, `"x-amz-credential":"OPS/`) {
 		t.Errorf("of a profile: %q, %v", message, err)
 	}
 	t.Setenv("AWS_ACCESS_KEY_ID", "ENV")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", testSecret)
-	if message, err := firstSASLMessage(t, module+";", handler); err != nil || !strings.Contains(message, `"x-amz-credential":"ENV/`) || strings.Contains(message, testSecret) {
+	if message, err := firstSASLMessage(t, module+";", handler); err != nil ||
+		!strings.Contains(message, `"x-amz-credential":"ENV/`) || strings.Contains(message, testSecret) {
 		t.Errorf("of the environment: %q, %v", message, err)
 	}
 }

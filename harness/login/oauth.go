@@ -68,8 +68,10 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 		return errors.New("it redirects the request, and credentials are not sent to a redirect target")
 	}}
 	for option := range options {
-		if strings.HasPrefix(option, "ssl.") { // Reject ssl.* JAAS options, because custom TLS settings for the token endpoint are not supported.
-			f.addProblem(jaasConfigKey, "has TLS options, which are not supported; this machine must trust the endpoint's certificate")
+		// Reject ssl.* JAAS options, because custom TLS settings for the token endpoint are not supported.
+		if strings.HasPrefix(option, "ssl.") {
+			f.addProblem(jaasConfigKey,
+				"has TLS options, which are not supported; this machine must trust the endpoint's certificate")
 			break
 		}
 	}
@@ -82,8 +84,15 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 	}
 }
 
-func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, id, secret string, form url.Values) (string, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, tokenURL.String(), strings.NewReader(form.Encode()))
+func requestToken(
+	ctx context.Context,
+	client *http.Client,
+	tokenURL *url.URL,
+	id, secret string,
+	form url.Values,
+) (string, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, tokenURL.String(),
+		strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", errors.New("the URL is invalid")
 	}
@@ -92,7 +101,8 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 	request.Header.Set("Accept", "application/json")
 	response, err := client.Do(request)
 	if err != nil {
-		if urlErr, ok := errors.AsType[*url.Error](err); ok { // Unwrap the url.Error, because its message includes the full URL.
+		// Unwrap the url.Error, because its message includes the full URL.
+		if urlErr, ok := errors.AsType[*url.Error](err); ok {
 			err = urlErr.Err
 		}
 		return "", err
@@ -105,7 +115,8 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 	const maxBodyBytes = 1 << 20
 	err = json.NewDecoder(io.LimitReader(response.Body, maxBodyBytes)).Decode(&body)
 	switch {
-	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error): // Report only error codes such as invalid_client, because free text may contain secrets.
+	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error):
+		// Report only error codes such as invalid_client, because free text may contain secrets.
 		return "", fmt.Errorf("it returned the error %s", body.Error)
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("it returned HTTP %d", response.StatusCode)
@@ -152,6 +163,7 @@ func (f *propertiesFile) unsecuredTokenSource(options map[string]string) oauthTo
 			}
 		}
 		payload, err := json.Marshal(claims)
-		return base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." + base64.RawURLEncoding.EncodeToString(payload) + ".", err
+		return base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." +
+			base64.RawURLEncoding.EncodeToString(payload) + ".", err
 	}
 }

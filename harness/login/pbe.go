@@ -21,16 +21,19 @@ import (
 
 // Object identifiers of password-based encryption schemes.
 const (
-	oidPBES2             = "1.2.840.113549.1.5.13"   // PBES2, defined in RFC 8018
-	oidMD5WithDES        = "1.2.840.113549.1.5.3"    // PBE with MD5 and DES (RFC 8018); openssl pkcs8 -v1 PBE-MD5-DES
-	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3" // PBE with SHA-1 and triple DES (RFC 7292); openssl pkcs8 -v1 PBE-SHA1-3DES
+	oidPBES2      = "1.2.840.113549.1.5.13" // PBES2, defined in RFC 8018
+	oidMD5WithDES = "1.2.840.113549.1.5.3"  // PBE with MD5 and DES (RFC 8018); openssl pkcs8 -v1 PBE-MD5-DES
+	// PBE with SHA-1 and triple DES (RFC 7292); openssl pkcs8 -v1 PBE-SHA1-3DES
+	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3"
 )
 
 // maxKeyDerivationIterations limits the iteration count that an encrypted key may specify, so that
 // a corrupt key does not take minutes to decrypt. OpenSSL uses 2,048 iterations.
 const maxKeyDerivationIterations = 5_000_000
 
-var errKeyPassword = errors.New("has a key that cannot be decrypted: ssl.key.password is wrong, or the key is not PKCS#8")
+var errKeyPassword = errors.New(
+	"has a key that cannot be decrypted: ssl.key.password is wrong, or the key is not PKCS#8",
+)
 
 // decryptKey decrypts a PKCS#8 EncryptedPrivateKeyInfo.
 func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {
@@ -49,7 +52,8 @@ func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {
 	case oidMD5WithDES, oidSHA1WithTripleDES:
 		key, err = decryptLegacyKey(info.Scheme, info.Data, password)
 	default:
-		return nil, fmt.Errorf("has a key that is encrypted with an unsupported scheme (%s); convert it with `openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES`", scheme)
+		return nil, fmt.Errorf("has a key that is encrypted with an unsupported scheme (%s); "+
+			"convert it with `openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES`", scheme)
 	}
 	if err != nil {
 		return nil, errKeyPassword

@@ -22,7 +22,12 @@ type propertiesFile struct {
 // parseProperties reads the settings and records a problem for each security setting that is
 // unknown or unsupported, because ignoring it could change authentication or trust.
 func parseProperties(name string, source []byte, open func(string) ([]byte, error)) (*propertiesFile, error) {
-	f := &propertiesFile{name: name, valueBySetting: map[string]string{}, lineNumberBySetting: map[string]int{}, readReferencedFile: open}
+	f := &propertiesFile{
+		name:                name,
+		valueBySetting:      map[string]string{},
+		lineNumberBySetting: map[string]int{},
+		readReferencedFile:  open,
+	}
 	err := parse.EachProperty(source, func(setting, value string, line int) {
 		f.valueBySetting[setting] = value
 		f.lineNumberBySetting[setting] = line
@@ -42,7 +47,10 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 	}
 	for setting, value := range f.valueBySetting {
 		if strings.HasPrefix(value, "${") && f.valueBySetting["config.providers"] != "" {
-			f.addProblem(setting, "uses config.providers, which is not supported; use the value itself, or the name of a file that contains it")
+			f.addProblem(
+				setting, "uses config.providers, which is not supported; use the value itself, "+
+					"or the name of a file that contains it",
+			)
 		}
 	}
 	return f, nil
@@ -60,7 +68,8 @@ func (f *propertiesFile) err() error {
 
 // isSecuritySetting reports whether a setting concerns TLS or authentication.
 func isSecuritySetting(setting string) bool {
-	return strings.HasPrefix(setting, "ssl.") || strings.HasPrefix(setting, "sasl.") || strings.HasPrefix(setting, "security.")
+	return strings.HasPrefix(setting, "ssl.") || strings.HasPrefix(setting, "sasl.") ||
+		strings.HasPrefix(setting, "security.")
 }
 
 // isSupportedSetting reports whether this package implements a setting.
@@ -68,11 +77,14 @@ func isSupportedSetting(setting string) bool {
 	return slices.Contains([]string{
 		"security.protocol",
 		"ssl.truststore.type", "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates",
-		"ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.key", "ssl.keystore.certificate.chain",
+		"ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.key",
+		"ssl.keystore.certificate.chain",
 		"ssl.key.password", "ssl.endpoint.identification.algorithm", "ssl.enabled.protocols", "ssl.cipher.suites",
 		"sasl.mechanism", "sasl.jaas.config", "sasl.login.callback.handler.class", "sasl.client.callback.handler.class",
-		"sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.scope", "sasl.oauthbearer.client.credentials.client.id",
-		"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.header.urlencode", "sasl.oauthbearer.jwt.retriever.class",
+		"sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.scope",
+		"sasl.oauthbearer.client.credentials.client.id",
+		"sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.header.urlencode",
+		"sasl.oauthbearer.jwt.retriever.class",
 	}, setting)
 }
 
@@ -82,7 +94,8 @@ func isSupportedSetting(setting string) bool {
 func isIgnoredSetting(setting string) bool {
 	return slices.ContainsFunc([]string{
 		"security.providers", "ssl.protocol", "ssl.provider", "ssl.keymanager.algorithm", "ssl.trustmanager.algorithm",
-		"ssl.secure.random.implementation", "sasl.kerberos.", "sasl.login.connect.", "sasl.login.read.", "sasl.login.refresh.",
+		"ssl.secure.random.implementation", "sasl.kerberos.", "sasl.login.connect.", "sasl.login.read.",
+		"sasl.login.refresh.",
 		"sasl.login.retry.", "sasl.oauthbearer.clock.", "sasl.oauthbearer.expected.", "sasl.oauthbearer.jwks.",
 		"sasl.oauthbearer.jwt.validator.class", "sasl.oauthbearer.scope.claim.name", "sasl.oauthbearer.sub.claim.name",
 	}, func(pattern string) bool {
@@ -103,7 +116,9 @@ func (f *propertiesFile) addProblem(setting, format string, args ...any) {
 	if line := f.lineNumberBySetting[setting]; line > 0 {
 		at = fmt.Sprintf("%s:%d", f.name, line)
 	}
-	f.problems = append(f.problems, settingProblem{f.lineNumberBySetting[setting], fmt.Sprintf("%s: %s %s", at, setting, fmt.Sprintf(format, args...))})
+	f.problems = append(f.problems, settingProblem{
+		f.lineNumberBySetting[setting], fmt.Sprintf("%s: %s %s", at, setting, fmt.Sprintf(format, args...)),
+	})
 }
 
 // enumValue returns the allowed value that matches a setting, ignoring case. The first allowed

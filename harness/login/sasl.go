@@ -17,13 +17,15 @@ const jaasConfigKey = "sasl.jaas.config"
 // A saslMechanismSpec describes a supported SASL mechanism and how to build it from a login module's
 // options.
 type saslMechanismSpec struct {
-	name               string
-	build              func(f *propertiesFile, options map[string]string) sasl.Mechanism
-	allowedJavaClasses []string // names of the Java login modules and handlers that may be configured with this mechanism
+	name  string
+	build func(f *propertiesFile, options map[string]string) sasl.Mechanism
+	// names of the Java login modules and handlers that may be configured with this mechanism
+	allowedJavaClasses []string
 }
 
 func supportedMechanisms() []saslMechanismSpec {
-	passwordModules := []string{"PlainLoginModule", "ScramLoginModule"} // Kafka accepts either of these login modules for both PLAIN and SCRAM.
+	// Kafka accepts either of these login modules for both PLAIN and SCRAM.
+	passwordModules := []string{"PlainLoginModule", "ScramLoginModule"}
 	return []saslMechanismSpec{
 		{"PLAIN", (*propertiesFile).plainMechanism, passwordModules},
 		{"SCRAM-SHA-256", func(f *propertiesFile, options map[string]string) sasl.Mechanism {
@@ -59,7 +61,8 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 		return nil
 	}
 	if f.valueBySetting[jaasConfigKey] == "" {
-		f.addProblem(jaasConfigKey, "is missing; copy it from the KafkaClient { … } section of your java.security.auth.login.config file")
+		f.addProblem(jaasConfigKey,
+			"is missing; copy it from the KafkaClient { … } section of your java.security.auth.login.config file")
 		return nil
 	}
 	m, err := parseLoginModule(f.valueBySetting[jaasConfigKey])
@@ -68,7 +71,11 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 		return nil
 	}
 	f.checkJavaClass(jaasConfigKey, m.class, all[at])
-	for _, setting := range []string{"sasl.login.callback.handler.class", "sasl.client.callback.handler.class", "sasl.oauthbearer.jwt.retriever.class"} {
+	for _, setting := range []string{
+		"sasl.login.callback.handler.class",
+		"sasl.client.callback.handler.class",
+		"sasl.oauthbearer.jwt.retriever.class",
+	} {
 		f.checkJavaClass(setting, f.valueBySetting[setting], all[at])
 	}
 	return all[at].build(f, m.options)
@@ -78,7 +85,8 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 // name is ignored, because applications that bundle Kafka's client often relocate (shade) it.
 func (f *propertiesFile) checkJavaClass(setting, name string, spec saslMechanismSpec) {
 	if name != "" && !slices.Contains(spec.allowedJavaClasses, name[strings.LastIndexByte(name, '.')+1:]) {
-		f.addProblem(setting, "is a Java class that is not supported with %s; use one of %s", spec.name, strings.Join(spec.allowedJavaClasses, ", "))
+		f.addProblem(setting, "is a Java class that is not supported with %s; use one of %s",
+			spec.name, strings.Join(spec.allowedJavaClasses, ", "))
 	}
 }
 
@@ -117,5 +125,10 @@ func (f *propertiesFile) oauthMechanism(options map[string]string) sasl.Mechanis
 
 func (f *propertiesFile) awsIAMMechanism(options map[string]string) sasl.Mechanism {
 	keys := f.loadAWSCredentials(options)
-	return aws.Auth{AccessKey: keys.accessKeyID, SecretKey: keys.secretAccessKey, SessionToken: keys.sessionToken, UserAgent: "kafkasim"}.AsManagedStreamingIAMMechanism()
+	return aws.Auth{
+		AccessKey:    keys.accessKeyID,
+		SecretKey:    keys.secretAccessKey,
+		SessionToken: keys.sessionToken,
+		UserAgent:    "kafkasim",
+	}.AsManagedStreamingIAMMechanism()
 }

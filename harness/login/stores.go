@@ -45,7 +45,8 @@ func readJKS(source []byte, password string, keyPassword *string) (s certStore, 
 	all := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
 	// Ignore a failed integrity check if no password is given, because Java also reads a truststore
 	// without one.
-	if err := all.Load(bytes.NewReader(source), []byte(password)); err != nil && (password != "" || len(all.Aliases()) == 0) {
+	if err := all.Load(bytes.NewReader(source), []byte(password)); err != nil &&
+		(password != "" || len(all.Aliases()) == 0) {
 		return s, errStorePassword
 	}
 	for _, alias := range all.Aliases() {
@@ -118,7 +119,8 @@ func readPKCS12(source []byte, password string) (s certStore, err error) {
 	}
 	key, first, others, err := pkcs12.DecodeChain(source, password)
 	if err != nil {
-		return s, errors.New("contains neither a single key with its certificates nor trusted certificates; add a trusted certificate with `keytool -importcert`")
+		return s, errors.New("contains neither a single key with its certificates nor trusted certificates; " +
+			"add a trusted certificate with `keytool -importcert`")
 	}
 	s.trustedCerts = append([]*x509.Certificate{first}, others...)
 	if chain := certificateChainForKey(key, s.trustedCerts); chain != nil {
@@ -140,7 +142,8 @@ func certificateChainForKey(key crypto.PrivateKey, all []*x509.Certificate) (cha
 		last := all[next]
 		chain = append(chain, last)
 		next = slices.IndexFunc(all, func(c *x509.Certificate) bool {
-			sameKey := len(last.AuthorityKeyId) == 0 || len(c.SubjectKeyId) == 0 || bytes.Equal(c.SubjectKeyId, last.AuthorityKeyId)
+			sameKey := len(last.AuthorityKeyId) == 0 || len(c.SubjectKeyId) == 0 ||
+				bytes.Equal(c.SubjectKeyId, last.AuthorityKeyId)
 			return bytes.Equal(c.RawSubject, last.RawIssuer) && sameKey && !slices.ContainsFunc(chain, c.Equal)
 		})
 	}
@@ -163,7 +166,8 @@ func readPEM(text string, keyPassword *string) (s certStore, err error) {
 		case key != nil || keyPassword == nil || !strings.HasSuffix(block[1], "PRIVATE KEY"):
 		case *keyPassword == "":
 			if key, err = x509.ParsePKCS8PrivateKey(der); err != nil {
-				return s, errors.New("has a key that needs a password or is not PKCS#8; set ssl.key.password, or convert the key with `openssl pkcs8 -topk8`")
+				return s, errors.New("has a key that needs a password or is not PKCS#8; set ssl.key.password, " +
+					"or convert the key with `openssl pkcs8 -topk8`")
 			}
 		default:
 			if key, err = decryptKey(der, *keyPassword); err != nil {

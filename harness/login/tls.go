@@ -27,8 +27,10 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 			f.addProblem("ssl.truststore.location", "has no certificate")
 		}
 	}
-	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // Disable Go's certificate check, because certVerifier checks certificates by Java's rules instead.
-	inline := strings.TrimSpace(f.valueBySetting["ssl.keystore.certificate.chain"] + "\n" + f.valueBySetting["ssl.keystore.key"])
+	// Disable Go's certificate check, because certVerifier checks certificates by Java's rules instead.
+	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}
+	inline := strings.TrimSpace(f.valueBySetting["ssl.keystore.certificate.chain"] + "\n" +
+		f.valueBySetting["ssl.keystore.key"])
 	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.valueBySetting["ssl.key.password"])); given {
 		config.Certificates = keystore.keyPairs
 		if len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
@@ -125,11 +127,13 @@ func (v *certVerifier) verify(chain []*x509.Certificate, host string) error {
 	for _, c := range chain[1:] {
 		intermediates.AddCert(c)
 	}
-	if _, err := chain[0].Verify(x509.VerifyOptions{Roots: v.roots, Intermediates: intermediates}); err != nil || v.skipHostnameCheck {
+	if _, err := chain[0].Verify(x509.VerifyOptions{Roots: v.roots, Intermediates: intermediates}); err != nil ||
+		v.skipHostnameCheck {
 		return err
 	}
 	leaf := *chain[0]
-	if len(leaf.DNSNames) == 0 && net.ParseIP(host) == nil { // Use the common name if the certificate has no DNS names, as Java does (HostnameChecker.java).
+	// Use the common name if the certificate has no DNS names, as Java does (HostnameChecker.java).
+	if len(leaf.DNSNames) == 0 && net.ParseIP(host) == nil {
 		leaf.DNSNames = []string{leaf.Subject.CommonName}
 	}
 	return leaf.VerifyHostname(host)

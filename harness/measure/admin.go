@@ -149,7 +149,8 @@ func (a *admin) checkFullISR(details kadm.TopicDetails) error {
 		}
 		for _, p := range d.Partitions.Sorted() {
 			if p.Leader < 0 || len(p.ISR) < len(p.Replicas) {
-				return fmt.Errorf("%s-%d has the leader %d and the ISR %v of %v", t.Name, p.Partition, p.Leader, p.ISR, p.Replicas)
+				return fmt.Errorf("%s-%d has the leader %d and the ISR %v of %v",
+					t.Name, p.Partition, p.Leader, p.ISR, p.Replicas)
 			}
 		}
 	}
@@ -219,7 +220,12 @@ func (a *admin) leaderAndReplicas(ctx context.Context, topic, partition int) (in
 }
 
 // describePartition returns one broker's metadata of a partition.
-func describePartition(ctx context.Context, broker *kgo.Broker, topic string, partition int) (p kmsg.MetadataResponseTopicPartition, found bool) {
+func describePartition(
+	ctx context.Context,
+	broker *kgo.Broker,
+	topic string,
+	partition int,
+) (p kmsg.MetadataResponseTopicPartition, found bool) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
 	response, err := broker.RetriableRequest(ctx, request)
@@ -273,7 +279,11 @@ func (a *admin) isBrokerServing(ctx context.Context, node int) (bool, error) {
 }
 
 // alterTopicConfig changes a topic's configuration and returns the time of the change.
-func (a *admin) alterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+func (a *admin) alterTopicConfig(
+	ctx context.Context,
+	topic int,
+	values []scenario.ConfigChangeValue,
+) (time.Time, error) {
 	name := a.spec.Topics[topic].Name
 	var changes []kadm.AlterConfig
 	for _, v := range values {

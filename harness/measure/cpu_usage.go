@@ -35,7 +35,8 @@ func (r *repetition) recordGCStats(ctx context.Context) error {
 		lastKnown := false
 		for _, c := range metadatalog.GCPauses(log) {
 			used, known := cpuTimeAt(r.observations.UsageSamples, n.ID(), c.End)
-			if known && lastKnown && c.End.After(r.observations.ScenarioStart.Add(r.spec.Warmup)) && c.End.Before(r.observations.LoadEnd) {
+			if known && lastKnown && c.End.After(r.observations.ScenarioStart.Add(r.spec.Warmup)) &&
+				c.End.Before(r.observations.LoadEnd) {
 				r.hostMeasurements.GCIntervals = append(r.hostMeasurements.GCIntervals, max(0, used-last-c.Duration))
 				r.hostMeasurements.GCPauses = append(r.hostMeasurements.GCPauses, c.Duration)
 			}
@@ -75,7 +76,8 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 	for i := range before {
 		used := after[i].CPUTime - before[i].CPUTime
 		elapsed := after[i].At.Sub(before[i].At)
-		r.hostMeasurements.IdleBrokerCoresUsed = append(r.hostMeasurements.IdleBrokerCoresUsed, used.Seconds()/elapsed.Seconds())
+		r.hostMeasurements.IdleBrokerCoresUsed = append(r.hostMeasurements.IdleBrokerCoresUsed,
+			used.Seconds()/elapsed.Seconds())
 	}
 	return nil
 }
@@ -90,7 +92,8 @@ func (r *repetition) recordOverheadCPU() {
 	}
 	var first, last cpuSample
 	for _, c := range r.observations.ClockSamples {
-		if c.TotalCPUTime == 0 || c.WallTime.Before(r.observations.ScenarioStart) || c.WallTime.After(r.observations.LoadEnd) {
+		if c.TotalCPUTime == 0 || c.WallTime.Before(r.observations.ScenarioStart) ||
+			c.WallTime.After(r.observations.LoadEnd) {
 			continue
 		}
 		now := cpuSample{at: c.WallTime, machine: c.TotalCPUTime - c.ExternalCPUTime}
@@ -120,7 +123,8 @@ func (r *repetition) recordOverheadCPU() {
 		}
 	}
 	overhead := last.machine - first.machine - (last.brokers - first.brokers)
-	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() - clients.Seconds()/r.observations.LoadEnd.Sub(r.observations.ScenarioStart).Seconds()
+	cores := overhead.Seconds()/last.at.Sub(first.at).Seconds() -
+		clients.Seconds()/r.observations.LoadEnd.Sub(r.observations.ScenarioStart).Seconds()
 	r.hostMeasurements.OverheadCoresUsed = append(r.hostMeasurements.OverheadCoresUsed, max(0, cores))
 }
 

@@ -18,12 +18,19 @@ func TestCPUTimeIsInterpolatedBetweenSamples(t *testing.T) {
 	var usage []ledger.ResourceUsageSample
 	for i := range 3 {
 		at := zero.Add(time.Duration(i) * time.Second)
-		usage = append(usage, ledger.ResourceUsageSample{At: at, NodeID: 1, CPUTime: time.Duration(i*i) * time.Second}, ledger.ResourceUsageSample{At: at, NodeID: 2, CPUTime: time.Hour})
+		usage = append(usage, ledger.ResourceUsageSample{At: at, NodeID: 1, CPUTime: time.Duration(i*i) * time.Second},
+			ledger.ResourceUsageSample{At: at, NodeID: 2, CPUTime: time.Hour})
 	}
 	for _, c := range []struct {
 		at, want time.Duration
 		known    bool
-	}{{-1, 0, false}, {0, 0, true}, {250 * time.Millisecond, 250 * time.Millisecond, true}, {1500 * time.Millisecond, 2500 * time.Millisecond, true}, {2 * time.Second, 0, false}} {
+	}{
+		{-1, 0, false},
+		{0, 0, true},
+		{250 * time.Millisecond, 250 * time.Millisecond, true},
+		{1500 * time.Millisecond, 2500 * time.Millisecond, true},
+		{2 * time.Second, 0, false},
+	} {
 		if got, known := cpuTimeAt(usage, 1, zero.Add(c.at)); got != c.want || known != c.known {
 			t.Errorf("after %v node 1 had used %v (known: %v), want %v (%v)", c.at, got, known, c.want, c.known)
 		}
@@ -41,12 +48,20 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	for i := -2; i <= 12; i++ {
 		at := zero.Add(time.Duration(i) * time.Second)
 		elapsed := time.Duration(i+2) * time.Second
-		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{WallTime: at, TotalCPUTime: time.Hour + elapsed*2, ExternalCPUTime: elapsed / 2})
+		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{
+			WallTime: at, TotalCPUTime: time.Hour + elapsed*2, ExternalCPUTime: elapsed / 2,
+		})
 		for node := 1; node <= 2 && i < 10; node++ { // Stop sampling the brokers when the load ends at 10 s.
-			r.observations.UsageSamples = append(r.observations.UsageSamples, ledger.ResourceUsageSample{At: at, NodeID: node, CPUTime: elapsed / 2})
+			r.observations.UsageSamples = append(r.observations.UsageSamples, ledger.ResourceUsageSample{
+				At: at, NodeID: node, CPUTime: elapsed / 2,
+			})
 		}
 	}
-	client := journal.File{Entries: []journal.Entry{{Kind: journal.ClientReady, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)}}}
+	client := journal.File{
+		Entries: []journal.Entry{
+			{Kind: journal.ClientReady, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)},
+		},
+	}
 	r.observations.Journals = []journal.File{client, client}
 	r.recordOverheadCPU()
 	if got := r.hostMeasurements.OverheadCoresUsed; len(got) != 1 || !(math.Abs(got[0]-0.1) <= 1e-9) {

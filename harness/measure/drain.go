@@ -42,7 +42,11 @@ type followedJournal struct {
 }
 
 func newProgressTracker() *progressTracker {
-	return &progressTracker{journalsByPath: map[string]*followedJournal{}, nextOffsets: map[groupPartition]int64{}, ackedEndOffsets: map[ledger.Partition]int64{}}
+	return &progressTracker{
+		journalsByPath:  map[string]*followedJournal{},
+		nextOffsets:     map[groupPartition]int64{},
+		ackedEndOffsets: map[ledger.Partition]int64{},
+	}
 }
 
 // poll reads the journal entries that the clients have written since the previous call.
@@ -52,7 +56,8 @@ func (p *progressTracker) poll(clients []*client) error {
 			t := p.journalsByPath[path]
 			if t == nil {
 				t = &followedJournal{tail: journal.NewTailReader(path), groupIndex: -1}
-				if c.processConfig.Role == journal.RoleConsumer && !c.processConfig.Spec.Groups[c.processConfig.Index].IsShareGroup() {
+				if c.processConfig.Role == journal.RoleConsumer &&
+					!c.processConfig.Spec.Groups[c.processConfig.Index].IsShareGroup() {
 					t.groupIndex = c.processConfig.Index
 					t.progressEntryKind = progressEntryKind(&c.processConfig.Spec.Groups[c.processConfig.Index])
 				}
@@ -87,7 +92,8 @@ func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
 			p.advancePosition(t.groupIndex, e, e.Offset+1)
 		}
 	case journal.OffsetCommitted:
-		if t.progressEntryKind != journal.RecordProcessed { // Use commits too, because only they move the position past transaction markers.
+		// Use commits too, because only they move the position past transaction markers.
+		if t.progressEntryKind != journal.RecordProcessed {
 			p.advancePosition(t.groupIndex, e, e.Offset)
 		}
 	}
@@ -155,7 +161,8 @@ func (f injectedFaults) isRegionLost(spec *scenario.Spec, cluster int) bool {
 	})
 }
 
-// topicsToRead returns the topics that a group must finish. Once it has been stopped for a failover, those are the standby's.
+// topicsToRead returns the topics that a group must finish. Once it has been stopped for a
+// failover, those are the standby's.
 func (f injectedFaults) topicsToRead(spec *scenario.Spec, group int) []int {
 	if failover, found := spec.FailoverOf(group); found && !f[failover.Fault].InjectedAt.IsZero() {
 		return failover.Topics
@@ -188,9 +195,11 @@ func (r *repetition) isFullyConsumed(at ledger.Partition, faults injectedFaults)
 	for g := range r.spec.Groups {
 		end := hw
 		if runsInProgram(r.spec.Groups[g].Client) && hasOnlyTransactionalProducers(r.spec, int(at.Topic)) {
-			end = min(hw, r.progressTracker.ackedEndOffsets[at]) // The group journals no commit that would pass the last transaction marker.
+			// The group journals no commit that would pass the last transaction marker.
+			end = min(hw, r.progressTracker.ackedEndOffsets[at])
 		}
-		if slices.Contains(faults.topicsToRead(r.spec, g), int(at.Topic)) && r.progressTracker.nextOffsets[groupPartition{g, at}] < end {
+		if slices.Contains(faults.topicsToRead(r.spec, g), int(at.Topic)) &&
+			r.progressTracker.nextOffsets[groupPartition{g, at}] < end {
 			return false
 		}
 	}
@@ -199,8 +208,12 @@ func (r *repetition) isFullyConsumed(at ledger.Partition, faults injectedFaults)
 
 // hasOnlyTransactionalProducers reports whether all of a topic's records come from transactional producers.
 func hasOnlyTransactionalProducers(spec *scenario.Spec, topic int) bool {
-	return !slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return p.Topic == topic && !p.Config.Transactional }) &&
-		!slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && g.Writer.Topic == topic })
+	return !slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
+		return p.Topic == topic && !p.Config.Transactional
+	}) &&
+		!slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+			return g.Writer != nil && g.Writer.Topic == topic
+		})
 }
 
 // isFullyReplicated reports whether every leader's high watermark has reached its log end offset.

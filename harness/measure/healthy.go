@@ -19,7 +19,8 @@ import (
 // HostMeasurements holds the properties of a machine that can be measured directly on a healthy
 // cluster, without fitting a model.
 type HostMeasurements struct {
-	BrokerStartTimes        []time.Duration // time from a broker's process start until it follows its partitions' leaders
+	// time from a broker's process start until it follows its partitions' leaders
+	BrokerStartTimes        []time.Duration
 	ClientCPUPerRequest     []time.Duration // CPU time per request, one value per client process
 	JavaClientCPUPerRequest []time.Duration // CPU time per request, one value per Java client process
 	IdleBrokerCoresUsed     []float64       // cores used while no records were sent, one value per broker
@@ -41,7 +42,11 @@ func (m *HostMeasurements) add(o *HostMeasurements) {
 // RunHealthyCluster measures a scenario without faults, like Measure, and then measures broker startup
 // time by gracefully restarting each broker of the idle cluster in turn. The generic warm-up is
 // skipped, so the scenario's own warm-up must include the full load.
-func RunHealthyCluster(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, measured HostMeasurements, err error) {
+func RunHealthyCluster(
+	ctx context.Context,
+	spec *scenario.Spec,
+	o Options,
+) (set *result.Set, measured HostMeasurements, err error) {
 	o.specIncludesWarmup = true
 	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
 		measured = l.hostMeasurements

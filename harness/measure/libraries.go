@@ -94,7 +94,8 @@ func unsupportedGroupReason(g *scenario.Group) string {
 }
 
 func describeMissingFeature(library scenario.Client, feature, correction string) string {
-	return fmt.Sprintf("has %s, which the harness does not run with %s; %s or write client: java", feature, library.Name(), correction)
+	return fmt.Sprintf("has %s, which the harness does not run with %s; %s or write client: java",
+		feature, library.Name(), correction)
 }
 
 func describeMissingVersion(library scenario.Client, version kafkaconfig.LibraryVersion) string {
@@ -102,6 +103,8 @@ func describeMissingVersion(library scenario.Client, version kafkaconfig.Library
 	for _, r := range image.LibraryReleases(library) {
 		installed = append(installed, r.Version.String())
 	}
-	return fmt.Sprintf("uses %s %s, and the harness has no release that is known to behave like it; set client_version to %s",
-		library.Name(), version, strings.Join(installed, " or "))
+	return fmt.Sprintf(
+		"uses %s %s, and the harness has no release that is known to behave like it; set client_version to %s",
+		library.Name(), version, strings.Join(installed, " or "),
+	)
 }

@@ -19,8 +19,12 @@ func librariesScenario(uses ...libraryUse) string {
 	var topics, producers, groups []string
 	for i, u := range uses {
 		topics = append(topics, fmt.Sprintf("{name: app%d, partitions: 2, replication_factor: 1}", i))
-		producers = append(producers, fmt.Sprintf("{name: app%d, topic: app%[1]d, rate: 20/s, record_size: 200 B, client: %s, %s}", i, u.client, u.producerKeys))
-		groups = append(groups, fmt.Sprintf("{group: app%d, topics: [app%[1]d], members: 1, client: %s, %s}", i, u.client, u.groupKeys))
+		producers = append(
+			producers, fmt.Sprintf("{name: app%d, topic: app%[1]d, rate: 20/s, record_size: 200 B, client: %s, %s}",
+				i, u.client, u.producerKeys),
+		)
+		groups = append(groups,
+			fmt.Sprintf("{group: app%d, topics: [app%[1]d], members: 1, client: %s, %s}", i, u.client, u.groupKeys))
 	}
 	return fmt.Sprintf(`scenario: libraries
 duration: 2 s
@@ -41,7 +45,11 @@ func TestRealLibrariesDeliverEveryRecord(t *testing.T) {
 		python     = processing + "config: {auto_offset_reset: earliest}"
 	)
 	uses := []libraryUse{
-		{"sarama", "config: {Producer.Flush.Frequency: 400ms}", processing + "config: {Consumer.Offsets.Initial: OffsetOldest}"},
+		{
+			"sarama",
+			"config: {Producer.Flush.Frequency: 400ms}",
+			processing + "config: {Consumer.Offsets.Initial: OffsetOldest}",
+		},
 		{"kafka-go", "config: {BatchTimeout: 400ms}", processing + "config: {MaxWait: 500ms}"},
 		{`kafka-python, client_version: "2.0.2"`, "config: {linger_ms: 400}", python},
 		{"kafka-python", "config: {linger_ms: 400}", python},
@@ -55,7 +63,12 @@ func TestRealLibrariesDeliverEveryRecord(t *testing.T) {
 	for i, u := range uses {
 		label := fmt.Sprintf("{topic=app%d}", i)
 		generated := singleMetricValue(t, set, "records.generated"+label)
-		for name, want := range map[string]float64{"records.acked": generated, "records.delivered": generated, "records.truncated": 0, "records.duplicated.consumed": 0} {
+		for name, want := range map[string]float64{
+			"records.acked":               generated,
+			"records.delivered":           generated,
+			"records.truncated":           0,
+			"records.duplicated.consumed": 0,
+		} {
 			if got := singleMetricValue(t, set, name+label); got != want {
 				t.Errorf("%s: %s is %v, want %v", u.client, name, got, want)
 			}
@@ -90,7 +103,8 @@ func TestOnlyGenerationsWithMembersAreDecoded(t *testing.T) {
 		t.Error("an empty group counts as a completed rebalance")
 	}
 	value.Members = make([]kmsg.GroupMetadataValueMember, 1)
-	if group, e := decodeGeneration(&kgo.Record{Key: key, Value: value.AppendTo(nil)}); group != "readers-1" || e.GroupGeneration != 7 || e.Partition >= 0 {
+	group, e := decodeGeneration(&kgo.Record{Key: key, Value: value.AppendTo(nil)})
+	if group != "readers-1" || e.GroupGeneration != 7 || e.Partition >= 0 {
 		t.Errorf("group %q has the entry %+v, want generation 7 without a partition", group, e)
 	}
 }

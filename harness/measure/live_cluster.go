@@ -55,7 +55,10 @@ func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveClu
 func (x *region) open(ctx context.Context, o *Options) (err error) {
 	if x.cluster == nil {
 		x.cluster, err = cluster.Start(ctx, x.spec, x.clusterIndex, cluster.Options{
-			ContainerEngine: o.Engine, Image: o.Image, ProgressLog: o.Log, CountCrossZone: canCountCrossZone(x.spec, &o.Image),
+			ContainerEngine: o.Engine,
+			Image:           o.Image,
+			ProgressLog:     o.Log,
+			CountCrossZone:  canCountCrossZone(x.spec, &o.Image),
 		})
 		if err != nil {
 			return err

@@ -71,10 +71,12 @@ func Check(spec *scenario.Spec) error {
 				reasons = append(reasons, "group "+g.Name+" is a share group, which "+reason)
 			}
 		} else if g.Processing.Failing != nil {
-			reasons = append(reasons, "group "+spec.Groups[i].Name+" has processing failures; remove processing.failures")
+			reasons = append(reasons,
+				"group "+spec.Groups[i].Name+" has processing failures; remove processing.failures")
 		}
 		if spec.Groups[i].Nodes != nil {
-			reasons = append(reasons, "the consumers of group "+spec.Groups[i].Name+" run as local processes, not on nodes; remove nodes")
+			reasons = append(reasons,
+				"the consumers of group "+spec.Groups[i].Name+" run as local processes, not on nodes; remove nodes")
 		}
 	}
 	reasons = append(reasons, unsupportedLibraryReasons(spec)...)
@@ -82,7 +84,8 @@ func Check(spec *scenario.Spec) error {
 	reasons = append(reasons, unsupportedBufferReasons(spec)...)
 	reasons = append(reasons, unsupportedWindowReasons(spec)...)
 	reasons = append(reasons, unsupportedServiceReasons(spec)...)
-	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // Features that the batch model does not support cannot be measured either.
+	// Features that the batch model does not support cannot be measured either.
+	for _, p := range spec.UnsupportedBy(scenario.BatchModel) {
 		reasons = append(reasons, p.Message)
 	}
 	if len(reasons) > 0 {
@@ -97,7 +100,8 @@ func checkClientImage(spec *scenario.Spec, found *image.Image) error {
 	missing := missingLibrary(spec, found)
 	switch hasJava := found.JavaClientImage != ""; {
 	case spec.HasTieredStorage() && !found.HasObjectStore:
-		return fmt.Errorf("the image %s has no plugin for tiered storage; run the brokers from the image that `make kafka-image` builds", found.Name)
+		return fmt.Errorf("the image %s has no plugin for tiered storage; "+
+			"run the brokers from the image that `make kafka-image` builds", found.Name)
 	case missing != "":
 	case hasJava && spec.HasWindows() && !found.HasStreams:
 		missing = "Kafka Streams, which groups with windows need"
@@ -108,7 +112,8 @@ func checkClientImage(spec *scenario.Spec, found *image.Image) error {
 	default:
 		return nil
 	}
-	return fmt.Errorf("the image %s has no %s; build a current one with `make kafka-image`", cmp.Or(found.JavaClientImage, found.Name), missing)
+	return fmt.Errorf("the image %s has no %s; build a current one with `make kafka-image`",
+		cmp.Or(found.JavaClientImage, found.Name), missing)
 }
 
 // Measure runs the repetitions of spec one after another, reusing its clusters. If ctx is canceled, it
@@ -119,7 +124,12 @@ func Measure(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, 
 
 // measureWithFinalStep implements Measure. After all repetitions have finished, it calls afterRuns
 // while the cluster is still running.
-func measureWithFinalStep(ctx context.Context, spec *scenario.Spec, o Options, afterRuns func(context.Context, *liveCluster) error) (*result.Set, error) {
+func measureWithFinalStep(
+	ctx context.Context,
+	spec *scenario.Spec,
+	o Options,
+	afterRuns func(context.Context, *liveCluster) error,
+) (*result.Set, error) {
 	if err := o.check(spec); err != nil {
 		return nil, err
 	}
@@ -132,8 +142,15 @@ func measureWithFinalStep(ctx context.Context, spec *scenario.Spec, o Options, a
 	}
 	defer release()
 	header := result.Header{
-		Version: o.Version, Origin: result.Measured, Plane: modelname.RealKafka, Scenario: spec.Name,
-		SpecSHA256: spec.SHA256, Seed: o.Seed, Grid: o.Grid, About: result.NewAbout(spec), Paths: guarantee.ForPaths(spec),
+		Version:    o.Version,
+		Origin:     result.Measured,
+		Plane:      modelname.RealKafka,
+		Scenario:   spec.Name,
+		SpecSHA256: spec.SHA256,
+		Seed:       o.Seed,
+		Grid:       o.Grid,
+		About:      result.NewAbout(spec),
+		Paths:      guarantee.ForPaths(spec),
 	}
 	builder := result.NewBuilder(header)
 	builder.AddScenarioWarnings(spec)
@@ -175,7 +192,8 @@ func (o *Options) check(spec *scenario.Spec) error {
 		return errors.New("at least 1 repetition is needed")
 	}
 	if o.Cluster != nil && len(spec.Clusters) > 1 {
-		return fmt.Errorf("the scenario has %d clusters, so it cannot use the one in Options.Cluster; set that to nil", len(spec.Clusters))
+		return fmt.Errorf("the scenario has %d clusters, so it cannot use the one in Options.Cluster; set that to nil",
+			len(spec.Clusters))
 	}
 	return checkClientImage(spec, &o.Image)
 }
@@ -215,7 +233,8 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replication, error) {
 	r := &repetition{spec: m.spec, options: m.options, index: i, startTime: time.Now()}
 	r.logProgress = func(what string) {
-		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n", m.spec.Name, i+1, m.options.Repetitions, time.Since(r.startTime).Seconds(), what)
+		_, _ = fmt.Fprintf(m.options.Log, "%s: repetition %d of %d, %.0f s: %s\n",
+			m.spec.Name, i+1, m.options.Repetitions, time.Since(r.startTime).Seconds(), what)
 	}
 	if m.cluster != nil {
 		if err := m.cluster.reset(ctx); err != nil {

@@ -23,7 +23,11 @@ func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 		t.Errorf("a scenario that can be measured: %v", err)
 	}
 	for _, c := range []struct{ from, to string }{
-		{"producers:", "services: {api: {threads: 1, time: 1 ms, publishes: safe}}\nrequests: [{name: web, to: api, rate: 1/s}]\nproducers:"},
+		{
+			"producers:",
+			"services: {api: {threads: 1, time: 1 ms, publishes: safe}}\nrequests: [{name: web, to: api, " +
+				"rate: 1/s}]\nproducers:",
+		},
 		{"producers:", "producers:\n  - {name: patient, topic: safe, arrivals: after_ack, record_size: 200 B}"},
 		{"kind: broker_crash", "kind: machine_loss"},
 		{"name: careful,", "name: careful, source: outbox,"},
@@ -53,7 +57,10 @@ func TestLoadStartJitterCoversISRCheckInterval(t *testing.T) {
 	t.Parallel()
 	for duration, want := range map[string]time.Duration{"20 s": 15 * time.Second, "15 s": defaultLoadStartJitter} {
 		fault := "kind: broker_pause, target: leader of safe-0, duration: " + duration
-		r := repetition{spec: mustParseScenario(t, strings.Replace(leaderCrashScenario, "kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1))}
+		r := repetition{
+			spec: mustParseScenario(t, strings.Replace(leaderCrashScenario,
+				"kind: broker_crash, target: leader of safe-0, duration: 6 s", fault, 1)),
+		}
 		if got := r.maxLoadStartJitter(); got != want {
 			t.Errorf("with a pause of %s load may begin %s later, want %s", duration, got, want)
 		}
@@ -71,7 +78,8 @@ func TestIsLatencyStable(t *testing.T) {
 		{[]time.Duration{10 * ms, 10 * ms}, false},
 		{[]time.Duration{900 * ms, 400 * ms, 100 * ms, 20 * ms}, false},
 		{[]time.Duration{900 * ms, 20 * ms, 16 * ms, 18 * ms}, true},
-		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // A p95 of 0 means that no record was acknowledged in that window, which is not stable.
+		// A p95 of 0 means that no record was acknowledged in that window, which is not stable.
+		{[]time.Duration{20 * ms, 0, 18 * ms}, false},
 	} {
 		if got := isLatencyStable(c.windows); got != c.want {
 			t.Errorf("%v have settled: %v", c.windows, got)
@@ -103,11 +111,16 @@ func TestProgressTrackerFollowsJournals(t *testing.T) {
 		}
 	}
 	write(dir+"/producer", journal.RoleProducer,
-		journal.Entry{Kind: journal.RecordSent}, journal.Entry{Kind: journal.RecordSent}, journal.Entry{Kind: journal.RecordSent},
+		journal.Entry{Kind: journal.RecordSent}, journal.Entry{Kind: journal.RecordSent},
+		journal.Entry{Kind: journal.RecordSent},
 		journal.Entry{Kind: journal.RecordAcked}, journal.Entry{Kind: journal.RecordFailed})
-	write(dir+"/consumer-0", journal.RoleConsumer, journal.Entry{Kind: journal.RecordProcessed, Partition: 2, Offset: 40})
+	write(dir+"/consumer-0", journal.RoleConsumer, journal.Entry{
+		Kind: journal.RecordProcessed, Partition: 2, Offset: 40,
+	})
 	write(dir+"/consumer-1", journal.RoleConsumer,
-		journal.Entry{Kind: journal.RecordProcessed, Partition: 2, Offset: 31}, journal.Entry{Kind: journal.RecordProcessed, TopicIndex: 1, Offset: 5})
+		journal.Entry{Kind: journal.RecordProcessed, Partition: 2, Offset: 31}, journal.Entry{
+			Kind: journal.RecordProcessed, TopicIndex: 1, Offset: 5,
+		})
 	p := newProgressTracker()
 	if err := p.poll(clients); err != nil {
 		t.Fatal(err)
@@ -133,7 +146,8 @@ func TestStaleTempDirsAreRemoved(t *testing.T) {
 	}
 	folders := map[int]bool{dead.Process.Pid: false, os.Getpid(): true}
 	for pid := range folders {
-		if err := os.MkdirAll(filepath.Join(tempRootDir(), fmt.Sprintf("%s%d-test", tempDirPrefix, pid)), 0o700); err != nil {
+		if err := os.MkdirAll(filepath.Join(tempRootDir(), fmt.Sprintf("%s%d-test", tempDirPrefix, pid)),
+			0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -157,7 +171,11 @@ func TestSaveJournalsReplacesJournalsOfEarlierRun(t *testing.T) {
 	t.Parallel()
 	rawDataDir := t.TempDir()
 	for _, name := range []string{"producer-1", "producer-2"} {
-		r := &repetition{spec: mustParseScenario(t, leaderCrashScenario), options: &Options{RawDataDir: rawDataDir}, tempDir: t.TempDir()}
+		r := &repetition{
+			spec:    mustParseScenario(t, leaderCrashScenario),
+			options: &Options{RawDataDir: rawDataDir},
+			tempDir: t.TempDir(),
+		}
 		if err := os.WriteFile(filepath.Join(r.tempDir, name), []byte(name), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -41,10 +41,12 @@ func unsupportedMirrorReason(spec *scenario.Spec, g *scenario.Group) string {
 	case len(g.Topics) > 1:
 		return "does not merge topics; use one group for each topic"
 	case load.ReplicationPolicy(spec, g) == "":
-		return fmt.Sprintf("cannot name the copy %s; name it %s or %s.%[2]s", to.Name, from.Name, spec.Clusters[g.Cluster].Name)
+		return fmt.Sprintf("cannot name the copy %s; name it %s or %s.%[2]s",
+			to.Name, from.Name, spec.Clusters[g.Cluster].Name)
 	case from.Partitions != to.Partitions:
 		return "keeps each record in its partition; give both topics the same number of partitions"
-	case g.Commit != scenario.CommitAfterProcessing || g.Delivery == scenario.AtMostOnce || g.Delivery == scenario.ExactlyOnce:
+	case g.Commit != scenario.CommitAfterProcessing || g.Delivery == scenario.AtMostOnce ||
+		g.Delivery == scenario.ExactlyOnce:
 		return "stores its position periodically after writing; remove commit and delivery"
 	case g.ConsumersPerPod() > 1:
 		return "runs one task per worker in the harness; remove concurrency"
@@ -58,7 +60,9 @@ func unsupportedMirrorReason(spec *scenario.Spec, g *scenario.Group) string {
 func translatedFailovers(spec *scenario.Spec, mirror int) []scenario.Failover {
 	return slices.DeleteFunc(spec.Failovers(), func(x scenario.Failover) bool {
 		return spec.Faults[x.Fault].Switch.Offsets != scenario.TranslatedOffsets ||
-			!slices.ContainsFunc(spec.Groups[x.Group].Topics, func(t int) bool { return spec.MirrorOf(t, x.Cluster) == mirror })
+			!slices.ContainsFunc(spec.Groups[x.Group].Topics, func(t int) bool {
+				return spec.MirrorOf(t, x.Cluster) == mirror
+			})
 	})
 }
 
@@ -85,12 +89,14 @@ func (s *testbed) startMirrors(ctx context.Context, r *repetition) error {
 			base.Mirror.SyncedGroupIDs = append(base.Mirror.SyncedGroupIDs, s.groupID(x.Group))
 			base.Mirror.CheckpointInterval = s.spec.Faults[x.Fault].Switch.Every
 			// MirrorMaker 2 looks for groups every 10 min, and finds only those with committed offsets.
-			if err := source.commitListedOffsets(ctx, x.Group, s.spec.Groups[x.Group].Topics, source.kadm.ListStartOffsets); err != nil {
+			if err := source.commitListedOffsets(ctx, x.Group, s.spec.Groups[x.Group].Topics,
+				source.kadm.ListStartOffsets); err != nil {
 				return err
 			}
 		}
 		for m := range group.Members {
-			if err := s.addClient(ctx, r, base, fault.ClientRef{SpecIndex: g, MemberNumber: m + 1}, journal.RoleConsumer).start(); err != nil {
+			if err := s.addClient(ctx, r, base, fault.ClientRef{SpecIndex: g, MemberNumber: m + 1},
+				journal.RoleConsumer).start(); err != nil {
 				return err
 			}
 		}
@@ -116,7 +122,11 @@ func (a *admin) isTargetOfMirror(group int) bool {
 }
 
 // readMirrorPositions returns the positions that a mirror has stored in this cluster, as offset commits.
-func (a *admin) readMirrorPositions(ctx context.Context, seeds []string, group int) (commits []journal.Entry, err error) {
+func (a *admin) readMirrorPositions(
+	ctx context.Context,
+	seeds []string,
+	group int,
+) (commits []journal.Entry, err error) {
 	err = a.readWholeTopic(ctx, seeds, load.MirrorOffsetsTopic(a.groupID(group)), func(record *kgo.Record) {
 		if commit, ok := decodeMirrorPosition(record); ok {
 			commit.TopicIndex = uint16(a.spec.Groups[group].Topics[0])
@@ -126,8 +136,9 @@ func (a *admin) readMirrorPositions(ctx context.Context, seeds []string, group i
 	return commits, err
 }
 
-// decodeMirrorPosition converts a record of Kafka Connect's offsets topic. Its key is the connector's name and the source
-// partition, and its value is the offset of the last copied record (MirrorUtils.wrapPartition and wrapOffset).
+// decodeMirrorPosition converts a record of Kafka Connect's offsets topic. Its key is the
+// connector's name and the source partition, and its value is the offset of the last copied record
+// (MirrorUtils.wrapPartition and wrapOffset).
 func decodeMirrorPosition(record *kgo.Record) (commit journal.Entry, ok bool) {
 	var connector string
 	var source struct {
@@ -140,6 +151,9 @@ func decodeMirrorPosition(record *kgo.Record) (commit journal.Entry, ok bool) {
 		return commit, false
 	}
 	return journal.Entry{
-		Kind: journal.OffsetCommitted, AtUnixNanos: record.Timestamp.UnixNano(), Partition: source.Partition, Offset: value.Offset + 1,
+		Kind:        journal.OffsetCommitted,
+		AtUnixNanos: record.Timestamp.UnixNano(),
+		Partition:   source.Partition,
+		Offset:      value.Offset + 1,
 	}, connector == load.MirrorSourceConnector
 }

@@ -24,7 +24,10 @@ const (
 func unsupportedBufferReasons(spec *scenario.Spec) (reasons []string) {
 	check := func(name string, client scenario.Client, buffer kafkaconfig.SocketBuffer, setting string) {
 		if client == scenario.FranzGo && buffer > 0 {
-			reasons = append(reasons, fmt.Sprintf("%s sets %s, for which franz-go has no option; remove it or use client: java", name, setting))
+			reasons = append(
+				reasons, fmt.Sprintf("%s sets %s, for which franz-go has no option; remove it or use client: java",
+					name, setting),
+			)
 		}
 	}
 	for i := range spec.Producers {
@@ -55,7 +58,8 @@ func (r *repetition) crossZoneWarnings() []diag.Warning {
 		return nil
 	}
 	return []diag.Warning{diag.CrossZoneNotMeasured.Warningf(
-		"network.cross_zone was not measured; it needs one cluster, clients other than franz-go, and at most %d racks", maxCountedRacks)}
+		"network.cross_zone was not measured; it needs one cluster, clients other than franz-go, and at most %d racks",
+		maxCountedRacks)}
 }
 
 // observeCrossZoneTraffic records the traffic between racks from the end of the warm-up to the end of

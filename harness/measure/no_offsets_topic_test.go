@@ -42,7 +42,8 @@ consumers: [{group: g, topics: [events], members: 1, processing: {time: 1 ms}, c
 	if err := a.deleteGroup(t.Context(), a.groupID(0)); err != nil {
 		t.Error(err)
 	}
-	if back, err := a.readFinalLogState(t.Context(), c.ListenAddrs()); err != nil || len(back.committedOffsetsByGroup[0]) > 0 {
+	if back, err := a.readFinalLogState(t.Context(), c.ListenAddrs()); err != nil ||
+		len(back.committedOffsetsByGroup[0]) > 0 {
 		t.Errorf("read back %+v: %v", back, err)
 	}
 	consumer, err := a.newWarmupConsumer(c.ListenAddrs())

@@ -27,7 +27,11 @@ const groupMetadataKeyVersion = 2
 //     later poll, which a killed consumer does not make.
 //   - MirrorMaker 2 keeps its workers' generations and its positions in the target cluster.
 //   - Before a failover, MirrorMaker 2 or the harness commits the group's offsets in the standby.
-func (a *admin) readUnjournaledCommits(ctx context.Context, seeds []string, commits map[int][]journal.Entry) (err error) {
+func (a *admin) readUnjournaledCommits(
+	ctx context.Context,
+	seeds []string,
+	commits map[int][]journal.Entry,
+) (err error) {
 	groups := map[string]int{}
 	journalsGenerations := map[int]bool{}
 	for g := range a.spec.Groups {
@@ -78,13 +82,14 @@ func (a *admin) readWholeTopic(ctx context.Context, seeds []string, topic string
 			from[end.Partition] = kgo.NewOffset().AtStart()
 		}
 	})
-	return readPartitions(ctx, seeds, map[string]map[int32]kgo.Offset{topic: from}, func(p kgo.FetchTopicPartition) (reachedEnd bool, err error) {
-		for _, record := range p.Records {
-			reachedEnd = reachedEnd || record.Offset == ends[topic][p.Partition].Offset-1
-			visit(record)
-		}
-		return reachedEnd, p.Err
-	})
+	return readPartitions(ctx, seeds, map[string]map[int32]kgo.Offset{topic: from},
+		func(p kgo.FetchTopicPartition) (reachedEnd bool, err error) {
+			for _, record := range p.Records {
+				reachedEnd = reachedEnd || record.Offset == ends[topic][p.Partition].Offset-1
+				visit(record)
+			}
+			return reachedEnd, p.Err
+		})
 }
 
 // decodeOffsetCommit converts a record of the offsets topic to a journal entry. The group ID is ""
@@ -92,7 +97,8 @@ func (a *admin) readWholeTopic(ctx context.Context, seeds []string, topic string
 func (a *admin) decodeOffsetCommit(record *kgo.Record) (groupID string, commit journal.Entry) {
 	var key kmsg.OffsetCommitKey
 	var value kmsg.OffsetCommitValue
-	if key.ReadFrom(record.Key) != nil || key.Version > maxOffsetCommitKeyVersion || value.ReadFrom(record.Value) != nil || a.topicIndex(key.Topic) < 0 {
+	if key.ReadFrom(record.Key) != nil || key.Version > maxOffsetCommitKeyVersion ||
+		value.ReadFrom(record.Value) != nil || a.topicIndex(key.Topic) < 0 {
 		return "", commit
 	}
 	return key.Group, journal.Entry{
@@ -106,8 +112,14 @@ func (a *admin) decodeOffsetCommit(record *kgo.Record) (groupID string, commit j
 func decodeGeneration(record *kgo.Record) (groupID string, assignment journal.Entry) {
 	var key kmsg.GroupMetadataKey
 	var value kmsg.GroupMetadataValue
-	if key.ReadFrom(record.Key) != nil || key.Version != groupMetadataKeyVersion || value.ReadFrom(record.Value) != nil || len(value.Members) == 0 {
+	if key.ReadFrom(record.Key) != nil || key.Version != groupMetadataKeyVersion ||
+		value.ReadFrom(record.Value) != nil || len(value.Members) == 0 {
 		return "", assignment
 	}
-	return key.Group, journal.Entry{Kind: journal.PartitionAssigned, AtUnixNanos: record.Timestamp.UnixNano(), Partition: -1, GroupGeneration: value.Generation}
+	return key.Group, journal.Entry{
+		Kind:            journal.PartitionAssigned,
+		AtUnixNanos:     record.Timestamp.UnixNano(),
+		Partition:       -1,
+		GroupGeneration: value.Generation,
+	}
 }

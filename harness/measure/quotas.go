@@ -42,7 +42,9 @@ func (a *admin) setQuotas(ctx context.Context) error {
 		entry := kadm.AlterClientQuotaEntry{
 			Entity: kadm.ClientQuotaEntity{{Type: "client-id", Name: new(load.ClientID(&q, ""))}},
 			Ops: []kadm.AlterClientQuotaOp{
-				limit("producer_byte_rate", float64(q.Produce)), limit("consumer_byte_rate", float64(q.Fetch)), limit("request_percentage", q.Request),
+				limit("producer_byte_rate", float64(q.Produce)),
+				limit("consumer_byte_rate", float64(q.Fetch)),
+				limit("request_percentage", q.Request),
 			},
 		}
 		entries = append(entries, entry)

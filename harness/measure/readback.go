@@ -35,8 +35,11 @@ func (a *admin) readFinalLogState(ctx context.Context, seeds []string) (*finalLo
 	ctx, cancel := context.WithTimeout(ctx, readLogsTimeout)
 	defer cancel()
 	r := &finalLogState{
-		recordsByPartition: map[ledger.Partition][]ledger.LogRecord{}, txnMarkerOffsets: map[ledger.Partition][]int64{}, logStartOffsets: map[ledger.Partition]int64{},
-		logEndOffsets: map[ledger.Partition]int64{}, committedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
+		recordsByPartition:      map[ledger.Partition][]ledger.LogRecord{},
+		txnMarkerOffsets:        map[ledger.Partition][]int64{},
+		logStartOffsets:         map[ledger.Partition]int64{},
+		logEndOffsets:           map[ledger.Partition]int64{},
+		committedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
 	}
 	if err := a.listLogOffsets(ctx, r); err != nil {
 		return nil, err
@@ -118,12 +121,19 @@ func (a *admin) readLogs(ctx context.Context, seeds []string, r *finalLogState) 
 			want[name][at.Partition] = kgo.NewOffset().At(r.logStartOffsets[at])
 		}
 	}
-	return readPartitions(ctx, seeds, want, func(p kgo.FetchTopicPartition) (bool, error) { return a.storeFetchedRecords(r, p) })
+	return readPartitions(ctx, seeds, want, func(p kgo.FetchTopicPartition) (bool, error) {
+		return a.storeFetchedRecords(r, p)
+	})
 }
 
 // readPartitions reads partitions from the given offsets, and passes their committed records and
 // transaction markers to store until it has reported the end of every partition.
-func readPartitions(ctx context.Context, seeds []string, want map[string]map[int32]kgo.Offset, store func(kgo.FetchTopicPartition) (reachedEnd bool, err error)) error {
+func readPartitions(
+	ctx context.Context,
+	seeds []string,
+	want map[string]map[int32]kgo.Offset,
+	store func(kgo.FetchTopicPartition) (reachedEnd bool, err error),
+) error {
 	remaining := 0
 	for _, partitions := range want {
 		remaining += len(partitions)
@@ -176,7 +186,9 @@ func (a *admin) storeFetchedRecords(r *finalLogState, p kgo.FetchTopicPartition)
 		if err != nil {
 			return false, fmt.Errorf("%s-%d offset %d: %w", p.Topic, p.Partition, record.Offset, err)
 		}
-		r.recordsByPartition[at] = append(r.recordsByPartition[at], ledger.LogRecord{Offset: record.Offset, ID: id, Timestamp: record.Timestamp})
+		r.recordsByPartition[at] = append(r.recordsByPartition[at], ledger.LogRecord{
+			Offset: record.Offset, ID: id, Timestamp: record.Timestamp,
+		})
 	}
 	return reachedEnd, nil
 }
@@ -195,7 +207,8 @@ func (a *admin) topicIndex(name string) int {
 func (r *finalLogState) addTo(o *ledger.RunObservations) {
 	o.FinalLogsByPartition = merged(o.FinalLogsByPartition, r.recordsByPartition)
 	o.TransactionMarkerOffsets = merged(o.TransactionMarkerOffsets, r.txnMarkerOffsets)
-	o.LogStartOffsets, o.LogEndOffsets = merged(o.LogStartOffsets, r.logStartOffsets), merged(o.LogEndOffsets, r.logEndOffsets)
+	o.LogStartOffsets, o.LogEndOffsets = merged(o.LogStartOffsets, r.logStartOffsets),
+		merged(o.LogEndOffsets, r.logEndOffsets)
 	for g := range o.Spec.Groups {
 		r.committedOffsetsByGroup[g] = merged(o.CommittedOffsetsByGroup[g], r.committedOffsetsByGroup[g])
 	}

@@ -45,8 +45,15 @@ func realKafkaOptions(t *testing.T) Options {
 		t.Fatal(err)
 	}
 	return Options{
-		Engine: e, Image: found, Repetitions: 1, Seed: 1, ClientCommand: []string{self, "client-process"}, Version: "test",
-		Grid: result.Grid{Step: time.Second, Count: 40}, Log: testLogWriter{t}, RawDataDir: t.TempDir(),
+		Engine:        e,
+		Image:         found,
+		Repetitions:   1,
+		Seed:          1,
+		ClientCommand: []string{self, "client-process"},
+		Version:       "test",
+		Grid:          result.Grid{Step: time.Second, Count: 40},
+		Log:           testLogWriter{t},
+		RawDataDir:    t.TempDir(),
 	}
 }
 
@@ -122,12 +129,15 @@ func TestRealLeaderCrash(t *testing.T) {
 		t.Errorf("origin %s, %d repetitions", set.Origin, set.Replications)
 	}
 	for name, want := range map[string]float64{
-		"records.lost.acked{producer=careful}": 0, // The producer "careful" uses acks=all, so it must not lose acknowledged records.
-		"records.lost.expired":                 0, // No record may expire, because the outage is shorter than the delivery timeout.
-		"records.phantom":                      0,
-		"records.in_flight_at_end":             0, // The drain period is long enough for every outstanding record to complete.
-		"elections.unclean":                    0,
-		"fencings":                             1,
+		// The producer "careful" uses acks=all, so it must not lose acknowledged records.
+		"records.lost.acked{producer=careful}": 0,
+		// No record may expire, because the outage is shorter than the delivery timeout.
+		"records.lost.expired": 0,
+		"records.phantom":      0,
+		// The drain period is long enough for every outstanding record to complete.
+		"records.in_flight_at_end": 0,
+		"elections.unclean":        0,
+		"fencings":                 1,
 	} {
 		if got := singleMetricValue(t, set, name); got != want {
 			t.Errorf("%s is %v, want %v", name, got, want)
@@ -169,7 +179,8 @@ func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster
 	}
 	type logPosition struct{ partition, offset int64 }
 	originals := map[journal.RecordID]logPosition{}
-	files, _ := filepath.Glob(rawDataDir + "/story/repetition-1/journals/consumer-2-*.journal") // The error is ignored, because Glob fails only on a malformed pattern.
+	// The error is ignored, because Glob fails only on a malformed pattern.
+	files, _ := filepath.Glob(rawDataDir + "/story/repetition-1/journals/consumer-2-*.journal")
 	for _, path := range files {
 		file, err := journal.Read(path)
 		if err != nil {

@@ -35,7 +35,14 @@ func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitio
 	for k, t := range response.Topics {
 		topic := slices.Index(names, *t.Topic)
 		for _, p := range t.Partitions {
-			partition := fault.Partition{TopicName: *t.Topic, TopicIndex: topic, PartitionID: int(p.Partition), Leader: max(0, int(p.Leader)), Replicas: convertInts[int](p.Replicas), ISR: convertInts[int](p.ISR)}
+			partition := fault.Partition{
+				TopicName:   *t.Topic,
+				TopicIndex:  topic,
+				PartitionID: int(p.Partition),
+				Leader:      max(0, int(p.Leader)),
+				Replicas:    convertInts[int](p.Replicas),
+				ISR:         convertInts[int](p.ISR),
+			}
 			if topic < 0 {
 				partition.TopicIndex = len(names) + k
 				partition.ReplicationFactor = len(partition.Replicas)
@@ -45,7 +52,9 @@ func (a *admin) DescribePartitions(ctx context.Context) (serving []int, partitio
 			partitions = append(partitions, partition)
 		}
 	}
-	slices.SortFunc(partitions, func(x, y fault.Partition) int { return cmp.Or(x.TopicIndex-y.TopicIndex, x.PartitionID-y.PartitionID) })
+	slices.SortFunc(partitions, func(x, y fault.Partition) int {
+		return cmp.Or(x.TopicIndex-y.TopicIndex, x.PartitionID-y.PartitionID)
+	})
 	return serving, partitions, nil
 }
 
@@ -73,9 +82,14 @@ func (a *admin) StartReassignment(ctx context.Context, to []fault.Partition) err
 // ThrottleReplication throttles replication like kafka-reassign-partitions --throttle: it sets the rate on
 // each broker involved and lists the throttled replicas on each topic. The returned function clears
 // the replica lists. The rates remain set, but then have no effect.
-func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, leaders, followers []fault.Partition) (func(context.Context) error, error) {
+func (a *admin) ThrottleReplication(
+	ctx context.Context,
+	rate unit.ByteRate,
+	leaders, followers []fault.Partition,
+) (func(context.Context) error, error) {
 	alterLists := func(ctx context.Context, op kadm.IncrementalOp) error {
-		return errors.Join(a.alterThrottledReplicas(ctx, op, "leader", leaders), a.alterThrottledReplicas(ctx, op, "follower", followers))
+		return errors.Join(a.alterThrottledReplicas(ctx, op, "leader", leaders),
+			a.alterThrottledReplicas(ctx, op, "follower", followers))
 	}
 	var brokers []int32
 	for _, p := range slices.Concat(leaders, followers) {
@@ -83,9 +97,13 @@ func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, lea
 	}
 	slices.Sort(brokers)
 	bytes := new(strconv.FormatInt(int64(rate), 10))
-	rates := []kadm.AlterConfig{{Name: "leader.replication.throttled.rate", Value: bytes}, {Name: "follower.replication.throttled.rate", Value: bytes}}
+	rates := []kadm.AlterConfig{
+		{Name: "leader.replication.throttled.rate", Value: bytes},
+		{Name: "follower.replication.throttled.rate", Value: bytes},
+	}
 	serving, _, err := a.DescribePartitions(ctx)
-	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) } // Brokers that are down are skipped, because their config cannot be altered.
+	// Brokers that are down are skipped, because their config cannot be altered.
+	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) }
 	brokers = slices.DeleteFunc(slices.Compact(brokers), isDown)
 	if len(brokers) > 0 {
 		err = errors.Join(err, alterConfigsError(a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)))
@@ -98,15 +116,23 @@ func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, lea
 
 // alterThrottledReplicas adds replicas to, or removes them from, their topics' lists of throttled
 // replicas. The side is "leader" or "follower".
-func (a *admin) alterThrottledReplicas(ctx context.Context, op kadm.IncrementalOp, side string, partitions []fault.Partition) (err error) {
+func (a *admin) alterThrottledReplicas(
+	ctx context.Context,
+	op kadm.IncrementalOp,
+	side string,
+	partitions []fault.Partition,
+) (err error) {
 	var replicas []string
 	for i, p := range partitions {
 		for _, b := range p.Replicas {
 			replicas = append(replicas, fmt.Sprintf("%d:%d", p.PartitionID, b))
 		}
 		if len(replicas) > 0 && (i+1 == len(partitions) || partitions[i+1].TopicName != p.TopicName) {
-			change := kadm.AlterConfig{Op: op, Name: side + ".replication.throttled.replicas", Value: new(strings.Join(replicas, ","))}
-			err = errors.Join(err, alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName)))
+			change := kadm.AlterConfig{
+				Op: op, Name: side + ".replication.throttled.replicas", Value: new(strings.Join(replicas, ",")),
+			}
+			err = errors.Join(err,
+				alterConfigsError(a.kadm.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, p.TopicName)))
 			replicas = nil
 		}
 	}
@@ -142,7 +168,8 @@ func placeOnInitialBrokers(c *scenario.Cluster, t scenario.Topic) *scenario.Topi
 	for _, b := range c.InitialBrokers() {
 		racks = append(racks, b.Rack)
 	}
-	for _, replicas := range controller.PlaceReplicas(racks, t.Partitions, t.ReplicationFactor, rand.IntN) { //nolint:forbidigo // Kafka also chooses a new random placement each time
+	//nolint:forbidigo // Kafka also chooses a new random placement each time
+	for _, replicas := range controller.PlaceReplicas(racks, t.Partitions, t.ReplicationFactor, rand.IntN) {
 		t.Assignment = append(t.Assignment, convertInts[int](replicas))
 	}
 	return &t

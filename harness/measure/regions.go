@@ -65,7 +65,8 @@ func unsupportedRegionReasons(spec *scenario.Spec) (reasons []string) {
 	rejectIf(len(spec.Services) > 0, "services")
 	rejectIf(len(quotasOf(spec)) > 0, "quotas")
 	rejectIf(hasGroup(func(g scenario.Group) bool { return g.Autoscaler != nil }), "autoscalers")
-	rejectIf(slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool { return c.Operator != nil }), "an operator")
+	rejectIf(slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool { return c.Operator != nil }),
+		"an operator")
 	for c := range spec.Clusters {
 		if !slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.Cluster == c }) {
 			reasons = append(reasons, "cluster "+spec.Clusters[c].Name+" has no topics; remove it")
@@ -79,12 +80,14 @@ func unsupportedRegionReasons(spec *scenario.Spec) (reasons []string) {
 
 // unsupportedLocationReasons describes each client that cannot use the clusters as the scenario specifies.
 func unsupportedLocationReasons(spec *scenario.Spec) (reasons []string) {
-	const needsContainer = " is in another region than its cluster, which needs a client that runs in a container; use client: java"
+	const needsContainer = " is in another region than its cluster, which needs a client that runs in a container; " +
+		"use client: java"
 	remoteProcesses := 0
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if p.Standby != nil {
-			reasons = append(reasons, "producer "+p.Name+" cannot switch clusters, because no client library does that itself; remove standby")
+			reasons = append(reasons, "producer "+p.Name+
+				" cannot switch clusters, because no client library does that itself; remove standby")
 		}
 		if spec.PublishesRemotely(p) {
 			remoteProcesses++
@@ -105,7 +108,8 @@ func unsupportedLocationReasons(spec *scenario.Spec) (reasons []string) {
 		}
 	}
 	if remoteProcesses > cluster.MaxRemoteClients {
-		reasons = append(reasons, fmt.Sprintf("%d processes use the link, but at most %d can; use fewer members", remoteProcesses, cluster.MaxRemoteClients))
+		reasons = append(reasons, fmt.Sprintf("%d processes use the link, but at most %d can; use fewer members",
+			remoteProcesses, cluster.MaxRemoteClients))
 	}
 	return reasons
 }

@@ -35,8 +35,15 @@ func TestCheckRejectsWhatTwoClustersCannotRun(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ from, to string }{
-		{"framework: connect, members: 1, startup: 4 s, processing: {time: 0.05 ms}, config: {offset.flush.interval.ms: 5000}", "members: 1, processing: 1 ms"},
-		{"cluster: west, partitions: 2, replication_factor: 1, assignment: [[1], [1]]", "cluster: west, partitions: 3, replication_factor: 1"},
+		{
+			"framework: connect, members: 1, startup: 4 s, processing: {time: 0.05 ms}, " +
+				"config: {offset.flush.interval.ms: 5000}",
+			"members: 1, processing: 1 ms",
+		},
+		{
+			"cluster: west, partitions: 2, replication_factor: 1, assignment: [[1], [1]]",
+			"cluster: west, partitions: 3, replication_factor: 1",
+		},
 		{"location: east, rate", "location: west, rate"},
 		{"rate: 200/s", "standby: {topic: payments, after: 5 s}, rate: 200/s"},
 		{"target: cluster east}", "target: cluster east, duration: 5 s}"},
@@ -76,7 +83,10 @@ func TestDrainWaitsOnlyForSurvivingRegion(t *testing.T) {
 		}}
 		for p := range int32(spec.Topics[west].Partitions) {
 			partition := ledger.Partition{Topic: west, Partition: p}
-			r.monitor.latestWatermarks[partition] = ledger.HighWatermarkReading{At: time.Now().Add(time.Hour), HighWatermark: 5} // It stays fresh.
+			// It stays fresh.
+			r.monitor.latestWatermarks[partition] = ledger.HighWatermarkReading{
+				At: time.Now().Add(time.Hour), HighWatermark: 5,
+			}
 			r.progressTracker.nextOffsets[groupPartition{ledgerGroup, partition}] = c.positionInWest
 		}
 		faults := injectedFaults{{FaultIndex: 0, InjectedAt: c.lostAt}, {FaultIndex: 1, InjectedAt: c.stoppedAt}}
@@ -89,14 +99,17 @@ func TestDrainWaitsOnlyForSurvivingRegion(t *testing.T) {
 func TestOnlySourceTasksStoreMirrorPositions(t *testing.T) {
 	t.Parallel()
 	got, ok := decodeMirrorPosition(&kgo.Record{
-		Key: []byte(`["MirrorSourceConnector",{"cluster":"east","partition":1,"topic":"payments"}]`), Value: []byte(`{"offset":41}`), Timestamp: time.Unix(3, 0),
+		Key:       []byte(`["MirrorSourceConnector",{"cluster":"east","partition":1,"topic":"payments"}]`),
+		Value:     []byte(`{"offset":41}`),
+		Timestamp: time.Unix(3, 0),
 	})
 	want := (journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: 3e9, Partition: 1, Offset: 42})
 	if !ok || got != want {
 		t.Errorf("got %+v, %v; want %+v", got, ok, want)
 	}
 	if got, ok := decodeMirrorPosition(&kgo.Record{
-		Key: []byte(`["MirrorCheckpointConnector",{"group":"ledger-1","partition":1,"topic":"payments"}]`), Value: []byte(`{"offset":0}`),
+		Key:   []byte(`["MirrorCheckpointConnector",{"group":"ledger-1","partition":1,"topic":"payments"}]`),
+		Value: []byte(`{"offset":0}`),
 	}); ok {
 		t.Errorf("a checkpoint was read as the position %+v", got)
 	}
@@ -113,7 +126,8 @@ func TestRealFailover(t *testing.T) {
 	delivered := singleMetricValue(t, set, "records.delivered")
 	skipped := singleMetricValue(t, set, "records.lost.skipped")
 	if skipped != 0 || repeated == 0 || repeated > 0.75*delivered {
-		t.Errorf("of %v records, %v were skipped and %v repeated; translated offsets repeat only the latest", delivered, skipped, repeated)
+		t.Errorf("of %v records, %v were skipped and %v repeated; translated offsets repeat only the latest",
+			delivered, skipped, repeated)
 	}
 	if rto := singleMetricValue(t, set, "rto.consumers"); rto < 4 {
 		t.Errorf("the RTO is %v s, but the group was stopped for 4 s", rto)

@@ -92,7 +92,8 @@ func (r *repetition) timeBeforeLoadStart() time.Duration {
 		phase := rng.New(r.seed(), "measure", "phase")
 		headStart = clientHeadStart + phase.UniformDuration(0, r.maxLoadStartJitter())
 	}
-	isJava := func(g scenario.Group) bool { return g.Client == scenario.Java && !r.spec.IsMirror(&g) } // Mirrors are running already.
+	// Mirrors are running already.
+	isJava := func(g scenario.Group) bool { return g.Client == scenario.Java && !r.spec.IsMirror(&g) }
 	if slices.ContainsFunc(r.spec.Groups, isJava) ||
 		slices.ContainsFunc(r.spec.Producers, func(p scenario.Producer) bool { return p.Client == scenario.Java }) {
 		headStart += javaExtraHeadStart
@@ -169,7 +170,8 @@ const tempDirPrefix = "kafkasim-measure-"
 
 // removeStaleTempDirs removes the temporary directories of processes that no longer exist.
 func removeStaleTempDirs(log io.Writer) {
-	dirs, _ := filepath.Glob(filepath.Join(tempRootDir(), tempDirPrefix+"*-*")) // The error is ignored, because Glob fails only on a malformed pattern.
+	// The error is ignored, because Glob fails only on a malformed pattern.
+	dirs, _ := filepath.Glob(filepath.Join(tempRootDir(), tempDirPrefix+"*-*"))
 	for _, folder := range dirs {
 		id, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(folder), tempDirPrefix), "-")
 		pid, err := strconv.Atoi(id)
@@ -184,7 +186,8 @@ func removeStaleTempDirs(log io.Writer) {
 
 // userlandProxyWarning is added to the result if the container engine publishes ports through a
 // userland proxy.
-const userlandProxyWarning = "the container engine's userland proxy accepts connections for dead brokers, so clients fail over " +
+const userlandProxyWarning = "the container engine's userland proxy accepts connections for dead brokers, " +
+	"so clients fail over " +
 	`later than they normally would; set "userland-proxy": false in daemon.json and restart the engine`
 
 // prepare warms up the cluster, creates the topics and starts the clients.
@@ -208,9 +211,16 @@ func (r *repetition) prepare(ctx context.Context) error {
 		}
 	}
 	loadStart := time.Now().Add(r.timeBeforeLoadStart())
-	r.observations = ledger.RunObservations{Spec: r.spec, RepetitionIndex: r.index, ScenarioStart: loadStart, LoadEnd: loadStart.Add(r.spec.Duration), TimeSeriesGrid: r.options.Grid}
+	r.observations = ledger.RunObservations{
+		Spec:            r.spec,
+		RepetitionIndex: r.index,
+		ScenarioStart:   loadStart,
+		LoadEnd:         loadStart.Add(r.spec.Duration),
+		TimeSeriesGrid:  r.options.Grid,
+	}
 	for p := range r.spec.Producers {
-		r.observations.RecordScheduledTimes = append(r.observations.RecordScheduledTimes, load.ScheduledSendTimes(r.spec, p, r.seed()))
+		r.observations.RecordScheduledTimes = append(r.observations.RecordScheduledTimes,
+			load.ScheduledSendTimes(r.spec, p, r.seed()))
 		r.observations.RecordSessionIDs = append(r.observations.RecordSessionIDs, load.SessionIDs(r.spec, p, r.seed()))
 		r.observations.CompactedKeys = append(r.observations.CompactedKeys, load.CompactedKeys(r.spec, p, r.seed()))
 	}
@@ -255,7 +265,8 @@ func (r *repetition) runWarmUp(ctx context.Context) error {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	for _, w := range results {
-		r.logProgress(fmt.Sprintf("warmed up after %.0f s; p95 latency per second: %v", w.Duration.Seconds(), w.P95LatencyByWindow))
+		r.logProgress(fmt.Sprintf("warmed up after %.0f s; p95 latency per second: %v",
+			w.Duration.Seconds(), w.P95LatencyByWindow))
 		if !w.IsLatencyStable {
 			reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
 			r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, reason))
@@ -304,7 +315,14 @@ func (r *repetition) runLoad(ctx context.Context) error {
 		return errors.Join(err, ctx.Err())
 	}
 	for _, f := range faults.InjectionOutcomes() {
-		r.observations.Faults = append(r.observations.Faults, ledger.AppliedFault{FaultIndex: f.FaultIndex, At: f.InjectedAt, HealedAt: f.HealedAt, BrokerIDs: f.AffectedBrokerIDs, StopRequestTimes: f.StopRequestedAt, SkipReason: f.SkipReason})
+		r.observations.Faults = append(r.observations.Faults, ledger.AppliedFault{
+			FaultIndex:       f.FaultIndex,
+			At:               f.InjectedAt,
+			HealedAt:         f.HealedAt,
+			BrokerIDs:        f.AffectedBrokerIDs,
+			StopRequestTimes: f.StopRequestedAt,
+			SkipReason:       f.SkipReason,
+		})
 		if f.SkipReason != "" {
 			r.warnings = append(r.warnings, diag.FaultSkipped.Warningf(
 				"fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
@@ -349,13 +367,15 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 			}
 			r.observations.Journals = append(r.observations.Journals, file)
 			r.recordClosedLoopArrivalTimes(&file)
-			r.hostMeasurements.ClientCPUPerRequest = append(r.hostMeasurements.ClientCPUPerRequest, cpuPerRequest(&file)...)
+			r.hostMeasurements.ClientCPUPerRequest = append(r.hostMeasurements.ClientCPUPerRequest,
+				cpuPerRequest(&file)...)
 		}
 	}
 	if err := errors.Join(r.observeObjectStore(ctx), faults.RestoreCluster(ctx), r.recordGCStats(ctx)); err != nil {
 		return err
 	}
-	if err := forEachRegion(r.testbed.regions, func(x *region) error { return x.waitForFullISR(ctx, recoveryTimeout) }); err != nil {
+	if err := forEachRegion(r.testbed.regions,
+		func(x *region) error { return x.waitForFullISR(ctx, recoveryTimeout) }); err != nil {
 		r.warnings = append(r.warnings, diag.ClusterNotRecovered.Warning(
 			"the logs were read before the cluster had fully recovered: "+err.Error()))
 	}
@@ -388,7 +408,9 @@ func (r *repetition) readLogsOf(ctx context.Context, x *region) error {
 	}
 	o.MetadataHistory.Changes = append(o.MetadataHistory.Changes, history.Changes...)
 	if x.clusterIndex > 0 {
-		slices.SortStableFunc(o.MetadataHistory.Changes, func(a, b metadatalog.MetadataChange) int { return a.At.Compare(b.At) })
+		slices.SortStableFunc(o.MetadataHistory.Changes, func(a, b metadatalog.MetadataChange) int {
+			return a.At.Compare(b.At)
+		})
 	}
 	return err
 }
@@ -466,7 +488,8 @@ func (r *repetition) saveRawData() error {
 // run.
 func (r *repetition) saveJournals() error {
 	target := filepath.Join(r.rawDataDir(), "journals")
-	return errors.Join(os.RemoveAll(filepath.Join(r.tempDir, socketDir)), os.RemoveAll(target), os.MkdirAll(target, 0o755), os.CopyFS(target, os.DirFS(r.tempDir)))
+	return errors.Join(os.RemoveAll(filepath.Join(r.tempDir, socketDir)), os.RemoveAll(target),
+		os.MkdirAll(target, 0o755), os.CopyFS(target, os.DirFS(r.tempDir)))
 }
 
 func (r *repetition) rawDataDir() string {

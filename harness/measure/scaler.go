@@ -49,8 +49,15 @@ const exitPollInterval = 50 * time.Millisecond
 func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64) *groupAutoscaler {
 	g := &s.spec.Groups[group]
 	x := &groupAutoscaler{
-		testbed: s, groupIndex: group, loadStart: loadStart, policy: autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
-		startupDelay: g.Autoscaler.Startup, desiredMemberCount: g.Members, scheduledStartTimes: make([]time.Time, g.MaxMembers()), progressTracker: newProgressTracker(), previousProgress: progressSample{at: loadStart},
+		testbed:             s,
+		groupIndex:          group,
+		loadStart:           loadStart,
+		policy:              autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
+		startupDelay:        g.Autoscaler.Startup,
+		desiredMemberCount:  g.Members,
+		scheduledStartTimes: make([]time.Time, g.MaxMembers()),
+		progressTracker:     newProgressTracker(),
+		previousProgress:    progressSample{at: loadStart},
 	}
 	for m := range g.MaxMembers() {
 		x.members = append(x.members, s.clients[fault.ClientRef{SpecIndex: group, MemberNumber: m + 1}])
@@ -69,7 +76,8 @@ func (s *groupAutoscaler) run(ctx context.Context) error {
 			at := s.policy.NextEvaluationAt()
 			d := s.policy.Evaluate(&v)
 			s.decisions.AddIfChanged(at, v.RequestedMembers, d)
-			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.groupIndex].ConsumersPerPod(), len(s.members))); err != nil {
+			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.groupIndex].ConsumersPerPod(),
+				len(s.members))); err != nil {
 				return err
 			}
 		}
@@ -141,7 +149,8 @@ func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.Grou
 	if err := s.progressTracker.poll(s.members); err != nil {
 		return v, err
 	}
-	v.ProcessedRecordsPerSecond = float64(s.progressTracker.processedRecords-s.previousProgress.processedRecords) / now.Sub(s.previousProgress.at).Seconds()
+	v.ProcessedRecordsPerSecond = float64(s.progressTracker.processedRecords-s.previousProgress.processedRecords) /
+		now.Sub(s.previousProgress.at).Seconds()
 	s.previousProgress = progressSample{now, s.progressTracker.processedRecords}
 	v.Partitions = s.testbed.groupOffsets(ctx, s.groupIndex)
 	return v, nil
@@ -154,7 +163,8 @@ func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.Partiti
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // GroupIDNotFound only means that the group has not committed yet.
+	// GroupIDNotFound only means that the group has not committed yet.
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil
 	}
 	var names []string
@@ -188,7 +198,8 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 	}
 	switch metrics := g.Autoscaler.Metrics(); {
 	case slices.Contains(metrics, "cpu"):
-		return "its autoscaler uses cpu, but measured consumers sleep instead of using CPU; scale on records_per_second instead"
+		return "its autoscaler uses cpu, but measured consumers sleep instead of using CPU; " +
+			"scale on records_per_second instead"
 	case slices.Contains(metrics, "lag_time"):
 		return "its autoscaler uses lag_time, which a real cluster does not report; scale on lag instead"
 	}
@@ -196,7 +207,10 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 		f := &spec.Faults[i]
 		member := f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
 		if member || (f.Kind == scenario.SlowDownstream && f.Target.Kind != scenario.TargetGroupMember) {
-			return fmt.Sprintf("its autoscaler and fault %d (line %d) would both start and stop members; remove one of them", i+1, f.Line)
+			return fmt.Sprintf(
+				"its autoscaler and fault %d (line %d) would both start and stop members; remove one of them",
+				i+1, f.Line,
+			)
 		}
 	}
 	return ""

@@ -74,8 +74,20 @@ func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 	}
 	s := &testbed{admin: a, clients: map[fault.ClientRef]*client{}}
 	for m := 1; m <= 3; m++ {
-		plan := load.ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: m, Seeds: cluster.ListenAddrs(), Zero: time.Now(), GroupID: a.groupID(0)}
-		s.clients[fault.ClientRef{MemberNumber: m}] = &client{ctx: t.Context(), launcher: load.CommandLauncher([]string{os.Args[0], "client-process"}), processConfig: plan, journalDir: t.TempDir()}
+		plan := load.ClientProcessConfig{
+			Spec:    spec,
+			Role:    journal.RoleConsumer,
+			Member:  m,
+			Seeds:   cluster.ListenAddrs(),
+			Zero:    time.Now(),
+			GroupID: a.groupID(0),
+		}
+		s.clients[fault.ClientRef{MemberNumber: m}] = &client{
+			ctx:           t.Context(),
+			launcher:      load.CommandLauncher([]string{os.Args[0], "client-process"}),
+			processConfig: plan,
+			journalDir:    t.TempDir(),
+		}
 	}
 	if err := s.clients[fault.ClientRef{MemberNumber: 1}].start(); err != nil {
 		t.Fatal(err)
@@ -115,8 +127,14 @@ func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 	}
 	crash := "faults:\n  - {at: 4 s, kind: consumer_crash, target: member 1 of readers}\n"
 	for _, c := range []struct{ from, to string }{
-		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: cpu, scale_up_above: 0.9, scale_down_below: 0.1,"},
-		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,"},
+		{
+			"metric: lag, scale_up_above: 10, scale_down_below: 1,",
+			"metric: cpu, scale_up_above: 0.9, scale_down_below: 0.1,",
+		},
+		{
+			"metric: lag, scale_up_above: 10, scale_down_below: 1,",
+			"metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,",
+		},
 		{"consumers:\n", crash + "consumers:\n"},
 	} {
 		checkUnsupported(t, messages, c.to, strings.Replace(autoscalingScenario, c.from, c.to, 1))

@@ -29,17 +29,32 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 			continue
 		}
 		if p := &spec.Producers[*s.Publishes]; p.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("service %s can publish only with franz-go; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
+			reasons = append(
+				reasons, fmt.Sprintf(
+					"service %s can publish only with franz-go; add producers: [{name: %s, client: franz-go}]",
+					s.Name, s.Name,
+				),
+			)
 		} else if p.Config.Transactional {
-			reasons = append(reasons, fmt.Sprintf("service %s publishes in transactions, which cannot be measured; remove the transactions", s.Name))
+			reasons = append(
+				reasons, fmt.Sprintf(
+					"service %s publishes in transactions, which cannot be measured; remove the transactions", s.Name,
+				),
+			)
 		}
 	}
 	if instances > maxServiceInstances {
-		reasons = append(reasons, fmt.Sprintf("its services have %d instances, but the limit is %d; reduce instances and rates by the same factor", instances, maxServiceInstances))
+		reasons = append(
+			reasons, fmt.Sprintf(
+				"its services have %d instances, but the limit is %d; reduce instances and rates by the same factor",
+				instances, maxServiceInstances,
+			),
+		)
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("group %s calls services, which requires franz-go; add client: franz-go", g.Name))
+			reasons = append(reasons,
+				fmt.Sprintf("group %s calls services, which requires franz-go; add client: franz-go", g.Name))
 		}
 	}
 	return reasons
@@ -63,7 +78,8 @@ func (c *client) updatePublishedRecordCount() error {
 	if c.processConfig.Role != journal.RoleService || len(c.journalPaths) == 0 {
 		return nil
 	}
-	last := journal.NewTailReader(c.journalPaths[len(c.journalPaths)-1]) // The tail reader tolerates a missing file, in case the process was killed before creating it.
+	// The tail reader tolerates a missing file, in case the process was killed before creating it.
+	last := journal.NewTailReader(c.journalPaths[len(c.journalPaths)-1])
 	entries, err := last.ReadNewEntries()
 	for i := range entries {
 		if entries[i].Kind == journal.RecordSent {

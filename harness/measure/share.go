@@ -62,7 +62,9 @@ func retryAdminRequest(ctx context.Context, request func(context.Context) error)
 func (a *admin) prepareShareGroups(ctx context.Context) error {
 	for _, g := range shareGroups(a.spec) {
 		key := a.groupID(g) + ":AAAAAAAAAAAAAAAAAAAAAg:0" // a group, any topic ID and a partition (SharePartitionKey)
-		err := retryAdminRequest(ctx, func(ctx context.Context) error { return a.kadm.FindShareCoordinators(ctx, key).Error() })
+		err := retryAdminRequest(ctx, func(ctx context.Context) error {
+			return a.kadm.FindShareCoordinators(ctx, key).Error()
+		})
 		if err = errors.Join(err, a.setGroupConfig(ctx, g)); err != nil {
 			return fmt.Errorf("prepare share group %s: %w", a.spec.Groups[g].Name, err)
 		}
@@ -72,10 +74,14 @@ func (a *admin) prepareShareGroups(ctx context.Context) error {
 
 // setGroupConfig applies the settings of a share group that are stored in the cluster.
 func (a *admin) setGroupConfig(ctx context.Context, group int) error {
-	resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: a.groupID(group)}
+	resource := kmsg.IncrementalAlterConfigsRequestResource{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: a.groupID(group),
+	}
 	for _, s := range a.spec.Groups[group].Settings {
 		if kafkaconfig.IsShareGroupSetting(s.Name) {
-			resource.Configs = append(resource.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: s.Name, Op: kmsg.IncrementalAlterConfigOpSet, Value: new(s.Value)})
+			resource.Configs = append(resource.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{
+				Name: s.Name, Op: kmsg.IncrementalAlterConfigOpSet, Value: new(s.Value),
+			})
 		}
 	}
 	if len(resource.Configs) == 0 {
@@ -153,9 +159,15 @@ func (r *repetition) observeShareGroupsAtStart(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("describe share group %s: %w", group.Name, err)
 		}
-		r.observations.ShareGroups[g] = &ledger.ShareGroupState{FirstEpoch: described.GroupEpoch, LastEpoch: described.GroupEpoch, StartOffsets: map[ledger.Partition]int64{}}
-		if len(described.Members) < group.Members || slices.ContainsFunc(described.Members, func(m kadm.ShareGroupMember) bool { return len(m.Assignment) == 0 }) {
-			r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, "a member of group "+group.Name+" had no assignment when the load began"))
+		r.observations.ShareGroups[g] = &ledger.ShareGroupState{
+			FirstEpoch:   described.GroupEpoch,
+			LastEpoch:    described.GroupEpoch,
+			StartOffsets: map[ledger.Partition]int64{},
+		}
+		if len(described.Members) < group.Members || slices.ContainsFunc(described.Members,
+			func(m kadm.ShareGroupMember) bool { return len(m.Assignment) == 0 }) {
+			r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1,
+				"a member of group "+group.Name+" had no assignment when the load began"))
 		}
 	}
 	return nil

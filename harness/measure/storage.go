@@ -32,14 +32,17 @@ func unsupportedCompactionReasons(spec *scenario.Spec) (reasons []string) {
 		default:
 			continue
 		}
-		reasons = append(reasons, "the records of producer "+p.Name+" cannot be tracked through compaction; "+correction)
+		reasons = append(reasons,
+			"the records of producer "+p.Name+" cannot be tracked through compaction; "+correction)
 	}
 	for i := range spec.Groups {
 		switch g := &spec.Groups[i]; {
 		case g.Writer != nil && (isCompacted(g.Writer.Topic) || slices.ContainsFunc(g.Topics, isCompacted)):
-			reasons = append(reasons, "the records that group "+g.Name+" forwards cannot be tracked through compaction; remove forward")
+			reasons = append(reasons,
+				"the records that group "+g.Name+" forwards cannot be tracked through compaction; remove forward")
 		case g.IsShareGroup() && slices.ContainsFunc(g.Topics, isCompacted):
-			reasons = append(reasons, "the records of share group "+g.Name+" cannot be tracked through compaction; use another protocol")
+			reasons = append(reasons,
+				"the records of share group "+g.Name+" cannot be tracked through compaction; use another protocol")
 		}
 	}
 	return reasons

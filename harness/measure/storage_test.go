@@ -26,7 +26,8 @@ func TestCloudScenariosAreRejectedWithACorrection(t *testing.T) {
 	if err := Check(spec); err != nil {
 		t.Error(err)
 	}
-	if err := checkClientImage(spec, &image.Image{Name: "apache/kafka"}); err == nil || !strings.Contains(err.Error(), "make kafka-image") {
+	if err := checkClientImage(spec, &image.Image{Name: "apache/kafka"}); err == nil ||
+		!strings.Contains(err.Error(), "make kafka-image") {
 		t.Errorf("an image without the plugin: error = %v", err)
 	}
 }

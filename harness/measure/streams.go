@@ -17,13 +17,15 @@ import (
 func unsupportedWindowReasons(spec *scenario.Spec) (reasons []string) {
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Sessions != nil && !p.Arrivals.IsOpenLoop() {
-			reasons = append(reasons, "producer "+p.Name+" has sessions, which need send times that are known in advance; give it a rate and arrivals: poisson")
+			reasons = append(reasons, "producer "+p.Name+
+				" has sessions, which need send times that are known in advance; give it a rate and arrivals: poisson")
 		}
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Windows != nil {
 			if reason := unsupportedStreamsReason(spec, g); reason != "" {
-				reasons = append(reasons, "group "+g.Name+" has windows, so it runs as a Kafka Streams application, which "+reason)
+				reasons = append(reasons,
+					"group "+g.Name+" has windows, so it runs as a Kafka Streams application, which "+reason)
 			}
 		}
 	}
@@ -41,7 +43,8 @@ func unsupportedStreamsReason(spec *scenario.Spec, g *scenario.Group) string {
 		return "reads one topic in the harness; remove the other topics"
 	case g.Writer != nil:
 		return "has no output topic in the harness; remove forward"
-	case g.Commit != scenario.CommitAfterProcessing || g.Delivery == scenario.AtMostOnce || g.Delivery == scenario.ExactlyOnce:
+	case g.Commit != scenario.CommitAfterProcessing || g.Delivery == scenario.AtMostOnce ||
+		g.Delivery == scenario.ExactlyOnce:
 		return "commits periodically after processing; remove commit and delivery"
 	case g.Protocol == scenario.ConsumerProtocol:
 		return "cannot use the consumer protocol; write protocol: cooperative"
@@ -64,7 +67,8 @@ func streamsWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Windows != nil && g.Protocol == scenario.Eager {
 			warnings = append(warnings, diag.StreamsRebalanceDiffers.Warning(
-				"group "+g.Name+" is simulated with eager rebalancing, but Kafka Streams rebalances cooperatively; add framework: streams"))
+				"group "+g.Name+" is simulated with eager rebalancing, but Kafka Streams rebalances cooperatively; "+
+					"add framework: streams"))
 		}
 	}
 	return warnings

@@ -52,8 +52,10 @@ func (c *client) start() error {
 		return err
 	}
 	c.processConfig.Life = len(c.journalPaths)
-	c.processConfig.Journal = filepath.Join(c.journalDir, fmt.Sprintf("%s-%d-%d-%d.journal", c.processConfig.Role, c.processConfig.Index, c.processConfig.Member, c.processConfig.Life))
-	if c.processConfig.Role == journal.RoleConsumer && time.Since(c.processConfig.Zero) >= c.processConfig.Spec.ProtocolMigrationTime(c.processConfig.Index) {
+	c.processConfig.Journal = filepath.Join(c.journalDir, fmt.Sprintf("%s-%d-%d-%d.journal",
+		c.processConfig.Role, c.processConfig.Index, c.processConfig.Member, c.processConfig.Life))
+	if c.processConfig.Role == journal.RoleConsumer &&
+		time.Since(c.processConfig.Zero) >= c.processConfig.Spec.ProtocolMigrationTime(c.processConfig.Index) {
 		spec := *c.processConfig.Spec
 		spec.Groups = slices.Clone(spec.Groups)
 		spec.Groups[c.processConfig.Index] = spec.GroupAfterProtocolMigration(c.processConfig.Index)
@@ -74,11 +76,13 @@ func (c *client) name() string {
 	case journal.RoleProducer:
 		return "producer " + c.processConfig.Spec.Producers[c.processConfig.Index].Name
 	case journal.RoleService:
-		return fmt.Sprintf("instance %d of %s", c.processConfig.Member, c.processConfig.Spec.Services[c.processConfig.Index].Name)
+		return fmt.Sprintf("instance %d of %s",
+			c.processConfig.Member, c.processConfig.Spec.Services[c.processConfig.Index].Name)
 	case journal.RoleRequestGenerator:
 		return "the caller " + c.processConfig.Spec.Requests[c.processConfig.Index].Name
 	}
-	return fmt.Sprintf("member %d of %s", c.processConfig.Member, c.processConfig.Spec.Groups[c.processConfig.Index].Name)
+	return fmt.Sprintf("member %d of %s",
+		c.processConfig.Member, c.processConfig.Spec.Groups[c.processConfig.Index].Name)
 }
 
 // allJournalPaths returns the journal paths of all incarnations of the client so far.
@@ -147,14 +151,22 @@ func (c *client) SetSlowdown(factor float64) (time.Time, error) {
 }
 
 // addClient adds a client that has not been started.
-func (s *testbed) addClient(ctx context.Context, r *repetition, plan load.ClientProcessConfig, ref fault.ClientRef, role string) *client {
+func (s *testbed) addClient(
+	ctx context.Context,
+	r *repetition,
+	plan load.ClientProcessConfig,
+	ref fault.ClientRef,
+	role string,
+) *client {
 	plan.Role = role
 	plan.Index = ref.SpecIndex
 	plan.Member = ref.MemberNumber
 	if role == journal.RoleConsumer {
 		plan.GroupID = s.groupID(ref.SpecIndex)
 	}
-	c := &client{ctx: ctx, launcher: load.CommandLauncher(r.options.ClientCommand), processConfig: plan, journalDir: r.tempDir}
+	c := &client{
+		ctx: ctx, launcher: load.CommandLauncher(r.options.ClientCommand), processConfig: plan, journalDir: r.tempDir,
+	}
 	s.placeClient(c)
 	s.clients[ref] = c
 	return c
@@ -184,7 +196,9 @@ func (s *testbed) placeClient(c *client) {
 // startClients starts every client of the scenario except the mirrors. Consumers start first, so that their groups are
 // stable when the load begins.
 func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart time.Time) error {
-	base := load.ClientProcessConfig{Spec: s.spec, Zero: loadStart, Seed: r.seed(), Sockets: filepath.Join(r.tempDir, socketDir)}
+	base := load.ClientProcessConfig{
+		Spec: s.spec, Zero: loadStart, Seed: r.seed(), Sockets: filepath.Join(r.tempDir, socketDir),
+	}
 	if err := os.Mkdir(base.Sockets, 0o700); err != nil {
 		return err
 	}
@@ -220,17 +234,22 @@ type clientWithRole struct {
 // nonConsumerClients lists the scenario's producers, service instances and request generators.
 func nonConsumerClients(spec *scenario.Spec) (all []clientWithRole) {
 	for p := range spec.Producers {
-		if spec.ServiceOwningProducer(p) < 0 { // Skip producers that belong to a service, because they run inside its instances.
+		// Skip producers that belong to a service, because they run inside its instances.
+		if spec.ServiceOwningProducer(p) < 0 {
 			all = append(all, clientWithRole{fault.ClientRef{IsProducer: true, SpecIndex: p}, journal.RoleProducer})
 		}
 	}
 	for i := range spec.Services {
 		for n := range spec.Services[i].Instances {
-			all = append(all, clientWithRole{fault.ClientRef{IsService: true, SpecIndex: i, MemberNumber: n + 1}, journal.RoleService})
+			all = append(all, clientWithRole{
+				fault.ClientRef{IsService: true, SpecIndex: i, MemberNumber: n + 1}, journal.RoleService,
+			})
 		}
 	}
 	for i := range spec.Requests {
-		all = append(all, clientWithRole{fault.ClientRef{IsRequestGenerator: true, SpecIndex: i}, journal.RoleRequestGenerator})
+		all = append(all, clientWithRole{
+			fault.ClientRef{IsRequestGenerator: true, SpecIndex: i}, journal.RoleRequestGenerator,
+		})
 	}
 	return all
 }
@@ -333,7 +352,11 @@ func (s *testbed) clusterOfNode(id int) *cluster.Cluster {
 }
 
 // applyToNode runs action on the node with the given ID.
-func (s *testbed) applyToNode(ctx context.Context, id int, action func(*cluster.Node, context.Context) (time.Time, error)) (time.Time, error) {
+func (s *testbed) applyToNode(
+	ctx context.Context,
+	id int,
+	action func(*cluster.Node, context.Context) (time.Time, error),
+) (time.Time, error) {
 	n, err := s.node(id)
 	if err != nil {
 		return time.Time{}, err
@@ -378,12 +401,20 @@ func (s *testbed) BlockTraffic(ctx context.Context, a, b []fault.NetworkEndpoint
 	return networkFault{t}, err
 }
 
-func (s *testbed) DropPackets(ctx context.Context, a, b []fault.NetworkEndpoint, loss float64) (fault.NetworkFault, error) {
+func (s *testbed) DropPackets(
+	ctx context.Context,
+	a, b []fault.NetworkEndpoint,
+	loss float64,
+) (fault.NetworkFault, error) {
 	t, err := s.cluster.InjectPacketLoss(ctx, toClusterEndpoints(a), toClusterEndpoints(b), loss)
 	return networkFault{t}, err
 }
 
-func (s *testbed) DelayPackets(ctx context.Context, a, b []fault.NetworkEndpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+func (s *testbed) DelayPackets(
+	ctx context.Context,
+	a, b []fault.NetworkEndpoint,
+	delay, jitter time.Duration,
+) (fault.NetworkFault, error) {
 	t, err := s.cluster.InjectDelay(ctx, toClusterEndpoints(a), toClusterEndpoints(b), delay, jitter)
 	return networkFault{t}, err
 }
@@ -401,7 +432,11 @@ type networkFault struct{ *cluster.NetworkFault }
 // ActiveSince returns the time at which the fault had taken effect on all nodes.
 func (f networkFault) ActiveSince() time.Time { return f.FullyAppliedAt }
 
-func (s *testbed) AlterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error) {
+func (s *testbed) AlterTopicConfig(
+	ctx context.Context,
+	topic int,
+	values []scenario.ConfigChangeValue,
+) (time.Time, error) {
 	return s.alterTopicConfig(ctx, topic, values)
 }
 

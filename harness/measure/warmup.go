@@ -54,8 +54,12 @@ type warmupResult struct {
 // host groups.
 func (a *admin) newWarmupConsumer(seeds []string) (*kgo.Client, error) {
 	options := []kgo.Opt{
-		kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-warm-up"), kgo.ConsumeTopics(warmupTopic), kgo.FetchMaxWait(500 * time.Millisecond),
-		kgo.RetryBackoffFn(func(int) time.Duration { return warmupRetryBackoff }), kgo.MetadataMinAge(warmupRetryBackoff),
+		kgo.SeedBrokers(seeds...),
+		kgo.ClientID("kafkasim-warm-up"),
+		kgo.ConsumeTopics(warmupTopic),
+		kgo.FetchMaxWait(500 * time.Millisecond),
+		kgo.RetryBackoffFn(func(int) time.Duration { return warmupRetryBackoff }),
+		kgo.MetadataMinAge(warmupRetryBackoff),
 	}
 	if a.canHostGroups() {
 		options = append(options, kgo.ConsumerGroup(warmupGroup), kgo.AutoCommitInterval(time.Second))
@@ -87,8 +91,10 @@ func (a *admin) warmUp(ctx context.Context, seeds []string) (warmupResult, error
 	}()
 	for _, acks := range []kgo.Acks{kgo.AllISRAcks(), kgo.LeaderAck()} {
 		c, err := kgo.NewClient(
-			kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-warm-up"), kgo.RequiredAcks(acks), kgo.DisableIdempotentWrite(),
-			kgo.ProducerLinger(0), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
+			kgo.SeedBrokers(seeds...), kgo.ClientID("kafkasim-warm-up"), kgo.RequiredAcks(acks),
+			kgo.DisableIdempotentWrite(),
+			kgo.ProducerLinger(0), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()),
+			kgo.ProducerBatchCompression(kgo.NoCompression()),
 			kgo.MetadataMinAge(warmupRetryBackoff),
 		)
 		if err != nil {
@@ -193,11 +199,12 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 		}
 		for _, p := range producers {
 			at := time.Now()
-			p.Produce(ctx, &kgo.Record{Topic: warmupTopic, Value: make([]byte, warmupRecordBytes)}, func(_ *kgo.Record, err error) {
-				if err == nil {
-					window.add(time.Since(at))
-				}
-			})
+			p.Produce(ctx, &kgo.Record{Topic: warmupTopic, Value: make([]byte, warmupRecordBytes)},
+				func(_ *kgo.Record, err error) {
+					if err == nil {
+						window.add(time.Since(at))
+					}
+				})
 		}
 		if now := time.Now(); now.After(next) {
 			next = next.Add(warmupWindow)
@@ -228,24 +235,40 @@ func unsupportedClientReasons(spec *scenario.Spec) []string {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if p.HasOutbox {
-			reasons = append(reasons, fmt.Sprintf("producer %s has source: outbox, but the harness has no store that outlasts its producers; remove source", p.Name))
+			reasons = append(
+				reasons, fmt.Sprintf("producer %s has source: outbox, "+
+					"but the harness has no store that outlasts its producers; remove source", p.Name),
+			)
 		}
 		if p.Config.Transactional && !p.Config.Idempotence {
-			reasons = append(reasons, fmt.Sprintf("producer %s has transactions without idempotence, which %s rejects; set acks to all and enable.idempotence to true", p.Name, p.Client.DisplayName()))
+			reasons = append(
+				reasons, fmt.Sprintf("producer %s has transactions without idempotence, which %s rejects; "+
+					"set acks to all and enable.idempotence to true", p.Name, p.Client.DisplayName()),
+			)
 		}
 		if p.Arrivals != scenario.SendAfterAck {
 			continue
 		}
 		if p.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack, which requires franz-go; add client: franz-go", p.Name))
+			reasons = append(
+				reasons, fmt.Sprintf(
+					"producer %s has arrivals: after_ack, which requires franz-go; add client: franz-go", p.Name,
+				),
+			)
 		}
-		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash && f.Target.Producer == i }) {
-			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack and crashes, so its unsent records cannot be counted; remove the fault or change arrivals", p.Name))
+		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+			return f.Kind == scenario.ProducerCrash && f.Target.Producer == i
+		}) {
+			reasons = append(
+				reasons, fmt.Sprintf("producer %s has arrivals: after_ack and crashes, "+
+					"so its unsent records cannot be counted; remove the fault or change arrivals", p.Name),
+			)
 		}
 	}
 	for i := range spec.Groups {
 		if spec.Groups[i].Deduplicate {
-			reasons = append(reasons, "group "+spec.Groups[i].Name+" deduplicates, which the test consumers do only in windows; remove deduplicate")
+			reasons = append(reasons, "group "+spec.Groups[i].Name+
+				" deduplicates, which the test consumers do only in windows; remove deduplicate")
 		}
 		if reason := unsupportedScalerReason(spec, i); reason != "" {
 			reasons = append(reasons, fmt.Sprintf("group %s: %s", spec.Groups[i].Name, reason))

@@ -126,7 +126,10 @@ func (m *clusterMonitor) watchBroker(ctx context.Context, client *kgo.Client, a 
 	request, topicIndexes := a.newLatestOffsetsRequest(consumerReplicaID)
 	for {
 		since := time.Since(loadStart.Add(-watermarkPollHeadStart))
-		if !fault.SleepUntil(ctx, time.Now().Add(watermarkPollInterval-(since%watermarkPollInterval+watermarkPollInterval)%watermarkPollInterval)) {
+		if !fault.SleepUntil(
+			ctx, time.Now().Add(watermarkPollInterval-
+				(since%watermarkPollInterval+watermarkPollInterval)%watermarkPollInterval),
+		) {
 			return
 		}
 		sentAt := time.Now()
@@ -142,18 +145,28 @@ func (m *clusterMonitor) watchBroker(ctx context.Context, client *kgo.Client, a 
 }
 
 // recordWatermarks stores the high watermarks in a ListOffsets response.
-func (m *clusterMonitor) recordWatermarks(response *kmsg.ListOffsetsResponse, topicIndexes map[string]uint16, id int, now time.Time) {
+func (m *clusterMonitor) recordWatermarks(
+	response *kmsg.ListOffsetsResponse,
+	topicIndexes map[string]uint16,
+	id int,
+	now time.Time,
+) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
 			if p.ErrorCode == 0 {
 				watermark := ledger.HighWatermarkReading{
-					At: now, Partition: ledger.Partition{Topic: topicIndexes[t.Topic], Partition: p.Partition}, HighWatermark: p.Offset, LeaderID: id,
+					At:            now,
+					Partition:     ledger.Partition{Topic: topicIndexes[t.Topic], Partition: p.Partition},
+					HighWatermark: p.Offset,
+					LeaderID:      id,
 				}
 				m.watermarks = append(m.watermarks, watermark)
-				if p.LeaderEpoch >= m.latestEpochs[watermark.Partition] { // An isolated broker still acts as the leader after its replacement.
-					m.latestWatermarks[watermark.Partition], m.latestEpochs[watermark.Partition] = watermark, p.LeaderEpoch
+				// An isolated broker still acts as the leader after its replacement.
+				if p.LeaderEpoch >= m.latestEpochs[watermark.Partition] {
+					m.latestWatermarks[watermark.Partition], m.latestEpochs[watermark.Partition] = watermark,
+						p.LeaderEpoch
 				}
 			}
 		}
@@ -181,8 +194,14 @@ func (m *clusterMonitor) watchResourceUsage(ctx context.Context) {
 			}
 			m.mutex.Lock()
 			m.usageSamples = append(m.usageSamples, ledger.ResourceUsageSample{
-				At: time.Now(), NodeID: n.ID(), CPUTime: u.CPUTime, DiskBytesWritten: u.DiskBytesWritten,
-				ClientBytesIn: u.ClientBytesIn, ClientBytesOut: u.ClientBytesOut, InternalBytesIn: u.InternalBytesIn, InternalBytesOut: u.InternalBytesOut,
+				At:               time.Now(),
+				NodeID:           n.ID(),
+				CPUTime:          u.CPUTime,
+				DiskBytesWritten: u.DiskBytesWritten,
+				ClientBytesIn:    u.ClientBytesIn,
+				ClientBytesOut:   u.ClientBytesOut,
+				InternalBytesIn:  u.InternalBytesIn,
+				InternalBytesOut: u.InternalBytesOut,
 			})
 			m.mutex.Unlock()
 		}
@@ -209,7 +228,9 @@ func (m *clusterMonitor) watchClock(ctx context.Context) {
 		now := time.Now()
 		busy, external := readHostCPUTime()
 		m.mutex.Lock()
-		m.clockSamples = append(m.clockSamples, ledger.ClockSample{WallTime: now.Round(0), MonotonicTime: now.Sub(begin), TotalCPUTime: busy, ExternalCPUTime: external})
+		m.clockSamples = append(m.clockSamples, ledger.ClockSample{
+			WallTime: now.Round(0), MonotonicTime: now.Sub(begin), TotalCPUTime: busy, ExternalCPUTime: external,
+		})
 		m.mutex.Unlock()
 	}
 }
@@ -226,7 +247,8 @@ func readHostCPUTime() (busy, external time.Duration) {
 		return 0, 0
 	}
 	var user, nice, system, idle, iowait, irq, softirq, steal int64
-	if _, err := fmt.Sscanf(string(text), "cpu %d %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal); err != nil {
+	if _, err := fmt.Sscanf(string(text), "cpu %d %d %d %d %d %d %d %d",
+		&user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal); err != nil {
 		return 0, 0
 	}
 	const tick = 10 * time.Millisecond

@@ -31,7 +31,8 @@ func parseClockTime(clock string) time.Time {
 
 func TestParseFetcherStartsAndGCPauses(t *testing.T) {
 	t.Parallel()
-	if diff := cmp.Diff([]time.Time{parseClockTime("10:00:24.436")}, metadatalog.ReplicaFetcherStartTimes(sampleBrokerLog())); diff != "" {
+	if diff := cmp.Diff([]time.Time{parseClockTime("10:00:24.436")},
+		metadatalog.ReplicaFetcherStartTimes(sampleBrokerLog())); diff != "" {
 		t.Errorf("begin of fetching:\n%s", diff)
 	}
 	pauses := []metadatalog.GCPause{{End: parseClockTime("10:00:25.000"), Duration: 14052 * time.Microsecond}}

@@ -28,9 +28,17 @@ func (l *metadataLogBuilder) appendRecords(at int64, values ...[]byte) {
 // appendBatch appends a record batch in which every record has the given key.
 func (l *metadataLogBuilder) appendBatch(at int64, attributes int16, key []byte, values ...[]byte) {
 	b := kmsg.RecordBatch{
-		FirstOffset: l.nextOffset, PartitionLeaderEpoch: 1, Magic: 2, Attributes: attributes,
-		LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: testTimeAtMillis(at).UnixMilli(), MaxTimestamp: testTimeAtMillis(at).UnixMilli(),
-		ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1, NumRecords: int32(len(values)),
+		FirstOffset:          l.nextOffset,
+		PartitionLeaderEpoch: 1,
+		Magic:                2,
+		Attributes:           attributes,
+		LastOffsetDelta:      int32(len(values) - 1),
+		FirstTimestamp:       testTimeAtMillis(at).UnixMilli(),
+		MaxTimestamp:         testTimeAtMillis(at).UnixMilli(),
+		ProducerID:           -1,
+		ProducerEpoch:        -1,
+		FirstSequence:        -1,
+		NumRecords:           int32(len(values)),
 	}
 	for i, value := range values {
 		r := kmsg.Record{OffsetDelta: int32(i), Key: key, Value: value}
@@ -126,7 +134,9 @@ func topicRecord(name string, id metadatalog.TopicID) []byte {
 
 // partitionRecord returns a version 2 PartitionRecord, as written by Kafka 4.1 and later.
 func partitionRecord(id metadatalog.TopicID, partition, leader int32, replicas ...int32) []byte {
-	m := newMetadataRecord(3, 2).int32(partition).uuid(id).compactInt32Array(replicas...).compactInt32Array(replicas...).compactInt32Array().compactInt32Array().int32(leader).int32(0).int32(0)
+	m := newMetadataRecord(3, 2).int32(partition).uuid(id).compactInt32Array(replicas...).compactInt32Array(
+		replicas...,
+	).compactInt32Array().compactInt32Array().int32(leader).int32(0).int32(0)
 	m.uvarint(uint64(len(replicas)) + 1)
 	for range replicas {
 		m.uuid(metadatalog.TopicID{9})

@@ -79,7 +79,8 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 	order := binary.BigEndian
 	length := int64(int32(order.Uint32(b[batchLengthOffset:])))
 	if length == 0 && order.Uint64(b) == 0 && b[batchMagicOffset] == 0 {
-		return 0, errEndOfLog // An all-zero header is preallocated space that has not been written yet, so the log ends here.
+		// An all-zero header is preallocated space that has not been written yet, so the log ends here.
+		return 0, errEndOfLog
 	}
 	if length < batchHeaderSize-offsetAndLengthSize {
 		return 0, fmt.Errorf("invalid length %d", length)
@@ -101,11 +102,14 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 		return 0, fmt.Errorf("unexpected compression type %d", attributes&compressionMask)
 	}
 	batch := batchHeader{
-		baseOffset: int64(order.Uint64(b)), isControl: attributes&controlBatchBit != 0,
-		timestampMillis: int64(order.Uint64(b[baseTimestampOffset:])), isLogAppendTime: attributes&logAppendTimeBit != 0,
+		baseOffset:      int64(order.Uint64(b)),
+		isControl:       attributes&controlBatchBit != 0,
+		timestampMillis: int64(order.Uint64(b[baseTimestampOffset:])),
+		isLogAppendTime: attributes&logAppendTimeBit != 0,
 	}
 	if batch.isLogAppendTime {
-		batch.timestampMillis = int64(order.Uint64(b[baseTimestampOffset+8:])) // with LogAppendTime, the batch's max timestamp applies to every record
+		// with LogAppendTime, the batch's max timestamp applies to every record
+		batch.timestampMillis = int64(order.Uint64(b[baseTimestampOffset+8:]))
 	}
 	r := protocolReader{data: b[batchHeaderSize:]}
 	for range int32(order.Uint32(b[recordCountOffset:])) {

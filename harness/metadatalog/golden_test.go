@@ -41,11 +41,15 @@ func describeChange(c *metadatalog.MetadataChange) string {
 		return " " + c.Topic
 	case metadatalog.PartitionRegistered, metadatalog.PartitionChanged:
 		elected, unclean := c.IsElection()
-		return fmt.Sprintf(" %s-%d: leader %d (epoch %d, %d) of %v, ISR %v, ELR %v, recovering %v, elected %v, unclean %v", c.Topic, c.Partition,
-			c.Leader, c.LeaderEpoch, c.PartitionEpoch, c.Replicas, c.ISR, c.ELR, c.IsLeaderRecovering, elected, unclean)
+		return fmt.Sprintf(
+			" %s-%d: leader %d (epoch %d, %d) of %v, ISR %v, ELR %v, recovering %v, elected %v, unclean %v",
+			c.Topic, c.Partition,
+			c.Leader, c.LeaderEpoch, c.PartitionEpoch, c.Replicas, c.ISR, c.ELR, c.IsLeaderRecovering, elected, unclean,
+		)
 	case metadatalog.FeatureLevelSet:
 		return fmt.Sprintf(" %s %d", c.Feature, c.FeatureLevel)
-	case metadatalog.BrokerRegistered, metadatalog.BrokerUnregistered, metadatalog.BrokerFenced, metadatalog.BrokerUnfenced, metadatalog.BrokerInControlledShutdown,
+	case metadatalog.BrokerRegistered, metadatalog.BrokerUnregistered, metadatalog.BrokerFenced,
+		metadatalog.BrokerUnfenced, metadatalog.BrokerInControlledShutdown,
 		metadatalog.ControllerElected:
 		return fmt.Sprintf(" %d (epoch %d)", c.NodeID, c.BrokerEpoch)
 	}

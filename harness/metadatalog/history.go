@@ -17,17 +17,22 @@ type ChangeKind uint8
 // Kinds of metadata changes. The comment beside each kind lists the MetadataChange fields that it
 // sets in addition to At, Offset and Kind.
 const (
-	TopicCreated               ChangeKind = iota + 1 // a topic was created; the change has Topic and TopicID
-	TopicRemoved                                     // a topic was deleted; the change has Topic and TopicID
-	PartitionRegistered                              // a partition was created; the change has Topic, TopicID, Partition and PartitionRegistration
-	PartitionChanged                                 // a partition's leader, ISR, ELR or replicas changed; the change has the old and new registration
-	BrokerRegistered                                 // a broker registered; the change has NodeID, BrokerEpoch and Fenced
-	BrokerUnregistered                               // a broker was unregistered; the change has NodeID and BrokerEpoch
-	BrokerFenced                                     // a broker was fenced; the change has NodeID, BrokerEpoch and InControlledShutdown
-	BrokerUnfenced                                   // a broker was unfenced; the change has NodeID and BrokerEpoch
-	BrokerInControlledShutdown                       // a broker began a controlled shutdown; the change has NodeID and BrokerEpoch
-	ControllerElected                                // a new active controller was elected; the change has its NodeID
-	FeatureLevelSet                                  // a feature level was set; the change has Feature and FeatureLevel
+	TopicCreated ChangeKind = iota + 1 // a topic was created; the change has Topic and TopicID
+	TopicRemoved                       // a topic was deleted; the change has Topic and TopicID
+	// a partition was created; the change has Topic, TopicID, Partition and PartitionRegistration
+	PartitionRegistered
+	// a partition's leader, ISR, ELR or replicas changed; the change has the old and new registration
+	PartitionChanged
+	// a broker registered; the change has NodeID, BrokerEpoch and Fenced
+	BrokerRegistered
+	BrokerUnregistered // a broker was unregistered; the change has NodeID and BrokerEpoch
+	// a broker was fenced; the change has NodeID, BrokerEpoch and InControlledShutdown
+	BrokerFenced
+	BrokerUnfenced // a broker was unfenced; the change has NodeID and BrokerEpoch
+	// a broker began a controlled shutdown; the change has NodeID and BrokerEpoch
+	BrokerInControlledShutdown
+	ControllerElected // a new active controller was elected; the change has its NodeID
+	FeatureLevelSet   // a feature level was set; the change has Feature and FeatureLevel
 )
 
 // String returns a human-readable name for the kind.
@@ -113,7 +118,8 @@ func (c *MetadataChange) IsElection() (elected, unclean bool) {
 	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.PreviousRegistration.Leader {
 		return false, false
 	}
-	return true, !slices.Contains(c.PreviousRegistration.ISR, c.Leader) && !slices.Contains(c.PreviousRegistration.ELR, c.Leader) &&
+	return true, !slices.Contains(c.PreviousRegistration.ISR, c.Leader) &&
+		!slices.Contains(c.PreviousRegistration.ELR, c.Leader) &&
 		(c.IsLeaderRecovering || !slices.Contains(c.PreviousRegistration.AddingReplicas, c.Leader))
 }
 

@@ -17,15 +17,20 @@ func topicID(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }
 // fails.
 func leaderFailoverMetadataLog() *metadataLogBuilder {
 	l := &metadataLogBuilder{}
-	l.appendBatch(0, 1<<5, (&messageBuilder{}).int16(0).int16(2).data, (&messageBuilder{}).int16(0).int32(101).compactInt32Array().compactInt32Array().finishWithTags())
-	l.appendRecords(1, newMetadataRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(), newMetadataRecord(20, 0).finishWithTags())
+	l.appendBatch(0, 1<<5, (&messageBuilder{}).int16(0).int16(2).data,
+		(&messageBuilder{}).int16(0).int32(101).compactInt32Array().compactInt32Array().finishWithTags())
+	l.appendRecords(1, newMetadataRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(),
+		newMetadataRecord(20, 0).finishWithTags())
 	for b := int32(1); b <= 3; b++ {
 		l.appendRecords(10*int64(b), registerBrokerRecord(4, b, int64(100+b), true))
-		l.appendRecords(10*int64(b)+1, newMetadataRecord(17, 3).int32(b).int64(int64(100+b)).finishWithTags(newTaggedField(0, int8Field(-1))))
+		l.appendRecords(10*int64(b)+1,
+			newMetadataRecord(17, 3).int32(b).int64(int64(100+b)).finishWithTags(newTaggedField(0, int8Field(-1))))
 	}
-	l.appendRecords(100, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3), partitionRecord(topicID(1), 1, 2, 2, 3, 1))
+	l.appendRecords(100, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3),
+		partitionRecord(topicID(1), 1, 2, 2, 3, 1))
 	l.appendRecords(9000,
-		partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)), newTaggedField(1, int32Field(2))),
+		partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)),
+			newTaggedField(1, int32Field(2))),
 		partitionChangeRecord(topicID(1), 1, newTaggedField(0, int32ArrayField(2, 3))),
 		newMetadataRecord(17, 3).int32(1).int64(101).finishWithTags(newTaggedField(0, int8Field(1))))
 	return l
@@ -40,7 +45,8 @@ func TestDecodeLeaderFailover(t *testing.T) {
 	}
 	want := []metadatalog.ChangeKind{
 		metadatalog.ControllerElected, metadatalog.FeatureLevelSet,
-		metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced, metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced,
+		metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced, metadatalog.BrokerRegistered,
+		metadatalog.BrokerUnfenced,
 		metadatalog.BrokerRegistered, metadatalog.BrokerUnfenced,
 		metadatalog.TopicCreated, metadatalog.PartitionRegistered, metadatalog.PartitionRegistered,
 		metadatalog.PartitionChanged, metadatalog.PartitionChanged, metadatalog.BrokerFenced,
@@ -53,12 +59,19 @@ func TestDecodeLeaderFailover(t *testing.T) {
 		t.Errorf("the change to leader 2 is an election %v, unclean %v", elected, unclean)
 	}
 	wanted := metadatalog.PartitionRegistration{
-		Leader: 2, LeaderEpoch: 1, PartitionEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{},
+		Leader:           2,
+		LeaderEpoch:      1,
+		PartitionEpoch:   1,
+		Replicas:         []int32{1, 2, 3},
+		ISR:              []int32{2, 3},
+		RemovingReplicas: []int32{},
+		AddingReplicas:   []int32{},
 	}
 	if diff := cmp.Diff(wanted, change.PartitionRegistration); diff != "" {
 		t.Errorf("events-0 after its failover:\n%s", diff)
 	}
-	if !change.At.Equal(testTimeAtMillis(9000)) || change.Topic != "events" || !change.ShrinksISR() || change.ExpandsISR() || change.PreviousRegistration.Leader != 1 {
+	if !change.At.Equal(testTimeAtMillis(9000)) || change.Topic != "events" || !change.ShrinksISR() ||
+		change.ExpandsISR() || change.PreviousRegistration.Leader != 1 {
 		t.Errorf("%+v", change)
 	}
 	other := h.Changes[12]
@@ -104,7 +117,12 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 		applyWantedChanges func(r *metadatalog.PartitionRegistration)
 	}{
 		"no leader left": {
-			[]taggedField{newTaggedField(0, int32ArrayField()), newTaggedField(1, int32Field(-1)), newTaggedField(6, int32ArrayField(2, 3)), newTaggedField(7, int32ArrayField(1))},
+			[]taggedField{
+				newTaggedField(0, int32ArrayField()),
+				newTaggedField(1, int32Field(-1)),
+				newTaggedField(6, int32ArrayField(2, 3)),
+				newTaggedField(7, int32ArrayField(1)),
+			},
 			func(r *metadatalog.PartitionRegistration) {
 				r.Leader = -1
 				r.LeaderEpoch = 1
@@ -122,7 +140,11 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 			func(r *metadatalog.PartitionRegistration) { r.LeaderEpoch = 1 },
 		},
 		"an unclean election": {
-			[]taggedField{newTaggedField(0, int32ArrayField(3)), newTaggedField(1, int32Field(3)), newTaggedField(5, int8Field(1))},
+			[]taggedField{
+				newTaggedField(0, int32ArrayField(3)),
+				newTaggedField(1, int32Field(3)),
+				newTaggedField(5, int8Field(1)),
+			},
 			func(r *metadatalog.PartitionRegistration) {
 				r.ISR = []int32{3}
 				r.Leader = 3
@@ -140,7 +162,10 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 		},
 		"another assignment, directories and a field of the future": {
 			[]taggedField{
-				newTaggedField(2, int32ArrayField(4, 1)), newTaggedField(3, int32ArrayField(2)), newTaggedField(4, int32ArrayField(4)), newTaggedField(8, (&messageBuilder{}).uvarint(2).uuid(topicID(3))),
+				newTaggedField(2, int32ArrayField(4, 1)),
+				newTaggedField(3, int32ArrayField(2)),
+				newTaggedField(4, int32ArrayField(4)),
+				newTaggedField(8, (&messageBuilder{}).uvarint(2).uuid(topicID(3))),
 				newTaggedField(99, (&messageBuilder{}).compactString("what the future brings")),
 			},
 			func(r *metadatalog.PartitionRegistration) {
@@ -157,7 +182,12 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 			l.appendRecords(5, partitionChangeRecord(topicID(1), 0, c.fields...))
 			h := mustDecode(t, l.data)
 			want := metadatalog.PartitionRegistration{
-				Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{}, PartitionEpoch: 1,
+				Leader:           1,
+				Replicas:         []int32{1, 2, 3},
+				ISR:              []int32{1, 2, 3},
+				RemovingReplicas: []int32{},
+				AddingReplicas:   []int32{},
+				PartitionEpoch:   1,
 			}
 			c.applyWantedChanges(&want)
 			if diff := cmp.Diff(want, h.Changes[2].PartitionRegistration); diff != "" {
@@ -182,7 +212,11 @@ func TestCleanAndUncleanElectionsAreDistinguished(t *testing.T) {
 	} {
 		b := before
 		b.Leader = c.previousLeader
-		change := metadatalog.MetadataChange{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, PreviousRegistration: b}
+		change := metadatalog.MetadataChange{
+			Kind:                  metadatalog.PartitionChanged,
+			PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader},
+			PreviousRegistration:  b,
+		}
 		if elected, unclean := change.IsElection(); elected != c.elected || unclean != c.unclean {
 			t.Errorf("from %d to %d: elected %v, unclean %v", c.previousLeader, c.leader, elected, unclean)
 		}
@@ -194,8 +228,10 @@ func TestDecodeOlderRecordVersions(t *testing.T) {
 	for version := uint64(0); version <= 4; version++ {
 		l := &metadataLogBuilder{}
 		l.appendRecords(0, registerBrokerRecord(version, 5, 77, true))
-		l.appendRecords(1, newMetadataRecord(8, 0).int32(5).int64(77).finishWithTags()) // API key 8 is an UnfenceBrokerRecord.
-		l.appendRecords(2, newMetadataRecord(7, 0).int32(5).int64(77).finishWithTags()) // API key 7 is a FenceBrokerRecord.
+		// API key 8 is an UnfenceBrokerRecord.
+		l.appendRecords(1, newMetadataRecord(8, 0).int32(5).int64(77).finishWithTags())
+		// API key 7 is a FenceBrokerRecord.
+		l.appendRecords(2, newMetadataRecord(7, 0).int32(5).int64(77).finishWithTags())
 		h := mustDecode(t, l.data)
 		if len(h.Changes) != 3 || h.Changes[0].BrokerEpoch != 77 || !h.Changes[0].Fenced ||
 			h.Changes[1].Kind != metadatalog.BrokerUnfenced || h.Changes[2].Kind != metadatalog.BrokerFenced {
@@ -205,7 +241,10 @@ func TestDecodeOlderRecordVersions(t *testing.T) {
 	// Decode a version 0 PartitionRecord, which has no log directories and no ELR.
 	l := &metadataLogBuilder{}
 	l.appendRecords(0, topicRecord("old", topicID(2)),
-		newMetadataRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(newTaggedField(0, int8Field(1))))
+		newMetadataRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1,
+			2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(
+			newTaggedField(0, int8Field(1)),
+		))
 	old := mustDecode(t, l.data)
 	s, _ := old.PartitionAt(testTimeAtMillis(0), "old", 0)
 	if s.LeaderEpoch != 4 || s.PartitionEpoch != 9 || !s.IsLeaderRecovering {
@@ -217,12 +256,15 @@ func TestDecodeControlledShutdown(t *testing.T) {
 	t.Parallel()
 	l := leaderFailoverMetadataLog()
 	l.appendRecords(9100, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1))))
-	l.appendRecords(9200, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1)))) // Repeat the controlled shutdown record, which must not add another change.
+	// Repeat the controlled shutdown record, which must not add another change.
+	l.appendRecords(9200, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1))))
 	l.appendRecords(9300, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(0, int8Field(1))))
-	l.appendRecords(9400, newMetadataRecord(1, 0).int32(3).int64(103).finishWithTags()) // API key 1 is an UnregisterBrokerRecord.
+	// API key 1 is an UnregisterBrokerRecord.
+	l.appendRecords(9400, newMetadataRecord(1, 0).int32(3).int64(103).finishWithTags())
 	h := mustDecode(t, l.data)
 	last := h.Changes[len(h.Changes)-3:]
-	if last[0].Kind != metadatalog.BrokerInControlledShutdown || last[1].Kind != metadatalog.BrokerFenced || !last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
+	if last[0].Kind != metadatalog.BrokerInControlledShutdown || last[1].Kind != metadatalog.BrokerFenced ||
+		!last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
 		t.Errorf("%+v", last)
 	}
 	if b, _ := h.BrokerAt(testTimeAtMillis(9150), 2); !b.InControlledShutdown || b.Fenced {
@@ -236,9 +278,11 @@ func TestDecodeControlledShutdown(t *testing.T) {
 func TestDecodeTopicRemovalAndClearELR(t *testing.T) {
 	t.Parallel()
 	l := &metadataLogBuilder{}
-	l.appendRecords(0, topicRecord("a", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2), topicRecord("b", topicID(2)), partitionRecord(topicID(2), 0, 1, 1, 2))
+	l.appendRecords(0, topicRecord("a", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2),
+		topicRecord("b", topicID(2)), partitionRecord(topicID(2), 0, 1, 1, 2))
 	for _, topic := range []byte{1, 2} {
-		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, newTaggedField(6, int32ArrayField(2)), newTaggedField(0, int32ArrayField(1))))
+		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, newTaggedField(6, int32ArrayField(2)),
+			newTaggedField(0, int32ArrayField(1))))
 	}
 	l.appendRecords(2, newMetadataRecord(28, 0).compactString("b").finishWithTags())
 	l.appendRecords(3, newMetadataRecord(9, 0).uuid(topicID(2)).finishWithTags())
@@ -319,7 +363,8 @@ func TestChangeTimestampsAreMonotonic(t *testing.T) {
 	t.Parallel()
 	l := &metadataLogBuilder{}
 	l.appendRecords(50, topicRecord("a", topicID(1)))
-	l.appendRecords(20, topicRecord("b", topicID(2))) // This record has an earlier timestamp, as if the controller's clock were behind.
+	// This record has an earlier timestamp, as if the controller's clock were behind.
+	l.appendRecords(20, topicRecord("b", topicID(2)))
 	if h := mustDecode(t, l.data); h.Changes[1].At.Before(h.Changes[0].At) {
 		t.Errorf("%v after %v", h.Changes[1].At, h.Changes[0].At)
 	}
@@ -329,7 +374,8 @@ func TestChangeTimestampsAreMonotonic(t *testing.T) {
 // topic and brokers. The bytes are appended either raw or as a record in a batch with a correct
 // checksum.
 func FuzzDecode(f *testing.F) {
-	f.Add(partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)), newTaggedField(1, int32Field(2))), true)
+	f.Add(partitionChangeRecord(topicID(1), 0, newTaggedField(0, int32ArrayField(2, 3)),
+		newTaggedField(1, int32Field(2))), true)
 	f.Add(registerBrokerRecord(4, 1, 5, true), true)
 	f.Add(topicRecord("x", topicID(2)), false)
 	f.Fuzz(func(t *testing.T, content []byte, asRecord bool) {

@@ -90,7 +90,13 @@ func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c MetadataChange) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
 	c.Kind, c.Partition, c.TopicID = PartitionRegistered, r.int32(), r.uuid()
-	s := &PartitionRegistration{Replicas: r.compactInt32Array(), ISR: r.compactInt32Array(), RemovingReplicas: r.compactInt32Array(), AddingReplicas: r.compactInt32Array(), Leader: r.int32()}
+	s := &PartitionRegistration{
+		Replicas:         r.compactInt32Array(),
+		ISR:              r.compactInt32Array(),
+		RemovingReplicas: r.compactInt32Array(),
+		AddingReplicas:   r.compactInt32Array(),
+		Leader:           r.int32(),
+	}
 	s.LeaderEpoch, s.PartitionEpoch = r.int32(), r.int32()
 	if version >= 1 {
 		for range max(0, r.compactLength()) {
@@ -230,7 +236,9 @@ func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c Metad
 	if version >= 1 {
 		c.InControlledShutdown = r.int8() != 0
 	}
-	d.brokers[c.NodeID] = &BrokerState{Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown}
+	d.brokers[c.NodeID] = &BrokerState{
+		Epoch: c.BrokerEpoch, Fenced: c.Fenced, InControlledShutdown: c.InControlledShutdown,
+	}
 	d.addChange(c)
 }
 

@@ -27,13 +27,16 @@ type HistoryRequest struct {
 
 // A History holds a cluster's metrics from Prometheus. Missing values are NaN.
 type History struct {
-	Start                     time.Time
-	Step                      time.Duration        // time between consecutive values in RecordRateByTopic and MemberCountByGroup
-	RecordRateByTopic         map[string][]float64 // records per second, by topic
-	MemberCountByGroup        map[string][]float64 // member count, by consumer group
-	LagByGroup                map[string][]float64 // lag in records by consumer group, with lagSamplesPerStep values per Step
-	MissingMetricDescriptions []string             // descriptions of the metrics that Prometheus does not have
-	Warnings                  []string             // messages about gaps in the samples, and warnings that Prometheus returned
+	Start time.Time
+	// time between consecutive values in RecordRateByTopic and MemberCountByGroup
+	Step               time.Duration
+	RecordRateByTopic  map[string][]float64 // records per second, by topic
+	MemberCountByGroup map[string][]float64 // member count, by consumer group
+	// lag in records by consumer group, with lagSamplesPerStep values per Step
+	LagByGroup                map[string][]float64
+	MissingMetricDescriptions []string // descriptions of the metrics that Prometheus does not have
+	// messages about gaps in the samples, and warnings that Prometheus returned
+	Warnings []string
 }
 
 const (
@@ -55,7 +58,8 @@ type timeRange struct {
 
 // FetchHistory queries Prometheus for the traffic, group sizes and lag of a cluster.
 func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*History, error) {
-	step := max(lagSamplesPerStep*time.Second, (q.Duration / historyIntervalCount).Truncate(lagSamplesPerStep*time.Second))
+	step := max(lagSamplesPerStep*time.Second,
+		(q.Duration / historyIntervalCount).Truncate(lagSamplesPerStep*time.Second))
 	to := q.Until.Truncate(step)
 	coarse := timeRange{to.Add(-historyIntervalCount * step), to, step}
 	fine := timeRange{coarse.from, coarse.to, step / lagSamplesPerStep}
@@ -73,7 +77,10 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 		knownNames  []string
 		to          *map[string][]float64
 	}{
-		{"the traffic of topics", trafficMetrics(), q.BrokerCount, rateQuery, coarse, q.Topics, &history.RecordRateByTopic},
+		{
+			"the traffic of topics", trafficMetrics(), q.BrokerCount, rateQuery, coarse, q.Topics,
+			&history.RecordRateByTopic,
+		},
 		{"the members of groups", memberCountMetrics(), 1, "%s", coarse, q.Groups, &history.MemberCountByGroup},
 		{"the lag of groups", lagMetrics(), 1, "%s", fine, q.Groups, &history.LagByGroup},
 	} {
@@ -87,15 +94,20 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 		covered := sampleCoverage(found)
 		if covered == 0 {
 			if len(item.knownNames) > 0 {
-				history.MissingMetricDescriptions = append(history.MissingMetricDescriptions, item.description+": Prometheus has no matching series from the common exporters for this cluster")
+				history.MissingMetricDescriptions = append(history.MissingMetricDescriptions,
+					item.description+": Prometheus has no matching series from the common exporters for this cluster")
 			}
 			continue
 		}
-		if err := p.checkNoDuplicateSeries(ctx, coarse, best, q.LabelMatchers, item.knownNames, item.maxSeries); err != nil {
+		if err := p.checkNoDuplicateSeries(ctx, coarse, best, q.LabelMatchers, item.knownNames,
+			item.maxSeries); err != nil {
 			return nil, err
 		}
 		if covered < minSampleCoverage {
-			history.Warnings = append(history.Warnings, fmt.Sprintf("Prometheus has samples of %s for only %.0f%% of the requested time", best.name, math.Ceil(100*covered)))
+			history.Warnings = append(
+				history.Warnings, fmt.Sprintf("Prometheus has samples of %s for only %.0f%% of the requested time",
+					best.name, math.Ceil(100*covered)),
+			)
 		}
 	}
 	history.Warnings = slices.Concat(p.warnings, history.Warnings)
@@ -104,7 +116,10 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 
 // mostCompleteMetric returns the first metric that has samples for at least minSampleCoverage of
 // the time range. If there is none, it returns the metric that covers the most time.
-func mostCompleteMetric(metrics []exporterMetric, query func(exporterMetric) (map[string][]float64, error)) (best exporterMetric, values map[string][]float64, err error) {
+func mostCompleteMetric(
+	metrics []exporterMetric,
+	query func(exporterMetric) (map[string][]float64, error),
+) (best exporterMetric, values map[string][]float64, err error) {
 	covered := 0.0
 	for _, m := range metrics {
 		found, err := query(m)
@@ -124,8 +139,15 @@ func mostCompleteMetric(metrics []exporterMetric, query func(exporterMetric) (ma
 }
 
 // queryMetric returns the values of a metric for the known topics or groups.
-func (p *Prometheus) queryMetric(ctx context.Context, at timeRange, m exporterMetric, queryFormat, labels string, known []string) (map[string][]float64, error) {
-	all, err := p.queryRange(ctx, at, fmt.Sprintf("sum by (%s) (%s)", m.topicOrGroupLabel, fmt.Sprintf(queryFormat, m.selector(labels))))
+func (p *Prometheus) queryMetric(
+	ctx context.Context,
+	at timeRange,
+	m exporterMetric,
+	queryFormat, labels string,
+	known []string,
+) (map[string][]float64, error) {
+	all, err := p.queryRange(ctx, at,
+		fmt.Sprintf("sum by (%s) (%s)", m.topicOrGroupLabel, fmt.Sprintf(queryFormat, m.selector(labels))))
 	found := map[string][]float64{}
 	for i := range all {
 		if name := all[i].Metric[m.topicOrGroupLabel]; slices.Contains(known, name) {
@@ -154,7 +176,14 @@ func sampleCoverage(series map[string][]float64) float64 {
 // checkNoDuplicateSeries returns an error if a known topic or group has more time series than one
 // cluster exports, which would inflate their sum. Duplicates occur when two clusters have a topic
 // of the same name, or when two exporters monitor one cluster.
-func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange, m exporterMetric, labels string, known []string, maxSeries int) error {
+func (p *Prometheus) checkNoDuplicateSeries(
+	ctx context.Context,
+	over timeRange,
+	m exporterMetric,
+	labels string,
+	known []string,
+	maxSeries int,
+) error {
 	// Use the p99 of the series count, to ignore the brief overlap when an exporter is replaced.
 	by := m.topicOrGroupLabel
 	quantile := 0.99
@@ -169,8 +198,11 @@ func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange,
 	counts, err := p.queryRange(ctx, timeRange{over.to, over.to, over.step}, query)
 	for i := range counts {
 		name := counts[i].Metric[m.topicOrGroupLabel]
-		if slices.Contains(known, name) && len(counts[i].Values) > 0 && math.Floor(parseSampleValue(counts[i].Values[0])) > float64(maxSeries) {
-			return fmt.Errorf("Prometheus has duplicate %s series for %s, probably from two clusters or two exporters; select one, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
+		if slices.Contains(known, name) && len(counts[i].Values) > 0 &&
+			math.Floor(parseSampleValue(counts[i].Values[0])) > float64(maxSeries) {
+			return fmt.Errorf("Prometheus has duplicate %s series for %s, "+
+				"probably from two clusters or two exporters; select one, as in --prometheus-labels 'cluster=\"a\"'",
+				m.name, name)
 		}
 	}
 	return err

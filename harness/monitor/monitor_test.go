@@ -38,7 +38,8 @@ func exporterSamplesFor24Hours(until time.Time, cluster string) string {
 			labels = strings.Replace(labels, "{", `{consumergroup="billing",`, 1)
 			fmt.Fprintf(&out, "kafka_consumergroup_lag%s %.0f %d\n", labels, (written-read)/2, at.UnixMilli())
 		}
-		fmt.Fprintf(&out, "kafka_consumergroup_members{cluster=%q,consumergroup=\"billing\"} %d %d\n", cluster, members, at.UnixMilli())
+		fmt.Fprintf(&out, "kafka_consumergroup_members{cluster=%q,consumergroup=\"billing\"} %d %d\n",
+			cluster, members, at.UnixMilli())
 	}
 	return out.String()
 }
@@ -61,7 +62,9 @@ func startRealPrometheus(t *testing.T, text string) (address string) {
 	case err != nil:
 		t.Skip(err)
 	}
-	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }))
+	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, text)
+	}))
 	t.Cleanup(exporter.Close)
 	// A single scrape delivers 24 hours of samples, one series after another, so the timestamps
 	// jump back at each new series. Configure Prometheus to accept out-of-order samples.
@@ -79,7 +82,8 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Liste
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(context.WithoutCancel(t.Context()))
-	process := exec.CommandContext(ctx, program, "--config.file", config, "--storage.tsdb.path", filepath.Join(t.TempDir(), "data"), "--web.listen-address", address)
+	process := exec.CommandContext(ctx, program, "--config.file", config, "--storage.tsdb.path",
+		filepath.Join(t.TempDir(), "data"), "--web.listen-address", address)
 	process.Stderr = t.Output()
 	if err := process.Start(); err != nil {
 		t.Fatal(err)
@@ -100,9 +104,17 @@ func TestRealPrometheus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q := HistoryRequest{Until: now, Duration: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, BrokerCount: 3, LabelMatchers: `cluster="a"`}
+	q := HistoryRequest{
+		Until:         now,
+		Duration:      24 * time.Hour,
+		Topics:        []string{"events", "other"},
+		Groups:        []string{"billing"},
+		BrokerCount:   3,
+		LabelMatchers: `cluster="a"`,
+	}
 	var history *History
-	for history == nil || len(history.MissingMetricDescriptions) > 0 { // Poll until Prometheus has finished its first scrape.
+	// Poll until Prometheus has finished its first scrape.
+	for history == nil || len(history.MissingMetricDescriptions) > 0 {
 		if history, err = FetchHistory(t.Context(), p, q); err != nil {
 			t.Log(err)
 			history = nil
@@ -120,15 +132,19 @@ func TestRealPrometheus(t *testing.T) {
 			t.Errorf("%v: %.0f records a second, want %.0f", at, got, want)
 		}
 	}
-	if history.Step != 5*time.Minute || len(history.RecordRateByTopic) != 1 || history.MemberCountByGroup["billing"][100] != 4 {
-		t.Errorf("every %v, %d topics, members %v", history.Step, len(history.RecordRateByTopic), history.MemberCountByGroup)
+	if history.Step != 5*time.Minute || len(history.RecordRateByTopic) != 1 ||
+		history.MemberCountByGroup["billing"][100] != 4 {
+		t.Errorf("every %v, %d topics, members %v",
+			history.Step, len(history.RecordRateByTopic), history.MemberCountByGroup)
 	}
 	work, known := history.EstimateProcessingTime("billing", []string{"events"}, 9, 12)
-	if !known || !(math.Abs(work.Median.Seconds()/0.002-1) <= 0.002) || work.P5 > work.Median || work.P95 < work.Median {
+	if !known || !(math.Abs(work.Median.Seconds()/0.002-1) <= 0.002) || work.P5 > work.Median ||
+		work.P95 < work.Median {
 		t.Errorf("a record takes %+v, want 2 ms", work)
 	}
 	q.LabelMatchers = ""
-	if _, err := FetchHistory(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "duplicate kafka_topic_partition_current_offset series for events") {
+	if _, err := FetchHistory(t.Context(), p, q); err == nil ||
+		!strings.Contains(err.Error(), "duplicate kafka_topic_partition_current_offset series for events") {
 		t.Errorf("of two clusters: %v", err)
 	}
 }
@@ -141,12 +157,15 @@ func TestBearerAndBasicAuthHeaders(t *testing.T) {
 		_, _ = io.WriteString(w, `{"data": {"resultType": "matrix", "result": []}}`)
 	}))
 	t.Cleanup(server.Close)
-	for login, want := range map[string]string{"": "", "eyJ.a.b\n": "Bearer eyJ.a.b", "ops:pass:word\n": "Basic b3BzOnBhc3M6d29yZA=="} {
+	for login, want := range map[string]string{
+		"": "", "eyJ.a.b\n": "Bearer eyJ.a.b", "ops:pass:word\n": "Basic b3BzOnBhc3M6d29yZA==",
+	} {
 		p, err := NewPrometheus(server.URL+"/prometheus", login, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := p.queryRange(t.Context(), timeRange{time.Now(), time.Now(), time.Second}, "up"); err != nil || authHeader != want {
+		if _, err := p.queryRange(t.Context(), timeRange{time.Now(), time.Now(), time.Second}, "up"); err != nil ||
+			authHeader != want {
 			t.Errorf("%q shows %q, %v; want %q", login, authHeader, err, want)
 		}
 	}

@@ -19,7 +19,11 @@ type ProcessingTimeEstimate struct {
 // plus the rate at which the lag falls. The members argument is used where the history has no
 // member count, and the number of busy members is capped at partitions. It returns false if the lag
 // never fell for long enough.
-func (h *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTimeEstimate, ok bool) {
+func (h *History) EstimateProcessingTime(
+	group string,
+	topics []string,
+	members, partitions int,
+) (w ProcessingTimeEstimate, ok bool) {
 	lag := h.LagByGroup[group]
 	step := h.Step / lagSamplesPerStep
 	var estimates []float64 // estimates of one consumer's processing time per record, in seconds
@@ -53,7 +57,9 @@ func (h *History) EstimateProcessingTime(group string, topics []string, members,
 	at := func(fraction float64) time.Duration {
 		return time.Duration(estimates[int(math.Round(fraction*float64(len(estimates)-1)))] * float64(time.Second))
 	}
-	return ProcessingTimeEstimate{Median: at(0.5), P5: at(0.05), P95: at(0.95), FallingLagDuration: time.Duration(len(estimates)) * step}, true
+	return ProcessingTimeEstimate{
+		Median: at(0.5), P5: at(0.05), P95: at(0.95), FallingLagDuration: time.Duration(len(estimates)) * step,
+	}, true
 }
 
 // valueAt returns all[i], or NaN if i is past the end.

@@ -39,9 +39,12 @@ func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
 	case err != nil || baseURL.Host == "" || (baseURL.Scheme != "http" && baseURL.Scheme != "https"):
 		return nil, errors.New("--prometheus takes a URL such as http://prometheus:9090")
 	case baseURL.User != nil || baseURL.RawQuery != "":
-		return nil, errors.New("--prometheus takes a URL without credentials or a query; put the credentials in a file and pass --prometheus-login FILE")
+		return nil, errors.New("--prometheus takes a URL without credentials or a query; " +
+			"put the credentials in a file and pass --prometheus-login FILE")
 	case strings.ContainsFunc(tenant, func(r rune) bool { return r <= ' ' || r > '~' }):
-		return nil, errors.New("--prometheus-tenant takes an ID of printable ASCII characters without spaces, such as team-a")
+		return nil, errors.New(
+			"--prometheus-tenant takes an ID of printable ASCII characters without spaces, such as team-a",
+		)
 	}
 	return &Prometheus{baseURL: baseURL, credentials: strings.TrimSpace(login), tenant: tenant}, nil
 }
@@ -52,7 +55,8 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 		"query": {query}, "step": {format.Decimal(s.step.Seconds())},
 		"start": {strconv.FormatInt(s.from.Unix(), 10)}, "end": {strconv.FormatInt(s.to.Unix(), 10)},
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.baseURL.JoinPath(queryPath).String(), strings.NewReader(form.Encode()))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.baseURL.JoinPath(queryPath).String(),
+		strings.NewReader(form.Encode()))
 	if err != nil {
 		return nil, err
 	}
@@ -80,9 +84,14 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 	case err != nil:
 		return nil, fmt.Errorf("the response of Prometheus at %s was cut short: %w", p.baseURL.Host, err)
 	case len(text) == maxResponseBytes:
-		return nil, fmt.Errorf("the response of Prometheus at %s exceeds %d MiB; select fewer series with --prometheus-labels", p.baseURL.Host, maxResponseBytes>>20)
+		return nil, fmt.Errorf(
+			"the response of Prometheus at %s exceeds %d MiB; select fewer series with --prometheus-labels",
+			p.baseURL.Host, maxResponseBytes>>20,
+		)
 	case !json.Valid(text):
-		return nil, fmt.Errorf("the server at %s returned HTTP %d, but not JSON; check that --prometheus is the URL of the API and not of a login page", p.baseURL.Host, response.StatusCode)
+		return nil, fmt.Errorf("the server at %s returned HTTP %d, but not JSON; "+
+			"check that --prometheus is the URL of the API and not of a login page", p.baseURL.Host,
+			response.StatusCode)
 	}
 	all, warnings, err := timeseries.ReadSeries(string(text))
 	if err != nil {

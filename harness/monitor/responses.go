@@ -22,22 +22,28 @@ func followPOSTRedirects(next *http.Request, earlier []*http.Request) error {
 // statusError describes a response whose status is not 2xx.
 func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 	code, reason := response.StatusCode, p.sanitizeServerText(errorTextFromBody(body))
-	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s", p.baseURL.Host, code, http.StatusText(code)))
+	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s",
+		p.baseURL.Host, code, http.StatusText(code)))
 	if target, err := response.Location(); err == nil && code/100 == 3 {
-		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // Omit the user info and query from the displayed URL, because they may contain credentials.
+		// Omit the user info and query from the displayed URL, because they may contain credentials.
+		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path}
 		if base, isAPI := strings.CutSuffix(shown.String(), "/"+queryPath); isAPI {
-			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.sanitizeServerText(shown.String()), p.sanitizeServerText(base))
+			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s",
+				status, p.sanitizeServerText(shown.String()), p.sanitizeServerText(base))
 		}
-		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page", status, p.sanitizeServerText(shown.String()))
+		return fmt.Errorf("%s, a redirect to %s; check the URL, and use --prometheus-login if this is a login page",
+			status, p.sanitizeServerText(shown.String()))
 	}
 	if reason != "" {
 		status += ": " + reason
 	}
 	switch denied := code == http.StatusUnauthorized || code == http.StatusForbidden; {
-	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // Mimir and Cortex return "no org id" if the tenant header is missing.
+	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"):
+		// Mimir and Cortex return "no org id" if the tenant header is missing.
 		return fmt.Errorf("%s; it requires a tenant, so add --prometheus-tenant ID", status)
 	case denied && p.tenant == "":
-		return fmt.Errorf("Prometheus at %s denied access (HTTP %d); pass a file with a bearer token or NAME:PASSWORD to "+
+		return fmt.Errorf("Prometheus at %s denied access (HTTP %d); "+
+			"pass a file with a bearer token or NAME:PASSWORD to "+
 			"--prometheus-login. A multi-tenant server also needs --prometheus-tenant ID", p.baseURL.Host, code)
 	case denied:
 		return fmt.Errorf("%s; check --prometheus-login and --prometheus-tenant", status)

@@ -25,7 +25,13 @@ func fetchFromMock(t *testing.T, login, tenant string, handler http.HandlerFunc)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return FetchHistory(t.Context(), p, HistoryRequest{Until: time.Unix(mockEndUnixTime, 0), Duration: 24 * time.Hour, Topics: []string{"orders"}, Groups: []string{"billing"}, BrokerCount: 3})
+	return FetchHistory(t.Context(), p, HistoryRequest{
+		Until:       time.Unix(mockEndUnixTime, 0),
+		Duration:    24 * time.Hour,
+		Topics:      []string{"orders"},
+		Groups:      []string{"billing"},
+		BrokerCount: 3,
+	})
 }
 
 const mockEndUnixTime = 1_798_281_000
@@ -48,22 +54,28 @@ func mockHandler(metrics ...mockMetric) http.HandlerFunc {
 		to, _ := strconv.Atoi(r.PostFormValue("end"))
 		step, _ := strconv.Atoi(r.PostFormValue("step"))
 		for _, m := range metrics {
-			if !strings.Contains(query, m.name+"{") || !strings.Contains(query, m.selector) || !strings.Contains(query, "by ("+m.labelName+")") {
+			if !strings.Contains(query, m.name+"{") || !strings.Contains(query, m.selector) ||
+				!strings.Contains(query, "by ("+m.labelName+")") {
 				continue
 			}
 			var values [][2]any
 			for at := from; at <= to; at += step {
 				if strings.Contains(query, "_over_time(") {
 					values = append(values, [2]any{at, strconv.Itoa(1 + m.duplicateSeriesCount)})
-				} else if at >= mockEndUnixTime-24*3600+m.missingFirstSeconds && at <= mockEndUnixTime-m.missingLastSeconds {
+				} else if at >= mockEndUnixTime-24*3600+m.missingFirstSeconds &&
+					at <= mockEndUnixTime-m.missingLastSeconds {
 					values = append(values, [2]any{at, "100"})
 				}
 			}
 			if len(values) > 0 {
-				result = append(result, map[string]any{"metric": map[string]string{m.labelName: m.labelValue}, "values": values})
+				result = append(result, map[string]any{
+					"metric": map[string]string{m.labelName: m.labelValue}, "values": values,
+				})
 			}
 		}
-		_ = json.NewEncoder(w).Encode(map[string]any{"status": "success", "data": map[string]any{"resultType": "matrix", "result": result}})
+		_ = json.NewEncoder(w).Encode(map[string]any{
+			"status": "success", "data": map[string]any{"resultType": "matrix", "result": result},
+		})
 	}
 }
 
@@ -75,14 +87,27 @@ func TestMetricNamesOfEachExporterAreRecognized(t *testing.T) {
 	t.Parallel()
 	const mskLag = "kafka_consumer_group_ConsumerLagMetrics_Value"
 	for _, c := range [][2]mockMetric{
-		{mockTrafficMetric("kafka_burrow_topic_partition_offset"), {name: "kafka_burrow_partition_lag", labelName: "group"}},
-		{mockTrafficMetric("kafka_partition_current_offset_ratio"), {name: "kafka_consumer_group_lag_ratio", labelName: "group"}},
-		{mockTrafficMetric("kafka_server_brokertopicmetrics_messagesinpersec_total"), {name: mskLag, selector: `name="OffsetLag"`, labelName: "groupId"}},
-		{mockTrafficMetric("kafka_server_BrokerTopicMetrics_MessagesIn_total"), {name: mskLag, selector: `name="SumOffsetLag"`, labelName: "groupId"}},
+		{
+			mockTrafficMetric("kafka_burrow_topic_partition_offset"),
+			{name: "kafka_burrow_partition_lag", labelName: "group"},
+		},
+		{
+			mockTrafficMetric("kafka_partition_current_offset_ratio"),
+			{name: "kafka_consumer_group_lag_ratio", labelName: "group"},
+		},
+		{
+			mockTrafficMetric("kafka_server_brokertopicmetrics_messagesinpersec_total"),
+			{name: mskLag, selector: `name="OffsetLag"`, labelName: "groupId"},
+		},
+		{
+			mockTrafficMetric("kafka_server_BrokerTopicMetrics_MessagesIn_total"),
+			{name: mskLag, selector: `name="SumOffsetLag"`, labelName: "groupId"},
+		},
 	} {
 		c[1].labelValue = "billing"
 		history, err := fetchFromMock(t, "", "", mockHandler(c[:]...))
-		if err != nil || valueAt(history.RecordRateByTopic["orders"], 0) != 100 || valueAt(history.LagByGroup["billing"], 0) != 100 || len(history.Warnings) > 0 {
+		if err != nil || valueAt(history.RecordRateByTopic["orders"], 0) != 100 ||
+			valueAt(history.LagByGroup["billing"], 0) != 100 || len(history.Warnings) > 0 {
 			t.Errorf("%s and %s: %+v, %v", c[0].name, c[1].name, history, err)
 		}
 	}

@@ -1,5 +1,6 @@
-// Package nodeid assigns the node.id of real brokers and controllers. A scenario numbers the nodes of each cluster
-// separately. The harness continues the numbers from one cluster to the next, so an ID identifies a node in a whole run.
+// Package nodeid assigns the node.id of real brokers and controllers. A scenario numbers the nodes
+// of each cluster separately. The harness continues the numbers from one cluster to the next, so an
+// ID identifies a node in a whole run.
 package nodeid
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -11,7 +12,9 @@ func Brokers(spec *scenario.Spec, cluster int) []int {
 
 // Controllers returns the IDs of a cluster's dedicated controllers.
 func Controllers(spec *scenario.Spec, cluster int) []int {
-	return consecutive(spec, cluster, scenario.FirstControllerID, func(c *scenario.Cluster) int { return c.Controllers })
+	return consecutive(spec, cluster, scenario.FirstControllerID, func(c *scenario.Cluster) int {
+		return c.Controllers
+	})
 }
 
 func consecutive(spec *scenario.Spec, cluster, first int, count func(*scenario.Cluster) int) (ids []int) {

@@ -47,11 +47,15 @@ type Calibration struct {
 func Fit(ctx context.Context, spec *scenario.Spec, measured Summary) (*Calibration, error) {
 	switch {
 	case len(spec.Producers) == 0 || spec.Producers[0].Config.Acks == scenario.AcksNone:
-		return nil, errors.New("the scenario needs a first producer with acks=1 or acks=all; give it the topic and settings of the test")
+		return nil, errors.New(
+			"the scenario needs a first producer with acks=1 or acks=all; give it the topic and settings of the test",
+		)
 	case measured.Duration < minTestDuration:
-		return nil, fmt.Errorf("the test ran for only %.0f s, which is too short to show the tail; raise --num-records so that it runs for some minutes", measured.Duration.Seconds())
+		return nil, fmt.Errorf("the test ran for only %.0f s, which is too short to show the tail; "+
+			"raise --num-records so that it runs for some minutes", measured.Duration.Seconds())
 	case measured.Rate < minTestRate || measured.Rate > maxTestRate:
-		return nil, fmt.Errorf("the test sent %.0f records/s; run it with a --throughput from %d to %d", measured.Rate, minTestRate, maxTestRate)
+		return nil, fmt.Errorf("the test sent %.0f records/s; run it with a --throughput from %d to %d",
+			measured.Rate, minTestRate, maxTestRate)
 	}
 	c := &Calibration{Measured: measured, test: testScenario(spec, measured)}
 	for i := range spec.Producers {
@@ -96,12 +100,23 @@ func testScenario(spec *scenario.Spec, measured Summary) *scenario.Spec {
 	cluster.FullLogs = false
 	topic.Cluster = 0
 	return &scenario.Spec{
-		Name: spec.Name, Source: spec.Source, Warmup: time.Second, Drain: 10 * time.Second, Replications: 1, Seed: spec.Seed,
-		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic},
+		Name:         spec.Name,
+		Source:       spec.Source,
+		Warmup:       time.Second,
+		Drain:        10 * time.Second,
+		Replications: 1,
+		Seed:         spec.Seed,
+		Clusters:     []scenario.Cluster{cluster},
+		Topics:       []scenario.Topic{topic},
 		Producers: []scenario.Producer{{
-			Name: first.Name, Instances: 1, Client: scenario.Java, Partitioner: scenario.DefaultPartitioner, Config: config, Arrivals: scenario.EvenlySpacedArrivals,
-			Rate:       scenario.RateCurve{Shape: scenario.ConstantRate, Peak: measured.Rate, Weekend: 1},
-			RecordSize: scenario.RecordSize{Mean: size, P99: size, Fixed: true},
+			Name:        first.Name,
+			Instances:   1,
+			Client:      scenario.Java,
+			Partitioner: scenario.DefaultPartitioner,
+			Config:      config,
+			Arrivals:    scenario.EvenlySpacedArrivals,
+			Rate:        scenario.RateCurve{Shape: scenario.ConstantRate, Peak: measured.Rate, Weekend: 1},
+			RecordSize:  scenario.RecordSize{Mean: size, P99: size, Fixed: true},
 		}},
 	}
 }
@@ -115,13 +130,16 @@ func (c *Calibration) tailDuration() time.Duration {
 // simulate runs the test on c.Hardware and stores its latencies in c.After.
 func (c *Calibration) simulate(ctx context.Context, duration time.Duration) error {
 	c.test.Duration = c.test.Warmup + duration
-	set, err := models.Simulate(ctx, c.test.WithHardware(&c.Hardware), models.Options{Plane: modelname.Batch, Workers: 1})
+	set, err := models.Simulate(ctx, c.test.WithHardware(&c.Hardware), models.Options{
+		Plane: modelname.Batch, Workers: 1,
+	})
 	if err != nil {
 		return err
 	}
 	latency, found := set.Metric(metricname.ProduceLatency)
 	if !found || set.MeanOrZero(metricname.RecordsAcked) == 0 {
-		return errors.New("the scenario's cluster accepts none of the test's records; check the record size limits and min.insync.replicas")
+		return errors.New("the scenario's cluster accepts none of the test's records; " +
+			"check the record size limits and min.insync.replicas")
 	}
 	quantile := func(q float64) time.Duration {
 		return time.Duration(set.EstimateQuantile(latency, q).Value * float64(time.Second))
@@ -139,35 +157,47 @@ func (c *Calibration) fitMedian(ctx context.Context) error {
 		// measure. Beyond the published range of round trips, the time is added in the client instead.
 		network := min(factor, maxRoundTripFactor)
 		client := time.Duration(max(0, factor-maxRoundTripFactor) * float64(time.Millisecond))
-		h.RTTSameRack, h.RTTCrossRack, h.Wakeup = scaled(base.RTTSameRack, network), scaled(base.RTTCrossRack, network), scaled(base.Wakeup, network)
-		h.ClientDelay = scaled(scenario.Latency{Median: base.ClientDelay.Median + client, P99: base.ClientDelay.P99 + client}, 1)
+		h.RTTSameRack, h.RTTCrossRack, h.Wakeup = scaled(base.RTTSameRack, network), scaled(base.RTTCrossRack, network),
+			scaled(base.Wakeup, network)
+		h.ClientDelay = scaled(scenario.Latency{
+			Median: base.ClientDelay.Median + client, P99: base.ClientDelay.P99 + client,
+		}, 1)
 		err := c.simulate(ctx, c.tailDuration()/8)
 		return c.After.P50, err
 	})
 	// A median that grows faster than the delays was matched only by saturating the simulated producer.
 	if err == nil && (exceeds(want, c.After.P50) || exceeds(c.After.P50, want) || want > maxDelayFactor*c.Before.P50) {
-		return fmt.Errorf("the measured median of %s is too far from the %s that the scenario predicts; run the test with a --throughput below the "+
-			"cluster's limit, and with %s", format.RoundedDuration(want), format.RoundedDuration(c.Before.P50), c.describeSettings())
+		return fmt.Errorf("the measured median of %s is too far from the %s that the scenario predicts; "+
+			"run the test with a --throughput below the "+
+			"cluster's limit, and with %s", format.RoundedDuration(want), format.RoundedDuration(c.Before.P50),
+			c.describeSettings())
 	}
 	return err
 }
 
 func (c *Calibration) fitTail(ctx context.Context) error {
 	want := c.Measured.Latency
-	if err := c.simulate(ctx, c.tailDuration()); err != nil || c.After.P99 > want.P99 || matches(c.After.P99, want.P99) {
+	if err := c.simulate(ctx, c.tailDuration()); err != nil || c.After.P99 > want.P99 ||
+		matches(c.After.P99, want.P99) {
 		return err
 	}
 	// Records wait for the rest of a stall, so their latencies spread less than the stalls. The exponent
 	// is approximate. The cap keeps the p99 from depending on stalls that are too rare to simulate.
 	spread := min(8, math.Pow(float64(want.P999)/float64(want.P99), 1.5))
 	longest := float64(scenario.MaxWriteStall)
-	err := bisect(min(float64(want.P99), longest)/16, min(longest, float64(2*want.P99+100*time.Millisecond)), want.P99, func(median float64) (time.Duration, error) {
-		c.Hardware.WriteStall = scaled(scenario.Latency{Median: time.Duration(median), P99: time.Duration(min(median*spread, longest))}, 1)
-		err := c.simulate(ctx, c.tailDuration())
-		return c.After.P99, err
-	})
+	err := bisect(min(float64(want.P99), longest)/16, min(longest, float64(2*want.P99+100*time.Millisecond)), want.P99,
+		func(median float64) (time.Duration, error) {
+			c.Hardware.WriteStall = scaled(scenario.Latency{
+				Median: time.Duration(median), P99: time.Duration(min(median*spread, longest)),
+			}, 1)
+			err := c.simulate(ctx, c.tailDuration())
+			return c.After.P99, err
+		})
 	if err == nil && exceeds(want.P99, c.After.P99) {
-		return fmt.Errorf("the measured p99 of %s is too high for a healthy cluster; run the test again with a lower --throughput", format.RoundedDuration(want.P99))
+		return fmt.Errorf(
+			"the measured p99 of %s is too high for a healthy cluster; run the test again with a lower --throughput",
+			format.RoundedDuration(want.P99),
+		)
 	}
 	return err
 }

@@ -39,7 +39,8 @@ objectives:
 
 func summaryLine(records, quantiles string) []byte {
 	return []byte("501 records sent, 100.1 records/sec (0.10 MB/sec), 9.0 ms avg latency, 300.0 ms max latency.\n" +
-		records + " records sent, 100,000000 records/sec (0,10 MB/sec), 12,50 ms avg latency, 420,00 ms max latency, " + quantiles + " ms 99.9th.\r\n")
+		records + " records sent, 100,000000 records/sec (0,10 MB/sec), 12,50 ms avg latency, 420,00 ms max latency, " +
+		quantiles + " ms 99.9th.\r\n")
 }
 
 // verdicts lists the verdicts of a scenario, with a star for each caveat.
@@ -71,7 +72,9 @@ func TestCalibrationReplacesTheCaveatWithTheMeasuredTail(t *testing.T) {
 		t.Fatal(summary, err)
 	}
 	daily := testedCluster(t)
-	daily.Producers[0].Rate = scenario.RateCurve{Shape: scenario.DiurnalRate, Peak: 1000, Trough: 250, Period: 24 * time.Hour, Weekend: 1}
+	daily.Producers[0].Rate = scenario.RateCurve{
+		Shape: scenario.DiurnalRate, Peak: 1000, Trough: 250, Period: 24 * time.Hour, Weekend: 1,
+	}
 	c, err := Fit(t.Context(), daily, summary)
 	if err != nil {
 		t.Fatal(err)

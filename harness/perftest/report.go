@@ -17,20 +17,26 @@ func (c *Calibration) WriteProfile(w io.Writer) error {
 		return err
 	}
 	return scenario.WriteHardware(w, &c.Hardware, map[string]string{
-		"rtt_same_rack": median, "rtt_cross_rack": median, "wakeup": median, "client_delay": median, "write_stall": tail,
-		"calibrated": "latency objectives get no caveat",
+		"rtt_same_rack":  median,
+		"rtt_cross_rack": median,
+		"wakeup":         median,
+		"client_delay":   median,
+		"write_stall":    tail,
+		"calibrated":     "latency objectives get no caveat",
 	})
 }
 
 // Describe returns the conditions of the test, and a table of the measured and simulated latencies.
 func (c *Calibration) Describe() string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "The profile was fitted to a test with %.0f records/s of %d B.\n", c.Measured.Rate, c.test.Producers[0].RecordSize.Mean)
+	fmt.Fprintf(&out, "The profile was fitted to a test with %.0f records/s of %d B.\n",
+		c.Measured.Rate, c.test.Producers[0].RecordSize.Mean)
 	fmt.Fprintf(&out, "It assumes that the test used %s.\n\n", c.describeSettings())
 	const rowLayout = "%-18s %10s %10s %10s\n"
 	fmt.Fprintf(&out, rowLayout, "Produce latency", "p50", "p99", "p99.9")
 	row := func(name string, q Quantiles) {
-		fmt.Fprintf(&out, rowLayout, name, format.RoundedDuration(q.P50), format.RoundedDuration(q.P99), format.RoundedDuration(q.P999))
+		fmt.Fprintf(&out, rowLayout, name, format.RoundedDuration(q.P50), format.RoundedDuration(q.P99),
+			format.RoundedDuration(q.P999))
 	}
 	row("measured", c.Measured.Latency)
 	row("before the fit", c.Before)

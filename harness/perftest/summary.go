@@ -32,17 +32,22 @@ const summaryPattern = `(\d{1,15}) (?:steady state )?records sent, (\d{1,9}[.,]\
 func ParseSummary(output []byte) (Summary, error) {
 	lines := regexp.MustCompile(summaryPattern).FindAllStringSubmatch(string(output), -1)
 	if len(lines) == 0 {
-		return Summary{}, errors.New(`the summary line of kafka-producer-perf-test is missing; save the whole output, up to the line that ends in "99.9th."`)
+		return Summary{},
+			errors.New(
+				`the summary line of kafka-producer-perf-test is missing; save the whole output, up to the line that ends in "99.9th."`,
+			)
 	}
 	number := func(i int) float64 {
-		v, _ := strconv.ParseFloat(strings.ReplaceAll(lines[len(lines)-1][i], ",", "."), 64) // The pattern admits only numbers.
+		// The pattern admits only numbers.
+		v, _ := strconv.ParseFloat(strings.ReplaceAll(lines[len(lines)-1][i], ",", "."), 64)
 		return v
 	}
 	millis := func(i int) time.Duration { return time.Duration(number(i)) * time.Millisecond }
 	records, rate, mebibytes := number(1), number(2), number(3)
 	s := Summary{Rate: unit.Rate(rate), Latency: Quantiles{millis(4), millis(5), millis(6)}}
 	if records == 0 || rate == 0 || s.Latency.P50 > s.Latency.P99 || s.Latency.P99 > s.Latency.P999 {
-		return Summary{}, errors.New("the summary line has no records, or its percentiles are out of order; run the test again")
+		return Summary{},
+			errors.New("the summary line has no records, or its percentiles are out of order; run the test again")
 	}
 	s.Duration = time.Duration(min(records/rate, 1e9) * float64(time.Second))
 	if mebibytes >= 0.1 {

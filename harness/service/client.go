@@ -51,7 +51,8 @@ type Client struct {
 // their round-robin at different instances.
 func NewClient(services []scenario.Service, socketDir string, number int) *Client {
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
-		name, _, _ := net.SplitHostPort(address) // Strip the port that net/http adds, because the host name alone names the socket.
+		// Strip the port that net/http adds, because the host name alone names the socket.
+		name, _, _ := net.SplitHostPort(address)
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(socketDir, name))
 	}
 	c := &Client{
@@ -100,7 +101,8 @@ func (c *Client) tryCall(ctx context.Context, service int, origin RequestOrigin,
 		ctx = limited
 	}
 	instance := (c.roundRobinCounters[service].Add(1) - 1) % uint64(c.services[service].Instances)
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+instanceName(service, int(instance)), http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+instanceName(service, int(instance)),
+		http.NoBody)
 	if err != nil {
 		panic(fmt.Sprintf("service: %v", err))
 	}

@@ -54,18 +54,24 @@ type Instance struct {
 // threads are free.
 func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	path := filepath.Join(in.SocketDir, instanceName(in.ServiceIndex, in.InstanceIndex))
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // Remove the socket file that a killed instance may have left behind.
+	// Remove the socket file that a killed instance may have left behind.
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("service: %w", err)
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, "unix", path)
 	if err != nil {
 		return nil, fmt.Errorf("service: %w", err)
 	}
-	in.threadSemaphore, in.client = make(chan struct{}, in.Services[in.ServiceIndex].Threads), NewClient(in.Services, in.SocketDir, in.InstanceIndex)
+	in.threadSemaphore, in.client = make(chan struct{}, in.Services[in.ServiceIndex].Threads),
+		NewClient(in.Services, in.SocketDir, in.InstanceIndex)
 	ctx, cancel := context.WithCancel(ctx)
 	// Calls run in the instance's context, not the request's, so work continues after a caller
 	// times out.
-	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(in.handleCall(ctx, r)) })}
+	server := &http.Server{
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.WriteHeader(in.handleCall(ctx, r))
+		}),
+	}
 	go func() { _ = server.Serve(listener) }() // Serve returns when the stop function closes the server.
 	return func() {
 		_ = server.Close() // Closing the server gives waiting callers a connection error.
@@ -81,7 +87,8 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 // thread. It returns the HTTP status.
 func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int) {
 	var origin RequestOrigin
-	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex, &origin.StartUnixNano); err != nil {
+	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex,
+		&origin.StartUnixNano); err != nil {
 		return http.StatusBadRequest
 	}
 	network := in.Services[in.ServiceIndex].Network
@@ -107,7 +114,8 @@ func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int
 func (in *Instance) process(ctx context.Context, origin RequestOrigin) bool {
 	s := &in.Services[in.ServiceIndex]
 	nanos, errorDraw := in.sampleProcessingTimeAndError(&s.Time)
-	if !Sleep(ctx, time.Duration(nanos*max(1, in.CurrentDegradation().Slow))) || errorDraw < in.CurrentDegradation().Errors {
+	if !Sleep(ctx, time.Duration(nanos*max(1, in.CurrentDegradation().Slow))) ||
+		errorDraw < in.CurrentDegradation().Errors {
 		return false
 	}
 	for _, to := range s.Calls {
@@ -128,7 +136,8 @@ func (in *Instance) sampleProcessingTimeAndError(dist *scenario.ServiceTime) (na
 	switch dist.Distribution {
 	case scenario.ExponentialDistribution:
 		nanos = float64(in.Rand.ExpDuration(dist.Time))
-	case scenario.LognormalDistribution: // Scale the median so that a standard normal draw of rng.StdNormalP99 yields dist.P99.
+	case scenario.LognormalDistribution:
+		// Scale the median so that a standard normal draw of rng.StdNormalP99 yields dist.P99.
 		nanos *= math.Pow(float64(dist.P99)/nanos, in.Rand.Norm()/rng.StdNormalP99)
 	case scenario.FixedDistribution:
 	}

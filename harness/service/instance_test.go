@@ -29,9 +29,14 @@ func newServiceFixture(t *testing.T) *serviceFixture {
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(folder) })
 	all := []scenario.Service{{Instances: 2, Threads: 1, Publishes: new(0)}}
-	b := &serviceFixture{client: NewClient(all, folder, 0), startedCalls: make(chan RequestOrigin, 8), unblockCalls: make(chan struct{})}
+	b := &serviceFixture{
+		client: NewClient(all, folder, 0), startedCalls: make(chan RequestOrigin, 8), unblockCalls: make(chan struct{}),
+	}
 	in := &Instance{
-		Services: all, SocketDir: folder, Rand: rng.New(1, "test", "times"), CurrentDegradation: func() Degradation { return Degradation{} },
+		Services:           all,
+		SocketDir:          folder,
+		Rand:               rng.New(1, "test", "times"),
+		CurrentDegradation: func() Degradation { return Degradation{} },
 		OnThreadAcquireOrRelease: func(taken bool) {
 			if !taken {
 				b.busyThreads.Add(-1)
@@ -58,7 +63,8 @@ func TestWorkContinuesAfterCallerTimesOut(t *testing.T) {
 	always := func() bool { return true }
 	var first sync.WaitGroup
 	first.Go(func() {
-		if !b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 3, StartUnixNano: 7}, RetryPolicy{Timeout: scenario.Forever}) {
+		if !b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 3, StartUnixNano: 7},
+			RetryPolicy{Timeout: scenario.Forever}) {
 			t.Error("who waited had no answer")
 		}
 	})
@@ -67,7 +73,9 @@ func TestWorkContinuesAfterCallerTimesOut(t *testing.T) {
 	}
 	// The first attempt goes to the instance that is not listening, and the retry waits for the
 	// busy thread.
-	if b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 4}, RetryPolicy{Timeout: time.Second, MaxRetries: 1, WaitBeforeRetry: always}) {
+	if b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 4}, RetryPolicy{
+		Timeout: time.Second, MaxRetries: 1, WaitBeforeRetry: always,
+	}) {
 		t.Error("a call was answered while the only thread was taken")
 	}
 	close(b.unblockCalls)
@@ -81,7 +89,9 @@ func TestServiceTimesFollowLognormalDistribution(t *testing.T) {
 	t.Parallel()
 	const draws = 100_000
 	in := Instance{Rand: rng.New(1, "test", "times")}
-	dist := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
+	dist := scenario.ServiceTime{
+		Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond,
+	}
 	median := 0
 	tail := 0
 	for range draws {

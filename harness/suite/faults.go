@@ -60,12 +60,21 @@ func (g *generator) addFault(d *draft, kind scenario.FaultKind) {
 func (g *generator) target(d *draft, syntax *scenario.FaultSyntax) string {
 	member := pick(g, fmt.Sprint("member ", 1+g.random.IntN(d.members)), "member 1", "members") + " of readers"
 	targets := map[scenario.TargetKind]string{ // The scenarios have no racks, nodes or second cluster.
-		scenario.TargetBroker: g.broker(), scenario.TargetLeaderOf: "leader of events-0", scenario.TargetFollowerOf: "follower of events-0",
-		scenario.TargetRandomBroker: "random", scenario.TargetEachBroker: "each", scenario.TargetController: "controller 101",
-		scenario.TargetActiveController: "active controller", scenario.TargetGroupMember: member, scenario.TargetProducer: "producer app",
-		scenario.TargetClients: "clients", scenario.TargetService: pick(g, "store", "instance 1 of store"),
+		scenario.TargetBroker:           g.broker(),
+		scenario.TargetLeaderOf:         "leader of events-0",
+		scenario.TargetFollowerOf:       "follower of events-0",
+		scenario.TargetRandomBroker:     "random",
+		scenario.TargetEachBroker:       "each",
+		scenario.TargetController:       "controller 101",
+		scenario.TargetActiveController: "active controller",
+		scenario.TargetGroupMember:      member,
+		scenario.TargetProducer:         "producer app",
+		scenario.TargetClients:          "clients",
+		scenario.TargetService:          pick(g, "store", "instance 1 of store"),
 	}
-	kinds := slices.DeleteFunc(slices.Clone(syntax.AllowedTargets), func(kind scenario.TargetKind) bool { return targets[kind] == "" })
+	kinds := slices.DeleteFunc(slices.Clone(syntax.AllowedTargets), func(kind scenario.TargetKind) bool {
+		return targets[kind] == ""
+	})
 	if len(kinds) == 0 {
 		return ""
 	}
@@ -83,8 +92,10 @@ func (g *generator) faultEntry(key string) string {
 	var value string
 	switch key {
 	case "between":
-		value = pick(g, "[[broker 1], [broker 2, broker 3]]", "[[broker 1], [broker 2]]", "[[broker 2], [clients]]", "[[broker 3], [active controller]]",
-			"[[leader of events-0], [follower of events-0]]", "[[broker 1, clients], [broker 2, broker 3, active controller]]")
+		value = pick(g, "[[broker 1], [broker 2, broker 3]]", "[[broker 1], [broker 2]]", "[[broker 2], [clients]]",
+			"[[broker 3], [active controller]]",
+			"[[leader of events-0], [follower of events-0]]",
+			"[[broker 1, clients], [broker 2, broker 3, active controller]]")
 	case "delay":
 		value = g.logUniform(10, 500) + " ms"
 	case "jitter":
@@ -96,7 +107,8 @@ func (g *generator) faultEntry(key string) string {
 	case "share":
 		value = g.logUniform(1, 50) + " %"
 	case "config":
-		value = pick(g, "{min.insync.replicas: 1}", "{min.insync.replicas: 3}", "{unclean.leader.election.enable: true}")
+		value = pick(g, "{min.insync.replicas: 1}", "{min.insync.replicas: 3}",
+			"{unclean.leader.election.enable: true}")
 	case "topic":
 		value = "events"
 	case "pause":

@@ -41,9 +41,14 @@ func featuresOf(spec *scenario.Spec) []string {
 	g := &spec.Groups[0]
 	names := []string{"producer " + spec.Producers[0].Client.Name(), "consumer " + g.Client.Name()}
 	for name, isUsed := range map[string]bool{
-		"streams": g.Windows != nil, "exactly once": g.Delivery == scenario.ExactlyOnce, "at most once": g.Delivery == scenario.AtMostOnce,
-		"transactions": spec.Producers[0].Config.Transactional, "protocol eager": g.Protocol == scenario.Eager,
-		"protocol cooperative": g.Protocol == scenario.Cooperative, "protocol consumer": g.Protocol == scenario.ConsumerProtocol, "protocol share": g.IsShareGroup(),
+		"streams":              g.Windows != nil,
+		"exactly once":         g.Delivery == scenario.ExactlyOnce,
+		"at most once":         g.Delivery == scenario.AtMostOnce,
+		"transactions":         spec.Producers[0].Config.Transactional,
+		"protocol eager":       g.Protocol == scenario.Eager,
+		"protocol cooperative": g.Protocol == scenario.Cooperative,
+		"protocol consumer":    g.Protocol == scenario.ConsumerProtocol,
+		"protocol share":       g.IsShareGroup(),
 	} {
 		if isUsed {
 			names = append(names, name)
@@ -78,7 +83,8 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 		total += spec.Duration
 	}
 	want := []string{
-		"streams", "exactly once", "at most once", "transactions", "protocol eager", "protocol cooperative", "protocol consumer", "protocol share",
+		"streams", "exactly once", "at most once", "transactions", "protocol eager", "protocol cooperative",
+		"protocol consumer", "protocol share",
 		"network_loss of clients", "network_delay of clients",
 	}
 	for _, library := range kafkaconfig.ClientLibraries() {
@@ -86,7 +92,8 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 	}
 	for _, kind := range scenario.AllFaultKinds() {
 		traits := kind.Traits()
-		if traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting { // Routing needs two clusters.
+		// Routing needs two clusters.
+		if traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting {
 			want = append(want, traits.Name)
 		}
 	}
@@ -113,7 +120,8 @@ func TestScenarioDependsOnlyOnSeedAndNumber(t *testing.T) {
 		return spec
 	}
 	first, otherNumber, otherSeed, again := draw(7, 3), draw(7, 4), draw(8, 3), draw(7, 3)
-	if !reflect.DeepEqual(first, again) || reflect.DeepEqual(first.Producers, otherNumber.Producers) || reflect.DeepEqual(first.Producers, otherSeed.Producers) {
+	if !reflect.DeepEqual(first, again) || reflect.DeepEqual(first.Producers, otherNumber.Producers) ||
+		reflect.DeepEqual(first.Producers, otherSeed.Producers) {
 		t.Error("equal arguments must give the same scenario, and others a different one")
 	}
 }

@@ -31,9 +31,11 @@ func New() (*Alarm, error) {
 func (a *Alarm) Set(at time.Time) {
 	var when unix.ItimerSpec
 	if !at.IsZero() {
-		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // Use at least 1 ns, because a value of 0 would disarm the timerfd.
+		// Use at least 1 ns, because a value of 0 would disarm the timerfd.
+		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds()))
 	}
-	_ = a.rawConn.Control(func(fd uintptr) { // Ignore the error, because Control fails only after Close, when no goroutine is waiting.
+	// Ignore the error, because Control fails only after Close, when no goroutine is waiting.
+	_ = a.rawConn.Control(func(fd uintptr) {
 		_ = unix.TimerfdSettime(int(fd), 0, &when, nil)
 	})
 }

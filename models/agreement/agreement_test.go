@@ -63,17 +63,21 @@ func compareModels(t *testing.T, file string, seed int) {
 	t.Log(text)
 	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
 	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
-	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+		simulate(t, text, "flow", runs, cache))
 	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
 		runs = fullRunCount
-		figures = collectFigures(text, control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+		figures = collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+			simulate(t, text, "flow", runs, cache))
 	}
 	for _, f := range figures {
 		if f.isNegligible() {
 			continue
 		}
-		t.Logf("%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
-			f.name, f.flow, f.batch, f.standardError, runs, f.control)
+		t.Logf(
+			"%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
+			f.name, f.flow, f.batch, f.standardError, runs, f.control,
+		)
 		if limit := toleranceOf(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
 			t.Errorf("%s differs by more than %.0f %% and two standard errors", f.name, 100*limit)
 		}
@@ -120,8 +124,20 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 		negligibleBelow float64
 	}
 	quantities := []quantity{
-		{"records lost after their acknowledgement", "value", []string{"records.lost.acked", "records.lost.retention", "records.lost.skipped"}, 1},
-		{"records lost before their acknowledgement", "value", []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash", "records.lost.unconfirmed"}, 1},
+		{
+			"records lost after their acknowledgement",
+			"value",
+			[]string{"records.lost.acked", "records.lost.retention", "records.lost.skipped"},
+			1,
+		},
+		{
+			"records lost before their acknowledgement",
+			"value",
+			[]string{
+				"records.lost.buffer", "records.lost.expired", "records.lost.client_crash", "records.lost.unconfirmed",
+			},
+			1,
+		},
 		{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1},
 		{"produce.stall", "value", []string{"produce.stall"}, 1},
 		{"max(lag.time)", "max", []string{"lag.time"}, 1},
@@ -190,16 +206,21 @@ func generate(t *testing.T, file string, seed int, enabled bool) string {
 
 func simulate(t *testing.T, text, model string, runs int, cache *models.Cache) *result.Set {
 	t.Helper()
-	spec, problems := scenarios.Parse("generated.yaml", []byte(text), []scenario.Override{{Path: "replications", Value: fmt.Sprint(runs)}})
+	spec, problems := scenarios.Parse("generated.yaml", []byte(text), []scenario.Override{
+		{Path: "replications", Value: fmt.Sprint(runs)},
+	})
 	if len(problems) > 0 {
 		t.Fatalf("invalid scenario: %v\n%s", problems, text)
 	}
 	if brokers := len(spec.Clusters[0].Brokers); brokers <= reducedBrokerCount {
-		t.Fatalf("the cluster has %d brokers, but must have more than the reduced one's %d", brokers, reducedBrokerCount)
+		t.Fatalf("the cluster has %d brokers, but must have more than the reduced one's %d",
+			brokers, reducedBrokerCount)
 	}
 	// Each run of the flow model draws one sample of an incident. With fewer samples than runs, the
 	// standard error over the runs would be too small.
-	options := models.Options{Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: cache, SamplesPerIncident: 10 * fullRunCount}
+	options := models.Options{
+		Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: cache, SamplesPerIncident: 10 * fullRunCount,
+	}
 	set, err := models.Simulate(t.Context(), spec, options)
 	if err != nil {
 		t.Fatalf("%s model: %v", model, err)

@@ -34,8 +34,12 @@ func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
 	)
 	standby := []string{"name: app,", "name: app, standby: {topic: t, after: 5 s},"}
 	inEast := []string{
-		"{topic: t, cluster: west}", "{topic: out, cluster: east}", "{name: t, cluster: west", "{name: out, cluster: east",
-		"cluster: west, topics: [t]", "cluster: east, topics: [out]",
+		"{topic: t, cluster: west}",
+		"{topic: out, cluster: east}",
+		"{name: t, cluster: west",
+		"{name: out, cluster: east",
+		"cluster: west, topics: [t]",
+		"cluster: east, topics: [out]",
 	}
 	cache := new(impact.Cache)
 	for _, c := range []struct {
@@ -49,25 +53,35 @@ func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
 		{"a poll arrives at once", stop, "lag.records{group=sink}", nil, 400, 600},
 		// The outbox sends the records of the outage to west, so only those behind the link are left in east.
 		{
-			"records wait behind the link", "{at: 20 s, kind: broker_crash, target: cluster east, duration: 20 s}", "lag.time{group=mirror}",
+			"records wait behind the link",
+			"{at: 20 s, kind: broker_crash, target: cluster east, duration: 20 s}",
+			"lag.time{group=mirror}",
 			[]string{"name: app,", "name: app, source: outbox, standby: {topic: t, after: 5 s},"},
-			20, 35,
+			20,
+			35,
 		},
 		// The rebalance lasts 40 s. The other member writes 50 records/s for at least the 10 s of its transaction.
 		{
 			"a transaction times out in a rebalance", crash, "records.duplicated.consumed{group=sink}",
-			append([]string{"members: 1, processing: 2 ms", "members: 2, processing: 2 ms, framework: streams, delivery: exactly_once"}, inEast...),
+			append([]string{
+				"members: 1, processing: 2 ms",
+				"members: 2, processing: 2 ms, framework: streams, delivery: exactly_once",
+			}, inEast...),
 			400, 2000,
 		},
 		// The copies wait for west from 5 s on, when their offsets are already committed.
 		{
-			"unsent copies are lost", "{at: 5 s, kind: broker_crash, target: cluster west, duration: 20 s}, " + crash, "records.lost.skipped",
+			"unsent copies are lost",
+			"{at: 5 s, kind: broker_crash, target: cluster west, duration: 20 s}, " + crash,
+			"records.lost.skipped",
 			[]string{"processing: 2 ms", "processing: 2 ms, delivery: at_most_once"},
-			400, 600,
+			400,
+			600,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			spec := newPipelineStudy(t, strings.NewReplacer(c.replacements...).Replace(mirroredScenario)+"faults: ["+c.faults+"]\n").spec
+			spec := newPipelineStudy(t,
+				strings.NewReplacer(c.replacements...).Replace(mirroredScenario)+"faults: ["+c.faults+"]\n").spec
 			model, err := batch.New(spec)
 			if err != nil {
 				t.Fatal(err)
@@ -84,7 +98,8 @@ func TestModelsAgreeAroundForwardingGroup(t *testing.T) {
 			b := sumOf(&exact, c.figure)
 			f := sumOf(&approximate, c.figure)
 			if !(c.low <= min(b, f) && max(b, f) <= c.high) {
-				t.Errorf("%s is %g in the batch model and %g in the flow model, want %g to %g", c.figure, b, f, c.low, c.high)
+				t.Errorf("%s is %g in the batch model and %g in the flow model, want %g to %g",
+					c.figure, b, f, c.low, c.high)
 			}
 		})
 	}

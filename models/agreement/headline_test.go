@@ -35,15 +35,31 @@ type headlineFigure struct {
 func headlineFigures(spec *scenario.Spec) (all []headlineFigure) {
 	for _, l := range topicLabels(spec) {
 		all = append(all,
-			headlineFigure{"lost records", l, []string{"records.lost.acked", "records.lost.unconfirmed", "records.lost.retention"}, negligibleRecords, false},
-			headlineFigure{"dropped records", l, []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"}, negligibleRecords, false},
+			headlineFigure{
+				"lost records",
+				l,
+				[]string{"records.lost.acked", "records.lost.unconfirmed", "records.lost.retention"},
+				negligibleRecords,
+				false,
+			},
+			headlineFigure{
+				"dropped records",
+				l,
+				[]string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"},
+				negligibleRecords,
+				false,
+			},
 			headlineFigure{"skipped records", l, []string{"records.lost.skipped"}, negligibleRecords, false},
-			headlineFigure{"records written twice", l, []string{"records.duplicated.produced"}, negligibleRecords, false},
+			headlineFigure{
+				"records written twice", l, []string{"records.duplicated.produced"}, negligibleRecords, false,
+			},
 			headlineFigure{"produce.stall", l, []string{"produce.stall"}, negligibleSeconds, true})
 	}
 	for _, l := range groupLabels(spec) {
 		all = append(all,
-			headlineFigure{"records processed twice", l, []string{"records.duplicated.consumed"}, negligibleRecords, false},
+			headlineFigure{
+				"records processed twice", l, []string{"records.duplicated.consumed"}, negligibleRecords, false,
+			},
 			headlineFigure{"peak of lag.time", l, []string{"lag.time"}, negligibleSeconds, true},
 			headlineFigure{"peak of lag.records", l, []string{"lag.records"}, negligibleRecords, true})
 	}
@@ -64,9 +80,11 @@ func (s *study) headlineDifferences() (found []string) {
 	return found
 }
 
-// isSignificant reports whether paired runs differ by more than headlineFactor. Only a full sample can show that this is noise.
+// isSignificant reports whether paired runs differ by more than headlineFactor. Only a full sample
+// can show that this is noise.
 func isSignificant(batch, flow []float64, negligible float64) bool {
-	return differsByFactor(batch, flow, headlineFactor, negligible) && (len(batch) < confirmingRuns || exceedsNoise(batch, flow))
+	return differsByFactor(batch, flow, headlineFactor, negligible) &&
+		(len(batch) < confirmingRuns || exceedsNoise(batch, flow))
 }
 
 func differsByFactor(a, b []float64, factor, negligible float64) bool {

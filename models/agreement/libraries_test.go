@@ -27,13 +27,15 @@ func around(metric string, want, margin float64) bound {
 	return bound{metric, want - margin, want + margin}
 }
 
-// checkBothModels runs a scenario in the batch model and the flow model, and checks that neither has a metric out of bounds.
+// checkBothModels runs a scenario in the batch model and the flow model, and checks that neither
+// has a metric out of bounds.
 func checkBothModels(t *testing.T, name, text string, bounds ...bound) {
 	t.Helper()
 	for _, model := range []string{modelname.Batch, modelname.Flow} {
 		t.Run(name+"/"+model, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := parse.Scenario("libraries.yaml", []byte("scenario: libraries\nruns: 1\n"+text), parse.Options{})
+			spec, problems := parse.Scenario("libraries.yaml", []byte("scenario: libraries\nruns: 1\n"+text),
+				parse.Options{})
 			if spec == nil {
 				t.Fatal(problems)
 			}
@@ -74,7 +76,8 @@ faults: [{at: 5 s, kind: broker_crash, target: broker 1, duration: 300 s}]
 		// kafka-go tries one batch after another. Each fails at its only attempt.
 		{"kafka-go", ", MaxAttempts: 1", 1500},
 	} {
-		checkBothModels(t, c.client, fmt.Sprintf(text, c.client, c.config), around(metricname.RecordsLostExpired, c.want, 75))
+		checkBothModels(t, c.client, fmt.Sprintf(text, c.client, c.config),
+			around(metricname.RecordsLostExpired, c.want, 75))
 	}
 }
 
@@ -103,10 +106,14 @@ producers: [{name: p, topic: t, rate: 50/s, record_size: 200 B, %s}]
 faults: [{at: 2 s, kind: broker_stop, target: leader of t-0}]
 `
 	// The next refresh comes within 30 s, and within the first 0.5 s with a chance of 3 %. A backoff adds up to 1 s.
-	checkBothModels(t, "timer", fmt.Sprintf(text, "client: kafka-go, config: {acks: all, BatchTimeout: 10ms, MaxAttempts: 100, Transport.MetadataTTL: 30s}"),
+	checkBothModels(t,
+		"timer", fmt.Sprintf(text,
+			"client: kafka-go, config: {acks: all, BatchTimeout: 10ms, MaxAttempts: 100, Transport.MetadataTTL: 30s}"),
 		bound{metricname.ProduceStall, 0.5, 31})
 	// The first request to the old leader fails. The refresh after it takes at most 0.1 s, or 5 records.
-	checkBothModels(t, "no retries", fmt.Sprintf(text, "client: kafka-python, config: {acks: all, retries: 0}"), bound{metricname.RecordsLostExpired, 0.01, 6})
+	checkBothModels(t, "no retries", fmt.Sprintf(text, "client: kafka-python, config: {acks: all, retries: 0}"), bound{
+		metricname.RecordsLostExpired, 0.01, 6,
+	})
 }
 
 func TestEveryLibraryWorksWithEveryFeature(t *testing.T) {
@@ -123,28 +130,39 @@ topics:
 	noneWait := bound{metricname.RecordsInFlightAtEnd, 0, 0}
 	for _, library := range kafkaconfig.ClientLibraries() {
 		check := func(feature, text string, bounds ...bound) {
-			checkBothModels(t, library.Name()+"/"+feature, cluster+strings.ReplaceAll(text, "LIBRARY", library.Name()), bounds...)
+			checkBothModels(t, library.Name()+"/"+feature, cluster+strings.ReplaceAll(text, "LIBRARY", library.Name()),
+				bounds...)
 		}
 		// The group outlasts the election, however few retries its library has.
 		check("forward", `drain: 60 s
 producers: [{name: p, topic: a, rate: 10/s, record_size: 200 B, keys: {count: 100}}, {name: g, config: {acks: 1}}]
 consumers: [{group: g, topics: [a], client: LIBRARY, members: 1, processing: 1 ms, forward: b}]
-faults: [{at: 2 s, kind: broker_crash, target: leader of b-0}]`, around(metricname.RecordsDelivered, 100, 0), noneFail, noneWait)
+faults: [{at: 2 s, kind: broker_crash, target: leader of b-0}]`, around(metricname.RecordsDelivered, 100, 0), noneFail,
+			noneWait)
 		if library != scenario.KafkaGo { // It has no transactions.
-			check("transactions", `producers: [{name: p, topic: b, client: LIBRARY, rate: 10/s, record_size: 200 B, transactions: {every: 1 s}}]
+			check(
+				"transactions",
+				`producers: [{name: p, topic: b, client: LIBRARY, rate: 10/s, record_size: 200 B, transactions: {every: 1 s}}]
 consumers: [{group: g, topics: [b], members: 1, processing: 1 ms, config: {isolation.level: read_committed}}]`,
-				around(metricname.RecordsDelivered, 100, 0), noneFail, noneWait)
+				around(metricname.RecordsDelivered, 100, 0),
+				noneFail,
+				noneWait,
+			)
 		}
 		check("service", `services: {api: {instances: 1, threads: 32, time: 1 ms, publishes: b}}
 requests: [{name: r, to: api, rate: 10/s, timeout: 5 s}]
-producers: [{name: api, client: LIBRARY, config: {acks: 1}}]`, around(metricname.RecordsAcked, 100, 0), bound{metricname.RequestsFailed, 0, 0})
-		// The quota allows 2 of the 50 records per second, for the run and the 11 s of the quota window. The request that
-		// exceeds it can hold 1 MiB, or 105 more.
+producers: [{name: api, client: LIBRARY, config: {acks: 1}}]`, around(metricname.RecordsAcked, 100, 0), bound{
+			metricname.RequestsFailed, 0, 0,
+		})
+		// The quota allows 2 of the 50 records per second, for the run and the 11 s of the quota
+		// window. The request that exceeds it can hold 1 MiB, or 105 more.
 		check("quota", `drain: 0 s
 producers: [{name: p, topic: a, client: LIBRARY, rate: 50/s, record_size: 10 KB, config: {acks: 1, producer_byte_rate: 20000}}]`,
 			bound{metricname.RecordsAcked, 10, 150})
 		// The 50 records that are due after the crash are lost, and so are the unsent ones, at most a second's worth.
-		check("crash", `producers: [{name: p, topic: b, client: LIBRARY, rate: 10/s, record_size: 200 B, config: {acks: 1}}]
-faults: [{at: 5 s, kind: producer_crash, target: p}]`, around(metricname.RecordsAcked, 45, 5), around(metricname.RecordsLostClientCrash, 55, 5))
+		check("crash",
+			`producers: [{name: p, topic: b, client: LIBRARY, rate: 10/s, record_size: 200 B, config: {acks: 1}}]
+faults: [{at: 5 s, kind: producer_crash, target: p}]`, around(metricname.RecordsAcked, 45, 5),
+			around(metricname.RecordsLostClientCrash, 55, 5))
 	}
 }

@@ -21,7 +21,11 @@ func TestModelsRestartTasksOfLostMirrorMakerWorker(t *testing.T) {
 		}
 	}
 	lag := func(seconds float64) figureRanges {
-		return figureRanges{"lag.time{group=mm2}": {seconds - 3, seconds + 5 + 1}, "records.in_flight_at_end": around(0, 0), lostOnPath: around(0, 0)}
+		return figureRanges{
+			"lag.time{group=mm2}":      {seconds - 3, seconds + 5 + 1},
+			"records.in_flight_at_end": around(0, 0),
+			lostOnPath:                 around(0, 0),
+		}
 	}
 	const crash, stop = "{at: 20 s, kind: consumer_crash, target: ", "{at: 20 s, kind: consumer_stop, target: "
 	readerInWest := []string{"ledger, cluster: east", "ledger, cluster: west"}
@@ -34,7 +38,12 @@ func TestModelsRestartTasksOfLostMirrorMakerWorker(t *testing.T) {
 		{"worker stops", stop + "member 1 of mm2, duration: 1 s}", workers("2", "70000"), lag(70)},
 		{"all workers restart", crash + "members of mm2, duration: 1 s}", workers("2", "70000"), lag(10)},
 		{"all workers stop", stop + "members of mm2, duration: 30 s}", workers("2", "70000"), lag(30)},
-		{"all workers stay down", crash + "members of mm2}", workers("2", "8000"), figureRanges{"records.in_flight_at_end": around(2000, 20)}},
+		{
+			"all workers stay down",
+			crash + "members of mm2}",
+			workers("2", "8000"),
+			figureRanges{"records.in_flight_at_end": around(2000, 20)},
+		},
 	} {
 		c.replacements = slices.Concat(c.replacements, readerInWest)
 		t.Run(c.name, func(t *testing.T) { c.check(t, cache) })

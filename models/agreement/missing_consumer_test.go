@@ -42,7 +42,8 @@ faults: [{at: 30 s, kind: consumer_crash, target: members of g`
 // No records reach west during the 50 s that ledger pauses, and it then repeats those since 0 s.
 func TestModelsChargeThePauseOfAFailoverToTheMissingConsumers(t *testing.T) {
 	effort.SkipIfShort(t)
-	text := strings.Replace(standbyScenario, "after: 20 s", "after: 60 s", 1) + "faults: [" + eastIsLost + failoverOf("ledger", "earliest") + "]"
+	text := strings.Replace(standbyScenario, "after: 20 s", "after: 60 s", 1) + "faults: [" + eastIsLost +
+		failoverOf("ledger", "earliest") + "]"
 	for _, model := range []string{"batch", "flow"} {
 		w := simulateOutbox(t, model, text).MeasuredWait("lag.time{group=ledger}", wait.Max)
 		// The members join within 5 s.

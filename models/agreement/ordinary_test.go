@@ -32,15 +32,20 @@ const requiredAgreement = 0.95
 // scenario may break a rule, and 95 % must agree on every headline figure.
 func TestOrdinaryScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
-	checkAgreement(t, ordinaryScenarios(t, ordinary.Generate), func(t *testing.T, x ordinary.Scenario) (differences, broken []string) {
-		t.Helper()
-		s := newStudy(t, x)
-		return s.headlineDifferences(), s.brokenRules()
-	})
+	checkAgreement(t, ordinaryScenarios(t, ordinary.Generate),
+		func(t *testing.T, x ordinary.Scenario) (differences, broken []string) {
+			t.Helper()
+			s := newStudy(t, x)
+			return s.headlineDifferences(), s.brokenRules()
+		})
 }
 
 // checkAgreement fails if a scenario breaks a rule, or if the models differ in too many scenarios.
-func checkAgreement(t *testing.T, all []namedScenario, compare func(*testing.T, ordinary.Scenario) (differences, broken []string)) {
+func checkAgreement(
+	t *testing.T,
+	all []namedScenario,
+	compare func(*testing.T, ordinary.Scenario) (differences, broken []string),
+) {
 	t.Helper()
 	compared := 0
 	differing := 0
@@ -136,7 +141,12 @@ func (s *study) parse(model string, overrides ...scenario.Override) *scenario.Sp
 	return spec
 }
 
-func (s *study) simulate(model string, runs int, moreRuns func(*result.Set) int, overrides ...scenario.Override) *result.Set {
+func (s *study) simulate(
+	model string,
+	runs int,
+	moreRuns func(*result.Set) int,
+	overrides ...scenario.Override,
+) *result.Set {
 	spec := s.parse(model, append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)})...)
 	options := models.Options{Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: s.cache, DesiredRunCount: moreRuns}
 	set, err := models.Simulate(s.t.Context(), spec, options)

@@ -19,19 +19,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestOrdinaryPipelines compares the models on generated scenarios with two regions. Every run must conserve its
-// records, and 95 % of the scenarios must agree on every figure of pipelineFigures. The flow model must report each figure
-// that differs as approximate or omitted.
+// TestOrdinaryPipelines compares the models on generated scenarios with two regions. Every run must
+// conserve its records, and 95 % of the scenarios must agree on every figure of pipelineFigures.
+// The flow model must report each figure that differs as approximate or omitted.
 func TestOrdinaryPipelines(t *testing.T) {
 	effort.SkipIfShort(t)
 	generate := func(seed int) ordinary.Scenario {
 		text := ordinary.GeneratePipeline(seed)
 		return ordinary.Scenario{YAML: text, BatchYAML: text}
 	}
-	checkAgreement(t, ordinaryScenarios(t, generate), func(t *testing.T, x ordinary.Scenario) (differences, broken []string) {
-		t.Helper()
-		return newPipelineStudy(t, x.YAML).compare()
-	})
+	checkAgreement(t, ordinaryScenarios(t, generate),
+		func(t *testing.T, x ordinary.Scenario) (differences, broken []string) {
+			t.Helper()
+			return newPipelineStudy(t, x.YAML).compare()
+		})
 }
 
 // A pipelineFigure is a quantity of one run.
@@ -45,7 +46,10 @@ type pipelineFigure struct {
 func pipelineFigures(spec *scenario.Spec) (all []pipelineFigure) {
 	add := func(negligible float64, metrics ...string) {
 		all = append(all, pipelineFigure{
-			strings.Join(metrics, " + "), metrics, negligible, func(r *result.Replication) float64 { return sumOf(r, metrics...) },
+			strings.Join(metrics, " + "),
+			metrics,
+			negligible,
+			func(r *result.Replication) float64 { return sumOf(r, metrics...) },
 		})
 	}
 	add(negligibleRecords, "records.lost.acked", "records.lost.unconfirmed", "records.lost.retention")
@@ -65,14 +69,24 @@ func pipelineFigures(spec *scenario.Spec) (all []pipelineFigure) {
 	for i, path := range spec.Paths() {
 		to := " on the path to " + spec.Groups[path.Group].Name
 		all = append(all,
-			pipelineFigure{"lost" + to, result.LostRecordMetricNames(), negligibleRecords, func(r *result.Replication) float64 { return r.Paths[i].Lost() }},
-			pipelineFigure{"duplicated" + to, duplicates, negligibleRecords, func(r *result.Replication) float64 { return r.Paths[i].Duplicated }})
+			pipelineFigure{
+				"lost" + to,
+				result.LostRecordMetricNames(),
+				negligibleRecords,
+				func(r *result.Replication) float64 { return r.Paths[i].Lost() },
+			},
+			pipelineFigure{
+				"duplicated" + to,
+				duplicates,
+				negligibleRecords,
+				func(r *result.Replication) float64 { return r.Paths[i].Duplicated },
+			})
 	}
 	return all
 }
 
-// sumOf returns the sum of the named metrics in a run. It takes the maximum of a distribution, and 0 for a metric without
-// a value, such as the RPO of a run without a failover.
+// sumOf returns the sum of the named metrics in a run. It takes the maximum of a distribution, and 0
+// for a metric without a value, such as the RPO of a run without a failover.
 func sumOf(run *result.Replication, metrics ...string) (sum float64) {
 	for i := range run.Observations {
 		switch o := &run.Observations[i]; {
@@ -111,7 +125,9 @@ func (s *pipelineStudy) compare() (differences, broken []string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	sampler := impact.NewSampler(s.spec, impact.Options{SamplesPerIncident: screeningRuns, Workers: 1, Cache: new(impact.Cache)})
+	sampler := impact.NewSampler(s.spec, impact.Options{
+		SamplesPerIncident: screeningRuns, Workers: 1, Cache: new(impact.Cache),
+	})
 	flowModel := flow.New(s.spec)
 	batchRunner := model.NewRunner()
 	flowRunner := flowModel.NewRunner(sampler)
@@ -152,7 +168,8 @@ func (s *pipelineStudy) differences(approximations []result.Approximation) (foun
 		if !isSignificant(inBatch, inFlow, f.negligible) {
 			continue
 		}
-		found = append(found, fmt.Sprintf("%s: %.4g in the flow model, %.4g in the batch model", f.name, stat.Mean(inFlow, nil), stat.Mean(inBatch, nil)))
+		found = append(found, fmt.Sprintf("%s: %.4g in the flow model, %.4g in the batch model",
+			f.name, stat.Mean(inFlow, nil), stat.Mean(inBatch, nil)))
 		if !slices.ContainsFunc(f.metrics, isLimited) {
 			undeclared = append(undeclared, f.name+" differs, but the flow model reports no limitation for it")
 		}
@@ -167,7 +184,8 @@ func unconservedRuns(model string, runs []result.Replication) (messages []string
 		generated := sumOf(&runs[i], "records.generated")
 		accounted := sumOf(&runs[i], outcomes...)
 		if generated == 0 || generated != accounted {
-			messages = append(messages, fmt.Sprintf("run %d of the %s model has %.0f records, but %.0f have an outcome", i, model, generated, accounted))
+			messages = append(messages, fmt.Sprintf("run %d of the %s model has %.0f records, but %.0f have an outcome",
+				i, model, generated, accounted))
 		}
 	}
 	return messages

@@ -53,10 +53,12 @@ func (s *study) checkTopicConservation(r report, spec *scenario.Spec, set *resul
 		want := offeredRecords(spec, t)
 		for run := range generated {
 			if math.Abs(generated[run]-want) > 6*math.Sqrt(want)+1 {
-				r.addf("%s gets %.0f records in run %d, but its producers' rates give %.0f", l, generated[run], run, want)
+				r.addf("%s gets %.0f records in run %d, but its producers' rates give %.0f",
+					l, generated[run], run, want)
 			}
 			if accounted[run] != generated[run] {
-				r.addf("%s gets %.0f records in run %d, but %.0f have an outcome", l, generated[run], run, accounted[run])
+				r.addf("%s gets %.0f records in run %d, but %.0f have an outcome",
+					l, generated[run], run, accounted[run])
 			}
 		}
 		for _, name := range append(outcomes, "records.acked", "records.truncated", "records.phantom") {
@@ -68,7 +70,8 @@ func (s *study) checkTopicConservation(r report, spec *scenario.Spec, set *resul
 			}
 		}
 	}
-	s.checkLabelsAddUp(r, set, topicLabels(spec), append(outcomes, "records.generated", "records.acked", "records.duplicated.consumed"))
+	s.checkLabelsAddUp(r, set, topicLabels(spec),
+		append(outcomes, "records.generated", "records.acked", "records.duplicated.consumed"))
 }
 
 // offeredRecords returns the mean number of records that producers with constant rates offer to a topic.
@@ -105,7 +108,8 @@ func (s *study) checkGroupConservation(r report, spec *scenario.Spec, set *resul
 			}
 			return total
 		}
-		capacity := float64(g.Members*g.Processing.Threads) * float64(spec.Duration+spec.Drain) / float64(g.Processing.Time)
+		capacity := float64(g.Members*g.Processing.Threads) * float64(spec.Duration+spec.Drain) /
+			float64(g.Processing.Time)
 		if delivered := sum("records.delivered"); delivered > capacity {
 			r.addf("%s can process %.0f records, but %.0f are delivered", l, capacity, delivered)
 		}
@@ -147,7 +151,8 @@ func (s *study) lastSample(set *result.Set, name string, until time.Duration) (v
 }
 
 func (s *study) checkNothingIsLost(r report, healthy *result.Set) {
-	for _, name := range append(result.LostRecordMetricNames(), "records.duplicated.produced", "records.duplicated.consumed") {
+	for _, name := range append(result.LostRecordMetricNames(), "records.duplicated.produced",
+		"records.duplicated.consumed") {
 		if n := s.perRun(healthy, "", name)[0]; n != 0 {
 			r.addf("%s is %.0f", name, n)
 		}
@@ -167,7 +172,9 @@ func (s *study) checkNothingIsLost(r report, healthy *result.Set) {
 // scenario. A peak that grows is therefore compared again, with a run that includes that election.
 func (s *study) checkRecovery(r report, spec *scenario.Spec, set, healthy *result.Set) {
 	runFor := func(d time.Duration) *result.Set {
-		return s.simulate(set.Plane, 1, nil, scenario.Override{Path: "duration", Value: fmt.Sprintf("%.0f s", d.Seconds())})
+		return s.simulate(set.Plane, 1, nil, scenario.Override{
+			Path: "duration", Value: fmt.Sprintf("%.0f s", d.Seconds()),
+		})
 	}
 	normal := func(f *headlineFigure) float64 { return 2*s.perRun(healthy, f.label, f.metrics...)[0] + f.negligible }
 	peaks := slices.DeleteFunc(headlineFigures(spec), func(f headlineFigure) bool { return !f.isPeak })
@@ -207,12 +214,14 @@ func (s *study) checkLossBounds(r report, spec *scenario.Spec) {
 		for run := range batch {
 			// A bound that equals the loss was raised to it.
 			if lost := max(batchLost[run], flowLost[run]); lost > 0 && lost >= min(batch[run], flow[run]) {
-				r.addf("run %d loses %.0f records%s in the flow model and %.0f in the batch model, but the bounds are %.0f and %.0f",
+				r.addf("run %d loses %.0f records%s in the flow model and %.0f in the batch model, "+
+					"but the bounds are %.0f and %.0f",
 					run, flowLost[run], l, batchLost[run], flow[run], batch[run])
 			}
 		}
 		if differsByFactor(batch, flow, 1.25, negligibleRecords) {
-			r.addf("loss.bound.acked%s is %.0f in the flow model and %.0f in the batch model", l, stat.Mean(flow, nil), stat.Mean(batch, nil))
+			r.addf("loss.bound.acked%s is %.0f in the flow model and %.0f in the batch model",
+				l, stat.Mean(flow, nil), stat.Mean(batch, nil))
 		}
 	}
 }

@@ -16,22 +16,29 @@ import (
 // exactlyOncePipeline returns the replacements for a relay, an exactly-once group settle that writes out, and ledger.
 func exactlyOncePipeline(moreGroups string, topics ...string) []string {
 	settle := withSettle(moreGroups)
-	settle[1] = strings.Replace(settle[1], "topics: [t],", "topics: [t], framework: streams, delivery: exactly_once,", 1)
-	return slices.Concat([]string{"name: relay,", "name: relay, source: outbox,", "  - {group: mm2,", "# "}, withTopics(topics...), settle)
+	settle[1] = strings.Replace(settle[1], "topics: [t],", "topics: [t], framework: streams, delivery: exactly_once,",
+		1)
+	return slices.Concat([]string{"name: relay,", "name: relay, source: outbox,", "  - {group: mm2,", "# "},
+		withTopics(topics...), settle)
 }
 
 func TestModelsReportNoRTOForABrokenPipeline(t *testing.T) {
 	effort.SkipIfShort(t)
 	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
-		{name: "no output on the standby", faults: eastIsLost + failoverOf("settle", "earliest"), replacements: exactlyOncePipeline("", outInEast)},
+		{
+			name:         "no output on the standby",
+			faults:       eastIsLost + failoverOf("settle", "earliest"),
+			replacements: exactlyOncePipeline("", outInEast),
+		},
 		{
 			name: "the final group stays", faults: eastIsLost + failoverOf("settle", "earliest"),
 			replacements: exactlyOncePipeline(mirrorOfOut, outInEast, outInWest),
 		},
 		{
 			name: "the application stays", faults: eastIsLost + failoverOf("ledger", "earliest"),
-			replacements: append([]string{",\n      standby: {topic: t, after: 20 s}", ""}, exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)...),
+			replacements: append([]string{",\n      standby: {topic: t, after: 20 s}", ""},
+				exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)...),
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -50,16 +57,25 @@ func TestModelsFailOverOutboxBehindACutLink(t *testing.T) {
 	effort.SkipIfShort(t)
 	const cut = "{at: 70 s, kind: partition, between: [[cluster east], [cluster west]], duration: 80 s}, "
 	relay := func(keys string) []string {
-		return []string{"name: relay,", "name: relay, source: outbox," + keys, "ledger, cluster: east", "ledger, cluster: west"}
+		return []string{
+			"name: relay,", "name: relay, source: outbox," + keys, "ledger, cluster: east", "ledger, cluster: west",
+		}
 	}
 	cache := new(impact.Cache)
 	for _, c := range []standbyCase{
 		{name: "no checkpoint", faults: cut + eastIsLost, replacements: relay(""), want: figureRanges{
-			"rto.producers": around(20.5, 0.6), "records.lost.acked": around(3000, 20), "records.truncated": around(3000, 20),
+			"rto.producers":      around(20.5, 0.6),
+			"records.lost.acked": around(3000, 20),
+			"records.truncated":  around(3000, 20),
 		}},
-		{name: "old checkpoint", faults: cut + eastIsLost, replacements: relay(" checkpoint_interval: 1 h,"), want: figureRanges{
-			"records.lost.acked": {0, 5}, "rpo.acked": {0, 5}, lostOnPath: {0, 5}, rereadByLedger: around(7000, 20),
-		}},
+		{
+			name:         "old checkpoint",
+			faults:       cut + eastIsLost,
+			replacements: relay(" checkpoint_interval: 1 h,"),
+			want: figureRanges{
+				"records.lost.acked": {0, 5}, "rpo.acked": {0, 5}, lostOnPath: {0, 5}, rereadByLedger: around(7000, 20),
+			},
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.check(t, cache) })
 	}
@@ -81,18 +97,22 @@ func runInBothModels(t *testing.T, spec *scenario.Spec, cache *impact.Cache) []r
 	return []result.Replication{exact, approximate}
 }
 
-// The relay fails over after 20 s, and history is running in west. The ledger starts there after 50 s and a rebalance of 3 s.
-// These two replace audit, which stays in east.
+// The relay fails over after 20 s, and history is running in west. The ledger starts there after 50 s
+// and a rebalance of 3 s. These two replace audit, which stays in east.
 func TestModelsReportTheRTOOfEachFinalGroup(t *testing.T) {
 	effort.SkipIfShort(t)
 	const more = "  - {group: audit, cluster: east, topics: [t], members: 1, processing: 0.1 ms}\n" +
 		"  - {group: history, cluster: west, topics: [t], members: 1, processing: 0.1 ms}\n  - {group: mm2,"
-	c := standbyCase{faults: eastIsLost + failoverOf("ledger", "translated"), replacements: []string{"  - {group: mm2,", more}}
+	c := standbyCase{
+		faults: eastIsLost + failoverOf("ledger", "translated"), replacements: []string{"  - {group: mm2,", more},
+	}
 	spec := c.parse(t)
 	for i, run := range runInBothModels(t, spec, new(impact.Cache)) {
 		model := []string{"batch", "flow"}[i]
 		checkFigures(t, model, spec, run, figureRanges{
-			"rto.consumers": {50, 55}, "rto.consumers{group=ledger}": {50, 55}, "rto.consumers{group=history}": around(20.5, 0.6),
+			"rto.consumers":                {50, 55},
+			"rto.consumers{group=ledger}":  {50, 55},
+			"rto.consumers{group=history}": around(20.5, 0.6),
 		})
 		if rto, exists := figureOf(spec, run, "rto.consumers{group=audit}"); exists {
 			t.Errorf("%s model: the RTO of audit is %g s, although it stays in east", model, rto)
@@ -100,8 +120,8 @@ func TestModelsReportTheRTOOfEachFinalGroup(t *testing.T) {
 	}
 }
 
-// The oldest record is created at 100 s. It waits for 20 s in the outbox, and then in west until the ledger has joined at
-// about 153 s. The flow model's last step can end up to 2 s earlier.
+// The oldest record is created at 100 s. It waits for 20 s in the outbox, and then in west until
+// the ledger has joined at about 153 s. The flow model's last step can end up to 2 s earlier.
 func TestLagAfterAFailoverIncludesTheTimeInTheOutbox(t *testing.T) {
 	effort.SkipIfShort(t)
 	c := standbyCase{
@@ -112,11 +132,14 @@ func TestLagAfterAFailoverIncludesTheTimeInTheOutbox(t *testing.T) {
 	c.check(t, new(impact.Cache))
 }
 
-// Kafka Streams lingers for 100 ms, so settle holds some of the 100 records/s. Nothing can arrive after the loss of east.
+// Kafka Streams lingers for 100 ms, so settle holds some of the 100 records/s. Nothing can arrive
+// after the loss of east.
 func TestRecordsHeldByAStrandedForwarderAreLost(t *testing.T) {
 	effort.SkipIfShort(t)
-	c := standbyCase{faults: eastIsLost, replacements: append([]string{"ledger, cluster: east", "ledger, cluster: west"},
-		exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)...)}
+	c := standbyCase{
+		faults: eastIsLost, replacements: append([]string{"ledger, cluster: east", "ledger, cluster: west"},
+			exactlyOncePipeline(mirrorOfOut, outInEast, outInWest)...),
+	}
 	spec := c.parse(t)
 	for i, run := range runInBothModels(t, spec, new(impact.Cache)) {
 		lost, _ := figureOf(spec, run, "records.lost.acked")
@@ -137,7 +160,9 @@ func TestFlowModelWithholdsTheZeroOfAKilledMirror(t *testing.T) {
 	spec := c.parse(t)
 	runs := runInBothModels(t, spec, new(impact.Cache))
 	checkFigures(t, "batch", spec, runs[0], figureRanges{"records.duplicated.produced": {1, 20}})
-	if !slices.ContainsFunc(runs[1].Omissions, func(o result.Omission) bool { return slices.Contains(o.Metrics, "records.duplicated.produced") }) {
+	if !slices.ContainsFunc(runs[1].Omissions, func(o result.Omission) bool {
+		return slices.Contains(o.Metrics, "records.duplicated.produced")
+	}) {
 		t.Error("the flow model reports its duplicates without an omission")
 	}
 }

@@ -38,11 +38,26 @@ func TestStrandedGroupsAndPipelineEnds(t *testing.T) {
 		{"active-active", eastIsLost, withGroups(history), "ledger 1m40s replaced", "ledger 1m40s replaced"},
 		{"the producer stays", eastIsLost, slices.Concat(noStandby, withGroups(history)), "ledger 1m40s", ""},
 		{
-			"half of a pipeline moves", eastIsLost + failoverOf("settle", "latest"),
-			slices.Concat(withGroups(history), withTopics(outInEast, outInWest), withSettle("")), "ledger 1m40s", "ledger 1m40s",
+			"half of a pipeline moves",
+			eastIsLost + failoverOf("settle", "latest"),
+			slices.Concat(withGroups(history), withTopics(outInEast, outInWest), withSettle("")),
+			"ledger 1m40s",
+			"ledger 1m40s",
 		},
-		{"each broker", crash(10, "broker 1") + crash(30, "broker 2") + crash(20, "broker 3") + crash(40, "each"), nil, "ledger 30s", "ledger 30s"},
-		{"racks and a broker", crash(10, "rack a") + crash(20, "rack b") + crash(30, "broker 3"), racks, "ledger 30s", "ledger 30s"},
+		{
+			"each broker",
+			crash(10, "broker 1") + crash(30, "broker 2") + crash(20, "broker 3") + crash(40, "each"),
+			nil,
+			"ledger 30s",
+			"ledger 30s",
+		},
+		{
+			"racks and a broker",
+			crash(10, "rack a") + crash(20, "rack b") + crash(30, "broker 3"),
+			racks,
+			"ledger 30s",
+			"ledger 30s",
+		},
 		{"one broker remains", crash(10, "broker 1") + crash(10, "broker 2"), nil, "", ""},
 		{"rolling restart", "{at: 10 s, kind: rolling_restart, target: cluster east}", nil, "", ""},
 	} {
@@ -74,14 +89,15 @@ func TestRTOIncludesGroupsBehindAForwarder(t *testing.T) {
 	c := standbyCase{
 		faults: eastIsLost + "{at: 50 s, kind: consumer_stop, target: members of sink, duration: 110 s}",
 		replacements: slices.Concat(withTopics(outInWest),
-			withGroups("app, cluster: west, topics: [t], forward: {topic: out, cluster: west}", "sink, cluster: west, topics: [out]")),
+			withGroups("app, cluster: west, topics: [t], forward: {topic: out, cluster: west}",
+				"sink, cluster: west, topics: [out]")),
 		want: figureRanges{"rto.consumers": {60, 66}, "rto.consumers{group=sink}": {60, 66}},
 	}
 	c.check(t, new(impact.Cache))
 }
 
-// The mirror is a round trip of 60 ms and a fetch behind. That is under 20 records at the 100/s of the failure, and over 30
-// at the 500/s at which most records were sent.
+// The mirror is a round trip of 60 ms and a fetch behind. That is under 20 records at the 100/s of
+// the failure, and over 30 at the 500/s at which most records were sent.
 func TestRecordsInTransitFollowTheRateAtTheFailure(t *testing.T) {
 	effort.SkipIfShort(t)
 	c := standbyCase{faults: eastIsLost, want: figureRanges{"rpo.acked": {1, 20}}, replacements: []string{

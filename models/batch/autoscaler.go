@@ -24,9 +24,10 @@ type groupScaler struct {
 	decisionHistory    autoscale.History
 	deployment         *zones.Deployment // zones of the group's pods; nil if no zone outage affects them
 
-	autoscalerInput        autoscale.GroupState
-	lastEvaluationAt       sim.Time
-	totalsAtLastEvaluation processingTotals // the group's processed records and busy time at the autoscaler's last evaluation
+	autoscalerInput  autoscale.GroupState
+	lastEvaluationAt sim.Time
+	// the group's processed records and busy time at the autoscaler's last evaluation
+	totalsAtLastEvaluation processingTotals
 }
 
 // processingTotals holds the records processed and the time spent processing since the run began.
@@ -38,7 +39,12 @@ type processingTotals struct {
 
 // newGroupScaler returns the scaling state of a group at its initial size.
 func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
-	s := groupScaler{groupIndex: group, desiredMemberCount: spec.Members, readyAtByMember: make([]sim.Time, spec.MaxMembers()), lastEvaluationAt: sim.Time(prologueDuration)}
+	s := groupScaler{
+		groupIndex:         group,
+		desiredMemberCount: spec.Members,
+		readyAtByMember:    make([]sim.Time, spec.MaxMembers()),
+		lastEvaluationAt:   sim.Time(prologueDuration),
+	}
 	if a := spec.Autoscaler; a != nil {
 		s.autoscaler = autoscale.NewForGroup(spec.Name, a, seed)
 	}
@@ -48,7 +54,8 @@ func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
 // scheduleNextEvaluation schedules the autoscaler's next evaluation.
 func (s *groupScaler) scheduleNextEvaluation(w *world) {
 	if s.autoscaler != nil {
-		w.engine.Schedule(sim.Time(prologueDuration).Add(s.autoscaler.NextEvaluationAt()), evAutoscalerPoll, sim.Entity(s.groupIndex), 0)
+		w.engine.Schedule(sim.Time(prologueDuration).Add(s.autoscaler.NextEvaluationAt()), evAutoscalerPoll,
+			sim.Entity(s.groupIndex), 0)
 	}
 }
 
@@ -138,7 +145,8 @@ func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
 	}
 	if uptime > 0 {
 		v.Utilization = min(1, float64(done.busyTime-s.totalsAtLastEvaluation.busyTime)/float64(uptime))
-		computing := float64(done.cpuTime-s.totalsAtLastEvaluation.cpuTime) / float64(uptime) / float64(max(1, g.Processing.Threads))
+		computing := float64(done.cpuTime-s.totalsAtLastEvaluation.cpuTime) / float64(uptime) /
+			float64(max(1, g.Processing.Threads))
 		v.CPUUtilization = g.Autoscaler.CPUUsage(v.Utilization, min(1, max(0, computing)))
 	}
 	s.lastEvaluationAt = now
@@ -157,7 +165,9 @@ func (s *groupScaler) collectOffsets(w *world) {
 	for partitionIndex, at := range w.topology.groups[s.groupIndex].partitions {
 		if rep, hasLeader := w.cluster.leaderOf(at.partition); hasLeader && !w.isPartitionNotYetCreated(at.partition) {
 			v.Partitions = append(v.Partitions, autoscale.PartitionOffsets{
-				LogStart: int64(rep.log.startOffset), LogEnd: int64(rep.highWatermark), Committed: int64(g.committedOffsets[partitionIndex]),
+				LogStart:  int64(rep.log.startOffset),
+				LogEnd:    int64(rep.highWatermark),
+				Committed: int64(g.committedOffsets[partitionIndex]),
 			})
 		}
 	}

@@ -31,7 +31,8 @@ func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 		topicsYAML: "  - {name: events, partitions: 12, replication_factor: 1}\n",
 		duration:   "40 s",
 		producersYAML: "  - {name: p, topic: events, record_size: 100 B, client: franz-go, config: {acks: 1}, " +
-			"rate: {shape: steps, steps: [{at: 0 s, rate: 400/s}, {at: 10 s, rate: 1600/s}, {at: 20 s, rate: 400/s}]}}\n",
+			"rate: {shape: steps, steps: [{at: 0 s, rate: 400/s}, {at: 10 s, rate: 1600/s}, {at: 20 s, " +
+			"rate: 400/s}]}}\n",
 		consumersYAML: `  - group: g
     topics: [events]
     protocol: cooperative
@@ -78,10 +79,15 @@ func (s *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
 
 // runWithScriptedScaler runs one replication with a scripted autoscaler. steps holds pairs of a
 // time in seconds and a group size.
-func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event), steps ...int) (runResult, *scriptedScaler) {
+func (s *testRunner) runWithScriptedScaler(
+	onEvent func(w *world, e *sim.Event),
+	steps ...int,
+) (runResult, *scriptedScaler) {
 	x := &scriptedScaler{}
 	for i := 0; i < len(steps); i += 2 {
-		x.remainingDecisions = append(x.remainingDecisions, autoscale.HistoryEntry{At: time.Duration(steps[i]) * time.Second, Decision: autoscale.Decision{Members: steps[i+1]}})
+		x.remainingDecisions = append(x.remainingDecisions, autoscale.HistoryEntry{
+			At: time.Duration(steps[i]) * time.Second, Decision: autoscale.Decision{Members: steps[i+1]},
+		})
 	}
 	installed := false
 	return s.runWithHooks(0, func(w *world, _ *sim.Event) {
@@ -98,11 +104,15 @@ func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event),
 // partitions.
 func autoscaledScenario(config, autoscaler string) testScenario {
 	return testScenario{
-		topicsYAML:    "  - {name: events, partitions: 24, replication_factor: 1}\n",
-		duration:      "70 s",
-		producersYAML: "  - {name: p, topic: events, rate: 240/s, keys: {count: 2400}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
-		consumersYAML: "  - {group: g, topics: [events], protocol: cooperative, processing: {time: 1 ms}, client: franz-go, " +
-			"config: {" + config + "}, autoscaler: {kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0, max: 12, interval: 1 h, " + autoscaler + "}}\n",
+		topicsYAML: "  - {name: events, partitions: 24, replication_factor: 1}\n",
+		duration:   "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 240/s, keys: {count: 2400}, record_size: 100 B, " +
+			"client: franz-go, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], protocol: cooperative, processing: {time: 1 ms}, " +
+			"client: franz-go, " +
+			"config: {" +
+			config + "}, autoscaler: {kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0, " +
+			"max: 12, interval: 1 h, " + autoscaler + "}}\n",
 	}
 }
 
@@ -110,7 +120,8 @@ func autoscaledScenario(config, autoscaler string) testScenario {
 // after it is requested, and never starts if the group is scaled down before then.
 func TestScaleUpWaitsForMemberStartup(t *testing.T) {
 	var groupSizes []int
-	_, scaler := autoscaledScenario("session.timeout.ms: 45000", "startup: 20 s").newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
+	_, scaler := autoscaledScenario("session.timeout.ms: 45000",
+		"startup: 20 s").newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
 		n := w.cluster.runningMemberCount(0)
 		if e.At >= simTime(0) && (len(groupSizes) == 0 || groupSizes[len(groupSizes)-1] != n) {
 			groupSizes = append(groupSizes, n)
@@ -166,17 +177,22 @@ func TestInitialRebalanceDelayExtendsWhileMembersJoin(t *testing.T) {
 	} {
 		a := autoscaledScenario("session.timeout.ms: 45000", "")
 		a.duration = "20 s"
-		a.consumersYAML = strings.Replace(a.consumersYAML, "kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0", "kind: keda", 1)
+		a.consumersYAML = strings.Replace(a.consumersYAML,
+			"kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0", "kind: keda", 1)
 		var steps []int
 		for n, second := range c.joinSeconds {
 			steps = append(steps, second, n+1)
 		}
 		first := sim.Never
 		a.newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
-			if first == sim.Never && slices.ContainsFunc(w.cluster.records, func(r recordRange) bool { return r.processedByGroupMask != 0 }) {
+			if first == sim.Never &&
+				slices.ContainsFunc(w.cluster.records, func(r recordRange) bool {
+					return r.processedByGroupMask != 0
+				}) {
 				first = min(first, e.At)
 			}
 		}, steps...)
-		assertBetween(t, fmt.Sprintf("joins at %v: seconds until the first record is read", c.joinSeconds), scenarioTime(first).Seconds(), c.wantAssignedAt, c.wantAssignedAt+0.5)
+		assertBetween(t, fmt.Sprintf("joins at %v: seconds until the first record is read", c.joinSeconds),
+			scenarioTime(first).Seconds(), c.wantAssignedAt, c.wantAssignedAt+0.5)
 	}
 }

@@ -74,7 +74,10 @@ func BenchmarkCostPerRequest(b *testing.B) {
 	for _, shape := range []struct{ name, scenario string }{
 		{"three brokers", steadyScenario},
 		{"shared cores", strings.Replace(steadyScenario, "i3en.2xlarge", "container", 1)},
-		{"mostly idle", strings.NewReplacer("partitions: 12", "partitions: 1000", "2000/s", "20/s").Replace(steadyScenario)},
+		{
+			"mostly idle",
+			strings.NewReplacer("partitions: 12", "partitions: 1000", "2000/s", "20/s").Replace(steadyScenario),
+		},
 		{"nine brokers", largeScenario},
 	} {
 		b.Run(shape.name, func(b *testing.B) {
@@ -124,8 +127,16 @@ func BenchmarkTransactionAndKIP848Overhead(b *testing.B) {
 		change *strings.Replacer
 	}{
 		{"transactions", strings.NewReplacer("instances: 4,", "instances: 4, transactions: {every: 100 ms},")},
-		{"protocol consumer", strings.NewReplacer("protocol: cooperative", "protocol: consumer", "partition.assignment.strategy: cooperative-sticky", "")},
-		{"protocol share", strings.NewReplacer("protocol: cooperative", "protocol: share", "partition.assignment.strategy: cooperative-sticky", "")},
+		{
+			"protocol consumer",
+			strings.NewReplacer("protocol: cooperative", "protocol: consumer",
+				"partition.assignment.strategy: cooperative-sticky", ""),
+		},
+		{
+			"protocol share",
+			strings.NewReplacer("protocol: cooperative", "protocol: share",
+				"partition.assignment.strategy: cooperative-sticky", ""),
+		},
 	} {
 		b.Run(with.name, func(b *testing.B) {
 			b.ReportMetric(relativeRunTime(b, steadyScenario, with.change.Replace(steadyScenario)), "x-without")

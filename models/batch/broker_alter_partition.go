@@ -30,11 +30,16 @@ func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 			continue
 		}
 		p := partitionData{
-			partition: rep.partition, replica: r, lastFetchedEpoch: rep.leaderEpoch,
-			fromOffset: kafka.Offset(rep.leaderState.ISR.Pending), toOffset: kafka.Offset(rep.leaderState.ISR.PartitionEpoch), firstEntryIndex: int32(len(m.logEntries)),
+			partition:        rep.partition,
+			replica:          r,
+			lastFetchedEpoch: rep.leaderEpoch,
+			fromOffset:       kafka.Offset(rep.leaderState.ISR.Pending),
+			toOffset:         kafka.Offset(rep.leaderState.ISR.PartitionEpoch),
+			firstEntryIndex:  int32(len(m.logEntries)),
 			// The response overwrites fromOffset and toOffset, so the proposed ISR and partition
 			// epoch are also kept in highWatermark and logPosition.
-			highWatermark: kafka.Offset(rep.leaderState.ISR.Pending), logPosition: int64(rep.leaderState.ISR.PartitionEpoch),
+			highWatermark: kafka.Offset(rep.leaderState.ISR.Pending),
+			logPosition:   int64(rep.leaderState.ISR.PartitionEpoch),
 		}
 		for i := range rep.leaderState.Followers {
 			epoch := rep.leaderState.Followers[i].BrokerEpochAtISRProposal
@@ -84,7 +89,8 @@ func (s *servers) onAlterPartitionResponse(now sim.Time, b nodeID, m *message) {
 	if m.errorCode == controllerResponseNotController {
 		s.switchChannelToActiveController(b, alterPartitionChannel)
 	}
-	if m.errorCode == controllerResponseNotController || controller.AlterPartitionError(m.partitions[0].errorCode) == controller.AlterStaleBrokerEpoch {
+	if m.errorCode == controllerResponseNotController ||
+		controller.AlterPartitionError(m.partitions[0].errorCode) == controller.AlterStaleBrokerEpoch {
 		s.retryAlterPartition(now, b)
 		return
 	}

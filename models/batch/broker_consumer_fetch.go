@@ -90,7 +90,8 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 		return
 	case positionLatest:
 		if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
-			p.errorCode = fetchUnknownEpoch // This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
+			// This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
+			p.errorCode = fetchUnknownEpoch
 			return
 		}
 		p.fromOffset = s.cluster.readableEndOffset(rep, config)
@@ -100,7 +101,8 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 		s.findOffsetByTimestamp(rep, p)
 		return
 	}
-	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
+	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset,
+		rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
 		p.errorCode = fetchDiverging
@@ -260,7 +262,8 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 	bytes := 60 + 40*int64(len(m.partitions))
 	src := &member.fetchStateByBroker[m.to]
 	s.fetchSessionRanks.sortIntoSessionOrder(m.partitions, src.sessionPartitionOrder, len(s.topology.partitions))
-	records, partialBytes, full := s.fillFetchResponse(m, config, min(int64(config.FetchMaxBytes), client.MaxFetchResponseBytes()-bytes))
+	records, partialBytes, full := s.fillFetchResponse(m, config,
+		min(int64(config.FetchMaxBytes), client.MaxFetchResponseBytes()-bytes))
 	ready := now
 	if client != nil && s.cluster.throttleFetch(now, client, m, records+partialBytes) {
 		records = 0
@@ -269,13 +272,16 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 	// for a partition. Until then the order has no effect.
 	if full || len(src.sessionPartitionOrder) > 0 {
 		for k := range m.partitions {
-			s.consumerFetchOrder.add(m.partitions[k].partition, m.partitions[k].endEntryIndex > m.partitions[k].firstEntryIndex)
+			s.consumerFetchOrder.add(m.partitions[k].partition,
+				m.partitions[k].endEntryIndex > m.partitions[k].firstEntryIndex)
 		}
 		src.sessionPartitionOrder = s.consumerFetchOrder.buildAndReset(src.sessionPartitionOrder)
 	}
 	for k := range m.partitions {
 		if p := &m.partitions[k]; p.endEntryIndex > p.firstEntryIndex {
-			ready = max(ready, s.loadBatchesForConsumer(now, m.from, &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))], m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
+			ready = max(ready, s.loadBatchesForConsumer(now, m.from,
+				&s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))],
+				m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 		}
 	}
 	loadedAt := ready
@@ -294,7 +300,11 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 // incomplete batches (FileRecords.slice). Clients discard them, but they count toward quotas and
 // use up the room of later partitions (ReplicaManager.readFromLog). full reports whether a
 // partition with readable records got none.
-func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig, limit int64) (total, partialBytes int64, full bool) {
+func (s *servers) fillFetchResponse(
+	m *message,
+	config *scenario.ConsumerConfig,
+	limit int64,
+) (total, partialBytes int64, full bool) {
 	m.logEntries = m.logEntries[:0]
 	for k := range m.partitions {
 		p := &m.partitions[k]
@@ -303,11 +313,13 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 		if p.errorCode != fetchOK || p.toOffset == 1 {
 			continue
 		}
-		rep := s.leaderForFetch(p, int(m.to)) // Check leadership again, because it may have moved while the fetch was delayed.
+		// Check leadership again, because it may have moved while the fetch was delayed.
+		rep := s.leaderForFetch(p, int(m.to))
 		if rep == nil {
 			continue
 		}
-		if p.fromOffset < rep.log.startOffset { // Retention has deleted the requested offset while the fetch was delayed.
+		// Retention has deleted the requested offset while the fetch was delayed.
+		if p.fromOffset < rep.log.startOffset {
 			p.errorCode = fetchOutOfRange
 			p.toOffset = rep.log.endOffset
 			p.highWatermark = rep.log.startOffset
@@ -318,13 +330,15 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 		p.logPosition = rep.log.positionOf(p.fromOffset, p.logPosition)
 		end := s.cluster.readableEndOffset(rep, config)
 		if p.fromOffset < rep.log.tiers.localStart {
-			end = min(end, s.readRemoteSegment(rep, p.fromOffset, min(int64(config.PartitionFetchMax), limit-total-partialBytes)))
+			end = min(end,
+				s.readRemoteSegment(rep, p.fromOffset, min(int64(config.PartitionFetchMax), limit-total-partialBytes)))
 			full = true
 		}
 		if p.fromOffset >= end {
 			continue
 		}
-		bytes, left := s.fillPartitionData(m, p, rep, end, int64(config.PartitionFetchMax), limit-total-partialBytes, total == 0)
+		bytes, left := s.fillPartitionData(m, p, rep, end, int64(config.PartitionFetchMax), limit-total-partialBytes,
+			total == 0)
 		partialBytes += max(0, min(left, limit-total-bytes-partialBytes))
 		total += bytes
 		p.endEntryIndex = int32(len(m.logEntries))
@@ -337,7 +351,14 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 // byte limit for the partition, and room is the space left in the response. The partition's first
 // batch may exceed limit, and the first batch of a response may exceed room too. If a later batch
 // does not fit, left is the unused part of limit.
-func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, end kafka.Offset, limit, room int64, isFirst bool) (bytes, left int64) {
+func (s *servers) fillPartitionData(
+	m *message,
+	p *partitionData,
+	rep *replica,
+	end kafka.Offset,
+	limit, room int64,
+	isFirst bool,
+) (bytes, left int64) {
 	for at := p.logPosition; at < rep.log.endPosition() && rep.log.entryAt(at).baseOffset < end; at++ {
 		e := rep.log.entryAt(at)
 		size := s.cluster.entryBytes(e)
@@ -358,11 +379,16 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 // have left the page cache are read from disk, in competition with writes. A consumer that closely
 // follows another one finds the data cached, on the assumption that all logs of a broker are read
 // at the same pace.
-func (s *servers) loadBatchesIntoMemory(now sim.Time, rep *replica, batches []logEntry) (ready sim.Time, diskBytes int64) {
+func (s *servers) loadBatchesIntoMemory(
+	now sim.Time,
+	rep *replica,
+	batches []logEntry,
+) (ready sim.Time, diskBytes int64) {
 	b := int(rep.broker)
 	log := &rep.log
 	uncachedBytes := int64(0)
-	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition) && batches[i].baseOffset >= log.tiers.localStart; i++ {
+	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition) &&
+		batches[i].baseOffset >= log.tiers.localStart; i++ {
 		at := batches[i].diskBytePosition
 		if at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
 			uncachedBytes += s.cluster.entryBytes(&batches[i])
@@ -419,7 +445,8 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		if e.baseOffset >= rep.leaderState.HW {
 			break
 		}
-		if b.lastAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
+		// Skip a batch appended before the timestamp, because all its records are too old.
+		if b.lastAppendAt < timestamp {
 			continue
 		}
 		start := s.cluster.windowStart(&rep.log, k)

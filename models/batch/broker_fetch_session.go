@@ -52,7 +52,9 @@ func (r *fetchSessionRanks) sortIntoSessionOrder(parts []partitionData, order []
 	for k, p := range order {
 		rank[p] = int32(k - len(order)) // Use negative ranks, so that partitions new to the session (rank 0) sort last.
 	}
-	slices.SortStableFunc(parts, func(a, b partitionData) int { return cmp.Compare(rank[a.partition], rank[b.partition]) })
+	slices.SortStableFunc(parts, func(a, b partitionData) int {
+		return cmp.Compare(rank[a.partition], rank[b.partition])
+	})
 	for _, p := range order {
 		rank[p] = 0
 	}

@@ -46,7 +46,8 @@ func (s *servers) onFetcherSocketTimeout(now sim.Time, f fetcherID) {
 func (s *servers) fetchRequestTimeout(thread *fetcher) time.Duration {
 	timeout := s.topology.clusterOf(thread.follower).Config.ReplicaSocketTimeout
 	if !thread.sessionEstablished && !s.net.canReach(thread.follower, thread.leader) {
-		timeout = min(timeout, s.net.latencyRNGs[thread.follower].UniformDuration(connectionSetupTimeout*8/10, connectionSetupTimeout*12/10))
+		timeout = min(timeout, s.net.latencyRNGs[thread.follower].UniformDuration(connectionSetupTimeout*8/10,
+			connectionSetupTimeout*12/10))
 	}
 	return timeout
 }
@@ -64,7 +65,8 @@ func (s *servers) backOffReplica(now sim.Time, r replicaID) {
 	rep.backoffGeneration++
 	s.net.fetchers[rep.fetcher].replicasInBackoffCount++
 	s.includeInNextFetch(r)
-	s.engine.Schedule(now.Add(s.topology.clusterOf(rep.broker).Config.ReplicaFetchBackoff), evReplicaBackoffEnd, sim.Entity(r), int64(rep.backoffGeneration))
+	s.engine.Schedule(now.Add(s.topology.clusterOf(rep.broker).Config.ReplicaFetchBackoff), evReplicaBackoffEnd,
+		sim.Entity(r), int64(rep.backoffGeneration))
 }
 
 // isBackingOff reports whether a follower is left out of fetch requests after an error.
@@ -143,7 +145,8 @@ func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 		f.replicasInBackoffCount--
 	}
 	if len(f.replicas) == 0 {
-		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0) // This event shuts the empty fetcher down unless it gets another replica first.
+		// This event shuts the empty fetcher down unless it gets another replica first.
+		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0)
 	}
 	if rep.hasUpdateToFetch {
 		f.updatedReplicas = slices.DeleteFunc(f.updatedReplicas, func(id replicaID) bool { return id == r })

@@ -25,7 +25,8 @@ func (s *servers) completeReplicaFetches(now sim.Time) {
 	for _, f := range s.fetchersToWake {
 		thread := &s.net.fetchers[f]
 		// With no minimum size and no throttle, any new data completes a fetch.
-		anyDataSuffices := s.topology.clusterOf(thread.leader).Config.ReplicaFetchMinBytes <= 1 && s.replicationThrottles == nil
+		anyDataSuffices := s.topology.clusterOf(thread.leader).Config.ReplicaFetchMinBytes <= 1 &&
+			s.replicationThrottles == nil
 		if thread.delayedFetch == noMessage || (!anyDataSuffices && !s.hasMinFetchBytes(f)) {
 			continue
 		}
@@ -58,7 +59,8 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 		thread.responseAckDelay = 0
 		thread.requestAckDelay = 0
 	} else if thread.responseSentAt > 0 {
-		thread.responseAckDelay += (min(now.Sub(thread.responseSentAt), tcp.DelayedAck) - thread.responseAckDelay) / tcp.RTTSmoothingDivisor
+		thread.responseAckDelay += (min(now.Sub(thread.responseSentAt), tcp.DelayedAck) - thread.responseAckDelay) /
+			tcp.RTTSmoothingDivisor
 	}
 	thread.lastFetchAt = now
 	thread.sessionEstablished = true
@@ -83,18 +85,21 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 // view of that follower. It reports whether the request must be answered immediately.
 func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *partitionData) bool {
 	follower := &s.cluster.replicas[p.replica]
-	follower.inFetchSession = false // Drop the replica from the fetch session until its fetch has passed validation below.
+	// Drop the replica from the fetch session until its fetch has passed validation below.
+	follower.inFetchSession = false
 	r := s.cluster.replicaOnBroker(p.partition, int(thread.leader))
 	p.errorCode = s.leadershipError(r, p.leaderEpoch)
 	if p.errorCode != fetchOK {
 		return true
 	}
 	rep := &s.cluster.replicas[r]
-	if s.cluster.partitionStateOn(thread.leader, p.partition).AbsentReplicas.Has(follower.indexInAssignment) { // Reject a follower that is not an assigned replica (Partition.followerReplicaOrThrow).
+	// Reject a follower that is not an assigned replica (Partition.followerReplicaOrThrow).
+	if s.cluster.partitionStateOn(thread.leader, p.partition).AbsentReplicas.Has(follower.indexInAssignment) {
 		p.errorCode = fetchUnknownEpoch
 		return true
 	}
-	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
+	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset,
+		rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
 		p.errorCode = fetchDiverging
@@ -145,7 +150,8 @@ func (s *servers) hasMinFetchBytes(f fetcherID) bool {
 		leader := s.leaderReplica(thread, rep)
 		if leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
 			followerEnd := leader.leaderState.Followers[rep.indexInAssignment].LogEnd
-			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(), min(missing, int64(config.ReplicaFetchMaxBytes)))
+			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(),
+				min(missing, int64(config.ReplicaFetchMaxBytes)))
 		}
 	}
 	return missing <= 0
@@ -158,7 +164,8 @@ func (s *servers) logBytesFromOffset(leader *replica, from kafka.Offset, hint, l
 		return 0
 	}
 	if from < max(leader.log.startOffset, leader.log.tiers.localStart) {
-		return limit // Report a full response, because a deleted offset causes an error that completes the fetch immediately.
+		// Report a full response, because a deleted offset causes an error that completes the fetch immediately.
+		return limit
 	}
 	bytes := int64(0)
 	for at := leader.log.positionOf(from, hint); at < leader.log.endPosition() && bytes < limit; at++ {
@@ -217,14 +224,21 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 		}
 		if followerState.LogEnd < max(leader.log.startOffset, leader.log.tiers.localStart) {
 			rep.hasUpdateToFetch = false
-			m.partitions = append(m.partitions, partitionData{partition: leader.partition, replica: followerID, leaderEpoch: leader.leaderEpoch, fromOffset: followerState.LogEnd})
+			m.partitions = append(m.partitions, partitionData{
+				partition:   leader.partition,
+				replica:     followerID,
+				leaderEpoch: leader.leaderEpoch,
+				fromOffset:  followerState.LogEnd,
+			})
 			leader.log.setOutOfRangeError(&m.partitions[len(m.partitions)-1])
 			continue
 		}
-		n := s.addBatchesToResponse(m, followerID, leader, followerState.LogEnd, s.partitionFetchLimit(now, leader, rep, room-total))
+		n := s.addBatchesToResponse(m, followerID, leader, followerState.LogEnd,
+			s.partitionFetchLimit(now, leader, rep, room-total))
 		total += n
 		throttled += n * int64(leader.throttleFlags&throttledLeader)
-		loadedAt, diskBytes := s.loadBatchesIntoMemory(now, leader, m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:])
+		loadedAt, diskBytes := s.loadBatchesIntoMemory(now, leader,
+			m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:])
 		ready = max(ready, loadedAt)
 		catchUp += s.cluster.countFetchedBatches(m, leader, rep, diskBytes)
 		if m.partitions[len(m.partitions)-1].toOffset == leader.log.endOffset {
@@ -264,7 +278,13 @@ func (l *replicaLog) setOutOfRangeError(p *partitionData) {
 
 // addBatchesToResponse adds whole batches of one partition to a fetch response and returns their
 // size. It adds at least one batch if limit is positive.
-func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader *replica, from kafka.Offset, limit int64) int64 {
+func (s *servers) addBatchesToResponse(
+	m *message,
+	followerID replicaID,
+	leader *replica,
+	from kafka.Offset,
+	limit int64,
+) int64 {
 	log, p := &leader.log, appendZero(&m.partitions)
 	p.partition = leader.partition
 	p.replica = followerID
@@ -340,7 +360,9 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			rep.recentlyBackedOff = false
 			done = max(done, s.appendAsFollower(now, p.replica, m, p))
 		case fetchDiverging:
-			truncateTo := rep.log.leaderEpochCache.TruncationOffset(replication.DivergingEpoch{Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset}, rep.log.endOffset)
+			truncateTo := rep.log.leaderEpochCache.TruncationOffset(replication.DivergingEpoch{
+				Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset,
+			}, rep.log.endOffset)
 			s.truncateReplica(p.replica, truncateTo)
 			if rep.recentlyBackedOff {
 				s.backOffReplica(now, p.replica)
@@ -375,17 +397,20 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *partitionData) sim.Time {
 	rep := &s.cluster.replicas[r]
 	done := now
-	if rep.log.startOffset == rep.log.endOffset && p.firstEntryIndex < p.endEntryIndex && p.fromOffset == rep.log.endOffset {
+	if rep.log.startOffset == rep.log.endOffset && p.firstEntryIndex < p.endEntryIndex &&
+		p.fromOffset == rep.log.endOffset {
 		// An empty log may start in the middle of one of the leader's batches. It is then restarted
 		// at that batch's base offset (Partition.appendRecordsToFollowerOrFutureReplica,
 		// truncateFullyAndStartAt).
 		p.fromOffset = min(p.fromOffset, m.logEntries[p.firstEntryIndex].baseOffset)
-		if (rep.log.cleaning == nil && rep.log.tiers.prior.Bytes() == 0) || p.fromOffset > 0 { // A log that starts full keeps its older data.
+		// A log that starts full keeps its older data.
+		if (rep.log.cleaning == nil && rep.log.tiers.prior.Bytes() == 0) || p.fromOffset > 0 {
 			rep.log.reset(p.fromOffset)
 		}
 	}
 	if p.fromOffset != rep.log.endOffset {
-		s.failInvariant("%s: broker %d, whose log ends at %d, was sent what follows %d", s.partitionName(rep.partition), s.topology.serverID(rep.broker), rep.log.endOffset, p.fromOffset)
+		s.failInvariant("%s: broker %d, whose log ends at %d, was sent what follows %d",
+			s.partitionName(rep.partition), s.topology.serverID(rep.broker), rep.log.endOffset, p.fromOffset)
 		return done
 	}
 	if p.firstEntryIndex < p.endEntryIndex {

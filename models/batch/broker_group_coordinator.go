@@ -71,15 +71,21 @@ func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 		return
 	}
 	g.pendingRequests = append(g.pendingRequests, id)
-	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-		return machine.OnRequest(now, call.request, out)
-	})
+	s.runCoordinatorStateMachine(now, group,
+		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			return machine.OnRequest(now, call.request, out)
+		})
 }
 
 // notCoordinatorResponse returns the NOT_COORDINATOR response to a group request.
 func notCoordinatorResponse(r *groups.GroupRequest) groups.GroupResponse {
 	return groups.GroupResponse{
-		Kind: r.Kind, Error: groups.NotCoordinator, Key: r.Key, Generation: groups.NoGeneration, Leader: groups.NoMember(), Sequence: r.Sequence,
+		Kind:       r.Kind,
+		Error:      groups.NotCoordinator,
+		Key:        r.Key,
+		Generation: groups.NoGeneration,
+		Leader:     groups.NoMember(),
+		Sequence:   r.Sequence,
 	}
 }
 
@@ -109,9 +115,14 @@ func (s *servers) isStaleCoordinator(b nodeID, group int) bool {
 
 // runCoordinatorStateMachine passes an input to a group's coordinator state machine and applies the resulting
 // effects.
-func (s *servers) runCoordinatorStateMachine(now sim.Time, group int, input func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect) {
+func (s *servers) runCoordinatorStateMachine(
+	now sim.Time,
+	group int,
+	input func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect,
+) {
 	out := input(s.cluster.consumers.groups[group].stateMachine, s.cluster.consumers.groupEffectsBuffer[:0])
-	s.cluster.consumers.groupEffectsBuffer = nil // Detach the shared buffer, because applying an effect may call this function recursively.
+	// Detach the shared buffer, because applying an effect may call this function recursively.
+	s.cluster.consumers.groupEffectsBuffer = nil
 	rejectedVersion := int32(-1)
 	for k := range out {
 		e := &out[k]
@@ -152,7 +163,9 @@ func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 		if t.Kind == groups.SessionTimer && g.MemberCount() < before {
 			m := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)]
 			trigger := wait.RebalanceAfterFailure
-			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isHalted() && !s.net.processes[m.node].paused { // It is busy with a record.
+			// It is busy with a record.
+			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isHalted() &&
+				!s.net.processes[m.node].paused {
 				trigger = wait.RebalanceAfterEviction
 				m.waits.wasEvictedWhileBusy = true
 				m.fetchLoop.isRejected = true
@@ -175,7 +188,8 @@ func (s *servers) respondToGroupRequest(now sim.Time, group int, r *groups.Group
 		}
 		g.pendingRequests = append(g.pendingRequests[:k], g.pendingRequests[k+1:]...)
 		call.response = *r
-		if (r.Kind == groups.GroupHeartbeat || (r.Kind == groups.JoinGroup && wroteRecord)) && (r.Error == groups.NoGroupError || r.Error == groups.RebalanceInProgress) {
+		if (r.Kind == groups.GroupHeartbeat || (r.Kind == groups.JoinGroup && wroteRecord)) &&
+			(r.Error == groups.NoGroupError || r.Error == groups.RebalanceInProgress) {
 			s.respondAfterPendingWrites(now, g, id)
 			return
 		}
@@ -226,7 +240,8 @@ func (s *servers) onCoordinatorElected(now sim.Time, rep *replica) {
 		g.coordinator = rep.broker
 		g.stateMachine.BeginLoad()
 		g.coordinatorLoadID++
-		delay := offsetsLoadFixedTime + time.Duration(float64(rep.log.sizeBytes)/offsetsLoadBytesPerSecond*float64(time.Second))
+		delay := offsetsLoadFixedTime +
+			time.Duration(float64(rep.log.sizeBytes)/offsetsLoadBytesPerSecond*float64(time.Second))
 		s.engine.Schedule(now.Add(delay), evGroupLoaded, sim.Entity(k), g.coordinatorLoadID)
 	}
 }
@@ -259,9 +274,10 @@ func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 		}
 	}
 	g.restoreImpliedCommits(log.endOffset)
-	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-		return machine.Load(now, out)
-	})
+	s.runCoordinatorStateMachine(now, group,
+		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			return machine.Load(now, out)
+		})
 }
 
 // onCoordinatorResigned unloads the groups of an offsets partition whose broker has lost leadership
@@ -275,15 +291,17 @@ func (s *servers) onCoordinatorResigned(now sim.Time, rep *replica) {
 		if g.offsetsPartition != rep.partition {
 			continue
 		}
-		if g.coordinator != rep.broker { // Another broker has already become the coordinator, so only fail the pending requests.
+		// Another broker has already become the coordinator, so only fail the pending requests.
+		if g.coordinator != rep.broker {
 			s.failPendingGroupRequests(now, g, rep.broker)
 			continue
 		}
 		g.coordinatorLoadID++
 		if s.net.processes[rep.broker].up {
-			s.runCoordinatorStateMachine(now, k, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-				return machine.Unload(out)
-			})
+			s.runCoordinatorStateMachine(now, k,
+				func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+					return machine.Unload(out)
+				})
 		} else {
 			g.stateMachine.Crash()
 			s.logGroupState(now, k)
@@ -320,8 +338,13 @@ func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commit
 	id := c.allocateBatch()
 	c.consumers.offsetsTopicRecords[index] = content
 	c.batches[id] = batchState{
-		firstRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: c.replicas[r].partition, offsetCommitIndex: index,
-		outcome: batchFromGroupCoordinator,
+		firstRecord:       -1,
+		recordCount:       1,
+		bytes:             bytes,
+		producer:          -1,
+		partition:         c.replicas[r].partition,
+		offsetCommitIndex: index,
+		outcome:           batchFromGroupCoordinator,
 	}
 	s.logBatchCreated(id)
 	s.appendAsLeader(now, r, id)
@@ -342,7 +365,8 @@ func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEff
 	m.groupIndex = int32(group)
 	m.groupMetadataVersion = e.RecordVersion
 	m.partitions = append(m.partitions, partitionData{partition: g.offsetsPartition})
-	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion}, offsetsBatchOverheadBytes+offsetRecordBytes*e.MemberCount)
+	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion},
+		offsetsBatchOverheadBytes+offsetRecordBytes*e.MemberCount)
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
 	return true
@@ -364,9 +388,10 @@ func (s *servers) awaitOffsetsReplication(now sim.Time, r replicaID, id msgID) {
 
 // onGroupMetadataStored passes the result of writing a group metadata record to the coordinator.
 func (s *servers) onGroupMetadataStored(now sim.Time, group int, version int32, err groups.GroupError) {
-	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-		return machine.OnStored(now, version, err, out)
-	})
+	s.runCoordinatorStateMachine(now, group,
+		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			return machine.OnStored(now, version, err, out)
+		})
 }
 
 // onOffsetCommit handles an OffsetCommit request, which is an acks=all write to the offsets topic
@@ -381,10 +406,11 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 	switch {
 	case g.coordinator == m.to:
 		request := s.cluster.consumers.coordinatorCalls[m.groupPayloadID].request
-		s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-			err, out = machine.OnOffsetCommit(now, request, out)
-			return out
-		})
+		s.runCoordinatorStateMachine(now, group,
+			func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+				err, out = machine.OnOffsetCommit(now, request, out)
+				return out
+			})
 	case !s.isStaleCoordinator(m.to, group):
 		m.errorCode = uint8(groups.NotCoordinator)
 		s.completeOffsetsWrite(id, now)
@@ -404,7 +430,9 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 	s.preserveOffsetCommitOrder(m)
 	content := commitRecord{groupIndex: int32(group), groupMetadataVersion: -1}
 	for k := range m.partitions {
-		content.offsets = append(content.offsets, partitionOffset{m.partitions[k].groupPartition, m.partitions[k].fromOffset})
+		content.offsets = append(content.offsets, partitionOffset{
+			m.partitions[k].groupPartition, m.partitions[k].fromOffset,
+		})
 		m.partitions[k].partition = g.offsetsPartition
 	}
 	s.appendToOffsetsTopic(now, r, content, offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(m.partitions)))
@@ -423,7 +451,9 @@ func (s *servers) preserveOffsetCommitOrder(m *message) {
 		return
 	}
 	for k := range m.partitions {
-		at := slices.IndexFunc(latest.partitions, func(p partitionData) bool { return p.groupPartition == m.partitions[k].groupPartition })
+		at := slices.IndexFunc(latest.partitions, func(p partitionData) bool {
+			return p.groupPartition == m.partitions[k].groupPartition
+		})
 		if at >= 0 {
 			m.partitions[k].fromOffset = latest.partitions[at].fromOffset
 		}
@@ -479,7 +509,8 @@ func (s *servers) onOffsetFetch(now sim.Time, id msgID) {
 	if g.coordinator != m.to || g.stateMachine.State() == groups.GroupDead {
 		m.errorCode = uint8(groups.NotCoordinator)
 	} else if s.hasUnstableOffsets(m) {
-		m.errorCode = uint8(groups.CoordinatorLoading) // This code stands in for UNSTABLE_OFFSET_COMMIT; clients retry both errors.
+		// This code stands in for UNSTABLE_OFFSET_COMMIT; clients retry both errors.
+		m.errorCode = uint8(groups.CoordinatorLoading)
 	} else {
 		for k := range m.partitions {
 			m.partitions[k].fromOffset = g.committedOffsets[m.partitions[k].groupPartition]

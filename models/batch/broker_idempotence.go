@@ -39,7 +39,8 @@ func (rep *replica) checkSequence(p *partitionData, count int32) bool {
 // accepts such a batch (KAFKA-14359). That includes added partitions, and logs whose start may have been
 // deleted.
 func (s *servers) overtakesFirstBatch(rep *replica, p *partitionData) bool {
-	if !s.topology.clusterOf(rep.broker).HasEstablishedProducers() || p.kafkaProducerID < 0 || p.baseSequence == 0 || rep.log.startOffset > 0 ||
+	if !s.topology.clusterOf(rep.broker).HasEstablishedProducers() || p.kafkaProducerID < 0 || p.baseSequence == 0 ||
+		rep.log.startOffset > 0 ||
 		rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() != replication.NoProducerEpoch {
 		return false
 	}
@@ -55,7 +56,8 @@ func (s *servers) rebuildProducerState(rep *replica) {
 	s.rebuildOpenTransactions(rep)
 	for _, e := range rep.log.entries {
 		if b := &s.cluster.batches[e.batch]; b.outcome != batchFromGroupCoordinator && b.kafkaProducerID >= 0 {
-			rep.producers.GetOrCreate(b.kafkaProducerID).AddBatch(b.producerEpoch, b.baseSequence, lastSequence(b.baseSequence, b.recordCount), e.baseOffset)
+			rep.producers.GetOrCreate(b.kafkaProducerID).AddBatch(b.producerEpoch, b.baseSequence,
+				lastSequence(b.baseSequence, b.recordCount), e.baseOffset)
 		}
 	}
 }

@@ -22,16 +22,19 @@ const leaderChangeCPUFractionOfStartup = 1.0 / 5000
 // and stops fetching them beforehand. It then handles the partitions that it now follows, but
 // starts fetching them only when the queue is empty. The lists hold indexes into the metadata log.
 type leaderChangeQueue struct {
-	lastMetadataBatch          int     // latest metadata batch for which unused __consumer_offsets partitions were queued
-	inProgress                 bool    // the broker is working through the queue
-	becomeLeaderChanges        []int32 // changes that make the broker a partition's leader, as metadata log indexes
-	resignLeaderChanges        []int32 // changes that end the broker's leadership of a partition, as metadata log indexes
+	// latest metadata batch for which unused __consumer_offsets partitions were queued
+	lastMetadataBatch   int
+	inProgress          bool    // the broker is working through the queue
+	becomeLeaderChanges []int32 // changes that make the broker a partition's leader, as metadata log indexes
+	// changes that end the broker's leadership of a partition, as metadata log indexes
+	resignLeaderChanges        []int32
 	followerChanges            []int32 // changes to partitions that the broker already follows, as metadata log indexes
 	pendingFollowerChangeCount int     // number of followerChanges that have not been processed yet
 	// Partitions of __consumer_offsets that no group uses, and those that a reduced scenario omits, are not
 	// simulated. They are counted here because each leadership change still takes CPU time.
 	unusedPartitionsToLead, unusedPartitionsToFollow int
-	formerLeaderReplicas                             []replicaID // replicas that lost leadership; their delayed consumer fetches fail once all queued changes are applied
+	// replicas that lost leadership; their delayed consumer fetches fail once all queued changes are applied
+	formerLeaderReplicas []replicaID
 }
 
 // SpendCPUOnLeaderChange occupies the metadata thread of broker b for the CPU time of one
@@ -80,7 +83,8 @@ func (s *servers) enqueueLeaderChange(now sim.Time, b nodeID, change int32, batc
 // remain, it applies the follower changes and completes the affected fetches.
 func (s *servers) scheduleNextLeaderChange(now sim.Time, b nodeID) {
 	queue := &s.net.brokers[b].leaderChanges
-	queue.inProgress = len(queue.becomeLeaderChanges)+len(queue.resignLeaderChanges)+queue.pendingFollowerChangeCount > 0
+	queue.inProgress = len(queue.becomeLeaderChanges)+len(queue.resignLeaderChanges)+
+		queue.pendingFollowerChangeCount > 0
 	if queue.inProgress {
 		s.engine.Schedule(now, evPassRequestToIOThread, b, int64(s.net.newMessage(msgLeaderChange, b, b)))
 		return
@@ -109,7 +113,8 @@ func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
 			queue.unusedPartitionsToLead--
 		}
 	} else {
-		switch i := random.IntN(len(queue.resignLeaderChanges) + queue.pendingFollowerChangeCount + queue.unusedPartitionsToFollow); {
+		switch i := random.IntN(len(queue.resignLeaderChanges) + queue.pendingFollowerChangeCount +
+			queue.unusedPartitionsToFollow); {
 		case i < len(queue.resignLeaderChanges):
 			s.applyQueuedLeaderChange(now, b, &queue.resignLeaderChanges, i)
 		case i < len(queue.resignLeaderChanges)+queue.pendingFollowerChangeCount:

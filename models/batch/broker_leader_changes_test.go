@@ -13,10 +13,15 @@ import (
 // __consumer_offsets, although the new leaders have long since stopped fetching.
 func TestStoppingBrokerResignsPartitionsOneAtATime(t *testing.T) {
 	s := testScenario{
-		duration: "8 s", producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, keys: {count: 1000, skew: 0}, client: franz-go, config: {acks: 1}}\n",
-		topicsYAML:    "  - {name: events, partitions: 12, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3]], config: {min.insync.replicas: 2}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}}\n",
-		faultsYAML:    "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
+		duration: "8 s",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, keys: {count: 1000, skew: 0}, " +
+			"client: franz-go, config: {acks: 1}}\n",
+		topicsYAML: "  - {name: events, partitions: 12, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, " +
+			"3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], [1, 2, 3], " +
+			"[1, 2, 3]], config: {min.insync.replicas: 2}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: franz-go, " +
+			"processing: {time: 0.1 ms}}\n",
+		faultsYAML: "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
 	}.newRunner(t)
 	firstPartitions := map[int]bool{}
 	for n := range 6 {

@@ -20,12 +20,19 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	br.state = brokerStarting
 	br.hasFullDisk = false
 	br.epoch = kafka.NoBrokerEpoch
-	br.shutdownFileAtStart = br.shutdownFile // Read the clean-shutdown file once; every registration reports it (BrokerServer.startup).
+	// Read the clean-shutdown file once; every registration reports it (BrokerServer.startup).
+	br.shutdownFileAtStart = br.shutdownFile
 	br.logsLoaded = false
 	br.readyToUnfence = false
 	br.fenced = true
 	br.wantsShutdown = false
-	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, becomeLeaderChanges: br.leaderChanges.becomeLeaderChanges[:0], resignLeaderChanges: br.leaderChanges.resignLeaderChanges[:0], followerChanges: br.leaderChanges.followerChanges[:0], formerLeaderReplicas: br.leaderChanges.formerLeaderReplicas[:0]}
+	br.leaderChanges = leaderChangeQueue{
+		lastMetadataBatch:    -1,
+		becomeLeaderChanges:  br.leaderChanges.becomeLeaderChanges[:0],
+		resignLeaderChanges:  br.leaderChanges.resignLeaderChanges[:0],
+		followerChanges:      br.leaderChanges.followerChanges[:0],
+		formerLeaderReplicas: br.leaderChanges.formerLeaderReplicas[:0],
+	}
 	br.appliedMetadataOffset = -1
 	br.metadataApplyAt = now
 	br.metadataStalled = false
@@ -376,7 +383,8 @@ func (s *servers) onHighWatermarkCheckpoint(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.replicasByBroker[b] {
 		s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].highWatermark
 	}
-	s.engine.Schedule(now.Add(highWatermarkCheckpointInterval(&s.topology.clusterOf(b).Config)), evHighWatermarkCheckpoint, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(highWatermarkCheckpointInterval(&s.topology.clusterOf(b).Config)),
+		evHighWatermarkCheckpoint, b, int64(s.net.processes[b].incarnation))
 }
 
 // controllerSocketTimeout is controller.socket.timeout.ms. After this long without a response, a
@@ -427,7 +435,8 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 		rep.firstPendingWaitIndex = 0
 		rep.waitingConsumers = rep.waitingConsumers[:0]
 		s.removeFromFetcher(now, r)
-		s.cluster.closeElectionLossWindows(now, r, s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
+		s.cluster.closeElectionLossWindows(now, r,
+			s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
 		rep.role = roleNone
 		rep.alterPartitionQueued = false
 	}
@@ -478,7 +487,8 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 		inc := s.cluster.producers[i].connectedIncarnationByBroker[b]
 		if inc != notConnected && inc != closedByBroker && s.net.canReach(b, node) {
 			// Delay the connection reset until the last response in transit has reached the client.
-			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
+			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))),
+				s.net.lastResponseArrival(s.net.connectionTo(node, b)))
 			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(inc))
 		}
 	}
@@ -516,7 +526,8 @@ func (s *servers) stopBroker(now sim.Time, b nodeID) {
 	br.state = brokerStopping
 	s.logProcessEvent(now, b, eventlog.Stopping)
 	br.shutdownHeartbeatCount = 0
-	s.engine.Schedule(now.Add(s.net.machines.DrawSIGTERMDelay(int(b))), evShutdownRequested, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(s.net.machines.DrawSIGTERMDelay(int(b))), evShutdownRequested, b,
+		int64(s.net.processes[b].incarnation))
 }
 
 // sendHeartbeatImmediately sends a heartbeat now, or as soon as the one in flight is answered

@@ -25,11 +25,12 @@ type replicaLog struct {
 	sizeBytes        int64 // current size of the log
 	// flushedOffset is the offset below which the broker has explicitly synced the log, regardless
 	// of the kernel's write-back (LocalLog.recoveryPoint, to the extent that flushes advance it).
-	flushedOffset          kafka.Offset
-	flushedAt              sim.Time // time of the last flush, or when the log was loaded
-	rolledAt               sim.Time // when the active segment became writable
-	lastDiskReadPosition   int64    // diskBytePosition of the last batch that was read from disk
-	activeSegmentBytes     int64    // size of the active segment; underestimated after a truncation into an older segment
+	flushedOffset        kafka.Offset
+	flushedAt            sim.Time // time of the last flush, or when the log was loaded
+	rolledAt             sim.Time // when the active segment became writable
+	lastDiskReadPosition int64    // diskBytePosition of the last batch that was read from disk
+	// size of the active segment; underestimated after a truncation into an older segment
+	activeSegmentBytes     int64
 	activeSegmentStartTime sim.Time // timestamp of the first batch in the active segment
 
 	deletedFiles deletedFiles // segment files that were removed from the log but still occupy the disk
@@ -87,7 +88,8 @@ func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
 		return hint
 	}
 	low, high := max(0, len(l.entries)-1), len(l.entries)
-	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 { // Search backward from the end of the log in growing steps, because most lookups are near the end.
+	// Search backward from the end of the log in growing steps, because most lookups are near the end.
+	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 {
 		low, high = max(0, low-back), low
 	}
 	for low < high {

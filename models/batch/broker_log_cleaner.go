@@ -43,7 +43,8 @@ func (s *servers) resetCleaners() {
 	}
 	for b := range s.topology.brokerCount {
 		random := rng.New(s.seed, entityName("broker", b+1), "cleaner")
-		s.startCleaner(sim.Time(0).Add(random.UniformDuration(0, cleaner.IdleTime(&s.topology.clusterOf(nodeID(b)).Config.Cleaner))), nodeID(b))
+		s.startCleaner(sim.Time(0).Add(random.UniformDuration(0,
+			cleaner.IdleTime(&s.topology.clusterOf(nodeID(b)).Config.Cleaner))), nodeID(b))
 	}
 }
 
@@ -56,9 +57,11 @@ func (s *servers) resetCleanedTopic(t int) {
 	random := rng.New(s.seed, "topic/"+topic.name, "cleaning phases")
 	cycle := mean.SteadyCycle(&s.topology.clusterOfPartition(topic.firstPartition).Config.Cleaner)
 	rate := mean.BytesPerSecond()
-	for p := int(topic.firstPartition); p < len(s.topology.partitions) && s.topology.partitions[p].topicIndex == t; p++ {
+	for p := int(topic.firstPartition); p < len(s.topology.partitions) &&
+		s.topology.partitions[p].topicIndex == t; p++ {
 		uncleaned := cycle.UncleanedSeconds(random.Float64())
-		for r := s.topology.partitions[p].firstReplica; r < len(s.cluster.replicas) && int(s.cluster.replicas[r].partition) == p; r++ {
+		for r := s.topology.partitions[p].firstReplica; r < len(s.cluster.replicas) &&
+			int(s.cluster.replicas[r].partition) == p; r++ {
 			log := &s.cluster.replicas[r].log
 			log.cleaning = &cleaningState{recordBytes: mean.Keys.RecordBytes}
 			if spec.InitialLogAge(t) == 0 || rate == 0 || p-int(topic.firstPartition) >= topic.initialPartitionCount {
@@ -67,8 +70,13 @@ func (s *servers) resetCleanedTopic(t int) {
 			active := math.Mod(uncleaned, cycle.SegmentSeconds)
 			protected := mean.Config.Compaction.MinLag.Seconds()
 			log.cleaning.prior = priorData{
-				live: cycle.LiveBytes, clean: cycle.LiveBytes, dirty: rate * (uncleaned - active), uncleanable: rate * (active + protected),
-				seconds: uncleaned + protected, bytesPerSecond: rate, bytesPerPass: rate * cycle.OffsetMapSeconds,
+				live:           cycle.LiveBytes,
+				clean:          cycle.LiveBytes,
+				dirty:          rate * (uncleaned - active),
+				uncleanable:    rate * (active + protected),
+				seconds:        uncleaned + protected,
+				bytesPerSecond: rate,
+				bytesPerPass:   rate * cycle.OffsetMapSeconds,
 			}
 			log.cleaning.prior.applyRetention(mean.Config, 0, 0)
 			log.activeSegmentBytes = int64(rate * active)
@@ -159,7 +167,8 @@ func (s *servers) cleanChunk(now sim.Time, c *logCleaner, p *cleaningPass) sim.T
 	_, done := m.host.RunOnBackgroundThread(now, b, work)
 	m.chargeCPU(b, done, work)
 	use := s.net.usage.of(p.replica.broker, cleanerUser)
-	use.requests += int64(work / max(1, m.host.Hardware(b).CPUPerRequest)) // Count CPU time as requests of the same cost.
+	// Count CPU time as requests of the same cost.
+	use.requests += int64(work / max(1, m.host.Hardware(b).CPUPerRequest))
 	use.diskBytes += int64((p.diskReadBytes + p.WrittenBytes) / n)
 	if read := int64(p.diskReadBytes / n); read > 0 {
 		done = done.Add(m.ReadFromDisk(b, now, read).Sub(now))
@@ -174,10 +183,16 @@ func (s *servers) cleanChunk(now sim.Time, c *logCleaner, p *cleaningPass) sim.T
 		done = done.Add(m.Fsync(b, now, min(unsynced, int64(p.WrittenBytes))).Sub(now))
 	}
 	if now < s.loadEndTime {
-		c.work.Add(&compaction.Work{ReadBytes: p.ReadBytes(), DiskReadBytes: p.diskReadBytes, WrittenBytes: p.WrittenBytes}, 1/n)
-		s.cluster.compaction.countsByTopic[s.topology.partitions[p.replica.partition].topicIndex].Add(&tally.Compaction{Passes: 1 / n, ReadBytes: p.ReadBytes() / n, WrittenBytes: p.WrittenBytes / n})
+		c.work.Add(&compaction.Work{
+			ReadBytes: p.ReadBytes(), DiskReadBytes: p.diskReadBytes, WrittenBytes: p.WrittenBytes,
+		}, 1/n)
+		s.cluster.compaction.countsByTopic[s.topology.partitions[p.replica.partition].topicIndex].Add(&tally.Compaction{
+			Passes: 1 / n, ReadBytes: p.ReadBytes() / n, WrittenBytes: p.WrittenBytes / n,
+		})
 	}
-	c.throttledUntil = max(c.throttledUntil, now).Add(durationOf(p.ThrottledSeconds(&s.topology.clusterOf(p.replica.broker).Config.Cleaner) / n))
+	c.throttledUntil = max(c.throttledUntil, now).Add(
+		durationOf(p.ThrottledSeconds(&s.topology.clusterOf(p.replica.broker).Config.Cleaner) / n),
+	)
 	return max(done, c.throttledUntil)
 }
 
@@ -219,6 +234,7 @@ func (w *world) addCompactionCounts(s *tally.Counts) {
 	s.Cleaner.Known = true
 	machine, _ := compaction.MeanMachine(w.topology.originalSpec, 0)
 	for _, c := range w.cluster.compaction.cleaners {
-		s.Cleaner.BusyFraction = max(s.Cleaner.BusyFraction, machine.Utilization(&c.work, c.busyTime.Seconds(), len(c.threads), s.Spec.Duration.Seconds()))
+		s.Cleaner.BusyFraction = max(s.Cleaner.BusyFraction,
+			machine.Utilization(&c.work, c.busyTime.Seconds(), len(c.threads), s.Spec.Duration.Seconds()))
 	}
 }

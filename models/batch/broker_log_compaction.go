@@ -44,7 +44,10 @@ const batchHeaderBytes = 61
 
 func newCompactionState(topics, brokers int) *compactionState {
 	return &compactionState{
-		remnants: make([]remnant, emptyBatch+1), cleaners: make([]logCleaner, brokers), countsByTopic: make([]tally.Compaction, topics), offsetMap: map[int32]kafka.Offset{},
+		remnants:      make([]remnant, emptyBatch+1),
+		cleaners:      make([]logCleaner, brokers),
+		countsByTopic: make([]tally.Compaction, topics),
+		offsetMap:     map[int32]kafka.Offset{},
 	}
 }
 
@@ -58,14 +61,16 @@ func (c *cluster) entryBytes(e *logEntry) int64 {
 
 // isRemoved reports whether compaction has removed the record at an offset of a batch.
 func (c *cluster) isRemoved(e *logEntry, offset kafka.Offset) bool {
-	return e.remnant != wholeBatch && (e.remnant == emptyBatch || c.compaction.remnants[e.remnant].isRemoved[offset-e.baseOffset])
+	return e.remnant != wholeBatch &&
+		(e.remnant == emptyBatch || c.compaction.remnants[e.remnant].isRemoved[offset-e.baseOffset])
 }
 
 // recordsOfEntry iterates over the offsets and records of a batch, including the removed ones.
 func (c *cluster) recordsOfEntry(e *logEntry) iter.Seq2[kafka.Offset, recordID] {
 	return func(yield func(kafka.Offset, recordID) bool) {
 		b := &c.batches[e.batch]
-		for i, r := int32(0), b.firstRecord; i < b.recordCount && r >= 0 && yield(e.baseOffset+kafka.Offset(i), r); i++ {
+		for i, r := int32(0),
+			b.firstRecord; i < b.recordCount && r >= 0 && yield(e.baseOffset+kafka.Offset(i), r); i++ {
 			r = c.records[r].nextInBatch
 		}
 	}
@@ -104,7 +109,8 @@ func (p *priorData) bytes() float64 { return p.clean + p.dirty + p.uncleanable }
 // Retention deletes whole segments, which leaves half a segment more on average.
 func (p *priorData) applyRetention(c *scenario.TopicConfig, elapsed time.Duration, newBytes float64) {
 	segment := min(float64(c.SegmentBytes), p.bytesPerSecond*c.MaxSegmentTime().Seconds())
-	room := max(0, segment/2+min(float64(c.RetentionBytes)-newBytes, p.bytesPerSecond*(c.RetentionTime.Seconds()-elapsed.Seconds())))
+	room := max(0, segment/2+
+		min(float64(c.RetentionBytes)-newBytes, p.bytesPerSecond*(c.RetentionTime.Seconds()-elapsed.Seconds())))
 	for _, section := range []*float64{&p.uncleanable, &p.dirty, &p.clean} {
 		*section = min(*section, room)
 		room -= *section
@@ -145,7 +151,9 @@ func (s *servers) cleanableSections(now sim.Time, rep *replica) (x cleaner.Secti
 	if log.startOffset > c.checkpoint { // Retention has deleted dirty records.
 		c.checkpoint = log.startOffset
 		c.activeBytes = min(c.activeBytes, log.sizeBytes)
-		c.dirtySegments = slices.DeleteFunc(c.dirtySegments, func(d closedSegment) bool { return d.endOffset <= log.startOffset })
+		c.dirtySegments = slices.DeleteFunc(c.dirtySegments, func(d closedSegment) bool {
+			return d.endOffset <= log.startOffset
+		})
 	}
 	stable := s.cluster.transactions.lastStableOffset(rep.partition, rep.highWatermark)
 	minLag := s.configOf(rep).Compaction.MinLag
@@ -196,7 +204,9 @@ func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
 		end = c.checkpoint
 	}
 	p.endOffset, p.indexedBytes = s.buildOffsetMap(rep.broker, log, end)
-	p.Pass = cleaner.Pass{CleanBytes: sections.CleanBytes, DirtyBytes: float64(p.indexedBytes) + p.priorDirty, RecordBytes: c.recordBytes}
+	p.Pass = cleaner.Pass{
+		CleanBytes: sections.CleanBytes, DirtyBytes: float64(p.indexedBytes) + p.priorDirty, RecordBytes: c.recordBytes,
+	}
 	evicted := 0.0
 	prior := c.prior.clean + p.priorDirty
 	if prior*float64(len(s.cluster.replicasByBroker[b])) > float64(s.net.machines.PageCacheSize(b)) {
@@ -268,7 +278,9 @@ func (c *cluster) filterBatch(e *logEntry, isLast bool) remnantID {
 		return e.remnant
 	}
 	header := min(batchHeaderBytes, int64(b.bytes))
-	state.remnants = append(state.remnants, remnant{header + (int64(b.bytes)-header)*kept/int64(b.recordCount), isRemoved})
+	state.remnants = append(state.remnants, remnant{
+		header + (int64(b.bytes)-header)*kept/int64(b.recordCount), isRemoved,
+	})
 	return remnantID(len(state.remnants) - 1)
 }
 
@@ -298,5 +310,6 @@ func (s *servers) finishPass(now sim.Time, p *cleaningPass) {
 	c.prior.clean = min(p.priorClean, c.prior.clean+indexed)
 	c.prior.dirty -= indexed
 	log.deletedFiles.obsoleteBytes += int64(p.CleanBytes + p.DirtyBytes)
-	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.configOf(p.replica).FileDeleteDelay, int64(s.net.processes[p.replica.broker].incarnation))
+	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.configOf(p.replica).FileDeleteDelay,
+		int64(s.net.processes[p.replica.broker].incarnation))
 }

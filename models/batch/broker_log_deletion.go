@@ -35,7 +35,9 @@ func (f *deletedFiles) scheduleObsoleteFileRemoval(now sim.Time, delay time.Dura
 // removeExpiredFiles drops the renamed files whose deletion delay has passed. It also drops files
 // that were renamed before the broker's last restart.
 func (f *deletedFiles) removeExpiredFiles(now sim.Time, inc int64) {
-	f.pendingDeletions = slices.DeleteFunc(f.pendingDeletions, func(d pendingDeletion) bool { return now.Sub(d.renamedAt) >= d.delay || d.incarnation != inc })
+	f.pendingDeletions = slices.DeleteFunc(f.pendingDeletions, func(d pendingDeletion) bool {
+		return now.Sub(d.renamedAt) >= d.delay || d.incarnation != inc
+	})
 }
 
 // diskUsage returns the bytes that the log occupies, including deleted files that have not been removed yet.

@@ -29,7 +29,8 @@ func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		flushInterval := s.topicConfig[rep.topicIndex].FlushTime
-		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.endOffset && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
+		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.endOffset &&
+			clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
 			s.flushLog(now, rep)
 		}
 	}
@@ -48,7 +49,8 @@ func (s *servers) warnIfFlushMsIsIneffective() {
 		t := &s.topology.topics[i]
 		if t.config.FlushTime != scenario.Forever && t.cluster.Config.FlushCheckInterval == scenario.Forever {
 			s.addWarning(diag.FlushIneffective.Warning(
-				"flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; set log.flush.scheduler.interval.ms to flush periodically"))
+				"flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; " +
+					"set log.flush.scheduler.interval.ms to flush periodically"))
 			return
 		}
 	}

@@ -38,7 +38,8 @@ func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
 	if l.ISR.Maximal().Len() < len(l.Followers) {
 		eligible = s.isrEligibleReplicas(rep)
 	}
-	hw := l.ComputeHighWatermark(now, rep.log.endOffset, eligible, s.topology.clusterOf(rep.broker).Config.ReplicaLagTimeMax)
+	hw := l.ComputeHighWatermark(now, rep.log.endOffset, eligible,
+		s.topology.clusterOf(rep.broker).Config.ReplicaLagTimeMax)
 	if hw == l.HW {
 		return
 	}
@@ -92,7 +93,8 @@ func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 	for _, id := range thread.replicas {
 		follower := &s.cluster.replicas[id]
 		r := s.cluster.replicaOnBroker(follower.partition, int(thread.leader))
-		if r < 0 || s.cluster.replicas[r].role != roleLeader || s.cluster.replicas[r].leaderEpoch != follower.leaderEpoch {
+		if r < 0 || s.cluster.replicas[r].role != roleLeader ||
+			s.cluster.replicas[r].leaderEpoch != follower.leaderEpoch {
 			outOfISR++
 			continue
 		}
@@ -125,7 +127,8 @@ func (s *servers) onISRCheck(now sim.Time, b nodeID) {
 		if rep.role != roleLeader {
 			continue
 		}
-		s.refreshCaughtUpFollowers(rep) // Apply the latest empty fetches first, so that followers of idle partitions do not appear to lag.
+		// Apply the latest empty fetches first, so that followers of idle partitions do not appear to lag.
+		s.refreshCaughtUpFollowers(rep)
 		outOfSync := rep.leaderState.OutOfSyncReplicas(now, rep.log.endOffset, maxLag)
 		if outOfSync != 0 {
 			s.cluster.traceSlowestFollower(now, rep)
@@ -173,8 +176,11 @@ func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionDat
 		return
 	}
 	l := &rep.leaderState
-	sent := replication.ISRProposal{ISR: kafka.ReplicaSet(p.highWatermark), PartitionEpoch: kafka.PartitionEpoch(p.logPosition)}
-	switch controller.AlterPartitionError(p.errorCode) { //nolint:exhaustive // other errors leave the proposal pending until new metadata arrives
+	sent := replication.ISRProposal{
+		ISR: kafka.ReplicaSet(p.highWatermark), PartitionEpoch: kafka.PartitionEpoch(p.logPosition),
+	}
+	//nolint:exhaustive // other errors leave the proposal pending until new metadata arrives
+	switch controller.AlterPartitionError(p.errorCode) {
 	case controller.AlterOK:
 		if l.OnProposalAccepted(sent, kafka.ReplicaSet(p.fromOffset), kafka.PartitionEpoch(p.toOffset)) {
 			s.onISRChanged(now, r)
@@ -246,7 +252,8 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 	case !isLeader && (state.LeaderEpoch > rep.leaderEpoch || rep.role == roleNone):
 		s.becomeFollower(now, r, state)
 	}
-	if !isLeader && s.net.brokers[b].wantsShutdown && (state.Leader == kafka.NoReplica || !state.ISR.Has(rep.indexInAssignment)) {
+	if !isLeader && s.net.brokers[b].wantsShutdown &&
+		(state.Leader == kafka.NoReplica || !state.ISR.Has(rep.indexInAssignment)) {
 		// A broker that is shutting down stops fetching partitions that have no leader or whose ISR
 		// it has left (ReplicaManager.applyLocalFollowersDelta, partitionsToStopFetching).
 		s.removeFromFetcher(now, r)
@@ -256,7 +263,10 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 // effectiveMinISR returns a partition's effective min ISR according to the metadata of broker b,
 // which may lag behind the controller's (Partition.effectiveMinIsr).
 func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics)+s.topology.partitions[p].topicIndex], len(s.cluster.replicaAssignments[p])-s.cluster.partitionStateOn(b, p).AbsentReplicas.Len())
+	return scenario.EffectiveMinISR(
+		s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics)+s.topology.partitions[p].topicIndex],
+		len(s.cluster.replicaAssignments[p])-s.cluster.partitionStateOn(b, p).AbsentReplicas.Len(),
+	)
 }
 
 // applyMinISR applies a topic's new min.insync.replicas on broker b. The change does not advance
@@ -299,10 +309,12 @@ func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.Partiti
 	s.logRoleChange(now, r)
 	if wasLeader {
 		s.failDelayedProduces(now, rep)
-		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r) // failConsumerFetches later fails this replica's delayed consumer fetches
+		// failConsumerFetches later fails this replica's delayed consumer fetches
+		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r)
 		s.onCoordinatorResigned(now, rep)
 	} else if len(rep.waitingConsumers) > 0 && s.topology.clusterOf(rep.broker).Config.RackAwareSelector {
-		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r) // The new epoch also fences the consumers of a follower.
+		// The new epoch also fences the consumers of a follower.
+		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r)
 	}
 	if state.Leader == kafka.NoReplica {
 		s.removeFromFetcher(now, r)
@@ -320,7 +332,8 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 		s.removeFromFetcher(now, r)
 	}
 	rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
-	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.clusterOf(rep.broker).Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
+	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.clusterOf(rep.broker).Config.ReplicaDeleteDelay,
+		int64(s.net.processes[rep.broker].incarnation))
 	rep.log.reset(0)
 	rep.role = roleNone
 	rep.leaderEpoch = state.LeaderEpoch
@@ -351,8 +364,10 @@ func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka
 		s.truncateReplica(r, leaderEnd)
 	case leaderStart > rep.log.endOffset:
 		rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
-		delay := s.topicConfig[rep.topicIndex].FileDeleteDelay // Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
-		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
+		// Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
+		delay := s.topicConfig[rep.topicIndex].FileDeleteDelay
+		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay,
+			int64(s.net.processes[rep.broker].incarnation))
 		rep.log.reset(leaderStart)
 		rep.highWatermark = leaderStart
 	}

@@ -37,7 +37,8 @@ func (s *servers) onRetentionCheck(now sim.Time, b nodeID) {
 		topic := s.topology.partitions[rep.partition].topicIndex
 		if !s.topology.topics[topic].internal {
 			s.deleteOldSegments(now, rep, &s.topicConfig[topic])
-			rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].incarnation))
+			rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topicConfig[topic].FileDeleteDelay,
+				int64(s.net.processes[b].incarnation))
 		}
 	}
 	s.scheduleRetentionCheck(now, b)
@@ -134,7 +135,13 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 
 // shouldRollSegment reports whether a segment with the given size and start time must be rolled before
 // appending next, whose newest record has the given timestamp (LogSegment.shouldRoll).
-func shouldRollSegment(config *scenario.TopicConfig, bytes int64, segmentStart sim.Time, next *batchState, timestamp sim.Time) bool {
+func shouldRollSegment(
+	config *scenario.TopicConfig,
+	bytes int64,
+	segmentStart sim.Time,
+	next *batchState,
+	timestamp sim.Time,
+) bool {
 	return bytes+int64(next.bytes) > int64(config.SegmentBytes) ||
 		timestamp.Sub(segmentStart) > config.MaxSegmentTime()
 }
@@ -146,7 +153,8 @@ func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState)
 	log := &rep.log
 	timestamp := next.maxTimestamp
 	if log.activeSegmentBytes > 0 {
-		if !shouldRollSegment(&s.topicConfig[rep.topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
+		if !shouldRollSegment(&s.topicConfig[rep.topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next,
+			timestamp) {
 			return
 		}
 		s.flushLog(now, rep)
@@ -167,7 +175,8 @@ func (s *servers) flushLog(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
 	synced := int64(s.net.machines.host.SyncedUpTo(at, int(rep.broker)))
 	bytes := int64(0)
-	for i := len(log.entries) - 1; i >= 0 && log.entries[i].baseOffset >= log.flushedOffset && log.entries[i].diskBytePosition > synced; i-- {
+	for i := len(log.entries) - 1; i >= 0 && log.entries[i].baseOffset >= log.flushedOffset &&
+		log.entries[i].diskBytePosition > synced; i-- {
 		bytes += s.cluster.entryBytes(&log.entries[i])
 	}
 	log.flushedOffset = log.endOffset

@@ -56,8 +56,10 @@ func (ref *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []
 func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand) {
 	t.Helper()
 	ids, bases := ref.batchesFrom(ref.startOffset)
-	if l.startOffset != ref.startOffset || l.endOffset != ref.endOffset || l.sizeBytes != ref.sizeBytes || len(l.entries) != len(ids) {
-		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d", l.startOffset, l.endOffset, len(l.entries), l.sizeBytes,
+	if l.startOffset != ref.startOffset || l.endOffset != ref.endOffset || l.sizeBytes != ref.sizeBytes ||
+		len(l.entries) != len(ids) {
+		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d",
+			l.startOffset, l.endOffset, len(l.entries), l.sizeBytes,
 			ref.startOffset, ref.endOffset, len(ids), ref.sizeBytes)
 	}
 	if l.endPosition() != int64(len(ids)) {
@@ -67,7 +69,8 @@ func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand)
 		at := int64(i)
 		e := l.entryAt(at)
 		if e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
-			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
+			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d",
+				at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
 		}
 		next := ref.endOffset
 		if i+1 < len(ids) {
@@ -115,11 +118,13 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 		for range 120 {
 			switch r.IntN(12) {
 			case 0:
-				to := kafka.Offset(r.IntN(int(ref.endOffset) + 3)) // Pick a truncation offset that may be below the log start or beyond the log end.
+				// Pick a truncation offset that may be below the log start or beyond the log end.
+				to := kafka.Offset(r.IntN(int(ref.endOffset) + 3))
 				ref.truncate(l, to)
 			case 1:
 				if len(l.entries) > 1 {
-					k := r.IntN(len(l.entries)) // Delete fewer than all batches, so that the last one remains like an active segment.
+					// Delete fewer than all batches, so that the last one remains like an active segment.
+					k := r.IntN(len(l.entries))
 					bytes := int64(0)
 					for _, e := range l.entries[:k] {
 						bytes += testBatchSize(e.batch)

@@ -65,7 +65,8 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 		case kafka.MinISRChanged:
 			s.applyMinISR(b, s.topology.partitions[change.Partition].topicIndex, change.MinISR)
 		case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
-			applyBrokerChange(&s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount+int(change.Broker)-1], change)
+			applyBrokerChange(&s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount+int(change.Broker)-1],
+				change)
 			if nodeID(change.Broker)-1 != b {
 				s.onPeerRegistrationChanged(now, b, nodeID(change.Broker)-1)
 			}
@@ -104,7 +105,8 @@ func (s *servers) catchUpMetadata(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.metadataStalled = false
 	c := s.cluster.controllersOf(b)
-	copy(s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokerRegistrations)
+	copy(s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount],
+		s.cluster.controlPlane.brokerRegistrations)
 	copy(s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics):], s.cluster.controlPlane.minISRByTopic)
 	for _, p := range c.partitions {
 		state := s.cluster.controlPlane.committedPartitionStates[p]

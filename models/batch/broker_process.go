@@ -100,7 +100,8 @@ func (r LogRecovery) Duration(h *scenario.Hardware, cleanStartup time.Duration) 
 		uncached = max(0, r.BytesToRecover-h.PageCache)
 	}
 	checkTime := (h.RecoveryRate * unit.ByteRate(min(threads, max(1, h.Cores)))).TransferTime(r.BytesToRecover)
-	return time.Duration(recoveryPerLogStartupFraction*float64(r.LogCount)*float64(cleanStartup))/time.Duration(threads) + max(checkTime, h.DiskRead.TransferTime(uncached))
+	return time.Duration(recoveryPerLogStartupFraction*float64(r.LogCount)*float64(cleanStartup))/
+		time.Duration(threads) + max(checkTime, h.DiskRead.TransferTime(uncached))
 }
 
 // DrawStartupSchedule draws the startup schedule of broker b, including log recovery.
@@ -133,19 +134,28 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 		threads := min(startupThreadCount, s.net.machines.host.Hardware(int(b)).Cores)
 		starting := 0
 		for other := range s.net.brokers {
-			if s.net.brokers[other].isUsingCPUForStartup() && s.net.machines.host.SharedCPUID(int(b)) == s.net.machines.host.SharedCPUID(other) {
+			if s.net.brokers[other].isUsingCPUForStartup() &&
+				s.net.machines.host.SharedCPUID(int(b)) == s.net.machines.host.SharedCPUID(other) {
 				starting++
 			}
 		}
-		speed = float64(idle-br.cpuIdleTimeAtStartupCheck) / float64(int64(threads*max(1, starting))*int64(now.Sub(br.startupCheckedAt)))
+		speed = float64(idle-br.cpuIdleTimeAtStartupCheck) /
+			float64(int64(threads*max(1, starting))*int64(now.Sub(br.startupCheckedAt)))
 		speed = min(max(speed, minStartupSpeedFraction), 1)
-		took := min(now.Sub(br.startupCheckedAt), startupStepInterval) // Count at most one step interval, so that the time during which the process was paused adds no progress.
+		// Count at most one step interval, so that the time during which the process was paused adds no progress.
+		took := min(now.Sub(br.startupCheckedAt), startupStepInterval)
 		br.startupWorkDone += time.Duration(math.Ceil(speed * float64(took)))
 	}
 	br.startupCheckedAt = now
 	br.cpuIdleTimeAtStartupCheck = idle
 	next := startupStepInterval
-	for i, at := range [startupMilestoneCount]time.Duration{br.startupSchedule.beginVotingAfter, br.startupSchedule.registerAfter, br.startupSchedule.beginLogLoadAfter, br.startupSchedule.beginFetchingAfter, br.startupSchedule.readyToUnfenceAfter} {
+	for i, at := range [startupMilestoneCount]time.Duration{
+		br.startupSchedule.beginVotingAfter,
+		br.startupSchedule.registerAfter,
+		br.startupSchedule.beginLogLoadAfter,
+		br.startupSchedule.beginFetchingAfter,
+		br.startupSchedule.readyToUnfenceAfter,
+	} {
 		switch {
 		case br.startupMilestonesReached > i:
 		case at <= br.startupWorkDone && i == logLoadMilestoneIndex && !s.canReachController(b):
@@ -155,9 +165,15 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 		case at <= br.startupWorkDone:
 			br.startupMilestonesReached = i + 1
 			if i == 1 {
-				s.engine.Schedule(now.Add(s.topology.clusterOf(b).Config.RegistrationTimeout), evRegistrationTimeout, b, inc)
+				s.engine.Schedule(now.Add(s.topology.clusterOf(b).Config.RegistrationTimeout), evRegistrationTimeout, b,
+					inc)
 			}
-			s.engine.Schedule(now, [startupMilestoneCount]sim.Kind{evControllerJoinsQuorum, evRegisterBroker, evLoadLogs, evLogsLoaded, evStartupComplete}[i], b, inc)
+			s.engine.Schedule(
+				now,
+				[startupMilestoneCount]sim.Kind{
+					evControllerJoinsQuorum, evRegisterBroker, evLoadLogs, evLogsLoaded, evStartupComplete,
+				}[i], b, inc,
+			)
 		default:
 			next = min(next, time.Duration(math.Ceil(float64(at-br.startupWorkDone)/speed)))
 		}
@@ -176,7 +192,8 @@ func (s *servers) canReachController(b nodeID) bool {
 // isUsingCPUForStartup reports whether the broker is starting and is not blocked waiting for
 // metadata.
 func (br *broker) isUsingCPUForStartup() bool {
-	return br.state == brokerStarting && (br.startupMilestonesReached != logLoadMilestoneIndex || br.startupWorkDone < br.startupSchedule.beginLogLoadAfter)
+	return br.state == brokerStarting && (br.startupMilestonesReached != logLoadMilestoneIndex ||
+		br.startupWorkDone < br.startupSchedule.beginLogLoadAfter)
 }
 
 // onRegistrationTimeout shuts down a broker that has failed to register in time. The whole process
@@ -189,7 +206,8 @@ func (s *servers) onRegistrationTimeout(now sim.Time, b nodeID) {
 		return
 	}
 	s.addWarning(diag.BrokerNotRegistered.Warningf(
-		"%s found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
+		"%s found no controller to register with for %s (initial.broker.registration.timeout.ms), "+
+			"exited and was not restarted",
 		s.topology.brokerName(b), s.topology.clusterOf(b).Config.RegistrationTimeout))
 	s.shutDownCleanly(now, b)
 	br.registrationFailed = true
@@ -274,8 +292,8 @@ func (s *servers) activeSegmentBytesOn(b nodeID) (total unit.Bytes) {
 	return total
 }
 
-// unusedOffsetsReplicasPerBroker returns the number of __consumer_offsets replicas per broker of b's cluster that no group
-// uses. They are not simulated, but they take time to load.
+// unusedOffsetsReplicasPerBroker returns the number of __consumer_offsets replicas per broker of
+// b's cluster that no group uses. They are not simulated, but they take time to load.
 func (s *servers) unusedOffsetsReplicasPerBroker(b nodeID) int {
 	c := s.topology.clusterOf(b)
 	if c.offsetsTopicIndex < 0 {
@@ -395,7 +413,9 @@ func (s *servers) resetBrokers(previous []replica) {
 				partition: kafka.PartitionID(i), broker: nodeID(id) - 1, indexInAssignment: kafka.ReplicaIndex(n),
 				topicIndex: int32(p.partitions[i].topicIndex), firstReplica: replicaID(p.partitions[i].firstReplica),
 				leaderEpoch: -1, fetchSourceBroker: -1, fetcher: -1,
-				leaderState: replication.Leader{Followers: make([]replication.Follower, len(s.cluster.replicaAssignments[i]))},
+				leaderState: replication.Leader{
+					Followers: make([]replication.Follower, len(s.cluster.replicaAssignments[i])),
+				},
 			}
 			if r < len(previous) {
 				s.cluster.replicas[r].log.entries = previous[r].log.entries[:0]
@@ -407,8 +427,14 @@ func (s *servers) resetBrokers(previous []replica) {
 	for b := range s.net.brokers {
 		controllers := s.cluster.controllersOf(nodeID(b))
 		s.net.brokers[b] = broker{
-			state: brokerRunning, epoch: s.cluster.controlPlane.brokerRegistrations[b].epoch, logsLoaded: true, readyToUnfence: true, appliedMetadataOffset: controllers.committedOffset, heartbeatStartedAt: sim.Never, nextProduceTimeoutAt: sim.Never,
-			leaderChanges: leaderChangeQueue{lastMetadataBatch: -1},
+			state:                 brokerRunning,
+			epoch:                 s.cluster.controlPlane.brokerRegistrations[b].epoch,
+			logsLoaded:            true,
+			readyToUnfence:        true,
+			appliedMetadataOffset: controllers.committedOffset,
+			heartbeatStartedAt:    sim.Never,
+			nextProduceTimeoutAt:  sim.Never,
+			leaderChanges:         leaderChangeQueue{lastMetadataBatch: -1},
 		}
 		for channel := range s.net.brokers[b].knownControllerByChannel {
 			s.net.brokers[b].knownControllerByChannel[channel] = controllers.activeController

@@ -21,16 +21,20 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	const n = 2000
 	for range n {
 		b := m.DrawStartupSchedule(0, LogRecovery{})
-		assertBetween(t, "registration, of the start", float64(b.registerAfter)/float64(b.readyToUnfenceAfter), 0.66, 0.67)
-		assertBetween(t, "following, of the start", float64(b.beginFetchingAfter)/float64(b.readyToUnfenceAfter), 0.9, 0.92)
+		assertBetween(t, "registration, of the start", float64(b.registerAfter)/float64(b.readyToUnfenceAfter), 0.66,
+			0.67)
+		assertBetween(t, "following, of the start", float64(b.beginFetchingAfter)/float64(b.readyToUnfenceAfter), 0.9,
+			0.92)
 		if b.readyToUnfenceAfter > h.CleanLoad.Median {
 			aboveMedian++
 		}
 	}
-	assertBetween(t, "share of starts above the median", aboveMedian/n, 0.5-0.034, 0.5+0.034) // Half of the startup times must exceed the median, within three standard errors.
+	// Half of the startup times must exceed the median, within three standard errors.
+	assertBetween(t, "share of starts above the median", aboveMedian/n, 0.5-0.034, 0.5+0.034)
 	s = testScenario{
-		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-		duration:    "2 s", producersYAML: load,
+		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+		duration:      "2 s",
+		producersYAML: load,
 	}.newRunner(t)
 	s.run(0)
 	m = &s.runner.world.net.machines
@@ -43,8 +47,10 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	// reads 250 MB/s.
 	logs := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, ThreadCount: 2})
 	bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, BytesToRecover: 500 * unit.MB, ThreadCount: 2})
-	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.readyToUnfenceAfter - 2*time.Second).Seconds(), 0.099, 0.101)
-	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.readyToUnfenceAfter - logs.readyToUnfenceAfter).Seconds(), 0.999, 1.001)
+	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.readyToUnfenceAfter - 2*time.Second).Seconds(),
+		0.099, 0.101)
+	assertBetween(t, "seconds of recovery of 500 MB more",
+		(bytes.readyToUnfenceAfter - logs.readyToUnfenceAfter).Seconds(), 0.999, 1.001)
 	assertBetween(t, "seconds until the registration of an unclean start", logs.registerAfter.Seconds(), 1.333, 1.334)
 }
 
@@ -53,9 +59,10 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 	start := func(fault, consumers string) float64 {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-			duration:      "30 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+			duration:    "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
 			consumersYAML: consumers,
 			faultsYAML:    "  - {at: 3 s, kind: " + fault + ", target: broker 1, duration: 20 s}\n",
 		}.newRunner(t)
@@ -88,9 +95,10 @@ func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 // linger later.
 func TestControlledShutdownSignalDelay(t *testing.T) {
 	s := testScenario{
-		duration:      "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1}\n",
+		duration: "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1}\n",
 	}.newRunner(t)
 	var aboveMedian float64
 	const n = 60
@@ -100,22 +108,25 @@ func TestControlledShutdownSignalDelay(t *testing.T) {
 		if !failed {
 			t.Fatal("the leader did not move")
 		}
-		took := time.Duration(failover) - 25*time.Millisecond // Subtract controller.quorum.append.linger.ms to get the time at which the record was written.
+		// Subtract controller.quorum.append.linger.ms to get the time at which the record was written.
+		took := time.Duration(failover) - 25*time.Millisecond
 		assertBetween(t, "seconds from SIGTERM to the record", took.Seconds(), 0.003, 2)
 		if took > shutdownSignalLatency(s.runner.world.net.machines.host.Hardware(0).CleanLoad.Median).Median {
 			aboveMedian++
 		}
 	}
-	assertBetween(t, "share above the median", aboveMedian/n, 0.5-0.2, 0.5+0.2) // Half of the shutdown delays must exceed the median, within three standard errors.
+	// Half of the shutdown delays must exceed the median, within three standard errors.
+	assertBetween(t, "share above the median", aboveMedian/n, 0.5-0.2, 0.5+0.2)
 }
 
 // TestRestartWaitsForOldProcessToExit checks that an immediate restart waits until the old process
 // has exited, which is about 0.1 to 5 s after it closes its sockets.
 func TestRestartWaitsForOldProcessToExit(t *testing.T) {
 	s := testScenario{
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
+		duration: "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
 		var closedAt, startedAt sim.Time

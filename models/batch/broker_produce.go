@@ -131,7 +131,8 @@ func (s *servers) onProduceTimeout(now sim.Time, b int) {
 		return // Ignore this timer, because the broker's timeout has since been rescheduled.
 	}
 	br.nextProduceTimeoutAt = sim.Never
-	for s.purgeCompletedRequests(br); br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue); s.purgeCompletedRequests(br) {
+	for s.purgeCompletedRequests(br); br.produceTimeoutHeadIndex <
+		len(br.produceTimeoutQueue); s.purgeCompletedRequests(br) {
 		t := br.produceTimeoutQueue[br.produceTimeoutHeadIndex]
 		if t.deadline > now {
 			s.schedulePurgatoryTimer(t.deadline, b)

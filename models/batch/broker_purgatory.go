@@ -63,7 +63,9 @@ func (s *servers) addToPurgatory(now sim.Time, b int, id msgID) {
 // purgeCompletedRequests removes completed requests from the front of a broker's purgatory. Nearly all
 // requests complete long before their deadline.
 func (s *servers) purgeCompletedRequests(br *broker) {
-	for br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue) && s.net.messages[br.produceTimeoutQueue[br.produceTimeoutHeadIndex].message].purgatoryID != br.produceTimeoutQueue[br.produceTimeoutHeadIndex].purgatoryID {
+	for br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue) &&
+		s.net.messages[br.produceTimeoutQueue[br.produceTimeoutHeadIndex].message].purgatoryID !=
+			br.produceTimeoutQueue[br.produceTimeoutHeadIndex].purgatoryID {
 		br.produceTimeoutHeadIndex++
 	}
 	if br.produceTimeoutHeadIndex == len(br.produceTimeoutQueue) {

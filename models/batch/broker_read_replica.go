@@ -23,7 +23,8 @@ func (s *servers) selectReadReplica(p *partitionData, b nodeID, member *memberSt
 	for i, id := range s.cluster.replicaAssignments[p.partition] {
 		start := s.cluster.replicas[s.topology.partitions[p.partition].firstReplica+i].log.startOffset
 		end := leader.Followers[i].LogEnd
-		if start <= p.fromOffset && end > highest && leader.ISR.Committed.Has(kafka.ReplicaIndex(i)) && s.isInClientRack(nodeID(id)-1, p.partition, member) {
+		if start <= p.fromOffset && end > highest && leader.ISR.Committed.Has(kafka.ReplicaIndex(i)) &&
+			s.isInClientRack(nodeID(id)-1, p.partition, member) {
 			highest = end
 			p.errorCode = fetchRedirected
 			p.leader = id

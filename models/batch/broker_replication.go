@@ -58,7 +58,8 @@ func (s *servers) includeInNextFetch(r replicaID) {
 // in flight (AbstractFetcherThread.doWork).
 func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	if len(thread.replicas) == 0 { // Shut down a fetcher that has no partitions (AbstractFetcherManager.shutdownIdleFetcherThreads).
+	// Shut down a fetcher that has no partitions (AbstractFetcherManager.shutdownIdleFetcherThreads).
+	if len(thread.replicas) == 0 {
 		s.closeFetchSession(thread)
 		thread.retryAt = 0
 		thread.busyUntil = 0
@@ -163,7 +164,10 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 				from = min(now, m.leftMachineAt)
 			}
 			resendAt = s.net.reconnectTime(m.rngIndex, m.from, from, now, 0)
-		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(controller.HeartbeatExpiry(s.topology.clusterOf(m.from).Cluster)) <= br.heartbeatReconnectAt:
+		case !br.heartbeatInFlight ||
+			m.requestNumber != int64(br.heartbeatNumber) ||
+			br.heartbeatStartedAt.Add(controller.HeartbeatExpiry(s.topology.clusterOf(m.from).Cluster)) <=
+				br.heartbeatReconnectAt:
 			s.net.freeMessage(id) // Discard the heartbeat request, because it expired before it could be sent.
 			continue
 		default:

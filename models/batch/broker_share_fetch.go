@@ -100,7 +100,8 @@ func (s *servers) respondToShareRequest(now sim.Time, id msgID) {
 		room := min(int64(member.config.Config.FetchMaxBytes), client.MaxFetchResponseBytes()) - bytes
 		if rep := s.findShareRecords(now, member, p, m.to); rep != nil && (room > 0 || len(session.response) == 0) {
 			bytes += s.appendShareRecords(m, p, rep, s.acquireShareRecords(now, m, p, rep, room))
-			ready = max(ready, s.loadBatchesForConsumer(now, m.from, rep, m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
+			ready = max(ready,
+				s.loadBatchesForConsumer(now, m.from, rep, m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 		}
 	}
 	// A throttled response is emptied after its records were acquired, so they stay locked until
@@ -119,17 +120,28 @@ func (s *servers) respondToShareRequest(now sim.Time, id msgID) {
 
 // acquireShareRecords locks as many records of a partition as the response has room for, and
 // returns their offsets. roomBytes is converted to records by the size of the first batch.
-func (s *servers) acquireShareRecords(now sim.Time, m *message, p *partitionData, rep *replica, roomBytes int64) []kafka.Offset {
+func (s *servers) acquireShareRecords(
+	now sim.Time,
+	m *message,
+	p *partitionData,
+	rep *replica,
+	roomBytes int64,
+) []kafka.Offset {
 	i := s.memberOf(m.from)
 	member := &s.cluster.consumers.members[i]
 	config := &member.config.Config
 	x := &s.cluster.consumers.groups[member.groupIndex].sharePartitions[p.groupPartition]
 	p.logPosition = rep.log.positionOf(p.fromOffset, rep.log.endPosition()-1)
 	first := &s.cluster.batches[rep.log.entryAt(p.logPosition).batch]
-	limit := min(config.MaxPollRecords-int64(len(member.share.sessions[m.to].response)), max(1, roomBytes*int64(first.recordCount)/int64(first.bytes)))
-	fetch := share.Fetch{At: now, Member: share.Member(i), MaxRecords: int(limit), ReadableEnd: s.cluster.readableEndOffset(rep, config)}
-	if p.fromOffset < rep.log.tiers.localStart { // A ShareFetch divides its size limit among its partitions (PartitionMaxBytesStrategy).
-		fetch.ReadableEnd = min(fetch.ReadableEnd, s.readRemoteSegment(rep, p.fromOffset, roomBytes/int64(len(m.partitions))))
+	limit := min(config.MaxPollRecords-int64(len(member.share.sessions[m.to].response)),
+		max(1, roomBytes*int64(first.recordCount)/int64(first.bytes)))
+	fetch := share.Fetch{
+		At: now, Member: share.Member(i), MaxRecords: int(limit), ReadableEnd: s.cluster.readableEndOffset(rep, config),
+	}
+	// A ShareFetch divides its size limit among its partitions (PartitionMaxBytesStrategy).
+	if p.fromOffset < rep.log.tiers.localStart {
+		fetch.ReadableEnd = min(fetch.ReadableEnd,
+			s.readRemoteSegment(rep, p.fromOffset, roomBytes/int64(len(m.partitions))))
 		if fetch.ReadableEnd <= p.fromOffset {
 			return nil
 		}
@@ -172,7 +184,9 @@ func (s *servers) appendShareRecords(m *message, p *partitionData, rep *replica,
 				g.updateShareOffsets(p.groupPartition)
 				continue
 			}
-			session.response = append(session.response, acquiredRecord{shareAck{share.Acknowledgement{Offset: offset}, p.groupPartition}, r, e.batch, m.to})
+			session.response = append(session.response, acquiredRecord{
+				shareAck{share.Acknowledgement{Offset: offset}, p.groupPartition}, r, e.batch, m.to,
+			})
 		}
 		offsets = offsets[count:]
 	}

@@ -64,7 +64,8 @@ func (p *topology) addShareStateTopic(c *clusterInfo) {
 		}
 	}
 	if config != nil {
-		p.addStateTopic(c, "__share_group_state", used, config.StatePartitions, config.StateReplicationFactor, config.StateMinISR)
+		p.addStateTopic(c, "__share_group_state", used, config.StatePartitions, config.StateReplicationFactor,
+			config.StateMinISR)
 	}
 }
 
@@ -108,12 +109,19 @@ func (s *servers) acknowledgeShareRecords(now sim.Time, i memberID, b nodeID, ac
 		for ; len(acks) > 0 && acks[0].partition == x.index; acks = acks[1:] {
 			s.share.acks = append(s.share.acks, acks[0].Acknowledgement)
 		}
-		r := shareStateRequest{partition: x, leaderEpoch: x.leaderEpoch, acks: s.share.acks[first:], member: i, requestID: m.fetchStateByBroker[b].requestID}
+		r := shareStateRequest{
+			partition:   x,
+			leaderEpoch: x.leaderEpoch,
+			acks:        s.share.acks[first:],
+			member:      i,
+			requestID:   m.fetchStateByBroker[b].requestID,
+		}
 		if !s.isShareLeader(x, b) || !x.Acknowledge(share.Member(i), r.acks) {
 			continue
 		}
 		if c, ok := s.cluster.leaderOf(x.statePartition); ok && s.canStoreShareState(c, b) {
-			session.writtenAt = max(session.writtenAt, now.Add(s.drawRequestRoundTrip(now, b, c.broker)+s.drawReplicationDelay(c)))
+			session.writtenAt = max(session.writtenAt,
+				now.Add(s.drawRequestRoundTrip(now, b, c.broker)+s.drawReplicationDelay(c)))
 			s.share.stored = append(s.share.stored, r)
 			continue
 		}
@@ -127,7 +135,8 @@ func (s *servers) acknowledgeShareRecords(now sim.Time, i memberID, b nodeID, ac
 }
 
 func (s *servers) canStoreShareState(coordinator *replica, from nodeID) bool {
-	return !s.isUnresponsiveTo(coordinator.broker, from) && s.canCommitWrites(coordinator) && !s.hasUnresponsiveFollower(coordinator)
+	return !s.isUnresponsiveTo(coordinator.broker, from) && s.canCommitWrites(coordinator) &&
+		!s.hasUnresponsiveFollower(coordinator)
 }
 
 // applyStoredAcks applies the writes that did not have to wait. Their duration delays only the
@@ -160,7 +169,8 @@ func (s *servers) onShareStateRetry(now sim.Time, b nodeID, id int64) {
 		s.engine.Schedule(now.Add(shareStateCheckInterval), evShareStateRetry, b, id)
 	case !isStored && r.attempts < share.StateAttempts:
 		r.coordinator = nil
-		s.engine.Schedule(now.Add(producer.ExponentialBackoff(&s.net.latencyRNGs[b], scenario.Java, share.StateBackoff, share.StateBackoffMax, r.attempts)), evShareStateRetry, b, id)
+		s.engine.Schedule(now.Add(producer.ExponentialBackoff(&s.net.latencyRNGs[b], scenario.Java, share.StateBackoff,
+			share.StateBackoffMax, r.attempts)), evShareStateRetry, b, id)
 	default:
 		s.share.waiting[id] = nil
 		s.completeShareStateRequest(now, b, r, isStored)

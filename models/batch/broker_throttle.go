@@ -14,14 +14,17 @@ import (
 // by a single thread on each broker.
 func MaxFetcherThroughput(leader, follower *scenario.Broker, window unit.Bytes) unit.ByteRate {
 	a, b := leader.Hardware, follower.Hardware
-	perWindow := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TransferTime(window))
-	return unit.ByteRate(1 / (perWindow.Seconds()/float64(window) + (a.InlineCPUPerMB()+b.InlineCPUPerMB()).Seconds()/1e6))
+	perWindow := max(host.RTT(a, b, leader.Rack == follower.Rack).Median,
+		min(a.NetworkBurst, b.NetworkBurst).TransferTime(window))
+	return unit.ByteRate(1 /
+		(perWindow.Seconds()/float64(window) + (a.InlineCPUPerMB()+b.InlineCPUPerMB()).Seconds()/1e6))
 }
 
 // A replicationThrottle holds a broker's replication rate limit and its measured traffic as leader
 // and as follower.
 type replicationThrottle struct {
-	rate                           unit.ByteRate // replication rate limit, used for both leader.replication.throttled.rate and follower.replication.throttled.rate
+	// replication rate limit, used for both leader.replication.throttled.rate and follower.replication.throttled.rate
+	rate                           unit.ByteRate
 	leaderTraffic, followerTraffic quota.ReplicationThrottle
 }
 
@@ -66,7 +69,8 @@ func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch
 // replica.fetch.backoff.ms (AbstractFetcherThread.maybeFetch).
 func (s *servers) scheduleThrottleRetry(now sim.Time, f fetcherID) {
 	if thread := &s.net.fetchers[f]; thread.throttleRetryAt <= now {
-		thread.throttleRetryAt = now.Add(max(s.topology.clusterOf(thread.follower).Config.ReplicaFetchBackoff, minRequestInterval))
+		thread.throttleRetryAt = now.Add(max(s.topology.clusterOf(thread.follower).Config.ReplicaFetchBackoff,
+			minRequestInterval))
 		s.engine.Schedule(thread.throttleRetryAt, evReplicaFetch, sim.Entity(f), 0)
 	}
 }

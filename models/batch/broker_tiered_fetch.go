@@ -39,13 +39,15 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 	at := now
 	outcome := tiered.ReadRejected
 	if !s.isObjectStoreDown(rep.broker) {
-		at, outcome = s.tiered.brokers[b].readers.Read(now, cluster, tiered.SegmentID{Partition: rep.partition, End: end}, bytes)
+		at, outcome = s.tiered.brokers[b].readers.Read(now, cluster,
+			tiered.SegmentID{Partition: rep.partition, End: end}, bytes)
 	}
 	f.readyAt = max(f.readyAt, at)
 	switch outcome {
 	case tiered.ReadSucceeded:
 		s.net.brokers[b].bytesIn += bytes
-		f.readyAt = max(f.readyAt, s.net.machines.ReceiveOnNIC(b, now, bytes), s.net.machines.SpendCPUHandlingResponse(b, now, bytes, 0, 0))
+		f.readyAt = max(f.readyAt, s.net.machines.ReceiveOnNIC(b, now, bytes),
+			s.net.machines.SpendCPUHandlingResponse(b, now, bytes, 0, 0))
 		return end
 	case tiered.ReadRejected:
 		f.readyAt = max(f.readyAt, now.Add(tiered.FailedReadTime(cluster)))
@@ -69,7 +71,8 @@ func (s *servers) awaitRemoteReads(m *message, ready sim.Time) sim.Time {
 	s.tiered.fetch = remoteFetch{}
 	for k := range m.partitions {
 		p := &m.partitions[k]
-		if p.endEntryIndex > p.firstEntryIndex && p.fromOffset < s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))].log.tiers.localStart {
+		if p.endEntryIndex > p.firstEntryIndex &&
+			p.fromOffset < s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))].log.tiers.localStart {
 			bytes := float64(s.bytesOfEntries(m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 			counts.ReadBytes += bytes
 			counts.ReadBytesByGroup[s.topology.groups[member.groupIndex].scenarioIndex] += bytes

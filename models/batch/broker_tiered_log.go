@@ -37,7 +37,13 @@ func (l *replicaLog) localBytes() int64 {
 
 // truncate adjusts the tiers to a log that has been truncated to the given end offset and size.
 func (t *logTiers) truncate(end kafka.Offset, bytes int64) {
-	*t = logTiers{min(t.localStart, end), min(t.remoteOnlyBytes, bytes), min(t.knownUploadEnd, end), min(t.rolledAt, end), t.prior}
+	*t = logTiers{
+		min(t.localStart, end),
+		min(t.remoteOnlyBytes, bytes),
+		min(t.knownUploadEnd, end),
+		min(t.rolledAt, end),
+		t.prior,
+	}
 }
 
 // removeOldest accounts for bytes removed from the front of the log, and returns how many were local.
@@ -63,12 +69,15 @@ func (s *servers) startTieredStorage() {
 	if !p.spec.HasTieredStorage() {
 		return
 	}
-	s.tiered = &tieredStorage{remoteLogs: make([]tiered.RemoteLog, len(p.partitions)), brokers: make([]remoteLogManager, p.brokerCount)}
+	s.tiered = &tieredStorage{
+		remoteLogs: make([]tiered.RemoteLog, len(p.partitions)), brokers: make([]remoteLogManager, p.brokerCount),
+	}
 	s.tiered.counts.ReadBytesByGroup = make([]float64, len(p.groups))
 	s.fillTieredLogs()
 	for b := range p.brokerCount {
 		phase := rng.New(s.seed, entityName("broker", b+1), "remote log tasks")
-		s.startRemoteLogManager(sim.Time(phase.UniformDuration(0, p.clusterOf(nodeID(b)).Config.Tiered.TaskInterval)), nodeID(b))
+		s.startRemoteLogManager(sim.Time(phase.UniformDuration(0, p.clusterOf(nodeID(b)).Config.Tiered.TaskInterval)),
+			nodeID(b))
 	}
 }
 
@@ -82,7 +91,8 @@ func (s *servers) fillTieredLogs() {
 		topic := &s.topology.topics[t]
 		random := rng.New(s.seed, "topic/"+topic.name, "segment phases")
 		for n := 0; n < topic.initialPartitionCount && topic.cluster.FullLogs && s.topicConfig[t].IsTiered(); n++ {
-			s.tiered.priorData[int(topic.firstPartition)+n] = tiered.NewPriorData(now, &spec.Topics[t], rate, spec.InitialLogAge(t), random.Float64())
+			s.tiered.priorData[int(topic.firstPartition)+n] = tiered.NewPriorData(now, &spec.Topics[t], rate,
+				spec.InitialLogAge(t), random.Float64())
 		}
 	}
 	for r := range s.cluster.replicas {
@@ -90,7 +100,8 @@ func (s *servers) fillTieredLogs() {
 		if prior := s.tiered.priorData[rep.partition]; prior.Bytes() > 0 {
 			maxAge, maxBytes := s.tieredConfigOf(rep).LocalRetention()
 			prior.Trim(now, 0, maxAge, maxBytes)
-			rep.log.tiers.prior, rep.log.activeSegmentBytes, rep.log.activeSegmentStartTime = prior, prior.HeadBytes, prior.RolledAt
+			rep.log.tiers.prior, rep.log.activeSegmentBytes, rep.log.activeSegmentStartTime = prior, prior.HeadBytes,
+				prior.RolledAt
 		}
 	}
 }
@@ -111,7 +122,8 @@ func (s *servers) isObjectStoreDown(b nodeID) bool {
 // holdsSegment reports whether a segment is part of the log's history. After an unclean election, the
 // object store can have segments that are not (RemoteLogManager.isRemoteSegmentWithinLeaderEpochs).
 func (l *replicaLog) holdsSegment(x *tiered.Segment) bool {
-	return x.End > l.startOffset && x.End <= l.endOffset && l.entryAt(l.positionOf(x.End-1, 0)).leaderEpoch == x.LastEpoch
+	return x.End > l.startOffset && x.End <= l.endOffset &&
+		l.entryAt(l.positionOf(x.End-1, 0)).leaderEpoch == x.LastEpoch
 }
 
 // uploadedSegments returns the uploaded segments of a replica's log that end at or below limit.
@@ -185,11 +197,13 @@ func (s *servers) skipTieredSegments(now sim.Time, thread *fetcher, r replicaID)
 	log := &rep.log
 	oldEnd := rep.log.endOffset
 	start := max(leader.log.startOffset, leader.log.tiers.localStart)
-	if log.sizeBytes+log.tiers.prior.Bytes() == 0 && tiered.SkipsUploadedSegments(s.topology.clusterOf(rep.broker).Cluster) {
+	if log.sizeBytes+log.tiers.prior.Bytes() == 0 &&
+		tiered.SkipsUploadedSegments(s.topology.clusterOf(rep.broker).Cluster) {
 		start = max(start, s.uploadedSegments(leader, leader.highWatermark).End())
 	}
 	log.deletedFiles.obsoleteBytes += log.localBytes()
-	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.tieredConfigOf(rep).FileDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
+	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.tieredConfigOf(rep).FileDeleteDelay,
+		int64(s.net.processes[rep.broker].incarnation))
 	log.reset(leader.log.startOffset)
 	for _, e := range leader.log.entriesBetween(0, start) {
 		b := &s.cluster.batches[e.batch]
@@ -201,7 +215,8 @@ func (s *servers) skipTieredSegments(now sim.Time, thread *fetcher, r replicaID)
 	rep.highWatermark = start
 	s.logFollowerAppend(now, rep, oldEnd)
 	s.includeInNextFetch(r)
-	return 2 * s.topology.clusterOf(rep.broker).ObjectStore.Latency // The epochs and the producer state take one request each.
+	// The epochs and the producer state take one request each.
+	return 2 * s.topology.clusterOf(rep.broker).ObjectStore.Latency
 }
 
 // measureTieredSizes records the local and remote sizes at the end of the load.

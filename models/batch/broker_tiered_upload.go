@@ -65,7 +65,8 @@ func (s *servers) onRemoteLogTasks(now sim.Time, b nodeID) {
 	}
 	s.measureUploadLag()
 	s.onUploadProgress(now, b)
-	s.engine.Schedule(now.Add(max(s.topology.clusterOf(b).Config.Tiered.TaskInterval, minLogTaskInterval)), evRemoteLogTasks, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(max(s.topology.clusterOf(b).Config.Tiered.TaskInterval, minLogTaskInterval)),
+		evRemoteLogTasks, b, int64(s.net.processes[b].incarnation))
 }
 
 // expireRemoteSegments applies the total retention to the uploaded segments of a leader's log.
@@ -83,7 +84,8 @@ func (s *servers) expireRemoteSegments(now sim.Time, rep *replica, uploaded tier
 
 // isCurrentLeader is false for a leader that has been replaced without noticing.
 func (s *servers) isCurrentLeader(rep *replica) bool {
-	return rep.role == roleLeader && rep.leaderEpoch >= s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch
+	return rep.role == roleLeader &&
+		rep.leaderEpoch >= s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch
 }
 
 // measureUploadLag updates the peak size of the closed segments that have not been uploaded.
@@ -203,7 +205,8 @@ func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 	use := s.net.usage.of(rep.broker, uploadUser)
 	use.networkBytes += bytes
 	use.diskBytes += diskBytes
-	t.dueAt = max(loadedAt, now.Add(s.topology.clusterOf(rep.broker).ObjectStore.Throughput.TransferTime(unit.Bytes(bytes))), inMemoryAt,
+	t.dueAt = max(loadedAt,
+		now.Add(s.topology.clusterOf(rep.broker).ObjectStore.Throughput.TransferTime(unit.Bytes(bytes))), inMemoryAt,
 		s.net.machines.SpendCPUHandlingResponse(b, now, bytes, 0, 0), s.net.machines.SendOnNIC(b, now, bytes))
 }
 

@@ -24,27 +24,33 @@ import (
 // a coordinator is available, can log its decision and can write a marker. Request durations are
 // drawn from the machine and network models. Markers occupy no offsets in the logs.
 type transactionTable struct {
-	byProducer               []transaction       // transaction state of each producer instance; empty if no producer is transactional
-	openTxnStartsByPartition [][]txnFirstOffset  // per partition: first offsets of open transactions, in ascending order
-	leaderEpochs             []kafka.LeaderEpoch // per partition: leader epoch of the log that openTxnStartsByPartition refers to
-	releasesByPartition      [][]txnRelease      // per partition: the advances of the last stable offset, in order
+	// transaction state of each producer instance; empty if no producer is transactional
+	byProducer []transaction
+	// per partition: first offsets of open transactions, in ascending order
+	openTxnStartsByPartition [][]txnFirstOffset
+	// per partition: leader epoch of the log that openTxnStartsByPartition refers to
+	leaderEpochs        []kafka.LeaderEpoch
+	releasesByPartition [][]txnRelease // per partition: the advances of the last stable offset, in order
 }
 
 // A transaction is the coordinator's state of one transactional producer instance.
 type transaction struct {
-	// producerEpoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
-	// epoch identifies a transaction.
-	producerEpoch           int32
-	epochAtBegin            int32     // producer epoch in which the open transaction began
-	startedAt               sim.Time  // time at which the transaction's first partition was added; Never if none is open
-	markersPending          bool      // whether the transaction is committed or aborted but still has markers to write
-	batches                 []batchID // batches appended in the open transaction
-	partitions              []kafka.PartitionID
-	consumerOffsets         []partitionOffset  // consumer offsets to be committed with the transaction
-	isCommitDecision        bool               // whether the coordinator decided to commit the transaction rather than abort it
-	offsetsLocation         txnOffsetsLocation // position in __consumer_offsets at which the transaction's consumer offsets were written
-	unresponsiveCoordinator nodeID             // coordinator with an unanswered request, or -1
-	unresponsiveSince       sim.Time           // when the unanswered request was sent
+	// producerEpoch is the only producer epoch that brokers accept. Every commit and abort
+	// increments it (KIP-890), so an epoch identifies a transaction.
+	producerEpoch int32
+	epochAtBegin  int32 // producer epoch in which the open transaction began
+	// time at which the transaction's first partition was added; Never if none is open
+	startedAt       sim.Time
+	markersPending  bool      // whether the transaction is committed or aborted but still has markers to write
+	batches         []batchID // batches appended in the open transaction
+	partitions      []kafka.PartitionID
+	consumerOffsets []partitionOffset // consumer offsets to be committed with the transaction
+	// whether the coordinator decided to commit the transaction rather than abort it
+	isCommitDecision bool
+	// position in __consumer_offsets at which the transaction's consumer offsets were written
+	offsetsLocation         txnOffsetsLocation
+	unresponsiveCoordinator nodeID   // coordinator with an unanswered request, or -1
+	unresponsiveSince       sim.Time // when the unanswered request was sent
 }
 
 // begin opens a transaction unless one is open. Its timeout runs from the moment the coordinator adds the first
@@ -177,15 +183,24 @@ func (s *servers) resetTransactions() {
 		}
 		if len(s.cluster.transactions.byProducer) == 0 {
 			partitions := len(s.topology.partitions)
-			s.cluster.transactions = transactionTable{make([]transaction, len(s.cluster.producers)), make([][]txnFirstOffset, partitions), make([]kafka.LeaderEpoch, partitions), make([][]txnRelease, partitions)}
+			s.cluster.transactions = transactionTable{
+				make([]transaction, len(s.cluster.producers)),
+				make([][]txnFirstOffset, partitions),
+				make([]kafka.LeaderEpoch, partitions),
+				make([][]txnRelease, partitions),
+			}
 			for k := range s.cluster.transactions.byProducer {
 				s.cluster.transactions.byProducer[k].startedAt = sim.Never
 				s.cluster.transactions.byProducer[k].unresponsiveCoordinator = -1
 			}
 		}
 		pp := &s.topology.producers[i]
-		phases := rng.New(s.seed, entityName("producer/"+s.topology.spec.Producers[pp.specIndex].Name, pp.instanceIndex), "transaction timeouts")
-		s.engine.Schedule(sim.Time(0).Add(phases.UniformDuration(0, s.topology.clusterOf(s.producerNode(producerID(i))).Config.TransactionCheckInterval)), evTxnTimeoutCheck, sim.Entity(i), 0)
+		phases := rng.New(s.seed,
+			entityName("producer/"+s.topology.spec.Producers[pp.specIndex].Name, pp.instanceIndex),
+			"transaction timeouts")
+		s.engine.Schedule(sim.Time(0).Add(phases.UniformDuration(0,
+			s.topology.clusterOf(s.producerNode(producerID(i))).Config.TransactionCheckInterval)), evTxnTimeoutCheck,
+			sim.Entity(i), 0)
 	}
 }
 
@@ -193,9 +208,10 @@ func (s *servers) resetTransactions() {
 type txnCoordinatorStatus uint8
 
 const (
-	txnCoordinatorReady        txnCoordinatorStatus = iota
-	txnCoordinatorUnavailable                       // there is no transaction coordinator, or __transaction_state is below min ISR
-	txnCoordinatorUnresponsive                      // the coordinator or one of its in-sync followers does not respond
+	txnCoordinatorReady txnCoordinatorStatus = iota
+	// there is no transaction coordinator, or __transaction_state is below min ISR
+	txnCoordinatorUnavailable
+	txnCoordinatorUnresponsive // the coordinator or one of its in-sync followers does not respond
 )
 
 // txnCoordinator returns the transaction coordinator of a producer instance and its status. The
@@ -204,7 +220,8 @@ const (
 // the requesting node, or noNode if the coordinator acts on its own.
 func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*replica, txnCoordinatorStatus) {
 	t := &s.cluster.transactions.byProducer[i]
-	if t.unresponsiveCoordinator >= 0 && s.isUnresponsiveTo(t.unresponsiveCoordinator, from) && now < t.unresponsiveSince.Add(txnRequestTimeout) {
+	if t.unresponsiveCoordinator >= 0 && s.isUnresponsiveTo(t.unresponsiveCoordinator, from) &&
+		now < t.unresponsiveSince.Add(txnRequestTimeout) {
 		return nil, txnCoordinatorUnresponsive
 	}
 	t.unresponsiveCoordinator = -1
@@ -231,7 +248,10 @@ func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
 	base := int(leader.firstReplica)
 	for k := range leader.leaderState.Followers {
 		other := &s.cluster.replicas[base+k]
-		if other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
+		if other != leader &&
+			leader.leaderState.ISR.Committed.Has(other.indexInAssignment) &&
+			(!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) ||
+				!s.net.canReach(leader.broker, other.broker)) {
 			return true
 		}
 	}
@@ -248,7 +268,8 @@ func (s *servers) isUnresponsiveTo(b, from nodeID) bool {
 // canCommitWrites reports whether a leader is running, serving and has enough in-sync replicas to
 // commit writes.
 func (s *servers) canCommitWrites(leader *replica) bool {
-	return s.cluster.isUpAndNotPaused(leader.broker) && s.net.isServing(leader.broker) && leader.role == roleLeader && leader.leaderState.HasMinISR()
+	return s.cluster.isUpAndNotPaused(leader.broker) && s.net.isServing(leader.broker) && leader.role == roleLeader &&
+		leader.leaderState.HasMinISR()
 }
 
 // drawRequestRoundTrip draws the time for a small request to reach a broker, pass through its
@@ -256,8 +277,10 @@ func (s *servers) canCommitWrites(leader *replica) bool {
 func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Duration {
 	stream := int32(from)
 	wake := s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[to], stream)
-	d := s.net.machines.SpendCPUHandlingResponse(int(to), now, txnRequestBytes, 0, wake).Sub(now) + 2*wake // Add three wake-up delays in total, one for each broker thread that the request passes through.
-	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) + s.net.drawRoundTripFaultDelay(from, to, stream)
+	// Add three wake-up delays in total, one for each broker thread that the request passes through.
+	d := s.net.machines.SpendCPUHandlingResponse(int(to), now, txnRequestBytes, 0, wake).Sub(now) + 2*wake
+	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) +
+		s.net.drawRoundTripFaultDelay(from, to, stream)
 	if s.net.isClient(from) {
 		d += s.net.drawClientDelay(to, stream) + s.net.drawClientDelay(to, stream)
 	}
@@ -275,8 +298,12 @@ func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
 			continue
 		}
 		stream := int32(f.broker)
-		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) + s.net.drawOneWayDelay(f.broker, leader.broker, stream) + s.net.drawRoundTripFaultDelay(f.broker, leader.broker, stream) +
-			s.net.drawDelayFromTable(s.preparedScenario.replicaFetcherDelayByBroker[f.broker], stream) + s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[f.broker], stream) + 3*s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[leader.broker], stream)
+		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) +
+			s.net.drawOneWayDelay(f.broker, leader.broker, stream) +
+			s.net.drawRoundTripFaultDelay(f.broker, leader.broker, stream) +
+			s.net.drawDelayFromTable(s.preparedScenario.replicaFetcherDelayByBroker[f.broker], stream) +
+			s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[f.broker], stream) +
+			3*s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[leader.broker], stream)
 		longest = max(longest, d)
 	}
 	return longest
@@ -292,20 +319,23 @@ func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
 func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 	m := &s.net.messages[id]
 	i := s.producerOf(m.from)
-	if !s.cluster.producers[i].config.Transactional || m.addedToTxn || s.arePartitionsInTxn(i, m) || s.hasStaleTxnEpoch(&s.cluster.batches[m.partitions[0].batch]) {
+	if !s.cluster.producers[i].config.Transactional || m.addedToTxn || s.arePartitionsInTxn(i, m) ||
+		s.hasStaleTxnEpoch(&s.cluster.batches[m.partitions[0].batch]) {
 		return false
 	}
 	leader, status := s.txnCoordinator(now, i, m.to)
 	wait := txnRetryBackoff
 	switch {
 	case status == txnCoordinatorUnresponsive:
-	case status == txnCoordinatorUnavailable, s.cluster.transactions.byProducer[i].markersPending && m.deadline > 0 && now >= m.deadline:
+	case status == txnCoordinatorUnavailable,
+		s.cluster.transactions.byProducer[i].markersPending && m.deadline > 0 && now >= m.deadline:
 		for k := range m.partitions {
 			m.partitions[k].errorCode = uint8(producer.ProduceNotEnoughReplicas)
 		}
 		s.sendProduceResponse(id, now)
 		return true
-	case s.cluster.transactions.byProducer[i].markersPending: // Wait and retry, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
+	case s.cluster.transactions.byProducer[i].markersPending:
+		// Wait and retry, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
 		wait = concurrentTxnRetryBackoff
 		if m.deadline == 0 && !s.topology.clusterOf(m.to).Version.IsKafka3() {
 			m.deadline = now.Add(concurrentTxnTimeout)
@@ -361,7 +391,8 @@ func (s *servers) addBatchToTxn(rep *replica, id batchID, offset kafka.Offset) {
 // hasStaleTxnEpoch reports whether the transaction in which a batch was sent has ended. Brokers
 // reject such a batch with INVALID_PRODUCER_EPOCH (ProducerAppendInfo.checkProducerEpoch).
 func (s *servers) hasStaleTxnEpoch(b *batchState) bool {
-	return s.cluster.producers[b.producer].config.Transactional && b.txnEpoch != s.cluster.transactions.byProducer[b.producer].producerEpoch
+	return s.cluster.producers[b.producer].config.Transactional &&
+		b.txnEpoch != s.cluster.transactions.byProducer[b.producer].producerEpoch
 }
 
 // isAbandonedTxnBatch reports whether a transactional producer has given up on a batch, which
@@ -395,7 +426,8 @@ func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit b
 	if coordinator, known := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition); known {
 		for _, p := range t.partitions {
 			if leader, hasLeader := s.cluster.leaderOf(p); hasLeader {
-				longest = max(longest, s.drawRequestRoundTrip(now, coordinator.broker, leader.broker)+s.drawReplicationDelay(leader))
+				longest = max(longest,
+					s.drawRequestRoundTrip(now, coordinator.broker, leader.broker)+s.drawReplicationDelay(leader))
 			}
 		}
 	}
@@ -411,7 +443,8 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 	rest := t.partitions[:0]
 	for _, p := range t.partitions {
 		leader, hasLeader := s.cluster.leaderOf(p)
-		if status != txnCoordinatorReady || !hasLeader || !s.canCommitWrites(leader) || s.hasUnresponsiveFollower(leader) {
+		if status != txnCoordinatorReady || !hasLeader || !s.canCommitWrites(leader) ||
+			s.hasUnresponsiveFollower(leader) {
 			rest = append(rest, p)
 			continue
 		}
@@ -435,15 +468,21 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 // onTxnTimeoutCheck aborts a producer's transaction if it is older than transaction.timeout.ms
 // (TransactionCoordinator.abortTimedOutTransactions).
 func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
-	s.engine.Schedule(now.Add(s.topology.clusterOf(s.producerNode(i)).Config.TransactionCheckInterval), evTxnTimeoutCheck, sim.Entity(i), 0)
+	s.engine.Schedule(now.Add(s.topology.clusterOf(s.producerNode(i)).Config.TransactionCheckInterval),
+		evTxnTimeoutCheck, sim.Entity(i), 0)
 	t := &s.cluster.transactions.byProducer[i]
-	if t.startedAt == sim.Never || t.markersPending || t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
+	if t.startedAt == sim.Never || t.markersPending ||
+		t.startedAt.Add(s.cluster.producers[i].config.TransactionTimeout) >= now {
 		return
 	}
 	if _, status := s.txnCoordinator(now, i, noNode); status == txnCoordinatorReady {
 		s.warnIfPollOutlastsTxn(i)
 		if r := s.recorder; r != nil {
-			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: timeSinceScenarioStart(now), Producer: int32(i), ProducerEpoch: s.cluster.transactions.byProducer[i].epochAtBegin})
+			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{
+				At:            timeSinceScenarioStart(now),
+				Producer:      int32(i),
+				ProducerEpoch: s.cluster.transactions.byProducer[i].epochAtBegin,
+			})
 		}
 		s.abortTransaction(now, i, way.TransactionTimeout)
 	}
@@ -459,13 +498,14 @@ func (s *servers) warnIfPollOutlastsTxn(i producerID) {
 	m := &s.cluster.consumers.members[member]
 	if m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
 		s.addWarning(diag.TransactionTimedOut.Warning(
-			"group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
+			"group " + m.config.Name +
+				" took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
 				"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms"))
 	}
 }
 
-// abortTransaction aborts a producer's open transaction, whose records read_committed consumers then skip. A producer that
-// is still running is fenced, and finds out with its next request.
+// abortTransaction aborts a producer's open transaction, whose records read_committed consumers
+// then skip. A producer that is still running is fenced, and finds out with its next request.
 func (s *servers) abortTransaction(now sim.Time, i producerID, how way.Way) {
 	if !s.cluster.transactions.isOpen(i) || s.cluster.transactions.byProducer[i].markersPending {
 		return
@@ -508,23 +548,41 @@ func (p *topology) addTransactionStateTopic(c *clusterInfo) {
 	for i := range p.producers {
 		pp := &p.producers[i]
 		if spec := &p.spec.Producers[pp.writerIndex]; spec.Config.Transactional && p.topics[spec.Topic].cluster == c {
-			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, CoordinatorPartitionFor(entityName(spec.Name, pp.instanceIndex), config.TransactionsPartitions)))
+			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions,
+				CoordinatorPartitionFor(entityName(spec.Name, pp.instanceIndex), config.TransactionsPartitions)))
 		}
 	}
 	if len(usedPartitions) == 0 {
 		return
 	}
-	p.addStateTopic(c, "__transaction_state", usedPartitions, config.TransactionsPartitions, config.TransactionsReplicated, config.TransactionsMinISR)
+	p.addStateTopic(c, "__transaction_state", usedPartitions, config.TransactionsPartitions,
+		config.TransactionsReplicated, config.TransactionsMinISR)
 }
 
 // addStateTopic adds the used partitions of a coordinator's internal topic.
-func (p *topology) addStateTopic(c *clusterInfo, name string, usedPartitions []int, partitions, replicationFactor, minISR int) {
+func (p *topology) addStateTopic(
+	c *clusterInfo,
+	name string,
+	usedPartitions []int,
+	partitions, replicationFactor, minISR int,
+) {
 	p.addTopic(topicInfo{
-		name: name, cluster: c, internal: true, partitionCount: len(usedPartitions), initialPartitionCount: len(usedPartitions),
-		replicationFactor: min(replicationFactor, len(c.InitialBrokers())), usedInternalPartitions: usedPartitions, configuredPartitionCount: partitions,
+		name:                     name,
+		cluster:                  c,
+		internal:                 true,
+		partitionCount:           len(usedPartitions),
+		initialPartitionCount:    len(usedPartitions),
+		replicationFactor:        min(replicationFactor, len(c.InitialBrokers())),
+		usedInternalPartitions:   usedPartitions,
+		configuredPartitionCount: partitions,
 		config: scenario.TopicConfig{
-			MinInsyncReplicas: minISR, RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded,
-			SegmentBytes: 100 << 20, SegmentTime: scenario.Forever, FlushMessages: scenario.Unbounded, FlushTime: scenario.Forever,
+			MinInsyncReplicas: minISR,
+			RetentionTime:     scenario.Forever,
+			RetentionBytes:    scenario.Unbounded,
+			SegmentBytes:      100 << 20,
+			SegmentTime:       scenario.Forever,
+			FlushMessages:     scenario.Unbounded,
+			FlushTime:         scenario.Forever,
 		},
 	})
 }

@@ -13,23 +13,31 @@ type txnOffsetCommitResult uint8
 
 const (
 	txnOffsetsAccepted txnOffsetCommitResult = iota
-	txnOffsetsRetry                          // the offset commit must be retried, for example because the group is rebalancing
-	txnOffsetsRejected                       // the offset commit failed, because the member left the group or did not finish processing
+	// the offset commit must be retried, for example because the group is rebalancing
+	txnOffsetsRetry
+	// the offset commit failed, because the member left the group or did not finish processing
+	txnOffsetsRejected
 )
 
 // sendOffsetsToTransaction sends the offsets that a member has consumed since its last commit to
 // the group coordinator, to be committed with the member's transaction
 // (KafkaProducer.sendOffsetsToTransaction, TxnOffsetCommit). A member that has since lost a
 // partition or been replaced is rejected (KIP-447).
-func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.Duration, outcome txnOffsetCommitResult) {
+func (s *servers) sendOffsetsToTransaction(
+	now sim.Time,
+	i memberID,
+) (wait time.Duration, outcome txnOffsetCommitResult) {
 	m := &s.cluster.consumers.members[i]
 	g := &s.cluster.consumers.groups[m.groupIndex]
 	backoff := max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)
 	request, err := m.stateMachine.CommitRequest()
 	switch {
-	case m.mustAbortTxn || m.hasForwardingFailed || m.stateMachine.HasStaleAssignment(): // Reject the commit after a failure or revocation; kgo's GroupTransactSession aborts when partitions are revoked.
+	case m.mustAbortTxn || m.hasForwardingFailed || m.stateMachine.HasStaleAssignment():
+		// Reject the commit after a failure or revocation; kgo's GroupTransactSession aborts when
+		// partitions are revoked.
 		return 0, txnOffsetsRejected
-	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || s.isUnresponsiveTo(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
+	case err == groups.RebalanceInProgress, err == groups.NoGroupError &&
+		(g.coordinator < 0 || s.isUnresponsiveTo(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
 		return backoff, txnOffsetsRetry
 	case err != groups.NoGroupError:
 		return 0, txnOffsetsRejected
@@ -37,7 +45,8 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 	// The offsets partition is added to the transaction like any other partition
 	// (CoordinatorRuntime.maybeStartTransactionVerification).
 	t := &s.cluster.transactions.byProducer[m.forwardingProducer]
-	if t.markersPending { // Retry later, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
+	// Retry later, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
+	if t.markersPending {
 		return concurrentTxnRetryBackoff, txnOffsetsRetry
 	}
 	if t.startedAt == sim.Never {
@@ -46,13 +55,15 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 		}
 		t.begin(now)
 	}
-	s.runCoordinatorStateMachine(now, m.groupIndex, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
-		err, out = machine.OnOffsetCommit(now, request, out)
-		return out
-	})
+	s.runCoordinatorStateMachine(now, m.groupIndex,
+		func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
+			err, out = machine.OnOffsetCommit(now, request, out)
+			return out
+		})
 	leader := &s.cluster.replicas[s.cluster.replicaOnBroker(g.offsetsPartition, int(g.coordinator))]
 	switch {
-	case err == groups.RebalanceInProgress, err == groups.CoordinatorLoading, err == groups.NotCoordinator, err == groups.CoordinatorNotAvailable,
+	case err == groups.RebalanceInProgress, err == groups.CoordinatorLoading, err == groups.NotCoordinator,
+		err == groups.CoordinatorNotAvailable,
 		err == groups.NoGroupError && !s.canCommitWrites(leader):
 		return backoff, txnOffsetsRetry
 	case err != groups.NoGroupError:
@@ -93,8 +104,11 @@ func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay tim
 	case !hasLeader || !s.canCommitWrites(leader):
 		return txnRetryBackoff
 	case t.offsetsLocation.endOffset == 0 || t.offsetsLocation.leaderEpoch != leader.leaderEpoch:
-		content := commitRecord{groupIndex: int32(group), offsets: slices.Clone(t.consumerOffsets), groupMetadataVersion: -1}
-		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content, offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(t.consumerOffsets)))
+		content := commitRecord{
+			groupIndex: int32(group), offsets: slices.Clone(t.consumerOffsets), groupMetadataVersion: -1,
+		}
+		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content,
+			offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(t.consumerOffsets)))
 		s.completeReplicaFetches(now)
 		t.offsetsLocation = txnOffsetsLocation{leader.leaderEpoch, leader.log.endOffset}
 		return s.drawReplicationDelay(leader)
@@ -122,7 +136,9 @@ func (s *servers) hasUnstableOffsets(m *message) bool {
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		if producer := s.cluster.consumers.members[i].forwardingProducer; producer >= 0 {
 			for _, f := range s.cluster.transactions.byProducer[producer].consumerOffsets {
-				if slices.ContainsFunc(m.partitions, func(p partitionData) bool { return p.groupPartition == f.groupPartitionIndex }) {
+				if slices.ContainsFunc(m.partitions, func(p partitionData) bool {
+					return p.groupPartition == f.groupPartitionIndex
+				}) {
 					return true
 				}
 			}

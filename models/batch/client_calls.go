@@ -28,7 +28,8 @@ func (cl *clients) sendGroupRequest(now sim.Time, i memberID, r *groups.GroupReq
 	msg.groupPayloadID = call
 	msg.bytes = groupRequestBytes
 	cl.addressToCoordinator(m, msg)
-	if r.Kind != groups.JoinGroup && r.Kind != groups.SyncGroup { // franz-go sends JoinGroup and SyncGroup on a separate connection
+	// franz-go sends JoinGroup and SyncGroup on a separate connection
+	if r.Kind != groups.JoinGroup && r.Kind != groups.SyncGroup {
 		cl.attachToKgoConn(now, i, id)
 	}
 	m.groupRequestCount++
@@ -56,7 +57,9 @@ func (cl *clients) fetchCommittedOffsets(now sim.Time, i memberID) {
 	msg := &cl.net.messages[id]
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.fetchOffset == positionUnknown {
-			msg.partitions = append(msg.partitions, partitionData{groupPartition: o.groupPartitionIndex, kafkaProducerID: o.assignmentID})
+			msg.partitions = append(msg.partitions, partitionData{
+				groupPartition: o.groupPartitionIndex, kafkaProducerID: o.assignmentID,
+			})
 		}
 	}
 	if len(msg.partitions) == 0 {
@@ -93,7 +96,8 @@ func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64
 		m.calls.commitSentAt = now
 		m.calls.coordinator = m.coordinator
 		m.calls.followsHeartbeat = m.stateMachine.HasUnansweredHeartbeat()
-		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, requestID)
+		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node,
+			requestID)
 	}
 	return requestID
 }

@@ -62,7 +62,8 @@ func (j *javaClient) onDisconnect(now sim.Time, b nodeID, c *scenario.ConsumerCo
 	n.incarnation = notConnected
 	n.hasResponded = false
 	n.lastAttemptAt = now
-	n.nextConnectAttemptAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.reconnectBackoffCount))
+	n.nextConnectAttemptAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff,
+		c.ReconnectBackoffMax, n.reconnectBackoffCount))
 	n.reconnectBackoffCount++
 }
 
@@ -78,19 +79,25 @@ func (cl *clients) detectDisconnect(now sim.Time, m *memberState, b nodeID) {
 // broker can answer. It returns -1 if every broker is missing from the metadata or in reconnect backoff.
 func (cl *clients) leastLoadedBroker(now sim.Time, m *memberState, c *clusterInfo) nodeID {
 	j := &m.java
-	chosen := kafka.LeastLoadedNode(c.brokerCount(), j.random.IntN(c.brokerCount()), func(i int) kafka.NodeConnectionState {
-		b := c.firstBroker + nodeID(i)
-		cl.detectDisconnect(now, m, b)
-		n := &j.conns[b]
-		if n.isMissingFromMetadata {
-			return kafka.NodeConnectionState{Unavailable: true}
-		}
-		v := kafka.NodeConnectionState{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastConnectAttempt: n.lastAttemptAt, Unavailable: now < n.nextConnectAttemptAt}
-		if m.fetchStateByBroker[b].inFlight {
-			v.InFlightRequests = 1
-		}
-		return v
-	})
+	chosen := kafka.LeastLoadedNode(c.brokerCount(), j.random.IntN(c.brokerCount()),
+		func(i int) kafka.NodeConnectionState {
+			b := c.firstBroker + nodeID(i)
+			cl.detectDisconnect(now, m, b)
+			n := &j.conns[b]
+			if n.isMissingFromMetadata {
+				return kafka.NodeConnectionState{Unavailable: true}
+			}
+			v := kafka.NodeConnectionState{
+				Ready:              n.hasResponded,
+				Connecting:         n.incarnation != notConnected && !n.hasResponded,
+				LastConnectAttempt: n.lastAttemptAt,
+				Unavailable:        now < n.nextConnectAttemptAt,
+			}
+			if m.fetchStateByBroker[b].inFlight {
+				v.InFlightRequests = 1
+			}
+			return v
+		})
 	if chosen < 0 {
 		return noNode
 	}
@@ -112,7 +119,8 @@ func (cl *clients) getOrOpenJavaConn(now sim.Time, m *memberState, b nodeID) bro
 	}
 	if !n.hasResponded && cl.wouldDialTimeOut(m.node, b) {
 		c := &m.config.Config
-		to.dialTimeout = producer.ExponentialBackoff(&m.java.random, scenario.Java, c.ConnectTimeout, c.ConnectTimeoutMax, n.failedConnectCount)
+		to.dialTimeout = producer.ExponentialBackoff(&m.java.random, scenario.Java, c.ConnectTimeout,
+			c.ConnectTimeoutMax, n.failedConnectCount)
 		to.requestTimeout = min(to.requestTimeout, to.dialTimeout)
 	}
 	to.incarnation = n.incarnation

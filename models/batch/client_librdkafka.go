@@ -30,7 +30,8 @@ type librdkafkaConsumer struct {
 func (m *memberState) resetLibrdkafka() {
 	if m.rules.Prefetches {
 		m.librdkafka = librdkafkaConsumer{
-			scanTimer: producer.NewScanTimer(&m.backoffRandom), reconnectBackoffs: make([]producer.ReconnectBackoff, len(m.fetchStateByBroker)),
+			scanTimer:         producer.NewScanTimer(&m.backoffRandom),
+			reconnectBackoffs: make([]producer.ReconnectBackoff, len(m.fetchStateByBroker)),
 		}
 	}
 }
@@ -66,7 +67,8 @@ func (cl *clients) trackPrefetchedSize(m *memberState, b *batchState) {
 	if b.firstRecord < 0 {
 		return
 	}
-	size := float64(b.bytes-headerBytes) / float64(b.recordCount) / cl.cluster.producers[b.producer].config.CompressionRatio
+	size := float64(b.bytes-headerBytes) / float64(b.recordCount) /
+		cl.cluster.producers[b.producer].config.CompressionRatio
 	mean := &m.librdkafka.meanRecordBytes
 	if *mean == 0 {
 		*mean = size
@@ -234,7 +236,8 @@ func (cl *clients) commitStoredOffsets(now sim.Time, i memberID) {
 		return
 	}
 	m.librdkafka.lastCommit, _ = m.stateMachine.CommitRequest()
-	m.librdkafka.unansweredPositions = append(m.librdkafka.unansweredPositions[:0], cl.cluster.consumers.commitPartitionsBuffer...)
+	m.librdkafka.unansweredPositions = append(m.librdkafka.unansweredPositions[:0],
+		cl.cluster.consumers.commitPartitionsBuffer...)
 }
 
 // resumeBackgroundCommits sends the commits that a new coordinator has missed. A commit whose

@@ -82,7 +82,13 @@ func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.Br
 		return cl.bootstrapConn(now, node, min(p.config.ConnectTimeout, p.config.RequestTimeout))
 	}
 	b := nodeID(chosen) - 1
-	return brokerConn{broker: b, incarnation: p.connectedIncarnationByBroker[b], connectionID: cl.net.connectionTo(node, b), readyAt: now, requestTimeout: p.config.RequestTimeout}
+	return brokerConn{
+		broker:         b,
+		incarnation:    p.connectedIncarnationByBroker[b],
+		connectionID:   cl.net.connectionTo(node, b),
+		readyAt:        now,
+		requestTimeout: p.config.RequestTimeout,
+	}
 }
 
 // lookupConn returns the connection for a metadata request of a producer with clientrules.CommonSteps. b is the
@@ -92,7 +98,13 @@ func (cl *clients) lookupConn(now sim.Time, node, b nodeID) brokerConn {
 	switch {
 	case p.rules.OnlyOnTimer && p.metadataBroker != noNode:
 		b = p.metadataBroker
-		return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), connectionID: -1, readyAt: now, requestTimeout: p.config.MetadataMaxAge}
+		return brokerConn{
+			broker:         b,
+			incarnation:    cl.net.incarnationOf(b),
+			connectionID:   -1,
+			readyAt:        now,
+			requestTimeout: p.config.MetadataMaxAge,
+		}
 	case p.rules.OnlyOnTimer: // It keeps its connection to a random bootstrap server until a request fails.
 		c := cl.topology.clusterOf(node)
 		cl.nextBrokerByClient[node] = c.firstBroker + nodeID(p.timerJitterRNG.IntN(c.brokerCount()))
@@ -101,7 +113,10 @@ func (cl *clients) lookupConn(now sim.Time, node, b nodeID) brokerConn {
 		return to
 	case b >= 0 && p.connectedIncarnationByBroker[b] != notConnected:
 		return brokerConn{
-			broker: b, incarnation: p.connectedIncarnationByBroker[b], connectionID: cl.net.connectionTo(node, b), readyAt: now,
+			broker:         b,
+			incarnation:    p.connectedIncarnationByBroker[b],
+			connectionID:   cl.net.connectionTo(node, b),
+			readyAt:        now,
 			requestTimeout: p.config.RequestTimeout + p.config.RequestOverhead,
 		}
 	case b >= 0:
@@ -114,7 +129,9 @@ func (cl *clients) lookupConn(now sim.Time, node, b nodeID) brokerConn {
 // connections to the brokers listed in metadata.
 func (cl *clients) bootstrapConn(now sim.Time, node nodeID, timeout time.Duration) brokerConn {
 	b := cl.nextBootstrapBroker(node)
-	return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), connectionID: -1, readyAt: now, requestTimeout: timeout}
+	return brokerConn{
+		broker: b, incarnation: cl.net.incarnationOf(b), connectionID: -1, readyAt: now, requestTimeout: timeout,
+	}
 }
 
 // nextBootstrapBroker returns the next bootstrap server, in round-robin order, that accepts
@@ -145,15 +162,22 @@ func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 		to = cl.responsiveBrokerConn(now, m.node, m.config.Config.RequestTimeout)
 	case clientrules.MetadataAfterMinAge:
 		b := cl.nextBootstrapBroker(m.node)
-		to = brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), readyAt: now, requestTimeout: m.config.Config.ConnectTimeout}
+		to = brokerConn{
+			broker:         b,
+			incarnation:    cl.net.incarnationOf(b),
+			readyAt:        now,
+			requestTimeout: m.config.Config.ConnectTimeout,
+		}
 	case clientrules.MetadataFromLeastLoaded:
-		if b := m.java.findCoordinatorBroker; b >= 0 { // The previous FindCoordinator request got no response, so drop its connection.
+		// The previous FindCoordinator request got no response, so drop its connection.
+		if b := m.java.findCoordinatorBroker; b >= 0 {
 			m.java.findCoordinatorBroker = -1
 			cl.onJavaConnLost(now, i, b)
 		}
 		b := cl.leastLoadedBroker(now, m, cl.topology.clusters[cl.topology.spec.CoordinatorCluster(m.config)])
 		if b < 0 {
-			cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
+			cl.engine.Schedule(now.Add(m.config.Config.RetryBackoff), evFindCoordinatorRetry, m.node,
+				m.findCoordinatorID)
 			return
 		}
 		m.java.findCoordinatorBroker = b
@@ -207,7 +231,9 @@ func (cl *clients) topicMetadata(b, topic int) []producer.PartitionMetadata {
 		q := partitionData{partition: t.firstPartition + kafka.PartitionID(k)}
 		cl.servers.setLeaderHint(&q, b)
 		s := &cl.cluster.partitionStates[b*len(cl.topology.partitions)+int(q.partition)]
-		(*cached)[k] = producer.PartitionMetadata{Leader: q.leader, Epoch: q.leaderEpoch, AllReplicasInSync: s.ISR.Len() >= t.replicationFactor}
+		(*cached)[k] = producer.PartitionMetadata{
+			Leader: q.leader, Epoch: q.leaderEpoch, AllReplicasInSync: s.ISR.Len() >= t.replicationFactor,
+		}
 	}
 	return *cached
 }
@@ -246,7 +272,8 @@ func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	cl.setKnownPartitionCount(now, i, len(view))
 	cl.updateProducerBrokers(i, from)
 	cl.closeUnlistedProducerConns(now, i, from)
-	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.producerEffectBuffer[:0]))
+	cl.applyProducerEffects(now, i,
+		cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.producerEffectBuffer[:0]))
 	for number := range view {
 		cl.cluster.updateRoute(now, i, int32(number))
 	}
@@ -272,7 +299,8 @@ func (cl *clients) updateKgoBrokers(k *kgoClient, responder nodeID) {
 func (cl *clients) updateProducerBrokers(i producerID, responder nodeID) {
 	isListEmpty := cl.isBrokerListEmpty(responder)
 	for b := range cl.topology.clusterOf(responder).brokerNodes() {
-		cl.cluster.producers[i].stateMachine.SetBrokerInMetadata(kafka.BrokerID(b+1), isListEmpty || cl.isBrokerInMetadata(responder, b))
+		cl.cluster.producers[i].stateMachine.SetBrokerInMetadata(kafka.BrokerID(b+1),
+			isListEmpty || cl.isBrokerInMetadata(responder, b))
 	}
 }
 
@@ -327,7 +355,8 @@ const kgoMetadataRetries = 3
 // returns false if the retries are exhausted (client.go retryable.Request).
 func (cl *clients) scheduleMetadataRetry(now sim.Time, node nodeID, k *kgoClient) bool {
 	k.conns[k.metadataBroker].incarnation = notConnected
-	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.failedMetadataAttempts)
+	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax,
+		k.failedMetadataAttempts)
 	k.failedMetadataAttempts++
 	if k.failedMetadataAttempts > kgoMetadataRetries || now.Add(wait).Sub(k.firstMetadataAttemptAt) > kgoRetryTimeout {
 		return false

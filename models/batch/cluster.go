@@ -24,7 +24,8 @@ func (c *cluster) partitionStateOn(b nodeID, p kafka.PartitionID) *kafka.Partiti
 // controller has registered. A dead or starting broker remains a nominal ISR member until its new
 // registration removes it.
 func (c *cluster) isServingWithRegisteredEpoch(b nodeID) bool {
-	return c.net.processes[b].up && c.net.isServing(b) && c.net.brokers[b].epoch == c.controlPlane.brokerRegistrations[b].epoch
+	return c.net.processes[b].up && c.net.isServing(b) &&
+		c.net.brokers[b].epoch == c.controlPlane.brokerRegistrations[b].epoch
 }
 
 // isFollowerStateCurrent reports whether a leader's view of a follower describes the follower's
@@ -32,8 +33,12 @@ func (c *cluster) isServingWithRegisteredEpoch(b nodeID) bool {
 // leader learns of the broker's new registration.
 func (c *cluster) isFollowerStateCurrent(leader, follower *replica) bool {
 	b := follower.broker
-	return !c.lostDataByBroker[b] || (c.isServingWithRegisteredEpoch(b) && c.registrationsSeenByBrokers[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
-		leader.leaderState.ISR.PartitionEpoch >= c.controlPlane.committedPartitionStates[leader.partition].PartitionEpoch)
+	return !c.lostDataByBroker[b] ||
+		(c.isServingWithRegisteredEpoch(b) &&
+			c.registrationsSeenByBrokers[int(leader.broker)*c.topology.brokerCount+int(b)].epoch ==
+				c.net.brokers[b].epoch &&
+			leader.leaderState.ISR.PartitionEpoch >=
+				c.controlPlane.committedPartitionStates[leader.partition].PartitionEpoch)
 }
 
 // isUpAndNotPaused reports whether a broker's process is up and not paused.
@@ -66,7 +71,9 @@ func (c *cluster) readableEndOffset(rep *replica, config *scenario.ConsumerConfi
 
 // eventLogPartitionState converts a partition's state to its event log representation.
 func (c *cluster) eventLogPartitionState(p kafka.PartitionID, s *kafka.PartitionState) eventlog.PartitionState {
-	out := eventlog.PartitionState{Leader: eventlog.NoIndex, LeaderEpoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
+	out := eventlog.PartitionState{
+		Leader: eventlog.NoIndex, LeaderEpoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR),
+	}
 	if s.Leader != kafka.NoReplica {
 		out.Leader = int32(c.replicaAssignments[p][s.Leader]) - 1
 	}

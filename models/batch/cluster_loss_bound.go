@@ -15,8 +15,9 @@ import (
 // its successor does not have.
 type electionLossWindow struct {
 	from, to         sim.Time
-	oldLeaderReplica replicaID         // replica that may still accept writes; -1 once the window is closed
-	successorEpoch   kafka.LeaderEpoch // leader epoch of the new leader; the old leader stops accepting writes when it learns of this epoch
+	oldLeaderReplica replicaID // replica that may still accept writes; -1 once the window is closed
+	// leader epoch of the new leader; the old leader stops accepting writes when it learns of this epoch
+	successorEpoch kafka.LeaderEpoch
 }
 
 // An unboundedFollowerLagPeriod is a period in which replica.lag.time.max.ms does not limit how far a newly
@@ -110,10 +111,13 @@ func (c *cluster) openElectionLossWindow(now sim.Time, p kafka.PartitionID, befo
 	v := &c.metrics.partitions[p]
 	controllers := c.controllersOfPartition(p)
 	slack := controllers.maxFollowerLag()
-	from := min(now, v.underMinISRPeriod.startIfAffectsElection(now, slack), controllers.outage.startIfAffectsElection(now, slack), v.isrProposedAt)
+	from := min(now, v.underMinISRPeriod.startIfAffectsElection(now, slack),
+		controllers.outage.startIfAffectsElection(now, slack), v.isrProposedAt)
 	v.isrProposedAt = sim.Never
 	old := replicaID(c.topology.partitions[p].firstReplica + int(before.Leader))
-	window := electionLossWindow{from: from - sim.Time(slack), to: now, oldLeaderReplica: old, successorEpoch: after.LeaderEpoch}
+	window := electionLossWindow{
+		from: from - sim.Time(slack), to: now, oldLeaderReplica: old, successorEpoch: after.LeaderEpoch,
+	}
 	if !c.net.processes[c.replicas[old].broker].up {
 		window.oldLeaderReplica = -1
 	}
@@ -139,7 +143,8 @@ func (c *cluster) trackUncleanElection(now sim.Time, p kafka.PartitionID) {
 	c.hadUncleanElection[p] = true
 	controllers := c.controllersOfPartition(p)
 	slack := controllers.maxFollowerLag()
-	v.uncleanElectionLossRange.extend(min(v.outOfSyncSince, controllers.outage.startIfAffectsElection(now, slack), now)-sim.Time(slack), now)
+	v.uncleanElectionLossRange.extend(min(v.outOfSyncSince, controllers.outage.startIfAffectsElection(now, slack), now)-
+		sim.Time(slack), now)
 }
 
 // trackReplicaDataLoss notes that a replica has lost the records appended between from and now.
@@ -194,8 +199,10 @@ func (c *cluster) trackOutage(now sim.Time, b nodeID, isRunning bool) {
 // missing from the final log.
 func (c *cluster) checkLossIsExplained(b *batchState) {
 	if !c.mayHaveLostBatch(c.engine.Now(), b) {
-		c.failInvariant("%d acknowledged records of %s, appended at %s, were lost, but no replication fault explains the loss",
-			b.recordCount, c.partitionName(b.partition), b.firstAppendAt.Sub(sim.Time(prologueDuration)))
+		c.failInvariant(
+			"%d acknowledged records of %s, appended at %s, were lost, but no replication fault explains the loss",
+			b.recordCount, c.partitionName(b.partition), b.firstAppendAt.Sub(sim.Time(prologueDuration)),
+		)
 	}
 }
 
@@ -205,8 +212,12 @@ func (c *cluster) mayHaveLostBatch(now sim.Time, b *batchState) bool {
 	v := &c.metrics.partitions[b.partition]
 	unclean := c.hadUncleanElection[b.partition]
 	fate := guarantee.RecordReplicaHistory{
-		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariantCheckState.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,
-		LeaderReplaced: c.isInElectionLossWindow(now, b), AllElectionsClean: !unclean,
+		UncleanElection: v.uncleanElectionLossRange.mayContain(b),
+		ReplicaLost:     v.mayBeLostWithReplica(b),
+		AllCommittedReplicasLost: c.metrics.invariantCheckState.replicaLosses[b.partition].mayEverHaveLostCommittedRecords ||
+			unclean,
+		LeaderReplaced:    c.isInElectionLossWindow(now, b),
+		AllElectionsClean: !unclean,
 	}
 	return fate.CanLoseAcked(c.producers[b.producer].config.Acks)
 }
@@ -214,13 +225,14 @@ func (c *cluster) mayHaveLostBatch(now sim.Time, b *batchState) bool {
 // isInElectionLossWindow reports whether a batch may have been appended so close to a leader election that
 // the new leader could lack it.
 func (c *cluster) isInElectionLossWindow(now sim.Time, b *batchState) bool {
-	return slices.ContainsFunc(c.metrics.partitions[b.partition].electionLossWindows, func(window electionLossWindow) bool {
-		to := window.to
-		if window.oldLeaderReplica >= 0 {
-			to = c.acceptsWritesUntil(now, window.oldLeaderReplica)
-		}
-		return lossTimeRange{window.from, to}.mayContain(b)
-	})
+	return slices.ContainsFunc(c.metrics.partitions[b.partition].electionLossWindows,
+		func(window electionLossWindow) bool {
+			to := window.to
+			if window.oldLeaderReplica >= 0 {
+				to = c.acceptsWritesUntil(now, window.oldLeaderReplica)
+			}
+			return lossTimeRange{window.from, to}.mayContain(b)
+		})
 }
 
 // acceptsWritesUntil returns the last time at which a leader that is unaware of its successor could

@@ -28,16 +28,27 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 		name, elr, fault string
 		elected          float64 // minimum number of runs in which the follower is elected
 	}{
-		{"elected from the ELR", "true", "kind: partition, between: [[broker 1], [broker 2]]", float64(runCountForRareEvents(10))},
-		{"elected from an ISR joined at a standing high watermark", "false", "kind: network_delay, between: [[broker 1], [broker 2]], delay: 300 ms", 1},
+		{
+			"elected from the ELR",
+			"true",
+			"kind: partition, between: [[broker 1], [broker 2]]",
+			float64(runCountForRareEvents(10)),
+		},
+		{
+			"elected from an ISR joined at a standing high watermark",
+			"false",
+			"kind: network_delay, between: [[broker 1], [broker 2]], delay: 300 ms",
+			1,
+		},
 	} {
 		s := testScenario{
 			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `},
   config: {replica.lag.time.max.ms: 2000, broker.session.timeout.ms: 3000, replica.fetch.max.bytes: 1}`,
-			topicsYAML:    twoReplicaTopic,
-			duration:      "70 s",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-			faultsYAML:    "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
+			topicsYAML: twoReplicaTopic,
+			duration:   "70 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, " +
+				"client: java, config: {acks: 1, linger.ms: 0}}\n",
+			faultsYAML: "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
 		}.newRunner(t)
 		elected := 0.0
 		for i := range runCountForRareEvents(10) {
@@ -79,11 +90,14 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 	s := testScenario{
 		clusterYAML: `kafka: "4.3", brokers: 2, controllers: 1, hardware: container, features: {eligible_leader_replicas: false},
   config: {replica.lag.time.max.ms: 2000, broker.session.timeout.ms: 9000, broker.heartbeat.interval.ms: 500}`,
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 1}}\n",
-		duration:      "90 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], " +
+			"config: {min.insync.replicas: 1}}\n",
+		duration: "90 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
 		faultsYAML: "  - {at: 20 s, kind: partition, between: [[broker 1], [broker 2]]}\n" +
-			"  - {at: 21 s, kind: network_loss, between: [[broker 1], [controller 101]], loss: 95 %, duration: 5.5 s}\n" +
+			"  - {at: 21 s, kind: network_loss, between: [[broker 1], [controller 101]], loss: 95 %, " +
+			"duration: 5.5 s}\n" +
 			"  - {at: 28.5 s, kind: partition, between: [[broker 1], [controller 101]]}\n",
 	}.newRunner(t)
 	beyondLagLimit := 0
@@ -112,9 +126,10 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 // they were written after both elections. An invariant checks this for each batch.
 func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, metadata_apply: 100 ms, metadata_apply_p99: 400 ms}`,
-		duration:      "12 s",
-		producersYAML: "  - {name: p, topic: events, instances: 10, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, metadata_apply: 100 ms, metadata_apply_p99: 400 ms}`,
+		duration:    "12 s",
+		producersYAML: "  - {name: p, topic: events, instances: 10, rate: 1000/s, arrivals: even, " +
+			"record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
 		faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1}\n" +
 			"  - {at: 2020 ms, kind: broker_stop, target: broker 2}\n",
 	}.newRunner(t)
@@ -125,7 +140,8 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 		ledAfter := false
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
 			successor := replicaAt(w, 0, 2)
-			deposed = deposed || (w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third && (successor.role != roleLeader || successor.leaderEpoch < second))
+			deposed = deposed || (w.cluster.controlPlane.committedPartitionStates[0].LeaderEpoch >= third &&
+				(successor.role != roleLeader || successor.leaderEpoch < second))
 			ledAfter = ledAfter || (deposed && successor.role == roleLeader && successor.leaderEpoch == second)
 		})
 		lost := o.metricValue("records.lost.acked")

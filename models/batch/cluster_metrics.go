@@ -23,25 +23,30 @@ const metricSampleInterval = 50 * time.Millisecond
 type runMetrics struct {
 	warmupEnd sim.Time
 
-	producers                 []producerRecordCounts
-	produceLatency            []stats.Sketch      // distribution of the time from a record's creation to its acknowledgement, per producer
-	deliveryLatency           []stats.Sketch      // distribution of the time from a record's creation to its processing, per (group, topic) pair
-	consumptionBySubscription []consumptionCounts // counts of duplicated, reordered and retried records, per (group, topic) pair
-	failoverTimeByTopic       []stats.Sketch      // distribution of the time from a leader's failure to the next election, per topic
-	lagRecords                []stats.Sketch      // distribution of each consumer group's lag, in records
-	lagTime                   []stats.Sketch
-	committedLag              []stats.Sketch
-	groupSize                 []stats.Sketch
-	memberUptimeByGroup       []time.Duration // per group: total running time of its members
-	bytesIn, bytesOut         []stats.Sketch  // distribution of each broker's network throughput, in bytes per second
-	bytesWritten              []stats.Sketch
-	utilization               utilizationMeter
-	lagPeakByGroup            []lagPeakTracker // tracks each consumer group's peak lag and the time to catch up
-	ackedRecords              int64
-	timeSeries                timeSeries
-	viewAgeByCaller           []stats.Sketch // per service caller: time from a request to the processing of its record (view.age)
-	readWaits                 readWaitMeters
-	regions                   regionMetrics
+	producers []producerRecordCounts
+	// distribution of the time from a record's creation to its acknowledgement, per producer
+	produceLatency []stats.Sketch
+	// distribution of the time from a record's creation to its processing, per (group, topic) pair
+	deliveryLatency []stats.Sketch
+	// counts of duplicated, reordered and retried records, per (group, topic) pair
+	consumptionBySubscription []consumptionCounts
+	// distribution of the time from a leader's failure to the next election, per topic
+	failoverTimeByTopic []stats.Sketch
+	lagRecords          []stats.Sketch // distribution of each consumer group's lag, in records
+	lagTime             []stats.Sketch
+	committedLag        []stats.Sketch
+	groupSize           []stats.Sketch
+	memberUptimeByGroup []time.Duration // per group: total running time of its members
+	bytesIn, bytesOut   []stats.Sketch  // distribution of each broker's network throughput, in bytes per second
+	bytesWritten        []stats.Sketch
+	utilization         utilizationMeter
+	lagPeakByGroup      []lagPeakTracker // tracks each consumer group's peak lag and the time to catch up
+	ackedRecords        int64
+	timeSeries          timeSeries
+	// per service caller: time from a request to the processing of its record (view.age)
+	viewAgeByCaller []stats.Sketch
+	readWaits       readWaitMeters
+	regions         regionMetrics
 
 	partitions          []partitionMetrics
 	topics              []topicElectionAndISRCounts
@@ -90,8 +95,10 @@ type partitionMetrics struct {
 
 	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime time.Duration
 
-	unackedRecords     int64    // records that are waiting for an acknowledgement, including those held back during a commit
-	ackGapStart        sim.Time // start of the current wait for an acknowledgement: the last one, or the first record after an idle time
+	// records that are waiting for an acknowledgement, including those held back during a commit
+	unackedRecords int64
+	// start of the current wait for an acknowledgement: the last one, or the first record after an idle time
+	ackGapStart        sim.Time
 	longestAckGap      time.Duration
 	longestAckGapStart sim.Time // start of the longest gap between acknowledgements
 	usesAcksAll        bool     // at least one producer of the topic uses acks=all
@@ -102,15 +109,18 @@ type partitionMetrics struct {
 	electionLossWindows      []electionLossWindow
 	uncleanElectionLossRange lossTimeRange
 	replicaDataLossRanges    []lossTimeRange
-	undeliveredRecords       int64   // records that a leader has appended, and that some subscribed group has not processed
-	hasMovedBatches          bool    // a batch may also be in another partition's log, so undeliveredRecords is unreliable
-	lastAckedBatch           batchID // the batch with the highest offset acknowledged with acks=all
-	lastAckedEndOffset       kafka.Offset
-	history                  logHistory
+	// records that a leader has appended, and that some subscribed group has not processed
+	undeliveredRecords int64
+	// a batch may also be in another partition's log, so undeliveredRecords is unreliable
+	hasMovedBatches    bool
+	lastAckedBatch     batchID // the batch with the highest offset acknowledged with acks=all
+	lastAckedEndOffset kafka.Offset
+	history            logHistory
 }
 
-// countDroppedRecords counts a range of records that was lost at the given times, before it was added to a batch, and frees it.
-// The record of an outbox returns there instead, unless it can never be sent.
+// countDroppedRecords counts a range of records that was lost at the given times, before it was
+// added to a batch, and frees it. The record of an outbox returns there instead, unless it can
+// never be sent.
 func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome producer.DeliveryOutcome, at evenTimes) {
 	if r := c.producers[i].relay; r != nil && outcome != producer.OutcomeTooLarge {
 		r.failed = append(r.failed, id)
@@ -205,18 +215,22 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChang
 	case kafka.UncleanElection, kafka.LastKnownLeaderElection:
 		counts.uncleanElections++
 		c.trackUncleanElection(now, change.Partition)
-		c.metrics.partitions[change.Partition].lastAckedBatch = noBatch // Forget the last acknowledged batch, because an unclean election may lose it.
+		// Forget the last acknowledged batch, because an unclean election may lose it.
+		c.metrics.partitions[change.Partition].lastAckedBatch = noBatch
 	case kafka.NoElection:
 	}
 	if before.ISR&^after.ISR != 0 {
 		counts.isrShrinks++
-		c.metrics.partitions[change.Partition].outOfSyncSince = min(c.metrics.partitions[change.Partition].outOfSyncSince, now)
+		c.metrics.partitions[change.Partition].outOfSyncSince = min(
+			c.metrics.partitions[change.Partition].outOfSyncSince, now,
+		)
 	}
 	if after.ISR&^before.ISR != 0 {
 		counts.isrExpansions++
 	}
 	v := &c.metrics.partitions[change.Partition]
-	if v.leaderFailedAt != sim.Never && !c.isPartitionNotYetCreated(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
+	if v.leaderFailedAt != sim.Never && !c.isPartitionNotYetCreated(change.Partition) &&
+		after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
 		c.metrics.failoverTimeByTopic[topic].Add(int64(now.Sub(v.leaderFailedAt)), 1)
 		c.partitionMeter.onFailover(change.Partition, now.Sub(v.leaderFailedAt))
 		v.leaderFailedAt = sim.Never
@@ -236,7 +250,8 @@ func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 	for _, r := range c.replicasByBroker[b] {
 		rep := &c.replicas[r]
 		v := &c.metrics.partitions[rep.partition]
-		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment && v.leaderFailedAt == sim.Never {
+		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment &&
+			v.leaderFailedAt == sim.Never {
 			v.leaderFailedAt = now
 		}
 	}
@@ -271,18 +286,25 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 			v.unavailableTime += until.Sub(v.healthUpdatedAt)
 		}
 	}
-	v.healthUpdatedAt = max(now, sim.Time(prologueDuration)) // Start no earlier than the scenario's time 0, so that the setup phase is not counted.
+	// Start no earlier than the scenario's time 0, so that the setup phase is not counted.
+	v.healthUpdatedAt = max(now, sim.Time(prologueDuration))
 	s := &c.controlPlane.committedPartitionStates[p]
 	status := tally.PartitionState{
-		ReplicaCount: len(c.replicaAssignments[p]) - s.AbsentReplicas.Len(), AddingReplicaCount: s.AddingReplicas.Len(), ISRSize: s.ISR.Len(), MinISR: c.controlPlane.minISRByTopic[c.topology.partitions[p].topicIndex], UsesAcksAll: v.usesAcksAll,
+		ReplicaCount:       len(c.replicaAssignments[p]) - s.AbsentReplicas.Len(),
+		AddingReplicaCount: s.AddingReplicas.Len(),
+		ISRSize:            s.ISR.Len(),
+		MinISR:             c.controlPlane.minISRByTopic[c.topology.partitions[p].topicIndex],
+		UsesAcksAll:        v.usesAcksAll,
 	}
 	if s.Leader != kafka.NoReplica {
 		leader := nodeID(c.replicaAssignments[p][s.Leader]) - 1
 		status.HasLeader = c.net.processes[leader].up && c.net.brokers[leader].epoch != kafka.NoBrokerEpoch
-		status.IsLeaderResponsive = c.isUpAndNotPaused(leader) && c.net.canProducersReach(c.topology.partitions[p].topicIndex, leader)
+		status.IsLeaderResponsive = c.isUpAndNotPaused(leader) &&
+			c.net.canProducersReach(c.topology.partitions[p].topicIndex, leader)
 		for i, id := range c.replicaAssignments[p] {
 			b := nodeID(id) - 1
-			if s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isUpAndNotPaused(b) || !c.net.canReach(b, leader)) {
+			if s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader &&
+				(!c.isUpAndNotPaused(b) || !c.net.canReach(b, leader)) {
 				status.HasUnresponsiveFollower = true
 			}
 		}
@@ -333,7 +355,9 @@ func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch)
 	if c.batches[p.batch].appendCount == 0 {
 		return // Ignore a batch that is in no log, because the broker mistook it for a duplicate of an abandoned one.
 	}
-	if (c.hadUncleanElection[p.partition] || c.metrics.invariantCheckState.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) && epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
+	if (c.hadUncleanElection[p.partition] ||
+		c.metrics.invariantCheckState.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) &&
+		epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
 		return // Ignore an acknowledgement by a former leader if the partition may have lost committed data.
 	}
 	end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount)

@@ -17,7 +17,9 @@ type clientQuotas struct {
 }
 
 func newClientQuotas(p *topology) clientQuotas {
-	q := clientQuotas{producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups))}
+	q := clientQuotas{
+		producers: make([]*quota.Client, len(p.spec.Producers)), groups: make([]*quota.Client, len(p.spec.Groups)),
+	}
 	for _, c := range p.clusters {
 		q.managers = append(q.managers, quota.NewManager(c.Cluster))
 	}
@@ -52,7 +54,9 @@ func (c *cluster) throttleProduce(m *message, ready sim.Time) {
 	}
 	b := int(m.to)
 	now := c.engine.Now()
-	m.throttleTime = client.RecordProduce(now, c.topology.serverID(m.to)-1, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.partitions)), c.net.machines.requestThreadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
+	m.throttleTime = client.RecordProduce(now, c.topology.serverID(m.to)-1,
+		m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.partitions)),
+		c.net.machines.requestThreadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
 	c.logThrottling(now, m.throttleTime)
 	c.net.connections.all[m.conn].throttledUntil = ready.Add(m.throttleTime)
 	m.trace.throttledUntil = ready.Add(m.throttleTime)
@@ -67,7 +71,8 @@ func (c *cluster) throttleFetch(now sim.Time, client *quota.Client, m *message, 
 			bytes += fetchPartitionOverheadBytes
 		}
 	}
-	m.throttleTime = client.RecordFetch(now, c.topology.serverID(m.to)-1, fetchOverheadBytes+bytes, func(bytes int64) time.Duration { return c.net.machines.requestThreadTime(b, bytes) })
+	m.throttleTime = client.RecordFetch(now, c.topology.serverID(m.to)-1, fetchOverheadBytes+bytes,
+		func(bytes int64) time.Duration { return c.net.machines.requestThreadTime(b, bytes) })
 	if m.throttleTime == 0 {
 		return false
 	}

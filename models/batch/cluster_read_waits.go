@@ -50,7 +50,9 @@ func (r *readWaitMeters) metersOf(metric string, labels ...string) (meters waitM
 
 func newReadWaitMeters(p *topology) (r readWaitMeters) {
 	spec := p.specWithStandbyGroups
-	for _, metric := range []string{metricname.LagTime, metricname.DeliveryLatency, metricname.RequestsLatency, metricname.ViewAge} {
+	for _, metric := range []string{
+		metricname.LagTime, metricname.DeliveryLatency, metricname.RequestsLatency, metricname.ViewAge,
+	} {
 		for _, request := range wait.Requests(spec, metric) {
 			r.all = append(r.all, newWaitMeter(request))
 		}
@@ -142,7 +144,8 @@ func (c *cluster) setOrigin(meters waitMeters, o *wait.Observation, group int, r
 	if largest.Side == wait.Producer && largest.Event != wait.OpenTransaction {
 		c.setBrokerOrigin(o, c.recordSpans(r.batch, r.createdAt, b.committedAt()))
 	} else if largest.Side == wait.Consumer {
-		c.setFetchOrigin(o, largest, &c.consumers.groups[group].waits.partitions[r.groupPartitionIndex], b.committedAt())
+		c.setFetchOrigin(o, largest, &c.consumers.groups[group].waits.partitions[r.groupPartitionIndex],
+			b.committedAt())
 	}
 	c.setRecordFaults(o, group, r)
 	if len(t.spec.Groups[group].Processing.Calls) > 0 {

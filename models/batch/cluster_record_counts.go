@@ -88,7 +88,9 @@ func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledReco
 	}
 	c.inFlightMeter.onProcessed(group, p.batch, at)
 	c.throughputMeter.onProcessed(at, m, p)
-	done := completion{at, r.number, p.count, int32(subscribed.firstProducerPairIndex + c.topology.producers[b.producer].indexInTopic)}
+	done := completion{
+		at, r.number, p.count, int32(subscribed.firstProducerPairIndex + c.topology.producers[b.producer].indexInTopic),
+	}
 	if b.mergedCount > 0 { // The numbers of its other records are not known.
 		done.number = c.records[b.firstRecord].number
 	}
@@ -99,8 +101,9 @@ func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledReco
 	c.checkRecordOrder(group, p.groupPartitionIndex, done)
 }
 
-// countIfDuplicate counts a range if its group has already processed it or another copy of it. It logs the range, unless
-// the group drops it. A record from a retry topic counts in its source topic. The result is the way of a duplicate.
+// countIfDuplicate counts a range if its group has already processed it or another copy of it. It
+// logs the range, unless the group drops it. A record from a retry topic counts in its source
+// topic. The result is the way of a duplicate.
 func (c *cluster) countIfDuplicate(finished evenTimes, m *memberState, p *polledRecord) way.Way {
 	var cause duplicateCause
 	if int(p.groupPartitionIndex) < c.topology.groups[m.groupIndex].nonRetryPartitionCount {
@@ -121,7 +124,8 @@ func (c *cluster) countDeliveryLatencies(finished evenTimes, m *memberState, p *
 	at := finished.last
 	subscription := c.topology.groups[m.groupIndex].partitions[p.groupPartitionIndex].subscriptionIndex
 	from := created.countBefore(c.metrics.warmupEnd)
-	c.addDeliveryLatencies(&c.metrics.deliveryLatency[subscription], c.metrics.readWaits.deliveryBySubscription[subscription], at, m, p, from, p.count)
+	c.addDeliveryLatencies(&c.metrics.deliveryLatency[subscription],
+		c.metrics.readWaits.deliveryBySubscription[subscription], at, m, p, from, p.count)
 	if c.partitionMeter != nil {
 		c.partitionMeter.onDelivered(m.groupIndex, p.groupPartitionIndex, created.at(from), finished.at(from))
 		c.partitionMeter.onDelivered(m.groupIndex, p.groupPartitionIndex, created.last, at)
@@ -136,7 +140,14 @@ func (c *cluster) countDeliveryLatencies(finished evenTimes, m *memberState, p *
 
 // addDeliveryLatencies adds the latencies of the records [from, to) of a range to a distribution and its meters. The
 // processing of the range ends at the given time.
-func (c *cluster) addDeliveryLatencies(latencies *stats.Sketch, meters waitMeters, end sim.Time, m *memberState, p *polledRecord, from, to int32) {
+func (c *cluster) addDeliveryLatencies(
+	latencies *stats.Sketch,
+	meters waitMeters,
+	end sim.Time,
+	m *memberState,
+	p *polledRecord,
+	from, to int32,
+) {
 	created := c.records[p.record].evenTimes
 	finished := p.finishTimes(end)
 	sample := sampleOf(from, to, finished.first.Sub(created.first), end.Sub(created.last))
@@ -161,6 +172,8 @@ func (c *cluster) checkRecordOrder(group int, partition groupPartitionID, done c
 		*last = done.number
 		return
 	}
-	c.metrics.consumptionBySubscription[c.topology.groups[group].partitions[partition].subscriptionIndex].outOfOrder += int64(done.count)
+	c.metrics.consumptionBySubscription[c.topology.groups[group].partitions[partition].subscriptionIndex].outOfOrder += int64(
+		done.count,
+	)
 	c.partitionMeter.onOutOfOrder(group, partition, done.count)
 }

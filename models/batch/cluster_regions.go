@@ -16,8 +16,9 @@ import (
 
 // regionMetrics holds the measurements of a run with several clusters.
 type regionMetrics struct {
-	forwardingDelay stats.Sketch // from a record's creation until the acknowledgement of its copy, for groups that write across a link
-	destroyedAt     []sim.Time   // by cluster, or Never; nil until the run has ended, and with a single cluster
+	// from a record's creation until the acknowledgement of its copy, for groups that write across a link
+	forwardingDelay stats.Sketch
+	destroyedAt     []sim.Time // by cluster, or Never; nil until the run has ended, and with a single cluster
 }
 
 // unmeasured is the creation time of a forwarded record that does not count in regions.delay.
@@ -44,8 +45,9 @@ func (c *cluster) countCrossing(now, start sim.Time) {
 	}
 }
 
-// crossRegionDelay returns the distribution of the time until records have crossed a link: until a producer or a
-// forwarding group that uses it has their acknowledgement, or until any other group that reads across it has processed them.
+// crossRegionDelay returns the distribution of the time until records have crossed a link: until a
+// producer or a forwarding group that uses it has their acknowledgement, or until any other group
+// that reads across it has processed them.
 func (c *cluster) crossRegionDelay() *stats.Sketch {
 	spec := c.topology.originalSpec
 	delay := new(stats.Sketch)
@@ -65,7 +67,8 @@ func (c *cluster) crossRegionDelay() *stats.Sketch {
 	return delay
 }
 
-// findDestroyedClusters notes at the end of a run which of several clusters have permanently lost all their machines or disks.
+// findDestroyedClusters notes at the end of a run which of several clusters have permanently lost
+// all their machines or disks.
 func (inj *injector) findDestroyedClusters() {
 	if len(inj.topology.clusters) == 1 {
 		return
@@ -79,8 +82,8 @@ func (inj *injector) findDestroyedClusters() {
 	}
 }
 
-// destructionTime returns when a fault destroyed the data of a broker that has not returned, or Never. The loss of a whole
-// cluster also destroys the brokers that were down already.
+// destructionTime returns when a fault destroyed the data of a broker that has not returned, or
+// Never. The loss of a whole cluster also destroys the brokers that were down already.
 func (inj *injector) destructionTime(b nodeID) sim.Time {
 	at := sim.Never
 	for i := range inj.faults.progressByFault {
@@ -103,7 +106,8 @@ func (c *cluster) destroyedAt(p kafka.PartitionID) sim.Time {
 	return c.metrics.regions.destroyedAt[c.topology.clusterOfPartition(p).index]
 }
 
-// isLostWithCluster reports whether a batch that is missing from the final log was there until its cluster was destroyed.
+// isLostWithCluster reports whether a batch that is missing from the final log was there until its
+// cluster was destroyed.
 func (c *cluster) isLostWithCluster(id batchID) bool {
 	b := &c.batches[id]
 	at := c.destroyedAt(b.partition)
@@ -113,17 +117,19 @@ func (c *cluster) isLostWithCluster(id batchID) bool {
 // isMirrored reports whether a destroyed cluster's mirrors have copied a range that is missing there in the given way.
 func (c *cluster) isMirrored(x *finalPlace, how way.Way) bool {
 	t := c.topology
-	return how != way.NotMirrored && slices.ContainsFunc(t.topics[t.partitions[x.partition].topicIndex].subscribers, func(s topicSubscriber) bool {
-		return t.spec.IsMirror(&t.spec.Groups[s.groupIndex])
-	})
+	return how != way.NotMirrored &&
+		slices.ContainsFunc(t.topics[t.partitions[x.partition].topicIndex].subscribers, func(s topicSubscriber) bool {
+			return t.spec.IsMirror(&t.spec.Groups[s.groupIndex])
+		})
 }
 
 // destructionOf returns how records were lost with their cluster, given the groups that had not processed them. It also
 // returns the scenarioIndex of the group that was too late. The way is None if the records do not count as destroyed.
 //
-// Records that a mirror has copied survive. Without a mirror, they are lost only if the group has left the cluster
-// or their producer can. Otherwise the application waits for it, so they remain in flight, as they do with a single cluster.
-// If no group reads the topic from which a producer has failed over, all its records are lost.
+// Records that a mirror has copied survive. Without a mirror, they are lost only if the group has
+// left the cluster or their producer can. Otherwise the application waits for it, so they remain in
+// flight, as they do with a single cluster. If no group reads the topic from which a producer has
+// failed over, all its records are lost.
 func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mishap, group int) {
 	how.at = c.destroyedAt(b.partition)
 	if how.at == sim.Never || b.outcome != batchAcked || b.appendCount == 0 {
@@ -159,8 +165,8 @@ func (c *cluster) destructionOf(b *batchState, missingGroupMask uint32) (how mis
 	return mishap{}, noGroup
 }
 
-// verdictUnlessDestroyed returns the loss of records that were destroyed with their cluster before the missing groups had
-// processed them, or else the given verdict.
+// verdictUnlessDestroyed returns the loss of records that were destroyed with their cluster before
+// the missing groups had processed them, or else the given verdict.
 func (w *world) verdictUnlessDestroyed(x *finalPlace, missing uint32, otherwise verdict) verdict {
 	b := &w.cluster.batches[x.batch]
 	switch how, group := w.cluster.destructionOf(b, missing); {

@@ -46,7 +46,8 @@ func runWithinClusters(t *testing.T, spec *scenario.Spec) runResult {
 			return
 		}
 		if m := &w.net.messages[e.Arg]; w.topology.clusterOf(m.from) != w.topology.clusterOf(m.to) {
-			t.Fatalf("a message of kind %d goes from node %d to node %d, which belongs to another cluster", m.kind, m.from, m.to)
+			t.Fatalf("a message of kind %d goes from node %d to node %d, which belongs to another cluster",
+				m.kind, m.from, m.to)
 		}
 	}, func(*world, *sim.Event) {})
 }
@@ -70,18 +71,24 @@ func (r runResult) recordsWithWay(metric string, how way.Way) (records float64) 
 // Each cluster has its own session timeout, and loses the leader of its topic at another time.
 func TestIndependentClustersBehaveLikeEachAlone(t *testing.T) {
 	t.Parallel()
-	clusters := []string{"{brokers: 3, controllers: 1, config: {broker.session.timeout.ms: 18000}}", "{brokers: 4, controllers: 3}"}
+	clusters := []string{
+		"{brokers: 3, controllers: 1, config: {broker.session.timeout.ms: 18000}}", "{brokers: 4, controllers: 3}",
+	}
 	scenarioOf := func(indexes ...int) *scenario.Spec {
 		var parts [5]string
 		for _, i := range indexes {
 			parts[0] += fmt.Sprintf("c%d: %s, ", i, clusters[i])
-			parts[1] += fmt.Sprintf("{name: t%d, cluster: c%[1]d, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]]}, ", i)
+			parts[1] += fmt.Sprintf(
+				"{name: t%d, cluster: c%[1]d, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]]}, ", i,
+			)
 			parts[2] += fmt.Sprintf("{name: p%d, topic: t%[1]d, rate: 50/s, record_size: 1 KB}, ", i)
 			parts[3] += fmt.Sprintf("{group: g%d, topics: [t%[1]d], members: 1, processing: {time: 1 ms}}, ", i)
 			parts[4] += fmt.Sprintf("{at: %d s, kind: broker_crash, target: broker 2, cluster: c%d}, ", 5+10*i, i)
 		}
-		return mustParse(t, fmt.Sprintf("scenario: s\nduration: 60 s\nclusters: {%s}\ntopics: [%s]\nproducers: [%s]\nconsumers: [%s]\nfaults: [%s]\n",
-			parts[0], parts[1], parts[2], parts[3], parts[4]))
+		return mustParse(t,
+			fmt.Sprintf("scenario: s\nduration: 60 s\nclusters: {%s}\ntopics: [%s]\nproducers: [%s]\n"+
+				"consumers: [%s]\nfaults: [%s]\n",
+				parts[0], parts[1], parts[2], parts[3], parts[4]))
 	}
 	both := runWithinClusters(t, scenarioOf(0, 1))
 	for i, session := range []float64{18, 9} {
@@ -138,7 +145,8 @@ func TestRandomScenariosRunInSecondCluster(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		for _, metric := range explain.ExplainableMetrics() {
-			for _, match := range brokerNumber.FindAllStringSubmatch(fmt.Sprintf("%+v", explainRun(t, log, rep, metric)), -1) {
+			for _, match := range brokerNumber.FindAllStringSubmatch(fmt.Sprintf("%+v",
+				explainRun(t, log, rep, metric)), -1) {
 				if id, _ := strconv.Atoi(match[1]); id > len(spec.Clusters[1].Brokers) {
 					t.Errorf("seed %d: the explanation of %s names %s, which does not exist", seed, metric, match[0])
 				}
@@ -183,7 +191,8 @@ consumers:
 // Five requests of one batch each are in flight, so the other records wait in the producer for earlier round trips.
 func TestBacklogOfRemoteProducerWaitsForLink(t *testing.T) {
 	t.Parallel()
-	r := runnerOf(t, mustParse(t, twoRegions("5 s", `producers: [{name: p, topic: b, location: us, rate: 2000/s, record_size: 1 KB}]
+	r := runnerOf(t,
+		mustParse(t, twoRegions("5 s", `producers: [{name: p, topic: b, location: us, rate: 2000/s, record_size: 1 KB}]
 objectives: [p50(produce.latency) < 1 s]
 `))).run(0)
 	w := findReadWait(t, r.result.Waits, "produce.latency", 0.5)
@@ -192,7 +201,9 @@ objectives: [p50(produce.latency) < 1 s]
 
 func TestCutLinkDelaysOnlyRecordsThatCrossIt(t *testing.T) {
 	t.Parallel()
-	r := runWithinClusters(t, mustParse(t, twoRegions("90 s", `producers: [{name: p, topic: a, rate: 20/s, arrivals: even, record_size: 100 B}]
+	r := runWithinClusters(t,
+		mustParse(t, twoRegions("90 s",
+			`producers: [{name: p, topic: a, rate: 20/s, arrivals: even, record_size: 100 B}]
 faults: [{at: 10 s, kind: partition, between: [[cluster us], [cluster eu]], duration: 25 s}]
 consumers:
   - {group: local, topics: [a], members: 1, processing: {time: 0.01 ms}}
@@ -234,7 +245,8 @@ faults:
   - {at: 70 s, kind: machine_loss, target: cluster us}
 consumers:
 `+c.group)))
-		// The group misses 60 s of records, of which the older ones had reached the disks. Up to three are in transit at each end.
+		// The group misses 60 s of records, of which the older ones had reached the disks. Up to
+		// three are in transit at each end.
 		lost := r.metricValue("records.lost.acked")
 		assertBetween(t, "lost records", lost, 1197, 1203)
 		got := []float64{r.recordsWithWay("records.lost.acked", c.want), r.metricValue("records.truncated")}
@@ -246,12 +258,16 @@ consumers:
 
 func TestCrashedMirrorCopiesRecordsAgain(t *testing.T) {
 	t.Parallel()
-	r := runWithinClusters(t, mustParse(t, twoRegions("60 s", `producers: [{name: p, topic: a, rate: 20/s, arrivals: even, record_size: 100 B}]
+	r := runWithinClusters(t,
+		mustParse(t, twoRegions("60 s",
+			`producers: [{name: p, topic: a, rate: 20/s, arrivals: even, record_size: 100 B}]
 faults: [{at: 10 s, kind: consumer_crash, target: members of mirror, duration: 5 s}]
 consumers:
   - {group: mirror, topics: [a], members: 1, forward: b, processing: {time: 0.01 ms}, config: {auto.commit.interval.ms: 60000, auto.offset.reset: earliest}}
 `)))
-	// The records between the last commit and the crash are read again. The delay of each record after the warm-up counts once.
+	// The records between the last commit and the crash are read again. The delay of each record
+	// after the warm-up counts once.
 	assertBetween(t, "records read again", r.metricValue("records.duplicated.consumed{group=mirror}"), 1, 200)
-	assertBetween(t, "records that cross", float64(r.metricObservation("regions.delay").Distribution.Count()), 1157, 1160)
+	assertBetween(t, "records that cross", float64(r.metricObservation("regions.delay").Distribution.Count()), 1157,
+		1160)
 }

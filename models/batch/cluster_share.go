@@ -106,7 +106,9 @@ func (c *cluster) checkShareOrder(hasRunEnded bool) {
 			if !hasRunEnded && (len(x.completions) == 0 || x.completions[0].at >= until) {
 				continue
 			}
-			slices.SortFunc(x.completions, func(a, b completion) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number)) })
+			slices.SortFunc(x.completions, func(a, b completion) int {
+				return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number))
+			})
 			for ; n < len(x.completions) && (hasRunEnded || x.completions[n].at < until); n++ {
 				c.checkRecordOrder(group, x.index, x.completions[n])
 			}

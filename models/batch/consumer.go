@@ -21,11 +21,13 @@ import (
 // each of them, except positionUnknown, to an offset at the first fetch, as a ListOffsets request
 // would.
 const (
-	positionEarliest          kafka.Offset = -2
-	positionLatest            kafka.Offset = -1
-	positionUnknown           kafka.Offset = -3 // position is unknown until the group's committed offset has been fetched
-	positionAtTimestamp       kafka.Offset = -4 // start at the first record at or after the time in positionHint
-	positionAtAgeBeforeNewest kafka.Offset = -5 // start at the first record that is at most positionHint older than the newest record
+	positionEarliest kafka.Offset = -2
+	positionLatest   kafka.Offset = -1
+	// position is unknown until the group's committed offset has been fetched
+	positionUnknown     kafka.Offset = -3
+	positionAtTimestamp kafka.Offset = -4 // start at the first record at or after the time in positionHint
+	// start at the first record that is at most positionHint older than the newest record
+	positionAtAgeBeforeNewest kafka.Offset = -5
 )
 
 // consumers holds the state of all consumer groups and their members.
@@ -43,24 +45,28 @@ type consumers struct {
 	nodePools               *nodes.NodePools // node pools that the consumers run on
 	partsBuffer             wait.Parts
 	deliveredRetry          deliveredRetry // set while a record from a retry topic is counted
-	readsFromFormerLeaders  bool           // see clientrules.Consumer.ReadsFromFormerLeader; true once such a consumer has started
+	// see clientrules.Consumer.ReadsFromFormerLeader; true once such a consumer has started
+	readsFromFormerLeaders bool
 }
 
 // A groupState holds one consumer group's coordinator state, and the committed and processed
 // offsets used to detect lost and duplicated records.
 type groupState struct {
-	stateMachine                  *groups.Group
-	coordinator                   nodeID // broker that coordinates the group, or -1
-	coordinatorLoadID             int64  // ID of the coordinator's current attempt to load the group's state
-	offsetsPartition              kafka.PartitionID
-	pendingRequests               []msgID // requests that the coordinator has not answered yet
-	committedOffsets              []kafka.Offset
-	impliedCommits                []impliedCommit   // indexed by groupPartitionID; nil if every commit is simulated
-	sampledCommitsEnd             kafka.Offset      // high watermark of the offsets partition after the latest sampled commit
-	processedOffsets              []kafka.Offset    // next offset to process, indexed by groupPartitionID
-	ownerByPartition              []memberID        // owning consumer, or -1, indexed by groupPartitionID
-	consumptionStoppedAt          []sim.Time        // when consumption of each partition stopped; Never while it is consumed
-	lastNumberByProducerPartition []int64           // number of the latest range delivered to the group, for each pair of producer and partition
+	stateMachine      *groups.Group
+	coordinator       nodeID // broker that coordinates the group, or -1
+	coordinatorLoadID int64  // ID of the coordinator's current attempt to load the group's state
+	offsetsPartition  kafka.PartitionID
+	pendingRequests   []msgID // requests that the coordinator has not answered yet
+	committedOffsets  []kafka.Offset
+	impliedCommits    []impliedCommit // indexed by groupPartitionID; nil if every commit is simulated
+	// high watermark of the offsets partition after the latest sampled commit
+	sampledCommitsEnd kafka.Offset
+	processedOffsets  []kafka.Offset // next offset to process, indexed by groupPartitionID
+	ownerByPartition  []memberID     // owning consumer, or -1, indexed by groupPartitionID
+	// when consumption of each partition stopped; Never while it is consumed
+	consumptionStoppedAt []sim.Time
+	// number of the latest range delivered to the group, for each pair of producer and partition
+	lastNumberByProducerPartition []int64
 	rebalancesBeforeLoadStart     int               // number of rebalances before the producers started
 	positionHistories             []positionHistory // indexed by groupPartitionID
 	failedRecords                 map[recordID]failedRecordState
@@ -68,10 +74,12 @@ type groupState struct {
 	waits                         groupWaits
 
 	// These fields are used only if a group fails over; see standby_group.go.
-	isAbsent        bool           // the group has left its cluster, or has yet to take over, so it has neither lag nor a size
+	// the group has left its cluster, or has yet to take over, so it has neither lag nor a size
+	isAbsent        bool
 	isSuspended     bool           // none of its members may start
 	importedOffsets []kafka.Offset // the committed offsets with which a standby group began
-	mirroredOffsets []offsetMap    // of a mirror from which a group's offsets are translated, indexed by groupPartitionID
+	// of a mirror from which a group's offsets are translated, indexed by groupPartitionID
+	mirroredOffsets []offsetMap
 }
 
 // A commitRecord is the content of one record in __consumer_offsets: committed offsets or group
@@ -121,27 +129,32 @@ type memberState struct {
 	fetchBufferHead       int   // index of the first unconsumed chunk in fetchBuffer
 	fetchCheckCount       int64 // number of calls of markBrokersWithBufferedData
 
-	isWaitingInPoll                              bool // whether the application is blocked in poll, waiting for records
-	isProcessing                                 bool
-	isReturningRecords                           bool  // whether a poll call is currently returning records to the application
-	pollGeneration                               int64 // identifies the current poll, so that stale events are ignored
-	polledRecords                                []polledRecord
-	nextServiceCallIndex, unfinishedServiceCalls int // index of the next polled record to send to the downstream service, and number of unfinished records
+	isWaitingInPoll bool // whether the application is blocked in poll, waiting for records
+	isProcessing    bool
+	// whether a poll call is currently returning records to the application
+	isReturningRecords bool
+	pollGeneration     int64 // identifies the current poll, so that stale events are ignored
+	polledRecords      []polledRecord
+	// index of the next polled record to send to the downstream service, and number of unfinished records
+	nextServiceCallIndex, unfinishedServiceCalls int
 	firstPostponedRecordIndex                    int // index of the first polled record whose processing is postponed
 	retryBackoffSleep                            retrySleep
-	processingStart                              sim.Time         // when processing of the current poll began
-	workBeforeCurrentPoll                        processingTotals // totals of the processing that was completed before the current poll
-	downstreamDependency                         downstreamDependency
-	processingRandom                             rng.Stream
-	backoffRandom                                rng.Stream
-	nextAutoCommitAt                             sim.Time // when the next automatic commit is due
-	syncCommitID                                 int64    // ID of the offset commit that the application waits for, or 0
-	revokeCommitID                               int64    // ID of the offset commit that a partition revocation waits for, or 0
-	dropsCommits                                 bool     // whether its commits fail until it gets its next assignment
-	autoCommit                                   autoCommitState
-	flush                                        taskFlush
-	groupRequestCount                            int64 // number of group requests sent
-	lastResponseSequence                         int64 // sequence number of the latest group response
+	processingStart                              sim.Time // when processing of the current poll began
+	// totals of the processing that was completed before the current poll
+	workBeforeCurrentPoll processingTotals
+	downstreamDependency  downstreamDependency
+	processingRandom      rng.Stream
+	backoffRandom         rng.Stream
+	nextAutoCommitAt      sim.Time // when the next automatic commit is due
+	// ID of the offset commit that the application waits for, or 0
+	syncCommitID int64
+	// ID of the offset commit that a partition revocation waits for, or 0
+	revokeCommitID       int64
+	dropsCommits         bool // whether its commits fail until it gets its next assignment
+	autoCommit           autoCommitState
+	flush                taskFlush
+	groupRequestCount    int64 // number of group requests sent
+	lastResponseSequence int64 // sequence number of the latest group response
 
 	latestCommit appendedCommit // the consumer's newest commit that a coordinator has appended
 
@@ -155,8 +168,9 @@ type memberState struct {
 	librdkafka              librdkafkaConsumer
 	calls                   singleRecordCalls
 	fetchLoop               fetchLoop
-	coordinatorLookup       coordinatorLookup // retry state of a group request that has lost its coordinator (franz-go only)
-	stateMachineWakeAt      sim.Time
+	// retry state of a group request that has lost its coordinator (franz-go only)
+	coordinatorLookup  coordinatorLookup
+	stateMachineWakeAt sim.Time
 
 	share *shareConsumer // nil unless the group is a share group
 	waits memberWaits
@@ -170,39 +184,49 @@ type memberState struct {
 	hasOversizedRecord  bool              // whether that record was too large for the topic to which the group forwards
 
 	// The remaining fields are used only for exactly-once processing.
-	isTxnCommitDue        bool              // whether the transaction must be committed once the current poll is processed
-	mustAbortTxn          bool              // whether the transaction must be aborted because a partition was lost while it was open
-	txnOffsets            []partitionOffset // offsets that are committed with the transaction
-	txnRecords            []polledRecord    // records that are processed but not committed yet; their finishDelay is measured from time 0
-	committingRecordCount int               // number of txnRecords covered by the commit in progress
+	// whether the transaction must be committed once the current poll is processed
+	isTxnCommitDue bool
+	// whether the transaction must be aborted because a partition was lost while it was open
+	mustAbortTxn bool
+	txnOffsets   []partitionOffset // offsets that are committed with the transaction
+	// records that are processed but not committed yet; their finishDelay is measured from time 0
+	txnRecords            []polledRecord
+	committingRecordCount int // number of txnRecords covered by the commit in progress
 }
 
 // An ownedPartition is a consumer's state for one of its assigned partitions.
 type ownedPartition struct {
-	groupPartitionIndex  groupPartitionID
-	partition            kafka.PartitionID
-	fetchOffset          kafka.Offset               // next offset to fetch
-	polledOffset         kafka.Offset               // next offset that poll returns
-	processedOffset      kafka.Offset               // next offset to process
-	committedOffset      kafka.Offset               // offset last sent in a commit, or -1
-	firstUnackedOffset   kafka.Offset               // first offset whose forwarded copy was unacknowledged when last checked, or -1
-	fetchedEpoch         kafka.LeaderEpoch          // leader epoch of the last fetched batch
-	polledEpoch          kafka.LeaderEpoch          // leader epoch of the last record returned by poll
-	positionValidation   positionValidationState    // progress of checking the position for log truncation (franz-go only)
-	validationID         int64                      // ID of the pending OffsetForLeaderEpoch request
-	nextFetchAt          sim.Time                   // earliest time of the next fetch
-	positionHint         int64                      // hint for searching the leader's log, or the time argument of a time-based position
-	polledTimestamp      sim.Time                   // creation time of the last record returned by poll
-	bufferedChunkCount   int32                      // number of this partition's chunks in the fetch buffer
-	pendingFetchBroker   nodeID                     // broker whose fetch response is expected, or -1
-	positionResetReason  eventlog.StartOffsetSource // why the position is being reset
-	isConsumptionStopped bool                       // whether poll has stopped returning this partition's records, as during a revocation
-	needsLeaderLookup    bool                       // whether the partition must look up its leader at nextFetchAt (RetryPartition only)
-	isJoiningFetch       bool                       // whether it has not been fetched since that lookup (FetchesPerPartition only)
-	failedFetchCount     int32                      // number of consecutive failed fetches (RetryPartition only)
-	lastFetchEndsAt      sim.Time                   // during a revocation, when the fetch that it waits for ends (FetchesPerPartition only)
-	assignmentID         int64
-	readReplica          readReplicaLease
+	groupPartitionIndex groupPartitionID
+	partition           kafka.PartitionID
+	fetchOffset         kafka.Offset // next offset to fetch
+	polledOffset        kafka.Offset // next offset that poll returns
+	processedOffset     kafka.Offset // next offset to process
+	committedOffset     kafka.Offset // offset last sent in a commit, or -1
+	// first offset whose forwarded copy was unacknowledged when last checked, or -1
+	firstUnackedOffset kafka.Offset
+	fetchedEpoch       kafka.LeaderEpoch // leader epoch of the last fetched batch
+	polledEpoch        kafka.LeaderEpoch // leader epoch of the last record returned by poll
+	// progress of checking the position for log truncation (franz-go only)
+	positionValidation positionValidationState
+	validationID       int64    // ID of the pending OffsetForLeaderEpoch request
+	nextFetchAt        sim.Time // earliest time of the next fetch
+	// hint for searching the leader's log, or the time argument of a time-based position
+	positionHint        int64
+	polledTimestamp     sim.Time                   // creation time of the last record returned by poll
+	bufferedChunkCount  int32                      // number of this partition's chunks in the fetch buffer
+	pendingFetchBroker  nodeID                     // broker whose fetch response is expected, or -1
+	positionResetReason eventlog.StartOffsetSource // why the position is being reset
+	// whether poll has stopped returning this partition's records, as during a revocation
+	isConsumptionStopped bool
+	// whether the partition must look up its leader at nextFetchAt (RetryPartition only)
+	needsLeaderLookup bool
+	// whether it has not been fetched since that lookup (FetchesPerPartition only)
+	isJoiningFetch   bool
+	failedFetchCount int32 // number of consecutive failed fetches (RetryPartition only)
+	// during a revocation, when the fetch that it waits for ends (FetchesPerPartition only)
+	lastFetchEndsAt sim.Time
+	assignmentID    int64
+	readReplica     readReplicaLease
 }
 
 // A brokerFetchState is a consumer's fetch state for one broker.
@@ -213,11 +237,12 @@ type brokerFetchState struct {
 	requestID           int64
 	sentAt              sim.Time
 	nextFetchAt         sim.Time
-	consecutiveFailures int32         // number of consecutive failed fetches
-	timeoutAt           sim.Time      // time of the scheduled fetch timeout event, or Never
-	bufferedInCheck     int64         // the latest memberState.fetchCheckCount at which a partition of this broker had buffered data
-	requestTimeout      time.Duration // timeout of the fetch in flight
-	conn                kgoConn       // franz-go's fetch connection
+	consecutiveFailures int32    // number of consecutive failed fetches
+	timeoutAt           sim.Time // time of the scheduled fetch timeout event, or Never
+	// the latest memberState.fetchCheckCount at which a partition of this broker had buffered data
+	bufferedInCheck int64
+	requestTimeout  time.Duration // timeout of the fetch in flight
+	conn            kgoConn       // franz-go's fetch connection
 
 	// sessionPartitionOrder is the order of the partitions in the broker's fetch session. It stays
 	// empty until a fetch response is too small to hold the data of every partition.
@@ -237,7 +262,11 @@ type fetchedChunk struct {
 
 // stepMemberStateMachine passes one input to a consumer's group state machine and applies the resulting
 // effects.
-func (cl *clients) stepMemberStateMachine(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
+func (cl *clients) stepMemberStateMachine(
+	now sim.Time,
+	i memberID,
+	input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect,
+) {
 	var out []groups.MemberEffect
 	if n := len(cl.cluster.consumers.memberEffectBufferPool); n > 0 {
 		out = cl.cluster.consumers.memberEffectBufferPool[n-1][:0]
@@ -292,12 +321,22 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 		cl.net.lastRequestID++
 		m.ownedIndexByPartition[groupPartition] = int32(len(m.ownedPartitions))
 		m.ownedPartitions = append(m.ownedPartitions, ownedPartition{
-			groupPartitionIndex: groupPartition, partition: cl.topology.groups[m.groupIndex].partitions[groupPartition].partition,
-			fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
-			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastRequestID, pendingFetchBroker: -1, firstUnackedOffset: -1, isConsumptionStopped: m.hasForwardingFailed,
-			needsLeaderLookup: m.rules.FetchRetry == clientrules.RetryPartition,
+			groupPartitionIndex:  groupPartition,
+			partition:            cl.topology.groups[m.groupIndex].partitions[groupPartition].partition,
+			fetchOffset:          positionUnknown,
+			polledOffset:         positionUnknown,
+			processedOffset:      positionUnknown,
+			committedOffset:      -1,
+			fetchedEpoch:         replication.NoEpoch,
+			polledEpoch:          replication.NoEpoch,
+			assignmentID:         cl.net.lastRequestID,
+			pendingFetchBroker:   -1,
+			firstUnackedOffset:   -1,
+			isConsumptionStopped: m.hasForwardingFailed,
+			needsLeaderLookup:    m.rules.FetchRetry == clientrules.RetryPartition,
 		})
-		if owner := g.ownerByPartition[groupPartition]; owner >= 0 && owner != i { // It has not noticed its removal yet.
+		// It has not noticed its removal yet.
+		if owner := g.ownerByPartition[groupPartition]; owner >= 0 && owner != i {
 			cl.noteHandover(now, &cl.cluster.consumers.members[owner], groupPartition, false)
 		}
 		g.ownerByPartition[groupPartition] = i
@@ -305,7 +344,8 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 		g.waits.partitions[groupPartition].wasAssigned = true
 		g.waits.partitions[groupPartition].hasNoOffset = false
 		cl.logOwnershipChange(now, i, cl.topology.groups[m.groupIndex].partitions[groupPartition].partition, true)
-		if m.leaderByPartition[groupPartition] < 0 && m.rules.Metadata == clientrules.MetadataAfterMinAge { // Refresh the metadata, because so far only the group leader has seen this new partition.
+		// Refresh the metadata, because so far only the group leader has seen this new partition.
+		if m.leaderByPartition[groupPartition] < 0 && m.rules.Metadata == clientrules.MetadataAfterMinAge {
 			cl.refreshMetadata(now, i, refreshMetadataLater)
 		}
 	}
@@ -321,7 +361,8 @@ func (cl *clients) releasePartition(now sim.Time, i memberID, groupPartition gro
 	if at < 0 {
 		return
 	}
-	m.mustAbortTxn = m.mustAbortTxn || (m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.isOpen)
+	m.mustAbortTxn = m.mustAbortTxn ||
+		(m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.isOpen)
 	if cl.cluster.consumers.groups[m.groupIndex].ownerByPartition[groupPartition] == i {
 		cl.noteHandover(now, m, groupPartition, isRevoked)
 	}
@@ -344,7 +385,8 @@ func (cl *clients) releasePartition(now sim.Time, i memberID, groupPartition gro
 // already stopped.
 func (cl *clients) markConsumptionStopped(now sim.Time, group int, groupPartition groupPartitionID) {
 	g := &cl.cluster.consumers.groups[group]
-	if g.consumptionStoppedAt[groupPartition] == sim.Never && g.sharePartitions == nil { // A share group has no rebalance pauses.
+	// A share group has no rebalance pauses.
+	if g.consumptionStoppedAt[groupPartition] == sim.Never && g.sharePartitions == nil {
 		g.consumptionStoppedAt[groupPartition] = now
 	}
 	g.waits.setStatus(now, groupPartition, partitionStatus{blocker: g.waits.trigger}) // The next scan refines it.
@@ -438,7 +480,8 @@ func (m *memberState) markBrokersWithBufferedData() {
 // canFetch reports whether partition o may be included in a fetch at time now.
 func (m *memberState) canFetch(now sim.Time, o *ownedPartition) bool {
 	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown &&
-		(!o.isConsumptionStopped || now < o.lastFetchEndsAt) && o.positionValidation == positionValidated && o.nextFetchAt <= now &&
+		(!o.isConsumptionStopped || now < o.lastFetchEndsAt) && o.positionValidation == positionValidated &&
+		o.nextFetchAt <= now &&
 		(m.rules.FetchRetry == clientrules.RetryBroker || (o.pendingFetchBroker < 0 && !o.needsLeaderLookup))
 }
 
@@ -597,7 +640,8 @@ func (cl *clients) backOffFetches(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.fetchStateByBroker[b]
 	c := &m.config.Config
-	s.nextFetchAt = now.Add(producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.consecutiveFailures))
+	s.nextFetchAt = now.Add(producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, c.RetryBackoff,
+		c.RetryBackoffMax, s.consecutiveFailures))
 	if !m.rules.DialsPerRequest && c.RetryBackoffMax < c.ReconnectBackoffMax {
 		// Java does not fetch from a broker before the reconnect backoff ends
 		// (AbstractFetch.prepareFetchRequests). This matters only if the maximum retry backoff is

@@ -119,7 +119,8 @@ func (cl *clients) onConsumerTxnAborted(now sim.Time, i memberID) {
 	m.committingRecordCount = 0
 	m.forwardedRecords = m.forwardedRecords[:0]
 	cl.discardUncommittedRecords(i)
-	if m.isProcessing && m.syncCommitID == 0 { // franz-go can revoke partitions mid-poll. Set a commit ID so that resumeAfterTxn starts a new poll.
+	// franz-go can revoke partitions mid-poll. Set a commit ID so that resumeAfterTxn starts a new poll.
+	if m.isProcessing && m.syncCommitID == 0 {
 		cl.net.lastRequestID++
 		m.syncCommitID = cl.net.lastRequestID
 	}
@@ -133,9 +134,10 @@ func (cl *clients) resumeAfterTxn(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.revokeCommitID != 0 {
 		m.revokeCommitID = 0
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.OnRevoked(now, out)
-		})
+		cl.stepMemberStateMachine(now, i,
+			func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.OnRevoked(now, out)
+			})
 		m = &cl.cluster.consumers.members[i]
 	}
 	if m.down || m.isProcessing {
@@ -166,8 +168,18 @@ func (cl *clients) rewindToCommitted(now sim.Time, i memberID) {
 		cl.dropBufferedData(i, o.groupPartitionIndex)
 		cl.net.lastRequestID++
 		*o = ownedPartition{
-			groupPartitionIndex: o.groupPartitionIndex, partition: o.partition, fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
-			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastRequestID, pendingFetchBroker: -1, firstUnackedOffset: -1, isConsumptionStopped: m.hasForwardingFailed || o.isConsumptionStopped,
+			groupPartitionIndex:  o.groupPartitionIndex,
+			partition:            o.partition,
+			fetchOffset:          positionUnknown,
+			polledOffset:         positionUnknown,
+			processedOffset:      positionUnknown,
+			committedOffset:      -1,
+			fetchedEpoch:         replication.NoEpoch,
+			polledEpoch:          replication.NoEpoch,
+			assignmentID:         cl.net.lastRequestID,
+			pendingFetchBroker:   -1,
+			firstUnackedOffset:   -1,
+			isConsumptionStopped: m.hasForwardingFailed || o.isConsumptionStopped,
 		}
 	}
 	cl.fetchCommittedOffsets(now, i)
@@ -192,12 +204,15 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	if m.dropsCommits {
 		err = groups.UnknownMemberID
 	}
-	hasNoPositions := err == groups.NoGroupError && m.coordinator >= 0 && m.rules.RebalancesInBackground // A rebalance has taken them away.
-	if hasNoPositions || err == groups.UnknownMemberID || (err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance) {
+	// A rebalance has taken them away.
+	hasNoPositions := err == groups.NoGroupError && m.coordinator >= 0 && m.rules.RebalancesInBackground
+	if hasNoPositions || err == groups.UnknownMemberID ||
+		(err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance) {
 		cl.onAtMostOnceCommitDone(now, i, err)
 		return
 	}
-	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
+	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)), evCommitBeforeProcessing,
+		m.node, m.pollGeneration)
 }
 
 // onAtMostOnceCommitRetry retries the offset commit that an at-most-once consumer makes before it
@@ -218,7 +233,8 @@ func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.G
 	case groups.NoGroupError:
 		cl.startProcessing(now, i)
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
-		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
+		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)),
+			evCommitBeforeProcessing, m.node, m.pollGeneration)
 	default:
 		cl.rewindToCommitted(now, i)
 		cl.enterPoll(now, i)

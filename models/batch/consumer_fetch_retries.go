@@ -43,7 +43,8 @@ func (cl *clients) backOffPartition(now sim.Time, m *memberState, o *ownedPartit
 	c := &m.config.Config
 	o.needsLeaderLookup = true
 	o.lastFetchEndsAt = 0
-	cl.delayFetch(now, m, o, clientrules.QuadraticBackoff.Next(int64(o.failedFetchCount), c.RetryBackoff, 0, c.RetryBackoffMax, nil))
+	cl.delayFetch(now, m, o,
+		clientrules.QuadraticBackoff.Next(int64(o.failedFetchCount), c.RetryBackoff, 0, c.RetryBackoffMax, nil))
 }
 
 // endLeaderLookups resumes the partitions that were waiting for a consumer's latest metadata request.
@@ -57,8 +58,9 @@ func (cl *clients) endLeaderLookups(now sim.Time, m *memberState) {
 	}
 }
 
-// abandonDelayedFetch drops a fetch that is waiting for records at broker b, and reports whether it did. The model has one
-// fetch per broker, so a partition with a connection of its own joins the others in a new one.
+// abandonDelayedFetch drops a fetch that is waiting for records at broker b, and reports whether it
+// did. The model has one fetch per broker, so a partition with a connection of its own joins the
+// others in a new one.
 func (m *memberState) abandonDelayedFetch(b nodeID) bool {
 	s := &m.fetchStateByBroker[b]
 	if !s.inFlight || s.delayedFetchRequest == noMessage {
@@ -110,7 +112,8 @@ type fetchLoop struct {
 
 	hasTakenLastRecord bool // see onLastFetchReply
 
-	isRejected         bool // its commits and heartbeats fail, because its session has expired or its coordinator has changed
+	// its commits and heartbeats fail, because its session has expired or its coordinator has changed
+	isRejected         bool
 	hasDeadCoordinator bool // they fail because the process of oldCoordinator has exited
 	oldCoordinator     nodeID
 	idleFailureAt      sim.Time // when an empty fetch ends, and the heartbeat after it fails
@@ -150,14 +153,15 @@ func (cl *clients) updateHeartbeatHold(now sim.Time, i memberID) {
 
 func (cl *clients) holdHeartbeats(now sim.Time, i memberID, isHeld bool) {
 	if isHeld != cl.cluster.consumers.members[i].stateMachine.HoldsHeartbeats() {
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.HoldHeartbeats(now, isHeld, out)
-		})
+		cl.stepMemberStateMachine(now, i,
+			func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.HoldHeartbeats(now, isHeld, out)
+			})
 	}
 }
 
-// stopFetchLoop stops a consumer's fetches for the given time after they have ended. The fetcher of an idle broker sleeps
-// for the maximum wait of a fetch at a time.
+// stopFetchLoop stops a consumer's fetches for the given time after they have ended. The fetcher of
+// an idle broker sleeps for the maximum wait of a fetch at a time.
 func (cl *clients) stopFetchLoop(now sim.Time, i memberID, delay time.Duration) {
 	m := &cl.cluster.consumers.members[i]
 	l := &m.fetchLoop
@@ -186,7 +190,8 @@ func (cl *clients) backOffFetchLoop(now sim.Time, i memberID) {
 		return
 	}
 	l.failureCount++
-	l.backoff = clientrules.CompoundingBackoff.Next(l.failureCount, c.RetryBackoff, l.backoff, c.RetryBackoffMax, m.backoffRandom.Float64)
+	l.backoff = clientrules.CompoundingBackoff.Next(l.failureCount, c.RetryBackoff, l.backoff, c.RetryBackoffMax,
+		m.backoffRandom.Float64)
 	cl.stopFetchLoop(now, i, l.backoff)
 }
 
@@ -216,7 +221,8 @@ func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
 	cl.noteStoppedFetches(now, m)
 	if l.resumesAt == 0 {
 		isPending := func(s brokerFetchState) bool { return s.inFlight }
-		if !m.isWaitingInPoll || m.fetchBufferHead < len(m.fetchBuffer) || slices.ContainsFunc(m.fetchStateByBroker, isPending) {
+		if !m.isWaitingInPoll || m.fetchBufferHead < len(m.fetchBuffer) ||
+			slices.ContainsFunc(m.fetchStateByBroker, isPending) {
 			return false
 		}
 		l.resumesAt = max(now, l.sleepsUntil).Add(l.delay)
@@ -225,9 +231,10 @@ func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
 			cl.cluster.noteDeparture(m, wait.RebalanceAfterFailure)
 			canLeave := !l.hasDeadCoordinator
 			l.hasDeadCoordinator = false
-			cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-				return machine.RestartAt(now, l.resumesAt, canLeave, out)
-			})
+			cl.stepMemberStateMachine(now, i,
+				func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+					return machine.RestartAt(now, l.resumesAt, canLeave, out)
+				})
 		}
 	}
 	if now < l.resumesAt {
@@ -243,9 +250,10 @@ func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
 	if l.awaitsRevocation {
 		l.awaitsRevocation = false
 		l.failureCount = 0
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.OnRevoked(now, out)
-		})
+		cl.stepMemberStateMachine(now, i,
+			func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.OnRevoked(now, out)
+			})
 	}
 	cl.updateHeartbeatHold(now, i)
 	return !m.down
@@ -282,8 +290,8 @@ func (cl *clients) drainFetchesBeforeJoin(now sim.Time, i memberID) bool {
 	return true
 }
 
-// rejoinAfterLeaderChange sends a consumer through JoinGroup and SyncGroup (KafkaJS's ConsumerGroup.recoverFromFetch). If
-// it leads its group, all members rebalance.
+// rejoinAfterLeaderChange sends a consumer through JoinGroup and SyncGroup (KafkaJS's
+// ConsumerGroup.recoverFromFetch). If it leads its group, all members rebalance.
 func (cl *clients) rejoinAfterLeaderChange(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if !m.stateMachine.IsIdle() {

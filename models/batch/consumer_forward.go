@@ -46,13 +46,16 @@ func (cl *clients) forwardPolledRecords(now sim.Time, i memberID) {
 		}
 		partition := producer.AnyPartition
 		if keepsPartition {
-			partition = int32(cl.topology.partitions[cl.cluster.batches[r.batch].partition].numberInTopic % p.knownPartitionCount)
+			partition = int32(cl.topology.partitions[cl.cluster.batches[r.batch].partition].numberInTopic %
+				p.knownPartitionCount)
 		}
 		if r.result == attemptNeedsRetryTopic {
 			partition = cl.retryPartitionFor(m, r)
 			r.result = attemptSentToRetryTopic
 		}
-		forwarded := forwardedRecord{record: recordID(len(cl.cluster.records)), sourcePartition: r.groupPartitionIndex, sourceOffset: r.offset}
+		forwarded := forwardedRecord{
+			record: recordID(len(cl.cluster.records)), sourcePartition: r.groupPartitionIndex, sourceOffset: r.offset,
+		}
 		if m.share == nil {
 			forwarded.assignmentID = m.ownedPartitions[at].assignmentID
 		}
@@ -71,8 +74,8 @@ func (cl *clients) keepsPartitionNumber(m *memberState) bool {
 		cl.cluster.consumers.groups[m.groupIndex].mirroredOffsets != nil
 }
 
-// addCopyUnlessDuplicate makes the next record of a consumer's producer a copy of a polled record. It returns false if the
-// group drops the record instead.
+// addCopyUnlessDuplicate makes the next record of a consumer's producer a copy of a polled record.
+// It returns false if the group drops the record instead.
 func (c *cluster) addCopyUnlessDuplicate(now sim.Time, m *memberState, r *polledRecord) bool {
 	var cause duplicateCause
 	if m.config.Writer != nil {
@@ -106,7 +109,9 @@ func (c *cluster) noteHeldRecords(m *memberState) {
 // isBlockedByProducer reports whether a consumer cannot poll because its producer's buffer is full
 // or its transaction is being committed.
 func (cl *clients) isBlockedByProducer(m *memberState) bool {
-	return m.forwardingProducer >= 0 && (cl.cluster.producers[m.forwardingProducer].stateMachine.WaitingRecordCount() > 0 || (m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.stage != txnWriting))
+	return m.forwardingProducer >= 0 &&
+		(cl.cluster.producers[m.forwardingProducer].stateMachine.WaitingRecordCount() > 0 ||
+			(m.isExactlyOnce() && cl.cluster.producers[m.forwardingProducer].txnProgress.stage != txnWriting))
 }
 
 // onForwardAcked handles the acknowledgement of a batch of forwarded records. Their source offsets
@@ -132,11 +137,13 @@ func (cl *clients) onForwardAcked(now sim.Time, i memberID, id batchID) {
 	}
 }
 
-// offsetSyncRoundTrips is what a new producer needs to get the metadata of a topic: the TCP handshake, ApiVersions and Metadata.
+// offsetSyncRoundTrips is what a new producer needs to get the metadata of a topic: the TCP
+// handshake, ApiVersions and Metadata.
 const offsetSyncRoundTrips = 3
 
-// delayFirstAckOfMirrorTask blocks the producer of a restarted MirrorMaker 2 task at its first acknowledgement. The callback
-// sends an offset sync to the source cluster, and waits for that topic's metadata (MirrorSourceTask.commitRecord; kafka.md C.6).
+// delayFirstAckOfMirrorTask blocks the producer of a restarted MirrorMaker 2 task at its first
+// acknowledgement. The callback sends an offset sync to the source cluster, and waits for that
+// topic's metadata (MirrorSourceTask.commitRecord; kafka.md C.6).
 func (cl *clients) delayFirstAckOfMirrorTask(now sim.Time, m *memberState) {
 	if spec := cl.topology.spec; now > sim.Time(prologueDuration) && spec.IsMirrorMaker(m.config) {
 		roundTrip := spec.RoundTripTime(m.config.Location, m.config.Cluster)
@@ -146,7 +153,9 @@ func (cl *clients) delayFirstAckOfMirrorTask(now sim.Time, m *memberState) {
 
 // findForwarded returns the index of a copy in forwardedRecords.
 func (m *memberState) findForwarded(id recordID) (at int, found bool) {
-	return slices.BinarySearchFunc(m.forwardedRecords, id, func(c forwardedRecord, id recordID) int { return int(c.record - id) })
+	return slices.BinarySearchFunc(m.forwardedRecords, id, func(c forwardedRecord, id recordID) int {
+		return int(c.record - id)
+	})
 }
 
 // onForwardRejected stops a consumer after a forwarded record has failed permanently. A MirrorMaker

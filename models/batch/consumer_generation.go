@@ -54,9 +54,10 @@ func (cl *clients) onCoordinatorMoved(now sim.Time, i memberID) {
 	})
 }
 
-// onHeartbeatTimedOut applies clientrules.Consumer.RejoinsAfterFailedHeartbeat to a heartbeat that has waited in vain for the
-// coordinator's earlier writes, which may be those of another group. A real heartbeat shares its connection with the
-// member's commits, and its wait begins only after theirs. abandonCommit covers a commit that is still pending.
+// onHeartbeatTimedOut applies clientrules.Consumer.RejoinsAfterFailedHeartbeat to a heartbeat that
+// has waited in vain for the coordinator's earlier writes, which may be those of another group. A
+// real heartbeat shares its connection with the member's commits, and its wait begins only after
+// theirs. abandonCommit covers a commit that is still pending.
 func (cl *clients) onHeartbeatTimedOut(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	wasBehindCommit := m.syncCommitID != 0 || m.autoCommit.requestID != 0 ||
@@ -71,8 +72,9 @@ func (cl *clients) onHeartbeatTimedOut(now sim.Time, i memberID) {
 	})
 }
 
-// onCommitToOldCoordinator handles NOT_COORDINATOR at a consumer that keeps its coordinator. KafkaJS treats the error as a
-// rebalance (isRebalancing). kafka-go retries the commit, and its generation lasts until its next heartbeat.
+// onCommitToOldCoordinator handles NOT_COORDINATOR at a consumer that keeps its coordinator.
+// KafkaJS treats the error as a rebalance (isRebalancing). kafka-go retries the commit, and its
+// generation lasts until its next heartbeat.
 func (cl *clients) onCommitToOldCoordinator(now sim.Time, i memberID, requestID int64) {
 	m := &cl.cluster.consumers.members[i]
 	switch {
@@ -85,9 +87,9 @@ func (cl *clients) onCommitToOldCoordinator(now sim.Time, i memberID, requestID 
 	cl.onCommitResult(now, i, requestID, groups.NotCoordinator)
 }
 
-// onKeptCoordinatorExit handles the exit of the broker that a consumer keeps as its coordinator. KafkaJS tries to reconnect
-// until its retries are exhausted (OffsetManager.getCoordinator). kafka-go keeps its member id if there already is a
-// successor (ConsumerGroup.run).
+// onKeptCoordinatorExit handles the exit of the broker that a consumer keeps as its coordinator.
+// KafkaJS tries to reconnect until its retries are exhausted (OffsetManager.getCoordinator).
+// kafka-go keeps its member id if there already is a successor (ConsumerGroup.run).
 func (cl *clients) onKeptCoordinatorExit(now sim.Time, i memberID, old nodeID) {
 	m := &cl.cluster.consumers.members[i]
 	successor := cl.cluster.consumers.groups[m.groupIndex].coordinator
@@ -124,15 +126,17 @@ func (cl *clients) failFetchLoop(now sim.Time, i memberID) {
 		if !l.isStopped {
 			cl.stopFetchLoop(now, i, 0)
 		}
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.EnforceRebalance(now, out)
-		})
+		cl.stepMemberStateMachine(now, i,
+			func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.EnforceRebalance(now, out)
+			})
 	}
 }
 
-// takeQueuedBatch continues with the fetched records of a consumer whose requests are rejected, and reports whether there
-// were any. An error ends only the current batch, so the application still gets every other one: in whole until a
-// heartbeat is due, and otherwise its first record (KafkaJS's worker.js and Runner.processEachMessage).
+// takeQueuedBatch continues with the fetched records of a consumer whose requests are rejected, and
+// reports whether there were any. An error ends only the current batch, so the application still
+// gets every other one: in whole until a heartbeat is due, and otherwise its first record
+// (KafkaJS's worker.js and Runner.processEachMessage).
 func (cl *clients) takeQueuedBatch(now sim.Time, i memberID) bool {
 	m := &cl.cluster.consumers.members[i]
 	isInBatch := !m.calls.endsBatch && m.fetchBufferHead < len(m.fetchBuffer)
@@ -177,9 +181,10 @@ func (cl *clients) awaitLastFetches(now sim.Time, i memberID) bool {
 	return true
 }
 
-// onLastFetchReply applies partition k of a fetch response to a partition whose revocation waits for it. A cancelled reader
-// still passes on a record in half of the cases (the select in kafka-go's reader.sendMessage). An idle application takes
-// one such record, whose commit waits for the next generation, so the record is also fetched again.
+// onLastFetchReply applies partition k of a fetch response to a partition whose revocation waits
+// for it. A cancelled reader still passes on a record in half of the cases (the select in
+// kafka-go's reader.sendMessage). An idle application takes one such record, whose commit waits for
+// the next generation, so the record is also fetched again.
 func (cl *clients) onLastFetchReply(now sim.Time, i memberID, o *ownedPartition, id msgID, k int32) {
 	const passProbability = 0.5
 	m := &cl.cluster.consumers.members[i]
@@ -189,7 +194,8 @@ func (cl *clients) onLastFetchReply(now sim.Time, i memberID, o *ownedPartition,
 		return
 	}
 	o.lastFetchEndsAt = now
-	if !hasData || !m.isWaitingInPoll || m.fetchLoop.hasTakenLastRecord || o.fetchOffset != o.polledOffset || m.backoffRandom.Float64() >= passProbability {
+	if !hasData || !m.isWaitingInPoll || m.fetchLoop.hasTakenLastRecord || o.fetchOffset != o.polledOffset ||
+		m.backoffRandom.Float64() >= passProbability {
 		return
 	}
 	m.fetchLoop.hasTakenLastRecord = true

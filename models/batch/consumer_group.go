@@ -37,15 +37,19 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.kgo.reset()
 	m.java.reset()
 	m.resetLibrdkafka()
-	m.calls = singleRecordCalls{canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1}
+	m.calls = singleRecordCalls{
+		canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1,
+	}
 	m.fetchLoop = fetchLoop{}
 	m.dropsCommits = false
-	cl.cluster.consumers.readsFromFormerLeaders = cl.cluster.consumers.readsFromFormerLeaders || m.rules.ReadsFromFormerLeader
+	cl.cluster.consumers.readsFromFormerLeaders = cl.cluster.consumers.readsFromFormerLeaders ||
+		m.rules.ReadsFromFormerLeader
 	m.syncCommitID = 0
 	m.revokeCommitID = 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {
-		m.metadata.initialAgeOffset = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup), cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
+		m.metadata.initialAgeOffset = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup),
+			cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
 	}
 	for b := range m.fetchStateByBroker {
 		m.fetchStateByBroker[b].conn.incarnation = notConnected
@@ -63,7 +67,8 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	}
 	if now.Sub(sim.Time(prologueDuration)) >= cl.topology.groups[m.groupIndex].protocolMigrationAt {
 		migrated := cl.topology.spec.GroupAfterProtocolMigration(m.groupIndex)
-		m.stateMachine.MigrateToConsumerProtocol(groups.NewMemberConfig(&migrated, m.indexInGroup, cl.topology.finalPartitionCounts(m.groupIndex)))
+		m.stateMachine.MigrateToConsumerProtocol(groups.NewMemberConfig(&migrated, m.indexInGroup,
+			cl.topology.finalPartitionCounts(m.groupIndex)))
 	}
 	cl.refreshMetadata(now, i, refreshMetadataNow)
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -96,7 +101,8 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 	if m.down {
 		return
 	}
-	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // Count finished records as processed, except in an at-most-once forwarding consumer, which loses them.
+	// Count finished records as processed, except in an at-most-once forwarding consumer, which loses them.
+	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) {
 		isFinished := m.isPollFinished(now)
 		cl.markPolledRecordsProcessed(now, i)
 		cl.applyImpliedCommits(i, isFinished)
@@ -244,7 +250,8 @@ func (cl *clients) onCommitTimeout(now sim.Time, i memberID, requestID int64) {
 // number is still unanswered.
 func (cl *clients) onGroupRequestTimeout(now sim.Time, i memberID, sequence int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.lastResponseSequence >= sequence || m.coordinatorLookup.retryID != 0 { // Ignore the timeout if the request was answered, or if a coordinator lookup has replaced it.
+	// Ignore the timeout if the request was answered, or if a coordinator lookup has replaced it.
+	if m.down || m.lastResponseSequence >= sequence || m.coordinatorLookup.retryID != 0 {
 		return
 	}
 	cl.onCoordinatorLost(now, i)
@@ -256,7 +263,8 @@ func (cl *clients) scheduleMemberConnResets(now sim.Time, b nodeID) {
 	for i := range cl.cluster.consumers.members {
 		m := &cl.cluster.consumers.members[i]
 		if !m.down && (m.fetchStateByBroker[b].inFlight || m.coordinator == b) && cl.net.canReach(b, m.node) {
-			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientConnectionReset, m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
+			cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(b, m.node, int32(m.node))), evClientConnectionReset,
+				m.node, int64(b)<<32|int64(cl.net.processes[b].incarnation))
 		}
 	}
 }

@@ -119,7 +119,8 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 		cl.onAutoCommitFailed(now, i)
 	case m.coordinator >= 0:
 		c.requestID = cl.sendCommit(now, i, &c.request, c.positions)
-		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, c.requestID)
+		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node,
+			c.requestID)
 	case c.attempts > 1:
 		_, stale, gaveUp := cl.lookUpCoordinator(now, i)
 		if gaveUp {
@@ -140,7 +141,8 @@ func (cl *clients) onAutoCommitFailed(now sim.Time, i memberID) {
 	c := &m.autoCommit
 	config := &m.config.Config
 	c.requestID = 0
-	wait := producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax, int32(c.attempts-1))
+	wait := producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, config.RetryBackoff, config.RetryBackoffMax,
+		int32(c.attempts-1))
 	if c.attempts > kgoRequestRetries || now.Add(wait).Sub(c.firstAttemptAt) > kgoRetryTimeout {
 		cl.endAutoCommit(now, i)
 		return
@@ -173,7 +175,8 @@ func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.Gro
 			cl.retryJavaAutoCommit(now, i)
 			return
 		}
-		c.needsCoordinatorLookup = true // Look up the coordinator again on retry (franz-go client.go maybeDeleteStaleCoordinator).
+		// Look up the coordinator again on retry (franz-go client.go maybeDeleteStaleCoordinator).
+		c.needsCoordinatorLookup = true
 		cl.onAutoCommitFailed(now, i)
 		return
 	case groups.NoGroupError:

@@ -16,9 +16,12 @@ import (
 func kgoAutoCommitScenario(interval, crash string) testScenario {
 	return testScenario{
 		duration: "40 s", topicsYAML: defaultTopic,
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: eager, client: franz-go, commit: after_processing, processing: {time: 0.1 ms},\n" +
-			"     config: {auto.offset.reset: earliest, session.timeout.ms: 45000, auto.commit.interval.ms: " + interval + "}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, " +
+			"client: franz-go, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: eager, client: franz-go, " +
+			"commit: after_processing, processing: {time: 0.1 ms},\n" +
+			"     config: {auto.offset.reset: earliest, session.timeout.ms: 45000, auto.commit.interval.ms: " +
+			interval + "}}\n",
 		faultsYAML: "  - {at: 12 s, kind: broker_crash, " + crash + "}\n",
 	}
 }
@@ -79,7 +82,8 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 		assertBetween(t, "tries of a commit", float64(tries), 4, 8)
 	}
 	if coordinatorCrashes < 10 || succeededLater < 2 || succeededFirstTry < 5 || queues < coordinatorCrashes/2 {
-		t.Errorf("of %d coordinators that died %d were found by the first try after the election and %d by a later one, and %d commits had others behind them: too few to show anything",
+		t.Errorf("of %d coordinators that died %d were found by the first try after the election and %d by a later "+
+			"one, and %d commits had others behind them: too few to show anything",
 			coordinatorCrashes, succeededFirstTry, succeededLater, queues)
 	}
 }
@@ -133,7 +137,8 @@ func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 	const (
 		interval = 30 * time.Second
-		outage   = 20 * time.Second // upper bound on the outage: the 12 s fault, a TCP retransmission and a coordinator lookup
+		// upper bound on the outage: the 12 s fault, a TCP retransmission and a coordinator lookup
+		outage = 20 * time.Second
 	)
 	for name, fault := range map[string]string{
 		"a broker dies":      "kind: broker_crash, target: broker 2",
@@ -143,8 +148,9 @@ func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 			s := testScenario{
 				duration:      "100 s",
 				producersYAML: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
-				consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.commit.interval.ms: 30000}}\n",
-				faultsYAML:    "  - {at: 35 s, " + fault + "}\n",
+				consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " +
+					"config: {auto.commit.interval.ms: 30000}}\n",
+				faultsYAML: "  - {at: 35 s, " + fault + "}\n",
 			}.newRunner(t)
 			var longest time.Duration
 			for i := range 12 {
@@ -161,7 +167,8 @@ func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 				})
 			}
 			if longest < interval+5*time.Second || longest > interval+outage {
-				t.Errorf("the committed offset stood still for %v at most, want the interval and most of the outage", longest)
+				t.Errorf("the committed offset stood still for %v at most, want the interval and most of the outage",
+					longest)
 			}
 		})
 	}

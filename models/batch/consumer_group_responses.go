@@ -36,9 +36,10 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 		m.hasCoordinatorResponded = false
 		cl.net.reconnect(channel{m.node, b, coordinatorChannel})
 		if m.coordinatorLookup.retryID == 0 {
-			cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-				return machine.OnCoordinatorFound(now, out)
-			})
+			cl.stepMemberStateMachine(now, i,
+				func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+					return machine.OnCoordinatorFound(now, out)
+				})
 		}
 		cl.fetchCommittedOffsets(now, i)
 		cl.resumeAutoCommits(now, i)
@@ -85,7 +86,8 @@ func (cl *clients) onCoordinatorLost(now sim.Time, i memberID) {
 	cl.onCommitResult(now, i, m.revokeCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.syncCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.autoCommit.requestID, groups.CoordinatorNotAvailable)
-	if m.coordinatorLookup.retryID != 0 { // Only repeat the lookup, because the group state machine never learned of the lost coordinator.
+	// Only repeat the lookup, because the group state machine never learned of the lost coordinator.
+	if m.coordinatorLookup.retryID != 0 {
 		cl.findCoordinator(now, i)
 		return
 	}
@@ -135,7 +137,8 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 		m.calls.commitEndedAt = now
 	}
 	switch {
-	case requestID == 0 || m.down || m.isExactlyOnce(): // Nothing to resume. Exactly-once consumers commit offsets through transactions instead.
+	case requestID == 0 || m.down || m.isExactlyOnce():
+		// Nothing to resume. Exactly-once consumers commit offsets through transactions instead.
 	case requestID == m.autoCommit.requestID:
 		cl.onAutoCommitResponse(now, i, err)
 	case requestID == m.syncCommitID:
@@ -207,13 +210,15 @@ func (cl *clients) onOffsetFetchReply(now sim.Time, id msgID) {
 	for k := range msg.partitions {
 		p := &msg.partitions[k]
 		at := m.ownedIndexByPartition[p.groupPartition]
-		if failed || m.down || at < 0 || m.ownedPartitions[at].assignmentID != p.kafkaProducerID || m.ownedPartitions[at].fetchOffset != positionUnknown {
+		if failed || m.down || at < 0 || m.ownedPartitions[at].assignmentID != p.kafkaProducerID ||
+			m.ownedPartitions[at].fetchOffset != positionUnknown {
 			continue
 		}
 		if p.fromOffset >= 0 {
 			cl.setPosition(m, &m.ownedPartitions[at], p.fromOffset, eventlog.FromCommittedOffset)
 			cl.logConsumerPosition(i, &m.ownedPartitions[at], p.fromOffset, eventlog.FromCommittedOffset)
-			if m.rules.ValidatesPositions { // Check the committed offset for log truncation, as franz-go does (consumer.go assignPartitions).
+			// Check the committed offset for log truncation, as franz-go does (consumer.go assignPartitions).
+			if m.rules.ValidatesPositions {
 				m.ownedPartitions[at].requireValidation()
 			}
 		} else {

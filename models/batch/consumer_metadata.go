@@ -48,20 +48,25 @@ const minMetadataInterval = kgoMinRefreshInterval
 
 // A metadataState tracks a consumer's past and scheduled metadata requests.
 type metadataState struct {
-	inFlight           bool                   // whether a metadata request is in flight
-	scheduledRequestID int64                  // ID of the scheduled request, or 0
-	scheduledAt        sim.Time               // time of the scheduled request
-	lastRequestEnd     sim.Time               // when the last request completed or failed, or -1
-	lastResponseAt     sim.Time               // time of the last response, or -1
-	urgentRequestCount int                    // number of requests made for the current urgent refresh, or 0 (franz-go only)
-	queuedRefresh      metadataRefreshUrgency // urgency of a refresh that was triggered while a request was in flight (franz-go only)
-	hasExpiryTimer     bool                   // whether an event is scheduled for when the metadata reaches metadata.max.age.ms
-	initialAgeOffset   time.Duration          // random extra age of the metadata at the start of the scenario, counted toward metadata.max.age.ms
+	inFlight           bool     // whether a metadata request is in flight
+	scheduledRequestID int64    // ID of the scheduled request, or 0
+	scheduledAt        sim.Time // time of the scheduled request
+	lastRequestEnd     sim.Time // when the last request completed or failed, or -1
+	lastResponseAt     sim.Time // time of the last response, or -1
+	// number of requests made for the current urgent refresh, or 0 (franz-go only)
+	urgentRequestCount int
+	// urgency of a refresh that was triggered while a request was in flight (franz-go only)
+	queuedRefresh metadataRefreshUrgency
+	// whether an event is scheduled for when the metadata reaches metadata.max.age.ms
+	hasExpiryTimer bool
+	// random extra age of the metadata at the start of the scenario, counted toward metadata.max.age.ms
+	initialAgeOffset time.Duration
 }
 
 // metadataExpiresAt returns the time at which the consumer's metadata reaches metadata.max.age.ms.
 func (m *memberState) metadataExpiresAt() sim.Time {
-	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) - m.metadata.initialAgeOffset)
+	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) -
+		m.metadata.initialAgeOffset)
 }
 
 // addSkippedMetadataRequestLoad adds load to the responding broker for the metadata requests that
@@ -76,7 +81,8 @@ func (cl *clients) addSkippedMetadataRequestLoad(now sim.Time, m *memberState, r
 	pause := min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
 	skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1
 	if skippedRequests > 0 {
-		cl.net.chargeExtraRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
+		cl.net.chargeExtraRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes,
+			float64(response.bytes))
 	}
 }
 
@@ -119,7 +125,8 @@ func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency metadataRef
 	if m.rules.Metadata == clientrules.MetadataFromLeastLoaded {
 		switch {
 		case s.inFlight:
-		case urgency == refreshMetadataNow && m.rules.FetchRetry != clientrules.RetryBroker: // The backoff of the fetches limits its rate.
+		case urgency == refreshMetadataNow && m.rules.FetchRetry != clientrules.RetryBroker:
+			// The backoff of the fetches limits its rate.
 			if at := s.earliestRequestAt(now, minMetadataInterval); s.scheduledRequestID == 0 || at < s.scheduledAt {
 				cl.scheduleMetadataRequest(i, at)
 			}
@@ -140,7 +147,8 @@ func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency metadataRef
 	case urgency == refreshMetadataNow && s.scheduledRequestID == 0:
 		s.urgentRequestCount = 1
 		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, kgoMinRefreshInterval))
-	case urgency == refreshMetadataNow && s.urgentRequestCount == 0: // Move an already scheduled request forward, because an urgent refresh does not wait for metadata_min_age.
+	case urgency == refreshMetadataNow && s.urgentRequestCount == 0:
+		// Move an already scheduled request forward, because an urgent refresh does not wait for metadata_min_age.
 		if at := s.earliestRequestAt(now, kgoMinRefreshInterval); at < s.scheduledAt {
 			cl.scheduleMetadataRequest(i, at)
 		}
@@ -206,7 +214,8 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 	if moved {
 		cl.restartKgoConsumerSession(now, i)
 	}
-	cl.sendPositionValidations(now, i) // Send the position validations that were waiting for fresh metadata or a new leader.
+	// Send the position validations that were waiting for fresh metadata or a new leader.
+	cl.sendPositionValidations(now, i)
 	cl.scheduleMetadataExpiry(now, i)
 	cl.updatePartitionCounts(now, i, msg.topicMetadata)
 	cl.maybeFetch(now, i)
@@ -215,7 +224,10 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 // iteratePartitionMetadata iterates over the partitions of a metadata response. The key is the partition's
 // index among all partitions that the group subscribes to. Both that index and the response follow
 // the order of the group's topics.
-func (cl *clients) iteratePartitionMetadata(group int, views [][]producer.PartitionMetadata) iter.Seq2[int32, *producer.PartitionMetadata] {
+func (cl *clients) iteratePartitionMetadata(
+	group int,
+	views [][]producer.PartitionMetadata,
+) iter.Seq2[int32, *producer.PartitionMetadata] {
 	return func(yield func(int32, *producer.PartitionMetadata) bool) {
 		first := int32(0)
 		for i, t := range cl.topology.spec.Groups[group].Topics {

@@ -126,7 +126,8 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 		cl.onOffsetOutOfRange(now, i, o, p)
 	case m.rules.FetchRetry == clientrules.RetryPartition:
 		cl.backOffPartition(now, m, o)
-	case p.fromOffset < 0: // The leader failed to resolve a position such as "earliest" to an offset, so retry the lookup.
+	case p.fromOffset < 0:
+		// The leader failed to resolve a position such as "earliest" to an offset, so retry the lookup.
 		cl.retryPositionLookup(now, i, o)
 		summary.needsMetadataRefresh = true
 	default:
@@ -169,7 +170,13 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 // endRebalancePause ends the pause of a partition whose owner has fetched from it successfully. A fetch
 // that had to wait for a new record ends the pause when it was sent, because the partition was being
 // consumed from then on.
-func (cl *clients) endRebalancePause(now sim.Time, m *memberState, o *ownedPartition, reply *message, p *partitionData) {
+func (cl *clients) endRebalancePause(
+	now sim.Time,
+	m *memberState,
+	o *ownedPartition,
+	reply *message,
+	p *partitionData,
+) {
 	since := &cl.cluster.consumers.groups[m.groupIndex].consumptionStoppedAt[o.groupPartitionIndex]
 	if *since == sim.Never || o.isConsumptionStopped {
 		return
@@ -232,7 +239,8 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	})
 	cl.updateHeartbeatHold(now, i)
 	m = &cl.cluster.consumers.members[i]
-	if m.isProcessing { // Return if a partition revocation during OnPoll has already started the next poll's processing.
+	// Return if a partition revocation during OnPoll has already started the next poll's processing.
+	if m.isProcessing {
 		return
 	}
 	if m.share != nil {
@@ -256,7 +264,8 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 // franz-go uses a timer instead (see onAutoCommitDue).
 func (cl *clients) maybeAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.commitTiming != scenario.CommitAfterProcessing || m.rules.AutoCommit != clientrules.CommitInPoll || now < m.autoCommitDueAt() || m.coordinator < 0 {
+	if m.commitTiming != scenario.CommitAfterProcessing || m.rules.AutoCommit != clientrules.CommitInPoll ||
+		now < m.autoCommitDueAt() || m.coordinator < 0 {
 		return
 	}
 	if m.flush.isEnabled {
@@ -333,7 +342,8 @@ func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 	for m.fetchBufferHead < len(m.fetchBuffer) && room > 0 {
 		c := &m.fetchBuffer[m.fetchBufferHead]
 		at := m.ownedIndexByPartition[c.groupPartitionIndex]
-		if at < 0 || m.ownedPartitions[at].assignmentID != c.assignmentID || m.ownedPartitions[at].isConsumptionStopped {
+		if at < 0 || m.ownedPartitions[at].assignmentID != c.assignmentID ||
+			m.ownedPartitions[at].isConsumptionStopped {
 			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
 			continue
@@ -523,7 +533,8 @@ func (cl *clients) markPolledRecordsProcessed(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		at := m.ownedIndexByPartition[r.groupPartitionIndex]
 		if at >= 0 && g.ownerByPartition[r.groupPartitionIndex] == i {
-			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex], m.ownedPartitions[at].processedOffset)
+			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex],
+				m.ownedPartitions[at].processedOffset)
 		}
 	}
 	m.polledRecords = m.polledRecords[:0]

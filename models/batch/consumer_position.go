@@ -20,7 +20,8 @@ func (cl *clients) setPosition(m *memberState, o *ownedPartition, at kafka.Offse
 	o.polledEpoch = replication.NoEpoch
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	g.processedOffsets[o.groupPartitionIndex] = at
-	g.waits.hasMixedWork = g.waits.hasMixedWork || cl.engine.Now() > sim.Time(prologueDuration) // Records may be repeated.
+	// Records may be repeated.
+	g.waits.hasMixedWork = g.waits.hasMixedWork || cl.engine.Now() > sim.Time(prologueDuration)
 }
 
 // resetPosition applies auto.offset.reset to a partition. With by_duration, Java measures the
@@ -36,7 +37,8 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 		o.isConsumptionStopped = true
 		cl.cluster.consumers.groups[m.groupIndex].waits.partitions[o.groupPartitionIndex].hasNoOffset = true
 		cl.addWarning(diag.NoValidOffset.Warning(
-			"a consumer in group " + m.config.Name + " stopped because it has no valid offset and auto.offset.reset is none"))
+			"a consumer in group " + m.config.Name +
+				" stopped because it has no valid offset and auto.offset.reset is none"))
 	case c.ResetDuration > 0 && m.rules.ValidatesPositions:
 		o.fetchOffset = positionAtAgeBeforeNewest
 		o.positionHint = int64(c.ResetDuration)
@@ -71,7 +73,8 @@ func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartitio
 		o.fetchOffset = positionEarliest
 		o.positionResetReason = eventlog.FromLogStart
 	case !m.rules.ValidatesPositions || c.ResetNone || o.polledEpoch == replication.NoEpoch:
-	case p.fromOffset < p.highWatermark: // Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
+	case p.fromOffset < p.highWatermark:
+		// Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
 		o.fetchOffset = positionEarliest
 		o.positionResetReason = eventlog.FromLogStart
 	case c.ResetRewind > 0:

@@ -10,7 +10,8 @@ import (
 )
 
 // evenRateProducer sends a record every 10 ms, so that offsets map directly to times.
-const evenRateProducer = "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n"
+const evenRateProducer = "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, " +
+	"client: java, config: {acks: 1}}\n"
 
 // TestOffsetResetWhenPositionIsBeyondLogEnd checks where a caught-up consumer resumes when, after
 // 70 s, its position is out of range because the log lost records. With by_duration, both clients
@@ -30,20 +31,30 @@ func TestOffsetResetWhenPositionIsBeyondLogEnd(t *testing.T) {
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if checked || e.At < simTime(70*time.Second) || len(m.ownedPartitions) == 0 || m.ownedPartitions[0].polledOffset <= 0 {
+			if checked || e.At < simTime(70*time.Second) || len(m.ownedPartitions) == 0 ||
+				m.ownedPartitions[0].polledOffset <= 0 {
 				return
 			}
 			checked = true
 			o := m.ownedPartitions[0]
 			processed := w.cluster.consumers.groups[0].processedOffsets[0]
-			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{fromOffset: o.polledOffset, toOffset: o.polledOffset + 1})
-			p := partitionData{partition: o.partition, fromOffset: o.fetchOffset, logPosition: o.positionHint, leaderEpoch: m.leaderEpochs[0], lastFetchedEpoch: replication.NoEpoch}
+			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{
+				fromOffset: o.polledOffset, toOffset: o.polledOffset + 1,
+			})
+			p := partitionData{
+				partition:        o.partition,
+				fromOffset:       o.fetchOffset,
+				logPosition:      o.positionHint,
+				leaderEpoch:      m.leaderEpochs[0],
+				lastFetchedEpoch: replication.NoEpoch,
+			}
 			w.servers.checkConsumerFetchPartition(&p, 0, &m.config.Config)
 			w.clients.onPositionResolved(e.At, 0, &o, &p)
 			w.cluster.consumers.groups[0].processedOffsets[0] = processed
 			// The tolerance covers the interval between records, the linger time and the batch's
 			// time on the network.
-			assertBetween(t, "{"+config+"}: goes on with the record of second", float64(o.fetchOffset)/100, want.Seconds()-0.1, want.Seconds()+0.1)
+			assertBetween(t, "{"+config+"}: goes on with the record of second", float64(o.fetchOffset)/100,
+				want.Seconds()-0.1, want.Seconds()+0.1)
 		})
 		if !checked {
 			t.Errorf("{%s}: nothing was read", config)
@@ -58,19 +69,22 @@ func TestResetByDurationOnEmptyLog(t *testing.T) {
 	for client, skips := range map[string]bool{"java": true, "franz-go": false} {
 		s := testScenario{
 			duration: "40 s", producersYAML: evenRateProducer,
-			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, client: " + client + ", config: {auto.offset.reset: 'by_duration:PT5S'}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, client: " +
+				client + ", config: {auto.offset.reset: 'by_duration:PT5S'}}\n",
 		}.newRunner(t)
 		_, eventLog, err := s.runner.Record(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(eventLog.ConsumerPositionChanges) != 1 || eventLog.ConsumerPositionChanges[0].Source != eventlog.FromResetByDuration {
+		if len(eventLog.ConsumerPositionChanges) != 1 ||
+			eventLog.ConsumerPositionChanges[0].Source != eventlog.FromResetByDuration {
 			t.Fatalf("%s: positions %v", client, eventLog.ConsumerPositionChanges)
 		}
 		p := &eventLog.ConsumerPositionChanges[0]
 		want := 0.0
 		if skips {
-			assertBetween(t, "seconds until Java looks again", p.At.Seconds(), 20, 30) // Expect one request timeout after the first lookup, which happened up to 10 s before the load started.
+			// Expect one request timeout after the first lookup, which happened up to 10 s before the load started.
+			assertBetween(t, "seconds until Java looks again", p.At.Seconds(), 20, 30)
 			want = p.At.Seconds() - 5
 		}
 		assertBetween(t, client+" begins with the record of second", float64(p.Offset)/100, want-0.1, want+0.1)

@@ -184,7 +184,11 @@ func (c threadFreeTimes) occupy(first int, r *polledRecord) {
 }
 
 // assignRecordsToThreads assigns each range of records, in order, to the thread that becomes free first.
-func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency, processingStart sim.Time) {
+func (c threadFreeTimes) assignRecordsToThreads(
+	records []polledRecord,
+	d *downstreamDependency,
+	processingStart sim.Time,
+) {
 	hang := d.hangsUntil.Sub(processingStart)
 	for k := range records {
 		r := &records[k]
@@ -271,7 +275,8 @@ func (cl *clients) schedulePollDone(now sim.Time, m *memberState) {
 		end = max(end, m.polledRecords[k].finishDelay)
 	}
 	m.pollGeneration++
-	cl.engine.Schedule(max(now, m.processingStart.Add(end+m.calls.finalCommitWait)), evPollProcessingDone, m.node, m.pollGeneration)
+	cl.engine.Schedule(max(now, m.processingStart.Add(end+m.calls.finalCommitWait)), evPollProcessingDone, m.node,
+		m.pollGeneration)
 }
 
 // rescheduleProcessing recomputes the finish times of a poll's remaining records. It is called

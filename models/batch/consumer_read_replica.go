@@ -28,7 +28,8 @@ const librdkafkaMinLeaseInterval = time.Minute
 // Only the leader resolves a position such as earliest.
 func (m *memberState) fetchSource(o *ownedPartition) nodeID {
 	l := &o.readReplica
-	if l.follower > 0 && l.leaderEpoch == m.leaderEpochs[o.groupPartitionIndex] && o.fetchOffset >= 0 && !m.java.conns[l.follower-1].isMissingFromMetadata {
+	if l.follower > 0 && l.leaderEpoch == m.leaderEpochs[o.groupPartitionIndex] && o.fetchOffset >= 0 &&
+		!m.java.conns[l.follower-1].isMissingFromMetadata {
 		return nodeID(l.follower) - 1
 	}
 	return m.leaderByPartition[o.groupPartitionIndex]
@@ -54,7 +55,8 @@ func (cl *clients) followRedirect(now sim.Time, i memberID, o *ownedPartition, p
 	l := &o.readReplica
 	lease := m.config.ReadReplicaLease()
 	age := time.Duration(0)
-	if now <= sim.Time(prologueDuration) && lease > 0 && lease != scenario.Forever { // The consumer has been running for an unknown time before the scenario.
+	// The consumer has been running for an unknown time before the scenario.
+	if now <= sim.Time(prologueDuration) && lease > 0 && lease != scenario.Forever {
 		random := rng.New(cl.seed, entityName("member/"+m.config.Name, m.indexInGroup), "read replica lease")
 		age = random.UniformDuration(0, lease)
 	}
@@ -129,6 +131,8 @@ func (w *world) noteEndlessFollowerRead(read *GroupImpact, p kafka.PartitionID, 
 	}
 	position := c.processedOffset(&c.consumers.groups[read.GroupIndex], groupPartition)
 	if position < leader.highWatermark {
-		read.LongestDeliveryDelay = Interval{From: timeSinceScenarioStart(now) - c.recordAge(now, leader, position), To: scenario.Forever}
+		read.LongestDeliveryDelay = Interval{
+			From: timeSinceScenarioStart(now) - c.recordAge(now, leader, position), To: scenario.Forever,
+		}
 	}
 }

@@ -14,13 +14,16 @@ import (
 type attemptResult uint8
 
 const (
-	attemptSucceeded        attemptResult = iota
-	attemptRetryInPlace                   // processing failed, and the record blocks its partition until it is retried; a share consumer releases it
-	attemptNeedsRetryTopic                // processing failed, and the record must still be written to the retry topic
-	attemptSentToRetryTopic               // processing failed, and the record has been passed to the retry topic's producer
-	attemptSkipped                        // processing failed, and the consumer skips the record
-	attemptDeadLettered                   // processing failed, and the record counts as a dead letter
-	attemptPostponed                      // processing was not attempted, because the consumer is backing off after an earlier failure
+	attemptSucceeded attemptResult = iota
+	// processing failed, and the record blocks its partition until it is retried; a share consumer releases it
+	attemptRetryInPlace
+	attemptNeedsRetryTopic // processing failed, and the record must still be written to the retry topic
+	// processing failed, and the record has been passed to the retry topic's producer
+	attemptSentToRetryTopic
+	attemptSkipped      // processing failed, and the consumer skips the record
+	attemptDeadLettered // processing failed, and the record counts as a dead letter
+	// processing was not attempted, because the consumer is backing off after an earlier failure
+	attemptPostponed
 )
 
 // attemptResultOf returns the result of a failed attempt under the given failure policy.
@@ -73,7 +76,8 @@ func (cl *clients) failureKey(r recordID, group int) recordID {
 // failsOnFirstAttempt reports whether the group's first attempt to process a record fails. The result
 // depends only on the record, not on which consumer reads it or how often.
 func (cl *clients) failsOnFirstAttempt(g *scenario.Group, r recordID) bool {
-	draw := rng.New(rng.DeriveSeed(cl.seed, uint64(cl.cluster.records[cl.cluster.lineage.originalOf(r)].first)), "group/"+g.Name, "failures")
+	draw := rng.New(rng.DeriveSeed(cl.seed, uint64(cl.cluster.records[cl.cluster.lineage.originalOf(r)].first)),
+		"group/"+g.Name, "failures")
 	return draw.Bernoulli(g.Processing.Failing.Share)
 }
 
@@ -198,7 +202,10 @@ func (cl *clients) retryDueAt(m *memberState, r *polledRecord) sim.Time {
 		return 0
 	}
 	pauses := m.config.Processing.Failing.Pauses
-	return r.createdAt.Add(pauses[(int(r.groupPartitionIndex)-gp.nonRetryPartitionCount)/((len(gp.partitions)-gp.nonRetryPartitionCount)/len(pauses))])
+	return r.createdAt.Add(
+		pauses[(int(r.groupPartitionIndex)-gp.nonRetryPartitionCount)/
+			((len(gp.partitions)-gp.nonRetryPartitionCount)/len(pauses))],
+	)
 }
 
 // retryPartitionFor returns the partition of the retry topic to which a failed record is written.
@@ -207,7 +214,10 @@ func (cl *clients) retryPartitionFor(m *memberState, r *polledRecord) int32 {
 	gp := &cl.topology.groups[m.groupIndex]
 	pauses := len(m.config.Processing.Failing.Pauses)
 	partitionsPerStage := (len(gp.partitions) - gp.nonRetryPartitionCount) / pauses
-	return int32((min(x.failureCount, pauses)-1)*partitionsPerStage + cl.topology.partitions[gp.partitions[x.originalRecord.groupPartitionIndex].partition].numberInTopic%partitionsPerStage)
+	return int32((min(x.failureCount, pauses)-1)*
+		partitionsPerStage +
+		cl.topology.partitions[gp.partitions[x.originalRecord.groupPartitionIndex].partition].numberInTopic%
+			partitionsPerStage)
 }
 
 // nextAttemptAt returns the time at which a consumer retries a record that blocks its partition.
@@ -216,7 +226,12 @@ func (cl *clients) nextAttemptAt(now sim.Time, m *memberState, r *polledRecord) 
 	if len(pauses) == 0 || r.result == attemptNeedsRetryTopic {
 		return now
 	}
-	return now.Add(pauses[min(cl.cluster.consumers.groups[m.groupIndex].failedRecords[cl.failureKey(r.record, m.groupIndex)].failureCountFor(m), len(pauses))-1])
+	return now.Add(
+		pauses[min(
+			cl.cluster.consumers.groups[m.groupIndex].failedRecords[cl.failureKey(r.record,
+				m.groupIndex)].failureCountFor(m), len(pauses),
+		)-1],
+	)
 }
 
 // resolveFailedPolledRecords removes from a poll the records that this consumer will not process, such as
@@ -226,7 +241,8 @@ func (cl *clients) resolveFailedPolledRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	m.polledRecords = slices.DeleteFunc(m.polledRecords, func(r polledRecord) bool {
-		passed := r.result == attemptSentToRetryTopic || (r.result == attemptSkipped && m.processingStart.Add(r.finishDelay) <= now)
+		passed := r.result == attemptSentToRetryTopic ||
+			(r.result == attemptSkipped && m.processingStart.Add(r.finishDelay) <= now)
 		if passed && g.ownerByPartition[r.groupPartitionIndex] == i {
 			g.processedOffsets[r.groupPartitionIndex] = max(g.processedOffsets[r.groupPartitionIndex], r.offset+1)
 		}
@@ -236,7 +252,8 @@ func (cl *clients) resolveFailedPolledRecords(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		if r.result.blocksPartition() {
 			if r.result != attemptPostponed {
-				m.ownedPartitions[m.ownedIndexByPartition[r.groupPartitionIndex]].nextFetchAt = cl.nextAttemptAt(now, m, r)
+				m.ownedPartitions[m.ownedIndexByPartition[r.groupPartitionIndex]].nextFetchAt = cl.nextAttemptAt(now, m,
+					r)
 			}
 			r.finishDelay = maxProcessingTime
 		} else if at := m.processingStart.Add(r.finishDelay); at <= now {
@@ -253,7 +270,9 @@ func (cl *clients) countRetryOrDeadLetterOutcome(at sim.Time, i memberID, r *pol
 	if int(r.groupPartitionIndex) >= cl.topology.groups[m.groupIndex].nonRetryPartitionCount {
 		x := cl.cluster.consumers.groups[m.groupIndex].failedRecords[cl.failureKey(r.record, m.groupIndex)]
 		first = &x.originalRecord
-		cl.cluster.consumers.deliveredRetry = deliveredRetry{r.groupPartitionIndex, x.firstFailureAt, min(at, cl.retryDueAt(m, r))}
+		cl.cluster.consumers.deliveredRetry = deliveredRetry{
+			r.groupPartitionIndex, x.firstFailureAt, min(at, cl.retryDueAt(m, r)),
+		}
 	}
 	if r.result == attemptDeadLettered {
 		cl.countDeadLetter(m, first)

@@ -8,8 +8,9 @@ import (
 // A retrySleep is a consumer thread's sleep before it retries a failed record (scenario.Backoff).
 // The thread does not poll in the meantime, so the sleep counts against max.poll.interval.ms.
 type retrySleep struct {
-	endsAt           sim.Time
-	pollGeneration   int64 // poll that the sleep belongs to; a newer poll generation, as after a crash, cancels the sleep
+	endsAt sim.Time
+	// poll that the sleep belongs to; a newer poll generation, as after a crash, cancels the sleep
+	pollGeneration   int64
 	asleep           bool
 	remainingRecords []polledRecord // polled records to process after the sleep (only with SleepInProcessing)
 }
@@ -27,7 +28,9 @@ func (m *memberState) isSleeping() bool {
 // setRetryBackoff sets the backoff that follows a poll in which a record has failed.
 func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.retryBackoffSleep = retrySleep{endsAt: now, pollGeneration: m.pollGeneration, remainingRecords: m.retryBackoffSleep.remainingRecords[:0]}
+	m.retryBackoffSleep = retrySleep{
+		endsAt: now, pollGeneration: m.pollGeneration, remainingRecords: m.retryBackoffSleep.remainingRecords[:0],
+	}
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
 		if r.result == attemptRetryInPlace {

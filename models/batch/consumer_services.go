@@ -24,19 +24,36 @@ func (cl *clients) resetServices() {
 		stopsRetrying[g] = !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 	}
 	for i := range spec.Services {
-		p := servicePublisher{waitsForAck: spec.Services[i].Acknowledged, reachesKafka: len(spec.ReachablePublishingServices(i)) > 0}
+		p := servicePublisher{
+			waitsForAck: spec.Services[i].Acknowledged, reachesKafka: len(spec.ReachablePublishingServices(i)) > 0,
+		}
 		if by := spec.Services[i].Publishes; by != nil {
-			p.firstProducer = producerID(slices.IndexFunc(cl.topology.producers, func(x producerInfo) bool { return x.specIndex == *by }))
+			p.firstProducer = producerID(slices.IndexFunc(cl.topology.producers, func(x producerInfo) bool {
+				return x.specIndex == *by
+			}))
 		}
 		cl.servicePublishers = append(cl.servicePublishers, p)
 	}
 	for i := range spec.Requests {
-		cl.callerRecordSizes = append(cl.callerRecordSizes, recordSizeSampler{workload.NewSizeSampler(spec.Requests[i].RecordSize), rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes")})
+		cl.callerRecordSizes = append(cl.callerRecordSizes, recordSizeSampler{
+			workload.NewSizeSampler(spec.Requests[i].RecordSize),
+			rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes"),
+		})
 	}
 	cl.services = services.New(services.Options{
-		Services: spec.Services, RequestSources: spec.Requests, RequestRateCurves: cl.preparedScenario.serviceRequestRates, ServicesCalledByGroup: calledServices, SkipsRetriesByGroup: stopsRetrying, Seed: cl.seed, Environment: cl,
-		Engine: &cl.engine, EventKind: evServiceEvent, Start: sim.Time(prologueDuration), WarmupEnd: cl.cluster.metrics.warmupEnd, End: cl.loadEndTime,
-		OnLatency: cl.observeRequest,
+		Services:              spec.Services,
+		RequestSources:        spec.Requests,
+		RequestRateCurves:     cl.preparedScenario.serviceRequestRates,
+		ServicesCalledByGroup: calledServices,
+		SkipsRetriesByGroup:   stopsRetrying,
+		Seed:                  cl.seed,
+		Environment:           cl,
+		Engine:                &cl.engine,
+		EventKind:             evServiceEvent,
+		Start:                 sim.Time(prologueDuration),
+		WarmupEnd:             cl.cluster.metrics.warmupEnd,
+		End:                   cl.loadEndTime,
+		OnLatency:             cl.observeRequest,
 	})
 	cl.cluster.metrics.readWaits.services = cl.services
 }
@@ -47,7 +64,8 @@ func (cl *clients) startServiceCalls(i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.pollGeneration++
 	m.firstPostponedRecordIndex = 0
-	for ; m.firstPostponedRecordIndex < len(m.polledRecords) && m.polledRecords[m.firstPostponedRecordIndex].result != attemptPostponed; m.firstPostponedRecordIndex++ {
+	for ; m.firstPostponedRecordIndex < len(m.polledRecords) &&
+		m.polledRecords[m.firstPostponedRecordIndex].result != attemptPostponed; m.firstPostponedRecordIndex++ {
 		m.polledRecords[m.firstPostponedRecordIndex].startDelay = maxProcessingTime
 		m.polledRecords[m.firstPostponedRecordIndex].finishDelay = maxProcessingTime
 	}
@@ -64,7 +82,8 @@ func (cl *clients) startNextRecordServiceCalls(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	r := &m.polledRecords[m.nextServiceCallIndex]
 	r.startDelay = now.Sub(m.processingStart)
-	cl.services.CallFromConsumer(m.downstreamDependency.finishTime(now, r.baseProcessingTime), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
+	cl.services.CallFromConsumer(m.downstreamDependency.finishTime(now, r.baseProcessingTime), m.groupIndex, int32(i),
+		m.pollGeneration<<32|int64(m.nextServiceCallIndex))
 	m.nextServiceCallIndex++
 }
 
@@ -95,7 +114,9 @@ func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	if tag&serviceCallFailedFlag != 0 {
 		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
 			m.workBeforeCurrentPoll.cpuTime += r.baseProcessingTime
-			cl.services.CallFromConsumer(m.downstreamDependency.finishTime(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)), r.baseProcessingTime), m.groupIndex, int32(i), tag&^serviceCallFailedFlag)
+			cl.services.CallFromConsumer(m.downstreamDependency.finishTime(max(retryAt,
+				now.Add(scenario.DefaultServiceCallBackoff)), r.baseProcessingTime), m.groupIndex, int32(i),
+				tag&^serviceCallFailedFlag)
 			return
 		}
 	}

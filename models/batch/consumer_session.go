@@ -116,7 +116,11 @@ func (cl *clients) sendPositionValidations(now sim.Time, i memberID) {
 			o.positionValidation = validationInFlight
 			o.validationID = cl.net.lastRequestID
 			msg := &cl.net.messages[id]
-			msg.partitions = append(msg.partitions, partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, leaderEpoch: m.leaderEpochs[o.groupPartitionIndex]})
+			msg.partitions = append(msg.partitions, partitionData{
+				partition:      o.partition,
+				groupPartition: o.groupPartitionIndex,
+				leaderEpoch:    m.leaderEpochs[o.groupPartitionIndex],
+			})
 		}
 		if id == noMessage {
 			continue
@@ -153,7 +157,8 @@ func (cl *clients) onValidationResponse(now sim.Time, id msgID) {
 	m.kgo.conns[msg.from].lastUsedAt = now
 	for k := range msg.partitions {
 		at := m.ownedIndexByPartition[msg.partitions[k].groupPartition]
-		if at < 0 || m.ownedPartitions[at].validationID != requestID || m.ownedPartitions[at].positionValidation != validationInFlight {
+		if at < 0 || m.ownedPartitions[at].validationID != requestID ||
+			m.ownedPartitions[at].positionValidation != validationInFlight {
 			continue
 		}
 		if msg.partitions[k].errorCode == fetchOK {

@@ -23,11 +23,16 @@ func (cl *clients) resetConsumers() {
 		n := len(gp.partitions)
 		coordinating := &p.spec.Clusters[p.spec.CoordinatorCluster(&p.spec.Groups[g])]
 		state := groupState{
-			stateMachine:     groups.NewGroup(groups.NewGroupConfig(&p.spec.Groups[g], coordinating, p.finalPartitionCounts(g))),
-			coordinator:      -1,
-			offsetsPartition: gp.offsetsPartition, sharePartitions: p.newSharePartitions(g), positionHistories: make([]positionHistory, n),
-			committedOffsets: make([]kafka.Offset, n), processedOffsets: make([]kafka.Offset, n),
-			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n),
+			stateMachine: groups.NewGroup(groups.NewGroupConfig(&p.spec.Groups[g], coordinating,
+				p.finalPartitionCounts(g))),
+			coordinator:                   -1,
+			offsetsPartition:              gp.offsetsPartition,
+			sharePartitions:               p.newSharePartitions(g),
+			positionHistories:             make([]positionHistory, n),
+			committedOffsets:              make([]kafka.Offset, n),
+			processedOffsets:              make([]kafka.Offset, n),
+			ownerByPartition:              make([]memberID, n),
+			consumptionStoppedAt:          make([]sim.Time, n),
 			lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
 		}
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
@@ -103,28 +108,47 @@ func (cl *clients) addMember(i int) {
 	config := &spec.Config
 	n := len(gp.partitions)
 	m := memberState{
-		groupIndex: mp.groupIndex, indexInGroup: mp.indexInGroup, node: nodeID(p.firstMemberNode + i), config: spec, rules: clientrules.OfConsumer(spec.Client), commitTiming: spec.CommitTiming(), flush: taskFlush{isEnabled: spec.FlushesTasks()}, down: true, coordinator: -1, forwardingProducer: mp.producer,
-		ownedIndexByPartition: make([]int32, n), leaderByPartition: make([]nodeID, n), leaderEpochs: make([]kafka.LeaderEpoch, n),
-		fetchStateByBroker: make([]brokerFetchState, p.brokerCount),
-		processingRandom:   rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "processing"),
-		backoffRandom:      rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "back-off"),
+		groupIndex:            mp.groupIndex,
+		indexInGroup:          mp.indexInGroup,
+		node:                  nodeID(p.firstMemberNode + i),
+		config:                spec,
+		rules:                 clientrules.OfConsumer(spec.Client),
+		commitTiming:          spec.CommitTiming(),
+		flush:                 taskFlush{isEnabled: spec.FlushesTasks()},
+		down:                  true,
+		coordinator:           -1,
+		forwardingProducer:    mp.producer,
+		ownedIndexByPartition: make([]int32, n),
+		leaderByPartition:     make([]nodeID, n),
+		leaderEpochs:          make([]kafka.LeaderEpoch, n),
+		fetchStateByBroker:    make([]brokerFetchState, p.brokerCount),
+		processingRandom:      rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "processing"),
+		backoffRandom:         rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "back-off"),
 		kgo: kgoClient{
 			brokerRotation: brokerRotation{
-				seeds: p.clusterOf(nodeID(p.firstMemberNode + i)).brokerRange, random: rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "any broker"),
+				seeds:  p.clusterOf(nodeID(p.firstMemberNode + i)).brokerRange,
+				random: rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "any broker"),
 			},
-			conns:        make([]kgoConn, p.brokerCount),
-			retryBackoff: config.RetryBackoff, retryBackoffMax: config.RetryBackoffMax, requestTimeout: config.RequestTimeout,
-			dialTimeout: config.ConnectTimeout,
+			conns:           make([]kgoConn, p.brokerCount),
+			retryBackoff:    config.RetryBackoff,
+			retryBackoffMax: config.RetryBackoffMax,
+			requestTimeout:  config.RequestTimeout,
+			dialTimeout:     config.ConnectTimeout,
 		},
-		java:         javaClient{conns: make([]javaConn, p.brokerCount), random: rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "connections")},
-		stateMachine: groups.NewMember(groups.NewMemberConfig(spec, mp.indexInGroup, p.finalPartitionCounts(mp.groupIndex))),
+		java: javaClient{
+			conns:  make([]javaConn, p.brokerCount),
+			random: rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "connections"),
+		},
+		stateMachine: groups.NewMember(groups.NewMemberConfig(spec, mp.indexInGroup,
+			p.finalPartitionCounts(mp.groupIndex))),
 	}
 	m.fetchesFromFollowers = p.spec.FetchesFromFollowers(spec)
 	if spec.IsShareGroup() {
 		m.share = &shareConsumer{sessions: make([]shareSession, p.brokerCount)}
 	}
 	for _, t := range spec.Topics {
-		m.knownPartitionCount += p.topics[t].partitionCount // Start from the final partition count; the first metadata response corrects it.
+		// Start from the final partition count; the first metadata response corrects it.
+		m.knownPartitionCount += p.topics[t].partitionCount
 	}
 	for k := range m.ownedIndexByPartition {
 		m.ownedIndexByPartition[k] = -1

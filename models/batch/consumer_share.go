@@ -119,7 +119,9 @@ func (cl *clients) sendShareRequest(now sim.Time, m *memberState, b nodeID, acks
 	msg := &cl.net.messages[id]
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; isFetch && m.leaderByPartition[o.groupPartitionIndex] == b {
-			msg.partitions = append(msg.partitions, partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex})
+			msg.partitions = append(msg.partitions, partitionData{
+				partition: o.partition, groupPartition: o.groupPartitionIndex,
+			})
 		}
 	}
 	cl.sendFetchRequest(now, m, id)
@@ -161,19 +163,26 @@ func (cl *clients) pollShareRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if records := m.share.records; m.isWaitingInPoll && len(records) > 0 {
 		m.polledRecords = m.polledRecords[:0]
-		for k := 0; k < len(records) && (int64(k) < m.config.Config.MaxPollRecords || records[k].batch == records[k-1].batch); k++ {
+		for k := 0; k < len(records) &&
+			(int64(k) < m.config.Config.MaxPollRecords || records[k].batch == records[k-1].batch); k++ {
 			r := &records[k]
 			m.polledRecords = append(m.polledRecords, polledRecord{
-				record: r.record, count: 1, groupPartitionIndex: r.partition, offset: r.Offset, batch: r.batch, createdAt: cl.cluster.records[r.record].first,
+				record:              r.record,
+				count:               1,
+				groupPartitionIndex: r.partition,
+				offset:              r.Offset,
+				batch:               r.batch,
+				createdAt:           cl.cluster.records[r.record].first,
 			})
 		}
 		cl.logPolledRecords(now, i)
 		m.isWaitingInPoll = false
 		m.isProcessing = true
 		cl.startProcessing(now, i)
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.OnProcessingStarted(now, out)
-		})
+		cl.stepMemberStateMachine(now, i,
+			func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.OnProcessingStarted(now, out)
+			})
 	}
 	cl.sendShareRequests(now, i)
 }

@@ -97,8 +97,10 @@ func (m *memberState) receivedOffset(o *ownedPartition) kafka.Offset {
 // isUndisturbed reports whether a consumer is a member of a stable group and can reach its coordinator.
 func (cl *clients) isUndisturbed(m *memberState) bool {
 	g := &cl.cluster.consumers.groups[m.groupIndex]
-	return m.stateMachine.IsIdle() && g.stateMachine.State() == groups.GroupStable && m.stateMachine.Generation() == g.stateMachine.Generation() &&
-		!m.dropsCommits && m.coordinator >= 0 && m.coordinator == g.coordinator && !cl.servers.isUnresponsiveTo(m.coordinator, m.node)
+	return m.stateMachine.IsIdle() && g.stateMachine.State() == groups.GroupStable &&
+		m.stateMachine.Generation() == g.stateMachine.Generation() &&
+		!m.dropsCommits && m.coordinator >= 0 && m.coordinator == g.coordinator &&
+		!cl.servers.isUnresponsiveTo(m.coordinator, m.node)
 }
 
 // nextFaultAt returns when the next fault begins, or Never.
@@ -122,7 +124,8 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 	}
 	c.areCombined = false
 	c.impliesCommits = false
-	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) + host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
+	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) +
+		host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
 	period := min(maxCombinedCallTime, cl.nextFaultAt(now, m).Sub(now))
 	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
 		return 1
@@ -169,11 +172,12 @@ func (m *memberState) isPollFinished(now sim.Time) bool {
 	return n == 0 || m.processingStart.Add(m.polledRecords[n-1].finishDelay) <= now
 }
 
-// applyImpliedCommits commits the offsets of a poll that has ended, and reports whether it implied its commits. If a crash
-// has ended the poll early, only the commits of its single records count.
+// applyImpliedCommits commits the offsets of a poll that has ended, and reports whether it implied
+// its commits. If a crash has ended the poll early, only the commits of its single records count.
 func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
 	m := &cl.cluster.consumers.members[i]
-	if !m.calls.impliesCommits || (!isFinished && m.calls.commitsPerBatch) || (!m.awaitsCommitFirst() && !cl.isUndisturbed(m)) {
+	if !m.calls.impliesCommits || (!isFinished && m.calls.commitsPerBatch) ||
+		(!m.awaitsCommitFirst() && !cl.isUndisturbed(m)) {
 		return false
 	}
 	g := &cl.cluster.consumers.groups[m.groupIndex]
@@ -212,8 +216,8 @@ func (g *groupState) applyLoggedCommit(p groupPartitionID, offset kafka.Offset) 
 	g.committedOffsets[p] = offset
 }
 
-// restoreImpliedCommits completes the offsets that a new coordinator has loaded from a log with the given end. If the log
-// has lost a sampled commit, the implied ones are lost too.
+// restoreImpliedCommits completes the offsets that a new coordinator has loaded from a log with the
+// given end. If the log has lost a sampled commit, the implied ones are lost too.
 func (g *groupState) restoreImpliedCommits(logEnd kafka.Offset) {
 	if logEnd < g.sampledCommitsEnd {
 		clear(g.impliedCommits)
@@ -251,14 +255,16 @@ func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.
 	c.impliedCallCount = 0
 }
 
-// abandonCommit applies clientrules.Consumer.DropsRecordOfFailedCommit to the result of a commit, and reports whether the
-// consumer has dropped its records. It does so if its coordinator has moved or exited, or if a heartbeat has timed out. A
-// heartbeat waits for the coordinator's earlier writes, so it times out if it precedes the commit or a retry of it. That
-// ends the generation. The member rejoins at once, unless its coordinator lookup waits for a paused broker.
+// abandonCommit applies clientrules.Consumer.DropsRecordOfFailedCommit to the result of a commit,
+// and reports whether the consumer has dropped its records. It does so if its coordinator has moved
+// or exited, or if a heartbeat has timed out. A heartbeat waits for the coordinator's earlier
+// writes, so it times out if it precedes the commit or a retry of it. That ends the generation. The
+// member rejoins at once, unless its coordinator lookup waits for a paused broker.
 func (cl *clients) abandonCommit(now sim.Time, i memberID, err groups.GroupError) bool {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.groupIndex]
-	hasLostCoordinator := err == groups.NotCoordinator || (m.coordinator < 0 && cl.hasBrokerExited(m.node, m.calls.coordinator, m.coordinatorIncarnation))
+	hasLostCoordinator := err == groups.NotCoordinator ||
+		(m.coordinator < 0 && cl.hasBrokerExited(m.node, m.calls.coordinator, m.coordinatorIncarnation))
 	if m.rules.DropsRecordOfFailedCommit && err != groups.NoGroupError && hasLostCoordinator {
 		m.syncCommitID = 0
 		cl.rewindToCommitted(now, i)
@@ -266,7 +272,8 @@ func (cl *clients) abandonCommit(now sim.Time, i memberID, err groups.GroupError
 		return true
 	}
 	if !m.rules.DropsRecordOfFailedCommit || err != groups.CoordinatorNotAvailable || g.coordinator < 0 ||
-		now.Sub(m.calls.commitSentAt) < cl.topology.clusterOf(m.node).Config.OffsetsCommitTimeout || m.latestCommit.requestNumber != m.syncCommitID {
+		now.Sub(m.calls.commitSentAt) < cl.topology.clusterOf(m.node).Config.OffsetsCommitTimeout ||
+		m.latestCommit.requestNumber != m.syncCommitID {
 		return false
 	}
 	if !m.calls.followsHeartbeat && !m.calls.hasTimedOut {

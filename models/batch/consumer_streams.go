@@ -13,16 +13,17 @@ import (
 // (TaskExecutor.commitTasksAndMaybeUpdateCommittableOffsets, StreamTask.prepareCommit). Without caches, the records
 // are already on their way, so the thread waits only once.
 //
-// Changelogs have no logs here. A write takes a request's round trip and its replication, and the replicas of the task's
-// input partition stand in for those of its changelog.
+// Changelogs have no logs here. A write takes a request's round trip and its replication, and the
+// replicas of the task's input partition stand in for those of its changelog.
 type taskFlush struct {
 	isEnabled      bool               // see scenario.Group.FlushesTasks
 	pollGeneration int64              // equals that of the member while it flushes
 	pendingTasks   []groupPartitionID // tasks whose records are not yet sent
 }
 
-// recordsUntilCommit returns how many records a consumer may take from its buffer. Kafka Streams commits between any two
-// records (StreamThread.runOnceWithoutProcessingThreads), so the simulated poll ends when the commit is due.
+// recordsUntilCommit returns how many records a consumer may take from its buffer. Kafka Streams
+// commits between any two records (StreamThread.runOnceWithoutProcessingThreads), so the simulated
+// poll ends when the commit is due.
 func (m *memberState) recordsUntilCommit(now sim.Time) int64 {
 	if !m.flush.isEnabled {
 		return math.MaxInt64
@@ -31,7 +32,8 @@ func (m *memberState) recordsUntilCommit(now sim.Time) int64 {
 	if m.isExactlyOnce() {
 		left = m.config.Writer.CommitEvery
 	}
-	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) / time.Duration(max(1, m.config.Processing.Threads))
+	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) /
+		time.Duration(max(1, m.config.Processing.Threads))
 	if left <= 0 || perRecord <= 0 {
 		return math.MaxInt64
 	}
@@ -87,9 +89,12 @@ func (cl *clients) flushNextTask(now sim.Time, i memberID) {
 	}
 	wait := time.Duration(0)
 	for n := len(m.flush.pendingTasks); n > 0 && (wait == 0 || m.config.Config.Streams.IsUncached); n-- {
-		leader, hasLeader := cl.cluster.leaderOf(cl.topology.groups[m.groupIndex].partitions[m.flush.pendingTasks[n-1]].partition)
+		leader, hasLeader := cl.cluster.leaderOf(
+			cl.topology.groups[m.groupIndex].partitions[m.flush.pendingTasks[n-1]].partition,
+		)
 		s := cl.servers
-		if !hasLeader || !s.canCommitWrites(leader) || s.isUnresponsiveTo(leader.broker, m.node) || s.hasUnresponsiveFollower(leader) {
+		if !hasLeader || !s.canCommitWrites(leader) || s.isUnresponsiveTo(leader.broker, m.node) ||
+			s.hasUnresponsiveFollower(leader) {
 			wait = max(wait, txnRetryBackoff)
 			break
 		}

@@ -20,14 +20,17 @@ func TestStreamsCommitWaitsForEachTask(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := testScenario{
-				topicsYAML:    fmt.Sprintf("  - {name: events, partitions: %d, replication_factor: 3}\n", c.tasks),
-				producersYAML: "  - {name: p, topic: events, rate: 60/s, record_size: 100 B, sessions: {length: 5 s, every: 0.2 s}}\n",
-				consumersYAML: "  - {group: g, topics: [events], members: 1, framework: streams, processing: {time: 0.1 ms}, " +
+				topicsYAML: fmt.Sprintf("  - {name: events, partitions: %d, replication_factor: 3}\n", c.tasks),
+				producersYAML: "  - {name: p, topic: events, rate: 60/s, record_size: 100 B, " +
+					"sessions: {length: 5 s, every: 0.2 s}}\n",
+				consumersYAML: "  - {group: g, topics: [events], members: 1, framework: streams, " +
+					"processing: {time: 0.1 ms}, " +
 					"windows: {size: 5 s, grace: 20 s}, config: {commit.interval.ms: 2000" + c.config + "}}\n",
 				faultsYAML: "  - {at: 3 s, kind: network_delay, target: members of g, delay: 250 ms, duration: 25 s}\n",
 			}.newRunner(t).run(0)
 			commit := 0.5 * float64(c.flushes+1)
-			assertBetween(t, "peak lag in seconds", time.Duration(o.mustMaxOfDistribution("lag.time")).Seconds(), commit, commit+1.6)
+			assertBetween(t, "peak lag in seconds", time.Duration(o.mustMaxOfDistribution("lag.time")).Seconds(),
+				commit, commit+1.6)
 		})
 	}
 }
@@ -38,11 +41,15 @@ func TestStreamsCommitWaitsForEachTask(t *testing.T) {
 func TestExactlyOnceStreamsProcessesForOneIntervalPerCommit(t *testing.T) {
 	t.Parallel()
 	o := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3}\n  - {name: out, partitions: 1, replication_factor: 3}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, sessions: {length: 5 s, every: 0.2 s}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, framework: streams, processing: {time: 1 ms}, windows: {size: 5 s, grace: 60 s}, " +
+		topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3}\n  - {name: out, partitions: 1, " +
+			"replication_factor: 3}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, sessions: {length: 5 s, " +
+			"every: 0.2 s}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, framework: streams, processing: {time: 1 ms}, " +
+			"windows: {size: 5 s, grace: 60 s}, " +
 			"forward: out, delivery: exactly_once, config: {commit.interval.ms: 100}}\n",
-		faultsYAML: "  - {at: 3 s, kind: network_delay, target: members of g, delay: 500 ms, duration: 60 s}\n", duration: "65 s",
+		faultsYAML: "  - {at: 3 s, kind: network_delay, target: members of g, delay: 500 ms, duration: 60 s}\n",
+		duration:   "65 s",
 	}.newRunner(t).run(0)
 	const backlog = 60 * (50 - 100/5.1)
 	assertBetween(t, "peak lag in records", float64(o.mustMaxOfDistribution("lag.records")), backlog-255, backlog+255)

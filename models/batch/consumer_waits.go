@@ -166,7 +166,9 @@ func (c *cluster) measureWork(m *memberState, p period) workMix {
 		if start >= p.to || end <= p.from {
 			continue
 		}
-		threadSeconds := func(from, to sim.Time) float64 { return float64(float64(r.threadCount()) * p.overlapSeconds(from, to)) }
+		threadSeconds := func(from, to sim.Time) float64 {
+			return float64(float64(r.threadCount()) * p.overlapSeconds(from, to))
+		}
 		if start < hangsUntil && hangsUntil <= end {
 			mix.stuck += threadSeconds(start, hangsUntil)
 			start = hangsUntil
@@ -193,7 +195,8 @@ func (c *cluster) measureWork(m *memberState, p period) workMix {
 
 // isRepeated reports whether a consumer's group has already processed a polled record.
 func (c *cluster) isRepeated(m *memberState, r *polledRecord) bool {
-	if m.isExactlyOnce() && r.offset < c.consumers.groups[m.groupIndex].waits.partitions[r.groupPartitionIndex].abortedTo {
+	if m.isExactlyOnce() &&
+		r.offset < c.consumers.groups[m.groupIndex].waits.partitions[r.groupPartitionIndex].abortedTo {
 		return true
 	}
 	return c.records[r.record].processedByGroupMask>>c.topology.groups[m.groupIndex].processedByBitIndex&1 != 0

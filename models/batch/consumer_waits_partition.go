@@ -47,7 +47,11 @@ func (w *groupWaits) setStatus(now sim.Time, k groupPartitionID, status partitio
 
 // readStatus returns the status of a partition that consumer i reads from broker b.
 func (w *groupWaits) readStatus(i memberID, o *ownedPartition, b nodeID) partitionStatus {
-	return partitionStatus{member: i, broker: b, isRetrying: o.processedOffset >= 0 && o.processedOffset+1 == w.partitions[o.groupPartitionIndex].retriedTo}
+	return partitionStatus{
+		member:     i,
+		broker:     b,
+		isRetrying: o.processedOffset >= 0 && o.processedOffset+1 == w.partitions[o.groupPartitionIndex].retriedTo,
+	}
 }
 
 // noteRetry records that consumer i fetches a partition again from the given offset and time, after a failure.
@@ -82,7 +86,8 @@ func (cl *clients) scanPartitions(now sim.Time, group int) {
 		p := &g.waits.partitions[k]
 		partition := cl.topology.groups[group].partitions[k].partition
 		leader, hasLeader := c.leaderOf(partition)
-		isOffline := !hasLeader || noLeaderStages.has(c.writes.partitions[partition].outages.open.stage) // Its log is unknown.
+		// Its log is unknown.
+		isOffline := !hasLeader || noLeaderStages.has(c.writes.partitions[partition].outages.open.stage)
 		if isOffline || leader.log.endOffset > c.processedOffset(g, k) || p.status.blocker != "" {
 			g.waits.setStatus(now, k, census.statusOf(k))
 			g.waits.needsScan = g.waits.needsScan || p.status.blocker != ""
@@ -132,7 +137,8 @@ func (s *groupCensus) statusOf(k groupPartitionID) partitionStatus {
 		status.blocker = wait.FailedForwarding
 	case o.isConsumptionStopped && g.waits.partitions[k].hasNoOffset:
 		status.blocker = wait.StuckMember
-	case s.net.processes[m.node].paused, o.isConsumptionStopped, o.fetchOffset == positionUnknown, !hasRecords && s.isCutOff(m):
+	case s.net.processes[m.node].paused, o.isConsumptionStopped, o.fetchOffset == positionUnknown,
+		!hasRecords && s.isCutOff(m):
 		status.blocker = s.whyUnassigned()
 	case m.syncCommitID != 0 && m.coordinator >= 0 && s.servers.isUnresponsiveTo(m.coordinator, m.node):
 		status.blocker = wait.RequestTimeout
@@ -146,7 +152,8 @@ func (s *groupCensus) statusWithoutOwner(k groupPartitionID) partitionStatus {
 	event := s.whyUnassigned()
 	g := s.state()
 	at := &s.topology.partitions[s.topology.groups[s.group].partitions[k].partition]
-	isNew := !g.waits.partitions[k].wasAssigned && at.numberInTopic >= s.topology.topics[at.topicIndex].initialPartitionCount
+	isNew := !g.waits.partitions[k].wasAssigned &&
+		at.numberInTopic >= s.topology.topics[at.topicIndex].initialPartitionCount
 	if isNew && event == g.waits.trigger && g.stateMachine.State() == groups.GroupStable {
 		event = wait.UnknownPartition
 	}
@@ -181,7 +188,8 @@ func (s *groupCensus) statusOfSharePartition(k groupPartitionID) partitionStatus
 	case reader.share.awaitsWrite(int(status.broker)):
 		status.blocker = reader.share.sessions[status.broker].writeBlocker
 	}
-	status.blocker = cmp.Or(s.fetchBlocker(reader, &reader.ownedPartitions[reader.ownedIndexByPartition[k]]), status.blocker)
+	status.blocker = cmp.Or(s.fetchBlocker(reader, &reader.ownedPartitions[reader.ownedIndexByPartition[k]]),
+		status.blocker)
 	return status
 }
 
@@ -199,7 +207,8 @@ func (s *groupCensus) fetchBlocker(m *memberState, o *ownedPartition) wait.Event
 	switch {
 	case b >= 0 && s.servers.isUnresponsiveTo(b, m.node):
 		return wait.RequestTimeout
-	case b != leader.broker && !isFollowerRead, o.positionValidation != positionValidated, o.needsLeaderLookup, o.nextFetchAt > s.now && !isRetrying:
+	case b != leader.broker && !isFollowerRead, o.positionValidation != positionValidated, o.needsLeaderLookup,
+		o.nextFetchAt > s.now && !isRetrying:
 		return wait.StaleMetadata
 	case outage != stageNone && leader.highWatermark <= s.cluster.processedOffset(g, o.groupPartitionIndex):
 		return outage.event() // A new leader's high watermark can be below records that were readable.
@@ -242,7 +251,8 @@ func (s *groupCensus) findAbsence() wait.Event {
 	switch {
 	case count.running == 0 && count.cutOff > 0: // No other consumer could take over.
 		return wait.RequestTimeout
-	case g.stateMachine.MemberCount() > count.liveSessions: // The partition, or the rebalance, waits for the other sessions to expire.
+	case g.stateMachine.MemberCount() > count.liveSessions:
+		// The partition, or the rebalance, waits for the other sessions to expire.
 		return wait.SessionTimeout
 	case count.stuck > 0:
 		return wait.StuckMember
@@ -252,7 +262,8 @@ func (s *groupCensus) findAbsence() wait.Event {
 		return wait.NoNode
 	case count.running == 0:
 		return wait.MembersDown
-	case g.stateMachine.State() == groups.GroupDead || g.coordinator < 0 || s.servers.isUnresponsiveTo(g.coordinator, noNode):
+	case g.stateMachine.State() == groups.GroupDead || g.coordinator < 0 ||
+		s.servers.isUnresponsiveTo(g.coordinator, noNode):
 		return wait.CoordinatorFailover
 	}
 	return g.waits.trigger
@@ -284,7 +295,8 @@ func (s *groupCensus) countMembers() (count memberCounts) {
 func (s *groupCensus) countRunningMember(count *memberCounts, m *memberState) {
 	count.running++
 	key := m.stateMachine.Key()
-	awaitsMemberID := key.Incarnation == 0 && m.stateMachine.State() == groups.MemberJoining // A static member gets it only when the join ends.
+	// A static member gets it only when the join ends.
+	awaitsMemberID := key.Incarnation == 0 && m.stateMachine.State() == groups.MemberJoining
 	if !awaitsMemberID && !s.state().stateMachine.HasMember(key) {
 		return
 	}

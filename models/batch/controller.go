@@ -44,8 +44,10 @@ const (
 	// metadataApplyTimePerPartition is the time that a broker takes to apply one changed partition: 20 ms
 	// for 6,667 topics after KAFKA-14735 (apache/kafka PR 13280).
 	metadataApplyTimePerPartition = 3 * time.Microsecond
-	connectionSetupTimeout        = 10 * time.Second // a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
-	maxConnectionSetupTimeout     = 30 * time.Second // upper limit of the connection setup timeout (socket.connection.setup.timeout.max.ms)
+	// a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
+	connectionSetupTimeout = 10 * time.Second
+	// upper limit of the connection setup timeout (socket.connection.setup.timeout.max.ms)
+	maxConnectionSetupTimeout = 30 * time.Second
 )
 
 // A metadataBatch is one append to the metadata log. It consists of the changes with indexes in
@@ -76,11 +78,12 @@ type controllerQuorum struct {
 	outage           unboundedFollowerLagPeriod // the latest period without an active controller
 	random           rng.Stream
 
-	metadataLog          []kafka.MetadataChange // all metadata changes that the controller has written, whether committed or not
-	committedChangeCount int                    // number of committed changes in metadataLog
-	committedOffset      int64                  // offset of the last committed metadata record
-	commitDelay          time.Duration          // time to sync and replicate a batch after the append linger
-	requestCPUTime       time.Duration          // CPU time of one request, summed over broker and controller
+	// all metadata changes that the controller has written, whether committed or not
+	metadataLog          []kafka.MetadataChange
+	committedChangeCount int           // number of committed changes in metadataLog
+	committedOffset      int64         // offset of the last committed metadata record
+	commitDelay          time.Duration // time to sync and replicate a batch after the append linger
+	requestCPUTime       time.Duration // CPU time of one request, summed over broker and controller
 	metadataBatches      []metadataBatch
 	lingerUntil          sim.Time // end of the append linger; until then, new metadata records join the last batch
 	committedBatchCount  int      // number of committed metadata batches
@@ -113,7 +116,8 @@ func (s *servers) appendToMetadataLog(now sim.Time, c *controllerQuorum, reply m
 	if len(s.pendingMetadataChanges) > 0 {
 		if now >= c.lingerUntil || c.committedBatchCount == len(c.metadataBatches) {
 			c.lingerUntil = now.Add(c.Config.QuorumAppendLinger)
-			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.activeController, c.firstBroker), int64(len(c.metadataBatches)))
+			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit,
+				max(c.activeController, c.firstBroker), int64(len(c.metadataBatches)))
 			c.metadataBatches = append(c.metadataBatches, metadataBatch{firstChangeIndex: len(c.metadataLog)})
 		}
 		f := &c.metadataBatches[len(c.metadataBatches)-1]
@@ -148,7 +152,8 @@ func (s *servers) drawCommitDelay(c *controllerQuorum, voters []kafka.BrokerID) 
 	delay := c.random.LognormalDuration(latency.Median, latency.P99)
 	if len(voters) > 1 {
 		a, b := nodeID(voters[0]), nodeID(voters[1])
-		delay += s.net.drawOneWayDelay(a, b, int32(a)) + c.random.LognormalDuration(latency.Median, latency.P99) + s.net.drawOneWayDelay(b, a, int32(a))
+		delay += s.net.drawOneWayDelay(a, b, int32(a)) + c.random.LognormalDuration(latency.Median, latency.P99) +
+			s.net.drawOneWayDelay(b, a, int32(a))
 	}
 	return delay
 }
@@ -232,7 +237,8 @@ func isBrokerChange(change kafka.MetadataChange) bool {
 func (s *servers) onControllerRequest(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	c := s.cluster.controllersOf(m.to)
-	if br := &s.net.brokers[m.from]; (m.requestSubtype == controllerRequestRegistration || m.requestSubtype == controllerRequestHeartbeat) &&
+	if br := &s.net.brokers[m.from]; (m.requestSubtype == controllerRequestRegistration ||
+		m.requestSubtype == controllerRequestHeartbeat) &&
 		m.fromIncarnation == s.net.incarnationOf(m.from) && m.requestNumber != int64(br.heartbeatNumber) {
 		s.net.freeMessage(id) // Discard the request, because the broker has abandoned it and closed the connection.
 		return
@@ -249,7 +255,11 @@ func (s *servers) onControllerRequest(now sim.Time, id msgID) {
 		s.storeBrokerHeartbeatTime(now, m.from)
 		br := &s.net.brokers[m.from]
 		result, changes := c.stateMachine.Register(now, controller.RegisterRequest{
-			Broker: broker, Incarnation: int32(m.fromIncarnation), CleanShutdown: br.shutdownFileAtStart.exists, PreviousEpoch: br.shutdownFileAtStart.epoch, HasEmptyLogDirectory: br.diskWiped,
+			Broker:               broker,
+			Incarnation:          int32(m.fromIncarnation),
+			CleanShutdown:        br.shutdownFileAtStart.exists,
+			PreviousEpoch:        br.shutdownFileAtStart.epoch,
+			HasEmptyLogDirectory: br.diskWiped,
 		}, s.pendingMetadataChanges[:0])
 		s.pendingMetadataChanges = changes
 		m.brokerEpoch = result.Epoch
@@ -259,8 +269,11 @@ func (s *servers) onControllerRequest(now sim.Time, id msgID) {
 	case controllerRequestHeartbeat:
 		s.storeBrokerHeartbeatTime(now, m.from)
 		result, changes := c.stateMachine.Heartbeat(now, controller.HeartbeatRequest{
-			Broker: broker, Epoch: m.brokerEpoch, MetadataOffset: m.metadataOffset,
-			WantFence: m.heartbeatFlags&heartbeatFlagWantFence != 0, WantShutdown: m.heartbeatFlags&heartbeatFlagWantShutdown != 0,
+			Broker:         broker,
+			Epoch:          m.brokerEpoch,
+			MetadataOffset: m.metadataOffset,
+			WantFence:      m.heartbeatFlags&heartbeatFlagWantFence != 0,
+			WantShutdown:   m.heartbeatFlags&heartbeatFlagWantShutdown != 0,
 		}, s.pendingMetadataChanges[:0])
 		s.pendingMetadataChanges = changes
 		m.heartbeatFlags = heartbeatResponseFlags(result)
@@ -286,9 +299,14 @@ func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.Brok
 		s.memberEpochs = append(s.memberEpochs, kafka.BrokerEpoch(e.baseOffset))
 	}
 	result, changes := c.stateMachine.AlterPartition(controller.AlterPartitionRequest{
-		Broker: broker, BrokerEpoch: m.brokerEpoch, Partition: s.topology.partitions[p.partition].idInCluster,
-		LeaderEpoch: p.lastFetchedEpoch, PartitionEpoch: kafka.PartitionEpoch(p.toOffset), NewISR: kafka.ReplicaSet(p.fromOffset),
-		ISRBrokerEpochs: s.memberEpochs, // Recovering is left false, because a leader's first request clears the leader recovery state.
+		Broker:         broker,
+		BrokerEpoch:    m.brokerEpoch,
+		Partition:      s.topology.partitions[p.partition].idInCluster,
+		LeaderEpoch:    p.lastFetchedEpoch,
+		PartitionEpoch: kafka.PartitionEpoch(p.toOffset),
+		NewISR:         kafka.ReplicaSet(p.fromOffset),
+		// Recovering is left false, because a leader's first request clears the leader recovery state.
+		ISRBrokerEpochs: s.memberEpochs,
 	}, s.pendingMetadataChanges)
 	s.pendingMetadataChanges = changes
 	p.errorCode = uint8(result.Error)
@@ -313,7 +331,12 @@ func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 	for _, f := range []struct {
 		set bool
 		bit uint8
-	}{{r.Fenced, heartbeatFlagFenced}, {r.CaughtUp, heartbeatFlagCaughtUp}, {r.ShouldShutdown, heartbeatFlagShouldShutdown}, {r.StaleEpoch, heartbeatFlagStaleEpoch}} {
+	}{
+		{r.Fenced, heartbeatFlagFenced},
+		{r.CaughtUp, heartbeatFlagCaughtUp},
+		{r.ShouldShutdown, heartbeatFlagShouldShutdown},
+		{r.StaleEpoch, heartbeatFlagStaleEpoch},
+	} {
 		if f.set {
 			bits |= f.bit
 		}
@@ -323,7 +346,8 @@ func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 
 // sendControllerResponse sends a controller's response to a broker.
 func (s *servers) sendControllerResponse(now sim.Time, id msgID) {
-	s.net.replyToRequest(id, msgControllerReply, 100, now.Add(s.cluster.controllersOf(s.net.messages[id].to).requestCPUTime))
+	s.net.replyToRequest(id, msgControllerReply, 100,
+		now.Add(s.cluster.controllersOf(s.net.messages[id].to).requestCPUTime))
 }
 
 // activateController makes node the active controller.
@@ -354,9 +378,11 @@ const controllerActivationTime = time.Millisecond
 // period after activation (QuorumController, PeriodicTask).
 func (s *servers) scheduleControllerTasks(now sim.Time, c *controllerQuorum) {
 	config := &c.Config
-	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, false), evStaleBrokerCheck, c.activeController, c.controllerTerm)
+	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, false), evStaleBrokerCheck, c.activeController,
+		c.controllerTerm)
 	if config.AutoLeaderRebalance {
-		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController, c.controllerTerm)
+		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController,
+			c.controllerTerm)
 	}
 	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.activeController, c.controllerTerm)
 }
@@ -377,7 +403,8 @@ func (s *servers) onStaleBrokerCheck(now sim.Time, c *controllerQuorum, term int
 		}
 	}
 	s.appendToMetadataLog(now, c, noMessage)
-	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, fenced != kafka.NoBroker), evStaleBrokerCheck, c.activeController, term)
+	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, fenced != kafka.NoBroker), evStaleBrokerCheck,
+		c.activeController, term)
 }
 
 // onElectionTask runs the controller's periodic task for preferred or unclean leader elections.
@@ -417,7 +444,8 @@ func (s *servers) applyQuorumEffect(now sim.Time, c *controllerQuorum, e control
 		// Schedule the commit of the metadata batches that the controller had accumulated or
 		// appended before the outage.
 		if c.committedBatchCount < len(c.metadataBatches) {
-			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController, int64(len(c.metadataBatches)-1))
+			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController,
+				int64(len(c.metadataBatches)-1))
 		}
 		s.scheduleControllerTasks(now, c)
 		s.resumeStalledMetadataFetches(now, c.clusterInfo)

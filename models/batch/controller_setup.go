@@ -30,7 +30,9 @@ func (s *servers) resetControlPlane() {
 			plane.committedPartitionStates[id] = c.stateMachine.Partition(kafka.PartitionID(k))
 		}
 		for _, b := range c.Brokers {
-			plane.brokerRegistrations = append(plane.brokerRegistrations, brokerRegistration{epoch: c.stateMachine.Broker(kafka.BrokerID(b.ID)).Epoch})
+			plane.brokerRegistrations = append(plane.brokerRegistrations, brokerRegistration{
+				epoch: c.stateMachine.Broker(kafka.BrokerID(b.ID)).Epoch,
+			})
 		}
 	}
 }
@@ -42,18 +44,26 @@ func (s *servers) resetControllers(c *controllerQuorum, info *clusterInfo) {
 		t := &s.topology.topics[s.topology.partitions[id].topicIndex]
 		replicas := s.cluster.replicaAssignments[id]
 		partitions = append(partitions, controller.PartitionInfo{
-			Replicas: shiftBrokerIDs(replicas, -info.firstBroker), AbsentReplicaCount: len(replicas) - t.replicationFactor,
-			MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
+			Replicas:           shiftBrokerIDs(replicas, -info.firstBroker),
+			AbsentReplicaCount: len(replicas) - t.replicationFactor,
+			MinInsyncReplicas:  t.config.MinInsyncReplicas,
+			UncleanElection:    t.config.UncleanElection,
 		})
 	}
 	entity := "controllers"
-	if info.index > 0 { // A cluster that is added to a scenario leaves the random numbers of the first one's controllers unchanged.
+	// A cluster that is added to a scenario leaves the random numbers of the first one's controllers unchanged.
+	if info.index > 0 {
 		entity = entityName(entity, info.index)
 	}
 	*c = controllerQuorum{
-		clusterInfo: info, isVoterIsolated: make([]bool, len(info.voters)), outage: noUnboundedFollowerLagPeriod(), random: rng.New(s.seed, entity, "quorum"),
+		clusterInfo:     info,
+		isVoterIsolated: make([]bool, len(info.voters)),
+		outage:          noUnboundedFollowerLagPeriod(),
+		random:          rng.New(s.seed, entity, "quorum"),
 	}
-	c.stateMachine = controller.New(controller.Config{SessionTimeout: c.Config.SessionTimeout, ELREnabled: c.ELR, Version: c.Version}, c.brokerCount(), partitions)
+	c.stateMachine = controller.New(controller.Config{
+		SessionTimeout: c.Config.SessionTimeout, ELREnabled: c.ELR, Version: c.Version,
+	}, c.brokerCount(), partitions)
 	voters := s.initialVoters(info)
 	c.quorum = controller.NewQuorum(controller.NewQuorumConfig(c.Cluster), voters)
 	c.activeController = nodeID(voters[0])
@@ -63,7 +73,8 @@ func (s *servers) resetControllers(c *controllerQuorum, info *clusterInfo) {
 	c.committedOffset = c.stateMachine.MetadataOffset()
 }
 
-// startControllerTasks schedules the periodic tasks of the controller that is active at the start of a run, with random phases.
+// startControllerTasks schedules the periodic tasks of the controller that is active at the start
+// of a run, with random phases.
 func (s *servers) startControllerTasks(c *controllerQuorum) {
 	start := func(kind sim.Kind, period time.Duration) {
 		s.engine.Schedule(sim.Time(c.random.UniformDuration(0, period)), kind, c.activeController, 0)

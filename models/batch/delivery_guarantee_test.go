@@ -22,9 +22,12 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 	for range 1 + s.IntN(4) {
 		lasts := 4 + s.IntN(15)
 		fmt.Fprintf(&faults, "  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+s.IntN(25000), pick(
-			fmt.Sprintf("consumer_crash, target: member %d of g", 1+s.IntN(3)), fmt.Sprintf("consumer_pause, target: member %d of g", 1+s.IntN(3)),
-			fmt.Sprintf("consumer_stop, target: member %d of g", 1+s.IntN(3)), fmt.Sprintf("broker_crash, target: broker %d", 1+s.IntN(3)),
-			fmt.Sprintf("broker_stop, target: broker %d", 1+s.IntN(3)), fmt.Sprintf("broker_pause, target: broker %d", 1+s.IntN(3)),
+			fmt.Sprintf("consumer_crash, target: member %d of g", 1+s.IntN(3)),
+			fmt.Sprintf("consumer_pause, target: member %d of g", 1+s.IntN(3)),
+			fmt.Sprintf("consumer_stop, target: member %d of g", 1+s.IntN(3)),
+			fmt.Sprintf("broker_crash, target: broker %d", 1+s.IntN(3)),
+			fmt.Sprintf("broker_stop, target: broker %d", 1+s.IntN(3)),
+			fmt.Sprintf("broker_pause, target: broker %d", 1+s.IntN(3)),
 		), lasts)
 	}
 	client := pick("java", "java", "franz-go")
@@ -36,9 +39,13 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 	return testScenario{
 		topicsYAML: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
 			"  - {name: copies, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one + "linger.ms: 5}}\n" +
-			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n", writes, pick("2000", "10000", "60000")),
-		consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, auto.offset.reset: earliest}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one +
+			"linger.ms: 5}}\n" +
+			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n",
+				writes, pick("2000", "10000", "60000")),
+		consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, "+
+			"client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, "+
+			"auto.offset.reset: earliest}}\n",
 			delivery, client, pick("eager", "cooperative"), pick("0.1 ms", "5 ms")),
 		faultsYAML: faults.String(), drainTime: "4 min",
 	}
@@ -75,8 +82,10 @@ func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopi
 	o := s.run(0)
 	copies, maxCopies := committedCopyCounts(&s.runner.world)
 	missing = int(o.metricValue("records.generated")) - len(copies)
-	if (delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0)) || (delivery != "at_most_once" && missing > 0) {
-		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s", seed, missing, maxCopies, o.metricValue("records.duplicated.consumed"), a.yaml())
+	if (delivery != "at_least_once" && (maxCopies > 1 || o.metricValue("records.duplicated.consumed") > 0)) ||
+		(delivery != "at_most_once" && missing > 0) {
+		t.Errorf("seed %d: %d records have no copy, one has %d, %v were processed twice\n%s",
+			seed, missing, maxCopies, o.metricValue("records.duplicated.consumed"), a.yaml())
 	}
 	return maxCopies, missing
 }
@@ -84,11 +93,15 @@ func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopi
 // TestDeliveryGuaranteeRegressionSeeds reruns the seeds with which long random testing found bugs.
 func TestDeliveryGuaranteeRegressionSeeds(t *testing.T) {
 	t.Parallel()
-	checkDeliveryGuarantee(t, 563, "exactly_once")  // In this seed, a batch is appended during a leader change.
-	checkDeliveryGuarantee(t, 114, "exactly_once")  // In this seed, a replaced group coordinator still holds JoinGroup requests.
-	checkDeliveryGuarantee(t, 532, "exactly_once")  // In this seed, the last transaction is aborted, so the run must not end yet.
-	checkDeliveryGuarantee(t, 1592, "exactly_once") // In this seed, one response fails several batches of a fenced franz-go producer.
-	checkDeliveryGuarantee(t, 1799, "exactly_once") // In this seed, a partition revocation completes within the poll that started it.
+	checkDeliveryGuarantee(t, 563, "exactly_once") // In this seed, a batch is appended during a leader change.
+	// In this seed, a replaced group coordinator still holds JoinGroup requests.
+	checkDeliveryGuarantee(t, 114, "exactly_once")
+	// In this seed, the last transaction is aborted, so the run must not end yet.
+	checkDeliveryGuarantee(t, 532, "exactly_once")
+	// In this seed, one response fails several batches of a fenced franz-go producer.
+	checkDeliveryGuarantee(t, 1592, "exactly_once")
+	// In this seed, a partition revocation completes within the poll that started it.
+	checkDeliveryGuarantee(t, 1799, "exactly_once")
 	checkDeliveryGuarantee(t, 1761, "at_most_once") // In this seed, an offset commit overtakes the previous one.
 }
 
@@ -99,10 +112,12 @@ func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
 	t.Parallel()
 	a := testScenario{
 		producersYAML: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, " +
+			"config: {session.timeout.ms: 20000}}\n",
 	}
 	coordinator := runWorldUntil(t, a.yaml(), time.Second).cluster.consumers.groups[0].coordinator
-	a.faultsYAML = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
+	a.faultsYAML = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, " +
+		"target: member 2 of g}\n" +
 		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
 	o := a.newRunner(t).run(0)
 	assertBetween(t, "records still waiting when the stall ends", o.metricValue("records.in_flight_at_end"), 0, 0)
@@ -117,8 +132,16 @@ func TestDelayedCommitDoesNotOverwriteNewerOffset(t *testing.T) {
 		consumersYAML: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
 	}.yaml(), time.Second)
 	from := w.cluster.consumers.members[0].node
-	earlier := message{from: from, requestNumber: w.net.lastRequestID + 1, partitions: []partitionData{{groupPartition: 0, fromOffset: 10}, {groupPartition: 1, fromOffset: 7}}}
-	w.servers.preserveOffsetCommitOrder(&message{from: from, requestNumber: w.net.lastRequestID + 2, partitions: []partitionData{{groupPartition: 0, fromOffset: 20}}})
+	earlier := message{
+		from:          from,
+		requestNumber: w.net.lastRequestID + 1,
+		partitions:    []partitionData{{groupPartition: 0, fromOffset: 10}, {groupPartition: 1, fromOffset: 7}},
+	}
+	w.servers.preserveOffsetCommitOrder(&message{
+		from:          from,
+		requestNumber: w.net.lastRequestID + 2,
+		partitions:    []partitionData{{groupPartition: 0, fromOffset: 20}},
+	})
 	w.servers.preserveOffsetCommitOrder(&earlier)
 	if a, b := earlier.partitions[0].fromOffset, earlier.partitions[1].fromOffset; a != 20 || b != 7 {
 		t.Errorf("the overtaken commit writes offsets %d and %d, want 20 and 7", a, b)
@@ -156,11 +179,14 @@ func TestAtMostOnceSurvivesCooperativeRebalance(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		o := testScenario{
 			producersYAML: "  - {name: app, topic: events, rate: 220/s, record_size: 100 B, keys: {count: 1000}}\n",
-			consumersYAML: "  - {group: readers, topics: [events], members: 2, protocol: cooperative, delivery: at_most_once, client: " + client +
-				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, heartbeat.interval.ms: 1000}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 2, protocol: cooperative, " +
+				"delivery: at_most_once, client: " + client +
+				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, " +
+				"heartbeat.interval.ms: 1000}}\n",
 			faultsYAML: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, client+": records still waiting when the stall ends", o.metricValue("records.in_flight_at_end"), 0, 0)
+		assertBetween(t, client+": records still waiting when the stall ends",
+			o.metricValue("records.in_flight_at_end"), 0, 0)
 		assertBetween(t, client+": records processed twice", o.metricValue("records.duplicated.consumed"), 0, 0)
 	}
 }

@@ -66,13 +66,13 @@
 // drops exactly the messages that had not left yet. An idle partition costs nothing, because a
 // follower's fetch session lists only the replicas that have updates.
 //
-// A request causes one event for each thread that handles it (evTakeRequestFromSocket, evPassRequestToIOThread, evHandleMessage,
-// evSendResponse), so a CPU core stays free until it is needed. Cores dedicated to a broker serve work
-// in FIFO order, so completion times are known immediately. When several processes share cores
-// (network_cpu_queue.go), work that finds no idle core is queued, and evCPUAvailable gives the next
-// free core to the process that has used the least CPU time (host.FairScheduler). Clients compete
-// for those cores if the hardware profile colocates them with the brokers. A starting process gets
-// the CPU time that is left over.
+// A request causes one event for each thread that handles it (evTakeRequestFromSocket,
+// evPassRequestToIOThread, evHandleMessage, evSendResponse), so a CPU core stays free until it is
+// needed. Cores dedicated to a broker serve work in FIFO order, so completion times are known
+// immediately. When several processes share cores (network_cpu_queue.go), work that finds no idle
+// core is queued, and evCPUAvailable gives the next free core to the process that has used the
+// least CPU time (host.FairScheduler). Clients compete for those cores if the hardware profile
+// colocates them with the brokers. A starting process gets the CPU time that is left over.
 //
 // Services that use Kafka (package services) run on the same event engine. They pass their records
 // to producers, and consumers call them for each record. Their only interface to this package is
@@ -80,12 +80,13 @@
 //
 // # Clusters
 //
-// All clusters of a scenario run in one world, and their brokers and partitions are numbered together
-// (topology_clusters.go). Each cluster has its own controllers, internal topics, quotas and operator. Every node belongs
-// to one cluster and exchanges messages only within it, except that the members of MirrorMaker 2 have their coordinator
-// in the target cluster. A client may run in the region of another cluster, and its messages then take the round trip of
-// the link. A client that can move to another cluster has further nodes there (topology_standby.go), whose
-// results are added to its own.
+// All clusters of a scenario run in one world, and their brokers and partitions are numbered
+// together (topology_clusters.go). Each cluster has its own controllers, internal topics, quotas
+// and operator. Every node belongs to one cluster and exchanges messages only within it, except
+// that the members of MirrorMaker 2 have their coordinator in the target cluster. A client may run
+// in the region of another cluster, and its messages then take the round trip of the link. A client
+// that can move to another cluster has further nodes there (topology_standby.go), whose results are
+// added to its own.
 //
 // # Ranges of records
 //

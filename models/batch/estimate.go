@@ -138,7 +138,8 @@ const (
 // estimateWorkBesideEvents returns the work of a run of the given length that has no events of its own: the sampling
 // of partitions, and the splitting of ranges by consumers.
 func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length time.Duration) float64 {
-	units := float64(float64(workPerPartitionSecond*max(0, spec.TotalPartitions()-partitionsInEventCost)) * length.Seconds())
+	units := float64(float64(workPerPartitionSecond*max(0, spec.TotalPartitions()-partitionsInEventCost)) *
+		length.Seconds())
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		if perRange[i] > 1 {
@@ -163,11 +164,13 @@ func estimateKeyedBatchWork(spec *scenario.Spec, perRange []float64) (units floa
 
 // estimateEvents returns the approximate number of events in one run, given the traffic of each producer.
 func estimateEvents(spec *scenario.Spec, byProducer []traffic) float64 {
-	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // Assume the longest possible run, which lasts to the end of the drain period.
+	// Assume the longest possible run, which lasts to the end of the drain period.
+	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds()
 	events := 0.0
 	for i := range spec.Clusters {
 		config := &spec.Clusters[i].Config
-		events += float64(estimateFetcherCount(spec, i) * estimateIdleFetchEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax))
+		events += float64(estimateFetcherCount(spec, i) *
+			estimateIdleFetchEvents(seconds, config.ReplicaFetchMinBytes, config.ReplicaFetchWaitMax))
 	}
 	groupCounts := make([]int, len(spec.Topics))
 	for g := range spec.Groups {
@@ -179,8 +182,10 @@ func estimateEvents(spec *scenario.Spec, byProducer []traffic) float64 {
 		if spec.Groups[g].IsShareGroup() {
 			partitions = max(partitions, spec.Groups[g].MaxMembers())
 		}
-		fetchLoops := min(float64(partitions), float64(spec.Groups[g].MaxMembers()*len(spec.Clusters[spec.Groups[g].Cluster].Brokers)))
-		events += fetchLoops * estimateIdleFetchEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
+		fetchLoops := min(float64(partitions),
+			float64(spec.Groups[g].MaxMembers()*len(spec.Clusters[spec.Groups[g].Cluster].Brokers)))
+		events += fetchLoops *
+			estimateIdleFetchEvents(seconds, spec.Groups[g].Config.FetchMinBytes, spec.Groups[g].Config.FetchMaxWait)
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
@@ -189,7 +194,8 @@ func estimateEvents(spec *scenario.Spec, byProducer []traffic) float64 {
 			if len(spec.Faults) > 0 {
 				events += float64(p.Instances) * estimateRetryEvents(&p.Config, seconds, spec.Drain)
 			}
-			eventsEachBatch := float64(eventsPerBatch + eventsPerBatchPerFollower*followers + eventsPerBatchPerConsumerGroup*groupCounts[t])
+			eventsEachBatch := float64(eventsPerBatch + eventsPerBatchPerFollower*followers +
+				eventsPerBatchPerConsumerGroup*groupCounts[t])
 			events += byProducer[i].ranges + float64(byProducer[i].batches*eventsEachBatch)
 		}
 	}
@@ -222,7 +228,8 @@ func estimateFetcherCount(spec *scenario.Spec, cluster int) float64 {
 // counts one event for each incoming request, and one for each service call that a request or a
 // consumed record causes.
 func estimateServiceEvents(spec *scenario.Spec) (events float64) {
-	calls := make([]float64, len(spec.Services)) // by service, the total calls that one call to it causes, including itself; 0 until computed
+	// by service, the total calls that one call to it causes, including itself; 0 until computed
+	calls := make([]float64, len(spec.Services))
 	var count func(service int) float64
 	count = func(service int) float64 {
 		if calls[service] == 0 {
@@ -271,7 +278,8 @@ func downstreamTopics(spec *scenario.Spec, topic int) []int {
 func estimateRecords(spec *scenario.Spec, p *scenario.Producer) float64 {
 	records := workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
 	if p.Arrivals == scenario.SendAfterAck {
-		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRequestInterval).Seconds())
+		records = min(records,
+			float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRequestInterval).Seconds())
 	}
 	return records
 }
@@ -297,7 +305,8 @@ func estimateTrafficOf(spec *scenario.Spec, p *scenario.Producer, perRange float
 	return traffic{records, records / perRange, records / limitToBatchSize(p, perBatch)}
 }
 
-// openBatchCount returns how many batches a producer instance fills at a time. With keys, it has one for each partition.
+// openBatchCount returns how many batches a producer instance fills at a time. With keys, it has
+// one for each partition.
 func openBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
 	if !clientrules.FillsBatchPerPartition(p) {
 		return 1
@@ -345,17 +354,18 @@ func grow[T any](list []T, expected float64) []T {
 // Approximate memory, in bytes, that a simulation run holds until it ends. The figures include
 // spare slice capacity and histogram sketches.
 const (
-	baseMemoryBytes                   = 2 << 20
-	memoryBytesPerRange               = 48
-	memoryBytesPerLineageRecord       = 52  // the recordLink and the finalPlace of a record in a family
-	memoryBytesPerBatch               = 136 // memory per batch, excluding its entry in each replica's log
-	memoryBytesPerLogEntry            = 40
-	memoryBytesPerReplica             = 500
-	memoryBytesPerPartition           = 4 << 10 // its metrics and the history of its waits
-	memoryBytesPerProducer            = 12 << 10
-	memoryBytesPerConnection          = 200 // the accounting of the waits between one client and one broker
-	memoryBytesPerConsumerGroup       = 20 << 10
-	memoryBytesPerConsumer            = 8 << 10 // memory per consumer, excluding its metadata for each subscribed partition
+	baseMemoryBytes             = 2 << 20
+	memoryBytesPerRange         = 48
+	memoryBytesPerLineageRecord = 52  // the recordLink and the finalPlace of a record in a family
+	memoryBytesPerBatch         = 136 // memory per batch, excluding its entry in each replica's log
+	memoryBytesPerLogEntry      = 40
+	memoryBytesPerReplica       = 500
+	memoryBytesPerPartition     = 4 << 10 // its metrics and the history of its waits
+	memoryBytesPerProducer      = 12 << 10
+	memoryBytesPerConnection    = 200 // the accounting of the waits between one client and one broker
+	memoryBytesPerConsumerGroup = 20 << 10
+	// memory per consumer, excluding its metadata for each subscribed partition
+	memoryBytesPerConsumer            = 8 << 10
 	memoryBytesPerSubscribedPartition = 12
 )
 
@@ -368,7 +378,8 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		connectionBytes += memoryBytesPerConnection * len(spec.Clusters[i].Brokers)
 	}
 	for i := range spec.Topics {
-		bytes += float64(spec.Topics[i].Partitions * (memoryBytesPerPartition + memoryBytesPerReplica*spec.Topics[i].ReplicationFactor))
+		bytes += float64(spec.Topics[i].Partitions *
+			(memoryBytesPerPartition + memoryBytesPerReplica*spec.Topics[i].ReplicationFactor))
 	}
 	for i := range spec.Producers {
 		bytes += float64((memoryBytesPerProducer + connectionBytes) * spec.Producers[i].Instances)
@@ -379,7 +390,8 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		for _, t := range g.Topics {
 			partitionBytes += memoryBytesPerSubscribedPartition * spec.Topics[t].Partitions
 		}
-		bytes += float64(memoryBytesPerConsumerGroup + g.MaxMembers()*(memoryBytesPerConsumer+connectionBytes+partitionBytes))
+		bytes += float64(memoryBytesPerConsumerGroup +
+			g.MaxMembers()*(memoryBytesPerConsumer+connectionBytes+partitionBytes))
 	}
 	return unit.Bytes(bytes)
 }
@@ -413,6 +425,7 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 			}
 		}
 	}
-	unmerged := max(float64(defaultMergePolicy().minSlots)/max(1, mergeableSlots), unmergedTime.Seconds()/spec.Duration.Seconds())
+	unmerged := max(float64(defaultMergePolicy().minSlots)/max(1, mergeableSlots),
+		unmergedTime.Seconds()/spec.Duration.Seconds())
 	return keptBytes + float64(min(1, growthBetweenMerges*unmerged)*mergeableBytes)
 }

@@ -129,7 +129,8 @@ func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	number := m.requestNumber
 	w.servers.freeGroupMessage(id)
 	if isFindCoordinator {
-		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry, node, number)
+		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry,
+			node, number)
 		return
 	}
 	w.clients.onCoordinatorLost(now, i)

@@ -20,64 +20,151 @@ const (
 
 // An eventDispatchRule describes how one kind of event is dispatched.
 type eventDispatchRule struct {
-	runsInProcess     requiredProcess
-	carriesMessage    bool // the event's argument is a msgID
-	checksIncarnation bool // whether the event's argument is a broker incarnation; events of earlier incarnations are ignored
+	runsInProcess  requiredProcess
+	carriesMessage bool // the event's argument is a msgID
+	// whether the event's argument is a broker incarnation; events of earlier incarnations are ignored
+	checksIncarnation bool
 	handle            func(w *world, now sim.Time, id nodeID, arg int64)
 }
 
 // eventDispatchRules returns the rule for every kind of event. A new kind needs only an entry in this
 // table.
-func eventDispatchRules() *[eventKindCount]eventDispatchRule { //nolint:funlen // the function is a single table
+func eventDispatchRules() *[eventKindCount]eventDispatchRule {
 	return &[eventKindCount]eventDispatchRule{
 		// These events move messages through the network and the threads that handle them.
-		evMessageArrival:        {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onMessageArrival(now, msgID(arg)) }},
-		evHandleMessage:         {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) }},
-		evConnectionReset:       {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) }},
-		evTakeRequestFromSocket: messageStageRule(evTakeRequestFromSocket), evNetworkThreadRead: messageStageRule(evNetworkThreadRead), evPassRequestToIOThread: messageStageRule(evPassRequestToIOThread), evSendResponse: messageStageRule(evSendResponse), evClientSend: messageStageRule(evClientSend), evClientReceive: messageStageRule(evClientReceive),
-		evTCPStep:      {handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onTCPStep(now, arg) }},
-		evCPUAvailable: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onCPUAvailable(now, id) }},
+		evMessageArrival: {
+			carriesMessage: true,
+			handle: func(w *world, now sim.Time, _ nodeID, arg int64) {
+				w.net.onMessageArrival(now, msgID(arg))
+			},
+		},
+		evHandleMessage: {
+			runsInProcess:  runsOnEntityNode,
+			carriesMessage: true,
+			handle:         func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) },
+		},
+		evConnectionReset: {
+			runsInProcess:  runsOnEntityNode,
+			carriesMessage: true,
+			handle:         func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) },
+		},
+		evTakeRequestFromSocket: messageStageRule(evTakeRequestFromSocket),
+		evNetworkThreadRead:     messageStageRule(evNetworkThreadRead),
+		evPassRequestToIOThread: messageStageRule(evPassRequestToIOThread),
+		evSendResponse:          messageStageRule(evSendResponse),
+		evClientSend:            messageStageRule(evClientSend),
+		evClientReceive:         messageStageRule(evClientReceive),
+		evTCPStep: {
+			handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onTCPStep(now, arg) },
+		},
+		evCPUAvailable: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onCPUAvailable(now, id) },
+		},
 
 		// These events belong to producers, or to both producers and consumers.
 		evGenerateRecord: {handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.clients.onGenerateRecord(now, producerID(id), arg)
 		}},
-		evRelayRecords:    {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.onRelayDue(now, producerID(id)) }},
-		evProducerRestart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.restartProducer(now, producerID(id)) }},
+		evRelayRecords: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.onRelayDue(now, producerID(id)) },
+		},
+		evProducerRestart: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.restartProducer(now, producerID(id)) },
+		},
 		evProducerStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
-			w.clients.applyProducerEffects(now, producerID(id), w.cluster.producers[id].stateMachine.Start(now, w.clients.producerEffectBuffer[:0]))
+			w.clients.applyProducerEffects(now, producerID(id),
+				w.cluster.producers[id].stateMachine.Start(now, w.clients.producerEffectBuffer[:0]))
 		}},
-		evProducerTimer:  {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
-		evConnectTimeout: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
-		evClientConnectionReset: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.clients.onClientConnReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
-		}},
-		evMetadataTimeout: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataFailed(now, id, arg) }},
-		evMetadataRetry:   {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
-		evTxnCommitDue:    producerTimerRule((*clients).onTransactionCommitDue),
-		evTxnCommitted:    producerTimerRule((*clients).onTransactionEnded),
-		evWriteTxnMarkers: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) }},
-		evTxnTimeoutCheck: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnTimeoutCheck(now, producerID(id)) }},
+		evProducerTimer: {
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.clients.onProducerWake(now, producerID(id), arg)
+			},
+		},
+		evConnectTimeout: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.clients.onConnectTimeout(now, id, arg)
+			},
+		},
+		evClientConnectionReset: {
+			runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.clients.onClientConnReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
+			},
+		},
+		evMetadataTimeout: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.clients.onMetadataFailed(now, id, arg)
+			},
+		},
+		evMetadataRetry: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.clients.onMetadataRetry(now, id, arg)
+			},
+		},
+		evTxnCommitDue: producerTimerRule((*clients).onTransactionCommitDue),
+		evTxnCommitted: producerTimerRule((*clients).onTransactionEnded),
+		evWriteTxnMarkers: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) },
+		},
+		evTxnTimeoutCheck: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+				w.servers.onTxnTimeoutCheck(now, producerID(id))
+			},
+		},
 
 		// These events belong to the leaders of share partitions.
-		evShareLockExpiry: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onShareLockExpiry(now, id, arg) }},
-		evShareStateRetry: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onShareStateRetry(now, id, arg) }},
+		evShareLockExpiry: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onShareLockExpiry(now, id, arg)
+			},
+		},
+		evShareStateRetry: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onShareStateRetry(now, id, arg)
+			},
+		},
 
 		// These events belong to replica fetcher threads.
-		evReplicaFetch:         {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.maybeSendReplicaFetch(now, fetcherID(id)) }},
-		evReplicaFetchWait:     {runsInProcess: runsOnFetcherLeader, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReplicaFetchWait(now, fetcherID(id)) }},
-		evFetcherSocketTimeout: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocketTimeout(now, fetcherID(id)) }},
-		evFetcherConnectionReset: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			if s := &w.net.fetchers[id]; s.requestInFlight && int64(s.requestNumber) == arg {
-				w.servers.failFetcher(now, fetcherID(id), w.topology.clusterOf(s.follower).Config.ReplicaFetchBackoff)
-			}
-		}},
-		evReplicaBackoffEnd: {runsInProcess: runsOnReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onReplicaBackoffEnd(now, replicaID(id), arg)
-		}},
+		evReplicaFetch: {
+			runsInProcess: runsOnFetcherFollower,
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+				w.servers.maybeSendReplicaFetch(now, fetcherID(id))
+			},
+		},
+		evReplicaFetchWait: {
+			runsInProcess: runsOnFetcherLeader,
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+				w.servers.onReplicaFetchWait(now, fetcherID(id))
+			},
+		},
+		evFetcherSocketTimeout: {
+			runsInProcess: runsOnFetcherFollower,
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+				w.servers.onFetcherSocketTimeout(now, fetcherID(id))
+			},
+		},
+		evFetcherConnectionReset: {
+			runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				if s := &w.net.fetchers[id]; s.requestInFlight && int64(s.requestNumber) == arg {
+					w.servers.failFetcher(now, fetcherID(id),
+						w.topology.clusterOf(s.follower).Config.ReplicaFetchBackoff)
+				}
+			},
+		},
+		evReplicaBackoffEnd: {
+			runsInProcess: runsOnReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onReplicaBackoffEnd(now, replicaID(id), arg)
+			},
+		},
 
 		// Broker timers and lifecycle events.
-		evProduceTimeout:          brokerTimerRule(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
+		evProduceTimeout: brokerTimerRule(func(s *servers, now sim.Time, b nodeID) {
+			s.onProduceTimeout(now, int(b))
+		}),
 		evISRCheck:                brokerTimerRule((*servers).onISRCheck),
 		evHighWatermarkCheckpoint: brokerTimerRule((*servers).onHighWatermarkCheckpoint),
 		evSendAlterPartition:      brokerTimerRule((*servers).sendAlterPartition),
@@ -88,18 +175,42 @@ func eventDispatchRules() *[eventKindCount]eventDispatchRule { //nolint:funlen /
 		evRetentionCheck:          brokerTimerRule((*servers).onRetentionCheck),
 		evRemoteLogTasks:          brokerTimerRule((*servers).onRemoteLogTasks),
 		evUploadProgress:          brokerTimerRule((*servers).onUploadProgress),
-		evMetadataCatchUp:         {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) }},
-		evControllerJoinsQuorum:   brokerTimerRule((*servers).beginVoting),
-		evLoadLogs:                brokerTimerRule(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].shutdownFile = cleanShutdownFile{} }),
-		evLogsLoaded:              brokerTimerRule((*servers).onLogsLoaded),
-		evStartupComplete:         brokerTimerRule((*servers).onStartupComplete),
-		evRegistrationTimeout:     brokerTimerRule((*servers).onRegistrationTimeout),
-		evShutdownRequested:       brokerTimerRule((*servers).onShutdownRequested),
-		evBrokerExit:              brokerTimerRule((*servers).shutDownCleanly),
-		evBrokerStartupStep:       {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
-		evBrokerRestart:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) }},
-		evControllerTimeout:       {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControllerTimeout(now, id, arg) }},
-		evMetadataApply:           {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetadataApply(now, id, int(arg)) }},
+		evMetadataCatchUp: {
+			runsInProcess:     runsOnEntityNode,
+			checksIncarnation: true,
+			handle:            func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) },
+		},
+		evControllerJoinsQuorum: brokerTimerRule((*servers).beginVoting),
+		evLoadLogs: brokerTimerRule(func(s *servers, _ sim.Time, b nodeID) {
+			s.net.brokers[b].shutdownFile = cleanShutdownFile{}
+		}),
+		evLogsLoaded:          brokerTimerRule((*servers).onLogsLoaded),
+		evStartupComplete:     brokerTimerRule((*servers).onStartupComplete),
+		evRegistrationTimeout: brokerTimerRule((*servers).onRegistrationTimeout),
+		evShutdownRequested:   brokerTimerRule((*servers).onShutdownRequested),
+		evBrokerExit:          brokerTimerRule((*servers).shutDownCleanly),
+		evBrokerStartupStep: {
+			runsInProcess:     runsOnEntityNode,
+			checksIncarnation: true,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onStartupStep(now, id, arg)
+			},
+		},
+		evBrokerRestart: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) },
+		},
+		evControllerTimeout: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onControllerTimeout(now, id, arg)
+			},
+		},
+		evMetadataApply: {
+			runsInProcess: runsOnEntityNode,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onMetadataApply(now, id, int(arg))
+			},
+		},
 
 		// KRaft controller events.
 		evMetadataCommit: {handle: func(w *world, now sim.Time, id nodeID, arg int64) {
@@ -117,19 +228,42 @@ func eventDispatchRules() *[eventKindCount]eventDispatchRule { //nolint:funlen /
 		evQuorumElection: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
 			w.servers.onQuorumElection(now, w.cluster.controllersOf(id))
 		}},
-		evControllerUnreachable: {carriesMessage: true, handle: func(w *world, _ sim.Time, _ nodeID, arg int64) { w.servers.onControllerRequestLost(msgID(arg)) }},
+		evControllerUnreachable: {
+			carriesMessage: true,
+			handle: func(w *world, _ sim.Time, _ nodeID, arg int64) {
+				w.servers.onControllerRequestLost(msgID(arg))
+			},
+		},
 
 		// These events belong to consumer groups and their members.
-		evGroupTimer:  {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
-		evGroupLoaded: {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoaded(now, int(id), arg) }},
-		evMemberStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) }},
-		evConsumerFetchWait: {runsInProcess: runsOnArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			w.servers.onConsumerFetchWait(now, w.memberOf(id), nodeID(arg))
-		}},
-		evPollProcessingDone:      memberTimerRule((*clients).onPollProcessingDone),
-		evMemberTimer:             memberTimerRule((*clients).onMemberTimer),
-		evConsumerFetchRetry:      memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.maybeFetch(now, i) }),
-		evConsumerFetchTimeout:    memberTimerRule(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onConsumerFetchTimeout(now, i, nodeID(arg)) }),
+		evGroupTimer: {
+			runsInProcess: runsOnGroupCoordinator,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onGroupTimer(now, int(id), arg)
+			},
+		},
+		evGroupLoaded: {
+			runsInProcess: runsOnGroupCoordinator,
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onGroupLoaded(now, int(id), arg)
+			},
+		},
+		evMemberStart: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) },
+		},
+		evConsumerFetchWait: {
+			runsInProcess: runsOnArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+				w.servers.onConsumerFetchWait(now, w.memberOf(id), nodeID(arg))
+			},
+		},
+		evPollProcessingDone: memberTimerRule((*clients).onPollProcessingDone),
+		evMemberTimer:        memberTimerRule((*clients).onMemberTimer),
+		evConsumerFetchRetry: memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) {
+			cl.maybeFetch(now, i)
+		}),
+		evConsumerFetchTimeout: memberTimerRule(func(cl *clients, now sim.Time, i memberID, arg int64) {
+			cl.onConsumerFetchTimeout(now, i, nodeID(arg))
+		}),
 		evBatchCallTimeout:        memberTimerRule((*clients).onBatchCallTimeout),
 		evAutoCommitDue:           memberTimerRule((*clients).onAutoCommitDue),
 		evMetadataMaxAgeCheck:     memberTimerRule((*clients).onMetadataMaxAge),
@@ -149,19 +283,33 @@ func eventDispatchRules() *[eventKindCount]eventDispatchRule { //nolint:funlen /
 		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
 			w.cluster.consumers.scalerByGroup[id].evaluateAndScale(w, now)
 		}},
-		evStartOrStopScaledMember: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
-			i := w.memberOf(node)
-			w.cluster.consumers.scalerByGroup[w.cluster.consumers.members[i].groupIndex].reconcileMember(w, now, i)
-		}},
+		evStartOrStopScaledMember: {
+			runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
+				i := w.memberOf(node)
+				w.cluster.consumers.scalerByGroup[w.cluster.consumers.members[i].groupIndex].reconcileMember(w, now, i)
+			},
+		},
 
 		evServiceResponse: memberTimerRule((*clients).onServiceResponse),
-		evServiceEvent:    {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) }},
+		evServiceEvent: {
+			handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) },
+		},
 
 		// These events inject faults, drive cluster operations, sample metrics and end the run.
-		evFaultStart:         {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultStart(now, int32(id)) }},
-		evFaultEnd:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) }},
-		evRollingRestartStep: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onRollingRestartStep(now, int32(id)) }},
-		evReassignmentPoll:   {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollReplicaTransfers(now) }},
+		evFaultStart: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultStart(now, int32(id)) },
+		},
+		evFaultEnd: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) },
+		},
+		evRollingRestartStep: {
+			handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+				w.injector.onRollingRestartStep(now, int32(id))
+			},
+		},
+		evReassignmentPoll: {
+			handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollReplicaTransfers(now) },
+		},
 		evOperatorPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
 			w.injector.onOperatorPoll(now, w.topology.clusters[id])
 		}},
@@ -180,26 +328,40 @@ func (w *world) onLoadEnd() {
 // messageStageRule returns the rule for an event that moves a message to its next stage inside a
 // process.
 func messageStageRule(kind sim.Kind) eventDispatchRule {
-	return eventDispatchRule{runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessageToNextStage(now, msgID(arg), kind) }}
+	return eventDispatchRule{
+		runsInProcess:  runsOnEntityNode,
+		carriesMessage: true,
+		handle: func(w *world, now sim.Time, _ nodeID, arg int64) {
+			w.advanceMessageToNextStage(now, msgID(arg), kind)
+		},
+	}
 }
 
 // brokerTimerRule returns the rule for a timer that belongs to one incarnation of a broker.
 func brokerTimerRule(handle func(s *servers, now sim.Time, b nodeID)) eventDispatchRule {
-	return eventDispatchRule{runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
+	return eventDispatchRule{
+		runsInProcess:     runsOnEntityNode,
+		checksIncarnation: true,
+		handle:            func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) },
+	}
 }
 
 // producerTimerRule returns the rule for a timer that runs in a producer's process.
 func producerTimerRule(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventDispatchRule {
-	return eventDispatchRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
-		handle(&w.clients, now, w.producerOf(node), arg)
-	}}
+	return eventDispatchRule{
+		runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+			handle(&w.clients, now, w.producerOf(node), arg)
+		},
+	}
 }
 
 // memberTimerRule returns the rule for a timer that runs in a group member's process.
 func memberTimerRule(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventDispatchRule {
-	return eventDispatchRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
-		handle(&w.clients, now, w.memberOf(node), arg)
-	}}
+	return eventDispatchRule{
+		runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+			handle(&w.clients, now, w.memberOf(node), arg)
+		},
+	}
 }
 
 // nodeThatRunsEvent returns the node in whose process an event runs, or -1 if it needs none.

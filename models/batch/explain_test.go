@@ -22,7 +22,9 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	maxSeeds := effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
 	all := func() bool {
-		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool { return countExplanations(counts, metric) == 0 })
+		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool {
+			return countExplanations(counts, metric) == 0
+		})
 	}
 	for seed := uint64(1000); seed < uint64(1000+minSeeds) || (seed < uint64(1000+maxSeeds) && !all()); seed++ {
 		checkExplanationsForSeed(t, seed, counts)
@@ -105,7 +107,8 @@ func TestExpiredForwardedCopyIsNotReportedAsLoss(t *testing.T) {
 		t.Fatal("no member gives a record up: another scenario is needed")
 	}
 	if explanation, found := timeline.Of(s, timeline.Query{Metric: "records.lost.expired"}); found {
-		t.Errorf("the ledger counts %g, and it is told: %s", runResult{t, rep}.metricValue("records.lost.expired"), explanation.Title)
+		t.Errorf("the ledger counts %g, and it is told: %s",
+			runResult{t, rep}.metricValue("records.lost.expired"), explanation.Title)
 	}
 }
 
@@ -122,7 +125,13 @@ func countExplanations(counts map[string]int, metric string) int {
 
 // checkExplanation checks one explanation against the event log and the result of its simulation
 // run.
-func checkExplanation(t *testing.T, seed uint64, eventLog *eventlog.Log, rep result.Replication, x *explain.Explanation) {
+func checkExplanation(
+	t *testing.T,
+	seed uint64,
+	eventLog *eventlog.Log,
+	rep result.Replication,
+	x *explain.Explanation,
+) {
 	t.Helper()
 	fail := func(format string, args ...any) {
 		t.Helper()
@@ -130,7 +139,8 @@ func checkExplanation(t *testing.T, seed uint64, eventLog *eventlog.Log, rep res
 		if err := explain.Write(&text, x, 120); err != nil {
 			t.Fatal(err)
 		}
-		t.Errorf("seed %d, %s: "+format+"\n%s", append(append([]any{seed, x.Subject.Metric}, args...), text.String())...)
+		t.Errorf("seed %d, %s: "+format+"\n%s",
+			append(append([]any{seed, x.Subject.Metric}, args...), text.String())...)
 	}
 	metric, _ := result.SplitMetricName(x.Subject.Metric)
 	if x.Kind == "" || x.Title == "" || x.Why == "" || len(x.Steps) < 2 {

@@ -24,8 +24,9 @@ import (
 func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 	s := testScenario{
 		duration: "13 s", drainTime: "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 2/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 2/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
 	}.newRunner(t)
 	n := runCountForTestMode(1200)
 	draws := rng.New(1, "test", "failover formula")
@@ -67,7 +68,10 @@ func medianOf(values []float64) float64 { return stats.Quantile(slices.Clone(val
 // 2 s apart, and session checks are 1.125 s apart. Both keep their phase for the cluster's
 // lifetime, so crashes at fixed intervals are not independent samples.
 func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
-	s := testScenario{producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n"}.newRunner(t)
+	s := testScenario{
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
+	}.newRunner(t)
 	var heartbeats, checks []sim.Time
 	s.runWithHook(0, func(_ *world, e *sim.Event) {
 		switch {
@@ -120,8 +124,9 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 func TestHealedNetworkPartitionDoesNotCountTowardFailover(t *testing.T) {
 	t.Parallel()
 	o := testScenario{
-		duration:      "40 s",
-		producersYAML: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		duration: "40 s",
+		producersYAML: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
 		faultsYAML: "  - {at: 2 s, kind: partition, between: [[broker 1], [controller 101]], duration: 3 s}\n" +
 			"  - {at: 20 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t).run(0)

@@ -24,7 +24,8 @@ type faultState struct {
 	rollingRestarts           []rollingRestartState
 	connectTaskRestartByGroup []time.Duration // per group: when the tasks of lost Kafka Connect workers restart
 
-	replicaTransfers []replicaTransfer    // partition reassignments and broker replacements in progress, in request order
+	// partition reassignments and broker replacements in progress, in request order
+	replicaTransfers []replicaTransfer
 	removedBrokers   []nodeID             // brokers decommissioned by remove_broker
 	operators        []*operator.Operator // by cluster, the Kubernetes operator that manages its brokers, or nil
 	operationStats   tally.ClusterOperations
@@ -57,7 +58,8 @@ func (s *faultState) slowdownFactor(spec *scenario.Spec, kind scenario.FaultKind
 // scheduleFaults schedules the start of every fault in the scenario.
 func (inj *injector) scheduleFaults() {
 	for i := range inj.topology.spec.Faults {
-		inj.engine.Schedule(sim.Time(prologueDuration).Add(inj.topology.spec.Faults[i].At), evFaultStart, sim.Entity(i), 0)
+		inj.engine.Schedule(sim.Time(prologueDuration).Add(inj.topology.spec.Faults[i].At), evFaultStart, sim.Entity(i),
+			0)
 	}
 }
 
@@ -168,10 +170,14 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 	case scenario.ProducerCrash:
 		inj.clients.crashProducer(now, inj.producerOf(n))
 	case scenario.SlowDownstream:
-		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.addSlowdown(f.Factor) })
+		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) {
+			d.addSlowdown(f.Factor)
+		})
 	case scenario.ConsumerHang:
 		end := now.Add(min(f.Duration, maxProcessingTime))
-		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.hangsUntil = max(d.hangsUntil, end) })
+		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) {
+			d.hangsUntil = max(d.hangsUntil, end)
+		})
 	case scenario.ConfigChange:
 		inj.changeTopicConfig(now, f)
 	case scenario.AddPartitions:
@@ -209,7 +215,8 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 	for _, n := range a.affectedNodes {
 		inj.logInjectedFault(now, i, n, false)
 		switch f.Kind {
-		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop, scenario.ControllerCrash:
+		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop,
+			scenario.ControllerCrash:
 			inj.restartServer(now, n)
 		case scenario.BrokerPause:
 			inj.resumeBroker(now, n)
@@ -230,10 +237,15 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 		case scenario.ProducerCrash:
 			inj.clients.restartProducer(now, inj.producerOf(n))
 		case scenario.SlowDownstream:
-			inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.removeSlowdown(f.Factor) })
-		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.ClusterEvacuation,
-			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ServiceWrong, scenario.ConsumerHang,
-			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker, scenario.ObjectStoreOutage:
+			inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) {
+				d.removeSlowdown(f.Factor)
+			})
+		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition,
+			scenario.NetworkDelay, scenario.NetworkLoss, scenario.ClusterEvacuation,
+			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ServiceWrong,
+			scenario.ConsumerHang,
+			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker,
+			scenario.ObjectStoreOutage:
 		}
 	}
 }
@@ -255,7 +267,8 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 		if pausedFor > inj.topology.clusterOf(b).Config.QuorumFetchTimeout {
 			// The broker's pending metadata fetch has timed out during the pause, so it has to
 			// reconnect.
-			at = at.Add(inj.net.latencyRNGs[b].UniformDuration(quorumReconnectBackoff*8/10, quorumReconnectBackoff*12/10))
+			at = at.Add(inj.net.latencyRNGs[b].UniformDuration(quorumReconnectBackoff*8/10,
+				quorumReconnectBackoff*12/10))
 			for range 4 {
 				at = at.Add(inj.net.drawOneWayDelay(b, inj.topology.clusterOf(b).voters[0], int32(b)))
 			}
@@ -324,7 +337,8 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 	first := inj.topology.partitions[t.firstPartition].idInCluster
 	inj.servers.pendingMetadataChanges = controllers.stateMachine.SetTopicConfig(
 		controller.PartitionRange{First: first, End: first + kafka.PartitionID(t.partitionCount)},
-		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingMetadataChanges[:0])
+		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection},
+		inj.servers.pendingMetadataChanges[:0])
 	inj.servers.appendToMetadataLog(now, controllers, noMessage)
 }
 
@@ -336,7 +350,8 @@ func (inj *injector) wipeDisk(b nodeID) {
 	inj.cluster.lostDataByBroker[b] = true
 	for _, r := range inj.cluster.replicasByBroker[b] {
 		rep := &inj.cluster.replicas[r]
-		if rep.log.endOffset > 0 { // Count a loss even if the log held no records, because a wiped log restarts at offset 0.
+		// Count a loss even if the log held no records, because a wiped log restarts at offset 0.
+		if rep.log.endOffset > 0 {
 			inj.cluster.countReplicaLoss(r)
 		}
 		if rep.log.endOffset > rep.log.startOffset {
@@ -378,10 +393,12 @@ func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *faultProgress
 func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []int) {
 	br := &inj.net.brokers[b]
 	c := br.knownControllerByChannel[heartbeatChannel]
-	if !br.controllerChannelFailed[heartbeatChannel] || br.reconnectStartByChannel[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
+	if !br.controllerChannelFailed[heartbeatChannel] || br.reconnectStartByChannel[heartbeatChannel] == sim.Never ||
+		!slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
 		return
 	}
-	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectStartByChannel[heartbeatChannel], now, 2*inj.topology.clusterOf(b).Config.HeartbeatInterval)
+	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectStartByChannel[heartbeatChannel], now,
+		2*inj.topology.clusterOf(b).Config.HeartbeatInterval)
 }
 
 // onConnectivityChanged updates the controller quorums and the availability metrics after a network

@@ -12,16 +12,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// applySwitchedOffsets ends a group_switch that stays in its cluster. It sets the group's committed offsets to those that
-// it would find in a mirror with every record. It returns false, and changes nothing, if any member is still running.
+// applySwitchedOffsets ends a group_switch that stays in its cluster. It sets the group's committed
+// offsets to those that it would find in a mirror with every record. It returns false, and changes
+// nothing, if any member is still running.
 func (inj *injector) applySwitchedOffsets(now sim.Time, f *scenario.Fault, members []nodeID) bool {
-	if slices.ContainsFunc(members, func(n nodeID) bool { return !inj.cluster.consumers.members[inj.memberOf(n)].down }) {
+	if slices.ContainsFunc(members, func(n nodeID) bool {
+		return !inj.cluster.consumers.members[inj.memberOf(n)].down
+	}) {
 		return false
 	}
 	group := f.Target.Group
 	translated := inj.translatedOffsets(now, group, f.Switch.Every)
 	for partitionIndex, subscribed := range inj.topology.groups[group].partitions {
-		offset := offsetAfterSwitch(f.Switch, inj.cluster.mostAdvancedReplica(subscribed.partition), translated[partitionIndex])
+		offset := offsetAfterSwitch(f.Switch, inj.cluster.mostAdvancedReplica(subscribed.partition),
+			translated[partitionIndex])
 		inj.cluster.consumers.groups[group].committedOffsets[partitionIndex] = offset
 		inj.cluster.consumers.groups[group].positionHistories[partitionIndex].switched = mishap{way.ClusterSwitch, now}
 	}
@@ -78,8 +82,11 @@ func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Du
 		}
 		for partitionIndex := range partitions {
 			log := &inj.cluster.mostAdvancedReplica(partitions[partitionIndex].partition).log
-			written := sort.Search(len(log.entries), func(i int) bool { return inj.cluster.batches[log.entries[i].batch].firstAppendAt > at })
-			translated[partitionIndex] = max(translated[partitionIndex], mirror.TranslateOffset(committed[partitionIndex], log.offsetAfter(int64(written)-1)))
+			written := sort.Search(len(log.entries), func(i int) bool {
+				return inj.cluster.batches[log.entries[i].batch].firstAppendAt > at
+			})
+			translated[partitionIndex] = max(translated[partitionIndex],
+				mirror.TranslateOffset(committed[partitionIndex], log.offsetAfter(int64(written)-1)))
 		}
 	}
 	return translated

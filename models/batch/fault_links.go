@@ -63,7 +63,10 @@ func (inj *injector) linksBetween(sides [2]networkFaultSide) (links []int) {
 
 // resolveNetworkFaultSides returns the two sides of a network fault, or the reason why a target matches no
 // node. A fault with a single target has all other nodes that connect to that target's clusters on its second side.
-func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (sides [2]networkFaultSide, reason string) {
+func (inj *injector) resolveNetworkFaultSides(
+	now sim.Time,
+	f *scenario.Fault,
+) (sides [2]networkFaultSide, reason string) {
 	if len(f.Between[0]) > 0 {
 		sides[0], reason = inj.resolveNetworkFaultSide(now, f, f.TargetsOnSide(0))
 		if reason == "" {
@@ -86,7 +89,11 @@ func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (
 }
 
 // resolveNetworkFaultSide returns the nodes that the targets on one side of a network fault refer to.
-func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, targets []*scenario.Target) (side networkFaultSide, reason string) {
+func (inj *injector) resolveNetworkFaultSide(
+	now sim.Time,
+	f *scenario.Fault,
+	targets []*scenario.Target,
+) (side networkFaultSide, reason string) {
 	for k := range targets {
 		named, reason := inj.resolveNetworkFaultTarget(now, f, targets[k])
 		if reason != "" {
@@ -109,7 +116,11 @@ func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, ta
 
 // resolveNetworkFaultTarget returns the nodes that one target of a network fault refers to, or the reason
 // why there are none.
-func (inj *injector) resolveNetworkFaultTarget(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, reason string) {
+func (inj *injector) resolveNetworkFaultTarget(
+	now sim.Time,
+	f *scenario.Fault,
+	t *scenario.Target,
+) (named []nodeID, reason string) {
 	switch t.Kind { //nolint:exhaustive // other targets resolve identically for every kind of fault
 	case scenario.TargetClients:
 		for n := inj.topology.brokerAndControllerCount; n < inj.topology.nodeCount; n++ {
@@ -126,7 +137,9 @@ func (inj *injector) resolveNetworkFaultTarget(now sim.Time, f *scenario.Fault, 
 		// Resolve a service to the producer that it publishes with, because that is its only
 		// connection to Kafka.
 		if producer := inj.topology.spec.Services[t.Service].Publishes; producer != nil {
-			named = inj.resolveProducerOrRackTarget(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+			named = inj.resolveProducerOrRackTarget(f, &scenario.Target{
+				Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node,
+			})
 		}
 	case scenario.TargetConsumerNode:
 		for _, m := range inj.cluster.consumers.nodePools.ColocatedPods(now, t.Group) {
@@ -143,8 +156,9 @@ func (inj *injector) resolveNetworkFaultTarget(now sim.Time, f *scenario.Fault, 
 	return named, reason
 }
 
-// remoteClientsIn returns the clients that run in a cluster's region and use another cluster. Without a location, a group
-// that forwards records to another cluster runs next to that cluster, as MirrorMaker does.
+// remoteClientsIn returns the clients that run in a cluster's region and use another cluster.
+// Without a location, a group that forwards records to another cluster runs next to that cluster,
+// as MirrorMaker does.
 func (inj *injector) remoteClientsIn(cluster int) (clients []nodeID) {
 	t := inj.topology
 	for n := nodeID(t.brokerAndControllerCount); int(n) < t.nodeCount; n++ {
@@ -152,7 +166,8 @@ func (inj *injector) remoteClientsIn(cluster int) (clients []nodeID) {
 		if i := inj.memberOf(n); i >= 0 && t.members[i].producer >= 0 {
 			region = t.nodes[inj.producerNode(t.members[i].producer)].region
 		}
-		if region.index == cluster && (region != t.clusterOf(n) || (region != t.nodes[n].coordinating && t.nodes[n].coordinating != nil)) {
+		if region.index == cluster &&
+			(region != t.clusterOf(n) || (region != t.nodes[n].coordinating && t.nodes[n].coordinating != nil)) {
 			clients = append(clients, n)
 		}
 	}

@@ -41,7 +41,8 @@ func (inj *injector) rescheduleMember(now sim.Time, i memberID) {
 	}
 	pod := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOfConsumer(x.indexInGroup)}
 	nodeReadyAt := inj.cluster.consumers.nodePools.SchedulePod(now, pod)
-	if s.readyAtByMember[x.indexInGroup] == sim.Never { // A Kafka Connect task that moves to another worker does not wait for the pod.
+	// A Kafka Connect task that moves to another worker does not wait for the pod.
+	if s.readyAtByMember[x.indexInGroup] == sim.Never {
 		inj.schedulePodStart(nodeReadyAt, pod)
 	}
 }

@@ -24,7 +24,8 @@ type replicaTransfer struct {
 	oldAssignments, newAssignments [][]kafka.BrokerID // per partition: the replicas before and after a reassignment
 	pendingPartitions              []kafka.PartitionID
 	limiter                        *moves.Limiter[kafka.BrokerID] // nil if all partitions move at once
-	isMovingByPartition            []bool                         // for a reassignment: submitted to the controller and not finished
+	// for a reassignment: submitted to the controller and not finished
+	isMovingByPartition []bool
 
 	replacedBroker  nodeID        // broker whose machine is being replaced; -1 for a partition reassignment
 	downtime        time.Duration // how long the replaced broker has no machine
@@ -38,7 +39,12 @@ const replicaTransferPollInterval = 50 * time.Millisecond
 
 // beginReplicaTransfer starts a fault that reassigns partitions or replaces a broker.
 func (inj *injector) beginReplicaTransfer(now sim.Time, i int32, f *scenario.Fault) {
-	m := replicaTransfer{controllers: &inj.cluster.controlPlane.controllers[f.Target.Cluster], faultIndex: i, throttleRate: f.Move.Throttle, replacedBroker: -1}
+	m := replicaTransfer{
+		controllers:    &inj.cluster.controlPlane.controllers[f.Target.Cluster],
+		faultIndex:     i,
+		throttleRate:   f.Move.Throttle,
+		replacedBroker: -1,
+	}
 	if f.Kind == scenario.ReplaceBroker {
 		nodes, reason := inj.resolveTarget(f, &f.Target)
 		if reason != "" {
@@ -48,7 +54,8 @@ func (inj *injector) beginReplicaTransfer(now sim.Time, i int32, f *scenario.Fau
 		m.replacedBroker = nodes[0]
 		m.downtime = f.Move.Away
 	} else {
-		planned := inj.topology.reassignments[slices.IndexFunc(inj.topology.reassignments, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.FaultIndex == int(i) })]
+		planned := inj.topology.reassignments[slices.IndexFunc(inj.topology.reassignments,
+			func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.FaultIndex == int(i) })]
 		m.oldAssignments = planned.ReplicasBefore
 		m.newAssignments = planned.ReplicasAfter
 		m.isMovingByPartition = make([]bool, len(m.newAssignments))
@@ -65,7 +72,8 @@ func (inj *injector) addReplicaTransfer(now sim.Time, m replicaTransfer, task ta
 	inj.faults.operationStats.Reassignments = append(inj.faults.operationStats.Reassignments, task)
 	for p := range inj.topology.partitions {
 		id := kafka.PartitionID(p)
-		if (m.replacedBroker < 0 && m.newAssignments[p] != nil) || (m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0) {
+		if (m.replacedBroker < 0 && m.newAssignments[p] != nil) ||
+			(m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0) {
 			m.pendingPartitions = append(m.pendingPartitions, id)
 			if m.limiter != nil {
 				m.limiter.Add(p, m.oldAssignments[p], m.newAssignments[p])
@@ -88,7 +96,9 @@ func (inj *injector) pollReplicaTransfers(now sim.Time) {
 		} else {
 			inj.advanceReassignment(now, m, inj.faults.replicaTransfers[:i])
 		}
-		if !m.started || len(m.pendingPartitions) > 0 || (m.replacedBroker >= 0 && !(m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(m.replacedBroker))) {
+		if !m.started ||
+			len(m.pendingPartitions) > 0 || (m.replacedBroker >= 0 &&
+			!(m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(m.replacedBroker))) {
 			continue
 		}
 		inj.finishReplicaTransfer(now, m)
@@ -125,7 +135,9 @@ func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earli
 		return
 	}
 	if m.controllers.activeController < 0 || slices.ContainsFunc(earlier, func(e replicaTransfer) bool {
-		return e.replacedBroker < 0 && slices.ContainsFunc(e.pendingPartitions, func(p kafka.PartitionID) bool { return m.newAssignments[p] != nil })
+		return e.replacedBroker < 0 && slices.ContainsFunc(e.pendingPartitions, func(p kafka.PartitionID) bool {
+			return m.newAssignments[p] != nil
+		})
 	}) {
 		return
 	}
@@ -142,7 +154,8 @@ func (inj *injector) removeMovedPartitions(m *replicaTransfer) {
 	before := len(m.pendingPartitions)
 	m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
 		latest := m.controllers.stateMachine.Partition(inj.topology.partitions[p].idInCluster)
-		if !m.isMovingByPartition[p] || latest.IsReassigning() || c.committedPartitionStates[p].PartitionEpoch != latest.PartitionEpoch {
+		if !m.isMovingByPartition[p] || latest.IsReassigning() ||
+			c.committedPartitionStates[p].PartitionEpoch != latest.PartitionEpoch {
 			return false
 		}
 		m.isMovingByPartition[p] = false
@@ -177,7 +190,8 @@ func (inj *injector) submitMoves(now sim.Time, m *replicaTransfer, partitions []
 	for _, p := range partitions {
 		m.isMovingByPartition[p] = true
 		replicas := shiftBrokerIDs(m.newAssignments[p], -m.controllers.firstBroker)
-		inj.servers.pendingMetadataChanges = m.controllers.stateMachine.Reassign(inj.topology.partitions[p].idInCluster, replicas, inj.servers.pendingMetadataChanges)
+		inj.servers.pendingMetadataChanges = m.controllers.stateMachine.Reassign(inj.topology.partitions[p].idInCluster,
+			replicas, inj.servers.pendingMetadataChanges)
 	}
 	inj.updateReplicationThrottles()
 	inj.servers.appendToMetadataLog(now, m.controllers, noMessage)
@@ -211,7 +225,9 @@ func (inj *injector) advanceBrokerReplacement(now sim.Time, m *replicaTransfer) 
 	if m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(b) {
 		m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
 			s := &inj.cluster.controlPlane.committedPartitionStates[p]
-			return (s.ISR | s.AbsentReplicas).Has(inj.cluster.replicas[inj.cluster.replicaOnBroker(p, int(b))].indexInAssignment)
+			return (s.ISR | s.AbsentReplicas).Has(
+				inj.cluster.replicas[inj.cluster.replicaOnBroker(p, int(b))].indexInAssignment,
+			)
 		})
 	}
 }
@@ -253,11 +269,14 @@ func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 		return throttledFollower
 	case m.replacedBroker >= 0:
 		r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker))
-		if r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(inj.cluster.replicas[r].indexInAssignment) {
+		if r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(
+			inj.cluster.replicas[r].indexInAssignment,
+		) {
 			return throttledLeader
 		}
 	case m.newAssignments[p] == nil:
-	case m.limiter != nil && !m.isMovingByPartition[p]: // Cruise Control throttles only the moves in progress (ReplicationThrottleHelper).
+	case m.limiter != nil && !m.isMovingByPartition[p]:
+		// Cruise Control throttles only the moves in progress (ReplicationThrottleHelper).
 	case slices.Contains(m.oldAssignments[p], id):
 		return throttledLeader
 	case slices.Contains(m.newAssignments[p], id):
@@ -284,7 +303,9 @@ func (inj *injector) stopBrokersWithFullDisks(now sim.Time) {
 		}
 		if inj.faults.operationStats.RecordDiskUsage(timeSinceScenarioStart(now), float64(used)/float64(size)) {
 			if r := inj.recorder; r != nil {
-				r.DiskFullEvents = append(r.DiskFullEvents, eventlog.DiskFullEvent{At: timeSinceScenarioStart(now), Broker: int32(b)})
+				r.DiskFullEvents = append(r.DiskFullEvents, eventlog.DiskFullEvent{
+					At: timeSinceScenarioStart(now), Broker: int32(b),
+				})
 			}
 			inj.cluster.trackOutage(now, nodeID(b), false)
 			inj.net.brokers[b].hasFullDisk = true

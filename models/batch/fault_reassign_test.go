@@ -14,10 +14,11 @@ import (
 // 2 of a four-broker cluster.
 func reassignmentScenario(cluster, faults string) testScenario {
 	return testScenario{
-		clusterYAML:   "brokers: 4, " + cluster,
-		topicsYAML:    "  - {name: events, assignment: [[1, 2], [2, 1], [1, 2], [2, 1]]}\n",
-		producersYAML: "  - {name: web, topic: events, rate: 40/s, record_size: 100 KB, arrivals: even, keys: {count: 10000, skew: 0}}\n",
-		faultsYAML:    faults, duration: "90 s", drainTime: "5 s",
+		clusterYAML: "brokers: 4, " + cluster,
+		topicsYAML:  "  - {name: events, assignment: [[1, 2], [2, 1], [1, 2], [2, 1]]}\n",
+		producersYAML: "  - {name: web, topic: events, rate: 40/s, record_size: 100 KB, arrivals: even, " +
+			"keys: {count: 10000, skew: 0}}\n",
+		faultsYAML: faults, duration: "90 s", drainTime: "5 s",
 	}
 }
 
@@ -50,7 +51,10 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 		throttle int
 		seconds  float64
 	}{{[]int{2, 3}, 8, 120.0 / (8 - 4)}, {[]int{3, 4}, 10, 120.0 / (10 - 6)}, {[]int{3, 4}, 5, 0}} {
-		s := reassignmentScenario(dedicatedHardware, fmt.Sprintf("  - {at: 30 s, kind: reassign, to: [%d, %d], throttle: %d MB/s}\n", c.to[0], c.to[1], c.throttle)).newRunner(t)
+		s := reassignmentScenario(
+			dedicatedHardware, fmt.Sprintf("  - {at: 30 s, kind: reassign, to: [%d, %d], throttle: %d MB/s}\n",
+				c.to[0], c.to[1], c.throttle),
+		).newRunner(t)
 		o := s.run(0)
 		if c.seconds == 0 {
 			if o.metricObservation("reassign.time").Observed {
@@ -73,15 +77,19 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 // leadership. A killed broker would stall them for the rest of the controller's outage of 12 s and a session of 9 s.
 func TestReplacedBrokerWaitsForController(t *testing.T) {
 	t.Parallel()
-	o := reassignmentScenario("controllers: 1, "+dedicatedHardware, "  - {at: 5 s, kind: controller_crash, target: controller 101, duration: 12 s}\n"+
-		"  - {at: 8 s, kind: replace_broker, target: broker 1, duration: 6 s}\n").newRunner(t).run(0)
+	o := reassignmentScenario("controllers: 1, "+dedicatedHardware,
+		"  - {at: 5 s, kind: controller_crash, target: controller 101, duration: 12 s}\n"+
+			"  - {at: 8 s, kind: replace_broker, target: broker 1, duration: 6 s}\n").newRunner(t).run(0)
 	assertBetween(t, "produce.stall", o.metricValue("produce.stall"), 0, 2)
 	assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 9+6, 60)
 }
 
 func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 	t.Parallel()
-	s := reassignmentScenario(dedicatedHardware, "  - {at: 10 s, kind: add_brokers, count: 1}\n  - {at: 10 s, kind: remove_broker, target: broker 1}\n").newRunner(t)
+	s := reassignmentScenario(
+		dedicatedHardware,
+		"  - {at: 10 s, kind: add_brokers, count: 1}\n  - {at: 10 s, kind: remove_broker, target: broker 1}\n",
+	).newRunner(t)
 	o := s.run(0)
 	w := &s.runner.world
 	usesBroker5 := false
@@ -92,8 +100,10 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 			t.Errorf("partition %d is on %v", p, replicas)
 		}
 	}
-	if !usesBroker5 || w.net.processes[0].up || !o.metricObservation("reassign.time").Observed || o.metricValue("records.lost.acked") > 0 {
-		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v", usesBroker5, w.net.processes[0].up, o.result.Warnings)
+	if !usesBroker5 || w.net.processes[0].up || !o.metricObservation("reassign.time").Observed ||
+		o.metricValue("records.lost.acked") > 0 {
+		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v",
+			usesBroker5, w.net.processes[0].up, o.result.Warnings)
 	}
 }
 
@@ -112,7 +122,8 @@ func TestFullDiskStopsBroker(t *testing.T) {
 // empty broker then lacks 120 MB, plus 20 MB written while it starts, and catches up at 8 MB/s.
 func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 	t.Parallel()
-	s := reassignmentScenario(dedicatedHardware+", operator: {replace_after: 20 s, throttle: 12 MB/s}", "  - {at: 10 s, kind: broker_crash, target: broker 1}\n").newRunner(t)
+	s := reassignmentScenario(dedicatedHardware+", operator: {replace_after: 20 s, throttle: 12 MB/s}",
+		"  - {at: 10 s, kind: broker_crash, target: broker 1}\n").newRunner(t)
 	o := s.run(0)
 	assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 17, 30)
 	if log := o.result.Operator; leaderBrokerID(&s.runner.world, 0) != 1 || !log[len(log)-1].Facts.IsHealthy {
@@ -130,17 +141,24 @@ func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 		faults := ""
 		for range 3 {
 			faults += fmt.Sprintf("  - {at: %d ms, kind: %s%s}\n", 2000+r.IntN(25000),
-				pick("reassign, to: [1, 2, 3]", "reassign, to: [3, 4, 5]", "reassign, to: [2, 4, 5, 1]", "add_brokers, count: 1", "replace_broker, target: random"),
+				pick("reassign, to: [1, 2, 3]", "reassign, to: [3, 4, 5]", "reassign, to: [2, 4, 5, 1]",
+					"add_brokers, count: 1", "replace_broker, target: random"),
 				pick("", ", throttle: 300 KB/s", ", throttle: 2 MB/s"))
 			faults += fmt.Sprintf("  - {at: %d ms, kind: %s, duration: %d s}\n", 2000+r.IntN(25000),
-				pick("broker_crash, target: random", "broker_stop, target: random", "broker_pause, target: leader of events-0", "machine_loss, target: random", "rolling_restart",
-					"disk_loss, target: random", "controller_crash, target: active controller", "partition, between: [[broker 3], [broker 1, broker 4, clients]]"), 1+r.IntN(15))
+				pick("broker_crash, target: random", "broker_stop, target: random",
+					"broker_pause, target: leader of events-0", "machine_loss, target: random", "rolling_restart",
+					"disk_loss, target: random", "controller_crash, target: active controller",
+					"partition, between: [[broker 3], [broker 1, broker 4, clients]]"), 1+r.IntN(15))
 		}
 		a := testScenario{
-			clusterYAML: fmt.Sprintf("brokers: 5, kafka: %q, controllers: %s%s", pick("4.0", "4.2", "4.3"), pick("0", "1"), pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
-			topicsYAML: fmt.Sprintf("  - {name: events, partitions: 4, replication_factor: %s, config: {min.insync.replicas: %s, unclean.leader.election.enable: %s}}\n",
+			clusterYAML: fmt.Sprintf("brokers: 5, kafka: %q, controllers: %s%s",
+				pick("4.0", "4.2", "4.3"), pick("0", "1"),
+				pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
+			topicsYAML: fmt.Sprintf("  - {name: events, partitions: 4, replication_factor: %s, "+
+				"config: {min.insync.replicas: %s, unclean.leader.election.enable: %s}}\n",
 				pick("1", "2", "3", "3"), pick("1", "2"), pick("false", "false", "true")),
-			producersYAML: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " + pick("1", "all") + "}}\n",
+			producersYAML: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " +
+				pick("1", "all") + "}}\n",
 			consumersYAML: "  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}\n",
 			faultsYAML:    faults, duration: "45 s", drainTime: "10 s",
 		}
@@ -166,9 +184,11 @@ func TestConsumerGroupFailoverDuplicatesOrSkipsRecords(t *testing.T) {
 		o := testScenario{
 			producersYAML: "  - {name: web, topic: events, rate: 20/s, record_size: 1 KB, arrivals: even}\n",
 			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 1 ms}}\n",
-			faultsYAML:    "  - {at: 30 s, kind: group_switch, target: members of readers, " + keys + "}\n", duration: "55 s",
+			faultsYAML:    "  - {at: 30 s, kind: group_switch, target: members of readers, " + keys + "}\n",
+			duration:      "55 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, keys+": twice", o.metricValue("records.duplicated.consumed"), want.duplicated[0], want.duplicated[1])
+		assertBetween(t, keys+": twice", o.metricValue("records.duplicated.consumed"), want.duplicated[0],
+			want.duplicated[1])
 		assertBetween(t, keys+": skipped", o.metricValue("records.lost.skipped"), want.skipped[0], want.skipped[1])
 	}
 }

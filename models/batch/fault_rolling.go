@@ -38,7 +38,8 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 				noun = "member"
 			}
 			inj.addWarning(diag.RestartIncomplete.Warningf(
-				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, format.Count(len(a.affectedNodes), noun)))
+				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted",
+				f.Line, done, format.Count(len(a.affectedNodes), noun)))
 		}
 	}
 }
@@ -75,7 +76,13 @@ func (inj *injector) onRollingRestartStep(now sim.Time, i int32) {
 
 // advanceBrokerRollingRestart advances a rolling restart of brokers and returns the delay until the next
 // step.
-func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault, a *faultProgress, s *rollingRestartState, pollInterval time.Duration) time.Duration {
+func (inj *injector) advanceBrokerRollingRestart(
+	now sim.Time,
+	f *scenario.Fault,
+	a *faultProgress,
+	s *rollingRestartState,
+	pollInterval time.Duration,
+) time.Duration {
 	switch {
 	case s.currentNode < 0 && slices.Contains(inj.faults.removedBrokers, a.affectedNodes[s.nextNodeIndex]):
 		s.nextNodeIndex++
@@ -91,7 +98,8 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 	case !s.isCurrentNodeDown && !inj.net.processes[s.currentNode].up && now >= inj.net.brokers[s.currentNode].exitedAt:
 		s.isCurrentNodeDown = true
 		return f.Duration
-	case s.isCurrentNodeDown && !inj.net.processes[s.currentNode].up && !inj.net.brokers[s.currentNode].registrationFailed:
+	case s.isCurrentNodeDown && !inj.net.processes[s.currentNode].up &&
+		!inj.net.brokers[s.currentNode].registrationFailed:
 		if !inj.isHeldDownByFault(s.currentNode) {
 			inj.servers.restartBroker(now, s.currentNode)
 		}
@@ -109,7 +117,8 @@ func (inj *injector) isHeldDownByFault(n nodeID) bool {
 	for i := range inj.faults.progressByFault {
 		a := &inj.faults.progressByFault[i]
 		kind := inj.topology.spec.Faults[i].Kind
-		if !a.ended && kind != scenario.RollingRestart && kind.Traits().StopsTarget && slices.Contains(a.affectedNodes, n) {
+		if !a.ended && kind != scenario.RollingRestart && kind.Traits().StopsTarget &&
+			slices.Contains(a.affectedNodes, n) {
 			return true
 		}
 	}
@@ -118,9 +127,16 @@ func (inj *injector) isHeldDownByFault(n nodeID) bool {
 
 // advancePodRollingRestart advances a rolling restart of a group's pods and returns the delay until the next
 // step. It does not wait for a pod that the autoscaler has removed in the meantime.
-func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a *faultProgress, s *rollingRestartState, pollInterval time.Duration) time.Duration {
+func (inj *injector) advancePodRollingRestart(
+	now sim.Time,
+	f *scenario.Fault,
+	a *faultProgress,
+	s *rollingRestartState,
+	pollInterval time.Duration,
+) time.Duration {
 	if s.currentNode < 0 {
-		s.currentNode, s.currentPodMembers = a.affectedNodes[s.nextNodeIndex], inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
+		s.currentNode, s.currentPodMembers = a.affectedNodes[s.nextNodeIndex],
+			inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
 		s.nextNodeIndex += len(s.currentPodMembers)
 		for _, n := range s.currentPodMembers {
 			inj.clients.stopMember(now, inj.memberOf(n))
@@ -134,7 +150,8 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 	for _, n := range s.currentPodMembers {
 		m := &inj.cluster.consumers.members[inj.memberOf(n)]
 		stopped = stopped && m.down
-		if s.isCurrentNodeDown && m.down && !g.CanReassignConnectTasks() && inj.cluster.consumers.scalerByGroup[m.groupIndex].shouldMemberRun(now, m.indexInGroup) {
+		if s.isCurrentNodeDown && m.down && !g.CanReassignConnectTasks() &&
+			inj.cluster.consumers.scalerByGroup[m.groupIndex].shouldMemberRun(now, m.indexInGroup) {
 			inj.clients.startMember(now, inj.memberOf(n))
 			settled = false
 		}
@@ -159,7 +176,9 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 // pod as members[0].
 func (inj *injector) membersOfFirstPod(members []nodeID) []nodeID {
 	podOf := func(n nodeID) int {
-		return inj.groupSpecOf(inj.memberOf(n)).PodOfConsumer(inj.cluster.consumers.members[inj.memberOf(n)].indexInGroup)
+		return inj.groupSpecOf(inj.memberOf(n)).PodOfConsumer(
+			inj.cluster.consumers.members[inj.memberOf(n)].indexInGroup,
+		)
 	}
 	end := 1
 	for end < len(members) && podOf(members[end]) == podOf(members[0]) {

@@ -42,7 +42,8 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetConsumerNode:
 		switch kind { //nolint:exhaustive // other faults cannot target clients as a whole
 		case scenario.ConfigChange, scenario.AddPartitions:
-			return []nodeID{0}, "" // Return a placeholder node, because these faults apply to a topic and not to a node.
+			// Return a placeholder node, because these faults apply to a topic and not to a node.
+			return []nodeID{0}, ""
 		case scenario.SlowDownstream:
 			nodes = inj.membersOfTargetedClusters(t)
 		default:
@@ -125,7 +126,8 @@ func (inj *injector) resolveReplicaTarget(t *scenario.Target, kind scenario.Faul
 	}
 	for i, id := range inj.cluster.replicaAssignments[p] {
 		b := nodeID(id) - 1
-		if kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
+		if kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) &&
+			inj.net.processes[b].up && !inj.net.processes[b].paused {
 			return inj.choose(t, b), ""
 		}
 	}
@@ -162,5 +164,7 @@ func (inj *injector) isStopping(n nodeID) bool {
 
 // liveBrokers returns the brokers of a cluster that are up and not paused.
 func (inj *injector) liveBrokers(c *clusterInfo) []nodeID {
-	return slices.DeleteFunc(slices.Collect(c.brokerNodes()), func(b nodeID) bool { return !inj.cluster.isUpAndNotPaused(b) })
+	return slices.DeleteFunc(slices.Collect(c.brokerNodes()), func(b nodeID) bool {
+		return !inj.cluster.isUpAndNotPaused(b)
+	})
 }

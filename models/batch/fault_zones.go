@@ -62,7 +62,8 @@ func (inj *injector) killMember(now sim.Time, n nodeID) {
 func (cl *clients) postponeMemberStart(now sim.Time, i memberID) bool {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.topology.spec.Groups[m.groupIndex]
-	o := cl.cluster.consumers.scalerByGroup[m.groupIndex].deployment.OutageOf(g.PodOfConsumer(m.indexInGroup), timeSinceScenarioStart(now))
+	o := cl.cluster.consumers.scalerByGroup[m.groupIndex].deployment.OutageOf(g.PodOfConsumer(m.indexInGroup),
+		timeSinceScenarioStart(now))
 	if o != nil && o.To != scenario.Forever {
 		m.waits.startingFrom = sim.Time(prologueDuration).Add(o.To)
 		cl.engine.Schedule(sim.Time(prologueDuration).Add(o.To).Add(g.Startup), evStartOrStopScaledMember, m.node, 0)
@@ -81,7 +82,8 @@ func (cl *clients) postponeProducerStart(now sim.Time, i producerID) bool {
 
 // zoneOutageOfProducer returns the outage of a producer instance's zone, or nil if the zone is up.
 func (cl *clients) zoneOutageOfProducer(now sim.Time, i producerID) *zones.Outage {
-	return cl.cluster.producers[i].deployment.OutageOf(cl.topology.producers[i].instanceIndex, timeSinceScenarioStart(now))
+	return cl.cluster.producers[i].deployment.OutageOf(cl.topology.producers[i].instanceIndex,
+		timeSinceScenarioStart(now))
 }
 
 // assignProducersToZones gives the instances of each producer their shared deployment.

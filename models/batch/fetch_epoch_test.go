@@ -17,7 +17,9 @@ func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
 	id := replicaID(w.topology.partitions[0].firstReplica + index)
 	follower := &w.cluster.replicas[id]
 	before := leader.leaderState.Followers[index]
-	for epoch, code := range map[kafka.LeaderEpoch]uint8{leader.leaderEpoch - 1: fetchFencedEpoch, leader.leaderEpoch + 1: fetchUnknownEpoch} {
+	for epoch, code := range map[kafka.LeaderEpoch]uint8{
+		leader.leaderEpoch - 1: fetchFencedEpoch, leader.leaderEpoch + 1: fetchUnknownEpoch,
+	} {
 		p := partitionData{
 			partition: 0, replica: id, fromOffset: before.LogEnd + 5,
 			leaderEpoch: epoch, lastFetchedEpoch: follower.log.lastEpoch(),

@@ -12,13 +12,19 @@ import (
 
 // invariantState holds the data that the invariant checks keep between calls.
 type invariantState struct {
-	latestLeaderByPartition   []leaderOfEpoch       // per partition: the latest leader epoch and the broker that leads in it
-	highWatermarks            []highWatermarkSample // per replica: the high watermark seen at the last invariant check while it was leader
-	replicaLosses             []replicaLossCounter  // per partition: counts the replicas that lost data in a machine or disk failure
-	fullCheckCount            int64                 // number of full invariant checks so far; used to vary which log position is compared
-	lastOwnedCheckByPartition []int64               // per partition of a group: the latest ownershipCheckNumber at which a consumer owned it; detects two owners
-	ownershipCheckNumber      int64                 // number of the current partition ownership check
-	referencedMessages        []bool                // per message: whether an event or queue still refers to it at the end of the run
+	// per partition: the latest leader epoch and the broker that leads in it
+	latestLeaderByPartition []leaderOfEpoch
+	// per replica: the high watermark seen at the last invariant check while it was leader
+	highWatermarks []highWatermarkSample
+	// per partition: counts the replicas that lost data in a machine or disk failure
+	replicaLosses []replicaLossCounter
+	// number of full invariant checks so far; used to vary which log position is compared
+	fullCheckCount int64
+	// per partition of a group: the latest ownershipCheckNumber at which a consumer owned it; detects two owners
+	lastOwnedCheckByPartition []int64
+	ownershipCheckNumber      int64 // number of the current partition ownership check
+	// per message: whether an event or queue still refers to it at the end of the run
+	referencedMessages []bool
 
 	// These fields describe the latest full check.
 	fullCheckAt        sim.Time
@@ -43,7 +49,8 @@ type highWatermarkSample struct {
 // A replicaLossCounter counts the replicas of a partition that lost data through a machine or disk
 // failure.
 type replicaLossCounter struct {
-	lostReplicaCount                int  // number of replicas that lost data since the partition was last fully replicated
+	// number of replicas that lost data since the partition was last fully replicated
+	lostReplicaCount                int
 	mayHaveLostCommittedRecords     bool // whether so many replicas lost data that committed records may be gone
 	mayEverHaveLostCommittedRecords bool // mayHaveLostCommittedRecords was true at some point in the run
 }
@@ -56,7 +63,8 @@ const maxTimeBetweenFullChecks = time.Second
 // runs. It checks all partitions after every change of the metadata, and then each one until it is stable.
 func (w *world) checkInvariantsAtTick(now sim.Time) {
 	state := &w.cluster.metrics.invariantCheckState
-	if w.cluster.controlPlane.committedOffsetSum() != state.metadataOffset || now.Sub(state.fullCheckAt) >= maxTimeBetweenFullChecks {
+	if w.cluster.controlPlane.committedOffsetSum() != state.metadataOffset ||
+		now.Sub(state.fullCheckAt) >= maxTimeBetweenFullChecks {
 		w.checkInvariants()
 		return
 	}
@@ -121,7 +129,8 @@ func (w *world) checkPartitionInvariants(p kafka.PartitionID) {
 	for i := range w.cluster.replicaAssignments[p] {
 		a := &w.cluster.replicas[base+i]
 		if a.highWatermark > a.log.endOffset {
-			w.failInvariant("%s: broker %d has high watermark %d beyond its log end %d", w.partitionName(p), w.topology.serverID(a.broker), a.highWatermark, a.log.endOffset)
+			w.failInvariant("%s: broker %d has high watermark %d beyond its log end %d",
+				w.partitionName(p), w.topology.serverID(a.broker), a.highWatermark, a.log.endOffset)
 		}
 		if a.role == roleLeader {
 			w.checkHWIsMonotonic(replicaID(base+i), a)
@@ -137,7 +146,8 @@ func (w *world) checkPartitionInvariants(p kafka.PartitionID) {
 // has no leader.
 func (w *world) checkISRMembership(p kafka.PartitionID) {
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
-	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.replicaAssignments[p])) != 0 || s.ISR&s.ELR != 0 || (s.ISR|s.ELR)&s.AbsentReplicas != 0 {
+	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.replicaAssignments[p])) != 0 || s.ISR&s.ELR != 0 ||
+		(s.ISR|s.ELR)&s.AbsentReplicas != 0 {
 		w.failInvariant("%s: ISR %b and ELR %b overlap or name no replica", w.partitionName(p), s.ISR, s.ELR)
 	}
 	if s.Leader == kafka.NoReplica {
@@ -150,9 +160,11 @@ func (w *world) checkISRMembership(p kafka.PartitionID) {
 	for i, id := range w.cluster.replicaAssignments[p] {
 		inISR := s.ISR.Has(kafka.ReplicaIndex(i))
 		if inISR && w.cluster.controlPlane.brokerRegistrations[id-1].fenced && !w.canElectFencedLeader(p) {
-			w.failInvariant("%s: broker %d is fenced and in the ISR", w.partitionName(p), w.topology.serverID(nodeID(id)-1))
+			w.failInvariant("%s: broker %d is fenced and in the ISR",
+				w.partitionName(p), w.topology.serverID(nodeID(id)-1))
 		}
-		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || (inISR && w.cluster.isServingWithRegisteredEpoch(nodeID(id)-1)))
+		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) ||
+			(inISR && w.cluster.isServingWithRegisteredEpoch(nodeID(id)-1)))
 	}
 	if fullyReplicated { // Reset the count of lost replicas, because every replica now has all committed records.
 		c := &w.cluster.metrics.invariantCheckState.replicaLosses[p]
@@ -177,7 +189,8 @@ func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
 	m := &w.cluster.metrics.invariantCheckState.highWatermarks[r]
 	inc := w.net.processes[leader.broker].incarnation
 	if m.incarnation == inc && m.epoch == leader.leaderEpoch && leader.highWatermark < m.highWatermark {
-		w.failInvariant("the high watermark of %s fell from %d to %d in leader epoch %d", w.partitionName(leader.partition), m.highWatermark, leader.highWatermark, leader.leaderEpoch)
+		w.failInvariant("the high watermark of %s fell from %d to %d in leader epoch %d",
+			w.partitionName(leader.partition), m.highWatermark, leader.highWatermark, leader.leaderEpoch)
 	}
 	*m = highWatermarkSample{inc, leader.leaderEpoch, leader.highWatermark}
 }
@@ -189,22 +202,28 @@ func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
 // all.
 func (w *world) checkISRMatchesLeader(p kafka.PartitionID, leader *replica) {
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
-	if leader.leaderEpoch != s.LeaderEpoch || leader.indexInAssignment != s.Leader || !w.cluster.isServingWithRegisteredEpoch(leader.broker) {
+	if leader.leaderEpoch != s.LeaderEpoch || leader.indexInAssignment != s.Leader ||
+		!w.cluster.isServingWithRegisteredEpoch(leader.broker) {
 		return
 	}
 	if s.ISR&^leader.leaderState.ISR.Maximal() != 0 {
-		w.failInvariant("%s: the ISR %b is not within the leader's maximal ISR %b", w.partitionName(p), s.ISR, leader.leaderState.ISR.Maximal())
+		w.failInvariant("%s: the ISR %b is not within the leader's maximal ISR %b",
+			w.partitionName(p), s.ISR, leader.leaderState.ISR.Maximal())
 	}
-	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition()) // position of the first batch that is not below the high watermark
+	// position of the first batch that is not below the high watermark
+	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition())
 	checkCount := w.cluster.metrics.invariantCheckState.fullCheckCount
 	base := w.topology.partitions[p].firstReplica
 	for i := range w.cluster.replicaAssignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch || other.role != roleFollower || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
+		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch ||
+			other.role != roleFollower ||
+			(w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
 		if other.log.endOffset < leader.highWatermark {
-			w.failInvariant("%s: broker %d is in the ISR and ends at %d, below the high watermark %d", w.partitionName(p), w.topology.serverID(other.broker), other.log.endOffset, leader.highWatermark)
+			w.failInvariant("%s: broker %d is in the ISR and ends at %d, below the high watermark %d",
+				w.partitionName(p), w.topology.serverID(other.broker), other.log.endOffset, leader.highWatermark)
 			continue
 		}
 		first := firstSharedPosition(leader, other)
@@ -227,13 +246,16 @@ func firstSharedPosition(leader, other *replica) int64 {
 func (w *world) checkSameBatch(a, b *replica, at int64) {
 	x := a.log.entryAt(at)
 	if x.baseOffset >= b.log.endOffset {
-		w.failInvariant("%s: the log of broker %d ends at %d, below the high watermark %d", w.partitionName(a.partition), w.topology.serverID(b.broker),
+		w.failInvariant("%s: the log of broker %d ends at %d, below the high watermark %d",
+			w.partitionName(a.partition), w.topology.serverID(b.broker),
 			b.log.endOffset, a.highWatermark)
 		return
 	}
 	y := b.log.entryAt(b.log.positionOf(x.baseOffset, at))
 	if x.baseOffset != y.baseOffset || x.batch != y.batch || x.leaderEpoch != y.leaderEpoch {
-		w.failInvariant("%s: the logs of brokers %d and %d differ at %d, below the high watermark %d", w.partitionName(a.partition), w.topology.serverID(a.broker), w.topology.serverID(b.broker), x.baseOffset, a.highWatermark)
+		w.failInvariant("%s: the logs of brokers %d and %d differ at %d, below the high watermark %d",
+			w.partitionName(a.partition), w.topology.serverID(a.broker), w.topology.serverID(b.broker), x.baseOffset,
+			a.highWatermark)
 	}
 }
 
@@ -244,11 +266,14 @@ func (w *world) checkSameBatch(a, b *replica, at int64) {
 // earlier acknowledgements are no longer checked (trackPartitionChange).
 func (w *world) checkAckedBatchIsDurable(p kafka.PartitionID) {
 	v := &w.cluster.metrics.partitions[p]
-	if v.lastAckedBatch == noBatch || w.cluster.metrics.invariantCheckState.replicaLosses[p].mayHaveLostCommittedRecords {
+	if v.lastAckedBatch == noBatch ||
+		w.cluster.metrics.invariantCheckState.replicaLosses[p].mayHaveLostCommittedRecords {
 		return
 	}
 	if leader, hasLeader := w.cluster.leaderOf(p); hasLeader && v.lastAckedEndOffset <= leader.log.startOffset {
-		return // Skip the check, because retention has deleted the batch on the leader; followers delete it after their next fetch.
+		// Skip the check, because retention has deleted the batch on the leader; followers delete
+		// it after their next fetch.
+		return
 	}
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	base := w.topology.partitions[p].firstReplica
@@ -266,7 +291,8 @@ func (w *world) checkHasLastAckedBatch(rep *replica, v *partitionMetrics) {
 		return // Skip a broker that lost data, because it stays in the ISR or ELR only until it registers again.
 	}
 	if rep.log.endOffset < v.lastAckedEndOffset {
-		w.failInvariant("%s: a batch acknowledged with acks=all ended at %d, and the log of broker %d, which may lead, ends at %d",
+		w.failInvariant("%s: a batch acknowledged with acks=all ended at %d, and the log of broker %d, "+
+			"which may lead, ends at %d",
 			w.partitionName(rep.partition), v.lastAckedEndOffset, w.topology.serverID(rep.broker), rep.log.endOffset)
 		return
 	}
@@ -275,8 +301,10 @@ func (w *world) checkHasLastAckedBatch(rep *replica, v *partitionMetrics) {
 	}
 	at := rep.log.positionOf(v.lastAckedEndOffset-1, rep.log.endPosition()-1)
 	if rep.log.entryAt(at).batch != v.lastAckedBatch {
-		w.failInvariant("%s: the batch acknowledged with acks=all at %d is not the one in the log of broker %d, which may lead",
-			w.partitionName(rep.partition), v.lastAckedEndOffset-1, w.topology.serverID(rep.broker))
+		w.failInvariant(
+			"%s: the batch acknowledged with acks=all at %d is not the one in the log of broker %d, which may lead",
+			w.partitionName(rep.partition), v.lastAckedEndOffset-1, w.topology.serverID(rep.broker),
+		)
 	}
 }
 
@@ -302,7 +330,9 @@ func (w *world) checkSingleOwnerPerPartition(group int) {
 	c.ownershipCheckNumber++
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		m := &w.cluster.consumers.members[i]
-		if m.down || len(m.ownedPartitions) == 0 || m.stateMachine.HasStaleAssignment() || m.stateMachine.Generation() != gs.stateMachine.Generation() || !gs.stateMachine.HasMember(m.stateMachine.Key()) {
+		if m.down || len(m.ownedPartitions) == 0 || m.stateMachine.HasStaleAssignment() ||
+			m.stateMachine.Generation() != gs.stateMachine.Generation() ||
+			!gs.stateMachine.HasMember(m.stateMachine.Key()) {
 			continue
 		}
 		for k := range m.ownedPartitions {
@@ -327,8 +357,12 @@ func (w *world) checkCommittedOffsets(group int) {
 		}
 		p := w.topology.groups[group].partitions[partitionIndex].partition
 		rep, hasLeader := w.cluster.leaderOf(p)
-		if hasLeader && committed > rep.log.endOffset && (!w.cluster.lostDataByBroker[rep.broker] || w.cluster.isServingWithRegisteredEpoch(rep.broker)) && !w.cluster.hadUncleanElection[p] && !w.cluster.metrics.invariantCheckState.replicaLosses[p].mayEverHaveLostCommittedRecords {
-			w.failInvariant("group %s has committed %d of %s, whose log ends at %d", w.topology.spec.Groups[group].Name, committed, w.partitionName(p), rep.log.endOffset)
+		if hasLeader && committed > rep.log.endOffset &&
+			(!w.cluster.lostDataByBroker[rep.broker] || w.cluster.isServingWithRegisteredEpoch(rep.broker)) &&
+			!w.cluster.hadUncleanElection[p] &&
+			!w.cluster.metrics.invariantCheckState.replicaLosses[p].mayEverHaveLostCommittedRecords {
+			w.failInvariant("group %s has committed %d of %s, whose log ends at %d",
+				w.topology.spec.Groups[group].Name, committed, w.partitionName(p), rep.log.endOffset)
 		}
 	}
 }

@@ -29,7 +29,8 @@ func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
 	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition())
 	for i := range w.cluster.replicaAssignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
+		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch ||
+			(w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
 		for at := firstSharedPosition(leader, other); at < hwPosition; at++ {
@@ -62,9 +63,11 @@ func (w *world) checkMessageLeaks() {
 		case free[id] && c.referencedMessages[id]:
 			w.failInvariant("message %d is used after it was freed", id)
 		case !free[id] && !c.referencedMessages[id]:
-			w.failInvariant("message %d of kind %d from node %d to node %d is allocated but unreferenced", id, kind, w.net.messages[id].from, w.net.messages[id].to)
+			w.failInvariant("message %d of kind %d from node %d to node %d is allocated but unreferenced",
+				id, kind, w.net.messages[id].from, w.net.messages[id].to)
 		}
-		if !free[id] && (kind == msgGroupRequest || kind == msgGroupReply || kind == msgOffsetCommit || kind == msgOffsetCommitReply) {
+		if !free[id] && (kind == msgGroupRequest || kind == msgGroupReply || kind == msgOffsetCommit ||
+			kind == msgOffsetCommitReply) {
 			calls++
 		}
 	}
@@ -128,7 +131,8 @@ func (w *world) markServerMessages() {
 		s := &w.net.fetchers[f]
 		w.markReferenced(s.delayedFetch)
 		if s.delayedFetch != noMessage && !s.fetchWaitTimerSet {
-			w.failInvariant("the fetch of %s that is parked at %s has no timer", w.topology.brokerName(s.follower), w.topology.brokerName(s.leader))
+			w.failInvariant("the fetch of %s that is parked at %s has no timer",
+				w.topology.brokerName(s.follower), w.topology.brokerName(s.leader))
 		}
 	}
 	for r := range w.cluster.replicas {
@@ -137,7 +141,8 @@ func (w *world) markServerMessages() {
 			w.markReferenced(wait.message)
 		}
 		if len(rep.waitingConsumers) > len(w.cluster.consumers.members) {
-			w.failInvariant("%s has %d parked consumers of %d members", w.partitionName(rep.partition), len(rep.waitingConsumers), len(w.cluster.consumers.members))
+			w.failInvariant("%s has %d parked consumers of %d members",
+				w.partitionName(rep.partition), len(rep.waitingConsumers), len(w.cluster.consumers.members))
 		}
 	}
 	for i := range w.cluster.controlPlane.controllers {
@@ -163,7 +168,8 @@ func (w *world) markGroupMessages() {
 			s := &m.fetchStateByBroker[b]
 			w.markReferenced(s.delayedFetchRequest)
 			if s.delayedFetchRequest != noMessage && !s.hasTimer && !m.share.awaitsWrite(b) {
-				w.failInvariant("the fetch of member %d of group %s that is parked at %s has no timer", m.indexInGroup+1, m.config.Name, w.topology.brokerName(nodeID(b)))
+				w.failInvariant("the fetch of member %d of group %s that is parked at %s has no timer",
+					m.indexInGroup+1, m.config.Name, w.topology.brokerName(nodeID(b)))
 			}
 		}
 	}

@@ -29,7 +29,8 @@ func (c *cluster) countReplicaLoss(r replicaID) {
 	loss := &c.metrics.invariantCheckState.replicaLosses[p]
 	loss.lostReplicaCount++
 	lossThreshold := 1
-	if c.topology.clusterOfPartition(p).ELR && !c.topology.topics[c.topology.partitions[p].topicIndex].isMinISRChangedByFault {
+	if c.topology.clusterOfPartition(p).ELR &&
+		!c.topology.topics[c.topology.partitions[p].topicIndex].isMinISRChangedByFault {
 		lossThreshold = c.controllersOfPartition(p).stateMachine.EffectiveMinISR(c.topology.partitions[p].idInCluster)
 	}
 	if loss.lostReplicaCount >= lossThreshold {
@@ -46,19 +47,23 @@ func (c *cluster) countReplicaLoss(r replicaID) {
 // another leader.
 func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 	if hw < rep.leaderState.HW {
-		c.failInvariant("the high watermark of %s falls from %d to %d in leader epoch %d", c.partitionName(rep.partition), rep.leaderState.HW, hw, rep.leaderEpoch)
+		c.failInvariant("the high watermark of %s falls from %d to %d in leader epoch %d",
+			c.partitionName(rep.partition), rep.leaderState.HW, hw, rep.leaderEpoch)
 	}
 	if !rep.leaderState.HasMinISR() {
-		c.failInvariant("the high watermark of %s goes to %d with %d in the ISR and a min ISR of %d", c.partitionName(rep.partition), hw, rep.leaderState.ISR.Committed.Len(), rep.leaderState.MinISR)
+		c.failInvariant("the high watermark of %s goes to %d with %d in the ISR and a min ISR of %d",
+			c.partitionName(rep.partition), hw, rep.leaderState.ISR.Committed.Len(), rep.leaderState.MinISR)
 	}
 	if hw > rep.log.endOffset {
-		c.failInvariant("the high watermark %d of %s lies beyond the leader's log end %d", hw, c.partitionName(rep.partition), rep.log.endOffset)
+		c.failInvariant("the high watermark %d of %s lies beyond the leader's log end %d",
+			hw, c.partitionName(rep.partition), rep.log.endOffset)
 	}
 	base := int(rep.firstReplica)
 	maximal := rep.leaderState.ISR.Maximal()
 	for i := range rep.leaderState.Followers {
 		other := &c.replicas[base+i]
-		if other == rep || !maximal.Has(other.indexInAssignment) || other.leaderEpoch > rep.leaderEpoch || other.log.endOffset >= hw || !c.isFollowerStateCurrent(rep, other) {
+		if other == rep || !maximal.Has(other.indexInAssignment) || other.leaderEpoch > rep.leaderEpoch ||
+			other.log.endOffset >= hw || !c.isFollowerStateCurrent(rep, other) {
 			continue
 		}
 		c.failInvariant("%s: the high watermark goes to %d, but ISR member broker %d ends at %d",
@@ -70,7 +75,9 @@ func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 func (c *cluster) checkSingleLeaderPerEpoch(rep *replica) {
 	seen := &c.metrics.invariantCheckState.latestLeaderByPartition[rep.partition]
 	if rep.leaderEpoch == seen.epoch && rep.broker != seen.broker {
-		c.failInvariant("%s: brokers %d and %d both lead epoch %d", c.partitionName(rep.partition), c.topology.serverID(seen.broker), c.topology.serverID(rep.broker), rep.leaderEpoch)
+		c.failInvariant("%s: brokers %d and %d both lead epoch %d",
+			c.partitionName(rep.partition), c.topology.serverID(seen.broker), c.topology.serverID(rep.broker),
+			rep.leaderEpoch)
 	}
 	if rep.leaderEpoch > seen.epoch {
 		*seen = leaderOfEpoch{rep.leaderEpoch, rep.broker}
@@ -96,10 +103,13 @@ func (c *cluster) checkPartitionChange(p kafka.PartitionID, before, after *kafka
 	for i := range leader.leaderState.Followers {
 		index := kafka.ReplicaIndex(i)
 		other := &c.replicas[base+i]
-		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) || other.log.endOffset >= leader.leaderState.EpochStartOffset || (c.lostDataByBroker[other.broker] && !c.isServingWithRegisteredEpoch(other.broker)) {
+		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) ||
+			other.log.endOffset >= leader.leaderState.EpochStartOffset ||
+			(c.lostDataByBroker[other.broker] && !c.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
-		c.failInvariant("%s: broker %d joins the ISR with a log that ends at %d, before the leader's epoch start %d", c.partitionName(p),
+		c.failInvariant("%s: broker %d joins the ISR with a log that ends at %d, before the leader's epoch start %d",
+			c.partitionName(p),
 			c.topology.serverID(other.broker), other.log.endOffset, leader.leaderState.EpochStartOffset)
 	}
 }

@@ -25,7 +25,11 @@ producers: [{name: p, topic: events, rate: 1/s, record_size: 100 B}]
 		within time.Duration
 	}{
 		{"stable partition", func(*world, *replica) {}, maxTimeBetweenFullChecks},
-		{"new metadata", func(w *world, _ *replica) { w.cluster.metrics.invariantCheckState.metadataOffset-- }, metricSampleInterval},
+		{
+			"new metadata",
+			func(w *world, _ *replica) { w.cluster.metrics.invariantCheckState.metadataOffset-- },
+			metricSampleInterval,
+		},
 		{"outdated replica", func(w *world, follower *replica) {
 			w.cluster.partitionStateOn(follower.broker, follower.partition).PartitionEpoch--
 			w.checkInvariants()
@@ -42,7 +46,8 @@ producers: [{name: p, topic: events, rate: 1/s, record_size: 100 B}]
 			for !w.runFinished && w.dispatchNextEvent() {
 			}
 			if w.invariantViolation == nil || w.engine.Now() > brokenAt+sim.Time(c.within) {
-				t.Errorf("the run ended %v later with the violation %v, want one within %v", w.engine.Now().Sub(brokenAt), w.invariantViolation, c.within)
+				t.Errorf("the run ended %v later with the violation %v, want one within %v",
+					w.engine.Now().Sub(brokenAt), w.invariantViolation, c.within)
 			}
 		})
 	}

@@ -89,7 +89,8 @@ func (w *world) settle(c *outcomeCounts, x *finalPlace) {
 // isDestroyed reports whether a range with the given verdict in its own topic was lost with its cluster. Of a destroyed
 // cluster's log, only such records count as truncated, unless they are written again. Other truncations count by batch.
 func (w *world) isDestroyed(x *finalPlace, v *verdict) bool {
-	return v.outcome == eventlog.LostAcked && (x.isInLog() || (w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)))
+	return v.outcome == eventlog.LostAcked &&
+		(x.isInLog() || (w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)))
 }
 
 func (w *world) countDestroyed(c *outcomeCounts, x *finalPlace, v *verdict) {
@@ -141,7 +142,9 @@ func (w *world) verdictOutsideLog(x *finalPlace, missing uint32) verdict {
 	case w.cluster.producers[b.producer].config.Acks != acksNone:
 		return w.verdictUnlessDestroyed(x, missing, verdict{eventlog.LostAcked, w.cluster.removalOf(x.batch), noGroup})
 	}
-	return w.verdictUnlessDestroyed(x, missing, verdict{eventlog.LostUnconfirmed, w.cluster.removalOf(x.batch), noGroup})
+	return w.verdictUnlessDestroyed(x, missing, verdict{
+		eventlog.LostUnconfirmed, w.cluster.removalOf(x.batch), noGroup,
+	})
 }
 
 // finalLog returns the authoritative log of a partition at the end of a run, which is normally the
@@ -177,7 +180,8 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 		p := &w.cluster.producers[i]
 		for local, id := range p.batchIDs {
 			if id != noBatch {
-				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // Called for its side effect: it refreshes the batch's record count from the producer.
+				// Called for its side effect: it refreshes the batch's record count from the producer.
+				w.clients.globalBatchID(producerID(i), producer.BatchID(local))
 			}
 		}
 		waiting := int64(p.stateMachine.WaitingRecordCount()+len(p.txnProgress.heldRecords)) + p.load.waitingAtEnd
@@ -223,7 +227,8 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 	isFollowed := w.topology.topics[topic].tracksRecords && w.preparedScenario.routes.byProducer != nil
 	v := &w.cluster.metrics.partitions[p]
 	isIntact := w.cluster.destroyedAt(p) == sim.Never
-	isDelivered := ((!hasSubscribers && isIntact) || (hasSubscribers && v.undeliveredRecords == 0 && !v.hasMovedBatches)) && w.trafficRecorder == nil && !isFollowed
+	isDelivered := ((!hasSubscribers && isIntact) ||
+		(hasSubscribers && v.undeliveredRecords == 0 && !v.hasMovedBatches)) && w.trafficRecorder == nil && !isFollowed
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
 		if b.outcome == batchFromGroupCoordinator {
@@ -289,7 +294,8 @@ func (w *world) isSkippedByAllGroups(p kafka.PartitionID, offset kafka.Offset, m
 	at := &w.topology.partitions[p]
 	for _, r := range w.topology.topics[at.topicIndex].subscribers {
 		bit := uint32(1) << w.topology.groups[r.groupIndex].processedByBitIndex
-		if missing&bit != 0 && w.nextOffsetToProcess(r.groupIndex, r.firstPartitionIndexInGroup+int32(at.numberInTopic)) <= offset {
+		if missing&bit != 0 &&
+			w.nextOffsetToProcess(r.groupIndex, r.firstPartitionIndexInGroup+int32(at.numberInTopic)) <= offset {
 			return false
 		}
 	}

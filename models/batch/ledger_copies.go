@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// An extraCopyFinder finds the copies of a record that were written although another one existed. It reports each where
-// it was created, and not again where a group has passed it on. A copy whose predecessor never reached a log is not extra.
+// An extraCopyFinder finds the copies of a record that were written although another one existed.
+// It reports each where it was created, and not again where a group has passed it on. A copy whose
+// predecessor never reached a log is not extra.
 type extraCopyFinder struct {
 	*world
 	route  *route // nil for the producer's metric, which covers all topics
@@ -64,9 +65,9 @@ func (f *extraCopyFinder) mayHaveExtraCopies(original recordID) bool {
 	return false
 }
 
-// appearances returns how often a record counts as written. One that has left its log counts if a group has read it or
-// retention has deleted it. An uncommitted one counts only if it has had an effect: a group on the route has read it, or
-// for the producer's metric, a forwarding group.
+// appearances returns how often a record counts as written. One that has left its log counts if a
+// group has read it or retention has deleted it. An uncommitted one counts only if it has had an
+// effect: a group on the route has read it, or for the producer's metric, a forwarding group.
 func (f *extraCopyFinder) appearances(id recordID) int32 {
 	link := &f.cluster.lineage.links[id]
 	batch := f.finalPlaces[id].batch
@@ -127,8 +128,8 @@ func (f *extraCopyFinder) compareOrigins(a, b recordID) int {
 	return cmp.Or(cmp.Compare(x.source, y.source), cmp.Compare(x.group, y.group))
 }
 
-// reportRepetitions reports the extra ones among the copies that one writer has made of one source. A group that does not
-// deduplicate makes one for each time that the source is in its log.
+// reportRepetitions reports the extra ones among the copies that one writer has made of one source. A
+// group that does not deduplicate makes one for each time that the source is in its log.
 func (f *extraCopyFinder) reportRepetitions(copies []recordID) {
 	l := &f.cluster.lineage
 	group := int(l.links[copies[0]].group)
@@ -159,7 +160,9 @@ func (f *extraCopyFinder) reportJoin(id recordID) {
 	if slices.Contains(f.entries, entry) {
 		return
 	}
-	i := slices.IndexFunc(f.entries, func(e topicEntry) bool { return e.send == entry.send && e.output == entry.output })
+	i := slices.IndexFunc(f.entries, func(e topicEntry) bool {
+		return e.send == entry.send && e.output == entry.output
+	})
 	if i >= 0 {
 		f.report(id, 1, f.topology.causeOfJoin(f.cluster.records[id].first, f.entries[i].inflow, entry.inflow))
 	}

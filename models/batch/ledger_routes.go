@@ -47,8 +47,8 @@ func (w *world) settleFamilies(counts []outcomeCounts) {
 	}
 }
 
-// countDestroyedOutput counts an original as truncated if a group's output for it was lost with its cluster, and the group
-// has not written it again. An original counts at most once.
+// countDestroyedOutput counts an original as truncated if a group's output for it was lost with its
+// cluster, and the group has not written it again. An original counts at most once.
 func (w *world) countDestroyedOutput(c *outcomeCounts, original recordID) {
 	l := &w.cluster.lineage
 	for id := range l.family(original) {
@@ -171,18 +171,21 @@ func (w *world) fateInGroup(r *route, x *finalPlace, s topicSubscriber) fate {
 	case note&droppedAsDuplicate != 0 && !hasCopy:
 		return fate{}
 	case note&heldByMember != 0 && w.isDestroyedWithOutput(x.record, g.scenarioIndex):
-		return w.fateFrom(r, x, w.verdictAfterFailover(x, s.groupIndex, w.verdictUnlessDestroyed(x, bit, verdict{outcome: eventlog.InFlight})))
+		return w.fateFrom(r,
+			x, w.verdictAfterFailover(x, s.groupIndex,
+				w.verdictUnlessDestroyed(x, bit, verdict{outcome: eventlog.InFlight})))
 	case note&heldByMember != 0:
 		return fateWithoutLoss(eventlog.InFlight)
 	}
 	return w.fateOfUnwritten(r, x, s, failed)
 }
 
-// isDestroyedWithOutput reports whether a record was in a destroyed cluster, to which a group also forwards it. The group
-// can then neither write its copy nor read the record again.
+// isDestroyedWithOutput reports whether a record was in a destroyed cluster, to which a group also
+// forwards it. The group can then neither write its copy nor read the record again.
 func (w *world) isDestroyedWithOutput(source recordID, scenarioGroup int) bool {
 	spec := w.topology.originalSpec
-	return !spec.IsMirror(&spec.Groups[scenarioGroup]) && w.cluster.destroyedAt(w.finalPlaces[source].partition) != sim.Never
+	return !spec.IsMirror(&spec.Groups[scenarioGroup]) &&
+		w.cluster.destroyedAt(w.finalPlaces[source].partition) != sim.Never
 }
 
 // fateOfOutput returns the fate of the copies that a group has written of a record, if there are any, and the loss of
@@ -197,7 +200,8 @@ func (w *world) fateOfOutput(r *route, source recordID, scenarioGroup int) (writ
 		case f.record == id && (f.outcome == eventlog.LostExpired || f.outcome == eventlog.LostToClientCrash):
 			failed = failed.or(f)
 		case f.outcome == eventlog.InFlight && w.isDestroyedWithOutput(source, scenarioGroup) &&
-			(w.cluster.batches[batch].outcome != batchAcked || w.cluster.isInOpenTransaction(batch)): // The group's producer waits for a cluster that never returns.
+			(w.cluster.batches[batch].outcome != batchAcked || w.cluster.isInOpenTransaction(batch)):
+			// The group's producer waits for a cluster that never returns.
 		default:
 			written = written.or(f)
 			isWritten = true
@@ -212,13 +216,17 @@ func (w *world) fateOfOutput(r *route, source recordID, scenarioGroup int) (writ
 func (w *world) fateOfUnwritten(r *route, x *finalPlace, s topicSubscriber, failed fate) fate {
 	spec := &w.topology.spec.Groups[s.groupIndex]
 	bit := uint32(1) << w.topology.groups[s.groupIndex].processedByBitIndex
-	isAborted := failed.isLoss() && w.cluster.batches[w.finalPlaces[failed.record].batch].aborted && spec.Delivery != scenario.ExactlyOnce
+	isAborted := failed.isLoss() && w.cluster.batches[w.finalPlaces[failed.record].batch].aborted &&
+		spec.Delivery != scenario.ExactlyOnce
 	index := int(s.firstPartitionIndexInGroup) + w.topology.partitions[x.partition].numberInTopic
 	switch v := w.verdictOf(x, bit, bit); {
 	case isAborted && failed.outcome == eventlog.LostExpired:
 		return failed
-	case x.isInLog() && (spec.IsShareGroup() || w.cluster.consumers.groups[s.groupIndex].committedOffsets[index] <= x.offset):
-		return w.fateFrom(r, x, w.verdictAfterFailover(x, s.groupIndex, w.verdictUnlessDestroyed(x, bit, verdict{outcome: eventlog.InFlight})))
+	case x.isInLog() &&
+		(spec.IsShareGroup() || w.cluster.consumers.groups[s.groupIndex].committedOffsets[index] <= x.offset):
+		return w.fateFrom(r,
+			x, w.verdictAfterFailover(x, s.groupIndex,
+				w.verdictUnlessDestroyed(x, bit, verdict{outcome: eventlog.InFlight})))
 	case isAborted && v.outcome == eventlog.LostSkipped && spec.Delivery != scenario.AtMostOnce:
 		return failed
 	default:
@@ -235,7 +243,8 @@ func (w *world) fateFrom(r *route, x *finalPlace, v verdict) fate {
 	case !v.isLoss():
 	case v.outcome == eventlog.LostSkipped:
 		f.step = r.stepOf(v.group, v.way)
-	case b.appendCount > 0 && v.outcome != eventlog.LostExpired && v.outcome != eventlog.LostToClientCrash && !w.topology.isRetryTopic(topic):
+	case b.appendCount > 0 && v.outcome != eventlog.LostExpired && v.outcome != eventlog.LostToClientCrash &&
+		!w.topology.isRetryTopic(topic):
 		f.step = r.StepIndex(scenario.TopicStep, topic)
 	default:
 		f.step = r.stepOf(int(w.cluster.lineage.linkOf(x.record).group), v.way)

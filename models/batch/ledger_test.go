@@ -9,11 +9,14 @@ import "testing"
 // on the successor's disk and must not count as lost.
 func TestLossCountIgnoresZombieLeadersLongerLog(t *testing.T) {
 	s := testScenario{
-		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 1}}\n",
-		duration:   "45 s", drainTime: "5 s",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 1}}\n",
+		duration: "45 s", drainTime: "5 s",
 		clusterYAML: defaultCluster + ", features: {eligible_leader_replicas: false}",
-		producersYAML: "  - {name: one, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: 1}}\n" +
-			"  - {name: all, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 3000, delivery.timeout.ms: 60000}}\n",
+		producersYAML: "  - {name: one, topic: events, rate: 200/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n" +
+			"  - {name: all, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: all, " +
+			"request.timeout.ms: 3000, delivery.timeout.ms: 60000}}\n",
 		faultsYAML: "  - {at: 1 s, kind: broker_stop, target: broker 3}\n" +
 			"  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]]}\n" +
 			"  - {at: 40 s, kind: broker_crash, target: broker 2}\n",

@@ -6,8 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A lineage gives records their identity. A copy is a record that a group has forwarded or written to its retry topic, or
-// that its producer has sent again. An original and the copies that descend from it form a family, and count as one record.
+// A lineage gives records their identity. A copy is a record that a group has forwarded or written
+// to its retry topic, or that its producer has sent again. An original and the copies that descend
+// from it form a family, and count as one record.
 //
 // A send is the original or a copy that its producer made. Every forwarded copy descends from one send.
 type lineage struct {
@@ -185,7 +186,8 @@ func (l *lineage) hasCopyBy(id recordID, scenarioGroup int) bool {
 // isSentAgain reports whether an outbox has sent a record again.
 func (l *lineage) isSentAgain(id recordID) bool { return l.hasFamily(id) && l.hasCopyBy(id, noGroup) }
 
-// producerOfOriginal returns the index in Spec.Producers of the producer that generated a polled record or its original.
+// producerOfOriginal returns the index in Spec.Producers of the producer that generated a polled
+// record or its original.
 func (c *cluster) producerOfOriginal(p *polledRecord) int {
 	if c.lineage.hasFamily(p.record) {
 		return int(c.lineage.links[p.record].producer)

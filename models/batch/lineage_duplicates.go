@@ -76,7 +76,12 @@ func (c *cluster) causeOfForwarding(now sim.Time, group int, p *polledRecord) du
 }
 
 // causeOfOtherCopy compares a record with the closest relative that a group has seen, and returns why there are two.
-func (c *cluster) causeOfOtherCopy(now sim.Time, scenarioGroup int, id recordID, hasSeen func(recordID) bool) duplicateCause {
+func (c *cluster) causeOfOtherCopy(
+	now sim.Time,
+	scenarioGroup int,
+	id recordID,
+	hasSeen func(recordID) bool,
+) duplicateCause {
 	l := &c.lineage
 	var otherSend, otherTopic duplicateCause
 	for other := range l.family(id) {
@@ -87,7 +92,9 @@ func (c *cluster) causeOfOtherCopy(now sim.Time, scenarioGroup int, id recordID,
 		case a != b:
 			otherSend = l.causes[max(a, b)]
 		case l.links[other].topic != l.links[id].topic:
-			otherTopic = c.topology.causeOfJoin(now, inflow{scenarioGroup, l.links[other].topic}, inflow{scenarioGroup, l.links[id].topic})
+			otherTopic = c.topology.causeOfJoin(now, inflow{scenarioGroup, l.links[other].topic}, inflow{
+				scenarioGroup, l.links[id].topic,
+			})
 		default:
 			join := c.topology.causeOfJoin(now, l.inflowOf(min(id, other)), l.inflowOf(max(id, other)))
 			return cmp.Or(l.causes[id], l.causes[other], join)
@@ -135,7 +142,8 @@ func (c *cluster) countDuplicates(group int, p *polledRecord, cause duplicateCau
 		counts := &c.metrics.consumptionBySubscription[g.partitions[p.groupPartitionIndex].subscriptionIndex]
 		counts.duplicated += int64(p.count)
 		// The copies of a producer have no place of their own, so their way names the group that reads them.
-		counts.duplicateWays.Add(cause.countOf(p.count, cmp.Or(c.topology.nameOfGroup(cause.group), c.topology.nameOfGroup(group))))
+		counts.duplicateWays.Add(cause.countOf(p.count,
+			cmp.Or(c.topology.nameOfGroup(cause.group), c.topology.nameOfGroup(group))))
 	}
 	if c.topology.spec.Groups[group].Writer != nil && (!isDropped || cause.isRereadBy(g.scenarioIndex)) {
 		return isDropped // The ledger counts the copies that reach the group's output.

@@ -46,7 +46,9 @@ func newRouteTable(p *topology) *routeTable {
 func (t *routeTable) addDirectRoutes(p *topology, producer, topic int) {
 	routes := &t.byProducer[producer]
 	add := func(group int, more ...scenario.Step) {
-		steps := append([]scenario.Step{{Kind: scenario.ProducerStep, Index: producer}, {Kind: scenario.TopicStep, Index: topic}}, more...)
+		steps := append([]scenario.Step{
+			{Kind: scenario.ProducerStep, Index: producer}, {Kind: scenario.TopicStep, Index: topic},
+		}, more...)
 		*routes = append(*routes, route{scenario.Path{Producer: producer, Group: group, Steps: steps}, -1})
 	}
 	if len(p.topics[topic].subscribers) == 0 {

@@ -21,13 +21,15 @@ func pipelineScenario(faults string, groups ...string) testScenario {
 		consumersYAML: strings.Join(groups, ""), faultsYAML: faults, duration: "20 s", drainTime: "2 min",
 	}
 	for _, name := range []string{"a", "b", "c", "d"} {
-		s.topicsYAML += "  - {name: " + name + ", partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}\n"
+		s.topicsYAML += "  - {name: " + name +
+			", partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}\n"
 	}
 	return s
 }
 
 func pipelineGroup(name, topics, keys, config string) string {
-	return fmt.Sprintf("  - {group: %s, topics: [%s], members: 2, processing: 1 ms, config: {session.timeout.ms: 6000, auto.offset.reset: earliest, %s}, %s}\n",
+	return fmt.Sprintf("  - {group: %s, topics: [%s], members: 2, processing: 1 ms, "+
+		"config: {session.timeout.ms: 6000, auto.offset.reset: earliest, %s}, %s}\n",
 		name, topics, config, keys)
 }
 
@@ -111,9 +113,12 @@ faults: [{at: 50 s, kind: consumer_crash, target: member 1 of mm2, duration: 10 
 
 func TestExtraCopyCountsOnceAndEndsAtGroupThatDeduplicates(t *testing.T) {
 	t.Parallel()
-	for setting, passedOn := range map[string]float64{"deduplicate: false": 1, "deduplicate: true": 0, "delivery: exactly_once": 1} {
-		r := runPipeline(t, pipelineScenario(crashOfFirst, pipelineGroup("first", "a", "forward: b", "auto.commit.interval.ms: 60000"),
-			pipelineGroup("second", "b", "forward: c, "+setting, ""), pipelineGroup("last", "c", "", "")))
+	for setting, passedOn := range map[string]float64{
+		"deduplicate: false": 1, "deduplicate: true": 0, "delivery: exactly_once": 1,
+	} {
+		r := runPipeline(t,
+			pipelineScenario(crashOfFirst, pipelineGroup("first", "a", "forward: b", "auto.commit.interval.ms: 60000"),
+				pipelineGroup("second", "b", "forward: c, "+setting, ""), pipelineGroup("last", "c", "", "")))
 		repeated := r.some("the rereads", r.consumed("first"))
 		r.check(setting+": duplicates in the logs", r.metricValue("records.duplicated.produced{producer=p}"), repeated)
 		r.check(setting+": duplicates of the second group", r.consumed("second"), passedOn*repeated)
@@ -131,9 +136,11 @@ func TestExtraCopyCountsOnceAndEndsAtGroupThatDeduplicates(t *testing.T) {
 
 func TestDeduplicationCoversRereadsOnlyWithoutForwarding(t *testing.T) {
 	t.Parallel()
-	r := runPipeline(t, pipelineScenario(crashOfFirst, pipelineGroup("first", "a", "deduplicate: true, forward: b", ""), pipelineGroup("last", "b", "", "")))
+	r := runPipeline(t, pipelineScenario(crashOfFirst, pipelineGroup("first", "a", "deduplicate: true, forward: b", ""),
+		pipelineGroup("last", "b", "", "")))
 	r.check("duplicates downstream", r.consumed("last"), r.some("the rereads", r.consumed("first")))
-	r = runPipeline(t, pipelineScenario(crashOfFirst, pipelineGroup("first", "b", "deduplicate: true", ""), pipelineGroup("router", "a", "forward: b", "")))
+	r = runPipeline(t, pipelineScenario(crashOfFirst, pipelineGroup("first", "b", "deduplicate: true", ""),
+		pipelineGroup("router", "a", "forward: b", "")))
 	r.some("the dropped rereads", r.step(0, scenario.GroupStep, 0).Deduplicated)
 	r.check("duplicates of the final group", r.consumed("first")+r.counts[0].Duplicated, 0)
 }
@@ -142,18 +149,22 @@ func TestOnlyUncommittedReadersSeeAbortedCopies(t *testing.T) {
 	t.Parallel()
 	run := func(groups ...string) pipelineRun {
 		s := pipelineScenario(crashOfFirst, append([]string{
-			pipelineGroup("first", "a", "delivery: exactly_once, forward: b", ""), pipelineGroup("safe", "b", "", "isolation.level: read_committed"),
+			pipelineGroup("first", "a", "delivery: exactly_once, forward: b", ""),
+			pipelineGroup("safe", "b", "", "isolation.level: read_committed"),
 		}, groups...)...)
 		s.producersYAML += "  - {name: first, transactions: {every: 5 s}}\n"
 		return runPipeline(t, s)
 	}
 	r := run(pipelineGroup("unsafe", "b", "", ""))
-	r.check("aborted copies", r.step(1, scenario.GroupStep, 0).Duplicated, r.some("the uncommitted reader's duplicates", r.consumed("unsafe")))
+	r.check("aborted copies", r.step(1, scenario.GroupStep, 0).Duplicated,
+		r.some("the uncommitted reader's duplicates", r.consumed("unsafe")))
 	r.check("committed duplicates", r.metricValue("records.duplicated.produced")+r.consumed("first")+r.consumed("safe")+
 		r.step(0, scenario.GroupStep, 0).Duplicated, 0)
 
-	r = run(pipelineGroup("mirror", "b", "forward: c", ""), pipelineGroup("last", "c", "", "isolation.level: read_committed"))
-	r.check("aborted copies that the mirror commits", r.metricValue("records.duplicated.produced"), r.some("the duplicates behind it", r.consumed("last")))
+	r = run(pipelineGroup("mirror", "b", "forward: c", ""),
+		pipelineGroup("last", "c", "", "isolation.level: read_committed"))
+	r.check("aborted copies that the mirror commits", r.metricValue("records.duplicated.produced"),
+		r.some("the duplicates behind it", r.consumed("last")))
 	r.checkOnlyWay("records.duplicated.consumed{group=last}", way.ConsumerCrash, "first")
 }
 
@@ -161,7 +172,8 @@ func TestSkippedRecordsAreLostUnlessAnotherRouteHasThem(t *testing.T) {
 	t.Parallel()
 	const skips = "  - {at: 5 s, kind: group_switch, target: members of first, offsets: latest, duration: 5 s}\n"
 	first := pipelineGroup("first", "a", "forward: b", "")
-	r := runPipeline(t, pipelineScenario(skips, first, pipelineGroup("last", "b", "", ""), pipelineGroup("other", "a", "forward: c", "")))
+	r := runPipeline(t, pipelineScenario(skips, first, pipelineGroup("last", "b", "", ""),
+		pipelineGroup("other", "a", "forward: c", "")))
 	skipped := r.some("the skipped records", r.metricValue("records.lost.skipped"))
 	r.check("loss of the failover", r.step(0, scenario.FailoverStep, 0).Lost, skipped)
 	r.check("loss of the path", r.counts[0].Lost(), skipped)
@@ -171,7 +183,8 @@ func TestSkippedRecordsAreLostUnlessAnotherRouteHasThem(t *testing.T) {
 		topics, output string
 		inLogs         float64
 	}{{"b", "b", 1}, {"b, c", "c", 0}} {
-		r = runPipeline(t, pipelineScenario(skips, first, pipelineGroup("last", c.topics, "", ""), pipelineGroup("other", "a", "forward: "+c.output, "")))
+		r = runPipeline(t, pipelineScenario(skips, first, pipelineGroup("last", c.topics, "", ""),
+			pipelineGroup("other", "a", "forward: "+c.output, "")))
 		twice := r.consumed("last")
 		assertBetween(t, "records that arrive twice", twice, 1, r.metricValue("records.generated")-1)
 		r.check("delivered records", r.metricValue("records.delivered"), r.metricValue("records.generated"))
@@ -185,14 +198,18 @@ func TestSkippedRecordsAreLostUnlessAnotherRouteHasThem(t *testing.T) {
 func TestSwitchInOneClusterHasPath(t *testing.T) {
 	t.Parallel()
 	run := func(offsets string) pipelineRun {
-		s := pipelineScenario("  - {at: 5 s, kind: group_switch, target: members of g, duration: 5 s, offsets: "+offsets+"}\n", pipelineGroup("g", "a", "", ""))
+		s := pipelineScenario("  - {at: 5 s, kind: group_switch, target: members of g, duration: 5 s, offsets: "+
+			offsets+
+			"}\n", pipelineGroup("g", "a", "", ""))
 		s.producersYAML = "  - {name: p, topic: a, rate: 5000/s, record_size: 100 B, config: {linger.ms: 100}}\n"
 		return runPipeline(t, s)
 	}
 	r := run("latest")
-	r.check("loss of the failover", r.step(0, scenario.FailoverStep, 0).Lost, r.some("the skipped records", r.metricValue("records.lost.skipped")))
+	r.check("loss of the failover", r.step(0, scenario.FailoverStep, 0).Lost,
+		r.some("the skipped records", r.metricValue("records.lost.skipped")))
 	r = run("earliest")
-	r.check("duplicates of the failover", r.step(0, scenario.FailoverStep, 0).Duplicated, r.some("the rereads", r.consumed("g")))
+	r.check("duplicates of the failover", r.step(0, scenario.FailoverStep, 0).Duplicated,
+		r.some("the rereads", r.consumed("g")))
 	r.check("duplicates of the path", r.counts[0].Duplicated, r.consumed("g"))
 }
 
@@ -207,22 +224,30 @@ func randomPipeline(seed uint64) testScenario {
 		if output == "" {
 			keys += pick("", "", "delivery: at_most_once")
 		} else {
-			delivery := pick("at_least_once", "at_least_once", "at_least_once", "exactly_once", "exactly_once", "at_most_once")
+			delivery := pick("at_least_once", "at_least_once", "at_least_once", "exactly_once", "exactly_once",
+				"at_most_once")
 			keys += "delivery: " + delivery + ", forward: " + output
 			if delivery == "exactly_once" {
-				writers += "  - {name: " + name + ", transactions: {every: 2 s}, config: {transaction.timeout.ms: 8000}}\n"
+				writers += "  - {name: " + name +
+					", transactions: {every: 2 s}, config: {transaction.timeout.ms: 8000}}\n"
 			} else {
-				writers += "  - {name: " + name + ", config: {enable.idempotence: false, request.timeout.ms: 1000, acks: " + pick("all", "all", "1") + "}}\n"
+				writers += "  - {name: " + name +
+					", config: {enable.idempotence: false, request.timeout.ms: 1000, acks: " + pick("all", "all", "1") +
+					"}}\n"
 			}
 		}
 		text := pipelineGroup(name, topics, keys, "isolation.level: "+pick("read_committed", "read_uncommitted"))
 		switch variant := random.IntN(6); {
 		case strings.Contains(keys, "exactly_once") || strings.Contains(keys, "at_most_once"):
 		case variant == 0:
-			return fmt.Sprintf("  - {group: %s, topics: [%s], members: 2, processing: 1 ms, protocol: share, config: {share.auto.offset.reset: earliest}, %s}\n",
+			return fmt.Sprintf("  - {group: %s, topics: [%s], members: 2, processing: 1 ms, protocol: share, "+
+				"config: {share.auto.offset.reset: earliest}, %s}\n",
 				name, topics, strings.Replace(keys, "delivery: at_least_once, ", "", 1))
 		case variant == 1 && output == "":
-			return strings.Replace(text, "processing: 1 ms", "processing: {time: 1 ms, failures: {share: 10 %, lasts: 500 ms}, on_failure: retry_topic, retries: {after: [1 s], then: dead_letter}}", 1)
+			return strings.Replace(text,
+				"processing: 1 ms",
+				"processing: {time: 1 ms, failures: {share: 10 %, lasts: 500 ms}, on_failure: retry_topic, "+
+					"retries: {after: [1 s], then: dead_letter}}", 1)
 		}
 		return text
 	}
@@ -233,8 +258,10 @@ func randomPipeline(seed uint64) testScenario {
 		{{"a", "b"}, {"a", "c"}, {"b, c", ""}},
 		{{"a", "b"}, {"a", "c"}, {"b, c", "d"}},
 	}[random.IntN(5)]
-	s := pipelineScenario("", group("first", shape[0][0], shape[0][1]), group("second", shape[1][0], shape[1][1]), group("last", shape[2][0], shape[2][1]))
-	s.producersYAML = "  - {name: p, topic: a, rate: 20/s, record_size: 100 B, config: {enable.idempotence: false, request.timeout.ms: 1000}}\n" + writers
+	s := pipelineScenario("", group("first", shape[0][0], shape[0][1]), group("second", shape[1][0], shape[1][1]),
+		group("last", shape[2][0], shape[2][1]))
+	s.producersYAML = "  - {name: p, topic: a, rate: 20/s, record_size: 100 B, config: {enable.idempotence: false, " +
+		"request.timeout.ms: 1000}}\n" + writers
 	for range 1 + random.IntN(3) {
 		member := fmt.Sprintf("member %d of %s", 1+random.IntN(2), pick("first", "second", "last"))
 		s.faultsYAML += fmt.Sprintf("  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+random.IntN(14000), pick(
@@ -269,7 +296,8 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		}
 		endsInGroup := r.paths[0].Steps[len(path.Steps)-1].Kind == scenario.GroupStep
 		// A step that loses one of two copies loses no record, but leaves fewer duplicates.
-		canLoseCopy := strings.Contains(s.consumersYAML, "at_most_once") || strings.Contains(s.producersYAML, "acks: 1") ||
+		canLoseCopy := strings.Contains(s.consumersYAML, "at_most_once") ||
+			strings.Contains(s.producersYAML, "acks: 1") ||
 			r.metricValue("records.in_flight_at_end") > 0
 		if path.Lost() != lostByProducer || (endsInGroup && path.Duplicated != r.consumed("last")) ||
 			created-deduplicated < path.Duplicated || (!canLoseCopy && created-deduplicated != path.Duplicated) {
@@ -284,6 +312,7 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		duplicated += path.Duplicated
 	}
 	if !testing.Short() && !(lost > 0 && dropped > 0 && duplicated > 0) {
-		t.Errorf("the pipelines lost %g, dropped %g and duplicated %g records, but all three must occur", lost, dropped, duplicated)
+		t.Errorf("the pipelines lost %g, dropped %g and duplicated %g records, but all three must occur",
+			lost, dropped, duplicated)
 	}
 }

@@ -14,10 +14,17 @@ import (
 // expectedRecordsLostInCrash computes from the current simulation state how many records a leader's
 // crash must lose. A record is lost if its acknowledgement has been sent, but it is neither in the
 // next leader's log nor in a fetch response on its way there.
-func expectedRecordsLostInCrash(w *world, e *sim.Event, p kafka.PartitionID, leader, next nodeID, machineLost bool) int64 {
+func expectedRecordsLostInCrash(
+	w *world,
+	e *sim.Event,
+	p kafka.PartitionID,
+	leader, next nodeID,
+	machineLost bool,
+) int64 {
 	sent := func(m *message) bool {
 		if machineLost {
-			return m.leftMachineAt < e.At // A message survives a machine loss only if the NIC has transmitted all of it.
+			// A message survives a machine loss only if the NIC has transmitted all of it.
+			return m.leftMachineAt < e.At
 		}
 		return m.sentAt < e.At // A message survives a process crash once it has been handed to the kernel.
 	}
@@ -47,7 +54,8 @@ func expectedRecordsLostInCrash(w *world, e *sim.Event, p kafka.PartitionID, lea
 			}
 		case m.kind == msgProduceReply:
 			for k := range m.partitions {
-				if q := &m.partitions[k]; q.partition == p && producer.ProduceError(q.errorCode) == producer.ProduceOK {
+				q := &m.partitions[k]
+				if q.partition == p && producer.ProduceError(q.errorCode) == producer.ProduceOK {
 					acked[q.batch] = true
 				}
 			}
@@ -105,9 +113,10 @@ func fractionPositive(values []float64) float64 {
 // a fetch response to the first ISR follower. Every simulation run must report that number as lost.
 func TestLeaderCrashLosesExactlyUnreplicatedRecords(t *testing.T) {
 	losses := runLeaderCrashes(t, testScenario{
-		duration:      "2100 ms",
-		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration: "2100 ms",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}, runCountForTestMode(50), 0, false)
 	// Some records must be lost, or the comparison proves nothing. A record is unreplicated for
 	// part of a 0.3 ms replica fetch cycle, and at 3,000 records/s most cycles contain a record.
@@ -121,17 +130,19 @@ func TestLeaderCrashLosesExactlyUnreplicatedRecords(t *testing.T) {
 // using the same 60 seeds.
 func TestMachineLossAlsoLosesNICQueue(t *testing.T) {
 	a := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 10 MB/s, network_shared: false}`,
-		duration:      "2100 ms",
-		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 120/s, record_size: 20 KB, client: java, config: {acks: 1, linger.ms: 0, request.timeout.ms: 3000}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 10 MB/s, network_shared: false}`,
+		duration:    "2100 ms",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 120/s, record_size: 20 KB, client: java, " +
+			"config: {acks: 1, linger.ms: 0, request.timeout.ms: 3000}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}
 	n := runCountForTestMode(60)
 	killed := runLeaderCrashes(t, a, n, 0, false)
 	a.faultsYAML = "  - {at: 2 s, kind: machine_loss, target: broker 1}\n"
 	vanished := runLeaderCrashes(t, a, n, 0, true)
 	if k, v := average(killed), average(vanished); v <= k {
-		t.Errorf("a lost machine costs %.2f records in the mean, a killed process %.2f; the NIC's queue should make it more", v, k)
+		t.Errorf("a lost machine costs %.2f records in the mean, a killed process %.2f; "+
+			"the NIC's queue should make it more", v, k)
 	}
 }
 
@@ -141,9 +152,10 @@ func TestMachineLossAlsoLosesNICQueue(t *testing.T) {
 // More than 80 % of 200 crashes must lose nothing.
 func TestMostCrashesLoseNothingAtLowRate(t *testing.T) {
 	losses := runLeaderCrashes(t, testScenario{
-		duration:      "2100 ms",
-		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 5}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration: "2100 ms",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 200 B, client: java, " +
+			"config: {acks: 1, linger.ms: 5}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}, runCountForTestMode(200), 0, false)
 	assertBetween(t, "share of kills with a loss", fractionPositive(losses), 0, 0.2)
 }
@@ -180,16 +192,18 @@ func TestCrashLossAtHighRateIsHalfAFetchCycle(t *testing.T) {
   network: 100 GB/s, network_shared: false, rtt_same_rack: 1 ms, rtt_same_rack_p99: 1 ms, rtt_cross_rack: 1 ms, rtt_cross_rack_p99: 1 ms,
   client_cpu: 0 ms, cpu_per_mb: 0 ms, cpu_per_request: 0.1 ms, wakeup: 0 ms, wakeup_p99: 0 ms,
   client_delay: 0 ms, client_delay_p99: 0 ms, replica_delay: 0 ms, replica_delay_p99: 0 ms}, config: {num.io.threads: 100, num.network.threads: 50}`,
-		duration:      "152 ms",
-		warmup:        "100 ms",
-		producersYAML: "  - {name: p, topic: events, instances: 200, rate: 20000/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 150 ms, kind: broker_crash, target: broker 1}\n",
+		duration: "152 ms",
+		warmup:   "100 ms",
+		producersYAML: "  - {name: p, topic: events, instances: 200, rate: 20000/s, record_size: 100 B, " +
+			"client: java, config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 150 ms, kind: broker_crash, target: broker 1}\n",
 	}, n, cycle/n, false)
 	want := rate * cycle.Seconds() / 2
 	// A correct model would fall outside this 99.9 % confidence interval for one seed in a
 	// thousand. The seed is fixed, so the test is not flaky.
 	if i := stats.MeanInterval(losses, 0.999); !i.Contains(want) || math.IsInf(i.Low, 0) {
-		t.Errorf("the mean loss is %.2f (99.9 %%: %.2f to %.2f), want %.2f = λ·C/2", average(losses), i.Low, i.High, want)
+		t.Errorf("the mean loss is %.2f (99.9 %%: %.2f to %.2f), want %.2f = λ·C/2",
+			average(losses), i.Low, i.High, want)
 	} else if i.High-i.Low > want/2 {
 		t.Errorf("the interval %.2f to %.2f is too wide to tell", i.Low, i.High)
 	}

@@ -17,23 +17,29 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 		leaves, warns           bool
 	}{
 		{"framework: spring, ", poison, "15 s", true, true},
-		{"framework: spring, ", poison, "6 s, 6 s", false, false}, // The consumer stays in its group, because Spring polls between attempts.
+		// The consumer stays in its group, because Spring polls between attempts.
+		{"framework: spring, ", poison, "6 s, 6 s", false, false},
 		{"framework: spring, ", failing, "15 s", true, true},
 		{"framework: spring, ", failing, "6 s, 6 s", false, false},
-		{"framework: streams, ", poison, "6 s, 6 s", true, true}, // The consumer leaves its group, because Kafka Streams does not poll between attempts.
+		// The consumer leaves its group, because Kafka Streams does not poll between attempts.
+		{"framework: streams, ", poison, "6 s, 6 s", true, true},
 		{"framework: streams, ", poison, "3 s, 3 s", false, false},
-		{"", poison, "15 s", false, true}, // The consumer stays in its group, because a plain consumer is assumed to pause the partition and keep polling.
+		// The consumer stays in its group, because a plain consumer is assumed to pause the
+		// partition and keep polling.
+		{"", poison, "15 s", false, true},
 		{"", failing, "6 s, 6 s", true, true},
 	} {
 		text := testScenario{
 			duration:      "8 s",
 			drainTime:     "120 s",
 			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, " + c.framework + "config: {max.poll.interval.ms: 10000}, " +
+			consumersYAML: "  - {group: g, topics: [events], members: 1, " + c.framework +
+				"config: {max.poll.interval.ms: 10000}, " +
 				"processing: {time: 1 ms, " + c.fails + ", retries: {after: [" + c.after + "], then: dead_letter}}}\n",
 		}.yaml()
 		if c.fails == failing {
-			text += "services: {db: {instances: 1, threads: 4, time: 1 ms}}\nfaults: [{at: 3 s, kind: service_errors, target: db, share: 100 %, duration: 10 s}]\n"
+			text += "services: {db: {instances: 1, threads: 4, time: 1 ms}}\nfaults: [{at: 3 s, " +
+				"kind: service_errors, target: db, share: 100 %, duration: 10 s}]\n"
 		}
 		name, spec := c.framework+c.fails+", after "+c.after, mustParse(t, text)
 		_, rep, _ := runWithAndWithoutRecorder(t, spec, 0)
@@ -49,7 +55,8 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 			t.Errorf("%s: warnings %q", name, spec.AmbiguityWarnings())
 		}
 		if !c.leaves {
-			assertBetween(t, name+": records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
+			assertBetween(t, name+": records delivered", o.metricValue("records.delivered"),
+				o.metricValue("records.generated"), o.metricValue("records.generated"))
 			assertBetween(t, name+": records redelivered", o.metricValue("records.duplicated.consumed"), 0, 0)
 		}
 	}
@@ -64,7 +71,8 @@ func TestSpringBackoffStopsAllPartitions(t *testing.T) {
 			topicsYAML:    "  - {name: events, partitions: 40, replication_factor: 1}\n",
 			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, keys: {count: 1000}}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 1, " + framework +
-				"processing: {time: 1 ms, failures: {share: 2 %, lasts: forever}, retries: {after: [5 s], then: dead_letter}}}\n",
+				"processing: {time: 1 ms, failures: {share: 2 %, lasts: forever}, retries: {after: [5 s], " +
+				"then: dead_letter}}}\n",
 		}.yaml()), 0)
 		for _, r := range s.ProcessedRecords {
 			if (r.At - s.Records[r.Record].At).Seconds() < 1 {
@@ -89,10 +97,12 @@ func TestSpringBackoffStopsAllPartitions(t *testing.T) {
 func TestSmallFetchesStarveNoPartition(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		o := testScenario{
-			duration:      "60 s",
-			topicsYAML:    "  - {name: events, partitions: 12, replication_factor: 1, assignment: [[1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1]]}\n",
+			duration: "60 s",
+			topicsYAML: "  - {name: events, partitions: 12, replication_factor: 1, assignment: [[1], [1], [1], " +
+				"[1], [1], [1], [1], [1], [1], [1], [1], [1]]}\n",
 			producersYAML: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client +
+				", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.newRunner(t).run(0)
 		lag := o.mustMaxOfDistribution("lag.time")
 		// Expect a lag near the 6 s of traffic that the backlog grows to. Each partition's lag

@@ -31,11 +31,14 @@ func TestCleanShutdownFileKeepsBrokerEligibleToLead(t *testing.T) {
 			"  - {at: 15.2 s, kind: disk_loss, target: broker 5, duration: 1 s}\n":    0,
 		} {
 			s := testScenario{
-				clusterYAML:   `kafka: "4.3", ` + cluster + `, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
-				topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[4, 5]], config: {min.insync.replicas: 2}}\n",
-				duration:      "50 s",
-				drainTime:     "1 s",
-				producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+				clusterYAML: `kafka: "4.3", ` + cluster +
+					`, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
+				topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[4, 5]], " +
+					"config: {min.insync.replicas: 2}}\n",
+				duration:  "50 s",
+				drainTime: "1 s",
+				producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, " +
+					"config: {acks: 1}}\n",
 				faultsYAML: "  - {at: 3 s, kind: broker_stop, target: broker 4}\n" +
 					"  - {at: 8 s, kind: broker_stop, target: broker 5, duration: 5 s}\n" + secondFault,
 			}.newRunner(t)
@@ -57,7 +60,8 @@ func TestCleanShutdownFileKeepsBrokerEligibleToLead(t *testing.T) {
 				// comes up to 2 s after the stop, because the shutdown may wait for another
 				// broker's heartbeat. Its session then takes 9 s to expire, and its next
 				// registration attempt comes up to 2 s later.
-				assertBetween(t, "seconds from the stop to the next leader", (scenarioTime(leadsAgainAt) - 8*time.Second).Seconds(), 9, 13.5)
+				assertBetween(t, "seconds from the stop to the next leader",
+					(scenarioTime(leadsAgainAt) - 8*time.Second).Seconds(), 9, 13.5)
 			}
 		}
 	}
@@ -72,13 +76,16 @@ func TestCleanShutdownFileKeepsBrokerEligibleToLead(t *testing.T) {
 // standard deviation of 2, so the mean of at least ten runs has a standard error of 0.6.
 func TestControlledShutdownLosesUnfetchedAcks1Records(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: {profile: container, cores: 2}`,
-		topicsYAML:    "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-		duration:      "16 s",
-		drainTime:     "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 120/s, record_size: 300 B, keys: {count: 1000}, client: franz-go, config: {acks: 1}}\n",
-		consumersYAML: "  - {group: readers, topics: [events], members: 1, client: franz-go, processing: {time: 0.1 ms}}\n",
-		faultsYAML:    "  - {at: 10 s, kind: broker_stop, target: broker 1}\n  - {at: 12 s, kind: broker_stop, target: broker 2}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 3, hardware: {profile: container, cores: 2}`,
+		topicsYAML:  "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+		duration:    "16 s",
+		drainTime:   "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 120/s, record_size: 300 B, keys: {count: 1000}, " +
+			"client: franz-go, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: readers, topics: [events], members: 1, client: franz-go, " +
+			"processing: {time: 0.1 ms}}\n",
+		faultsYAML: "  - {at: 10 s, kind: broker_stop, target: broker 1}\n  - {at: 12 s, kind: broker_stop, " +
+			"target: broker 2}\n",
 	}.newRunner(t)
 	runs := runCountForRareEvents(40)
 	var lost []float64
@@ -100,11 +107,13 @@ func TestControlledShutdownLosesUnfetchedAcks1Records(t *testing.T) {
 func TestLogLoadingWaitsForActiveController(t *testing.T) {
 	for killed, leader := range map[string]int{"19 s": 2, "23 s": 0} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 2, controllers: 1, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
-			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 2}}\n",
-			duration:      "50 s",
-			drainTime:     "1 s",
-			producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			clusterYAML: `kafka: "4.3", brokers: 2, controllers: 1, hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}`,
+			topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], " +
+				"config: {min.insync.replicas: 2}}\n",
+			duration:  "50 s",
+			drainTime: "1 s",
+			producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
 			faultsYAML: "  - {at: 3 s, kind: broker_stop, target: broker 1}\n" +
 				"  - {at: 8 s, kind: broker_stop, target: broker 2, duration: 7 s}\n" +
 				"  - {at: 14 s, kind: controller_crash, target: controller 101, duration: 6 s}\n" +

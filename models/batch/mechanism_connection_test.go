@@ -38,7 +38,13 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 		// Expect a stall of about 65 s with a 60 s connect timeout. The single connection attempt
 		// starts at 30 s, its SYN 19 s later is still lost, and the next SYN follows 35 s after the
 		// start.
-		{"java", ", socket.connection.setup.timeout.ms: 60000, socket.connection.setup.timeout.max.ms: 60000", 50, 65, 67},
+		{
+			"java",
+			", socket.connection.setup.timeout.ms: 60000, socket.connection.setup.timeout.max.ms: 60000",
+			50,
+			65,
+			67,
+		},
 		{"java", ", request.timeout.ms: 10000", 15, 15, 15.4},
 		{"java", ", request.timeout.ms: 5000", 11, 12, 12.4},
 		{"franz-go", "", 5, 6.4, 7.2},
@@ -50,12 +56,18 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 	} {
 		s := testScenario{
 			duration: "100 s", drainTime: "30 s",
-			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: " + c.client + ", config: {acks: all" + c.config + "}}\n",
-			faultsYAML:    fmt.Sprintf("  - {at: 3 s, kind: partition, between: [[leader of events-0], [clients]], duration: %d s}\n", c.length),
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: " + c.client +
+				", config: {acks: all" + c.config + "}}\n",
+			faultsYAML: fmt.Sprintf(
+				"  - {at: 3 s, kind: partition, between: [[leader of events-0], [clients]], duration: %d s}\n",
+				c.length,
+			),
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			stall := s.run(i).metricValue("produce.stall")
-			assertBetween(t, fmt.Sprintf("%s%s: stall of a cut of %v", c.client, c.config, time.Duration(c.length)*time.Second), stall, c.low, c.high)
+			assertBetween(t,
+				fmt.Sprintf("%s%s: stall of a cut of %v", c.client, c.config, time.Duration(c.length)*time.Second),
+				stall, c.low, c.high)
 		}
 	}
 }
@@ -66,8 +78,9 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 // and two connection setups. Consumers pause for the same time.
 func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 	s := testScenario{
-		duration:      "75 s",
-		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		duration: "75 s",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
 		consumersYAML: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 0.1 ms}}\n",
 		faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 65 s}\n",
 	}.newRunner(t)
@@ -87,11 +100,14 @@ func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		s := testScenario{
-			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n",
-			duration:      "60 s",
-			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
+			topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+				"config: {min.insync.replicas: 2}}\n",
+			duration: "60 s",
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, " +
+				"config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client +
+				", processing: {time: 0.1 ms}}\n",
+			faultsYAML: "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(20) {
 			read := kafka.Offset(0)
@@ -116,10 +132,11 @@ func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 // idempotence, those records are duplicated.
 func TestResumedLeaderAppendsTwoRequestsFromClosedConnection(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, config: {min.insync.replicas: 1}}\n",
-		duration:      "50 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 1, config: {min.insync.replicas: 1}}\n",
+		duration:   "50 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
 		assertBetween(t, "records written twice", s.run(i).metricValue("records.duplicated.produced"), 2, 2)
@@ -139,8 +156,9 @@ func TestConsumerReconnectHonorsReconnectBackoff(t *testing.T) {
 			duration:      "60 s",
 			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
 			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, config: {acks: 1}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {" + c.config + "}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {" +
+				c.config + "}}\n",
+			faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			lag := s.run(i).mustMaxOfDistribution("lag.time")

@@ -12,8 +12,10 @@ import (
 // kgoProducerYAML is a franz-go producer, and kgoConsumerYAML is a group with one franz-go
 // consumer.
 const (
-	kgoProducerYAML = "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: franz-go, config: {acks: 1}}\n"
-	kgoConsumerYAML = "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}}\n"
+	kgoProducerYAML = "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: franz-go, " +
+		"config: {acks: 1}}\n"
+	kgoConsumerYAML = "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: franz-go, " +
+		"processing: {time: 0.1 ms}}\n"
 )
 
 // TestTinyMetadataMaxAgeLoadsBrokers sets metadata.max.age.ms=1, so a Java consumer requests
@@ -67,7 +69,9 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		}
 		assertBetween(t, "seconds from the crash to the first request", requested[0].Seconds(), 0, 0.1)
 		if again {
-			continue // Skip this run: fetches failed while the first metadata request was retried, which queued an extra refresh.
+			// Skip this run: fetches failed while the first metadata request was retried, which
+			// queued an extra refresh.
+			continue
 		}
 		clean++
 		assertBetween(t, "seconds from the crash to the second request", requested[1].Seconds(), 6.2, 9.4)
@@ -83,11 +87,14 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 func leaderMoveScenario(duration, faults string) testScenario {
 	return testScenario{
 		duration: duration,
-		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n" +
-			"  - {name: quiet, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]], config: {min.insync.replicas: 2}}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 2}}\n" +
+			"  - {name: quiet, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]], " +
+			"config: {min.insync.replicas: 2}}\n",
 		producersYAML: kgoProducerYAML,
-		consumersYAML: "  - {group: g, topics: [events, quiet], members: 1, protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}, client_options: {metadata_min_age: 250 ms}}\n",
-		faultsYAML:    faults,
+		consumersYAML: "  - {group: g, topics: [events, quiet], members: 1, protocol: cooperative, " +
+			"client: franz-go, processing: {time: 0.1 ms}, client_options: {metadata_min_age: 250 ms}}\n",
+		faultsYAML: faults,
 	}
 }
 
@@ -105,14 +112,16 @@ func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 			before := paused
 			paused = false
 			for k := range w.cluster.consumers.members[0].ownedPartitions {
-				paused = paused || w.cluster.consumers.members[0].ownedPartitions[k].positionValidation == validationBackoff
+				paused = paused ||
+					w.cluster.consumers.members[0].ownedPartitions[k].positionValidation == validationBackoff
 			}
 			if paused && !before && w.cluster.consumers.members[0].leaderByPartition[0] == 0 {
 				rejections++
 			}
 		})
 		most := o.mustMaxOfDistribution("lag.time")
-		assertBetween(t, "longest lag in seconds, without refusals of the old leader", time.Duration(most).Seconds()-float64(rejections), 4.9, 5.2)
+		assertBetween(t, "longest lag in seconds, without refusals of the old leader",
+			time.Duration(most).Seconds()-float64(rejections), 4.9, 5.2)
 	}
 }
 
@@ -136,7 +145,8 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 				case o.positionValidation == validationInFlight:
 					requested = true
 					if since > 0 {
-						assertBetween(t, "seconds from a refusal to the next question", e.At.Sub(since).Seconds(), 1, 1.3)
+						assertBetween(t, "seconds from a refusal to the next question", e.At.Sub(since).Seconds(), 1,
+							1.3)
 						since = 0
 						paused++
 					}
@@ -162,9 +172,11 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 	stalls := func(client string) []float64 {
 		s := testScenario{
-			duration:      "30 s",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: " + client + ", config: {acks: 1}}\n",
-			faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2}\n",
+			duration: "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: " + client +
+				", config: {acks: 1}}\n",
+			faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 20 s, " +
+				"kind: broker_stop, target: broker 2}\n",
 		}.newRunner(t)
 		var all []float64
 		for n := range runCountForTestMode(10) {
@@ -185,10 +197,13 @@ func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 func TestFetchTimeoutDependsOnClient(t *testing.T) {
 	for config, want := range map[string]time.Duration{
 		"client: java, config: {request.timeout.ms: 12000, fetch.max.wait.ms: 3000}": 12 * time.Second,
-		"client: franz-go, config: {fetch.max.wait.ms: 3000}":                        13 * time.Second, // Expect franz-go's RequestTimeoutOverhead of 10 s plus the 3 s of fetch.max.wait.ms.
+		// Expect franz-go's RequestTimeoutOverhead of 10 s plus the 3 s of fetch.max.wait.ms.
+		"client: franz-go, config: {fetch.max.wait.ms: 3000}": 13 * time.Second,
 	} {
 		s := testScenario{
-			duration: "40 s", producersYAML: kgoProducerYAML, faultsYAML: "  - {at: 5 s, kind: broker_pause, target: broker 1}\n",
+			duration:      "40 s",
+			producersYAML: kgoProducerYAML,
+			faultsYAML:    "  - {at: 5 s, kind: broker_pause, target: broker 1}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
 		}.newRunner(t)
 		waited := time.Duration(0)
@@ -215,22 +230,28 @@ func TestOffsetResetAfterRetentionDeletesPosition(t *testing.T) {
 	for client, want := range map[string]kafka.Offset{"franz-go": positionEarliest, "java": positionLatest} {
 		s := testScenario{
 			duration: "5 s", producersYAML: kgoProducerYAML,
-			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}, config: {auto.offset.reset: latest}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client +
+				", processing: {time: 0.1 ms}, config: {auto.offset.reset: latest}}\n",
 		}.newRunner(t)
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if checked || e.At < simTime(3*time.Second) || len(m.ownedPartitions) == 0 || m.ownedPartitions[0].polledOffset <= 0 {
+			if checked || e.At < simTime(3*time.Second) || len(m.ownedPartitions) == 0 ||
+				m.ownedPartitions[0].polledOffset <= 0 {
 				return
 			}
 			checked = true
 			o := m.ownedPartitions[0]
-			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{fromOffset: o.polledOffset, highWatermark: o.polledOffset + 100, toOffset: o.polledOffset + 200})
+			w.clients.onOffsetOutOfRange(e.At, 0, &o, &partitionData{
+				fromOffset: o.polledOffset, highWatermark: o.polledOffset + 100, toOffset: o.polledOffset + 200,
+			})
 			if o.fetchOffset != want {
 				t.Errorf("%s goes on at %d, want %d", client, o.fetchOffset, want)
 			}
 			fresh := ownedPartition{polledEpoch: replication.NoEpoch}
-			w.clients.onOffsetOutOfRange(e.At, 0, &fresh, &partitionData{fromOffset: 0, highWatermark: 100, toOffset: 200})
+			w.clients.onOffsetOutOfRange(e.At, 0, &fresh, &partitionData{
+				fromOffset: 0, highWatermark: 100, toOffset: 200,
+			})
 			if fresh.fetchOffset != positionLatest {
 				t.Errorf("%s, which has consumed nothing, goes on at %d, want the end", client, fresh.fetchOffset)
 			}
@@ -246,13 +267,20 @@ func TestOffsetResetAfterRetentionDeletesPosition(t *testing.T) {
 // franz-go does so only if every partition fails.
 func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 	for _, client := range []string{"franz-go", "java"} {
-		a := testScenario{duration: "8 s", producersYAML: kgoProducerYAML, consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n"}
-		a.topicsYAML = "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, 3]], config: {min.insync.replicas: 2}}\n"
+		a := testScenario{
+			duration:      "8 s",
+			producersYAML: kgoProducerYAML,
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client +
+				", processing: {time: 0.1 ms}}\n",
+		}
+		a.topicsYAML = "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, " +
+			"3]], config: {min.insync.replicas: 2}}\n"
 		s := a.newRunner(t)
 		done := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
 			m := &w.cluster.consumers.members[0]
-			if done || e.At < simTime(4*time.Second) || len(m.ownedPartitions) < 2 || !m.fetchStateByBroker[0].inFlight || !m.isWaitingInPoll {
+			if done || e.At < simTime(4*time.Second) || len(m.ownedPartitions) < 2 ||
+				!m.fetchStateByBroker[0].inFlight || !m.isWaitingInPoll {
 				return
 			}
 			done = true
@@ -265,7 +293,12 @@ func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 			for k := range m.ownedPartitions {
 				o := &m.ownedPartitions[k]
 				o.pendingFetchBroker = 0
-				p := partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, fromOffset: o.fetchOffset, kafkaProducerID: o.assignmentID}
+				p := partitionData{
+					partition:       o.partition,
+					groupPartition:  o.groupPartitionIndex,
+					fromOffset:      o.fetchOffset,
+					kafkaProducerID: o.assignmentID,
+				}
 				if k == 1 {
 					p.errorCode = fetchUnknownEpoch
 				}
@@ -287,10 +320,13 @@ func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 // test has two partitions on one broker and polls one record at a time.
 func TestNoFetchFromBrokerWithBufferedData(t *testing.T) {
 	a := testScenario{
-		duration:      "6 s",
-		producersYAML: "  - {name: p, topic: events, rate: 400/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: java, processing: {time: 2 ms}, config: {max.poll.records: 1}}\n",
-		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
+		duration: "6 s",
+		producersYAML: "  - {name: p, topic: events, rate: 400/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: java, " +
+			"processing: {time: 2 ms}, config: {max.poll.records: 1}}\n",
+		topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, " +
+			"2]], config: {min.insync.replicas: 2}}\n",
 	}
 	waited := 0
 	isFetching := false
@@ -302,7 +338,8 @@ func TestNoFetchFromBrokerWithBufferedData(t *testing.T) {
 			}
 		}
 		isFetching = m.fetchStateByBroker[0].inFlight
-		if !isFetching && len(m.ownedPartitions) == 2 && (m.ownedPartitions[0].bufferedChunkCount > 0) != (m.ownedPartitions[1].bufferedChunkCount > 0) {
+		if !isFetching && len(m.ownedPartitions) == 2 &&
+			(m.ownedPartitions[0].bufferedChunkCount > 0) != (m.ownedPartitions[1].bufferedChunkCount > 0) {
 			waited++
 		}
 	})

@@ -15,9 +15,10 @@ import (
 func newConsumerProtocolRunner(t *testing.T, client, config, duration, fault string) *testRunner {
 	t.Helper()
 	return testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      duration,
-		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   duration,
+		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
 		consumersYAML: consumerGroupYAML("3", "consumer", client, config),
 		faultsYAML:    "  - {at: 5 s, kind: " + fault + ", target: member 1 of g}\n",
 	}.newRunner(t)
@@ -54,7 +55,8 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 			}
 			assertBetween(t, name+"rebalance.pause", o.metricValue("rebalance.pause"), c.minPause, c.maxPause)
 			assertBetween(t, name+"rebalances", o.metricValue("rebalances"), 1, 1)
-			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0, c.maxDuplicates)
+			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0,
+				c.maxDuplicates)
 			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%sreplication %d: %g records are not processed", name, i, n)
 			}
@@ -67,9 +69,10 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		s := testScenario{
-			topicsYAML:    threePartitionTopic,
-			duration:      "40 s",
-			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			topicsYAML: threePartitionTopic,
+			duration:   "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+				"client: java, config: {acks: all}}\n",
 			consumersYAML: consumerGroupYAML("3", "consumer", client, ""),
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
@@ -94,11 +97,13 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 	for _, c := range [][2]string{{"eager", "java"}, {"cooperative", "java"}, {"cooperative", "franz-go"}} {
 		s := testScenario{
-			topicsYAML:    threePartitionTopic,
-			duration:      "50 s",
-			producersYAML: "  - {name: p, topic: events, rate: 60/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			topicsYAML: threePartitionTopic,
+			duration:   "50 s",
+			producersYAML: "  - {name: p, topic: events, rate: 60/s, keys: {count: 100}, record_size: 100 B, " +
+				"client: java, config: {acks: all}}\n",
 			consumersYAML: consumerGroupYAML("3", c[0], c[1], ""),
-			faultsYAML:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
+			faultsYAML: "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, " +
+				"protocol: consumer}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			hadLeader := false
@@ -113,7 +118,8 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			// Expect a pause of at most two 5 s heartbeat intervals, because a moving partition
 			// waits for one heartbeat of its old owner and one of its new owner.
 			assertBetween(t, c[0]+" rebalance.pause", o.metricValue("rebalance.pause"), 0.1, 10.2)
-			n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") + o.metricValue("records.in_flight_at_end")
+			n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") +
+				o.metricValue("records.in_flight_at_end")
 			if n != 0 {
 				t.Errorf("%v, replication %d: %g records are not processed once", c, i, n)
 			}

@@ -29,7 +29,8 @@ func measureHeartbeatOutage(s *testRunner, n int) (runResult, [2]float64) {
 			return
 		}
 		m := &w.net.messages[e.Arg]
-		if m.kind != msgControllerRequest || m.requestSubtype != controllerRequestHeartbeat || m.to != w.cluster.controllersOf(0).activeController || m.from < 1 || m.from > 2 {
+		if m.kind != msgControllerRequest || m.requestSubtype != controllerRequestHeartbeat ||
+			m.to != w.cluster.controllersOf(0).activeController || m.from < 1 || m.from > 2 {
 			return
 		}
 		if i := m.from - 1; outageSeconds[i] == 0 {
@@ -58,8 +59,9 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 	for _, kind := range []string{"machine_loss", "broker_crash"} {
 		s := testScenario{
 			clusterYAML: combinedModeCluster, duration: "18 s", drainTime: "5 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: " + kind + ", target: broker 1}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: all}}\n",
+			faultsYAML: "  - {at: 3 s, kind: " + kind + ", target: broker 1}\n",
 		}.newRunner(t)
 		var all []float64
 		for i := 0; len(all) < 2*n; i++ {
@@ -100,10 +102,11 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 // 0.5 s limit covers the linger time and the longest wait of a parked request.
 func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
+		duration:    "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
+		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
 		o := s.run(i)
@@ -122,10 +125,11 @@ func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 // after its own crash.
 func TestControllerFailoverDelaysFencing(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
-		duration:      "18 s",
-		drainTime:     "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
+		duration:    "18 s",
+		drainTime:   "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
 		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: active controller}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
@@ -148,9 +152,10 @@ func TestControllerFailoverDelaysFencing(t *testing.T) {
 // until the controller is back.
 func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   defaultCluster + ", features: {eligible_leader_replicas: true}",
-		duration:      "60 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		clusterYAML: defaultCluster + ", features: {eligible_leader_replicas: true}",
+		duration:    "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
 		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 3}\n" +
 			"  - {at: 20 s, kind: controller_crash, target: controller 101, duration: 20 s}\n" +
@@ -163,10 +168,13 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 		switch {
 		case e.At > simTime(15*time.Second) && e.At < simTime(40*time.Second):
 			if state.ISR.Len() != 1 || state.ELR.Len() != 1 || lead.leaderState.MinISR != 2 {
-				t.Fatalf("%s: ISR %b, ELR %b, the leader's min ISR %d; want one, one, 2", scenarioTime(e.At), state.ISR, state.ELR, lead.leaderState.MinISR)
+				t.Fatalf("%s: ISR %b, ELR %b, the leader's min ISR %d; want one, one, 2",
+					scenarioTime(e.At), state.ISR, state.ELR, lead.leaderState.MinISR)
 			}
-		case e.At > simTime(50*time.Second) && (state.ELR != 0 || lead.leaderState.MinISR != 1 || lead.highWatermark != lead.log.endOffset):
-			t.Fatalf("%s: ELR %b, the leader's min ISR %d, high watermark %d of %d; want none, 1, all", scenarioTime(e.At), state.ELR, lead.leaderState.MinISR,
+		case e.At > simTime(50*time.Second) &&
+			(state.ELR != 0 || lead.leaderState.MinISR != 1 || lead.highWatermark != lead.log.endOffset):
+			t.Fatalf("%s: ELR %b, the leader's min ISR %d, high watermark %d of %d; want none, 1, all",
+				scenarioTime(e.At), state.ELR, lead.leaderState.MinISR,
 				lead.highWatermark, lead.log.endOffset)
 		}
 	})
@@ -179,24 +187,31 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 // by TestSwarm with seed 709119).
 func TestPausedLeaderDoesNotApplyConfigChange(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 3}}\n",
-		duration:      "60 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 3}}\n",
+		duration: "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
 		faultsYAML: "  - {at: 10 s, kind: broker_pause, target: broker 1, duration: 30 s}\n" +
 			"  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}\n",
 	}.newRunner(t)
-	const committed, applied = 100 * time.Millisecond, 500 * time.Millisecond // generous upper bounds on the time to commit, and to apply, a metadata record
+	// generous upper bounds on the time to commit, and to apply, a metadata record
+	const committed, applied = 100 * time.Millisecond, 500 * time.Millisecond
 	s.runWithHook(0, func(w *world, e *sim.Event) {
 		paused := replicaAt(w, 0, 1)
 		lead := replicaAt(w, 0, 2)
 		switch {
 		case e.At < simTime(30*time.Second+committed+applied):
 		case w.cluster.controlPlane.minISRByTopic[0] != 1 || lead.role != roleLeader || lead.leaderState.MinISR != 1:
-			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1", scenarioTime(e.At), w.cluster.controlPlane.minISRByTopic[0], lead.role, lead.leaderState.MinISR)
+			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1",
+				scenarioTime(e.At), w.cluster.controlPlane.minISRByTopic[0], lead.role, lead.leaderState.MinISR)
 		case e.At < simTime(40*time.Second) && (paused.role != roleLeader || paused.leaderState.MinISR != 3):
-			t.Fatalf("%s: broker 1 is frozen, has role %d and goes by a min ISR of %d; want the leader's and 3", scenarioTime(e.At), paused.role, paused.leaderState.MinISR)
-		case e.At > simTime(41*time.Second) && e.At < simTime(45*time.Second) && (paused.role != roleFollower || w.cluster.minISRByBrokerAndTopic[0] != 1):
-			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1", scenarioTime(e.At), paused.role, w.cluster.minISRByBrokerAndTopic[0])
+			t.Fatalf("%s: broker 1 is frozen, has role %d and goes by a min ISR of %d; want the leader's and 3",
+				scenarioTime(e.At), paused.role, paused.leaderState.MinISR)
+		case e.At > simTime(41*time.Second) && e.At < simTime(45*time.Second) &&
+			(paused.role != roleFollower || w.cluster.minISRByBrokerAndTopic[0] != 1):
+			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1",
+				scenarioTime(e.At), paused.role, w.cluster.minISRByBrokerAndTopic[0])
 		}
 	})
 }
@@ -213,13 +228,20 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 		"dedicated": {"1", "  - {at: 3 s, kind: controller_crash, target: controller 101, duration: 10 s}\n", 0.15},
 		// Allow one more election cycle of 3.5 s, because the two live voters take turns requesting
 		// votes.
-		"combined": {"0", "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 10 s}\n", 3.65},
+		"combined": {
+			"0",
+			"  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, " +
+				"target: broker 3, duration: 10 s}\n",
+			3.65,
+		},
 	} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-			duration:      "20 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faultsYAML:    c.faults,
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: ` + c.controllers +
+				`, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+			duration: "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
+			faultsYAML: c.faults,
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			active := sim.Time(0)
@@ -228,7 +250,8 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 					active = e.At
 				}
 			})
-			assertBetween(t, name+": seconds until a controller is active", (scenarioTime(active) - 13*time.Second).Seconds(), 1.05, 1.05+c.extraDelay)
+			assertBetween(t, name+": seconds until a controller is active",
+				(scenarioTime(active) - 13*time.Second).Seconds(), 1.05, 1.05+c.extraDelay)
 		}
 	}
 }
@@ -242,13 +265,15 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 		{"3", "controller_crash, target: controller 101"},
 	} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: container`,
-			duration:      "2 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faultsYAML:    "  - {at: 1 s, kind: " + c.fault + "}\n",
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: container`,
+			duration:    "2 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
+			faultsYAML: "  - {at: 1 s, kind: " + c.fault + "}\n",
 		}.newRunner(t)
 		n := runCountForTestMode(300)
-		slack := 4 * math.Sqrt(2.0/9/float64(n)) // Allow four standard errors of a fraction whose expected value is 1/3.
+		// Allow four standard errors of a fraction whose expected value is 1/3.
+		slack := 4 * math.Sqrt(2.0/9/float64(n))
 		first := map[int32]int{}
 		without := 0
 		for i := range n {
@@ -262,9 +287,12 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 		if len(first) != 3 {
 			t.Errorf("%s controllers: active at first were %v, want three", c.controllers, first)
 		}
-		for node, times := range first { // Map iteration order does not matter, because each node is checked independently.
-			assertBetween(t, fmt.Sprintf("share of replications with node %d active", node), float64(times)/float64(n), 1.0/3-slack, 1.0/3+slack)
+		// Map iteration order does not matter, because each node is checked independently.
+		for node, times := range first {
+			assertBetween(t, fmt.Sprintf("share of replications with node %d active", node), float64(times)/float64(n),
+				1.0/3-slack, 1.0/3+slack)
 		}
-		assertBetween(t, "share of faults that hit the active one", float64(without)/float64(n), 1.0/3-slack, 1.0/3+slack)
+		assertBetween(t, "share of faults that hit the active one", float64(without)/float64(n), 1.0/3-slack,
+			1.0/3+slack)
 	}
 }

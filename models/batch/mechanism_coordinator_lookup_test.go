@@ -14,8 +14,10 @@ func twoDeadBrokersScenario(client string) testScenario {
 	return testScenario{
 		duration:      "30 s",
 		producersYAML: kgoProducerYAML,
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
-		faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 2}\n  - {at: 5 s, kind: broker_crash, target: broker 3}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client +
+			", processing: {time: 0.1 ms}}\n",
+		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 2}\n  - {at: 5 s, kind: broker_crash, " +
+			"target: broker 3}\n",
 	}
 }
 
@@ -53,7 +55,8 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 				coordinatorDeaths++
 			}
 			if (rebalances > 0) != (lostAt > 0) {
-				t.Errorf("%s, replication %d: %g rebalances, and partitions given up at %v", client, i, rebalances, lostAt)
+				t.Errorf("%s, replication %d: %g rebalances, and partitions given up at %v",
+					client, i, rebalances, lostAt)
 			}
 			if lostAt == 0 {
 				continue
@@ -69,14 +72,19 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 			assertBetween(t, "seconds from the crash to the loss", scenarioTime(lostAt).Seconds()-5, 0.5, 18.5)
 			// Expect at least 7 s until the next assignment, because there is no new coordinator
 			// until the dead broker is fenced.
-			assertBetween(t, "seconds from the crash to the next assignment", scenarioTime(regainedAt).Seconds()-5, 7, 25)
+			assertBetween(t, "seconds from the crash to the next assignment", scenarioTime(regainedAt).Seconds()-5, 7,
+				25)
 		}
-		t.Logf("%s: %d of %d coordinators died, %d members lost their partitions", client, coordinatorDeaths, n, lostAssignments)
+		t.Logf("%s: %d of %d coordinators died, %d members lost their partitions",
+			client, coordinatorDeaths, n, lostAssignments)
 		switch {
 		case client == "java" && lostAssignments > 0:
 			t.Errorf("%d Java members gave their partitions up", lostAssignments)
-		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths: // Require at least half of the affected consumers to lose their partitions; 1 - (2/3)^4 = 80 % is expected.
-			t.Errorf("%d of %d members gave their partitions up whose coordinator died", lostAssignments, coordinatorDeaths)
+		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths:
+			// Require at least half of the affected consumers to lose their partitions; 1 - (2/3)^4 =
+			// 80 % is expected.
+			t.Errorf("%d of %d members gave their partitions up whose coordinator died",
+				lostAssignments, coordinatorDeaths)
 		}
 	}
 }

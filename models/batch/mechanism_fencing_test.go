@@ -14,7 +14,8 @@ func TestReplicaChecksEpochBeforeLeadership(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 5*time.Second)
 	lead, _ := w.cluster.leaderOf(0)
 	leader := w.cluster.replicaOnBroker(0, int(lead.broker))
-	follower := replicaID(w.topology.partitions[0].firstReplica) + (replicaID(lead.indexInAssignment)+1)%replicaID(len(lead.leaderState.Followers))
+	follower := replicaID(w.topology.partitions[0].firstReplica) +
+		(replicaID(lead.indexInAssignment)+1)%replicaID(len(lead.leaderState.Followers))
 	for _, c := range []struct {
 		name    string
 		replica replicaID
@@ -45,9 +46,11 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 	for client, wantKind := range map[string]messageKind{"franz-go": msgMetadataReply, "java": msgConsumerFetchReply} {
 		s := testScenario{
 			duration: "8 s", producersYAML: kgoProducerYAML,
-			topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
-			faultsYAML:    "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
+			topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, " +
+				"2]], config: {min.insync.replicas: 2}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client +
+				", processing: {time: 0.1 ms}}\n",
+			faultsYAML: "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
 		}.newRunner(t)
 		first := 0 // number of runs in which the expected kind of message announced the new leader
 		for n := range 6 {
@@ -63,7 +66,8 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 					fenced += countFencedPartitions(t, m)
 				}
 			}, func(w *world, e *sim.Event) {
-				if e.At > simTime(5*time.Second) && !learnedLeader && w.cluster.consumers.members[0].leaderByPartition[0] != 0 {
+				if e.At > simTime(5*time.Second) && !learnedLeader &&
+					w.cluster.consumers.members[0].leaderByPartition[0] != 0 {
 					learnedLeader = true
 					if kind == wantKind {
 						first++
@@ -73,7 +77,8 @@ func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 				}
 			})
 			if fenced == 0 || !learnedLeader {
-				t.Errorf("%s, replication %d: %d partitions fenced, a new leader known: %v", client, n, fenced, learnedLeader)
+				t.Errorf("%s, replication %d: %d partitions fenced, a new leader known: %v",
+					client, n, fenced, learnedLeader)
 			}
 		}
 		if first < 3 || (client == "franz-go" && first < 5) {
@@ -116,7 +121,8 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 			case asked == 0 && e.At > simTime(6*time.Second):
 				asked = e.At
 				k := &w.cluster.producers[0].kgo
-				k.brokersLeftInCycle = append(k.brokersLeftInCycle[:0], 0, 1) // Make franz-go pick the paused broker next; it takes the last element first.
+				// Make franz-go pick the paused broker next; it takes the last element first.
+				k.brokersLeftInCycle = append(k.brokersLeftInCycle[:0], 0, 1)
 				k.conns[1] = kgoConn{incarnation: notConnected}
 				if connected {
 					k.conns[1] = kgoConn{incarnation: w.net.processes[1].incarnation, lastUsedAt: e.At}
@@ -138,8 +144,13 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 // toward availability when brokers are fenced from the beginning.
 func TestAvailabilityExcludesTimeBeforeScenarioStart(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, testScenario{producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n", duration: "5 s", drainTime: "5 s"}.yaml())
-	spec.Clusters[0].Config.SessionTimeout = 500 * time.Millisecond // Make the session shorter than the 2 s heartbeat interval, so that brokers keep being fenced.
+	spec := mustParse(t, testScenario{
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n",
+		duration:      "5 s",
+		drainTime:     "5 s",
+	}.yaml())
+	// Make the session shorter than the 2 s heartbeat interval, so that brokers keep being fenced.
+	spec.Clusters[0].Config.SessionTimeout = 500 * time.Millisecond
 	model, err := New(spec)
 	if err != nil {
 		t.Fatal(err)

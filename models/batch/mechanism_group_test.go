@@ -24,11 +24,13 @@ func consumerGroupYAML(n, protocol, client, config string) string {
 // the test, member 1's session expires, and it rejoins under load.
 func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "45 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumersYAML: consumerGroupYAML("3", "eager", "java", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
-		faultsYAML:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "45 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("3", "eager", "java",
+			"session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
+		faultsYAML: "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(10) {
 		var apart, stop time.Duration
@@ -68,11 +70,13 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 // every 3 s, the last activity is usually a commit.
 func TestOffsetCommitExtendsSession(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "25 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumersYAML: consumerGroupYAML("2", "cooperative", "franz-go", "session.timeout.ms: 10000, heartbeat.interval.ms: 3000, auto.commit.interval.ms: 1000"),
-		faultsYAML:    "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "25 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("2", "cooperative", "franz-go",
+			"session.timeout.ms: 10000, heartbeat.interval.ms: 3000, auto.commit.interval.ms: 1000"),
+		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 	}.newRunner(t)
 	commits := 0
 	n := effort.ByTestMode(5, 10, 10)
@@ -89,14 +93,16 @@ func TestOffsetCommitExtendsSession(t *testing.T) {
 				byCommit = m.kind == msgOffsetCommit
 			}
 		}, func(w *world, e *sim.Event) {
-			if expired == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
+			if expired == 0 && e.At > simTime(5*time.Second) &&
+				w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
 				expired = e.At
 			}
 		})
 		if byCommit {
 			commits++
 		}
-		assertBetween(t, "seconds from the last activity to the end of the session", expired.Sub(last).Seconds(), 9.999, 10.1)
+		assertBetween(t, "seconds from the last activity to the end of the session", expired.Sub(last).Seconds(), 9.999,
+			10.1)
 	}
 	if commits < n/3 {
 		t.Errorf("in %d of %d replications only the last activity was a commit", commits, n)
@@ -116,16 +122,18 @@ func TestStuckConsumerLeavesGroupOnlyInJava(t *testing.T) {
 		{"franz-go", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000", false},
 	} {
 		s := testScenario{
-			topicsYAML:    threePartitionTopic,
-			duration:      "60 s",
-			drainTime:     "1 s",
-			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			topicsYAML: threePartitionTopic,
+			duration:   "60 s",
+			drainTime:  "1 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+				"client: java, config: {acks: all}}\n",
 			consumersYAML: consumerGroupYAML("2", "cooperative", c.client, c.config),
 			faultsYAML:    "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 1000000}\n",
 		}.newRunner(t)
 		var left sim.Time
 		s.runWithHook(0, func(w *world, e *sim.Event) {
-			if left == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
+			if left == 0 && e.At > simTime(5*time.Second) &&
+				w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
 				left = e.At
 			}
 		})
@@ -149,10 +157,12 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 		clusterYAML: defaultCluster + ", config: {broker.session.timeout.ms: 2000, broker.heartbeat.interval.ms: 500}",
 		topicsYAML: `  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}
 `,
-		duration:      "90 s",
-		drainTime:     "1 s",
-		producersYAML: "  - {name: p, topic: events, rate: 400/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 50 ms, distribution: fixed}, client: java, " +
+		duration:  "90 s",
+		drainTime: "1 s",
+		producersYAML: "  - {name: p, topic: events, rate: 400/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, " +
+			"processing: {time: 50 ms, distribution: fixed}, client: java, " +
 			"config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}\n",
 		faultsYAML: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
 	}.newRunner(t)
@@ -171,12 +181,15 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			case first < 0 && state == groups.GroupCompletingRebalance && g.stateMachine.Generation() == 2:
 				first = g.coordinator
 				given = e.At
-			case first >= 0 && g.coordinator == first && !w.net.processes[first].paused && e.At > given.Add(100*time.Millisecond):
+			case first >= 0 && g.coordinator == first && !w.net.processes[first].paused &&
+				e.At > given.Add(100*time.Millisecond):
 				w.injector.injectFault(e.At, &scenario.Fault{Kind: scenario.BrokerPause}, first)
 			case state == groups.GroupStable && two.down && first >= 0 && g.coordinator != first:
 				w.injector.resumeBroker(e.At, first)
 				w.clients.startMember(e.At, 1)
-			case state == groups.GroupStable && one.stateMachine.Generation() == 2 && two.stateMachine.Generation() == 2 && one.ownedIndexByPartition[0] >= 0 && two.ownedIndexByPartition[0] >= 0:
+			case state == groups.GroupStable && one.stateMachine.Generation() == 2 &&
+				two.stateMachine.Generation() == 2 && one.ownedIndexByPartition[0] >= 0 &&
+				two.ownedIndexByPartition[0] >= 0:
 				both = true
 				if g.stateMachine.HasMember(one.stateMachine.Key()) {
 					t.Fatal("member 1 belongs to a generation that it has not joined")
@@ -203,9 +216,12 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 	service := 5*time.Millisecond + cost.PerConsumedRecord + cost.PerFetch/10
 	mu := 1 / service.Seconds()
 	s := testScenario{
-		duration:      "60 s",
-		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 50/s}, {at: 5 s, rate: 400/s}, {at: 25 s, rate: 50/s}]}, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 5 ms, distribution: fixed}, client: franz-go, config: {max.poll.records: 10}}\n",
+		duration: "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 50/s}, {at: 5 s, " +
+			"rate: 400/s}, {at: 25 s, rate: 50/s}]}, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, " +
+			"processing: {time: 5 ms, distribution: fixed}, client: franz-go, config: {max.poll.records: 10}}\n",
 	}.newRunner(t)
 	peak := int64(0)
 	drained := time.Duration(0)
@@ -236,9 +252,10 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 // fenced.
 func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "35 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "35 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: franz-go, config: {acks: 1}}\n",
 		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
 		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
@@ -277,8 +294,9 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 // requests at the coordinator. Here, produce requests wait up to a minute for a dead follower.
 func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 	s := testScenario{
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 300/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
+		duration: "20 s",
+		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 300/s, record_size: 100 B, client: java, " +
+			"config: {acks: all, request.timeout.ms: 60000}}\n",
 		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
 		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 	}.newRunner(t)
@@ -299,7 +317,8 @@ func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 			continue // Skip runs with another coordinator, because only broker 1 has waiting produce requests.
 		}
 		held++
-		assertBetween(t, "seconds from the follower's death to the first commit that is given up", scenarioTime(rejectedAt).Seconds()-3, 5, 6.1)
+		assertBetween(t, "seconds from the follower's death to the first commit that is given up",
+			scenarioTime(rejectedAt).Seconds()-3, 5, 6.1)
 	}
 	if held == 0 {
 		t.Error("broker 1 never was the coordinator")

@@ -21,9 +21,10 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 		t.Skip("it takes dozens of runs to meet all cases")
 	}
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "25 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "25 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: franz-go, config: {acks: 1}}\n",
 		consumersYAML: consumerGroupYAML("3", "cooperative", "franz-go", "auto.commit.interval.ms: 5000"),
 		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
@@ -36,11 +37,14 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 			if m := arrivingMessage(w, e, msgMetadata); m != nil && int(m.from) >= w.topology.firstMemberNode {
 				requestedAt[int32(m.from)] = e.At
 			}
-			if m := arrivingMessage(w, e, msgGroupReply); m != nil && w.cluster.consumers.coordinatorCalls[m.groupPayloadID].response.Error == groups.CoordinatorNotAvailable {
+			if m := arrivingMessage(w, e, msgGroupReply); m != nil &&
+				w.cluster.consumers.coordinatorCalls[m.groupPayloadID].response.Error ==
+					groups.CoordinatorNotAvailable {
 				rejected++
 			}
 			m := arrivingMessage(w, e, msgMetadataReply)
-			if m == nil || int(m.to) < w.topology.firstMemberNode || e.At < simTime(4*time.Second) || e.At > simTime(13*time.Second) {
+			if m == nil || int(m.to) < w.topology.firstMemberNode || e.At < simTime(4*time.Second) ||
+				e.At > simTime(13*time.Second) {
 				return
 			}
 			if e.At.Sub(requestedAt[int32(m.to)]) < 500*time.Millisecond {
@@ -50,12 +54,14 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 			late++
 			for _, p := range w.clients.iteratePartitionMetadata(0, m.topicMetadata) {
 				if w.cluster.controlPlane.brokerRegistrations[0].fenced && p.Leader == 1 {
-					t.Errorf("replication %d: %.3f s after the crash an answer names the dead broker, which has been fenced", i, scenarioTime(e.At).Seconds()-3)
+					t.Errorf("replication %d: %.3f s after the crash an answer names the dead broker, "+
+						"which has been fenced", i, scenarioTime(e.At).Seconds()-3)
 				}
 			}
 		}, func(*world, *sim.Event) {})
 	}
 	if min(late, prompt, rejected) < 10 {
-		t.Errorf("%d answers with metadata came late, %d did not, and %d heartbeats were held for too long: too few to show anything", late, prompt, rejected)
+		t.Errorf("%d answers with metadata came late, %d did not, and %d heartbeats were held for too long: too few "+
+			"to show anything", late, prompt, rejected)
 	}
 }

@@ -47,7 +47,8 @@ func (s testScenario) yaml() string {
 		return s
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "scenario: act\nduration: %s\ndrain: %s\nwarmup: %s\nreplications: 1\nseed: 7\n", or(s.duration, "30 s"), or(s.drainTime, "60 s"),
+	fmt.Fprintf(&b, "scenario: act\nduration: %s\ndrain: %s\nwarmup: %s\nreplications: 1\nseed: 7\n",
+		or(s.duration, "30 s"), or(s.drainTime, "60 s"),
 		or(s.warmup, "1 s"))
 	fmt.Fprintf(&b, "cluster: {%s}\ntopics:\n%s", or(s.clusterYAML, defaultCluster), or(s.topicsYAML, defaultTopic))
 	fmt.Fprintf(&b, "producers:\n%s", s.producersYAML)
@@ -98,7 +99,8 @@ func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Eve
 	s.t.Helper()
 	w := &s.runner.world
 	w.reset(s.runner.model.prepared, n)
-	var e sim.Event // Declare the event outside the loop to avoid an allocation per event, because the hooks take its address.
+	// Declare the event outside the loop to avoid an allocation per event, because the hooks take its address.
+	var e sim.Event
 	for !w.runFinished {
 		next, ok := w.engine.Next()
 		if !ok {

@@ -16,10 +16,12 @@ import (
 func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 	for _, acks := range []string{"all", "1"} {
 		s := testScenario{
-			duration:      "16 s",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 0.1 ms}, client: java}\n",
-			faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
+			duration: "16 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+				"config: {acks: " + acks + "}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, " +
+				"processing: {time: 0.1 ms}, client: java}\n",
+			faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 		}.newRunner(t)
 		var stalls []float64
 		for i := range runCountForTestMode(25) {
@@ -51,12 +53,14 @@ func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 // returns first. Only requests made after the shrink get NOT_ENOUGH_REPLICAS, and none gets
 // NOT_ENOUGH_REPLICAS_AFTER_APPEND.
 func TestProduceResponsesBelowMinISR(t *testing.T) {
-	const both = "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n"
+	const both = "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, " +
+		"target: broker 3}\n"
 	t.Run("acks=1", func(t *testing.T) {
 		s := testScenario{
-			duration:      "30 s",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faultsYAML:    both,
+			duration: "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
+			faultsYAML: both,
 		}.newRunner(t)
 		var hw kafka.Offset
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -78,13 +82,19 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 		timedOut     bool
 	}{
 		{"nobody returns", both, true},
-		{"one returns", "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 14 s}\n", false},
+		{
+			"one returns",
+			"  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, " +
+				"target: broker 3, duration: 14 s}\n",
+			false,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			a := testScenario{
-				duration:      "40 s",
-				producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 30000}}\n",
-				faultsYAML:    c.faults,
+				duration: "40 s",
+				producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+					"config: {acks: all, request.timeout.ms: 30000}}\n",
+				faultsYAML: c.faults,
 			}
 			checkProduceResponses(t, a, c.timedOut)
 		})
@@ -115,12 +125,14 @@ func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 			if shrunk == 0 && code != producer.ProduceOK {
 				t.Errorf("before the ISR shrinks a request hears %v", code)
 			}
-			if shrunk > 0 && code != producer.ProduceNotEnoughReplicas && e.At < simTime(33*time.Second) && wantTimeout {
+			if shrunk > 0 && code != producer.ProduceNotEnoughReplicas && e.At < simTime(33*time.Second) &&
+				wantTimeout {
 				t.Errorf("%v after the fault a request hears %v", scenarioTime(e.At)-3*time.Second, code)
 			}
 			if code == producer.ProduceTimedOut {
 				waited++
-				assertBetween(t, "seconds that a request waited for its timeout", scenarioTime(e.At).Seconds(), 32.9, 43.5)
+				assertBetween(t, "seconds that a request waited for its timeout", scenarioTime(e.At).Seconds(), 32.9,
+					43.5)
 			}
 		}, func(*world, *sim.Event) {})
 		if shrunk == 0 {
@@ -153,10 +165,11 @@ func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 // comes first, it moves the leaders without any fencing.
 func TestRestartedBrokerLeadsOnlyAfterOldSessionExpires(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "16 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "16 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
+		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
 	n := runCountForRareEvents(60)
 	unfenced := 0
@@ -201,9 +214,11 @@ func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 	s := testScenario{
 		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`,
 		duration:    "50 s", drainTime: "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 10000}}\n" +
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, " +
+			"config: {acks: all, request.timeout.ms: 10000}}\n" +
 			"  - {name: q, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
+		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, " +
+			"target: broker 3}\n",
 	}.newRunner(t)
 	for i := range 3 {
 		count := map[producer.ProduceError]int{}
@@ -218,7 +233,8 @@ func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 			if e.At < simTime(4*time.Second) {
 				hw = leader.highWatermark
 			} else if leader.highWatermark != hw || leader.leaderState.ISR.Committed.Len() != 3 {
-				t.Fatalf("high watermark %d after %d, ISR %b", leader.highWatermark, hw, leader.leaderState.ISR.Committed)
+				t.Fatalf("high watermark %d after %d, ISR %b",
+					leader.highWatermark, hw, leader.leaderState.ISR.Committed)
 			}
 		})
 		if count[producer.ProduceTimedOut] == 0 || count[producer.ProduceNotEnoughReplicas] > 0 {
@@ -255,11 +271,12 @@ func TestUncleanAndLastKnownLeaderElections(t *testing.T) {
 		{"eligible leader replicas", "true", "false", 81, 91, 1},
 	} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `}`,
-			topicsYAML:    `  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: ` + c.unclean + "}}\n",
-			duration:      "100 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faultsYAML:    deaths,
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `}`,
+			topicsYAML:  `  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: ` + c.unclean + "}}\n",
+			duration:    "100 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1}}\n",
+			faultsYAML: deaths,
 		}.newRunner(t)
 		for i := range 3 {
 			electedAt := time.Duration(0)

@@ -17,8 +17,9 @@ import (
 func TestElectingLaggingISRReplicaLosesAcks1Records(t *testing.T) {
 	const rate, lag = 1000.0, 2.9
 	a := testScenario{
-		duration:      "6 s",
-		producersYAML: "  - {name: p, topic: events, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		duration: "6 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1000/s, arrivals: even, record_size: 100 B, " +
+			"client: java, config: {acks: 1}}\n",
 		faultsYAML: "  - {at: 4900 ms, kind: broker_crash, target: broker 1}\n" +
 			"  - {at: 2 s, kind: broker_pause, target: broker 2, duration: 3 s}\n",
 	}
@@ -52,9 +53,11 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 	const rate = 2000.0
 	n := runCountForTestMode(60)
 	a := testScenario{
-		duration:      "8 s",
-		producersYAML: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, rate: 2000/s}, {at: 2500 ms, rate: 10/s}]}, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 2}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration: "8 s",
+		producersYAML: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, " +
+			"rate: 2000/s}, {at: 2500 ms, rate: 10/s}]}, record_size: 100 B, client: java, config: {acks: 1, " +
+			"linger.ms: 2}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}
 	crashLosses := runLeaderCrashes(t, a, n, 0, false)
 	a.faultsYAML = "  - {at: 2 s, kind: broker_stop, target: broker 1}\n"
@@ -72,7 +75,8 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 		}
 	}
 	if average(shutdownLosses) <= average(crashLosses) {
-		t.Errorf("a controlled shutdown loses %.1f records in the mean, a kill %.1f", average(shutdownLosses), average(crashLosses))
+		t.Errorf("a controlled shutdown loses %.1f records in the mean, a kill %.1f",
+			average(shutdownLosses), average(crashLosses))
 	}
 	assertBetween(t, "share of stops with a loss", fractionPositive(shutdownLosses), 0.25, 1)
 	assertBetween(t, "share of exits about 2.15 s after the signal", float64(prompt)/float64(n), 0.75, 1)
@@ -86,9 +90,10 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 // errors.
 func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 	s := testScenario{
-		duration:      "16 s",
-		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration: "16 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	n := runCountForTestMode(120)
 	slept := 0.0
@@ -120,7 +125,8 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 			slept++
 			// Expect the new leader's first commit to wait for the rest of the follower's
 			// one-second backoff.
-			assertBetween(t, "wait of the first commit with a sleeping follower", committed.Sub(ledAt).Seconds(), 0.8, 2.1)
+			assertBetween(t, "wait of the first commit with a sleeping follower", committed.Sub(ledAt).Seconds(), 0.8,
+				2.1)
 		} else {
 			assertBetween(t, "wait of the first commit", wait, 0, 0.55)
 		}
@@ -143,8 +149,9 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 		duration: "12 s",
 		clusterYAML: `kafka: "4.3", brokers: [{rack: near}, {rack: far}, {rack: near}], controllers: 1,
   hardware: {profile: container, rtt_cross_rack: 40 ms, rtt_cross_rack_p99: 50 ms, metadata_apply: 50 ms, metadata_apply_p99: 200 ms}`,
-		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, config: {acks: '1', linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, " +
+			"config: {acks: '1', linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	again := 0
 	atOnce := 0
@@ -194,13 +201,15 @@ const pauseLeaderFault = "  - {at: 3 s, kind: broker_pause, target: broker 1, du
 func TestPausedLeaderLosesAcks1RecordsSentDuringPause(t *testing.T) {
 	const rate, paused = 200.0, 15.0
 	s := testScenario{
-		duration:      "22 s",
-		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    pauseLeaderFault,
+		duration: "22 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: pauseLeaderFault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(15) {
 		o := s.run(i)
-		assertBetween(t, "seconds of acknowledged records lost", o.metricValue("records.lost.acked")/rate, paused-0.05, paused+0.7)
+		assertBetween(t, "seconds of acknowledged records lost", o.metricValue("records.lost.acked")/rate, paused-0.05,
+			paused+0.7)
 	}
 }
 
@@ -227,14 +236,25 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 		low, high    float64 // expected loss, as a fraction of the leader's share of the load
 	}{
 		{"java, config: {acks: 1}", "none", 0, 0.5},
-		{"franz-go, client_options: {produce_request_timeout: 30 s}, config: {acks: 1, enable.idempotence: false}", "none", 0, 0.5},
-		{"franz-go, client_options: {produce_request_timeout: 30 s}, config: {acks: 1, enable.idempotence: false}", "{count: 1000}", 0.9, 1.15},
+		{
+			"franz-go, client_options: {produce_request_timeout: 30 s}, config: {acks: 1, enable.idempotence: false}",
+			"none",
+			0,
+			0.5,
+		},
+		{
+			"franz-go, client_options: {produce_request_timeout: 30 s}, config: {acks: 1, enable.idempotence: false}",
+			"{count: 1000}",
+			0.9,
+			1.15,
+		},
 	} {
 		s := testScenario{
-			topicsYAML:    sixPartitionTopic,
-			duration:      "22 s",
-			producersYAML: "  - {name: p, topic: events, rate: 1500/s, record_size: 300 B, keys: " + c.keys + ", client: " + c.client + "}\n",
-			faultsYAML:    pauseLeaderFault,
+			topicsYAML: sixPartitionTopic,
+			duration:   "22 s",
+			producersYAML: "  - {name: p, topic: events, rate: 1500/s, record_size: 300 B, keys: " + c.keys +
+				", client: " + c.client + "}\n",
+			faultsYAML: pauseLeaderFault,
 		}.newRunner(t)
 		var lost []float64
 		for i := range runCountForTestMode(10) {
@@ -250,9 +270,10 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 // (100 ms backoff), and the new leader's first commit may wait for a one-second follower backoff.
 func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 	s := testScenario{
-		duration:      "22 s",
-		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    pauseLeaderFault,
+		duration: "22 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
+		faultsYAML: pauseLeaderFault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(15) {
 		o := s.run(i)
@@ -267,9 +288,10 @@ func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 // truncates the records that were never replicated, even though they are on its disk.
 func TestRestartedExLeaderTruncates(t *testing.T) {
 	s := testScenario{
-		duration:      "25 s",
-		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 2000/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
+		duration: "25 s",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 2000/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
 	}.newRunner(t)
 	truncatedRuns := 0
 	for i := range runCountForTestMode(5) {
@@ -297,7 +319,8 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 			truncatedRuns++
 		}
 		if lost := o.metricValue("records.lost.acked"); lost > float64(atCrash-elected) {
-			t.Errorf("%g acknowledged records are lost, but only %d were on the old leader alone", lost, atCrash-elected)
+			t.Errorf("%g acknowledged records are lost, but only %d were on the old leader alone",
+				lost, atCrash-elected)
 		}
 	}
 	if truncatedRuns == 0 {
@@ -311,14 +334,17 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 func TestShortLeaderPauseCausesOnlyLatencySpike(t *testing.T) {
 	for _, acks := range []string{"all", "1"} {
 		s := testScenario{
-			duration:      "12 s",
-			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
+			duration: "12 s",
+			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, " +
+				"config: {acks: " + acks + "}}\n",
+			faultsYAML: "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			o := s.run(i)
 			assertBetween(t, "stall", o.metricValue("produce.stall"), 4.95, 5.3)
-			for _, none := range []string{"fencings", "elections.clean", "records.lost.acked", "records.duplicated.produced"} {
+			for _, none := range []string{
+				"fencings", "elections.clean", "records.lost.acked", "records.duplicated.produced",
+			} {
 				if v := o.metricValue(none); v != 0 {
 					t.Errorf("acks=%s: %s is %g", acks, none, v)
 				}

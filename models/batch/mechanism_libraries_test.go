@@ -19,33 +19,113 @@ func TestLibrariesFollowTheirRetryRules(t *testing.T) {
 		low, high                    float64
 	}{
 		{"Sarama fails all but the last 0.7 s until the election", "client: sarama", crash, expired, 100, 230},
-		{"with acks=all, its lookup waits behind a stalled write", "client: sarama, config: {acks: all}", crash, expired, 0, 10},
-		{"kafka-go fails one batch of 1 s in its ten attempts", "client: kafka-go, config: {acks: 1}", crash, expired, 10, 40},
-		{"each other leader times out once, and appends 1 s again", "client: kafka-go, config: {acks: all}", crash, "records.duplicated.produced", 30, 52},
-		{"with acks=0 it writes one batch to the closed connection", "client: kafka-go", crash, "records.lost.unconfirmed", 10, 32},
-		{"it notices a clean shutdown only at its next refresh", "client: kafka-go", "broker_stop", "records.lost.unconfirmed", 10, 140},
-		{"KafkaJS gives up after 0.9 s of backoff", "client: kafkajs, config: {acks: 1, retries: 2}, " + keys, crash, expired, 100, 230},
-		{"without keys, one of nine sends meets the leader twice more", "client: kafkajs, config: {acks: 1, retries: 2}", crash, expired, 1, 45},
-		{"a send that times out picks again too", "client: kafkajs, config: {acks: 1, retries: 2, requestTimeout: 1000}", "machine_loss", expired, 1, 70},
-		{"with acks=all, its lookup waits behind a stalled write", "client: kafkajs, config: {retries: 2}, " + keys, crash, expired, 0, 3},
-		{"kafka-python looks again at its attempt after 12.75 s", "client: kafka-python, config: {acks: 1}", crash, "produce.stall", 10.2, 15.3},
-		{"a refused connection uses up none of its retries", "client: kafka-python, client_version: 2.0.2", crash, expired, 0, 2},
+		{
+			"with acks=all, its lookup waits behind a stalled write",
+			"client: sarama, config: {acks: all}",
+			crash,
+			expired,
+			0,
+			10,
+		},
+		{
+			"kafka-go fails one batch of 1 s in its ten attempts",
+			"client: kafka-go, config: {acks: 1}",
+			crash,
+			expired,
+			10,
+			40,
+		},
+		{
+			"each other leader times out once, and appends 1 s again",
+			"client: kafka-go, config: {acks: all}",
+			crash,
+			"records.duplicated.produced",
+			30,
+			52,
+		},
+		{
+			"with acks=0 it writes one batch to the closed connection",
+			"client: kafka-go",
+			crash,
+			"records.lost.unconfirmed",
+			10,
+			32,
+		},
+		{
+			"it notices a clean shutdown only at its next refresh",
+			"client: kafka-go",
+			"broker_stop",
+			"records.lost.unconfirmed",
+			10,
+			140,
+		},
+		{
+			"KafkaJS gives up after 0.9 s of backoff",
+			"client: kafkajs, config: {acks: 1, retries: 2}, " + keys,
+			crash,
+			expired,
+			100,
+			230,
+		},
+		{
+			"without keys, one of nine sends meets the leader twice more",
+			"client: kafkajs, config: {acks: 1, retries: 2}",
+			crash,
+			expired,
+			1,
+			45,
+		},
+		{
+			"a send that times out picks again too",
+			"client: kafkajs, config: {acks: 1, retries: 2, requestTimeout: 1000}",
+			"machine_loss",
+			expired,
+			1,
+			70,
+		},
+		{
+			"with acks=all, its lookup waits behind a stalled write",
+			"client: kafkajs, config: {retries: 2}, " + keys,
+			crash,
+			expired,
+			0,
+			3,
+		},
+		{
+			"kafka-python looks again at its attempt after 12.75 s",
+			"client: kafka-python, config: {acks: 1}",
+			crash,
+			"produce.stall",
+			10.2,
+			15.3,
+		},
+		{
+			"a refused connection uses up none of its retries",
+			"client: kafka-python, client_version: 2.0.2",
+			crash,
+			expired,
+			0,
+			2,
+		},
 		{"aiokafka looks again every 100 ms", "client: aiokafka", crash, "produce.stall", 7, 10.4},
 	} {
 		t.Run(c.why, func(t *testing.T) {
 			t.Parallel()
 			r := testScenario{
-				topicsYAML:    "  - {name: events, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 2}}\n",
-				producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 60/s, record_size: 200 B, %s}\n", c.producer),
-				faultsYAML:    fmt.Sprintf("  - {at: 3 s, kind: %s, target: broker 1}\n", c.fault), duration: "20 s",
+				topicsYAML: "  - {name: events, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], " +
+					"config: {min.insync.replicas: 2}}\n",
+				producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 60/s, record_size: 200 B, %s}\n",
+					c.producer),
+				faultsYAML: fmt.Sprintf("  - {at: 3 s, kind: %s, target: broker 1}\n", c.fault), duration: "20 s",
 			}.newRunner(t).run(0)
 			assertBetween(t, c.metric, r.metricValue(c.metric), c.low, c.high)
 		})
 	}
 }
 
-// A paused leader acknowledges and loses the records that have waited for it. They are a third of the 300 records that are
-// sent meanwhile, or 1/3 + 2/3 × 1/3 if a record picks again unless its partition has an open batch.
+// A paused leader acknowledges and loses the records that have waited for it. They are a third of
+// the 300 records that are sent meanwhile, or 1/3 + 2/3 × 1/3 if a record picks again unless its
+// partition has an open batch.
 func TestKafkaPython3FavoursStalledPartition(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -54,7 +134,8 @@ func TestKafkaPython3FavoursStalledPartition(t *testing.T) {
 	}{{"2.3", 70, 130}, {"3.0", 135, 205}} {
 		r := testScenario{
 			topicsYAML: "  - {name: events, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]}\n",
-			producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 20/s, record_size: 200 B, client: kafka-python, client_version: %q, config: {acks: 1}}\n",
+			producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 20/s, record_size: 200 B, "+
+				"client: kafka-python, client_version: %q, config: {acks: 1}}\n",
 				c.version),
 			faultsYAML: "  - {at: 1 s, kind: broker_pause, target: broker 1, duration: 15 s}\n", duration: "17 s",
 		}.newRunner(t).run(0)
@@ -62,8 +143,9 @@ func TestKafkaPython3FavoursStalledPartition(t *testing.T) {
 	}
 }
 
-// Broker 1 responds after 4.8 s. Only the requests that were sent in the first 0.8 s of its pause time out, which is about
-// 4 in 10 of those for its 40 partitions. Each partition gets a record every 2 s.
+// Broker 1 responds after 4.8 s. Only the requests that were sent in the first 0.8 s of its pause
+// time out, which is about 4 in 10 of those for its 40 partitions. Each partition gets a record
+// every 2 s.
 func TestKafkaGoRequestsTimeOutSeparately(t *testing.T) {
 	t.Parallel()
 	r := testScenario{
@@ -75,22 +157,30 @@ func TestKafkaGoRequestsTimeOutSeparately(t *testing.T) {
 	assertBetween(t, "failed records", r.metricValue("records.lost.expired")+r.metricValue("records.phantom"), 6, 28)
 }
 
-// BenchmarkLibraryOverhead reports the cost of a record relative to a Java producer with the same acks, and for
-// librdkafka also to a Java consumer. x-java-linger-0 is for the libraries that do not linger and so send more requests.
+// BenchmarkLibraryOverhead reports the cost of a record relative to a Java producer with the same
+// acks, and for librdkafka also to a Java consumer. x-java-linger-0 is for the libraries that do
+// not linger and so send more requests.
 func BenchmarkLibraryOverhead(b *testing.B) {
 	const keys = ", keys: {count: 10000}"
-	loads := [][2]string{{"no keys", "2000/s"}, {"keys", "2000/s" + keys}, {"no keys at high rate", "20000/s"}, {"keys at high rate", "20000/s" + keys}}
+	loads := [][2]string{
+		{"no keys", "2000/s"},
+		{"keys", "2000/s" + keys},
+		{"no keys at high rate", "20000/s"},
+		{"keys at high rate", "20000/s" + keys},
+	}
 	for _, client := range []string{"librdkafka", "sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka"} {
 		for _, load := range loads {
 			b.Run(client+"/"+load[0], func(b *testing.B) {
 				java := strings.Replace(steadyScenario, "2000/s", load[1], 1)
-				other := strings.Replace(java, "client: java, config: {acks: all, linger.ms: 5}", "client: "+client+", config: {acks: all}", 1)
+				other := strings.Replace(java, "client: java, config: {acks: all, linger.ms: 5}",
+					"client: "+client+", config: {acks: all}", 1)
 				if client == "librdkafka" {
 					other = strings.ReplaceAll(java, "client: java", "client: "+client)
 				}
 				ratio := relativeRunTime(b, java, other) // It resets the metrics.
 				if mustParse(b, other).Producers[0].Config.Linger == 0 {
-					b.ReportMetric(relativeRunTime(b, strings.Replace(java, "linger.ms: 5", "linger.ms: 0", 1), other), "x-java-linger-0")
+					b.ReportMetric(relativeRunTime(b, strings.Replace(java, "linger.ms: 5", "linger.ms: 0", 1), other),
+						"x-java-linger-0")
 				}
 				b.ReportMetric(ratio, "x-java")
 			})

@@ -45,7 +45,8 @@ func affectedClientsAt(t *testing.T, faults string, when time.Duration) (affecte
 		for node := nodeID(w.topology.brokerAndControllerCount); int(node) < w.topology.nodeCount; node++ {
 			var name string
 			if i := w.memberOf(node); i >= 0 {
-				name = fmt.Sprintf("member:%s/%d", w.topology.spec.Groups[w.topology.members[i].groupIndex].Name, w.topology.members[i].indexInGroup+1)
+				name = fmt.Sprintf("member:%s/%d",
+					w.topology.spec.Groups[w.topology.members[i].groupIndex].Name, w.topology.members[i].indexInGroup+1)
 			} else {
 				p := w.topology.producers[w.producerOf(node)]
 				name = fmt.Sprintf("%s/%d", w.topology.spec.Producers[p.specIndex].Name, p.instanceIndex+1)
@@ -66,12 +67,14 @@ func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
 		"producer shop":      "shop/1 shop/2",
 		"instance 2 of shop": "shop/2",
 		"service shop":       "shop/1 shop/2",
-		"member 2 of copy":   "copy/2 member:copy/2", // Targeting a consumer also cuts off the producer through which it forwards records.
-		"members of read":    "member:read/1 member:read/2 member:read/3",
-		"node of read":       "member:read/1 member:read/2",
+		// Targeting a consumer also cuts off the producer through which it forwards records.
+		"member 2 of copy": "copy/2 member:copy/2",
+		"members of read":  "member:read/1 member:read/2 member:read/3",
+		"node of read":     "member:read/1 member:read/2",
 	} {
 		for _, between := range []string{"[[" + target + "], [broker 1]]", "[[broker 1, broker 2], [" + target + "]]"} {
-			got := strings.Join(affectedClientsAt(t, "  - {at: 1 s, kind: partition, between: "+between+"}\n", 2*time.Second), " ")
+			got := strings.Join(affectedClientsAt(t, "  - {at: 1 s, kind: partition, between: "+between+"}\n",
+				2*time.Second), " ")
 			got = strings.ReplaceAll(got, "=cut", "")
 			if got != want {
 				t.Errorf("%s cuts off %q, want %q", between, got, want)
@@ -98,7 +101,8 @@ func TestOverlappingNetworkFaultsHealIndependently(t *testing.T) {
 }
 
 func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
-	_, rep, _ := runWithAndWithoutRecorder(t, mustParse(t, allClientKindsScenario+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
+	_, rep, _ := runWithAndWithoutRecorder(t, mustParse(t,
+		allClientKindsScenario+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
 	if diag.Index(rep.TypedWarnings, diag.FaultSkipped) < 0 {
 		t.Errorf("warnings: %q", rep.Warnings)
 	}
@@ -111,16 +115,19 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 		o := testScenario{
 			duration:      "40 s",
 			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client +
+				", processing: {time: 0.1 ms}}\n",
 			faultsYAML: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
-				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], duration: 20 s}\n",
+				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], " +
+				"duration: 20 s}\n",
 		}.newRunner(t).run(0)
 		lag := o.mustMaxOfDistribution("lag.time")
 		// The lag lasts from the stop until the partition heals, plus a connection attempt of up to
 		// 20 s and the rebalance.
 		assertBetween(t, client+": lag in seconds", float64(lag)/1e9, 22, 46)
 		assertBetween(t, client+": produce.stall", o.metricValue("produce.stall"), 0, 1)
-		assertBetween(t, client+": records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
+		assertBetween(t, client+": records delivered", o.metricValue("records.delivered"),
+			o.metricValue("records.generated"), o.metricValue("records.generated"))
 	}
 }
 
@@ -131,8 +138,9 @@ func TestIsolatedProducerDoesNotBlockOtherTransactions(t *testing.T) {
 		topicsYAML: defaultTopic + "  - {name: other, partitions: 1, replication_factor: 3}\n",
 		producersYAML: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
 			"  - {name: p, topic: events, rate: 20/s, record_size: 100 B, config: {transactional.id: p}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
-		faultsYAML:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " +
+			"config: {isolation.level: read_committed}}\n",
+		faultsYAML: "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
 	}.newRunner(t).run(0)
 	lag := o.mustMaxOfDistribution("lag.time")
 	assertBetween(t, "lag in seconds", float64(lag)/1e9, 0, 2)

@@ -33,12 +33,16 @@ func TestFlushMessagesLimitsMachineLoss(t *testing.T) {
 	s := testScenario{
 		clusterYAML: defaultCluster + ", config: {log.flush.interval.messages: 10}",
 		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n" +
-			"  - {name: plain, partitions: 1, replication_factor: 1, assignment: [[1]], config: {flush.messages: 9223372036854775807}}\n",
+			"  - {name: plain, partitions: 1, replication_factor: 1, assignment: [[1]], " +
+			"config: {flush.messages: 9223372036854775807}}\n",
 		duration: "16 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
-			"  - {name: q, topic: plain, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.commit.interval.ms: 100}}\n",
-		faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n" +
+			"  - {name: q, topic: plain, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, " +
+			"linger.ms: 0}}\n",
+		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, " +
+			"client: java, config: {auto.commit.interval.ms: 100}}\n",
+		faultsYAML: "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 	}.newRunner(t)
 	assertBetween(t, "records lost of the flushed log", recordsLostPerFault(s, 0, 1)[0], 0, 9)
 	// Expect 100 records/s for 15 s, ± four standard deviations.
@@ -60,14 +64,16 @@ func TestFlushIntervalLimitsMachineLoss(t *testing.T) {
 	}{
 		{"log.flush.interval.ms: 1000", 1345, 1655, 1},
 		{"log.flush.scheduler.interval.ms: 500", 0, 140, 0},
-		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0}, // Only the last 5 s or so are lost: the flush comes 20 s after the broker's start, which precedes the load.
+		// Only the last 5 s or so are lost: the flush comes 20 s after the broker's start, which precedes the load.
+		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0},
 	} {
 		s := testScenario{
-			clusterYAML:   defaultCluster + ", config: {" + c.config + "}",
-			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n",
-			duration:      "16 s",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-			faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+			clusterYAML: defaultCluster + ", config: {" + c.config + "}",
+			topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n",
+			duration:    "16 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+				"config: {acks: 1, linger.ms: 0}}\n",
+			faultsYAML: "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 		}.newRunner(t)
 		assertBetween(t, c.config+": records lost", recordsLostPerFault(s, 0, 1)[0], c.low, c.high)
 		if n := len(s.runner.world.warnings); n != c.warnings {
@@ -81,10 +87,12 @@ func TestFlushIntervalLimitsMachineLoss(t *testing.T) {
 // leaders and followers, even before any kernel writeback.
 func TestRolledSegmentsSurviveMachineLoss(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 2, assignment: [[1, 2], [2, 1]], config: {segment.ms: 2000}}\n",
-		duration:      "16 s",
-		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 200/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0, batch.size: 1}}\n",
-		faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+		topicsYAML: "  - {name: events, partitions: 2, replication_factor: 2, assignment: [[1, 2], [2, 1]], " +
+			"config: {segment.ms: 2000}}\n",
+		duration: "16 s",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 200/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0, batch.size: 1}}\n",
+		faultsYAML: "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 	}.newRunner(t)
 	for p := range 2 {
 		// Expect at most 100 records/s for 2 s, plus four standard deviations.
@@ -98,9 +106,10 @@ func TestRolledSegmentsSurviveMachineLoss(t *testing.T) {
 // of them.
 func TestEveryMachineLossDiscardsDirtyPages(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
-		duration:      "92 s",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, request.timeout.ms: 3000}}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
+		duration:   "92 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1, request.timeout.ms: 3000}}\n",
 		faultsYAML: "  - {at: 40 s, kind: machine_loss, target: broker 1, duration: 2 s}\n" +
 			"  - {at: 90 s, kind: machine_loss, target: broker 1, duration: 2 s}\n",
 	}.newRunner(t)
@@ -118,13 +127,17 @@ func TestEveryMachineLossDiscardsDirtyPages(t *testing.T) {
 func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 	s := testScenario{
 		clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 1000}",
-		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, retention.ms: 20000}}\n" +
-			"  - {name: busy, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, retention.ms: 20000}}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 2, retention.ms: 20000}}\n" +
+			"  - {name: busy, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 2, retention.ms: 20000}}\n",
 		duration: "45 s",
-		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java}\n" +
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 5 s, " +
+			"rate: 0/s}]}, record_size: 100 B, client: java}\n" +
 			"  - {name: q, topic: busy, rate: 10/s, record_size: 100 B, client: java}\n",
-		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.offset.reset: earliest}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of readers, duration: 37 s}\n",
+		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, " +
+			"client: java, config: {auto.offset.reset: earliest}}\n",
+		faultsYAML: "  - {at: 3 s, kind: consumer_crash, target: member 1 of readers, duration: 37 s}\n",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(w *world, e *sim.Event) {
 		if e.At < simTime(27*time.Second) || e.At > simTime(28*time.Second) {
@@ -132,10 +145,12 @@ func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 		}
 		for id := 1; id <= 3; id++ {
 			if log := &replicaAt(w, 0, id).log; log.startOffset != log.endOffset || log.endOffset == 0 {
-				t.Fatalf("%s: the silent log of broker %d still holds %d to %d", scenarioTime(e.At), id, log.startOffset, log.endOffset)
+				t.Fatalf("%s: the silent log of broker %d still holds %d to %d",
+					scenarioTime(e.At), id, log.startOffset, log.endOffset)
 			}
 			if log := &replicaAt(w, 1, id).log; log.startOffset != 0 {
-				t.Fatalf("%s: the busy log of broker %d begins at %d, want its only segment", scenarioTime(e.At), id, log.startOffset)
+				t.Fatalf("%s: the busy log of broker %d begins at %d, want its only segment",
+					scenarioTime(e.At), id, log.startOffset)
 			}
 		}
 	})
@@ -150,10 +165,11 @@ func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 // happened.
 func TestDiskLossResetsOffsetsOfEmptyLog(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.0", brokers: 1, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 1000}`,
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, config: {retention.ms: 1000}}\n",
-		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 20/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faultsYAML:    "  - {at: 15 s, kind: disk_loss, target: broker 1, duration: 1 s}\n",
+		clusterYAML: `kafka: "4.0", brokers: 1, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 1000}`,
+		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 1, config: {retention.ms: 1000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 20/s}, {at: 5 s, " +
+			"rate: 0/s}]}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML: "  - {at: 15 s, kind: disk_loss, target: broker 1, duration: 1 s}\n",
 	}.newRunner(t)
 	var before, after int64
 	s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -181,11 +197,13 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 		elects            bool
 	}{{"1", "1", false}, {"1", "2", true}, {"3", "1", true}} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, racks: 3, hardware: container, controllers: ` + c.controllers,
-			topicsYAML:    "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 2}}\n",
-			duration:      "30 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: rack_loss, target: rack " + c.rack + ", duration: 22 s}\n",
+			clusterYAML: `kafka: "4.3", brokers: 3, racks: 3, hardware: container, controllers: ` + c.controllers,
+			topicsYAML: "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, " +
+				"1], [3, 1, 2]], config: {min.insync.replicas: 2}}\n",
+			duration: "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: all}}\n",
+			faultsYAML: "  - {at: 3 s, kind: rack_loss, target: rack " + c.rack + ", duration: 22 s}\n",
 		}.newRunner(t)
 		lost := int(c.rack[0] - '1') // index of both the lost broker and the partition that it leads
 		elected := false
@@ -203,7 +221,8 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 			}
 		})
 		if elected != c.elects || (c.rack == "1") != (downControllers == 1) {
-			t.Errorf("%s controllers, rack %s lost: %d controllers away, another leader %v; want %v", c.controllers, c.rack, downControllers, elected, c.elects)
+			t.Errorf("%s controllers, rack %s lost: %d controllers away, another leader %v; want %v",
+				c.controllers, c.rack, downControllers, elected, c.elects)
 		}
 		if warnings := s.runner.world.warnings; len(warnings) > 0 == c.elects {
 			t.Errorf("%s controllers, rack %s lost: warnings %q", c.controllers, c.rack, warnings)
@@ -217,11 +236,13 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 func TestControllerQuorumSurvivesRackLoss(t *testing.T) {
 	for controllers, elects := range map[string]bool{"3": true, "0": true, "[{rack: a}, {rack: b}, {rack: a}]": false} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], hardware: container, controllers: ` + controllers,
-			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 3, 5]], config: {min.insync.replicas: 2}}\n",
-			duration:      "20 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: rack_loss, target: rack a}\n",
+			clusterYAML: `kafka: "4.3", brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], hardware: container, controllers: ` + controllers,
+			topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 3, 5]], " +
+				"config: {min.insync.replicas: 2}}\n",
+			duration: "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: all}}\n",
+			faultsYAML: "  - {at: 3 s, kind: rack_loss, target: rack a}\n",
 		}.newRunner(t)
 		elected := false
 		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
@@ -237,10 +258,11 @@ func TestControllerQuorumSurvivesRackLoss(t *testing.T) {
 func TestIsolatedRackLosesLeadership(t *testing.T) {
 	for _, others := range []string{"rack b, rack c", "rack b, rack c, controller 101"} {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 3, racks: [a, b, c], hardware: container, controllers: 3`,
-			duration:      "20 s",
-			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faultsYAML:    "  - {at: 3 s, kind: partition, between: [[rack a], [" + others + "]]}\n",
+			clusterYAML: `kafka: "4.3", brokers: 3, racks: [a, b, c], hardware: container, controllers: 3`,
+			duration:    "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+				"config: {acks: all}}\n",
+			faultsYAML: "  - {at: 3 s, kind: partition, between: [[rack a], [" + others + "]]}\n",
 		}.newRunner(t)
 		elected := false
 		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
@@ -257,10 +279,13 @@ func TestIsolatedRackLosesLeadership(t *testing.T) {
 func TestLeaderFlushesBeforeAcknowledging(t *testing.T) {
 	s := testScenario{
 		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, disk_shared: false, disk_write: 100 MB/s, disk_burst: 100 MB/s, fsync: 1 ms, fsync_p99: 1 ms}`,
-		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, flush.messages: 1}}\n",
-		duration:    "10 s", warmup: "2 s",
-		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 500 KB, client: java, config: {acks: all, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 1 s, kind: slow_disk, target: broker 1, factor: 50}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], " +
+			"config: {min.insync.replicas: 2, flush.messages: 1}}\n",
+		duration: "10 s",
+		warmup:   "2 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 500 KB, client: java, " +
+			"config: {acks: all, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 1 s, kind: slow_disk, target: broker 1, factor: 50}\n",
 	}.newRunner(t)
 	d := s.run(0).metricObservation("produce.latency").Distribution
 	assertBetween(t, "least seconds of a write", time.Duration(d.Min()).Seconds(), 0.25, 0.35)
@@ -275,10 +300,12 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 	const pause = 40 * time.Millisecond
 	measure := func(gcSettings string) (mean, maxLatency time.Duration, pausedFor time.Duration) {
 		s := testScenario{
-			clusterYAML:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16` + gcSettings + `}`,
-			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
-			duration:      "60 s",
-			producersYAML: "  - {name: p, topic: events, instances: 20, rate: 500/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+			clusterYAML: `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16` +
+				gcSettings + `}`,
+			topicsYAML: "  - {name: events, partitions: 1, replication_factor: 1}\n",
+			duration:   "60 s",
+			producersYAML: "  - {name: p, topic: events, instances: 20, rate: 500/s, record_size: 100 B, " +
+				"client: java, config: {acks: 1, linger.ms: 0}}\n",
 		}.newRunner(t)
 		last := sim.Time(0)
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -295,7 +322,9 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 	if pausedFor != 0 {
 		t.Fatalf("a broker without garbage stood for %v", pausedFor)
 	}
-	with, maxLatency, pausedFor := measure(", gc_every: 10 ms, gc_every_p99: 10 ms, gc_pause: 40 ms, gc_pause_p99: 40 ms")
+	with, maxLatency, pausedFor := measure(
+		", gc_every: 10 ms, gc_every_p99: 10 ms, gc_pause: 40 ms, gc_pause_p99: 40 ms",
+	)
 	want := pausedFor.Seconds() / 59 * pause.Seconds() / 2
 	if want < 1e-3 {
 		t.Fatalf("the broker stood for %v of 59 s, too little to see", pausedFor)
@@ -311,8 +340,10 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 	s := testScenario{
 		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 2}`,
 		duration:    "4 s",
-		producersYAML: "  - {name: p, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, config: {acks: all, linger.ms: 0}}\n" +
-			"  - {name: q, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, config: {acks: 1, linger.ms: 0}}\n",
+		producersYAML: "  - {name: p, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, " +
+			"client: franz-go, config: {acks: all, linger.ms: 0}}\n" +
+			"  - {name: q, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
 	}.newRunner(t)
 	var last sim.Time
 	waited := [2]time.Duration{} // total wait of messages at brokers and at clients
@@ -321,8 +352,10 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 		q := w.net.machines.runQueues[0]
 		if len(q.waitingNodes) > 0 {
 			events++
-			if free := w.net.machines.host.CPUAvailableAt(e.At, 0); q.nextDispatchAt < e.At || q.nextDispatchAt > free {
-				t.Fatalf("at %v somebody waits until %v for a processor that is free at %v", scenarioTime(e.At), scenarioTime(q.nextDispatchAt), scenarioTime(free))
+			free := w.net.machines.host.CPUAvailableAt(e.At, 0)
+			if q.nextDispatchAt < e.At || q.nextDispatchAt > free {
+				t.Fatalf("at %v somebody waits until %v for a processor that is free at %v",
+					scenarioTime(e.At), scenarioTime(q.nextDispatchAt), scenarioTime(free))
 			}
 		}
 		for node, waiting := range q.waitersByNode {
@@ -366,11 +399,12 @@ producers:
 // threads. Outside the fault, it takes a few ms.
 func TestSlowCPUFaultIncreasesProduceLatency(t *testing.T) {
 	s := testScenario{
-		clusterYAML:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16, cpu_shared: false, cpu_per_request: 1 ms}`,
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 1 B, client: java, config: {acks: all, linger.ms: 0}}\n",
-		faultsYAML:    "  - {at: 5 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 10 s}\n",
+		clusterYAML: `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16, cpu_shared: false, cpu_per_request: 1 ms}`,
+		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 1}\n",
+		duration:    "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 1 B, client: java, config: {acks: all, " +
+			"linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 5 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 10 s}\n",
 	}.newRunner(t)
 	d := s.run(0).metricObservation("produce.latency").Distribution
 	assertBetween(t, "least seconds of a write", time.Duration(d.Min()).Seconds(), 0.001, 0.02)
@@ -383,10 +417,14 @@ func TestJavaClientCPUCostAddsLatency(t *testing.T) {
 	s := testScenario{
 		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 64, java_client_cpu: 40 ms}`,
 		duration:    "5 s",
-		producersYAML: "  - {name: java, topic: events, rate: 5/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
-			"  - {name: go, topic: events, rate: 5/s, record_size: 100 B, client: franz-go, config: {acks: 1, linger.ms: 0}}\n",
+		producersYAML: "  - {name: java, topic: events, rate: 5/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n" +
+			"  - {name: go, topic: events, rate: 5/s, record_size: 100 B, client: franz-go, config: {acks: 1, " +
+			"linger.ms: 0}}\n",
 	}.newRunner(t)
 	o := s.run(0)
-	assertBetween(t, "median latency of Java, ms", float64(o.metricObservation("produce.latency{producer=java}").Distribution.Quantile(0.5))/1e6, 20, 25)
-	assertBetween(t, "median latency of franz-go, ms", float64(o.metricObservation("produce.latency{producer=go}").Distribution.Quantile(0.5))/1e6, 0, 5)
+	assertBetween(t, "median latency of Java, ms",
+		float64(o.metricObservation("produce.latency{producer=java}").Distribution.Quantile(0.5))/1e6, 20, 25)
+	assertBetween(t, "median latency of franz-go, ms",
+		float64(o.metricObservation("produce.latency{producer=go}").Distribution.Quantile(0.5))/1e6, 0, 5)
 }

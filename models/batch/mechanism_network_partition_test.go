@@ -16,7 +16,8 @@ const threePartitionTopic = `  - {name: events, partitions: 3, replication_facto
 
 // isolateBroker1Fault separates broker 1 from the other brokers and the controller for 20 s, but
 // not from the clients.
-const isolateBroker1Fault = "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 20 s}\n"
+const isolateBroker1Fault = "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2, broker 3, " +
+	"controller 101]], duration: 20 s}\n"
 
 // TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata covers docs/kafka.md H.13 and J.5. A leader
 // does not fence itself, so it keeps accepting writes while it is isolated, and afterwards until
@@ -29,9 +30,10 @@ const isolateBroker1Fault = "  - {at: 3 s, kind: partition, between: [[broker 1]
 func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 	const rate, healed = 200.0, 23 * time.Second
 	s := testScenario{
-		duration:      "32 s",
-		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    isolateBroker1Fault,
+		duration: "32 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: isolateBroker1Fault,
 	}.newRunner(t)
 	var delays []float64
 	for i := range runCountForTestMode(60) {
@@ -49,7 +51,8 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 		// The 0.3 s tolerance covers lingering batches at both ends and the last response's
 		// transit.
 		lost := o.metricValue("records.lost.acked") / rate
-		assertBetween(t, "seconds of records lost, less the cut and what followed", lost-20-stepDownDelay.Seconds(), -0.3, 0.1)
+		assertBetween(t, "seconds of records lost, less the cut and what followed", lost-20-stepDownDelay.Seconds(),
+			-0.3, 0.1)
 	}
 	assertBetween(t, "mean time after the heal until the zombie hears", average(delays), 0.8, 3.7)
 }
@@ -60,10 +63,11 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 // through 5.6 s after the heal, or up to 1.5 s later (measured: 6.3 to 6.6 s, and 6.6 and 7.6 s).
 func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "40 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    isolateBroker1Fault,
+		topicsYAML: threePartitionTopic,
+		duration:   "40 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: isolateBroker1Fault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(10) {
 		recoveryDelay := time.Duration(0)
@@ -76,7 +80,8 @@ func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 				recoveryDelay = scenarioTime(e.At) - 23*time.Second
 			}
 		})
-		assertBetween(t, "seconds after the heal until broker 1 copies from broker 2 again", recoveryDelay.Seconds(), 5.6, 7.6)
+		assertBetween(t, "seconds after the heal until broker 1 copies from broker 2 again", recoveryDelay.Seconds(),
+			5.6, 7.6)
 	}
 }
 
@@ -89,9 +94,10 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 	effort.SkipIfShort(t)
 	const cutAt, length = 3 * time.Second, 48 * time.Second
 	s := testScenario{
-		duration:      "70 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
+		duration: "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
 	}.newRunner(t)
 	var all []float64
 	for i := range runCountForRareEvents(40) {
@@ -118,7 +124,9 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 // s four times).
 func TestIsolatedBrokerIsUnfencedAtNextHeartbeat(t *testing.T) {
 	const healed = 18 * time.Second
-	s := testScenario{duration: "26 s", faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1)}.newRunner(t)
+	s := testScenario{
+		duration: "26 s", faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1),
+	}.newRunner(t)
 	late := 0
 	for i := range runCountForTestMode(20) {
 		recoveryDelay := time.Duration(0)
@@ -153,10 +161,11 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 		{"restarted", "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 20 s}\n", 0, 1},
 	} {
 		s := testScenario{
-			topicsYAML:    threePartitionTopic,
-			duration:      "40 s",
-			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faultsYAML:    c.fault,
+			topicsYAML: threePartitionTopic,
+			duration:   "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+				"client: java, config: {acks: all}}\n",
+			faultsYAML: c.fault,
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			var hw kafka.Offset
@@ -190,15 +199,17 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 	s := testScenario{
 		duration: "52 s", drainTime: "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+			"config: {acks: all, request.timeout.ms: 60000}}\n",
+		faultsYAML: "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
 	}.newRunner(t)
 	early := false
 	late := false
 	for i := range 60 {
 		shrunk := time.Duration(0)
 		o := s.runWithHook(i, func(w *world, e *sim.Event) {
-			if shrunk == 0 && e.At > simTime(3*time.Second) && w.cluster.controlPlane.committedPartitionStates[0].ISR.Len() == 2 {
+			if shrunk == 0 && e.At > simTime(3*time.Second) &&
+				w.cluster.controlPlane.committedPartitionStates[0].ISR.Len() == 2 {
 				shrunk = scenarioTime(e.At) - 3*time.Second
 			}
 		})
@@ -222,9 +233,10 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 // both requests and responses.
 func TestClientNetworkDelayAppliesInBothDirections(t *testing.T) {
 	o := testScenario{
-		duration:      "10 s",
-		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 1 s, kind: network_delay, target: clients, delay: 300 ms}\n",
+		duration: "10 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 1 s, kind: network_delay, target: clients, delay: 300 ms}\n",
 	}.newRunner(t).run(0)
 	latency := o.metricObservation("produce.latency").Distribution
 	assertBetween(t, "median latency in ms", float64(latency.Quantile(0.5))/1e6, 600, 700)

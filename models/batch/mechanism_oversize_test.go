@@ -10,8 +10,10 @@ import (
 // max.message.bytes splits its batches until they fit, and loses nothing.
 func TestLargeBatchesAreSplit(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 2000/s, record_size: 1000 B, client: java, config: {linger.ms: 20}}\n",
+		topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2, " +
+			"max.message.bytes: 5000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 2000/s, record_size: 1000 B, client: java, " +
+			"config: {linger.ms: 20}}\n",
 		consumersYAML: consumerGroupYAML("1", "cooperative", "java", ""),
 		duration:      "5 s", drainTime: "5 s",
 	}.newRunner(t)
@@ -45,8 +47,10 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 // large for any batch, and none of those that shared a batch with them.
 func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 	s := testScenario{
-		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: {mean: 1000 B, p99: 6000 B}, client: java," +
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2, " +
+			"max.message.bytes: 5000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: {mean: 1000 B, p99: 6000 B}, " +
+			"client: java," +
 			" config: {linger.ms: 20, batch.size: 100000}}\n",
 		consumersYAML: consumerGroupYAML("1", "cooperative", "java", ""),
 		duration:      "5 s", drainTime: "5 s",
@@ -65,7 +69,8 @@ func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 	if got := o.metricValue("records.lost.expired"); got != float64(oversized) {
 		t.Errorf("%v records were given up, want the %d that are too large", got, oversized)
 	}
-	if got, want := o.metricValue("records.delivered"), o.metricValue("records.generated")-float64(oversized); got != want {
+	got, want := o.metricValue("records.delivered"), o.metricValue("records.generated")-float64(oversized)
+	if got != want {
 		t.Errorf("%v records were delivered, want %v", got, want)
 	}
 }
@@ -82,7 +87,10 @@ func TestOnlyTopicsWithLargeBatchesTrackTheirRecords(t *testing.T) {
 		{"record_size: {mean: 100 KB, p99: 600 KB}", false},
 		{"record_size: 100 B, config: {batch.size: 2000000}", true},
 	} {
-		s := testScenario{duration: "2 s", producersYAML: "  - {name: p, topic: events, rate: 10/s, client: java, " + c.producer + "}\n"}
+		s := testScenario{
+			duration:      "2 s",
+			producersYAML: "  - {name: p, topic: events, rate: 10/s, client: java, " + c.producer + "}\n",
+		}
 		if got := s.newRunner(t).runner.model.prepared.topology.topics[0].tracksRecords; got != c.want {
 			t.Errorf("%s: tracksRecords is %v", c.producer, got)
 		}

@@ -27,10 +27,12 @@ func TestPartitionHealsAfterControllerFailover(t *testing.T) {
 		if e.At >= simTime(healsAt) {
 			return
 		}
-		isInThatState = w.net.brokers[0].reconnectStartByChannel[alterPartitionChannel] == sim.Never && slices.ContainsFunc(w.net.blockedMessages, func(id msgID) bool {
-			m := &w.net.messages[id]
-			return m.kind == msgControllerRequest && m.connectTimeout > 0 && controllerChannelFor(m.requestSubtype) == alterPartitionChannel
-		})
+		isInThatState = w.net.brokers[0].reconnectStartByChannel[alterPartitionChannel] == sim.Never &&
+			slices.ContainsFunc(w.net.blockedMessages, func(id msgID) bool {
+				m := &w.net.messages[id]
+				return m.kind == msgControllerRequest && m.connectTimeout > 0 &&
+					controllerChannelFor(m.requestSubtype) == alterPartitionChannel
+			})
 	})
 	if !isInThatState {
 		t.Error("no blocked AlterPartition request lacked a reconnection time when the network healed")

@@ -45,9 +45,11 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 	}[:effort.ByTestMode(2, 4, 4)] {
 		t.Run(fmt.Sprintf("%s, %s, %d", c.client, c.distribution, c.threads), func(t *testing.T) {
 			at := testScenario{
-				duration:      "40 s",
-				producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-				consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 1, client: %s, processing: {time: %s, distribution: %s, threads: %d}, config: {max.poll.records: 5000}}\n",
+				duration: "40 s",
+				producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, " +
+					"config: {acks: 1}}\n",
+				consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 1, client: %s, "+
+					"processing: {time: %s, distribution: %s, threads: %d}, config: {max.poll.records: 5000}}\n",
 					c.client, timePerRecord, c.distribution, c.threads),
 				faultsYAML: `  - {at: 10 s, kind: slow_downstream, target: member 1 of g, factor: 3, duration: 10 s}
   - {at: 15 s, kind: slow_downstream, target: clients, factor: 2, duration: 10 s}
@@ -78,7 +80,8 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 				// The tolerance is four standard errors of a renewal process, plus one record per
 				// thread at each edge, plus 2 % for the client's overhead.
 				tolerance := 4*c.relativeStdDev*math.Sqrt(want) + float64(c.threads) + 0.02*want
-				assertBetween(t, fmt.Sprintf("records from %v to %v", from, to), float64(n), want-tolerance, want+tolerance)
+				assertBetween(t, fmt.Sprintf("records from %v to %v", from, to), float64(n), want-tolerance,
+					want+tolerance)
 			}
 		})
 	}
@@ -90,8 +93,10 @@ func TestThreadsFinishRangesLikeSingleRecords(t *testing.T) {
 	t.Parallel()
 	r := testScenario{
 		duration: "3 s", drainTime: "100 ms",
-		producersYAML: "  - {name: p, topic: events, rate: 10000/s, arrivals: even, record_size: 100 B, client: java, config: {linger.ms: 20}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 5 ms, distribution: fixed, threads: 7}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 10000/s, arrivals: even, record_size: 100 B, " +
+			"client: java, config: {linger.ms: 20}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 5 ms, distribution: fixed, " +
+			"threads: 7}}\n",
 		faultsYAML: `  - {at: 500 ms, kind: slow_downstream, target: member 1 of g, factor: 3, duration: 600 ms}
   - {at: 1500 ms, kind: consumer_pause, target: member 1 of g, duration: 300 ms}
   - {at: 2500 ms, kind: consumer_crash, target: member 1 of g}
@@ -114,9 +119,11 @@ func TestThreadsFinishRangesLikeSingleRecords(t *testing.T) {
 // then one second at normal speed.
 func TestCrashedConsumerCountsOnlyFinishedRecords(t *testing.T) {
 	reads := testScenario{
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 10 ms, distribution: fixed}, config: {max.poll.records: 5000}}\n",
+		duration: "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 10 ms, " +
+			"distribution: fixed}, config: {max.poll.records: 5000}}\n",
 		faultsYAML: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 20, duration: 10 s}
   - {at: 16 s, kind: consumer_crash, target: member 1 of g}
 `,

@@ -17,9 +17,11 @@ func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 		o := testScenario{
 			producersYAML: "  - {name: api, config: {linger.ms: 500}}\n",
 			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}}\n" +
-				"services: {api: {instances: 2, threads: 200, time: 1 ms, publishes: events, answers: " + answers + "}}\n" +
+				"services: {api: {instances: 2, threads: 200, time: 1 ms, publishes: events, answers: " + answers +
+				"}}\n" +
 				"requests: [{name: phones, to: api, rate: 200/s}]\n",
-			faultsYAML: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n", duration: "12 s",
+			faultsYAML: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n",
+			duration:   "12 s",
 		}.newRunner(t).run(0)
 		answered := o.metricValue("requests.answered")
 		acked := o.metricValue("records.acked")
@@ -36,7 +38,8 @@ func TestConsumerProcessingWaitsForServiceCalls(t *testing.T) {
 	ages := func(threads int) *stats.Sketch {
 		o := testScenario{
 			producersYAML: "  - {name: api, config: {linger.ms: 0}}\n",
-			consumersYAML: fmt.Sprintf("  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, threads: %d, calls: [store, store]}}\n", threads) +
+			consumersYAML: fmt.Sprintf("  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, "+
+				"threads: %d, calls: [store, store]}}\n", threads) +
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 50 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 15/s, arrivals: even}]\n", duration: "20 s",
 		}.newRunner(t).run(0)
@@ -46,7 +49,8 @@ func TestConsumerProcessingWaitsForServiceCalls(t *testing.T) {
 		return o.metricObservation("view.age").Distribution
 	}
 	if d := time.Duration(ages(4).Max()); d < 100*time.Millisecond || d > 300*time.Millisecond {
-		t.Errorf("with a thread for each, records are done after %s; the store takes 100 ms, and each of two polls before it as long", d)
+		t.Errorf("with a thread for each, records are done after %s; the store takes 100 ms, "+
+			"and each of two polls before it as long", d)
 	}
 	// One thread processes 10 records per second, so the last of 300 waits for 10 s.
 	if d := time.Duration(ages(1).Max()); d < 8*time.Second {
@@ -66,12 +70,15 @@ func TestFailedServiceCallFollowsFailurePolicy(t *testing.T) {
 		{", on_failure: skip", 60, 0, 0},
 		{", on_failure: dead_letter", 0, 60, 0},
 		{", on_failure: retry_topic, retries: {after: [4 s], then: skip}", 0, 0, 60},
-		{", on_failure: retry_topic, retries: {after: [1 s], then: dead_letter}", 0, 35, 60}, // Only about 35 records are dead-lettered, because the others are retried after the outage has ended.
-		{", on_failure: block, retries: {after: [2 s], then: skip}", 1, 0, 2},                // Only the first record is skipped, because the second is retried after the outage has ended.
+		// Only about 35 records are dead-lettered, because the others are retried after the outage has ended.
+		{", on_failure: retry_topic, retries: {after: [1 s], then: dead_letter}", 0, 35, 60},
+		// Only the first record is skipped, because the second is retried after the outage has ended.
+		{", on_failure: block, retries: {after: [2 s], then: skip}", 1, 0, 2},
 	} {
 		o := testScenario{
 			producersYAML: "  - {name: api, config: {linger.ms: 0}}\n",
-			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, calls: [store]" + c.rule + "}}\n" +
+			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, calls: [store]" +
+				c.rule + "}}\n" +
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 1 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 20/s, arrivals: even}]\n",
 			faultsYAML: "  - {at: 5 s, kind: service_crash, target: store, duration: 3 s}\n", duration: "12 s",
@@ -79,7 +86,8 @@ func TestFailedServiceCallFollowsFailurePolicy(t *testing.T) {
 		assertBetween(t, "records skipped"+c.rule, o.metricValue("records.lost.skipped"), c.skipped, c.skipped)
 		assertBetween(t, "records delivered"+c.rule, o.metricValue("records.delivered"), 240-c.skipped, 240-c.skipped)
 		if c.rule != "" {
-			assertBetween(t, "dead letters"+c.rule, o.metricValue("records.dead_lettered"), c.deadLettered*0.85, c.deadLettered*1.15)
+			assertBetween(t, "dead letters"+c.rule, o.metricValue("records.dead_lettered"), c.deadLettered*0.85,
+				c.deadLettered*1.15)
 			assertBetween(t, "records retried"+c.rule, o.metricValue("records.retried"), c.retried, c.retried)
 		}
 	}

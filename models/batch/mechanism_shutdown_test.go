@@ -15,9 +15,10 @@ import (
 func newConsumerShutdownRunner(t *testing.T, protocol, client, config, commit, faultOptions string) *testRunner {
 	t.Helper()
 	return testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "30 s",
-		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "30 s",
+		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
 		consumersYAML: "  - {group: g, topics: [events], members: 3, protocol: " + protocol + ", commit: " + commit +
 			", processing: {time: 0.5 ms}, client: " + client + ", config: {" + config + "}}\n",
 		faultsYAML: "  - {at: 5 s, kind: consumer_stop, target: member 1 of g" + faultOptions + "}\n",
@@ -48,7 +49,8 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 		for i := range runCountForTestMode(3) {
 			var rebalanceStartAt, left sim.Time
 			o := s.runWithHook(i, func(w *world, e *sim.Event) {
-				if rebalanceStartAt == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
+				if rebalanceStartAt == 0 && e.At > simTime(5*time.Second) &&
+					w.cluster.consumers.groups[0].stateMachine.State() != groups.GroupStable {
 					rebalanceStartAt = e.At
 				}
 				if left == 0 && e.At > simTime(5*time.Second) && w.cluster.consumers.members[0].down {
@@ -58,11 +60,13 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 			name := fmt.Sprintf("%s %s %s: ", c.protocol, c.client, c.commit)
 			// Allow 0.1 s after the stop at 5 s, in which the consumer finishes a few records of
 			// 0.5 ms each, commits and sends LeaveGroup.
-			assertBetween(t, name+"seconds until the coordinator rebalances", scenarioTime(rebalanceStartAt).Seconds(), 5, 5.1)
+			assertBetween(t, name+"seconds until the coordinator rebalances", scenarioTime(rebalanceStartAt).Seconds(),
+				5, 5.1)
 			assertBetween(t, name+"seconds until the process ends", scenarioTime(left).Seconds(), 5, 5.1)
 			assertBetween(t, name+"rebalance.pause", o.metricValue("rebalance.pause"), 0, 4)
 			assertBetween(t, name+"rebalances", o.metricValue("rebalances"), 1, 2)
-			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0, c.maxDuplicates)
+			assertBetween(t, name+"records read twice", o.metricValue("records.duplicated.consumed"), 0,
+				c.maxDuplicates)
 			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%sreplication %d: %g records are not processed", name, i, n)
 			}
@@ -75,7 +79,8 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 // partitions wait for it and no rebalance occurs.
 func TestStaticMemberRestartCausesNoRebalance(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
-		s := newConsumerShutdownRunner(t, "cooperative", client, "session.timeout.ms: 45000, group.instance.id: fixed", "after_processing", ", duration: 15 s")
+		s := newConsumerShutdownRunner(t, "cooperative", client, "session.timeout.ms: 45000, group.instance.id: fixed",
+			"after_processing", ", duration: 15 s")
 		o := s.run(0)
 		if n := o.metricValue("rebalances"); n != 0 {
 			t.Errorf("%s: %g rebalances", client, n)
@@ -93,10 +98,12 @@ func TestStaticMemberRestartCausesNoRebalance(t *testing.T) {
 // which is 240 ms of work.
 func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "60 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 3 ms}, client: franz-go, config: {max.poll.records: 1000}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, " +
+			"client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, " +
+			"processing: {time: 3 ms}, client: franz-go, config: {max.poll.records: 1000}}\n",
 		faultsYAML: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 100, duration: 3 s}
   - {at: 8 s, kind: consumer_stop, target: member 1 of g, duration: 100 ms}
 `,
@@ -120,7 +127,8 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 		if began != ended {
 			t.Errorf("replication %d: it ended at %v and began at %v", i, scenarioTime(ended), scenarioTime(began))
 		}
-		n := o.metricValue("records.duplicated.consumed") + o.metricValue("records.lost.skipped") + o.metricValue("records.in_flight_at_end")
+		n := o.metricValue("records.duplicated.consumed") + o.metricValue("records.lost.skipped") +
+			o.metricValue("records.in_flight_at_end")
 		if n != 0 {
 			t.Errorf("replication %d: %g records were read twice, skipped, or not at all", i, n)
 		}
@@ -131,9 +139,10 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 // warning.
 func TestStoppingStoppedConsumerWarns(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "20 s",
-		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
 		consumersYAML: consumerGroupYAML("2", "cooperative", "java", ""),
 		faultsYAML: `  - {at: 5 s, kind: consumer_stop, target: member 1 of g}
   - {at: 6 s, kind: consumer_stop, target: member 1 of g, duration: 1 s}
@@ -151,16 +160,18 @@ func TestStoppingStoppedConsumerWarns(t *testing.T) {
 // also align all groups' heartbeats with those timeouts.
 func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 	s := testScenario{
-		topicsYAML:    threePartitionTopic,
-		duration:      "5 s",
-		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		topicsYAML: threePartitionTopic,
+		duration:   "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, " +
+			"config: {acks: all}}\n",
 		consumersYAML: consumerGroupYAML("2", "eager", "franz-go", ""),
 		faultsYAML:    "  - {at: 1 s, kind: consumer_stop, target: member 1 of g}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
 		var complete, stable sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
-			switch w.cluster.consumers.groups[0].stateMachine.State() { //nolint:exhaustive // other group states occur earlier in the rebalance
+			//nolint:exhaustive // other group states occur earlier in the rebalance
+			switch w.cluster.consumers.groups[0].stateMachine.State() {
 			case groups.GroupCompletingRebalance:
 				complete = cmp.Or(complete, e.At)
 			case groups.GroupStable:
@@ -183,7 +194,8 @@ func TestControlledShutdownTimesOutWithoutController(t *testing.T) {
 	s := testScenario{
 		duration:      "310 s",
 		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 3 s, kind: controller_crash, target: controller 101}\n  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
+		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: controller 101}\n  - {at: 5 s, " +
+			"kind: broker_stop, target: broker 1}\n",
 	}.newRunner(t)
 	exited := sim.Time(0)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -204,9 +216,13 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 	hardware := "hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}"
 	// Expect the exit 2 s later than the registration timeout, because the first registration
 	// attempt comes 2 s into the startup.
-	for setting, limit := range map[string]float64{"": 62, ", config: {initial.broker.registration.timeout.ms: 20000}": 22} {
+	for setting, limit := range map[string]float64{
+		"": 62, ", config: {initial.broker.registration.timeout.ms: 20000}": 22,
+	} {
 		s := testScenario{
-			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, ` + hardware + setting, duration: "120 s", producersYAML: load,
+			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, ` + hardware + setting,
+			duration:      "120 s",
+			producersYAML: load,
 			faultsYAML: "  - {at: 3 s, kind: controller_crash, target: controller 101, duration: 80 s}\n" +
 				"  - {at: 4 s, kind: broker_crash, target: broker 1, duration: 6 s}\n" +
 				"  - {at: 50 s, kind: broker_crash, target: broker 2, duration: 30 s}\n",
@@ -222,7 +238,8 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 		// Broker 2 waits for the controller to return, and then for the fresh session that the
 		// controller gives its old, still unfenced incarnation to expire. That takes 14 s from its
 		// first registration request.
-		assertBetween(t, "seconds until broker 1 exits", (scenarioTime(exited) - 10*time.Second).Seconds(), limit, limit+0.1)
+		assertBetween(t, "seconds until broker 1 exits", (scenarioTime(exited) - 10*time.Second).Seconds(), limit,
+			limit+0.1)
 		if w.net.processes[0].up || len(w.warnings) != 1 {
 			t.Errorf("broker 1 is up: %v; warnings: %q", w.net.processes[0].up, w.warnings)
 		}
@@ -238,7 +255,8 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 	}.newRunner(t)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
 		if e.At > simTime(4*time.Second) && w.cluster.controllersOf(0).activeController >= 0 {
-			t.Fatalf("%s: node %d is the active controller", scenarioTime(e.At), w.cluster.controllersOf(0).activeController+1)
+			t.Fatalf("%s: node %d is the active controller",
+				scenarioTime(e.At), w.cluster.controllersOf(0).activeController+1)
 		}
 	})
 }
@@ -279,13 +297,19 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 	}{
 		// Each of the three restarts takes 1 s down, 2 s of startup, at most 3 s until the others
 		// rejoin, and a 4 s pause.
-		{"{at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 4 s}", 1, [2]float64{3*7 - 4, 3*10 - 4}},
+		{
+			"{at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 4 s}",
+			1,
+			[2]float64{3*7 - 4, 3*10 - 4},
+		},
 		{"{at: 5 s, kind: consumer_stop, target: members of g, duration: 1 s}", 3, [2]float64{3, 3.2}},
 	} {
 		s := testScenario{
 			topicsYAML: threePartitionTopic, duration: "60 s", faultsYAML: "  - " + c.faults + "\n",
-			producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 3, startup: 2 s, protocol: cooperative, processing: {time: 0.5 ms}}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, " +
+				"client: java, config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 3, startup: 2 s, protocol: cooperative, " +
+				"processing: {time: 0.5 ms}}\n",
 		}.newRunner(t)
 		maxDown := 0
 		ends := [3]int{}
@@ -308,9 +332,11 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 			maxDown = max(maxDown, down)
 		})
 		if maxDown != c.maxDown || ends != [3]int{1, 1, 1} {
-			t.Errorf("%s: up to %d members are away at a time, want %d; they ended %v times, want once each", c.faults, maxDown, c.maxDown, ends)
+			t.Errorf("%s: up to %d members are away at a time, want %d; they ended %v times, want once each",
+				c.faults, maxDown, c.maxDown, ends)
 		}
-		assertBetween(t, c.faults+": seconds until the last one is back", scenarioTime(last).Seconds()-5, c.durationRange[0], c.durationRange[1])
+		assertBetween(t, c.faults+": seconds until the last one is back", scenarioTime(last).Seconds()-5,
+			c.durationRange[0], c.durationRange[1])
 		if read, all := o.metricValue("records.delivered"), o.metricValue("records.generated"); read != all {
 			t.Errorf("%s: %v of %v records were delivered", c.faults, read, all)
 		}

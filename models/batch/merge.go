@@ -26,10 +26,11 @@ const growthBetweenMerges = 1.25
 
 // mergeState holds what merging keeps between its passes.
 type mergeState struct {
-	nextPassAt      int                      // usedSlotCount at which the next pass is due
-	mergedEnds      []kafka.Offset           // by partition: no log has a merged batch at or beyond this offset
-	settledOutcomes []outcomeCounts          // by producer: the records of the batches that settleBatches has freed
-	arrivals        [][arrivalBins + 1]int64 // by partition: the records of the batches that were merged or freed; see countArrivals
+	nextPassAt      int             // usedSlotCount at which the next pass is due
+	mergedEnds      []kafka.Offset  // by partition: no log has a merged batch at or beyond this offset
+	settledOutcomes []outcomeCounts // by producer: the records of the batches that settleBatches has freed
+	// by partition: the records of the batches that were merged or freed; see countArrivals
+	arrivals [][arrivalBins + 1]int64
 
 	// Scratch space of a pass.
 	uses      []batchUse      // by batchID
@@ -144,7 +145,8 @@ func (c *cluster) markLog(rep *replica) {
 		use.holders = use.holders | 1<<rep.indexInAssignment
 		use.isPinned = use.isPinned || i >= durable || hasMoved
 	}
-	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart, log.tiers.rolledAt)
+	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart,
+		log.tiers.rolledAt)
 	for i := range rep.leaderState.Followers {
 		m.pinAt(log, rep.leaderState.Followers[i].LogEnd)
 	}

@@ -50,7 +50,8 @@ func (c *cluster) durableEntryCount(rep *replica) int {
 	log := &rep.log
 	onDisk := log.countOnDisk(int64(c.net.machines.host.LastSyncedPosition(int(rep.broker))))
 	n := int(log.positionOf(max(c.merging.mergedEnds[rep.partition], log.startOffset), 0))
-	for n > onDisk && c.batches[log.entries[n-1].batch].mergedCount == 0 { // New batches reuse the offsets of lost ones.
+	// New batches reuse the offsets of lost ones.
+	for n > onDisk && c.batches[log.entries[n-1].batch].mergedCount == 0 {
 		n--
 	}
 	return max(onDisk, n)
@@ -66,7 +67,8 @@ func (c *cluster) mergeLog(now sim.Time, rep *replica) {
 	hasMerged := false
 	for from := 0; from < len(canMerge); {
 		to := from + 1
-		if canMerge[from] && c.windowStart(&rep.log, from) == from { // An earlier window is merged as a whole or not at all.
+		// An earlier window is merged as a whole or not at all.
+		if canMerge[from] && c.windowStart(&rep.log, from) == from {
 			to = max(to, c.windowStart(&rep.log, c.windowEnd(now, old, from)))
 		}
 		if to > from+1 {
@@ -100,17 +102,20 @@ type writerHistory struct {
 func (c *cluster) findMergeable(rep *replica, entries []logEntry) []bool {
 	m := &c.merging
 	m.canMerge = m.canMerge[:0]
-	m.writers = append(m.writers[:0], make([]writerHistory, c.topology.topics[c.topology.partitions[rep.partition].topicIndex].producerCount)...)
+	m.writers = append(m.writers[:0],
+		make([]writerHistory, c.topology.topics[c.topology.partitions[rep.partition].topicIndex].producerCount)...)
 	section := 0
 	for i := range entries {
 		e := &entries[i]
 		b := &c.batches[entries[i].batch]
-		if i == 0 || e.leaderEpoch != entries[i-1].leaderEpoch || m.uses[e.batch].holders != m.uses[entries[i-1].batch].holders {
+		if i == 0 || e.leaderEpoch != entries[i-1].leaderEpoch ||
+			m.uses[e.batch].holders != m.uses[entries[i-1].batch].holders {
 			section++
 		}
 		m.canMerge = append(m.canMerge, !m.uses[e.batch].isPinned && c.isSettled(b))
 		if b.producer >= 0 && b.mergedCount == 0 {
-			m.noteWriter(&m.writers[c.topology.producers[b.producer].indexInTopic], section, b, c.records[b.firstRecord].number)
+			m.noteWriter(&m.writers[c.topology.producers[b.producer].indexInTopic], section, b,
+				c.records[b.firstRecord].number)
 		}
 	}
 	return m.canMerge
@@ -183,7 +188,9 @@ type mergeClass struct {
 // classOf returns the class of an entry, and the time at which its oldest record was created.
 func (c *cluster) classOf(e *logEntry) (mergeClass, sim.Time) {
 	b := &c.batches[e.batch]
-	class := mergeClass{leaderEpoch: e.leaderEpoch, holders: c.merging.uses[e.batch].holders, deletedByRetention: b.deletedByRetention}
+	class := mergeClass{
+		leaderEpoch: e.leaderEpoch, holders: c.merging.uses[e.batch].holders, deletedByRetention: b.deletedByRetention,
+	}
 	if b.producer < 0 {
 		return class, b.firstAppendAt
 	}
@@ -201,8 +208,10 @@ func (c *cluster) windowEnd(now sim.Time, entries []logEntry, from int) int {
 		oldest = min(oldest, createdAt)
 		bytes += c.entryBytes(&entries[to])
 		newest := c.batches[entries[to].batch].lastAppendAt
-		records := int64(entries[to].baseOffset-entries[from].baseOffset) + int64(c.batches[entries[to].batch].recordCount)
-		if next != class || max(bytes, records) > maxWindowSize || newest-oldest > (now-newest)/sim.Time(c.preparedScenario.mergePolicy.windowsPerAge) {
+		records := int64(entries[to].baseOffset-entries[from].baseOffset) +
+			int64(c.batches[entries[to].batch].recordCount)
+		if next != class || max(bytes, records) > maxWindowSize ||
+			newest-oldest > (now-newest)/sim.Time(c.preparedScenario.mergePolicy.windowsPerAge) {
 			break
 		}
 	}
@@ -289,7 +298,8 @@ func (c *cluster) absorb(into, id batchID) {
 		c.joinRanges(all.firstRecord, b.firstRecord)
 	} else if b.offsetCommitIndex >= 0 {
 		commits := c.consumers.offsetsTopicRecords
-		commits[all.offsetCommitIndex].offsets = append(commits[all.offsetCommitIndex].offsets, commits[b.offsetCommitIndex].offsets...)
+		commits[all.offsetCommitIndex].offsets = append(commits[all.offsetCommitIndex].offsets,
+			commits[b.offsetCommitIndex].offsets...)
 	}
 	c.freeBatch(id)
 }
@@ -326,8 +336,12 @@ func (c *cluster) joinRanges(into, id recordID) {
 // keepLatestOffsets removes the offsets that a later one of the same partition replaces.
 func (r *commitRecord) keepLatestOffsets() {
 	slices.Reverse(r.offsets)
-	slices.SortStableFunc(r.offsets, func(a, b partitionOffset) int { return cmp.Compare(a.groupPartitionIndex, b.groupPartitionIndex) })
-	r.offsets = slices.Clone(slices.CompactFunc(r.offsets, func(a, b partitionOffset) bool { return a.groupPartitionIndex == b.groupPartitionIndex }))
+	slices.SortStableFunc(r.offsets, func(a, b partitionOffset) int {
+		return cmp.Compare(a.groupPartitionIndex, b.groupPartitionIndex)
+	})
+	r.offsets = slices.Clone(slices.CompactFunc(r.offsets, func(a, b partitionOffset) bool {
+		return a.groupPartitionIndex == b.groupPartitionIndex
+	}))
 }
 
 // thinReleases drops each release that follows the one before it within 1/windowsPerAge of its age.

@@ -27,7 +27,9 @@ func newMergingRunners(t *testing.T, text string) (plain, merging *testRunner) {
 		model.prepared.mergePolicy = policy
 		return &testRunner{t, model.NewRunner()}
 	}
-	return newRunner(mergePolicy{minSlots: math.MaxInt}), newRunner(mergePolicy{minAge: 2 * time.Second, windowsPerAge: 4})
+	return newRunner(mergePolicy{minSlots: math.MaxInt}), newRunner(mergePolicy{
+		minAge: 2 * time.Second, windowsPerAge: 4,
+	})
 }
 
 // recordCounts returns the values of the metrics that count records, and the numbers of their latencies.
@@ -54,8 +56,10 @@ func assertSameCounts(t *testing.T, plain, merged result.Replication) {
 }
 
 const (
-	twoProducersYAML = evenRateProducer + "  - {name: q, topic: events, instances: 3, rate: 50/s, record_size: 300 B, client: java}\n"
-	readerYAML       = "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}\n"
+	twoProducersYAML = evenRateProducer +
+		"  - {name: q, topic: events, instances: 3, rate: 50/s, record_size: 300 B, client: java}\n"
+	readerYAML = "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " +
+		"config: {auto.offset.reset: earliest}}\n"
 )
 
 // lateFaultScenarios have a fault that affects records long after they were merged. Each is keyed by a metric that the
@@ -63,19 +67,22 @@ const (
 func lateFaultScenarios() map[string]testScenario {
 	const (
 		oneReplica = "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n"
-		unclean    = "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {unclean.leader.election.enable: true}}\n"
-		stopped    = "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n"
+		unclean    = "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], " +
+			"config: {unclean.leader.election.enable: true}}\n"
+		stopped = "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n"
 	)
 	return map[string]testScenario{
 		"records.lost.acked after the loss of the only disk": {
 			topicsYAML: oneReplica, faultsYAML: "  - {at: 100 s, kind: disk_loss, target: broker 1, duration: 5 s}\n",
 		},
 		"records.lost.acked after the loss of unsynced data": {
-			topicsYAML: oneReplica, faultsYAML: "  - {at: 100 s, kind: machine_loss, target: broker 1, duration: 5 s}\n",
+			topicsYAML: oneReplica,
+			faultsYAML: "  - {at: 100 s, kind: machine_loss, target: broker 1, duration: 5 s}\n",
 		},
 		"records.lost.acked after an unclean election": {
 			topicsYAML: unclean,
-			faultsYAML: "  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 85 s}\n  - {at: 100 s, kind: broker_crash, target: broker 1}\n",
+			faultsYAML: "  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 85 s}\n  - {at: 100 s, " +
+				"kind: broker_crash, target: broker 1}\n",
 		},
 		"records.delivered from a re-replicated log": {
 			consumersYAML: readerYAML,
@@ -88,19 +95,25 @@ func lateFaultScenarios() map[string]testScenario {
 				"  - {at: 100 s, kind: machine_loss, target: broker 2, duration: 1 s}\n",
 		},
 		"records.delivered to a share group that was down": {
-			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: share, processing: {time: 0.1 ms}}\n",
-			faultsYAML:    "  - {at: 5 s, kind: consumer_stop, target: member 1 of g, duration: 110 s}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: share, " +
+				"processing: {time: 0.1 ms}}\n",
+			faultsYAML: "  - {at: 5 s, kind: consumer_stop, target: member 1 of g, duration: 110 s}\n",
 		},
 		"records.duplicated.consumed after a reset to the earliest offset": {
-			consumersYAML: readerYAML, faultsYAML: "  - {at: 100 s, kind: group_switch, offsets: earliest, target: members of g, duration: 5 s}\n",
+			consumersYAML: readerYAML,
+			faultsYAML: "  - {at: 100 s, kind: group_switch, offsets: earliest, target: members of g, " +
+				"duration: 5 s}\n",
 		},
 		"records.lost.skipped after a reset to the latest offset": {
-			consumersYAML: readerYAML, faultsYAML: "  - {at: 5 s, kind: group_switch, offsets: latest, target: members of g, duration: 100 s}\n",
+			consumersYAML: readerYAML,
+			faultsYAML: "  - {at: 5 s, kind: group_switch, offsets: latest, target: members of g, " +
+				"duration: 100 s}\n",
 		},
 		"records.duplicated.consumed after a new coordinator has loaded merged commits": {
 			consumersYAML: readerYAML,
 			faultsYAML: "  - {at: 32 s, kind: consumer_crash, target: member 1 of g, duration: 85 s}\n" +
-				"  - {at: 90 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 98 s, kind: broker_stop, target: broker 2, duration: 3 s}\n" +
+				"  - {at: 90 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 98 s, " +
+				"kind: broker_stop, target: broker 2, duration: 3 s}\n" +
 				"  - {at: 106 s, kind: broker_stop, target: broker 3, duration: 3 s}\n",
 		},
 	}
@@ -125,7 +138,8 @@ func TestMergingKeepsRecordCountsUnderLateFaults(t *testing.T) {
 	}
 }
 
-// A group that was down for 110 s reads merged records, whose times are interpolated. With even arrivals, that is exact.
+// A group that was down for 110 s reads merged records, whose times are interpolated. With even
+// arrivals, that is exact.
 func TestMergedRecordsKeepTheirLatencies(t *testing.T) {
 	s := testScenario{
 		duration: "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
@@ -137,7 +151,9 @@ func TestMergedRecordsKeepTheirLatencies(t *testing.T) {
 	for _, name := range []string{"delivery.latency", "lag.time"} {
 		for _, q := range []float64{0.25, 0.5, 0.99, 1} {
 			x := want.metricObservation(name).Distribution.Quantile(q)
-			assertBetween(t, fmt.Sprint(name, " at ", q), got.metricObservation(name).Distribution.Quantile(q), 0.995*x, 1.005*x) // a bucket of the sketch
+			// a bucket of the sketch
+			assertBetween(t, fmt.Sprint(name, " at ", q), got.metricObservation(name).Distribution.Quantile(q), 0.995*x,
+				1.005*x)
 		}
 	}
 }
@@ -146,8 +162,9 @@ func TestMergedRecordsKeepTheirLatencies(t *testing.T) {
 func TestRetentionDeletesTheSameRecordsOfMergedBatches(t *testing.T) {
 	s := testScenario{
 		clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
-		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, segment.ms: 7005}}\n",
-		duration:    "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, " +
+			"segment.ms: 7005}}\n",
+		duration: "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
 		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n",
 	}
 	plain, merging := newMergingRunners(t, s.yaml())
@@ -159,7 +176,8 @@ func TestRetentionDeletesTheSameRecordsOfMergedBatches(t *testing.T) {
 // The producers alternate in the log, differ in size, and one of them has a single batch in many windows. With even
 // arrivals, interpolation can only swap batches that were appended at nearly the same time.
 func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
-	const reader = "  - {group: g, topics: [events], members: 1, processing: {time: 2 ms}, config: {max.poll.records: 20, auto.offset.reset: %s}}\n"
+	const reader = "  - {group: g, topics: [events], members: 1, processing: {time: 2 ms}, " +
+		"config: {max.poll.records: 20, auto.offset.reset: %s}}\n"
 	for metric, s := range map[string]testScenario{ // order: the subtests are independent
 		"records.lost.skipped": {
 			consumersYAML: fmt.Sprintf(reader, `"by_duration:PT85S"`),
@@ -167,7 +185,8 @@ func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
 		},
 		"records.lost.retention": {
 			clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
-			topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, segment.ms: 7005}}\n",
+			topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, " +
+				"segment.ms: 7005}}\n",
 		},
 		"records.delivered": {},
 	} {
@@ -177,7 +196,8 @@ func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
 				"  - {name: q, topic: events, rate: 70/s, arrivals: even, record_size: 2000 B, client: java}\n" +
 				"  - {name: r, topic: events, rate: 0.1/s, arrivals: even, record_size: 100 B, client: java}\n"
 			s.consumersYAML = cmp.Or(s.consumersYAML, fmt.Sprintf(reader, "earliest"))
-			s.faultsYAML = cmp.Or(s.faultsYAML, "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n")
+			s.faultsYAML = cmp.Or(s.faultsYAML,
+				"  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n")
 			plain, merging := newMergingRunners(t, s.yaml())
 			want := plain.run(0)
 			got := merging.run(0)
@@ -188,7 +208,8 @@ func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
 			}
 			for _, q := range []float64{0.25, 0.5, 0.99, 1} {
 				x := want.metricObservation("lag.time").Distribution.Quantile(q)
-				assertBetween(t, fmt.Sprint("lag.time at ", q), got.metricObservation("lag.time").Distribution.Quantile(q), 0.995*x, 1.005*x)
+				assertBetween(t, fmt.Sprint("lag.time at ", q),
+					got.metricObservation("lag.time").Distribution.Quantile(q), 0.995*x, 1.005*x)
 			}
 		})
 	}
@@ -239,7 +260,8 @@ func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
 	want := plain.runner.world.servers.tiered.counts
 	got := merging.runner.world.servers.tiered.counts
 	if merging.runner.world.cluster.merging.mergedEnds[0] < 5000 || want.ReadBytes == 0 ||
-		got.UploadedBytes != want.UploadedBytes || got.ReadBytes != want.ReadBytes || got.LocalBytes != want.LocalBytes {
+		got.UploadedBytes != want.UploadedBytes || got.ReadBytes != want.ReadBytes ||
+		got.LocalBytes != want.LocalBytes {
 		t.Errorf("the tiers have moved %+v with merging and %+v without", got, want)
 	}
 }
@@ -292,7 +314,8 @@ func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
 	if !slices.ContainsFunc(got.Records, func(r eventlog.Record) bool { return r.Outcome == eventlog.LostAcked }) {
 		t.Error("no record is lost")
 	}
-	if !slices.Equal(got.Records, want.Records) || !slices.Equal(got.Batches, want.Batches) || !slices.Equal(got.LeaderAppends, want.LeaderAppends) {
+	if !slices.Equal(got.Records, want.Records) || !slices.Equal(got.Batches, want.Batches) ||
+		!slices.Equal(got.LeaderAppends, want.LeaderAppends) {
 		t.Error("the event logs differ")
 	}
 }
@@ -300,10 +323,12 @@ func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
 // A fast producer's records are ranges, which polls and unpacking split after they have been logged.
 func TestEventLogCountsTheRecordsOfSplitRanges(t *testing.T) {
 	s := testScenario{
-		duration:      "70 s",
-		producersYAML: "  - {name: p, topic: events, rate: 10000/s, record_size: 100 B, client: java, config: {linger.ms: 100, batch.size: 131072}}\n",
-		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.01 ms}, config: {max.poll.records: 300}}\n",
-		faultsYAML:    "  - {at: 60 s, kind: group_switch, offsets: earliest, target: members of g, duration: 5 s}\n",
+		duration: "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 10000/s, record_size: 100 B, client: java, " +
+			"config: {linger.ms: 100, batch.size: 131072}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.01 ms}, " +
+			"config: {max.poll.records: 300}}\n",
+		faultsYAML: "  - {at: 60 s, kind: group_switch, offsets: earliest, target: members of g, duration: 5 s}\n",
 	}
 	_, merging := newMergingRunners(t, s.yaml())
 	rep, log, err := merging.runner.Record(t.Context(), 0)
@@ -311,7 +336,8 @@ func TestEventLogCountsTheRecordsOfSplitRanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkEventLog(t, rep, log)
-	assertBetween(t, "records per entry", runResult{t, rep}.metricValue("records.delivered")/float64(len(log.Records)), 20, 500)
+	assertBetween(t, "records per entry", runResult{t, rep}.metricValue("records.delivered")/float64(len(log.Records)),
+		20, 500)
 	for _, x := range log.ProcessedRecords {
 		r := &log.Records[x.Record]
 		if x.Count != r.Count || x.At < r.At || x.Offset != firstOffsetOf(log, r.Batch)+int64(r.IndexInBatch) {
@@ -321,7 +347,9 @@ func TestEventLogCountsTheRecordsOfSplitRanges(t *testing.T) {
 }
 
 func firstOffsetOf(log *eventlog.Log, batch int32) int64 {
-	return log.LeaderAppends[slices.IndexFunc(log.LeaderAppends, func(a eventlog.LeaderAppend) bool { return a.Batch == batch })].BaseOffset
+	return log.LeaderAppends[slices.IndexFunc(log.LeaderAppends, func(a eventlog.LeaderAppend) bool {
+		return a.Batch == batch
+	})].BaseOffset
 }
 
 // The heap includes the recorder of a scene. The test is not parallel because it measures the shared heap.
@@ -330,11 +358,16 @@ func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
 	heapAfter := func(duration string) float64 {
 		s := testScenario{
 			clusterYAML: `brokers: 4, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 5000}`,
-			topicsYAML:  defaultTopic + "  - {name: brief, partitions: 1, replication_factor: 2, config: {retention.ms: 5000, segment.ms: 1000}}\n",
-			duration:    duration, drainTime: "1 s",
-			producersYAML: twoProducersYAML + "  - {name: r, topic: brief, rate: 50/s, record_size: 100 B, client: java}\n",
-			consumersYAML: readerYAML + "  - {group: stopped, topics: [events], members: 1, processing: {time: 0.1 ms}}\n",
-			faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 3}\n  - {at: 5 s, kind: consumer_crash, target: member 1 of stopped}\n",
+			topicsYAML: defaultTopic + "  - {name: brief, partitions: 1, replication_factor: 2, " +
+				"config: {retention.ms: 5000, segment.ms: 1000}}\n",
+			duration:  duration,
+			drainTime: "1 s",
+			producersYAML: twoProducersYAML +
+				"  - {name: r, topic: brief, rate: 50/s, record_size: 100 B, client: java}\n",
+			consumersYAML: readerYAML +
+				"  - {group: stopped, topics: [events], members: 1, processing: {time: 0.1 ms}}\n",
+			faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 3}\n  - {at: 5 s, " +
+				"kind: consumer_crash, target: member 1 of stopped}\n",
 		}
 		_, merging := newMergingRunners(t, s.yaml())
 		merging.recordScene()
@@ -348,5 +381,6 @@ func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
 		return float64(held.HeapAlloc - released.HeapAlloc)
 	}
 	short := heapAfter("150 s")
-	assertBetween(t, "the heap after a run six times as long", heapAfter("900 s"), 0.75*short, 1.25*short) // one step in the growth of a slice
+	// one step in the growth of a slice
+	assertBetween(t, "the heap after a run six times as long", heapAfter("900 s"), 0.75*short, 1.25*short)
 }

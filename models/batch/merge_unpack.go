@@ -34,7 +34,8 @@ func (c *cluster) unpackForRead(rep *replica, from kafka.Offset, maxBytes int64)
 
 func (c *cluster) unpackFrom(rep *replica, from kafka.Offset, room int64) {
 	log := &rep.log
-	for at := int64(0); room >= 0 && from >= log.startOffset && from < log.endOffset && c.mayBeMerged(rep.partition, from); at++ {
+	for at := int64(0); room >= 0 && from >= log.startOffset && from < log.endOffset &&
+		c.mayBeMerged(rep.partition, from); at++ {
 		at = log.positionOf(from, at)
 		if b := &c.batches[log.entryAt(at).batch]; b.isMerged() {
 			c.unpack(rep, from, max(minBatchesPerUnpack, (log.endPosition()-at)/entriesMovedPerBatch))
@@ -62,8 +63,9 @@ func (c *cluster) windowAt(log *replicaLog, offset kafka.Offset) (from, to int) 
 	return from, from + int(c.batches[log.entries[from].batch].window.size)
 }
 
-// unpack divides the window at an offset, in all logs that hold it. The part from that offset onward becomes up to count
-// batches, each of its author's mean size, in the order of their append times. The parts before and after them stay merged.
+// unpack divides the window at an offset, in all logs that hold it. The part from that offset
+// onward becomes up to count batches, each of its author's mean size, in the order of their append
+// times. The parts before and after them stay merged.
 func (c *cluster) unpack(rep *replica, offset kafka.Offset, count int64) {
 	from, to := c.windowAt(&rep.log, offset)
 	first := rep.log.entries[from]

@@ -32,7 +32,8 @@ func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
 	appendTimes := make([][]time.Duration, len(partitions)*len(w.topology.producers)) // by partition and instance
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
-		if b.outcome == batchFromGroupCoordinator || b.occurrencesInFinalLog == 0 || b.firstRecord < 0 || int(b.partition) >= len(partitions) {
+		if b.outcome == batchFromGroupCoordinator || b.occurrencesInFinalLog == 0 || b.firstRecord < 0 ||
+			int(b.partition) >= len(partitions) {
 			continue
 		}
 		stall := partitions[b.partition].LongestWriteStall

@@ -18,7 +18,8 @@ type FailedSends struct {
 
 // countFailedSends adds a batch that is not in the log to the failed sends of its partition, if it belongs to them.
 func (w *world) countFailedSends(impact *PartitionImpact, b *batchState) {
-	if b.outcome != batchFailed || b.firstRecord < 0 || (b.lossWay != way.RetriesExhausted && b.lossWay != way.NoLeader) {
+	if b.outcome != batchFailed || b.firstRecord < 0 ||
+		(b.lossWay != way.RetriesExhausted && b.lossWay != way.NoLeader) {
 		return
 	}
 	producer := w.topology.producers[b.producer].specIndex

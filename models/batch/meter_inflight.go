@@ -32,7 +32,9 @@ type InFlightInterval struct {
 // for each partition of the scenario's topics, when records were unreplicated or unprocessed. A
 // single run without faults therefore shows which records a fault at any instant would affect.
 func (r *Runner) MeasureInFlight(ctx context.Context, runIndex int) (result.Replication, []InFlightRecords, error) {
-	r.inFlightMeter = &inFlightMeter{world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.topology.groups))}
+	r.inFlightMeter = &inFlightMeter{
+		world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.topology.groups)),
+	}
 	defer func() { r.inFlightMeter = nil }()
 	out, err := r.Run(ctx, runIndex)
 	if err != nil {
@@ -48,7 +50,8 @@ type inFlightMeter struct {
 	world *world // the simulation being measured; the meter never modifies it
 	// ackSentAt and replicatedAt are indexed by batch ID. An entry is sim.Never until the event has
 	// happened.
-	ackSentAt, replicatedAt []sim.Time   // when the leader sent the batch's acknowledgement, and when it sent the batch to the next leader
+	// when the leader sent the batch's acknowledgement, and when it sent the batch to the next leader
+	ackSentAt, replicatedAt []sim.Time
 	processedAt             [][]sim.Time // when each batch's last record was processed, by consumer group and batch ID
 }
 
@@ -66,7 +69,8 @@ func (x *inFlightMeter) recordSendTimes(m *message) {
 	for k := range m.partitions {
 		p := &m.partitions[k]
 		switch {
-		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader && producer.ProduceError(p.errorCode) == producer.ProduceOK:
+		case m.kind == msgProduceReply && scenario.Acks(m.acks) == scenario.AcksLeader &&
+			producer.ProduceError(p.errorCode) == producer.ProduceOK:
 			x.ackSentAt[p.batch] = min(x.ackSentAt[p.batch], m.sentAt)
 		case m.kind == msgReplicaFetchReply && p.errorCode == fetchOK && w.cluster.isNextLeader(p.partition, m.to):
 			for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
@@ -99,8 +103,11 @@ func (x *inFlightMeter) inFlightRecordsByPartition() []InFlightRecords {
 	w := x.world
 	partitions := make([]InFlightRecords, 0, len(w.topology.partitions))
 	for i := range w.topology.partitions {
-		if topic := &w.topology.topics[w.topology.partitions[i].topicIndex]; !topic.internal { // Report only the scenario's topics. Internal topics come last, so partition IDs stay valid indexes.
-			partitions = append(partitions, InFlightRecords{UnprocessedIntervalsByGroup: make([][]InFlightInterval, len(topic.subscribers))})
+		// Report only the scenario's topics. Internal topics come last, so partition IDs stay valid indexes.
+		if topic := &w.topology.topics[w.topology.partitions[i].topicIndex]; !topic.internal {
+			partitions = append(partitions, InFlightRecords{
+				UnprocessedIntervalsByGroup: make([][]InFlightInterval, len(topic.subscribers)),
+			})
 		}
 	}
 	for id := range x.ackSentAt {
@@ -110,7 +117,9 @@ func (x *inFlightMeter) inFlightRecordsByPartition() []InFlightRecords {
 		}
 		add := func(to *[]InFlightInterval, from, until sim.Time) {
 			if from < until && until != sim.Never {
-				*to = append(*to, InFlightInterval{Interval{timeSinceScenarioStart(from), timeSinceScenarioStart(until)}, int64(b.recordCount)})
+				*to = append(*to, InFlightInterval{
+					Interval{timeSinceScenarioStart(from), timeSinceScenarioStart(until)}, int64(b.recordCount),
+				})
 			}
 		}
 		p := &partitions[b.partition]

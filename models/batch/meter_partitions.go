@@ -24,18 +24,22 @@ type FaultImpact struct {
 type PartitionImpact struct {
 	TopicIndex, PartitionNumber int
 
-	LongestWriteStall Interval    // longest wait for an acknowledgement; ends at Forever if none ever arrives
-	WriteStalls       []Interval  // all waits longer than maxHealthyAckLatency, in time order
-	StallPhases       []WaitPhase // what LongestWriteStall and all waits of at least wait.MinChartedStall are charged to, in time order
+	LongestWriteStall Interval   // longest wait for an acknowledgement; ends at Forever if none ever arrives
+	WriteStalls       []Interval // all waits longer than maxHealthyAckLatency, in time order
+	// what LongestWriteStall and all waits of at least wait.MinChartedStall are charged to, in time order
+	StallPhases []WaitPhase
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
 	FirstISRShrinkAt time.Duration // when the ISR first shrank, or 0 if it never did
 	FailoverTime     time.Duration // time from the first leader's failure to the next election, or 0
 
-	LostAcked, Truncated, FailedButWritten, Duplicated                           int64 // numbers of the partition's records with each of these outcomes
-	LostUnconfirmed                                                              int64 // number of lost records that were sent with acks=0
-	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64 // numbers of elections and ISR changes
+	// numbers of the partition's records with each of these outcomes
+	LostAcked, Truncated, FailedButWritten, Duplicated int64
+	// number of lost records that were sent with acks=0
+	LostUnconfirmed int64
+	// numbers of elections and ISR changes
+	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64
 
 	FailedSends []FailedSends // one entry for each producer that has any
 
@@ -98,21 +102,29 @@ func (r *Runner) MeasureImpact(ctx context.Context, runIndex int) (FaultImpact, 
 		return FaultImpact{}, err
 	}
 	w := &r.world
-	return FaultImpact{Partitions: r.partitionMeter.partitionImpacts(w), BrokerFencingCount: w.cluster.metrics.brokerFencingCount, RecoveredAt: timeSinceScenarioStart(w.engine.Now())}, nil
+	return FaultImpact{
+		Partitions:         r.partitionMeter.partitionImpacts(w),
+		BrokerFencingCount: w.cluster.metrics.brokerFencingCount,
+		RecoveredAt:        timeSinceScenarioStart(w.engine.Now()),
+	}, nil
 }
 
 // A partitionMeter collects per-partition versions of the metrics that a normal run counts only per
 // topic, producer or consumer group. A nil meter does nothing. The meter never draws random
 // numbers, schedules events or changes the simulation state.
 type partitionMeter struct {
-	changeStatsByPartition   []partitionChangeStats
-	groupImpacts             [][]GroupImpact    // indexed by consumer group, then by groupPartitionID
-	lastFetchResponseAt      [][]sim.Time       // time of the last fetch response, by consumer group and groupPartitionID
-	lagDurations             [][]time.Duration  // time spent lagging since the last processed record, by consumer group and groupPartitionID
-	unackedSince             []sim.Time         // by partition, when it began waiting for acknowledgements that never arrived, or Never
-	faultBoundaryTimes       []sim.Time         // times at which faults begin or end, in ascending order
-	statesAtFaultBoundaries  [][]PartitionState // state of every partition at each fault start or end so far, by faultBoundaryTimes index
-	recoveryTargetOffsets    []kafka.Offset     // by partition, the offset that consumers must reach for full recovery
+	changeStatsByPartition []partitionChangeStats
+	groupImpacts           [][]GroupImpact // indexed by consumer group, then by groupPartitionID
+	// time of the last fetch response, by consumer group and groupPartitionID
+	lastFetchResponseAt [][]sim.Time
+	// time spent lagging since the last processed record, by consumer group and groupPartitionID
+	lagDurations [][]time.Duration
+	// by partition, when it began waiting for acknowledgements that never arrived, or Never
+	unackedSince       []sim.Time
+	faultBoundaryTimes []sim.Time // times at which faults begin or end, in ascending order
+	// state of every partition at each fault start or end so far, by faultBoundaryTimes index
+	statesAtFaultBoundaries  [][]PartitionState
+	recoveryTargetOffsets    []kafka.Offset // by partition, the offset that consumers must reach for full recovery
 	hasRecoveryTargetOffsets bool
 	lastStaleLeaderAt        sim.Time // when hasStaleLeader was last true
 	flushedBatchCount        int      // number of leading batches that hasFlushedProducers need not check again
@@ -127,7 +139,10 @@ type partitionChangeStats struct {
 }
 
 func newPartitionMeter(p *topology) *partitionMeter {
-	m := &partitionMeter{changeStatsByPartition: make([]partitionChangeStats, len(p.partitions)), recoveryTargetOffsets: make([]kafka.Offset, len(p.partitions))}
+	m := &partitionMeter{
+		changeStatsByPartition: make([]partitionChangeStats, len(p.partitions)),
+		recoveryTargetOffsets:  make([]kafka.Offset, len(p.partitions)),
+	}
 	m.unackedSince = slices.Repeat([]sim.Time{sim.Never}, len(p.partitions))
 	for g := range p.groups {
 		m.groupImpacts = append(m.groupImpacts, make([]GroupImpact, len(p.groups[g].partitions)))
@@ -200,7 +215,9 @@ func (m *partitionMeter) setUnackedSince(p kafka.PartitionID, since sim.Time) {
 func (m *partitionMeter) onAckGap(p kafka.PartitionID, from, to sim.Time) {
 	if m != nil && to.Sub(from) > maxHealthyAckLatency {
 		c := &m.changeStatsByPartition[p]
-		c.writeStalls = append(c.writeStalls, Interval{From: timeSinceScenarioStart(from), To: timeSinceScenarioStart(to)})
+		c.writeStalls = append(c.writeStalls, Interval{
+			From: timeSinceScenarioStart(from), To: timeSinceScenarioStart(to),
+		})
 	}
 }
 
@@ -280,14 +297,17 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 		return false
 	}
 	m.sampleLag(w, now)
-	for len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) && m.faultBoundaryTimes[len(m.statesAtFaultBoundaries)] <= now.Add(metricSampleInterval) {
+	for len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) &&
+		m.faultBoundaryTimes[len(m.statesAtFaultBoundaries)] <= now.Add(metricSampleInterval) {
 		m.statesAtFaultBoundaries = append(m.statesAtFaultBoundaries, w.partitionStates())
 	}
-	if len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) || now < m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1] || !w.areRollingRestartsDone() {
+	if len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) ||
+		now < m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1] || !w.areRollingRestartsDone() {
 		return false
 	}
 	if w.net.lastRetransmitAt > 0 && now < w.net.lastRetransmitAt.Add(maxHealthyAckLatency) {
-		return false // Wait for retransmissions, because a request that its client has given up on may still be appended.
+		// Wait for retransmissions, because a request that its client has given up on may still be appended.
+		return false
 	}
 	if !m.hasRecoveryTargetOffsets {
 		down := w.permanentlyDownBrokers()
@@ -320,7 +340,8 @@ func (w *world) hasStaleLeader() bool {
 		for number := range int32(p.knownPartitionCount) {
 			id := p.firstPartition + kafka.PartitionID(number)
 			leader := w.cluster.controlPlane.committedPartitionStates[id].Leader
-			if leader != kafka.NoReplica && p.stateMachine.LeaderOf(number) != w.cluster.replicaAssignments[id][leader] {
+			if leader != kafka.NoReplica &&
+				p.stateMachine.LeaderOf(number) != w.cluster.replicaAssignments[id][leader] {
 				return true
 			}
 		}
@@ -401,7 +422,8 @@ func (w *world) permanentlyDownBrokers() []bool {
 		}
 		for _, n := range w.injector.faults.progressByFault[i].affectedNodes {
 			if int(n) < w.topology.brokerCount {
-				down[n] = !w.cluster.isUpAndNotPaused(n) || w.topology.spec.Faults[i].Kind == scenario.BrokerStop // Count a broker that is shutting down for good as down, even though it still responds.
+				// Count a broker that is shutting down for good as down, even though it still responds.
+				down[n] = !w.cluster.isUpAndNotPaused(n) || w.topology.spec.Faults[i].Kind == scenario.BrokerStop
 			}
 		}
 	}
@@ -415,7 +437,9 @@ func (w *world) isPartitionRecovered(now sim.Time, p kafka.PartitionID, down []b
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	v := &w.cluster.metrics.partitions[p]
 	if s.Leader == kafka.NoReplica {
-		return !slices.ContainsFunc(w.cluster.replicaAssignments[p], func(id kafka.BrokerID) bool { return !down[id-1] })
+		return !slices.ContainsFunc(w.cluster.replicaAssignments[p], func(id kafka.BrokerID) bool {
+			return !down[id-1]
+		})
 	}
 	rejectsWrites := v.usesAcksAll && v.UnderMinISR
 	if v.Leaderless || (v.unackedRecords > 0 && !rejectsWrites && now.Sub(v.ackGapStart) > maxHealthyAckLatency) {
@@ -442,13 +466,28 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 			break // Stop at the first internal topic, because all remaining topics are internal too.
 		}
 		impact := PartitionImpact{
-			TopicIndex: at.topicIndex, PartitionNumber: at.numberInTopic, FailoverTime: c.failoverTime, FirstISRShrinkAt: c.firstISRShrinkAt, WriteStalls: c.writeStalls,
-			Leaderless: v.leaderlessTime, UnderReplicated: v.underReplicatedTime, UnderMinISR: v.underMinISRTime, Unavailable: v.unavailableTime,
-			CleanElections: c.cleanElections, PreferredElections: c.preferredElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpands,
-			StallPhases: c.stallPhases, SteadyStateLosses: make([]RecordLossCounts, len(m.faultBoundaryTimes)),
+			TopicIndex:         at.topicIndex,
+			PartitionNumber:    at.numberInTopic,
+			FailoverTime:       c.failoverTime,
+			FirstISRShrinkAt:   c.firstISRShrinkAt,
+			WriteStalls:        c.writeStalls,
+			Leaderless:         v.leaderlessTime,
+			UnderReplicated:    v.underReplicatedTime,
+			UnderMinISR:        v.underMinISRTime,
+			Unavailable:        v.unavailableTime,
+			CleanElections:     c.cleanElections,
+			PreferredElections: c.preferredElections,
+			UncleanElections:   c.uncleanElections,
+			ISRShrinks:         c.isrShrinks,
+			ISRExpands:         c.isrExpands,
+			StallPhases:        c.stallPhases,
+			SteadyStateLosses:  make([]RecordLossCounts, len(m.faultBoundaryTimes)),
 		}
 		if v.longestAckGap > 0 {
-			impact.LongestWriteStall = Interval{From: timeSinceScenarioStart(v.longestAckGapStart), To: timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap))}
+			impact.LongestWriteStall = Interval{
+				From: timeSinceScenarioStart(v.longestAckGapStart),
+				To:   timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap)),
+			}
 		}
 		if v.Unavailable && m.unackedSince[p] != sim.Never {
 			impact.LongestWriteStall = Interval{From: timeSinceScenarioStart(m.unackedSince[p]), To: scenario.Forever}
@@ -459,7 +498,8 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 		}
 		for _, r := range w.topology.topics[at.topicIndex].subscribers {
 			groupPartition := r.firstPartitionIndexInGroup + int32(at.numberInTopic)
-			m.onFetchResponse(r.groupIndex, groupPartition, w.engine.Now(), w.cluster.metrics.warmupEnd) // Record a final fetch response so that a gap that is still open at the end of the run is counted.
+			// Record a final fetch response so that a gap that is still open at the end of the run is counted.
+			m.onFetchResponse(r.groupIndex, groupPartition, w.engine.Now(), w.cluster.metrics.warmupEnd)
 			read := m.groupImpacts[r.groupIndex][groupPartition]
 			read.GroupIndex = r.groupIndex
 			w.noteEndlessFollowerRead(&read, kafka.PartitionID(p), groupPartition)

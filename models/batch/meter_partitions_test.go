@@ -16,9 +16,12 @@ func mixedBrokerFaultsScenario() testScenario {
 		producersYAML: `  - {name: p, topic: events, instances: 2, rate: 600/s, record_size: 200 B, client: java, config: {acks: 1}}
   - {name: q, topic: events, rate: 100/s, record_size: 200 B, client: franz-go, config: {acks: 0, enable.idempotence: false}}
 `,
-		consumersYAML: "  - {group: a, topics: [events], members: 3, processing: {time: 0 ms}, client: java}\n  - {group: b, topics: [events], members: 1, processing: {time: 0 ms}, client: franz-go}\n",
-		faultsYAML:    "  - {at: 5 s, kind: broker_pause, target: broker 1, duration: 12 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 1 s}\n  - {at: 30 s, kind: broker_crash, target: broker 3, duration: 3 s}\n",
-		duration:      "60 s",
+		consumersYAML: "  - {group: a, topics: [events], members: 3, processing: {time: 0 ms}, client: java}\n" +
+			"  - {group: b, topics: [events], members: 1, processing: {time: 0 ms}, client: franz-go}\n",
+		faultsYAML: "  - {at: 5 s, kind: broker_pause, target: broker 1, duration: 12 s}\n  - {at: 20 s, " +
+			"kind: broker_stop, target: broker 2, duration: 1 s}\n  - {at: 30 s, kind: broker_crash, " +
+			"target: broker 3, duration: 3 s}\n",
+		duration: "60 s",
 	}
 }
 
@@ -30,14 +33,17 @@ func TestPartitionImpactsSumToRunTotals(t *testing.T) {
 	s := mixedBrokerFaultsScenario().newRunner(t)
 	plain := s.run(0)
 	s.runner.partitionMeter = newPartitionMeter(s.runner.model.prepared.topology)
-	s.runner.partitionMeter.faultBoundaryTimes = append(s.runner.partitionMeter.faultBoundaryTimes, sim.Never) // Add a fault time that never comes, so that the meter does not end the run early at recovery.
+	// Add a fault time that never comes, so that the meter does not end the run early at recovery.
+	s.runner.partitionMeter.faultBoundaryTimes = append(s.runner.partitionMeter.faultBoundaryTimes, sim.Never)
 	o := s.run(0)
 	if o.result.Fingerprint != plain.result.Fingerprint {
-		t.Errorf("the run has fingerprint %v when it is looked at, and else %v", o.result.Fingerprint, plain.result.Fingerprint)
+		t.Errorf("the run has fingerprint %v when it is looked at, and else %v",
+			o.result.Fingerprint, plain.result.Fingerprint)
 	}
 	sums := map[string]float64{}
 	for _, p := range s.runner.partitionMeter.partitionImpacts(&s.runner.world) {
-		sums["produce.stall"] = max(sums["produce.stall"], (p.LongestWriteStall.To - p.LongestWriteStall.From).Seconds())
+		sums["produce.stall"] = max(sums["produce.stall"],
+			(p.LongestWriteStall.To - p.LongestWriteStall.From).Seconds())
 		sums["leaderless.time"] += p.Leaderless.Seconds()
 		sums["under_replicated.time"] += p.UnderReplicated.Seconds()
 		sums["under_min_isr.time"] += p.UnderMinISR.Seconds()
@@ -78,7 +84,8 @@ func TestMeasureImpactStopsAtFullRecovery(t *testing.T) {
 			t.Errorf("partition %d lacks something at the end: %+v", i, last)
 		}
 		if len(p.StatesAtFaultBoundaries) != 7 {
-			t.Errorf("partition %d was looked at %d times, want each beginning and end of a fault, and the last", i, len(p.StatesAtFaultBoundaries))
+			t.Errorf("partition %d was looked at %d times, want each beginning and end of a fault, and the last",
+				i, len(p.StatesAtFaultBoundaries))
 		}
 	}
 }
@@ -89,8 +96,9 @@ func TestMeasureImpactStopsAtFullRecovery(t *testing.T) {
 func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	t.Parallel()
 	a := testScenario{
-		duration:      "2100 ms",
-		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		duration: "2100 ms",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, " +
+			"config: {acks: 1, linger.ms: 0}}\n",
 	}
 	baseline := a.newRunner(t)
 	a.faultsYAML = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"

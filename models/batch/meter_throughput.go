@@ -68,7 +68,11 @@ type ReadThroughput struct {
 // MeasureThroughput performs the simulation run with the given index, as Run does. It also returns
 // the throughput of each partition of the scenario's topics. The brokers in throttledBrokerIDs
 // start with so many dirty pages that Linux limits their writes to the speed of the disk.
-func (r *Runner) MeasureThroughput(ctx context.Context, runIndex int, throttledBrokerIDs []int) (result.Replication, []PartitionThroughput, error) {
+func (r *Runner) MeasureThroughput(
+	ctx context.Context,
+	runIndex int,
+	throttledBrokerIDs []int,
+) (result.Replication, []PartitionThroughput, error) {
 	t := r.model.prepared.topology
 	r.keptWaits.Lag = true
 	m := &throughputMeter{
@@ -77,8 +81,11 @@ func (r *Runner) MeasureThroughput(ctx context.Context, runIndex int, throttledB
 		readMeters: map[groupTopicAndLeader]*waitMeter{},
 	}
 	for i := range t.partitions {
-		if !t.topics[t.partitions[i].topicIndex].internal { // Internal topics come last, so partition IDs are valid indexes.
-			m.partitions = append(m.partitions, PartitionThroughput{Writes: map[int]*WriteThroughput{}, Reads: map[int]*ReadThroughput{}})
+		// Internal topics come last, so partition IDs are valid indexes.
+		if !t.topics[t.partitions[i].topicIndex].internal {
+			m.partitions = append(m.partitions, PartitionThroughput{
+				Writes: map[int]*WriteThroughput{}, Reads: map[int]*ReadThroughput{},
+			})
 		}
 	}
 	m.offsets = make([]replicationOffsets, len(m.partitions))
@@ -155,7 +162,9 @@ func (m *throughputMeter) writesOf(b *batchState) *WriteThroughput {
 func (m *throughputMeter) readsOf(p kafka.PartitionID, group int) *ReadThroughput {
 	reads := m.partitions[p].Reads
 	if reads[group] == nil {
-		key := groupTopicAndLeader{group, m.world.topology.partitions[p].topicIndex, m.world.cluster.replicaAssignments[p][0]}
+		key := groupTopicAndLeader{
+			group, m.world.topology.partitions[p].topicIndex, m.world.cluster.replicaAssignments[p][0],
+		}
 		if m.readMeters[key] == nil {
 			m.readMeters[key] = newDistributionMeter()
 		}
@@ -230,7 +239,8 @@ func (m *throughputMeter) onSamplingTick(now sim.Time) {
 		before := m.offsets[p]
 		current := replicationOffsets{leader.log.endOffset, leader.log.endOffset, leader.highWatermark}
 		for i := range w.cluster.replicaAssignments[p] {
-			current.replicated = min(current.replicated, w.cluster.replicas[w.topology.partitions[p].firstReplica+i].log.endOffset)
+			current.replicated = min(current.replicated,
+				w.cluster.replicas[w.topology.partitions[p].firstReplica+i].log.endOffset)
 		}
 		m.add(&out.Appended, now, int64(current.appended-before.appended))
 		m.add(&out.Replicated, now, int64(current.replicated-before.replicated))

@@ -89,7 +89,10 @@ func (n *network) sendFromClient(now sim.Time, id msgID) {
 		return
 	}
 	m.wasGrantedCPUCore = false
-	n.transmit(id, n.machines.SpendClientCPU(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)))
+	n.transmit(
+		id, n.machines.SpendClientCPU(int(m.to), m.from, now,
+			n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)),
+	)
 }
 
 // transmit puts a message on the network. The message leaves the process at ready, leaves the
@@ -235,7 +238,8 @@ type retransmitTimer struct {
 	initialTimeout       time.Duration
 	retriesBeforeBackoff int
 	kernelTickOffset     time.Duration // offset of the kernel's clock ticks
-	connectTimeout       time.Duration // a new connection attempt restarts the retransmission schedule after this time; 0 means never
+	// a new connection attempt restarts the retransmission schedule after this time; 0 means never
+	connectTimeout time.Duration
 }
 
 // firstRetransmitAfter returns the time of the first TCP retransmission at or after heal, the end
@@ -283,13 +287,22 @@ func (n *network) retransmitTimerStarts() map[socket]sim.Time {
 // dataRetransmitTimer returns a node's retransmission schedule for data whose smoothed round-trip
 // time is rtt.
 func (n *network) dataRetransmitTimer(node nodeID, rtt time.Duration) retransmitTimer {
-	return retransmitTimer{initialTimeout: tcp.MinRTO + rtt, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: n.kernelClockPhase(node)}
+	return retransmitTimer{
+		initialTimeout:       tcp.MinRTO + rtt,
+		retriesBeforeBackoff: tcpRetriesBeforeBackoff,
+		kernelTickOffset:     n.kernelClockPhase(node),
+	}
 }
 
 // synRetransmitTimer returns a node's SYN retransmission schedule, for a process that abandons each
 // connection attempt after connectTimeout.
 func (n *network) synRetransmitTimer(node nodeID, connectTimeout time.Duration) retransmitTimer {
-	return retransmitTimer{initialTimeout: tcp.SYNTimeout, retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff, kernelTickOffset: n.kernelClockPhase(node), connectTimeout: connectTimeout}
+	return retransmitTimer{
+		initialTimeout:       tcp.SYNTimeout,
+		retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff,
+		kernelTickOffset:     n.kernelClockPhase(node),
+		connectTimeout:       connectTimeout,
+	}
 }
 
 // reconnectTime returns when a server reconnects after a network partition. The server starts
@@ -303,7 +316,8 @@ func (n *network) synRetransmitTimer(node nodeID, connectTimeout time.Duration) 
 func (n *network) reconnectTime(stream int32, node nodeID, from, heal sim.Time, cycle time.Duration) sim.Time {
 	timer := n.synRetransmitTimer(node, 0)
 	for attempt := int32(0); ; attempt++ {
-		timeout := producer.ExponentialBackoff(&n.latencyRNGs[stream], scenario.Java, connectionSetupTimeout, maxConnectionSetupTimeout, attempt)
+		timeout := producer.ExponentialBackoff(&n.latencyRNGs[stream], scenario.Java, connectionSetupTimeout,
+			maxConnectionSetupTimeout, attempt)
 		if cycle > 0 {
 			timeout = (timeout + cycle/2 + cycle - 1).Truncate(cycle) - cycle/2
 		}
@@ -441,7 +455,8 @@ func (n *network) isPortClosed(m *message) bool {
 		return false
 	}
 	switch m.kind { //nolint:exhaustive // other messages are responses, or are for the controller in the same process
-	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroupRequest, msgOffsetCommit, msgOffsetFetch, msgValidateOffset:
+	case msgProduce, msgReplicaFetch, msgConsumerFetch, msgMetadata, msgConnect, msgGroupRequest, msgOffsetCommit,
+		msgOffsetFetch, msgValidateOffset:
 		return true
 	default:
 		return false
@@ -494,7 +509,8 @@ func (n *network) killProcess(now sim.Time, node nodeID, machineLost bool) {
 	}
 	for _, e := range p.deferredEvents {
 		switch e.Kind {
-		case evMessageArrival, evHandleMessage, evTakeRequestFromSocket, evNetworkThreadRead, evPassRequestToIOThread, evSendResponse, evClientSend, evClientReceive:
+		case evMessageArrival, evHandleMessage, evTakeRequestFromSocket, evNetworkThreadRead, evPassRequestToIOThread,
+			evSendResponse, evClientSend, evClientReceive:
 			n.handler.dropMessage(now, msgID(e.Arg))
 		case evConnectionReset:
 			n.handler.releaseMessage(msgID(e.Arg))

@@ -8,19 +8,23 @@ import (
 // A connection is the TCP and broker-side state of one client connection to a broker, starting with
 // its first SYN. A reconnect starts with fresh state.
 type connection struct {
-	broker              nodeID
-	messageCount        int32       // number of the connection's messages that are in transit or queued at either end
-	closed              bool        // whether the client has closed the connection or died; if so, responses are dropped
-	isAborted           bool        // whether the client's kernel has discarded the closed socket with its unsent requests
-	responsesSinceClose int32       // responses that the broker has sent since the client closed
-	lastArrivalAt       [2]sim.Time // arrival times of the latest request at the broker [0] and the latest response at the client [1]
-	lastReceivedAt      sim.Time    // when the broker's NIC delivered the latest request
-	windowEmptyAt       sim.Time    // when TCP will have acknowledged all requests so far; see requestReadDelay
-	activeRequest       msgID       // request that the broker is handling, or noMessage
-	mutedUntil          sim.Time    // when the broker finishes sending the latest response
-	throttledUntil      sim.Time    // end of quota throttling; the broker reads no requests from the connection before this time
-	queuedRequests      messageQueue
-	congestionWindow    congestionWindow
+	broker       nodeID
+	messageCount int32 // number of the connection's messages that are in transit or queued at either end
+	// whether the client has closed the connection or died; if so, responses are dropped
+	closed bool
+	// whether the client's kernel has discarded the closed socket with its unsent requests
+	isAborted           bool
+	responsesSinceClose int32 // responses that the broker has sent since the client closed
+	// arrival times of the latest request at the broker [0] and the latest response at the client [1]
+	lastArrivalAt  [2]sim.Time
+	lastReceivedAt sim.Time // when the broker's NIC delivered the latest request
+	windowEmptyAt  sim.Time // when TCP will have acknowledged all requests so far; see requestReadDelay
+	activeRequest  msgID    // request that the broker is handling, or noMessage
+	mutedUntil     sim.Time // when the broker finishes sending the latest response
+	// end of quota throttling; the broker reads no requests from the connection before this time
+	throttledUntil   sim.Time
+	queuedRequests   messageQueue
+	congestionWindow congestionWindow
 }
 
 // responsesUntilCloseDetected is the number of responses after which a broker notices that the

@@ -18,9 +18,11 @@ func (n *network) partitionCPUTime(b int, m *message) time.Duration {
 	case msgProduce, msgConsumerFetch:
 		partitions = float64(len(m.partitions))
 	case msgReplicaFetch, msgReplicaFetchReply:
-		partitions = float64(len(n.fetchers[m.fetcher].replicas)+n.topology.clusterOf(nodeID(b)).OmittedPartitionsPerFetcher) / 2
+		partitions = float64(len(n.fetchers[m.fetcher].replicas)+
+			n.topology.clusterOf(nodeID(b)).OmittedPartitionsPerFetcher) / 2
 	}
-	return time.Duration(partitions * float64(n.machines.host.Hardware(b).CPUPerPartition) * n.machines.host.CPUSlowdown(b))
+	return time.Duration(partitions * float64(n.machines.host.Hardware(b).CPUPerPartition) *
+		n.machines.host.CPUSlowdown(b))
 }
 
 // senderDelay returns how long a broker that reads m waits for the client's sender thread.
@@ -29,7 +31,8 @@ func (n *network) senderDelay(m *message) time.Duration {
 		return 0
 	}
 	t := n.topology
-	return host.SenderDelay(t.spec, &t.spec.Producers[t.producers[n.producerOf(m.from)].writerIndex], n.machines.host.Hardware(int(m.to)), unit.Bytes(m.bytes))
+	return host.SenderDelay(t.spec, &t.spec.Producers[t.producers[n.producerOf(m.from)].writerIndex],
+		n.machines.host.Hardware(int(m.to)), unit.Bytes(m.bytes))
 }
 
 // tlsCPUTime returns the CPU time that broker b needs to encrypt or decrypt a message. The thread that

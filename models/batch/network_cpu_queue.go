@@ -33,7 +33,12 @@ type cpuRunQueue struct {
 }
 
 func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
-	return &cpuRunQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
+	return &cpuRunQueue{
+		fairScheduler:  host.NewFairScheduler(nodes),
+		waitersByNode:  make([][]cpuWaiter, nodes),
+		nextDispatchAt: sim.Never,
+		random:         random,
+	}
 }
 
 // hasSharedCPU reports whether other processes run on the cores of broker b. Dedicated cores serve work in FIFO
@@ -107,7 +112,8 @@ func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
 	node = nodeID(q.waitingNodes[index])
 	waiting := q.waitersByNode[node]
 	i := len(waiting) - 1
-	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // Leader changes run on a thread that is already awake, so they get no wake-up priority.
+	// Leader changes run on a thread that is already awake, so they get no wake-up priority.
+	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange
 	if i > 0 && (isCPUBound || !q.random.Bernoulli(runNewestMessageFirstProbability)) {
 		i = q.random.IntN(len(waiting))
 	}
@@ -128,5 +134,6 @@ func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
 // client's process.
 func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
 	q := n.machines.runQueues[b]
-	return q != nil && slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
+	return q != nil &&
+		slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
 }

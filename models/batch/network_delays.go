@@ -6,8 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// These are the shortest delays that are traced. A shorter one counts toward the stage of the healthy request in
-// which it occurs, so an idle cluster traces next to nothing. A request needs the CPU several times, each of them briefly.
+// These are the shortest delays that are traced. A shorter one counts toward the stage of the
+// healthy request in which it occurs, so an idle cluster traces next to nothing. A request needs
+// the CPU several times, each of them briefly.
 const (
 	minTracedDelay    = 100 * time.Microsecond
 	minTracedCPUDelay = minTracedDelay / 4
@@ -66,7 +67,8 @@ func (m *message) isReplicaTraffic() bool {
 // brokerEnd returns the broker at one end of a client's connection. Brokers are numbered before clients.
 func (m *message) brokerEnd() nodeID { return min(m.from, m.to) }
 
-// traceClientRequest notes that a client's request reaches a broker's machine now, and has passed its NIC at receivedAt.
+// traceClientRequest notes that a client's request reaches a broker's machine now, and has passed
+// its NIC at receivedAt.
 func (n *network) traceClientRequest(m *message, now, receivedAt sim.Time) {
 	use := n.usage.ofClient(m.to, m.from)
 	use.requests++

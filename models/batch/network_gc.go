@@ -37,7 +37,8 @@ func (m *machines) chargeCPUTowardGC(b int, end sim.Time, work time.Duration) {
 		return
 	}
 	heap := &m.jvmHeaps[b]
-	heap.cpuUntilGC -= time.Duration(float64(work)/m.host.CPUSlowdown(b)) + time.Duration(h.CPUIdle*float64(max(0, end.Sub(heap.idleCPUChargedUntil))))
+	heap.cpuUntilGC -= time.Duration(float64(work)/m.host.CPUSlowdown(b)) +
+		time.Duration(h.CPUIdle*float64(max(0, end.Sub(heap.idleCPUChargedUntil))))
 	heap.idleCPUChargedUntil = max(heap.idleCPUChargedUntil, end)
 	if heap.cpuUntilGC > 0 || end < heap.pauseEnd {
 		return

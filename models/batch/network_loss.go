@@ -16,7 +16,8 @@ import (
 // A channel identifies one of the TCP connections that a node has opened to a server.
 type channel struct {
 	client, server nodeID
-	use            int32 // a connID or a constant below; for a broker, a controller channel or a fetcher, numbered after those
+	// a connID or a constant below; for a broker, a controller channel or a fetcher, numbered after those
+	use int32
 }
 
 // These are the uses of a client's connections that have no connID. The first equals message.conn for such messages.
@@ -88,7 +89,11 @@ func (n *network) channelOf(m *message) channel {
 // pathOf returns the current state of a channel's link.
 func (n *network) pathOf(c channel) tcp.Path {
 	f := &n.linkFaults[n.linkIndex(c.client, c.server)]
-	path := tcp.Path{Delay: n.delayFromRandomBits(c.client, c.server, 1<<63) + f.delay, Jitter: f.jitter, Loss: f.packetLossProbability}
+	path := tcp.Path{
+		Delay:  n.delayFromRandomBits(c.client, c.server, 1<<63) + f.delay,
+		Jitter: f.jitter,
+		Loss:   f.packetLossProbability,
+	}
 	if f.blockingFaultCount > 0 {
 		path.Loss = 1
 	}
@@ -103,7 +108,12 @@ func (n *network) addLossyConnection(key channel, isOpen bool) *lossyConnection 
 		l.byChannel = map[channel]*lossyConnection{}
 		l.busy = map[int64]*lossyConnection{}
 	}
-	c := &lossyConnection{Connection: tcp.New(n.pathOf(key), isOpen, &n.latencyRNGs[key.client]), channel: key, id: l.lastID, eventAt: sim.Never}
+	c := &lossyConnection{
+		Connection: tcp.New(n.pathOf(key), isOpen, &n.latencyRNGs[key.client]),
+		channel:    key,
+		id:         l.lastID,
+		eventAt:    sim.Never,
+	}
 	l.byChannel[key] = c
 	return c
 }
@@ -169,7 +179,9 @@ func (n *network) sendOnLossyConnection(c *lossyConnection, id msgID, arrive sim
 		path.enter(dueAt, stagePacketLoss)
 	}
 	c.Advance(n.engine.Now()-1, n.pathOf(c.channel))
-	c.inTransit[side] = append(c.inTransit[side], messageInTransit{id, c.Write(side, m.leftMachineAt, max(1, m.bytes), window), dueAt})
+	c.inTransit[side] = append(c.inTransit[side], messageInTransit{
+		id, c.Write(side, m.leftMachineAt, max(1, m.bytes), window), dueAt,
+	})
 	m.lossyConnection = c
 	n.lossyLinks.busy[c.id] = c
 	n.scheduleTCPStep(c)

@@ -36,8 +36,9 @@ type machines struct {
 	writeStalls       []host.WriteStalls
 	jvmHeaps          []jvmHeap
 	diskReadsByBroker []diskReadHistory // history of each broker's reads from disk
-	runQueues         []*cpuRunQueue    // per broker: the work waiting for its shared CPU cores; nil if they are dedicated
-	metadataApplyRNGs []rng.Stream      // per broker: random stream for metadata apply times
+	// per broker: the work waiting for its shared CPU cores; nil if they are dedicated
+	runQueues         []*cpuRunQueue
+	metadataApplyRNGs []rng.Stream // per broker: random stream for metadata apply times
 	fsyncRNGs         []rng.Stream
 	lifecycleRNGs     []rng.Stream // per broker: random stream for startup and shutdown times
 
@@ -145,7 +146,9 @@ func (m *machines) chargeCPU(b int, end sim.Time, work time.Duration) {
 // wake up, so the wake-up delay is added. A busy thread takes the work from its queue without that
 // delay.
 func (m *machines) completeWork(b int, at, start, end sim.Time, wake time.Duration) sim.Time {
-	m.latestWork = cpuWork{start, end, float64(end-at-sim.Time(minTracedCPUDelay))*m.host.CPUSlowdown(b) >= float64(end-start)}
+	m.latestWork = cpuWork{
+		start, end, float64(end-at-sim.Time(minTracedCPUDelay))*m.host.CPUSlowdown(b) >= float64(end-start),
+	}
 	if start == at {
 		return end.Add(wake)
 	}
@@ -161,7 +164,8 @@ func (m *machines) AppendToPageCache(b int, at sim.Time, bytes int64) sim.Time {
 // cache.
 func (m *machines) IsInPageCache(b int, position int64) bool {
 	evictedBytes := m.diskReadsByBroker[b].bytesReadSince(position)
-	return m.host.IsCached(b, unit.Bytes(position)) && (evictedBytes == 0 || int64(m.host.BytesAppended(b))-position+evictedBytes <= m.PageCacheSize(b))
+	return m.host.IsCached(b, unit.Bytes(position)) &&
+		(evictedBytes == 0 || int64(m.host.BytesAppended(b))-position+evictedBytes <= m.PageCacheSize(b))
 }
 
 // PageCacheSize returns the size of the page cache of broker b in bytes.
@@ -235,8 +239,10 @@ func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 		h := brokers[b].Hardware
 		_, sharers, _ := scenario.BrokersWithSameHardware(brokers, b)
 		if taken := h.BackgroundCPUCores(sharers); taken >= float64(h.Cores) {
-			return fmt.Errorf("scenario %s: background load uses %.3g cores on the host of broker %d (cpu_idle of each broker plus "+
-				"cpu_other), but the host has only %d; increase cores or use fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
+			return fmt.Errorf("scenario %s: background load uses %.3g cores on the host of broker %d (cpu_idle of "+
+				"each broker plus "+
+				"cpu_other), but the host has only %d; increase cores or use fewer brokers", spec.Name, taken,
+				brokers[b].ID, h.Cores)
 		}
 	}
 	return nil
@@ -264,7 +270,8 @@ func newMachines(p *topology, seed uint64) machines {
 			m.runQueues[b] = newCPURunQueue(p.nodeCount, rng.New(seed, entityName("broker", b+1), "turns"))
 		}
 		m.runQueues[b] = m.runQueues[m.host.SharedCPUID(b)]
-		m.jvmHeaps = append(m.jvmHeaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
+		m.jvmHeaps = append(m.jvmHeaps,
+			newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
 	}
 	return m
 }

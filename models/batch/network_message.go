@@ -51,17 +51,19 @@ type message struct {
 	acks                  uint8
 	blockedByNetworkFault bool // whether the message is held back until a network partition heals
 	exceedsOrphanTimeout  bool // whether TCP retransmits the message only after tcpOrphanTimeout
-	hasOwnConnection      bool // the request does not wait for others of its client, although they share a connection in the model
-	wasGrantedCPUCore     bool // whether the message has just left the CPU run queue and may use a core
-	addedToTxn            bool // the coordinator has added the request's partitions to the transaction
-	from                  nodeID
-	to                    nodeID
-	fromIncarnation       incarnation // incarnation of the sending process
-	toIncarnation         incarnation // incarnation of the receiver when the connection was made
-	conn                  connID      // TCP connection on which the message travels in order, or -1; see attachToConnection
-	rngIndex              int32       // index into network.latencyRNGs of the random stream for this message's delays
-	bytes                 int64
-	requestNumber         int64 // correlation number that matches a response to its request
+	// the request does not wait for others of its client, although they share a connection in the model
+	hasOwnConnection  bool
+	wasGrantedCPUCore bool // whether the message has just left the CPU run queue and may use a core
+	addedToTxn        bool // the coordinator has added the request's partitions to the transaction
+	from              nodeID
+	to                nodeID
+	fromIncarnation   incarnation // incarnation of the sending process
+	toIncarnation     incarnation // incarnation of the receiver when the connection was made
+	// TCP connection on which the message travels in order, or -1; see attachToConnection
+	conn          connID
+	rngIndex      int32 // index into network.latencyRNGs of the random stream for this message's delays
+	bytes         int64
+	requestNumber int64 // correlation number that matches a response to its request
 
 	sentAt        sim.Time
 	leftMachineAt sim.Time
@@ -71,43 +73,47 @@ type message struct {
 	partitions    []partitionData
 	logEntries    []logEntry
 
-	deadline        sim.Time
-	produceTimeout  time.Duration                  // broker-side timeout of a produce request
-	throttleTime    time.Duration                  // how long the client must pause after this response
-	appendedAt      sim.Time                       // when the leader finished appending, including any required flush
-	purgatoryID     int64                          // identifies the request in the purgatory; 0 if it is not delayed
-	connectTimeout  time.Duration                  // timeout per connection attempt; 0 if the sender is already connected
+	deadline       sim.Time
+	produceTimeout time.Duration // broker-side timeout of a produce request
+	throttleTime   time.Duration // how long the client must pause after this response
+	appendedAt     sim.Time      // when the leader finished appending, including any required flush
+	purgatoryID    int64         // identifies the request in the purgatory; 0 if it is not delayed
+	// timeout per connection attempt; 0 if the sender is already connected
+	connectTimeout  time.Duration
 	lossyConnection *lossyConnection               // carried the request, if packet loss affected it
 	topicMetadata   [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
 
-	groupPayloadID        groupCallID       // payload of a group request or offset commit
-	groupIndex            int32             // group that a msgGroupMetadataWrite belongs to
-	groupMetadataVersion  int32             // version of the group metadata in a msgGroupMetadataWrite
-	coordinator           nodeID            // coordinator broker that a FindCoordinator response names, or -1
-	brokerEpoch           kafka.BrokerEpoch // epoch of the broker that sends a control request
-	metadataOffset        int64             // metadata offset reported in a broker heartbeat
-	pendingPartitionCount int32             // number of partitions of a produce request whose batches are not committed yet
-	heartbeatFlags        uint8             // flags of a broker heartbeat or its response
+	groupPayloadID       groupCallID       // payload of a group request or offset commit
+	groupIndex           int32             // group that a msgGroupMetadataWrite belongs to
+	groupMetadataVersion int32             // version of the group metadata in a msgGroupMetadataWrite
+	coordinator          nodeID            // coordinator broker that a FindCoordinator response names, or -1
+	brokerEpoch          kafka.BrokerEpoch // epoch of the broker that sends a control request
+	metadataOffset       int64             // metadata offset reported in a broker heartbeat
+	// number of partitions of a produce request whose batches are not committed yet
+	pendingPartitionCount int32
+	heartbeatFlags        uint8 // flags of a broker heartbeat or its response
 }
 
 // A partitionData is the section of a request or response that concerns one partition.
 type partitionData struct {
-	partition                      kafka.PartitionID
-	replica                        replicaID        // follower replica that is being fetched for; set only in replica fetches
-	groupPartition                 groupPartitionID // index into the group's list of partitions
-	errorCode                      uint8
-	isFollowerRead                 bool // the leader has redirected the consumer to this broker
-	acceptsFollower                bool // see clientrules.Consumer.ReadsFromFormerLeader
-	batch                          batchID
-	fromOffset                     kafka.Offset
-	toOffset                       kafka.Offset
-	highWatermark                  kafka.Offset
-	logStartOffset                 kafka.Offset // the leader's log start offset
-	logPosition                    int64
-	leaderEpoch                    kafka.LeaderEpoch
-	lastFetchedEpoch               kafka.LeaderEpoch
-	leader                         kafka.BrokerID
-	firstEntryIndex, endEntryIndex int32 // the partition's batches are message.logEntries[firstEntryIndex:endEntryIndex]
+	partition kafka.PartitionID
+	// follower replica that is being fetched for; set only in replica fetches
+	replica          replicaID
+	groupPartition   groupPartitionID // index into the group's list of partitions
+	errorCode        uint8
+	isFollowerRead   bool // the leader has redirected the consumer to this broker
+	acceptsFollower  bool // see clientrules.Consumer.ReadsFromFormerLeader
+	batch            batchID
+	fromOffset       kafka.Offset
+	toOffset         kafka.Offset
+	highWatermark    kafka.Offset
+	logStartOffset   kafka.Offset // the leader's log start offset
+	logPosition      int64
+	leaderEpoch      kafka.LeaderEpoch
+	lastFetchedEpoch kafka.LeaderEpoch
+	leader           kafka.BrokerID
+	// the partition's batches are message.logEntries[firstEntryIndex:endEntryIndex]
+	firstEntryIndex, endEntryIndex int32
 	clientBatchID                  int32 // ID of the batch in the producer's state machine
 	baseSequence                   int32
 	kafkaProducerID                int64

@@ -27,5 +27,7 @@ func (r *diskReadHistory) bytesReadSince(position int64) int64 {
 	if n := len(r.reads); n == 0 || r.reads[n-1].appendedBytes < position {
 		return 0
 	}
-	return r.totalBytes - r.reads[sort.Search(len(r.reads), func(i int) bool { return r.reads[i].appendedBytes >= position })].bytesReadBefore
+	return r.totalBytes -
+		r.reads[sort.Search(len(r.reads),
+			func(i int) bool { return r.reads[i].appendedBytes >= position })].bytesReadBefore
 }

@@ -41,11 +41,13 @@ func (n *network) resetLatencyRNGs() {
 	}
 	for i := range p.producers {
 		pr := &p.producers[i]
-		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instanceIndex), "network"))
+		n.latencyRNGs = append(n.latencyRNGs,
+			rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instanceIndex), "network"))
 	}
 	for i := range p.members {
 		m := &p.members[i]
-		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.groupIndex].Name, m.indexInGroup), "network"))
+		n.latencyRNGs = append(n.latencyRNGs,
+			rng.New(n.seed, entityName("member/"+p.spec.Groups[m.groupIndex].Name, m.indexInGroup), "network"))
 	}
 	n.firstFetcherRNGIndex = int32(len(n.latencyRNGs))
 	for i := range p.brokerCount * p.brokerCount * p.maxReplicaFetchers {

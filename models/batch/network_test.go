@@ -17,7 +17,8 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 20 MB/s}`,
 		topicsYAML:  "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
 		duration:    "20 s",
-		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 900/s, record_size: {mean: 4 KiB, p99: 40 KiB}, client: franz-go,\n" +
+		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 900/s, record_size: {mean: 4 KiB, " +
+			"p99: 40 KiB}, client: franz-go,\n" +
 			"     config: {acks: all, linger.ms: 0}}\n",
 	}.newRunner(t)
 	last := map[int32]int64{}
@@ -30,7 +31,8 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 		m := &w.net.messages[e.Arg]
 		done++
 		if m.requestNumber < last[int32(m.conn)] {
-			t.Fatalf("request %d of connection %d is done after request %d", m.requestNumber, m.conn, last[int32(m.conn)])
+			t.Fatalf("request %d of connection %d is done after request %d",
+				m.requestNumber, m.conn, last[int32(m.conn)])
 		}
 		last[int32(m.conn)] = m.requestNumber
 		if w.net.connections.all[m.conn].queuedRequests.head != noMessage {
@@ -64,8 +66,14 @@ func TestTCPRetransmissionSchedule(t *testing.T) {
 		{20 * time.Second, 25600 * time.Millisecond, 35 * time.Second},
 	} {
 		for phase := time.Duration(0); phase < 3*time.Second; phase += 7 * time.Millisecond {
-			data := retransmitTimer{initialTimeout: tcp.MinRTO, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: phase}
-			syn := retransmitTimer{initialTimeout: tcp.SYNTimeout, retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff, kernelTickOffset: phase}
+			data := retransmitTimer{
+				initialTimeout: tcp.MinRTO, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: phase,
+			}
+			syn := retransmitTimer{
+				initialTimeout:       tcp.SYNTimeout,
+				retriesBeforeBackoff: tcp.SYNRetriesBeforeBackoff,
+				kernelTickOffset:     phase,
+			}
 			checkRetransmitTime(t, c.heal, data.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.data)
 			checkRetransmitTime(t, c.heal, syn.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.syn)
 		}

@@ -13,7 +13,9 @@ import (
 func (n *network) receiveAtBroker(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if p := &n.processes[m.to]; p.paused {
-		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evTakeRequestFromSocket, Entity: m.to, Arg: int64(id)})
+		p.deferredEvents = append(p.deferredEvents, sim.Event{
+			Kind: evTakeRequestFromSocket, Entity: m.to, Arg: int64(id),
+		})
 		return
 	}
 	if m.conn >= 0 {
@@ -48,7 +50,8 @@ func (n *network) deferIfThreadCannotRun(now sim.Time, b int, id msgID, kind sim
 	if !heap.isPaused(now) {
 		return n.enqueueIfCPUBusy(now, b, id, kind, nodeID(b))
 	}
-	n.messages[id].wasGrantedCPUCore = false // Revoke the CPU core, so that the message queues for one again after the GC pause.
+	// Revoke the CPU core, so that the message queues for one again after the GC pause.
+	n.messages[id].wasGrantedCPUCore = false
 	n.traceCPUDelay(&n.messages[id], now, heap.pauseEnd, nodeID(b))
 	n.engine.Schedule(heap.pauseEnd, kind, sim.Entity(b), int64(id))
 	return true
@@ -74,7 +77,8 @@ func (n *network) runNetworkThread(now sim.Time, id msgID) {
 		n.engine.Schedule(done, evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.SpendCPUReadingRequest(b, now, m.bytes, n.tlsCPUTime(b, m), wake), evPassRequestToIOThread, m.to, int64(id))
+	n.engine.Schedule(n.machines.SpendCPUReadingRequest(b, now, m.bytes, n.tlsCPUTime(b, m), wake),
+		evPassRequestToIOThread, m.to, int64(id))
 	n.traceCPUWork(m, m.to, now)
 }
 
@@ -90,7 +94,8 @@ func (n *network) runIOThread(now sim.Time, id msgID) {
 		n.engine.Schedule(n.machines.SpendCPUOnLeaderChange(b, now), evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.SpendCPUHandlingRequest(b, now, m.bytes, n.partitionCPUTime(b, m), n.drawWakeUpDelay(b, m)), evHandleMessage, m.to, int64(id))
+	n.engine.Schedule(n.machines.SpendCPUHandlingRequest(b, now, m.bytes, n.partitionCPUTime(b, m),
+		n.drawWakeUpDelay(b, m)), evHandleMessage, m.to, int64(id))
 	n.traceCPUWork(m, m.to, now)
 }
 
@@ -151,7 +156,8 @@ func (n *network) transmitResponse(id msgID, sent sim.Time) {
 		s := &n.fetchers[m.fetcher]
 		s.lastAnsweredRequest = int32(m.requestNumber)
 		s.responseSentAt = sent
-		s.requestAckDelay += (min(sent.Sub(s.lastFetchAt), tcp.DelayedAck) - s.requestAckDelay) / tcp.RTTSmoothingDivisor
+		s.requestAckDelay += (min(sent.Sub(s.lastFetchAt), tcp.DelayedAck) - s.requestAckDelay) /
+			tcp.RTTSmoothingDivisor
 	}
 	if m.trace != nil {
 		m.trace.servedAt = sent

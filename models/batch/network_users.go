@@ -44,7 +44,8 @@ func newUsageMeter(t *topology) usageMeter {
 	for i := range t.spec.Groups {
 		u.users = append(u.users, wait.User{Kind: wait.GroupTraffic, Name: t.spec.Groups[i].Name})
 	}
-	u.users = append(u.users, wait.User{Kind: wait.UploadTraffic}, wait.User{Kind: wait.CleanerTraffic}, wait.User{Kind: wait.CatchUpTraffic})
+	u.users = append(u.users, wait.User{Kind: wait.UploadTraffic}, wait.User{Kind: wait.CleanerTraffic},
+		wait.User{Kind: wait.CatchUpTraffic})
 	for i := range t.members {
 		u.userByNode[t.firstMemberNode+i] = int32(t.scenarioProducerCount + t.members[i].groupIndex)
 	}
@@ -108,7 +109,8 @@ func (n *network) usersOf(b nodeID, resource wait.Reason, from, to sim.Time) []w
 	amountOf := func(x *resourceUse) float64 {
 		switch resource { //nolint:exhaustive // other reasons are not resources
 		case wait.BrokerCPU:
-			return float64(float64(x.requests)*float64(h.CPUPerRequest)) + float64(x.networkBytes)*float64(h.CPUPerMB)/float64(unit.MB)
+			return float64(float64(x.requests)*float64(h.CPUPerRequest)) +
+				float64(x.networkBytes)*float64(h.CPUPerMB)/float64(unit.MB)
 		case wait.BrokerDisk:
 			return float64(x.diskBytes)
 		case wait.Replication:
@@ -125,7 +127,8 @@ func (n *network) usersOf(b nodeID, resource wait.Reason, from, to sim.Time) []w
 	for i := range users {
 		if x := &users[i]; x.Kind == wait.ProducerTraffic && x.Count == 0 && after.at > before.at {
 			k := slices.IndexFunc(u.users, func(own wait.User) bool { return own.Name == x.Name })
-			x.WrittenByteRate = float64(u.clientBytes(after, k)-u.clientBytes(before, k)) / after.at.Sub(before.at).Seconds()
+			x.WrittenByteRate = float64(u.clientBytes(after, k)-u.clientBytes(before, k)) /
+				after.at.Sub(before.at).Seconds()
 		}
 	}
 	return users
@@ -148,7 +151,8 @@ func (p *preparedScenario) setOfferedRates(waits []wait.Wait) {
 	}
 }
 
-// usersDuring returns the users of the resources that a write waited for. The resource that took the longest comes first.
+// usersDuring returns the users of the resources that a write waited for. The resource that took
+// the longest comes first.
 func (n *network) usersDuring(spans spanList) (users []wait.User) {
 	if len(spans) == 0 {
 		return nil

@@ -11,9 +11,11 @@ import (
 // A utilizationMeter measures how busy the brokers' machines are from the end of the warm-up to the
 // end of the load.
 type utilizationMeter struct {
-	tickCount                                    int64
-	usageAtStart, usageAtLastSecond, latestUsage []host.Usage            // cumulative CPU, network and disk usage of each broker's machine at three points in time
-	peakByBroker                                 []utilizationByResource // per broker: highest utilization over one second
+	tickCount int64
+	// cumulative CPU, network and disk usage of each broker's machine at three points in time
+	usageAtStart, usageAtLastSecond, latestUsage []host.Usage
+	// per broker: highest utilization over one second
+	peakByBroker []utilizationByResource
 }
 
 // A utilizationByResource holds the fraction of time that each resource was busy, in the order of
@@ -72,14 +74,18 @@ func (m *utilizationMeter) writeToCounts(s *tally.Counts) {
 	var mean, peak utilizationByResource
 	for b := range m.usageAtStart {
 		brokerMean := utilizationBetween(m.latestUsage[b], m.usageAtStart[b])
-		brokerPeak := brokerMean.elementwiseMax(m.peakByBroker[b]) // Use the mean as a lower limit of the peak, because the load may last less than a second.
-		s.Brokers[b].MeanUtilization, s.Brokers[b].PeakUtilization = brokerMean.busiestResourceUtilization(), brokerPeak.busiestResourceUtilization()
+		// Use the mean as a lower limit of the peak, because the load may last less than a second.
+		brokerPeak := brokerMean.elementwiseMax(m.peakByBroker[b])
+		s.Brokers[b].MeanUtilization, s.Brokers[b].PeakUtilization = brokerMean.busiestResourceUtilization(),
+			brokerPeak.busiestResourceUtilization()
 		mean, peak = mean.elementwiseMax(brokerMean), peak.elementwiseMax(brokerPeak)
 	}
 	s.MeanUtilization, s.PeakUtilization = mean.busiestResourceUtilization(), peak.busiestResourceUtilization()
 	for i, name := range resourceNames() {
 		s.UtilizationByResource = append(s.UtilizationByResource, tally.ResourceUtilization{
-			Name: name, MeanUtilization: tally.Utilization{BusyFraction: mean[i], Known: true}, PeakUtilization: tally.Utilization{BusyFraction: peak[i], Known: true},
+			Name:            name,
+			MeanUtilization: tally.Utilization{BusyFraction: mean[i], Known: true},
+			PeakUtilization: tally.Utilization{BusyFraction: peak[i], Known: true},
 		})
 	}
 }

@@ -32,11 +32,14 @@ func (inj *injector) operatorLog() (all []operator.Entry) {
 
 // requestOperatorRestart hands a rolling restart of brokers to the operator.
 func (inj *injector) requestOperatorRestart(f *scenario.Fault, brokers []nodeID) {
-	roll := operator.RollingRestart{ID: len(inj.faults.operationStats.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
+	roll := operator.RollingRestart{
+		ID: len(inj.faults.operationStats.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause,
+	}
 	for _, b := range brokers {
 		roll.BrokerIDs = append(roll.BrokerIDs, inj.topology.serverID(b))
 	}
-	inj.faults.operationStats.RollingRestarts = append(inj.faults.operationStats.RollingRestarts, tally.NewTaskForFault(f))
+	inj.faults.operationStats.RollingRestarts = append(inj.faults.operationStats.RollingRestarts,
+		tally.NewTaskForFault(f))
 	inj.faults.operators[f.Target.Cluster].RequestRollingRestart(roll)
 }
 
@@ -52,11 +55,15 @@ func (inj *injector) onOperatorPoll(now sim.Time, info *clusterInfo) {
 	case operator.StartBroker:
 		inj.servers.restartBroker(now, b)
 	case operator.ReplaceBroker:
-		replacement := replicaTransfer{controllers: c, faultIndex: -1, replacedBroker: b, throttleRate: c.Operator.Throttle}
+		replacement := replicaTransfer{
+			controllers: c, faultIndex: -1, replacedBroker: b, throttleRate: c.Operator.Throttle,
+		}
 		inj.addReplicaTransfer(now, replacement, tally.NewBrokerReplacementTask(timeSinceScenarioStart(now)))
 	case operator.ElectLeaders:
 		if c.activeController >= 0 {
-			_, inj.servers.pendingMetadataChanges = c.stateMachine.ElectPreferredLeaders(inj.servers.pendingMetadataChanges[:0])
+			_, inj.servers.pendingMetadataChanges = c.stateMachine.ElectPreferredLeaders(
+				inj.servers.pendingMetadataChanges[:0],
+			)
 			inj.servers.appendToMetadataLog(now, c, noMessage)
 		}
 	case operator.FinishRollingRestart:
@@ -76,12 +83,14 @@ func (inj *injector) clusterStateForOperator(c *controllerQuorum) *operator.Clus
 			s.BrokerStates[i] = operator.Removed
 		case !inj.net.processes[b].up && inj.engine.Now() >= inj.net.brokers[b].exitedAt:
 			s.BrokerStates[i] = operator.Down
-		case !inj.cluster.isUpAndNotPaused(b) || inj.net.brokers[b].state != brokerRunning || inj.cluster.controlPlane.brokerRegistrations[b].fenced:
+		case !inj.cluster.isUpAndNotPaused(b) || inj.net.brokers[b].state != brokerRunning ||
+			inj.cluster.controlPlane.brokerRegistrations[b].fenced:
 			s.BrokerStates[i] = operator.Unready
 		}
 	}
 	s.IsReplacementCatchingUp = slices.ContainsFunc(inj.faults.replicaTransfers, func(m replicaTransfer) bool {
-		return m.controllers == c && m.replacedBroker >= 0 && s.BrokerStates[m.replacedBroker-c.firstBroker] == operator.Serving
+		return m.controllers == c && m.replacedBroker >= 0 &&
+			s.BrokerStates[m.replacedBroker-c.firstBroker] == operator.Serving
 	})
 	for idInCluster, p := range c.partitions {
 		state := &inj.cluster.controlPlane.committedPartitionStates[p]
@@ -110,7 +119,8 @@ func (inj *injector) addStrimziChecks(s *operator.ClusterState, c *controllerQuo
 		replicas := len(inj.cluster.replicaAssignments[p]) - state.AbsentReplicas.Len()
 		for i, broker := range inj.cluster.replicaAssignments[p] {
 			r := kafka.ReplicaIndex(i)
-			if !state.AbsentReplicas.Has(r) && operator.PartitionBlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
+			if !state.AbsentReplicas.Has(r) &&
+				operator.PartitionBlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
 				s.RestartBlockedPerBroker[nodeID(broker-1)-c.firstBroker] = true
 			}
 		}

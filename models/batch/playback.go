@@ -36,8 +36,17 @@ type sceneRecorder struct {
 
 // RecordScene is like Run, but also returns the run's state over time and its injected faults.
 // names is the model's scenario, or a copy of it with other names.
-func (r *Runner) RecordScene(ctx context.Context, runIndex int, names *scenario.Spec) (result.Replication, *playback.Scene, []scenario.Fault, error) {
-	s := &sceneRecorder{eventLogRecorder: newEventLogRecorder(), names: names, scene: playback.NewScene(names), lastProcessKind: map[int32]eventlog.ProcessEventKind{}}
+func (r *Runner) RecordScene(
+	ctx context.Context,
+	runIndex int,
+	names *scenario.Spec,
+) (result.Replication, *playback.Scene, []scenario.Fault, error) {
+	s := &sceneRecorder{
+		eventLogRecorder: newEventLogRecorder(),
+		names:            names,
+		scene:            playback.NewScene(names),
+		lastProcessKind:  map[int32]eventlog.ProcessEventKind{},
+	}
 	s.runEvents = s.runAndSample
 	s.losses = newLossRecorder(s.eventLogRecorder, len(r.model.prepared.topology.partitions))
 	out, err := r.run(ctx, runIndex, recorderHooks{recorder: s.eventLogRecorder, lossRecorder: s.losses})
@@ -91,7 +100,8 @@ func (s *sceneRecorder) addPartitions() {
 		for _, id := range s.world.cluster.replicaAssignments[i] {
 			brokers = append(brokers, s.world.topology.serverID(nodeID(id)-1))
 		}
-		s.scene.Partitions = append(s.scene.Partitions, playback.NewPartition(s.names, p.topicIndex, p.numberInTopic, brokers))
+		s.scene.Partitions = append(s.scene.Partitions,
+			playback.NewPartition(s.names, p.topicIndex, p.numberInTopic, brokers))
 	}
 }
 
@@ -120,7 +130,14 @@ func (s *sceneRecorder) sample(now sim.Time, at playback.Millis) {
 		state := s.groupSnapshots[present].state
 		lag, _ := s.world.cluster.currentLag(now, present)
 		group.Lag.Set(at, lag)
-		group.Rebalancing.SetFlag(at, slices.Contains([]groups.GroupState{groups.GroupPreparingRebalance, groups.GroupCompletingRebalance, groups.GroupAssigning, groups.GroupReconciling}, state))
+		group.Rebalancing.SetFlag(
+			at, slices.Contains([]groups.GroupState{
+				groups.GroupPreparingRebalance,
+				groups.GroupCompletingRebalance,
+				groups.GroupAssigning,
+				groups.GroupReconciling,
+			}, state),
+		)
 	}
 }
 
@@ -150,7 +167,9 @@ func (s *sceneRecorder) serverState(n nodeID, stateIfRunning int64) int64 {
 	case net.processes[n].paused:
 		return playback.Paused
 	case int(n) < len(net.brokers):
-		return [...]int64{brokerStarting: playback.Starting, brokerRunning: stateIfRunning, brokerStopping: playback.Stopping}[net.brokers[n].state]
+		return [...]int64{
+			brokerStarting: playback.Starting, brokerRunning: stateIfRunning, brokerStopping: playback.Stopping,
+		}[net.brokers[n].state]
 	}
 	return stateIfRunning
 }
@@ -201,7 +220,8 @@ func (s *sceneRecorder) sampleProducers(at playback.Millis) {
 		}
 		records, waiting, bytes := p.stateMachine.EstimateBufferUsage(s.world.engine.Now())
 		sum.records += int64(records + waiting)
-		sum.percent = max(sum.percent, 100*int64(records)/max(1, p.config.BufferRecords), 100*int64(bytes)/max(1, p.config.BufferMemory))
+		sum.percent = max(sum.percent, 100*int64(records)/max(1, p.config.BufferRecords),
+			100*int64(bytes)/max(1, p.config.BufferMemory))
 	}
 	for i := range s.scene.Producers {
 		p := &s.scene.Producers[i]
@@ -232,7 +252,8 @@ func (s *sceneRecorder) sampleMembers(at playback.Millis, impaired map[int32]int
 			o := &m.ownedPartitions[k]
 			if leader, hasLeader := c.leaderOf(o.partition); hasLeader {
 				g := &c.consumers.groups[m.groupIndex]
-				lag += max(0, int64(leader.highWatermark-c.processedOffset(g, o.groupPartitionIndex))-g.processedOutOfTurn(int(o.groupPartitionIndex)))
+				lag += max(0, int64(leader.highWatermark-c.processedOffset(g, o.groupPartitionIndex))-
+					g.processedOutOfTurn(int(o.groupPartitionIndex)))
 			}
 		}
 		out := &s.scene.Groups[c.topology.groups[m.groupIndex].scenarioIndex].Members[m.indexInGroup]
@@ -246,7 +267,9 @@ func (s *sceneRecorder) sampleMembers(at playback.Millis, impaired map[int32]int
 // it adds only the first.
 func (s *sceneRecorder) addUntrackedEvents() {
 	add := func(at time.Duration, text string) {
-		s.scene.Events = append(s.scene.Events, playback.Event{At: playback.MillisOf(at), Kind: playback.FaultEvent, Text: text})
+		s.scene.Events = append(s.scene.Events, playback.Event{
+			At: playback.MillisOf(at), Kind: playback.FaultEvent, Text: text,
+		})
 	}
 	for _, e := range s.DiskFullEvents {
 		s.scene.AddFullDisk(playback.MillisOf(e.At))

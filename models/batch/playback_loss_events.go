@@ -56,7 +56,8 @@ func (l *lossRecorder) eventTime(r *lostRange, offset int64) time.Duration {
 		}
 	case r.outcome == eventlog.LostSkipped:
 		return l.skipTime(r.id, events, offset)
-	case b.outcome == batchAcked && b.occurrencesInFinalLog > 0 && l.world.cluster.destroyedAt(b.partition) != sim.Never:
+	case b.outcome == batchAcked && b.occurrencesInFinalLog > 0 &&
+		l.world.cluster.destroyedAt(b.partition) != sim.Never:
 		return timeSinceScenarioStart(l.world.cluster.destroyedAt(b.partition))
 	case b.outcome == batchAcked && b.appendCount > 0:
 		if b.mergedCount == 0 { // A log loses a batch as a whole.
@@ -76,7 +77,8 @@ func (l *lossRecorder) abortTime(r *lostRange) time.Duration {
 		}
 	}
 	for _, e := range l.ProcessEvents {
-		if !b.txnTimedOut && e.Node == l.ProducerNode(int32(b.producer)) && e.At >= timeSinceScenarioStart(r.created.first) {
+		if !b.txnTimedOut && e.Node == l.ProducerNode(int32(b.producer)) &&
+			e.At >= timeSinceScenarioStart(r.created.first) {
 			return e.At
 		}
 	}

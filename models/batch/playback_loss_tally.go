@@ -31,7 +31,9 @@ type lossKey struct {
 
 // newLossTally returns a tally with extra room for the counts that no step can combine.
 func newLossTally(partitions int) lossTally {
-	return lossTally{counts: map[lossKey]int64{}, maxCounts: maxLossCounts + 2*partitions*len(eventlog.LossOutcomes()), step: 1}
+	return lossTally{
+		counts: map[lossKey]int64{}, maxCounts: maxLossCounts + 2*partitions*len(eventlog.LossOutcomes()), step: 1,
+	}
 }
 
 func (t *lossTally) add(p kafka.PartitionID, outcome eventlog.RecordOutcome, at time.Duration, records int32) {

@@ -15,12 +15,14 @@ import (
 // It therefore needs memory only for the batches and ranges that the simulation holds.
 type lossRecorder struct {
 	*eventLogRecorder
-	tally             lossTally
-	batchHistories    []batchHistory                        // by batchID
-	outcomes          []eventlog.RecordOutcome              // by recordID, from the ledger's verdict until it is counted
-	forwardedAt       []sim.Time                            // by recordID: when a forwarded copy was created
-	sourceOutcomes    map[recordID][]eventlog.RecordOutcome // by forwarded copy: the outcomes of the records lost with it
-	lastFailedAt      map[recordID]time.Duration            // of the records whose processing has failed
+	tally          lossTally
+	batchHistories []batchHistory // by batchID
+	// by recordID, from the ledger's verdict until it is counted
+	outcomes    []eventlog.RecordOutcome
+	forwardedAt []sim.Time // by recordID: when a forwarded copy was created
+	// by forwarded copy: the outcomes of the records lost with it
+	sourceOutcomes    map[recordID][]eventlog.RecordOutcome
+	lastFailedAt      map[recordID]time.Duration // of the records whose processing has failed
 	eventsByPartition []partitionEvents
 }
 
@@ -33,8 +35,11 @@ type batchHistory struct {
 
 func newLossRecorder(events *eventLogRecorder, partitions int) *lossRecorder {
 	return &lossRecorder{
-		eventLogRecorder: events, tally: newLossTally(partitions), eventsByPartition: make([]partitionEvents, partitions),
-		sourceOutcomes: map[recordID][]eventlog.RecordOutcome{}, lastFailedAt: map[recordID]time.Duration{},
+		eventLogRecorder:  events,
+		tally:             newLossTally(partitions),
+		eventsByPartition: make([]partitionEvents, partitions),
+		sourceOutcomes:    map[recordID][]eventlog.RecordOutcome{},
+		lastFailedAt:      map[recordID]time.Duration{},
 	}
 }
 
@@ -96,7 +101,9 @@ func (l *lossRecorder) countBatch(id batchID) {
 		return
 	}
 	for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
-		lost := lostRange{batch: b, history: &l.batchHistories[id], id: r, indexInBatch: index, created: c.records[r].evenTimes}
+		lost := lostRange{
+			batch: b, history: &l.batchHistories[id], id: r, indexInBatch: index, created: c.records[r].evenTimes,
+		}
 		outcome := slotOf(&l.outcomes, r)
 		if l.Producers[b.producer].IsForwarder {
 			lost.created = singleTime(l.forwardedAt[r])

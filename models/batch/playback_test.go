@@ -32,12 +32,14 @@ func lateLossScenarios() map[string]testScenario {
 	}
 	const stopped = "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n"
 	s := testScenario{
-		clusterYAML:   defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, segment.ms: 7005}}\n",
+		clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, " +
+			"segment.ms: 7005}}\n",
 		producersYAML: evenRateProducer, consumersYAML: readerYAML, faultsYAML: stopped,
 	}
 	all["records.lost.retention of batches that are freed"] = s
-	s.topicsYAML = "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 20000, segment.ms: 2005}}\n"
+	s.topicsYAML = "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 20000, " +
+		"segment.ms: 2005}}\n"
 	s.faultsYAML += "  - {at: 22 s, kind: broker_stop, target: broker 3}\n"
 	all["records.lost.retention of batches that a stopped broker keeps"] = s
 	return all
@@ -55,10 +57,12 @@ func TestMergingKeepsTheLossesOfAScene(t *testing.T) {
 				t.Error("the recorded run differs from the first")
 			}
 			metric, _, _ := strings.Cut(name, " ")
-			if len(got.Losses) != 1 || got.Losses[0].Metric != metric || float64(got.Losses[0].Records.Last()) != first.metricValue(metric) {
+			if len(got.Losses) != 1 || got.Losses[0].Metric != metric ||
+				float64(got.Losses[0].Records.Last()) != first.metricValue(metric) {
 				t.Errorf("the scene loses %v, and the run %v records", got.Losses, first.metricValue(metric))
 			}
-			if !reflect.DeepEqual(got.Losses, want.Losses) || !reflect.DeepEqual(got.Partitions[0].Lost, want.Partitions[0].Lost) {
+			if !reflect.DeepEqual(got.Losses, want.Losses) ||
+				!reflect.DeepEqual(got.Partitions[0].Lost, want.Partitions[0].Lost) {
 				t.Errorf("the losses are %v with merging and %v without", got.Losses, want.Losses)
 			}
 		})
@@ -68,10 +72,12 @@ func TestMergingKeepsTheLossesOfAScene(t *testing.T) {
 // A leader that is cut off from the cluster acknowledges records with acks=1 long after it has been replaced.
 func TestMergedRecordsAreNotLostBeforeTheyAreWritten(t *testing.T) {
 	s := testScenario{
-		duration:      "120 s",
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]]}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faultsYAML:    "  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, controller 101]], duration: 100 s}\n",
+		duration:   "120 s",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, " +
+			"config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 5 s, kind: partition, between: [[broker 1], [broker 2, controller 101]], " +
+			"duration: 100 s}\n",
 	}
 	plain, merging := newMergingRunners(t, s.yaml())
 	_, want := plain.recordScene()
@@ -80,7 +86,8 @@ func TestMergedRecordsAreNotLostBeforeTheyAreWritten(t *testing.T) {
 		t.Fatalf("records are lost at %d times, or few are merged", n)
 	}
 	for _, p := range want.Partitions[0].Lost {
-		if lost := got.Partitions[0].Lost.At(p.At); lost < p.Value-1 || lost > p.Value+1 { // Interpolation may shift a record.
+		// Interpolation may shift a record.
+		if lost := got.Partitions[0].Lost.At(p.At); lost < p.Value-1 || lost > p.Value+1 {
 			t.Fatalf("%d records are lost at %d ms with merging, and %d without", lost, p.At, p.Value)
 		}
 	}

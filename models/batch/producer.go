@@ -91,7 +91,8 @@ func (cl *clients) submitRecord(now sim.Time, i producerID, r producer.Record) {
 
 // passRecordToClientLibrary passes a record to the producer's client library for batching.
 func (cl *clients) passRecordToClientLibrary(now sim.Time, i producerID, r producer.Record) {
-	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.SendRecord(now, r, cl.producerEffectBuffer[:0])
+	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.SendRecord(now, r,
+		cl.producerEffectBuffer[:0])
 	if placed == producer.RecordAppended {
 		cl.linkRecordToBatch(now, i, batch, recordID(r.ID), recordID(previous))
 	}
@@ -106,7 +107,8 @@ func (cl *clients) scheduleNextRecord(i producerID) {
 		at = max(at, cl.engine.Now()-sim.Time(prologueDuration))
 	}
 	if at < sim.Time(cl.topology.spec.Duration) {
-		cl.engine.Schedule(at.Add(prologueDuration), evGenerateRecord, sim.Entity(i), cl.cluster.producers[i].generation)
+		cl.engine.Schedule(at.Add(prologueDuration), evGenerateRecord, sim.Entity(i),
+			cl.cluster.producers[i].generation)
 	}
 }
 
@@ -125,7 +127,13 @@ func (cl *clients) resumeSynchronousProducer(i producerID) {
 }
 
 // linkRecordToBatch appends a range of records to the linked list of its batch.
-func (cl *clients) linkRecordToBatch(now sim.Time, i producerID, local producer.BatchID, id recordID, previous recordID) {
+func (cl *clients) linkRecordToBatch(
+	now sim.Time,
+	i producerID,
+	local producer.BatchID,
+	id recordID,
+	previous recordID,
+) {
 	g := cl.globalBatchID(i, local)
 	b := &cl.cluster.batches[g]
 	b.maxTimestamp = cl.cluster.records[id].last
@@ -326,7 +334,9 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 	cl.batchResultBuffer = cl.batchResultBuffer[:0]
 	for k := range m.partitions {
 		q := &m.partitions[k]
-		r := producer.BatchResult{Error: producer.ProduceError(q.errorCode), Offset: q.fromOffset, CurrentLeader: kafka.NoBroker}
+		r := producer.BatchResult{
+			Error: producer.ProduceError(q.errorCode), Offset: q.fromOffset, CurrentLeader: kafka.NoBroker,
+		}
 		if r.Error == producer.ProduceNotLeader {
 			r.CurrentLeader = q.leader
 			r.CurrentLeaderEpoch = q.leaderEpoch
@@ -345,13 +355,15 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 	}
 	number := producer.ProduceRequestID(m.requestNumber)
 	cl.net.freeMessage(id)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnProduceResponse(now, number, cl.batchResultBuffer, cl.producerEffectBuffer[:0]))
+	cl.applyProducerEffects(now, i,
+		p.stateMachine.OnProduceResponse(now, number, cl.batchResultBuffer, cl.producerEffectBuffer[:0]))
 }
 
 // onRequestRead makes room in the socket of a producer with acks=0.
 func (cl *clients) onRequestRead(now sim.Time, node nodeID, b int, bytes int64) {
 	i := cl.producerOf(node)
-	effects := cl.cluster.producers[i].stateMachine.OnRequestRead(now, kafka.BrokerID(b+1), unit.Bytes(bytes), cl.producerEffectBuffer[:0])
+	effects := cl.cluster.producers[i].stateMachine.OnRequestRead(now, kafka.BrokerID(b+1), unit.Bytes(bytes),
+		cl.producerEffectBuffer[:0])
 	cl.applyProducerEffects(now, i, effects)
 }
 
@@ -375,13 +387,15 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit, producer.OutcomeNoLeader:
 		b.outcome = batchFailed
-		if e.Outcome == producer.OutcomeExpired || e.Outcome == producer.OutcomeRetriesExhausted || e.Outcome == producer.OutcomeNoLeader {
+		if e.Outcome == producer.OutcomeExpired || e.Outcome == producer.OutcomeRetriesExhausted ||
+			e.Outcome == producer.OutcomeNoLeader {
 			p.txnProgress.hasFailedBatch = true
 		}
 		// Mark the batch as aborted if its producer was fenced. Also check the batch's own epoch,
 		// because one response can fail several batches and the application may have started a new
 		// transaction after the first failure.
-		if e.Outcome != producer.OutcomeSplit && (cl.isProducerFenced(i) || (e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b))) {
+		if e.Outcome != producer.OutcomeSplit && (cl.isProducerFenced(i) ||
+			(e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b))) {
 			cl.onProducerFenced(now, i, b)
 		}
 	}
@@ -458,7 +472,8 @@ func (cl *clients) onConnectFailed(now sim.Time, node, broker nodeID, attempt in
 	}
 	p.connectAttemptByBroker[broker]++
 	cl.cluster.traceDisconnect(now, i, broker)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnConnectFailed(now, kafka.BrokerID(broker+1), reason, cl.producerEffectBuffer[:0]))
+	cl.applyProducerEffects(now, i,
+		p.stateMachine.OnConnectFailed(now, kafka.BrokerID(broker+1), reason, cl.producerEffectBuffer[:0]))
 }
 
 // onConnected completes a producer's connection when the handshake response arrives.
@@ -477,13 +492,15 @@ func (cl *clients) onConnected(now sim.Time, id msgID) {
 	p.connectAttemptByBroker[broker]++
 	p.connectedIncarnationByBroker[broker] = inc
 	cl.cluster.writes.producers[i].connections[broker].delays.enter(now, stageNone, broker)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnConnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
+	cl.applyProducerEffects(now, i,
+		p.stateMachine.OnConnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
 }
 
 // onClientConnReset handles a broker closing its connection to a producer or consumer.
 func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc incarnation) {
 	if cl.net.hasResponseWaitingForCPU(broker, node) {
-		cl.engine.Schedule(cl.net.machines.host.CPUAvailableAt(now, int(broker)), evClientConnectionReset, node, int64(broker)<<32|int64(inc))
+		cl.engine.Schedule(cl.net.machines.host.CPUAvailableAt(now, int(broker)), evClientConnectionReset, node,
+			int64(broker)<<32|int64(inc))
 		return
 	}
 	if int(node) >= cl.topology.firstMemberNode {
@@ -517,7 +534,8 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 	}
 	cl.closeProducerConnection(i, broker)
 	cl.logProducerDisconnect(now, i, broker, false)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
+	cl.applyProducerEffects(now, i,
+		p.stateMachine.OnDisconnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
 }
 
 // wouldMissDisconnect reports whether a producer would fail to notice the broker closing their
@@ -541,7 +559,8 @@ func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, respon
 		if isDead && !cl.isBrokerInMetadata(responder, b) && cl.wouldMissDisconnect(i, b) {
 			cl.closeProducerConnection(i, b)
 			cl.logProducerDisconnect(now, i, b, false)
-			cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.producerEffectBuffer[:0]))
+			cl.applyProducerEffects(now, i,
+				p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.producerEffectBuffer[:0]))
 		}
 	}
 }
@@ -549,7 +568,8 @@ func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, respon
 // closeClientConnection closes a client's connection from the broker's side.
 func (cl *clients) closeClientConnection(now sim.Time, node nodeID, b int) {
 	inc := cl.net.processes[b].incarnation
-	cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), evClientConnectionReset, node, int64(b)<<32|int64(inc))
+	cl.engine.Schedule(now.Add(cl.net.drawOneWayDelay(nodeID(b), node, int32(node))), evClientConnectionReset, node,
+		int64(b)<<32|int64(inc))
 	cl.net.dropQueuedRequests(now, &cl.net.connections.all[cl.net.connectionTo(node, nodeID(b))])
 }
 

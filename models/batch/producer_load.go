@@ -18,8 +18,9 @@ import (
 
 // The records of a range count as evenly spaced, so a producer keeps single records unless ranges save much time.
 const (
-	// minRecordsPerRange is the least expected length of a range. For shorter ones, the batch's requests take most of the time.
-	// The value is a choice and not a measurement: 16 records of 1 kB, which fill Java's default batch.size, stay single.
+	// minRecordsPerRange is the least expected length of a range. For shorter ones, the batch's
+	// requests take most of the time. The value is a choice and not a measurement: 16 records of 1
+	// kB, which fill Java's default batch.size, stay single.
 	minRecordsPerRange = 17
 	// minRateForRanges is the least mean rate of all instances together, per second. Below it, single records take
 	// only a few milliseconds per simulated second.
@@ -80,10 +81,12 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 // hasStreamPerPartition reports whether the ranges of a producer are drawn for each partition separately. That includes
 // round robin, whose partitions then get Poisson arrivals instead of every nth record.
 func hasStreamPerPartition(p *scenario.Producer) bool {
-	return p.Keys.Count > 0 || (p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin)
+	return p.Keys.Count > 0 || (p.Partitioner == scenario.DefaultPartitioner &&
+		clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin)
 }
 
-// partitionsWrittenAtOnce returns for how many partitions of its first topic a producer instance fills batches at a time.
+// partitionsWrittenAtOnce returns for how many partitions of its first topic a producer instance
+// fills batches at a time.
 func partitionsWrittenAtOnce(spec *scenario.Spec, p *scenario.Producer) int {
 	switch partitions := spec.Topics[p.Topic].Partitions; {
 	case p.Keys.Count > 0 && p.Keys.Hash != kafkaconfig.NoKeyHash:
@@ -108,8 +111,12 @@ func (cl *clients) startLoad(i producerID) {
 	random := rng.New(cl.seed, entityName("producer/"+spec.Name, info.instanceIndex), "ranges")
 	p.stateMachine.SetLoad(producer.Load{
 		Records: workload.StreamOptions{
-			Curve: cl.preparedScenario.producerRates[info.specIndex], Start: sim.Time(prologueDuration), Arrivals: spec.Arrivals,
-			Phase: workload.EvenArrivalPhase(info.instanceIndex, spec.Instances), Sizes: p.recordSizeSampler, Random: &random,
+			Curve:    cl.preparedScenario.producerRates[info.specIndex],
+			Start:    sim.Time(prologueDuration),
+			Arrivals: spec.Arrivals,
+			Phase:    workload.EvenArrivalPhase(info.instanceIndex, spec.Instances),
+			Sizes:    p.recordSizeSampler,
+			Random:   &random,
 		},
 		HasKeys: hasStreamPerPartition(spec), LargeRecordSize: max(spec.RecordSize.Mean, spec.RecordSize.P99),
 	})
@@ -243,7 +250,9 @@ func (cl *clients) onRangeCreated(now sim.Time, i producerID, e *producer.Effect
 		if !p.down && e.Outcome != producer.OutcomeTooLarge {
 			wait = p.config.MaxBlock
 		}
-		c.countDroppedRecords(i, id, e.Outcome, evenTimes{min(now, times.first.Add(wait)), min(now, times.last.Add(wait)), times.count})
+		c.countDroppedRecords(i, id, e.Outcome, evenTimes{
+			min(now, times.first.Add(wait)), min(now, times.last.Add(wait)), times.count,
+		})
 	}
 }
 

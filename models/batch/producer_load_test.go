@@ -15,34 +15,42 @@ import (
 // busyScenarios returns scenarios whose producers draw ranges, by name.
 func busyScenarios() map[string]testScenario {
 	const (
-		cluster = defaultCluster + ", racks: [a, b, c], config: {broker.session.timeout.ms: 2500, broker.heartbeat.interval.ms: 500}"
-		crash   = "  - {at: 1200 ms, kind: broker_crash, target: broker 1}\n"
-		keys    = ", keys: {count: 50, skew: 0.5}"
-		java    = "client: java, config: {acks: 1, linger.ms: 20, buffer.memory: 300000, max.block.ms: 300}"
+		cluster = defaultCluster +
+			", racks: [a, b, c], config: {broker.session.timeout.ms: 2500, broker.heartbeat.interval.ms: 500}"
+		crash = "  - {at: 1200 ms, kind: broker_crash, target: broker 1}\n"
+		keys  = ", keys: {count: 50, skew: 0.5}"
+		java  = "client: java, config: {acks: 1, linger.ms: 20, buffer.memory: 300000, max.block.ms: 300}"
 	)
 	busy := func(producer, faults string) testScenario {
 		return testScenario{
 			clusterYAML: cluster, duration: "3 s", warmup: "200 ms", faultsYAML: faults,
-			topicsYAML:    "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]}\n",
-			producersYAML: "  - {name: p, topic: events, instances: 2, rate: 12000/s, record_size: {mean: 200 B, p99: 600 B}, " + producer + "}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.01 ms}, config: {auto.offset.reset: earliest}}\n",
+			topicsYAML: "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, " +
+				"1], [3, 1, 2]]}\n",
+			producersYAML: "  - {name: p, topic: events, instances: 2, rate: 12000/s, record_size: {mean: 200 B, " +
+				"p99: 600 B}, " + producer + "}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.01 ms}, " +
+				"config: {auto.offset.reset: earliest}}\n",
 		}
 	}
 	all := map[string]testScenario{
 		"zone outage": busy(java+", zones: [a, b]", "  - {at: 1 s, kind: rack_loss, target: rack a, duration: 1 s}\n"),
-		"crash and new partitions": busy("config: {linger.ms: 30, metadata.max.age.ms: 300, compression.type: lz4}"+keys,
-			"  - {at: 500 ms, kind: add_partitions, topic: events, partitions: 6}\n  - {at: 2 s, kind: producer_crash, target: producer p, duration: 500 ms}\n"),
+		"crash and new partitions": busy("config: {linger.ms: 30, metadata.max.age.ms: 300, compression.type: lz4}"+
+			keys,
+			"  - {at: 500 ms, kind: add_partitions, topic: events, partitions: 6}\n  - {at: 2 s, "+
+				"kind: producer_crash, target: producer p, duration: 500 ms}\n"),
 	}
 	for name, processing := range map[string]string{ // order: each has its own entry
-		"slow exponential": "time: 1.5 ms, distribution: exponential", "lognormal": "time: 0.03 ms, distribution: lognormal, p99: 0.4 ms",
+		"slow exponential": "time: 1.5 ms, distribution: exponential",
+		"lognormal":        "time: 0.03 ms, distribution: lognormal, p99: 0.4 ms",
 	} {
 		s := busy("config: {linger.ms: 20}", "")
 		s.consumersYAML = strings.Replace(s.consumersYAML, "time: 0.01 ms", processing, 1)
 		all[name] = s
 	}
 	for name, client := range map[string]string{ // order: each has its own entries
-		"java":       java,
-		"franz-go":   "client: franz-go, config: {acks: 1, linger.ms: 20}, client_options: {max_buffered_records: 1500}",
+		"java": java,
+		"franz-go": "client: franz-go, config: {acks: 1, linger.ms: 20}, " +
+			"client_options: {max_buffered_records: 1500}",
 		"librdkafka": "client: librdkafka, config: {acks: 1, linger.ms: 20, queue.buffering.max.messages: 1500}",
 	} {
 		all[name], all[name+" with keys"] = busy(client, crash), busy(client+keys, crash)
@@ -56,7 +64,9 @@ func loadFigures(r *testRunner, runs int) map[string][]float64 {
 	add := func(name string, value float64) { figures[name] = append(figures[name], value) }
 	for n := range runs {
 		run := r.run(n)
-		for _, name := range []string{"generated", "acked", "lost.acked", "lost.buffer", "lost.client_crash", "truncated"} {
+		for _, name := range []string{
+			"generated", "acked", "lost.acked", "lost.buffer", "lost.client_crash", "truncated",
+		} {
 			add(name, run.metricValue("records."+name))
 		}
 		for _, name := range []string{"produce.latency", "delivery.latency"} {
@@ -98,7 +108,8 @@ func TestRangesAgreeWithSingleRecords(t *testing.T) {
 					tolerance += float64(longestGap / 2)
 				}
 				if !(math.Abs(average(got)-average(want)) <= tolerance) {
-					t.Errorf("%s is %.5g with ranges and %.5g with single records, ± %.2g", figure, average(got), average(want), tolerance)
+					t.Errorf("%s is %.5g with ranges and %.5g with single records, ± %.2g",
+						figure, average(got), average(want), tolerance)
 				}
 			}
 		})
@@ -121,7 +132,8 @@ func TestRecordingRangesDoesNotChangeResults(t *testing.T) {
 	blockedAtEnd.drainTime = "100 ms"
 	for _, s := range []testScenario{blockedAtEnd, scenarios["librdkafka"], scenarios["crash and new partitions"]} {
 		plain, recorded, eventLog := runWithAndWithoutRecorder(t, mustParse(t, s.yaml()), 0)
-		if plain.Fingerprint != recorded.Fingerprint || !slices.Equal(formatResultAsLines(plain), formatResultAsLines(recorded)) {
+		if plain.Fingerprint != recorded.Fingerprint ||
+			!slices.Equal(formatResultAsLines(plain), formatResultAsLines(recorded)) {
 			t.Errorf("recording changes the results of\n%s", s.yaml())
 		}
 		checkEventLog(t, recorded, eventLog)
@@ -132,9 +144,11 @@ func TestRecordingRangesDoesNotChangeResults(t *testing.T) {
 func TestBillionsOfWaitingRecordsAreCounted(t *testing.T) {
 	o := testScenario{
 		duration: "60 s", drainTime: "1 s",
-		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
-		producersYAML: "  - {name: p, topic: events, rate: 50000000/s, arrivals: even, record_size: 20 B, client: franz-go}\n",
-		faultsYAML:    "  - {at: 0 s, kind: broker_crash, target: broker 1}\n  - {at: 59 s, kind: producer_crash, target: producer p}\n",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 50000000/s, arrivals: even, record_size: 20 B, " +
+			"client: franz-go}\n",
+		faultsYAML: "  - {at: 0 s, kind: broker_crash, target: broker 1}\n  - {at: 59 s, kind: producer_crash, " +
+			"target: producer p}\n",
 	}.newRunner(t).run(0)
 	assertBetween(t, "records.generated", o.metricValue("records.generated"), 2.9e9, 3e9)
 	assertBetween(t, "records.lost.client_crash", o.metricValue("records.lost.client_crash"), 2.9e9, 3e9)

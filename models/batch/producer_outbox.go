@@ -15,9 +15,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A relay is the outbox of one producer instance, and the loop that passes its records to the client library. A record
-// stays in the outbox until it is acknowledged and a checkpoint or a commit has stored that. The relay sends it again after
-// a failure or a crash. If the first send may be in a log, the second is a copy in the record's lineage.
+// A relay is the outbox of one producer instance, and the loop that passes its records to the
+// client library. A record stays in the outbox until it is acknowledged and a checkpoint or a
+// commit has stored that. The relay sends it again after a failure or a crash. If the first send
+// may be in a log, the second is a copy in the record's lineage.
 type relay struct {
 	queue   []recordID // records that are ready to be sent, oldest first
 	failed  []recordID // records that join the front of the queue at retryAt
@@ -27,9 +28,10 @@ type relay struct {
 
 	unconfirmed  []batchID // acknowledged since the last checkpoint or commit
 	checkpoints  workload.CheckpointTimer
-	checkpointAt time.Duration       // the latest checkpoint that unconfirmed reflects
-	openRequests map[batchID]int     // for each pending batch, the number of its requests without a response
-	stalls       []kafka.PartitionID // one for each batch in failed, which still counts in its partition's produce.stall
+	checkpointAt time.Duration   // the latest checkpoint that unconfirmed reflects
+	openRequests map[batchID]int // for each pending batch, the number of its requests without a response
+	// one for each batch in failed, which still counts in its partition's produce.stall
+	stalls []kafka.PartitionID
 
 	ackedAgain int64   // records that were acknowledged in more than one send
 	downtime   spanLog // for the accounting of waits
@@ -42,8 +44,9 @@ type outboxEntry struct {
 	wasAcked  bool // an earlier send of the record was acknowledged
 }
 
-// relayRetryDelay is how long a relay waits before it sends failed records again. Relays differ, so this is a choice: the
-// longest pause between a client's own retries by default (retry.backoff.max.ms).
+// relayRetryDelay is how long a relay waits before it sends failed records again. Relays differ, so
+// this is a choice: the longest pause between a client's own retries by default
+// (retry.backoff.max.ms).
 const relayRetryDelay = time.Second
 
 // newRelay returns nil for a producer without an outbox.
@@ -51,7 +54,11 @@ func newRelay(spec *scenario.Producer, instance int, seed uint64) *relay {
 	if !spec.HasOutbox {
 		return nil
 	}
-	return &relay{wakeAt: sim.Never, checkpoints: workload.NewCheckpointTimer(spec, instance, seed), openRequests: map[batchID]int{}}
+	return &relay{
+		wakeAt:       sim.Never,
+		checkpoints:  workload.NewCheckpointTimer(spec, instance, seed),
+		openRequests: map[batchID]int{},
+	}
 }
 
 // clientConfigOf returns the settings with which a producer's client runs. A relay repeats a call of send that has
@@ -117,7 +124,9 @@ func (cl *clients) onRelayDue(now sim.Time, i producerID) {
 	}
 	var stalls []kafka.PartitionID
 	if now >= r.retryAt && len(r.failed) > 0 {
-		slices.SortFunc(r.failed, func(a, b recordID) int { return cmp.Compare(c.records[a].number, c.records[b].number) })
+		slices.SortFunc(r.failed, func(a, b recordID) int {
+			return cmp.Compare(c.records[a].number, c.records[b].number)
+		})
 		r.queue = append(r.failed, r.queue...)
 		r.failed = nil
 		stalls = r.stalls
@@ -150,7 +159,8 @@ func (r *relay) countRequests(id batchID, change int) {
 	}
 }
 
-// completeBatch ends the wait of a batch that its client has finished. A relay keeps its records if it needs them again.
+// completeBatch ends the wait of a batch that its client has finished. A relay keeps its records if
+// it needs them again.
 func (c *cluster) completeBatch(now sim.Time, id batchID, outcome producer.DeliveryOutcome) {
 	b := &c.batches[id]
 	r := c.producers[b.producer].relay
@@ -243,7 +253,9 @@ func (c *cluster) returnCopies(now sim.Time, batch batchID) {
 	i := b.producer
 	r := c.producers[b.producer].relay
 	for source := b.firstRecord; source >= 0; source = c.records[source].nextInBatch {
-		c.addCopy(i, &polledRecord{record: source, batch: batch}, duplicateCause{mishap{way.RelayedAgain, now}, noGroup})
+		c.addCopy(i, &polledRecord{record: source, batch: batch}, duplicateCause{
+			mishap{way.RelayedAgain, now}, noGroup,
+		})
 		id := c.allocateRecords(i, c.records[source].evenTimes, c.records[source].number)
 		entry := c.outboxEntries[source]
 		if c.compaction != nil {
@@ -293,7 +305,8 @@ func (r *relay) restart(now sim.Time) {
 	}
 }
 
-// handOverOutboxes passes the stored records of the instances of i's producer that are down with their zone to the running ones.
+// handOverOutboxes passes the stored records of the instances of i's producer that are down with
+// their zone to the running ones.
 func (cl *clients) handOverOutboxes(now sim.Time, i producerID) {
 	if p := &cl.cluster.producers[i]; p.relay == nil || p.deployment == nil {
 		return
@@ -327,8 +340,9 @@ func (c *cluster) isAckedAgain(b *batchState, id recordID) bool {
 	return c.producers[b.producer].relay != nil && c.outboxEntries[id].wasAcked
 }
 
-// settleOutboxes adds the stored records to the counts at the end of a run, and removes what these have for each send of
-// a record. A copy counts with its original. A relay reports no failure to its application, so it has no phantom records.
+// settleOutboxes adds the stored records to the counts at the end of a run, and removes what these
+// have for each send of a record. A copy counts with its original. A relay reports no failure to
+// its application, so it has no phantom records.
 func (w *world) settleOutboxes(counts []outcomeCounts) {
 	c := &w.cluster
 	isCopy := func(id recordID) bool { return c.lineage.linkOf(id).source != noRecord }

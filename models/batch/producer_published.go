@@ -27,7 +27,8 @@ type publishedRecord struct {
 	requestStartedAt     sim.Time // start time of the service request that caused this record, or 0 if there is none
 	requestWorkloadIndex int32    // index into Spec.Requests of the workload that made the request
 	waitingServiceCallID int64    // ID of the service call that waits for this record to be published, or 0
-	waitsForAck          bool     // whether the service call waits for the broker's acknowledgement, not only for buffer space
+	// whether the service call waits for the broker's acknowledgement, not only for buffer space
+	waitsForAck bool
 }
 
 // Publish sends a service's record through the producer of the service instance, and returns its ID.
@@ -48,7 +49,9 @@ func (cl *clients) Publish(now sim.Time, p services.PublishedRecord) int32 {
 	for len(cl.cluster.servicePublishedRecords) < int(id) {
 		cl.cluster.servicePublishedRecords = append(cl.cluster.servicePublishedRecords, publishedRecord{})
 	}
-	cl.cluster.servicePublishedRecords = append(cl.cluster.servicePublishedRecords, publishedRecord{p.RequestStart, int32(max(0, p.RequestSourceIndex)), p.CompletionTicket, pub.waitsForAck})
+	cl.cluster.servicePublishedRecords = append(cl.cluster.servicePublishedRecords, publishedRecord{
+		p.RequestStart, int32(max(0, p.RequestSourceIndex)), p.CompletionTicket, pub.waitsForAck,
+	})
 	cl.cluster.metrics.readWaits.tracePublish(id, i, p.Wait)
 	cl.produceRecord(now, i, s.nextPartition(), sizes.Next(random))
 	if cl.cluster.producers[i].down {
@@ -81,7 +84,8 @@ func (cl *clients) notifyBatchPublishers(now sim.Time, id batchID, outcome produ
 // notifyPublisher reports a record's success or failure to the service that is waiting for it, if
 // any.
 func (cl *clients) notifyPublisher(now sim.Time, id recordID, ok bool) {
-	if int(id) < len(cl.cluster.servicePublishedRecords) && cl.cluster.servicePublishedRecords[id].waitingServiceCallID != 0 {
+	if int(id) < len(cl.cluster.servicePublishedRecords) &&
+		cl.cluster.servicePublishedRecords[id].waitingServiceCallID != 0 {
 		cl.services.CompletePublish(now, cl.cluster.servicePublishedRecords[id].waitingServiceCallID, ok)
 		cl.cluster.servicePublishedRecords[id].waitingServiceCallID = 0
 	}

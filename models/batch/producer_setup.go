@@ -28,30 +28,52 @@ func (cl *clients) resetProducers() {
 		topic := &p.topics[spec.Topic]
 		s := &cl.cluster.producers[i]
 		*s = producerState{
-			config: &spec.Config, rules: clientrules.ProducerOf(spec.Client), metadataBroker: noNode, topicIndex: spec.Topic, firstPartition: topic.firstPartition,
-			keySampler: cl.preparedScenario.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
-			recordSizeSampler: workload.NewSizeSampler(spec.RecordSize),
-			recordSizeRNG:     rng.New(cl.seed, name, "sizes"),
-			keyRNG:            rng.New(cl.seed, name, "keys"),
-			timerJitterRNG:    rng.New(cl.seed, name, "timers"),
-			arrivals: workload.NewArrivalGenerator(cl.preparedScenario.producerRates[pp.specIndex], spec.Arrivals, pp.instanceIndex, spec.Instances,
+			config:              &spec.Config,
+			rules:               clientrules.ProducerOf(spec.Client),
+			metadataBroker:      noNode,
+			topicIndex:          spec.Topic,
+			firstPartition:      topic.firstPartition,
+			keySampler:          cl.preparedScenario.keySamplers[spec.Keys],
+			knownPartitionCount: topic.initialPartitionCount,
+			recordSizeSampler:   workload.NewSizeSampler(spec.RecordSize),
+			recordSizeRNG:       rng.New(cl.seed, name, "sizes"),
+			keyRNG:              rng.New(cl.seed, name, "keys"),
+			timerJitterRNG:      rng.New(cl.seed, name, "timers"),
+			arrivals: workload.NewArrivalGenerator(cl.preparedScenario.producerRates[pp.specIndex], spec.Arrivals,
+				pp.instanceIndex, spec.Instances,
 				rng.New(cl.seed, name, "arrivals")),
 			stateMachine: producer.New(producer.Options{
-				Client: spec.Client, ClientVersion: spec.ClientVersion, Partitioner: spec.Partitioner, Config: clientConfigOf(spec),
-				PartitionCount: topic.partitionCount, InitialPartitionCount: topic.initialPartitionCount,
-				BrokerCount: topic.cluster.brokerCount(), BrokerIDOffset: int(topic.cluster.firstBroker), ProducerID: int64(i), RandomStream: rng.New(cl.seed, name, "client"),
-				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
+				Client:                spec.Client,
+				ClientVersion:         spec.ClientVersion,
+				Partitioner:           spec.Partitioner,
+				Config:                clientConfigOf(spec),
+				PartitionCount:        topic.partitionCount,
+				InitialPartitionCount: topic.initialPartitionCount,
+				BrokerCount:           topic.cluster.brokerCount(),
+				BrokerIDOffset:        int(topic.cluster.firstBroker),
+				ProducerID:            int64(i),
+				RandomStream:          rng.New(cl.seed, name, "client"),
+				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(),
+					spec.Config.MetadataMaxAge),
 			}),
-			relay: newRelay(spec, pp.instanceIndex, cl.seed), nextWakeUpAt: sim.Never, pendingWakeTimes: [2]sim.Time{sim.Never, sim.Never},
-			connectedIncarnationByBroker: make([]incarnation, p.brokerCount), connectAttemptByBroker: make([]int32, p.brokerCount),
+			relay:                        newRelay(spec, pp.instanceIndex, cl.seed),
+			nextWakeUpAt:                 sim.Never,
+			pendingWakeTimes:             [2]sim.Time{sim.Never, sim.Never},
+			connectedIncarnationByBroker: make([]incarnation, p.brokerCount),
+			connectAttemptByBroker:       make([]int32, p.brokerCount),
 		}
 		for b := range s.connectedIncarnationByBroker {
 			s.connectedIncarnationByBroker[b] = notConnected
 		}
 		s.kgo = kgoClient{
-			brokerRotation: brokerRotation{seeds: topic.cluster.brokerRange, random: rng.New(cl.seed, name, "any broker")}, conns: make([]kgoConn, p.brokerCount),
-			retryBackoff: spec.Config.RetryBackoff, retryBackoffMax: spec.Config.RetryBackoffMax, requestTimeout: spec.Config.RequestOverhead,
-			dialTimeout: spec.Config.ConnectTimeout,
+			brokerRotation: brokerRotation{
+				seeds: topic.cluster.brokerRange, random: rng.New(cl.seed, name, "any broker"),
+			},
+			conns:           make([]kgoConn, p.brokerCount),
+			retryBackoff:    spec.Config.RetryBackoff,
+			retryBackoffMax: spec.Config.RetryBackoffMax,
+			requestTimeout:  spec.Config.RequestOverhead,
+			dialTimeout:     spec.Config.ConnectTimeout,
 		}
 		s.kgo.reset()
 	}

@@ -10,11 +10,12 @@ import (
 // A txnProgress tracks a transactional producer's current transaction from the application's side.
 type txnProgress struct {
 	stage          txnStage
-	generation     int64             // number of the current transaction, used to ignore events of earlier transactions
-	producerEpoch  int32             // producer epoch that the application sends with
-	isOpen         bool              // whether records have been sent since the last commit
-	hasSentOffsets bool              // whether the group coordinator has accepted the transaction's offsets
-	hasFailedBatch bool              // whether the client has given up on a batch, so that the transaction cannot commit
+	generation     int64 // number of the current transaction, used to ignore events of earlier transactions
+	producerEpoch  int32 // producer epoch that the application sends with
+	isOpen         bool  // whether records have been sent since the last commit
+	hasSentOffsets bool  // whether the group coordinator has accepted the transaction's offsets
+	// whether the client has given up on a batch, so that the transaction cannot commit
+	hasFailedBatch bool
 	heldRecords    []producer.Record // records held back during a commit, to be sent after it completes
 }
 
@@ -43,7 +44,8 @@ func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Reco
 	if !s.isOpen {
 		s.isOpen = true
 		s.generation++
-		cl.engine.Schedule(now.Add(cl.topology.spec.Producers[cl.topology.producers[i].specIndex].CommitEvery), evTxnCommitDue, cl.producerNode(i), s.generation)
+		cl.engine.Schedule(now.Add(cl.topology.spec.Producers[cl.topology.producers[i].specIndex].CommitEvery),
+			evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 	return true
 }
@@ -53,7 +55,8 @@ func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Reco
 func (cl *clients) partitionOfHeldRecord(i producerID, r producer.Record) kafka.PartitionID {
 	topic := &cl.topology.topics[cl.cluster.producers[i].topicIndex]
 	if r.Partition == producer.AnyPartition {
-		return topic.firstPartition + kafka.PartitionID(cl.cluster.records[r.ID].number%int64(topic.initialPartitionCount))
+		return topic.firstPartition +
+			kafka.PartitionID(cl.cluster.records[r.ID].number%int64(topic.initialPartitionCount))
 	}
 	return topic.firstPartition + kafka.PartitionID(r.Partition)
 }
@@ -84,7 +87,8 @@ func (cl *clients) onTransactionCommitDue(now sim.Time, i producerID, generation
 func (cl *clients) commitTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	p.txnProgress.stage = txnFlushing
-	p.txnProgress.generation++ // Invalidate the pending commit interval timer, because this commit may start before it fires.
+	// Invalidate the pending commit interval timer, because this commit may start before it fires.
+	p.txnProgress.generation++
 	cl.applyProducerEffects(now, i, p.stateMachine.Flush(now, cl.producerEffectBuffer[:0]))
 	cl.endTxnIfFlushed(now, i)
 }
@@ -92,7 +96,8 @@ func (cl *clients) commitTransaction(now sim.Time, i producerID) {
 // endTxnIfFlushed continues a commit once the producer has no outstanding records.
 func (cl *clients) endTxnIfFlushed(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	if p.txnProgress.stage == txnFlushing && p.stateMachine.OldestBatchTime() == sim.Never && p.stateMachine.WaitingRecordCount() == 0 {
+	if p.txnProgress.stage == txnFlushing && p.stateMachine.OldestBatchTime() == sim.Never &&
+		p.stateMachine.WaitingRecordCount() == 0 {
 		p.txnProgress.stage = txnEnding
 		cl.endTransaction(now, i)
 	}
@@ -140,7 +145,8 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 // retryEndTransaction repeats a producer's request to its coordinator after a backoff.
 func (cl *clients) retryEndTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnRetryBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
+	cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnRetryBackoff)), evTxnCommitDue,
+		cl.producerNode(i), p.txnProgress.generation)
 }
 
 // abortFailedTxn aborts a transaction that has timed out or contains a failed batch
@@ -160,7 +166,8 @@ func (cl *clients) abortFailedTxn(now sim.Time, i producerID) {
 // isProducerFenced reports whether the coordinator has aborted a producer's transaction and the application
 // has not started a new one.
 func (cl *clients) isProducerFenced(i producerID) bool {
-	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.producerEpoch != cl.cluster.transactions.byProducer[i].producerEpoch
+	return cl.cluster.producers[i].config.Transactional &&
+		cl.cluster.producers[i].txnProgress.producerEpoch != cl.cluster.transactions.byProducer[i].producerEpoch
 }
 
 // onProducerFenced handles a batch that fails after the coordinator has aborted its transaction. The
@@ -172,8 +179,9 @@ func (cl *clients) onProducerFenced(now sim.Time, i producerID, b *batchState) {
 	}
 }
 
-// recoverFromTxnAbort lets a fenced application continue with a new transaction. An exactly-once consumer reads its input again.
-// A relay sends the records again. Other applications do not resend the aborted records, just as they do not resend records that expire.
+// recoverFromTxnAbort lets a fenced application continue with a new transaction. An exactly-once
+// consumer reads its input again. A relay sends the records again. Other applications do not resend
+// the aborted records, just as they do not resend records that expire.
 func (cl *clients) recoverFromTxnAbort(now sim.Time, i producerID) {
 	if cl.servers.exactlyOnceMemberOf(i) >= 0 {
 		cl.abortConsumerTxn(now, i)
@@ -251,6 +259,10 @@ func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
 	cl.servers.abortTransaction(now, i, way.FailedTransaction)
 	p.stateMachine.OnTransactionAborted()
 	cl.endWaitOfHeldRecords(now, i, p.txnProgress.heldRecords)
-	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].producerEpoch, heldRecords: p.txnProgress.heldRecords[:0]}
+	p.txnProgress = txnProgress{
+		generation:    p.txnProgress.generation + 1,
+		producerEpoch: cl.cluster.transactions.byProducer[i].producerEpoch,
+		heldRecords:   p.txnProgress.heldRecords[:0],
+	}
 	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMemberOf(i))
 }

@@ -14,7 +14,8 @@ func (s *scenarioGenerator) writeFault() {
 		at = at.Truncate(10 * time.Second) // Round the start time down so that some faults start at the same instant.
 	}
 	kinds := []func(at, duration string){
-		s.writeBrokerFault, s.writeBrokerFault, s.writeBrokerFault, s.writeNetworkPartition, s.writeNetworkPartition, s.writeNetworkDegradation, s.writeControllerFault, s.writeClientFault, s.writeConfigChange,
+		s.writeBrokerFault, s.writeBrokerFault, s.writeBrokerFault, s.writeNetworkPartition, s.writeNetworkPartition,
+		s.writeNetworkDegradation, s.writeControllerFault, s.writeClientFault, s.writeConfigChange,
 	}
 	duration := formatMillis(s.randomDuration(50*time.Millisecond, 40*time.Second))
 	kinds[s.IntN(len(kinds))](formatMillis(at), duration)
@@ -31,7 +32,8 @@ func (s *scenarioGenerator) randomDurationEntry(duration string) string {
 
 // writeBrokerFault writes a random fault that targets brokers.
 func (s *scenarioGenerator) writeBrokerFault(at, duration string) {
-	kind := s.pickRandom("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "slow_disk", "rack_loss", "rolling_restart")
+	kind := s.pickRandom("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss",
+		"slow_disk", "rack_loss", "rolling_restart")
 	target := s.randomBrokerTarget()
 	extra := ""
 	switch kind {
@@ -121,22 +123,26 @@ func (s *scenarioGenerator) writeNetworkDegradation(at, duration string) {
 		where = "between: " + sides
 	}
 	if s.withProbability(0.5) {
-		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}", at, where, s.pickRandom("1 %", "20 %", "90 %"), s.randomDurationEntry(duration))
+		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}",
+			at, where, s.pickRandom("1 %", "20 %", "90 %"), s.randomDurationEntry(duration))
 		return
 	}
 	delay := s.randomDuration(time.Millisecond, time.Second)
-	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}", at, where, formatMillis(delay), formatMillis(delay/2), s.randomDurationEntry(duration))
+	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}",
+		at, where, formatMillis(delay), formatMillis(delay/2), s.randomDurationEntry(duration))
 }
 
 // writeControllerFault writes the crash of a random controller.
 func (s *scenarioGenerator) writeControllerFault(at, duration string) {
-	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}", at, s.randomControllerTarget(), s.randomDurationEntry(duration))
+	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}",
+		at, s.randomControllerTarget(), s.randomDurationEntry(duration))
 }
 
 // writeClientFault writes a random fault that targets a producer or a consumer.
 func (s *scenarioGenerator) writeClientFault(at, duration string) {
 	if len(s.groupIndexes) == 0 || s.withProbability(0.2) {
-		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}", at, s.IntN(s.producerCount), s.randomDurationEntry(duration))
+		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}",
+			at, s.IntN(s.producerCount), s.randomDurationEntry(duration))
 		return
 	}
 	g := s.IntN(len(s.groupIndexes))
@@ -149,7 +155,8 @@ func (s *scenarioGenerator) writeClientFault(at, duration string) {
 	case 3, 4:
 		s.writeLine("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	default:
-		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}", at, member, s.pickRandom("2", "100"), s.randomDurationEntry(duration))
+		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}",
+			at, member, s.pickRandom("2", "100"), s.randomDurationEntry(duration))
 	}
 }
 
@@ -157,5 +164,6 @@ func (s *scenarioGenerator) writeClientFault(at, duration string) {
 func (s *scenarioGenerator) writeConfigChange(at, _ string) {
 	change := s.pickRandom("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
 		"unclean.leader.election.enable: true", "unclean.leader.election.enable: false", "retention.ms: 1000")
-	s.writeLine("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}", at, s.IntN(len(s.partitionCounts)), change)
+	s.writeLine("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}",
+		at, s.IntN(len(s.partitionCounts)), change)
 }

@@ -147,7 +147,11 @@ func (c *configBuilder) maybeSetMillis(p float64, name string, low, high time.Du
 
 // maybeOverrideMillis adds or replaces a millisecond setting with probability p. It draws from the
 // separate generator for extra settings, and does nothing if that generator is nil.
-func (c *configBuilder) maybeOverrideMillis(p float64, name string, low, high time.Duration) (d time.Duration, set bool) {
+func (c *configBuilder) maybeOverrideMillis(
+	p float64,
+	name string,
+	low, high time.Duration,
+) (d time.Duration, set bool) {
 	if c.generator.extraSettingsGenerator == nil || !c.generator.extraSettingsGenerator.withProbability(p) {
 		return 0, false
 	}
@@ -208,17 +212,23 @@ func (s *scenarioGenerator) writeCluster() {
 	if s.extraSettingsGenerator != nil && s.extraSettingsGenerator.withProbability(0.3) {
 		c.replace("replica.fetch.min.bytes", s.extraSettingsGenerator.pickRandom("2", "1000", "1000000"))
 	}
-	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // Stay within 2 s, because the value must not exceed replica.lag.time.max.ms.
-	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // Stay within 3 s, because the value must not exceed broker.session.timeout.ms.
+	// Stay within 2 s, because the value must not exceed replica.lag.time.max.ms.
+	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)
+	// Stay within 3 s, because the value must not exceed broker.session.timeout.ms.
+	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second)
 	c.maybeOverrideMillis(0.2, "controller.quorum.append.linger.ms", 0, 2*time.Second)
-	if s.brokerCount < 3 && s.scenarioDuration%3 != 0 { // Fit the offsets topic to most small clusters. In the remaining third, consumer groups may never be able to start.
+	// Fit the offsets topic to most small clusters. In the remaining third, consumer groups may
+	// never be able to start.
+	if s.brokerCount < 3 && s.scenarioDuration%3 != 0 {
 		c.replace("offsets.topic.replication.factor", "1")
 	}
 	if s.consumerProtocolGenerator != nil {
 		c.set("group.consumer.min.session.timeout.ms", "1")
 		c.set("group.consumer.min.heartbeat.interval.ms", "1")
-		c.set("group.consumer.session.timeout.ms", fmt.Sprint(s.consumerProtocolGenerator.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
-		c.set("group.consumer.heartbeat.interval.ms", fmt.Sprint(s.consumerProtocolGenerator.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
+		c.set("group.consumer.session.timeout.ms",
+			fmt.Sprint(s.consumerProtocolGenerator.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
+		c.set("group.consumer.heartbeat.interval.ms",
+			fmt.Sprint(s.consumerProtocolGenerator.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
 		c.set("group.consumer.assignment.interval.ms", s.consumerProtocolGenerator.pickRandom("0", "1000", "10000"))
 	}
 	s.writeLine("  config: %s", c)
@@ -282,7 +292,8 @@ func (s *scenarioGenerator) writeTopic(i int) {
 	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.4) {
 		c.set("max.message.bytes", s.sizeLimitAndTxnGenerator.pickRandom("500", "3000", "30000"))
 	}
-	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.randomReplicaAssignment(partitions, rf), c)
+	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}",
+		i, partitions, rf, s.randomReplicaAssignment(partitions, rf), c)
 }
 
 // writeProducer writes producer number i, which uses either the Java or the franz-go client.
@@ -292,7 +303,8 @@ func (s *scenarioGenerator) writeProducer(i int) {
 	s.writeLine("    topic: t%d", s.IntN(len(s.partitionCounts)))
 	s.writeLine("    instances: %d", 1+s.IntN(3))
 	s.writeProducerRate()
-	s.writeLine("    record_size: %s", s.pickRandom("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
+	s.writeLine("    record_size: %s",
+		s.pickRandom("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
 	arrivals := s.pickRandom("poisson", "even")
 	if s.withProbability(0.3) {
 		s.writeLine("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pickRandom("0", "0.9", "1.5"))
@@ -325,7 +337,8 @@ func (s *scenarioGenerator) writeProducer(i int) {
 		s.writeLine("    client: franz-go")
 		s.writeLine("    client_options: %s", options)
 	}
-	if s.sizeLimitAndTxnGenerator != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") && s.sizeLimitAndTxnGenerator.withProbability(0.6) {
+	if s.sizeLimitAndTxnGenerator != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") &&
+		s.sizeLimitAndTxnGenerator.withProbability(0.6) {
 		c.set("transactional.id", "t")
 		c.set("transaction.timeout.ms", s.sizeLimitAndTxnGenerator.pickRandom("1000", "15000", "60000"))
 	}
@@ -344,14 +357,16 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 	c.maybeSet(0.2, "retries", "1", "3")
 	c.maybeSet(0.2, "metadata.max.age.ms", "1000", "20000")
 	c.maybeSetMillis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
-	if s.withProbability(0.4) { // Draw both timeouts together, because delivery.timeout.ms must be at least linger.ms + request.timeout.ms.
+	// Draw both timeouts together, because delivery.timeout.ms must be at least linger.ms + request.timeout.ms.
+	if s.withProbability(0.4) {
 		request := s.randomDuration(200*time.Millisecond, 20*time.Second)
 		delivery := request + 500*time.Millisecond + s.randomDuration(0, 5*time.Second)
 		c.set("request.timeout.ms", fmt.Sprint(request.Milliseconds()))
 		c.set("delivery.timeout.ms", fmt.Sprint(delivery.Milliseconds()))
 	}
 	if request, set := c.maybeOverrideMillis(0.3, "request.timeout.ms", 20*time.Second, 2*time.Minute); set {
-		c.replace("delivery.timeout.ms", fmt.Sprint((request + s.extraSettingsGenerator.randomDuration(time.Second, 3*time.Minute)).Milliseconds()))
+		c.replace("delivery.timeout.ms",
+			fmt.Sprint((request + s.extraSettingsGenerator.randomDuration(time.Second, 3*time.Minute)).Milliseconds()))
 	}
 }
 
@@ -361,7 +376,8 @@ func (s *scenarioGenerator) writeProducerRate() {
 	case s.withProbability(0.7):
 		s.writeLine("    rate: %d/s", n)
 	case s.withProbability(0.5):
-		s.writeLine("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, rate: 10/s}]}", n, 3*n)
+		s.writeLine("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, "+
+			"rate: 10/s}]}", n, 3*n)
 	default:
 		s.writeLine("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
 	}
@@ -394,8 +410,10 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	s.writeLine("    protocol: %s", protocol)
 	to := slices.Max(read) + 1 // Forward only to higher-numbered topics, to avoid cycles.
 	forwards := s.forwardingGenerator != nil && to < len(s.partitionCounts)
-	s.writeLine("    processing: %s%s}", s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
-		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.randomFailureSettings(forwards))
+	s.writeLine("    processing: %s%s}",
+		s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
+			"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"),
+		s.randomFailureSettings(forwards))
 	delivery := s.randomDeliveryGuarantee(forwards)
 	commit := s.pickRandom("after_processing", "after_each_poll", "before_processing")
 	if delivery == "" {
@@ -454,15 +472,21 @@ func (s *scenarioGenerator) randomFailureSettings(forwards bool) string {
 		return ""
 	}
 	f := s.processingFailureGenerator
-	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}", f.pickRandom("0.01 %", "1 %", "20 %", "100 %"), f.pickRandom("0 s", "300 ms", "20 s", "forever"))
+	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}",
+		f.pickRandom("0.01 %", "1 %", "20 %", "100 %"), f.pickRandom("0 s", "300 ms", "20 s", "forever"))
 	finalAction := f.pickRandom("dead_letter", "skip")
-	if forwards { // Avoid dead letters in a forwarding group, because a dead-lettered record would have no forwarded copy.
+	// Avoid dead letters in a forwarding group, because a dead-lettered record would have no forwarded copy.
+	if forwards {
 		finalAction = "skip"
 	} else if f.withProbability(0.4) {
-		return text + ", on_failure: retry_topic, retries: {after: " + f.pickRandom("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pickRandom("block", finalAction) + "}"
+		return text + ", on_failure: retry_topic, retries: {after: " +
+			f.pickRandom("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " +
+			f.pickRandom("block", finalAction) + "}"
 	}
-	return text + f.pickRandom("", ", on_failure: "+finalAction, ", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
-		", on_failure: block, retries: {after: [100 ms, 5 s], then: block}")
+	return text +
+		f.pickRandom("", ", on_failure: "+finalAction,
+			", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
+			", on_failure: block, retries: {after: [100 ms, 5 s], then: block}")
 }
 
 // adaptToConsumerProtocol removes the settings that the broker controls under KIP-848, and may
@@ -498,7 +522,8 @@ func (s *scenarioGenerator) writeForwardingProducer(group int, transactional boo
 	}
 	c.maybeSet(0.3, "linger.ms", "0", "50")
 	if s.withProbability(0.4) {
-		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}", group, c, s.pickRandom("1", "100", "10000"))
+		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}",
+			group, c, s.pickRandom("1", "100", "10000"))
 		return
 	}
 	c.maybeSet(0.5, "buffer.memory", "50000", "1000000")
@@ -510,8 +535,10 @@ func (s *scenarioGenerator) writeForwardingProducer(group int, transactional boo
 func (s *scenarioGenerator) randomAutoscaler(members int) string {
 	rules := s.pickRandom("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
 		"kind: threshold, metric: lag, scale_up_above: 20, scale_down_below: 5, cooldown: 0 s",
-		"kind: threshold, metric: cpu, scale_up_above: 50 %, scale_down_below: 40 %, increment: 3, decrement: 2, cooldown: 5 s",
-		"kind: target_tracking, metric: records_per_second, target: 10/s, high_points: 1, low_points: 1, scale_out_cooldown: 0 s, scale_in_cooldown: 0 s")
+		"kind: threshold, metric: cpu, scale_up_above: 50 %, scale_down_below: 40 %, increment: 3, decrement: 2, "+
+			"cooldown: 5 s",
+		"kind: target_tracking, metric: records_per_second, target: 10/s, high_points: 1, low_points: 1, "+
+			"scale_out_cooldown: 0 s, scale_in_cooldown: 0 s")
 	return fmt.Sprintf("{%s, min: 1, max: %d, interval: %s, startup: %s}", rules, members+s.IntN(6),
 		formatMillis(s.randomDuration(time.Second, 10*time.Second)), formatMillis(s.randomDuration(0, 15*time.Second)))
 }

@@ -39,20 +39,23 @@ type eventLogRecorder struct {
 	recordEntries
 	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
-	maxEntries             int                    // limit of the event log's Batches and Records together
-	recordedLogEnds        []kafka.Offset         // by replica, the offset up to which appends are recorded
-	lastHeartbeatAt        []sim.Time             // by broker, when the active controller last received a heartbeat
-	activeControllers      []int32                // by cluster, the last recorded active controller
-	groupSnapshots         []groupSnapshot        // by group, the last recorded coordinator state
-	processingFailureIndex map[groupRecordKey]int // index into the event log's ProcessingFailures, by consumer group and record
-	batchIndexes           []int32                // by batchID, the index into the event log's Batches
-	runEvents              func(context.Context)  // dispatches the run's events in place of the runner; may be nil
+	maxEntries             int             // limit of the event log's Batches and Records together
+	recordedLogEnds        []kafka.Offset  // by replica, the offset up to which appends are recorded
+	lastHeartbeatAt        []sim.Time      // by broker, when the active controller last received a heartbeat
+	activeControllers      []int32         // by cluster, the last recorded active controller
+	groupSnapshots         []groupSnapshot // by group, the last recorded coordinator state
+	// index into the event log's ProcessingFailures, by consumer group and record
+	processingFailureIndex map[groupRecordKey]int
+	batchIndexes           []int32               // by batchID, the index into the event log's Batches
+	runEvents              func(context.Context) // dispatches the run's events in place of the runner; may be nil
 }
 
 func newEventLogRecorder() *eventLogRecorder {
 	return &eventLogRecorder{
-		remainingEventCapacity: maxHighVolumeEvents, maxEntries: maxEventLogEntries, processingFailureIndex: map[groupRecordKey]int{},
-		recordEntries: recordEntries{mergedEntries: map[recordID][]int32{}},
+		remainingEventCapacity: maxHighVolumeEvents,
+		maxEntries:             maxEventLogEntries,
+		processingFailureIndex: map[groupRecordKey]int{},
+		recordEntries:          recordEntries{mergedEntries: map[recordID][]int32{}},
 	}
 }
 
@@ -120,7 +123,9 @@ func (r *eventLogRecorder) begin(w *world) {
 		if g := &p.spec.Groups[i]; g.Writer == nil && producerSpecForGroup(g) != nil {
 			retry := p.forwardingTopic(int32(i))
 			source[retry] = &reportedSpec.Topics[g.Topics[0]]
-			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
+			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool {
+				return x.Topic == retry
+			})].Topic = g.Topics[0]
 		}
 	}
 	r.Spec = &reportedSpec
@@ -129,30 +134,40 @@ func (r *eventLogRecorder) begin(w *world) {
 	for i := range p.partitions {
 		topic := &p.topics[p.partitions[i].topicIndex]
 		entry := eventlog.Partition{
-			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topicIndex), IsInternalTopic: topic.internal || p.partitions[i].topicIndex >= len(p.originalSpec.Topics),
-			RetrySourceTopic: source[p.partitions[i].topicIndex], FirstBroker: int32(topic.cluster.firstBroker),
+			Name:             w.partitionName(kafka.PartitionID(i)),
+			Topic:            int32(p.partitions[i].topicIndex),
+			IsInternalTopic:  topic.internal || p.partitions[i].topicIndex >= len(p.originalSpec.Topics),
+			RetrySourceTopic: source[p.partitions[i].topicIndex],
+			FirstBroker:      int32(topic.cluster.firstBroker),
 		}
 		for _, id := range w.cluster.replicaAssignments[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
 		}
-		entry.InitialState = w.cluster.eventLogPartitionState(kafka.PartitionID(i), &w.cluster.controlPlane.committedPartitionStates[i])
+		entry.InitialState = w.cluster.eventLogPartitionState(kafka.PartitionID(i),
+			&w.cluster.controlPlane.committedPartitionStates[i])
 		r.Partitions = append(r.Partitions, entry)
 	}
 	for i := range p.producers {
 		x := &p.producers[i]
 		r.Producers = append(r.Producers, eventlog.Producer{
-			ScenarioProducerIndex: int32(x.writerIndex), Instance: int32(x.instanceIndex), IsForwarder: p.isGroupWriter(x.writerIndex),
+			ScenarioProducerIndex: int32(x.writerIndex),
+			Instance:              int32(x.instanceIndex),
+			IsForwarder:           p.isGroupWriter(x.writerIndex),
 		})
 	}
 	for i := range p.members {
-		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].groupIndex), IndexInGroup: int32(p.members[i].indexInGroup)})
+		r.Members = append(r.Members, eventlog.Member{
+			Group: int32(p.members[i].groupIndex), IndexInGroup: int32(p.members[i].indexInGroup),
+		})
 	}
 	r.recordedLogEnds = make([]kafka.Offset, len(w.cluster.replicas))
 	r.lastHeartbeatAt = make([]sim.Time, p.brokerCount)
 	r.groupSnapshots = make([]groupSnapshot, len(p.groups))
 	for i := range p.clusters {
 		active := int32(w.cluster.controlPlane.controllers[i].activeController)
-		r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: -prologueDuration, Node: active, Cluster: int32(i)})
+		r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{
+			At: -prologueDuration, Node: active, Cluster: int32(i),
+		})
 		r.activeControllers = append(r.activeControllers, active)
 	}
 }
@@ -170,11 +185,16 @@ func (r *eventLogRecorder) finish() {
 		v := &r.world.cluster.metrics.partitions[i]
 		stall := eventlog.ProduceStall{}
 		if v.longestAckGap > 0 {
-			stall = eventlog.ProduceStall{From: timeSinceScenarioStart(v.longestAckGapStart), To: timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap))}
+			stall = eventlog.ProduceStall{
+				From: timeSinceScenarioStart(v.longestAckGapStart),
+				To:   timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap)),
+			}
 		}
 		r.LongestStallByPartition = append(r.LongestStallByPartition, stall)
 	}
-	for i := range r.Records { // Mark records without an outcome as in flight. They are in no batch, for example because they wait for buffer space.
+	// Mark records without an outcome as in flight. They are in no batch, for example because they
+	// wait for buffer space.
+	for i := range r.Records {
 		if rec := &r.Records[i]; rec.Outcome == eventlog.OutcomeUndetermined {
 			rec.Outcome = eventlog.InFlight
 		}
@@ -189,7 +209,9 @@ func (r *eventLogRecorder) finish() {
 // consumer group had already processed, in any copy. Sorting is needed because entries are added when their poll
 // ends, and another consumer may process a record later but finish its poll sooner.
 func (r *eventLogRecorder) markDuplicateProcessing() {
-	slices.SortStableFunc(r.ProcessedRecords, func(a, b eventlog.ProcessedRecord) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(r.ProcessedRecords, func(a, b eventlog.ProcessedRecord) int {
+		return cmp.Compare(a.At, b.At)
+	})
 	// A group's bit identifies it only within a topic, so the records that are in several need a map.
 	done := make([]uint32, len(r.Records))
 	doneWithCopies := map[groupRecordKey]bool{}
@@ -205,7 +227,8 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 		g := &r.world.topology.groups[r.Members[x.Member].Group]
 		key := groupRecordKey{g.scenarioIndex, r.OriginalOf(x.Record)}
 		switch {
-		case r.world.topology.isRetryTopic(r.world.topology.partitions[x.Partition].topicIndex): // Its source has an entry too.
+		case r.world.topology.isRetryTopic(r.world.topology.partitions[x.Partition].topicIndex):
+			// Its source has an entry too.
 		case hasCopy[key.record]:
 			x.IsDuplicate = doneWithCopies[key]
 			doneWithCopies[key] = true
@@ -226,12 +249,17 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 // addLeaderAppends records the batches that a leader has appended since the previous call.
 func (r *eventLogRecorder) addLeaderAppends(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	for at := rep.log.positionOf(max(r.recordedLogEnds[id], rep.log.startOffset), rep.log.endPosition()-1); at < rep.log.endPosition(); at++ {
+	for at := rep.log.positionOf(max(r.recordedLogEnds[id], rep.log.startOffset),
+		rep.log.endPosition()-1); at < rep.log.endPosition(); at++ {
 		e := rep.log.entryAt(at)
 		if r.reserveEventCapacity() {
 			r.LeaderAppends = append(r.LeaderAppends, eventlog.LeaderAppend{
-				At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: r.batchIndexes[e.batch],
-				LeaderEpoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
+				At:          timeSinceScenarioStart(now),
+				Broker:      int32(rep.broker),
+				Partition:   int32(rep.partition),
+				Batch:       r.batchIndexes[e.batch],
+				LeaderEpoch: int32(e.leaderEpoch),
+				BaseOffset:  int64(e.baseOffset),
 			})
 		}
 	}
@@ -243,8 +271,12 @@ func (r *eventLogRecorder) addRoleChange(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
 	r.recordedLogEnds[id] = rep.log.endOffset
 	r.ReplicaRoleChanges = append(r.ReplicaRoleChanges, eventlog.ReplicaRoleChange{
-		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
-		LeaderEpoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.endOffset),
+		At:           timeSinceScenarioStart(now),
+		Broker:       int32(rep.broker),
+		Partition:    int32(rep.partition),
+		IsLeader:     rep.role == roleLeader,
+		LeaderEpoch:  int32(rep.leaderEpoch),
+		LogEndOffset: int64(rep.log.endOffset),
 	})
 }
 
@@ -259,15 +291,27 @@ func (r *eventLogRecorder) addTruncation(id replicaID, from, end kafka.Offset, r
 	}
 	r.recordedLogEnds[id] = min(r.recordedLogEnds[id], rep.log.endOffset)
 	r.Truncations = append(r.Truncations, eventlog.Truncation{
-		At: timeSinceScenarioStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Reason: reason, FromOffset: int64(from), ToOffset: int64(end),
+		At:         timeSinceScenarioStart(r.world.engine.Now()),
+		Broker:     int32(rep.broker),
+		Partition:  int32(rep.partition),
+		Reason:     reason,
+		FromOffset: int64(from),
+		ToOffset:   int64(end),
 	})
 }
 
 // addPartitionChange records a committed change of a partition's leader or ISR.
-func (r *eventLogRecorder) addPartitionChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
+func (r *eventLogRecorder) addPartitionChange(
+	now sim.Time,
+	change *kafka.MetadataChange,
+	before *kafka.PartitionState,
+) {
 	r.PartitionChanges = append(r.PartitionChanges, eventlog.PartitionChange{
-		At: timeSinceScenarioStart(now), Partition: int32(change.Partition), Before: r.world.cluster.eventLogPartitionState(change.Partition, before),
-		After: r.world.cluster.eventLogPartitionState(change.Partition, &change.State), ElectionKind: eventLogElectionKind(change.Election),
+		At:           timeSinceScenarioStart(now),
+		Partition:    int32(change.Partition),
+		Before:       r.world.cluster.eventLogPartitionState(change.Partition, before),
+		After:        r.world.cluster.eventLogPartitionState(change.Partition, &change.State),
+		ElectionKind: eventLogElectionKind(change.Election),
 	})
 }
 
@@ -301,7 +345,9 @@ func (r *eventLogRecorder) addBrokerChange(now sim.Time, change *kafka.MetadataC
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 		return
 	}
-	r.BrokerRegistrationChanges = append(r.BrokerRegistrationChanges, eventlog.BrokerRegistrationChange{At: timeSinceScenarioStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
+	r.BrokerRegistrationChanges = append(r.BrokerRegistrationChanges, eventlog.BrokerRegistrationChange{
+		At: timeSinceScenarioStart(now), Broker: int32(change.Broker) - 1, Kind: kind,
+	})
 }
 
 // addGroupState records a group's state and generation if either has changed.
@@ -313,7 +359,10 @@ func (r *eventLogRecorder) addGroupState(now sim.Time, group int) {
 	}
 	r.groupSnapshots[group] = current
 	r.GroupStateChanges = append(r.GroupStateChanges, eventlog.GroupStateChange{
-		At: timeSinceScenarioStart(now), Group: int32(group), State: current.state.String(), Generation: int32(current.generation),
+		At:         timeSinceScenarioStart(now),
+		Group:      int32(group),
+		State:      current.state.String(),
+		Generation: int32(current.generation),
 	})
 }
 
@@ -373,15 +422,24 @@ func (r *eventLogRecorder) addOffsetCommit(at sim.Time, m *message, code groups.
 	for k := range m.partitions {
 		if r.reserveEventCapacity() {
 			r.OffsetCommits = append(r.OffsetCommits, eventlog.OffsetCommit{
-				At: timeSinceScenarioStart(at), Group: int32(group), Member: int32(i), Error: errorText,
-				Partition: int32(r.world.topology.groups[group].partitions[m.partitions[k].groupPartition].partition), Offset: int64(m.partitions[k].fromOffset),
+				At:        timeSinceScenarioStart(at),
+				Group:     int32(group),
+				Member:    int32(i),
+				Error:     errorText,
+				Partition: int32(r.world.topology.groups[group].partitions[m.partitions[k].groupPartition].partition),
+				Offset:    int64(m.partitions[k].fromOffset),
 			})
 		}
 	}
 }
 
 // addPositionChange records the offset at which a consumer starts to read a partition, and the reason.
-func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.StartOffsetSource) {
+func (r *eventLogRecorder) addPositionChange(
+	i memberID,
+	o *ownedPartition,
+	offset kafka.Offset,
+	reason eventlog.StartOffsetSource,
+) {
 	if reason == eventlog.FromAutoOffsetReset {
 		reason = eventlog.FromLatest
 		switch c := &r.world.cluster.consumers.members[i].config.Config; {
@@ -392,17 +450,31 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 		}
 	}
 	r.ConsumerPositionChanges = append(r.ConsumerPositionChanges, eventlog.ConsumerPositionChange{
-		At: timeSinceScenarioStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Source: reason,
+		At:        timeSinceScenarioStart(r.world.engine.Now()),
+		Member:    int32(i),
+		Partition: int32(o.partition),
+		Offset:    int64(offset),
+		Source:    reason,
 	})
 }
 
 // addDroppedRecords logs a range of records that a producer dropped before adding it to a batch.
-func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
+func (r *eventLogRecorder) addDroppedRecords(
+	i producerID,
+	id recordID,
+	reason producer.DeliveryOutcome,
+	how way.Way,
+	at evenTimes,
+) {
 	r.setOutcome(id, outcomeOfDropped(reason), how)
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
 	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
-		At: timeSinceScenarioStart(at.first), Producer: int32(i), Record: r.entryByRange[id], Reason: eventLogOutcome(reason),
-		BufferedRecords: int32(held), BufferedBytes: int64(bytes),
+		At:              timeSinceScenarioStart(at.first),
+		Producer:        int32(i),
+		Record:          r.entryByRange[id],
+		Reason:          eventLogOutcome(reason),
+		BufferedRecords: int32(held),
+		BufferedBytes:   int64(bytes),
 	})
 }
 

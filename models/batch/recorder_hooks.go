@@ -56,7 +56,8 @@ func (h recorderHooks) logServiceSaturation(now sim.Time) {
 // logSequenceGap logs a batch that has a nonzero sequence number although the leader has no state
 // for its producer ID. It must be called before the leader checks the sequence number.
 func (h recorderHooks) logSequenceGap(now sim.Time, rep *replica, p *partitionData) {
-	if h.trafficRecorder != nil && p.kafkaProducerID >= 0 && p.baseSequence != 0 && rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
+	if h.trafficRecorder != nil && p.kafkaProducerID >= 0 && p.baseSequence != 0 &&
+		rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
 		h.trafficRecorder.addSequenceGap(now, rep, p.batch)
 	}
 }
@@ -108,7 +109,13 @@ func (h recorderHooks) logBatchSent(now sim.Time, i producerID, broker nodeID, b
 }
 
 // logProduceResponse logs a broker's response to a producer's batch.
-func (h recorderHooks) logProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
+func (h recorderHooks) logProduceResponse(
+	now sim.Time,
+	i producerID,
+	broker nodeID,
+	b batchID,
+	code producer.ProduceError,
+) {
 	if h.trafficRecorder != nil {
 		h.trafficRecorder.addProduceResponse(now, i, broker, b, code)
 	}
@@ -140,7 +147,13 @@ func (h recorderHooks) logThrottling(now sim.Time, throttle time.Duration) {
 }
 
 // logDroppedRecords logs that a producer dropped records before adding them to a batch.
-func (h recorderHooks) logDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
+func (h recorderHooks) logDroppedRecords(
+	i producerID,
+	id recordID,
+	reason producer.DeliveryOutcome,
+	how way.Way,
+	at evenTimes,
+) {
 	if h.trafficRecorder != nil {
 		h.trafficRecorder.addDroppedRecords(i, id, reason, how, at)
 	}
@@ -212,7 +225,12 @@ func (h recorderHooks) logOffsetCommit(at sim.Time, m *message, code groups.Grou
 }
 
 // logConsumerPosition logs the offset at which a consumer starts to read a partition.
-func (h recorderHooks) logConsumerPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.StartOffsetSource) {
+func (h recorderHooks) logConsumerPosition(
+	i memberID,
+	o *ownedPartition,
+	offset kafka.Offset,
+	reason eventlog.StartOffsetSource,
+) {
 	if h.recorder != nil {
 		h.recorder.addPositionChange(i, o, offset, reason)
 	}
@@ -290,10 +308,13 @@ func (h recorderHooks) logActiveController(now sim.Time, c *controllerQuorum) {
 	r.activeControllers[c.index] = active
 	if active >= 0 {
 		for b := range c.brokerNodes() {
-			r.lastHeartbeatAt[b] = now // Reset the heartbeat time, because a new controller starts a fresh session for every broker.
+			// Reset the heartbeat time, because a new controller starts a fresh session for every broker.
+			r.lastHeartbeatAt[b] = now
 		}
 	}
-	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: timeSinceScenarioStart(now), Node: active, Cluster: int32(c.index)})
+	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{
+		At: timeSinceScenarioStart(now), Node: active, Cluster: int32(c.index),
+	})
 }
 
 // logMetadataChange logs a committed record of the metadata log.

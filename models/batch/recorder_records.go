@@ -85,10 +85,19 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 	index := int32(0)
 	if b.mergedCount == 0 {
 		r.Batches[r.batchIndexes[id]] = eventlog.Batch{
-			FirstRecordID: eventlog.NoIndex, RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
-			AppendCount: int32(b.appendCount), OccurrencesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked,
-			DeletedByRetention: b.deletedByRetention, Aborted: b.aborted, TransactionTimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch,
-			ResendWay: b.resendWay,
+			FirstRecordID:         eventlog.NoIndex,
+			RecordCount:           b.recordCount,
+			Bytes:                 b.bytes,
+			Producer:              int32(b.producer),
+			Partition:             int32(b.partition),
+			AppendCount:           int32(b.appendCount),
+			OccurrencesInFinalLog: int32(b.occurrencesInFinalLog),
+			Acked:                 b.outcome == batchAcked,
+			DeletedByRetention:    b.deletedByRetention,
+			Aborted:               b.aborted,
+			TransactionTimedOut:   b.txnTimedOut,
+			TransactionEpoch:      b.txnEpoch,
+			ResendWay:             b.resendWay,
 		}
 	}
 	for x := b.firstRecord; x >= 0; x = c.records[x].nextInBatch {
@@ -138,7 +147,8 @@ func (r *eventLogRecorder) addEntry(x eventlog.Record, nextPart int32) int32 {
 //go:noinline
 func (r *eventLogRecorder) addGeneratedRecords(id recordID, i producerID) {
 	times := r.world.cluster.records[id].evenTimes
-	r.setEntries(id, r.addEntry(eventlog.Record{Series: seriesOf(times), Producer: int32(i), Batch: eventlog.NoIndex}, eventlog.NoIndex))
+	r.setEntries(id, r.addEntry(eventlog.Record{Series: seriesOf(times), Producer: int32(i), Batch: eventlog.NoIndex},
+		eventlog.NoIndex))
 }
 
 func seriesOf(t evenTimes) eventlog.Series {
@@ -186,7 +196,11 @@ func (r *eventLogRecorder) setOutcome(id recordID, outcome eventlog.RecordOutcom
 // addProcessedRecords records that a consumer has processed a range of records.
 func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, p *polledRecord, duplicate way.Way) {
 	done := int32(0)
-	x := eventlog.ProcessedRecord{Member: int32(r.world.memberOf(m.node)), Partition: int32(r.world.cluster.batches[p.batch].partition), Way: duplicate}
+	x := eventlog.ProcessedRecord{
+		Member:    int32(r.world.memberOf(m.node)),
+		Partition: int32(r.world.cluster.batches[p.batch].partition),
+		Way:       duplicate,
+	}
 	for _, entry := range r.entriesOf(p.record) {
 		n := r.Records[entry].Count
 		x.Series = seriesOf(times.tail(done).head(n))

@@ -14,7 +14,11 @@ import (
 
 // runWithAndWithoutRecorder performs the same simulation run twice. It returns the result without
 // event logging, the result with event logging, and the event log.
-func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (plain, recorded result.Replication, eventLog *eventlog.Log) {
+func runWithAndWithoutRecorder(
+	t *testing.T,
+	spec *scenario.Spec,
+	number int,
+) (plain, recorded result.Replication, eventLog *eventlog.Log) {
 	t.Helper()
 	model, err := New(spec)
 	if err != nil {
@@ -25,7 +29,8 @@ func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (p
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, err = runner.Run(t.Context(), number) // Use the same runner again, which also tests that it can reuse the first run's memory.
+	// Use the same runner again, which also tests that it can reuse the first run's memory.
+	plain, err = runner.Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,10 @@ import (
 //go:noinline
 func (r *eventLogRecorder) addSequenceGap(now sim.Time, rep *replica, b batchID) {
 	r.SequenceGaps = append(r.SequenceGaps, eventlog.SequenceGap{
-		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: r.batchIndexes[b],
+		At:        timeSinceScenarioStart(now),
+		Broker:    int32(rep.broker),
+		Partition: int32(rep.partition),
+		Batch:     r.batchIndexes[b],
 	})
 }
 
@@ -22,7 +25,12 @@ func (r *eventLogRecorder) addSequenceGap(now sim.Time, rep *replica, b batchID)
 func (r *eventLogRecorder) addFollowerAppend(now sim.Time, rep *replica, from kafka.Offset) {
 	if r.reserveEventCapacity() {
 		r.FollowerAppends = append(r.FollowerAppends, eventlog.FollowerAppend{
-			At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Leader: int32(rep.fetchSourceBroker), Partition: int32(rep.partition), BaseOffset: int64(from), EndOffset: int64(rep.log.endOffset),
+			At:         timeSinceScenarioStart(now),
+			Broker:     int32(rep.broker),
+			Leader:     int32(rep.fetchSourceBroker),
+			Partition:  int32(rep.partition),
+			BaseOffset: int64(from),
+			EndOffset:  int64(rep.log.endOffset),
 		})
 	}
 }
@@ -37,10 +45,20 @@ func (r *eventLogRecorder) addBatchSent(now sim.Time, i producerID, broker nodeI
 }
 
 //go:noinline
-func (r *eventLogRecorder) addProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
+func (r *eventLogRecorder) addProduceResponse(
+	now sim.Time,
+	i producerID,
+	broker nodeID,
+	b batchID,
+	code producer.ProduceError,
+) {
 	if r.reserveEventCapacity() {
 		r.ProduceResponses = append(r.ProduceResponses, eventlog.ProduceResponse{
-			At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b], Error: produceErrorName(code),
+			At:       timeSinceScenarioStart(now),
+			Producer: int32(i),
+			Broker:   int32(broker),
+			Batch:    r.batchIndexes[b],
+			Error:    produceErrorName(code),
 		})
 	}
 }
@@ -58,7 +76,12 @@ func (r *eventLogRecorder) addBatchOutcome(now sim.Time, b batchID, outcome prod
 func (r *eventLogRecorder) addFetch(now sim.Time, i memberID, broker nodeID, p *partitionData) {
 	if r.reserveEventCapacity() {
 		r.Fetches = append(r.Fetches, eventlog.Fetch{
-			At: timeSinceScenarioStart(now), Member: int32(i), Broker: int32(broker), Partition: int32(p.partition), FromOffset: int64(p.fromOffset), ToOffset: int64(p.toOffset),
+			At:         timeSinceScenarioStart(now),
+			Member:     int32(i),
+			Broker:     int32(broker),
+			Partition:  int32(p.partition),
+			FromOffset: int64(p.fromOffset),
+			ToOffset:   int64(p.toOffset),
 		})
 	}
 }
@@ -66,7 +89,9 @@ func (r *eventLogRecorder) addFetch(now sim.Time, i memberID, broker nodeID, p *
 //go:noinline
 func (r *eventLogRecorder) addPollEnd(now sim.Time, i memberID) {
 	if r.reserveEventCapacity() {
-		r.PollProcessingEnds = append(r.PollProcessingEnds, eventlog.PollProcessingEnd{At: timeSinceScenarioStart(now), Member: int32(i)})
+		r.PollProcessingEnds = append(r.PollProcessingEnds, eventlog.PollProcessingEnd{
+			At: timeSinceScenarioStart(now), Member: int32(i),
+		})
 	}
 }
 
@@ -74,34 +99,48 @@ func (r *eventLogRecorder) addPollEnd(now sim.Time, i memberID) {
 func (r *eventLogRecorder) addRetentionDelete(rep *replica, from kafka.Offset) {
 	if from < rep.log.startOffset {
 		r.RetentionDeletions = append(r.RetentionDeletions, eventlog.RetentionDeletion{
-			At: timeSinceScenarioStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), FromOffset: int64(from), ToOffset: int64(rep.log.startOffset),
+			At:         timeSinceScenarioStart(r.world.engine.Now()),
+			Broker:     int32(rep.broker),
+			Partition:  int32(rep.partition),
+			FromOffset: int64(from),
+			ToOffset:   int64(rep.log.startOffset),
 		})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addDisconnect(now sim.Time, i producerID, broker nodeID, closedByProducer bool) {
-	r.Disconnects = append(r.Disconnects, eventlog.Disconnect{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), TimedOut: closedByProducer})
+	r.Disconnects = append(r.Disconnects, eventlog.Disconnect{
+		At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), TimedOut: closedByProducer,
+	})
 }
 
 //go:noinline
 func (r *eventLogRecorder) addOwnershipChange(now sim.Time, i memberID, p kafka.PartitionID, owns bool) {
-	r.AssignmentChanges = append(r.AssignmentChanges, eventlog.AssignmentChange{At: timeSinceScenarioStart(now), Member: int32(i), Partition: int32(p), IsAssigned: owns})
+	r.AssignmentChanges = append(r.AssignmentChanges, eventlog.AssignmentChange{
+		At: timeSinceScenarioStart(now), Member: int32(i), Partition: int32(p), IsAssigned: owns,
+	})
 }
 
 //go:noinline
 func (r *eventLogRecorder) addFault(now sim.Time, index int32, node nodeID, begin bool) {
-	r.Faults = append(r.Faults, eventlog.Fault{At: timeSinceScenarioStart(now), ScenarioFaultIndex: index, Node: int32(node), IsStart: begin})
+	r.Faults = append(r.Faults, eventlog.Fault{
+		At: timeSinceScenarioStart(now), ScenarioFaultIndex: index, Node: int32(node), IsStart: begin,
+	})
 }
 
 //go:noinline
 func (r *eventLogRecorder) addProcessEvent(now sim.Time, node nodeID, kind eventlog.ProcessEventKind) {
-	r.ProcessEvents = append(r.ProcessEvents, eventlog.ProcessEvent{At: timeSinceScenarioStart(now), Node: int32(node), Kind: kind})
+	r.ProcessEvents = append(r.ProcessEvents, eventlog.ProcessEvent{
+		At: timeSinceScenarioStart(now), Node: int32(node), Kind: kind,
+	})
 }
 
 //go:noinline
 func (r *eventLogRecorder) addFencing(now sim.Time, b nodeID) {
-	r.Fencings = append(r.Fencings, eventlog.Fencing{At: timeSinceScenarioStart(now), Broker: int32(b), LastHeartbeat: timeSinceScenarioStart(r.lastHeartbeatAt[b])})
+	r.Fencings = append(r.Fencings, eventlog.Fencing{
+		At: timeSinceScenarioStart(now), Broker: int32(b), LastHeartbeat: timeSinceScenarioStart(r.lastHeartbeatAt[b]),
+	})
 }
 
 // addServiceSaturation records which services have no free thread, and merges consecutive samples
@@ -116,6 +155,13 @@ func (r *eventLogRecorder) addServiceSaturation(now sim.Time) {
 			r.ServiceSaturations[last].To = at
 			continue
 		}
-		r.ServiceSaturations = append(r.ServiceSaturations, eventlog.ServiceSaturation{From: at, To: at, Service: int32(j.ServiceIndex), BlockedOnService: int32(j.BlockedOnService), BlockedOnInstance: int32(j.BlockedOnInstance), BlockedOnKafka: j.BlockedOnPublish})
+		r.ServiceSaturations = append(r.ServiceSaturations, eventlog.ServiceSaturation{
+			From:              at,
+			To:                at,
+			Service:           int32(j.ServiceIndex),
+			BlockedOnService:  int32(j.BlockedOnService),
+			BlockedOnInstance: int32(j.BlockedOnInstance),
+			BlockedOnKafka:    j.BlockedOnPublish,
+		})
 	}
 }

@@ -7,12 +7,16 @@ import "testing"
 // twice. A group that commits before processing skips records. franz-go commits on a timer, so its
 // commits can fall in the middle of a poll.
 func TestCrashSkipsRecordsOnlyIfCommittedBeforeProcessing(t *testing.T) {
-	for commit, wantsSkips := range map[string]bool{"after_processing": false, "after_each_poll": false, "before_processing": true} {
+	for commit, wantsSkips := range map[string]bool{
+		"after_processing": false, "after_each_poll": false, "before_processing": true,
+	} {
 		s := testScenario{
-			topicsYAML:    threePartitionTopic,
-			duration:      "20 s",
-			producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 5 ms}, client: franz-go, commit: " + commit +
+			topicsYAML: threePartitionTopic,
+			duration:   "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, " +
+				"config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, " +
+				"processing: {time: 5 ms}, client: franz-go, commit: " + commit +
 				", config: {session.timeout.ms: 6000, auto.commit.interval.ms: 100, max.poll.records: 100}}\n",
 			faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 		}.newRunner(t)

@@ -76,7 +76,8 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 			w.failInvariant("panic: %v", bug.FromPanic(p))
 			out = result.Replication{}
 			err = w.invariantViolation
-			*r = Runner{model: r.model} // Discard the simulation state, because the panic may have left it inconsistent.
+			// Discard the simulation state, because the panic may have left it inconsistent.
+			*r = Runner{model: r.model}
 		}
 	}()
 	w.reset(r.model.prepared, index)
@@ -112,9 +113,11 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 		return result.Replication{}, w.invariantViolation
 	}
 	out = result.Replication{
-		Index: index, Fingerprint: w.engine.Fingerprint(),
-		Series:    w.cluster.metrics.timeSeries.series,
-		Decisions: scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup), Operator: w.injector.operatorLog(),
+		Index:       index,
+		Fingerprint: w.engine.Fingerprint(),
+		Series:      w.cluster.metrics.timeSeries.series,
+		Decisions:   scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup),
+		Operator:    w.injector.operatorLog(),
 	}
 	out.Choices = w.injector.faults.choices
 	out.Observations, out.Ways = w.collectMetricValues()
@@ -176,7 +179,9 @@ func (w *world) recordUnfinishedRebalancePauses(now sim.Time) {
 	for i := range w.cluster.consumers.groups {
 		g := &w.cluster.consumers.groups[i]
 		for partitionIndex, since := range g.consumptionStoppedAt {
-			if since != sim.Never && w.cluster.processedOffset(g, int32(partitionIndex)) < w.eventualHighWatermark(w.topology.groups[i].partitions[partitionIndex].partition) {
+			if since != sim.Never &&
+				w.cluster.processedOffset(g, int32(partitionIndex)) <
+					w.eventualHighWatermark(w.topology.groups[i].partitions[partitionIndex].partition) {
 				w.cluster.trackRebalancePause(i, since, now)
 			}
 		}

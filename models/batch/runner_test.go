@@ -29,7 +29,8 @@ func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
 		got, want = append(got, out), append(want, s.run(len(want)).result)
 	}
 	for i := range got {
-		if got[i].Fingerprint != want[i].Fingerprint || !slices.Equal(formatResultAsLines(got[i]), formatResultAsLines(want[i])) {
+		if got[i].Fingerprint != want[i].Fingerprint ||
+			!slices.Equal(formatResultAsLines(got[i]), formatResultAsLines(want[i])) {
 			t.Errorf("scenario %d has another result with a used runner than with a new one", i+1)
 		}
 	}

@@ -9,11 +9,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A failoverState holds the state of the clients that can move to another cluster. It advances at the sampling ticks, so
-// its decisions and times have a resolution of metricSampleInterval.
+// A failoverState holds the state of the clients that can move to another cluster. It advances at
+// the sampling ticks, so its decisions and times have a resolution of metricSampleInterval.
 type failoverState struct {
-	routings   []*producerRouting // by producer of the scenario; nil for one that cannot move, and empty with a single cluster
-	groups     []groupFailover    // indexed like topology.standbyGroups
+	// by producer of the scenario; nil for one that cannot move, and empty with a single cluster
+	routings   []*producerRouting
+	groups     []groupFailover // indexed like topology.standbyGroups
 	recoveries []*tally.Recovery
 
 	takeovers        []takeover
@@ -87,7 +88,8 @@ func (c *cluster) membersOf(group int) []memberState {
 	return c.consumers.members[g.firstMember:][:g.maxMembers]
 }
 
-// canReadAllPartitions reports whether each partition of a group has a running consumer that has a position and can fetch.
+// canReadAllPartitions reports whether each partition of a group has a running consumer that has a
+// position and can fetch.
 func (c *cluster) canReadAllPartitions(group int) bool {
 	g := &c.consumers.groups[group]
 	info := &c.topology.groups[group]
@@ -116,8 +118,8 @@ func (c *cluster) hasMember(group int, isSelected func(*memberState) bool) bool 
 	return false
 }
 
-// currentReadersOf returns the subscribers of a topic, without the groups that have stopped for a failover and the standby
-// groups whose failover has not begun.
+// currentReadersOf returns the subscribers of a topic, without the groups that have stopped for a
+// failover and the standby groups whose failover has not begun.
 func (c *cluster) currentReadersOf(topic int) []topicSubscriber {
 	return slices.DeleteFunc(slices.Clone(c.topology.topics[topic].subscribers), func(s topicSubscriber) bool {
 		declared := c.topology.groups[s.groupIndex].scenarioIndex

@@ -9,11 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// This file simulates MirrorMaker 2's checkpoints for the groups that fail over. They cause no requests. Each one needs a
-// running task of the mirror that reaches the coordinator concerned.
+// This file simulates MirrorMaker 2's checkpoints for the groups that fail over. They cause no
+// requests. Each one needs a running task of the mirror that reaches the coordinator concerned.
 
-// An offsetMap holds the offsets at which a mirror has written the records of one source partition, in the order of their
-// acknowledgements.
+// An offsetMap holds the offsets at which a mirror has written the records of one source partition,
+// in the order of their acknowledgements.
 type offsetMap []mirroredRun
 
 // A mirroredRun is a sequence of records that have consecutive offsets in both clusters.
@@ -29,8 +29,8 @@ func (m *offsetMap) add(source, target kafka.Offset) {
 	*m = append(*m, mirroredRun{source, target, 1})
 }
 
-// targetOf returns the target offset that follows the latest copy of the records before a source offset. It is -1 if the
-// source offset is, or if nothing has been mirrored.
+// targetOf returns the target offset that follows the latest copy of the records before a source
+// offset. It is -1 if the source offset is, or if nothing has been mirrored.
 func (m offsetMap) targetOf(source kafka.Offset) kafka.Offset {
 	if source < 0 || len(m) == 0 {
 		return -1
@@ -61,14 +61,16 @@ func (c *cluster) noteMirroredOffsets(b *batchState, baseOffset kafka.Offset) {
 	}
 	m := &c.consumers.members[member]
 	maps := c.consumers.groups[m.groupIndex].mirroredOffsets
-	for r, target := b.firstRecord, baseOffset; r >= 0 && maps != nil && baseOffset >= 0; r, target = c.records[r].nextInBatch, target+1 {
+	for r, target := b.firstRecord,
+		baseOffset; r >= 0 && maps != nil && baseOffset >= 0; r, target = c.records[r].nextInBatch, target+1 {
 		if at, found := m.findForwarded(r); found {
 			maps[m.forwardedRecords[at].sourcePartition].add(m.forwardedRecords[at].sourceOffset, target)
 		}
 	}
 }
 
-// A mirroredTopic holds the checkpoints of a group in one of its topics. The slices are indexed by source partition number.
+// A mirroredTopic holds the checkpoints of a group in one of its topics. The slices are indexed by
+// source partition number.
 type mirroredTopic struct {
 	source, target int
 	mirror         int // index of the group that copies the topic
@@ -81,7 +83,8 @@ type mirroredTopic struct {
 	written []kafka.Offset // the translation that has reached the standby, or -1
 }
 
-// newMirroredTopics returns the topics of a group that a mirror copies to its standby, and makes the mirrors keep their offsets.
+// newMirroredTopics returns the topics of a group that a mirror copies to its standby, and makes
+// the mirrors keep their offsets.
 func (c *cluster) newMirroredTopics(x *scenario.StandbyGroup) (all []mirroredTopic) {
 	t := c.topology
 	group := &t.originalSpec.Groups[x.Group]
@@ -96,9 +99,14 @@ func (c *cluster) newMirroredTopics(x *scenario.StandbyGroup) (all []mirroredTop
 			*maps = make([]offsetMap, len(t.groups[by].partitions))
 		}
 		m := mirroredTopic{
-			source: source, target: x.Topics[k], mirror: by, firstInGroup: t.firstPartitionInGroup(x.Group, source),
-			offsets: (*maps)[t.firstPartitionInGroup(by, source):][:n], next: mirror.Checkpoint{ReadAt: scenario.Forever, WrittenAt: scenario.Forever},
-			read: slices.Repeat([]kafka.Offset{-1}, n), written: slices.Repeat([]kafka.Offset{-1}, n),
+			source:       source,
+			target:       x.Topics[k],
+			mirror:       by,
+			firstInGroup: t.firstPartitionInGroup(x.Group, source),
+			offsets:      (*maps)[t.firstPartitionInGroup(by, source):][:n],
+			next:         mirror.Checkpoint{ReadAt: scenario.Forever, WrittenAt: scenario.Forever},
+			read:         slices.Repeat([]kafka.Offset{-1}, n),
+			written:      slices.Repeat([]kafka.Offset{-1}, n),
 		}
 		if x.Switch.Offsets == scenario.TranslatedOffsets && x.ResumeAt != scenario.Forever {
 			m.next = mirror.FirstCheckpoint(c.seed, group.Name, x.Switch.Every, x.ResumeAt)
@@ -117,7 +125,8 @@ func (c *cluster) takeCheckpoints(now sim.Time, x *groupFailover, m *mirroredTop
 		return c.isUpAndNotPaused(task.node) && c.canUseBroker(task.node, g.coordinator)
 	}
 	canWrite := func(task *memberState) bool {
-		return c.isUpAndNotPaused(task.node) && c.canUseBroker(c.producerNode(task.forwardingProducer), standby.coordinator)
+		return c.isUpAndNotPaused(task.node) &&
+			c.canUseBroker(c.producerNode(task.forwardingProducer), standby.coordinator)
 	}
 	for at := timeSinceScenarioStart(now); at >= m.next.ReadAt; m.next, m.isRead = m.next.After(x.Switch.Every), false {
 		if !m.isRead && c.hasMember(m.mirror, canRead) {
@@ -135,10 +144,13 @@ func (c *cluster) takeCheckpoints(now sim.Time, x *groupFailover, m *mirroredTop
 	}
 }
 
-// offsetsOnStandby returns an offset, or -1, for each partition of a standby group, given the target offset of each source
-// partition. If the topics differ in size, a partition that receives several gets the lowest offset, and one that receives
-// none starts at 0.
-func (c *cluster) offsetsOnStandby(x *groupFailover, offsetOf func(m *mirroredTopic, number int) kafka.Offset) []kafka.Offset {
+// offsetsOnStandby returns an offset, or -1, for each partition of a standby group, given the
+// target offset of each source partition. If the topics differ in size, a partition that receives
+// several gets the lowest offset, and one that receives none starts at 0.
+func (c *cluster) offsetsOnStandby(
+	x *groupFailover,
+	offsetOf func(m *mirroredTopic, number int) kafka.Offset,
+) []kafka.Offset {
 	offsets := slices.Repeat([]kafka.Offset{-1}, len(c.topology.groups[x.Index].partitions))
 	for i := range x.mirroredTopics {
 		m := &x.mirroredTopics[i]

@@ -12,8 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A groupFailover moves a group to its standby group. The members stop when the fault begins. Once the last has gone, the
-// records that the group has not processed are the standby group's lag. Its members start when the fault ends.
+// A groupFailover moves a group to its standby group. The members stop when the fault begins. Once
+// the last has gone, the records that the group has not processed are the standby group's lag. Its
+// members start when the fault ends.
 type groupFailover struct {
 	*scenario.StandbyGroup
 	mirroredTopics []mirroredTopic
@@ -26,7 +27,9 @@ func (c *cluster) newGroupFailover(x *scenario.StandbyGroup) groupFailover {
 	standby := &c.consumers.groups[x.Index]
 	standby.isAbsent = true
 	standby.isSuspended = true
-	return groupFailover{StandbyGroup: x, mirroredTopics: c.newMirroredTopics(x), downSince: sim.Never, resumedAt: sim.Never}
+	return groupFailover{
+		StandbyGroup: x, mirroredTopics: c.newMirroredTopics(x), downSince: sim.Never, resumedAt: sim.Never,
+	}
 }
 
 // failoverStartedBy returns the failover that a fault starts, or nil.
@@ -72,8 +75,11 @@ func (inj *injector) beginGroupFailover(now sim.Time, fault int32, x *groupFailo
 	f := &inj.topology.spec.Faults[fault]
 	c.consumers.groups[x.Group].isSuspended = true
 	x.recovery = &tally.Recovery{
-		IsOfGroup: true, HasConsumers: true, FailedAt: timeSinceScenarioStart(min(now, x.downSince)), ConsumersResumeAt: scenario.Forever,
-		ResumeAtByGroup: map[int]time.Duration{x.Group: scenario.Forever},
+		IsOfGroup:         true,
+		HasConsumers:      true,
+		FailedAt:          timeSinceScenarioStart(min(now, x.downSince)),
+		ConsumersResumeAt: scenario.Forever,
+		ResumeAtByGroup:   map[int]time.Duration{x.Group: scenario.Forever},
 	}
 	c.failovers.recoveries = append(c.failovers.recoveries, x.recovery)
 	nodes := inj.resolveMemberTarget(&scenario.Target{Group: x.Group})
@@ -122,14 +128,16 @@ func (inj *injector) importOffsets(now sim.Time, x *groupFailover) {
 	for k, subscribed := range info.partitions[:info.nonRetryPartitionCount] {
 		h := &g.positionHistories[k]
 		offsets[k] = offsetAfterSwitch(x.Switch, inj.cluster.mostAdvancedReplica(subscribed.partition), offsets[k])
-		// The group has processed the copies before its position, but not the records that were written only to the standby.
+		// The group has processed the copies before its position, but not the records that were
+		// written only to the standby.
 		h.switched = (mishap{way.ClusterSwitch, now})
 		if offsets[k] >= 0 {
 			h.skips.add(h.switched, 0, offsets[k])
 		} else {
 			h.skips.add(mishap{way.UntranslatedOffsets, now}, 0, g.processedOffsets[k])
 		}
-		if 0 <= offsets[k] && offsets[k] < g.processedOffsets[k] { // The records to be read again lag before the members have joined.
+		// The records to be read again lag before the members have joined.
+		if 0 <= offsets[k] && offsets[k] < g.processedOffsets[k] {
 			h.rewinds.add(h.switched, offsets[k], g.processedOffsets[k])
 			g.processedOffsets[k] = offsets[k]
 			g.waits.hasMixedWork = true
@@ -140,8 +148,8 @@ func (inj *injector) importOffsets(now sim.Time, x *groupFailover) {
 	copy(g.committedOffsets, offsets)
 }
 
-// advanceGroupFailover takes the checkpoints that are due, and notes when the group loses its cluster, has left it, and can
-// read on the standby.
+// advanceGroupFailover takes the checkpoints that are due, and notes when the group loses its
+// cluster, has left it, and can read on the standby.
 func (c *cluster) advanceGroupFailover(now sim.Time, x *groupFailover) {
 	if x.resumedAt != sim.Never {
 		if x.recovery.ConsumersResumeAt == scenario.Forever && c.canReadAllPartitions(x.Index) {
@@ -204,15 +212,18 @@ func (c *cluster) handOverToStandby(x *groupFailover) {
 	}
 }
 
-// verdictAfterFailover corrects the verdict on a record that a group has not processed, if the group has left the record's
-// cluster. It will never read the record there, so only a copy on the standby can still deliver it.
+// verdictAfterFailover corrects the verdict on a record that a group has not processed, if the
+// group has left the record's cluster. It will never read the record there, so only a copy on the
+// standby can still deliver it.
 func (w *world) verdictAfterFailover(x *finalPlace, group int, v verdict) verdict {
 	departure := w.cluster.groupDepartureOf(group)
-	if departure == nil || (v.outcome != eventlog.InFlight && v.outcome != eventlog.LostAcked && v.outcome != eventlog.LostUnconfirmed) {
+	if departure == nil ||
+		(v.outcome != eventlog.InFlight && v.outcome != eventlog.LostAcked && v.outcome != eventlog.LostUnconfirmed) {
 		return v
 	}
 	if v.outcome == eventlog.InFlight && x.isInLog() && departure.resumedAt != sim.Never {
 		v = verdict{eventlog.LostSkipped, mishap{way.ClusterSwitch, departure.resumedAt}, group}
 	}
-	return w.verdictUnlessDestroyed(x, w.topology.topics[w.topology.partitions[x.partition].topicIndex].subscriberGroupMask, v)
+	return w.verdictUnlessDestroyed(x,
+		w.topology.topics[w.topology.partitions[x.partition].topicIndex].subscriberGroupMask, v)
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A producerRouting decides which topic receives the new records of a producer. All instances move together. The records
-// that a client already holds stay there until they are acknowledged or expire, unless they are also in an outbox.
+// A producerRouting decides which topic receives the new records of a producer. All instances move
+// together. The records that a client already holds stay there until they are acknowledged or
+// expire, unless they are also in an outbox.
 type producerRouting struct {
 	index        int // into Spec.Producers
 	spec         *scenario.Producer
@@ -42,7 +43,14 @@ func newProducerRouting(p *topology, index int) *producerRouting {
 	if len(all) == 1 {
 		return nil
 	}
-	return &producerRouting{index: index, spec: &p.spec.Producers[index], destinations: all, active: all[0], silentSince: sim.Never, healthySince: sim.Never}
+	return &producerRouting{
+		index:        index,
+		spec:         &p.spec.Producers[index],
+		destinations: all,
+		active:       all[0],
+		silentSince:  sim.Never,
+		healthySince: sim.Never,
+	}
 }
 
 // routingOf returns the routing of an instance's producer, or nil.
@@ -109,11 +117,14 @@ func (cl *clients) advanceRouting(now sim.Time, r *producerRouting) {
 		topic = r.spec.Standby.Topic
 	}
 	isMoving := topic != r.active.topic
-	// Any healthy write is silent for a moment. Without a failover, a silence is an outage only if no partition is available.
+	// Any healthy write is silent for a moment. Without a failover, a silence is an outage only if
+	// no partition is available.
 	isOutage := (!hasWritable && (isMoving || now.Sub(r.silentSince) > metricSampleInterval)) || r.isOnStandby
 	if r.silentSince != sim.Never && isOutage && r.openOutage() == nil {
 		o := &primaryOutage{tally.Recovery{
-			FailedAt: timeSinceScenarioStart(r.silentSince), ProducersResumeAt: scenario.Forever, ConsumersResumeAt: scenario.Forever,
+			FailedAt:          timeSinceScenarioStart(r.silentSince),
+			ProducersResumeAt: scenario.Forever,
+			ConsumersResumeAt: scenario.Forever,
 		}, primary.topic}
 		r.outages = append(r.outages, o)
 		c.failovers.recoveries = append(c.failovers.recoveries, &o.Recovery)
@@ -142,8 +153,9 @@ func (c *cluster) writabilityOf(d destination) (hasWritable, hasUnwritable bool)
 	return hasWritable, hasUnwritable
 }
 
-// watchSilence starts or cancels the wait for an acknowledgement from the primary topic. A producer whose own processes have
-// crashed does not wait, and neither does an idle one whose latest records have succeeded.
+// watchSilence starts or cancels the wait for an acknowledgement from the primary topic. A producer
+// whose own processes have crashed does not wait, and neither does an idle one whose latest records
+// have succeeded.
 func (c *cluster) watchSilence(now sim.Time, r *producerRouting, isUnavailable bool) {
 	isRunning := false
 	isWaiting := false
@@ -164,8 +176,8 @@ func (c *cluster) watchSilence(now sim.Time, r *producerRouting, isUnavailable b
 	}
 }
 
-// applyStandby fails over after standby.after without an acknowledgement, and back once the primary topic has been healthy
-// for standby.back.
+// applyStandby fails over after standby.after without an acknowledgement, and back once the primary
+// topic has been healthy for standby.back.
 func (r *producerRouting) applyStandby(now sim.Time, isHealthy bool) {
 	switch standby := r.spec.Standby; {
 	case standby == nil:
@@ -206,15 +218,17 @@ func (cl *clients) moveProducer(now sim.Time, r *producerRouting, to destination
 	}
 }
 
-// restartRelays makes the relays of a destination that has failed give up their clients, so that the unacknowledged records
-// return to the outbox. They continue from their last checkpoint, as after a crash.
+// restartRelays makes the relays of a destination that has failed give up their clients, so that
+// the unacknowledged records return to the outbox. They continue from their last checkpoint, as
+// after a crash.
 func (cl *clients) restartRelays(now sim.Time, r *producerRouting, failed destination, failedAt sim.Time) {
 	for k := range producerID(r.spec.Instances) {
 		if i := failed.firstInstance + k; !cl.cluster.producers[i].down {
 			cl.crashProducer(now, i)
 			cl.restartProducer(now, i)
 		}
-		if next := &cl.cluster.producers[r.active.firstInstance+k]; !next.down { // It accounts for the waits of the stored records.
+		// It accounts for the waits of the stored records.
+		if next := &cl.cluster.producers[r.active.firstInstance+k]; !next.down {
 			next.relay.downtime.enter(max(failedAt, next.relay.downtime.open.from), stageRelayDown, noNode)
 			next.relay.downtime.enter(now, stageNone, noNode)
 		}

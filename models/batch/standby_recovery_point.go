@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// This file measures the RPO. When a standby takes over, it compares the records of the primary topic with those that the
-// standby has. A record counts only for the first failover that misses it.
+// This file measures the RPO. When a standby takes over, it compares the records of the primary
+// topic with those that the standby has. A record counts only for the first failover that misses
+// it.
 
 // A takeover is the moment at which a standby replaces a topic, for one producer or for all.
 type takeover struct {
@@ -20,12 +21,13 @@ type takeover struct {
 
 const anyProducer = -1
 
-// transitAllowance is the age below which the records of a running cluster count as being on their way to the standby, and
-// not as missing. It is a choice: several round trips of the longest link, and a transaction of Kafka Streams (100 ms).
+// transitAllowance is the age below which the records of a running cluster count as being on their
+// way to the standby, and not as missing. It is a choice: several round trips of the longest link,
+// and a transaction of Kafka Streams (100 ms).
 const transitAllowance = time.Second
 
-// measureRecoveryPointOfProducer finds what the standby lacks when a producer moves there. That includes the records since
-// the failure, unless an outbox still has them.
+// measureRecoveryPointOfProducer finds what the standby lacks when a producer moves there. That
+// includes the records since the failure, unless an outbox still has them.
 func (c *cluster) measureRecoveryPointOfProducer(now sim.Time, r *producerRouting, o *primaryOutage) {
 	failedAt := sim.Time(prologueDuration).Add(o.FailedAt)
 	oldest, _ := c.countMissingRecords(&o.Recovery, takeover{r.spec.Topic, o.topic, r.index, now}, failedAt)
@@ -63,15 +65,19 @@ func (c *cluster) measureRecoveryPointOfGroup(now sim.Time, x *groupFailover) {
 	}
 }
 
-// mirrorsOf returns the topics of the standby's cluster to which groups forward a topic, directly or through other topics.
+// mirrorsOf returns the topics of the standby's cluster to which groups forward a topic, directly
+// or through other topics.
 func (c *cluster) mirrorsOf(t takeover) []int {
 	spec := c.topology.originalSpec
-	return slices.DeleteFunc(spec.TopicsReachedFrom(t.topic), func(to int) bool { return spec.Topics[to].Cluster != spec.Topics[t.standbyTopic].Cluster })
+	return slices.DeleteFunc(spec.TopicsReachedFrom(t.topic), func(to int) bool {
+		return spec.Topics[to].Cluster != spec.Topics[t.standbyTopic].Cluster
+	})
 }
 
-// countMissingRecords adds to r the acknowledged records of a topic that have no copy on the standby. It returns the
-// creation time of the oldest one, or failedAt if that is earlier, and that of the newest one, or 0. These times include the
-// records that another takeover has counted during the same outage.
+// countMissingRecords adds to r the acknowledged records of a topic that have no copy on the
+// standby. It returns the creation time of the oldest one, or failedAt if that is earlier, and that
+// of the newest one, or 0. These times include the records that another takeover has counted during
+// the same outage.
 func (c *cluster) countMissingRecords(r *tally.Recovery, t takeover, failedAt sim.Time) (oldest, newest sim.Time) {
 	mirrors := c.mirrorsOf(t)
 	isCopied := c.originalsIn(append(slices.Clip(mirrors), t.standbyTopic))
@@ -95,7 +101,12 @@ func (c *cluster) countMissingRecords(r *tally.Recovery, t takeover, failedAt si
 }
 
 // missingRecordsOf is countMissingRecords for one batch. oldest is Never if no record is missing.
-func (c *cluster) missingRecordsOf(b *batchState, t takeover, failedAt sim.Time, isCopied []bool) (missing int32, oldest, newest sim.Time) {
+func (c *cluster) missingRecordsOf(
+	b *batchState,
+	t takeover,
+	failedAt sim.Time,
+	isCopied []bool,
+) (missing int32, oldest, newest sim.Time) {
 	l := &c.lineage
 	producer := c.topology.producers[b.producer].specIndex
 	oldest = sim.Never
@@ -130,7 +141,8 @@ func (s *failoverState) addMissingOriginal(id recordID) bool {
 
 // isStoredIn reports whether a batch of records has been appended to a topic, and not aborted.
 func (c *cluster) isStoredIn(b *batchState, topic int) bool {
-	return b.producer >= 0 && b.outcome != batchFreed && b.appendCount > 0 && !b.aborted && c.producers[b.producer].topicIndex == topic
+	return b.producer >= 0 && b.outcome != batchFreed && b.appendCount > 0 && !b.aborted &&
+		c.producers[b.producer].topicIndex == topic
 }
 
 // originalsIn reports for each original with copies whether one of its family is in any of the given topics.
@@ -150,7 +162,8 @@ func (c *cluster) originalsIn(topics []int) []bool {
 	return isIn
 }
 
-// latestTakeover returns until when the takeovers before a given time have counted a producer's records in a topic, or 0.
+// latestTakeover returns until when the takeovers before a given time have counted a producer's
+// records in a topic, or 0.
 func (c *cluster) latestTakeover(topic, producer int, before sim.Time) (until sim.Time) {
 	for _, t := range c.failovers.takeovers {
 		if t.topic == topic && (t.producer == anyProducer || t.producer == producer) && t.until < before {

@@ -45,12 +45,13 @@ const noBatch batchID = -1
 type batchOutcome uint8
 
 const (
-	batchPending              batchOutcome = iota // the batch is still buffered in the producer or in flight
-	batchAcked                                    // the batch was acknowledged or, with acks=0, handed to the network
-	batchFailed                                   // the producer reported the batch to the application as failed
-	batchProducerCrashed                          // the producer crashed before the batch completed
-	batchFromGroupCoordinator                     // the batch holds an offset commit or group metadata, written by a coordinator
-	batchFreed                                    // the batchID is unused
+	batchPending         batchOutcome = iota // the batch is still buffered in the producer or in flight
+	batchAcked                               // the batch was acknowledged or, with acks=0, handed to the network
+	batchFailed                              // the producer reported the batch to the application as failed
+	batchProducerCrashed                     // the producer crashed before the batch completed
+	// the batch holds an offset commit or group metadata, written by a coordinator
+	batchFromGroupCoordinator
+	batchFreed // the batchID is unused
 )
 
 // prologueDuration is the time simulated without load before the scenario's time 0. During the
@@ -71,27 +72,31 @@ type batchState struct {
 	partition             kafka.PartitionID
 	offsetCommitIndex     int32 // index into the list of offset commits, or -1
 	outcome               batchOutcome
-	appendCount           uint8                 // number of times a leader appended the batch, capped at 255
-	occurrencesInFinalLog uint8                 // number of times the batch appears in the final log
-	deletedByRetention    bool                  // whether retention deleted the batch from the log of at least one replica
-	isInSocket            bool                  // the run ended before a broker read the batch, which was sent with acks=0
-	aborted               bool                  // the batch's transaction was aborted
-	txnTimedOut           bool                  // the transaction was aborted while the producer was still running
-	lastError             producer.ProduceError // error in the response to the latest attempt, if there was one
-	txnEpoch              int32                 // producer epoch of the transaction in which the batch was sent
-	window                windowPlace           // zero unless the batch results from merging
-	maxTimestamp          sim.Time              // creation time of the last record; 0 if a group coordinator wrote the batch
-	firstAppendAt         sim.Time              // time of the first append by a leader
-	lastAppendAt          sim.Time              // time of the latest append by a leader
-	newestLeaderAppendAt  sim.Time              // time of the first append by a leader with newestLeaderEpoch
-	newestLeaderEpoch     kafka.LeaderEpoch     // highest leader epoch in which the batch was appended to partition
-	baseSequence          int32
-	mergedCount           int32 // number of batches that this one represents; 0 unless it results from merging or unpacking
-	producerEpoch         int16
-	lossWay, resendWay    way.Way // see noteLoss and noteResend
-	lossSeconds           float32 // time of lossWay; the small type fits into padding
-	kafkaProducerID       int64
-	times                 batchTimes
+	appendCount           uint8 // number of times a leader appended the batch, capped at 255
+	occurrencesInFinalLog uint8 // number of times the batch appears in the final log
+	// whether retention deleted the batch from the log of at least one replica
+	deletedByRetention bool
+	// the run ended before a broker read the batch, which was sent with acks=0
+	isInSocket  bool
+	aborted     bool                  // the batch's transaction was aborted
+	txnTimedOut bool                  // the transaction was aborted while the producer was still running
+	lastError   producer.ProduceError // error in the response to the latest attempt, if there was one
+	txnEpoch    int32                 // producer epoch of the transaction in which the batch was sent
+	window      windowPlace           // zero unless the batch results from merging
+	// creation time of the last record; 0 if a group coordinator wrote the batch
+	maxTimestamp         sim.Time
+	firstAppendAt        sim.Time          // time of the first append by a leader
+	lastAppendAt         sim.Time          // time of the latest append by a leader
+	newestLeaderAppendAt sim.Time          // time of the first append by a leader with newestLeaderEpoch
+	newestLeaderEpoch    kafka.LeaderEpoch // highest leader epoch in which the batch was appended to partition
+	baseSequence         int32
+	// number of batches that this one represents; 0 unless it results from merging or unpacking
+	mergedCount        int32
+	producerEpoch      int16
+	lossWay, resendWay way.Way // see noteLoss and noteResend
+	lossSeconds        float32 // time of lossWay; the small type fits into padding
+	kafkaProducerID    int64
+	times              batchTimes
 }
 
 // A replicaRole is a replica's role according to its own broker's metadata.
@@ -124,12 +129,16 @@ type replica struct {
 	hasUpdateToFetch        bool      // the replica is listed in fetcher.updatedReplicas
 	inNextFetch             bool      // the replica is listed in fetcher.replicasToRequest
 	inPartitionErrorBackoff bool      // whether the replica is waiting to retry after a partition-level fetch error
-	inFetcherBackoff        bool      // whether the replica is waiting until fetcher.retryAt because a whole fetch request failed
-	recentlyBackedOff       bool      // whether nothing was fetched since the last backoff; if so, a log truncation triggers another backoff
-	inFetchSession          bool      // the leader has accepted the replica into the current fetch session
-	caughtUp                bool      // the follower had all committed records at its last fetch (PartitionFetchState.isReplicaInSync)
-	skippedByThrottle       bool      // whether the follower replication throttle kept the replica out of the last fetch request
-	backoffGeneration       int32     // identifies the current backoff, so that stale timers are ignored
+	// whether the replica is waiting until fetcher.retryAt because a whole fetch request failed
+	inFetcherBackoff bool
+	// whether nothing was fetched since the last backoff; if so, a log truncation triggers another backoff
+	recentlyBackedOff bool
+	inFetchSession    bool // the leader has accepted the replica into the current fetch session
+	// the follower had all committed records at its last fetch (PartitionFetchState.isReplicaInSync)
+	caughtUp bool
+	// whether the follower replication throttle kept the replica out of the last fetch request
+	skippedByThrottle bool
+	backoffGeneration int32 // identifies the current backoff, so that stale timers are ignored
 
 	// State used while the replica is the leader.
 	leaderState           replication.Leader
@@ -152,32 +161,35 @@ type produceWait struct {
 // A fetcher is a follower broker's replica fetcher thread for one leader broker, together with the
 // leader's side of the fetch session.
 type fetcher struct {
-	follower, leader       nodeID
-	replicas               []replicaID
-	replicasToRequest      []replicaID // replicas to list in the next fetch request
-	updatedReplicas        []replicaID // replicas for which the leader has new data or a new high watermark to return
-	delayedFetch           msgID       // request waiting in the leader's purgatory, or noMessage
-	fetchDeadline          sim.Time    // when the delayed fetch is answered even without data
-	fetchWaitTimerSet      bool        // an evReplicaFetchWait event is pending
-	requestInFlight        bool
-	socketTimerSet         bool // an evFetcherSocketTimeout event is pending
-	requestSentAt          sim.Time
-	requestTimeout         time.Duration // timeout of the request in flight
-	requestNumber          int32         // number of the latest fetch request; used to detect stale responses and timers
-	lastFetchAt            sim.Time      // when the leader last processed a request of this session
-	sessionEstablished     bool          // the leader has processed a request of this session
-	busyUntil              sim.Time      // when the thread finishes appending the last response
-	outOfISRReplicaCount   int32         // number of replicas that may need to be proposed for the ISR
-	replicasInBackoffCount int           // number of replicas that are backing off
-	retryAt                sim.Time      // end of the backoff after a failed request
-	throttleRetryAt        sim.Time      // when the thread next checks whether the throttle allows a fetch
-	lastAnsweredRequest    int32         // number of the last request that the leader answered
-	responseSentAt         sim.Time      // when the last response left the leader's process
-	responseAckDelay       time.Duration // smoothed time until TCP acknowledges a fetch response; the ACK travels with the next request
-	id                     fetcherID
-	delays                 spanLog       // what has held up its fetches, for the accounting of writes
-	isCatchingUp           bool          // most of the latest response was for replicas outside the ISR
-	requestAckDelay        time.Duration // smoothed time until TCP acknowledges a fetch request; the ACK travels with the response
+	follower, leader  nodeID
+	replicas          []replicaID
+	replicasToRequest []replicaID // replicas to list in the next fetch request
+	updatedReplicas   []replicaID // replicas for which the leader has new data or a new high watermark to return
+	delayedFetch      msgID       // request waiting in the leader's purgatory, or noMessage
+	fetchDeadline     sim.Time    // when the delayed fetch is answered even without data
+	fetchWaitTimerSet bool        // an evReplicaFetchWait event is pending
+	requestInFlight   bool
+	socketTimerSet    bool // an evFetcherSocketTimeout event is pending
+	requestSentAt     sim.Time
+	requestTimeout    time.Duration // timeout of the request in flight
+	// number of the latest fetch request; used to detect stale responses and timers
+	requestNumber          int32
+	lastFetchAt            sim.Time // when the leader last processed a request of this session
+	sessionEstablished     bool     // the leader has processed a request of this session
+	busyUntil              sim.Time // when the thread finishes appending the last response
+	outOfISRReplicaCount   int32    // number of replicas that may need to be proposed for the ISR
+	replicasInBackoffCount int      // number of replicas that are backing off
+	retryAt                sim.Time // end of the backoff after a failed request
+	throttleRetryAt        sim.Time // when the thread next checks whether the throttle allows a fetch
+	lastAnsweredRequest    int32    // number of the last request that the leader answered
+	responseSentAt         sim.Time // when the last response left the leader's process
+	// smoothed time until TCP acknowledges a fetch response; the ACK travels with the next request
+	responseAckDelay time.Duration
+	id               fetcherID
+	delays           spanLog // what has held up its fetches, for the accounting of writes
+	isCatchingUp     bool    // most of the latest response was for replicas outside the ISR
+	// smoothed time until TCP acknowledges a fetch request; the ACK travels with the response
+	requestAckDelay time.Duration
 }
 
 // A cleanShutdownFile models .kafka_cleanshutdown. A broker writes its epoch to this file after
@@ -190,10 +202,11 @@ type cleanShutdownFile struct {
 
 // A broker is the state of one broker process.
 type broker struct {
-	state                     brokerState
-	epoch                     kafka.BrokerEpoch // broker epoch assigned at registration; NoBrokerEpoch until then
-	shutdownFile              cleanShutdownFile // the clean-shutdown marker file that is currently on disk
-	shutdownFileAtStart       cleanShutdownFile // the clean-shutdown marker file as the current process found it at startup
+	state        brokerState
+	epoch        kafka.BrokerEpoch // broker epoch assigned at registration; NoBrokerEpoch until then
+	shutdownFile cleanShutdownFile // the clean-shutdown marker file that is currently on disk
+	// the clean-shutdown marker file as the current process found it at startup
+	shutdownFileAtStart       cleanShutdownFile
 	diskWiped                 bool              // the broker restarts with empty log directories
 	hasFullDisk               bool              // the last process halted because its disk was full
 	appliedMetadataOffset     int64             // last metadata offset that the broker has applied
@@ -221,12 +234,15 @@ type broker struct {
 	// -1. controllerChannelFailed reports whether the channel's last request failed.
 	knownControllerByChannel [controllerChannelCount]nodeID
 	controllerChannelFailed  [controllerChannelCount]bool
-	reconnectStartByChannel  [controllerChannelCount]sim.Time // when each controller channel first tried to reconnect, or Never
-	heartbeatReconnectAt     sim.Time                         // when the heartbeat channel reconnects after a network partition
-	restartAfterStop         bool                             // restart as soon as the current shutdown completes
-	registrationFailed       bool                             // the last process exited because it could not register
-	exitedAt                 sim.Time                         // exit time of the broker's latest process, which is later than the closing of its sockets
-	appendedBytes            int64                            // total bytes appended to all logs on the broker
+	// when each controller channel first tried to reconnect, or Never
+	reconnectStartByChannel [controllerChannelCount]sim.Time
+	// when the heartbeat channel reconnects after a network partition
+	heartbeatReconnectAt sim.Time
+	restartAfterStop     bool // restart as soon as the current shutdown completes
+	registrationFailed   bool // the last process exited because it could not register
+	// exit time of the broker's latest process, which is later than the closing of its sockets
+	exitedAt      sim.Time
+	appendedBytes int64 // total bytes appended to all logs on the broker
 
 	alterPartitionQueue alterPartitionQueue // pending ISR proposals
 
@@ -262,23 +278,25 @@ const (
 
 // A producerState is the state of one producer instance and its connections.
 type producerState struct {
-	stateMachine                 *producer.Producer
-	arrivals                     workload.ArrivalGenerator
-	load                         loadState
-	relay                        *relay // nil unless the producer has an outbox
-	recordSizeSampler            workload.SizeSampler
-	recordSizeRNG                rng.Stream
-	nextKey                      int32                // key of the record that is being produced
-	keySampler                   *workload.KeySampler // draws the key of each record; nil if records have no key
-	keyRNG                       rng.Stream
-	timerJitterRNG               rng.Stream // random number stream that decides how late the client's timers fire
-	knownPartitionCount          int        // number of partitions that the producer distributes keys over
-	config                       *scenario.ProducerConfig
-	batchIDs                     []batchID // maps the state machine's batch IDs to global batch IDs
-	nextWakeUpAt                 sim.Time
-	pendingWakeTimes             [2]sim.Time   // times of the earliest scheduled short-term and long-term wake-up events, or Never
-	connectedIncarnationByBroker []incarnation // incarnation of each broker that the producer is connected to, notConnected or closedByBroker
-	connectAttemptByBroker       []int32       // per broker: number of the connection attempt in progress
+	stateMachine        *producer.Producer
+	arrivals            workload.ArrivalGenerator
+	load                loadState
+	relay               *relay // nil unless the producer has an outbox
+	recordSizeSampler   workload.SizeSampler
+	recordSizeRNG       rng.Stream
+	nextKey             int32                // key of the record that is being produced
+	keySampler          *workload.KeySampler // draws the key of each record; nil if records have no key
+	keyRNG              rng.Stream
+	timerJitterRNG      rng.Stream // random number stream that decides how late the client's timers fire
+	knownPartitionCount int        // number of partitions that the producer distributes keys over
+	config              *scenario.ProducerConfig
+	batchIDs            []batchID // maps the state machine's batch IDs to global batch IDs
+	nextWakeUpAt        sim.Time
+	// times of the earliest scheduled short-term and long-term wake-up events, or Never
+	pendingWakeTimes [2]sim.Time
+	// incarnation of each broker that the producer is connected to, notConnected or closedByBroker
+	connectedIncarnationByBroker []incarnation
+	connectAttemptByBroker       []int32 // per broker: number of the connection attempt in progress
 	topicIndex                   int
 	firstPartition               kafka.PartitionID
 	down                         bool
@@ -286,9 +304,12 @@ type producerState struct {
 	rules                        clientrules.Producer
 	metadataBroker               nodeID // broker of a separate connection for metadata, or noNode
 	kgo                          kgoClient
-	txnProgress                  txnProgress       // progress of the producer's transactions; unused by non-transactional producers
-	deployment                   *zones.Deployment // zones of the producer's instances; nil if no zone outage affects them
-	lastReplacement              int               // instance that received this one's latest record during a zone outage
+	// progress of the producer's transactions; unused by non-transactional producers
+	txnProgress txnProgress
+	// zones of the producer's instances; nil if no zone outage affects them
+	deployment *zones.Deployment
+	// instance that received this one's latest record during a zone outage
+	lastReplacement int
 }
 
 // A brokerRegistration is a broker's entry in the cluster metadata, as seen by the controller or by

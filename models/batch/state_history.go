@@ -68,7 +68,8 @@ func (h *history[T]) countUntil(t sim.Time) int {
 		return n
 	}
 	low, high := len(h.changes)-1, len(h.changes)-1
-	for step := 1; low > 0 && h.changes[low-1].at > t; step *= 2 { // Search from the end, because most times are recent.
+	// Search from the end, because most times are recent.
+	for step := 1; low > 0 && h.changes[low-1].at > t; step *= 2 {
 		low, high = max(0, low-step), low-1
 	}
 	return low + sort.Search(high-low, func(i int) bool { return h.changes[low+i].at > t })

@@ -18,9 +18,10 @@ type recordID int32
 // and a count continue to denote the same records.
 type recordRange struct {
 	evenTimes
-	number               int64    // number of records that the run had generated before the first one
-	nextInBatch          recordID // next range in the same batch, or -1
-	processedByGroupMask uint32   // bit mask of the consumer groups that processed the records; see groupInfo.processedByBitIndex
+	number      int64    // number of records that the run had generated before the first one
+	nextInBatch recordID // next range in the same batch, or -1
+	// bit mask of the consumer groups that processed the records; see groupInfo.processedByBitIndex
+	processedByGroupMask uint32
 }
 
 // generateRecords creates a range of records that producer instance i has generated at the given times.

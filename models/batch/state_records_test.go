@@ -42,7 +42,10 @@ func TestRangeSampleGivesEveryRecordTheSameWeight(t *testing.T) {
 
 // Ten records of 1 ms each are being processed, and the fourth has begun after 3.5 ms.
 func TestSplitPollIsolatesTheRecordInProgress(t *testing.T) {
-	c := cluster{env: &env{preparedScenario: &preparedScenario{}}, records: []recordRange{{evenTimes: evenTimes{0, 90, 10}, nextInBatch: -1}}}
+	c := cluster{
+		env:     &env{preparedScenario: &preparedScenario{}},
+		records: []recordRange{{evenTimes: evenTimes{0, 90, 10}, nextInBatch: -1}},
+	}
 	m := memberState{polledRecords: []polledRecord{{count: 10, offset: 100, baseProcessingTime: 10 * time.Millisecond}}}
 	threadFreeTimes{0}.assignRecordsToThreads(m.polledRecords, &m.downstreamDependency, 0)
 	if used := m.polledRecords[0].computeTimeUntil(3500 * time.Microsecond); used != 3500*time.Microsecond {
@@ -55,8 +58,10 @@ func TestSplitPollIsolatesTheRecordInProgress(t *testing.T) {
 	done := int32(0)
 	for k, count := range []int32{3, 1, 6} {
 		r := m.polledRecords[k]
-		if r.count != count || c.records[r.record].count != count || int32(r.offset) != 100+done || r.createdAt != sim.Time(10*done) ||
-			r.startDelay != time.Duration(done)*time.Millisecond || r.finishDelay != time.Duration(done+count)*time.Millisecond {
+		if r.count != count || c.records[r.record].count != count || int32(r.offset) != 100+done ||
+			r.createdAt != sim.Time(10*done) ||
+			r.startDelay != time.Duration(done)*time.Millisecond ||
+			r.finishDelay != time.Duration(done+count)*time.Millisecond {
 			t.Errorf("entry %d is %+v", k, r)
 		}
 		done += count

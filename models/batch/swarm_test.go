@@ -67,15 +67,20 @@ func TestSwarm(t *testing.T) {
 		_, duration := generateRandomScenario(last)
 		simulated += duration
 	}
-	failures := runScenariosForSeeds(first, last, func(seed uint64) string { text, _ := generateRandomScenario(seed); return text })
-	t.Logf("%d scenarios (seeds %d to %d), %.1f simulated hours of load, %d failures", last-first, first, last-1, simulated.Hours(), len(failures))
+	failures := runScenariosForSeeds(first, last, func(seed uint64) string {
+		text, _ := generateRandomScenario(seed)
+		return text
+	})
+	t.Logf("%d scenarios (seeds %d to %d), %.1f simulated hours of load, %d failures",
+		last-first, first, last-1, simulated.Hours(), len(failures))
 	for i, f := range failures {
 		if i >= 3 {
 			t.Errorf("seed %d: %.200v", f.seed, f.err)
 			continue
 		}
 		text, _ := generateRandomScenario(f.seed)
-		t.Errorf("seed %d: %v\nreplay: go test ./models/batch -run TestSwarm -swarm.seed=%d -v\nthe scenario:\n%s", f.seed, f.err, f.seed, text)
+		t.Errorf("seed %d: %v\nreplay: go test ./models/batch -run TestSwarm -swarm.seed=%d -v\nthe scenario:\n%s",
+			f.seed, f.err, f.seed, text)
 	}
 }
 
@@ -84,7 +89,8 @@ func TestSwarm(t *testing.T) {
 func TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds(t *testing.T) {
 	effort.SkipIfShort(t)
 	first := flagValue[uint64]("swarm.first")
-	for _, f := range runScenariosForSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())), randomSingleFaultScenario) {
+	for _, f := range runScenariosForSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())),
+		randomSingleFaultScenario) {
 		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomSingleFaultScenario(f.seed))
 	}
 }
@@ -198,7 +204,8 @@ func runAndCheckScenario(text string, twice bool) (err error) {
 	if err != nil || !twice {
 		return err
 	}
-	again, err := runWithEventBudget(runner, spec) // Use the same runner again, which also tests that it can reuse the first run's memory.
+	// Use the same runner again, which also tests that it can reuse the first run's memory.
+	again, err := runWithEventBudget(runner, spec)
 	if err != nil {
 		return fmt.Errorf("the second run only: %w", err)
 	}
@@ -216,7 +223,9 @@ func runAndCheckScenario(text string, twice bool) (err error) {
 
 func runWithEventBudget(r *Runner, spec *scenario.Spec) (result.Replication, error) {
 	totalTime := prologueDuration + spec.Duration + spec.Drain
-	ctx := &eventBudgetContext{context.Background(), 10 + int(totalTime.Seconds()*maxEventsPerSimulatedSecond)/eventsPerContextCheck}
+	ctx := &eventBudgetContext{
+		context.Background(), 10 + int(totalTime.Seconds()*maxEventsPerSimulatedSecond)/eventsPerContextCheck,
+	}
 	out, err := r.Run(ctx, 0)
 	if err != nil {
 		return out, err
@@ -232,9 +241,11 @@ func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 		for i := range run.Observations {
 			o := &run.Observations[i]
 			exceeded := (o.Name == b.Metric && b.IsExceededBy(o.Value)) ||
-				(o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" && b.IsExceededBy(o.Value-4*arrivalCountStdDev(spec, b.Value)))
+				(o.Name == "loss.bound.acked" && b.Metric == "records.lost.acked" &&
+					b.IsExceededBy(o.Value-4*arrivalCountStdDev(spec, b.Value)))
 			if o.Observed && exceeded {
-				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v", o.Name, o.Value, b.Value, b.Terms)
+				return fmt.Errorf("%s is %.6g, and the scenario's bound is %.6g: %+v",
+					o.Name, o.Value, b.Value, b.Terms)
 			}
 		}
 	}

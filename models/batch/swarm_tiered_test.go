@@ -18,17 +18,20 @@ func randomTieredScenario(seed uint64) string {
 	topic := regexp.MustCompile(`(?m)^  - \{name: t\d.*config: \{`)
 	for ; ; seed += 1 << 32 {
 		text, _ := generateRandomScenario(seed)
-		text = cluster.ReplaceAllString(text, fmt.Sprintf("${0}remote.log.storage.system.enable: true, remote.log.manager.task.interval.ms: 1000, "+
-			"log.roll.ms: 2000, follower.fetch.last.tiered.offset.enable: %t, ", seed%3 == 0))
+		text = cluster.ReplaceAllString(text,
+			fmt.Sprintf("${0}remote.log.storage.system.enable: true, remote.log.manager.task.interval.ms: 1000, "+
+				"log.roll.ms: 2000, follower.fetch.last.tiered.offset.enable: %t, ", seed%3 == 0))
 		text = topic.ReplaceAllString(text, "${0}remote.storage.enable: true, local.retention.ms: 1000, ")
 		if seed%2 == 0 {
-			text = strings.Replace(text, "faults:\n", fmt.Sprintf("faults:\n  - {at: 40 s, kind: object_store_outage, duration: %d s}\n", 10+seed%4*500), 1)
+			text = strings.Replace(text, "faults:\n",
+				fmt.Sprintf("faults:\n  - {at: 40 s, kind: object_store_outage, duration: %d s}\n", 10+seed%4*500), 1)
 		}
 		if seed%5 < 2 {
 			text = strings.Replace(text, "\ncluster:\n", "\ncluster:\n  logs: full\n", 1)
 		}
 		spec, problems := scenarios.Parse("swarm.yaml", []byte(text), nil)
-		if len(problems) == 0 && len(spec.UnsupportedBy(scenario.BatchModel)) == 0 && strings.Contains(text, "log.retention.check.interval.ms") {
+		if len(problems) == 0 && len(spec.UnsupportedBy(scenario.BatchModel)) == 0 &&
+			strings.Contains(text, "log.retention.check.interval.ms") {
 			return text
 		}
 	}

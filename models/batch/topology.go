@@ -17,11 +17,14 @@ import (
 // Nodes are numbered from 0: the brokers of all clusters first, then dedicated controllers, then producer
 // instances, then group members. In combined mode the controllers are the brokers themselves.
 type topology struct {
-	originalSpec             *scenario.Spec // the scenario as the user wrote it, without the added producers and retry topics
-	spec                     *scenario.Spec // specWithStandbyGroups plus standby writers, and the producers and retry topics of groups
-	specWithStandbyGroups    *scenario.Spec // see topology_standby.go
-	standbyGroups            scenario.StandbyGroups
-	scenarioProducerCount    int // number of producers in the scenario; standby writers and then the producers of groups follow them
+	// the scenario as the user wrote it, without the added producers and retry topics
+	originalSpec *scenario.Spec
+	// specWithStandbyGroups plus standby writers, and the producers and retry topics of groups
+	spec                  *scenario.Spec
+	specWithStandbyGroups *scenario.Spec // see topology_standby.go
+	standbyGroups         scenario.StandbyGroups
+	// number of producers in the scenario; standby writers and then the producers of groups follow them
+	scenarioProducerCount    int
 	producerOfStandbyWriter  []int
 	clusters                 []*clusterInfo
 	nodes                    []nodeInfo
@@ -39,12 +42,14 @@ type topology struct {
 	firstProducerNode        int // node ID of the first producer instance
 	firstMemberNode          int // node ID of the first group member
 	nodeCount                int
-	subscriptionCount        int                                     // number of (group, topic) pairs
-	keepsRecordSizes         bool                                    // whether tracked records keep their sizes, for splitting and forwarding
-	ticksPerInvariantCheck   int64                                   // sampling ticks between two invariant checks
-	usesTLS                  bool                                    // at least one client or the replica traffic is encrypted
-	hasDiskLimits            bool                                    // at least one broker has a disk of limited size
-	reassignments            []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
+	subscriptionCount        int // number of (group, topic) pairs
+	// whether tracked records keep their sizes, for splitting and forwarding
+	keepsRecordSizes       bool
+	ticksPerInvariantCheck int64 // sampling ticks between two invariant checks
+	// at least one client or the replica traffic is encrypted
+	usesTLS       bool
+	hasDiskLimits bool                                    // at least one broker has a disk of limited size
+	reassignments []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
 }
 
 // A topicInfo describes a topic and the range of partition IDs that it occupies.
@@ -65,8 +70,9 @@ type topicInfo struct {
 	isMinISRChangedByFault bool
 	// usedInternalPartitions lists the partition numbers of an internal topic that some client uses. Only
 	// those partitions are simulated.
-	usedInternalPartitions   []int
-	configuredPartitionCount int // configured partition count of an internal topic, including partitions that are not simulated
+	usedInternalPartitions []int
+	// configured partition count of an internal topic, including partitions that are not simulated
+	configuredPartitionCount int
 }
 
 // A topicSubscriber is a group that consumes a topic.
@@ -102,24 +108,33 @@ type memberInfo struct {
 
 // A groupInfo describes one consumer group.
 type groupInfo struct {
-	scenarioIndex              int                   // the group of the scenario whose work its members do; identity, ways and paths refer to it
-	firstMember                int                   // memberID of the group's first member
-	maxMembers                 int                   // largest size that the group can reach
-	gainsPartitions            bool                  // a subscribed topic gains partitions during the run
-	protocolMigrationAt        time.Duration         // when the group switches rebalance protocol (Spec.ProtocolMigrationTime)
-	processedByBitIndex        uint                  // the group's bit in recordRange.processedByGroupMask; groups that share a topic have different bits
-	partitions                 []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
-	nonRetryPartitionCount     int                   // number of partitions of scenario topics; retry topic partitions follow them
-	offsetsPartition           kafka.PartitionID     // the group's partition of __consumer_offsets; -1 if that topic cannot be created
-	firstSubscriptionIndex     int                   // index of the group's first (group, topic) pair; the pairs of its other topics follow
-	partitionProducerPairCount int                   // number of (partition, producer instance) pairs for which record order is checked
+	// the group of the scenario whose work its members do; identity, ways and paths refer to it
+	scenarioIndex   int
+	firstMember     int  // memberID of the group's first member
+	maxMembers      int  // largest size that the group can reach
+	gainsPartitions bool // a subscribed topic gains partitions during the run
+	// when the group switches rebalance protocol (Spec.ProtocolMigrationTime)
+	protocolMigrationAt time.Duration
+	// the group's bit in recordRange.processedByGroupMask; groups that share a topic have different bits
+	processedByBitIndex uint
+	// all partitions that the group consumes, indexed by groupPartitionID
+	partitions []subscribedPartition
+	// number of partitions of scenario topics; retry topic partitions follow them
+	nonRetryPartitionCount int
+	// the group's partition of __consumer_offsets; -1 if that topic cannot be created
+	offsetsPartition kafka.PartitionID
+	// index of the group's first (group, topic) pair; the pairs of its other topics follow
+	firstSubscriptionIndex int
+	// number of (partition, producer instance) pairs for which record order is checked
+	partitionProducerPairCount int
 }
 
 // A subscribedPartition is an entry in the list of partitions that a group consumes.
 type subscribedPartition struct {
-	partition              kafka.PartitionID
-	subscriptionIndex      int               // index of the (group, topic) pair
-	firstProducerPairIndex int               // index of this partition's first (partition, producer instance) pair, for ordering checks
+	partition         kafka.PartitionID
+	subscriptionIndex int // index of the (group, topic) pair
+	// index of this partition's first (partition, producer instance) pair, for ordering checks
+	firstProducerPairIndex int
 	shareStatePartition    kafka.PartitionID // partition of __share_group_state; -1 for a consumer group
 }
 
@@ -134,8 +149,12 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
 		p.addTopic(topicInfo{
-			name: t.Name, cluster: p.clusters[t.Cluster], partitionCount: p.spec.FinalPartitionCount(i), initialPartitionCount: t.Partitions,
-			replicationFactor: t.ReplicationFactor, config: t.Config,
+			name:                  t.Name,
+			cluster:               p.clusters[t.Cluster],
+			partitionCount:        p.spec.FinalPartitionCount(i),
+			initialPartitionCount: t.Partitions,
+			replicationFactor:     t.ReplicationFactor,
+			config:                t.Config,
 		})
 	}
 	for i := range spec.Faults {
@@ -150,14 +169,17 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 		slices.ContainsFunc(p.spec.Groups, func(g scenario.Group) bool { return g.Config.TLS })
 	p.hasDiskLimits = spec.HasDiskCapacityLimit()
 	p.keepsRecordSizes = p.isGroupWriter(len(p.spec.Producers) - 1)
-	for t := range p.spec.Topics { // These include the retry topics, but not __consumer_offsets, which is always merged.
-		p.keepsRecordSizes, p.topics[t].tracksRecords = p.keepsRecordSizes || p.maySplitBatches(t), p.mustTrackRecords(t)
+	// These include the retry topics, but not __consumer_offsets, which is always merged.
+	for t := range p.spec.Topics {
+		p.keepsRecordSizes, p.topics[t].tracksRecords = p.keepsRecordSizes || p.maySplitBatches(t),
+			p.mustTrackRecords(t)
 	}
 	if err := p.addClients(); err != nil {
 		return nil, err
 	}
 	ticks := int64((spec.Duration + spec.Drain) / metricSampleInterval)
-	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks, int64(time.Second/metricSampleInterval))
+	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks,
+		int64(time.Second/metricSampleInterval))
 	return p, nil
 }
 
@@ -179,7 +201,9 @@ func (p *topology) addTopic(t topicInfo) {
 	for i := range t.partitionCount {
 		idInCluster := kafka.PartitionID(len(t.cluster.partitions))
 		t.cluster.partitions = append(t.cluster.partitions, kafka.PartitionID(len(p.partitions)))
-		p.partitions = append(p.partitions, partitionInfo{topicIndex: len(p.topics), numberInTopic: i, firstReplica: p.replicaCount, idInCluster: idInCluster})
+		p.partitions = append(p.partitions, partitionInfo{
+			topicIndex: len(p.topics), numberInTopic: i, firstReplica: p.replicaCount, idInCluster: idInCluster,
+		})
 		p.replicaCount += t.replicationFactor
 	}
 	p.topics = append(p.topics, t)
@@ -192,7 +216,12 @@ func (p *topology) addClients() error {
 		topic := &p.topics[p.spec.Producers[i].Topic]
 		for n := range p.spec.Producers[i].Instances {
 			p.producers = append(p.producers, producerInfo{
-				specIndex: p.producerOfWriter(i), writerIndex: i, instanceIndex: n, indexInTopic: topic.producerCount, member: -1, txnStatePartition: -1,
+				specIndex:         p.producerOfWriter(i),
+				writerIndex:       i,
+				instanceIndex:     n,
+				indexInTopic:      topic.producerCount,
+				member:            -1,
+				txnStatePartition: -1,
 			})
 			topic.producerCount++
 		}
@@ -227,7 +256,8 @@ func (p *topology) addOffsetsTopic(c *clusterInfo) {
 	var used []int
 	for i := range p.groups {
 		if g := &p.spec.Groups[i]; p.spec.CoordinatorCluster(g) == c.index && c.CanCreateOffsetsTopic() {
-			p.groups[i].offsetsPartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&used, CoordinatorPartitionFor(g.Name, config.OffsetsPartitions)))
+			p.groups[i].offsetsPartition = kafka.PartitionID(len(p.partitions) +
+				addUsedPartition(&used, CoordinatorPartitionFor(g.Name, config.OffsetsPartitions)))
 		}
 	}
 	if len(used) == 0 {
@@ -235,12 +265,23 @@ func (p *topology) addOffsetsTopic(c *clusterInfo) {
 	}
 	c.offsetsTopicIndex = len(p.topics)
 	p.addTopic(topicInfo{
-		name: "__consumer_offsets", cluster: c, internal: true, partitionCount: len(used), initialPartitionCount: len(used),
-		replicationFactor: config.OffsetsReplicationFactor, usedInternalPartitions: used, configuredPartitionCount: config.OffsetsPartitions,
+		name:                     "__consumer_offsets",
+		cluster:                  c,
+		internal:                 true,
+		partitionCount:           len(used),
+		initialPartitionCount:    len(used),
+		replicationFactor:        config.OffsetsReplicationFactor,
+		usedInternalPartitions:   used,
+		configuredPartitionCount: config.OffsetsPartitions,
 		config: scenario.TopicConfig{
-			MinInsyncReplicas: config.OffsetsMinInsyncReplicas, UncleanElection: config.OffsetsUncleanElection,
-			RetentionTime: scenario.Forever, RetentionBytes: scenario.Unbounded, SegmentBytes: 100 << 20,
-			SegmentTime: scenario.Forever, FlushMessages: config.OffsetsFlushMessages, FlushTime: config.OffsetsFlushTime,
+			MinInsyncReplicas: config.OffsetsMinInsyncReplicas,
+			UncleanElection:   config.OffsetsUncleanElection,
+			RetentionTime:     scenario.Forever,
+			RetentionBytes:    scenario.Unbounded,
+			SegmentBytes:      100 << 20,
+			SegmentTime:       scenario.Forever,
+			FlushMessages:     config.OffsetsFlushMessages,
+			FlushTime:         config.OffsetsFlushTime,
 		},
 	})
 }
@@ -248,7 +289,9 @@ func (p *topology) addOffsetsTopic(c *clusterInfo) {
 // subscribeGroupToTopics builds a group's list of partitions and assigns the group a bit in
 // recordRange.processedByGroupMask.
 func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) (err error) {
-	if gp.processedByBitIndex, err = freeGroupBit(g, func(topic int) uint32 { return p.topics[topic].subscriberGroupMask }); err != nil {
+	if gp.processedByBitIndex, err = freeGroupBit(g, func(topic int) uint32 {
+		return p.topics[topic].subscriberGroupMask
+	}); err != nil {
 		return err
 	}
 	gp.firstSubscriptionIndex = p.subscriptionCount
@@ -258,7 +301,9 @@ func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) (err
 		gp.gainsPartitions = gp.gainsPartitions || topic.gainsPartitions()
 		topic.subscribers = append(topic.subscribers, topicSubscriber{len(p.groups), int32(len(gp.partitions))})
 		for i := range topic.partitionCount {
-			gp.partitions = append(gp.partitions, subscribedPartition{topic.firstPartition + kafka.PartitionID(i), p.subscriptionCount, gp.partitionProducerPairCount, -1})
+			gp.partitions = append(gp.partitions, subscribedPartition{
+				topic.firstPartition + kafka.PartitionID(i), p.subscriptionCount, gp.partitionProducerPairCount, -1,
+			})
 			gp.partitionProducerPairCount += topic.producerCount
 		}
 		if t < len(p.originalSpec.Topics) {
@@ -282,7 +327,8 @@ func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 	out := slices.Concat(placement.Replicas(p.spec, seed)...)
 	for i := len(p.spec.Topics); i < len(p.topics); i++ {
 		internal := &p.topics[i]
-		placed := placement.NewPlacer(internal.cluster.Cluster, internal.name, internal.replicationFactor, seed)(internal.configuredPartitionCount)
+		placed := placement.NewPlacer(internal.cluster.Cluster, internal.name, internal.replicationFactor,
+			seed)(internal.configuredPartitionCount)
 		for _, n := range internal.usedInternalPartitions {
 			out = append(out, placed[n])
 		}

@@ -17,11 +17,14 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 	const rate, share = 50.0, 6.0 / 16
 	for _, c := range []struct{ client, protocol string }{{"java", "eager"}, {"franz-go", "cooperative"}} {
 		s := testScenario{
-			topicsYAML:    "  - {name: events, partitions: 10, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			duration:      "6 min",
-			producersYAML: "  - {name: p, topic: events, rate: 50/s, arrivals: even, record_size: 100 B, keys: {count: 10000, skew: 0}, client: " + c.client + "}\n",
-			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + ", config: {auto.offset.reset: latest}}\n",
-			faultsYAML:    "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
+			topicsYAML: "  - {name: events, partitions: 10, replication_factor: 3, " +
+				"config: {min.insync.replicas: 2}}\n",
+			duration: "6 min",
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, arrivals: even, record_size: 100 B, " +
+				"keys: {count: 10000, skew: 0}, client: " + c.client + "}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: " + c.protocol +
+				", processing: {time: 0.1 ms}, client: " + c.client + ", config: {auto.offset.reset: latest}}\n",
+			faultsYAML: "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
 		}.newRunner(t)
 		skipped := 0.0
 		expected := 0.0
@@ -38,7 +41,9 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 					}
 				}
 			})
-			for client, at := range map[string]sim.Time{"the producer": producerSawAt, "the group's leader": groupSawAt} {
+			for client, at := range map[string]sim.Time{
+				"the producer": producerSawAt, "the group's leader": groupSawAt,
+			} {
 				assertBetween(t, c.client+": second in which "+client+" hears", scenarioTime(at).Seconds(), 60, 361)
 			}
 			want := rate * share * max(0, groupSawAt.Sub(producerSawAt).Seconds())
@@ -77,9 +82,12 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 		s := testScenario{
 			topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
 				"  - {name: other, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			duration:      "40 s",
-			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, keys: {count: 100}, client: java, config: {acks: all, metadata.max.age.ms: 1000}}\n",
-			consumersYAML: "  - {group: g, topics: [events, other], members: 3, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + age + ", " + c.config + "auto.offset.reset: earliest}}\n",
+			duration: "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, keys: {count: 100}, " +
+				"client: java, config: {acks: all, metadata.max.age.ms: 1000}}\n",
+			consumersYAML: "  - {group: g, topics: [events, other], members: 3, protocol: " + c.protocol +
+				", processing: {time: 0.1 ms}, client: " + c.client + age + ", " + c.config +
+				"auto.offset.reset: earliest}}\n",
 			faultsYAML: `  - {at: 5 s, kind: broker_crash, target: broker 1, duration: 10 s}
   - {at: 6 s, kind: add_partitions, topic: events, partitions: 5}
   - {at: 8 s, kind: consumer_crash, target: member 1 of g, duration: 4 s}
@@ -109,14 +117,18 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 func TestPartitionsNotYetAddedDoNotAffectMetrics(t *testing.T) {
 	run := func(faults string) runResult {
 		return testScenario{
-			topicsYAML:    "  - {name: events, partitions: 4, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, keys: {count: 100}, client: java}\n",
+			topicsYAML: "  - {name: events, partitions: 4, replication_factor: 3, " +
+				"config: {min.insync.replicas: 2}}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, keys: {count: 100}, " +
+				"client: java}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}, client: java}\n",
 			faultsYAML:    "  - {at: 10 s, kind: broker_crash, target: broker 1, duration: 5 s}\n" + faults,
 		}.newRunner(t).run(0)
 	}
 	with, without := run("  - {at: 29.9 s, kind: add_partitions, topic: events, partitions: 9}\n"), run("")
-	for _, name := range []string{"elections.clean", "isr.shrinks", "records.acked", "records.delivered", "records.lost.skipped", "rebalances"} {
+	for _, name := range []string{
+		"elections.clean", "isr.shrinks", "records.acked", "records.delivered", "records.lost.skipped", "rebalances",
+	} {
 		if a, b := with.metricValue(name), without.metricValue(name); a != b {
 			t.Errorf("%s: %g with partitions to come, %g without", name, a, b)
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Brokers and partitions are numbered across all clusters of a scenario, and a kafka.BrokerID is a broker's node plus 1.
-// Only a cluster's controller, its quotas and its operator, and everything that users read or write, use the numbers
-// within the cluster.
+// Brokers and partitions are numbered across all clusters of a scenario, and a kafka.BrokerID is a
+// broker's node plus 1. Only a cluster's controller, its quotas and its operator, and everything
+// that users read or write, use the numbers within the cluster.
 
 // A brokerRange holds the nodes [firstBroker, endBroker), which are the brokers of one cluster.
 type brokerRange struct{ firstBroker, endBroker nodeID }
@@ -56,11 +56,12 @@ func shiftBrokerIDs(ids []kafka.BrokerID, offset nodeID) (shifted []kafka.Broker
 type clusterInfo struct {
 	*scenario.Cluster
 	brokerRange
-	index             int                 // in Spec.Clusters
-	firstController   nodeID              // the first dedicated controller, if there is one
-	voters            []nodeID            // the dedicated controllers, or in combined mode some of the brokers
-	partitions        []kafka.PartitionID // indexed by partitionInfo.idInCluster
-	offsetsTopicIndex int                 // index of __consumer_offsets in topology.topics; -1 if it is unused or cannot be created
+	index           int                 // in Spec.Clusters
+	firstController nodeID              // the first dedicated controller, if there is one
+	voters          []nodeID            // the dedicated controllers, or in combined mode some of the brokers
+	partitions      []kafka.PartitionID // indexed by partitionInfo.idInCluster
+	// index of __consumer_offsets in topology.topics; -1 if it is unused or cannot be created
+	offsetsTopicIndex int
 }
 
 func (c *clusterInfo) isCombined() bool { return c.Controllers == 0 }
@@ -76,8 +77,8 @@ func (c *clusterInfo) controllerNode(id int) nodeID {
 // maxFollowerLag returns the longest time by which the winner of a clean election can be behind the old leader.
 func (c *clusterInfo) maxFollowerLag() time.Duration { return guarantee.MaxFollowerLag(&c.Config) }
 
-// A nodeInfo describes where a node runs. A client reads or writes the topics of only one cluster, so a consumer that forwards
-// records to another cluster and its producer are separate nodes.
+// A nodeInfo describes where a node runs. A client reads or writes the topics of only one cluster,
+// so a consumer that forwards records to another cluster and its producer are separate nodes.
 type nodeInfo struct {
 	cluster   *clusterInfo
 	region    *clusterInfo  // differs from cluster only for a client with a location
@@ -119,10 +120,14 @@ func (p *topology) addServers() {
 	}
 	p.brokerCount = len(p.brokers)
 	p.brokerAndControllerCount = len(p.nodes)
-	p.serverNames = eventlog.Entities{BrokerCount: int32(p.brokerCount), ControllerCount: int32(len(p.nodes) - p.brokerCount)}
+	p.serverNames = eventlog.Entities{
+		BrokerCount: int32(p.brokerCount), ControllerCount: int32(len(p.nodes) - p.brokerCount),
+	}
 	for i := 0; len(p.clusters) > 1 && i < len(p.clusters); i++ {
 		c := p.clusters[i]
-		p.serverNames.Clusters = append(p.serverNames.Clusters, eventlog.Cluster{Name: c.Name, BrokerCount: int32(c.brokerCount()), ControllerCount: int32(c.Controllers)})
+		p.serverNames.Clusters = append(p.serverNames.Clusters, eventlog.Cluster{
+			Name: c.Name, BrokerCount: int32(c.brokerCount()), ControllerCount: int32(c.Controllers),
+		})
 	}
 }
 

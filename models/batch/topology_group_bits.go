@@ -33,7 +33,8 @@ func freeGroupBit(g *scenario.Group, usedBitsOf func(topic int) uint32) (uint, e
 	}
 	bit := bits.TrailingZeros32(^used)
 	if bit == maxGroupsPerTopic {
-		return 0, fmt.Errorf("the batch model cannot simulate more than %d groups that share a topic (group %s)", maxGroupsPerTopic, g.Name)
+		return 0, fmt.Errorf("the batch model cannot simulate more than %d groups that share a topic (group %s)",
+			maxGroupsPerTopic, g.Name)
 	}
 	return uint(bit), nil
 }

@@ -13,9 +13,9 @@ func (p *topology) needsSingleRecords(spec *scenario.Producer) bool {
 		slices.ContainsFunc(p.originalSpec.AlternativeTopics(spec, spec.Topic), p.mustTrackRecords)
 }
 
-// mustTrackRecords reports whether the records of a topic have state of their own, in tables that are indexed by
-// recordID: a key, a session, a size, a failure, a service call, an entry in an outbox, or the record of which they are a copy. The topic must be
-// one of p.spec.
+// mustTrackRecords reports whether the records of a topic have state of their own, in tables that
+// are indexed by recordID: a key, a session, a size, a failure, a service call, an entry in an
+// outbox, or the record of which they are a copy. The topic must be one of p.spec.
 func (p *topology) mustTrackRecords(topic int) bool {
 	spec := p.spec
 	isRetryTopic := p.isRetryTopic(topic)
@@ -29,7 +29,8 @@ func (p *topology) mustTrackRecords(topic int) bool {
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		if (g.Writer != nil || g.Processing.Failing != nil || len(g.Processing.Calls) > 0) && slices.Contains(g.Topics, topic) {
+		if (g.Writer != nil || g.Processing.Failing != nil || len(g.Processing.Calls) > 0) &&
+			slices.Contains(g.Topics, topic) {
 			return true
 		}
 	}
@@ -41,7 +42,8 @@ func (p *topology) mustTrackRecords(topic int) bool {
 // processesSingleRecords reports whether a group's polls split ranges into single records. With several threads
 // and random times, the thread and the finish of each record depend on the times of all earlier ones.
 func processesSingleRecords(p *scenario.Processing) bool {
-	return p.Threads > 1 && (p.Distribution == scenario.LognormalDistribution || p.Distribution == scenario.ExponentialDistribution)
+	return p.Threads > 1 &&
+		(p.Distribution == scenario.LognormalDistribution || p.Distribution == scenario.ExponentialDistribution)
 }
 
 // splitsPerRecord returns about how many ranges the processing of a topic's groups creates for each record. That is 1

@@ -7,9 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A node reads or writes only one cluster, so a client that can move has further nodes in its other clusters. A group has a
-// standby group (scenario.StandbyGroup). A producer has a standby writer for each other topic: an added producer without
-// load, whose instances count their records under the original one.
+// A node reads or writes only one cluster, so a client that can move has further nodes in its other
+// clusters. A group has a standby group (scenario.StandbyGroup). A producer has a standby writer
+// for each other topic: an added producer without load, whose instances count their records under
+// the original one.
 
 // A destination is a topic to which a producer can write, and the first of the instances that do so.
 type destination struct {
@@ -33,8 +34,9 @@ func unnumberedTopology(spec *scenario.Spec) *topology {
 	return p
 }
 
-// standbyWriter returns the settings with which a producer writes to another topic. A producer with a location writes from
-// there, unless it runs next to its primary cluster and can be lost with it. Instances in the other region then take over.
+// standbyWriter returns the settings with which a producer writes to another topic. A producer with a
+// location writes from there, unless it runs next to its primary cluster and can be lost with it.
+// Instances in the other region then take over.
 func standbyWriter(spec *scenario.Spec, p *scenario.Producer, topic int) scenario.Producer {
 	w := *p
 	cluster := spec.Topics[topic].Cluster
@@ -78,7 +80,10 @@ func (p *topology) destinationsOf(producer int) (all []destination) {
 // firstPartitionInGroup returns the index of a topic's first partition among those of a group that reads it.
 func (p *topology) firstPartitionInGroup(group, topic int) int {
 	subscribers := p.topics[topic].subscribers
-	return int(subscribers[slices.IndexFunc(subscribers, func(s topicSubscriber) bool { return s.groupIndex == group })].firstPartitionIndexInGroup)
+	return int(
+		subscribers[slices.IndexFunc(subscribers,
+			func(s topicSubscriber) bool { return s.groupIndex == group })].firstPartitionIndexInGroup,
+	)
 }
 
 // declaredTopic returns the topic under which the results of a group in one of its topics are reported.

@@ -75,7 +75,8 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 		if got != want {
 			t.Errorf("%d/s: %d records processed, %d acknowledged", rate, got, want)
 		}
-		t.Logf("%6d/s offered: %6.0f/s acknowledged, median latency %7.1f ms, processors %.0f %%", rate, p.throughput, p.latency, 100*p.cpu)
+		t.Logf("%6d/s offered: %6.0f/s acknowledged, median latency %7.1f ms, processors %.0f %%",
+			rate, p.throughput, p.latency, 100*p.cpu)
 		return p
 	}
 	rates := []int{10_000, 40_000, 80_000, 160_000}
@@ -85,7 +86,8 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 	}
 	for i := 1; i < len(points); i++ {
 		if points[i].latency <= points[i-1].latency {
-			t.Errorf("median latency %.1f ms at %d/s, %.1f ms at %d/s", points[i].latency, rates[i], points[i-1].latency, rates[i-1])
+			t.Errorf("median latency %.1f ms at %d/s, %.1f ms at %d/s",
+				points[i].latency, rates[i], points[i-1].latency, rates[i-1])
 		}
 	}
 	if low := points[0]; !(low.throughput >= 9_800 && low.throughput <= 10_200) || low.cpu > 0.5 {

@@ -109,7 +109,8 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	r := runScenarioOnce(t, fmt.Sprintf(confluent2020Scenario, "51200"))
 	publish := findObservation(t, &r, "produce.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 2.146}, {0.75, 2.42}, {0.95, 3.479}, {0.99, 4.349}} {
-		assertNearPublished(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile), quantileMillis(publish, row.quantile), row.want, publishedBenchmarkTolerance)
+		assertNearPublished(t, fmt.Sprintf("publish latency p%g, ms", 100*row.quantile),
+			quantileMillis(publish, row.quantile), row.want, publishedBenchmarkTolerance)
 	}
 	assertNearPublished(t, "publish latency mean, ms", publish.Mean()/1e6, 2.309, publishedBenchmarkTolerance)
 	// Garbage collection dominates beyond p99 and is not modelled in this scenario, so p99.9 is
@@ -121,7 +122,8 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	// much on average.
 	end := findObservation(t, &r, "delivery.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 3.004}, {0.95, 4.349}, {0.99, 5.434}} {
-		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), quantileMillis(end, row.quantile)+0.5, row.want, publishedBenchmarkTolerance)
+		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile),
+			quantileMillis(end, row.quantile)+0.5, row.want, publishedBenchmarkTolerance)
 	}
 
 	today := runScenarioOnce(t, fmt.Sprintf(confluent2020Scenario, "131072"))
@@ -188,7 +190,8 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 	// Expect the same throughput with ten requests in flight, because the extra requests only
 	// queue. The 3 % tolerance corresponds to a few of the roughly 600 requests in 4 s.
 	if ten := maxConnectionThroughput(t, "10"); !(math.Abs(ten/five-1) <= 0.03) {
-		t.Errorf("%.0f records/s with ten requests in flight, %.0f with five: a connection has more than one at a time", ten, five)
+		t.Errorf("%.0f records/s with ten requests in flight, %.0f with five: a connection has more than one at a time",
+			ten, five)
 	}
 	// With one request in flight, the next is sent only after the previous response arrives, which
 	// adds a round trip to each.
@@ -207,11 +210,14 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 func manyTopicsScenario(n int) string {
 	var topics, producers, groups strings.Builder
 	for i := range n {
-		fmt.Fprintf(&topics, "  - {name: t%d, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}\n", i)
+		fmt.Fprintf(&topics,
+			"  - {name: t%d, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2}}\n", i)
 		fmt.Fprintf(&producers, "  - {name: p%d, topic: t%d, rate: %d/s, record_size: 1000 B, client: java,\n"+
 			"     config: {acks: all, linger.ms: 1, batch.size: 131072}}\n", i, i, 5000/n)
-		fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%d], members: 1, protocol: eager, client: java, processing: {time: 0.001 ms},\n"+
-			"     config: {fetch.min.bytes: 100000, auto.offset.reset: earliest}}\n", i, i)
+		fmt.Fprintf(&groups,
+			"  - {group: g%d, topics: [t%d], members: 1, protocol: eager, client: java, "+
+				"processing: {time: 0.001 ms},\n"+
+				"     config: {fetch.min.bytes: 100000, auto.offset.reset: earliest}}\n", i, i)
 	}
 	return "scenario: many-topics\nduration: 15 s\nwarmup: 5 s\ndrain: 10 s\n" + kroxyliciousCluster +
 		"topics:\n" + topics.String() + "producers:\n" + producers.String() + "consumers:\n" + groups.String()
@@ -233,7 +239,8 @@ func TestFetchMinBytesLatencyMatchesPublishedResults(t *testing.T) {
 	}{{10, 96.9, 193}, {100, 256.7, 502}} {
 		r := runScenarioOnce(t, manyTopicsScenario(row.topics))
 		end := findObservation(t, &r, "delivery.latency").Distribution
-		assertNearPublished(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean, publishedBenchmarkTolerance)
+		assertNearPublished(t, fmt.Sprintf("%d topics, end to end mean, ms", row.topics), end.Mean()/1e6, row.mean,
+			publishedBenchmarkTolerance)
 		t.Logf("%d topics, end to end p99: %.4g ms, published %.4g", row.topics, quantileMillis(end, 0.99), row.p99)
 	}
 }

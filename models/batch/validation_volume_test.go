@@ -32,12 +32,15 @@ consumers:
 
 // batchBytesByBroker holds the bytes of record batches that brokers received and sent, excluding internal
 // topics.
-type batchBytesByBroker struct{ receivedBytes, sentBytes []int64 } // bytes of record batches received and sent, indexed by broker
+// bytes of record batches received and sent, indexed by broker.
+type batchBytesByBroker struct{ receivedBytes, sentBytes []int64 }
 
 // measureBatchBytes runs a simulation to completion and sums the bytes of the record batches in all
 // delivered messages.
 func measureBatchBytes(w *world) batchBytesByBroker {
-	v := batchBytesByBroker{receivedBytes: make([]int64, w.topology.brokerCount), sentBytes: make([]int64, w.topology.brokerCount)}
+	v := batchBytesByBroker{
+		receivedBytes: make([]int64, w.topology.brokerCount), sentBytes: make([]int64, w.topology.brokerCount),
+	}
 	for !w.runFinished {
 		e, ok := w.engine.Next()
 		if !ok {
@@ -136,12 +139,14 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 				// of 80 KiB batches. Allow it to be 0.5 % lower, because a sampled second may miss
 				// one of its roughly 100 batches.
 				if over := o.Distribution.Mean()/float64(f.rate) - 1; !(over >= -0.005 && over <= 0.02) {
-					t.Errorf("%s: %.0f bytes/s, %.2f %% over the closed form of the batches", o.Name, o.Distribution.Mean(), 100*over)
+					t.Errorf("%s: %.0f bytes/s, %.2f %% over the closed form of the batches",
+						o.Name, o.Distribution.Mean(), 100*over)
 				}
 			}
 		}
 		if sum != f.multiplier*produced {
-			t.Errorf("%s %d bytes in all, %d copies of what was produced are %d", f.name, sum, f.multiplier, f.multiplier*produced)
+			t.Errorf("%s %d bytes in all, %d copies of what was produced are %d",
+				f.name, sum, f.multiplier, f.multiplier*produced)
 		}
 	}
 }

@@ -25,7 +25,8 @@ type InvariantError struct {
 func (v *InvariantError) Error() string {
 	var b strings.Builder
 	at := v.At.Sub(sim.Time(prologueDuration))
-	fmt.Fprintf(&b, "invariant violated in scenario %s at %s of replication %d: %s\n", v.Scenario, at, v.Replication, v.Message)
+	fmt.Fprintf(&b, "invariant violated in scenario %s at %s of replication %d: %s\n",
+		v.Scenario, at, v.Replication, v.Message)
 	fmt.Fprintf(&b, "seed %d, spec %s\n", v.Seed, v.SHA256)
 	b.WriteString("last events (time, kind, entity, argument):")
 	for _, e := range v.RecentEvents {
@@ -48,8 +49,13 @@ const recentEventCount = 32
 func (e *env) failInvariant(format string, args ...any) {
 	if e.invariantViolation == nil {
 		e.invariantViolation = &InvariantError{
-			Scenario: e.topology.spec.Name, SHA256: e.topology.spec.SHA256, Seed: e.topology.spec.Seed, Replication: e.runIndex,
-			At: e.engine.Now(), Message: fmt.Sprintf(format, args...), RecentEvents: e.recentEvents.list(),
+			Scenario:     e.topology.spec.Name,
+			SHA256:       e.topology.spec.SHA256,
+			Seed:         e.topology.spec.Seed,
+			Replication:  e.runIndex,
+			At:           e.engine.Now(),
+			Message:      fmt.Sprintf(format, args...),
+			RecentEvents: e.recentEvents.list(),
 		}
 	}
 	e.runFinished = true

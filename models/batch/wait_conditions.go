@@ -40,7 +40,8 @@ func (n *network) faultsDuring(p period, matches func(*appliedFault) bool) (faul
 			longest = overlap
 		}
 	}
-	for i, at := 0, longest.from+(longest.to-longest.from)/2; i < len(n.appliedFaults) && longest.from < longest.to; i++ {
+	for i, at := 0,
+		longest.from+(longest.to-longest.from)/2; i < len(n.appliedFaults) && longest.from < longest.to; i++ {
 		if f := &n.appliedFaults[i]; f.during.from <= at && at < f.during.to && matches(f) {
 			faults = append(faults, f.Fault)
 		}
@@ -129,12 +130,13 @@ func (c *cluster) noteAssignment(now sim.Time, group, running int) {
 	g.waits.isReassigned = false
 	g.waits.runningMembers = running
 	partitions := c.topology.groups[group].nonRetryPartitionCount
-	g.waits.history.NoteAssignment(timeSinceScenarioStart(now), &c.topology.spec.Groups[group], running, partitions, func(k int) int32 {
-		if i := g.ownerByPartition[k]; i >= 0 && !c.consumers.members[i].down {
-			return int32(i)
-		}
-		return -1
-	})
+	g.waits.history.NoteAssignment(timeSinceScenarioStart(now), &c.topology.spec.Groups[group], running, partitions,
+		func(k int) int32 {
+			if i := g.ownerByPartition[k]; i >= 0 && !c.consumers.members[i].down {
+				return int32(i)
+			}
+			return -1
+		})
 }
 
 // arrivalBins is the number of periods into which an arrivalTable divides the load.

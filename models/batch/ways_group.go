@@ -99,7 +99,12 @@ func (cl *clients) noteMissingOffset(group int, p groupPartitionID) {
 }
 
 // notePosition notes the records that a group skips or reads again because an owner starts at an offset.
-func (cl *clients) notePosition(m *memberState, p groupPartitionID, at kafka.Offset, source eventlog.StartOffsetSource) {
+func (cl *clients) notePosition(
+	m *memberState,
+	p groupPartitionID,
+	at kafka.Offset,
+	source eventlog.StartOffsetSource,
+) {
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	now := cl.engine.Now()
 	h := &g.positionHistories[p]
@@ -133,7 +138,8 @@ func (c *cluster) noteReusedOffsets(now sim.Time, p kafka.PartitionID, end kafka
 	for _, s := range c.topology.topics[at.topicIndex].subscribers {
 		g := &c.consumers.groups[s.groupIndex]
 		k := s.firstPartitionIndexInGroup + int32(at.numberInTopic)
-		g.positionHistories[k].skips.add(mishap{way.OffsetsReused, now}, end, max(g.processedOffsets[k], g.committedOffsets[k]))
+		g.positionHistories[k].skips.add(mishap{way.OffsetsReused, now}, end,
+			max(g.processedOffsets[k], g.committedOffsets[k]))
 	}
 }
 
@@ -149,7 +155,8 @@ func (c *cluster) noteLostLocks(now sim.Time, x *sharePartition, how way.Way) {
 func (s *servers) expireLocks(now sim.Time, x *sharePartition) {
 	s.scheduleLockExpiry(x, x.ExpireLocks(now))
 	how := way.LockExpired
-	if x.lastFailedWriteAt > 0 && now.Sub(x.lastFailedWriteAt) <= s.topology.spec.Groups[x.group].Config.Share.LockDuration {
+	if x.lastFailedWriteAt > 0 &&
+		now.Sub(x.lastFailedWriteAt) <= s.topology.spec.Groups[x.group].Config.Share.LockDuration {
 		how = way.AcknowledgementLost
 	}
 	s.cluster.noteLostLocks(now, x, how)

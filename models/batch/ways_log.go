@@ -135,7 +135,8 @@ func (c *cluster) endOfLog(l *replicaLog) logEnd {
 
 // reaches reports whether the log extended to the latest append of a batch.
 func (e logEnd) reaches(id batchID, b *batchState) bool {
-	return id == e.batch || b.newestLeaderEpoch < e.epoch || (b.newestLeaderEpoch == e.epoch && b.newestLeaderAppendAt < e.appendedAt)
+	return id == e.batch || b.newestLeaderEpoch < e.epoch ||
+		(b.newestLeaderEpoch == e.epoch && b.newestLeaderAppendAt < e.appendedAt)
 }
 
 // A logEvent is an election, or the loss of a replica's data.
@@ -159,7 +160,9 @@ type logHistory struct {
 func (c *cluster) noteDataLoss(r replicaID, how way.Way) {
 	rep := &c.replicas[r]
 	h := &c.metrics.partitions[rep.partition].history
-	h.dataLosses = append(h.dataLosses, logEvent{mishap: mishap{how, c.engine.Now()}, replica: r, end: c.endOfLog(&rep.log)})
+	h.dataLosses = append(h.dataLosses, logEvent{
+		mishap: mishap{how, c.engine.Now()}, replica: r, end: c.endOfLog(&rep.log),
+	})
 }
 
 // noteLeaderChange notes how a committed partition change loses the records that the new leader lacks.
@@ -187,7 +190,8 @@ func (c *cluster) noteLeaderChange(now sim.Time, change *kafka.MetadataChange, b
 		e.mishap = mishap{way.LastKnownLeader, now}
 	case e.way == way.UnreplicatedTail && r != h.formerLeader:
 		followers := c.replicas[h.formerLeader].leaderState.Followers
-		if int(after.Leader) < len(followers) && e.at.Sub(followers[after.Leader].LastCaughtUpTime) > maxHealthyAckLatency {
+		if int(after.Leader) < len(followers) &&
+			e.at.Sub(followers[after.Leader].LastCaughtUpTime) > maxHealthyAckLatency {
 			e.way = way.LaggingFollower
 		}
 	}
@@ -201,7 +205,8 @@ func (c *cluster) departureOf(now sim.Time, old *replica, change *kafka.Metadata
 	switch {
 	case old.role == roleNone: // Its process has ended.
 		return mishap{way.UnreplicatedTail, b.exitedAt}
-	case change.Election == kafka.PreferredElection || b.wantsShutdown || change.State.AbsentReplicas.Has(old.indexInAssignment):
+	case change.Election == kafka.PreferredElection || b.wantsShutdown ||
+		change.State.AbsentReplicas.Has(old.indexInAssignment):
 		return mishap{way.PlannedLeaderChange, now}
 	}
 	return mishap{way.ZombieLeader, now}
@@ -213,7 +218,8 @@ func (c *cluster) removalOf(id batchID) mishap {
 	switch {
 	case b.appendCount > 0:
 		m := c.metrics.partitions[b.partition].history.removalOf(id, b)
-		if m.way == way.ZombieLeader { // Records are lost from the start of the pause or isolation, long before the election.
+		// Records are lost from the start of the pause or isolation, long before the election.
+		if m.way == way.ZombieLeader {
 			m.at = min(m.at, b.maxTimestamp)
 		}
 		return m

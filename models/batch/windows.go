@@ -25,9 +25,12 @@ const noSession = -1
 
 func newWindowTracker(spec *scenario.Spec, seed uint64) *windowTracker {
 	t := &windowTracker{
-		generators: make([]*windows.Generator, len(spec.Producers)), aggregators: make([]*windows.Aggregator, len(spec.Groups)),
+		generators:            make([]*windows.Generator, len(spec.Producers)),
+		aggregators:           make([]*windows.Aggregator, len(spec.Groups)),
 		aggregatorsByProducer: make([][]*windows.Aggregator, len(spec.Producers)),
-		canRewind:             slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.GroupSwitchToMirror }),
+		canRewind: slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+			return f.Kind == scenario.GroupSwitchToMirror
+		}),
 	}
 	isNeeded := spec.HasWindows()
 	for i := range spec.Producers {
@@ -81,7 +84,12 @@ func (c *cluster) aggregateRecord(at sim.Time, group int, p *polledRecord) {
 	if c.windows.canRewind {
 		committed = 0
 	}
-	a.Process(at.Add(-prologueDuration), windows.Position{Partition: int(p.groupPartitionIndex), Assignment: p.assignmentID, Offset: int64(p.offset), Committed: int64(committed)}, e)
+	a.Process(at.Add(-prologueDuration), windows.Position{
+		Partition:  int(p.groupPartitionIndex),
+		Assignment: p.assignmentID,
+		Offset:     int64(p.offset),
+		Committed:  int64(committed),
+	}, e)
 }
 
 // markPending notes that a record is still in flight when the run ends.

@@ -110,21 +110,22 @@ type network struct {
 	crossZone            tally.CrossZoneTraffic
 	windowBounds         windowBounds
 	latencyRNGs          []rng.Stream
-	firstFetcherRNGIndex int32       // index in latencyRNGs of the first replica fetcher's random number stream
-	linkFaults           []linkFault // network faults on each link, indexed by linkIndex; nil until the first one is injected
-	linkFaultCount       int
-	lossyLinks           lossyLinks
-	blockedMessages      []msgID
-	lastRetransmitAt     sim.Time // when the last message that a healed network partition had blocked is sent again
-	connections          connectionPool
-	machines             machines
-	usage                usageMeter
-	appliedFaults        []appliedFault
-	brokers              []broker
-	fetchers             []fetcher
-	fetchPaths           []fetchPath // per consumer and broker
-	lastRequestID        int64
-	pausedProcessCount   int // number of paused processes
+	firstFetcherRNGIndex int32 // index in latencyRNGs of the first replica fetcher's random number stream
+	// network faults on each link, indexed by linkIndex; nil until the first one is injected
+	linkFaults         []linkFault
+	linkFaultCount     int
+	lossyLinks         lossyLinks
+	blockedMessages    []msgID
+	lastRetransmitAt   sim.Time // when the last message that a healed network partition had blocked is sent again
+	connections        connectionPool
+	machines           machines
+	usage              usageMeter
+	appliedFaults      []appliedFault
+	brokers            []broker
+	fetchers           []fetcher
+	fetchPaths         []fetchPath // per consumer and broker
+	lastRequestID      int64
+	pausedProcessCount int // number of paused processes
 }
 
 // A messageHandler receives the messages that the network delivers or drops. world implements it,
@@ -157,29 +158,35 @@ type cluster struct {
 	replicaAssignments          [][]kafka.BrokerID
 	replicasByBroker            [][]replicaID // the replicas hosted by each broker
 	replicas                    []replica
-	replicaByPartitionAndBroker []replicaID                    // -1 if the broker has no replica of the partition
-	fetcherThreadByPartition    []int32                        // per partition: which of the num.replica.fetchers threads fetches it
-	partitionStates             []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
-	metadataCache               [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
-	minISRByBrokerAndTopic      []int                          // per broker and topic: min.insync.replicas as seen by the broker
+	replicaByPartitionAndBroker []replicaID // -1 if the broker has no replica of the partition
+	// per partition: which of the num.replica.fetchers threads fetches it
+	fetcherThreadByPartition []int32
+	// per broker and partition: the state in the broker's metadata
+	partitionStates []kafka.PartitionState
+	// per broker and topic: cached metadata response; nil if outdated
+	metadataCache [][]producer.PartitionMetadata
+	// per broker and topic: min.insync.replicas as seen by the broker
+	minISRByBrokerAndTopic []int
 
 	records              []recordRange
 	generatedRecordCount int64
-	recordSizes          []unit.Bytes  // size of each record; filled for tracked records if topology.keepsRecordSizes is set
-	outboxEntries        []outboxEntry // by recordID, for the records of outboxes
-	batches              []batchState
-	freeRecords          freeSlots[recordID]
-	freeBatches          freeSlots[batchID]
-	merging              mergeState
-	lineage              lineage
-	windows              *windowTracker
-	compaction           *compactionState // nil unless a topic is compacted
-	producers            []producerState
-	transactions         transactionTable
-	consumers            consumers
-	failovers            failoverState
+	// size of each record; filled for tracked records if topology.keepsRecordSizes is set
+	recordSizes   []unit.Bytes
+	outboxEntries []outboxEntry // by recordID, for the records of outboxes
+	batches       []batchState
+	freeRecords   freeSlots[recordID]
+	freeBatches   freeSlots[batchID]
+	merging       mergeState
+	lineage       lineage
+	windows       *windowTracker
+	compaction    *compactionState // nil unless a topic is compacted
+	producers     []producerState
+	transactions  transactionTable
+	consumers     consumers
+	failovers     failoverState
 
-	servicePublishedRecords []publishedRecord // records published by services, indexed by record ID, up to the last such record
+	// records published by services, indexed by record ID, up to the last such record
+	servicePublishedRecords []publishedRecord
 
 	metrics            runMetrics
 	writes             writeWaits
@@ -254,8 +261,9 @@ type clients struct {
 	singleTopicBuffer      [1]int
 
 	// Services that produce records or that consumers call.
-	services          *services.Run       // the simulated application services; nil if the scenario has none
-	servicePublishers []servicePublisher  // state with which each service publishes records to Kafka, indexed by service
+	services *services.Run // the simulated application services; nil if the scenario has none
+	// state with which each service publishes records to Kafka, indexed by service
+	servicePublishers []servicePublisher
 	callerRecordSizes []recordSizeSampler // record size sampler for each caller of a service
 
 	// These fields are used while a consumer processes the records of a poll.

@@ -33,7 +33,10 @@ func (w *world) collectRunCounters() *tally.Counts {
 	spec.Topics = w.topology.originalSpec.Topics
 	spec.Groups = w.topology.specWithStandbyGroups.Groups
 	s := &tally.Counts{
-		Spec: &spec, HasThrottledTimes: true, BrokerFencingCount: w.cluster.metrics.brokerFencingCount, ClusterOperations: w.injector.faults.operationStats,
+		Spec:               &spec,
+		HasThrottledTimes:  true,
+		BrokerFencingCount: w.cluster.metrics.brokerFencingCount,
+		ClusterOperations:  w.injector.faults.operationStats,
 		// Use the time with producer load as the duration, because availability is measured only
 		// then.
 		LoadPhaseDuration: min(w.engine.Now(), w.loadEndTime).Sub(0) - prologueDuration,
@@ -61,11 +64,20 @@ func (w *world) addProducerCounts(s *tally.Counts) {
 		o := &w.cluster.metrics.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
 			RecordCounts: tally.RecordCounts{
-				Generated: o.generated, Acked: c.ackedRecords, Delivered: c.recordsByOutcome[eventlog.Delivered],
-				LostAcked: c.recordsByOutcome[eventlog.LostAcked], LostToFullBuffer: o.droppedByBuffer, LostExpired: c.recordsByOutcome[eventlog.LostExpired],
-				LostUnconfirmed: c.recordsByOutcome[eventlog.LostUnconfirmed], LostToClientCrash: c.recordsByOutcome[eventlog.LostToClientCrash],
-				LostToRetention: c.recordsByOutcome[eventlog.LostToRetention], LostSkipped: c.recordsByOutcome[eventlog.LostSkipped], InFlightAtEnd: c.recordsByOutcome[eventlog.InFlight],
-				Truncated: c.truncatedRecords, WrittenButReportedFailed: c.failedButWrittenRecords, DuplicatedWrites: c.duplicatedRecords,
+				Generated:                o.generated,
+				Acked:                    c.ackedRecords,
+				Delivered:                c.recordsByOutcome[eventlog.Delivered],
+				LostAcked:                c.recordsByOutcome[eventlog.LostAcked],
+				LostToFullBuffer:         o.droppedByBuffer,
+				LostExpired:              c.recordsByOutcome[eventlog.LostExpired],
+				LostUnconfirmed:          c.recordsByOutcome[eventlog.LostUnconfirmed],
+				LostToClientCrash:        c.recordsByOutcome[eventlog.LostToClientCrash],
+				LostToRetention:          c.recordsByOutcome[eventlog.LostToRetention],
+				LostSkipped:              c.recordsByOutcome[eventlog.LostSkipped],
+				InFlightAtEnd:            c.recordsByOutcome[eventlog.InFlight],
+				Truncated:                c.truncatedRecords,
+				WrittenButReportedFailed: c.failedButWrittenRecords,
+				DuplicatedWrites:         c.duplicatedRecords,
 			},
 			Ways:    c.ways,
 			Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.producerThrottleTime(p),
@@ -85,7 +97,13 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 	returning := w.brokersThatCanRejoinISR()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
-		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, FailoverTimes: &o.failoverTimeByTopic[t]}
+		sum := tally.Topic{
+			CleanElections:   c.cleanElections,
+			UncleanElections: c.uncleanElections,
+			ISRShrinks:       c.isrShrinks,
+			ISRExpands:       c.isrExpansions,
+			FailoverTimes:    &o.failoverTimeByTopic[t],
+		}
 		topic := &w.topology.topics[t]
 		for p := range w.createdPartitionCountByTopic[t] {
 			x := &o.partitions[int(topic.firstPartition)+p]
@@ -95,7 +113,8 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 			}
 			sum.LeaderlessTime += x.leaderlessTime
 			sum.UnderReplicatedTime += x.underReplicatedTime
-			sum.HasRecoveringReplica = sum.HasRecoveringReplica || (x.UnderReplicated && w.isWaitingForReplicaToRejoin(int(topic.firstPartition)+p, returning))
+			sum.HasRecoveringReplica = sum.HasRecoveringReplica ||
+				(x.UnderReplicated && w.isWaitingForReplicaToRejoin(int(topic.firstPartition)+p, returning))
 			sum.UnderMinISRTime += x.underMinISRTime
 			sum.UnavailableTime += x.unavailableTime
 		}
@@ -114,8 +133,10 @@ func (w *world) brokersThatCanRejoinISR() []bool {
 	for i := range w.injector.faults.progressByFault {
 		a := &w.injector.faults.progressByFault[i]
 		f := &w.topology.spec.Faults[i]
-		if a.started && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || (f.Kind == scenario.NetworkLoss && f.Loss >= 1)) {
-			return make([]bool, w.topology.brokerCount) // Assume that no broker can rejoin, because a permanent network fault may isolate any of them.
+		if a.started && f.Duration == scenario.Forever &&
+			(f.Kind == scenario.NetworkPartition || (f.Kind == scenario.NetworkLoss && f.Loss >= 1)) {
+			// Assume that no broker can rejoin, because a permanent network fault may isolate any of them.
+			return make([]bool, w.topology.brokerCount)
 		}
 		for _, n := range a.affectedNodes {
 			if a.started && !a.ended && f.Duration != scenario.Forever && int(n) < w.topology.brokerCount {
@@ -143,16 +164,28 @@ func (w *world) addGroupCounts(s *tally.Counts) {
 	for g := range w.topology.spec.Groups {
 		c := &o.groups[g]
 		sum := tally.Group{
-			Rebalances: c.rebalances, LongestRebalancePause: c.longestRebalancePause, HasRebalancePause: c.hadRebalancePause, LagPeak: o.lagPeakByGroup[g],
-			LagRecords: &o.lagRecords[g], LagTime: &o.lagTime[g], CommittedOffsetLag: &o.committedLag[g],
-			MemberCountDistribution: &o.groupSize[g], TotalMemberRunTime: o.memberUptimeByGroup[g], ThrottledTime: w.groupThrottleTime(g),
+			Rebalances:              c.rebalances,
+			LongestRebalancePause:   c.longestRebalancePause,
+			HasRebalancePause:       c.hadRebalancePause,
+			LagPeak:                 o.lagPeakByGroup[g],
+			LagRecords:              &o.lagRecords[g],
+			LagTime:                 &o.lagTime[g],
+			CommittedOffsetLag:      &o.committedLag[g],
+			MemberCountDistribution: &o.groupSize[g],
+			TotalMemberRunTime:      o.memberUptimeByGroup[g],
+			ThrottledTime:           w.groupThrottleTime(g),
 		}
 		for k := range s.Spec.Groups[g].Topics {
 			i := w.topology.groups[g].firstSubscriptionIndex + k
 			sum.ConsumptionByTopic = append(sum.ConsumptionByTopic, tally.TopicConsumption{
-				DuplicatedRecords: o.consumptionBySubscription[i].duplicated, OutOfOrderRecords: o.consumptionBySubscription[i].outOfOrder, DeliveryLatency: &o.deliveryLatency[i],
-				CanProcessingFail: w.topology.spec.Groups[g].Processing.Failing != nil, RetriedRecords: o.consumptionBySubscription[i].retried, DeadLetteredRecords: o.consumptionBySubscription[i].deadLettered,
-				SupersededRecords: o.consumptionBySubscription[i].superseded, DuplicateWays: o.consumptionBySubscription[i].duplicateWays,
+				DuplicatedRecords:   o.consumptionBySubscription[i].duplicated,
+				OutOfOrderRecords:   o.consumptionBySubscription[i].outOfOrder,
+				DeliveryLatency:     &o.deliveryLatency[i],
+				CanProcessingFail:   w.topology.spec.Groups[g].Processing.Failing != nil,
+				RetriedRecords:      o.consumptionBySubscription[i].retried,
+				DeadLetteredRecords: o.consumptionBySubscription[i].deadLettered,
+				SupersededRecords:   o.consumptionBySubscription[i].superseded,
+				DuplicateWays:       o.consumptionBySubscription[i].duplicateWays,
 			})
 		}
 		s.Groups = append(s.Groups, sum)
@@ -174,7 +207,8 @@ func (w *world) producerThrottleTime(producer int) (throttled time.Duration) {
 func (w *world) groupThrottleTime(group int) time.Duration {
 	throttled := w.cluster.quotas.groups[group].ThrottledTime(w.engine.Now())
 	if forwarder := w.topology.members[w.topology.groups[group].firstMember].producer; forwarder >= 0 {
-		return max(throttled, w.cluster.quotas.producers[w.topology.producers[forwarder].specIndex].ThrottledTime(w.engine.Now()))
+		return max(throttled,
+			w.cluster.quotas.producers[w.topology.producers[forwarder].specIndex].ThrottledTime(w.engine.Now()))
 	}
 	return throttled
 }
@@ -190,7 +224,10 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 		r := &s.RequestCountsByCaller[i]
 		r.TimeUntilWriteVisible.Merge(&w.cluster.metrics.viewAgeByCaller[i])
 		if r.Total != r.Answered+r.Failed+r.Dropped+r.InFlight {
-			w.failInvariant("the outcomes of %d requests do not add up: %d answered, %d failed, %d dropped and %d in flight", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
+			w.failInvariant(
+				"the outcomes of %d requests do not add up: %d answered, %d failed, %d dropped and %d in flight",
+				r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight,
+			)
 		}
 	}
 }
@@ -199,7 +236,11 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 func (w *world) addBrokerCounts(s *tally.Counts) {
 	o := &w.cluster.metrics
 	for b := range w.net.brokers {
-		s.Brokers = append(s.Brokers, tally.Broker{NetworkInBytesPerSecond: &o.bytesIn[b], NetworkOutBytesPerSecond: &o.bytesOut[b], DiskWriteBytesPerSecond: &o.bytesWritten[b]})
+		s.Brokers = append(s.Brokers, tally.Broker{
+			NetworkInBytesPerSecond:  &o.bytesIn[b],
+			NetworkOutBytesPerSecond: &o.bytesOut[b],
+			DiskWriteBytesPerSecond:  &o.bytesWritten[b],
+		})
 	}
 	s.CrossZone = w.net.crossZone
 	s.CrossZone.Seconds = (w.topology.spec.Duration - w.topology.spec.Warmup).Seconds()

@@ -15,7 +15,8 @@ func (w *world) onSamplingTick(now sim.Time) {
 	w.clients.advanceFailovers(now)
 	isUnderLoad := now < w.loadEndTime
 	if now >= o.warmupEnd && now <= w.loadEndTime {
-		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers), now.Add(metricSampleInterval) >= w.loadEndTime)
+		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers),
+			now.Add(metricSampleInterval) >= w.loadEndTime)
 	}
 	if now >= o.warmupEnd {
 		for g := range w.topology.originalSpec.Groups {
@@ -56,7 +57,8 @@ func (w *world) onSamplingTick(now sim.Time) {
 	if o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
 		w.checkInvariantsAtTick(now)
 	}
-	if (w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords()) || w.partitionMeter.sampleAndCheckRecovery(w, now) {
+	if (w.producerLoadEnded && w.isDrained() && !w.cluster.hasUnfinishedShareRecords()) ||
+		w.partitionMeter.sampleAndCheckRecovery(w, now) {
 		w.runFinished = true
 		return
 	}
@@ -76,7 +78,8 @@ func (w *world) sampleLag(now sim.Time, group int) {
 	o.lagRecords[group].Add(lag, uint64(metricSampleInterval))
 	o.lagTime[group].Add(int64(oldest), uint64(metricSampleInterval))
 	o.committedLag[group].Add(committedLag, uint64(metricSampleInterval))
-	if peak := &o.lagPeakByGroup[group]; lag > 0 || !peak.IsUndrained() || w.hasRunningBroker(group) { // A lost backlog has not drained.
+	// A lost backlog has not drained.
+	if peak := &o.lagPeakByGroup[group]; lag > 0 || !peak.IsUndrained() || w.hasRunningBroker(group) {
 		peak.Observe(now.Sub(0), lag, now < o.warmupEnd.Add(metricSampleInterval))
 	}
 }
@@ -127,7 +130,8 @@ func (w *world) isDrained() bool {
 		if topic.internal {
 			continue
 		}
-		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.createdPartitionCountByTopic[t]); p++ {
+		for p := topic.firstPartition; p < topic.firstPartition+
+			kafka.PartitionID(w.createdPartitionCountByTopic[t]); p++ {
 			if !w.isFullyConsumed(p) {
 				return false
 			}

@@ -51,24 +51,39 @@ func (s *scraper) begin(w *world) {
 	}
 	originalSpec := *w.topology.originalSpec
 	originalSpec.Faults = w.topology.standbyGroups.RemoveFrom(w.topology.spec).Faults
-	s.scrapedMetrics = scrape.Run{Spec: &originalSpec, Clock: scrape.NewClock(&originalSpec, w.seed), AckedRecordsByProducer: make([]scrape.TimeSeries, len(originalSpec.Producers)), Groups: make([]scrape.Group, len(originalSpec.Groups))}
+	s.scrapedMetrics = scrape.Run{
+		Spec:                   &originalSpec,
+		Clock:                  scrape.NewClock(&originalSpec, w.seed),
+		AckedRecordsByProducer: make([]scrape.TimeSeries, len(originalSpec.Producers)),
+		Groups:                 make([]scrape.Group, len(originalSpec.Groups)),
+	}
 	s.partitionChangeMeter.changeStatsByPartition = make([]partitionChangeStats, len(w.topology.partitions))
 	s.appendedRecords = make([]int64, len(w.topology.partitions))
 	scrape.AddInternalTopics(&s.scrapedMetrics, w.seed, controller.PlaceReplicas)
 	s.ackedRecords = make([]int64, len(w.topology.spec.Producers))
 	s.previousThreadUsage = make([]host.ThreadUsage, w.topology.brokerCount)
 	for n := range w.net.serverCount {
-		node := scrape.Node{ClusterIndex: w.topology.clusterOf(n).index, ID: w.topology.serverID(n), IsBroker: n < w.net.brokerCount, IsController: w.servers.isVoter(n)}
+		node := scrape.Node{
+			ClusterIndex: w.topology.clusterOf(n).index,
+			ID:           w.topology.serverID(n),
+			IsBroker:     n < w.net.brokerCount,
+			IsController: w.servers.isVoter(n),
+		}
 		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, node)
 	}
 	for _, p := range w.topology.partitions {
-		if p.topicIndex < len(originalSpec.Topics) { // Scrape only the scenario's own topics, which come before internal and retry topics.
-			s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, scrape.Partition{TopicIndex: p.topicIndex, Number: p.numberInTopic})
+		// Scrape only the scenario's own topics, which come before internal and retry topics.
+		if p.topicIndex < len(originalSpec.Topics) {
+			s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, scrape.Partition{
+				TopicIndex: p.topicIndex, Number: p.numberInTopic,
+			})
 		}
 	}
 	for g := range s.scrapedMetrics.Groups {
 		for _, read := range w.topology.groups[g].partitions[:w.topology.groups[g].nonRetryPartitionCount] {
-			s.scrapedMetrics.Groups[g].Offsets = append(s.scrapedMetrics.Groups[g].Offsets, scrape.GroupOffset{PartitionIndex: int(read.partition)})
+			s.scrapedMetrics.Groups[g].Offsets = append(s.scrapedMetrics.Groups[g].Offsets, scrape.GroupOffset{
+				PartitionIndex: int(read.partition),
+			})
 		}
 	}
 }
@@ -113,15 +128,22 @@ func (s *scraper) trackBrokerStalls(w *world, at time.Duration) {
 		process := &w.net.processes[b]
 		node := &s.scrapedMetrics.Nodes[b]
 		fenced := w.cluster.controlPlane.brokerRegistrations[b].fenced
-		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool { return slices.Contains(c.nodes, b) })
+		stalled := process.paused ||
+			!process.hostUp || slices.ContainsFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool {
+			return slices.Contains(c.nodes, b)
+		})
 		if n := len(node.UnresponsivePeriods); n == 0 || node.UnresponsivePeriods[n-1].To != scenario.Forever {
-			if stalled && !fenced { // Start an unresponsive period only for an unfenced broker, because clients avoid fenced ones.
-				node.UnresponsivePeriods = append(node.UnresponsivePeriods, scrape.UnresponsivePeriod{From: at, To: scenario.Forever, FencedAt: scenario.Forever})
+			// Start an unresponsive period only for an unfenced broker, because clients avoid fenced ones.
+			if stalled && !fenced {
+				node.UnresponsivePeriods = append(node.UnresponsivePeriods, scrape.UnresponsivePeriod{
+					From: at, To: scenario.Forever, FencedAt: scenario.Forever,
+				})
 			}
 			continue
 		}
 		switch open := &node.UnresponsivePeriods[len(node.UnresponsivePeriods)-1]; {
-		case !stalled, !fenced && open.FencedAt != scenario.Forever: // End the period if the broker recovered or was unfenced. If it is still stalled, a new period starts.
+		case !stalled, !fenced && open.FencedAt != scenario.Forever:
+			// End the period if the broker recovered or was unfenced. If it is still stalled, a new period starts.
 			open.To = at
 		case fenced:
 			open.FencedAt = min(open.FencedAt, at)
@@ -172,12 +194,20 @@ func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
 	}
 	node.FencedSeries.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.brokerRegistrations[n].fenced))
 	node.Incarnation.Add(k, float64(w.net.incarnationOf(n)))
-	node.BrokerState.Add(k, [...]float64{brokerStarting: scrape.BrokerStarting, brokerRunning: scrape.BrokerRunning, brokerStopping: scrape.BrokerStopping}[w.net.brokers[n].state])
+	node.BrokerState.Add(
+		k,
+		[...]float64{
+			brokerStarting: scrape.BrokerStarting,
+			brokerRunning:  scrape.BrokerRunning,
+			brokerStopping: scrape.BrokerStopping,
+		}[w.net.brokers[n].state],
+	)
 	threads := w.net.machines.host.ThreadUsage(now, int(n))
 	before := s.previousThreadUsage[n]
 	config := &w.topology.clusterOf(n).Config
 	node.RequestHandlerIdleFraction.Add(k, threads.IO.IdleFraction(before.IO, now.Sub(before.At), config.IOThreads))
-	node.NetworkThreadIdleFraction.Add(k, threads.Network.IdleFraction(before.Network, now.Sub(before.At), config.NetworkThreads))
+	node.NetworkThreadIdleFraction.Add(k,
+		threads.Network.IdleFraction(before.Network, now.Sub(before.At), config.NetworkThreads))
 	// Estimate the queue length as the waiting work divided by the cost of an empty request.
 	requestCost := max(w.net.machines.host.RequestCPUTime(int(n), 0), time.Microsecond)
 	node.RequestQueueSize.Add(k, min(scrape.MaxQueuedRequests, float64(threads.IO.QueuedTime/requestCost)))
@@ -199,7 +229,8 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 	end := p.HighWatermark.At(k)
 	if rep, hasLeader := w.cluster.leaderOf(id); hasLeader {
 		leader = float64(rep.broker)
-		if w.cluster.isUpAndNotPaused(rep.broker) { // Update the end offset only if the leader responds; otherwise keep the last scraped value.
+		// Update the end offset only if the leader responds; otherwise keep the last scraped value.
+		if w.cluster.isUpAndNotPaused(rep.broker) {
 			end = float64(rep.highWatermark)
 		}
 	}
@@ -241,7 +272,8 @@ func (s *scraper) scrapeGroup(w *world, now sim.Time, g int) {
 	state := &w.cluster.consumers.groups[g]
 	_, lagTime := w.cluster.currentLag(now, g)
 	group.LagSeconds.Add(k, lagTime.Seconds())
-	group.CoordinatorUpSeries.Add(k, scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isUpAndNotPaused(state.coordinator)))
+	group.CoordinatorUpSeries.Add(k,
+		scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isUpAndNotPaused(state.coordinator)))
 	group.MemberCount.Add(k, float64(state.stateMachine.MemberCount()))
 	for groupPartition := range group.Offsets {
 		committed := float64(max(state.committedOffsets[groupPartition], 0))

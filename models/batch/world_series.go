@@ -24,20 +24,23 @@ type timeSeriesGrid struct {
 
 func newSeriesGrid(spec *scenario.Spec) timeSeriesGrid {
 	// Round the step up to a multiple of the sampling interval.
-	step := max((spec.Duration/targetPointsPerSeries + metricSampleInterval - 1).Truncate(metricSampleInterval), metricSampleInterval)
+	step := max((spec.Duration/targetPointsPerSeries + metricSampleInterval - 1).Truncate(metricSampleInterval),
+		metricSampleInterval)
 	return timeSeriesGrid{step: step, maxPoints: result.MaxSeriesLength(spec, step)}
 }
 
 // timeSeries holds the time series of one simulation run. Each data point describes the time step
 // that ends at it: rates are averaged over the step, and other values are sampled at its end.
 type timeSeries struct {
-	grid                      *timeSeriesGrid
-	layout                    tally.TimeSeriesLayout
-	pointCount                int // number of points sampled so far
-	series                    []result.Series
-	previousTotals            recordAndRequestTotals // cumulative record and request counts at the previous data point
-	previousTraffic           []brokerTraffic        // cumulative bytes at the previous data point, for each broker that has time series
-	committedLagSeriesIndexes [][]int32              // index of each partition's committed-lag time series, or -1, by consumer group and groupPartitionID
+	grid           *timeSeriesGrid
+	layout         tally.TimeSeriesLayout
+	pointCount     int // number of points sampled so far
+	series         []result.Series
+	previousTotals recordAndRequestTotals // cumulative record and request counts at the previous data point
+	// cumulative bytes at the previous data point, for each broker that has time series
+	previousTraffic []brokerTraffic
+	// index of each partition's committed-lag time series, or -1, by consumer group and groupPartitionID
+	committedLagSeriesIndexes [][]int32
 
 	lastSampleAt            sim.Time // time of the previous data point
 	deliveredSinceLastPoint int64    // records processed since the previous data point
@@ -52,7 +55,9 @@ type brokerTraffic struct{ bytesIn, bytesOut, bytesWritten int64 }
 func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
 	s := timeSeries{grid: grid, layout: tally.NewTimeSeriesLayout(w.topology.originalSpec)}
 	for _, name := range s.layout.Names {
-		s.series = append(s.series, result.Series{Name: name, Values: make([]float64, 0, min(grid.maxPoints, 2*targetPointsPerSeries))})
+		s.series = append(s.series, result.Series{
+			Name: name, Values: make([]float64, 0, min(grid.maxPoints, 2*targetPointsPerSeries)),
+		})
 	}
 	s.previousTraffic = make([]brokerTraffic, s.layout.BrokerCount())
 	for g := range w.topology.groups {
@@ -100,7 +105,8 @@ func (w *world) sampleCommittedLag(group int) {
 // sampleTimeSeries appends the next point to all time series if it is due.
 func (w *world) sampleTimeSeries(now sim.Time) {
 	s := &w.cluster.metrics.timeSeries
-	if s.pointCount >= s.grid.maxPoints || now < sim.Time(prologueDuration).Add(time.Duration(s.pointCount)*s.grid.step) {
+	if s.pointCount >= s.grid.maxPoints ||
+		now < sim.Time(prologueDuration).Add(time.Duration(s.pointCount)*s.grid.step) {
 		return
 	}
 	for i := range s.series {
@@ -150,7 +156,8 @@ func (w *world) sampleThroughputRates() {
 			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut), s.previousTraffic[b].bytesOut, br.bytesOut)
 			// Clamp the disk write rate at zero, because a machine loss discards unsynced bytes and
 			// lowers the total.
-			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite), min(s.previousTraffic[b].bytesWritten, br.appendedBytes), br.appendedBytes)
+			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite),
+				min(s.previousTraffic[b].bytesWritten, br.appendedBytes), br.appendedBytes)
 		}
 		s.previousTraffic[b] = brokerTraffic{br.bytesIn, br.bytesOut, br.appendedBytes}
 	}
@@ -170,7 +177,8 @@ func (w *world) samplePartitionHealth() {
 	}
 	for t := range w.topology.topics {
 		topic := &w.topology.topics[t]
-		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.createdPartitionCountByTopic[t]) && !topic.internal; p++ {
+		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.createdPartitionCountByTopic[t]) &&
+			!topic.internal; p++ {
 			v := &w.cluster.metrics.partitions[p]
 			if v.UnderReplicated {
 				under++
@@ -196,7 +204,10 @@ func (w *world) samplePartitionHealth() {
 // currentRecordAndRequestTotals returns the numbers of records generated and acknowledged, and of service requests
 // made and answered, so far.
 func (w *world) currentRecordAndRequestTotals() recordAndRequestTotals {
-	n := recordAndRequestTotals{ackedRecords: w.cluster.metrics.ackedRecords, generatedRecords: w.clients.countUnreportedRecords(w.engine.Now())}
+	n := recordAndRequestTotals{
+		ackedRecords:     w.cluster.metrics.ackedRecords,
+		generatedRecords: w.clients.countUnreportedRecords(w.engine.Now()),
+	}
 	for i := range w.topology.scenarioProducerCount {
 		n.generatedRecords += w.cluster.metrics.producers[i].generated
 	}

@@ -13,20 +13,22 @@ import (
 
 // A preparedScenario holds the read-only data that all simulation runs of a scenario share.
 type preparedScenario struct {
-	topology                    *topology
-	eventRules                  *[eventKindCount]eventDispatchRule
-	networkDelayTables          []oneWayDelayTables    // one-way network delays by sender and receiver; all clients count as one machine
+	topology   *topology
+	eventRules *[eventKindCount]eventDispatchRule
+	// one-way network delays by sender and receiver; all clients count as one machine
+	networkDelayTables          []oneWayDelayTables
 	threadWakeupDelayByBroker   []latencyQuantileTable // thread wake-up latency, by broker
 	clientDelayByBroker         []latencyQuantileTable // client-side delay, by the broker that the client talks to
 	replicaFetcherDelayByBroker []latencyQuantileTable // replica fetcher delay, by broker
 	producerRates               []*workload.Curve      // rate curve of each producer
 	recordsPerRange             []float64              // by producer of the scenario
 	serviceRequestRates         []*workload.Curve
-	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
-	keyShares                   *workload.PartitionFractionCache
-	timeSeriesGrid              timeSeriesGrid
-	mergePolicy                 mergePolicy
-	routes                      *routeTable
+	// record key sampler for each key distribution; nil for records without keys
+	keySamplers    map[scenario.KeyDistribution]*workload.KeySampler
+	keyShares      *workload.PartitionFractionCache
+	timeSeriesGrid timeSeriesGrid
+	mergePolicy    mergePolicy
+	routes         *routeTable
 
 	expectedRecordCount, expectedBatchCount float64 // in one run; see withRoom
 }
@@ -59,7 +61,9 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 	s.expectedBatchCount = min(s.expectedBatchCount, limit/2)
 	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
 	s.clientDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
-	s.replicaFetcherDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })
+	s.replicaFetcherDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency {
+		return h.ReplicaDelay
+	})
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		s.producerRates = append(s.producerRates, workload.NewCurve(pr.Rate, spec.Duration))
@@ -203,18 +207,26 @@ func (w *world) resetMetricsAndFaultState() {
 	p := w.topology
 	groups := len(p.groups)
 	w.cluster.metrics = runMetrics{
-		warmupEnd:           sim.Time(prologueDuration).Add(p.spec.Warmup),
-		producers:           make([]producerRecordCounts, len(p.spec.Producers)),
-		produceLatency:      make([]stats.Sketch, len(p.spec.Producers)),
-		failoverTimeByTopic: make([]stats.Sketch, len(p.topics)),
-		deliveryLatency:     make([]stats.Sketch, p.subscriptionCount), consumptionBySubscription: make([]consumptionCounts, p.subscriptionCount),
-		lagRecords: make([]stats.Sketch, groups),
-		lagTime:    make([]stats.Sketch, groups), committedLag: make([]stats.Sketch, groups),
-		groupSize: make([]stats.Sketch, groups), memberUptimeByGroup: make([]time.Duration, groups), lagPeakByGroup: make([]lagPeakTracker, groups),
-		bytesIn: make([]stats.Sketch, p.brokerCount), bytesOut: make([]stats.Sketch, p.brokerCount), bytesWritten: make([]stats.Sketch, p.brokerCount),
-		partitions: make([]partitionMetrics, len(p.partitions)), topics: make([]topicElectionAndISRCounts, len(p.topics)),
-		groups: make([]groupRebalanceMetrics, groups), viewAgeByCaller: make([]stats.Sketch, len(p.spec.Requests)),
-		readWaits: newReadWaitMeters(p),
+		warmupEnd:                 sim.Time(prologueDuration).Add(p.spec.Warmup),
+		producers:                 make([]producerRecordCounts, len(p.spec.Producers)),
+		produceLatency:            make([]stats.Sketch, len(p.spec.Producers)),
+		failoverTimeByTopic:       make([]stats.Sketch, len(p.topics)),
+		deliveryLatency:           make([]stats.Sketch, p.subscriptionCount),
+		consumptionBySubscription: make([]consumptionCounts, p.subscriptionCount),
+		lagRecords:                make([]stats.Sketch, groups),
+		lagTime:                   make([]stats.Sketch, groups),
+		committedLag:              make([]stats.Sketch, groups),
+		groupSize:                 make([]stats.Sketch, groups),
+		memberUptimeByGroup:       make([]time.Duration, groups),
+		lagPeakByGroup:            make([]lagPeakTracker, groups),
+		bytesIn:                   make([]stats.Sketch, p.brokerCount),
+		bytesOut:                  make([]stats.Sketch, p.brokerCount),
+		bytesWritten:              make([]stats.Sketch, p.brokerCount),
+		partitions:                make([]partitionMetrics, len(p.partitions)),
+		topics:                    make([]topicElectionAndISRCounts, len(p.topics)),
+		groups:                    make([]groupRebalanceMetrics, groups),
+		viewAgeByCaller:           make([]stats.Sketch, len(p.spec.Requests)),
+		readWaits:                 newReadWaitMeters(p),
 	}
 	w.cluster.metrics.timeSeries = newTimeSeries(&w.preparedScenario.timeSeriesGrid, w)
 	w.injector.faults = faultState{
@@ -239,12 +251,16 @@ func (w *world) scheduleInitialEvents() {
 		s := rng.New(w.seed, entityName("broker", b+1), "phases")
 		inc := int64(w.net.processes[b].incarnation)
 		w.servers.scheduleHeartbeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.ReplicaLagTimeMax/2)), evISRCheck, sim.Entity(id), inc)
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, highWatermarkCheckpointInterval(config))), evHighWatermarkCheckpoint, sim.Entity(id), inc)
-		w.servers.scheduleRetentionCheck(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.ReplicaLagTimeMax/2)), evISRCheck, sim.Entity(id),
+			inc)
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, highWatermarkCheckpointInterval(config))),
+			evHighWatermarkCheckpoint, sim.Entity(id), inc)
+		w.servers.scheduleRetentionCheck(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)),
+			nodeID(id))
 		w.servers.startFlushChecks(nodeID(id), s.Float64())
 	}
-	for pass := range 2 { // Set up leaders in the first pass and followers in the second, so that every first fetch finds its leader.
+	// Set up leaders in the first pass and followers in the second, so that every first fetch finds its leader.
+	for pass := range 2 {
 		for b := range p.brokerCount {
 			for _, r := range w.cluster.replicasByBroker[b] {
 				rep := &w.cluster.replicas[r]
@@ -254,7 +270,8 @@ func (w *world) scheduleInitialEvents() {
 				}
 			}
 			for part := range w.cluster.controlPlane.committedPartitionStates {
-				w.cluster.partitionStates[b*len(p.partitions)+part] = w.cluster.controlPlane.committedPartitionStates[part]
+				w.cluster.partitionStates[b*len(p.partitions)+
+					part] = w.cluster.controlPlane.committedPartitionStates[part]
 			}
 		}
 	}
@@ -291,7 +308,8 @@ func (w *world) startClients() {
 		phase := rng.New(w.seed, "group/"+spec.Name, "phase")
 		begin := phase.UniformDuration(0, min(spec.Config.HeartbeatInterval, maxGroupStartDelay))
 		spread := 100 * time.Millisecond
-		if spec.Protocol.IsBrokerAssigned() { // Spread the start times, because a KIP-848 group is already formed and its heartbeats are not in phase.
+		// Spread the start times, because a KIP-848 group is already formed and its heartbeats are not in phase.
+		if spec.Protocol.IsBrokerAssigned() {
 			begin = 0
 			spread = min(spec.Config.HeartbeatInterval, prologueDuration/2)
 		}

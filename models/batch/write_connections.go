@@ -217,7 +217,8 @@ func (c *cluster) traceResponse(now sim.Time, i producerID, m *message) {
 	for k := range m.partitions {
 		q := &m.partitions[k]
 		stage := stageEarlierRequests
-		switch producer.ProduceError(q.errorCode) { //nolint:exhaustive // other errors are final, or the next attempt succeeds
+		//nolint:exhaustive // other errors are final, or the next attempt succeeds
+		switch producer.ProduceError(q.errorCode) {
 		case producer.ProduceOutOfOrderSequence:
 			stage = stageOutOfOrder
 		case producer.ProduceNotLeader:

@@ -116,7 +116,8 @@ func (c *cluster) traceFollowerProgress(now sim.Time, leader, follower *replica,
 	isr := l.ISR.Maximal()
 	for i := range l.Followers {
 		r := kafka.ReplicaIndex(i)
-		if r != leader.indexInAssignment && (isr.Has(r) && l.Followers[i].LogEnd <= l.HW) != (r == follower.indexInAssignment) {
+		if r != leader.indexInAssignment &&
+			(isr.Has(r) && l.Followers[i].LogEnd <= l.HW) != (r == follower.indexInAssignment) {
 			return
 		}
 	}

@@ -42,12 +42,13 @@ func (c *cluster) explainSlowWrites(observations []result.Observation) []wait.Wa
 	if c.writes.peakLatencies == nil {
 		return nil
 	}
-	return result.ExplainSlowWrites(c.topology.originalSpec, observations, func(i int, metric string, figure float64) (wait.Wait, bool) {
-		m := c.writes.peakLatencies[i]
-		if m == nil {
-			return wait.Wait{}, false
-		}
-		m.ExtendTo(timeSinceScenarioStart(c.engine.Now()))
-		return m.Explain(metric, wait.Max, figure)
-	})
+	return result.ExplainSlowWrites(c.topology.originalSpec, observations,
+		func(i int, metric string, figure float64) (wait.Wait, bool) {
+			m := c.writes.peakLatencies[i]
+			if m == nil {
+				return wait.Wait{}, false
+			}
+			m.ExtendTo(timeSinceScenarioStart(c.engine.Now()))
+			return m.Explain(metric, wait.Max, figure)
+		})
 }

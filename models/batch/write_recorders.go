@@ -75,13 +75,15 @@ func (c *cluster) recordStall(now sim.Time, p kafka.PartitionID, from sim.Time, 
 // chartGrowth shows a stall in each interval of the timeline that it spans, with the length that it had by then.
 func (r *stallRecorder) chartGrowth(spans spanList) {
 	var parts wait.Parts
-	r.Chart(timeSinceScenarioStart(spans[0].from), timeSinceScenarioStart(spans.end()), func(at time.Duration) wait.Parts {
-		parts = parts[:0]
-		for _, s := range spans {
-			parts.Add(s.stage.event().On(wait.Producer), (min(at, timeSinceScenarioStart(s.to)) - timeSinceScenarioStart(s.from)).Seconds())
-		}
-		return parts
-	})
+	r.Chart(timeSinceScenarioStart(spans[0].from), timeSinceScenarioStart(spans.end()),
+		func(at time.Duration) wait.Parts {
+			parts = parts[:0]
+			for _, s := range spans {
+				parts.Add(s.stage.event().On(wait.Producer),
+					(min(at, timeSinceScenarioStart(s.to)) - timeSinceScenarioStart(s.from)).Seconds())
+			}
+			return parts
+		})
 }
 
 // observationOf sums up a wait of producer instance i that ends now, in the space of emptyObservation.

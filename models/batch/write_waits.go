@@ -187,7 +187,8 @@ func (c *cluster) updateRoute(now sim.Time, i producerID, number int32) {
 	p := s.firstPartition + kafka.PartitionID(number)
 	leader := max(noNode, nodeID(s.stateMachine.LeaderOf(number))-1)
 	r := c.currentRoute(i, p)
-	if r.broker != leader && (r.broker == noNode || !s.stateMachine.HasBatchInFlight(kafka.BrokerID(r.broker+1), number)) {
+	if r.broker != leader &&
+		(r.broker == noNode || !s.stateMachine.HasBatchInFlight(kafka.BrokerID(r.broker+1), number)) {
 		c.changeRoute(i, p, writeRoute{now, leader, r.stage})
 	}
 }
@@ -215,7 +216,9 @@ func (c *cluster) traceBlockage(now sim.Time, i producerID) {
 	if oldest == nil {
 		return
 	}
-	b := producerBlockage{now.Add(-metricSampleInterval), now, s.firstPartition + kafka.PartitionID(oldest.Partition), stage}
+	b := producerBlockage{
+		now.Add(-metricSampleInterval), now, s.firstPartition + kafka.PartitionID(oldest.Partition), stage,
+	}
 	t := &c.writes.producers[i]
 	if n := len(t.blockages); n > 0 {
 		if last := &t.blockages[n-1]; last.to >= b.from && last.partition == b.partition && last.stage == stage {
@@ -238,7 +241,9 @@ func (c *cluster) blockingOutages(i producerID) stageSet {
 // the given delays of the connection, and the stage healthy for the time in which nothing was wrong.
 func (c *cluster) appendQueueSpans(out *spanList, w *writePath, from, to sim.Time, delays stageSet, healthy waitStage) {
 	route, changes := c.routesOf(w.producer, w.partition)
-	next, _ := slices.BinarySearchFunc(changes, from+1, func(r writeRoute, t sim.Time) int { return cmp.Compare(r.since, t) })
+	next, _ := slices.BinarySearchFunc(changes, from+1, func(r writeRoute, t sim.Time) int {
+		return cmp.Compare(r.since, t)
+	})
 	for ; from < to; next++ {
 		end := to
 		if next > 0 {
@@ -255,7 +260,9 @@ func (c *cluster) appendQueueSpans(out *spanList, w *writePath, from, to sim.Tim
 		if broker == noNode {
 			out.add(from, end, stageStaleMetadata, noNode)
 		} else {
-			c.connectionDelays(w.producer, broker, end).copyBetween(out, from, end, delays, func(from, to sim.Time) { out.add(from, to, stage, broker) })
+			c.connectionDelays(w.producer, broker, end).copyBetween(out, from, end, delays, func(from, to sim.Time) {
+				out.add(from, to, stage, broker)
+			})
 		}
 		from = end
 	}
@@ -274,17 +281,22 @@ func (c *cluster) appendBlockedSpans(out *spanList, w *writePath, from, to sim.T
 		blocker := writePath{producer: w.producer, partition: w.partition}
 		healthy := stageEarlierRequests
 		middle := from + (end-from)/2
-		k, _ := slices.BinarySearchFunc(blockages, middle, func(b producerBlockage, t sim.Time) int { return cmp.Compare(b.to.Add(metricSampleInterval), t) })
+		k, _ := slices.BinarySearchFunc(blockages, middle, func(b producerBlockage, t sim.Time) int {
+			return cmp.Compare(b.to.Add(metricSampleInterval), t)
+		})
 		if k < len(blockages) && blockages[k].from <= middle {
 			blocker.partition = blockages[k].partition
 			healthy = blockages[k].stage
 		} else if p := c.topology.producers[w.producer].txnStatePartition; p >= 0 {
-			c.writes.partitions[p].outages.copyBetween(out, from, end, allStages, func(from, to sim.Time) { out.add(from, to, stageTransaction, noNode) })
+			c.writes.partitions[p].outages.copyBetween(out, from, end, allStages, func(from, to sim.Time) {
+				out.add(from, to, stageTransaction, noNode)
+			})
 			continue
 		}
-		c.writes.partitions[blocker.partition].outages.copyBetween(out, from, end, c.blockingOutages(w.producer), func(from, to sim.Time) {
-			c.appendQueueSpans(out, &blocker, from, to, allStages, healthy)
-		})
+		c.writes.partitions[blocker.partition].outages.copyBetween(out, from, end, c.blockingOutages(w.producer),
+			func(from, to sim.Time) {
+				c.appendQueueSpans(out, &blocker, from, to, allStages, healthy)
+			})
 	}
 }
 
@@ -317,21 +329,28 @@ func (c *cluster) appendStageSpans(out *spanList, w *writePath, from, to sim.Tim
 		{w.servedAt, stageCPUWork, allStages},
 	} {
 		start, end := advance(step.until)
-		history.copyBetween(out, start, end, step.delays, func(from, to sim.Time) { out.add(from, to, step.stage, w.broker) })
+		history.copyBetween(out, start, end, step.delays, func(from, to sim.Time) {
+			out.add(from, to, step.stage, w.broker)
+		})
 	}
-	w.responseDelays.copyBetween(out, from, to, allStages, func(from, to sim.Time) { out.add(from, to, stageRoundTrip, w.broker) })
+	w.responseDelays.copyBetween(out, from, to, allStages, func(from, to sim.Time) {
+		out.add(from, to, stageRoundTrip, w.broker)
+	})
 }
 
 // appendWriteSpans explains a period in which a record of a batch waited. The spans cover all of it.
 func (c *cluster) appendWriteSpans(out *spanList, w *writePath, from, to sim.Time) {
 	if r := c.producers[w.producer].relay; r != nil {
-		r.downtime.copyBetween(out, from, min(to, w.createdAt), allStages, func(from, to sim.Time) { c.appendBlockedSpans(out, w, from, to) })
+		r.downtime.copyBetween(out, from, min(to, w.createdAt), allStages, func(from, to sim.Time) {
+			c.appendBlockedSpans(out, w, from, to)
+		})
 	} else {
 		c.appendBlockedSpans(out, w, from, min(to, w.createdAt))
 	}
-	c.writes.partitions[w.partition].outages.copyBetween(out, max(from, w.createdAt), to, c.blockingOutages(w.producer), func(from, to sim.Time) {
-		c.appendStageSpans(out, w, from, to)
-	})
+	c.writes.partitions[w.partition].outages.copyBetween(out, max(from, w.createdAt), to, c.blockingOutages(w.producer),
+		func(from, to sim.Time) {
+			c.appendStageSpans(out, w, from, to)
+		})
 }
 
 // emptySpans returns the scratch space for explaining a wait.
@@ -403,7 +422,9 @@ func (b *batchState) committedAt() sim.Time {
 func (c *cluster) stallSpans(p kafka.PartitionID, from sim.Time, done batchID) (spanList, producerID) {
 	now := c.engine.Now()
 	out := c.emptySpans()
-	w := writePath{requestTimes: unsentRequestTimes(), createdAt: now, producer: c.writes.partitions[p].latestWriter, partition: p}
+	w := writePath{
+		requestTimes: unsentRequestTimes(), createdAt: now, producer: c.writes.partitions[p].latestWriter, partition: p,
+	}
 	if done != noBatch {
 		w = c.completedPath(&c.batches[done])
 	}

@@ -144,13 +144,23 @@ func (b *Broker) runThread(t *thread) {
 // share the disk, the cores and the throttle.
 func (b *Broker) clean(l *logState, now, threads float64) float64 {
 	end := min(l.dirtyEnd, max(l.checkpoint+tick, l.TopicRecords.timeAfter(l.checkpoint, l.topicRecordsPerPass)))
-	pass := cleaner.Pass{CleanBytes: l.sections.CleanBytes, DirtyBytes: l.Bytes.Between(l.checkpoint, end), RecordBytes: l.Keys.RecordBytes}
+	pass := cleaner.Pass{
+		CleanBytes:  l.sections.CleanBytes,
+		DirtyBytes:  l.Bytes.Between(l.checkpoint, end),
+		RecordBytes: l.Keys.RecordBytes,
+	}
 	pass.WrittenBytes = min(pass.CleanBytes+pass.DirtyBytes, l.liveBytes(l.start(now), end))
 	work := b.workOf(&pass, now-l.latestPass(now).finishedAt, now-l.checkpoint, now-end)
 	disk := b.diskSeconds(&work, ContendedShare)
-	seconds := l.Copies * b.factors.Cleaned * max(work.CPUSeconds+disk, threads*max(disk, work.CPUSeconds/float64(max(1, b.Hardware.Cores)), pass.ThrottledSeconds(b.Config)))
+	seconds := l.Copies *
+		b.factors.Cleaned * max(work.CPUSeconds+disk,
+		threads*max(disk, work.CPUSeconds/float64(max(1, b.Hardware.Cores)), pass.ThrottledSeconds(b.Config)))
 	reserved := min(b.reserved, maxReserved)
-	p := passSeries{finishedAt: now + min(seconds/(1-reserved), seconds+float64(reserved*(b.windowEnd-now))), checkpoint: end, cleanBytes: pass.WrittenBytes}
+	p := passSeries{
+		finishedAt: now + min(seconds/(1-reserved), seconds+float64(reserved*(b.windowEnd-now))),
+		checkpoint: end,
+		cleanBytes: pass.WrittenBytes,
+	}
 	b.repeat(l, &p, seconds)
 	l.passes = append(l.passes, p)
 	l.busyUntil = p.finishedAt + float64(p.repeats*p.period) + tick/2
@@ -177,7 +187,8 @@ func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
 	repeats := (min(b.windowEnd, b.loadEnd) - p.finishedAt) / advance
 	if p.checkpoint < l.dirtyEnd { // The offset map limits the passes, so they may fall behind or catch up.
 		period = (p.finishedAt - l.passes[len(l.passes)-l.passesInWindow+1].finishedAt) / float64(l.passesInWindow-1)
-		excess := l.Bytes.timeAfter(l.dirtyEnd, -cleaner.DirtyThreshold(&l.ConfigAt(p.finishedAt).Compaction, p.cleanBytes)) - p.checkpoint
+		excess := l.Bytes.timeAfter(l.dirtyEnd,
+			-cleaner.DirtyThreshold(&l.ConfigAt(p.finishedAt).Compaction, p.cleanBytes)) - p.checkpoint
 		if excess < advance*maxPassesPerWindow && period < advance*(1+1.0/maxPassesPerWindow) { // The log keeps up.
 			period = advance
 		}
@@ -187,7 +198,8 @@ func (b *Broker) repeat(l *logState, p *passSeries, seconds float64) {
 		}
 	}
 	share := seconds / period / float64(len(b.threads))
-	if repeats >= 1 && ((b.reserved+share <= maxReserved && p.checkpoint == l.dirtyEnd) || l.passesInWindow >= maxPassesPerWindow) {
+	if repeats >= 1 &&
+		((b.reserved+share <= maxReserved && p.checkpoint == l.dirtyEnd) || l.passesInWindow >= maxPassesPerWindow) {
 		p.repeats = math.Floor(repeats)
 		p.period = period
 		p.advance = advance

@@ -18,7 +18,8 @@ scenario: test
 duration: 7 d
 cluster: {brokers: 1, logs: full, hardware: m7g.xlarge, config: {%s}}
 topics: [{name: t, partitions: 1, replication_factor: 1, config: {cleanup.policy: compact, segment.bytes: 30000000, %s}}]
-producers: [{name: p, topic: t, rate: 1000/s, record_size: 1 KB, keys: {%s}}]`, brokerConfig, topicConfig, keys), parse.Options{})
+producers: [{name: p, topic: t, rate: 1000/s, record_size: 1 KB, keys: {%s}}]`, brokerConfig, topicConfig, keys),
+		parse.Options{})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -56,9 +57,20 @@ func TestDistinctMatchesSumOverAllKeys(t *testing.T) {
 const week = 7 * 86400.0
 
 func simulateWeek(spec *scenario.Spec, windows int) (l *Log, utilization float64) {
-	l = &Log{Keys: NewKeys(spec, 0), KeyShare: 1, Copies: 1, TopicRecords: &Inflow{week, []float64{0, 1000 * week}, 1000}, ConfigAt: func(float64) *scenario.TopicConfig { return &spec.Topics[0].Config }}
+	l = &Log{
+		Keys:         NewKeys(spec, 0),
+		KeyShare:     1,
+		Copies:       1,
+		TopicRecords: &Inflow{week, []float64{0, 1000 * week}, 1000},
+		ConfigAt:     func(float64) *scenario.TopicConfig { return &spec.Topics[0].Config },
+	}
 	l.Bytes.Add(l.TopicRecords, 1000)
-	b := Broker{Machine: Machine{Hardware: spec.Clusters[0].Brokers[0].Hardware, Config: &spec.Clusters[0].Config.Cleaner}, Logs: []*Log{l}, Appends: l.Bytes, StopsAt: math.Inf(1)}
+	b := Broker{
+		Machine: Machine{Hardware: spec.Clusters[0].Brokers[0].Hardware, Config: &spec.Clusters[0].Config.Cleaner},
+		Logs:    []*Log{l},
+		Appends: l.Bytes,
+		StopsAt: math.Inf(1),
+	}
 	return l, b.Simulate(week, week, windows)
 }
 
@@ -99,7 +111,8 @@ func TestSteadyCycle(t *testing.T) {
 // A pass cleans 470 MB with 2,940 MB of reads and writes, so 3 MB/s clean 0.48 MB/s. The tolerance
 // covers the initial size and one pass.
 func TestSlowCleanerFallsBehind(t *testing.T) {
-	spec := oneLog(t, "count: 1000000", "", "log.cleaner.dedupe.buffer.size: 10000000, log.cleaner.io.max.bytes.per.second: 3000000")
+	spec := oneLog(t, "count: 1000000", "",
+		"log.cleaner.dedupe.buffer.size: 10000000, log.cleaner.io.max.bytes.per.second: 3000000")
 	for _, windows := range []int{4, 2000} {
 		l, utilization := simulateWeek(spec, windows)
 		assertNear(t, "backlog", l.BacklogBytes, 0.52e6*week, 0.01)
@@ -114,7 +127,8 @@ func TestSlowCleanerFallsBehind(t *testing.T) {
 	if _, err := fmt.Sscanf(limits[0].Fix, "raise %s to %d MB/s", &setting, &megabytes); err != nil {
 		t.Fatalf("%q: %v", limits[0].Fix, err)
 	}
-	fixed := oneLog(t, "count: 1000000", "", fmt.Sprintf("log.cleaner.dedupe.buffer.size: 10000000, %s: %d", setting, megabytes*1_000_000))
+	fixed := oneLog(t, "count: 1000000", "",
+		fmt.Sprintf("log.cleaner.dedupe.buffer.size: 10000000, %s: %d", setting, megabytes*1_000_000))
 	if l, _ := simulateWeek(fixed, 100); l.Size(week) > 2.5e9 || len(OverloadWarnings(fixed)) > 0 {
 		t.Errorf("after the fix %q, the log has %g bytes", limits[0].Fix, l.Size(week))
 	}

@@ -59,7 +59,8 @@ func (k *Keys) addProducer(bounds []float64, keys scenario.KeyDistribution, shar
 		first, last := bounds[i]+1, bounds[i+1]
 		k.classes[i].count = last - first + 1
 		// Simpson's rule gives the mean weight of the ranks.
-		weights[i] = (math.Pow(first, -keys.Skew) + float64(4*math.Pow((first+last)/2, -keys.Skew)) + math.Pow(last, -keys.Skew)) / 6
+		weights[i] = (math.Pow(first, -keys.Skew) + float64(4*math.Pow((first+last)/2, -keys.Skew)) +
+			math.Pow(last, -keys.Skew)) / 6
 		sum += float64(weights[i] * k.classes[i].count)
 	}
 	for i, w := range weights {

@@ -29,7 +29,8 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 		needed := (d.ReadBytes + d.WrittenBytes) / 1e6
 		limit := math.Ceil(headroom * max(needed, c.MaxBytesPerSecond/1e6))
 		all = append(all, Limit{
-			fmt.Sprintf("log.cleaner.io.max.bytes.per.second allows %.1f MB/s, and a broker needs %.1f MB/s on average", c.MaxBytesPerSecond/1e6, needed),
+			fmt.Sprintf("log.cleaner.io.max.bytes.per.second allows %.1f MB/s, and a broker needs %.1f MB/s on average",
+				c.MaxBytesPerSecond/1e6, needed),
 			fmt.Sprintf("raise log.cleaner.io.max.bytes.per.second to %.0f MB/s", limit),
 		})
 	}
@@ -39,7 +40,8 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 	buffer := mapMiB * float64(c.Threads) * float64(unit.MiB)
 	if d.MaxKeys > float64(keys) && buffer > float64(c.DedupeBuffer) {
 		all = append(all, Limit{
-			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log", format.Int(int64(keys)), format.Int(int64(d.MaxKeys))),
+			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log",
+				format.Int(int64(keys)), format.Int(int64(d.MaxKeys))),
 			fmt.Sprintf("raise log.cleaner.dedupe.buffer.size to %.0f MiB", buffer/float64(unit.MiB)),
 		})
 	}
@@ -52,8 +54,9 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 	}
 	if d.Disk >= 1 {
 		all = append(all, Limit{
-			Reason: fmt.Sprintf("it needs %.0f MB/s of each disk, more than replication and producers leave", (d.DiskReadBytes+d.WrittenBytes)/1e6),
-			Fix:    "use faster disks or more brokers",
+			Reason: fmt.Sprintf("it needs %.0f MB/s of each disk, more than replication and producers leave",
+				(d.DiskReadBytes+d.WrittenBytes)/1e6),
+			Fix: "use faster disks or more brokers",
 		})
 	}
 	return all
@@ -66,7 +69,8 @@ func OverloadWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		if d := SteadyDemand(spec, i); d.Utilization() > 1 {
 			limit := Limits(spec, i)[0]
 			warnings = append(warnings, diag.CleanerOverloaded.Warning(
-				"the log cleaner cannot sustain this load, so compacted logs can grow larger than reported: "+limit.Reason+"; "+limit.Fix))
+				"the log cleaner cannot sustain this load, so compacted logs can grow larger than reported: "+
+					limit.Reason+"; "+limit.Fix))
 		}
 	}
 	return warnings

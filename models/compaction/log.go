@@ -62,12 +62,14 @@ func (l *Log) start(at float64) float64 {
 	if c.RetentionTime == scenario.Forever {
 		return expiry
 	}
-	return min(expiry, max(expiry-c.MaxSegmentTime().Seconds()/2, l.Bytes.timeAfter(expiry, -float64(c.SegmentBytes)/2)))
+	return min(expiry,
+		max(expiry-c.MaxSegmentTime().Seconds()/2, l.Bytes.timeAfter(expiry, -float64(c.SegmentBytes)/2)))
 }
 
 // liveBytes returns the size of the records between two positions after compaction.
 func (l *Log) liveBytes(from, to float64) float64 {
-	return min(l.Bytes.Between(from, to), l.Keys.Distinct(l.TopicRecords.Between(from, to))*l.KeyShare*l.Keys.RecordBytes)
+	return min(l.Bytes.Between(from, to),
+		l.Keys.Distinct(l.TopicRecords.Between(from, to))*l.KeyShare*l.Keys.RecordBytes)
 }
 
 // cleanSection returns the end and the size of the clean section, after retention.
@@ -167,7 +169,11 @@ func newLogState(l *Log, m *Machine) logState {
 	if l.Bytes.PriorRate > 0 {
 		p.RecordShare = l.Bytes.PriorRate / l.Keys.RecordBytes / p.TopicRate
 		cycle := p.SteadyCycle(m.Config)
-		first = passSeries{finishedAt: -l.Phase * cycle.PassSeconds, checkpoint: -cycle.UncleanedSeconds(l.Phase) - p.Config.Compaction.MinLag.Seconds(), cleanBytes: cycle.LiveBytes}
+		first = passSeries{
+			finishedAt: -l.Phase * cycle.PassSeconds,
+			checkpoint: -cycle.UncleanedSeconds(l.Phase) - p.Config.Compaction.MinLag.Seconds(),
+			cleanBytes: cycle.LiveBytes,
+		}
 	}
 	l.passes = []passSeries{first}
 	return logState{Log: l, topicRecordsPerPass: p.topicRecordsPerPass(m.Config), dirtyEnd: first.checkpoint}
@@ -190,7 +196,8 @@ func (l *logState) inspect(now float64) {
 			byAge = max(byAge, l.inspectAt)
 		}
 		threshold := cleaner.DirtyThreshold(&c.Compaction, l.sections.CleanBytes)
-		if c.Compaction.MinDirtyRatio < 1 && (c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded) {
+		if c.Compaction.MinDirtyRatio < 1 &&
+			(c.RetentionTime != scenario.Forever || c.RetentionBytes != scenario.Unbounded) {
 			// Each new byte may displace a clean one.
 			threshold = c.Compaction.MinDirtyRatio * (l.sections.CleanBytes + l.sections.DirtyBytes)
 		}

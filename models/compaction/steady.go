@@ -58,11 +58,13 @@ func (p *Partition) SteadyCycle(config *kafkaconfig.CleanerConfig) (c Cycle) {
 	if rate <= 0 {
 		return c
 	}
-	c.LiveBytes = min(p.Keys.Distinct(p.TopicRate*retention)*p.KeyShare*p.Keys.RecordBytes, float64(p.Config.RetentionBytes))
+	c.LiveBytes = min(p.Keys.Distinct(p.TopicRate*retention)*p.KeyShare*p.Keys.RecordBytes,
+		float64(p.Config.RetentionBytes))
 	c.SegmentSeconds = min(float64(p.Config.SegmentBytes)/rate, p.Config.MaxSegmentTime().Seconds())
 	rules := &p.Config.Compaction
 	due := min(cleaner.DirtyThreshold(rules, c.LiveBytes)/rate, (rules.MaxLag - rules.MinLag).Seconds())
-	due = min(due, rules.MinDirtyRatio*p.retainedBytes()/rate)        // Retention shrinks the clean section while the dirty one grows.
+	// Retention shrinks the clean section while the dirty one grows.
+	due = min(due, rules.MinDirtyRatio*p.retainedBytes()/rate)
 	if rules.MinDirtyRatio >= 1 && rules.MaxLag == scenario.Forever { // The log is never due.
 		due = min(due, scenario.UnlimitedLogAge.Seconds())
 	}
@@ -182,7 +184,12 @@ func SteadyDemand(spec *scenario.Spec, cluster int) (d Demand) {
 		if period == cycle.DirtySeconds { // An idle thread finds the log only after its sleep.
 			period = max(period, cleaner.IdleTime(m.Config).Seconds())
 		}
-		pass := cleaner.Pass{CleanBytes: cycle.LiveBytes, DirtyBytes: period * p.BytesPerSecond(), WrittenBytes: cycle.LiveBytes, RecordBytes: p.Keys.RecordBytes}
+		pass := cleaner.Pass{
+			CleanBytes:   cycle.LiveBytes,
+			DirtyBytes:   period * p.BytesPerSecond(),
+			WrittenBytes: cycle.LiveBytes,
+			RecordBytes:  p.Keys.RecordBytes,
+		}
 		pass.CleanBytes = min(pass.CleanBytes, max(0, p.retainedBytes()-float64(cycle.DirtySeconds*p.BytesPerSecond())))
 		pass.WrittenBytes = min(pass.WrittenBytes, pass.CleanBytes+pass.DirtyBytes)
 		age := max(period, cycle.DirtySeconds) + p.Config.Compaction.MinLag.Seconds()

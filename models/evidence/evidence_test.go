@@ -91,7 +91,8 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB}]
 		return "{at: 5 s, kind: network_loss, target: broker 1, loss: " + percent + " %}"
 	}
 	measured := coverage{}
-	for _, u := range usesOf(mustParse(t, "measured", base, "faults=["+loss("4")+", "+loss("30")+", "+loss("100")+"]")) {
+	for _, u := range usesOf(mustParse(t, "measured", base,
+		"faults=["+loss("4")+", "+loss("30")+", "+loss("100")+"]")) {
 		measured.add(u)
 	}
 	for _, c := range []struct {
@@ -100,16 +101,28 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB}]
 	}{
 		{"faults=[" + loss("30") + ", " + loss("2") + "]", nil},
 		{"producers.p.record_size=10 B", nil},
-		{"faults=[" + loss("10") + ", " + loss("50") + "]", []result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss above 30 %"}}},
-		{"faults=[" + loss("0.5") + "]", []result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss below 4 %"}}},
+		{
+			"faults=[" + loss("10") + ", " + loss("50") + "]",
+			[]result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss above 30 %"}},
+		},
+		{
+			"faults=[" + loss("0.5") + "]",
+			[]result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss below 4 %"}},
+		},
 		{"faults=[" + loss("0") + "]", []result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss below 4 %"}}},
 		{
 			"faults=[{at: 5 s, kind: network_loss, target: active controller, loss: 10 %}]",
 			[]result.EvidenceEntry{{Kind: "network_loss", Words: "packet loss on controllers"}},
 		},
-		{"faults=[{at: 5 s, kind: slow_disk, target: broker 1, factor: 5}]", []result.EvidenceEntry{{Kind: "slow_disk", Words: "slow disks"}}},
+		{
+			"faults=[{at: 5 s, kind: slow_disk, target: broker 1, factor: 5}]",
+			[]result.EvidenceEntry{{Kind: "slow_disk", Words: "slow disks"}},
+		},
 		{"producers.p.client=sarama", []result.EvidenceEntry{{Kind: "sarama", Words: "Sarama"}}},
-		{"producers.p.record_size=100 KB", []result.EvidenceEntry{{Kind: "record_size", Words: "record sizes above 1 KB"}}},
+		{
+			"producers.p.record_size=100 KB",
+			[]result.EvidenceEntry{{Kind: "record_size", Words: "record sizes above 1 KB"}},
+		},
 	} {
 		got := measured.judge(usesOf(mustParse(t, "case", base, c.set)))
 		if !slices.Equal(got.Unmeasured, c.unmeasured) || len(got.Measured) == 0 {

@@ -41,7 +41,8 @@ func usesOf(spec *scenario.Spec) []use {
 		name := f.Kind.String()
 		u := use{kind: name, words: cmp.Or(words[f.Kind], strings.ReplaceAll(name, "_", " ")+" faults"), isFault: true}
 		switch {
-		case f.IsRegionLoss() && f.Duration == scenario.Forever: // Containers can lose a whole region, but not the page cache of one machine.
+		case f.IsRegionLoss() && f.Duration == scenario.Forever:
+			// Containers can lose a whole region, but not the page cache of one machine.
 			u.variant = "region"
 			u.words = "the loss of a region"
 		case f.Switch != nil && f.Switch.Offsets != scenario.TranslatedOffsets:
@@ -74,9 +75,10 @@ func targetsController(f *scenario.Fault) bool {
 	isOther := func(t scenario.Target) bool {
 		return t.Kind != scenario.TargetController && t.Kind != scenario.TargetActiveController
 	}
-	return slices.ContainsFunc([][]scenario.Target{{f.Target}, f.Between[0], f.Between[1]}, func(side []scenario.Target) bool {
-		return len(side) > 0 && !slices.ContainsFunc(side, isOther)
-	})
+	return slices.ContainsFunc([][]scenario.Target{{f.Target}, f.Between[0], f.Between[1]},
+		func(side []scenario.Target) bool {
+			return len(side) > 0 && !slices.ContainsFunc(side, isOther)
+		})
 }
 
 // severityOf returns the size of a fault. Its duration is not part of it.
@@ -101,7 +103,9 @@ func (l *useList) addClient(c scenario.Client) {
 func (l *useList) addProducer(p *scenario.Producer) {
 	l.addClient(p.Client)
 	formatSize := func(bytes float64) string { return format.ExactBytes(unit.Bytes(bytes)) }
-	*l = append(*l, use{kind: "record_size", words: "record sizes", severity: float64(p.RecordSize.Mean), format: formatSize})
+	*l = append(*l, use{
+		kind: "record_size", words: "record sizes", severity: float64(p.RecordSize.Mean), format: formatSize,
+	})
 	l.addIf(p.Config.Acks == scenario.AcksNone, "acks_0", "acks=0")
 	l.addIf(p.Config.Transactional, "transactions", "transactions")
 	l.addIf(p.Compression.Codec != "", "compression", "compression")
@@ -146,7 +150,12 @@ func (l *useList) addClusters(spec *scenario.Spec) {
 		l.addIf(spec.Topics[i].Config.UncleanElection, "unclean_election", "unclean leader elections")
 	}
 	for i := range spec.Links {
-		*l = append(*l, use{kind: "links", words: "round trips between regions", severity: spec.Links[i].RTT.Seconds(), format: format.Seconds})
+		*l = append(*l, use{
+			kind:     "links",
+			words:    "round trips between regions",
+			severity: spec.Links[i].RTT.Seconds(),
+			format:   format.Seconds,
+		})
 	}
 	l.addIf(spec.HasCompactedTopic(), "compaction", "compaction")
 	l.addIf(spec.HasTieredStorage(), "tiered_storage", "tiered storage")
@@ -160,19 +169,38 @@ func (l *useList) addClusters(spec *scenario.Spec) {
 // faultWords returns the phrase for each fault kind whose name does not read well before "faults".
 func faultWords() map[scenario.FaultKind]string {
 	return map[scenario.FaultKind]string{
-		scenario.BrokerCrash: "broker crashes", scenario.BrokerStop: "broker shutdowns", scenario.BrokerPause: "paused brokers",
-		scenario.MachineLoss: "machine failures", scenario.DiskLoss: "disk failures", scenario.RackLoss: "zone outages",
-		scenario.NetworkPartition: "network partitions", scenario.NetworkDelay: "network delays", scenario.NetworkLoss: "packet loss",
-		scenario.SlowDisk: "slow disks", scenario.SlowCPU: "slow CPUs", scenario.SlowDownstream: "downstream slowdowns",
-		scenario.ControllerCrash: "controller crashes", scenario.ProducerCrash: "producer crashes",
-		scenario.ConsumerCrash: "consumer crashes", scenario.ConsumerPause: "paused consumers",
-		scenario.ConsumerStop: "consumer shutdowns", scenario.ConsumerHang: "hung consumers", scenario.NodeLoss: "node failures",
-		scenario.ConfigChange: "changes of topic settings", scenario.AddPartitions: "adding partitions",
-		scenario.RollingRestart: "rolling restarts", scenario.Reassign: "reassignments", scenario.AddBrokers: "adding brokers",
-		scenario.RemoveBroker: "removing brokers", scenario.ReplaceBroker: "replacing brokers",
-		scenario.ClusterEvacuation: "evacuations", scenario.GroupSwitchToMirror: "failovers of groups",
-		scenario.ServiceSlow: "service slowdowns", scenario.ServiceCrash: "service crashes",
-		scenario.ServiceErrors: "service errors", scenario.ServiceWrong: "wrong answers of services",
-		scenario.ObjectStoreOutage: "object store outages",
+		scenario.BrokerCrash:         "broker crashes",
+		scenario.BrokerStop:          "broker shutdowns",
+		scenario.BrokerPause:         "paused brokers",
+		scenario.MachineLoss:         "machine failures",
+		scenario.DiskLoss:            "disk failures",
+		scenario.RackLoss:            "zone outages",
+		scenario.NetworkPartition:    "network partitions",
+		scenario.NetworkDelay:        "network delays",
+		scenario.NetworkLoss:         "packet loss",
+		scenario.SlowDisk:            "slow disks",
+		scenario.SlowCPU:             "slow CPUs",
+		scenario.SlowDownstream:      "downstream slowdowns",
+		scenario.ControllerCrash:     "controller crashes",
+		scenario.ProducerCrash:       "producer crashes",
+		scenario.ConsumerCrash:       "consumer crashes",
+		scenario.ConsumerPause:       "paused consumers",
+		scenario.ConsumerStop:        "consumer shutdowns",
+		scenario.ConsumerHang:        "hung consumers",
+		scenario.NodeLoss:            "node failures",
+		scenario.ConfigChange:        "changes of topic settings",
+		scenario.AddPartitions:       "adding partitions",
+		scenario.RollingRestart:      "rolling restarts",
+		scenario.Reassign:            "reassignments",
+		scenario.AddBrokers:          "adding brokers",
+		scenario.RemoveBroker:        "removing brokers",
+		scenario.ReplaceBroker:       "replacing brokers",
+		scenario.ClusterEvacuation:   "evacuations",
+		scenario.GroupSwitchToMirror: "failovers of groups",
+		scenario.ServiceSlow:         "service slowdowns",
+		scenario.ServiceCrash:        "service crashes",
+		scenario.ServiceErrors:       "service errors",
+		scenario.ServiceWrong:        "wrong answers of services",
+		scenario.ObjectStoreOutage:   "object store outages",
 	}
 }

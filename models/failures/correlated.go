@@ -12,7 +12,13 @@ import (
 // broker or rack. They are in chronological order, starting at time 0. All affected brokers have
 // the same downtime. The result may be empty if each broker of a rack fails only with some
 // probability.
-func ExpandFailure(spec *scenario.Spec, random *scenario.Fault, unit scenario.Target, downtime time.Duration, draws *rng.Stream) []scenario.Fault {
+func ExpandFailure(
+	spec *scenario.Spec,
+	random *scenario.Fault,
+	unit scenario.Target,
+	downtime time.Duration,
+	draws *rng.Stream,
+) []scenario.Fault {
 	config := random.Process
 	targets := []scenario.Target{unit}
 	switch t := &config.Together; {
@@ -21,9 +27,12 @@ func ExpandFailure(spec *scenario.Spec, random *scenario.Fault, unit scenario.Ta
 	case t.Brokers > 0:
 		targets = pickRandomBrokers(spec, unit, t.Brokers, draws)
 	case t.Share > 0 && (t.Share < 1 || t.Within > 0 || config.Emptied > 0):
-		targets = slices.DeleteFunc(brokersOf(spec, unit), func(scenario.Target) bool { return !draws.Bernoulli(t.Share) })
+		targets = slices.DeleteFunc(brokersOf(spec, unit), func(scenario.Target) bool {
+			return !draws.Bernoulli(t.Share)
+		})
 	}
-	delays := make([]time.Duration, len(targets)) // The first fault starts at once, and the others start within Together.Within of it.
+	// The first fault starts at once, and the others start within Together.Within of it.
+	delays := make([]time.Duration, len(targets))
 	for i := 1; i < len(delays); i++ {
 		delays[i] = draws.UniformDuration(0, config.Together.Within)
 	}
@@ -56,7 +65,11 @@ func pickRandomBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *
 	scope := unit
 	if unit.Kind == scenario.TargetBroker {
 		chosen = append(chosen, unit)
-		scope = scenario.Target{Kind: scenario.TargetRack, Cluster: unit.Cluster, Rack: spec.Clusters[unit.Cluster].Brokers[unit.Node-1].Rack}
+		scope = scenario.Target{
+			Kind:    scenario.TargetRack,
+			Cluster: unit.Cluster,
+			Rack:    spec.Clusters[unit.Cluster].Brokers[unit.Node-1].Rack,
+		}
 	}
 	others := slices.DeleteFunc(brokersOf(spec, scope), func(b scenario.Target) bool { return b == unit })
 	for len(chosen) < n && len(others) > 0 {
@@ -92,7 +105,8 @@ func pickReplicasOfRandomPartition(spec *scenario.Spec, cluster int, draws *rng.
 		targetOf := func(kind scenario.TargetKind) scenario.Target {
 			return scenario.Target{Kind: kind, Cluster: cluster, Topic: i, Partition: partition}
 		}
-		return append(slices.Repeat([]scenario.Target{targetOf(scenario.TargetFollowerOf)}, topic.ReplicationFactor-1), targetOf(scenario.TargetLeaderOf))
+		return append(slices.Repeat([]scenario.Target{targetOf(scenario.TargetFollowerOf)}, topic.ReplicationFactor-1),
+			targetOf(scenario.TargetLeaderOf))
 	}
 	return nil
 }

@@ -40,7 +40,8 @@ func sampleTimeToFirstFailure(p *scenario.FaultProcess, s *rng.Stream) time.Dura
 	case scenario.WeibullFaults:
 		// Invert a gamma distribution. For Weibull uptimes with shape k and remaining uptime t,
 		// (t/scale)^k has a gamma distribution with shape 1/k.
-		return saturatingDuration(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.Float64InOpenInterval()), 1/p.Shape))
+		return saturatingDuration(weibullScale(p) *
+			math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.Float64InOpenInterval()), 1/p.Shape))
 	case scenario.LognormalFaults:
 		// A random instant falls into an uptime with a probability proportional to its length,
 		// which multiplies the median by exp(σ²). A uniform fraction of that uptime remains.

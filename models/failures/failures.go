@@ -43,11 +43,14 @@ func FaultsOfRun(spec *scenario.Spec, seed uint64) (faults []scenario.Fault, sou
 		// as broker or rack. Adding or removing any other fault therefore does not change their
 		// random numbers.
 		name := f.Kind.String() + " of each " + f.Process.Each
-		if f.Process.Cause != "" { // Give faults from a failure preset their own names, because the scenario may define identical ones.
+		// Give faults from a failure preset their own names, because the scenario may define identical ones.
+		if f.Process.Cause != "" {
 			name = "fleet " + spec.Clusters[f.Target.Cluster].Name + "/" + f.Process.Cause + "/" + name
 		}
 		countByName[name]++
-		p := faultProcess{spec: spec, fault: f, seed: seed, rngStreamNamePrefix: fmt.Sprintf("%s/%d/", name, countByName[name])}
+		p := faultProcess{
+			spec: spec, fault: f, seed: seed, rngStreamNamePrefix: fmt.Sprintf("%s/%d/", name, countByName[name]),
+		}
 		for _, sampled := range p.sampleFaults() {
 			drawn = append(drawn, occurrence{sampled, i})
 		}
@@ -109,7 +112,8 @@ func (p *faultProcess) faultsFromTrace() []scenario.Fault {
 	downtimes := rng.New(p.seed, p.rngStreamNamePrefix, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
-			all = append(all, concreteFault(p.fault, failure.At, sampleDowntime(&p.fault.Process.Duration, &downtimes), failure.Target))
+			all = append(all, concreteFault(p.fault, failure.At, sampleDowntime(&p.fault.Process.Duration, &downtimes),
+				failure.Target))
 		}
 	}
 	return all

@@ -64,7 +64,8 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 				squares += n * n
 			}
 			mean := sum / runs
-			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // Allow four standard errors, so that only one test in 2,000 fails by chance.
+			// Allow four standard errors, so that only one test in 2,000 fails by chance.
+			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs)
 			if want := 20 * until.Hours() / 36; !(math.Abs(mean-want) <= tolerance) {
 				t.Errorf("%s: %.2f failures in %v, want %.2f ± %.2f", distribution, mean, until, want, tolerance)
 			}
@@ -86,14 +87,16 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 		// deviation is √(exp(σ²) − 1) times the mean.
 		{"{lognormal: {median: 20 min, p99: 80 min}}", 23.89, 15.62},
 	} {
-		spec := parseWithFaults(t, "  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
+		spec := parseWithFaults(t,
+			"  - {process: exponential, mtbf: 2 h, each: broker, kind: broker_crash, duration: "+c.duration+"}\n")
 		sum := 0.0
 		n := 0.0
 		for seed := range uint64(20) {
 			recoveredAt := make(map[int]time.Duration)
 			for _, f := range SampleRandomFaults(spec, seed).Faults {
 				if f.At < recoveredAt[f.Target.Node] {
-					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
+					t.Fatalf("%s: broker %d fails at %v, and is back at %v",
+						c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
 				}
 				recoveredAt[f.Target.Node] = f.At + f.Duration
 				sum += f.Duration.Minutes()
@@ -107,9 +110,11 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 }
 
 const (
-	randomCrashesYAML    = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, duration: {exponential: 10 min}}\n"
-	randomRackLossesYAML = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, duration: 1 h}\n"
-	plannedStopYAML      = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
+	randomCrashesYAML = "  - {process: exponential, mtbf: 10 h, each: broker, kind: broker_crash, " +
+		"duration: {exponential: 10 min}}\n"
+	randomRackLossesYAML = "  - {process: weibull, mtbf: 20 h, shape: 0.7, each: rack, kind: rack_loss, " +
+		"duration: 1 h}\n"
+	plannedStopYAML = "  - {at: 1 h, kind: broker_stop, target: broker 1, duration: 5 min}\n"
 )
 
 // TestFaultsUseIndependentRandomStreams checks that a seed determines the faults, and that adding a
@@ -117,7 +122,9 @@ const (
 func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	t.Parallel()
 	faultsOfKind := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
-		faults := slices.DeleteFunc(SampleRandomFaults(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
+		faults := slices.DeleteFunc(SampleRandomFaults(spec, 7).Faults, func(f scenario.Fault) bool {
+			return f.Kind != kind
+		})
 		for i := range faults {
 			faults[i].Line = 0
 		}

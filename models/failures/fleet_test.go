@@ -32,7 +32,9 @@ faults:
 // withOnlyCause returns spec with only the random faults of one cause.
 func withOnlyCause(spec *scenario.Spec, cause string) *scenario.Spec {
 	filtered := *spec
-	filtered.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool { return f.Process.Cause != cause })
+	filtered.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool {
+		return f.Process.Cause != cause
+	})
 	return &filtered
 }
 
@@ -43,13 +45,22 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 	t.Parallel()
 	for fleet, causes := range map[string]map[string]struct{ perYear, brokersPerFailure float64 }{
 		"aws_nvme": {
-			"a process crashes": {6 * 8766. / 4400, 1}, "a broker freezes": {6 * 8766. / 17500, 1}, "a machine reboots": {6 * 8766. / 17500, 2},
-			"a machine is gone": {6 * 8766. / 88000, 2}, "a disk dies": {6 * 0.01, 1}, "a zone is out": {3 * 0.03 * 2 * 0.5, 2},
-			"a planned restart": {6 * 2 * 12, 1}, "a bad roll-out": {0.5 * 2, 2}, "a mistake destroys copies": {0.003 * (4*3 + 2) / 5, 3},
+			"a process crashes":         {6 * 8766. / 4400, 1},
+			"a broker freezes":          {6 * 8766. / 17500, 1},
+			"a machine reboots":         {6 * 8766. / 17500, 2},
+			"a machine is gone":         {6 * 8766. / 88000, 2},
+			"a disk dies":               {6 * 0.01, 1},
+			"a zone is out":             {3 * 0.03 * 2 * 0.5, 2},
+			"a planned restart":         {6 * 2 * 12, 1},
+			"a bad roll-out":            {0.5 * 2, 2},
+			"a mistake destroys copies": {0.003 * (4*3 + 2) / 5, 3},
 		},
 		"own_hdd, rates: high": {
-			"a process crashes": {6 * 8766. / 1000, 1}, "a machine is gone": {6 * 8766. / 22000, 2}, "a disk dies": {6 * 0.063, 1},
-			"a rack is out": {3 * 0.7, 1}, "the room is out": {6, 6},
+			"a process crashes": {6 * 8766. / 1000, 1},
+			"a machine is gone": {6 * 8766. / 22000, 2},
+			"a disk dies":       {6 * 0.063, 1},
+			"a rack is out":     {3 * 0.7, 1},
+			"the room is out":   {6, 6},
 		},
 	} {
 		spec := centuryScenario(t, "  - {fleet: "+fleet+"}\n")
@@ -68,7 +79,8 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 			// affects brokersPerFailure brokers.
 			tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure)
 			if !(math.Abs(affected-want.perYear*years) <= tolerance) {
-				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f", fleet, cause, affected, years, want.perYear*years, tolerance)
+				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f",
+					fleet, cause, affected, years, want.perYear*years, tolerance)
 			}
 		}
 	}
@@ -85,10 +97,12 @@ func TestMachinesFailInPairs(t *testing.T) {
 		faults := SampleRandomFaults(spec, seed).Faults
 		for i := range faults {
 			all++
-			if near := func(j int) bool {
+			near := func(j int) bool {
 				return j >= 0 && j < len(faults) && (faults[i].At-faults[j].At).Abs() <= 2*time.Minute &&
-					faults[i].Target.Node%3 == faults[j].Target.Node%3 // Compare racks; brokers are assigned to the three racks round-robin.
-			}; near(i-1) || near(i+1) {
+					// Compare racks; brokers are assigned to the three racks round-robin.
+					faults[i].Target.Node%3 == faults[j].Target.Node%3
+			}
+			if near(i-1) || near(i+1) {
 				pairs++
 			}
 		}
@@ -105,7 +119,8 @@ func TestFleetDoesNotChangeOtherRandomFaults(t *testing.T) {
 	t.Parallel()
 	const crashes = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
 	alone := SampleRandomFaults(centuryScenario(t, crashes), 7).Faults
-	withFleet := slices.DeleteFunc(SampleRandomFaults(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
+	withFleet := slices.DeleteFunc(SampleRandomFaults(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults,
+		func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
 	if len(alone) < 1000 || !reflect.DeepEqual(alone, withFleet) {
 		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(withFleet))
 	}
@@ -117,20 +132,28 @@ func TestCorrelatedFailureTargets(t *testing.T) {
 	t.Parallel()
 	for settings, check := range map[string]func(failure []scenario.Fault) bool{
 		"each: broker, together: 2, within: 1 min, kind: broker_crash": func(f []scenario.Fault) bool {
-			return len(f) == 2 && f[0].Target.Node%3 == f[1].Target.Node%3 && f[0].Target.Node != f[1].Target.Node && f[1].At > f[0].At
+			return len(f) == 2 && f[0].Target.Node%3 == f[1].Target.Node%3 && f[0].Target.Node != f[1].Target.Node &&
+				f[1].At > f[0].At
 		},
-		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // Expect two faults instead of nine, because a rack has only two brokers.
-		"each: cluster, together: 4, kind: broker_stop": func(f []scenario.Fault) bool { return len(f) == 4 && f[3].At == f[0].At },
-		"each: rack, kind: machine_loss":                func(f []scenario.Fault) bool { return len(f) == 1 && f[0].Target.Kind == scenario.TargetRack },
+		// Expect two faults instead of nine, because a rack has only two brokers.
+		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 },
+		"each: cluster, together: 4, kind: broker_stop": func(f []scenario.Fault) bool {
+			return len(f) == 4 && f[3].At == f[0].At
+		},
+		"each: rack, kind: machine_loss": func(f []scenario.Fault) bool {
+			return len(f) == 1 && f[0].Target.Kind == scenario.TargetRack
+		},
 		"each: rack, emptied: 100 %, kind: machine_loss": func(f []scenario.Fault) bool {
 			return len(f) == 2 && f[0].Kind == scenario.DiskLoss && f[1].Kind == scenario.DiskLoss
 		},
 		"each: cluster, together: copies, kind: disk_loss": func(f []scenario.Fault) bool {
 			last := f[len(f)-1].Target
-			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf && len(f) == 3-last.Topic
+			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf &&
+				len(f) == 3-last.Topic
 		},
 	} {
-		faults := SampleRandomFaults(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
+		faults := SampleRandomFaults(centuryScenario(t,
+			"  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
 		failures := 0
 		for begin := 0; begin < len(faults); failures++ {
 			end := begin + 1

@@ -29,7 +29,13 @@ func BenchmarkFullDayRun(b *testing.B) {
 		{"week", 1, 1000, 0, []scenario.Override{{Path: "duration", Value: "168 h"}}},
 		{"autoscaler", 1, 1000, 0, []scenario.Override{scaler}},
 		{"rebalances=200", 1, 1000, 67, nil},
-		{"rebalances=200,eager", 1, 1000, 67, []scenario.Override{{Path: "consumers.readers.protocol", Value: "eager"}}},
+		{
+			"rebalances=200,eager",
+			1,
+			1000,
+			67,
+			[]scenario.Override{{Path: "consumers.readers.protocol", Value: "eager"}},
+		},
 		{"rebalances=200,autoscaler", 1, 1000, 67, []scenario.Override{scaler}},
 	} {
 		b.Run(c.name, func(b *testing.B) {

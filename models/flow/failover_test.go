@@ -39,7 +39,8 @@ const (
 )
 
 func switchOf(group, offsets string) string {
-	return "{at: 30 min, kind: group_switch, target: members of " + group + ", offsets: " + offsets + ", duration: 5 min}"
+	return "{at: 30 min, kind: group_switch, target: members of " + group + ", offsets: " + offsets +
+		", duration: 5 min}"
 }
 
 // A failoverCase changes passiveStandbyScenario, and has the range of some figures.
@@ -100,35 +101,58 @@ func TestGroupFailsOverToStandby(t *testing.T) {
 	noMirror := []string{"  - {group: mm2", "# "}
 	for _, c := range []failoverCase{
 		{"region lost", regionLoss + switchOf("ledger", "translated"), nil, map[string][2]float64{
-			"rto.consumers": rto, "rpo.time": {30, 31}, duplicatedInLedger: sinceCheckpoint, pathDuplicated: sinceCheckpoint,
+			"rto.consumers":    rto,
+			"rpo.time":         {30, 31},
+			duplicatedInLedger: sinceCheckpoint,
+			pathDuplicated:     sinceCheckpoint,
 			// The group is a few milliseconds behind, and the producer gives up the records of 30 s.
-			"records.lost.acked": {0, 30}, "records.lost.skipped": none, "records.in_flight_at_end": {0, 100}, pathLost: {23_500, 24_500},
+			"records.lost.acked":              {0, 30},
+			"records.lost.skipped":            none,
+			"records.in_flight_at_end":        {0, 100},
+			pathLost:                          {23_500, 24_500},
 			"consumers.members{group=ledger}": {3 * 54.0 / 60, 3 * 56.0 / 60},
 		}},
 		{"earliest", regionLoss + switchOf("ledger", "earliest"), nil, map[string][2]float64{
 			duplicatedInLedger: {800 * 1799, 800 * 1801}, "records.lost.skipped": none,
 		}},
 		{"latest", regionLoss + switchOf("ledger", "latest"), nil, map[string][2]float64{
-			duplicatedInLedger: {0, 500}, "records.lost.skipped": {800 * 269, 800 * 271}, pathLost: {800 * 299, 800 * 301},
+			duplicatedInLedger:     {0, 500},
+			"records.lost.skipped": {800 * 269, 800 * 271},
+			pathLost:               {800 * 299, 800 * 301},
 		}},
 		{
-			"brokers down for a while", "{at: 29 min, kind: broker_crash, target: cluster east, duration: 15 min}, " + switchOf("ledger", "translated"),
+			"brokers down for a while",
+			"{at: 29 min, kind: broker_crash, target: cluster east, duration: 15 min}, " +
+				switchOf("ledger", "translated"),
 			nil,
-			map[string][2]float64{"rto.consumers": {360, 375}, duplicatedInLedger: sinceCheckpoint, "records.lost.skipped": none},
+			map[string][2]float64{
+				"rto.consumers": {360, 375}, duplicatedInLedger: sinceCheckpoint, "records.lost.skipped": none,
+			},
 		},
 		{"planned", switchOf("ledger", "translated"), noStandby, map[string][2]float64{
 			// The first checkpoint after the stop has the final offsets, at most 65 s behind the end of the log.
-			"rto.consumers": rto, "rpo.records": none, duplicatedInLedger: {1, 2 * 800 * 65}, pathLost: none, "records.in_flight_at_end": none,
+			"rto.consumers":            rto,
+			"rpo.records":              none,
+			duplicatedInLedger:         {1, 2 * 800 * 65},
+			pathLost:                   none,
+			"records.in_flight_at_end": none,
 		}},
 		{
 			"mirror down for 10 min",
 			mirrorCrash + regionLoss + switchOf("ledger", "translated"),
 			[]string{"framework: connect, ", ""},
-			map[string][2]float64{"rpo.acked": {800 * 599, 800 * 601}, "records.lost.acked": {0, 30}, duplicatedInLedger: {1, 800 * 135}},
+			map[string][2]float64{
+				"rpo.acked": {800 * 599, 800 * 601}, "records.lost.acked": {0, 30}, duplicatedInLedger: {1, 800 * 135},
+			},
 		},
-		{"no worker is left to restart the mirror", mirrorCrash + regionLoss + switchOf("ledger", "translated"), nil, map[string][2]float64{
-			"rpo.acked": {800 * 599, 800 * 601},
-		}},
+		{
+			"no worker is left to restart the mirror",
+			mirrorCrash + regionLoss + switchOf("ledger", "translated"),
+			nil,
+			map[string][2]float64{
+				"rpo.acked": {800 * 599, 800 * 601},
+			},
+		},
 		{
 			"the mirror's workers return", mirrorCrash + regionLoss + switchOf("ledger", "translated"),
 			[]string{"of mm2}", "of mm2, duration: 5 min}"},
@@ -138,10 +162,14 @@ func TestGroupFailsOverToStandby(t *testing.T) {
 			"rto.consumers": rto, "rpo.acked": {800 * 0.065, 800 * 0.1}, duplicatedInLedger: sinceCheckpoint,
 		}},
 		{"no mirror", switchOf("ledger", "earliest"), noMirror, map[string][2]float64{
-			"records.lost.skipped": {800 * 1799, 800 * 1801}, duplicatedInLedger: none, "rpo.no_mirror": {800 * 2099, 800 * 2101},
+			"records.lost.skipped": {800 * 1799, 800 * 1801},
+			duplicatedInLedger:     none,
+			"rpo.no_mirror":        {800 * 2099, 800 * 2101},
 		}},
 		{
-			"crash on the standby", switchOf("ledger", "latest") + ", {at: 50 min, kind: consumer_crash, target: members of ledger}", nil,
+			"crash on the standby",
+			switchOf("ledger", "latest") + ", {at: 50 min, kind: consumer_crash, target: members of ledger}",
+			nil,
 			map[string][2]float64{"records.in_flight_at_end": {800 * 599, 800 * 601}},
 		},
 	} {
@@ -154,26 +182,39 @@ func TestForwardingGroupContinuesOnStandby(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	pipeline := func(settings string) []string {
-		return []string{"  - {group: ledger, cluster: east, topics: [t],", `  - {group: settle, cluster: east, topics: [t], framework: streams,
+		return []string{
+			"  - {group: ledger, cluster: east, topics: [t],",
+			`  - {group: settle, cluster: east, topics: [t], framework: streams,
       delivery: exactly_once, members: 3, processing: 0.1 ms, forward: {topic: out, cluster: east}` + settings + `}
   - {group: mm2-out, cluster: east, topics: [out], framework: connect, members: 3, processing: 0.05 ms,
       config: {isolation.level: read_committed}, forward: {topic: out, cluster: west}}
-  - {group: ledger, cluster: east, topics: [out], config: {isolation.level: read_committed},`}
+  - {group: ledger, cluster: east, topics: [out], config: {isolation.level: read_committed},`,
+		}
 	}
 	both := func(offsets string) string {
 		return switchOf("settle", offsets) + ", " + switchOf("ledger", "translated")
 	}
 	for _, c := range []failoverCase{
 		{"region lost", regionLoss + both("translated"), pipeline(""), map[string][2]float64{
-			"rto.consumers": {300, 315}, "records.duplicated.produced": {1, 800 * 75}, duplicatedInLedger: {1, 2 * 800 * 75},
-			pathLost: {23_500, 24_500}, "records.in_flight_at_end": {0, 1000},
+			"rto.consumers":               {300, 315},
+			"records.duplicated.produced": {1, 800 * 75},
+			duplicatedInLedger:            {1, 2 * 800 * 75},
+			pathLost:                      {23_500, 24_500},
+			"records.in_flight_at_end":    {0, 1000},
 		}},
 		// The records of the pause are skipped once, by settle, and nothing else is lost or repeated on their way.
 		{"planned", both("latest"), pipeline(""), map[string][2]float64{
-			"records.lost.skipped": {800 * 299, 800 * 301}, pathLost: {800 * 299, 800 * 301}, "records.duplicated.produced": {0, 0},
+			"records.lost.skipped":        {800 * 299, 800 * 301},
+			pathLost:                      {800 * 299, 800 * 301},
+			"records.duplicated.produced": {0, 0},
 		}},
 		// Each of the three members restores 20 GB at 200 MB/s.
-		{"with state", regionLoss + both("translated"), pipeline(", state: {size: 60 GB}"), map[string][2]float64{"rto.consumers": {400, 420}}},
+		{
+			"with state",
+			regionLoss + both("translated"),
+			pipeline(", state: {size: 60 GB}"),
+			map[string][2]float64{"rto.consumers": {400, 420}},
+		},
 	} {
 		t.Run(c.name, c.check)
 	}

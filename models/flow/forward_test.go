@@ -73,7 +73,8 @@ func TestForwardingGroupDeliversBacklogAfterOutage(t *testing.T) {
 	capacity := 4 / (1e-3 + host.ClientCPUCostOf(scenario.Java).PerConsumedRecord.Seconds())
 	assertWithinRelativeTolerance(t, "the most that comes to the back cluster", peak, capacity*1000, 0.05)
 	// The backlog is 10 min × 2,400 records/s, plus a few seconds for the rebalance.
-	assertWithinRelativeTolerance(t, "the lag of the router", metricMax(t, run, "lag.records{group=router}"), 600*2400, 0.05)
+	assertWithinRelativeTolerance(t, "the lag of the router", metricMax(t, run, "lag.records{group=router}"), 600*2400,
+		0.05)
 	if n := metricMax(t, run, "lag.records{group=search}"); n > 10_000 {
 		t.Errorf("the group behind it is %g records behind, and has members for 20 times the load", n)
 	}

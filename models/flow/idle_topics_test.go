@@ -41,7 +41,9 @@ topics:
 	var longest []float64
 	for _, topics := range []int{40, 41} {
 		waits := runScenario(t, withTopics(text, topics)).Waits
-		i := slices.IndexFunc(waits, func(w wait.Wait) bool { return w.Metric == "produce.latency" && w.Statistic == wait.Max })
+		i := slices.IndexFunc(waits, func(w wait.Wait) bool {
+			return w.Metric == "produce.latency" && w.Statistic == wait.Max
+		})
 		if i < 0 || len(waits[i].Users) == 0 {
 			t.Fatalf("%d topics: the longest write has no users in %+v", topics, waits)
 		}

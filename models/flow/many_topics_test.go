@@ -14,8 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// newManyTopicsRun returns a function that prepares the model and simulates the first run. Its calls share their samples.
-func newManyTopicsRun(tb testing.TB, topics int, highestRate float64, changes ...scenario.Override) func() result.Replication {
+// newManyTopicsRun returns a function that prepares the model and simulates the first run. Its
+// calls share their samples.
+func newManyTopicsRun(
+	tb testing.TB,
+	topics int,
+	highestRate float64,
+	changes ...scenario.Override,
+) func() result.Replication {
 	tb.Helper()
 	spec, problems := scenarios.Parse("many.yaml", []byte(large.DistinctTopicsScenario(topics, highestRate)), changes)
 	if len(problems) > 0 {
@@ -45,7 +51,8 @@ func TestManyTopicsKeepTheirCountsAndAllocateLinearly(t *testing.T) { //nolint:p
 		for i := range topics {
 			for _, name := range []string{"records.acked{topic=t%d}", "records.acked{producer=p%d}"} {
 				name = fmt.Sprintf(name, i) // The tolerance covers the rounding to whole records.
-				flowtest.CheckClose(t, name, values[name], large.RateOfDistinctTopic(i, highestRate)*secondsPerDay, 1e-4)
+				flowtest.CheckClose(t, name, values[name], large.RateOfDistinctTopic(i, highestRate)*secondsPerDay,
+					1e-4)
 			}
 		}
 		var before, after runtime.MemStats

@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// Approximate cost of a pass, apart from its samples, its services, the steps of its groups and the work that its stages
-// charge with setup.Run.ChargeWork.
+// Approximate cost of a pass, apart from its samples, its services, the steps of its groups and the
+// work that its stages charge with setup.Run.ChargeWork.
 const (
 	workPerClient    work.Units = 700 // of its latency, time series and metrics, which take about 0.35 ms
 	workPerPass      work.Units = 5000
@@ -50,7 +50,8 @@ func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, fo
 	if err := s.regions.MeasureMirrorLags(); err != nil {
 		return nil, err
 	}
-	s.Warn(slices.Concat(s.QuotaWarnings, s.faults.CrashWarnings(), limitations.CombinationWarnings(s.DeclaredSpec()))...)
+	s.Warn(slices.Concat(s.QuotaWarnings, s.faults.CrashWarnings(),
+		limitations.CombinationWarnings(s.DeclaredSpec()))...)
 	s.uploads.Finish(s.disks.LogSizes)
 	s.consumers.FinishRemoteReads()
 	return s, s.consumers.ApplyCacheEviction()

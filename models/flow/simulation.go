@@ -62,7 +62,9 @@ func (s *simulation) connect() {
 	s.catchUp.Input = catchup.Input{Run: &s.Run, Faults: &s.faults, Load: &s.load, Disks: &s.disks}
 	s.effects.Input = effects.Input{Run: &s.Run}
 	s.incidents.Input = incidents.Input{Run: &s.Run, Faults: &s.faults, CatchUp: &s.catchUp, Effects: &s.effects}
-	s.degradation.Input = degradation.Input{Run: &s.Run, Faults: &s.faults, Load: &s.load, Effects: &s.effects, Incidents: &s.incidents}
+	s.degradation.Input = degradation.Input{
+		Run: &s.Run, Faults: &s.faults, Load: &s.load, Effects: &s.effects, Incidents: &s.incidents,
+	}
 	s.overload.Input = overload.Input{
 		Run: &s.Run, Faults: &s.faults, Load: &s.load, Effects: &s.effects, Degradation: &s.degradation,
 	}
@@ -161,7 +163,8 @@ func (s *simulation) resolveFaults() {
 		find(nil)
 	}
 	if s.disks.MayFillDisks() {
-		if len(s.faults.BrokerFaults())+len(s.Cluster.Reassignments()) > 0 { // Other brokers upload after leaders have moved.
+		// Other brokers upload after leaders have moved.
+		if len(s.faults.BrokerFaults())+len(s.Cluster.Reassignments()) > 0 {
 			s.uploads.Simulate(s.disks.LogSizes)
 		}
 		if full := s.disks.SimulateDiskUsage(); len(full) > 0 {

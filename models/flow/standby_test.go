@@ -47,7 +47,8 @@ func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
 	}
 	// The records of the first 30 s fit into the clients' buffers and expire after
 	// delivery.timeout.ms (2 min).
-	assertWithinRelativeTolerance(t, "what the clients give up", metricValue(t, run, "records.lost.expired"), 30_000, 0.05)
+	assertWithinRelativeTolerance(t, "what the clients give up", metricValue(t, run, "records.lost.expired"), 30_000,
+		0.05)
 	if n := metricValue(t, run, "records.lost.buffer"); n != 0 {
 		t.Errorf("the clients drop %g records", n)
 	}
@@ -64,7 +65,9 @@ func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
 func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	run := runScenario(t, clusterOutageScenario, scenario.Override{Path: "producers.shop.standby.after", Value: "50 min"})
+	run := runScenario(t, clusterOutageScenario, scenario.Override{
+		Path: "producers.shop.standby.after", Value: "50 min",
+	})
 	lost := metricValue(t, run, "records.lost.expired") + metricValue(t, run, "records.lost.buffer")
 	assertWithinRelativeTolerance(t, "what is lost", lost, 18*60*1000, 0.05)
 }
@@ -80,7 +83,9 @@ func TestEvacuationRedirectsTraffic(t *testing.T) {
 		metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
 	assertWithinRelativeTolerance(t, "what comes to the west",
 		metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
-	for _, lost := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end"} {
+	for _, lost := range []string{
+		"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end",
+	} {
 		if n := metricValue(t, run, lost); n != 0 {
 			t.Errorf("%s is %g", lost, n)
 		}

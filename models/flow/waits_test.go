@@ -47,7 +47,9 @@ objectives:
 		{"delivery.latency", wait.Mean, "away", wait.NoMember},
 		{"delivery.latency", wait.Max, "away", wait.NoMember},
 	} {
-		i := slices.IndexFunc(run.Waits, func(w wait.Wait) bool { return w.Metric == c.metric && w.Statistic == c.statistic })
+		i := slices.IndexFunc(run.Waits, func(w wait.Wait) bool {
+			return w.Metric == c.metric && w.Statistic == c.statistic
+		})
 		if i < 0 {
 			t.Errorf("statistic %g of %s is not explained", c.statistic, c.metric)
 			continue
@@ -56,7 +58,8 @@ objectives:
 		if w.Group != c.group || w.Parts.ByReason()[0].Reason != c.reason {
 			t.Errorf("statistic %g of %s is explained by %v of group %s", c.statistic, c.metric, w.Parts, w.Group)
 		}
-		assertWithinRelativeTolerance(t, "the parts of "+c.metric, w.Parts.Total(), w.Seconds, 0.035) // the width of a bucket
+		// the width of a bucket
+		assertWithinRelativeTolerance(t, "the parts of "+c.metric, w.Parts.Total(), w.Seconds, 0.035)
 	}
 }
 
@@ -71,28 +74,45 @@ func TestLagIsChargedAcrossStages(t *testing.T) {
 		want                                    wait.Event
 		user                                    string // a group whose reads must be listed
 	}{
-		{name: "CPU", hardware: "cores: 1, cpu_per_mb: 500 ms", producer: large, group: fast, want: wait.CPUBusy, user: "g"},
+		{
+			name:     "CPU",
+			hardware: "cores: 1, cpu_per_mb: 500 ms",
+			producer: large,
+			group:    fast,
+			want:     wait.CPUBusy,
+			user:     "g",
+		},
 		// The leader receives 2 MB/s, and has to send 2 MB/s to each of the two groups.
 		{
 			name: "network", hardware: "network: 2500 KB/s", producer: large, want: wait.NetworkBusy, user: "h",
 			group: fast + "}, {group: h, topics: [t], " + fast,
 		},
 		{
-			name: "lock expiry", producer: small, group: "protocol: share, members: 3, processing: 100 ms", want: wait.ReprocessingAfterLockExpiry,
-			faults: "{at: 10 s, kind: slow_downstream, target: members of g, factor: 7, duration: 100 s}",
+			name:     "lock expiry",
+			producer: small,
+			group:    "protocol: share, members: 3, processing: 100 ms",
+			want:     wait.ReprocessingAfterLockExpiry,
+			faults:   "{at: 10 s, kind: slow_downstream, target: members of g, factor: 7, duration: 100 s}",
 		},
 		// The member's session outlasts the partition, and its records wait for timeouts only after that.
 		{
-			name: "isolated member", producer: small, group: "members: 2, processing: 0.1 ms", want: wait.SessionTimeout,
-			faults: "{at: 10 s, kind: partition, between: [[member 1 of g], [rack 1, rack 2, rack 3]], duration: 40 s}",
+			name:     "isolated member",
+			producer: small,
+			group:    "members: 2, processing: 0.1 ms",
+			want:     wait.SessionTimeout,
+			faults: "{at: 10 s, kind: partition, between: [[member 1 of g], [rack 1, rack 2, rack 3]], " +
+				"duration: 40 s}",
 		},
 		{
 			name: "all members isolated", producer: small, group: fast, want: wait.RequestTimeout,
 			faults: "{at: 10 s, kind: partition, between: [[members of g], [rack 1, rack 2, rack 3]], duration: 40 s}",
 		},
 		{
-			name: "paused share coordinator", producer: small, group: "protocol: share, " + fast, want: wait.RequestTimeout,
-			faults: "{at: 10 s, kind: broker_pause, target: broker 2, duration: 60 s}",
+			name:     "paused share coordinator",
+			producer: small,
+			group:    "protocol: share, " + fast,
+			want:     wait.RequestTimeout,
+			faults:   "{at: 10 s, kind: broker_pause, target: broker 2, duration: 60 s}",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

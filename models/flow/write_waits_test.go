@@ -15,9 +15,11 @@ import (
 // A writeWaitCase is a scenario in which one event dominates a figure. Its fields are YAML fragments.
 type writeWaitCase struct {
 	name, cluster, hardware, topic, producer, config, rate, size, neighbour, faults string
-	objective                                                                       string // the figure to explain; the longest stall if empty
-	want                                                                            wait.Event
-	user                                                                            string // the largest user, if it is checked
+	// the figure to explain; the longest stall if empty
+	objective string
+	want      wait.Event
+	// the largest user, if it is checked
+	user string
 }
 
 func (c *writeWaitCase) yaml() string {
@@ -46,44 +48,97 @@ func writeWaitCases() []writeWaitCase {
 		{name: "linger", config: "linger.ms: 200", objective: median, want: wait.Lingering},
 		{name: "failover", faults: leaderCrash, want: wait.LeaderFailover},
 		{name: "latency in a failover", faults: leaderCrash, objective: peak, want: wait.LeaderFailover},
-		{name: "synchronous failover", producer: "arrivals: after_ack", faults: leaderCrash, objective: peak, want: wait.LeaderFailover},
-		{name: "paused leader", faults: "{at: 20 s, kind: broker_pause, target: broker 1, duration: 4 s}", want: wait.RequestTimeout},
+		{
+			name:      "synchronous failover",
+			producer:  "arrivals: after_ack",
+			faults:    leaderCrash,
+			objective: peak,
+			want:      wait.LeaderFailover,
+		},
+		{
+			name:   "paused leader",
+			faults: "{at: 20 s, kind: broker_pause, target: broker 1, duration: 4 s}",
+			want:   wait.RequestTimeout,
+		},
 		{name: "no replica", topic: single, faults: leaderCrash, want: wait.NoReplica},
-		{name: "no quorum", faults: "{at: 2 s, kind: controller_crash, target: active controller}, " + leaderCrash, want: wait.NoQuorum},
+		{
+			name:   "no quorum",
+			faults: "{at: 2 s, kind: controller_crash, target: active controller}, " + leaderCrash,
+			want:   wait.NoQuorum,
+		},
 		{name: "full disk", topic: single, hardware: "disk: 50 MB", size: "100 KB", want: wait.LeaderDiskFull},
 		{
 			name: "min ISR", topic: "replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 2}",
 			faults: "{at: 20 s, kind: broker_stop, target: broker 2, duration: 1 min}", want: wait.TooFewReplicas,
 		},
 		{
-			name: "full disk of a follower", topic: "replication_factor: 2, assignment: [[2, 1]], config: {min.insync.replicas: 2}",
-			hardware: "disk: 200 MB", neighbour: loader, want: wait.ReplicaDiskFull,
+			name:      "full disk of a follower",
+			topic:     "replication_factor: 2, assignment: [[2, 1]], config: {min.insync.replicas: 2}",
+			hardware:  "disk: 200 MB",
+			neighbour: loader,
+			want:      wait.ReplicaDiskFull,
 		},
-		{name: "silent follower", faults: "{at: 20 s, kind: broker_pause, target: broker 2, duration: 4 s}", want: wait.SilentFollower},
 		{
-			name: "cut-off client", faults: "{at: 20 s, kind: partition, between: [[broker 1], [clients]], duration: 8 s}",
-			objective: peak, want: wait.RequestTimeout,
+			name:   "silent follower",
+			faults: "{at: 20 s, kind: broker_pause, target: broker 2, duration: 4 s}",
+			want:   wait.SilentFollower,
+		},
+		{
+			name:      "cut-off client",
+			faults:    "{at: 20 s, kind: partition, between: [[broker 1], [clients]], duration: 8 s}",
+			objective: peak,
+			want:      wait.RequestTimeout,
 		},
 		{
 			name: "transaction behind a failover", producer: "transactions: {every: 1 s}", faults: leaderCrash,
 			objective: peak, want: wait.LeaderFailover,
 		},
 		{name: "quota", config: "producer_byte_rate: 5 KB/s", objective: peak, want: wait.Throttled},
-		{name: "synchronous quota", producer: "arrivals: after_ack", config: "producer_byte_rate: 5 KB/s", objective: median, want: wait.Throttled},
 		{
-			name: "small requests", hardware: "rtt_cross_rack: 20 ms, rtt_cross_rack_p99: 25 ms", producer: "client: librdkafka, instances: 2",
-			config: "acks: all, linger.ms: 0, batch.num.messages: 1", rate: "200/s", objective: peak, want: wait.EarlierRequests,
+			name:      "synchronous quota",
+			producer:  "arrivals: after_ack",
+			config:    "producer_byte_rate: 5 KB/s",
+			objective: median,
+			want:      wait.Throttled,
 		},
 		{
-			name: "slow follower", faults: "{at: 0 s, kind: network_delay, between: [[broker 1], [broker 2]], delay: 50 ms}",
-			rate: "1/s", objective: median, want: wait.FollowerFetch,
+			name:      "small requests",
+			hardware:  "rtt_cross_rack: 20 ms, rtt_cross_rack_p99: 25 ms",
+			producer:  "client: librdkafka, instances: 2",
+			config:    "acks: all, linger.ms: 0, batch.num.messages: 1",
+			rate:      "200/s",
+			objective: peak,
+			want:      wait.EarlierRequests,
 		},
-		{name: "CPU", hardware: "cores: 1, cpu_per_mb: 2 s", topic: single, size: "100 KB", objective: peak, want: wait.CPUBusy, user: "app"},
+		{
+			name:      "slow follower",
+			faults:    "{at: 0 s, kind: network_delay, between: [[broker 1], [broker 2]], delay: 50 ms}",
+			rate:      "1/s",
+			objective: median,
+			want:      wait.FollowerFetch,
+		},
+		{
+			name:      "CPU",
+			hardware:  "cores: 1, cpu_per_mb: 2 s",
+			topic:     single,
+			size:      "100 KB",
+			objective: peak,
+			want:      wait.CPUBusy,
+			user:      "app",
+		},
 		{
 			name: "disk", hardware: "disk_write: 500 KB/s, page_cache: 5 MB", topic: single, size: "100 KB",
 			objective: peak, want: wait.DiskBusy, user: "app",
 		},
-		{name: "noisy neighbour", hardware: "network: 8 MB/s", topic: single, neighbour: loader, objective: peak, want: wait.NetworkBusy, user: "loader"},
+		{
+			name:      "noisy neighbour",
+			hardware:  "network: 8 MB/s",
+			topic:     single,
+			neighbour: loader,
+			objective: peak,
+			want:      wait.NetworkBusy,
+			user:      "loader",
+		},
 	}
 }
 
@@ -97,21 +152,27 @@ func TestWriteWaitsNameTheBottleneck(t *testing.T) {
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}
-			sampler := impact.NewSampler(spec, impact.Options{SamplesPerIncident: 1, Workers: 1, Cache: &incidentSampleCache})
+			sampler := impact.NewSampler(spec, impact.Options{
+				SamplesPerIncident: 1, Workers: 1, Cache: &incidentSampleCache,
+			})
 			run, err := New(spec).NewRunner(sampler).Run(t.Context(), 0)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, w := range run.Waits {
-				assertWithinRelativeTolerance(t, fmt.Sprint("the parts of ", w.Metric, " at ", w.Statistic), w.Parts.Total(), w.Seconds, 0.05)
+				assertWithinRelativeTolerance(t, fmt.Sprint("the parts of ", w.Metric, " at ", w.Statistic),
+					w.Parts.Total(), w.Seconds, 0.05)
 			}
 			o := &spec.Objectives[0]
-			i := slices.IndexFunc(run.Waits, func(w wait.Wait) bool { return w.Metric == o.Metric && w.Statistic == wait.StatisticOf(o) })
+			i := slices.IndexFunc(run.Waits, func(w wait.Wait) bool {
+				return w.Metric == o.Metric && w.Statistic == wait.StatisticOf(o)
+			})
 			if i < 0 {
 				t.Fatalf("%s is not explained", o.Metric)
 			}
 			w := &run.Waits[i]
-			if w.Parts.ByReason()[0].Events[0].Event != c.want || w.Producer != "app" || w.Topic != "events" || w.Timeline == nil {
+			if w.Parts.ByReason()[0].Events[0].Event != c.want || w.Producer != "app" || w.Topic != "events" ||
+				w.Timeline == nil {
 				t.Errorf("the wait is %+v, want mostly %s of producer app, with a timeline", w, c.want)
 			}
 			if c.user != "" && (len(w.Users) == 0 || w.Users[0].Name != c.user || w.Broker != 1) {

@@ -104,7 +104,11 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	t.Parallel()
 	draw := rng.New(1, "guarantee", "setups")
 	for i := range effort.ByTestMode(8, 30, 1000) {
-		s := randomClusterConfig{brokers: 3 + draw.IntN(3), controllers: []int{0, 1, 3}[draw.IntN(3)], acks: []string{"all", "all", "1"}[draw.IntN(3)]}
+		s := randomClusterConfig{
+			brokers:     3 + draw.IntN(3),
+			controllers: []int{0, 1, 3}[draw.IntN(3)],
+			acks:        []string{"all", "all", "1"}[draw.IntN(3)],
+		}
 		s.racks = draw.IntN(s.brokers + 1)
 		s.replicationFactor = 1 + draw.IntN(3)
 		s.minISR = 1 + draw.IntN(s.replicationFactor)
@@ -113,7 +117,8 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 
 		safe := func(what string, faults []string) {
 			if _, _, lost := s.run(t, i, faults); lost > 0 {
-				t.Errorf("%+v, seed %d: %s may be lost for good, and %.0f acknowledged records were: %v", s, i, what, lost, faults)
+				t.Errorf("%+v, seed %d: %s may be lost for good, and %.0f acknowledged records were: %v",
+					s, i, what, lost, faults)
 			}
 		}
 		if n := weakestGuaranteeLevel(all, guarantee.AckedReplicas) - 1; n > 0 {
@@ -128,10 +133,12 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 			return acked < offered
 		}
 		n := weakestGuaranteeLevel(all, guarantee.BrokerOutageTolerance)
-		if n > 0 && (stops(replicaFaults("broker_crash", n)) || stops(consecutiveFaults("broker_crash", "broker", s.brokers, first, n))) {
+		if n > 0 && (stops(replicaFaults("broker_crash", n)) ||
+			stops(consecutiveFaults("broker_crash", "broker", s.brokers, first, n))) {
 			t.Errorf("%+v, seed %d: %d brokers may be away, and writes stop without them", s, i, n)
 		}
-		if !stops(replicaFaults("broker_crash", n+1)) && !stops(controllerCrashFaults(guarantee.Parse(t, s.scenarioYAML(nil)), n+1)) {
+		if !stops(replicaFaults("broker_crash", n+1)) &&
+			!stops(controllerCrashFaults(guarantee.Parse(t, s.scenarioYAML(nil)), n+1)) {
 			t.Errorf("%+v, seed %d: no more than %d brokers may be away, and writes go on without one more", s, i, n)
 		}
 		if s.racks == 0 {

@@ -33,7 +33,8 @@ func Bounds(spec *scenario.Spec) []Bound {
 	}
 	forwards := slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Forward != nil })
 	return []Bound{
-		SumTerms(metricname.RecordsLostAcked, "records", "no fault in the scenario can lose an acknowledged record", lost),
+		SumTerms(metricname.RecordsLostAcked, "records", "no fault in the scenario can lose an acknowledged record",
+			lost),
 		zeroOrUnknownBound(metricname.RecordsLostBuffer, "producers block while their buffers are full", blocksForever),
 		crashLossBound(spec),
 		zeroOrUnknownBound(metricname.RecordsLostSkipped, "no consumer group can skip a record", groupsNeverSkip(spec)),
@@ -53,10 +54,12 @@ func crashLossBound(spec *scenario.Spec) Bound {
 	}) {
 		return UnknownBound(metricname.RecordsLostClientCrash, "records")
 	}
-	if !slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash }) && !zones.StopsAnyProducer(spec) {
+	if !slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash }) &&
+		!zones.StopsAnyProducer(spec) {
 		return zeroOrUnknownBound(metricname.RecordsLostClientCrash, "no producer crashes", true)
 	}
-	return zeroOrUnknownBound(metricname.RecordsLostClientCrash, "records stay in an outbox until they are acknowledged",
+	return zeroOrUnknownBound(metricname.RecordsLostClientCrash,
+		"records stay in an outbox until they are acknowledged",
 		!slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return !p.HasOutbox }))
 }
 
@@ -83,8 +86,10 @@ func unknownTerm(subject string) Term {
 // a report.
 func BoundAssumptions() []string {
 	return []string{
-		"Before the first fault, the cluster is healthy and keeps up with its load: all replicas are in sync, and a write is acknowledged within linger.ms plus 1 s.",
-		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, or committing a metadata record and propagating it to all brokers.",
+		"Before the first fault, the cluster is healthy and keeps up with its load: all replicas are in sync, " +
+			"and a write is acknowledged within linger.ms plus 1 s.",
+		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, " +
+			"or committing a metadata record and propagating it to all brokers.",
 		"Clients spread records without keys evenly over partitions.",
 	}
 }
@@ -157,7 +162,8 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 	config := &spec.Clusters[t.Cluster].Config
 	partitionsLed := float64(t.Partitions)
 	known := tp.topicRateFraction > 0 && !mayReuseSequences(tp.Producer) && tp.Arrivals < scenario.SendAfterAck
-	known = known && !tp.Config.Quota.LimitsProducers() // Leave the bound unknown under a quota, because a throttled backlog can exceed the configured rate.
+	// Leave the bound unknown under a quota, because a throttled backlog can exceed the configured rate.
+	known = known && !tp.Config.Quota.LimitsProducers()
 	if tp.Keys.Count == 0 {
 		partitionsLed = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 	}
@@ -178,13 +184,20 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 				to = max(to, b)
 			}
 		}
-		peak := tp.topicRateFraction * float64(workload.NewCurve(tp.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
+		peak := tp.topicRateFraction *
+			float64(workload.NewCurve(tp.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
 		share := min(1, float64(rf.StoppedBrokerCount)*partitionsLed/float64(t.Partitions))
 		terms = append(terms, Term{
 			Name: "records missing on the new leader", Of: tp.Name, Fault: rf.faultRef(),
-			Formula: "peak rate × share led by the broker × time at risk (the maximum follower lag, counted again when the broker returns, plus any pause)",
-			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, durationInput("time at risk", risk), durationInput("maximum follower lag", MaxFollowerLag(config))},
-			Result:  math.Ceil(peak * share * risk.Seconds()),
+			Formula: "peak rate × share led by the broker × time at risk (the maximum follower lag, " +
+				"counted again when the broker returns, plus any pause)",
+			Inputs: []Input{
+				{"peak rate", peak, "1/s"},
+				{"share", share, "ratio"},
+				durationInput("time at risk", risk),
+				durationInput("maximum follower lag", MaxFollowerLag(config)),
+			},
+			Result: math.Ceil(peak * share * risk.Seconds()),
 		})
 	}
 	return terms
@@ -195,7 +208,8 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 func (tp *topicProducer) avoidsDuplicates(faultFree bool) bool {
 	p := producerTraitsOf(tp.Producer)
 	c := &tp.Config
-	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever || (faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute))
+	retriesIndefinitely := c.Retries >= math.MaxInt32 && (c.DeliveryTimeout == scenario.Forever ||
+		(faultFree && !c.Quota.LimitsProducers() && c.DeliveryTimeout >= time.Minute))
 	return retryGuarantees(&p)[0].Level > 0 && (retriesIndefinitely || !c.Idempotence)
 }
 
@@ -208,7 +222,8 @@ func groupsNeverSkip(spec *scenario.Spec) bool {
 	for i := range spec.Groups {
 		g := groupTraitsOf(&spec.Groups[i])
 		f := spec.Groups[i].Processing.Failing
-		if commitGuarantee(&g).Level == 0 || !g.resetEarliest || (f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord)) {
+		if commitGuarantee(&g).Level == 0 || !g.resetEarliest ||
+			(f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord)) {
 			return false
 		}
 		for _, t := range spec.Groups[i].Topics {
@@ -234,14 +249,24 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 		requiredReplicas = t.EffectiveMinISR()
 	}
 	for _, rf := range replicaFaultsOf(spec, tp.topicIndex) {
-		if rf.Kind == scenario.BrokerPause || !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
+		if rf.Kind == scenario.BrokerPause || !rf.isSingleBrokerOutage(spec, t) ||
+			t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
 			return unknownTerm(tp.Name)
 		}
-		in := append(failoverDelays(spec, t.Cluster), durationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
-			durationInput(tp.Vocabulary().Cite("linger.ms"), c.Linger), durationInput("produce request", maxProtocolStepTime))
+		in := append(failoverDelays(spec, t.Cluster),
+			durationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
+			durationInput(tp.Vocabulary().Cite("linger.ms"), c.Linger),
+			durationInput("produce request", maxProtocolStepTime))
 		in = append(in, tp.leaderSearchDelays()...)
 		if sum := sumInputs(in); sum > longest.Result {
-			longest = Term{Name: "leader failover and client recovery", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum of these delays", Inputs: in, Result: sum}
+			longest = Term{
+				Name:    "leader failover and client recovery",
+				Of:      tp.Name,
+				Fault:   rf.faultRef(),
+				Formula: "the sum of these delays",
+				Inputs:  in,
+				Result:  sum,
+			}
 		}
 	}
 	return longest
@@ -283,14 +308,19 @@ func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 			if !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor == 1 {
 				return []Term{unknownTerm(t.Name)}
 			}
-			if rf.Kind == scenario.BrokerPause || (rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown) {
+			if rf.Kind == scenario.BrokerPause ||
+				(rf.Kind == scenario.BrokerStop && spec.Clusters[t.Cluster].Config.ControlledShutdown) {
 				continue
 			}
 			in := failoverDelays(spec, t.Cluster)
 			partitionsLed := float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 			terms = append(terms, Term{
-				Name: "leader failover", Of: t.Name, Fault: rf.faultRef(), Formula: "partitions led by a broker × the sum of these delays",
-				Inputs: append([]Input{{"partitions", partitionsLed, ""}}, in...), Result: partitionsLed * sumInputs(in),
+				Name:    "leader failover",
+				Of:      t.Name,
+				Fault:   rf.faultRef(),
+				Formula: "partitions led by a broker × the sum of these delays",
+				Inputs:  append([]Input{{"partitions", partitionsLed, ""}}, in...),
+				Result:  partitionsLed * sumInputs(in),
 			})
 		}
 	}
@@ -313,9 +343,11 @@ func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 	in := []Input{
 		durationInput(c.SessionTimeoutSetting(), b.SessionTimeout),
 		durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
-		durationInput("metadata commit and propagation", maxProtocolStepTime), durationInput("leader change for each partition", time.Duration(partitions)*10*time.Millisecond),
+		durationInput("metadata commit and propagation", maxProtocolStepTime),
+		durationInput("leader change for each partition", time.Duration(partitions)*10*time.Millisecond),
 	}
-	if c.Controllers == 0 { // Add a controller election, because in combined mode the crashed broker may be the active controller.
+	// Add a controller election, because in combined mode the crashed broker may be the active controller.
+	if c.Controllers == 0 {
 		in = append(in, durationInput("controller failover", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
 	}
 	return in

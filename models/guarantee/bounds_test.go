@@ -49,13 +49,23 @@ func TestAckedLossBoundByFaultPattern(t *testing.T) {
 		lost           float64
 	}{
 		{"acks: 1", "", true, 0},
-		{"acks: 1", crashAtNight + ", " + crashAtNoon, true, one["records.lost.acked"].Value + other["records.lost.acked"].Value},
+		{
+			"acks: 1",
+			crashAtNight + ", " + crashAtNoon,
+			true,
+			one["records.lost.acked"].Value + other["records.lost.acked"].Value,
+		},
 		{"acks: 1", crashAtNoon + ", " + overlappingCrash, false, 0},
 		{"acks: 1", randomCrashes, false, 0},
 		{"acks: all", randomCrashes, false, 0},
 		{"acks: all", crashAtNoon + ", " + overlappingCrash, true, 0},
 		{"acks: all", "{at: 1 h, kind: rack_loss, target: rack 1}", true, 0},
-		{"acks: all", "{at: 1 h, kind: disk_loss, target: broker 1}, {at: 1 h, kind: disk_loss, target: broker 2}", false, 0},
+		{
+			"acks: all",
+			"{at: 1 h, kind: disk_loss, target: broker 1}, {at: 1 h, kind: disk_loss, target: broker 2}",
+			false,
+			0,
+		},
 		{"acks: all", "{at: 1 h, kind: broker_crash, target: each}", false, 0},
 		{"acks: 0", "{at: 1 h, kind: broker_crash, target: each}", true, 0},
 	} {

@@ -13,8 +13,9 @@ import (
 type Change struct {
 	Kind                     string
 	AffectedTopicsAndClients []string // the topics and clients that the change affects
-	Description              string   // text that gives the new guarantee, the settings that cause it, and the old guarantee
-	Settings                 []string // the settings that cause the change, such as acks=1
+	// text that gives the new guarantee, the settings that cause it, and the old guarantee
+	Description string
+	Settings    []string // the settings that cause the change, such as acks=1
 }
 
 // SettingNames returns the names of the settings that can cause the change.
@@ -40,14 +41,22 @@ func IsRiskier(before, after *scenario.Spec) bool {
 	is := NewSetup(after)
 	diff := Compare(was, is, MatchTopics(was, is, was.AllTopicIndices(), is.AllTopicIndices(), AnySimilarity))
 	return slices.ContainsFunc(diff.Weaker, func(c Change) bool {
-		return slices.Contains([]string{AckedReplicas, RackLossTolerance, PowerLossSafety, CleanElections, NoSkippedRecords, OffsetReset}, c.Kind)
+		return slices.Contains([]string{
+			AckedReplicas, RackLossTolerance, PowerLossSafety, CleanElections, NoSkippedRecords, OffsetReset,
+		}, c.Kind)
 	})
 }
 
 // Compare compares the guarantees of each pair of topics, and of the producers and groups that use
 // them. Clients are paired by name, workload and settings, so a rename does not hide a change.
 func Compare(before, after *Setup, topics []Pair) Diff {
-	c := setupComparison{before: before, after: after, topicPairs: topics, deltaIndexByDescription: map[string]int{}, writeDeltaCache: map[writeDeltaCacheKey][]guaranteeDelta{}}
+	c := setupComparison{
+		before:                  before,
+		after:                   after,
+		topicPairs:              topics,
+		deltaIndexByDescription: map[string]int{},
+		writeDeltaCache:         map[writeDeltaCacheKey][]guaranteeDelta{},
+	}
 	for _, t := range topics {
 		c.compareTopics(t)
 	}
@@ -135,11 +144,14 @@ func (c *setupComparison) compareTopics(t Pair) {
 	was := &c.before.topics[t.OldIndex]
 	is := &c.after.topics[t.NewIndex]
 	deltas := diffGuarantees([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
-	keepsLoad := c.after.topicMatchItems[t.NewIndex].peakRateOrMemberCount >= c.before.topicMatchItems[t.OldIndex].peakRateOrMemberCount
+	keepsLoad := c.after.topicMatchItems[t.NewIndex].peakRateOrMemberCount >=
+		c.before.topicMatchItems[t.OldIndex].peakRateOrMemberCount
 	old := &c.before.Spec.Topics[t.OldIndex]
 	now := &c.after.Spec.Topics[t.NewIndex]
-	deltas = append(deltas, addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
-	if len(c.before.producerTopics.itemIndicesByTopic[t.OldIndex]) == 0 || len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
+	deltas = append(deltas,
+		addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
+	if len(c.before.producerTopics.itemIndicesByTopic[t.OldIndex]) == 0 ||
+		len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
 		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}
 		deltas = append(deltas, c.diffWriteGuarantees(standard, standard, t)...)
 	}
@@ -159,11 +171,13 @@ func (c *setupComparison) diffWriteGuarantees(was, is producerTraits, t Pair) []
 	// Report a lower acks setting as weaker even if the guaranteed replica count is unchanged. With
 	// min.insync.replicas=1, acks=all guarantees no more than acks=1, but in practice it loses far
 	// fewer records.
-	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d guaranteeDelta) bool { return d.Kind == AckedReplicas }) {
+	if is.acks < was.acks &&
+		!slices.ContainsFunc(deltas, func(d guaranteeDelta) bool { return d.Kind == AckedReplicas }) {
 		setting := is.acksSetting()
 		deltas = append(deltas, guaranteeDelta{true, Change{
 			Kind: AckedReplicas, Settings: []string{setting},
-			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + was.acksSetting(),
+			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting +
+				"); before: " + was.acksSetting(),
 		}})
 	}
 	c.writeDeltaCache[id] = deltas
@@ -190,16 +204,20 @@ func (c *setupComparison) compareProducerGuarantees() {
 			c.movedProducerTopicPairs = append(c.movedProducerTopicPairs, t)
 			c.compareTopics(t)
 		}
-		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.OldIndex], c.after.producers[clients.NewIndex], t), func() string {
-			return withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " → " + c.topicLabel(t)
-		})
+		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.OldIndex], c.after.producers[clients.NewIndex], t),
+			func() string {
+				return withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " → " + c.topicLabel(t)
+			})
 	}
 	// A newly added producer weakens a topic if one of its guarantees is weaker than that of every
 	// old producer of the topic. Availability is exempt, because a new acks=all producer does not
 	// stop the acks=1 producers from writing.
 	c.compareAddedClients(was, is, paired, func(old, added int, t Pair) []guaranteeDelta {
-		deltas := c.diffWriteGuarantees(c.before.producers[was.clientIndexByItem[old]], c.after.producers[is.clientIndexByItem[added]], t)
-		return slices.DeleteFunc(slices.Clone(deltas), func(d guaranteeDelta) bool { return d.Kind == BrokerOutageTolerance || d.Kind == RackOutageTolerance })
+		deltas := c.diffWriteGuarantees(c.before.producers[was.clientIndexByItem[old]],
+			c.after.producers[is.clientIndexByItem[added]], t)
+		return slices.DeleteFunc(slices.Clone(deltas), func(d guaranteeDelta) bool {
+			return d.Kind == BrokerOutageTolerance || d.Kind == RackOutageTolerance
+		})
 	}, "%s (new) → %s")
 }
 
@@ -219,7 +237,8 @@ func (c *setupComparison) compareGroupGuarantees() {
 		paired[p.NewIndex] = true
 		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndexByItem[p.OldIndex], is.clientIndexByItem[p.NewIndex]})
 		c.addDeltas(between(p.OldIndex, p.NewIndex), func() string {
-			return "group " + withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " on " + c.after.TopicName(is.topicIndexByItem[p.NewIndex])
+			return "group " + withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " on " +
+				c.after.TopicName(is.topicIndexByItem[p.NewIndex])
 		})
 	}
 	// Consumer groups read independently of each other. Adding a group weakens the topic's
@@ -234,7 +253,12 @@ func (c *setupComparison) compareGroupGuarantees() {
 // compareAddedClients looks at each client that exists only in the new setup. It records the
 // guarantees in which that client is weaker than all old clients of its topic. format is a Printf
 // format for the label and takes the client name and the topic name.
-func (c *setupComparison) compareAddedClients(was, is *topicClients, paired []bool, between func(old, added int, t Pair) []guaranteeDelta, format string) {
+func (c *setupComparison) compareAddedClients(
+	was, is *topicClients,
+	paired []bool,
+	between func(old, added int, t Pair) []guaranteeDelta,
+	format string,
+) {
 	for _, t := range c.topicPairs {
 		for _, added := range is.itemIndicesByTopic[t.NewIndex] {
 			if paired[added] {
@@ -267,12 +291,15 @@ func diffGuarantees(before, after []Guarantee) []guaranteeDelta {
 	for i := range after {
 		is := &after[i]
 		k := slices.IndexFunc(before, func(g Guarantee) bool { return g.Kind == is.Kind })
-		if k < 0 || before[k].Level == is.Level || (single && (is.Kind == RackLossTolerance || is.Kind == PowerLossSafety)) {
+		if k < 0 || before[k].Level == is.Level ||
+			(single && (is.Kind == RackLossTolerance || is.Kind == PowerLossSafety)) {
 			continue
 		}
 		was := &before[k]
 		single = single || (is.Kind == AckedReplicas && min(was.Level, is.Level) < 2)
-		settings := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool { return slices.Contains(was.Settings, s) })
+		settings := slices.DeleteFunc(slices.Clone(is.Settings), func(s string) bool {
+			return slices.Contains(was.Settings, s)
+		})
 		if len(settings) == 0 {
 			settings = is.Settings
 		}

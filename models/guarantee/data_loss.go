@@ -44,7 +44,10 @@ func KeepsSession(c *scenario.BrokerConfig, silence time.Duration) bool {
 // record that producer p wrote to the topic.
 func PreservesAcked(spec *scenario.Spec, p *scenario.Producer, topic int) bool {
 	faults := replicaFaultsOf(spec, topic)
-	return len(faults) == 0 || (!mayReuseSequences(p) && !slices.ContainsFunc(faults, func(rf ReplicaFault) bool { return !rf.preservesAckedInScenario(spec, topic, p.Config.Acks) }))
+	return len(faults) == 0 ||
+		(!mayReuseSequences(p) && !slices.ContainsFunc(faults, func(rf ReplicaFault) bool {
+			return !rf.preservesAckedInScenario(spec, topic, p.Config.Acks)
+		}))
 }
 
 // preservesAckedInScenario is like PreservesAcked, but allows for faults that change the topic's settings
@@ -74,7 +77,8 @@ func LeastSafeTopic(spec *scenario.Spec, topic int) scenario.Topic {
 // the abandoned one (franz-go, pkg/kgo/sink.go, needSeqReset).
 func mayReuseSequences(p *scenario.Producer) bool {
 	c := &p.Config
-	return clientrules.ProducerOf(p.Client).ReusesSequences && c.Idempotence && (c.DeliveryTimeout != scenario.Forever || c.Retries < math.MaxInt32)
+	return clientrules.ProducerOf(p.Client).ReusesSequences && c.Idempotence &&
+		(c.DeliveryTimeout != scenario.Forever || c.Retries < math.MaxInt32)
 }
 
 // A TimeWindow is a time interval, measured from the start of the run.
@@ -119,14 +123,16 @@ func saturatingAdd(at, by time.Duration) time.Duration {
 // Source: kafka.md A.3, A.5, A.8 (ReplicaManager.startup, "isr-expiration";
 // Partition.getOutOfSyncReplicas).
 func MaxFollowerLag(c *scenario.BrokerConfig) time.Duration {
-	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleBrokerCheckPeriod(c.SessionTimeout) + c.HeartbeatInterval
+	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleBrokerCheckPeriod(c.SessionTimeout) +
+		c.HeartbeatInterval
 }
 
 // A RecordReplicaHistory describes what happened to the replicas of one record during a run.
 type RecordReplicaHistory struct {
-	UncleanElection          bool // a leader elected from outside the ISR may lack the record
-	ReplicaLost              bool // a replica lost the record along with its machine or disk
-	AllCommittedReplicasLost bool // min ISR replicas all lost the record, or a replica that lost it was elected uncleanly
+	UncleanElection bool // a leader elected from outside the ISR may lack the record
+	ReplicaLost     bool // a replica lost the record along with its machine or disk
+	// min ISR replicas all lost the record, or a replica that lost it was elected uncleanly
+	AllCommittedReplicasLost bool
 	LeaderReplaced           bool // the leader may have been replaced by one that lacks the record
 	AllElectionsClean        bool // all elections in the record's partition were clean
 }
@@ -135,5 +141,6 @@ type RecordReplicaHistory struct {
 // with the given acks.
 func (h RecordReplicaHistory) CanLoseAcked(acks scenario.Acks) bool {
 	all := acks == scenario.AcksAll
-	return h.UncleanElection || (h.ReplicaLost && (!all || h.AllCommittedReplicasLost)) || (h.LeaderReplaced && !(all && h.AllElectionsClean))
+	return h.UncleanElection || (h.ReplicaLost && (!all || h.AllCommittedReplicasLost)) ||
+		(h.LeaderReplaced && !(all && h.AllElectionsClean))
 }

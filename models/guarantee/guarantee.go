@@ -19,21 +19,25 @@ type Guarantee = result.Guarantee
 
 // The kinds of guarantees. The values appear in result files.
 const (
-	AckedReplicas         = "copies"         // minimum number of replicas that hold a record when it is acknowledged
-	RackLossTolerance     = "racks.lost"     // racks that can be lost permanently without losing an acknowledged record
-	BrokerOutageTolerance = "brokers.away"   // brokers that can be down while writes are still acknowledged
-	RackOutageTolerance   = "racks.away"     // racks that can be down while writes are still acknowledged
-	PowerLossSafety       = "on_disk"        // whether acknowledged records survive a power loss
-	CleanElections        = "clean_leaders"  // whether unclean leader elections are ruled out
-	NoDuplicates          = "no_duplicates"  // whether producer retries never duplicate a record
-	OrderedRetries        = "in_order"       // whether producer retries preserve record order
-	NoSkippedRecords      = "none_skipped"   // whether a consumer group skips or reprocesses records after a consumer crash
-	OffsetReset           = "from_positions" // which records a consumer group skips when auto.offset.reset applies
+	AckedReplicas         = "copies"        // minimum number of replicas that hold a record when it is acknowledged
+	RackLossTolerance     = "racks.lost"    // racks that can be lost permanently without losing an acknowledged record
+	BrokerOutageTolerance = "brokers.away"  // brokers that can be down while writes are still acknowledged
+	RackOutageTolerance   = "racks.away"    // racks that can be down while writes are still acknowledged
+	PowerLossSafety       = "on_disk"       // whether acknowledged records survive a power loss
+	CleanElections        = "clean_leaders" // whether unclean leader elections are ruled out
+	NoDuplicates          = "no_duplicates" // whether producer retries never duplicate a record
+	OrderedRetries        = "in_order"      // whether producer retries preserve record order
+	// whether a consumer group skips or reprocesses records after a consumer crash
+	NoSkippedRecords = "none_skipped"
+	OffsetReset      = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )
 
 // allGuaranteeKinds returns the kinds of guarantees in the order in which they are listed.
 func allGuaranteeKinds() []string {
-	return []string{AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections, NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset}
+	return []string{
+		AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections,
+		NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset,
+	}
 }
 
 // unlistedSettingsByKind returns the settings that a kind of guarantee always depends on, although
@@ -71,7 +75,12 @@ func ForScenario(spec *scenario.Spec) []Guarantee {
 
 // addProducerGuarantees adds each producer's retry guarantees, and its write guarantees for each topic that
 // it writes to.
-func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics []topicTraits, topicNames []string, clusters []clusterTraits) {
+func (l *guaranteeListBuilder) addProducerGuarantees(
+	spec *scenario.Spec,
+	topics []topicTraits,
+	topicNames []string,
+	clusters []clusterTraits,
+) {
 	producers := make([]producerTraits, len(spec.Producers))
 	names := make([]string, len(spec.Producers))
 	for i := range producers {
@@ -161,7 +170,8 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
 func (l *guaranteeListBuilder) sorted() []Guarantee {
 	order := allGuaranteeKinds()
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
-		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)), cmp.Compare(a.Level, b.Level))
+		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)),
+			cmp.Compare(a.Level, b.Level))
 	})
 	return l.guarantees
 }

@@ -62,13 +62,29 @@ func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 		wantKinds        []string
 	}{
 		{"producers.checkout.config.acks=1", "acks=1", []string{AckedReplicas, NoDuplicates, OrderedRetries}},
-		{"topics.orders.replication_factor=2", "replication_factor=2", []string{BrokerOutageTolerance, RackOutageTolerance}},
+		{
+			"topics.orders.replication_factor=2",
+			"replication_factor=2",
+			[]string{BrokerOutageTolerance, RackOutageTolerance},
+		},
 		{"topics.orders.config.min.insync.replicas=1", "min.insync.replicas=1", []string{AckedReplicas}},
-		{"topics.orders.config.unclean.leader.election.enable=true", "unclean.leader.election.enable=true", []string{CleanElections}},
-		{"producers.checkout.config.enable.idempotence=false", "enable.idempotence=false", []string{NoDuplicates, OrderedRetries}},
+		{
+			"topics.orders.config.unclean.leader.election.enable=true",
+			"unclean.leader.election.enable=true",
+			[]string{CleanElections},
+		},
+		{
+			"producers.checkout.config.enable.idempotence=false",
+			"enable.idempotence=false",
+			[]string{NoDuplicates, OrderedRetries},
+		},
 		{"cluster.racks=2", "racks=2", []string{RackLossTolerance, RackOutageTolerance}},
 		{"cluster.controllers=1", "controllers=1", []string{RackOutageTolerance}},
-		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{PowerLossSafety}},
+		{
+			"cluster.features.eligible_leader_replicas=false",
+			"eligible_leader_replicas=false",
+			[]string{PowerLossSafety},
+		},
 		{"topics.orders.config.retention.ms=60000", "retention.ms=60000", []string{RetentionTime}},
 		{"topics.orders.config.retention.bytes=1048576", "retention.bytes=1048576", []string{RetentionBytes}},
 		{"consumers.billing.commit=before_processing", "commit=before_processing", []string{NoSkippedRecords}},
@@ -80,7 +96,8 @@ func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 		var found []string
 		for _, w := range weaker {
 			found = append(found, w.Kind)
-			if !slices.Contains(w.Settings, c.wantSetting) || !strings.Contains(w.Description, c.wantSetting) || len(w.AffectedTopicsAndClients) != 1 {
+			if !slices.Contains(w.Settings, c.wantSetting) || !strings.Contains(w.Description, c.wantSetting) ||
+				len(w.AffectedTopicsAndClients) != 1 {
 				t.Errorf("%s: %s: %+v", c.set, w.Kind, w)
 			}
 		}
@@ -90,7 +107,8 @@ func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 			messages.Check(t, c.set, weaker[0].Description)
 		}
 		if back := compareSpecs(other, good).Stronger; len(back) != len(weaker) {
-			t.Errorf("%s: taken back it makes %d guarantees stronger, and %d weaker before", c.set, len(back), len(weaker))
+			t.Errorf("%s: taken back it makes %d guarantees stronger, and %d weaker before",
+				c.set, len(back), len(weaker))
 		}
 	}
 }
@@ -121,7 +139,8 @@ func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 	}
 	after := mustParse(t, manyTopicsScenario, "topics.events-7.replication_factor=2")
 	weaker := compareSpecs(mustParse(t, manyTopicsScenario), after).Weaker
-	if len(weaker) != 2 || !slices.Equal(weaker[0].AffectedTopicsAndClients, []string{"app-7 → events-7", "copier → events-7"}) {
+	if len(weaker) != 2 ||
+		!slices.Equal(weaker[0].AffectedTopicsAndClients, []string{"app-7 → events-7", "copier → events-7"}) {
 		t.Fatalf("with another events-7: %+v", weaker)
 	}
 	stronger := compareSpecs(after, mustParse(t, manyTopicsScenario)).Stronger
@@ -133,7 +152,8 @@ func TestTopicsAndClientsWithSameSettingsShareWildcardLabel(t *testing.T) {
 func TestRenamedNumberedTopicsArePairedByNumber(t *testing.T) {
 	t.Parallel()
 	renamed := strings.NewReplacer("events", "orders", "app-", "web-").Replace(manyTopicsScenario)
-	weaker := compareSpecs(mustParse(t, manyTopicsScenario), mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
+	weaker := compareSpecs(mustParse(t, manyTopicsScenario),
+		mustParse(t, renamed, "producers.web-7.config.acks=1")).Weaker
 	if len(weaker) == 0 {
 		t.Fatal("no guarantee is weaker")
 	}
@@ -169,13 +189,17 @@ func BenchmarkForScenario(b *testing.B) {
 	for _, first := range "abcdefghij" {
 		for _, second := range "abcdefghij" {
 			for _, third := range "abcdefghij" {
-				topics.WriteString("  - {name: " + string([]rune{first, second, third}) + ", partitions: 100, replication_factor: 3}\n")
+				topics.WriteString("  - {name: " + string([]rune{first, second, third}) +
+					", partitions: 100, replication_factor: 3}\n")
 			}
 		}
 	}
-	names := strings.ReplaceAll(strings.ReplaceAll(topics.String(), "  - {name: ", ""), ", partitions: 100, replication_factor: 3}\n", ", ")
-	spec := mustParse(b, "scenario: large\nduration: 1 min\ncluster: {brokers: 60, racks: 3}\ntopics:\n"+topics.String()+
-		"producers: [{name: app, topics: ["+strings.TrimSuffix(names, ", ")+"], rate: 1/s, record_size: 1 KiB, client: java}]\n")
+	names := strings.ReplaceAll(strings.ReplaceAll(topics.String(), "  - {name: ", ""),
+		", partitions: 100, replication_factor: 3}\n", ", ")
+	spec := mustParse(b,
+		"scenario: large\nduration: 1 min\ncluster: {brokers: 60, racks: 3}\ntopics:\n"+topics.String()+
+			"producers: [{name: app, topics: ["+strings.TrimSuffix(names, ", ")+
+			"], rate: 1/s, record_size: 1 KiB, client: java}]\n")
 	for b.Loop() {
 		ForScenario(spec)
 	}

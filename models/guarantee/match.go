@@ -137,7 +137,11 @@ func pairSplitItemsWithSources(wholes, parts *scenarioMatchState, isPart splitPr
 	var indices []int
 	for i := range wholes.items {
 		it := &wholes.items[i]
-		w := splitSource{matchItem: it, unaccountedLoad: it.peakRateOrMemberCount, unpairedLoadSameSettings: bySettings[it.settingsKey]}
+		w := splitSource{
+			matchItem:                it,
+			unaccountedLoad:          it.peakRateOrMemberCount,
+			unpairedLoadSameSettings: bySettings[it.settingsKey],
+		}
 		for _, p := range slices.Backward(wholes.counterpartsByItem[i]) {
 			w.firstCounterpart = &parts.items[p]
 			w.unaccountedLoad -= w.firstCounterpart.peakRateOrMemberCount
@@ -177,13 +181,16 @@ func (w *splitSource) hasUnaccountedLoad() bool { return w.unaccountedLoad > w.l
 // dropped by at least the load of part, and all unpaired items together must be large enough to
 // explain the whole drop.
 func explainsLoadDrop(w *splitSource, part *matchItem) bool {
-	return w.hasUnaccountedLoad() && part.peakRateOrMemberCount > 0 && part.peakRateOrMemberCount <= w.unaccountedLoad+w.loadTolerance() && w.unaccountedLoad <= w.unpairedLoad+w.loadTolerance()
+	return w.hasUnaccountedLoad() && part.peakRateOrMemberCount > 0 &&
+		part.peakRateOrMemberCount <= w.unaccountedLoad+w.loadTolerance() &&
+		w.unaccountedLoad <= w.unpairedLoad+w.loadTolerance()
 }
 
 // explainsLoadDropWithSameSettings is like explainsLoadDrop, but considers only items with the same settings as
 // w.
 func explainsLoadDropWithSameSettings(w *splitSource, part *matchItem) bool {
-	return explainsLoadDrop(w, part) && w.settingsKey == part.settingsKey && w.unaccountedLoad <= w.unpairedLoadSameSettings+w.loadTolerance()
+	return explainsLoadDrop(w, part) && w.settingsKey == part.settingsKey &&
+		w.unaccountedLoad <= w.unpairedLoadSameSettings+w.loadTolerance()
 }
 
 func explainsLoadDropAndIsRelated(w *splitSource, part *matchItem) bool {
@@ -193,7 +200,8 @@ func explainsLoadDropAndIsRelated(w *splitSource, part *matchItem) bool {
 // explainsEntireLoadDrop reports whether part alone can account for all the load that w lost. The
 // two must also have the same partition count, record size or processing time.
 func explainsEntireLoadDrop(w *splitSource, part *matchItem) bool {
-	return w.hasUnaccountedLoad() && part.sizeOrProcessingTime == w.sizeOrProcessingTime && part.peakRateOrMemberCount >= w.unaccountedLoad
+	return w.hasUnaccountedLoad() && part.sizeOrProcessingTime == w.sizeOrProcessingTime &&
+		part.peakRateOrMemberCount >= w.unaccountedLoad
 }
 
 // isRelatedSuccessor reports whether part has the same name prefix or clients as w and may have
@@ -201,13 +209,16 @@ func explainsEntireLoadDrop(w *splitSource, part *matchItem) bool {
 // items, such as billing by billing-eu and billing-us. The loads need not add up.
 func isRelatedSuccessor(w *splitSource, part *matchItem) bool {
 	first := w.firstCounterpart
-	isTwin := first != nil && first.namePrefix == part.namePrefix && first.peakRateOrMemberCount == part.peakRateOrMemberCount && first.sizeOrProcessingTime == part.sizeOrProcessingTime
+	isTwin := first != nil && first.namePrefix == part.namePrefix &&
+		first.peakRateOrMemberCount == part.peakRateOrMemberCount &&
+		first.sizeOrProcessingTime == part.sizeOrProcessingTime
 	return haveSamePrefixOrClients(w.matchItem, part) && (w.hasUnaccountedLoad() || isTwin)
 }
 
 // haveSamePrefixOrClients reports whether two items have similar names or the same clients.
 func haveSamePrefixOrClients(a, b *matchItem) bool {
-	return a.namePrefix == b.namePrefix || (a.producerNames != "" && a.producerNames == b.producerNames) || (a.groupNames != "" && a.groupNames == b.groupNames)
+	return a.namePrefix == b.namePrefix || (a.producerNames != "" && a.producerNames == b.producerNames) ||
+		(a.groupNames != "" && a.groupNames == b.groupNames)
 }
 
 // A MatchStrictness specifies how much two topics must have in common to be paired.
@@ -215,9 +226,10 @@ type MatchStrictness uint8
 
 // The values of MatchStrictness, from the strictest to the loosest.
 const (
-	SameName      MatchStrictness = iota
-	SameWorkload                  // pairs topics by name, by the same producers, or by the same partition count and load
-	AnySimilarity                 // pairs topics by any one shared attribute, and detects splits and merges
+	SameName MatchStrictness = iota
+	// pairs topics by name, by the same producers, or by the same partition count and load
+	SameWorkload
+	AnySimilarity // pairs topics by any one shared attribute, and detects splits and merges
 )
 
 // MatchTopics pairs the topics of two scenarios. Only the topics at the given indices take part.
@@ -233,20 +245,43 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []
 	if level >= SameWorkload {
 		m.pairByKeys(
 			func(t *matchItem) matchItem {
-				return matchItem{producerNames: t.producerNames, groupNames: t.groupNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
+				return matchItem{
+					producerNames:         t.producerNames,
+					groupNames:            t.groupNames,
+					peakRateOrMemberCount: t.peakRateOrMemberCount,
+					sizeOrProcessingTime:  t.sizeOrProcessingTime,
+					settingsKey:           t.settingsKey,
+				}
 			},
 			func(t *matchItem) matchItem {
-				return matchKeyIf(t.producerNames != "", matchItem{producerNames: t.producerNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime})
+				return matchKeyIf(t.producerNames != "", matchItem{
+					producerNames:         t.producerNames,
+					peakRateOrMemberCount: t.peakRateOrMemberCount,
+					sizeOrProcessingTime:  t.sizeOrProcessingTime,
+				})
 			},
-			func(t *matchItem) matchItem { // Match by name suffix, because numbered topics keep their numbers when renamed: events-7 becomes orders-7.
-				return matchItem{name: t.name[len(t.namePrefix):], peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
+			// Match by name suffix, because numbered topics keep their numbers when renamed:
+			// events-7 becomes orders-7.
+			func(t *matchItem) matchItem {
+				return matchItem{
+					name:                  t.name[len(t.namePrefix):],
+					peakRateOrMemberCount: t.peakRateOrMemberCount,
+					sizeOrProcessingTime:  t.sizeOrProcessingTime,
+					settingsKey:           t.settingsKey,
+				}
 			},
 			func(t *matchItem) matchItem {
-				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
+				return matchItem{
+					peakRateOrMemberCount: t.peakRateOrMemberCount,
+					sizeOrProcessingTime:  t.sizeOrProcessingTime,
+					settingsKey:           t.settingsKey,
+				}
 			},
 			func(t *matchItem) matchItem { return matchItem{producerNames: t.producerNames} },
 			func(t *matchItem) matchItem {
-				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime}
+				return matchItem{
+					peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime,
+				}
 			},
 		)
 	}
@@ -256,7 +291,8 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []
 			func(t *matchItem) matchItem { return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount} },
 			func(t *matchItem) matchItem { return matchItem{namePrefix: t.namePrefix} },
 		)
-		m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDropWithSameSettings, explainsLoadDrop, isRelatedSuccessor, explainsEntireLoadDrop)
+		m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDropWithSameSettings, explainsLoadDrop,
+			isRelatedSuccessor, explainsEntireLoadDrop)
 		m.pairByKeys(func(t *matchItem) matchItem { return matchItem{sizeOrProcessingTime: t.sizeOrProcessingTime} })
 	}
 	for i, p := range m.pairs {
@@ -297,32 +333,47 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 	}
 	families := matchedTopicSetsOf(topics)
 	for _, family := range families {
-		within(before.itemIndicesOfTopics(family.oldTopicIndices), after.itemIndicesOfTopics(family.newTopicIndices), func(m *matcher) {
-			m.pairByKeys(
-				func(c *matchItem) matchItem {
-					return matchItem{name: c.name, peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime}
-				},
-				func(c *matchItem) matchItem {
-					return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime, settingsKey: c.settingsKey}
-				},
-				byName,
-			)
-			if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 { // After a topic split or merge, pair clients by name, because one client may use several of the topics.
-				pairBySameName(&m.before, &m.after, m.addPair)
-				pairBySameName(&m.after, &m.before, func(whole, part int) { m.addPair(part, whole) })
-			}
-			m.pairSplitsAndMerges(explainsLoadDropWithSameSettings)
-			m.pairByKeys(byWorkload, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix, settingsKey: c.settingsKey} }, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix} })
-			m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDrop, isRelatedSuccessor)
-		})
+		within(before.itemIndicesOfTopics(family.oldTopicIndices), after.itemIndicesOfTopics(family.newTopicIndices),
+			func(m *matcher) {
+				m.pairByKeys(
+					func(c *matchItem) matchItem {
+						return matchItem{
+							name:                  c.name,
+							peakRateOrMemberCount: c.peakRateOrMemberCount,
+							sizeOrProcessingTime:  c.sizeOrProcessingTime,
+						}
+					},
+					func(c *matchItem) matchItem {
+						return matchItem{
+							peakRateOrMemberCount: c.peakRateOrMemberCount,
+							sizeOrProcessingTime:  c.sizeOrProcessingTime,
+							settingsKey:           c.settingsKey,
+						}
+					},
+					byName,
+				)
+				// After a topic split or merge, pair clients by name, because one client may use several of the topics.
+				if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 {
+					pairBySameName(&m.before, &m.after, m.addPair)
+					pairBySameName(&m.after, &m.before, func(whole, part int) { m.addPair(part, whole) })
+				}
+				m.pairSplitsAndMerges(explainsLoadDropWithSameSettings)
+				m.pairByKeys(byWorkload,
+					func(c *matchItem) matchItem {
+						return matchItem{namePrefix: c.namePrefix, settingsKey: c.settingsKey}
+					}, func(c *matchItem) matchItem { return matchItem{namePrefix: c.namePrefix} })
+				m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDrop, isRelatedSuccessor)
+			})
 	}
 	// A client that is still unpaired may have moved to another topic, so match it by name across
 	// all topics.
 	all.pairByKeys(byName)
 	for _, t := range topics {
-		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex]), all.after.filterUnpaired(after.itemIndicesByTopic[t.NewIndex]), func(m *matcher) {
-			m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} }, func(*matchItem) matchItem { return matchItem{sizeOrProcessingTime: 1} })
-		})
+		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex]),
+			all.after.filterUnpaired(after.itemIndicesByTopic[t.NewIndex]), func(m *matcher) {
+				m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} },
+					func(*matchItem) matchItem { return matchItem{sizeOrProcessingTime: 1} })
+			})
 	}
 	// A client that is still unpaired may have been both renamed and moved to another topic.
 	// Consider only old clients of paired topics, because an unpaired topic may now be in another
@@ -331,7 +382,9 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 	for _, t := range topics {
 		from = append(from, all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex])...)
 	}
-	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpairedIndices(), func(m *matcher) { m.pairByKeys(byWorkload) })
+	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpairedIndices(), func(m *matcher) {
+		m.pairByKeys(byWorkload)
+	})
 	return all.pairs
 }
 

@@ -10,7 +10,8 @@ import (
 
 // PathAssumptions states when a step that ForPaths finds safe really cannot lose or duplicate records.
 const PathAssumptions = "It covers the scenario's faults and, one at a time, a client crash, a network fault, " +
-	"the loss of a broker and the loss of a cluster that has a mirror or a standby. It assumes that other outages end " +
+	"the loss of a broker and the loss of a cluster that has a mirror or a standby. " +
+	"It assumes that other outages end " +
 	"before producers time out, that groups stay ahead of retention, and that records fit the size limits."
 
 // ForPaths returns each of Spec.Paths without its counts, and with whether its steps can lose or duplicate records
@@ -60,7 +61,8 @@ type pipeline struct {
 func newPipeline(spec *scenario.Spec) *pipeline {
 	p := &pipeline{spec: spec, recoverable: new(*spec), failovers: map[int]scenario.Failover{}}
 	p.recoverable.Faults = slices.DeleteFunc(slices.Clone(spec.Faults), func(f scenario.Fault) bool {
-		return f.Target.Kind == scenario.TargetCluster && f.Kind.Traits().StopsTarget && f.Process == nil && f.Duration == scenario.Forever
+		return f.Target.Kind == scenario.TargetCluster && f.Kind.Traits().StopsTarget && f.Process == nil &&
+			f.Duration == scenario.Forever
 	})
 	p.hasServerFaults = slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind.AffectsServers() })
 	for i := range spec.Clusters {
@@ -151,12 +153,14 @@ func (r *route) describe() result.Path {
 func (r *route) canDeliverDuplicates(steps []result.PathStep) bool {
 	passesOn := make([]bool, len(steps))
 	for i, step := range r.path.Steps {
-		passesOn[i] = steps[i].CanDuplicate || slices.ContainsFunc(steps[i].After, func(source int) bool { return passesOn[source] })
+		passesOn[i] = steps[i].CanDuplicate ||
+			slices.ContainsFunc(steps[i].After, func(source int) bool { return passesOn[source] })
 		if step.Kind != scenario.GroupStep {
 			continue
 		}
 		if g := &r.spec.Groups[step.Index]; g.IgnoresUpstreamDuplicates() {
-			passesOn[i] = !g.IgnoresRereads() && (steps[i].CanDuplicate || (r.followsFailover(i) && steps[i-1].CanDuplicate))
+			passesOn[i] = !g.IgnoresRereads() &&
+				(steps[i].CanDuplicate || (r.followsFailover(i) && steps[i-1].CanDuplicate))
 		}
 	}
 	return passesOn[r.path.StepIndex(scenario.GroupStep, r.path.Group)]
@@ -175,7 +179,8 @@ func (r *route) describeStep(i int) result.PathStep {
 			cluster = p.Location.Cluster
 		}
 	case scenario.TopicStep:
-		cluster, loss, duplication = r.spec.Topics[step.Index].Cluster, r.topicLoss(step.Index), risk{protection: "a topic only stores records"}
+		cluster, loss, duplication = r.spec.Topics[step.Index].Cluster, r.topicLoss(step.Index),
+			risk{protection: "a topic only stores records"}
 		out.After = r.writers[step.Index]
 	case scenario.FailoverStep:
 		cluster = r.spec.Groups[step.Index].Cluster
@@ -184,7 +189,8 @@ func (r *route) describeStep(i int) result.PathStep {
 			out.Standby = r.spec.Clusters[x.Cluster].Name
 		}
 	case scenario.GroupStep:
-		cluster, loss, duplication = r.spec.Groups[step.Index].Cluster, r.groupLoss(step.Index), r.groupDuplication(step)
+		cluster, loss, duplication = r.spec.Groups[step.Index].Cluster, r.groupLoss(step.Index),
+			r.groupDuplication(step)
 		if r.followsFailover(i) {
 			out.After = []int{i - 1}
 		}

@@ -23,8 +23,10 @@ func randomPipeline(seed uint64) string {
 			pick("", ", isolation.level: read_committed") + "}"
 	}
 	faults := []string{
-		"consumer_crash, target: member 1 of first", "consumer_crash, target: member 1 of last", "consumer_pause, target: member 1 of first",
-		"producer_crash, target: producer p", "broker_crash, target: leader of a-0", "machine_loss, target: leader of b-0",
+		"consumer_crash, target: member 1 of first", "consumer_crash, target: member 1 of last",
+		"consumer_pause, target: member 1 of first",
+		"producer_crash, target: producer p", "broker_crash, target: leader of a-0",
+		"machine_loss, target: leader of b-0",
 		"group_switch, target: members of first, offsets: " + pick("translated", "latest", "earliest"),
 		"group_switch, target: members of last, offsets: " + pick("translated", "latest", "earliest"),
 	}
@@ -51,7 +53,8 @@ consumers:
 faults: [{at: 22 s, duration: 50 s, kind: %s}, {at: 93 s, duration: 20 s, kind: %s}]
 `, seed, clusters, pick("1", "2", "2"), pick("source: outbox", "config: {acks: all}", "config: {acks: 1}"),
 		pick("exactly_once", "exactly_once", "at_least_once", "at_most_once"), group(),
-		pick("deduplicate: true", "delivery: at_least_once", "delivery: at_most_once"), group(), faults[first], faults[second]), "OTHER", other)
+		pick("deduplicate: true", "delivery: at_least_once", "delivery: at_most_once"), group(), faults[first],
+		faults[second]), "OTHER", other)
 }
 
 // randomFailover returns a group that moves to a mirror of its topic, in which a second producer writes too.
@@ -71,7 +74,8 @@ consumers:
   - {group: mm2, cluster: east, topics: [t], framework: connect, members: 1, processing: 1 ms, forward: {topic: t, cluster: west}}
   - {group: last, cluster: east, topics: [t], members: 2, processing: 1 ms, config: {auto.offset.reset: earliest}%s}
 faults: [{at: 90 s, kind: group_switch, target: members of last, duration: 20 s, offsets: %s}%s]
-`, seed, pick("", ", source: outbox"), pick("", ", deduplicate: true"), [...]string{"translated, every: 10 s", "latest", "earliest"}[seed%3],
+`, seed, pick("", ", source: outbox"), pick("", ", deduplicate: true"),
+		[...]string{"translated, every: 10 s", "latest", "earliest"}[seed%3],
 		pick("", ", {at: 90 s, kind: machine_loss, target: cluster east}"))
 }
 
@@ -116,7 +120,9 @@ func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 	for _, text := range texts {
 		spec := guarantee.Parse(t, text)
 		for _, model := range []string{"batch", "flow"} {
-			set, err := models.Simulate(context.Background(), spec, models.Options{Plane: model, Workers: 1, SamplesPerIncident: 1, Cache: cache})
+			set, err := models.Simulate(context.Background(), spec, models.Options{
+				Plane: model, Workers: 1, SamplesPerIncident: 1, Cache: cache,
+			})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -48,13 +48,15 @@ func (r *route) writerDuplication(step scenario.Step, p *scenario.Producer) risk
 		for _, t := range r.outputsOf(step) {
 			for _, reader := range r.readers[t] {
 				g := &r.spec.Groups[r.path.Steps[reader].Index]
-				out.addIf(!g.Config.ReadCommitted, g.Name+" also reads aborted transactions ("+cite(namesOf(g.Vocabulary()), "isolation.level", "read_uncommitted")+")")
+				out.addIf(!g.Config.ReadCommitted, g.Name+" also reads aborted transactions ("+
+					cite(namesOf(g.Vocabulary()), "isolation.level", "read_uncommitted")+")")
 			}
 		}
 	default:
 		out.addIf(!tp.avoidsDuplicates(!r.hasServerFaults), "idempotence may miss a retry after a batch has timed out")
 	}
-	out.addIf(slices.ContainsFunc(r.outputsOf(step), r.mayTruncateCommitted), "records may be written again after a truncation")
+	out.addIf(slices.ContainsFunc(r.outputsOf(step), r.mayTruncateCommitted),
+		"records may be written again after a truncation")
 	return out
 }
 
@@ -71,18 +73,21 @@ func (r *route) topicLoss(topic int) (out risk) {
 	t := &r.spec.Topics[topic]
 	cluster := &r.clusters[t.Cluster]
 	traits := topicTraitsOf(t, cluster)
-	out.addIf(r.mayLoseCluster(topic), "records not yet read or mirrored are lost with "+r.spec.Clusters[t.Cluster].Name)
+	out.addIf(r.mayLoseCluster(topic),
+		"records not yet read or mirrored are lost with "+r.spec.Clusters[t.Cluster].Name)
 	for _, i := range r.writers[topic] {
 		writer := producerTraitsOf(r.writerOf(r.path.Steps[i]))
 		acked := ackedReplicasGuarantee(&writer, &traits)
 		onDisk := powerLossGuarantee(&acked, &traits, cluster)
 		out.protection = citing("an acknowledged record survives the loss of a broker", &acked)
 		out.addIf(acked.Level < 2, citing("a record may have only 1 replica", &acked))
-		out.addIf(acked.Level >= 2 && onDisk.Level < 2, citing("a replica that has lost records may become leader", &onDisk))
+		out.addIf(acked.Level >= 2 && onDisk.Level < 2,
+			citing("a replica that has lost records may become leader", &onDisk))
 	}
 	election := electionGuarantee(&traits)
 	out.addIf(election.Level == 0, citing("an out-of-sync replica may become leader", &election))
-	out.addIf(len(out.causes) == 0 && r.mayTruncateCommitted(topic), "the scenario's faults may hit all in-sync replicas")
+	out.addIf(len(out.causes) == 0 && r.mayTruncateCommitted(topic),
+		"the scenario's faults may hit all in-sync replicas")
 	out.addIf(t.Config.IsCompacted(), "compaction keeps only the latest record of each key")
 	return out
 }
@@ -101,7 +106,8 @@ func (r *route) mayLoseCluster(topic int) bool {
 	cluster := r.spec.Topics[topic].Cluster
 	isElsewhere := func(t int) bool { return r.spec.Topics[t].Cluster != cluster }
 	producer := &r.spec.Producers[r.path.Producer]
-	if slices.Contains(producer.TopicIndexes(), topic) && producer.Standby != nil && isElsewhere(producer.Standby.Topic) {
+	if slices.Contains(producer.TopicIndexes(), topic) && producer.Standby != nil &&
+		isElsewhere(producer.Standby.Topic) {
 		return true
 	}
 	return slices.ContainsFunc(r.readers[topic], func(i int) bool {
@@ -121,7 +127,9 @@ func (r *route) failoverRisks(group int) (loss, duplication risk) {
 	traits := groupTraitsOf(&r.spec.Groups[group])
 	reset := offsetResetGuarantee(&traits)
 	x, moves := r.failovers[group]
-	isMirrored := !moves || !slices.ContainsFunc(r.spec.Groups[group].Topics, func(t int) bool { return r.spec.MirrorOf(t, x.Cluster) < 0 })
+	isMirrored := !moves || !slices.ContainsFunc(r.spec.Groups[group].Topics, func(t int) bool {
+		return r.spec.MirrorOf(t, x.Cluster) < 0
+	})
 	loss.protection = "the group resumes at or before its position"
 	duplication.protection = "the group resumes at the end of the log"
 	loss.addIf(!isMirrored, "no mirror copies the unread records to the standby")
@@ -133,11 +141,13 @@ func (r *route) failoverRisks(group int) (loss, duplication risk) {
 		switch f.Switch.Offsets {
 		case scenario.TranslatedOffsets:
 			loss.addIf(reset.Level < 2, citing("without a checkpoint, existing records are skipped", &reset))
-			loss.addIf(r.bypassesMirror(&x), "translated offsets may pass records that were written directly to the standby")
+			loss.addIf(r.bypassesMirror(&x),
+				"translated offsets may pass records that were written directly to the standby")
 			duplication.addIf(true, "translated offsets lag behind the group's position")
 		case scenario.LatestOffsets:
 			loss.addIf(true, "the group skips its backlog (offsets=latest)")
-			duplication.addIf(moves && isMirrored, "a lagging mirror delivers records that the group has already processed")
+			duplication.addIf(moves && isMirrored,
+				"a lagging mirror delivers records that the group has already processed")
 		case scenario.EarliestOffsets:
 			duplication.addIf(true, "the group reads from the beginning (offsets=earliest)")
 		}
@@ -148,8 +158,11 @@ func (r *route) failoverRisks(group int) (loss, duplication risk) {
 // bypassesMirror reports whether the path reaches a mirrored topic of the standby through another step than the mirror.
 func (r *route) bypassesMirror(x *scenario.Failover) bool {
 	for k, t := range x.Topics {
-		mirror := scenario.Step{Kind: scenario.GroupStep, Index: r.spec.MirrorOf(r.spec.Groups[x.Group].Topics[k], x.Cluster)}
-		if mirror.Index >= 0 && slices.ContainsFunc(r.writers[t], func(i int) bool { return r.path.Steps[i] != mirror }) {
+		mirror := scenario.Step{
+			Kind: scenario.GroupStep, Index: r.spec.MirrorOf(r.spec.Groups[x.Group].Topics[k], x.Cluster),
+		}
+		if mirror.Index >= 0 &&
+			slices.ContainsFunc(r.writers[t], func(i int) bool { return r.path.Steps[i] != mirror }) {
 			return true
 		}
 	}
@@ -163,14 +176,18 @@ func (r *route) groupLoss(group int) risk {
 	reset := offsetResetGuarantee(&traits)
 	out := risk{protection: citing("offsets are committed only after processing", &commit)}
 	out.addIf(commit.Level == 0 && g.IsShareGroup(), citing("a record is skipped after its last delivery", &commit))
-	out.addIf(commit.Level == 0 && !g.IsShareGroup(), citing("a crash skips records that were committed before processing", &commit))
+	out.addIf(commit.Level == 0 && !g.IsShareGroup(),
+		citing("a crash skips records that were committed before processing", &commit))
 	out.addIf(reset.Level < 2, citing("without a committed offset, existing records are skipped", &reset))
 	f := g.Processing.Failing
-	out.addIf(f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord), "records that fail are skipped")
-	out.addIf(slices.ContainsFunc(r.topicsReadBy(group), r.mayTruncateCommitted), "a truncation may reuse offsets that it has passed")
+	out.addIf(f != nil && (f.Then == scenario.SkipRecord || f.Last == scenario.SkipRecord),
+		"records that fail are skipped")
+	out.addIf(slices.ContainsFunc(r.topicsReadBy(group), r.mayTruncateCommitted),
+		"a truncation may reuse offsets that it has passed")
 	if g.Writer != nil {
 		out.addWriterLoss(clientrules.WithUnlimitedRetries(g.Writer))
-		out.addIf(g.Writer.Config.Transactional && g.Delivery != scenario.ExactlyOnce, "offsets are committed even if its transaction is aborted")
+		out.addIf(g.Writer.Config.Transactional && g.Delivery != scenario.ExactlyOnce,
+			"offsets are committed even if its transaction is aborted")
 	}
 	return out
 }
@@ -188,7 +205,8 @@ func (r *route) groupDuplication(step scenario.Step) (out risk) {
 		out.addIf(true, "a crash or rebalance repeats the records since the last commit")
 	}
 	if len(out.causes) == 0 {
-		out.addIf(slices.ContainsFunc(r.topicsReadBy(step.Index), r.mayTruncateCommitted), "a truncation may move its position back")
+		out.addIf(slices.ContainsFunc(r.topicsReadBy(step.Index), r.mayTruncateCommitted),
+			"a truncation may move its position back")
 		if g.Writer != nil {
 			out.causes = append(out.causes, r.writerDuplication(step, r.writerOf(step)).causes...)
 		}
@@ -202,7 +220,8 @@ func (r *route) groupDuplication(step scenario.Step) (out risk) {
 func (r *route) joinsRoutes(g *scenario.Group) bool {
 	forwardersTo := func(topic int) (n int) {
 		for _, i := range r.writers[topic] {
-			if step := r.path.Steps[i]; step.Kind == scenario.GroupStep && *r.spec.Groups[step.Index].Forward == topic {
+			step := r.path.Steps[i]
+			if step.Kind == scenario.GroupStep && *r.spec.Groups[step.Index].Forward == topic {
 				n++
 			}
 		}

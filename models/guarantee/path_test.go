@@ -45,26 +45,43 @@ func TestEachSettingPutsOnlyItsStepAtRisk(t *testing.T) {
 		{[]string{"producers.p.config.acks=1"}, "p a", "p"},
 		{[]string{"topics.b.config.min.insync.replicas=1"}, "p b", ""},
 		{[]string{"consumers.last.config.auto.offset.reset=latest"}, "p last", ""},
-		{[]string{"consumers.last.delivery=at_most_once", "consumers.last.config.isolation.level=read_committed"}, "p last", ""},
+		{
+			[]string{"consumers.last.delivery=at_most_once", "consumers.last.config.isolation.level=read_committed"},
+			"p last",
+			"",
+		},
 		{[]string{plainLast, "consumers.last.config.isolation.level=read_committed"}, "p", "last"},
 		{[]string{plainLast}, "p", "first last"},
 		{[]string{"consumers.last.topics=[a, b]"}, "p", "last"},
 		{[]string{"faults=[{at: 9 s, kind: machine_loss, target: broker 1}]"}, "p", "p"},
-		{[]string{"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: latest, duration: 5 s}]"}, "p failover of last", ""},
-		{[]string{"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: translated, duration: 5 s}]"}, "p", "failover of last"},
+		{
+			[]string{"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: latest, duration: 5 s}]"},
+			"p failover of last",
+			"",
+		},
+		{
+			[]string{
+				"faults=[{at: 9 s, kind: group_switch, target: members of last, offsets: translated, duration: 5 s}]",
+			},
+			"p",
+			"failover of last",
+		},
 	} {
 		p := &ForPaths(mustParse(t, safePipeline, c.set...))[0]
 		lose, duplicate := riskySteps(p)
 		if lose != c.lose || duplicate != c.duplicate || p.CanDuplicate != (duplicate != "") {
-			t.Errorf("with %v, %q can lose and %q can duplicate; want %q and %q", c.set, lose, duplicate, c.lose, c.duplicate)
+			t.Errorf("with %v, %q can lose and %q can duplicate; want %q and %q",
+				c.set, lose, duplicate, c.lose, c.duplicate)
 		}
 	}
 }
 
 func TestOutboxAndDeduplicationMakeAPathSafe(t *testing.T) {
 	t.Parallel()
-	p := ForPaths(mustParse(t, safePipeline, "producers.p.source=outbox", "consumers.first.delivery=at_least_once", "consumers.last.deduplicate=true"))[0]
-	if p.CanLose || p.CanDuplicate || !slices.ContainsFunc(p.Steps, func(s result.PathStep) bool { return s.CanDuplicate }) {
+	p := ForPaths(mustParse(t, safePipeline, "producers.p.source=outbox", "consumers.first.delivery=at_least_once",
+		"consumers.last.deduplicate=true"))[0]
+	if p.CanLose || p.CanDuplicate ||
+		!slices.ContainsFunc(p.Steps, func(s result.PathStep) bool { return s.CanDuplicate }) {
 		t.Errorf("got %+v", p)
 	}
 }
@@ -86,7 +103,8 @@ faults:
 	var text strings.Builder
 	for i, s := range paths[0].Steps {
 		fmt.Fprintf(&text, "%d %s in %s%s after %v\n  lose %t: %s\n  duplicate %t: %s\n",
-			i, s.Name, s.Cluster, strings.TrimRight(" "+s.Standby, " "), s.After, s.CanLose, s.LossReason, s.CanDuplicate, s.DuplicateReason)
+			i, s.Name, s.Cluster, strings.TrimRight(" "+s.Standby, " "), s.After, s.CanLose, s.LossReason,
+			s.CanDuplicate, s.DuplicateReason)
 	}
 	golden.File(t, "testdata/standby-path.txt", text.String())
 }

@@ -19,7 +19,9 @@ type clusterTraits struct {
 }
 
 func clusterTraitsOf(c *scenario.Cluster) clusterTraits {
-	out := clusterTraits{maxBrokersDown: len(c.Brokers), hasEligibleLeaderReplicas: c.ELR, dedicatedControllerCount: c.Controllers}
+	out := clusterTraits{
+		maxBrokersDown: len(c.Brokers), hasEligibleLeaderReplicas: c.ELR, dedicatedControllerCount: c.Controllers,
+	}
 	if c.Controllers == 0 {
 		out.maxBrokersDown = (c.VoterCount() - 1) / 2
 	}
@@ -70,8 +72,12 @@ type topicTraits struct {
 
 func topicTraitsOf(t *scenario.Topic, c *clusterTraits) topicTraits {
 	out := topicTraits{
-		clusterIndex: t.Cluster, replicationFactor: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
-		uncleanElection: t.Config.UncleanElection, flushesEachRecord: t.Config.FlushMessages == 1, hasManualAssignment: t.Assignment != nil,
+		clusterIndex:        t.Cluster,
+		replicationFactor:   t.ReplicationFactor,
+		minISR:              t.Config.MinInsyncReplicas,
+		uncleanElection:     t.Config.UncleanElection,
+		flushesEachRecord:   t.Config.FlushMessages == 1,
+		hasManualAssignment: t.Assignment != nil,
 	}
 	if len(c.brokersPerRack) == 0 {
 		return out
@@ -97,7 +103,8 @@ func maxReplicasInRacks(t *scenario.Topic, c *clusterTraits) []int {
 	if len(c.brokersPerRack) == 0 { // If no broker has a rack, assume that all replicas are in one rack.
 		return []int{t.ReplicationFactor}
 	}
-	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // held[i] is the most replicas of one partition in any i+1 racks
+	// held[i] is the most replicas of one partition in any i+1 racks
+	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor))
 	if t.Assignment == nil {
 		raiseToPrefixSums(held, stripedReplicaCountsByRack(c.brokersPerRack, t.ReplicationFactor))
 	}

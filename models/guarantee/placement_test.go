@@ -35,7 +35,8 @@ func TestReplicaCountsByRackMatchControllerPlacement(t *testing.T) {
 			}
 			slices.SortFunc(held, compareDescending)
 			if !slices.Equal(held, want) {
-				t.Fatalf("%d copies on brokers in racks %v: %v has %v a rack, want %v", replicationFactor, racks, replicas, held, want)
+				t.Fatalf("%d copies on brokers in racks %v: %v has %v a rack, want %v",
+					replicationFactor, racks, replicas, held, want)
 			}
 		}
 	}
@@ -48,14 +49,27 @@ func TestMaxLeadersPerBrokerIsTightBound(t *testing.T) {
 	for _, c := range []struct {
 		racks             string // one letter per broker, naming its rack
 		replicationFactor int
-	}{{"abc", 3}, {"aaa", 3}, {"abcabc", 3}, {"abcabc", 2}, {"abcabcabc", 3}, {"abab", 2}, {"ababa", 3}, {"ababab", 3}, {"aaaab", 2}, {"abcdef", 2}} {
+	}{
+		{"abc", 3},
+		{"aaa", 3},
+		{"abcabc", 3},
+		{"abcabc", 2},
+		{"abcabcabc", 3},
+		{"abab", 2},
+		{"ababa", 3},
+		{"ababab", 3},
+		{"aaaab", 2},
+		{"abcdef", 2},
+	} {
 		cluster := scenario.Cluster{}
 		racks := strings.Split(c.racks, "")
 		for i, rack := range racks {
 			cluster.Brokers = append(cluster.Brokers, scenario.Broker{ID: i + 1, Rack: rack})
 		}
 		for _, partitions := range []int{1, 7, 12, 60} {
-			bound := maxLeadersPerBroker(&cluster, &scenario.Topic{Partitions: partitions, ReplicationFactor: c.replicationFactor})
+			bound := maxLeadersPerBroker(&cluster, &scenario.Topic{
+				Partitions: partitions, ReplicationFactor: c.replicationFactor,
+			})
 			most := 0
 			for seed := range uint64(500) {
 				stream := rng.New(seed, "topic", "placement")

@@ -19,7 +19,8 @@ type ReplicaFault struct {
 	StoppedReplicaCount int                // maximum number of the partition's replicas that are down
 	MayAffectLeader     bool               // whether the stopped replicas may include the leader
 	DestroysData        bool               // whether the stopped replicas may restart without some of their records
-	IsCompound          bool               // false only for a single, simple broker outage that starts with all replicas in sync
+	// false only for a single, simple broker outage that starts with all replicas in sync
+	IsCompound bool
 }
 
 // MergeOverlappingFaults merges each fault into the previous one if it starts before the replicas are
@@ -57,11 +58,18 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 		}
 		traits := f.Kind.Traits()
 		rf := ReplicaFault{
-			Kind: f.Kind, StartAt: f.At, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, MayAffectLeader: true, DestroysData: traits.DestroysData,
-			IsCompound: traits.Scope != scenario.AffectsBrokers || !traits.StopsTarget || f.Kind == scenario.RollingRestart || f.Move != nil,
+			Kind:            f.Kind,
+			StartAt:         f.At,
+			RestartAt:       scenario.Forever,
+			InSyncAt:        scenario.Forever,
+			MayAffectLeader: true,
+			DestroysData:    traits.DestroysData,
+			IsCompound: traits.Scope != scenario.AffectsBrokers || !traits.StopsTarget ||
+				f.Kind == scenario.RollingRestart || f.Move != nil,
 		}
 		rf.StoppedBrokerCount, rf.StoppedReplicaCount = countStoppedBrokersAndReplicas(spec, f, t)
-		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() { // Assume data loss, because automatic replacement may swap any down broker for an empty one.
+		// Assume data loss, because automatic replacement may swap any down broker for an empty one.
+		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() {
 			rf.DestroysData = true
 			rf.IsCompound = true
 			rf.StoppedReplicaCount = t.ReplicationFactor
@@ -76,9 +84,16 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 		}
 		faults = append(faults, rf)
 	}
-	if spec.HasDiskCapacityLimit() { // Add an outage of all replicas, because disks with limited capacity may fill up at any time.
+	// Add an outage of all replicas, because disks with limited capacity may fill up at any time.
+	if spec.HasDiskCapacityLimit() {
 		faults = append(faults, ReplicaFault{
-			Kind: scenario.BrokerCrash, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, StoppedBrokerCount: t.ReplicationFactor, StoppedReplicaCount: t.ReplicationFactor, MayAffectLeader: true, IsCompound: true,
+			Kind:                scenario.BrokerCrash,
+			RestartAt:           scenario.Forever,
+			InSyncAt:            scenario.Forever,
+			StoppedBrokerCount:  t.ReplicationFactor,
+			StoppedReplicaCount: t.ReplicationFactor,
+			MayAffectLeader:     true,
+			IsCompound:          true,
 		})
 	}
 	return MergeOverlappingFaults(faults)
@@ -93,7 +108,8 @@ const maxCatchUpTime = 10 * time.Minute
 func countStoppedBrokersAndReplicas(spec *scenario.Spec, f *scenario.Fault, t *scenario.Topic) (brokers, replicas int) {
 	cluster := &spec.Clusters[t.Cluster]
 	switch kind := f.Target.Kind; {
-	case !f.Kind.Traits().StopsTarget, cluster.Controllers > 0 && (kind == scenario.TargetController || kind == scenario.TargetActiveController):
+	case !f.Kind.Traits().StopsTarget,
+		cluster.Controllers > 0 && (kind == scenario.TargetController || kind == scenario.TargetActiveController):
 		return 0, 0
 	case f.Kind == scenario.RollingRestart:
 		return 1, 1

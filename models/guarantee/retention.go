@@ -57,7 +57,8 @@ func describeRetentionSize(t *scenario.Topic) string {
 	if t.Config.RetentionBytes == scenario.Unbounded {
 		return "without a size limit"
 	}
-	return fmt.Sprintf("up to %s per partition in %s", format.Bytes(float64(t.Config.RetentionBytes)), format.Count(t.Partitions, "partition"))
+	return fmt.Sprintf("up to %s per partition in %s",
+		format.Bytes(float64(t.Config.RetentionBytes)), format.Count(t.Partitions, "partition"))
 }
 
 // retentionChanges compares the retention limits of two topics. retention.bytes applies to each
@@ -69,7 +70,8 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []guarantee
 	add := func(kind string, weaker bool, setting string, describe func(*scenario.Topic) string) {
 		out = append(out, guaranteeDelta{weaker, Change{
 			Kind: kind, Settings: []string{setting},
-			Description: fmt.Sprintf("records are retained %s (%s); before: %s", describe(after), setting, describe(before)),
+			Description: fmt.Sprintf("records are retained %s (%s); before: %s",
+				describe(after), setting, describe(before)),
 		}})
 	}
 	was := &before.Config
@@ -79,7 +81,8 @@ func retentionChanges(before, after *scenario.Topic, keepsLoad bool) []guarantee
 		if is.RetentionTime == scenario.Forever {
 			ms = -1
 		}
-		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms), describeRetentionTime)
+		add(RetentionTime, is.RetentionTime < was.RetentionTime, fmt.Sprintf("retention.ms=%d", ms),
+			describeRetentionTime)
 	}
 	total := func(t *scenario.Topic) float64 {
 		if t.Config.RetentionBytes == scenario.Unbounded {
@@ -116,12 +119,21 @@ func addCompactionChange(limits []guaranteeDelta, was, is string) []guaranteeDel
 	case was == "" && is != "":
 		// cleanup.policy=compact also removes the retention limits. Do not report that as stronger
 		// retention, because compaction discards older records.
-		return append(slices.DeleteFunc(limits, func(d guaranteeDelta) bool { return !d.isWeaker }), guaranteeDelta{true, Change{
-			Kind: Compaction, Settings: []string{is},
-			Description: "compaction discards all but the latest record of each key (" + is + "); before: every record was kept until retention deleted it",
-		}})
+		return append(slices.DeleteFunc(limits, func(d guaranteeDelta) bool { return !d.isWeaker }), guaranteeDelta{
+			true, Change{
+				Kind: Compaction, Settings: []string{is},
+				Description: "compaction discards all but the latest record of each key (" + is +
+					"); before: every record was kept until retention deleted it",
+			},
+		})
 	case was != "" && is == "":
-		return append(limits, guaranteeDelta{false, Change{Kind: Compaction, Description: "compaction no longer discards the earlier records of a key; before: " + was}})
+		return append(limits, guaranteeDelta{
+			false,
+			Change{
+				Kind:        Compaction,
+				Description: "compaction no longer discards the earlier records of a key; before: " + was,
+			},
+		})
 	}
 	return limits
 }

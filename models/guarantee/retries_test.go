@@ -22,10 +22,20 @@ func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
 	reordered := 0.0
 	for i := range effort.ByTestMode(0, 24, 1000) {
 		client := []string{"java", "franz-go"}[draw.IntN(2)]
-		config := []string{"acks: all", "acks: all, enable.idempotence: false", "acks: 1", "acks: 0", "acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1"}[draw.IntN(5)]
+		config := []string{
+			"acks: all",
+			"acks: all, enable.idempotence: false",
+			"acks: 1",
+			"acks: 0",
+			"acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1",
+		}[draw.IntN(5)]
 		fault := []string{
-			"broker_crash, target: leader of t-0", "broker_pause, target: leader of t-0", "broker_stop, target: leader of t-0",
-			"broker_pause, target: follower of t-0", "partition, between: [[leader of t-0], [rack 1, rack 2, rack 3]]", "network_loss, target: leader of t-0, loss: 60 %",
+			"broker_crash, target: leader of t-0",
+			"broker_pause, target: leader of t-0",
+			"broker_stop, target: leader of t-0",
+			"broker_pause, target: follower of t-0",
+			"partition, between: [[leader of t-0], [rack 1, rack 2, rack 3]]",
+			"network_loss, target: leader of t-0, loss: 60 %",
 		}[draw.IntN(6)]
 		source := fmt.Sprintf(`scenario: retries
 duration: 40 s
@@ -59,6 +69,7 @@ faults: [{at: 6 s, kind: %s, duration: %d s}]
 		}
 	}
 	if duplicated == 0 || reordered == 0 {
-		t.Errorf("where retries promise nothing %.0f records are there twice, and %.0f out of order", duplicated, reordered)
+		t.Errorf("where retries promise nothing %.0f records are there twice, and %.0f out of order",
+			duplicated, reordered)
 	}
 }

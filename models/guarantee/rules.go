@@ -47,7 +47,10 @@ func ackedReplicasGuarantee(p *producerTraits, t *topicTraits) Guarantee {
 	}
 	g.Words = "an acknowledged record may have only 1 replica, and is lost if that broker fails"
 	if g.Level > 1 {
-		g.Words = fmt.Sprintf("an acknowledged record has at least %d replicas, so it survives the permanent loss of %s", g.Level, format.Count(g.Level-1, "broker"))
+		g.Words = fmt.Sprintf(
+			"an acknowledged record has at least %d replicas, so it survives the permanent loss of %s",
+			g.Level, format.Count(g.Level-1, "broker"),
+		)
 	}
 	return g
 }
@@ -56,7 +59,9 @@ func ackedReplicasGuarantee(p *producerTraits, t *topicTraits) Guarantee {
 // an acknowledged record. The lost racks together must hold fewer replicas than such a record is
 // certain to have.
 func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: RackLossTolerance, Words: "losing a rack may lose acknowledged records", Settings: acked.Settings}
+	g := Guarantee{
+		Kind: RackLossTolerance, Words: "losing a rack may lose acknowledged records", Settings: acked.Settings,
+	}
 	if acked.Level < 2 {
 		return g
 	}
@@ -90,7 +95,11 @@ func placementSettings(t *topicTraits, c *clusterTraits) []string {
 //
 // Source: kafka.md A.6, A.8, A.12.
 func brokerOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: BrokerOutageTolerance, Level: t.replicationFactor - 1, Settings: []string{p.acksSetting(), replicationFactorSetting(t)}}
+	g := Guarantee{
+		Kind:     BrokerOutageTolerance,
+		Level:    t.replicationFactor - 1,
+		Settings: []string{p.acksSetting(), replicationFactorSetting(t)},
+	}
 	if p.acks == scenario.AcksAll {
 		g.Level = t.replicationFactor - t.effectiveMinISR()
 		g.Settings = append(g.Settings, minISRSetting(t))
@@ -101,7 +110,9 @@ func brokerOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) 
 // rackOutageGuarantee returns the guarantee on how many racks can be down while writes are
 // acknowledged.
 func rackOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: RackOutageTolerance, Level: t.maxRacksDownKeepingOneReplica, Settings: []string{p.acksSetting()}}
+	g := Guarantee{
+		Kind: RackOutageTolerance, Level: t.maxRacksDownKeepingOneReplica, Settings: []string{p.acksSetting()},
+	}
 	if p.acks == scenario.AcksAll {
 		g.Level = t.maxRacksDownKeepingMinISR
 		g.Settings = append(g.Settings, minISRSetting(t))
@@ -126,7 +137,8 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	case g.Level > 0:
 		g.Words = fmt.Sprintf("writes continue while %s down", format.CountIsOrAre(g.Level, noun))
 	case limited:
-		g.Words = fmt.Sprintf("losing a %s may break the controller quorum, which stops leader elections and writes", noun)
+		g.Words = fmt.Sprintf("losing a %s may break the controller quorum, which stops leader elections and writes",
+			noun)
 	default:
 		g.Words = fmt.Sprintf("while a %s is down, writes stop on the partitions that have a replica there", noun)
 	}
@@ -167,9 +179,12 @@ func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guar
 //
 // Source: kafka.md A.8 (metadata/.../controller/PartitionChangeBuilder.java, electAnyLeader).
 func electionGuarantee(t *topicTraits) Guarantee {
-	g := Guarantee{Kind: CleanElections, Settings: []string{fmt.Sprintf("unclean.leader.election.enable=%t", t.uncleanElection)}}
+	g := Guarantee{
+		Kind: CleanElections, Settings: []string{fmt.Sprintf("unclean.leader.election.enable=%t", t.uncleanElection)},
+	}
 	if t.uncleanElection {
-		g.Words = "if no in-sync replica is left, an out-of-sync replica may become leader and lose acknowledged records"
+		g.Words = "if no in-sync replica is left, an out-of-sync replica may become leader and lose " +
+			"acknowledged records"
 		return g
 	}
 	g.Level = 1
@@ -188,17 +203,24 @@ type producerTraits struct {
 	// retries=0, and does not wait for the old leader's response before it writes to the new one.
 	resendsToNewLeader bool
 	retriesEachSend    bool // later records overtake a retry, whatever maxInFlight is
-	// relaysAgain is true for the relay of an outbox that can send a record again although it is in the log. A transactional
-	// relay stores its position with each commit. With acks=0, a record leaves the outbox when it is sent.
+	// relaysAgain is true for the relay of an outbox that can send a record again although it is in
+	// the log. A transactional relay stores its position with each commit. With acks=0, a record
+	// leaves the outbox when it is sent.
 	relaysAgain bool
 }
 
 func producerTraitsOf(p *scenario.Producer) producerTraits {
 	rules := clientrules.ProducerOf(p.Client)
 	return producerTraits{
-		names: namesOf(p.Vocabulary()), acks: p.Config.Acks, idempotence: p.Config.Idempotence, canRetry: p.Config.Retries > 0, maxInFlight: p.Config.MaxInFlight,
-		resendsToNewLeader: rules.ResendsToNewLeader, retriesEachSend: rules.RetriesEachSend,
-		relaysAgain: p.HasOutbox && !p.Config.Transactional && (p.Config.Acks != scenario.AcksNone || p.CheckpointInterval > 0),
+		names:              namesOf(p.Vocabulary()),
+		acks:               p.Config.Acks,
+		idempotence:        p.Config.Idempotence,
+		canRetry:           p.Config.Retries > 0,
+		maxInFlight:        p.Config.MaxInFlight,
+		resendsToNewLeader: rules.ResendsToNewLeader,
+		retriesEachSend:    rules.RetriesEachSend,
+		relaysAgain: p.HasOutbox && !p.Config.Transactional &&
+			(p.Config.Acks != scenario.AcksNone || p.CheckpointInterval > 0),
 	}
 }
 
@@ -231,8 +253,16 @@ func cite(names kafkaconfig.Vocabulary, javaName, value string) string {
 func retryGuarantees(p *producerTraits) []Guarantee {
 	if p.relaysAgain { // Idempotence does not help, because the client takes each send for a new record.
 		return []Guarantee{
-			{Kind: NoDuplicates, Words: "after a crash or a failed send, the relay may duplicate a record", Settings: []string{"source=outbox"}},
-			{Kind: OrderedRetries, Words: "later records may overtake a failed send that the relay repeats", Settings: []string{"source=outbox"}},
+			{
+				Kind:     NoDuplicates,
+				Words:    "after a crash or a failed send, the relay may duplicate a record",
+				Settings: []string{"source=outbox"},
+			},
+			{
+				Kind:     OrderedRetries,
+				Words:    "later records may overtake a failed send that the relay repeats",
+				Settings: []string{"source=outbox"},
+			},
 		}
 	}
 	noDuplicates := Guarantee{Kind: NoDuplicates, Level: 1}
@@ -255,12 +285,14 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 		}
 	}
 	order.Settings = noDuplicates.Settings
-	if p.acks == scenario.AcksNone || (p.retriesEachSend && p.idempotence) { // A send that found no connection has no sequence number yet.
+	// A send that found no connection has no sequence number yet.
+	if p.acks == scenario.AcksNone || (p.retriesEachSend && p.idempotence) {
 		order.Level = 0
 		order.Words = "a reconnect may reorder records"
 	}
 	if noDuplicates.Level == 0 {
-		order.Settings = slices.Compact(append(slices.Clone(noDuplicates.Settings), cite(p.names, "max.in.flight.requests.per.connection", strconv.Itoa(p.maxInFlight))))
+		order.Settings = slices.Compact(append(slices.Clone(noDuplicates.Settings),
+			cite(p.names, "max.in.flight.requests.per.connection", strconv.Itoa(p.maxInFlight))))
 		if p.maxInFlight > 1 || p.resendsToNewLeader || p.retriesEachSend {
 			order.Level = 0
 			order.Words = "a retry may reorder records"
@@ -285,12 +317,20 @@ type groupTraits struct {
 
 func groupTraitsOf(g *scenario.Group) groupTraits {
 	c := &g.Config
-	out := groupTraits{commitMode: g.CommitTiming(), delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
+	out := groupTraits{
+		commitMode:     g.CommitTiming(),
+		delivery:       g.Delivery,
+		commitInterval: c.AutoCommitInterval,
+		resetEarliest:  c.ResetEarliest,
+		resetNone:      c.ResetNone,
+		resetDuration:  c.ResetDuration,
+	}
 	out.storesOffsetsEarly = g.StoresOffsetsBeforeProcessing()
 	out.isLibraryDefault = g.SkipsRecordsByDefault() && !g.Config.Librdkafka.AutoOffsetStore
 	out.names = namesOf(g.Vocabulary())
 	out.deliveryLimit = c.Share.DeliveryLimit
-	if g.Commit == scenario.CommitBeforeProcessing { // The library may defer the commit, but not until the record is processed.
+	// The library may defer the commit, but not until the record is processed.
+	if g.Commit == scenario.CommitBeforeProcessing {
 		out.commitMode = g.Commit
 	}
 	if g.State != nil {
@@ -310,18 +350,21 @@ func commitGuarantee(g *groupTraits) Guarantee {
 	switch {
 	case g.deliveryLimit > 0:
 		out.Level = 0
-		out.Words = fmt.Sprintf("records are processed in any order, and a record is skipped after %d deliveries without an acknowledgement", g.deliveryLimit)
+		out.Words = fmt.Sprintf("records are processed in any order, "+
+			"and a record is skipped after %d deliveries without an acknowledgement", g.deliveryLimit)
 		out.Settings = []string{"protocol=share", fmt.Sprintf("share.delivery.count.limit=%d", g.deliveryLimit)}
 	case g.isStateful:
 		out.Words = fmt.Sprintf(repeats, "checkpoint", format.Duration(g.commitInterval))
 		out.Settings = []string{"checkpoint=" + format.Duration(g.commitInterval)}
 	case g.delivery == scenario.ExactlyOnce:
 		out.Level = 3
-		out.Words = "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
+		out.Words = "if a consumer crashes, its uncommitted output is discarded and the work is repeated, " +
+			"so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
 	case g.isLibraryDefault:
 		out.Level = 0
-		out.Words = "if a consumer crashes, the records that it is processing may be skipped, because " + g.names.Library.Name() +
+		out.Words = "if a consumer crashes, the records that it is processing may be skipped, because " +
+			g.names.Library.Name() +
 			" can commit them first"
 		out.Settings = []string{"client=" + g.names.Library.Name()}
 	case g.commitMode == scenario.CommitBeforeProcessing:
@@ -333,7 +376,8 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		}
 	case g.storesOffsetsEarly:
 		out.Level = 0
-		out.Words = "if a consumer crashes, the records that it is processing may be skipped, because librdkafka commits them in the background"
+		out.Words = "if a consumer crashes, the records that it is processing may be skipped, " +
+			"because librdkafka commits them in the background"
 		out.Settings = []string{"enable.auto.offset.store=true"}
 	case g.commitMode == scenario.CommitAfterEachPoll:
 		out.Level = 2
@@ -341,7 +385,10 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
 		out.Words = fmt.Sprintf(repeats, "commit", format.Duration(g.commitInterval))
-		out.Settings = []string{"commit=after_processing", cite(g.names, "auto.commit.interval.ms", strconv.FormatInt(g.commitInterval.Milliseconds(), 10))}
+		out.Settings = []string{
+			"commit=after_processing",
+			cite(g.names, "auto.commit.interval.ms", strconv.FormatInt(g.commitInterval.Milliseconds(), 10)),
+		}
 	}
 	return out
 }
@@ -363,7 +410,8 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 	case g.resetDuration > 0:
 		out.Level = 1
 		reset = "by_duration"
-		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped", format.Duration(g.resetDuration))
+		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped",
+			format.Duration(g.resetDuration))
 	default:
 		out.Level = 0
 		reset = "latest"

@@ -59,7 +59,13 @@ func NewSetup(spec *scenario.Spec) *Setup {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		s.groups = append(s.groups, groupTraitsOf(g))
-		it := matchItem{name: g.Name, namePrefix: namePrefixOf(g.Name), peakRateOrMemberCount: float64(g.Members), sizeOrProcessingTime: int64(g.Processing.Time), settingsKey: fmt.Sprint(s.groups[i])}
+		it := matchItem{
+			name:                  g.Name,
+			namePrefix:            namePrefixOf(g.Name),
+			peakRateOrMemberCount: float64(g.Members),
+			sizeOrProcessingTime:  int64(g.Processing.Time),
+			settingsKey:           fmt.Sprint(s.groups[i]),
+		}
 		for _, t := range g.Topics {
 			s.groupTopics.add(i, t, it)
 		}
@@ -80,8 +86,11 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 		peak = max(peak, point.Rate)
 	}
 	it := matchItem{
-		name: p.Name, namePrefix: namePrefixOf(p.Name), peakRateOrMemberCount: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
-		sizeOrProcessingTime: int64(p.RecordSize.Mean), settingsKey: fmt.Sprint(s.producers[index]),
+		name:                  p.Name,
+		namePrefix:            namePrefixOf(p.Name),
+		peakRateOrMemberCount: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
+		sizeOrProcessingTime:  int64(p.RecordSize.Mean),
+		settingsKey:           fmt.Sprint(s.producers[index]),
 	}
 	for _, t := range p.TopicIndexes() {
 		s.producerTopics.add(index, t, it)
@@ -95,17 +104,25 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 func (s *Setup) addTopic(index int) {
 	t := &s.Spec.Topics[index]
 	s.topics = append(s.topics, topicTraitsOf(t, &s.clusters[t.Cluster]))
-	it := matchItem{name: t.Name, clusterName: s.Spec.Clusters[t.Cluster].Name, namePrefix: namePrefixOf(t.Name), sizeOrProcessingTime: int64(t.Partitions)}
+	it := matchItem{
+		name:                 t.Name,
+		clusterName:          s.Spec.Clusters[t.Cluster].Name,
+		namePrefix:           namePrefixOf(t.Name),
+		sizeOrProcessingTime: int64(t.Partitions),
+	}
 	for _, u := range s.producerTopics.itemIndicesByTopic[index] {
 		it.peakRateOrMemberCount += s.producerTopics.items[u].peakRateOrMemberCount
 	}
 	it.peakRateOrMemberCount = roundLoad(it.peakRateOrMemberCount)
 	name := func(c *matchItem) string { return c.name }
 	settings := func(c *matchItem) string { return c.settingsKey }
-	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name), s.groupTopics.joinClientAttribute(index, name)
+	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name),
+		s.groupTopics.joinClientAttribute(index, name)
 	traits := s.topics[index]
-	traits.clusterIndex = 0 // Clear the cluster index, so that reordering the clusters does not change the settings key.
-	it.settingsKey = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.producerTopics.joinClientAttribute(index, settings), s.groupTopics.joinClientAttribute(index, settings))
+	// Clear the cluster index, so that reordering the clusters does not change the settings key.
+	traits.clusterIndex = 0
+	it.settingsKey = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "",
+		s.producerTopics.joinClientAttribute(index, settings), s.groupTopics.joinClientAttribute(index, settings))
 	s.topicMatchItems = append(s.topicMatchItems, it)
 }
 

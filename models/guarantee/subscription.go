@@ -13,7 +13,8 @@ func (c *setupComparison) compareSubscriptions(topics []Pair) {
 	successors := map[int][]int{}
 	origins := map[int][]int{}
 	for _, p := range c.diff.Groups {
-		successors[p.OldIndex], origins[p.NewIndex] = append(successors[p.OldIndex], p.NewIndex), append(origins[p.NewIndex], p.OldIndex)
+		successors[p.OldIndex], origins[p.NewIndex] = append(successors[p.OldIndex], p.NewIndex),
+			append(origins[p.NewIndex], p.OldIndex)
 	}
 	names := map[string]bool{}
 	for i := range c.after.Spec.Groups {
@@ -24,12 +25,15 @@ func (c *setupComparison) compareSubscriptions(topics []Pair) {
 			continue
 		}
 		was := slices.DeleteFunc(c.before.groupTopics.clientsOf(t.OldIndex), func(g int) bool {
-			return len(successors[g]) == 0 && !names[c.before.Spec.Groups[g].Name] // Ignore a consumer group that no longer exists in the new setup.
+			// Ignore a consumer group that no longer exists in the new setup.
+			return len(successors[g]) == 0 && !names[c.before.Spec.Groups[g].Name]
 		})
 		// Matching may have confused similar groups with each other. A subscription therefore
 		// counts as missing only if the topic has fewer groups than before. Groups that moved here
 		// from other topics are not counted.
-		is := slices.DeleteFunc(c.after.groupTopics.clientsOf(t.NewIndex), func(g int) bool { return len(origins[g]) > 0 && !haveCommonElement(origins[g], was) })
+		is := slices.DeleteFunc(c.after.groupTopics.clientsOf(t.NewIndex), func(g int) bool {
+			return len(origins[g]) > 0 && !haveCommonElement(origins[g], was)
+		})
 		if len(is) >= len(was) {
 			continue
 		}
@@ -39,7 +43,9 @@ func (c *setupComparison) compareSubscriptions(topics []Pair) {
 		}
 		for _, g := range was {
 			if !haveCommonElement(successors[g], is) {
-				c.addDeltas([]guaranteeDelta{{true, Change{Kind: Subscription, Description: words}}}, func() string { return "group " + c.before.Spec.Groups[g].Name })
+				c.addDeltas([]guaranteeDelta{{true, Change{Kind: Subscription, Description: words}}}, func() string {
+					return "group " + c.before.Spec.Groups[g].Name
+				})
 			}
 		}
 	}

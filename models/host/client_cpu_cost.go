@@ -73,7 +73,11 @@ func SenderDelay(spec *scenario.Spec, p *scenario.Producer, h *scenario.Hardware
 // Java client; the time that a Python or Node.js interpreter adds belongs in the scenario's processing time.
 func ClientCPUCostOf(client scenario.Client) ClientCPUCost {
 	if client == scenario.FranzGo {
-		return ClientCPUCost{PerProducedRecord: 1500 * time.Nanosecond, PerConsumedRecord: 400 * time.Nanosecond, PerFetch: 20 * time.Microsecond}
+		return ClientCPUCost{
+			PerProducedRecord: 1500 * time.Nanosecond,
+			PerConsumedRecord: 400 * time.Nanosecond,
+			PerFetch:          20 * time.Microsecond,
+		}
 	}
 	return ClientCPUCost{PerProducedRecord: 1200 * time.Nanosecond, PerConsumedRecord: 1100 * time.Nanosecond}
 }

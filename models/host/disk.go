@@ -59,19 +59,21 @@ const maxThrottlePause = 200 * time.Millisecond
 // reality a byte may be persisted before one appended a few seconds earlier. The logs of brokers
 // that share a disk are written back in proportion to their pending bytes.
 type Disk struct {
-	throughputBucket         TokenBucket // rate limiter for disk I/O, in bytes written; reads are converted to equivalent writes
-	writeToReadRateRatio     float64     // the disk's write throughput divided by its read throughput
-	slowdownFactor           float64     // factor ≥ 1 by which all disk operations are slowed
-	seekSeconds              float64     // seek time before each read
-	pageCacheBytes           float64     // page cache size for all brokers on this disk together
+	// rate limiter for disk I/O, in bytes written; reads are converted to equivalent writes
+	throughputBucket         TokenBucket
+	writeToReadRateRatio     float64 // the disk's write throughput divided by its read throughput
+	slowdownFactor           float64 // factor ≥ 1 by which all disk operations are slowed
+	seekSeconds              float64 // seek time before each read
+	pageCacheBytes           float64 // page cache size for all brokers on this disk together
 	brokerCount              int
 	now                      sim.Time
 	nextFlusherWakeup        sim.Time // next time that the kernel flusher runs
 	pendingReadAndFsyncBytes float64  // queued read and fsync work, as the bytes that could be written in the same time
-	bytesBeingFsynced        float64  // bytes of unfinished fsyncs, which Linux counts toward the dirty limit (NR_WRITEBACK)
-	throttledUntil           sim.Time // when the last throttled writer resumes
-	busyTime                 time.Duration
-	logsByBroker             [MaxBrokersPerDisk]brokerLogDiskState
+	// bytes of unfinished fsyncs, which Linux counts toward the dirty limit (NR_WRITEBACK)
+	bytesBeingFsynced float64
+	throttledUntil    sim.Time // when the last throttled writer resumes
+	busyTime          time.Duration
+	logsByBroker      [MaxBrokersPerDisk]brokerLogDiskState
 }
 
 // A brokerLogDiskState tracks all data that one broker appends to a disk, as byte positions in
@@ -101,7 +103,8 @@ func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 		panic(fmt.Sprintf("host: flusher phase %v; it must be 0 to %v", phase, flusherPeriod))
 	}
 	d := Disk{
-		throughputBucket:     NewTokenBucket(float64(h.DiskWrite), float64(h.DiskBurst), float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
+		throughputBucket: NewTokenBucket(float64(h.DiskWrite), float64(h.DiskBurst),
+			float64(h.DiskBurst-h.DiskWrite)*h.DiskCredit.Seconds()),
 		writeToReadRateRatio: float64(h.DiskWrite) / float64(h.DiskRead),
 		slowdownFactor:       1,
 		seekSeconds:          h.DiskSeek.Seconds(),
@@ -179,16 +182,22 @@ func (d *Disk) Fsync(now sim.Time, s int, b unit.Bytes, latency time.Duration) (
 	if st.dirtyBytes() < byteTolerance {
 		st.markClean()
 	}
-	d.pendingReadAndFsyncBytes += d.contentionFactor() * (amount + latency.Seconds()*d.throughputBucket.BaseRate/d.slowdownFactor)
-	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
+	d.pendingReadAndFsyncBytes += d.contentionFactor() *
+		(amount + latency.Seconds()*d.throughputBucket.BaseRate/d.slowdownFactor)
+	return now.Add(
+		secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor),
+	)
 }
 
 // Read reads b uncached bytes at now and returns when they are in memory. Reads queue behind other
 // reads and fsyncs, and run at half speed during writeback.
 func (d *Disk) Read(now sim.Time, b unit.Bytes) (done sim.Time) {
 	now = d.advanceTo(now)
-	d.pendingReadAndFsyncBytes += d.contentionFactor() * (float64(b)*d.writeToReadRateRatio + float64(d.seekSeconds*d.throughputBucket.BaseRate)/d.slowdownFactor)
-	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
+	d.pendingReadAndFsyncBytes += d.contentionFactor() *
+		(float64(b)*d.writeToReadRateRatio + float64(d.seekSeconds*d.throughputBucket.BaseRate)/d.slowdownFactor)
+	return now.Add(
+		secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor),
+	)
 }
 
 // IsCached reports whether the byte at position in the log of broker s is in the page cache. The

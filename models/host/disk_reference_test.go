@@ -13,10 +13,11 @@ import (
 // keeps a list of dirty chunks, and writes the oldest while too much is dirty or while a flusher
 // wakeup has found it dirty for 30 s.
 type naiveDisk struct {
-	chunks           []dirtyChunk
-	syncedBytes      float64
-	burstCredit      float64 // remaining burst credit in bytes
-	expiredBytes     float64 // dirty bytes that were at least 30 s old at the last flusher wakeup and are not yet written
+	chunks      []dirtyChunk
+	syncedBytes float64
+	burstCredit float64 // remaining burst credit in bytes
+	// dirty bytes that were at least 30 s old at the last flusher wakeup and are not yet written
+	expiredBytes     float64
 	pendingReadBytes float64
 }
 

@@ -57,7 +57,12 @@ func TestBackgroundWritebackStartsAtTenPercentDirty(t *testing.T) {
 	for _, c := range []struct {
 		at   sim.Time
 		want unit.Bytes
-	}{{1*second + second/5, 20 * unit.MB}, {2 * second, 40 * unit.MB}, {30 * second, 40 * unit.MB}, {37 * second, 140 * unit.MB}} {
+	}{
+		{1*second + second/5, 20 * unit.MB},
+		{2 * second, 40 * unit.MB},
+		{30 * second, 40 * unit.MB},
+		{37 * second, 140 * unit.MB},
+	} {
 		if got := d.SyncedUpTo(c.at, 0); (got-c.want) > 1 || c.want-got > 1 {
 			t.Errorf("synced at %v s: %d, want %d", float64(c.at)/1e9, got, c.want)
 		}
@@ -143,7 +148,8 @@ func TestReadsCompeteWithWriteback(t *testing.T) {
 	if done := d.Read(0, 2*unit.MB); done != sim.Time(10*time.Millisecond) {
 		t.Errorf("2 MB at 200 MB/s end at %d", done)
 	}
-	d.Append(second, 0, 120*unit.MB) // The cache is now 30 MB above the writeback threshold, which takes 0.3 s to write.
+	// The cache is now 30 MB above the writeback threshold, which takes 0.3 s to write.
+	d.Append(second, 0, 120*unit.MB)
 	if done := d.Read(second, 2*unit.MB); done != second+sim.Time(20*time.Millisecond) {
 		t.Errorf("beside writing 2 MB end after %v, want twice 10 ms", done.Sub(second))
 	}
@@ -278,7 +284,8 @@ func TestDiskInvariantsUnderRandomOperations(t *testing.T) {
 				got := d.SyncedUpTo(now, i)
 				dirty := d.DirtyBytes(now, i)
 				if got < synced[i] || got > appended[i] || d.BytesAppended(i) != appended[i] {
-					t.Fatalf("seed %d: synced %d after %d, appended %d (%d)", seed, got, synced[i], d.BytesAppended(i), appended[i])
+					t.Fatalf("seed %d: synced %d after %d, appended %d (%d)",
+						seed, got, synced[i], d.BytesAppended(i), appended[i])
 				}
 				if sum := d.BytesWritten(now, i) + dirty; absDiff(sum, appended[i]) > 2 {
 					t.Fatalf("seed %d: written + dirty = %d, appended %d", seed, sum, appended[i])

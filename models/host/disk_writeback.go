@@ -156,7 +156,8 @@ func (d *Disk) idleUntil(until sim.Time) {
 // idles.
 func (d *Disk) runIOUntil(until sim.Time) {
 	for d.now < until {
-		left := until.Sub(d.now).Seconds() / d.slowdownFactor // seconds left to simulate, converted to seconds at normal disk speed
+		// seconds left to simulate, converted to seconds at normal disk speed
+		left := until.Sub(d.now).Seconds() / d.slowdownFactor
 		background := d.pendingWritebackBytes()
 		if d.pendingReadAndFsyncBytes == 0 && background == 0 {
 			d.throughputBucket.Advance(left*d.slowdownFactor, 0)

@@ -14,7 +14,8 @@ const maxWakeupCredit = 2800 * time.Microsecond
 // not usable; call NewFairScheduler.
 type FairScheduler struct {
 	virtualRuntimeByProcess []time.Duration // CPU time charged to each process
-	maxScheduledRuntime     time.Duration   // highest CPU time that any process had accumulated when it was given a core
+	// highest CPU time that any process had accumulated when it was given a core
+	maxScheduledRuntime time.Duration
 }
 
 // NewFairScheduler returns a scheduler for the given number of processes, none of which has run

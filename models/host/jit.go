@@ -37,8 +37,9 @@ func JITWarmupOf(h *scenario.Hardware) JITWarmup {
 	return w
 }
 
-// ProgressPerSecond returns the fraction of the warm-up that a broker completes per second at a rate of requests, and the
-// factor by which the compiler threads meanwhile slow down all other work.
+// ProgressPerSecond returns the fraction of the warm-up that a broker completes per second at a
+// rate of requests, and the factor by which the compiler threads meanwhile slow down all other
+// work.
 func (w JITWarmup) ProgressPerSecond(h *scenario.Hardware, requestsPerSecond float64) (progress, slowdown float64) {
 	shareAtFullRate := w.CompileTime.Seconds() / float64(h.Cores)
 	progress = min(requestsPerSecond/w.Requests, compilerCPUShare/shareAtFullRate)
@@ -75,7 +76,11 @@ func (r *brokerResources) advanceWarmup(now sim.Time) {
 	w := JITWarmupOf(r.hardware)
 	progress, slowdown := w.ProgressPerSecond(r.hardware, r.jit.backlog/elapsed.Seconds())
 	done := float64(progress * elapsed.Seconds())
-	r.jit = jitState{remaining: max(0, r.jit.remaining-done), backlog: max(0, r.jit.backlog-float64(done*w.Requests)), updatedAt: now}
+	r.jit = jitState{
+		remaining: max(0, r.jit.remaining-done),
+		backlog:   max(0, r.jit.backlog-float64(done*w.Requests)),
+		updatedAt: now,
+	}
 	if r.jit.remaining == 0 {
 		slowdown = 1
 	}

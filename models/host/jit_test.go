@@ -21,7 +21,9 @@ func TestWarmupNeedsRequestsAndCompileTime(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := &scenario.Hardware{Cores: c.cores, Speed: 1, CPUPerRequest: time.Millisecond}
-			m := Machines{brokers: []brokerResources{{hardware: h, faultSlowdownFactor: 1, backgroundCPUSlowdownFactor: 1}}}
+			m := Machines{
+				brokers: []brokerResources{{hardware: h, faultSlowdownFactor: 1, backgroundCPUSlowdownFactor: 1}},
+			}
 			m.StartProcess(0, 0)
 			if got := m.RequestCPUTime(0, 0); got != 3*h.CPUPerRequest {
 				t.Errorf("the first request costs %v, want three times %v", got, h.CPUPerRequest)

@@ -22,18 +22,21 @@ const maxTrackedLargeMessages = 16
 // The model is exact for messages of one size that arrive in time order. A Link holds no pointers,
 // so copying it makes an independent snapshot.
 type Link struct {
-	bandwidthBucket         TokenBucket
-	idleAt                  sim.Time // time at which all queued messages will have been sent
-	lastSmallMessageSentAt  sim.Time // finish time of the latest message no larger than SocketBufferSize
-	busyTime                time.Duration
-	largeMessageFinishTimes [maxTrackedLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
-	nextLargeMessageIndex   uint8                             // next index to write in largeMessageFinishTimes
+	bandwidthBucket        TokenBucket
+	idleAt                 sim.Time // time at which all queued messages will have been sent
+	lastSmallMessageSentAt sim.Time // finish time of the latest message no larger than SocketBufferSize
+	busyTime               time.Duration
+	// ring buffer of the finish times of recent large messages
+	largeMessageFinishTimes [maxTrackedLargeMessages]sim.Time
+	nextLargeMessageIndex   uint8 // next index to write in largeMessageFinishTimes
 }
 
 // NewLink returns an idle network link. It sustains the base rate indefinitely, and can send at the
 // burst rate for burstDuration before its token bucket is empty.
 func NewLink(base, burst unit.ByteRate, burstDuration time.Duration) Link {
-	return Link{bandwidthBucket: NewTokenBucket(float64(base), float64(burst), float64(burst-base)*burstDuration.Seconds())}
+	return Link{
+		bandwidthBucket: NewTokenBucket(float64(base), float64(burst), float64(burst-base)*burstDuration.Seconds()),
+	}
 }
 
 // Send queues a message of b bytes at now and returns when its last byte has left. The caller adds
@@ -76,7 +79,9 @@ func (l *Link) sendSmallMessage(now sim.Time, b unit.Bytes) sim.Time {
 		}
 		turn := now
 		if ahead > 0 {
-			turn = now.Add(secondsToDurationCeil(l.bandwidthBucket.SecondsToSpend(float64(ahead * int(SocketBufferSize)))))
+			turn = now.Add(
+				secondsToDurationCeil(l.bandwidthBucket.SecondsToSpend(float64(ahead * int(SocketBufferSize)))),
+			)
 		}
 		start = min(l.idleAt, max(turn, l.lastSmallMessageSentAt))
 	}

@@ -192,7 +192,8 @@ func TestClusterThroughputMatchesPublishedSizing(t *testing.T) {
 			// follower, and for a nanosecond of rounding per message.
 			slack := time.Duration(float64((groups+factor-1)*record)/93.75e6*1e9) + time.Microsecond
 			if d := (links[i].idleAt.Sub(0) - time.Second).Abs(); d > slack {
-				t.Errorf("%d groups: broker %d needs %v for a second at %g MB/s", groups, i, links[i].idleAt.Sub(0), want)
+				t.Errorf("%d groups: broker %d needs %v for a second at %g MB/s",
+					groups, i, links[i].idleAt.Sub(0), want)
 			}
 		}
 	}
@@ -229,7 +230,12 @@ func TestSampleDelayMatchesMedianAndP99(t *testing.T) {
 	for _, c := range []struct {
 		z    float64
 		want time.Duration
-	}{{0, time.Millisecond}, {normalQuantile99, 3 * time.Millisecond}, {-normalQuantile99, time.Millisecond / 3}, {1e6, time.Hour}} {
+	}{
+		{0, time.Millisecond},
+		{normalQuantile99, 3 * time.Millisecond},
+		{-normalQuantile99, time.Millisecond / 3},
+		{1e6, time.Hour},
+	} {
 		if got := SampleDelay(latency, c.z); (got - c.want).Abs() > 2 {
 			t.Errorf("delay at z = %g: %v, want %v", c.z, got, c.want)
 		}
@@ -237,8 +243,12 @@ func TestSampleDelayMatchesMedianAndP99(t *testing.T) {
 	if got := SampleDelay(scenario.Latency{}, 3); got != 0 {
 		t.Errorf("delay without a latency: %v", got)
 	}
-	near := &scenario.Hardware{RTTSameRack: scenario.Latency{Median: 1, P99: 2}, RTTCrossRack: scenario.Latency{Median: 10, P99: 20}}
-	far := &scenario.Hardware{RTTSameRack: scenario.Latency{Median: 5, P99: 6}, RTTCrossRack: scenario.Latency{Median: 7, P99: 9}}
+	near := &scenario.Hardware{
+		RTTSameRack: scenario.Latency{Median: 1, P99: 2}, RTTCrossRack: scenario.Latency{Median: 10, P99: 20},
+	}
+	far := &scenario.Hardware{
+		RTTSameRack: scenario.Latency{Median: 5, P99: 6}, RTTCrossRack: scenario.Latency{Median: 7, P99: 9},
+	}
 	if got := RTT(near, far, true); got != far.RTTSameRack {
 		t.Errorf("same rack: %v", got)
 	}

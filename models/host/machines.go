@@ -16,10 +16,11 @@ type Machines struct{ brokers []brokerResources }
 
 // brokerResources holds the CPU, thread pools, links and disk that one broker uses.
 type brokerResources struct {
-	hardware                                    *scenario.Hardware
-	cpu                                         *cpuCores
-	networkThreads, ioThreads                   *ServerPool
-	cpuSlowdownFactor                           float64 // product of the slowdowns by background load, a fault and the JIT compiler
+	hardware                  *scenario.Hardware
+	cpu                       *cpuCores
+	networkThreads, ioThreads *ServerPool
+	// product of the slowdowns by background load, a fault and the JIT compiler
+	cpuSlowdownFactor                           float64
 	faultSlowdownFactor, compilerSlowdownFactor float64
 	jit                                         jitState
 	requestCostFactor                           float64 // above 1 during the JIT warm-up
@@ -122,7 +123,8 @@ func (m *Machines) Hardware(b int) *scenario.Hardware { return m.brokers[b].hard
 // the brokers' background work and the rest of the machine.
 func (m *Machines) RequestCPUTime(b int, bytes unit.Bytes) time.Duration {
 	res := &m.brokers[b]
-	return time.Duration(res.cpuSlowdownFactor * (float64(float64(res.hardware.CPUPerRequest)*res.requestCostFactor) + float64(res.cpuPerByte*float64(bytes))))
+	return time.Duration(res.cpuSlowdownFactor *
+		(float64(float64(res.hardware.CPUPerRequest)*res.requestCostFactor) + float64(res.cpuPerByte*float64(bytes))))
 }
 
 // RequestThreadTime returns how long the network and I/O threads work on a large request on an idle

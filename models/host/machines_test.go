@@ -30,7 +30,8 @@ func TestContainersShareTheirMachine(t *testing.T) {
 	for b := range m.brokers {
 		m.SetThreadCounts(b, 3, 8)
 	}
-	for b, want := range []sim.Time{10, 10, 20} { // The third broker's work waits, because the shared machine has only two cores.
+	// The third broker's work waits, because the shared machine has only two cores.
+	for b, want := range []sim.Time{10, 10, 20} {
 		if _, end := m.RunOnIOThread(0, b, 10); end != want {
 			t.Errorf("broker %d: work ends at %d, want %d", b, end, want)
 		}
@@ -40,7 +41,8 @@ func TestContainersShareTheirMachine(t *testing.T) {
 			t.Errorf("broker %d: sent at %d, want %d", b, got, want)
 		}
 	}
-	m.AppendToDisk(0, 0, 500*unit.MB) // This is 200 MB above the writeback threshold, which is 10 % of the shared 3 GB cache.
+	// This is 200 MB above the writeback threshold, which is 10 % of the shared 3 GB cache.
+	m.AppendToDisk(0, 0, 500*unit.MB)
 	if got := m.SyncedUpTo(second, 0); got < 100*unit.MB-1 || got > 100*unit.MB {
 		t.Errorf("broker 0: synced %d", got)
 	}
@@ -91,11 +93,13 @@ func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 		t.Errorf("cost beside background work: %v, want %v", got, want)
 	}
 	shared := colocatedBrokers()
-	shared[0].Hardware.CPUIdle = 0.5 // Each of the three brokers uses 0.5 cores when idle, so together they use 3/4 of the two cores.
+	// Each of the three brokers uses 0.5 cores when idle, so together they use 3/4 of the two cores.
+	shared[0].Hardware.CPUIdle = 0.5
 	if got := newMachines(shared).brokers[2].baselineCPUFraction; !(math.Abs(got-0.75) <= 1e-12) {
 		t.Errorf("%g of shared processors are always in use, want 0.75", got)
 	}
-	shared[0].Hardware.CPUOther = 0.25 // Other processes take another 1/8 of the CPU. Only 1/8 remains, so requests take 8 times as long.
+	// Other processes take another 1/8 of the CPU. Only 1/8 remains, so requests take 8 times as long.
+	shared[0].Hardware.CPUOther = 0.25
 	busy := newMachines(shared)
 	busy.brokers[0].hardware.CPUPerRequest = time.Millisecond
 	if got, want := busy.RequestCPUTime(0, 0), 8*time.Millisecond; (got - want).Abs() > 1 {
@@ -147,7 +151,7 @@ func TestUsageCountsNetworkAndDiskBytesPerBroker(t *testing.T) {
 func TestMachinesDoNotAllocate(t *testing.T) {
 	m := newMachines(colocatedBrokers())
 	now := sim.Time(0)
-	if got := testing.AllocsPerRun(1000, func() {
+	got := testing.AllocsPerRun(1000, func() {
 		now += sim.Time(time.Millisecond)
 		work := m.RequestCPUTime(1, unit.MB)
 		m.RunOnNetworkThread(now, 1, work)
@@ -160,7 +164,8 @@ func TestMachinesDoNotAllocate(t *testing.T) {
 		m.ReadFromDisk(now, 1, unit.MB)
 		m.SyncedUpTo(now, 2)
 		m.Usage(now, 1)
-	}); got != 0 {
+	})
+	if got != 0 {
 		t.Errorf("%g allocations a request, want none", got)
 	}
 }

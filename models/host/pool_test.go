@@ -23,8 +23,10 @@ type queueModel struct {
 
 // queueStats holds the results of a queue simulation, per batch of equally many arrivals.
 type queueStats struct {
-	meanWait, meanTimeInSystem       []float64 // mean wait and mean time in the system per batch of arrivals, in mean service times
-	waitedFraction, rejectedFraction []float64 // fractions of arrivals that waited or were rejected, per batch of arrivals
+	// mean wait and mean time in the system per batch of arrivals, in mean service times
+	meanWait, meanTimeInSystem []float64
+	// fractions of arrivals that waited or were rejected, per batch of arrivals
+	waitedFraction, rejectedFraction []float64
 	meanRequestsInSystem             []float64 // time-averaged number of requests in the system
 }
 
@@ -72,7 +74,8 @@ func (q queueModel) run() queueStats {
 				// Little's law converts the total time that requests spent in the system into the
 				// mean number of requests in it. Requests that straddle two batches cause a small
 				// error, which the variance between batches includes.
-				s.meanRequestsInSystem = append(s.meanRequestsInSystem, sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
+				s.meanRequestsInSystem = append(s.meanRequestsInSystem,
+					sojourn*meanServiceTime.Seconds()/now.Sub(begun).Seconds())
 			}
 			wait = 0
 			sojourn = 0
@@ -100,10 +103,12 @@ func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, prec
 	}
 	standardError := math.Sqrt(square / n)
 	if !(math.Abs(mean-want) <= 4*standardError) {
-		t.Errorf("%s = %.5g, closed form %.10g: off by %.1f standard errors", what, mean, want, math.Abs(mean-want)/standardError)
+		t.Errorf("%s = %.5g, closed form %.10g: off by %.1f standard errors",
+			what, mean, want, math.Abs(mean-want)/standardError)
 	}
 	if 4*standardError > precision*want {
-		t.Errorf("%s: four standard errors are %.2g of the value, wanted at most %.2g", what, 4*standardError/want, precision)
+		t.Errorf("%s: four standard errors are %.2g of the value, wanted at most %.2g",
+			what, 4*standardError/want, precision)
 	}
 }
 
@@ -119,7 +124,9 @@ func TestPoolMatchesQueueingTheory(t *testing.T) {
 		checkBatchMeans(t, "mean sojourn in service times", s.meanTimeInSystem, 10, 0.1)
 	})
 	t.Run("M/D/1 at 0.9", func(t *testing.T) {
-		s := queueModel{serverCount: 1, offeredLoad: 0.9, hasConstantServiceTime: true, arrivalCount: 3_000_000, seed: 1}.run()
+		s := queueModel{
+			serverCount: 1, offeredLoad: 0.9, hasConstantServiceTime: true, arrivalCount: 3_000_000, seed: 1,
+		}.run()
 		// Convert the mean wait to the mean queue length by Little's law: Lq = arrival rate × mean
 		// wait.
 		for i := range s.meanWait {
@@ -158,7 +165,8 @@ func TestPoolIsFirstComeFirstServed(t *testing.T) {
 			naive[free] = wantStart.Add(work)
 			start, end := pool.Serve(now, work)
 			if start != wantStart || end != naive[free] {
-				t.Fatalf("%d servers, work at %d: %d to %d, by hand %d to %d", servers, now, start, end, wantStart, naive[free])
+				t.Fatalf("%d servers, work at %d: %d to %d, by hand %d to %d",
+					servers, now, start, end, wantStart, naive[free])
 			}
 		}
 		if done := slices.Max(naive); pool.BusyTime(done) != given {
@@ -185,7 +193,8 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 	}
 	pool.DropQueued(15)
 	if start, _ := pool.Serve(15, 1); start != 15 || pool.BusyTime(16) != 31 {
-		t.Errorf("after a stop at 15 work begins at %d and busy until 16 is %d, want 15 and 31", start, pool.BusyTime(16))
+		t.Errorf("after a stop at 15 work begins at %d and busy until 16 is %d, want 15 and 31",
+			start, pool.BusyTime(16))
 	}
 }
 

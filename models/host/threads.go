@@ -23,7 +23,9 @@ type ThreadPoolUsage struct {
 // ThreadUsage returns the work of broker b's threads up to now.
 func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
 	work := func(p *ServerPool) ThreadPoolUsage {
-		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.ServerCount()), p.ServerCount()}
+		return ThreadPoolUsage{
+			p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.ServerCount()), p.ServerCount(),
+		}
 	}
 	return ThreadUsage{now, work(m.brokers[b].ioThreads), work(m.brokers[b].networkThreads)}
 }
@@ -31,7 +33,8 @@ func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
 // IdleFraction returns the fraction of time that a pool with the given number of threads was idle
 // between the snapshot earlier and this one. elapsed is the time between the two snapshots.
 func (u ThreadPoolUsage) IdleFraction(earlier ThreadPoolUsage, elapsed time.Duration, threads int) float64 {
-	return IdleThreadFraction(float64(u.BusyTime-earlier.BusyTime)/float64(max(elapsed, 1))/float64(u.MaxRunningThreads), u.MaxRunningThreads, threads)
+	return IdleThreadFraction(float64(u.BusyTime-earlier.BusyTime)/float64(max(elapsed, 1))/
+		float64(u.MaxRunningThreads), u.MaxRunningThreads, threads)
 }
 
 // IdleThreadFraction returns the fraction of a pool's threads that are idle at the given CPU

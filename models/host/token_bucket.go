@@ -21,7 +21,8 @@ type TokenBucket struct {
 // NewTokenBucket returns a full bucket. It panics unless 0 < base ≤ peak and capacity ≥ 0.
 func NewTokenBucket(base, peak, capacity float64) TokenBucket {
 	if !(base > 0) || !(peak >= base) || !(capacity >= 0) || math.IsInf(peak, 1) {
-		panic(fmt.Sprintf("host: bucket of base %g, peak %g, capacity %g; they must be positive and in order", base, peak, capacity))
+		panic(fmt.Sprintf("host: bucket of base %g, peak %g, capacity %g; they must be positive and in order",
+			base, peak, capacity))
 	}
 	if peak == base {
 		capacity = 0

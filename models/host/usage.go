@@ -54,7 +54,9 @@ func (m *Machines) Usage(now sim.Time, b int) Usage {
 	// load is added as a separate term.
 	busy = busy/x.backgroundCPUSlowdownFactor + float64(x.baselineCPUFraction*float64(now))
 	disk := x.disk
-	usage := Usage{At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.logIndexOnDisk)}
+	usage := Usage{
+		At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.logIndexOnDisk),
+	}
 	usage.BusyTime[CPU] = time.Duration(busy)
 	usage.BusyTime[NetworkIn] = x.inbound.BusyTime(now)
 	usage.BusyTime[NetworkOut] = x.outbound.BusyTime(now)

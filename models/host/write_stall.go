@@ -32,7 +32,9 @@ type WriteStalls struct {
 // NewWriteStalls returns a schedule, given two uniform random numbers between 0 and 1.
 func NewWriteStalls(phase, quantile float64) WriteStalls {
 	// Steps of the golden ratio cover the distribution evenly, even in a run with few stalls.
-	return WriteStalls{nextStart: sim.Time(phase * float64(scenario.WriteStallPeriod)), quantile: quantile, quantileStep: math.Phi}
+	return WriteStalls{
+		nextStart: sim.Time(phase * float64(scenario.WriteStallPeriod)), quantile: quantile, quantileStep: math.Phi,
+	}
 }
 
 // Stratify makes s number index (0-based) of count schedules that together cover the distribution of

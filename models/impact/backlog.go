@@ -49,7 +49,11 @@ const maxRetrySpread = 1200 * time.Millisecond
 
 // mergeBacklogs returns the Backlog of partitions with the same replica placement. The flushes are
 // those that end the longest stall.
-func mergeBacklogs(partitions []batch.PartitionImpact, backlogs []batch.StallBacklog, t *compressedTimeline) (merged Backlog) {
+func mergeBacklogs(
+	partitions []batch.PartitionImpact,
+	backlogs []batch.StallBacklog,
+	t *compressedTimeline,
+) (merged Backlog) {
 	var longest TimeInterval
 	var intervals []time.Duration
 	for i, b := range backlogs {
@@ -69,7 +73,8 @@ func mergeBacklogs(partitions []batch.PartitionImpact, backlogs []batch.StallBac
 		end := t.toIncidentInterval(partitions[i].LongestWriteStall).To
 		for k := 0; k < len(b.Flushes) && (end-longest.To).Abs() <= maxRetrySpread; k++ {
 			f := &b.Flushes[k]
-			startsByInstance[f.Instance] = append(startsByInstance[f.Instance], max(end, t.toIncidentTime(f.At-t.warmup))-longest.To)
+			startsByInstance[f.Instance] = append(startsByInstance[f.Instance],
+				max(end, t.toIncidentTime(f.At-t.warmup))-longest.To)
 		}
 	}
 	for _, instance := range slices.Sorted(maps.Keys(startsByInstance)) {
@@ -118,7 +123,8 @@ func (o *Outcome) WithoutLateFlushes(g GroupOutcome) GroupOutcome {
 		if f := g.FetchStalls[i]; f.duration() > maxHealthyResponseGap && f.overlaps(d) {
 			resume = min(max(resume, f.To), d.To)
 		}
-		if g.VisibleLagIntervals[i].duration() > maxHealthyResponseGap { // A deposed leader keeps answering a late consumer.
+		// A deposed leader keeps answering a late consumer.
+		if g.VisibleLagIntervals[i].duration() > maxHealthyResponseGap {
 			resume = d.To
 		}
 		g.DeliveryDelays[i].To = resume

@@ -21,16 +21,18 @@ import (
 // so callers must not modify it.
 type Baseline struct {
 	ProduceLatencyByProducer []*stats.Sketch // produce latency of each producer of the topic, in nanoseconds
-	DeliveryLatencyByGroup   []*stats.Sketch // end-to-end latency of each consumer group, in nanoseconds, excluding processing time
-	LagTimeByGroup           []*stats.Sketch // time lag of each consumer group, in nanoseconds
-	MeanLagRecordsByGroup    []float64       // mean lag of each consumer group on one partition, in records
-	UnreplicatedRecords      PendingRecordsDistribution
-	LongestProduceStall      time.Duration    // far below the longest latency if records queue in the producer
-	LatencyWaitsByProducer   []LatencyWaits   // explains ProduceLatencyByProducer; see selectWaits
-	StallWait                wait.Observation // explains LongestProduceStall
-	WaitsByGroup             []GroupWaits     // explains DeliveryLatencyByGroup and LagTimeByGroup
+	// end-to-end latency of each consumer group, in nanoseconds, excluding processing time
+	DeliveryLatencyByGroup []*stats.Sketch
+	LagTimeByGroup         []*stats.Sketch // time lag of each consumer group, in nanoseconds
+	MeanLagRecordsByGroup  []float64       // mean lag of each consumer group on one partition, in records
+	UnreplicatedRecords    PendingRecordsDistribution
+	LongestProduceStall    time.Duration    // far below the longest latency if records queue in the producer
+	LatencyWaitsByProducer []LatencyWaits   // explains ProduceLatencyByProducer; see selectWaits
+	StallWait              wait.Observation // explains LongestProduceStall
+	WaitsByGroup           []GroupWaits     // explains DeliveryLatencyByGroup and LagTimeByGroup
 
-	unconsumedRecordsByGroup []PendingRecordsDistribution // for each consumer group, how many of a partition's records are written but not yet consumed
+	// for each consumer group, how many of a partition's records are written but not yet consumed
+	unconsumedRecordsByGroup []PendingRecordsDistribution
 }
 
 const (
@@ -52,11 +54,22 @@ func (s *Sampler) Baseline(ctx context.Context, topic int, rate unit.Rate, utili
 
 // LatencyDuringReassignment returns the latency and lag of a topic's clients on brokers that send or
 // receive reassigned replicas.
-func (s *Sampler) LatencyDuringReassignment(ctx context.Context, topic int, rate unit.Rate, traffic ReassignmentTraffic) (Baseline, error) {
+func (s *Sampler) LatencyDuringReassignment(
+	ctx context.Context,
+	topic int,
+	rate unit.Rate,
+	traffic ReassignmentTraffic,
+) (Baseline, error) {
 	return s.sampleBaseline(ctx, topic, rate, 0, traffic.rounded())
 }
 
-func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate, utilization float64, traffic ReassignmentTraffic) (Baseline, error) {
+func (s *Sampler) sampleBaseline(
+	ctx context.Context,
+	topic int,
+	rate unit.Rate,
+	utilization float64,
+	traffic ReassignmentTraffic,
+) (Baseline, error) {
 	sampled := s.representatives.ofBaselines[topic]
 	if traffic.Rate > 0 {
 		sampled = s.representatives.ofContention[topic]
@@ -64,37 +77,44 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	clients := &s.topicClientsByIndex[sampled]
 	load := clients.log2Rate(s.representedRate(topic, sampled, rate) * unit.Rate(clients.simulatedProducerFraction()))
 	k := sampleKey{
-		topicIndex: sampled, warmup: baselineWarmup, unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[sampled].Partitions),
-		isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate),
+		topicIndex:               sampled,
+		warmup:                   baselineWarmup,
+		unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[sampled].Partitions),
+		isRateSensitive:          true,
+		utilizationPercent:       roundUtilization(utilization),
+		log2Rate:                 min(int(math.Round(load)), baselineMaxLog2Rate),
 	}
 	if traffic.Rate == 0 {
 		s.lowerRateToCapacity(&k)
 		k = s.withRealLoad(k, s.representedRate(topic, sampled, rate))
 	}
-	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
-		spec := s.baselineSpec(&k)
-		description := "a healthy cluster"
-		if traffic.Rate > 0 {
-			addFillerTopicReassignment(spec, traffic)
-			description = "writes while replicas catch up"
-		} else {
-			stratifyWriteStalls(spec)
-		}
-		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic, s.keptWaits), func(ctx context.Context) (*Baseline, error) {
-			runs, err := runReplications(ctx, &s.pool, description, spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
-				r.KeepWaits(s.keptWaits)
-				run, err := runRecordingInFlight(ctx, r, i)
-				if err == nil {
-					run.addLatencyWaits(r, spec)
-				}
-				return run, err
-			})
-			if err != nil {
-				return nil, err
+	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic),
+		func(ctx context.Context) (*Baseline, error) {
+			spec := s.baselineSpec(&k)
+			description := "a healthy cluster"
+			if traffic.Rate > 0 {
+				addFillerTopicReassignment(spec, traffic)
+				description = "writes while replicas catch up"
+			} else {
+				stratifyWriteStalls(spec)
 			}
-			return mergeBaselineRuns(spec, runs), nil
+			return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic, s.keptWaits),
+				func(ctx context.Context) (*Baseline, error) {
+					runs, err := runReplications(ctx, &s.pool, description, spec,
+						func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+							r.KeepWaits(s.keptWaits)
+							run, err := runRecordingInFlight(ctx, r, i)
+							if err == nil {
+								run.addLatencyWaits(r, spec)
+							}
+							return run, err
+						})
+					if err != nil {
+						return nil, err
+					}
+					return mergeBaselineRuns(spec, runs), nil
+				})
 		})
-	})
 	if err != nil {
 		return Baseline{}, err
 	}
@@ -139,9 +159,11 @@ func (s *Sampler) withRealLoad(k sampleKey, rate unit.Rate) sampleKey {
 func stratifyWriteStalls(spec *scenario.Spec) {
 	if c := &spec.Clusters[0]; c.Brokers[0].Hardware.WriteStall.Median > 0 {
 		c.HasStratifiedStalls = true
-		c.Brokers = c.Brokers[:spec.Topics[0].ReplicationFactor] // Each stall must affect the same number of partitions.
+		// Each stall must affect the same number of partitions.
+		c.Brokers = c.Brokers[:spec.Topics[0].ReplicationFactor]
 		c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, len(c.Brokers))
-		spec.Duration = spec.Warmup + (spec.Duration - spec.Warmup + scenario.WriteStallPeriod - 1).Truncate(scenario.WriteStallPeriod)
+		spec.Duration = spec.Warmup +
+			(spec.Duration - spec.Warmup + scenario.WriteStallPeriod - 1).Truncate(scenario.WriteStallPeriod)
 	}
 }
 
@@ -149,11 +171,17 @@ func stratifyWriteStalls(spec *scenario.Spec) {
 // c. In b itself, clients with the same configuration share an entry. The copy's mean lag and
 // probability of in-flight records are multiplied by factor.
 func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline {
-	scaled := Baseline{UnreplicatedRecords: b.UnreplicatedRecords, LongestProduceStall: b.LongestProduceStall, StallWait: c.names.translate(b.StallWait)}
+	scaled := Baseline{
+		UnreplicatedRecords: b.UnreplicatedRecords,
+		LongestProduceStall: b.LongestProduceStall,
+		StallWait:           c.names.translate(b.StallWait),
+	}
 	scaled.UnreplicatedRecords.probabilityScale = factor
 	for _, kind := range c.configIndexByProducer {
 		scaled.ProduceLatencyByProducer = append(scaled.ProduceLatencyByProducer, b.ProduceLatencyByProducer[kind])
-		scaled.LatencyWaitsByProducer = append(scaled.LatencyWaitsByProducer, LatencyWaits{b.LatencyWaitsByProducer[kind].samples, c.names})
+		scaled.LatencyWaitsByProducer = append(scaled.LatencyWaitsByProducer, LatencyWaits{
+			b.LatencyWaitsByProducer[kind].samples, c.names,
+		})
 	}
 	for _, kind := range c.configIndexByGroup {
 		scaled.DeliveryLatencyByGroup = append(scaled.DeliveryLatencyByGroup, b.DeliveryLatencyByGroup[kind])
@@ -181,7 +209,13 @@ func runRecordingInFlight(ctx context.Context, runner *batch.Runner, i int) (bas
 }
 
 // runKeepingWaits performs a run and keeps the selected waits of its clients.
-func runKeepingWaits(ctx context.Context, runner *batch.Runner, spec *scenario.Spec, kept batch.WaitSelection, i int) (baselineRun, error) {
+func runKeepingWaits(
+	ctx context.Context,
+	runner *batch.Runner,
+	spec *scenario.Spec,
+	kept batch.WaitSelection,
+	i int,
+) (baselineRun, error) {
 	runner.KeepWaits(kept)
 	out, err := runner.Run(ctx, i)
 	run := baselineRun{result: out}
@@ -217,7 +251,10 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 	for i := range runs { // Drop the partitions of the second topic, which only generates reassignment traffic.
 		runs[i].inFlightRecordsByPartition = runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]
 	}
-	b := &Baseline{UnreplicatedRecords: pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals })}
+	b := &Baseline{
+		UnreplicatedRecords: pendingRecordsDistributionOf(runs,
+			func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals }),
+	}
 	for i := range runs {
 		stall := totalCount(runs[i:i+1], metricname.ProduceStall+metricname.OfTopic(spec.Topics[0].Name))
 		b.LongestProduceStall = max(b.LongestProduceStall, time.Duration(stall*float64(time.Second)))
@@ -230,12 +267,14 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 	}
 	for i := range spec.Groups {
 		label := metricname.OfGroup(spec.Groups[i].Name)
-		b.DeliveryLatencyByGroup = append(b.DeliveryLatencyByGroup, mergedDistribution(runs, metricname.DeliveryLatency+label))
+		b.DeliveryLatencyByGroup = append(b.DeliveryLatencyByGroup,
+			mergedDistribution(runs, metricname.DeliveryLatency+label))
 		b.LagTimeByGroup = append(b.LagTimeByGroup, mergedDistribution(runs, metricname.LagTime+label))
 		b.WaitsByGroup = append(b.WaitsByGroup, mergedGroupWaits(runs, i))
 		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup,
 			mergedDistribution(runs, metricname.LagRecords+label).Mean()/float64(spec.Topics[0].Partitions))
-		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
+		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs,
+			func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}
 	return b
 }

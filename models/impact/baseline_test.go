@@ -14,7 +14,8 @@ func busyTopicSampler(t *testing.T, rate string) *Sampler {
 duration: 1 h
 cluster: {brokers: 9, hardware: m6i.2xlarge}
 topics: [{name: t, partitions: 48, replication_factor: 3}]
-producers: [{name: p, topic: t, instances: 24, rate: `+rate+`, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
+producers: [{name: p, topic: t, instances: 24, rate: `+rate+
+		`, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
 consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.005 ms}}]
 `), nil)
 	if len(problems) > 0 {
@@ -25,7 +26,9 @@ consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.005 ms}}]
 
 func TestBaselineOfBusyTopicHasRealRatePerInstance(t *testing.T) {
 	const ratePerPartition = 16384
-	k := sampleKey{unaffectedPartitionCount: baselinePartitionCount, isRateSensitive: true, log2Rate: baselineMaxLog2Rate}
+	k := sampleKey{
+		unaffectedPartitionCount: baselinePartitionCount, isRateSensitive: true, log2Rate: baselineMaxLog2Rate,
+	}
 	s := busyTopicSampler(t, "786432/s")
 	k = s.withRealLoad(k, ratePerPartition)
 	p := s.baselineSpec(&k).Producers[0]

@@ -117,7 +117,8 @@ func (r *reducedDegradation) busiestLeaderUtilization(placementOf func(topic int
 			}
 		}
 		for p, replicas := range placementOf(w.Topic) {
-			sent[replicas[0]-1] += float64(w.bytesPerSecond() * w.RecordFractionByPartition[p] * float64(len(replicas)-1+groups))
+			sent[replicas[0]-1] += float64(w.bytesPerSecond() * w.RecordFractionByPartition[p] *
+				float64(len(replicas)-1+groups))
 		}
 	}
 	return slices.Max(sent) / float64(r.spec.Clusters[0].Brokers[0].Hardware.NetworkBurst)

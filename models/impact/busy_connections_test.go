@@ -21,10 +21,14 @@ producers: [{name: p, topic: t, instances: 48, rate: 1920 MB/s, record_size: 1 K
 		t.Fatal(problems)
 	}
 	for _, followers := range []int{2, 8} {
-		d := &Degradation{HasBusyConnections: true, Duration: time.Hour, Topics: []DegradedTopic{{Config: spec.Topics[0].Config}}}
+		d := &Degradation{
+			HasBusyConnections: true, Duration: time.Hour, Topics: []DegradedTopic{{Config: spec.Topics[0].Config}},
+		}
 		d.Writers = []Writer{{spec.Producers[0], slices.Repeat([]float64{1.0 / partitions}, partitions)}}
 		for p := range partitions {
-			d.Topics[0].Replicas = append(d.Topics[0].Replicas, []int{p%brokers + 1, (p+1+p/brokers%followers)%brokers + 1})
+			d.Topics[0].Replicas = append(d.Topics[0].Replicas, []int{
+				p%brokers + 1, (p+1+p/brokers%followers)%brokers + 1,
+			})
 		}
 		r := (&Sampler{spec: spec, sampleCount: 1}).reduceDegradedCluster(d, 0)
 		r.matchBusiestFetcher()

@@ -16,12 +16,13 @@ import (
 // topicClients describes the producers and consumer groups of one topic. Clients with the same
 // configuration are merged into one entry.
 type topicClients struct {
-	distinctProducerConfigs []scenario.Producer // one producer per configuration, with the instances and peak rates of all that share it
-	configIndexByProducer   []int               // for each producer of the topic, an index into distinctProducerConfigs
-	producerIndexes         []int               // for each producer of the topic, an index into Spec.Producers
-	producerInstanceCount   int                 // total number of instances of the topic's producers
-	isForwardedTo           bool                // the producers stand for a forwarding group
-	drawsRanges             bool                // the batch model would draw the records of all producers as ranges
+	// one producer per configuration, with the instances and peak rates of all that share it
+	distinctProducerConfigs []scenario.Producer
+	configIndexByProducer   []int // for each producer of the topic, an index into distinctProducerConfigs
+	producerIndexes         []int // for each producer of the topic, an index into Spec.Producers
+	producerInstanceCount   int   // total number of instances of the topic's producers
+	isForwardedTo           bool  // the producers stand for a forwarding group
+	drawsRanges             bool  // the batch model would draw the records of all producers as ranges
 	distinctConsumerGroups  []scenario.Group
 	needsShortFetches       []bool        // for each of distinctConsumerGroups; see waitsOnlyInReducedCluster
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
@@ -44,7 +45,8 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 	drawsRanges := batch.DrawsRanges(spec)
 	for t, producers := range producersByTopic(spec) {
 		topics[t].producerIndexes = producers
-		topics[t].drawsRanges = len(producers) > 0 && !slices.ContainsFunc(producers, func(i int) bool { return !drawsRanges[i] })
+		topics[t].drawsRanges = len(producers) > 0 &&
+			!slices.ContainsFunc(producers, func(i int) bool { return !drawsRanges[i] })
 		for _, i := range producers {
 			p := spec.Producers[i]
 			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {
@@ -54,7 +56,11 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 				p.CommitEvery = w.CommitEvery
 				topics[t].isForwardedTo = true
 			}
-			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: estimatePeakRate(spec, &spec.Producers[i]) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
+			p.Rate = scenario.RateCurve{
+				Shape:   scenario.ConstantRate,
+				Peak:    estimatePeakRate(spec, &spec.Producers[i]) / unit.Rate(len(p.TopicIndexes())),
+				Weekend: 1,
+			}
 			topics[t].addProducer(p)
 			kinds := topics[t].configIndexByProducer
 			topics[t].names.addOnce(reducedProducerName(kinds[len(kinds)-1]), p.Name)
@@ -89,7 +95,8 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 	// The flow model sends the failed records of an outbox again.
 	p.HasOutbox = false
 	p.CheckpointInterval = 0
-	if p.Arrivals == scenario.SendPerServiceCall { // Use Poisson arrivals, because the scaled-down scenario has no service calls to trigger sends.
+	// Use Poisson arrivals, because the scaled-down scenario has no service calls to trigger sends.
+	if p.Arrivals == scenario.SendPerServiceCall {
 		p.Arrivals = scenario.PoissonArrivals
 	}
 	if p.Keys.Count > 0 {
@@ -112,7 +119,8 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 	c.producerInstanceCount += p.Instances
 	c.maxRequestTimeout = max(c.maxRequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
 	if clientrules.ProducerOf(p.Client).KeepsSilentConnection { // Only a periodic refresh ends its wait.
-		c.maxRequestTimeout = max(c.maxRequestTimeout, min(p.Config.MetadataMaxAge, simulatedWaitLimit)+p.Config.RequestTimeout)
+		c.maxRequestTimeout = max(c.maxRequestTimeout,
+			min(p.Config.MetadataMaxAge, simulatedWaitLimit)+p.Config.RequestTimeout)
 	}
 	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
 }
@@ -148,7 +156,8 @@ func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
 	g.WorkerSession = 0
 	g.Config.Quota = scenario.Quota{}
 	kind := 0
-	for kind < len(c.distinctConsumerGroups) && (c.needsShortFetches[kind] != needsShortFetches || !reflect.DeepEqual(c.distinctConsumerGroups[kind], g)) {
+	for kind < len(c.distinctConsumerGroups) &&
+		(c.needsShortFetches[kind] != needsShortFetches || !reflect.DeepEqual(c.distinctConsumerGroups[kind], g)) {
 		kind++
 	}
 	if kind == len(c.distinctConsumerGroups) {
@@ -202,19 +211,24 @@ func (c *topicClients) rateHalvingsForLargeRecords() int {
 
 // hasAcksOneProducer reports whether any producer uses acks=1.
 func (c *topicClients) hasAcksOneProducer() bool {
-	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksLeader
+	})
 }
 
 // hasAcksAllProducer reports whether any producer uses acks=all.
 func (c *topicClients) hasAcksAllProducer() bool {
-	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksAll
+	})
 }
 
 // canAvoidSlowPartitions reports whether any producer sends records without keys and does not use
 // acks=all. Without keys, most partitioners stay with one partition, or choose those that respond quickly.
 func (c *topicClients) canAvoidSlowPartitions() bool {
 	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
-		ignoresQueues := p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless.IsPerRecord()
+		ignoresQueues := p.Partitioner == scenario.DefaultPartitioner &&
+			clientrules.ProducerOf(p.Client).Keyless.IsPerRecord()
 		return p.Keys.Count == 0 && !ignoresQueues && p.Config.Acks != scenario.AcksAll
 	})
 }

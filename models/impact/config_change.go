@@ -60,7 +60,9 @@ const promptUncleanElectionInterval = 100 * time.Millisecond
 // makes its controller act promptly on later changes.
 func (k *sampleKey) applyConfigChanges(spec *scenario.Spec) {
 	ApplyTopicSettings(&spec.Topics[0].Config, k.earlierConfigChanges)
-	if slices.ContainsFunc(k.faults, func(f scenario.Fault) bool { return len(f.Change) > 0 && f.Change[0].Name == UncleanElectionSetting }) {
+	if slices.ContainsFunc(k.faults, func(f scenario.Fault) bool {
+		return len(f.Change) > 0 && f.Change[0].Name == UncleanElectionSetting
+	}) {
 		spec.Clusters[0].Config.UncleanElectionInterval = promptUncleanElectionInterval
 	}
 }

@@ -70,7 +70,8 @@ type ThroughputLimit struct {
 	// RecoveryRecordsPerSecond is how fast the backlog is written once the faults have ended, or 0
 	// if it was too small to measure.
 	RecoveryRecordsPerSecond float64
-	// QueueWaits explains the latencies in the sample, whose queue was still short. Their shares show what limits the rate.
+	// QueueWaits explains the latencies in the sample, whose queue was still short. Their shares
+	// show what limits the rate.
 	QueueWaits LatencyWaits
 }
 
@@ -128,7 +129,9 @@ func (r *DegradedReads) HasFetchLimit() bool { return len(r.fetchLimits) > 0 }
 // FetchLimit returns how many records per second a member, counted from 1, can fetch from one
 // partition on the given broker. ok is false if the member keeps up.
 func (r *DegradedReads) FetchLimit(memberNumber, brokerID int) (recordsPerSecond float64, ok bool) {
-	recordsPerSecond, ok = r.fetchLimits[connectionRoles{r.brokerRoles[brokerID-1], memberRole(r.faults, r.groupIndex, memberNumber)}]
+	recordsPerSecond, ok = r.fetchLimits[connectionRoles{
+		r.brokerRoles[brokerID-1], memberRole(r.faults, r.groupIndex, memberNumber),
+	}]
 	return recordsPerSecond, ok
 }
 
@@ -163,24 +166,25 @@ func (s *Sampler) Degradation(ctx context.Context, d *Degradation, draw int) (*D
 }
 
 func (s *Sampler) simulateDegradation(ctx context.Context, r *reducedDegradation) (*degradationSample, error) {
-	return s.degradations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs), func(ctx context.Context) (*degradationSample, error) {
-		model, err := batch.New(r.spec)
-		if err != nil {
-			return nil, err
-		}
-		defer s.pool.acquire("a degraded cluster")()
-		runner := s.pool.getRunner(model)
-		defer s.pool.idleRunners.Put(runner)
-		out, partitions, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
-		if err != nil {
-			return nil, err
-		}
-		sample := r.summarize(out, partitions)
-		for g := range sample.groups {
-			sample.groups[g].lagWaits = runner.LagWaits(g)
-		}
-		return sample, nil
-	})
+	return s.degradations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs),
+		func(ctx context.Context) (*degradationSample, error) {
+			model, err := batch.New(r.spec)
+			if err != nil {
+				return nil, err
+			}
+			defer s.pool.acquire("a degraded cluster")()
+			runner := s.pool.getRunner(model)
+			defer s.pool.idleRunners.Put(runner)
+			out, partitions, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
+			if err != nil {
+				return nil, err
+			}
+			sample := r.summarize(out, partitions)
+			for g := range sample.groups {
+				sample.groups[g].lagWaits = runner.LagWaits(g)
+			}
+			return sample, nil
+		})
 }
 
 // A role lists the sides of the faults that name a node. Nodes with the same role are

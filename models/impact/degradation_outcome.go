@@ -120,7 +120,10 @@ func (r *reducedDegradation) measuredSeconds() float64 {
 	return (r.spec.Duration - r.spec.Warmup).Seconds()
 }
 
-func (r *reducedDegradation) summarize(out result.Replication, partitions []batch.PartitionThroughput) *degradationSample {
+func (r *reducedDegradation) summarize(
+	out result.Replication,
+	partitions []batch.PartitionThroughput,
+) *degradationSample {
 	s := new(degradationSample)
 	runs := []baselineRun{{result: out}}
 	for g := range r.spec.Groups {
@@ -131,7 +134,10 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 		})
 	}
 	for t := range r.spec.Topics {
-		topic := sampledTopic{leaders: make([]sampledLeader, len(r.keptBrokerIDs)), stallWait: longestStallWait(&out, r.spec.Topics[t].Name)}
+		topic := sampledTopic{
+			leaders:   make([]sampledLeader, len(r.keptBrokerIDs)),
+			stallWait: longestStallWait(&out, r.spec.Topics[t].Name),
+		}
 		for p, replicas := range r.spec.Topics[t].Assignment {
 			x := &partitions[p]
 			appends := sampledQueue{out: x.Appended}
@@ -139,9 +145,11 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 				appends.add(&w.Offered, new(batch.Progress), nil)
 			}
 			replication := PartitionReplication{
-				AppendDeficit:   appends.deficit(),
-				FollowerDeficit: (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(), CommitDeficit: (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
-				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()), UnderMinISRFraction: min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
+				AppendDeficit:           appends.deficit(),
+				FollowerDeficit:         (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(),
+				CommitDeficit:           (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
+				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()),
+				UnderMinISRFraction:     min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
 			}
 			if replication.UnderReplicatedFraction == 0 && r.isLagBoundedByAcks(t, &x.Replicated) {
 				replication.FollowerDeficit = 0
@@ -189,7 +197,8 @@ func (r *reducedDegradation) isLagBoundedByAcks(topic int, replicated *batch.Pro
 		case w.Config.Acks != scenario.AcksAll:
 			return false
 		default:
-			records += float64(w.Instances) * max(1, float64(w.Config.BatchSize)/producer.EstimatedCompressedSize(&w.Config, float64(max(1, w.RecordSize.Mean))))
+			records += float64(w.Instances) * max(1, float64(w.Config.BatchSize)/
+				producer.EstimatedCompressedSize(&w.Config, float64(max(1, w.RecordSize.Mean))))
 		}
 	}
 	// A simulation that is much shorter than the limit may not contain even one such fetch.
@@ -221,7 +230,9 @@ func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
 }
 
 func (g *sampledGroup) addPartition(brokerID int, committed *batch.Progress, reads *batch.ReadThroughput) {
-	at := slices.IndexFunc(g.connections, func(c sampledConnection) bool { return c.brokerID == brokerID && c.memberNumber == reads.MemberNumber })
+	at := slices.IndexFunc(g.connections, func(c sampledConnection) bool {
+		return c.brokerID == brokerID && c.memberNumber == reads.MemberNumber
+	})
 	if at < 0 {
 		at = len(g.connections)
 		g.connections = append(g.connections, sampledConnection{brokerID: brokerID, memberNumber: reads.MemberNumber})
@@ -232,11 +243,16 @@ func (g *sampledGroup) addPartition(brokerID int, committed *batch.Progress, rea
 
 // scaleUp applies the results of the simulated partitions to the real ones.
 func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
-	s := &DegradedState{Writers: make([]DegradedWrites, len(r.Writers)), Groups: make([]*DegradedReads, len(r.full.Groups))}
+	s := &DegradedState{
+		Writers: make([]DegradedWrites, len(r.Writers)), Groups: make([]*DegradedReads, len(r.full.Groups)),
+	}
 	names := r.originalNames()
-	leadersByTopic := make([][]int, len(r.Topics)) // for each real partition, the index of the simulated leader that represents its own
+	// for each real partition, the index of the simulated leader that represents its own
+	leadersByTopic := make([][]int, len(r.Topics))
 	for t := range r.Topics {
-		topic := DegradedReplication{LongestWriteStall: max(sample.topics[t].longestWriteStall, sample.topics[t].onsetStall)}
+		topic := DegradedReplication{
+			LongestWriteStall: max(sample.topics[t].longestWriteStall, sample.topics[t].onsetStall),
+		}
 		topic.StallWait = names.translate(sample.topics[t].stallWait)
 		for _, p := range r.matchPartitions(t) {
 			topic.Partitions = append(topic.Partitions, sample.topics[t].partitions[p])
@@ -267,7 +283,9 @@ func (r *reducedDegradation) matchPartitions(t int) []int {
 	}
 	candidates := map[role][]int{}
 	turns := map[role]int{}
-	for p, classes := range partitionClasses(r.spec.Topics[t].Assignment, func(id int) role { return r.roles[r.keptBrokerIDs[id-1]-1] }) {
+	for p, classes := range partitionClasses(r.spec.Topics[t].Assignment, func(id int) role {
+		return r.roles[r.keptBrokerIDs[id-1]-1]
+	}) {
 		for _, c := range classes {
 			candidates[c] = append(candidates[c], p)
 		}
@@ -321,7 +339,12 @@ func (p *PartialLatency) add(latency *stats.Sketch, recordFraction float64) {
 
 // scaleUpWrites computes the limits and the latency of one writer. Latencies are weighted by the
 // records that each leader received in the simulation, because a partitioner may avoid slow leaders.
-func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, leaders []sampledLeader, leaderByPartition []int) {
+func (r *reducedDegradation) scaleUpWrites(
+	out *DegradedWrites,
+	writer int,
+	leaders []sampledLeader,
+	leaderByPartition []int,
+) {
 	shares := make([]float64, len(leaders))
 	multiples := make([]float64, len(leaders))
 	offered := 0.0
@@ -341,7 +364,9 @@ func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, lead
 			out.LatencyWaits.add(q.latencyWaits, fraction/max(1, float64(q.latency.Count())))
 		default:
 			waits := LatencyWaits{[]weightedWaits{{q.latencyWaits, 1}}, out.LatencyWaits.names}
-			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * r.ackRate(q), multiple * q.recoveryRate, waits})
+			out.Limits = append(out.Limits, ThroughputLimit{
+				shares[b], multiple * r.ackRate(q), multiple * q.recoveryRate, waits,
+			})
 		}
 	}
 	// Order the limits by severity, so that the same part of the records is slowest in consecutive states.
@@ -370,10 +395,20 @@ func (r *reducedDegradation) ackRate(q *sampledQueue) float64 {
 }
 
 // scaleUpReads computes the fetch limits, the latency and the lag of one simulated group.
-func (r *reducedDegradation) scaleUpReads(g int, sample *degradationSample, leadersByTopic [][]int, names originalNames) *DegradedReads {
+func (r *reducedDegradation) scaleUpReads(
+	g int,
+	sample *degradationSample,
+	leadersByTopic [][]int,
+	names originalNames,
+) *DegradedReads {
 	out := &DegradedReads{
-		DeliveryByTopic: make([]PartialLatency, len(r.Topics)), fetchLimits: r.fetchLimitsOf(g, sample.groups[g].connections), brokerRoles: r.roles, faults: r.Faults, groupIndex: r.groupIndexes[g],
-		DeliveryWaitsByTopic: slices.Repeat([]LatencyWaits{{names: names}}, len(r.Topics)), LagWaits: LatencyWaits{[]weightedWaits{{sample.groups[g].lagWaits, 1}}, names},
+		DeliveryByTopic:      make([]PartialLatency, len(r.Topics)),
+		fetchLimits:          r.fetchLimitsOf(g, sample.groups[g].connections),
+		brokerRoles:          r.roles,
+		faults:               r.Faults,
+		groupIndex:           r.groupIndexes[g],
+		DeliveryWaitsByTopic: slices.Repeat([]LatencyWaits{{names: names}}, len(r.Topics)),
+		LagWaits:             LatencyWaits{[]weightedWaits{{sample.groups[g].lagWaits, 1}}, names},
 	}
 	hasBacklog := out.HasFetchLimit()
 	lag := sample.groups[g].lagTime

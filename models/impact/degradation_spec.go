@@ -60,7 +60,9 @@ func (s *Sampler) reduceDegradedCluster(d *Degradation, draw int) *reducedDegrad
 	r := &reducedDegradation{Degradation: d, full: s.spec}
 	brokers := s.spec.Clusters[d.ClusterIndex].Brokers
 	for b := range brokers {
-		r.roles = append(r.roles, roleOf(d.Faults, func(t scenario.Target) bool { return t.Kind == scenario.TargetBroker && t.Node == b+1 }))
+		r.roles = append(r.roles, roleOf(d.Faults, func(t scenario.Target) bool {
+			return t.Kind == scenario.TargetBroker && t.Node == b+1
+		}))
 	}
 	size := len(brokers)
 	r.build(s, size, 0)
@@ -73,7 +75,8 @@ func (s *Sampler) reduceDegradedCluster(d *Degradation, draw int) *reducedDegrad
 	for i := range r.Faults {
 		delay += r.Faults[i].Delay + r.Faults[i].Jitter
 	}
-	duration := max(min(affordable, r.longestUsefulTime()), r.shortestTime(), min(minDelaysPerSimulation*min(delay, time.Minute), maxBudgetOverrun*affordable))
+	duration := max(min(affordable, r.longestUsefulTime()), r.shortestTime(),
+		min(minDelaysPerSimulation*min(delay, time.Minute), maxBudgetOverrun*affordable))
 	if variant := draw % min(max(1, int(affordable/duration)), s.sampleCount); variant > 0 {
 		r.build(s, size, variant)
 	}
@@ -84,7 +87,8 @@ func (s *Sampler) reduceDegradedCluster(d *Degradation, draw int) *reducedDegrad
 // setDuration sets the length of the load. The faults end with it, so that the simulation also
 // shows how fast the backlog drains.
 func (r *reducedDegradation) setDuration(d time.Duration) {
-	const step = batch.ProgressIntervalCount * 50 * time.Millisecond // Make each interval a whole number of the batch model's sampling ticks.
+	// Make each interval a whole number of the batch model's sampling ticks.
+	const step = batch.ProgressIntervalCount * 50 * time.Millisecond
 	d = d.Round(step)
 	r.spec.Duration = d
 	r.spec.Warmup = d / 3
@@ -104,7 +108,9 @@ func (r *reducedDegradation) setDuration(d time.Duration) {
 func (r *reducedDegradation) extendFor(sample *degradationSample) bool {
 	var stall time.Duration
 	for t := range sample.topics {
-		if !slices.ContainsFunc(sample.topics[t].partitions, func(p PartitionReplication) bool { return p.UnderMinISRFraction > 0 }) {
+		if !slices.ContainsFunc(sample.topics[t].partitions, func(p PartitionReplication) bool {
+			return p.UnderMinISRFraction > 0
+		}) {
 			stall = max(stall, sample.topics[t].longestWriteStall)
 		}
 	}
@@ -146,7 +152,11 @@ func (r *reducedDegradation) build(s *Sampler, size, variant int) {
 	r.requestedSize = size
 	r.selectBrokers(&cluster, size)
 	r.spec = &scenario.Spec{
-		Name: "slice", Source: "slice", Replications: 1, Seed: rng.DeriveSeed(s.spec.Seed, uint64(variant)), Clusters: []scenario.Cluster{cluster},
+		Name:         "slice",
+		Source:       "slice",
+		Replications: 1,
+		Seed:         rng.DeriveSeed(s.spec.Seed, uint64(variant)),
+		Clusters:     []scenario.Cluster{cluster},
 	}
 	r.placeTopics(r.spec.Seed)
 	if c := &r.spec.Clusters[0]; c.OmittedPartitionsPerFetcher > 0 { // Only topics without traffic are omitted here.
@@ -178,7 +188,8 @@ func (r *reducedDegradation) selectBrokers(c *scenario.Cluster, size int) {
 		rackNumber(original.Brokers[id-1].Rack)
 	}
 	compare := func(a, b int) int {
-		return cmp.Or(cmp.Compare(r.roles[b-1], r.roles[a-1]), rackNumber(original.Brokers[a-1].Rack)-rackNumber(original.Brokers[b-1].Rack))
+		return cmp.Or(cmp.Compare(r.roles[b-1], r.roles[a-1]),
+			rackNumber(original.Brokers[a-1].Rack)-rackNumber(original.Brokers[b-1].Rack))
 	}
 	slices.SortStableFunc(ids, compare)
 	needed := 1
@@ -196,7 +207,9 @@ func (r *reducedDegradation) selectBrokers(c *scenario.Cluster, size int) {
 	c.Brokers = nil
 	r.throttledBrokerIDs = nil
 	for i, id := range r.keptBrokerIDs {
-		c.Brokers = append(c.Brokers, scenario.Broker{ID: i + 1, Rack: fmt.Sprint(rackNumber(original.Brokers[id-1].Rack)), Hardware: machine})
+		c.Brokers = append(c.Brokers, scenario.Broker{
+			ID: i + 1, Rack: fmt.Sprint(rackNumber(original.Brokers[id-1].Rack)), Hardware: machine,
+		})
 		if slices.Contains(r.ThrottledBrokerIDs, id) && (!machine.DiskShared || len(r.throttledBrokerIDs) == 0) {
 			r.throttledBrokerIDs = append(r.throttledBrokerIDs, i+1)
 		}
@@ -206,7 +219,8 @@ func (r *reducedDegradation) selectBrokers(c *scenario.Cluster, size int) {
 	}
 	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, len(c.Brokers))
 	// Keep the number of fetcher threads per broker, because each has one fetch in flight.
-	c.Config.ReplicaFetchers = max(1, int(math.Round(float64(c.Config.ReplicaFetchers*(len(ids)-1))/float64(max(1, len(c.Brokers)-1)))))
+	c.Config.ReplicaFetchers = max(1,
+		int(math.Round(float64(c.Config.ReplicaFetchers*(len(ids)-1))/float64(max(1, len(c.Brokers)-1)))))
 }
 
 // thinOut returns the given share of each run of equal elements in sorted, and at least one.
@@ -306,7 +320,8 @@ func (r *reducedDegradation) keptPartitions(placement [][]int) (kept [][]int) {
 	}
 	next := 0
 	for p, replicas := range placement {
-		isNeeded := slices.Contains(r.keptBrokerIDs, replicas[0]) || slices.ContainsFunc(replicas, func(id int) bool { return !isThinnedOut[r.roles[id-1]] })
+		isNeeded := slices.Contains(r.keptBrokerIDs, replicas[0]) ||
+			slices.ContainsFunc(replicas, func(id int) bool { return !isThinnedOut[r.roles[id-1]] })
 		if !isNeeded && (len(kept) > 0 || p < len(placement)-1) {
 			continue
 		}
@@ -314,7 +329,8 @@ func (r *reducedDegradation) keptPartitions(placement [][]int) (kept [][]int) {
 		for i, id := range replicas {
 			for tries := 0; ids[i] == 0; tries++ { // Accept any role after one full round.
 				next = (next + 1) % len(r.keptBrokerIDs)
-				if !slices.Contains(ids, next+1) && (r.roles[r.keptBrokerIDs[next]-1] == r.roles[id-1] || tries >= len(r.keptBrokerIDs)) {
+				if !slices.Contains(ids, next+1) &&
+					(r.roles[r.keptBrokerIDs[next]-1] == r.roles[id-1] || tries >= len(r.keptBrokerIDs)) {
 					ids[i] = next + 1
 				}
 			}
@@ -353,7 +369,9 @@ func (r *reducedDegradation) addProducers() {
 			p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
 		}
 		if share < 1 && w.Keys.Count > 0 {
-			p.Keys = scenario.KeyDistribution{Count: max(evenSpreadKeyCount, minKeysForEvenLoad*r.spec.Topics[w.Topic].Partitions)}
+			p.Keys = scenario.KeyDistribution{
+				Count: max(evenSpreadKeyCount, minKeysForEvenLoad*r.spec.Topics[w.Topic].Partitions),
+			}
 		}
 		r.spec.Producers = append(r.spec.Producers, p)
 	}
@@ -394,7 +412,15 @@ func (r *reducedDegradation) addGroups() {
 func (r *reducedDegradation) addFaults() {
 	for i := range r.Faults {
 		original := &r.Faults[i]
-		f := scenario.Fault{Kind: original.Kind, Duration: scenario.Forever, Topic: -1, Delay: original.Delay, Jitter: original.Jitter, Loss: original.Loss, Factor: original.Factor}
+		f := scenario.Fault{
+			Kind:     original.Kind,
+			Duration: scenario.Forever,
+			Topic:    -1,
+			Delay:    original.Delay,
+			Jitter:   original.Jitter,
+			Loss:     original.Loss,
+			Factor:   original.Factor,
+		}
 		if f.Kind == scenario.SlowDisk {
 			f.Factor = max(1, f.Factor/max(1, r.ThrottleRatio))
 		}
@@ -434,7 +460,9 @@ func (r *reducedDegradation) renumberTargets(targets []scenario.Target) (renumbe
 		}
 		renumbered = append(renumbered, t)
 	}
-	slices.SortStableFunc(renumbered, func(a, b scenario.Target) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), a.Node-b.Node) })
+	slices.SortStableFunc(renumbered, func(a, b scenario.Target) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), a.Node-b.Node)
+	})
 	return renumbered
 }
 

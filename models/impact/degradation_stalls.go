@@ -46,19 +46,20 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 	for i := range r.spec.Producers {
 		r.restoreClientLimits(&r.spec.Producers[i].Config, &r.Writers[i])
 	}
-	run, err := s.saturations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs), func(ctx context.Context) (baselineRun, error) {
-		model, err := batch.New(r.spec)
-		if err != nil {
-			return baselineRun{}, err
-		}
-		defer s.pool.acquire("a saturated cluster")()
-		runner := s.pool.getRunner(model)
-		defer s.pool.idleRunners.Put(runner)
-		out, _, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
-		out.Series = nil
-		out.Observations = slices.Clone(out.Observations)
-		return baselineRun{result: out}, err
-	})
+	run, err := s.saturations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs),
+		func(ctx context.Context) (baselineRun, error) {
+			model, err := batch.New(r.spec)
+			if err != nil {
+				return baselineRun{}, err
+			}
+			defer s.pool.acquire("a saturated cluster")()
+			runner := s.pool.getRunner(model)
+			defer s.pool.idleRunners.Put(runner)
+			out, _, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
+			out.Series = nil
+			out.Observations = slices.Clone(out.Observations)
+			return baselineRun{result: out}, err
+		})
 	if err != nil {
 		return nil, err
 	}
@@ -67,12 +68,16 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 	names := r.originalNames()
 	for t := range r.spec.Topics {
 		stall := totalCount(runs, metricname.ProduceStall+metricname.OfTopic(r.spec.Topics[t].Name))
-		effects.LongestWriteStallByTopic = append(effects.LongestWriteStallByTopic, time.Duration(stall*float64(time.Second)))
-		effects.StallWaitByTopic = append(effects.StallWaitByTopic, names.translate(longestStallWait(&run.result, r.spec.Topics[t].Name)))
+		effects.LongestWriteStallByTopic = append(effects.LongestWriteStallByTopic,
+			time.Duration(stall*float64(time.Second)))
+		effects.StallWaitByTopic = append(effects.StallWaitByTopic,
+			names.translate(longestStallWait(&run.result, r.spec.Topics[t].Name)))
 	}
 	for i := range r.spec.Producers {
-		records := totalCount(runs, metricname.RecordsDuplicatedProduced+metricname.OfProducer(r.spec.Producers[i].Name))
-		effects.DuplicatesByWriter = append(effects.DuplicatesByWriter, records/r.partitionShare(r.Writers[i].Topic)*d.Duration.Seconds()/duration.Seconds())
+		records := totalCount(runs,
+			metricname.RecordsDuplicatedProduced+metricname.OfProducer(r.spec.Producers[i].Name))
+		effects.DuplicatesByWriter = append(effects.DuplicatesByWriter,
+			records/r.partitionShare(r.Writers[i].Topic)*d.Duration.Seconds()/duration.Seconds())
 	}
 	return effects, nil
 }

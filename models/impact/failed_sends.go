@@ -22,8 +22,8 @@ type FailedSends struct {
 	producer int
 }
 
-// FailedSendsOf returns the failed sends of a producer, given its index in Spec.Producers. Their period is empty if there
-// are none.
+// FailedSendsOf returns the failed sends of a producer, given its index in Spec.Producers. Their
+// period is empty if there are none.
 func (o *Outcome) FailedSendsOf(producer int) FailedSends {
 	if i := slices.IndexFunc(o.failedSends, func(f FailedSends) bool { return f.producer == producer }); i >= 0 {
 		return o.failedSends[i]
@@ -45,7 +45,11 @@ func (c *topicClients) failedSendsPerProducer(reduced []FailedSends) (all []Fail
 
 // mergeFailedSends returns the mean failed sends of some partitions of a reduced scenario. It leaves out the records
 // that expire, because the flow model applies the delivery timeout itself.
-func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t *compressedTimeline) (all []FailedSends) {
+func mergeFailedSends(
+	spec *scenario.Spec,
+	partitions []batch.PartitionImpact,
+	t *compressedTimeline,
+) (all []FailedSends) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		sum := batch.FailedSends{FirstSentAt: scenario.Forever}
@@ -59,9 +63,11 @@ func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t
 			}
 		}
 		rules := clientrules.ProducerOf(p.Client)
-		// Without retries, the Java client loses its backlog if it reaches a new leader too early. That happens in half of
-		// the samples, but rarely in a full cluster, so the flow model withholds the figure instead.
-		isOverstated := rules.SkipsBackoffForNewLeader && clientrules.LosesFailedRequests(p) && partitions[0].UnderMinISR == 0
+		// Without retries, the Java client loses its backlog if it reaches a new leader too early.
+		// That happens in half of the samples, but rarely in a full cluster, so the flow model
+		// withholds the figure instead.
+		isOverstated := rules.SkipsBackoffForNewLeader && clientrules.LosesFailedRequests(p) &&
+			partitions[0].UnderMinISR == 0
 		if sum.Records == 0 || !clientrules.GivesUpEarly(p) || isOverstated {
 			continue
 		}
@@ -81,7 +87,11 @@ func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t
 // extrapolateFailures returns the period of failed sends on the incident's clock, given its simulated start and length.
 // Sends also fail during skipped waits at whose end the partition is unavailable. If the producer tries one batch after
 // another, it fails the same fraction of them as in the simulated part.
-func (t *compressedTimeline) extrapolateFailures(p *batch.PartitionImpact, from, length time.Duration, failsEveryRecord bool) TimeInterval {
+func (t *compressedTimeline) extrapolateFailures(
+	p *batch.PartitionImpact,
+	from, length time.Duration,
+	failsEveryRecord bool,
+) TimeInterval {
 	sent := t.convertInterval(batch.Interval{From: from + t.warmup, To: scenario.Forever})
 	if failsEveryRecord && p.StatesAtFaultBoundaries[len(p.StatesAtFaultBoundaries)-1].Unavailable {
 		return sent
@@ -104,10 +114,11 @@ func (t *compressedTimeline) extrapolateFailures(p *batch.PartitionImpact, from,
 // records, and this allows four times the usual number.
 const MaxPartitionsPerConnection = 4 * partitionsPerFailedLeaderPlacement
 
-// matchConnectionLoad gives one failed leader as many partitions as in the full scenario, if a loss is bounded per
-// connection. With acks=0, a closed connection costs one write. A paused leader that resumes acknowledges a limited number
-// of requests, so a client with one record per request also keeps its rate. So does a producer without retries, which
-// loses the requests that it sends until it has found the new leader.
+// matchConnectionLoad gives one failed leader as many partitions as in the full scenario, if a loss
+// is bounded per connection. With acks=0, a closed connection costs one write. A paused leader that
+// resumes acknowledges a limited number of requests, so a client with one record per request also
+// keeps its rate. So does a producer without retries, which loses the requests that it sends until
+// it has found the new leader.
 func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 	const maxLog2Rate = 7 // four times the usual cost of a simulation
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
@@ -116,15 +127,19 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 	})
 	losesRequests := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
 		return clientrules.LosesFailedRequests(&p) ||
-			(slices.ContainsFunc(k.faults, isPause) && p.Config.Acks == scenario.AcksLeader && clientrules.ProducerOf(p.Client).SendsEachRecord)
+			(slices.ContainsFunc(k.faults, isPause) && p.Config.Acks == scenario.AcksLeader &&
+				clientrules.ProducerOf(p.Client).SendsEachRecord)
 	})
 	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || (!losesWrite && !losesRequests) {
 		return
 	}
-	partitions := int(math.Round(roundToPowerOfSqrt2(min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex)))))
+	partitions := int(
+		math.Round(roundToPowerOfSqrt2(min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex)))),
+	)
 	k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
 	if losesRequests && k.log2Rate == stallTimingLog2Rate {
-		k.log2Rate = min(maxLog2Rate, int(math.Round(clients.log2Rate(incident.RatePerPartition*unit.Rate(clients.simulatedProducerFraction())))))
+		k.log2Rate = min(maxLog2Rate,
+			int(math.Round(clients.log2Rate(incident.RatePerPartition*unit.Rate(clients.simulatedProducerFraction())))))
 	}
 }
 
@@ -133,11 +148,14 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 func (s *Sampler) log2PartitionLoad(incident *Incident, k *sampleKey) int {
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	if !slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
-		return p.Config.Library.BatchRecords > 1 || (clientrules.ProducerOf(p.Client).GrowsOneBatch && slices.ContainsFunc(k.faults, isPause))
+		return p.Config.Library.BatchRecords > 1 ||
+			(clientrules.ProducerOf(p.Client).GrowsOneBatch && slices.ContainsFunc(k.faults, isPause))
 	}) {
 		return 0
 	}
-	return int(math.Round(math.Log2(max(1, float64(incident.RatePerPartition/k.rate())*clients.simulatedProducerFraction()))))
+	return int(math.Round(
+		math.Log2(max(1, float64(incident.RatePerPartition/k.rate())*clients.simulatedProducerFraction())),
+	))
 }
 
 // shrinkBatches makes the batches of a producer fill as fast as at a rate that is 2^log2Load times higher. Libraries
@@ -149,6 +167,7 @@ func shrinkBatches(p *scenario.Producer, log2Load int) {
 	}
 	if clientrules.ProducerOf(p.Client).GrowsOneBatch {
 		const minRecords unit.Bytes = 2
-		c.MaxRequestSize = max(c.MaxRequestSize>>log2Load, min(c.MaxRequestSize, minRecords*(producer.JavaBatchOverhead+p.RecordSize.Mean)))
+		c.MaxRequestSize = max(c.MaxRequestSize>>log2Load,
+			min(c.MaxRequestSize, minRecords*(producer.JavaBatchOverhead+p.RecordSize.Mean)))
 	}
 }

@@ -53,7 +53,13 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 			reference := fullClusterOutcomes(t, fullClusterScenario(c.client, c.keys, c.fault, 99), 10)
 			spec := mustParse(t, fullClusterScenario(c.client, c.keys, c.fault, 3))
 			sampler := NewSampler(spec, Options{Workers: 2})
-			incident := Incident{TopicIndex: 0, Faults: spec.Faults, AffectedBrokerCount: 1, RatePerPartition: unit.Rate(20), PlacementClasses: []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement}}
+			incident := Incident{
+				TopicIndex:          0,
+				Faults:              spec.Faults,
+				AffectedBrokerCount: 1,
+				RatePerPartition:    unit.Rate(20),
+				PlacementClasses:    []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement},
+			}
 			sampled := make([][]Outcome, 2)
 			for i := range sampler.SampleCount() {
 				outcomes, err := sampler.Outcomes(t.Context(), incident, i)
@@ -65,11 +71,19 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 				}
 			}
 			for k, class := range []string{"leader hit", "follower hit"} {
-				checkMeansAgree(t, class+", no writes (s)", reference[k], sampled[k], func(o *Outcome) float64 { return (o.ProduceStall.To - o.ProduceStall.From).Seconds() })
+				checkMeansAgree(t, class+", no writes (s)", reference[k], sampled[k], func(o *Outcome) float64 {
+					return (o.ProduceStall.To - o.ProduceStall.From).Seconds()
+				})
 				checkMeansAgree(t, class+", no reads (s)", reference[k], sampled[k], meanConsumerWait)
-				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.LeaderlessTime.Seconds() })
-				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.UnderReplicatedTime.Seconds() })
-				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 { return o.LostAckedRecords + o.UnreplicatedRecords.Mean() })
+				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 {
+					return o.LeaderlessTime.Seconds()
+				})
+				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 {
+					return o.UnderReplicatedTime.Seconds()
+				})
+				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 {
+					return o.LostAckedRecords + o.UnreplicatedRecords.Mean()
+				})
 			}
 		})
 	}
@@ -85,7 +99,9 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 		t.Fatal(err)
 	}
 	var outcomes [2][]Outcome
-	identity := &compressedTimeline{warmup: incidentWarmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 3)}
+	identity := &compressedTimeline{
+		warmup: incidentWarmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 3),
+	}
 	runner := model.NewRunner()
 	for i := range runs {
 		view, err := runner.MeasureImpact(t.Context(), i)

@@ -35,12 +35,14 @@ type GroupBaseline struct {
 }
 
 const (
-	baselineGroupName         = "group"
-	groupBaselineRunCount     = 4
-	baselineWarmup            = 2 * time.Second // simulated time before measuring starts, so that clients can reach all partitions
-	groupBaselineDuration     = 6 * time.Second
-	maxGroupBaselineDuration  = 10 * time.Minute
-	baselineJobCount          = 60        // number of processing times that a baseline covers, within maxGroupBaselineDuration
+	baselineGroupName     = "group"
+	groupBaselineRunCount = 4
+	// simulated time before measuring starts, so that clients can reach all partitions
+	baselineWarmup           = 2 * time.Second
+	groupBaselineDuration    = 6 * time.Second
+	maxGroupBaselineDuration = 10 * time.Minute
+	// number of processing times that a baseline covers, within maxGroupBaselineDuration
+	baselineJobCount          = 60
 	minBaselineJobCount       = 10        // number of processing times that it covers in any case
 	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers
 	baselineFullPollCount     = 3         // number of full polls that the baseline of a share group covers
@@ -56,11 +58,17 @@ const (
 // GroupBaseline returns the fault-free latency and lag of one consumer group of a topic. Rates are
 // rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
 // with more than the scenario's peak load.
-func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
+func (s *Sampler) GroupBaseline(
+	ctx context.Context,
+	topic, group int,
+	rate, maxRate unit.Rate,
+	utilization float64,
+) (*GroupBaseline, error) {
 	l := s.representGroup(groupLoad{topic, group, rate, maxRate})
 	lowest := s.lowestGroupRate(l.topic, l.group)
 	roundedRate := roundGroupRate(l.rate, l.maxRate, lowest)
-	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate { // The peak is within half a step. A busy share group is sensitive to a few percent of load.
+	// The peak is within half a step. A busy share group is sensitive to a few percent of load.
+	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate {
 		roundedRate = max(maxRate, lowest)
 	}
 	b, err := s.groupBaselineAt(ctx, l.topic, l.group, roundedRate, utilization)
@@ -86,20 +94,27 @@ func (s *Sampler) namesAroundGroup(topic, group int) originalNames {
 }
 
 // groupBaselineAt is GroupBaseline for a rate that is already rounded.
-func (s *Sampler) groupBaselineAt(ctx context.Context, topic, group int, roundedRate unit.Rate, utilization float64) (*GroupBaseline, error) {
-	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(roundedRate), roundUtilization(utilization)), func(ctx context.Context) (*GroupBaseline, error) {
-		spec, scale := s.groupBaselineSpec(topic, group, roundedRate, roundUtilization(utilization))
-		stratifyWriteStalls(spec)
-		raiseCapacityToLoad(spec)
-		r, err := s.simulateGroupBaseline(ctx, spec)
-		if err != nil {
-			return nil, err
-		}
-		scaled := *r
-		scaled.Waits = r.Waits.withNames(s.namesAroundGroup(topic, group))
-		scaled.MemberCount /= scale
-		return &scaled, nil
-	})
+func (s *Sampler) groupBaselineAt(
+	ctx context.Context,
+	topic, group int,
+	roundedRate unit.Rate,
+	utilization float64,
+) (*GroupBaseline, error) {
+	return s.groupBaselinesByRequest.get(ctx,
+		fmt.Sprint(topic, group, float64(roundedRate), roundUtilization(utilization)),
+		func(ctx context.Context) (*GroupBaseline, error) {
+			spec, scale := s.groupBaselineSpec(topic, group, roundedRate, roundUtilization(utilization))
+			stratifyWriteStalls(spec)
+			raiseCapacityToLoad(spec)
+			r, err := s.simulateGroupBaseline(ctx, spec)
+			if err != nil {
+				return nil, err
+			}
+			scaled := *r
+			scaled.Waits = r.Waits.withNames(s.namesAroundGroup(topic, group))
+			scaled.MemberCount /= scale
+			return &scaled, nil
+		})
 }
 
 // roundGroupRate returns the rate that is simulated in place of rate: the nearest power of √2,
@@ -121,42 +136,45 @@ func (s *Sampler) lowestGroupRate(topic, group int) unit.Rate {
 // simulateGroupBaseline measures a consumer group's fault-free latency and lag by running the
 // scaled-down scenario spec. The result is cached.
 func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec) (*GroupBaseline, error) {
-	return s.groupBaselines.get(ctx, fmt.Sprint(cacheKey(spec), s.keptWaits.DeliveryLatency), func(ctx context.Context) (*GroupBaseline, error) {
-		runs, err := s.runGroupBaseline(ctx, spec)
-		var collapse ShareCollapse
-		if err == nil && spec.Groups[0].IsShareGroup() {
-			collapse = findShareCollapse(spec, runs, batch.TimeSeriesStep(spec))
-		}
-		if collapse.Onsets != nil {
-			healthy := *spec
-			healthy.Duration = max(spec.Warmup+time.Second, slices.Min(collapse.Onsets))
-			healthy.Drain = 0
-			runs, err = s.runGroupBaseline(ctx, &healthy)
-		}
-		if err != nil {
-			return nil, err
-		}
-		label := metricname.OfGroup(spec.Groups[0].Name)
-		return &GroupBaseline{
-			DeliveryLatency: mergedDistribution(runs, metricname.DeliveryLatency+label),
-			LagTime:         mergedDistribution(runs, metricname.LagTime+label),
-			LagRecords:      mergedDistribution(runs, metricname.LagRecords+label),
-			CommittedLag:    mergedDistribution(runs, metricname.LagCommitted+label),
-			MemberCount:     float64(spec.Groups[0].Members),
-			Waits:           mergedGroupWaits(runs, 0),
-			OutOfOrderFraction: totalCount(runs, metricname.RecordsOutOfOrder) / max(1,
-				totalCount(runs, metricname.RecordsDelivered)),
-			DuplicateFraction: totalCount(runs, metricname.RecordsDuplicatedConsumed) / max(1,
-				totalCount(runs, metricname.RecordsGenerated)),
-			Collapse: collapse,
-		}, nil
-	})
+	return s.groupBaselines.get(ctx, fmt.Sprint(cacheKey(spec), s.keptWaits.DeliveryLatency),
+		func(ctx context.Context) (*GroupBaseline, error) {
+			runs, err := s.runGroupBaseline(ctx, spec)
+			var collapse ShareCollapse
+			if err == nil && spec.Groups[0].IsShareGroup() {
+				collapse = findShareCollapse(spec, runs, batch.TimeSeriesStep(spec))
+			}
+			if collapse.Onsets != nil {
+				healthy := *spec
+				healthy.Duration = max(spec.Warmup+time.Second, slices.Min(collapse.Onsets))
+				healthy.Drain = 0
+				runs, err = s.runGroupBaseline(ctx, &healthy)
+			}
+			if err != nil {
+				return nil, err
+			}
+			label := metricname.OfGroup(spec.Groups[0].Name)
+			return &GroupBaseline{
+				DeliveryLatency: mergedDistribution(runs, metricname.DeliveryLatency+label),
+				LagTime:         mergedDistribution(runs, metricname.LagTime+label),
+				LagRecords:      mergedDistribution(runs, metricname.LagRecords+label),
+				CommittedLag:    mergedDistribution(runs, metricname.LagCommitted+label),
+				MemberCount:     float64(spec.Groups[0].Members),
+				Waits:           mergedGroupWaits(runs, 0),
+				OutOfOrderFraction: totalCount(runs, metricname.RecordsOutOfOrder) / max(1,
+					totalCount(runs, metricname.RecordsDelivered)),
+				DuplicateFraction: totalCount(runs, metricname.RecordsDuplicatedConsumed) / max(1,
+					totalCount(runs, metricname.RecordsGenerated)),
+				Collapse: collapse,
+			}, nil
+		})
 }
 
 func (s *Sampler) runGroupBaseline(ctx context.Context, spec *scenario.Spec) ([]baselineRun, error) {
-	return runReplications(ctx, &s.pool, "consumers without faults", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
-		return runKeepingWaits(ctx, r, spec, batch.WaitSelection{DeliveryLatency: s.keptWaits.DeliveryLatency, Lag: true}, i)
-	})
+	return runReplications(ctx, &s.pool, "consumers without faults", spec,
+		func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+			return runKeepingWaits(ctx, r, spec,
+				batch.WaitSelection{DeliveryLatency: s.keptWaits.DeliveryLatency, Lag: true}, i)
+		})
 }
 
 func totalCount(runs []baselineRun, name string) (sum float64) {
@@ -173,18 +191,25 @@ func totalCount(runs []baselineRun, name string) (sum float64) {
 // groupBaselineSpec returns a scaled-down scenario for one consumer group. Each consumer has the
 // same processing time and load as in the full scenario. If that load is too high to simulate, the
 // record rate is divided by the returned scale.
-func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilization int) (reduced *scenario.Spec, scale float64) {
+func (s *Sampler) groupBaselineSpec(
+	topic, group int,
+	rate unit.Rate,
+	utilization int,
+) (reduced *scenario.Spec, scale float64) {
 	t := s.spec.Topics[topic]
 	g := withGenericRack(s.spec, s.spec.Groups[group])
 	active := s.activeMemberCount(topic, group, rate)
 	share := float64(t.Partitions) / active
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
-	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // Simulate no more consumers than have work, so that brokers get no extra load.
+	// Simulate no more consumers than have work, so that brokers get no extra load.
+	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active)))
 	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), groupBaselineRunCount
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
-		if g.FullPollTime() >= g.Config.Share.LockDuration { // The partition with the worst assignment collapses first, so keep as many as possible.
-			partitions = min(t.Partitions, tally.MaxLagSeries, max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds()))))
+		// The partition with the worst assignment collapses first, so keep as many as possible.
+		if g.FullPollTime() >= g.Config.Share.LockDuration {
+			partitions = min(t.Partitions, tally.MaxLagSeries,
+				max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds()))))
 			maxRuns = 1
 		}
 		members = int(math.Round(float64(partitions) / share))
@@ -207,7 +232,8 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	// Producers fill a batch for one partition and then move on to another, so the size of the
 	// bursts that reach a member depends on the rate of each producer instance.
 	for i := range spec.Producers {
-		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
+		spec.Producers[i].Instances = max(1,
+			int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
 	}
 	g.Name = baselineGroupName
 	g.Cluster = 0
@@ -323,8 +349,10 @@ func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
 // groupBaselineDurationOf returns how long the baseline of a group is measured.
 func (s *Sampler) groupBaselineDurationOf(topic int, g *scenario.Group) time.Duration {
 	duration := max(groupBaselineDuration, s.longestTransaction(topic, g))
-	if c := &g.Config; c.FetchMinBytes > 1 && clientrules.OutwaitsFetchTimeout(g) { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
-		duration = max(duration, min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(g, g.Members).BrokerWaitTime))
+	// Only fetch.min.bytes ends a fetch, so simulate several waits for it.
+	if c := &g.Config; c.FetchMinBytes > 1 && clientrules.OutwaitsFetchTimeout(g) {
+		duration = max(duration,
+			min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(g, g.Members).BrokerWaitTime))
 	}
 	job := min(g.Processing.Time, maxGroupBaselineDuration)
 	duration = max(duration, min(baselineJobCount*job, max(maxGroupBaselineDuration, minBaselineJobCount*job)))

@@ -20,7 +20,12 @@ type baselineLoad struct{ in, out float64 }
 
 // newBaselineLoad returns the load of a topic whose partitions are spread over the given number of
 // brokers. The producers determine the mean record size.
-func newBaselineLoad(t *scenario.Topic, producers []scenario.Producer, ratePerPartition unit.Rate, groups, brokers int) baselineLoad {
+func newBaselineLoad(
+	t *scenario.Topic,
+	producers []scenario.Producer,
+	ratePerPartition unit.Rate,
+	groups, brokers int,
+) baselineLoad {
 	bytes := 0.0
 	records := math.SmallestNonzeroFloat64
 	for i := range producers {
@@ -30,8 +35,9 @@ func newBaselineLoad(t *scenario.Topic, producers []scenario.Producer, ratePerPa
 	}
 	bytesPerPartition := float64(ratePerPartition) * bytes / records
 	return baselineLoad{
-		in:  bytesPerPartition * math.Ceil(float64(t.Partitions*t.ReplicationFactor)/float64(brokers)),
-		out: bytesPerPartition * math.Ceil(float64(t.Partitions)/float64(brokers)) * float64(t.ReplicationFactor-1+groups),
+		in: bytesPerPartition * math.Ceil(float64(t.Partitions*t.ReplicationFactor)/float64(brokers)),
+		out: bytesPerPartition * math.Ceil(float64(t.Partitions)/float64(brokers)) *
+			float64(t.ReplicationFactor-1+groups),
 	}
 }
 
@@ -53,8 +59,10 @@ func (s *Sampler) lowerRateToCapacity(k *sampleKey) {
 	clients := &s.topicClientsByIndex[k.topicIndex]
 	t := s.spec.Topics[k.topicIndex]
 	t.Partitions = k.unaffectedPartitionCount
-	load := newBaselineLoad(&t, clients.distinctProducerConfigs, k.rate(), len(clients.distinctConsumerGroups), t.ReplicationFactor)
-	excess := load.utilization(s.spec.Clusters[t.Cluster].Brokers[0].Hardware, t.ReplicationFactor, baselineWarmup+baselineDuration) / maxBaselineUtilization
+	load := newBaselineLoad(&t, clients.distinctProducerConfigs, k.rate(), len(clients.distinctConsumerGroups),
+		t.ReplicationFactor)
+	excess := load.utilization(s.spec.Clusters[t.Cluster].Brokers[0].Hardware, t.ReplicationFactor,
+		baselineWarmup+baselineDuration) / maxBaselineUtilization
 	if excess > 1 && !math.IsInf(excess, 1) {
 		k.log2Rate -= int(math.Ceil(math.Log2(excess)))
 	}
@@ -70,7 +78,8 @@ func raiseCapacityToLoad(spec *scenario.Spec) {
 		rate += spec.Producers[i].Rate.Peak / unit.Rate(t.Partitions)
 	}
 	h := brokers[0].Hardware // All brokers of a scaled-down cluster point to one copy of the hardware.
-	excess := newBaselineLoad(t, spec.Producers, rate, len(spec.Groups), len(brokers)).utilization(h, len(brokers), spec.Duration) / maxBaselineUtilization
+	excess := newBaselineLoad(t, spec.Producers, rate, len(spec.Groups),
+		len(brokers)).utilization(h, len(brokers), spec.Duration) / maxBaselineUtilization
 	if excess <= 1 || math.IsInf(excess, 1) {
 		return
 	}

@@ -18,19 +18,20 @@ import (
 func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, maxRate unit.Rate) (float64, error) {
 	l := s.representGroup(groupLoad{topic, group, rate, maxRate})
 	step := roundGroupRate(l.rate, l.maxRate, s.lowestGroupRate(l.topic, l.group))
-	return s.idleProbabilitiesByRequest.get(ctx, fmt.Sprint(l.topic, l.group, float64(step)), func(ctx context.Context) (float64, error) {
-		spec, scale := s.groupBaselineSpec(l.topic, l.group, step, 0)
-		if scale > 1 {
-			return 0, nil
-		}
-		return s.idleProbabilities.get(ctx, cacheKey(spec), func(ctx context.Context) (float64, error) {
-			runs, err := runReplications(ctx, &s.pool, "consumers without faults", spec, runRecordingInFlight)
-			if err != nil {
-				return 0, err
+	return s.idleProbabilitiesByRequest.get(ctx, fmt.Sprint(l.topic, l.group, float64(step)),
+		func(ctx context.Context) (float64, error) {
+			spec, scale := s.groupBaselineSpec(l.topic, l.group, step, 0)
+			if scale > 1 {
+				return 0, nil
 			}
-			return idleFraction(runs, spec), nil
+			return s.idleProbabilities.get(ctx, cacheKey(spec), func(ctx context.Context) (float64, error) {
+				runs, err := runReplications(ctx, &s.pool, "consumers without faults", spec, runRecordingInFlight)
+				if err != nil {
+					return 0, err
+				}
+				return idleFraction(runs, spec), nil
+			})
 		})
-	})
 }
 
 // idleFraction returns the fraction of time that consumers spend idle in the given runs of a
@@ -41,7 +42,8 @@ func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
 	idle := time.Duration(0)
 	total := time.Duration(0)
 	for i := range runs {
-		consumed := runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions] // An exactly-once group also has an output topic.
+		// An exactly-once group also has an output topic.
+		consumed := runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]
 		for memberPartitions := range slices.Chunk(consumed, perMember) {
 			idle += idleTime(memberPartitions, spec.Duration, fetchMaxWait)
 			total += spec.Duration - baselineWarmup
@@ -58,7 +60,9 @@ func idleTime(partitions []batch.InFlightRecords, end, fetchMaxWait time.Duratio
 	for i := range partitions {
 		busyIntervals = append(busyIntervals, partitions[i].UnprocessedIntervalsByGroup[0]...)
 	}
-	slices.SortFunc(busyIntervals, func(a, b batch.InFlightInterval) int { return cmp.Compare(a.Span.From, b.Span.From) })
+	slices.SortFunc(busyIntervals, func(a, b batch.InFlightInterval) int {
+		return cmp.Compare(a.Span.From, b.Span.From)
+	})
 	idle := time.Duration(0)
 	since := baselineWarmup
 	for _, x := range busyIntervals {

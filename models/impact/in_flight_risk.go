@@ -30,7 +30,8 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 			outcomes[i].UnreplicatedRecords = baseline.UnreplicatedRecords
 		default:
 			for g := range outcomes[i].ConsumerGroupOutcomes {
-				outcomes[i].ConsumerGroupOutcomes[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g], clients.hasAcksAllProducer())
+				outcomes[i].ConsumerGroupOutcomes[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g],
+					clients.hasAcksAllProducer())
 			}
 		}
 	}
@@ -39,7 +40,11 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 
 // UnconsumedRecords returns the distribution of the number of records in a partition that are written
 // but not yet consumed when an incident begins. group is a position among the topic's groups.
-func (s *Sampler) UnconsumedRecords(ctx context.Context, incident *Incident, group int) (PendingRecordsDistribution, error) {
+func (s *Sampler) UnconsumedRecords(
+	ctx context.Context,
+	incident *Incident,
+	group int,
+) (PendingRecordsDistribution, error) {
 	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
 	if err != nil {
 		return PendingRecordsDistribution{}, err

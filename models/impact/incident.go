@@ -30,12 +30,14 @@ type Incident struct {
 	// arbitrary broker may pick a dead one. TargetEachBroker means all brokers that the incident does
 	// not affect. In a network partition, TargetProducer and TargetGroupMember mean all producers and
 	// all consumers.
-	Faults                 []scenario.Fault
-	AffectedBrokerCount    int              // number of brokers that the faults affect
-	RatePerPartition       unit.Rate        // records/s per partition
-	Utilization            float64          // fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
-	PlacementClasses       []PlacementClass // replica placements of the topic's affected partitions
-	AffectedLeaderFraction float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	Faults              []scenario.Fault
+	AffectedBrokerCount int       // number of brokers that the faults affect
+	RatePerPartition    unit.Rate // records/s per partition
+	// fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
+	Utilization      float64
+	PlacementClasses []PlacementClass // replica placements of the topic's affected partitions
+	// fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	AffectedLeaderFraction float64
 	// PlacementsOfAllTopics holds the placements of all affected partitions with this replication factor. A large
 	// scenario simulates them together, so that its topics can share the sample. It may be nil.
 	PlacementsOfAllTopics []PlacementClass
@@ -53,15 +55,18 @@ type Incident struct {
 	// ConfigChanges are config_change faults during the incident, timed like Faults.
 	EarlierConfigChanges []scenario.ConfigChangeValue
 	ConfigChanges        []scenario.Fault
-	Rack                 string // rack of the first failed broker; only used to label racks when the incident is replayed
-	IsObjectStoreDown    bool   // an outage of the object store has filled the disks; only used in a replay
-	FullDiskBrokers      []int  // brokers whose crash stands in for a full disk; only used to label the crash in a replay
+	// rack of the first failed broker; only used to label racks when the incident is replayed
+	Rack              string
+	IsObjectStoreDown bool // an outage of the object store has filled the disks; only used in a replay
+	// brokers whose crash stands in for a full disk; only used to label the crash in a replay
+	FullDiskBrokers []int
 }
 
 // A PlacementClass describes where the replicas of a partition are, preferred leader first: each is
 // on one of the incident's brokers, or on an unaffected broker (0). If the order of the followers
 // does not matter, the caller lists those on the incident's brokers first, in ascending order.
-type PlacementClass string // one byte per replica; for example, "\x01\x00\x00" has its leader on the incident's broker 1
+// one byte per replica; for example, "\x01\x00\x00" has its leader on the incident's broker 1.
+type PlacementClass string
 
 // An Outcome is the effect of one simulated incident on a partition with a given replica placement
 // (see PlacementClass).
@@ -85,8 +90,9 @@ type Outcome struct {
 	// Counts of records, elections and ISR changes, averaged over the partitions with this replica
 	// placement.
 	LostAckedRecords, TruncatedRecords, PhantomRecords, DuplicatedRecords float64
-	LostAcksZeroRecords                                                   float64 // lost records that were sent with acks=0
-	CleanElections, UncleanElections, ISRShrinks, ISRExpands              float64
+	// lost records that were sent with acks=0
+	LostAcksZeroRecords                                      float64
+	CleanElections, UncleanElections, ISRShrinks, ISRExpands float64
 
 	// Ways holds the proportions in which the record counts divide among ways, and when those began.
 	Ways way.Writes
@@ -98,9 +104,10 @@ type Outcome struct {
 // entry per consumer, because consumers recover independently: one finds the new leader at once,
 // another only after its back-off.
 type GroupOutcome struct {
-	DeliveryDelays      []TimeInterval // for each consumer, the longest wait of a record from send to consumption
-	FetchStalls         []TimeInterval // for each consumer, the longest interval without a fetch response
-	VisibleLagIntervals []TimeInterval // for each consumer, the last part of the delivery delay, which shows as lag; may be empty
+	DeliveryDelays []TimeInterval // for each consumer, the longest wait of a record from send to consumption
+	FetchStalls    []TimeInterval // for each consumer, the longest interval without a fetch response
+	// for each consumer, the last part of the delivery delay, which shows as lag; may be empty
+	VisibleLagIntervals []TimeInterval
 	OtherDeliveryDelays []TimeInterval // further delays of one consumer, if faults begin at different times
 	OutOfOrderRecords   float64
 

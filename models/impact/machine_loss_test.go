@@ -15,10 +15,19 @@ func TestSyncedRecordsSurviveMachineLoss(t *testing.T) {
 	t.Parallel()
 	const rate = 10
 	sampler := NewSampler(mustParse(t, lowLoadScenario), Options{SamplesPerIncident: 4, Workers: 2})
-	powerOutage := Incident{TopicIndex: 0, AffectedBrokerCount: 3, RatePerPartition: rate, PlacementClasses: []PlacementClass{"\x01\x02\x03"}, LogAge: 12 * time.Hour}
+	powerOutage := Incident{
+		TopicIndex:          0,
+		AffectedBrokerCount: 3,
+		RatePerPartition:    rate,
+		PlacementClasses:    []PlacementClass{"\x01\x02\x03"},
+		LogAge:              12 * time.Hour,
+	}
 	for node := 1; node <= 3; node++ {
 		powerOutage.Faults = append(powerOutage.Faults, scenario.Fault{
-			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Minute, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
+			At:       12 * time.Hour,
+			Kind:     scenario.MachineLoss,
+			Duration: time.Minute,
+			Target:   scenario.Target{Kind: scenario.TargetBroker, Node: node},
 		})
 	}
 	for i := range sampler.SampleCount() {

@@ -19,7 +19,8 @@ const minSharingMembers = 3
 // setMemberLayout sets the number of consumers that share the partitions of the reduced scenario for k, and
 // adds the unaffected partitions that they need.
 func (s *Sampler) setMemberLayout(k *sampleKey) {
-	if k.affectedBrokerCount < 2 || slices.ContainsFunc(s.topicClientsByIndex[k.topicIndex].distinctConsumerGroups, fetchesFromFollowers) {
+	if k.affectedBrokerCount < 2 ||
+		slices.ContainsFunc(s.topicClientsByIndex[k.topicIndex].distinctConsumerGroups, fetchesFromFollowers) {
 		return
 	}
 	topic := &s.spec.Topics[k.topicIndex]
@@ -30,7 +31,8 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 		}
 	}
 	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive {
-		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers), minReducedBrokers))
+		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers),
+			minReducedBrokers))
 	}
 	partitions := len(k.replicaAssignment(topic.ReplicationFactor, topic.ReplicationFactor))
 	n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions)

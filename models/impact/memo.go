@@ -34,7 +34,8 @@ func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Cont
 			var charged context.Context
 			charged, e.work = work.Open(ctx)
 			work.Use(ctx, e.work)
-			e.err = bug.Catch(func() (err error) { // Convert a panic to an error, so that other callers do not wait forever.
+			// Convert a panic to an error, so that other callers do not wait forever.
+			e.err = bug.Catch(func() (err error) {
 				e.value, err = compute(charged)
 				return err
 			})

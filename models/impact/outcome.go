@@ -12,7 +12,12 @@ import (
 
 // outcomePerGroup returns the effect of one simulated incident on the partitions with the given
 // replica placement. The result has one GroupOutcome per consumer group of the topic.
-func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementClass, t *compressedTimeline, clients *topicClients) Outcome {
+func (set *incidentSampleSet) outcomePerGroup(
+	measured *sample,
+	class PlacementClass,
+	t *compressedTimeline,
+	clients *topicClients,
+) Outcome {
 	o := set.outcomePerGroupConfig(measured, class, t)
 	o.failedSends = clients.failedSendsPerProducer(o.failedSends)
 	kinds := o.ConsumerGroupOutcomes
@@ -31,7 +36,11 @@ func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementC
 // outcomePerGroupConfig returns the effect of one simulated incident on the partitions with the
 // given replica placement. The result has one GroupOutcome per distinct consumer group
 // configuration.
-func (set *incidentSampleSet) outcomePerGroupConfig(measured *sample, class PlacementClass, t *compressedTimeline) Outcome {
+func (set *incidentSampleSet) outcomePerGroupConfig(
+	measured *sample,
+	class PlacementClass,
+	t *compressedTimeline,
+) Outcome {
 	first := 0
 	for _, c := range set.key.placementClasses {
 		if c == class {
@@ -56,15 +65,23 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 	for i := range partitions {
 		p := &partitions[i]
 		o.ProduceStall = longerInterval(o.ProduceStall, t.writeStallOf(p))
-		o.LeaderlessTime = max(o.LeaderlessTime, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
-		o.UnderReplicatedTime = max(o.UnderReplicatedTime, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
-		o.UnderMinISRTime = max(o.UnderMinISRTime, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
-		o.UnavailableTime = max(o.UnavailableTime, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
+		o.LeaderlessTime = max(o.LeaderlessTime, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool {
+			return s.Leaderless
+		}))
+		o.UnderReplicatedTime = max(o.UnderReplicatedTime,
+			t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
+		o.UnderMinISRTime = max(o.UnderMinISRTime, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool {
+			return s.UnderMinISR
+		}))
+		o.UnavailableTime = max(o.UnavailableTime, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool {
+			return s.Unavailable
+		}))
 		if p.FirstISRShrinkAt > t.warmup {
 			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.toIncidentTime(p.FirstISRShrinkAt-t.warmup))
 		}
 		if p.FailoverTime > 0 {
-			o.FailoverTime = max(o.FailoverTime, p.FailoverTime+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
+			o.FailoverTime = max(o.FailoverTime,
+				p.FailoverTime+t.skippedTimeInState(p, func(s batch.PartitionState) bool { return s.Leaderless }))
 		}
 		acked, truncated := t.extrapolatedLosses(p, rate)
 		o.LostAckedRecords += share * acked
@@ -78,9 +95,12 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 		o.ISRShrinks += share * float64(p.ISRShrinks)
 		o.ISRExpands += share * float64(p.ISRExpands)
 		for g := range p.Groups {
-			o.ConsumerGroupOutcomes[g].DeliveryDelays = append(o.ConsumerGroupOutcomes[g].DeliveryDelays, t.toIncidentInterval(longestDeliveryDelay(p, &p.Groups[g])))
-			o.ConsumerGroupOutcomes[g].FetchStalls = append(o.ConsumerGroupOutcomes[g].FetchStalls, t.toIncidentInterval(p.Groups[g].LongestFetchGap))
-			o.ConsumerGroupOutcomes[g].VisibleLagIntervals = append(o.ConsumerGroupOutcomes[g].VisibleLagIntervals, t.visibleLagInterval(&p.Groups[g], p.LongestWriteStall))
+			o.ConsumerGroupOutcomes[g].DeliveryDelays = append(o.ConsumerGroupOutcomes[g].DeliveryDelays,
+				t.toIncidentInterval(longestDeliveryDelay(p, &p.Groups[g])))
+			o.ConsumerGroupOutcomes[g].FetchStalls = append(o.ConsumerGroupOutcomes[g].FetchStalls,
+				t.toIncidentInterval(p.Groups[g].LongestFetchGap))
+			o.ConsumerGroupOutcomes[g].VisibleLagIntervals = append(o.ConsumerGroupOutcomes[g].VisibleLagIntervals,
+				t.visibleLagInterval(&p.Groups[g], p.LongestWriteStall))
 			o.ConsumerGroupOutcomes[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
 		}
 	}
@@ -96,7 +116,8 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 func longestDeliveryDelay(p *batch.PartitionImpact, read *batch.GroupImpact) batch.Interval {
 	stall := p.LongestWriteStall
 	delay := read.LongestDeliveryDelay
-	if p.UncleanElections == 0 || stall.To == scenario.Forever || stall.To-stall.From <= delay.To-delay.From+maxHealthyResponseGap || delay.To >= stall.To {
+	if p.UncleanElections == 0 || stall.To == scenario.Forever ||
+		stall.To-stall.From <= delay.To-delay.From+maxHealthyResponseGap || delay.To >= stall.To {
 		return delay
 	}
 	return batch.Interval{From: stall.From, To: max(stall.To, read.LongestFetchGap.To)}
@@ -144,11 +165,13 @@ func (t *compressedTimeline) convertInterval(g batch.Interval) TimeInterval {
 // consumer lag. Records that are still buffered in a stalled producer do not show as lag, even if
 // an earlier record of the partition does.
 func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall batch.Interval) TimeInterval {
-	if t.toIncidentInterval(read.LongestDeliveryDelay) == (TimeInterval{}) || read.LongestDeliveryDelay.To == scenario.Forever {
+	if t.toIncidentInterval(read.LongestDeliveryDelay) == (TimeInterval{}) ||
+		read.LongestDeliveryDelay.To == scenario.Forever {
 		return TimeInterval{}
 	}
 	from := read.LongestDeliveryDelay.To
-	if read.DelayVisibleAsLag >= minReportedWait { // A single measurement may hit the fetch of a consumer that was not late.
+	// A single measurement may hit the fetch of a consumer that was not late.
+	if read.DelayVisibleAsLag >= minReportedWait {
 		from -= read.DelayVisibleAsLag
 	}
 	// A late consumer may catch up before a late producer instance writes the oldest record. An outage has only
@@ -162,18 +185,25 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 		// The oldest record need not be the first in the log. If the consumer has just found the leader, the
 		// records of all instances have been waiting for it.
 		gap := read.LongestFetchGap
-		if gap.From < stall.From+maxHealthyResponseGap && (read.LongestDeliveryDelay.To-gap.To).Abs() < maxHealthyResponseGap {
+		if gap.From < stall.From+maxHealthyResponseGap &&
+			(read.LongestDeliveryDelay.To-gap.To).Abs() < maxHealthyResponseGap {
 			from = min(from, stall.To)
 		}
 		from = max(from, min(stall.To, read.LongestDeliveryDelay.To))
 	}
-	return TimeInterval{t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup)}
+	return TimeInterval{
+		t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup),
+	}
 }
 
 // stateDuration returns how long a partition is in a state during the incident: the simulated
 // duration plus the time that the simulation skipped. It returns scenario.Forever if the partition
 // is still in the state at the end of the run.
-func (t *compressedTimeline) stateDuration(p *batch.PartitionImpact, simulated time.Duration, inState func(batch.PartitionState) bool) time.Duration {
+func (t *compressedTimeline) stateDuration(
+	p *batch.PartitionImpact,
+	simulated time.Duration,
+	inState func(batch.PartitionState) bool,
+) time.Duration {
 	if inState(p.StatesAtFaultBoundaries[len(p.StatesAtFaultBoundaries)-1]) {
 		return scenario.Forever
 	}
@@ -183,7 +213,10 @@ func (t *compressedTimeline) stateDuration(p *batch.PartitionImpact, simulated t
 // skippedTimeInState returns how much of a partition's time in a state the simulation skipped. The
 // simulation shortens long waits between fault events. The skipped part of a wait counts if the
 // partition was still in the state when the wait ended.
-func (t *compressedTimeline) skippedTimeInState(p *batch.PartitionImpact, inState func(batch.PartitionState) bool) time.Duration {
+func (t *compressedTimeline) skippedTimeInState(
+	p *batch.PartitionImpact,
+	inState func(batch.PartitionState) bool,
+) time.Duration {
 	sum := time.Duration(0)
 	for i := 1; i < len(p.StatesAtFaultBoundaries)-1; i++ {
 		if inState(p.StatesAtFaultBoundaries[i]) {
@@ -200,7 +233,8 @@ func (t *compressedTimeline) extrapolatedLosses(p *batch.PartitionImpact, rate f
 	acked = float64(p.LostAcked)
 	truncated = float64(p.Truncated)
 	for i, lost := range p.SteadyStateLosses {
-		if i > 0 && t.hasMachineLossAt(i) { // Do not extrapolate for a machine loss, which only destroys unflushed records.
+		// Do not extrapolate for a machine loss, which only destroys unflushed records.
+		if i > 0 && t.hasMachineLossAt(i) {
 			continue
 		}
 		if lost.Generated == 0 {
@@ -222,21 +256,31 @@ func longerInterval(a, b TimeInterval) TimeInterval {
 
 // durationFields returns pointers to the durations of o, so that they can be updated in a loop.
 func (o *Outcome) durationFields() []*time.Duration {
-	return []*time.Duration{&o.LeaderlessTime, &o.UnderReplicatedTime, &o.UnderMinISRTime, &o.UnavailableTime, &o.ISRShrinkDelay, &o.FailoverTime}
+	return []*time.Duration{
+		&o.LeaderlessTime,
+		&o.UnderReplicatedTime,
+		&o.UnderMinISRTime,
+		&o.UnavailableTime,
+		&o.ISRShrinkDelay,
+		&o.FailoverTime,
+	}
 }
 
 func (o *Outcome) intervalFields() []*TimeInterval {
 	all := []*TimeInterval{&o.ProduceStall}
 	for g := range o.ConsumerGroupOutcomes {
 		for r := range o.ConsumerGroupOutcomes[g].DeliveryDelays {
-			all = append(all, &o.ConsumerGroupOutcomes[g].DeliveryDelays[r], &o.ConsumerGroupOutcomes[g].FetchStalls[r], &o.ConsumerGroupOutcomes[g].VisibleLagIntervals[r])
+			all = append(all, &o.ConsumerGroupOutcomes[g].DeliveryDelays[r], &o.ConsumerGroupOutcomes[g].FetchStalls[r],
+				&o.ConsumerGroupOutcomes[g].VisibleLagIntervals[r])
 		}
 	}
 	return all
 }
 
 func (o *Outcome) recordCountFields() []*float64 {
-	all := []*float64{&o.LostAckedRecords, &o.TruncatedRecords, &o.PhantomRecords, &o.DuplicatedRecords, &o.LostAcksZeroRecords}
+	all := []*float64{
+		&o.LostAckedRecords, &o.TruncatedRecords, &o.PhantomRecords, &o.DuplicatedRecords, &o.LostAcksZeroRecords,
+	}
 	for g := range o.ConsumerGroupOutcomes {
 		all = append(all, &o.ConsumerGroupOutcomes[g].OutOfOrderRecords)
 	}
@@ -262,7 +306,8 @@ func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 		if other := *spans[i]; *s != (TimeInterval{}) && other != (TimeInterval{}) {
 			interpolateDuration(&s.From, other.From, fraction)
 			interpolateDuration(&s.To, other.To, fraction)
-		} else if fraction >= 0.5 { // An empty interval cannot be interpolated, so use the interval of the nearer record rate.
+		} else if fraction >= 0.5 {
+			// An empty interval cannot be interpolated, so use the interval of the nearer record rate.
 			*s = other
 		}
 	}

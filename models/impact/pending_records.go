@@ -12,9 +12,10 @@ import (
 // random instant. These are either acknowledged records that only the leader has, which are lost if
 // it fails, or written records that a group has not consumed. The number is usually zero.
 type PendingRecordsDistribution struct {
-	recordCounts            []int64   // possible nonzero numbers of pending records, in ascending order
-	cumulativeProbabilities []float64 // element i is the probability that between 1 and recordCounts[i] records are pending
-	probabilityScale        float64   // factor applied to every element of cumulativeProbabilities
+	recordCounts []int64 // possible nonzero numbers of pending records, in ascending order
+	// element i is the probability that between 1 and recordCounts[i] records are pending
+	cumulativeProbabilities []float64
+	probabilityScale        float64 // factor applied to every element of cumulativeProbabilities
 }
 
 // DrawRecordCount maps a uniform random number between 0 and 1 to a number of records.
@@ -33,7 +34,10 @@ func (d *PendingRecordsDistribution) IsEmpty() bool { return len(d.cumulativePro
 // pendingRecordsDistributionOf returns the distribution of a partition's pending record count over
 // the time of the baseline runs. The stage function selects which records count as pending, such as
 // the unreplicated ones.
-func pendingRecordsDistributionOf(runs []baselineRun, stage func(*batch.InFlightRecords) []batch.InFlightInterval) PendingRecordsDistribution {
+func pendingRecordsDistributionOf(
+	runs []baselineRun,
+	stage func(*batch.InFlightRecords) []batch.InFlightInterval,
+) PendingRecordsDistribution {
 	timeByCount := map[int64]time.Duration{} // time spent with each number of records
 	total := time.Duration(0)
 	for i := range runs {

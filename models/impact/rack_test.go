@@ -20,7 +20,10 @@ func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 	lost.Faults = nil
 	for node := 1; node <= 3; node++ {
 		lost.Faults = append(lost.Faults, scenario.Fault{
-			At: 12 * time.Hour, Kind: scenario.MachineLoss, Duration: time.Hour, Target: scenario.Target{Kind: scenario.TargetBroker, Node: node},
+			At:       12 * time.Hour,
+			Kind:     scenario.MachineLoss,
+			Duration: time.Hour,
+			Target:   scenario.Target{Kind: scenario.TargetBroker, Node: node},
 		})
 	}
 	for i := range sampler.SampleCount() {

@@ -43,8 +43,10 @@ func (s *Sampler) placeFollowerReaders(spec *scenario.Spec, k *sampleKey) {
 		}
 		racks := c.Racks()
 		if len(k.faults) == 0 {
-			spec.Groups[i].Zones = []string{racks[min(1, len(racks)-1)]} // The first rack leads more than its share of a few partitions.
-			c.Config.ReplicaFetchWaitMax = min(c.Config.ReplicaFetchWaitMax, s.fetcherWakeUpInterval(s.spec.Topics[k.topicIndex].Cluster))
+			// The first rack leads more than its share of a few partitions.
+			spec.Groups[i].Zones = []string{racks[min(1, len(racks)-1)]}
+			c.Config.ReplicaFetchWaitMax = min(c.Config.ReplicaFetchWaitMax,
+				s.fetcherWakeUpInterval(s.spec.Topics[k.topicIndex].Cluster))
 			continue
 		}
 		spec.Groups[i].Config.Rack = ""
@@ -150,7 +152,8 @@ func (c *topicClients) burstsPerSecond(bytesPerSecond float64) float64 {
 	if !clientrules.FillsBatchPerPartition(p) {
 		return full
 	}
-	return max(full, 1/(compressedRecordBytes(p)/bytesPerSecond+p.Config.Linger.Seconds()/float64(max(1, c.producerInstanceCount))))
+	return max(full,
+		1/(compressedRecordBytes(p)/bytesPerSecond+p.Config.Linger.Seconds()/float64(max(1, c.producerInstanceCount))))
 }
 
 // placeFollowerReader puts a group of a degraded cluster into the simulated racks that it reports. Once

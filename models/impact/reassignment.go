@@ -13,9 +13,11 @@ import (
 // Parameters of the filler topic, which exists only to create reassignment traffic while the
 // produce latency of another topic is measured.
 const (
-	fillerRecordSize            = 500 * unit.KiB
-	fillerPartitionsPerFetcher  = 10               // enough partitions to fill a fetch response of the default replica.fetch.response.max.bytes
-	reassignmentMeasurementTime = 12 * time.Second // long enough to cover one 11 s cycle of a replication throttle's bursts
+	fillerRecordSize = 500 * unit.KiB
+	// enough partitions to fill a fetch response of the default replica.fetch.response.max.bytes
+	fillerPartitionsPerFetcher = 10
+	// long enough to cover one 11 s cycle of a replication throttle's bursts
+	reassignmentMeasurementTime = 12 * time.Second
 )
 
 // MaxMeasurableProduceLatency is the highest produce latency that LatencyDuringReassignment can
@@ -39,7 +41,8 @@ func (t ReassignmentTraffic) rounded() ReassignmentTraffic {
 		return math.Exp2(math.Round(perDoubling*math.Log2(max(v, 1))) / perDoubling)
 	}
 	t.Rate = unit.ByteRate(roundLog(float64(t.Rate), 4)) // Round the rate to four steps per doubling, about 19 % apart.
-	t.PeerBrokerCount, t.FetchersPerPeer = min(int(math.Round(roundLog(float64(t.PeerBrokerCount), 2))), minReducedBrokers-1), max(1, t.FetchersPerPeer)
+	t.PeerBrokerCount, t.FetchersPerPeer = min(int(math.Round(roundLog(float64(t.PeerBrokerCount), 2))),
+		minReducedBrokers-1), max(1, t.FetchersPerPeer)
 	perFetcher := math.Round(roundLog(float64(t.PartitionCount)/float64(t.PeerBrokerCount*t.FetchersPerPeer), 2))
 	t.PartitionCount = min(int(perFetcher), fillerPartitionsPerFetcher) * t.PeerBrokerCount * t.FetchersPerPeer
 	return t
@@ -73,21 +76,33 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 	topic.Name = "ballast"
 	topic.ReplicationFactor = 1
 	topic.Assignment = nil
-	for _, source := range sources { // Give each source broker consecutive partitions, so that they spread over its fetchers.
-		topic.Assignment = append(topic.Assignment, slices.Repeat([][]int{source}, traffic.PartitionCount/traffic.PeerBrokerCount)...)
+	// Give each source broker consecutive partitions, so that they spread over its fetchers.
+	for _, source := range sources {
+		topic.Assignment = append(topic.Assignment,
+			slices.Repeat([][]int{source}, traffic.PartitionCount/traffic.PeerBrokerCount)...)
 	}
 	c.Config.ReplicaFetchers = traffic.FetchersPerPeer
 	topic.Partitions = len(topic.Assignment)
 	topic.Config.MaxMessageBytes = 2 * fillerRecordSize
 	topic.Config.FlushMessages = scenario.Unbounded
 	h := c.Brokers[0].Hardware
-	writeRate := min(h.NetworkBase, h.DiskWrite) / 2 // Fill the topic at half the broker's capacity, so that no backlog builds up.
+	// Fill the topic at half the broker's capacity, so that no backlog builds up.
+	writeRate := min(h.NetworkBase, h.DiskWrite) / 2
 	rate := unit.Rate(writeRate) / unit.Rate(fillerRecordSize)
-	fillTime := writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds()) + unit.Bytes(topic.Partitions)*fillerRecordSize)
+	fillTime := writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds()) +
+		unit.Bytes(topic.Partitions)*fillerRecordSize)
 	producer := scenario.Producer{
-		Name: "ballast", Topic: 1, Instances: 1, Arrivals: scenario.EvenlySpacedArrivals, Client: scenario.Java, Partitioner: scenario.DefaultPartitioner,
-		RecordSize: scenario.RecordSize{Mean: fillerRecordSize, P99: fillerRecordSize, Fixed: true}, Keys: scenario.KeyDistribution{Count: evenSpreadKeyCount},
-		Rate:   scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{Rate: rate}, {At: fillTime}}},
+		Name:        "ballast",
+		Topic:       1,
+		Instances:   1,
+		Arrivals:    scenario.EvenlySpacedArrivals,
+		Client:      scenario.Java,
+		Partitioner: scenario.DefaultPartitioner,
+		RecordSize:  scenario.RecordSize{Mean: fillerRecordSize, P99: fillerRecordSize, Fixed: true},
+		Keys:        scenario.KeyDistribution{Count: evenSpreadKeyCount},
+		Rate: scenario.RateCurve{
+			Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{Rate: rate}, {At: fillTime}},
+		},
 		Config: kafkaconfig.DefaultJavaProducerConfig(),
 	}
 	spec.Topics = append(spec.Topics, topic)
@@ -109,7 +124,8 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 		At: start, Kind: scenario.Reassign, Duration: scenario.Forever, Topic: -1,
 		Move: &scenario.ReplicaMove{Throttle: throttle, Topics: []int{1}, Onto: []int{destination}},
 	}}
-	spec.Warmup = start + c.Config.ReplicaFetchBackoff // Delay measuring, because a follower may back off until the leader sees the reassignment.
+	// Delay measuring, because a follower may back off until the leader sees the reassignment.
+	spec.Warmup = start + c.Config.ReplicaFetchBackoff
 	spec.Duration = spec.Warmup + reassignmentMeasurementTime
 }
 
@@ -119,7 +135,9 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 func delayMeasuredProducers(spec *scenario.Spec, until time.Duration) {
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Topic == 0 && until > 0 {
-			p.Rate = scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{}, {At: until, Rate: p.Rate.Peak}}}
+			p.Rate = scenario.RateCurve{
+				Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{}, {At: until, Rate: p.Rate.Peak}},
+			}
 		}
 	}
 }

@@ -103,14 +103,17 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	s.placeFollowerReaders(spec, k)
 	for _, f := range k.faults {
 		f.At += k.warmup
-		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec)}
+		f.Between = [2][]scenario.Target{
+			k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec),
+		}
 		spec.Faults = append(spec.Faults, f)
 	}
 	for i := range spec.Groups {
 		keepShareStateWritable(&spec.Groups[i], k.affectedBrokerCount, len(s.spec.Clusters[original.Cluster].Brokers))
 		g := &spec.Groups[i]
 		if slices.ContainsFunc(k.faults, isPartition) {
-			g.Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
+			// The flow model simulates the refreshes that lead consumers away from a deposed leader.
+			g.Config.MetadataMaxAge = scenario.Forever
 		} else if clientrules.AwaitsCommits(g) {
 			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
 		}
@@ -133,14 +136,16 @@ func commitPeriodically(g *scenario.Group) {
 	g.KeepsSession = clientrules.OfConsumer(g.Client).RejoinsAsNewMember
 }
 
-// waitsOnlyInReducedCluster reports whether a group would wait for brokers that are idle only in the reduced cluster. After
-// a failed fetch, some libraries wait for the fetches from all brokers, and an idle one takes the maximum wait.
+// waitsOnlyInReducedCluster reports whether a group would wait for brokers that are idle only in
+// the reduced cluster. After a failed fetch, some libraries wait for the fetches from all brokers,
+// and an idle one takes the maximum wait.
 func waitsOnlyInReducedCluster(spec *scenario.Spec, g *scenario.Group) bool {
 	partitions := 0
 	for _, t := range g.Topics {
 		partitions += spec.Topics[t].Partitions
 	}
-	return clientrules.OfConsumer(g.Client).FetchRetry == clientrules.RetryAllFetches && partitions >= g.Members*len(spec.Clusters[g.Cluster].Brokers)
+	return clientrules.OfConsumer(g.Client).FetchRetry == clientrules.RetryAllFetches &&
+		partitions >= g.Members*len(spec.Clusters[g.Cluster].Brokers)
 }
 
 // shortenIdleFetches keeps such groups from waiting. reduced is indexed like distinctConsumerGroups.
@@ -192,7 +197,8 @@ func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 		rules := clientrules.ProducerOf(p.Client)
 		return rules.Steps == clientrules.CommonSteps && !rules.OnlyOnTimer
 	})
-	if (!sharesConnections && (!asksInTurn || !slices.ContainsFunc(k.faults, isUnresponsive))) || k.unaffectedPartitionCount > 0 {
+	if (!sharesConnections && (!asksInTurn || !slices.ContainsFunc(k.faults, isUnresponsive))) ||
+		k.unaffectedPartitionCount > 0 {
 		return topic.ReplicationFactor
 	}
 	count := max(1, len(s.spec.Clusters[topic.Cluster].Brokers)-k.affectedBrokerCount)
@@ -236,7 +242,9 @@ func (k *sampleKey) faultHash() uint64 {
 	h := fnv.New64a()
 	for i := range k.faults {
 		f := &k.faults[i]
-		_, _ = fmt.Fprintf(h, "%d %d %v %v\n", f.Kind, f.At, formatTargets(f.Target)[0], [][]string{formatTargets(f.Between[0]...), formatTargets(f.Between[1]...)})
+		_, _ = fmt.Fprintf(h, "%d %d %v %v\n", f.Kind, f.At, formatTargets(f.Target)[0], [][]string{
+			formatTargets(f.Between[0]...), formatTargets(f.Between[1]...),
+		})
 	}
 	return h.Sum64()
 }
@@ -246,7 +254,8 @@ func (k *sampleKey) faultHash() uint64 {
 func formatTargets(targets ...scenario.Target) []string {
 	formatted := make([]string, len(targets))
 	for i, t := range targets {
-		formatted[i] = fmt.Sprintf("{%s %d %d %d %d %d %d %d %s}", t.Kind, t.Cluster, t.Node, t.Topic, t.Partition, t.Group, t.Producer, t.Service, t.Rack)
+		formatted[i] = fmt.Sprintf("{%s %d %d %d %d %d %d %d %s}",
+			t.Kind, t.Cluster, t.Node, t.Topic, t.Partition, t.Group, t.Producer, t.Service, t.Rack)
 	}
 	return formatted
 }
@@ -333,7 +342,9 @@ func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Har
 	remaining := 1 - float64(utilizationPercent)/100
 	machine := *h
 	machine.CPUOther += (float64(h.Cores) - h.CPUOther) * (1 - remaining)
-	for _, rate := range []*unit.ByteRate{&machine.NetworkBase, &machine.NetworkBurst, &machine.DiskWrite, &machine.DiskRead, &machine.DiskBurst} {
+	for _, rate := range []*unit.ByteRate{
+		&machine.NetworkBase, &machine.NetworkBurst, &machine.DiskWrite, &machine.DiskRead, &machine.DiskBurst,
+	} {
 		*rate = unit.ByteRate(float64(*rate) * remaining)
 	}
 	return &machine
@@ -398,10 +409,12 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 		p.Name = reducedProducerName(i)
 		p.Instances = max(1, int(math.Round(float64(p.Instances)*s.simulatedInstanceFraction(k, p))))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
-		if !k.isRateSensitive { // Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
+		// Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
+		if !k.isRateSensitive {
 			p.Rate.Peak = 1
 			p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
-			if p.Arrivals == scenario.SendAfterAck { // Keep sending during a stall, so that every partition shows when it recovers.
+			// Keep sending during a stall, so that every partition shows when it recovers.
+			if p.Arrivals == scenario.SendAfterAck {
 				p.Arrivals = scenario.PoissonArrivals
 			}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
@@ -409,7 +422,8 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 			if clientrules.ProducerOf(p.Client).FillsSocket { // Fill the sockets as slowly as in the full scenario.
 				size = max(1, size>>-k.log2ConnectionLoad)
 			}
-			if !slices.ContainsFunc(k.faults, isPause) { // Cap the record size, except for pauses, where it determines how many records fit in socket buffers.
+			// Cap the record size, except for pauses, where it determines how many records fit in socket buffers.
+			if !slices.ContainsFunc(k.faults, isPause) {
 				size = min(size, maxRecordSizeForStallTiming)
 			}
 			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}

@@ -15,19 +15,25 @@ func (o *Outcome) addOtherStalls(p *batch.PartitionImpact, t *compressedTimeline
 	}
 	o.OtherProduceStalls = t.intervalsApartFrom(o.ProduceStall, p.WriteStalls)
 	for g := range p.Groups {
-		o.ConsumerGroupOutcomes[g].OtherDeliveryDelays = t.intervalsApartFrom(t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay), p.Groups[g].DeliveryDelays)
+		o.ConsumerGroupOutcomes[g].OtherDeliveryDelays = t.intervalsApartFrom(
+			t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay), p.Groups[g].DeliveryDelays,
+		)
 	}
 }
 
 // intervalsApartFrom converts simulated intervals to the incident's clock, and omits those that overlap
 // longest. An interval that begins late in a shortened wait does not include the skipped time: such a
 // stall recurs, for example with every request timeout.
-func (t *compressedTimeline) intervalsApartFrom(longest TimeInterval, simulated []batch.Interval) (others []TimeInterval) {
+func (t *compressedTimeline) intervalsApartFrom(
+	longest TimeInterval,
+	simulated []batch.Interval,
+) (others []TimeInterval) {
 	for _, g := range simulated {
 		span := t.toIncidentInterval(g)
 		from := g.From - t.warmup + maxHealthyResponseGap
 		next, _ := slices.BinarySearch(t.faultEventTimes, from+1)
-		if next > 0 && next < len(t.faultEventTimes) && g.To-t.warmup >= t.faultEventTimes[next] && 2*from > t.faultEventTimes[next-1]+t.faultEventTimes[next] {
+		if next > 0 && next < len(t.faultEventTimes) && g.To-t.warmup >= t.faultEventTimes[next] &&
+			2*from > t.faultEventTimes[next-1]+t.faultEventTimes[next] {
 			span.From += max(0, t.timeSkippedBeforeEvent(next))
 		}
 		if span.From < span.To && !span.overlaps(longest) {
@@ -60,8 +66,10 @@ func (o *Outcome) ProduceStallOf(g *GroupOutcome) TimeInterval {
 		}
 	}
 	stalls := o.ProduceStalls()
-	stall := stalls[max(0, slices.IndexFunc(stalls, TimeInterval{first.From, first.From + maxHealthyResponseGap}.overlaps))]
-	if (o.ProduceStall.From-stall.To).Abs() <= maxHealthyResponseGap && first.To >= o.ProduceStall.To-maxHealthyResponseGap {
+	stall := stalls[max(0,
+		slices.IndexFunc(stalls, TimeInterval{first.From, first.From + maxHealthyResponseGap}.overlaps))]
+	if (o.ProduceStall.From-stall.To).Abs() <= maxHealthyResponseGap &&
+		first.To >= o.ProduceStall.To-maxHealthyResponseGap {
 		return o.ProduceStall
 	}
 	return stall

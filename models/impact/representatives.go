@@ -106,9 +106,11 @@ func (s *Sampler) topicProfiles(topic int, writes profile, members int) (inciden
 	if slices.Contains(clients.needsShortFetches, true) {
 		writes.addSettings(clients.needsShortFetches)
 	}
-	incident, baseline = profile{writes.settings, slices.Clone(writes.sizes)}, profile{writes.settings, slices.Clone(writes.sizes)}
+	incident, baseline = profile{writes.settings, slices.Clone(writes.sizes)},
+		profile{writes.settings, slices.Clone(writes.sizes)}
 	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.
-		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))), strongInfluence)
+		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))),
+			strongInfluence)
 	}
 	rate := s.peakPartitionRate(topic) * clients.simulatedProducerFraction()
 	baseline.addSize(math.Exp2(min(clients.log2Rate(unit.Rate(rate)), baselineMaxLog2Rate)), strongInfluence)
@@ -135,7 +137,8 @@ func (s *Sampler) groupProfile(group int, writes profile) profile {
 	p.addSize(max(utilization, minUtilization), strongInfluence)
 	p.addSize(1-utilization, 2*strongInfluence)
 	p.addSize((g.Processing.Time + minProcessingTime).Seconds(), strongInfluence)
-	p.addSize(float64(max(1, g.Processing.P99, g.Processing.Time))/float64(max(1, g.Processing.Time)), moderateInfluence)
+	p.addSize(float64(max(1, g.Processing.P99, g.Processing.Time))/float64(max(1, g.Processing.Time)),
+		moderateInfluence)
 	p.addSize(min(members, groupBaselineMemberCount), moderateInfluence)
 	p.addSize(min(float64(s.spec.Topics[topic].Partitions)/members, maxPartitionsPerMember), weakInfluence)
 	// A producer instance fills one partition at a time, so its rate determines the bursts that a consumer receives.
@@ -160,7 +163,9 @@ func (s *Sampler) groupProfile(group int, writes profile) profile {
 	if g.Delivery != scenario.ExactlyOnce {
 		g.Writer = nil
 	} else {
-		g.Writer = &scenario.Producer{Client: g.Writer.Client, Config: g.Writer.Config, CommitEvery: g.Writer.CommitEvery}
+		g.Writer = &scenario.Producer{
+			Client: g.Writer.Client, Config: g.Writer.Config, CommitEvery: g.Writer.CommitEvery,
+		}
 	}
 	p.addSettings(&g)
 	return p

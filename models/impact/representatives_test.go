@@ -41,7 +41,8 @@ func TestUnusualTopicsAndBusyGroupsRepresentThemselves(t *testing.T) {
 	isAlone := func(all []int, i int) bool {
 		return len(slices.DeleteFunc(slices.Clone(all), func(other int) bool { return other != all[i] })) == 1
 	}
-	if !isAlone(r.ofIncidents, 7) || !isAlone(r.ofBaselines, 7) || !isAlone(r.ofGroups, 2) || isAlone(r.ofIncidents, 9) {
+	if !isAlone(r.ofIncidents, 7) || !isAlone(r.ofBaselines, 7) || !isAlone(r.ofGroups, 2) ||
+		isAlone(r.ofIncidents, 9) {
 		t.Errorf("the representatives are %v", r)
 	}
 }
@@ -67,7 +68,8 @@ func TestManyDistinctTopicsShareFewSamples(t *testing.T) {
 			t.Fatal(err)
 		}
 		// See TestBrokerCrashLeaderlessAndStallTimes.
-		checkDurationBetween(t, "the time without a leader", outcomes[0].LeaderlessTime, 7*time.Second, 10500*time.Millisecond)
+		checkDurationBetween(t, "the time without a leader", outcomes[0].LeaderlessTime, 7*time.Second,
+			10500*time.Millisecond)
 		if _, err := s.Baseline(t.Context(), i, rate, 0); err != nil {
 			t.Fatal(err)
 		}
@@ -79,8 +81,10 @@ func TestManyDistinctTopicsShareFewSamples(t *testing.T) {
 			t.Fatalf("group %d has no latency: %v", i/4, err)
 		}
 	}
-	incidents, baselines, groups := len(s.sampleSets.values()), len(s.baselines.values()), len(s.groupBaselines.values())
-	if incidents > maxIncidentRepresentatives || baselines > maxBaselineRepresentatives || groups > maxGroupRepresentatives {
+	incidents, baselines, groups := len(s.sampleSets.values()), len(s.baselines.values()),
+		len(s.groupBaselines.values())
+	if incidents > maxIncidentRepresentatives || baselines > maxBaselineRepresentatives ||
+		groups > maxGroupRepresentatives {
 		t.Errorf("%d incidents, %d baselines and %d groups were sampled", incidents, baselines, groups)
 	}
 }

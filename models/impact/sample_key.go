@@ -17,16 +17,17 @@ import (
 // A sampleKey is the cache key for the simulations of an incident. It describes the incident with
 // its load and waiting times rounded, so that similar incidents share simulations.
 type sampleKey struct {
-	topicIndex                int
-	faults                    []scenario.Fault
-	earlierConfigChanges      []scenario.ConfigChangeValue
-	affectedBrokerCount       int // number of brokers that the faults affect
-	placementClasses          []PlacementClass
-	affectedBrokersShareRack  bool          // whether the affected brokers are all in one rack
-	unaffectedPartitionCount  int           // number of partitions without a replica on an affected broker
-	sharingMemberCount        int           // consumers per group; 0 if each partition has its own
-	isRateSensitive           bool          // whether the record rate and the partitioner affect the outcome
-	realRateFraction          float64       // simulated over real rate per partition, if instances keep their real rate; otherwise 0
+	topicIndex               int
+	faults                   []scenario.Fault
+	earlierConfigChanges     []scenario.ConfigChangeValue
+	affectedBrokerCount      int // number of brokers that the faults affect
+	placementClasses         []PlacementClass
+	affectedBrokersShareRack bool // whether the affected brokers are all in one rack
+	unaffectedPartitionCount int  // number of partitions without a replica on an affected broker
+	sharingMemberCount       int  // consumers per group; 0 if each partition has its own
+	isRateSensitive          bool // whether the record rate and the partitioner affect the outcome
+	// simulated over real rate per partition, if instances keep their real rate; otherwise 0
+	realRateFraction          float64
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
 	log2ConnectionLoad        int           // base-2 logarithm of the real load on a connection over the simulated one
 	log2PartitionLoad         int           // the same for the load of a producer instance on a partition
@@ -95,24 +96,35 @@ const (
 // and above its actual rate.
 type recordRateBracket struct {
 	lowerRateKey, higherRateKey sampleKey
-	evenlySpreadRecordsKey      sampleKey // key of a simulation that spreads records evenly over partitions; unset unless the rate matters
-	interpolationFraction       float64   // position of the actual rate between the simulated ones, on a log scale; above 1 if beyond both
-	recordCountMultiplier       float64   // factor that converts simulated record counts to those of the full scenario
+	// key of a simulation that spreads records evenly over partitions; unset unless the rate matters
+	evenlySpreadRecordsKey sampleKey
+	// position of the actual rate between the simulated ones, on a log scale; above 1 if beyond both
+	interpolationFraction float64
+	recordCountMultiplier float64 // factor that converts simulated record counts to those of the full scenario
 }
 
 // recordRateBracketFor returns the record rates at which an incident is simulated.
 func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline) recordRateBracket {
-	low := sampleKey{topicIndex: incident.TopicIndex, faults: t.faults, placementClasses: s.simulatedPlacementClasses(incident), log2Rate: stallTimingLog2Rate, utilizationPercent: roundUtilization(incident.Utilization), warmup: t.warmup}
+	low := sampleKey{
+		topicIndex:         incident.TopicIndex,
+		faults:             t.faults,
+		placementClasses:   s.simulatedPlacementClasses(incident),
+		log2Rate:           stallTimingLog2Rate,
+		utilizationPercent: roundUtilization(incident.Utilization),
+		warmup:             t.warmup,
+	}
 	low.earlierConfigChanges = incident.EarlierConfigChanges
 	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
 	low.faults = withoutBrokersAbove(low.faults, low.affectedBrokerCount)
 	low.startsWithFirstController = incident.StartsWithFirstController
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	low.partitionsPerLeader = clients.reducedPartitionsPerLeader(incident)
-	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) { // Lower the rate for large records, because a pause is simulated with their full size.
+	// Lower the rate for large records, because a pause is simulated with their full size.
+	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) {
 		low.log2Rate = min(stallTimingLog2Rate, int(math.Round(clients.log2Rate(incident.RatePerPartition))))
 	}
-	if len(t.faultEventTimes) > 2*maxFaultsOfShortIncident || t.faultEventTimes[len(t.faultEventTimes)-1] > maxShortIncidentDuration {
+	if len(t.faultEventTimes) > 2*maxFaultsOfShortIncident ||
+		t.faultEventTimes[len(t.faultEventTimes)-1] > maxShortIncidentDuration {
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
@@ -121,14 +133,18 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		}
 		s.scaleUpShutdown(incident, &low)
 		s.matchConnectionLoad(incident, &low)
-		low.log2ConnectionLoad, low.log2PartitionLoad = s.log2ConnectionLoad(incident, &low), s.log2PartitionLoad(incident, &low)
-		return recordRateBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
+		low.log2ConnectionLoad, low.log2PartitionLoad = s.log2ConnectionLoad(incident, &low),
+			s.log2PartitionLoad(incident, &low)
+		return recordRateBracket{
+			lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate()),
+		}
 	}
 	even := low
 	// Each producer instance of the reduced scenario writes to a partition at the same rate as an
 	// instance of the full scenario.
 	exact := clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction()))
-	if incident.AffectedLeaderFraction > 0.999 { // If all partitions lose their leader (allowing for rounding), simulate only the actual placements.
+	// If all partitions lose their leader (allowing for rounding), simulate only the actual placements.
+	if incident.AffectedLeaderFraction > 0.999 {
 		low.placementClasses = sortedUniquePlacements(incident.PlacementClasses)
 	}
 	low.isRateSensitive, low.unaffectedPartitionCount = true, low.healthyPartitionCount(incident.AffectedLeaderFraction)
@@ -142,9 +158,10 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 // log2ConnectionLoad returns the base-2 logarithm of the ratio between the records that a leader receives in
 // the full scenario and in the reduced one, or 0 if the ratio does not matter or exceeds 1.
 //
-// It matters to a client like librdkafka, which sends until its socket is full. If a machine is lost, the client notices
-// that it is back only if it is still sending. A paused leader that resumes acknowledges as many bytes of the
-// backlog as it can read before it learns that it was replaced.
+// It matters to a client like librdkafka, which sends until its socket is full. If a machine is
+// lost, the client notices that it is back only if it is still sending. A paused leader that
+// resumes acknowledges as many bytes of the backlog as it can read before it learns that it was
+// replaced.
 func (s *Sampler) log2ConnectionLoad(incident *Incident, k *sampleKey) int {
 	isSilent := func(f scenario.Fault) bool {
 		return (f.Kind == scenario.MachineLoss || isPause(f)) && f.Duration != scenario.Forever
@@ -235,7 +252,8 @@ func (c *topicClients) maxPartitionsInFlight() int {
 		p := &c.distinctProducerConfigs[i]
 		recordsPerRequest := 1 + float64(p.Rate.Peak)*p.Config.Linger.Seconds()/float64(max(1, p.Instances))
 		requests := stickyBytes(p) / compressedRecordBytes(p) / recordsPerRequest
-		if clientrules.FillsBatchPerPartition(p) || clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByTime || requests < 2 {
+		if clientrules.FillsBatchPerPartition(p) ||
+			clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByTime || requests < 2 {
 			return math.MaxInt
 		}
 		most = max(most, int(math.Ceil(float64(p.Config.MaxInFlight)/requests)))
@@ -262,7 +280,8 @@ func (k *sampleKey) healthyPartitionCount(ledShare float64) int {
 	if ledShare < largeShare {
 		return defaultHealthyPartitions
 	}
-	return max(0, int(math.Round(reducedPartitionsPerPlacement/ledShare))-reducedPartitionsPerPlacement*len(k.placementClasses))
+	return max(0,
+		int(math.Round(reducedPartitionsPerPlacement/ledShare))-reducedPartitionsPerPlacement*len(k.placementClasses))
 }
 
 // affectedBrokerCount returns how many brokers fail in the scaled-down scenario. It is the same
@@ -284,7 +303,8 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 	}
 	clusterSize := len(s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Brokers)
 	share := float64(min(clusterSize, minReducedBrokers)) / float64(clusterSize)
-	firstTarget := incident.AffectedBrokerCount // Keep one fault even if the placements mention only brokers that are cut off from other clients.
+	// Keep one fault even if the placements mention only brokers that are cut off from other clients.
+	firstTarget := incident.AffectedBrokerCount
 	for i := range incident.Faults {
 		if t := &incident.Faults[i].Target; t.Kind == scenario.TargetBroker {
 			firstTarget = min(firstTarget, t.Node)
@@ -292,7 +312,8 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 			firstTarget = 0
 		}
 	}
-	brokers = min(incident.AffectedBrokerCount, max(highestInClasses, firstTarget, int(math.Round(float64(incident.AffectedBrokerCount)*share))))
+	brokers = min(incident.AffectedBrokerCount,
+		max(highestInClasses, firstTarget, int(math.Round(float64(incident.AffectedBrokerCount)*share))))
 	return brokers, brokers > 1 && maxPerPartition == 1
 }
 
@@ -321,7 +342,9 @@ func roundUtilization(utilization float64) int {
 // the one in which it leads. All topics with the same settings can then share cached simulations.
 func (s *Sampler) simulatedPlacementClasses(incident *Incident) []PlacementClass {
 	replicationFactor := s.spec.Topics[incident.TopicIndex].ReplicationFactor
-	if !slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool { return slices.Max([]byte(c)) != 1 }) {
+	if !slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
+		return slices.Max([]byte(c)) != 1
+	}) {
 		leaderClass := PlacementClass("\x01" + strings.Repeat("\x00", replicationFactor-1))
 		if replicationFactor == 1 {
 			return []PlacementClass{leaderClass}
@@ -345,13 +368,16 @@ func (c PlacementClass) HasUnaffectedReplica() bool { return strings.Contains(st
 // checkSupported returns a user-facing error if an incident cannot be sampled. It panics if the
 // incident is malformed.
 func (s *Sampler) checkSupported(incident *Incident) error {
-	if incident.TopicIndex < 0 || incident.TopicIndex >= len(s.spec.Topics) || len(incident.Faults) == 0 || incident.AffectedBrokerCount < 0 {
-		panic(fmt.Sprintf("impact: no incident: topic %d, %d faults, %d brokers", incident.TopicIndex, len(incident.Faults), incident.AffectedBrokerCount))
+	if incident.TopicIndex < 0 || incident.TopicIndex >= len(s.spec.Topics) || len(incident.Faults) == 0 ||
+		incident.AffectedBrokerCount < 0 {
+		panic(fmt.Sprintf("impact: no incident: topic %d, %d faults, %d brokers",
+			incident.TopicIndex, len(incident.Faults), incident.AffectedBrokerCount))
 	}
 	replicationFactor := s.spec.Topics[incident.TopicIndex].ReplicationFactor
 	for _, c := range incident.PlacementClasses {
 		if len(c) != replicationFactor || int(slices.Max([]byte(c))) > incident.AffectedBrokerCount {
-			panic(fmt.Sprintf("impact: class %q of a topic with %d replicas, of which an incident hits %d brokers", c, replicationFactor, incident.AffectedBrokerCount))
+			panic(fmt.Sprintf("impact: class %q of a topic with %d replicas, of which an incident hits %d brokers",
+				c, replicationFactor, incident.AffectedBrokerCount))
 		}
 	}
 	for i := range incident.Faults {
@@ -359,7 +385,8 @@ func (s *Sampler) checkSupported(incident *Incident) error {
 		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
 			scenario.ControllerCrash, scenario.NetworkPartition:
 		default:
-			return fmt.Errorf("the fault %s cannot be sampled as a broker outage; simulate a few minutes around it with --plane batch", kind)
+			return fmt.Errorf("the fault %s cannot be sampled as a broker outage; "+
+				"simulate a few minutes around it with --plane batch", kind)
 		}
 	}
 	return nil

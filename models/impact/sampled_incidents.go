@@ -39,7 +39,8 @@ func (s *Sampler) SampledIncidents() []result.Incident {
 	s.usedSamples.mutex.Lock()
 	defer s.usedSamples.mutex.Unlock()
 	var sampled []result.Incident
-	for _, set := range s.sampleSets.values() { // Iterate in key order, so that the result does not depend on other cache entries.
+	// Iterate in key order, so that the result does not depend on other cache entries.
+	for _, set := range s.sampleSets.values() {
 		if impactsByRun := s.usedSamples.impactsBySampleSet[set]; len(impactsByRun) > 0 {
 			sampled = append(sampled, set.summarize(impactsByRun))
 		}
@@ -54,8 +55,13 @@ func (set *incidentSampleSet) summarize(impactsByRun map[int]*sample) result.Inc
 	if set.key.isRateSensitive {
 		sampled.Rate = float64(set.key.rate())
 	}
-	identity := &compressedTimeline{warmup: set.key.warmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 2*len(set.key.faults)+1)}
-	leaderClass := set.key.placementClasses[len(set.key.placementClasses)-1] // Take the last replica placement, because the one with a failed leader sorts last.
+	identity := &compressedTimeline{
+		warmup:                 set.key.warmup,
+		faultEventTimes:        []time.Duration{0},
+		cumulativeSkippedTimes: make([]time.Duration, 2*len(set.key.faults)+1),
+	}
+	// Take the last replica placement, because the one with a failed leader sorts last.
+	leaderClass := set.key.placementClasses[len(set.key.placementClasses)-1]
 	for _, number := range slices.Sorted(maps.Keys(impactsByRun)) {
 		o := set.outcomePerGroupConfig(impactsByRun[number], leaderClass, identity)
 		longest := TimeInterval{}
@@ -64,7 +70,9 @@ func (set *incidentSampleSet) summarize(impactsByRun map[int]*sample) result.Inc
 				longest = longerInterval(longest, r)
 			}
 		}
-		sampled.Draws = append(sampled.Draws, result.Draw{Number: number, Writes: o.ProduceStall.duration(), Reads: longest.duration()})
+		sampled.Draws = append(sampled.Draws, result.Draw{
+			Number: number, Writes: o.ProduceStall.duration(), Reads: longest.duration(),
+		})
 	}
 	return sampled
 }

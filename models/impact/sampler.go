@@ -96,9 +96,17 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 		minCount = 1
 	}
 	s := &Sampler{
-		Cache: cache, maxLog2Rate: maxLoad, hasCoarseStalls: options.CoarseStalls, keptWaits: selectWaits(spec),
-		topicClientsByIndex: clientsByTopic(spec), spec: spec, sampleCount: max(minCount, sampleCount), unroundedWaitTimes: configuredFaultIntervals(spec),
-		pool: runnerPool{semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress},
+		Cache:               cache,
+		maxLog2Rate:         maxLoad,
+		hasCoarseStalls:     options.CoarseStalls,
+		keptWaits:           selectWaits(spec),
+		topicClientsByIndex: clientsByTopic(spec),
+		spec:                spec,
+		sampleCount:         max(minCount, sampleCount),
+		unroundedWaitTimes:  configuredFaultIntervals(spec),
+		pool: runnerPool{
+			semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress,
+		},
 	}
 	s.representatives = s.findRepresentatives()
 	s.transactionState = s.newTransactionStateSampler(options)
@@ -138,7 +146,8 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 		outcomes[i].scaleRecordCounts(bracket.recordCountMultiplier)
 	}
 	if bracket.lowerRateKey.isRateSensitive {
-		if err := s.correctDelaysAfterFollowerLoss(ctx, &bracket.evenlySpreadRecordsKey, &incident, t, draw, outcomes); err != nil {
+		if err := s.correctDelaysAfterFollowerLoss(ctx, &bracket.evenlySpreadRecordsKey, &incident, t, draw,
+			outcomes); err != nil {
 			return nil, err
 		}
 	}
@@ -161,9 +170,17 @@ func (s *Sampler) bracketAndTimelineOf(incident *Incident) (recordRateBracket, *
 // The high watermark of such a partition stalls from the start of the fault. However, a producer
 // without keys fills one partition at a time, so in the original simulation the first delayed
 // record arrives seconds later or never. The flow model would count no lag until then.
-func (s *Sampler) correctDelaysAfterFollowerLoss(ctx context.Context, even *sampleKey, incident *Incident, t *compressedTimeline, draw int, outcomes []Outcome) error {
+func (s *Sampler) correctDelaysAfterFollowerLoss(
+	ctx context.Context,
+	even *sampleKey,
+	incident *Incident,
+	t *compressedTimeline,
+	draw int,
+	outcomes []Outcome,
+) error {
 	keepsLeader := func(c PlacementClass) bool { return c[0] == 0 }
-	if len(s.topicClientsByIndex[incident.TopicIndex].configIndexByGroup) == 0 || !slices.ContainsFunc(incident.PlacementClasses, keepsLeader) {
+	if len(s.topicClientsByIndex[incident.TopicIndex].configIndexByGroup) == 0 ||
+		!slices.ContainsFunc(incident.PlacementClasses, keepsLeader) {
 		return nil
 	}
 	evenly, err := s.outcomesAtRecordRate(ctx, even, incident, t, draw)
@@ -181,7 +198,13 @@ func (s *Sampler) correctDelaysAfterFollowerLoss(ctx context.Context, even *samp
 
 // outcomesAtRecordRate returns the outcomes of an incident at the record rate in k, without
 // interpolation.
-func (s *Sampler) outcomesAtRecordRate(ctx context.Context, k *sampleKey, incident *Incident, t *compressedTimeline, draw int) ([]Outcome, error) {
+func (s *Sampler) outcomesAtRecordRate(
+	ctx context.Context,
+	k *sampleKey,
+	incident *Incident,
+	t *compressedTimeline,
+	draw int,
+) ([]Outcome, error) {
 	set, measured, err := s.getOrSimulateIncident(ctx, k, draw)
 	if err != nil {
 		return nil, err
@@ -209,7 +232,11 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 
 // getOrSimulateIncident returns the simulations of the incident k, and the result of the one that
 // draw selects. It runs that simulation if the result is not cached.
-func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw int) (*incidentSampleSet, *sample, error) {
+func (s *Sampler) getOrSimulateIncident(
+	ctx context.Context,
+	k *sampleKey,
+	draw int,
+) (*incidentSampleSet, *sample, error) {
 	set, err := s.sampleSetsByRequest.get(ctx, k.encode(), func(ctx context.Context) (*incidentSampleSet, error) {
 		k := *k
 		s.setMemberLayout(&k)

@@ -53,7 +53,10 @@ const (
 // crashIncident returns an incident in which one broker crashes and stays down for downtime.
 func crashIncident(topic int, rate unit.Rate, downtime time.Duration) Incident {
 	return Incident{
-		TopicIndex: topic, AffectedBrokerCount: 1, RatePerPartition: rate, PlacementClasses: []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement},
+		TopicIndex:          topic,
+		AffectedBrokerCount: 1,
+		RatePerPartition:    rate,
+		PlacementClasses:    []PlacementClass{leaderAffectedPlacement, followerAffectedPlacement},
 		Faults: []scenario.Fault{{
 			At: 12 * time.Hour, Kind: scenario.BrokerCrash, Duration: downtime,
 			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 1},
@@ -79,12 +82,14 @@ func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
 		led := outcomes[0]
 		followed := outcomes[1]
 		checkDurationBetween(t, "time without a leader", led.LeaderlessTime, 7*time.Second, 10300*time.Millisecond)
-		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.LeaderlessTime-time.Second, led.LeaderlessTime+2*time.Second)
+		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.LeaderlessTime-time.Second,
+			led.LeaderlessTime+2*time.Second)
 		if followed.LeaderlessTime != 0 || followed.ProduceStall != (TimeInterval{}) {
 			t.Errorf("the death of a follower's broker stops writes with acks=1: %+v", followed)
 		}
 		for _, o := range outcomes {
-			checkDurationBetween(t, "time with a copy less", o.UnderReplicatedTime, downtime-11*time.Second, downtime+15*time.Second)
+			checkDurationBetween(t, "time with a copy less", o.UnderReplicatedTime, downtime-11*time.Second,
+				downtime+15*time.Second)
 			for _, read := range o.ConsumerGroupOutcomes[0].DeliveryDelays {
 				checkDurationBetween(t, "time until readers go on", read.To, 7*time.Second, 20*time.Second)
 			}
@@ -108,7 +113,9 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 		t.Skip("six slices are simulated")
 	}
 	spec := mustParse(t, lowLoadScenario)
-	incidents := []Incident{crashIncident(0, 8, time.Hour), crashIncident(1, 8, 2*time.Hour), crashIncident(0, 12, time.Hour)}
+	incidents := []Incident{
+		crashIncident(0, 8, time.Hour), crashIncident(1, 8, 2*time.Hour), crashIncident(0, 12, time.Hour),
+	}
 	sampleAll := func(workers int) (results [3][]Outcome, simulated int) {
 		var mutex sync.Mutex
 		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: workers, Progress: func(string, int, int) {
@@ -175,14 +182,17 @@ func TestSamplersShareCache(t *testing.T) {
 	}
 	idle := func() float64 {
 		simulated = 0
-		probability, err := NewSampler(mustParse(t, lowLoadScenario), Options{Workers: 2, Cache: &cache, Progress: func(string, int, int) { simulated++ }}).IdleProbability(t.Context(), 0, 0, 10, 100)
+		probability, err := NewSampler(mustParse(t, lowLoadScenario), Options{
+			Workers: 2, Cache: &cache, Progress: func(string, int, int) { simulated++ },
+		}).IdleProbability(t.Context(), 0, 0, 10, 100)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return probability
 	}
 	if first, again := idle(), idle(); simulated > 0 || first != again {
-		t.Errorf("%d runs at rest are simulated again; members wait for records %g and %g of the time", simulated, first, again)
+		t.Errorf("%d runs at rest are simulated again; members wait for records %g and %g of the time",
+			simulated, first, again)
 	}
 }
 

@@ -13,14 +13,20 @@ import (
 // SteadyState returns how the scenario's services perform at the constant load described by state.
 // The acks argument holds the latencies of Kafka's produce acknowledgements, as in
 // timelapse.DayInput.
-func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Model, state *timelapse.LoadState, acks [][]time.Duration) (*timelapse.SteadyState, error) {
-	return s.steadyStates.get(ctx, plan.CacheKey()+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
-		defer s.pool.acquire("services at a constant load")()
-		steady := plan.SimulateSteadyState(state, acks)
-		work.Charge(ctx, steady.Work)
-		progress.Finish(progress.NextPart(ctx))
-		return steady, ctx.Err()
-	})
+func (s *Sampler) SteadyState(
+	ctx context.Context,
+	plan *timelapse.Model,
+	state *timelapse.LoadState,
+	acks [][]time.Duration,
+) (*timelapse.SteadyState, error) {
+	return s.steadyStates.get(ctx, plan.CacheKey()+state.CacheKey(acks),
+		func(ctx context.Context) (*timelapse.SteadyState, error) {
+			defer s.pool.acquire("services at a constant load")()
+			steady := plan.SimulateSteadyState(state, acks)
+			work.Charge(ctx, steady.Work)
+			progress.Finish(progress.NextPart(ctx))
+			return steady, ctx.Err()
+		})
 }
 
 // servicesCalledBy returns a copy of all the scenario's services, or nil if the consumer group g

@@ -42,14 +42,19 @@ const collapseRateSteps = 8
 
 // ShareCollapse returns how soon a share group collapses at a rate per partition. It first tries the
 // next higher rate that GroupBaseline samples anyway, because most groups never collapse.
-func (s *Sampler) ShareCollapse(ctx context.Context, topic, group int, rate, maxRate unit.Rate) (*ShareCollapse, error) {
+func (s *Sampler) ShareCollapse(
+	ctx context.Context,
+	topic, group int,
+	rate, maxRate unit.Rate,
+) (*ShareCollapse, error) {
 	if rate >= maxRate*0.99 {
 		rate = maxRate
 	}
 	doublings := math.Log2(float64(max(rate, s.lowestGroupRate(topic, group))))
 	b, err := s.GroupBaseline(ctx, topic, group, unit.Rate(math.Exp2(math.Ceil(2*doublings)/2)), maxRate, 0)
 	if err == nil && b.Collapse.Onsets != nil && rate < maxRate {
-		b, err = s.groupBaselineAt(ctx, topic, group, min(maxRate, unit.Rate(math.Exp2(math.Round(collapseRateSteps*doublings)/collapseRateSteps))), 0)
+		b, err = s.groupBaselineAt(ctx, topic, group,
+			min(maxRate, unit.Rate(math.Exp2(math.Round(collapseRateSteps*doublings)/collapseRateSteps))), 0)
 	}
 	if err != nil {
 		return nil, err
@@ -96,8 +101,10 @@ func findShareCollapse(spec *scenario.Spec, runs []baselineRun, step time.Durati
 func collapsedBacklog(g *scenario.Group, partitions int) float64 {
 	const minRecordsPerMember = 20 // A shorter queue of long jobs is an ordinary fluctuation.
 	config := &g.Config.Share
-	recordsPerLock := float64(g.Config.MaxPollRecords) * config.LockDuration.Seconds() / max(g.FullPollTime(), 1).Seconds()
-	return min(float64(config.MaxRecordLocks), max(minRecordsPerMember, recordsPerLock)*math.Ceil(float64(g.Members)/float64(partitions)))
+	recordsPerLock := float64(g.Config.MaxPollRecords) * config.LockDuration.Seconds() /
+		max(g.FullPollTime(), 1).Seconds()
+	return min(float64(config.MaxRecordLocks),
+		max(minRecordsPerMember, recordsPerLock)*math.Ceil(float64(g.Members)/float64(partitions)))
 }
 
 // meanOf returns the mean of a rate series over its first steps.

@@ -36,7 +36,9 @@ func chooseRepresentatives(profiles []profile, limit int) []int {
 		coarsestStep = 64      // covers any size
 		stepRatio    = 1.25
 	)
-	bySettings := divideIntoCells([][]int{allIndexes(len(profiles))}, func(i int) string { return profiles[i].settings })
+	bySettings := divideIntoCells([][]int{allIndexes(len(profiles))}, func(i int) string {
+		return profiles[i].settings
+	})
 	// Many different settings need a sample each, and must not keep the sizes of the common ones from getting any.
 	limit = max(limit, len(bySettings)+limit/2)
 	cells := bySettings

@@ -52,7 +52,10 @@ func estimatePeakRate(spec *scenario.Spec, p *scenario.Producer) unit.Rate {
 // after_ack whose instances send as fast as they can. indexInTopic is the producer's position among
 // those of its topic. The result is shared and must not be modified. It is empty if no record is
 // acknowledged. The second result divides the latency among its reasons.
-func (s *Sampler) SynchronousLatency(ctx context.Context, producer, indexInTopic int) (*stats.Sketch, LatencyWaits, error) {
+func (s *Sampler) SynchronousLatency(
+	ctx context.Context,
+	producer, indexInTopic int,
+) (*stats.Sketch, LatencyWaits, error) {
 	b, err := s.synchronousBaseline(ctx, producer, indexInTopic)
 	if err != nil {
 		return nil, LatencyWaits{}, err
@@ -63,21 +66,28 @@ func (s *Sampler) SynchronousLatency(ctx context.Context, producer, indexInTopic
 
 // synchronousBaseline returns a Baseline whose only entry is that of the given synchronous producer.
 func (s *Sampler) synchronousBaseline(ctx context.Context, producer, indexInTopic int) (*Baseline, error) {
-	return s.baselinesByRequest.get(ctx, fmt.Sprint("synchronous ", producer), func(ctx context.Context) (*Baseline, error) {
-		p := &s.spec.Producers[producer]
-		measured := s.topicClientsByIndex[p.Topic].configIndexByProducer[indexInTopic]
-		spec := s.synchronousSpec(p, measured)
-		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), measured), func(ctx context.Context) (*Baseline, error) {
-			runs, err := runReplications(ctx, &s.pool, "producers that wait for acknowledgements", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
-				return runKeepingWaits(ctx, r, spec, batch.WaitSelection{ProduceLatency: true}, i)
-			})
-			if err != nil {
-				return nil, err
-			}
-			latency := mergedDistribution(runs, metricname.ProduceLatency+metricname.OfProducer(spec.Producers[measured].Name))
-			return &Baseline{ProduceLatencyByProducer: []*stats.Sketch{latency}, LatencyWaitsByProducer: []LatencyWaits{mergedLatencyWaits(runs, measured)}}, nil
+	return s.baselinesByRequest.get(ctx, fmt.Sprint("synchronous ", producer),
+		func(ctx context.Context) (*Baseline, error) {
+			p := &s.spec.Producers[producer]
+			measured := s.topicClientsByIndex[p.Topic].configIndexByProducer[indexInTopic]
+			spec := s.synchronousSpec(p, measured)
+			return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), measured),
+				func(ctx context.Context) (*Baseline, error) {
+					runs, err := runReplications(ctx, &s.pool, "producers that wait for acknowledgements", spec,
+						func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+							return runKeepingWaits(ctx, r, spec, batch.WaitSelection{ProduceLatency: true}, i)
+						})
+					if err != nil {
+						return nil, err
+					}
+					latency := mergedDistribution(runs,
+						metricname.ProduceLatency+metricname.OfProducer(spec.Producers[measured].Name))
+					return &Baseline{
+						ProduceLatencyByProducer: []*stats.Sketch{latency},
+						LatencyWaitsByProducer:   []LatencyWaits{mergedLatencyWaits(runs, measured)},
+					}, nil
+				})
 		})
-	})
 }
 
 // synchronousSpec returns a scaled-down scenario for the topic of producer p. Each broker has as many
@@ -95,9 +105,11 @@ func (s *Sampler) synchronousSpec(p *scenario.Producer, measured int) *scenario.
 	cluster := s.reducedCluster(topic.Cluster, topic.ReplicationFactor, 0)
 	brokers := float64(len(s.spec.Clusters[topic.Cluster].InitialBrokers()))
 	affordable := brokers * min(1, synchronousRecordBudget/(rate*minSynchronousMeasurement.Seconds()))
-	cluster.Brokers = cluster.Brokers[:min(len(cluster.Brokers), max(topic.ReplicationFactor, int(math.Ceil(affordable))))]
+	cluster.Brokers = cluster.Brokers[:min(len(cluster.Brokers),
+		max(topic.ReplicationFactor, int(math.Ceil(affordable))))]
 	cluster.Config.OffsetsReplicationFactor = min(cluster.Config.OffsetsReplicationFactor, len(cluster.Brokers))
-	partitions := math.Ceil(float64(topic.Partitions) * min(1, float64(len(cluster.Brokers))/min(brokers, float64(topic.Partitions))))
+	partitions := math.Ceil(float64(topic.Partitions) *
+		min(1, float64(len(cluster.Brokers))/min(brokers, float64(topic.Partitions))))
 	share := partitions / float64(topic.Partitions)
 	for i := range producers {
 		x := &producers[i]
@@ -112,12 +124,20 @@ func (s *Sampler) synchronousSpec(p *scenario.Producer, measured int) *scenario.
 	topic.Assignment = nil
 	topic.Partitions = int(partitions)
 	topic.Config.MaxMessageBytes = scenario.Unbounded // The flow model counts oversized records itself.
-	duration := time.Duration(min(synchronousRecordBudget/(rate*share), maxSynchronousMeasurement.Seconds()) * float64(time.Second))
+	duration := time.Duration(min(synchronousRecordBudget/(rate*share), maxSynchronousMeasurement.Seconds()) *
+		float64(time.Second))
 	duration = max(duration, minSynchronousMeasurement, minSynchronousRoundTrips*latency, p.CommitEvery)
 	return &scenario.Spec{
-		Name: "synchronous", Source: "slice", Warmup: duration, Duration: 2 * duration, Drain: time.Minute, Replications: 1,
-		Seed:     rng.DeriveSeed(s.spec.Seed, 0),
-		Clusters: []scenario.Cluster{cluster}, Topics: []scenario.Topic{topic}, Producers: producers,
-		Groups: s.reducedGroups(p.Topic, min(topic.Partitions, len(cluster.Brokers))),
+		Name:         "synchronous",
+		Source:       "slice",
+		Warmup:       duration,
+		Duration:     2 * duration,
+		Drain:        time.Minute,
+		Replications: 1,
+		Seed:         rng.DeriveSeed(s.spec.Seed, 0),
+		Clusters:     []scenario.Cluster{cluster},
+		Topics:       []scenario.Topic{topic},
+		Producers:    producers,
+		Groups:       s.reducedGroups(p.Topic, min(topic.Partitions, len(cluster.Brokers))),
 	}
 }

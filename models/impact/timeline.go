@@ -18,23 +18,29 @@ import (
 // A compressedTimeline maps the instants at which an incident's faults begin and end to those of its
 // simulation. The simulation shortens long waits, because nothing more happens in them.
 type compressedTimeline struct {
-	warmup                 time.Duration    // simulated time before the first fault
-	faults                 []scenario.Fault // the incident's faults, with start times and durations on the simulation's clock
-	faultEventTimes        []time.Duration  // simulated times at which faults begin or end
-	cumulativeSkippedTimes []time.Duration  // incident time minus simulated time at each fault start or end
-	logAgeBeyondWarmup     time.Duration    // part of the log's age at the first fault that the warmup does not simulate
+	warmup time.Duration // simulated time before the first fault
+	// the incident's faults, with start times and durations on the simulation's clock
+	faults                 []scenario.Fault
+	faultEventTimes        []time.Duration // simulated times at which faults begin or end
+	cumulativeSkippedTimes []time.Duration // incident time minus simulated time at each fault start or end
+	// part of the log's age at the first fault that the warmup does not simulate
+	logAgeBeyondWarmup time.Duration
 }
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
 func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
-	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: max(warmupFor(incident), s.metadataAge(incident), s.timeToConnect(incident))}
+	t := &compressedTimeline{
+		faults: incident.faultsWithConfigChanges(),
+		warmup: max(warmupFor(incident), s.metadataAge(incident), s.timeToConnect(incident)),
+	}
 	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
 	original := batch.FaultBoundaryTimes(t.faults)
 	longest := s.maxSimulatedWait(incident)
 	for i := range original {
 		at := time.Duration(0)
 		if i > 0 {
-			at = t.faultEventTimes[i-1] + s.roundFaultInterval(original[i]-original[i-1], max(longest, s.maxISRRejoinTime(incident, original[i-1])))
+			at = t.faultEventTimes[i-1] + s.roundFaultInterval(original[i]-original[i-1],
+				max(longest, s.maxISRRejoinTime(incident, original[i-1])))
 		}
 		t.faultEventTimes = append(t.faultEventTimes, at)
 		t.cumulativeSkippedTimes = append(t.cumulativeSkippedTimes, original[i]-max(0, original[0])-at)
@@ -75,7 +81,9 @@ func (t *compressedTimeline) hasMachineLossAt(instant int) bool {
 func warmupFor(incident *Incident) time.Duration {
 	const writebackTime = 40 * time.Second
 	lost := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss })
-	if lost && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool { return !c.HasUnaffectedReplica() }) {
+	if lost && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
+		return !c.HasUnaffectedReplica()
+	}) {
 		return writebackTime
 	}
 	return incidentWarmup
@@ -92,7 +100,9 @@ func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
 	}
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	instances := float64(clients.producerInstanceCount) * clients.simulatedProducerFraction()
-	log2Rate := s.sampledLog2RateBelow(clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction())))
+	log2Rate := s.sampledLog2RateBelow(
+		clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction())),
+	)
 	rate := reducedPartitionsPerPlacement * math.Exp2(float64(log2Rate)) / instances
 	for i := range clients.distinctProducerConfigs {
 		if p := &clients.distinctProducerConfigs[i]; p.Keys.Count == 0 {
@@ -111,8 +121,11 @@ func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
 // leader keeps acknowledging their records, so only that refresh moves them to the new leader.
 func (s *Sampler) metadataAge(incident *Incident) time.Duration {
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	needsRefresh := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
-	if !slices.ContainsFunc(incident.Faults, isPartition) || !needsRefresh || clients.maxMetadataAge <= 0 || clients.maxMetadataAge > maxUnroundedWait {
+	needsRefresh := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return p.Config.Acks != scenario.AcksAll
+	})
+	if !slices.ContainsFunc(incident.Faults, isPartition) || !needsRefresh || clients.maxMetadataAge <= 0 ||
+		clients.maxMetadataAge > maxUnroundedWait {
 		return 0
 	}
 	return (incident.ClientAge % clients.maxMetadataAge).Truncate(waitGranularity)
@@ -139,28 +152,35 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 		case scenario.BrokerStop:
 			longest = max(longest, controlledShutdownTime)
 		case scenario.MachineLoss:
-			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout+connectTimeoutAllowance)
+			longest = max(longest, 2*session+leaderDiscoveryTime+
+				s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout+connectTimeoutAllowance)
 		case scenario.BrokerPause:
-			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
+			longest = max(longest,
+				2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 		case scenario.NetworkPartition:
 			// Wait for a metadata refresh, because until then clients may write to the old leader. Also
 			// wait until leaders have removed the followers that they cannot reach from the ISR.
 			clients := &s.topicClientsByIndex[incident.TopicIndex]
 			config := &s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config
-			longest = max(longest, 2*session+leaderDiscoveryTime+max(guarantee.MaxFollowerLag(config)+clients.maxRequestTimeout+connectTimeoutAllowance, clients.maxMetadataAge))
+			longest = max(longest, 2*session+
+				leaderDiscoveryTime+max(guarantee.MaxFollowerLag(config)+clients.maxRequestTimeout+
+				connectTimeoutAllowance, clients.maxMetadataAge))
 		default:
 			longest = max(longest, 2*session+leaderDiscoveryTime)
 		}
 	}
-	if s.fallsBelowMinISR(incident) { // Wait for the request timeout, because records appended before the ISR shrank block until then.
-		longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
+	// Wait for the request timeout, because records appended before the ISR shrank block until then.
+	if s.fallsBelowMinISR(incident) {
+		longest = max(longest,
+			2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 	}
 	if search := s.brokerSearchTime(incident); search > 0 {
 		longest = max(longest, 2*session+leaderDiscoveryTime+search)
 	}
 	isShareGroup := func(g scenario.Group) bool { return g.IsShareGroup() }
 	if slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctConsumerGroups, isShareGroup) {
-		longest = max(longest, controlledShutdownTime+share.StateBackoffMax) // A failed write of the share state may still be backing off.
+		// A failed write of the share state may still be backing off.
+		longest = max(longest, controlledShutdownTime+share.StateBackoffMax)
 	}
 	return min(longest+s.topicClientsByIndex[incident.TopicIndex].longestTimerRefresh(), simulatedWaitLimit)
 }
@@ -202,8 +222,12 @@ const simulatedWaitLimit = 30 * time.Minute
 // compares with half the limit, because a broker's and a client's timeout can follow each other.
 func HasVeryLongTimeout(spec *scenario.Spec) bool {
 	const limit = simulatedWaitLimit / 2
-	return slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool { return guarantee.MaxFollowerLag(&c.Config) > limit }) ||
-		slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return max(p.Config.RequestTimeout, p.Config.MetadataMaxAge) > limit }) ||
+	return slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool {
+		return guarantee.MaxFollowerLag(&c.Config) > limit
+	}) ||
+		slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
+			return max(p.Config.RequestTimeout, p.Config.MetadataMaxAge) > limit
+		}) ||
 		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Config.RequestTimeout > limit })
 }
 
@@ -211,10 +235,13 @@ func HasVeryLongTimeout(spec *scenario.Spec) bool {
 // ISR, or 0 if no broker restarts then. With a shorter simulated wait, the next fault would find it
 // still out of sync.
 func (s *Sampler) maxISRRejoinTime(incident *Incident, instant time.Duration) time.Duration {
-	if !slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Duration != scenario.Forever && f.At+f.Duration == instant }) {
+	if !slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool {
+		return f.Duration != scenario.Forever && f.At+f.Duration == instant
+	}) {
 		return 0
 	}
-	return controlledShutdownTime + s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Brokers[0].Hardware.CleanLoad.P99
+	return controlledShutdownTime +
+		s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Brokers[0].Hardware.CleanLoad.P99
 }
 
 // fallsBelowMinISR reports whether the topic has an acks=all producer and some partition keeps at
@@ -222,10 +249,11 @@ func (s *Sampler) maxISRRejoinTime(incident *Incident, instant time.Duration) ti
 func (s *Sampler) fallsBelowMinISR(incident *Incident) bool {
 	topic := &s.spec.Topics[incident.TopicIndex]
 	minISR := scenario.EffectiveMinISR(incident.highestMinISR(topic.Config), topic.ReplicationFactor)
-	return s.topicClientsByIndex[incident.TopicIndex].hasAcksAllProducer() && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
-		remaining := strings.Count(string(c), "\x00")
-		return remaining > 0 && remaining < minISR
-	})
+	return s.topicClientsByIndex[incident.TopicIndex].hasAcksAllProducer() &&
+		slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
+			remaining := strings.Count(string(c), "\x00")
+			return remaining > 0 && remaining < minISR
+		})
 }
 
 const (
@@ -269,7 +297,8 @@ func configuredFaultIntervals(spec *scenario.Spec) map[time.Duration]bool {
 	instants := batch.FaultBoundaryTimes(slices.DeleteFunc(slices.Clone(spec.Faults), isRandom))
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		if isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution && f.Process.Duration.Mean <= maxUnroundedWait {
+		if isRandom(*f) && f.Process.Duration.Distribution == scenario.FixedDistribution &&
+			f.Process.Duration.Mean <= maxUnroundedWait {
 			waits[f.Process.Duration.Mean] = true
 		}
 	}

@@ -11,7 +11,9 @@ import (
 // or whose records are forwarded to it.
 func producersByTopic(spec *scenario.Spec) [][]int {
 	g := topicFlowGraph{
-		producerIndexesByTopic: make([][]int, len(spec.Topics)), sourceTopicsByTopic: make([][]int, len(spec.Topics)), isTopicResolved: make([]bool, len(spec.Topics)),
+		producerIndexesByTopic: make([][]int, len(spec.Topics)),
+		sourceTopicsByTopic:    make([][]int, len(spec.Topics)),
+		isTopicResolved:        make([]bool, len(spec.Topics)),
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]

@@ -27,7 +27,9 @@ func (c *topicClients) removeTransactions(reduced []scenario.Producer) {
 // asTransactionStateIncident returns the incident in the terms of s.transactionState.
 func (s *Sampler) asTransactionStateIncident(incident Incident) Incident {
 	cluster := s.spec.Topics[incident.TopicIndex].Cluster
-	incident.TopicIndex = slices.IndexFunc(s.transactionState.spec.Topics, func(t scenario.Topic) bool { return t.Cluster == cluster })
+	incident.TopicIndex = slices.IndexFunc(s.transactionState.spec.Topics, func(t scenario.Topic) bool {
+		return t.Cluster == cluster
+	})
 	incident.IsTransactionState = false
 	return incident
 }

@@ -28,13 +28,17 @@ type StallPhases []StallPhase
 // stallPhases returns the phases of an outcome's stalls on the incident's clock. The longest stall is that of one
 // partition, and the others are those of the first. The time that the simulation skipped extends the phase in progress.
 func (t *compressedTimeline) stallPhases(partitions []batch.PartitionImpact, o *Outcome) (phases StallPhases) {
-	at := slices.IndexFunc(partitions, func(p batch.PartitionImpact) bool { return t.writeStallOf(&p) == o.ProduceStall })
+	at := slices.IndexFunc(partitions, func(p batch.PartitionImpact) bool {
+		return t.writeStallOf(&p) == o.ProduceStall
+	})
 	if at < 0 || o.ProduceStall == (TimeInterval{}) {
 		return nil
 	}
 	longest := partitions[at].LongestWriteStall
 	isInLongest := func(p batch.WaitPhase) bool { return p.To > longest.From && p.From < longest.To }
-	simulated := slices.DeleteFunc(slices.Clone(partitions[at].StallPhases), func(p batch.WaitPhase) bool { return !isInLongest(p) })
+	simulated := slices.DeleteFunc(slices.Clone(partitions[at].StallPhases), func(p batch.WaitPhase) bool {
+		return !isInLongest(p)
+	})
 	if len(o.OtherProduceStalls) > 0 {
 		simulated = append(simulated, slices.DeleteFunc(slices.Clone(partitions[0].StallPhases), isInLongest)...)
 		slices.SortStableFunc(simulated, func(a, b batch.WaitPhase) int { return cmp.Compare(a.From, b.From) })
@@ -71,7 +75,8 @@ func timeSpentOnFailures(phases []batch.WaitPhase) (sum time.Duration) {
 func withoutFinalSteps(phases []batch.WaitPhase, stall batch.Interval) []batch.WaitPhase {
 	const maxRemoved, stallToRemovedRatio = 50 * time.Millisecond, 20
 	n := len(phases)
-	for n > 1 && phases[len(phases)-1].To-phases[n-1].From < min(maxRemoved, (stall.To-stall.From)/stallToRemovedRatio) {
+	for n > 1 && phases[len(phases)-1].To-
+		phases[n-1].From < min(maxRemoved, (stall.To-stall.From)/stallToRemovedRatio) {
 		n--
 	}
 	return phases[:n]
@@ -179,7 +184,9 @@ func (w LatencyWaits) Nearest(seconds float64) wait.Observation {
 	var nearest wait.Observation
 	distance := math.Inf(1)
 	for _, s := range w.samples {
-		above := sort.Search(len(s.observations), func(i int) bool { return s.observations[i].Parts.Total() >= seconds })
+		above := sort.Search(len(s.observations), func(i int) bool {
+			return s.observations[i].Parts.Total() >= seconds
+		})
 		for i := max(0, above-1); i < min(above+1, len(s.observations)); i++ {
 			if o := &s.observations[i]; len(o.Parts) > 0 && math.Abs(o.Parts.Total()-seconds) < distance {
 				nearest, distance = *o, math.Abs(o.Parts.Total()-seconds)

@@ -13,7 +13,8 @@ import (
 
 // The simulation shortens the hour for which the only replica is down.
 func TestStallPhasesIncludeSkippedTime(t *testing.T) {
-	spec := mustParse(t, strings.ReplaceAll(lowLoadScenario, "replication_factor: 3, config: {min.insync.replicas: 2}", "replication_factor: 1"))
+	spec := mustParse(t, strings.ReplaceAll(lowLoadScenario, "replication_factor: 3, config: {min.insync.replicas: 2}",
+		"replication_factor: 1"))
 	incident := crashIncident(0, 10, time.Hour)
 	incident.PlacementClasses = []PlacementClass{"\x01"}
 	outcomes, err := NewSampler(spec, Options{}).Outcomes(t.Context(), incident, 0)
@@ -70,11 +71,14 @@ func TestBaselineWaitsAddUpToItsLatency(t *testing.T) {
 }
 
 func TestGroupBaselineWaitsAddUpToItsFigures(t *testing.T) {
-	b, err := NewSampler(mustParse(t, lowLoadScenario+latencyObjectives), Options{}).GroupBaseline(t.Context(), 0, 0, 100, 100, 0)
+	b, err := NewSampler(mustParse(t, lowLoadScenario+latencyObjectives),
+		Options{}).GroupBaseline(t.Context(), 0, 0, 100, 100, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for sample, waits := range map[*stats.Sketch]LatencyWaits{b.DeliveryLatency: b.Waits.DeliveryLatency, b.LagTime: b.Waits.LagTime} {
+	for sample, waits := range map[*stats.Sketch]LatencyWaits{
+		b.DeliveryLatency: b.Waits.DeliveryLatency, b.LagTime: b.Waits.LagTime,
+	} {
 		var mean wait.Parts
 		for _, o := range waits.Observations() {
 			mean.AddAll(o.Parts, o.Weight)

@@ -5,9 +5,10 @@ import "github.com/kafkasim/kafkasim/sim"
 // A NodeConnectionState is the state of a Java client's connection to one broker, as needed by
 // LeastLoadedNode.
 type NodeConnectionState struct {
-	Ready              bool     // the connection is open and can take another request
-	Connecting         bool     // the connection is being established
-	Unavailable        bool     // true if the broker is at the in-flight request limit, in reconnect backoff, or not in the metadata
+	Ready      bool // the connection is open and can take another request
+	Connecting bool // the connection is being established
+	// true if the broker is at the in-flight request limit, in reconnect backoff, or not in the metadata
+	Unavailable        bool
 	InFlightRequests   int      // requests awaiting a response
 	LastConnectAttempt sim.Time // time of the last connection attempt or disconnect
 }

@@ -79,9 +79,10 @@ func AllReplicas(n int) ReplicaSet { return ReplicaSet(1)<<uint(n) - 1 }
 // PartitionState is the state of a partition in the metadata log
 // (metadata/.../PartitionRegistration.java).
 type PartitionState struct {
-	Leader          ReplicaIndex // current leader; NoReplica if the partition has none
-	LastKnownLeader ReplicaIndex // most recent leader of a leaderless partition; NoReplica if there is a leader or ELR is disabled
-	Recovering      bool         // true from an unclean election until the new leader's first AlterPartition request
+	Leader ReplicaIndex // current leader; NoReplica if the partition has none
+	// most recent leader of a leaderless partition; NoReplica if there is a leader or ELR is disabled
+	LastKnownLeader ReplicaIndex
+	Recovering      bool // true from an unclean election until the new leader's first AlterPartition request
 	ISR             ReplicaSet
 	ELR             ReplicaSet // eligible leader replicas (KIP-966)
 	LeaderEpoch     LeaderEpoch

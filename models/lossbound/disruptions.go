@@ -33,9 +33,15 @@ type disruption struct {
 const rejoinTime = time.Minute
 
 func newDisruption(kind scenario.FaultKind, e effect, nodes []node, at, duration time.Duration) disruption {
-	return disruption{effect: e, nodes: nodes, wipesDisk: kind == scenario.DiskLoss, ReplicaFault: guarantee.ReplicaFault{
-		Kind: kind, StartAt: at, RestartAt: addTimes(at, duration), InSyncAt: addTimes(at, duration, duration, rejoinTime), DestroysData: kind.Traits().DestroysData,
-	}}
+	return disruption{
+		effect: e, nodes: nodes, wipesDisk: kind == scenario.DiskLoss, ReplicaFault: guarantee.ReplicaFault{
+			Kind:         kind,
+			StartAt:      at,
+			RestartAt:    addTimes(at, duration),
+			InSyncAt:     addTimes(at, duration, duration, rejoinTime),
+			DestroysData: kind.Traits().DestroysData,
+		},
+	}
 }
 
 // maxCaseCount limits the combinations of targets that are tried. Beyond it, one case stands for
@@ -127,7 +133,8 @@ func addOutages(cases [][]disruption, cluster int, outages []Outage) {
 // explains reports whether an outage may be a result of the disruption.
 func (d *disruption) explains(o *Outage) bool {
 	isOutage := d.effect != slowsDown || d.Kind == scenario.BrokerPause
-	return isOutage && d.StartAt <= o.StartAt && o.StartAt < addTimes(d.RestartAt, rejoinTime) && slices.Contains(d.nodes, o.Broker)
+	return isOutage && d.StartAt <= o.StartAt && o.StartAt < addTimes(d.RestartAt, rejoinTime) &&
+		slices.Contains(d.nodes, o.Broker)
 }
 
 // disruptionsOf returns the disruptions that a fault causes in a cluster, once for each possible
@@ -139,7 +146,8 @@ func (l *layout) disruptionsOf(f *scenario.Fault, cluster int, earlier []disrupt
 		return l.networkDisruptionsOf(f, cluster, earlier)
 	case f.Kind == scenario.RollingRestart:
 		return [][]disruption{l.rollingRestartSteps(f, cluster)}
-	case f.Kind == scenario.ConfigChange, f.Move != nil && f.Kind != scenario.ReplaceBroker: // The layout holds the reassignments.
+	case f.Kind == scenario.ConfigChange, f.Move != nil && f.Kind != scenario.ReplaceBroker:
+		// The layout holds the reassignments.
 		return [][]disruption{nil}
 	}
 	for _, nodes := range l.targetChoices(f, &f.Target, cluster, earlier) {
@@ -148,7 +156,8 @@ func (l *layout) disruptionsOf(f *scenario.Fault, cluster int, earlier []disrupt
 		case f.Kind == scenario.ReplaceBroker: // The broker leaves the ISR before it loses its records.
 			d = newDisruption(scenario.BrokerStop, stops, nodes, f.At, f.Move.Away)
 			d.wipesDisk = true
-		case !f.Kind.Traits().StopsTarget, f.Kind == scenario.BrokerPause && guarantee.KeepsSession(&c.Config, f.Duration):
+		case !f.Kind.Traits().StopsTarget,
+			f.Kind == scenario.BrokerPause && guarantee.KeepsSession(&c.Config, f.Duration):
 			d.effect = slowsDown
 		case c.HasAutomaticBrokerReplacement() && f.Duration >= c.Operator.ReplaceAfter:
 			d.wipesDisk = true
@@ -194,7 +203,9 @@ func (l *layout) networkDisruptionsOf(f *scenario.Fault, cluster int, earlier []
 	}
 	if len(f.Between[0]) == 0 { // The fault affects the links between its target and all other nodes.
 		for _, side := range sideChoices([]scenario.Target{f.Target}) {
-			others := slices.DeleteFunc(slices.Concat(brokersOf(c, ""), votersOf(c)), func(n node) bool { return slices.Contains(side, n) })
+			others := slices.DeleteFunc(slices.Concat(brokersOf(c, ""), votersOf(c)), func(n node) bool {
+				return slices.Contains(side, n)
+			})
 			choices = append(choices, linkDisruptions(c, f, side, others))
 		}
 		return choices
@@ -220,7 +231,8 @@ func linkDisruptions(c *scenario.Cluster, f *scenario.Fault, a, b []node) []disr
 		return nil
 	}
 	isAffected := func(x, y node) bool {
-		return x != y && ((slices.Contains(a, x) && slices.Contains(b, y)) || (slices.Contains(b, x) && slices.Contains(a, y)))
+		return x != y &&
+			((slices.Contains(a, x) && slices.Contains(b, y)) || (slices.Contains(b, x) && slices.Contains(a, y)))
 	}
 	voters := votersOf(c)
 	isTotal := f.Kind == scenario.NetworkPartition || f.Loss >= 1
@@ -240,5 +252,8 @@ func slowAndFenced(c *scenario.Cluster, f *scenario.Fault, slow, fenced []node) 
 	if !guarantee.MayExpireSession(&c.Config, f) {
 		fenced = nil
 	}
-	return []disruption{newDisruption(f.Kind, slowsDown, slow, f.At, f.Duration), newDisruption(f.Kind, cutsOff, fenced, f.At, f.Duration)}
+	return []disruption{
+		newDisruption(f.Kind, slowsDown, slow, f.At, f.Duration),
+		newDisruption(f.Kind, cutsOff, fenced, f.At, f.Duration),
+	}
 }

@@ -86,7 +86,8 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 
 	for i := range total {
 		total[i] = make([]float64, len(spec.Producers[i].TopicIndexes()))
 	}
-	if len(r.Outages) == 0 && !slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind.AffectsServers() }) {
+	if len(r.Outages) == 0 &&
+		!slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind.AffectsServers() }) {
 		return total
 	}
 	layout := newLayout(spec, r.Seed)
@@ -141,7 +142,13 @@ func writersByTopic(spec *scenario.Spec, generated []int64) [][]writer {
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		w := writer{producer: i, acks: p.Config.Acks, keys: p.Keys, fraction: 1 / float64(len(p.TopicIndexes())), rate: rateOf(spec, i, generated[i])}
+		w := writer{
+			producer: i,
+			acks:     p.Config.Acks,
+			keys:     p.Keys,
+			fraction: 1 / float64(len(p.TopicIndexes())),
+			rate:     rateOf(spec, i, generated[i]),
+		}
 		w.backlogs = backlogPeriodsOf(spec, i)
 		for k, t := range p.TopicIndexes() {
 			w.position = k
@@ -154,8 +161,8 @@ func writersByTopic(spec *scenario.Spec, generated []int64) [][]writer {
 	return all
 }
 
-// backlogPeriodsOf returns the periods in which the relay of an outbox may be down or about to fail over. Each begins at the
-// earliest possible checkpoint.
+// backlogPeriodsOf returns the periods in which the relay of an outbox may be down or about to fail
+// over. Each begins at the earliest possible checkpoint.
 func backlogPeriodsOf(spec *scenario.Spec, producer int) (periods []guarantee.TimeWindow) {
 	p := &spec.Producers[producer]
 	for i := 0; p.HasOutbox && i < len(spec.Faults); i++ {
@@ -193,10 +200,12 @@ func (r *Run) recordsInWindows(w *writer, risk *topicRisk) (records float64) {
 	for p := range risk.episodesByPartition {
 		countedUntil := -scenario.Forever
 		for _, x := range risk.windowsOf(p, w.acks) {
-			written := r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To}, x.faultAt)
+			written := r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To},
+				x.faultAt)
 			for _, stored := range w.backlogs {
 				if countedUntil <= stored.To && stored.To < x.To { // The relay may still be catching up.
-					written += r.recordsBetween(w.rate, guarantee.TimeWindow{From: stored.From, To: min(stored.To, x.From)}, x.faultAt)
+					written += r.recordsBetween(w.rate,
+						guarantee.TimeWindow{From: stored.From, To: min(stored.To, x.From)}, x.faultAt)
 				}
 			}
 			records += float64(w.fraction * r.partitionShare(w, risk, p, x) * written)

@@ -40,8 +40,9 @@ func boundOf(spec *scenario.Spec, run Run, counts tally.RecordCounts) int64 {
 }
 
 const (
-	threeReplicas = "replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 4], [2, 4, 3]], config: {min.insync.replicas: 2}"
-	oneReplica    = "replication_factor: 1, assignment: [[1], [2], [3]]"
+	threeReplicas = "replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 4], [2, 4, 3]], " +
+		"config: {min.insync.replicas: 2}"
+	oneReplica = "replication_factor: 1, assignment: [[1], [2], [3]]"
 )
 
 func TestBoundByFault(t *testing.T) {
@@ -67,29 +68,78 @@ func TestBoundByFault(t *testing.T) {
 		{"two followers", threeReplicas, "1", crash(600, "broker 3") + crash(610, "broker 4"), 0},
 		{"worst random broker", threeReplicas, "1", crash(600, "random"), 2 * single},
 		{"short pause", threeReplicas, "1", fault(600, "kind: broker_pause, duration: 3 s, target: broker 1"), 0},
-		{"long pause", threeReplicas, "1", fault(600, "kind: broker_pause, duration: 30 s, target: broker 1"), single + 30},
-		{"small packet loss", threeReplicas, "1", fault(600, "kind: network_loss, loss: 1 %, duration: 100 s, target: broker 1"), 0},
-		{"leader cut off from clients", threeReplicas, "1", fault(600, "kind: partition, duration: 100 s, between: [[broker 1], [clients]]"), 0},
-		{"isolated leader", threeReplicas, "1", fault(600, "kind: network_loss, loss: 100 %, duration: 100 s, target: broker 1"), single + 100},
+		{
+			"long pause",
+			threeReplicas,
+			"1",
+			fault(600, "kind: broker_pause, duration: 30 s, target: broker 1"),
+			single + 30,
+		},
+		{
+			"small packet loss",
+			threeReplicas,
+			"1",
+			fault(600, "kind: network_loss, loss: 1 %, duration: 100 s, target: broker 1"),
+			0,
+		},
+		{
+			"leader cut off from clients",
+			threeReplicas,
+			"1",
+			fault(600, "kind: partition, duration: 100 s, between: [[broker 1], [clients]]"),
+			0,
+		},
+		{
+			"isolated leader",
+			threeReplicas,
+			"1",
+			fault(600, "kind: network_loss, loss: 100 %, duration: 100 s, target: broker 1"),
+			single + 100,
+		},
 		{
 			"leader crash while a follower is slow", threeReplicas, "1",
 			fault(300, "kind: slow_disk, factor: 10, target: broker 3") + crash(600, "broker 1"), single + 300 + 100,
 		},
 		{"all replicas isolated with acks=all", threeReplicas, "all", isolate(1, 2, 3), 0},
-		{"lost machine and an isolated follower with acks=all", threeReplicas, "all", isolate(2) + fault(610, "kind: machine_loss, target: broker 1"), 0},
-		{"crash and two isolated followers with acks=all", threeReplicas, "all", isolate(2, 3) + crash(610, "broker 1"), 0},
 		{
-			"all replicas isolated with unclean elections", "replication_factor: 2, assignment: [[1, 2], [3, 4], [4, 3]], " +
-				"config: {unclean.leader.election.enable: true}", "all", isolate(1, 2), single + 100,
+			"lost machine and an isolated follower with acks=all",
+			threeReplicas,
+			"all",
+			isolate(2) + fault(610, "kind: machine_loss, target: broker 1"),
+			0,
+		},
+		{
+			"crash and two isolated followers with acks=all",
+			threeReplicas,
+			"all",
+			isolate(2, 3) + crash(610, "broker 1"),
+			0,
+		},
+		{
+			"all replicas isolated with unclean elections",
+			"replication_factor: 2, assignment: [[1, 2], [3, 4], [4, 3]], " +
+				"config: {unclean.leader.election.enable: true}",
+			"all",
+			isolate(1, 2),
+			single + 100,
 		},
 		{"rolling restart with acks=all", threeReplicas, "all", fault(600, "kind: rolling_restart"), 0},
 		{"one lost machine with acks=all", threeReplicas, "all", fault(600, "kind: machine_loss, target: broker 1"), 0},
 		{"crash of the only replica", oneReplica, "1", crash(600, "broker 1"), 0},
-		{"machine of the only replica", oneReplica, "all", fault(600, "kind: machine_loss, target: broker 1"), 35 + single},
+		{
+			"machine of the only replica",
+			oneReplica,
+			"all",
+			fault(600, "kind: machine_loss, target: broker 1"),
+			35 + single,
+		},
 		{"disk of the only replica", oneReplica, "all", fault(600, "kind: disk_loss, target: broker 1"), 600 + 2 + lag},
 		{
-			"disk of a partition that takes over half of another's records", oneReplica, "all",
-			fault(0, "kind: broker_crash, target: broker 2") + fault(600, "kind: disk_loss, target: broker 1"), 1.5 * (600 + 2 + lag),
+			"disk of a partition that takes over half of another's records",
+			oneReplica,
+			"all",
+			fault(0, "kind: broker_crash, target: broker 2") + fault(600, "kind: disk_loss, target: broker 1"),
+			1.5 * (600 + 2 + lag),
 		},
 	} {
 		got := boundOf(testSpec(t, c.topic, c.acks, c.faults), Run{}, tally.RecordCounts{Generated: 10_800})
@@ -109,7 +159,9 @@ func TestBoundUsesWhatOnlyTheRunShows(t *testing.T) {
 	for _, isRunning := range []bool{false, true} {
 		var run Run
 		for b := range kafka.BrokerID(3) {
-			run.Outages = append(run.Outages, Outage{Broker: b + 1, StartAt: time.Minute, RestartAt: time.Minute, IsRunning: isRunning})
+			run.Outages = append(run.Outages, Outage{
+				Broker: b + 1, StartAt: time.Minute, RestartAt: time.Minute, IsRunning: isRunning,
+			})
 		}
 		if got := boundOf(testSpec(t, threeReplicas, "all", ""), run, counts); (got == 0) != isRunning {
 			t.Errorf("outages of all replicas give %d with acks=all if IsRunning is %t", got, isRunning)
@@ -117,7 +169,9 @@ func TestBoundUsesWhatOnlyTheRunShows(t *testing.T) {
 	}
 
 	// The disks of brokers 1 and 2 fail 30 min apart, so they overlap only if the first catch-up is slow.
-	twoDisks := testSpec(t, threeReplicas, "all", "{at: 0 s, kind: disk_loss, target: broker 1, duration: 1 min}, {at: 30 min, kind: disk_loss, target: broker 2}")
+	twoDisks := testSpec(t, threeReplicas,
+		"all", "{at: 0 s, kind: disk_loss, target: broker 1, duration: 1 min}, {at: 30 min, kind: disk_loss, "+
+			"target: broker 2}")
 	slow := Run{Outages: []Outage{{Broker: 1, RestartAt: time.Minute, InSyncAt: time.Hour}}}
 	if quick, slow := boundOf(twoDisks, Run{}, counts), boundOf(twoDisks, slow, counts); quick != 0 || slow != 1859 {
 		t.Errorf("two lost disks give %d after a quick catch-up and %d during a slow one, want 0 and 1859", quick, slow)

@@ -13,8 +13,9 @@ import (
 // An episode is a set of overlapping disruptions of one partition.
 type episode struct {
 	guarantee.ReplicaFault
-	lastFaultAt    time.Duration        // start of the last disruption that stops or cuts off a replica
-	lastElectionAt time.Duration        // last time at which a disruption can change the leader, or a deposed leader accepts writes
+	lastFaultAt time.Duration // start of the last disruption that stops or cuts off a replica
+	// last time at which a disruption can change the leader, or a deposed leader accepts writes
+	lastElectionAt time.Duration
 	offline        guarantee.TimeWindow // period in which all replicas may be down; empty if there is none
 	wipesDisk      bool
 	// stoppedProcessCount is StoppedReplicaCount without the replicas that are only cut off.
@@ -43,7 +44,9 @@ func (l *layout) casesAffecting(topic int, cases [][]disruption) [][]disruption 
 	affectsTopic := func(d disruption) bool {
 		return d.effect != slowsDown && slices.ContainsFunc(d.nodes, func(n node) bool { return hosts[n] })
 	}
-	affecting := slices.DeleteFunc(slices.Clone(cases), func(c []disruption) bool { return !slices.ContainsFunc(c, affectsTopic) })
+	affecting := slices.DeleteFunc(slices.Clone(cases), func(c []disruption) bool {
+		return !slices.ContainsFunc(c, affectsTopic)
+	})
 	if len(affecting) < len(cases) {
 		affecting = append(affecting, nil)
 	}
@@ -134,7 +137,9 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, repl
 		if e.StoppedReplicaCount < replicationFactor {
 			e.offline.From = d.StartAt
 		}
-		e.offline.To = slices.MaxFunc(down, func(a, b replicaOutage) int { return cmp.Compare(a.restartAt, b.restartAt) }).restartAt
+		e.offline.To = slices.MaxFunc(down, func(a, b replicaOutage) int {
+			return cmp.Compare(a.restartAt, b.restartAt)
+		}).restartAt
 	}
 	e.StoppedReplicaCount = max(e.StoppedReplicaCount, len(down))
 	e.lastFaultAt = d.StartAt
@@ -181,7 +186,10 @@ func (e *episode) noteLeaderFault(d *disruption) {
 func leaderMovesOf(p *partition) (episodes []episode) {
 	for i, a := range p.assignments[1:] {
 		if a.replicas[0] != p.assignments[i].replicas[0] {
-			episodes = append(episodes, episode{lastFaultAt: a.at, ReplicaFault: guarantee.ReplicaFault{Kind: scenario.Reassign, StartAt: a.at, MayAffectLeader: true}})
+			episodes = append(episodes, episode{
+				lastFaultAt:  a.at,
+				ReplicaFault: guarantee.ReplicaFault{Kind: scenario.Reassign, StartAt: a.at, MayAffectLeader: true},
+			})
 		}
 	}
 	return episodes
@@ -222,14 +230,17 @@ func (r *topicRisk) riskWindows(e *episode, acks scenario.Acks) []guarantee.Time
 	maxLag := guarantee.MaxFollowerLag(config)
 	losesData := e.DestroysData || e.wipesDisk
 	switch {
-	case replicas == 1 && !losesData, e.preservesAcked(acks, &r.topic, r.cluster): // A single replica never truncates its log.
+	case replicas == 1 && !losesData, e.preservesAcked(acks, &r.topic, r.cluster):
+		// A single replica never truncates its log.
 		return nil
 	case e.Kind == scenario.Reassign:
 		return []guarantee.TimeWindow{{From: e.StartAt, To: e.StartAt + maxLag + guarantee.PropagationTime}}
 	case !e.IsCompound && e.StoppedReplicaCount < replicas:
 		return e.LossRiskWindows(config)
 	}
-	x := guarantee.TimeWindow{From: e.StartAt - maxLag, To: addTimes(e.lastElectionAt, guarantee.PropagationTime, maxLag)}
+	x := guarantee.TimeWindow{
+		From: e.StartAt - maxLag, To: addTimes(e.lastElectionAt, guarantee.PropagationTime, maxLag),
+	}
 	switch {
 	case e.wipesDisk:
 		x.From = -scenario.Forever

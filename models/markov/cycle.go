@@ -23,7 +23,11 @@ import (
 //
 // While the estimate has a warning, the number of runs is quadrupled until it reaches maxRuns. If
 // onLoss is not nil, it is called for each loss.
-func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func(weight float64, steps []LossPathOutage)) Estimate {
+func (s ReplicaSet) simulateLossRate(
+	runs, maxRuns int,
+	seed uint64,
+	onLoss func(weight float64, steps []LossPathOutage),
+) Estimate {
 	c := newOutageCycle(s, seed)
 	if c == nil {
 		return exactEstimate(0)
@@ -80,9 +84,9 @@ type pendingRepair struct {
 // next repair completes.
 const minOutageProbability = 0.5
 
-// simulateUntilRecoveryOrLoss simulates the replica set from a first outage until all outages have ended or all replicas
-// are down, and reports whether all replicas went down. initialRate is the total outage rate while
-// all replicas are up.
+// simulateUntilRecoveryOrLoss simulates the replica set from a first outage until all outages have
+// ended or all replicas are down, and reports whether all replicas went down. initialRate is the
+// total outage rate while all replicas are up.
 func (c *outageCycle) simulateUntilRecoveryOrLoss(initialRate float64) (lost bool) {
 	c.pendingRepairs = c.pendingRepairs[:0]
 	c.activeOutageSteps = c.activeOutageSteps[:0]

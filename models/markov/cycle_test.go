@@ -40,19 +40,39 @@ func knownLossRateCases() []knownLossRateCase {
 		// The divisors below are the published mean times to data loss, in hours, that
 		// TestMeanTimeToLossMatchesPublishedValues checks.
 		{"two copies, 10,000 h", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, rare)}, 8760 / 5.0015e7},
-		{"three copies, 1,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}, 8760 / 3.345018333e8},
-		{"three copies, 10,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare)}, 8760 / 3.334500183e11},
+		{
+			"three copies, 1,000 h, parallel",
+			ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())},
+			8760 / 3.345018333e8,
+		},
+		{
+			"three copies, 10,000 h, parallel",
+			ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare)},
+			8760 / 3.334500183e11,
+		},
 		exact("three copies, 3 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, frequent)}),
-		exact("two copies in one rack", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack)}),
-		exact("a rack, and what takes all", ReplicaSet{ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack, zone)}),
+		exact("two copies in one rack", ReplicaSet{
+			ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack),
+		}),
+		exact("a rack, and what takes all", ReplicaSet{
+			ReplicaCount: 3, Outages: append(perReplicaOutages(3, oneHourOutage()), rack, zone),
+		}),
 		// After one replica fails, the other fails within the repair time d = 10 h with probability
 		// p = 1 − exp(−λd), where λ is the failure rate. Each attempt takes 1/2λ until the first
 		// failure, and then p/λ on average until the repair or the second failure. The mean time to
 		// a loss is therefore (1/2λ + p/λ) / p.
-		{"two copies, repairs of ten hours", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, fixed)}, 8.76 / (0.5/-math.Expm1(-0.01) + 1)},
+		{
+			"two copies, repairs of ten hours",
+			ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, fixed)},
+			8.76 / (0.5/-math.Expm1(-0.01) + 1),
+		},
 		// When failures are this rare, only the mean repair time matters: with failure rate λ, the
 		// loss rate is 2λ × λ × the mean repair time.
-		{"two copies, lognormal repairs", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, wide)}, 2e-6 * math.Exp(sigma*sigma/2) / 8760},
+		{
+			"two copies, lognormal repairs",
+			ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, wide)},
+			2e-6 * math.Exp(sigma*sigma/2) / 8760,
+		},
 	}
 }
 
@@ -90,7 +110,8 @@ func TestLossRateConfidenceIntervalCoverage(t *testing.T) {
 			}
 			mean += e.Value / k.lossesPerYear / repeats
 		}
-		t.Logf("%s: %.4g a year; %d of %d intervals hold it; mean estimate / truth %.4f", k.name, k.lossesPerYear, covered, repeats, mean)
+		t.Logf("%s: %.4g a year; %d of %d intervals hold it; mean estimate / truth %.4f",
+			k.name, k.lossesPerYear, covered, repeats, mean)
 		if covered < 180 || covered > 198 {
 			t.Errorf("%s: %d of %d intervals hold the truth", k.name, covered, repeats)
 		}
@@ -104,7 +125,8 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 		return e
 	}
 	checkClose(t, "three alike", lossRate(small, 1).Value, 8760/3.345018333e8, 5e-10)
-	if e := lossRate(small, 1); e.RunCount != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value || e.Warning() != "" {
+	if e := lossRate(small, 1); e.RunCount != 0 || e.Interval.Low != e.Value || e.Interval.High != e.Value ||
+		e.Warning() != "" {
 		t.Errorf("a small chain is not exact: %+v", e)
 	}
 	neverLost := small
@@ -128,13 +150,20 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 // fails last. The rates of the simulated losses must add up to the exact loss rate.
 func TestLossPathsRecordOutageOrder(t *testing.T) {
 	t.Parallel()
-	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, RatePerYear: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, RatePerYear: 1, MeanDuration: 100 * time.Hour}}}
+	s := ReplicaSet{
+		ReplicaCount: 2,
+		Outages: []Outage{
+			{Replicas: []int{0}, RatePerYear: 10, MeanDuration: time.Minute},
+			{Replicas: []int{1}, RatePerYear: 1, MeanDuration: 100 * time.Hour},
+		},
+	}
 	paths, rate := SimulateLossPaths(s, 20_000, 0, 1)
 	all := 0.0
 	last := 0.0
 	for _, p := range paths {
 		all += p.LossesPerYear
-		if len(p.OverlappingOutages) != 2 || p.OverlappingOutages[0].Start != 0 || p.OverlappingOutages[1].Start >= p.OverlappingOutages[0].Duration {
+		if len(p.OverlappingOutages) != 2 || p.OverlappingOutages[0].Start != 0 ||
+			p.OverlappingOutages[1].Start >= p.OverlappingOutages[0].Duration {
 			t.Fatalf("%+v", p)
 		}
 		if p.OverlappingOutages[1].OutageIndex == 0 {

@@ -37,8 +37,10 @@ func (e Estimate) Warning() string {
 	case e.RunsWithEvent == 0:
 		return fmt.Sprintf("the event occurred in none of %d simulated runs, so there is no upper bound", e.RunCount)
 	case e.EffectiveSampleSize < minEffectiveSampleSize:
-		return fmt.Sprintf("of %d simulated runs, only about %.0f determine the estimate, and one contributes %.0f %% of it",
-			e.RunCount, math.Ceil(e.EffectiveSampleSize), 100*e.LargestWeightShare)
+		return fmt.Sprintf(
+			"of %d simulated runs, only about %.0f determine the estimate, and one contributes %.0f %% of it",
+			e.RunCount, math.Ceil(e.EffectiveSampleSize), 100*e.LargestWeightShare,
+		)
 	default:
 		return ""
 	}
@@ -59,7 +61,8 @@ func estimateFromWeights(logWeights, lengths []float64) Estimate {
 	if math.IsInf(maxLogWeight, -1) {
 		return e
 	}
-	weights := make([]float64, len(logWeights)) // Scale the weights relative to the largest one, so that they do not underflow.
+	// Scale the weights relative to the largest one, so that they do not underflow.
+	weights := make([]float64, len(logWeights))
 	total := 0.0
 	squares := 0.0
 	length := 0.0

@@ -47,10 +47,14 @@ func (s ReplicaSet) transitionsFromState(state outageState, replicaMasks []uint6
 		at := slices.Index(active, byte(i))
 		switch {
 		case at < 0 && o.RatePerYear > 0:
-			transitions = append(transitions, stateTransition[outageState]{s.stateAfterOutage(active, byte(i), replicaMasks), o.RatePerYear})
+			transitions = append(transitions, stateTransition[outageState]{
+				s.stateAfterOutage(active, byte(i), replicaMasks), o.RatePerYear,
+			})
 		case at >= 0:
 			next := outageState{activeOutageIndexes: string(slices.Delete(slices.Clone(active), at, at+1))}
-			transitions = append(transitions, stateTransition[outageState]{next, float64(Year) / float64(o.MeanDuration)})
+			transitions = append(transitions, stateTransition[outageState]{
+				next, float64(Year) / float64(o.MeanDuration),
+			})
 		}
 	}
 	return transitions

@@ -9,7 +9,11 @@ type stateTransition[S any] struct {
 // buildChain builds a Markov chain from a transition function. It numbers the states that are
 // reachable from start in order of discovery, so start is state 0. A state without transitions is
 // absorbing. If there are more than maxStates states, it stops and returns complete == false.
-func buildChain[S comparable](start S, transitions func(S) []stateTransition[S], maxStates int) (rates rateMatrix, states []S, complete bool) {
+func buildChain[S comparable](
+	start S,
+	transitions func(S) []stateTransition[S],
+	maxStates int,
+) (rates rateMatrix, states []S, complete bool) {
 	states = []S{start}
 	index := map[S]int{start: 0}
 	type edge struct {

@@ -73,7 +73,9 @@ func (c *outageCycle) recordOutage(outage int, repairYears float64) {
 	c.activeOutageSteps = slices.DeleteFunc(c.activeOutageSteps, func(b LossPathOutage) bool {
 		return c.activeOutageMask>>b.OutageIndex&1 == 0 || b.OutageIndex == outage
 	})
-	c.activeOutageSteps = append(c.activeOutageSteps, LossPathOutage{OutageIndex: outage, Start: yearsToDuration(c.elapsedYears), Duration: yearsToDuration(repairYears)})
+	c.activeOutageSteps = append(c.activeOutageSteps, LossPathOutage{
+		OutageIndex: outage, Start: yearsToDuration(c.elapsedYears), Duration: yearsToDuration(repairYears),
+	})
 }
 
 func yearsToDuration(years float64) time.Duration { return time.Duration(years * float64(Year)) }

@@ -67,7 +67,8 @@ func TestMeanTimeToLossMatchesXORingElephantsPaper(t *testing.T) {
 	const block, petabyte, gigabit = 256 << 20, 1 << 50, 1 << 30 / 8
 	repairs := 86_400 / (float64(block) / gigabit) // This is the number of blocks that can be repaired per day.
 	sets := 30.0 * petabyte / (3 * block)
-	checkClose(t, "days to a loss", replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(3)/sets, 2.3079e10, 3e-5)
+	checkClose(t, "days to a loss",
+		replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(3)/sets, 2.3079e10, 3e-5)
 }
 
 // TestTinyRatesKeepFullPrecision checks events whose probability is below the machine epsilon. For

@@ -35,8 +35,10 @@ func (s ReplicaSet) mustBeValid() {
 		panic(fmt.Sprintf("markov: a set of %d copies with %d outages", s.ReplicaCount, len(s.Outages)))
 	}
 	for i, o := range s.Outages {
-		if !(o.RatePerYear >= 0 && o.RatePerYear <= math.MaxFloat64) || (o.DrawDuration == nil && o.MeanDuration <= 0) || len(o.Replicas) == 0 {
-			panic(fmt.Sprintf("markov: outage %d takes %v at a rate of %g for %v", i, o.Replicas, o.RatePerYear, o.MeanDuration))
+		if !(o.RatePerYear >= 0 && o.RatePerYear <= math.MaxFloat64) ||
+			(o.DrawDuration == nil && o.MeanDuration <= 0) || len(o.Replicas) == 0 {
+			panic(fmt.Sprintf("markov: outage %d takes %v at a rate of %g for %v",
+				i, o.Replicas, o.RatePerYear, o.MeanDuration))
 		}
 		for _, c := range o.Replicas {
 			if c < 0 || c >= s.ReplicaCount {

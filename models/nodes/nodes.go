@@ -33,10 +33,11 @@ type PodStartTime struct {
 // NodePools holds the Kubernetes node pools of all consumer groups in a run. A nil *NodePools has
 // unlimited capacity, so every pod starts immediately.
 type NodePools struct {
-	spec                     *scenario.Spec
-	pools                    []nodePool
-	assignmentsByGroupAndPod [][]podAssignment // node of each pod, by group and pod index; nil for a group without a node pool
-	longestNodeWaitByGroup   []time.Duration   // longest time that a pod has waited for a node, per consumer group
+	spec  *scenario.Spec
+	pools []nodePool
+	// node of each pod, by group and pod index; nil for a group without a node pool
+	assignmentsByGroupAndPod [][]podAssignment
+	longestNodeWaitByGroup   []time.Duration // longest time that a pod has waited for a node, per consumer group
 }
 
 // A podAssignment records the node on which a pod runs or will run.
@@ -55,7 +56,11 @@ func New(spec *scenario.Spec, begin sim.Time) *NodePools {
 			continue
 		}
 		if p == nil {
-			p = &NodePools{spec: spec, assignmentsByGroupAndPod: make([][]podAssignment, len(spec.Groups)), longestNodeWaitByGroup: make([]time.Duration, len(spec.Groups))}
+			p = &NodePools{
+				spec:                     spec,
+				assignmentsByGroupAndPod: make([][]podAssignment, len(spec.Groups)),
+				longestNodeWaitByGroup:   make([]time.Duration, len(spec.Groups)),
+			}
 		}
 		for len(p.pools) <= n.Pool {
 			p.pools = append(p.pools, nodePool{config: n, billingEnd: begin.Add(spec.Duration)})
@@ -129,7 +134,9 @@ func (p *NodePools) NodeReadyAt(m PodID) sim.Time {
 // ready node. That worker takes over the tasks of lost workers, so they do not wait for a node.
 func (p *NodePools) HasConnectWorker(now sim.Time, group int) bool {
 	return p.hasNodes(group) && p.spec.Groups[group].CanReassignConnectTasks() &&
-		slices.ContainsFunc(p.assignmentsByGroupAndPod[group], func(a podAssignment) bool { return a.node != nil && a.node.readyAt <= now })
+		slices.ContainsFunc(p.assignmentsByGroupAndPod[group], func(a podAssignment) bool {
+			return a.node != nil && a.node.readyAt <= now
+		})
 }
 
 // ReleasePod removes a pod from its node. If a waiting pod takes over the freed capacity, moved is
@@ -147,7 +154,8 @@ func (p *NodePools) ReleasePod(now sim.Time, m PodID) (promoted PodStartTime, mo
 		s := &p.assignmentsByGroupAndPod[promoted.GroupIndex][promoted.PodIndex]
 		promoted.NodeReadyAt = max(now, n.readyAt)
 		s.node = n
-		p.longestNodeWaitByGroup[promoted.GroupIndex] = max(p.longestNodeWaitByGroup[promoted.GroupIndex], now.Sub(s.requestedAt))
+		p.longestNodeWaitByGroup[promoted.GroupIndex] = max(p.longestNodeWaitByGroup[promoted.GroupIndex],
+			now.Sub(s.requestedAt))
 	}
 	np.reconcileSpareCapacity(now)
 	return promoted, moved
@@ -156,7 +164,8 @@ func (p *NodePools) ReleasePod(now sim.Time, m PodID) (promoted PodStartTime, mo
 // unassignPod removes a running or waiting pod from its node and records how long it waited.
 func (p *NodePools) unassignPod(now sim.Time, m PodID) {
 	s := &p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex]
-	p.longestNodeWaitByGroup[m.GroupIndex] = max(p.longestNodeWaitByGroup[m.GroupIndex], min(now, s.node.readyAt).Sub(s.requestedAt))
+	p.longestNodeWaitByGroup[m.GroupIndex] = max(p.longestNodeWaitByGroup[m.GroupIndex],
+		min(now, s.node.readyAt).Sub(s.requestedAt))
 	s.node = nil
 }
 
@@ -221,7 +230,8 @@ func (p *NodePools) FillNodeMetrics(end sim.Time, s *tally.Counts) {
 		}
 		for _, np := range p.assignmentsByGroupAndPod[g] {
 			if np.node != nil {
-				s.Groups[g].LongestWaitForKubernetesNode = max(s.Groups[g].LongestWaitForKubernetesNode, min(end, np.node.readyAt).Sub(np.requestedAt))
+				s.Groups[g].LongestWaitForKubernetesNode = max(s.Groups[g].LongestWaitForKubernetesNode,
+					min(end, np.node.readyAt).Sub(np.requestedAt))
 			}
 		}
 	}

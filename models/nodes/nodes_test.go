@@ -19,7 +19,9 @@ func atMinute(n float64) sim.Time { return sim.Time(n * float64(time.Minute)) }
 func newTestGroup(members, spare int, reserved bool) scenario.Group {
 	return scenario.Group{
 		Members: members, Autoscaler: &autoscale.Config{Max: 20},
-		Nodes: &scenario.NodePool{Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved},
+		Nodes: &scenario.NodePool{
+			Members: 4, Start: 3 * time.Minute, Idle: 10 * time.Minute, Spare: spare, Reserved: reserved,
+		},
 	}
 }
 
@@ -51,11 +53,13 @@ func nodeMetricsAfterOneHour(p *NodePools) *tally.Counts {
 
 func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
 	p := newPoolsForOneHourRun(newTestGroup(3, 1, false))
-	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next", schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
+	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next",
+		schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
 	checkStartMinutes(t, "those that come while nodes start", schedulePods(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
 	s := nodeMetricsAfterOneHour(p)
 	if s.Groups[0].LongestWaitForKubernetesNode != 3*time.Minute || s.ConsumerNodeSeconds != 60*(2*60+2*55+2*54) {
-		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].LongestWaitForKubernetesNode, s.ConsumerNodeSeconds/60)
+		t.Errorf("the longest wait is %v, and nodes took %g min",
+			s.Groups[0].LongestWaitForKubernetesNode, s.ConsumerNodeSeconds/60)
 	}
 }
 
@@ -64,14 +68,16 @@ func TestReservedCapacityIsExclusiveToItsGroup(t *testing.T) {
 	reserved := newPoolsForOneHourRun(newTestGroup(4, 1, false), newTestGroup(4, 1, true))
 	checkStartMinutes(t, "the first who come", schedulePods(shared, 5, 0, 4, 12), 5, 5, 5, 5, 5, 5, 5, 5)
 	checkStartMinutes(t, "the others", schedulePods(shared, 6, 1, 4, 6), 8, 8)
-	checkStartMinutes(t, "the first who come beside reserved room", schedulePods(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8, 8, 8, 8)
+	checkStartMinutes(t, "the first who come beside reserved room", schedulePods(reserved, 5, 0, 4, 12), 5, 5, 5, 5, 8,
+		8, 8, 8)
 	checkStartMinutes(t, "its owners", schedulePods(reserved, 6, 1, 4, 9), 6, 6, 6, 6, 8)
 }
 
 func TestWaitingPodTakesPlaceOfReleasedPod(t *testing.T) {
 	p := newPoolsForOneHourRun(newTestGroup(4, 0, false), newTestGroup(4, 0, false))
 	schedulePods(p, 5, 0, 4, 6)
-	if next, moved := p.ReleasePod(atMinute(6), PodID{1, 3}); !moved || next != (PodStartTime{PodID{0, 4}, atMinute(6)}) {
+	if next, moved := p.ReleasePod(atMinute(6), PodID{1, 3}); !moved ||
+		next != (PodStartTime{PodID{0, 4}, atMinute(6)}) {
 		t.Errorf("%v gets it: %v", next, moved)
 	}
 	if _, moved := p.ReleasePod(atMinute(9), PodID{1, 2}); moved {
@@ -80,7 +86,9 @@ func TestWaitingPodTakesPlaceOfReleasedPod(t *testing.T) {
 }
 
 func TestEmptyNodesAreRemovedAfterIdleTimeout(t *testing.T) {
-	for _, c := range []struct{ returnMinute, wantStartMinute, nodeMinutes float64 }{{14, 14, 120}, {16, 19, 60 + 15 + 44}} {
+	for _, c := range []struct{ returnMinute, wantStartMinute, nodeMinutes float64 }{
+		{14, 14, 120}, {16, 19, 60 + 15 + 44},
+	} {
 		p := newPoolsForOneHourRun(newTestGroup(5, 0, false))
 		p.ReleasePod(atMinute(5), PodID{0, 4})
 		checkStartMinutes(t, "members that return", schedulePods(p, c.returnMinute, 0, 4, 5), c.wantStartMinute)
@@ -104,7 +112,8 @@ func TestNodeLossEvictsItsPods(t *testing.T) {
 		if again, _ := p.LoseNode(atMinute(5), &scenario.Fault{}); len(again) > 0 {
 			t.Errorf("%v are lost twice", again)
 		}
-		checkStartMinutes(t, "its members", schedulePods(p, 5, 0, 0, 3), c.wantStartMinute, c.wantStartMinute, c.wantStartMinute)
+		checkStartMinutes(t, "its members", schedulePods(p, 5, 0, 0, 3), c.wantStartMinute, c.wantStartMinute,
+			c.wantStartMinute)
 	}
 }
 
@@ -125,7 +134,9 @@ func TestNodesAreNeverOvercommitted(t *testing.T) {
 		case 1:
 			p.ReleasePod(now, m)
 		default:
-			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.GroupIndex}, Duration: draws.UniformDuration(0, 6*time.Minute)})
+			p.LoseNode(now, &scenario.Fault{
+				Target: scenario.Target{Group: m.GroupIndex}, Duration: draws.UniformDuration(0, 6*time.Minute),
+			})
 		}
 		free := 0
 		held := 0

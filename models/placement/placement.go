@@ -43,8 +43,11 @@ func newBalancer(c *scenario.Cluster, seed uint64) *balancer {
 	racks := c.Racks()
 	n := len(c.InitialBrokers())
 	b := &balancer{
-		leaders: make([]int, n), replicas: make([]int, n), topicReplicas: make([]int, n), replicasByRack: make([]int, len(racks)),
-		random: rng.New(seed, "cluster/"+c.Name, "balanced placement"),
+		leaders:        make([]int, n),
+		replicas:       make([]int, n),
+		topicReplicas:  make([]int, n),
+		replicasByRack: make([]int, len(racks)),
+		random:         rng.New(seed, "cluster/"+c.Name, "balanced placement"),
 	}
 	for _, broker := range c.InitialBrokers() {
 		b.rackByBroker = append(b.rackByBroker, slices.Index(racks, broker.Rack))
@@ -90,14 +93,17 @@ func (b *balancer) placeTopic(partitions, replicationFactor int) [][]int {
 		b.leaders[leader-1]++
 		assignment[p] = append(make([]int, 0, replicationFactor), leader)
 	}
-	followerLoad := func(i int) load { return load{b.replicasByRack[b.rackByBroker[i]], b.topicReplicas[i], b.replicas[i]} }
+	followerLoad := func(i int) load {
+		return load{b.replicasByRack[b.rackByBroker[i]], b.topicReplicas[i], b.replicas[i]}
+	}
 	for p, replicas := range assignment {
 		clear(b.replicasByRack)
 		for len(replicas) < replicationFactor {
 			b.replicasByRack[b.rackByBroker[replicas[len(replicas)-1]-1]]++
 			replicas = append(replicas, b.addReplica(replicas, followerLoad))
 		}
-		for i := len(replicas) - 1; i > 1; i-- { // Shuffle the followers, because the first one takes over from a failed leader.
+		// Shuffle the followers, because the first one takes over from a failed leader.
+		for i := len(replicas) - 1; i > 1; i-- {
 			k := 1 + b.random.IntN(i)
 			replicas[i], replicas[k] = replicas[k], replicas[i]
 		}

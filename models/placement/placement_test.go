@@ -59,7 +59,8 @@ func TestBalancedPlacementIsEvenAndRackAware(t *testing.T) {
 		for seed := range uint64(50) {
 			topics := Assignments(balancedSpec(c.brokers, c.racks, c.topics, c.partitions, c.replicationFactor), seed)
 			all := slices.Concat(topics...)
-			if leaders, replicas := countByBroker(c.brokers, all); spread(leaders) > 1 || spread(replicas) > c.maxReplicaSpread {
+			if leaders, replicas := countByBroker(c.brokers, all); spread(leaders) > 1 ||
+				spread(replicas) > c.maxReplicaSpread {
 				t.Fatalf("%s, seed %d: leaders %v, replicas %v", c.name, seed, leaders, replicas)
 			}
 			for _, topic := range topics {

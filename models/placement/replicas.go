@@ -35,7 +35,12 @@ func Replicas(spec *scenario.Spec, seed uint64) [][][]kafka.BrokerID {
 
 // NewPlacer returns a function that places further partitions of a topic on a cluster's initial
 // brokers, as Kafka does. Its random draws depend only on the seed and the topic's name.
-func NewPlacer(c *scenario.Cluster, topic string, replicationFactor int, seed uint64) func(partitions int) [][]kafka.BrokerID {
+func NewPlacer(
+	c *scenario.Cluster,
+	topic string,
+	replicationFactor int,
+	seed uint64,
+) func(partitions int) [][]kafka.BrokerID {
 	var racks []string
 	for _, b := range c.InitialBrokers() {
 		racks = append(racks, b.Rack)

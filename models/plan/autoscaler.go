@@ -16,7 +16,8 @@ type KEDASettings struct{ LagThreshold, MinConsumers, MaxConsumers int }
 // would let KEDA overshoot until the group costs more than a fixed one.
 func (p *Plan) KEDASettings(d *Demand) KEDASettings {
 	uncommitted := float64(d.PeakIngress) / float64(d.RecordSize) * defaultAutoCommitInterval.Seconds() / 2
-	trough := 2*d.MeanToPeakRatio - 1 // lowest daily rate as a fraction of the peak, assuming that the mean lies midway between them
+	// lowest daily rate as a fraction of the peak, assuming that the mean lies midway between them
+	trough := 2*d.MeanToPeakRatio - 1
 	fewest := max(d.withSpareConsumers(1), ceilInt(float64(p.ConsumersPerGroup)*trough))
 	return KEDASettings{max(1, int(uncommitted/float64(p.ConsumersPerGroup))), fewest, max(fewest, p.ConsumersPerGroup)}
 }

@@ -64,7 +64,8 @@ func CapacityOf(h *scenario.Hardware) BrokerCapacity {
 
 // IsShared reports whether all brokers share a resource, so that more brokers add no capacity.
 func (b *BrokerCapacity) IsShared(r Resource) bool {
-	return (r == CPU && b.CPUShared) || (r == DiskThroughput && b.DiskShared) || ((r == NetworkIn || r == NetworkOut) && b.NetworkShared)
+	return (r == CPU && b.CPUShared) || (r == DiskThroughput && b.DiskShared) ||
+		((r == NetworkIn || r == NetworkOut) && b.NetworkShared)
 }
 
 // shareOf returns the fraction of a resource that each of the running brokers gets.
@@ -100,10 +101,21 @@ func (d Disk) String() string {
 // brokerCapacityWithDisk returns the capacity of a broker on this instance type with the given disk.
 func (m *InstanceType) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 	b := BrokerCapacity{
-		Cores: m.Cores, BaselineCores: baselineCores, CPUPerMB: time.Duration(float64(cpuPerMB) / m.RelativeCPUSpeed), NetworkRate: m.Network,
-		DiskWriteRate: m.DiskWrite, DiskReadRate: m.DiskRead, DiskSize: disk.Size, PageCache: m.PageCache,
-		TLSCPUPerMB: scenario.TLSCPUPerMB(m.RelativeCPUSpeed), CPUPerPartition: time.Duration(float64(cpuPerPartition) / m.RelativeCPUSpeed),
-		MaxIngress: m.MaxIngress, MaxEgress: m.MaxEgress, MaxReplicas: m.MaxReplicas, MaxUtilization: m.maxUtilization, HasManagedStorage: disk.IsManaged(),
+		Cores:               m.Cores,
+		BaselineCores:       baselineCores,
+		CPUPerMB:            time.Duration(float64(cpuPerMB) / m.RelativeCPUSpeed),
+		NetworkRate:         m.Network,
+		DiskWriteRate:       m.DiskWrite,
+		DiskReadRate:        m.DiskRead,
+		DiskSize:            disk.Size,
+		PageCache:           m.PageCache,
+		TLSCPUPerMB:         scenario.TLSCPUPerMB(m.RelativeCPUSpeed),
+		CPUPerPartition:     time.Duration(float64(cpuPerPartition) / m.RelativeCPUSpeed),
+		MaxIngress:          m.MaxIngress,
+		MaxEgress:           m.MaxEgress,
+		MaxReplicas:         m.MaxReplicas,
+		MaxUtilization:      m.maxUtilization,
+		HasManagedStorage:   disk.IsManaged(),
 		IsReplacedOnFailure: m.isReplacedOnFailure,
 	}
 	if disk.IsManaged() {

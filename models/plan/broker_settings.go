@@ -38,7 +38,10 @@ func (p *Plan) ReplicaFetchers(d *Demand) int {
 	b := p.BrokerCapacity()
 	rate := min(b.NetworkRate, b.DiskWriteRate, maxFetchSpeedup*d.TrafficPerBroker(p.Brokers, Healthy).DiskWrite)
 	defaults := scenario.Cluster{Brokers: []scenario.Broker{leader}, Config: kafkaconfig.DefaultBrokerConfig()}
-	n := max(1, ceilInt(float64(rate/batch.MaxFetcherThroughput(&leader, &follower, defaults.Windows().Replication()))/float64(leaders)))
+	n := max(
+		1, ceilInt(float64(rate/batch.MaxFetcherThroughput(&leader, &follower, defaults.Windows().Replication()))/
+			float64(leaders)),
+	)
 	// Partitions are assigned to both leaders and fetchers in turn, so a common divisor leaves fetchers idle.
 	for gcd(n, p.Brokers) > 1 {
 		n++
@@ -79,7 +82,9 @@ func (p *Plan) brokerSettings(was *scenario.Cluster, d *Demand) (settings []scen
 		if (p.Catalogue.Managed != nil || d.tieredSegmentBytes == 0) && !p.Catalogue.HasManagedStorage() {
 			choose("log.segment.bytes", strconv.Itoa(plannedSegmentBytes))
 		}
-		settings = slices.DeleteFunc(settings, func(s scenario.Setting) bool { return s.Name == kafkaconfig.TieredClusterSetting })
+		settings = slices.DeleteFunc(settings, func(s scenario.Setting) bool {
+			return s.Name == kafkaconfig.TieredClusterSetting
+		})
 	}
 	if d.FetchesFromFollowers {
 		choose(selector, kafkaconfig.RackAwareReplicaSelector)

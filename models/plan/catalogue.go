@@ -37,8 +37,9 @@ type Catalogue struct {
 	Managed             *ManagedService    `yaml:"managed"`         // nil for self-managed Kafka
 	Platform            *platform.Platform `yaml:"platform"`        // nil if any version and setting can be used
 	Settings            map[string]string  `yaml:"settings"`        // broker defaults that differ from Kafka's
-	Unconfirmed         string             `yaml:"unconfirmed"`     // sentences on the figures that are second-hand or estimated
-	Discounts           Discounts          `yaml:"-"`
+	// sentences on the figures that are second-hand or estimated
+	Unconfirmed string    `yaml:"unconfirmed"`
+	Discounts   Discounts `yaml:"-"`
 
 	cheapestInstanceType InstanceType // instance type used for controllers and consumers
 	isBuiltIn            bool
@@ -74,7 +75,8 @@ type InstanceType struct {
 type MSKLimits struct {
 	VolumeThroughput  unit.ByteRate `yaml:"volume"`
 	NetworkThroughput unit.ByteRate `yaml:"network"`
-	ExpressIngress    unit.ByteRate `yaml:"express"` // client ingress of an Express broker; 0 if there is no Express variant
+	// client ingress of an Express broker; 0 if there is no Express variant
+	ExpressIngress unit.ByteRate `yaml:"express"`
 }
 
 // A VolumeType is a type of network volume, such as gp3.
@@ -146,7 +148,9 @@ func decodeCatalogue(source []byte, options ...yaml.DecodeOption) (*Catalogue, e
 	}
 	c.Provider = cmp.Or(c.Provider, "custom")
 	c.Title = cmp.Or(c.Title, "Self-managed Kafka")
-	c.cheapestInstanceType = slices.MinFunc(c.Machines, func(a, b InstanceType) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
+	c.cheapestInstanceType = slices.MinFunc(c.Machines, func(a, b InstanceType) int {
+		return cmp.Compare(a.PricePerHour, b.PricePerHour)
+	})
 	return c, nil
 }
 
@@ -188,7 +192,8 @@ func (c *Catalogue) validate() error {
 	}
 	for i := range c.Volumes {
 		v := &c.Volumes[i]
-		if v.Name == "" || v.Throughput <= 0 || v.MaxSize <= 0 || v.PricePerGiBMonth < 0 || v.IOPSPerGiB < 0 || v.PricePerMiB < 0 {
+		if v.Name == "" || v.Throughput <= 0 || v.MaxSize <= 0 || v.PricePerGiBMonth < 0 || v.IOPSPerGiB < 0 ||
+			v.PricePerMiB < 0 {
 			problem("volumes[%d] %s: name, price, throughput and largest are required", i, v.Name)
 		}
 	}
@@ -201,8 +206,10 @@ func (m *InstanceType) describeMissingFields(hasVolumes bool) string {
 	if m.Cores < 1 || m.RelativeCPUSpeed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
 		return "cores, speed, network, page_cache and price_per_hour are required"
 	}
-	if (m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0) || (m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes) {
+	if (m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0) ||
+		(m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes) {
 		return ""
 	}
-	return "set disk, disk_write and disk_read for local disks, or set volumes (the instance's volume bandwidth) and list volumes in the catalogue"
+	return "set disk, disk_write and disk_read for local disks, or set volumes (the instance's volume bandwidth) " +
+		"and list volumes in the catalogue"
 }

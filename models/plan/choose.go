@@ -67,7 +67,8 @@ func ChoosePlans(c *Catalogue, d *Demand) ([]Plan, []RejectedInstanceType) {
 	if len(plans) > 0 {
 		first := 0
 		for i := range plans {
-			if plans[i].Cost.Total() <= plans[0].Cost.Total()*MaxPriceRatioForFewerBrokers && plans[i].Brokers < plans[first].Brokers {
+			if plans[i].Cost.Total() <= plans[0].Cost.Total()*MaxPriceRatioForFewerBrokers &&
+				plans[i].Brokers < plans[first].Brokers {
 				first = i
 			}
 		}
@@ -139,11 +140,15 @@ func gcd(a, b int) int {
 
 // cheapestPlanFor returns the cheapest cluster of an instance type, over all storage options that
 // the type supports.
-func (c *Catalogue) cheapestPlanFor(m *InstanceType, sizes []candidateClusterSize) (best *Plan, rejection RejectedInstanceType) {
+func (c *Catalogue) cheapestPlanFor(
+	m *InstanceType,
+	sizes []candidateClusterSize,
+) (best *Plan, rejection RejectedInstanceType) {
 	for _, v := range c.storageOptions(m) {
 		p, rejected := c.smallestSufficientPlan(m, v, sizes)
 		switch {
-		case p == nil && (rejection.Machine == nil || rejected.Bottleneck.FractionOfAllowedLoad() < rejection.Bottleneck.FractionOfAllowedLoad()):
+		case p == nil && (rejection.Machine == nil ||
+			rejected.Bottleneck.FractionOfAllowedLoad() < rejection.Bottleneck.FractionOfAllowedLoad()):
 			rejection = rejected
 		case p != nil && (best == nil || p.Cost.Total() < best.Cost.Total()):
 			best = p
@@ -154,7 +159,11 @@ func (c *Catalogue) cheapestPlanFor(m *InstanceType, sizes []candidateClusterSiz
 
 // smallestSufficientPlan returns the smallest cluster of an instance type and a volume type that meets
 // the demand.
-func (c *Catalogue) smallestSufficientPlan(m *InstanceType, v *VolumeType, sizes []candidateClusterSize) (*Plan, RejectedInstanceType) {
+func (c *Catalogue) smallestSufficientPlan(
+	m *InstanceType,
+	v *VolumeType,
+	sizes []candidateClusterSize,
+) (*Plan, RejectedInstanceType) {
 	var before ResourceUsage
 	for i := range sizes {
 		p := c.planWithSize(m, v, &sizes[i])
@@ -173,7 +182,14 @@ func (c *Catalogue) smallestSufficientPlan(m *InstanceType, v *VolumeType, sizes
 // planWithSize returns the plan for a given cluster size, whether or not it meets the demand.
 func (c *Catalogue) planWithSize(m *InstanceType, v *VolumeType, s *candidateClusterSize) Plan {
 	d := &s.demand
-	p := Plan{Catalogue: c, Machine: m, Disk: c.chooseDisk(m, v, d, s.brokers), Brokers: s.brokers, Partitions: d.Partitions, ConsumersPerGroup: d.ConsumersForPartitions(d.Partitions)}
+	p := Plan{
+		Catalogue:         c,
+		Machine:           m,
+		Disk:              c.chooseDisk(m, v, d, s.brokers),
+		Brokers:           s.brokers,
+		Partitions:        d.Partitions,
+		ConsumersPerGroup: d.ConsumersForPartitions(d.Partitions),
+	}
 	b := p.BrokerCapacity()
 	p.ResourceUsages = d.ResourceUsages(&b, s.brokers)
 	p.BindingConstraint = UsageClosestToLimit(p.ResourceUsages)
@@ -232,6 +248,7 @@ func (c *Catalogue) chooseDisk(m *InstanceType, v *VolumeType, d *Demand, n int)
 		}
 	}
 	const mib = unit.ByteRate(unit.MiB)
-	disk.Throughput = min(max(unit.ByteRate(math.Ceil(float64(disk.Throughput/mib)))*mib, min(v.Throughput, maxThroughput)), v.maxSustainedThroughput(disk.Size))
+	disk.Throughput = min(max(unit.ByteRate(math.Ceil(float64(disk.Throughput/mib)))*mib,
+		min(v.Throughput, maxThroughput)), v.maxSustainedThroughput(disk.Size))
 	return disk
 }

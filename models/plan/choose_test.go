@@ -8,7 +8,17 @@ import (
 
 // typicalDemand returns a demand of 200 MB/s with two consumer groups and three days of retention.
 func typicalDemand() *Demand {
-	d := &Demand{ReplicationFactor: 3, ConsumerGroupsPerByte: 2, RecordSize: 1024, ConsumerThroughput: 10 * mbPerSecond, ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute, MaxRereplicationTime: day, Zones: 3, ToleratedFailure: ZoneLost}
+	d := &Demand{
+		ReplicationFactor:       3,
+		ConsumerGroupsPerByte:   2,
+		RecordSize:              1024,
+		ConsumerThroughput:      10 * mbPerSecond,
+		ToleratedConsumerOutage: 10 * time.Minute,
+		MaxCatchUpTime:          30 * time.Minute,
+		MaxRereplicationTime:    day,
+		Zones:                   3,
+		ToleratedFailure:        ZoneLost,
+	}
 	d.SetLoad(DailyLoad{Peak: 200 * mbPerSecond, PeakToTrough: 1, Retention: 3 * day})
 	return d
 }
@@ -38,7 +48,8 @@ func TestPlansAreSufficientAndMinimal(t *testing.T) {
 			t.Errorf("%s costs %.0f, and the first %.0f", p.Machine.Name, p.Cost.Total(), plans[0].Cost.Total())
 		}
 		if p.Partitions%p.Brokers != 0 || p.Partitions < p.ConsumersPerGroup {
-			t.Errorf("%s: %d partitions on %d brokers for %d members", p.Machine.Name, p.Partitions, p.Brokers, p.ConsumersPerGroup)
+			t.Errorf("%s: %d partitions on %d brokers for %d members",
+				p.Machine.Name, p.Partitions, p.Brokers, p.ConsumersPerGroup)
 		}
 	}
 	for _, r := range rejected {
@@ -102,7 +113,9 @@ func BenchmarkRecommendWithFiftyInstanceTypes(b *testing.B) {
 	}
 	for _, times := range []float64{1, 50, 2500} {
 		b.Run(fmt.Sprintf("%.0fMBps", 200*times), func(b *testing.B) {
-			q := &SizingRequest{Demand: typicalDemand().Scaled(times), LowLoadFactor: 0.5, HighLoadFactor: 1, MonthlyGrowth: 0.05}
+			q := &SizingRequest{
+				Demand: typicalDemand().Scaled(times), LowLoadFactor: 0.5, HighLoadFactor: 1, MonthlyGrowth: 0.05,
+			}
 			for b.Loop() {
 				c.Recommend(q)
 			}
@@ -117,7 +130,8 @@ func TestConsumersOfOtherZonesKeepUpWithFollowerFetching(t *testing.T) {
 	for d.PeakIngress = mbPerSecond; d.PeakIngress < 500*mbPerSecond; d.PeakIngress += 7 * mbPerSecond {
 		partitions := d.PartitionCountFor(3)
 		survivors := d.ConsumersForPartitions(partitions) * 2 / 3
-		if survivors == 0 || float64(d.PeakIngress)*float64((partitions+survivors-1)/survivors) > float64(d.ConsumerThroughput)*float64(partitions) {
+		if survivors == 0 || float64(d.PeakIngress)*
+			float64((partitions+survivors-1)/survivors) > float64(d.ConsumerThroughput)*float64(partitions) {
 			t.Errorf("%d consumers cannot read %v from %d partitions", survivors, d.PeakIngress, partitions)
 		}
 	}

@@ -13,7 +13,8 @@ import (
 // AllGroupsFetchFromFollowers reports whether a scenario has consumer groups, and all of them fetch
 // from followers.
 func AllGroupsFetchFromFollowers(spec *scenario.Spec) bool {
-	return len(spec.Groups) > 0 && !slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return !spec.FetchesFromFollowers(&g) })
+	return len(spec.Groups) > 0 &&
+		!slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return !spec.FetchesFromFollowers(&g) })
 }
 
 // partialFollowerReadShare returns the fraction of the bytes that groups with follower fetching read. It

@@ -63,7 +63,8 @@ consumers:
 	if saved := float64(d.CrossZoneTraffic(false) - d.CrossZoneTraffic(true)); !(math.Abs(saved-2e6) <= 1) {
 		t.Errorf("%g bytes/s are saved, want the 2 MB/s of one group", saved)
 	}
-	if _, problems := scenarios.Parse("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)), nil); len(problems) > 0 {
+	if _, problems := scenarios.Parse("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)),
+		nil); len(problems) > 0 {
 		t.Error(problems)
 	}
 }

@@ -11,8 +11,10 @@ import (
 func compactedBytes(spec *scenario.Spec, topic int) unit.Bytes {
 	t, p := &spec.Topics[topic], compaction.MeanPartition(spec, topic)
 	cycle := p.SteadyCycle(&spec.Clusters[t.Cluster].Config.Cleaner)
-	bytes := cycle.LiveBytes + float64(p.BytesPerSecond()*(cycle.DirtySeconds+min(t.Config.Compaction.MinLag, year).Seconds()))
-	return unit.Bytes(min(bytes, p.BytesPerSecond()*t.Config.RetentionTime.Seconds(), float64(t.Config.RetentionBytes)) * float64(t.Partitions))
+	bytes := cycle.LiveBytes +
+		float64(p.BytesPerSecond()*(cycle.DirtySeconds+min(t.Config.Compaction.MinLag, year).Seconds()))
+	return unit.Bytes(min(bytes, p.BytesPerSecond()*t.Config.RetentionTime.Seconds(),
+		float64(t.Config.RetentionBytes)) * float64(t.Partitions))
 }
 
 // setCleanerLoad derives the log cleaners' work from the scenario's compacted topics.

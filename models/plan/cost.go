@@ -78,14 +78,17 @@ func (c *Catalogue) monthlyCost(p *Plan, d *Demand, controllers int) MonthlyCost
 		idle.ConsumerGroupsPerByte = 0 // Consumers move to the standby only after a failover.
 		mirror := float64(idle.mirrorCores()) * c.clientCorePrice() * hoursPerMonth
 		lines = append(lines,
-			CostLineItem{CostStandby, cluster.Total()}, CostLineItem{CostMirror, mirror}, CostLineItem{CostStandbyZoneTransfer, c.zoneTransferCost(&idle, false)},
+			CostLineItem{CostStandby, cluster.Total()}, CostLineItem{CostMirror, mirror},
+			CostLineItem{CostStandbyZoneTransfer, c.zoneTransferCost(&idle, false)},
 			CostLineItem{CostRegionTransfer, gibPerMonth(d.meanIngress()) * c.RegionTransferPrice})
 	}
 	paid := 1 - c.Discounts.Negotiated
 	for i := range lines {
 		lines[i].Price *= paid
 	}
-	return MonthlyCost{lines, MonthlyPrice(consumers * c.ConsumerHourlyPrice()), (zones - c.zoneTransferCost(d, true)) * paid}
+	return MonthlyCost{
+		lines, MonthlyPrice(consumers * c.ConsumerHourlyPrice()), (zones - c.zoneTransferCost(d, true)) * paid,
+	}
 }
 
 // clusterCostLines returns the prices of brokers, storage and controllers, before the negotiated discount.
@@ -103,13 +106,19 @@ func (c *Catalogue) clusterCostLines(p *Plan, d *Demand, controllers int) []Cost
 	}
 	if c.HasManagedStorage() {
 		lines = append(lines,
-			CostLineItem{CostStorage, float64(max(d.RetainedBytes, d.TieredBytes)) / float64(unit.GiB) * c.Managed.StoragePrice},
+			CostLineItem{
+				CostStorage, float64(max(d.RetainedBytes, d.TieredBytes)) / float64(unit.GiB) * c.Managed.StoragePrice,
+			},
 			CostLineItem{CostIngest, gibPerMonth(d.meanIngress()) * c.Managed.IngestPrice})
 	} else if d.TieredBytes > 0 {
-		lines = append(lines, CostLineItem{CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice})
+		lines = append(lines, CostLineItem{
+			CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice,
+		})
 	}
 	if c.Managed == nil {
-		lines = append(lines, CostLineItem{CostControllers, float64(controllers) * c.cheapestInstanceType.PricePerHour * paidHours})
+		lines = append(lines, CostLineItem{
+			CostControllers, float64(controllers) * c.cheapestInstanceType.PricePerHour * paidHours,
+		})
 	}
 	return lines
 }

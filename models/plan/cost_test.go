@@ -75,8 +75,9 @@ func TestLargeBillsReconcileWithPublishedTotals(t *testing.T) {
 		prices := ProviderCatalogue(ProviderOf(h))
 		bill := priceOf(t, d, c.instanceType, 50, 2592*unit.GB)
 		t.Logf("%s: %.0f %v", c.instanceType, bill.Total(), bill.Lines)
-		got := bill.PriceOf(CostBrokers)/c.brokerShare*730/720 + c.tieredReads + 50*2592*c.volumePrice + gbPerGiB*(bill.PriceOf(CostObjectStorage)*tieredShare*c.objectPrice/prices.ObjectStoragePrice+
-			bill.PriceOf(CostZoneTransfer)*c.transferPrice/max(prices.ZoneTransferPrice, 1e-9))
+		got := bill.PriceOf(CostBrokers)/c.brokerShare*730/720 + c.tieredReads + 50*2592*c.volumePrice +
+			gbPerGiB*(bill.PriceOf(CostObjectStorage)*tieredShare*c.objectPrice/prices.ObjectStoragePrice+
+				bill.PriceOf(CostZoneTransfer)*c.transferPrice/max(prices.ZoneTransferPrice, 1e-9))
 		if !(math.Abs(got/c.want-1) <= 1e-4) {
 			t.Errorf("%s: got %.0f, want %.0f", c.instanceType, got, c.want)
 		}
@@ -91,14 +92,22 @@ func TestTransferAndStandbyCosts(t *testing.T) {
 	for _, c := range []struct {
 		instanceType       string
 		price, replication float64
-	}{{"m7g.large", 0.02, 2}, {"kafka.m7g.large", 0.02, 0}, {"express.m7g.large", 0.02, 0}, {"n2-standard-8", 0.01, 2}, {"Standard_D8s_v5", 0, 2}} {
+	}{
+		{"m7g.large", 0.02, 2},
+		{"kafka.m7g.large", 0.02, 0},
+		{"express.m7g.large", 0.02, 0},
+		{"n2-standard-8", 0.01, 2},
+		{"Standard_D8s_v5", 0, 2},
+	} {
 		d := constantDemand(gib*unit.ByteRate(unit.GiB)/secondsPerMonth, day)
 		leader := priceOf(t, d, c.instanceType, 3, 0)
 		d.FetchesFromFollowers = true
 		nearest := priceOf(t, d, c.instanceType, 3, 0)
 		d.HasStandby = true
 		standby := priceOf(t, d, c.instanceType, 3, 0)
-		got := []float64{leader.PriceOf(CostZoneTransfer), nearest.PriceOf(CostZoneTransfer), standby.PriceOf(CostRegionTransfer)}
+		got := []float64{
+			leader.PriceOf(CostZoneTransfer), nearest.PriceOf(CostZoneTransfer), standby.PriceOf(CostRegionTransfer),
+		}
 		want := []float64{gib * c.price * (2 + c.replication), gib * c.price * (2./3 + c.replication), gib * 0.02}
 		if !slices.EqualFunc(got, want, func(a, b float64) bool { return math.Abs(a-b) < 1e-6 }) {
 			t.Errorf("%s: transfer costs %v, want %v", c.instanceType, got, want)
@@ -140,7 +149,9 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 	t.Parallel()
 	for _, provider := range hardware.Providers() {
 		c := ProviderCatalogue(provider)
-		req := &SizingRequest{Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true}
+		req := &SizingRequest{
+			Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true,
+		}
 		req.Demand.SetLoad(DailyLoad{Peak: 100 * mbPerSecond, PeakToTrough: 4, Retention: 3 * day})
 		stated := c.BestPlan(&req.Demand)
 		price := stated.Cost.Total()
@@ -158,7 +169,8 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 				}
 			}
 			if other := c.BestPlan(&d).Cost.Total(); other*1.02 < price {
-				t.Errorf("%s: the steps end at %.0f, but combination %04b costs %.0f", provider, price, combination, other)
+				t.Errorf("%s: the steps end at %.0f, but combination %04b costs %.0f",
+					provider, price, combination, other)
 			}
 		}
 	}

@@ -15,7 +15,8 @@ func TestDiskSpaceIncludesDeletedFiles(t *testing.T) {
 		spec, problems := scenarios.Parse("test.yaml", []byte(`scenario: small-volume
 duration: 20 min
 cluster: {brokers: 3}
-topics: [{name: t, partitions: 1, replication_factor: 3, config: {retention.bytes: 8589934592, file.delete.delay.ms: `+delay+`}}]
+topics: [{name: t, partitions: 1, replication_factor: 3, config: {retention.bytes: 8589934592, file.delete.delay.ms: `+
+			delay+`}}]
 producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
 `), nil)
 		if len(problems) > 0 {
@@ -28,7 +29,8 @@ producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
 		bytes, _ := d.diskUsage(&BrokerCapacity{}, 3)
 		return bytes
 	}
-	if more := space("60000") - space("0"); !(math.Abs(more-3e9) <= 10) { // The tolerance of 10 bytes allows for rounding to whole bytes.
+	// The tolerance of 10 bytes allows for rounding to whole bytes.
+	if more := space("60000") - space("0"); !(math.Abs(more-3e9) <= 10) {
 		t.Errorf("the delay adds %g bytes, want 3e9", more)
 	}
 }

@@ -15,11 +15,12 @@ import (
 
 // A Demand is the load that a cluster must handle and the failures that it must tolerate.
 type Demand struct {
-	PeakIngress           unit.ByteRate // peak rate from all producers, after compression
-	MeanToPeakRatio       float64       // daily mean rate divided by PeakIngress
-	ReplicationFactor     float64       // mean replication factor of all topics, weighted by traffic
-	MinBrokers            int           // minimum broker count, from the highest replication factor; 0 to use ReplicationFactor
-	ConsumerGroupsPerByte float64       // mean number of consumer groups that read each produced byte
+	PeakIngress       unit.ByteRate // peak rate from all producers, after compression
+	MeanToPeakRatio   float64       // daily mean rate divided by PeakIngress
+	ReplicationFactor float64       // mean replication factor of all topics, weighted by traffic
+	// minimum broker count, from the highest replication factor; 0 to use ReplicationFactor
+	MinBrokers            int
+	ConsumerGroupsPerByte float64 // mean number of consumer groups that read each produced byte
 	// RetainedBytes is the most data retained at any time, before replication.
 	RetainedBytes unit.Bytes
 	// PendingDeleteBytes is the data that has been deleted but still occupies the disks at the peak
@@ -180,9 +181,12 @@ func (d *Demand) TrafficPerBroker(n int, s ClusterState) BrokerTraffic {
 	reads := d.ConsumerGroupsPerByte
 	t := BrokerTraffic{NetworkIn: unit.ByteRate(perBroker * d.ReplicationFactor)}
 	if s == CatchingUp {
-		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // Use the consumers' full speed if it exceeds the speed required to catch up in time.
+		// Use the consumers' full speed if it exceeds the speed required to catch up in time.
+		speedup := max(d.catchUpSpeedup(),
+			float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress))
 		reads *= speedup
-		t.DiskRead = unit.ByteRate(perBroker * speedup) // Count the disk reads once, because groups that catch up together share them.
+		// Count the disk reads once, because groups that catch up together share them.
+		t.DiskRead = unit.ByteRate(perBroker * speedup)
 	}
 	reads += d.mirrorCount()
 	if d.TieredBytes > 0 { // Count tiered storage as one more read, because the leader uploads each byte once.
@@ -190,7 +194,8 @@ func (d *Demand) TrafficPerBroker(n int, s ClusterState) BrokerTraffic {
 	}
 	t.NetworkOut = unit.ByteRate(perBroker * (reads + max(0, d.ReplicationFactor*(1-lost)-1)) / (1 - lost))
 	if s == Rereplicating { // Add the traffic that the empty broker fetches from all other brokers.
-		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) / d.MaxRereplicationTime.Seconds()
+		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) /
+			d.MaxRereplicationTime.Seconds()
 		t.NetworkIn += unit.ByteRate(rereplicationRate)
 		t.DiskRead = unit.ByteRate(rereplicationRate / float64(max(1, n-1)))
 		t.NetworkOut += t.DiskRead
@@ -243,7 +248,8 @@ func (d *Demand) ConsumersForPartitions(partitions int) int {
 		return least
 	}
 	needed := func(speedup float64) int {
-		partitionsPerConsumer := math.Floor(float64(partitions)*float64(d.ConsumerThroughput)/(float64(d.PeakIngress)*speedup) + 1e-9)
+		partitionsPerConsumer := math.Floor(float64(partitions)*float64(d.ConsumerThroughput)/
+			(float64(d.PeakIngress)*speedup) + 1e-9)
 		return ceilInt(float64(partitions) / max(1, partitionsPerConsumer))
 	}
 	// After a zone outage, the remaining consumers must also clear the backlog of the failover: the default

@@ -71,7 +71,8 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 			edits = append(edits, rewrite.ScalarEdit{Node: members, Text: strconv.Itoa(g.MembersKeyValueForPods(pods))})
 		}
 		group++
-		if count := item.Get("count"); count != nil { // An entry with a count defines several consumer groups, so skip the rest of them.
+		// An entry with a count defines several consumer groups, so skip the rest of them.
+		if count := item.Get("count"); count != nil {
 			if n, err := strconv.Atoi(count.Text); err == nil {
 				group += n - 1
 			}
@@ -87,5 +88,7 @@ func setConfigValue(owner *yamltree.Node, name, value string) {
 	}
 	config := owner.Get("config")
 	others := slices.DeleteFunc(slices.Clone(config.Entries), func(e yamltree.Entry) bool { return e.Key == name })
-	config.Kind, config.Entries = yamltree.Map, append(others, yamltree.Entry{Key: name, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: value, Quoted: true}})
+	config.Kind, config.Entries = yamltree.Map, append(others, yamltree.Entry{
+		Key: name, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: value, Quoted: true},
+	})
 }

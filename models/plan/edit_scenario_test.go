@@ -19,25 +19,34 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 	}{
 		{
 			"lines",
-			"# A shop.\nscenario: x # short\nduration: 24 h\ncluster:\n  brokers: 99\n  racks: [a, b, c]\n\n# What is written.\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
-				"producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\nconsumers:\n  - {group: g, topics: [t], members: 1, processing: {time: 1 ms}} # all\n",
-			[]string{"# A shop.\nscenario: x # short\n", "\n\n# What is written.\ntopics: [", "processing: {time: 1 ms}} # all\n"},
+			"# A shop.\nscenario: x # short\nduration: 24 h\ncluster:\n  brokers: 99\n  racks: [a, b, c]\n\n" +
+				"# What is written.\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
+				"producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\nconsumers:\n  - {group: g, " +
+				"topics: [t], members: 1, processing: {time: 1 ms}} # all\n",
+			[]string{
+				"# A shop.\nscenario: x # short\n",
+				"\n\n# What is written.\ntopics: [",
+				"processing: {time: 1 ms}} # all\n",
+			},
 		},
 		{
 			"Windows' mark and ends of lines, the cluster last",
 			"\ufeffscenario: x\r\nduration: 24 h\r\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\r\n" +
-				"producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\r\ncluster: {brokers: 99}\r\n# the end\r\n",
+				"producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\r\ncluster: {brokers: 99}\r\n" +
+				"# the end\r\n",
 			[]string{"scenario: x\n", "# the end\n"},
 		},
 		{
 			"indented, with an empty list of faults and a mark of its end",
-			"---\n  scenario: x\n  duration: 24 h\n  cluster: {brokers: 99}\n  topics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
+			"---\n  scenario: x\n  duration: 24 h\n  cluster: {brokers: 99}\n  topics: [{name: t, partitions: 12, " +
+				"replication_factor: 3}]\n" +
 				"  producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\n  faults: []\n...\n",
 			[]string{"\n  scenario: x\n"},
 		},
 		{
 			"one of several clusters",
-			"scenario: x\nduration: 24 h\nclusters: {main: {brokers: 99}}\ntopics: [{name: t, cluster: main, partitions: 12, replication_factor: 3}]\n" +
+			"scenario: x\nduration: 24 h\nclusters: {main: {brokers: 99}}\ntopics: [{name: t, cluster: main, " +
+				"partitions: 12, replication_factor: 3}]\n" +
 				"producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]\n",
 			[]string{"\nclusters:\n  main:\n    kafka: "},
 		},
@@ -50,7 +59,8 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 		},
 		{
 			"YAML in brackets",
-			"# A shop.\n{scenario: x, duration: 24 h, cluster: {brokers: 99},\n topics: [{name: t, partitions: 12, replication_factor: 3}],\n producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]}\n",
+			"# A shop.\n{scenario: x, duration: 24 h, cluster: {brokers: 99},\n topics: [{name: t, partitions: 12, " +
+				"replication_factor: 3}],\n producers: [{name: a, topic: t, rate: 5000/s, record_size: 1 KiB}]}\n",
 			[]string{"  \"scenario\": \"x\",\n"},
 		},
 	} {
@@ -86,8 +96,11 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 func TestEqualReplicationFactorsHaveAnExactMean(t *testing.T) {
 	t.Parallel()
 	for rate := 1; rate <= 20; rate++ {
-		spec, problems := scenarios.Parse("", fmt.Appendf(nil, "scenario: x\nduration: 1 h\ncluster: {brokers: 3}\ntopics: [{name: t-*, count: 7, partitions: 3, replication_factor: 3}]\n"+
-			"producers: [{name: a, topics: [t-*], rate: %d.1/s, record_size: 1 KB}]\n", rate), nil)
+		spec, problems := scenarios.Parse("",
+			fmt.Appendf(nil,
+				"scenario: x\nduration: 1 h\ncluster: {brokers: 3}\ntopics: [{name: t-*, count: 7, partitions: 3, "+
+					"replication_factor: 3}]\n"+
+					"producers: [{name: a, topics: [t-*], rate: %d.1/s, record_size: 1 KB}]\n", rate), nil)
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -45,7 +45,8 @@ func (f *limitFinder) sizeGroup(g scenario.Group, traffic float64) GroupSize {
 	}
 	most := len(records)
 	hottest := slices.Max(records)
-	if g.Config.Assignor == scenario.RangeAssignor { // It divides each topic on its own, so further consumers stay idle.
+	// It divides each topic on its own, so further consumers stay idle.
+	if g.Config.Assignor == scenario.RangeAssignor {
 		most = int(slices.Max(counts))
 	}
 	g.Autoscaler = nil
@@ -58,6 +59,8 @@ func (f *limitFinder) sizeGroup(g scenario.Group, traffic float64) GroupSize {
 			break
 		}
 	}
-	size.BusyTopics = slices.DeleteFunc(slices.Clone(g.Topics), func(t int) bool { return slices.Max(f.records[t]) < hottest/2 })
+	size.BusyTopics = slices.DeleteFunc(slices.Clone(g.Topics), func(t int) bool {
+		return slices.Max(f.records[t]) < hottest/2
+	})
 	return size
 }

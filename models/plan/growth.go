@@ -17,7 +17,8 @@ func (d *Demand) spareBandwidth(b *BrokerCapacity, n int) (in, out float64) {
 	networkRate := unit.ByteRate(b.NetworkRate * network)
 	writeRate := unit.ByteRate(b.DiskWriteRate * disk)
 	in = min(float64(networkRate-t.NetworkIn), float64(writeRate-t.DiskWrite))
-	return max(0, in), max(0, min(float64(networkRate-t.NetworkOut), float64(b.DiskReadRate*disk)*(1-float64(t.DiskWrite/writeRate))))
+	return max(0, in),
+		max(0, min(float64(networkRate-t.NetworkOut), float64(b.DiskReadRate*disk)*(1-float64(t.DiskWrite/writeRate))))
 }
 
 // A ReassignmentEstimate holds how long new brokers take to replicate their part of the retained
@@ -50,8 +51,12 @@ func (d *Demand) estimateReassignment(b *BrokerCapacity, n, full, empty int) Rea
 	catchUpRate := min(in, out/emptyPerFull)
 	liveInboundRate := float64(d.PeakIngress) * d.ReplicationFactor / all
 	movingFraction := min(1, d.ReplicationFactor*float64(empty)/all)
-	outboundRate := (catchUpRate+liveInboundRate)*emptyPerFull + float64(d.PeakIngress)*movingFraction/float64(full)*(d.ReplicationFactor-1)
-	return ReassignmentEstimate{transferTime(float64(d.RetainedBytes)*d.ReplicationFactor/all, catchUpRate), unit.ByteRate(max(catchUpRate+liveInboundRate, outboundRate))}
+	outboundRate := (catchUpRate+liveInboundRate)*emptyPerFull +
+		float64(d.PeakIngress)*movingFraction/float64(full)*(d.ReplicationFactor-1)
+	return ReassignmentEstimate{
+		transferTime(float64(d.RetainedBytes)*d.ReplicationFactor/all, catchUpRate),
+		unit.ByteRate(max(catchUpRate+liveInboundRate, outboundRate)),
+	}
 }
 
 // ResyncTime returns how long restarted brokers need to replicate the data that was written at the
@@ -59,7 +64,8 @@ func (d *Demand) estimateReassignment(b *BrokerCapacity, n, full, empty int) Rea
 func (d *Demand) ResyncTime(b *BrokerCapacity, n int, s ClusterState, downtime time.Duration) time.Duration {
 	lost := d.fractionOfBrokersDown(n, s)
 	in, out := d.spareBandwidth(b, n)
-	return transferTime(float64(d.TrafficPerBroker(n, Healthy).DiskWrite)*downtime.Seconds(), min(in, out*(1-lost)/lost))
+	return transferTime(float64(d.TrafficPerBroker(n, Healthy).DiskWrite)*downtime.Seconds(),
+		min(in, out*(1-lost)/lost))
 }
 
 func transferTime(bytes, rate float64) time.Duration {

@@ -46,8 +46,12 @@ func peakTraffic(spec *scenario.Spec, cluster int) Demand {
 	in = max(1, in)
 	written = max(1, written)
 	d := Demand{
-		PeakIngress: unit.ByteRate(in), ReplicationFactor: written / in, ConsumerGroupsPerByte: read / in,
-		Partitions: max(1, int(math.Round(replicas*in/written))), ToleratedFailure: ZoneLost, TLSShare: spec.TLSShare(cluster),
+		PeakIngress:           unit.ByteRate(in),
+		ReplicationFactor:     written / in,
+		ConsumerGroupsPerByte: read / in,
+		Partitions:            max(1, int(math.Round(replicas*in/written))),
+		ToleratedFailure:      ZoneLost,
+		TLSShare:              spec.TLSShare(cluster),
 	}
 	d.SetZoneCountFromCluster(&spec.Clusters[cluster])
 	if d.ReplicationFactor < 2 {
@@ -74,13 +78,17 @@ func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result
 	if c.Name != "" {
 		subject = "in cluster " + c.Name + ", " + subject
 	}
-	g.Words = fmt.Sprintf("The scenario names no instance type, so %s one machine with %s, whose %s is too slow for this load. ",
-		subject, format.Count(onDefault[0].Hardware.Cores, "core"), cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
+	g.Words = fmt.Sprintf(
+		"The scenario names no instance type, so %s one machine with %s, whose %s is too slow for this load. ",
+		subject, format.Count(onDefault[0].Hardware.Cores, "core"),
+		cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource),
+	)
 	if name := cheapestSufficientType(peakTraffic(spec, cluster), len(c.Brokers)); name != "" {
 		g.Set = c.OverridePath() + ".hardware=" + name
 		g.Words += "Name your hardware, or try a type that fits the load: --set " + g.Set
 	} else {
-		g.Words += "Name your hardware in " + c.OverridePath() + ".hardware. No AWS instance type carries the load with " +
+		g.Words += "Name your hardware in " + c.OverridePath() +
+			".hardware. No AWS instance type carries the load with " +
 			format.Count(len(c.Brokers), "broker") + "; `kafkasim plan` finds a cluster that does."
 	}
 	return g

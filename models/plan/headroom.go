@@ -12,12 +12,16 @@ import (
 
 // A WorkloadCapacityCheck describes whether a cluster has capacity for an additional workload.
 type WorkloadCapacityCheck struct {
-	Fits                              bool
-	BottleneckBefore, BottleneckAfter ResourceUsage // usage of the most loaded resource, without and with the added workload
-	MaxWorkloadMultiple               float64       // how many times the added workload would fit
-	MissingBrokers                    int           // brokers to add; 0 if the workload fits or more brokers do not help
-	RecoveryBottleneck                ResourceUsage // first resource to make catch-up or re-replication miss its deadline
-	MaxWorkloadMultipleForRecovery    float64       // multiple of the added workload at which RecoveryBottleneck reaches its limit
+	Fits bool
+	// usage of the most loaded resource, without and with the added workload
+	BottleneckBefore, BottleneckAfter ResourceUsage
+	MaxWorkloadMultiple               float64 // how many times the added workload would fit
+	// brokers to add; 0 if the workload fits or more brokers do not help
+	MissingBrokers int
+	// first resource to make catch-up or re-replication miss its deadline
+	RecoveryBottleneck ResourceUsage
+	// multiple of the added workload at which RecoveryBottleneck reaches its limit
+	MaxWorkloadMultipleForRecovery float64
 }
 
 // maxBrokerCountMultiple limits the search for a large enough cluster to this multiple of the current
@@ -30,7 +34,8 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 	for _, u := range before.ResourceUsages(b, n) {
 		was[[2]uint8{uint8(u.Resource), uint8(u.State)}] = u
 	}
-	fit, uses := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}, after.ResourceUsages(b, n)
+	fit, uses := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)},
+		after.ResourceUsages(b, n)
 	fit.BottleneckAfter = usageClosestToHardLimit(uses)
 	fit.Fits = fit.BottleneckAfter.FractionOfAllowedLoad() <= 1
 	fit.BottleneckBefore = was[[2]uint8{uint8(fit.BottleneckAfter.Resource), uint8(fit.BottleneckAfter.State)}]
@@ -86,8 +91,9 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
 			partitions += spec.Topics[t].Partitions
 		}
 		if most := quota * unit.ByteRate(min(partitions, len(spec.Clusters[0].Brokers))); quota > 0 && peak > most {
-			warnings = append(warnings, fmt.Sprintf("%s is throttled at its peak of %s, because %s allows only %s", client,
-				format.ByteRate(float64(peak), 3), name, format.ByteRate(float64(most), 3)))
+			warnings = append(warnings,
+				fmt.Sprintf("%s is throttled at its peak of %s, because %s allows only %s", client,
+					format.ByteRate(float64(peak), 3), name, format.ByteRate(float64(most), 3)))
 		}
 	}
 	for i := range spec.Producers {

@@ -24,10 +24,12 @@ type LimitKind string
 
 // The kinds of limits.
 const (
-	GroupMembers      LimitKind = "group_members"      // the busiest consumer of a group has several partitions
-	GroupPartitions   LimitKind = "group_partitions"   // the busiest consumer has one partition of an evenly loaded topic
-	HotPartition      LimitKind = "hot_partition"      // skewed keys overload the consumer of one partition
-	RecordLocks       LimitKind = "record_locks"       // the in-flight window of a share group on an evenly loaded topic
+	GroupMembers LimitKind = "group_members" // the busiest consumer of a group has several partitions
+	// the busiest consumer has one partition of an evenly loaded topic
+	GroupPartitions LimitKind = "group_partitions"
+	HotPartition    LimitKind = "hot_partition" // skewed keys overload the consumer of one partition
+	// the in-flight window of a share group on an evenly loaded topic
+	RecordLocks       LimitKind = "record_locks"
 	BrokerResource    LimitKind = "broker_resource"    // a Resource of the busiest broker
 	ProviderQuota     LimitKind = "provider_quota"     // a managed service's limit per broker
 	PartitionQuota    LimitKind = "partition_quota"    // a managed service's limit per partition
@@ -115,9 +117,10 @@ type limitFinder struct {
 
 func newLimitFinder(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *limitFinder {
 	f := &limitFinder{cleaner: compaction.SteadyDemand(spec, 0)}
-	f.Scenario = setup.New(withoutHashingOfManyKeys(spec), keyShares, func(p *setup.Scenario, producer int) *workload.Curve {
-		return workload.NewCurve(p.Spec.Producers[producer].Rate, p.Spec.Duration)
-	})
+	f.Scenario = setup.New(withoutHashingOfManyKeys(spec), keyShares,
+		func(p *setup.Scenario, producer int) *workload.Curve {
+			return workload.NewCurve(p.Spec.Producers[producer].Rate, p.Spec.Duration)
+		})
 	for run := range max(1, min(spec.Replications, maxPlacements)) {
 		f.placements = append(f.placements, topology.New(f.Spec, rng.DeriveSeed(spec.Seed, uint64(run))))
 	}
@@ -181,10 +184,21 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 	}{
 		{NetworkIn, busiest.Resources[host.NetworkIn], 0, float64(b.NetworkRate)},
 		{NetworkOut, busiest.Resources[host.NetworkOut], 0, float64(b.NetworkRate)},
-		{DiskThroughput, busiest.Resources[host.DiskBusyTime], cleaner.DiskWriteEquivalent(h), float64(b.DiskWriteRate)},
+		{
+			DiskThroughput,
+			busiest.Resources[host.DiskBusyTime],
+			cleaner.DiskWriteEquivalent(h),
+			float64(b.DiskWriteRate),
+		},
 		{CPU, busiest.Resources[host.CPU], f.cleaner.CPUSeconds, load.SpareCores(h, brokers)},
 	} {
-		l := Limit{Kind: BrokerResource, Resource: x.resource, Name: x.resource.Label(), Evidence: x.resource.DescribeCapacity(x.capacity), IsEstimate: x.resource != DiskThroughput}
+		l := Limit{
+			Kind:       BrokerResource,
+			Resource:   x.resource,
+			Name:       x.resource.Label(),
+			Evidence:   x.resource.DescribeCapacity(x.capacity),
+			IsEstimate: x.resource != DiskThroughput,
+		}
 		if b.IsShared(x.resource) {
 			x.cleaner *= float64(brokers)
 			l.Evidence = "All brokers share the " + x.resource.Label() + " of one machine."
@@ -195,9 +209,18 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 	for _, x := range []struct {
 		resource       Resource
 		load, capacity float64
-	}{{IngressLimit, busiest.FromProducers, float64(b.MaxIngress)}, {EgressLimit, busiest.ToConsumers, float64(b.MaxEgress)}} {
+	}{
+		{IngressLimit, busiest.FromProducers, float64(b.MaxIngress)},
+		{EgressLimit, busiest.ToConsumers, float64(b.MaxEgress)},
+	} {
 		if x.capacity > 0 {
-			f.add(Limit{Kind: ProviderQuota, Resource: x.resource, Name: x.resource.Label(), Evidence: x.resource.DescribeCapacity(x.capacity), Used: x.load / x.capacity})
+			f.add(Limit{
+				Kind:     ProviderQuota,
+				Resource: x.resource,
+				Name:     x.resource.Label(),
+				Evidence: x.resource.DescribeCapacity(x.capacity),
+				Used:     x.load / x.capacity,
+			})
 		}
 	}
 }
@@ -206,7 +229,8 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 // replica traffic.
 func (r Resource) DescribeCapacity(capacity float64) string {
 	if r == CPU {
-		return "Each broker has " + format.Significant(capacity, 3) + " cores. The limit assumes that requests get larger and fewer as the CPU gets busier."
+		return "Each broker has " + format.Significant(capacity, 3) +
+			" cores. The limit assumes that requests get larger and fewer as the CPU gets busier."
 	}
 	text := "Each broker sustains at most " + format.ByteRate(capacity, 3)
 	if r == NetworkIn || r == NetworkOut || r == DiskThroughput {
@@ -218,14 +242,28 @@ func (r Resource) DescribeCapacity(capacity float64) string {
 // addBackgroundLimits adds the log cleaner and the uploads of tiered storage. They depend on the mean load,
 // because their work can wait on disk during the daily peak.
 func (f *limitFinder) addBackgroundLimits() {
-	f.add(Limit{Kind: LogCleaner, Name: "the log cleaner", Evidence: "Its work is assumed to grow in proportion to the load.", Used: f.cleaner.Utilization()})
+	f.add(Limit{
+		Kind:     LogCleaner,
+		Name:     "the log cleaner",
+		Evidence: "Its work is assumed to grow in proportion to the load.",
+		Used:     f.cleaner.Utilization(),
+	})
 	uploads := tiered.SteadyUploads(f.Spec, 0)
 	if most, _ := uploads.BrokerLimit(); most > 0 {
-		f.add(Limit{Kind: BrokerResource, Resource: Uploads, Name: Uploads.Label(), Evidence: Uploads.DescribeCapacity(most), Used: uploads.BytesPerSecond / most})
+		f.add(Limit{
+			Kind:     BrokerResource,
+			Resource: Uploads,
+			Name:     Uploads.Label(),
+			Evidence: Uploads.DescribeCapacity(most),
+			Used:     uploads.BytesPerSecond / most,
+		})
 	}
 	f.add(Limit{
-		Kind: PartitionUploads, Topic: uploads.BusiestTopic, Used: uploads.Connection,
-		Name: "the uploads of a single partition of topic " + uploads.BusiestTopic, Evidence: "A partition uploads one segment at a time.",
+		Kind:     PartitionUploads,
+		Topic:    uploads.BusiestTopic,
+		Used:     uploads.Connection,
+		Name:     "the uploads of a single partition of topic " + uploads.BusiestTopic,
+		Evidence: "A partition uploads one segment at a time.",
 	})
 }
 
@@ -234,8 +272,12 @@ func (f *limitFinder) addPartitionQuotas(b *BrokerCapacity) {
 	for t := 0; b.MaxPartitionIngress > 0 && t < len(f.bytes); t++ {
 		topic := &f.Spec.Topics[t]
 		f.add(Limit{
-			Kind: PartitionQuota, Topic: topic.Name, Name: "the partition quota of topic " + topic.Name, Used: slices.Max(f.bytes[t]) / float64(b.MaxPartitionIngress),
-			Evidence: fmt.Sprintf("The provider allows %s per partition, and the topic has %s.", format.ByteRate(float64(b.MaxPartitionIngress), 3), format.Count(topic.Partitions, "partition")),
+			Kind:  PartitionQuota,
+			Topic: topic.Name,
+			Name:  "the partition quota of topic " + topic.Name,
+			Used:  slices.Max(f.bytes[t]) / float64(b.MaxPartitionIngress),
+			Evidence: fmt.Sprintf("The provider allows %s per partition, and the topic has %s.",
+				format.ByteRate(float64(b.MaxPartitionIngress), 3), format.Count(topic.Partitions, "partition")),
 		})
 	}
 }

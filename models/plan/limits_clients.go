@@ -24,19 +24,35 @@ func (f *limitFinder) addClientLimits() {
 	quotas := producers.NewQuotaRegistry(f.Scenario)
 	for i := range f.Spec.Producers {
 		p := &f.Spec.Producers[i]
-		f.add(Limit{Kind: ClientQuota, Producer: p.Name, Name: "the quota of producer " + p.Name, Evidence: quotaEvidence, Used: quotas.ProducerAllowance(i).PeakUtilization(f.Streams)})
+		f.add(Limit{
+			Kind:     ClientQuota,
+			Producer: p.Name,
+			Name:     "the quota of producer " + p.Name,
+			Evidence: quotaEvidence,
+			Used:     quotas.ProducerAllowance(i).PeakUtilization(f.Streams),
+		})
 		f.addProducerConnections(i)
 	}
 	for i := range f.Spec.Groups {
 		g := &f.Spec.Groups[i]
 		f.addGroupLimits(g)
-		f.add(Limit{Kind: ClientQuota, Group: g.Name, Name: "the quota of group " + g.Name, Evidence: quotaEvidence, Used: quotas.GroupAllowance(i).PeakUtilization(f.Streams)})
+		f.add(Limit{
+			Kind:     ClientQuota,
+			Group:    g.Name,
+			Name:     "the quota of group " + g.Name,
+			Evidence: quotaEvidence,
+			Used:     quotas.GroupAllowance(i).PeakUtilization(f.Streams),
+		})
 	}
 	for _, l := range f.Spec.ConnectionLoads() {
 		if l.Group != nil {
 			f.add(Limit{
-				Kind: ClientConnections, Group: l.Group.Name, Name: "the connections of group " + l.Group.Name, Used: l.Utilization(), IsEstimate: true,
-				Evidence: "The socket buffers let a connection carry about " + format.ByteRate(l.Limit(), 2) + ".",
+				Kind:       ClientConnections,
+				Group:      l.Group.Name,
+				Name:       "the connections of group " + l.Group.Name,
+				Used:       l.Utilization(),
+				IsEstimate: true,
+				Evidence:   "The socket buffers let a connection carry about " + format.ByteRate(l.Limit(), 2) + ".",
 			})
 		}
 	}
@@ -61,15 +77,19 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	if members == 0 || hottest == 0 {
 		return
 	}
-	speed := fmt.Sprintf("A consumer of group %s processes %s records/s", g.Name, format.SignificantQuantity(rate, "", 3))
+	speed := fmt.Sprintf("A consumer of group %s processes %s records/s",
+		g.Name, format.SignificantQuantity(rate, "", 3))
 	isBlocked := classify.BlocksOnFailingRecords(g)
 	if isBlocked {
-		speed = fmt.Sprintf("With its blocking retries, group %s processes %s records/s per consumer and %s per partition",
-			g.Name, format.SignificantQuantity(rate, "", 3), format.SignificantQuantity(partitionRate, "", 3))
+		speed = fmt.Sprintf(
+			"With its blocking retries, group %s processes %s records/s per consumer and %s per partition",
+			g.Name, format.SignificantQuantity(rate, "", 3), format.SignificantQuantity(partitionRate, "", 3),
+		)
 	}
 	group := Limit{
 		Kind: GroupMembers, Group: g.Name, Name: "the consumers of group " + g.Name, IsEstimate: isBlocked,
-		Evidence: fmt.Sprintf("%s, and the group has %s for %s.", speed, describeMembers(g), format.Count(len(records), "partition")),
+		Evidence: fmt.Sprintf("%s, and the group has %s for %s.",
+			speed, describeMembers(g), format.Count(len(records), "partition")),
 	}
 	if g.IsShareGroup() {
 		group.Used = sumOf(records) / float64(members) / rate
@@ -81,12 +101,19 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	}
 	topic := &f.Spec.Topics[hottestTopic]
 	partition := Limit{
-		Kind: GroupPartitions, Group: g.Name, Topic: topic.Name, Name: "a single partition of topic " + topic.Name + " in group " + g.Name, Used: hottest / partitionRate, IsEstimate: isBlocked,
-		Evidence: speed + ", and each partition has only one consumer. The load is even, so more partitions and consumers raise the limit.",
+		Kind:       GroupPartitions,
+		Group:      g.Name,
+		Topic:      topic.Name,
+		Name:       "a single partition of topic " + topic.Name + " in group " + g.Name,
+		Used:       hottest / partitionRate,
+		IsEstimate: isBlocked,
+		Evidence: speed + ", and each partition has only one consumer. The load is even, " +
+			"so more partitions and consumers raise the limit.",
 	}
 	if share := hottest / sumOf(f.records[hottestTopic]); share*float64(topic.Partitions) > hotPartitionFactor {
 		partition.Kind = HotPartition
-		partition.Evidence = speed + ", and each partition has only one consumer. The keys send " + format.SignificantPercent(share, 2) + " of the topic's records to that partition."
+		partition.Evidence = speed + ", and each partition has only one consumer. The keys send " +
+			format.SignificantPercent(share, 2) + " of the topic's records to that partition."
 	}
 	group.Used = busiestMemberLoad(g, counts, records) / rate
 	if group.Used > partition.Used {
@@ -98,16 +125,22 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	f.add(partition)
 }
 
-// addRecordLockLimit adds the in-flight window of a share group on the busiest partition of a topic, given the records
-// per second of one consumer. While the group keeps up, each fetch locks one producer batch, which grows with the traffic.
+// addRecordLockLimit adds the in-flight window of a share group on the busiest partition of a
+// topic, given the records per second of one consumer. While the group keeps up, each fetch locks
+// one producer batch, which grows with the traffic.
 func (f *limitFinder) addRecordLockLimit(g *scenario.Group, t int, rate float64) {
 	config := &g.Config.Share
 	topic := &f.Spec.Topics[t]
 	hottest := slices.Max(f.records[t])
 	total := sumOf(f.records[t])
 	l := Limit{
-		Kind: RecordLocks, Group: g.Name, Topic: topic.Name, Name: "the record locks of group " + g.Name + " on topic " + topic.Name, IsEstimate: true,
-		Evidence: fmt.Sprintf("A partition has at most %s records in flight (share.partition.max.record.locks), and a consumer locks a whole batch at a time. The topic has %s.",
+		Kind:       RecordLocks,
+		Group:      g.Name,
+		Topic:      topic.Name,
+		Name:       "the record locks of group " + g.Name + " on topic " + topic.Name,
+		IsEstimate: true,
+		Evidence: fmt.Sprintf("A partition has at most %s records in flight (share.partition.max.record.locks), "+
+			"and a consumer locks a whole batch at a time. The topic has %s.",
 			format.Int(config.MaxRecordLocks), format.Count(topic.Partitions, "partition")),
 	}
 	if hottest/total*float64(topic.Partitions) > hotPartitionFactor {

@@ -39,7 +39,10 @@ func (f *limitFinder) busiestFetchers(placed *topology.Topology) []fetcherLoad {
 			for _, follower := range replicas[1:] {
 				key := fetcher{replicas[0], follower, int(thread)}
 				loads[key] += bytes
-				l := fetcherLoad{loads[key], float64(batch.MaxFetcherThroughput(placed.Broker(key.leader), placed.Broker(follower), window))}
+				l := fetcherLoad{
+					loads[key],
+					float64(batch.MaxFetcherThroughput(placed.Broker(key.leader), placed.Broker(follower), window)),
+				}
 				if l.utilization() > busiest[key.leader-1].utilization() {
 					busiest[key.leader-1] = l
 				}
@@ -52,7 +55,9 @@ func (f *limitFinder) busiestFetchers(placed *topology.Topology) []fetcherLoad {
 // addFetcherLimit adds the busiest replica fetcher. The leader's network gives it only the bandwidth that other
 // connections leave (an M/G/1 queue with processor sharing).
 func (f *limitFinder) addFetcherLimit() {
-	l := slices.MaxFunc(slices.Concat(f.fetchers...), func(a, b fetcherLoad) int { return cmp.Compare(a.utilization(), b.utilization()) })
+	l := slices.MaxFunc(slices.Concat(f.fetchers...), func(a, b fetcherLoad) int {
+		return cmp.Compare(a.utilization(), b.utilization())
+	})
 	bandwidth := f.bandwidth()
 	others := max(0, f.busiest.Resources[host.NetworkOut]-l.bytes)
 	f.addConnectionLimit(Limit{
@@ -60,7 +65,8 @@ func (f *limitFinder) addFetcherLimit() {
 		Used: serialUtilization(l.utilization(), func(traffic float64) float64 {
 			return traffic * l.bytes * (1/l.idleRate + 1/max(0, bandwidth-float64(traffic*others)) - 1/bandwidth)
 		}),
-		Evidence: fmt.Sprintf("A fetcher copies about %s between idle brokers, and num.replica.fetchers is %d.", format.ByteRate(l.idleRate, 2), f.Spec.Clusters[0].Config.ReplicaFetchers),
+		Evidence: fmt.Sprintf("A fetcher copies about %s between idle brokers, and num.replica.fetchers is %d.",
+			format.ByteRate(l.idleRate, 2), f.Spec.Clusters[0].Config.ReplicaFetchers),
 	})
 }
 
@@ -124,12 +130,14 @@ func (f *limitFinder) leaderLoads(producer int, placed *topology.Topology) []lea
 	return loads
 }
 
-// addProducerConnections adds the busiest connection of a producer. Its hottest partition needs a request for each batch.
+// addProducerConnections adds the busiest connection of a producer. Its hottest partition needs a
+// request for each batch.
 func (f *limitFinder) addProducerConnections(producer int) {
 	p := &f.Spec.Producers[producer]
 	l := Limit{
 		Kind: ClientConnections, Producer: p.Name, Name: "the connections of producer " + p.Name, IsEstimate: true,
-		Evidence: "A broker handles one request per connection at a time, and the producer has " + format.Count(p.Instances, "instance") + ".",
+		Evidence: "A broker handles one request per connection at a time, and the producer has " +
+			format.Count(p.Instances, "instance") + ".",
 	}
 	for i := range f.placements {
 		for b, led := range f.leaderLoads(producer, &f.placements[i]) {
@@ -154,7 +162,11 @@ func (f *limitFinder) addProducerConnections(producer int) {
 //   - The fetcher also copies the records of other requests, and the leader sends them to one follower after another.
 //   - Each message queues at both network interfaces (the Pollaczek-Khinchine formula, for messages of one batch).
 //     The fetcher's own bytes are left out there, because they have been counted already.
-func (f *limitFinder) producerConnectionLoad(r *producers.FullRequest, requests float64, placement, leader int) func(traffic float64) float64 {
+func (f *limitFinder) producerConnectionLoad(
+	r *producers.FullRequest,
+	requests float64,
+	placement, leader int,
+) func(traffic float64) float64 {
 	type queue struct{ messages, otherBytes float64 }
 	c := &f.Spec.Clusters[0]
 	fetcher := f.fetchers[placement][leader]
@@ -176,7 +188,9 @@ func (f *limitFinder) producerConnectionLoad(r *producers.FullRequest, requests 
 		seconds += float64(2*(mean-rtt.Median.Seconds())) + float64(deviation*math.Sqrt2*math.Erfinv((n-1)/(n+0.25)))
 		copying = fetcher.utilization() + fetcher.bytes*(n-1)/f.bandwidth()
 		// The leader sends two fetch responses and the acknowledgement, and a follower sends two fetch requests.
-		queues = []queue{{3, out - float64(n*fetcher.bytes)}, {2, followerIn - fetcher.bytes}, {2, followerOut}, {2, in}}
+		queues = []queue{
+			{3, out - float64(n*fetcher.bytes)}, {2, followerIn - fetcher.bytes}, {2, followerOut}, {2, in},
+		}
 	}
 	transfer := float64(min(r.BatchBytes, host.SocketBufferSize)) / f.bandwidth()
 	return func(traffic float64) float64 {

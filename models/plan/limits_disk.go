@@ -18,7 +18,8 @@ func MaxDiskUsage(spec *scenario.Spec) float64 {
 	most := 1.0
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
-		if o.Metric == metricname.DiskUsed && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) && o.Aggregate != scenario.AggregateProbability && o.Value > 0 {
+		if o.Metric == metricname.DiskUsed && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) &&
+			o.Aggregate != scenario.AggregateProbability && o.Value > 0 {
 			most = min(most, o.Value)
 		}
 	}
@@ -89,9 +90,11 @@ func (f *limitFinder) fullestDiskBytes(rates [][]retainedRate, traffic float64) 
 		rate := math.NaN()
 		size := 0.0
 		for p, r := range rates[t] {
-			if raised := max(0, r.usual+float64((traffic-1)*r.inPeak)); raised != rate { // Without keys, all partitions have the same rate.
+			// Without keys, all partitions have the same rate.
+			if raised := max(0, r.usual+float64((traffic-1)*r.inPeak)); raised != rate {
 				rate = raised
-				size = f.Spec.LocalBytes(t, rate, year, 1) + float64(rate*min(f.Spec.Topics[t].Config.FileDeleteDelay, year).Seconds())
+				size = f.Spec.LocalBytes(t, rate, year, 1) +
+					float64(rate*min(f.Spec.Topics[t].Config.FileDeleteDelay, year).Seconds())
 			}
 			for i := range f.placements {
 				for _, b := range f.placements[i].ReplicasOf(t, p) {
@@ -130,7 +133,13 @@ func (f *limitFinder) addDiskSpaceLimit(b *BrokerCapacity, peak time.Duration) {
 		}
 	}
 	today := f.fullestDiskBytes(rates, 1)
-	l := Limit{Kind: BrokerResource, Resource: DiskSpace, Name: DiskSpace.Label(), Used: today / size, IsExceededBeforePeak: isExceededBeforePeak}
+	l := Limit{
+		Kind:                 BrokerResource,
+		Resource:             DiskSpace,
+		Name:                 DiskSpace.Label(),
+		Used:                 today / size,
+		IsExceededBeforePeak: isExceededBeforePeak,
+	}
 	if low > lowest {
 		l.Traffic = low
 	}

@@ -23,9 +23,11 @@ consumers: [{group: g, topics: [t], members: 4, processing: 2 ms}]
 
 func TestLimitsMatchClosedForms(t *testing.T) {
 	t.Parallel()
-	const day, twoTopics = 864e9, "topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, partitions: 3, replication_factor: 3}];" +
+	const day, twoTopics = 864e9, "topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, " +
+		"partitions: 3, replication_factor: 3}];" +
 		"consumers.g.topics=[t, u];producers=[{name: p, topics: [t, u], rate: 1000/s, record_size: 1 KB}];"
-	const shareGroup = "consumers.g={group: g, topics: [t], members: 200, protocol: share, processing: 50 ms};topics.t.partitions=1;" +
+	const shareGroup = "consumers.g={group: g, topics: [t], members: 200, protocol: share, " +
+		"processing: 50 ms};topics.t.partitions=1;" +
 		"cluster.config={group.share.partition.max.record.locks: 100};producers.p.config={batch.size: 10000}"
 	for _, c := range []struct {
 		set, name string
@@ -36,32 +38,72 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 		{"", "the consumers of group g", GroupMembers, 0, 2},
 		{"consumers.g.members=5", "the consumers of group g", GroupMembers, 0, 2}, // Some still have three partitions.
 		{"consumers.g.members=20", "a single partition of topic t in group g", GroupPartitions, 0, 6},
-		{"consumers.g.autoscaler={kind: keda, min: 1, max: 6, lag_threshold: 1000}", "the consumers of group g", GroupMembers, 0, 3},
+		{
+			"consumers.g.autoscaler={kind: keda, min: 1, max: 6, lag_threshold: 1000}",
+			"the consumers of group g",
+			GroupMembers,
+			0,
+			3,
+		},
 		{"consumers.g.protocol=share;consumers.g.members=20", "the consumers of group g", GroupMembers, 0, 10},
 		// A batch has one record, so 100 consumers with 20 records/s each can work on the partition.
 		{shareGroup, "the record locks of group g on topic t", RecordLocks, 0, 2},
-		{shareGroup + ";producers.p.config={batch.size: 40000, linger.ms: 100}", "the record locks of group g on topic t", RecordLocks, 0, 0.5}, // four records
+		// four records
+		{
+			shareGroup + ";producers.p.config={batch.size: 40000, linger.ms: 100}",
+			"the record locks of group g on topic t",
+			RecordLocks,
+			0,
+			0.5,
+		},
 		{"producers.p.keys={count: 1}", "a single partition of topic t in group g", HotPartition, 0, 0.5},
 		// The range assignor gives the first three of six members a partition of each topic.
-		{twoTopics + "consumers.g.members=6;consumers.g.protocol=eager;consumers.g.config={partition.assignment.strategy: range}", "the consumers of group g", GroupMembers, 0, 1.5},
+		{
+			twoTopics +
+				"consumers.g.members=6;consumers.g.protocol=eager;consumers.g.config={partition.assignment.strategy: range}",
+			"the consumers of group g",
+			GroupMembers,
+			0,
+			1.5,
+		},
 		// A tenth of the records block their partition for 1 s, and each partition receives 83 records/s.
-		{"consumers.g.processing={time: 2 ms, failures: {share: 10 %, lasts: 1 s}, on_failure: block}", "a single partition of topic t in group g", GroupPartitions, 0, 1 / 0.102 / 83.3},
+		{
+			"consumers.g.processing={time: 2 ms, failures: {share: 10 %, lasts: 1 s}, on_failure: block}",
+			"a single partition of topic t in group g",
+			GroupPartitions,
+			0,
+			1 / 0.102 / 83.3,
+		},
 		{"", "disk space", BrokerResource, 0, 2e12 / day},
-		{"cluster.hardware.disk=500 GB", "disk space", BrokerResource, time.Hour, 5e11 / day}, // The disks are full before the peak.
+		// The disks are full before the peak.
+		{"cluster.hardware.disk=500 GB", "disk space", BrokerResource, time.Hour, 5e11 / day},
 		{"objectives=[max(disk.used) < 50 %]", "disk space", BrokerResource, 0, 1e12 / day},
 		{"", "disk space", BrokerResource, 6 * time.Hour, 1 + (2e12-day)/(day/4)},
 		{"", "disk space", BrokerResource, 96 * time.Hour, 2e12 / day}, // Retention is shorter than the peak.
 		{
-			"cluster.config={remote.log.storage.system.enable: true};topics.t.config.remote.storage.enable=true;topics.t.config.local.retention.ms=43200000",
+			"cluster.config={remote.log.storage.system.enable: " +
+				"true};topics.t.config.remote.storage.enable=true;topics.t.config.local.retention.ms=43200000",
 			"disk space", BrokerResource, 0, 2e12 / (day / 2),
 		},
-		{"topics.t.config.retention.bytes=1000000000;topics.t.config.file.delete.delay.ms=0;cluster.config={log.retention.check.interval.ms: 1}", "disk space", BrokerResource, 0, math.Inf(1)},
+		{
+			"topics.t.config.retention.bytes=1000000000;topics.t.config.file.delete.delay.ms=0;cluster.config={log.retention.check.interval.ms: 1}",
+			"disk space",
+			BrokerResource,
+			0,
+			math.Inf(1),
+		},
 		{"", "disk throughput", BrokerResource, 0, 26.2},
 		{"", "network in", BrokerResource, 0, 46.9},
 		{"producers.p.config={producer_byte_rate: 5000000}", "the quota of producer p", ClientQuota, 0, 1.5},
 		{"consumers.g.config={consumer_byte_rate: 5000000}", "the quota of group g", ClientQuota, 0, 1.5},
 		{"cluster.hardware=express.m7g.large", "ingress quota", ProviderQuota, 0, 3 * 1.638},
-		{"cluster.hardware=express.m7g.large;topics.t.partitions=3", "the partition quota of topic t", PartitionQuota, 0, 4.5},
+		{
+			"cluster.hardware=express.m7g.large;topics.t.partitions=3",
+			"the partition quota of topic t",
+			PartitionQuota,
+			0,
+			4.5,
+		},
 	} {
 		var overrides []scenario.Override
 		for assignment := range strings.SplitSeq(c.set, ";") {
@@ -95,10 +137,13 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 	kinds := map[LimitKind]bool{}
 	for bandwidth := 40.0; bandwidth < 1000; bandwidth *= 1.04 {
 		spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
-			{Path: "cluster.hardware.network", Value: fmt.Sprintf("%.0f MB/s", bandwidth)}, {Path: "producers.p.instances", Value: "50"},
+			{Path: "cluster.hardware.network", Value: fmt.Sprintf("%.0f MB/s", bandwidth)},
+			{Path: "producers.p.instances", Value: "50"},
 		})
 		limits := FindLimits(spec, new(CapacityOf(spec.Clusters[0].Brokers[0].Hardware)), 0)
-		first := limits[slices.IndexFunc(limits, func(l Limit) bool { return l.IsNetwork() || l.Kind == ReplicaFetchers })]
+		first := limits[slices.IndexFunc(limits, func(l Limit) bool {
+			return l.IsNetwork() || l.Kind == ReplicaFetchers
+		})]
 		if first.Traffic < previous {
 			t.Errorf("at %.0f MB/s, the capacity drops from %g to %+v", bandwidth, previous, first)
 		}
@@ -112,7 +157,10 @@ func TestCapacityGrowsWithBandwidth(t *testing.T) {
 
 func TestUnknownDiskSizeHasOnePrice(t *testing.T) {
 	t.Parallel()
-	spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{{Path: "cluster.hardware", Value: "kafka.m7g.2xlarge"}, {Path: "topics.t.config.retention.ms", Value: "604800000"}})
+	spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
+		{Path: "cluster.hardware", Value: "kafka.m7g.2xlarge"},
+		{Path: "topics.t.config.retention.ms", Value: "604800000"},
+	})
 	// Each of the three brokers keeps 6 TB, and a GiB costs $0.10 per month.
 	week := ScenarioClusterPrice(spec, 0)
 	spec.Topics[0].Config.RetentionTime = time.Hour

@@ -28,14 +28,19 @@ type DailyLoad struct {
 // SetLoad sets the demand's traffic and data sizes from a daily load.
 func (d *Demand) SetLoad(l DailyLoad) {
 	c := &scenario.RateCurve{
-		Shape: scenario.DiurnalRate, Peak: unit.Rate(l.Peak), Trough: unit.Rate(float64(l.Peak) / l.PeakToTrough), Period: day, Weekend: 1,
+		Shape:   scenario.DiurnalRate,
+		Peak:    unit.Rate(l.Peak),
+		Trough:  unit.Rate(float64(l.Peak) / l.PeakToTrough),
+		Period:  day,
+		Weekend: 1,
 	}
 	d.PeakIngress = l.Peak
 	d.MeanToPeakRatio = (1 + 1/l.PeakToTrough) / 2
 	d.RetainedBytes = unit.Bytes(math.Round(maxRetainedRecords(c, day, l.Retention)))
 	d.PendingDeleteBytes = unit.Bytes(float64(l.Peak) * kafkaconfig.DefaultFileDeleteDelay.Seconds())
 	if l.LocalRetention > 0 {
-		d.TieredBytes, d.RetainedBytes = d.RetainedBytes, unit.Bytes(math.Round(maxRetainedRecords(c, day, l.LocalRetention)))
+		d.TieredBytes, d.RetainedBytes = d.RetainedBytes,
+			unit.Bytes(math.Round(maxRetainedRecords(c, day, l.LocalRetention)))
 	}
 }
 
@@ -47,7 +52,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		return errors.New("the scenario has several clusters; plan them one at a time, each in its own file")
 	}
 	if i := slices.IndexFunc(spec.Producers, isClosedLoop); i >= 0 {
-		return fmt.Errorf("the load of producer %s is unknown, because it depends on latency (arrivals: after_ack); give it a rate and a different arrivals value", spec.Producers[i].Name)
+		return fmt.Errorf("the load of producer %s is unknown, because it depends on latency (arrivals: after_ack); "+
+			"give it a rate and a different arrivals value", spec.Producers[i].Name)
 	}
 	var in, written, read, kept, deleted, replicas float64
 	for t := range spec.Topics {
@@ -61,11 +67,14 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		deleted += float64(one.PendingDeleteBytes) * one.ReplicationFactor
 		replicas += float64(topic.Partitions) * one.ReplicationFactor
 		if one.TieredBytes > 0 && topic.HasUnlimitedRetention() {
-			return fmt.Errorf("topic %[1]s has unlimited retention, so its object storage keeps growing; to plan for one year of data, add --set topics.%[1]s.config.retention.ms=31536000000", topic.Name)
+			return fmt.Errorf("topic %[1]s has unlimited retention, so its object storage keeps growing; "+
+				"to plan for one year of data, add --set topics.%[1]s.config.retention.ms=31536000000", topic.Name)
 		}
 		if one.PeakIngress > 0 && hasUnlimitedRetention(topic) && !spec.IsCleaned(t) {
-			return fmt.Errorf("topic %[1]s has unlimited retention, so no disk is large enough; set a limit, as in --set topics.%[1]s.config.retention.ms=604800000. "+
-				"If the topic is compacted, it needs a running log cleaner and producers with a key count, such as keys: {count: 1000000}", topic.Name)
+			return fmt.Errorf("topic %[1]s has unlimited retention, so no disk is large enough; set a limit, "+
+				"as in --set topics.%[1]s.config.retention.ms=604800000. "+
+				"If the topic is compacted, it needs a running log cleaner and producers with a key count, "+
+				"such as keys: {count: 1000000}", topic.Name)
 		}
 	}
 	if in == 0 {
@@ -74,7 +83,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	d.PeakIngress = unit.ByteRate(in)
 	d.ReplicationFactor = written / in
 	d.ConsumerGroupsPerByte = read / in
-	if whole := math.Round(d.ReplicationFactor); math.Abs(d.ReplicationFactor-whole) < 1e-9 { // It is compared with broker counts.
+	// It is compared with broker counts.
+	if whole := math.Round(d.ReplicationFactor); math.Abs(d.ReplicationFactor-whole) < 1e-9 {
 		d.ReplicationFactor = whole
 	}
 	d.RetainedBytes = unit.Bytes(kept / d.ReplicationFactor)
@@ -88,7 +98,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		c := workload.NewCurve(p.Rate, spec.Duration)
 		n := c.Integral(c.End())
 		size := float64(p.RecordSize.Mean) * p.Config.CompressionRatio
-		if p.Rate.Shape == scenario.DiurnalRate && spec.Duration < p.Rate.Period { // A short run at the peak is not a typical day.
+		// A short run at the peak is not a typical day.
+		if p.Rate.Shape == scenario.DiurnalRate && spec.Duration < p.Rate.Period {
 			n = min(n, p.Rate.MeanRate(0, spec.Duration)*spec.Duration.Seconds())
 		}
 		bytes += n * size

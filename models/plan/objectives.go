@@ -17,19 +17,22 @@ const consumerRejoinTime = 2 * time.Minute
 func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 	for i := range objectives {
 		o := &objectives[i]
-		if (o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual) || o.Value <= 0 || o.Aggregate == scenario.AggregateProbability {
+		if (o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual) || o.Value <= 0 ||
+			o.Aggregate == scenario.AggregateProbability {
 			continue
 		}
 		limit := time.Duration(o.Value * float64(time.Second))
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
 		case metricname.LagTime:
-			if o.Aggregate == scenario.AggregateMax { // Shorten the tolerated consumer outage, because lag grows at least as long as the outage.
+			// Shorten the tolerated consumer outage, because lag grows at least as long as the outage.
+			if o.Aggregate == scenario.AggregateMax {
 				d.ToleratedConsumerOutage = min(d.ToleratedConsumerOutage, max(limit/2, limit-consumerRejoinTime))
 			}
 		case metricname.LagDrain:
 			d.MaxCatchUpTime = min(d.MaxCatchUpTime, limit)
 		case metricname.BrokerUtilization:
-			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // Convert the utilization objective, which limits the daily mean, to a limit on the peak.
+			// Convert the utilization objective, which limits the daily mean, to a limit on the peak.
+			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization {
 				d.MaxUtilization = most
 			}
 		}

@@ -26,7 +26,8 @@ func (p *Plan) Overrides(spec *scenario.Spec, d *Demand) (all []scenario.Overrid
 	if !c.HasManagedStorage() {
 		set("hardware.disk", p.exactDiskSize())
 	}
-	if v := p.Disk.Volume; v != nil && v == c.storageOptions(p.Machine)[0] { // The name of the hardware implies this volume type.
+	// The name of the hardware implies this volume type.
+	if v := p.Disk.Volume; v != nil && v == c.storageOptions(p.Machine)[0] {
 		b := p.BrokerCapacity()
 		set("hardware.disk_write", format.DecimalToSixPlaces(float64(b.DiskWriteRate)/float64(unit.MiB))+" MiB/s")
 		set("hardware.disk_read", format.DecimalToSixPlaces(float64(b.DiskReadRate)/float64(unit.MiB))+" MiB/s")
@@ -76,7 +77,9 @@ func (d *Demand) TieringOverrides(spec *scenario.Spec) (all []scenario.Override)
 		}
 	}
 	if c := &spec.Clusters[0]; len(all) > 0 && !c.Config.Tiered.Enabled {
-		all = append(all, scenario.Override{Path: c.OverridePath() + ".config." + kafkaconfig.TieredClusterSetting, Value: "true"})
+		all = append(all, scenario.Override{
+			Path: c.OverridePath() + ".config." + kafkaconfig.TieredClusterSetting, Value: "true",
+		})
 	}
 	return all
 }

@@ -36,7 +36,8 @@ func (d *Demand) PartitionCountFor(n int) int {
 	if d.Partitions > 0 {
 		return d.Partitions
 	}
-	least := max(minLeadersPerBroker*n, d.MinConsumers(), MinPartitions(d.PeakIngress, safePartitionWriteRate, d.PeakIngress))
+	least := max(minLeadersPerBroker*n, d.MinConsumers(),
+		MinPartitions(d.PeakIngress, safePartitionWriteRate, d.PeakIngress))
 	if d.losesConsumersWithZone() { // A surviving consumer must keep up with two partitions.
 		least = max(least, ceilInt(float64(2*d.PeakIngress/d.ConsumerThroughput)))
 	}

@@ -84,7 +84,8 @@ func (c *Catalogue) TieringRaisesRetention(d Demand) bool {
 		return false
 	}
 	d.SetLocalRetention(d.SuggestedLocalRetention())
-	return float64(c.withMinTieredRetention(d).TieredBytes) > float64(d.TieredBytes)*1.001 // The margin allows for rounding.
+	// The margin allows for rounding.
+	return float64(c.withMinTieredRetention(d).TieredBytes) > float64(d.TieredBytes)*1.001
 }
 
 // kafkaVersion returns the version of a cluster that replaces was, which may be nil.
@@ -94,7 +95,9 @@ func (c *Catalogue) kafkaVersion(was *scenario.Cluster) scenario.Version {
 	if was != nil {
 		version = was.Version
 	} else if c.Managed != nil {
-		i := slices.IndexFunc(all, func(v scenario.Version) bool { return strings.HasPrefix(c.Managed.KafkaVersion, v.String()) })
+		i := slices.IndexFunc(all, func(v scenario.Version) bool {
+			return strings.HasPrefix(c.Managed.KafkaVersion, v.String())
+		})
 		if i >= 0 {
 			version = all[i]
 		}
@@ -112,7 +115,11 @@ func (p *Plan) Adapter(was *scenario.Cluster, d *Demand) *platform.Adapter {
 	if x == nil {
 		return nil
 	}
-	return &platform.Adapter{Platform: x, Version: p.Catalogue.kafkaVersion(was), Defaults: x.DefaultSettings(p.Machine.Cores, d.TieredBytes > 0)}
+	return &platform.Adapter{
+		Platform: x,
+		Version:  p.Catalogue.kafkaVersion(was),
+		Defaults: x.DefaultSettings(p.Machine.Cores, d.TieredBytes > 0),
+	}
 }
 
 // PlatformNotes returns sentences on everything that the plan changes because its platform does not accept
@@ -129,11 +136,17 @@ func (p *Plan) PlatformNotes(spec *scenario.Spec, l *DailyLoad, d *Demand) (note
 	was := &spec.Clusters[0]
 	a := p.Adapter(was, d)
 	if a.Version != was.Version {
-		notes = append(notes, fmt.Sprintf("The plan uses Kafka %s, because %s does not offer %s.", a.Version, a.Platform.Name, was.Version))
+		notes = append(notes, fmt.Sprintf("The plan uses Kafka %s, because %s does not offer %s.",
+			a.Version, a.Platform.Name, was.Version))
 	}
 	hasELR := !a.Version.IsBefore(scenario.V41)
 	if was.ELR != hasELR && was.ELR == was.Version.IsBefore(scenario.V41) {
-		notes = append(notes, fmt.Sprintf("The plan uses eligible_leader_replicas: %t, which is the default of a new Kafka %s cluster.", hasELR, a.Version))
+		notes = append(
+			notes, fmt.Sprintf(
+				"The plan uses eligible_leader_replicas: %t, which is the default of a new Kafka %s cluster.",
+				hasELR, a.Version,
+			),
+		)
 	}
 	a.BrokerSettings(was)
 	p.topicSettings(a, spec, d)
@@ -166,9 +179,13 @@ func (p *Plan) topicSettings(a *platform.Adapter, spec *scenario.Spec, d *Demand
 func changedTopicDefaults(was, planned []scenario.Setting) (settings []scenario.Setting) {
 	after := kafkaconfig.TopicSettingRules(new(kafkaconfig.ClusterTopicDefaults(planned)))
 	for i, rule := range kafkaconfig.TopicSettingRules(new(kafkaconfig.ClusterTopicDefaults(was))) {
-		isWritten := slices.ContainsFunc(kafkaconfig.BrokerSynonyms(rule.Name), func(name string) bool { return kafkaconfig.HasSetting(was, name) })
+		isWritten := slices.ContainsFunc(kafkaconfig.BrokerSynonyms(rule.Name), func(name string) bool {
+			return kafkaconfig.HasSetting(was, name)
+		})
 		if (isWritten || rule.Name == minISRSetting) && rule.Get() != after[i].Get() {
-			settings = append(settings, scenario.Setting{Name: rule.Name, Value: rule.Get(), DefaultSource: "the cluster"})
+			settings = append(settings, scenario.Setting{
+				Name: rule.Name, Value: rule.Get(), DefaultSource: "the cluster",
+			})
 		}
 	}
 	return settings
@@ -178,7 +195,9 @@ func changedTopicDefaults(was, planned []scenario.Setting) (settings []scenario.
 func (l *DailyLoad) topic(d *Demand) *scenario.Topic {
 	t := &scenario.Topic{Name: "events", Config: kafkaconfig.DefaultTopicConfig()}
 	t.Config.RetentionTime = l.Retention
-	minISR := scenario.Setting{Name: minISRSetting, Value: strconv.Itoa(d.MinInSyncReplicas()), DefaultSource: "the plan"}
+	minISR := scenario.Setting{
+		Name: minISRSetting, Value: strconv.Itoa(d.MinInSyncReplicas()), DefaultSource: "the plan",
+	}
 	t.Settings = platform.WithMillis([]scenario.Setting{minISR}, "retention.ms", l.Retention)
 	if l.LocalRetention > 0 {
 		t.Settings = withTiering(t.Settings, &t.Config, min(l.LocalRetention, l.Retention))
@@ -210,7 +229,8 @@ func (c *Catalogue) clientTLSConfig() []string {
 // workloadConflict returns a sentence on why the provider cannot run the demand's scenario, or "".
 func (c *Catalogue) workloadConflict(d *Demand) string {
 	shareGroups := ""
-	if c.Platform != nil && d.workload != nil && slices.ContainsFunc(d.workload.Groups, func(g scenario.Group) bool { return g.IsShareGroup() }) {
+	if c.Platform != nil && d.workload != nil &&
+		slices.ContainsFunc(d.workload.Groups, func(g scenario.Group) bool { return g.IsShareGroup() }) {
 		shareGroups = c.Platform.ShareGroupConflict()
 	}
 	return cmp.Or(shareGroups, c.partitionQuotaConflict(d), d.Conflict)

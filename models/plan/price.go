@@ -19,7 +19,9 @@ func ProviderOf(h *scenario.Hardware) string {
 // FindInstanceType returns the catalogue's entry for the hardware, or nil. It also finds the MSK
 // broker that runs on an EC2 type, and the reverse.
 func (c *Catalogue) FindInstanceType(h *scenario.Hardware) *InstanceType {
-	i := slices.IndexFunc(c.Machines, func(m InstanceType) bool { return BaseTypeName(m.Name) == BaseTypeName(h.InstanceType()) })
+	i := slices.IndexFunc(c.Machines, func(m InstanceType) bool {
+		return BaseTypeName(m.Name) == BaseTypeName(h.InstanceType())
+	})
 	if i >= 0 {
 		return &c.Machines[i]
 	}
@@ -115,7 +117,9 @@ func (c *Catalogue) FindVolumeType(h *scenario.Hardware) *VolumeType {
 // storage, which is nil for local disks.
 func (c *Catalogue) volumeOf(m *InstanceType, h *scenario.Hardware) *VolumeType {
 	options := c.storageOptions(m)
-	named := slices.IndexFunc(options, func(v *VolumeType) bool { return v != nil && strings.Contains(h.Name, "-"+v.Name) })
+	named := slices.IndexFunc(options, func(v *VolumeType) bool {
+		return v != nil && strings.Contains(h.Name, "-"+v.Name)
+	})
 	return options[max(0, named)]
 }
 

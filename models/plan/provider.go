@@ -20,9 +20,11 @@ type ManagedService struct {
 	ClientCorePrice   float64 `yaml:"client_core_price"`  // hourly price of one core for a consumer or a mirror
 	IngestPrice       float64 `yaml:"ingest"`             // per GiB written
 	StoragePrice      float64 `yaml:"storage"`            // per GiB-month before replication; 0 if brokers have volumes
-	Internals         string  `yaml:"internals"`          // sentences on what is unknown about the service, and what is used instead
+	// sentences on what is unknown about the service, and what is used instead
+	Internals string `yaml:"internals"`
 
-	PartitionThroughput unit.ByteRate `yaml:"partition_throughput"` // highest write rate of one partition; 0 for no limit
+	// highest write rate of one partition; 0 for no limit
+	PartitionThroughput unit.ByteRate `yaml:"partition_throughput"`
 	ReplacesBrokers     bool          `yaml:"replaces_brokers"`
 	RemovesBrokers      bool          `yaml:"removes_brokers"`
 }

@@ -26,8 +26,17 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		return float64(d.RetainedBytes) / float64(200*mbPerSecond) / retention.Seconds()
 	}
 	nine := &Demand{PeakIngress: 300 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
-	transfer := &Demand{PeakIngress: 300 * mibPerSecond, MeanToPeakRatio: 1, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
-	consumers := &Demand{PeakIngress: 1e9, RecordSize: 1000, ConsumerGroupsPerByte: 1, ConsumerThroughput: 2.5e6, ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute}
+	transfer := &Demand{
+		PeakIngress: 300 * mibPerSecond, MeanToPeakRatio: 1, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3,
+	}
+	consumers := &Demand{
+		PeakIngress:             1e9,
+		RecordSize:              1000,
+		ConsumerGroupsPerByte:   1,
+		ConsumerThroughput:      2.5e6,
+		ToleratedConsumerOutage: 10 * time.Minute,
+		MaxCatchUpTime:          30 * time.Minute,
+	}
 	documented := &MSKSizingInput{Ingress: 500 * mibPerSecond, Egress: 1000 * mibPerSecond, UsesTieredStorage: true}
 	m5 := BrokerCapacity{DiskWriteRate: 1e12, NetworkRate: 93.75 * mbPerSecond}
 	for _, c := range []struct {
@@ -66,12 +75,24 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		{"members who catch up in time", float64(consumers.MinConsumers()), 534, 0},
 		{"the same of 540 partitions", float64(consumers.ConsumersForPartitions(540)), 540, 0},
 		{"the same of 1620, of which each takes three", float64(consumers.ConsumersForPartitions(1620)), 540, 0},
-		{"partitions for 20 MB/s, 5 written and 3 read by one", float64(MinPartitions(20*mbPerSecond, 5*mbPerSecond, 3*mbPerSecond)), 7, 0},
+		{
+			"partitions for 20 MB/s, 5 written and 3 read by one",
+			float64(MinPartitions(20*mbPerSecond, 5*mbPerSecond, 3*mbPerSecond)),
+			7,
+			0,
+		},
 
 		// keda issue 1983: at 100,000 records/s committed every 5 s, the scaler sees half an
 		// interval of lag. A threshold of 10,000 then requests 25 consumers, regardless of their
 		// throughput.
-		{"lag threshold for 25 members", float64((&Plan{ConsumersPerGroup: 25}).KEDASettings(&Demand{PeakIngress: 1e5, RecordSize: 1, MeanToPeakRatio: 1}).LagThreshold), 10_000, 0},
+		{
+			"lag threshold for 25 members",
+			float64((&Plan{ConsumersPerGroup: 25}).KEDASettings(&Demand{
+				PeakIngress: 1e5, RecordSize: 1, MeanToPeakRatio: 1,
+			}).LagThreshold),
+			10_000,
+			0,
+		},
 
 		// These cases count cross-zone traffic as AutoMQ, Redpanda and AWS do. The monthly costs
 		// use $0.02 per GiB and 30 days.
@@ -81,10 +102,36 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		{"a month of that", AWSCatalogue().zoneTransferCost(transfer, true), 40500, 1e-9},
 
 		// AWS's guide: three m5.large sustain 140.6, 93.8 and 70.3 MB/s for 0, 1 and 2 groups.
-		{"brokers for 140.6 MB/s nobody reads", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 140.6 * mbPerSecond, ReplicationFactor: 3})), 3, 0},
-		{"for 93.7 MB/s with a group", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 93.7 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 1})), 3, 0},
-		{"for 70.3 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.3 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 3, 0},
-		{"for 70.4 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.4 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 4, 0},
+		{
+			"brokers for 140.6 MB/s nobody reads",
+			float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 140.6 * mbPerSecond, ReplicationFactor: 3})),
+			3,
+			0,
+		},
+		{
+			"for 93.7 MB/s with a group",
+			float64(BrokerCountByAWSGuide(&m5, &Demand{
+				PeakIngress: 93.7 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 1,
+			})),
+			3,
+			0,
+		},
+		{
+			"for 70.3 MB/s with two",
+			float64(BrokerCountByAWSGuide(&m5, &Demand{
+				PeakIngress: 70.3 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2,
+			})),
+			3,
+			0,
+		},
+		{
+			"for 70.4 MB/s with two",
+			float64(BrokerCountByAWSGuide(&m5, &Demand{
+				PeakIngress: 70.4 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2,
+			})),
+			4,
+			0,
+		},
 	} {
 		if !(math.Abs(c.got-c.want) <= c.relativeTolerance*c.want) {
 			t.Errorf("%s: %g, want %g", c.name, c.got, c.want)
@@ -110,8 +157,10 @@ producers:
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
-	if d.PeakIngress != 30*mbPerSecond || !(math.Abs(d.MeanToPeakRatio-20./30) <= 1e-9) || !(math.Abs(float64(d.RetainedBytes)/(20e6*86400)-1) <= 1e-9) {
-		t.Errorf("%v at the peak, of which %.3f on average, and %v kept", d.PeakIngress/mbPerSecond, d.MeanToPeakRatio, d.RetainedBytes)
+	if d.PeakIngress != 30*mbPerSecond || !(math.Abs(d.MeanToPeakRatio-20./30) <= 1e-9) ||
+		!(math.Abs(float64(d.RetainedBytes)/(20e6*86400)-1) <= 1e-9) {
+		t.Errorf("%v at the peak, of which %.3f on average, and %v kept",
+			d.PeakIngress/mbPerSecond, d.MeanToPeakRatio, d.RetainedBytes)
 	}
 }
 
@@ -152,7 +201,13 @@ consumers:
 // reserved only if there are more brokers than the replication factor.
 func TestDiskSpaceForLostBrokerIsReservedOnlyAboveReplicationFactor(t *testing.T) {
 	t.Parallel()
-	d := Demand{PeakIngress: mbPerSecond, RetainedBytes: 1e12, ReplicationFactor: 3, Partitions: 12, ToleratedFailure: BrokerLost}
+	d := Demand{
+		PeakIngress:       mbPerSecond,
+		RetainedBytes:     1e12,
+		ReplicationFactor: 3,
+		Partitions:        12,
+		ToleratedFailure:  BrokerLost,
+	}
 	three, _ := d.diskUsage(&BrokerCapacity{}, 3)
 	four, _ := d.diskUsage(&BrokerCapacity{}, 4)
 	if three > 1.02e12 || four < 0.99e12 {
@@ -185,7 +240,9 @@ func TestTrafficMatchesRedpandaTable(t *testing.T) {
 	}{{3, 500, 500}, {5, 300, 300}, {7, 215, 215}} {
 		moved := d.TrafficPerBroker(c.nodes, Healthy)
 		copied := d.PeakIngress * 2 / unit.ByteRate(c.nodes)
-		for _, got := range []struct{ actual, want unit.ByteRate }{{moved.DiskWrite, c.written}, {moved.NetworkOut - copied, c.read}} {
+		for _, got := range []struct{ actual, want unit.ByteRate }{
+			{moved.DiskWrite, c.written}, {moved.NetworkOut - copied, c.read},
+		} {
 			if rounded := 5 * unit.ByteRate(math.Round(float64(got.actual/mbPerSecond)/5)); rounded != got.want {
 				t.Errorf("%d nodes: %v MB/s, want %v", c.nodes, got.actual/mbPerSecond, got.want)
 			}
@@ -197,7 +254,13 @@ func TestTrafficMatchesRedpandaTable(t *testing.T) {
 // hour. It can send 200 MB/s for one hour, and 400 MB/s not at all.
 func TestBurstCreditRunsOut(t *testing.T) {
 	t.Parallel()
-	h := &scenario.Hardware{NetworkBase: 100 * mbPerSecond, NetworkBurst: 300 * mbPerSecond, NetworkCredit: 30 * time.Minute, DiskWrite: 1000 * mbPerSecond, DiskBurst: 1000 * mbPerSecond}
+	h := &scenario.Hardware{
+		NetworkBase:   100 * mbPerSecond,
+		NetworkBurst:  300 * mbPerSecond,
+		NetworkCredit: 30 * time.Minute,
+		DiskWrite:     1000 * mbPerSecond,
+		DiskBurst:     1000 * mbPerSecond,
+	}
 	for in, want := range map[unit.ByteRate][]BurstLimit{
 		100: nil,
 		200: {{NetworkIn, time.Hour, 100 * mbPerSecond}},

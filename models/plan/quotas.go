@@ -32,12 +32,14 @@ func busiestPartitionOf(spec *scenario.Spec) (busiest partitionLoad) {
 // larger brokers do not help such a partition.
 func (c *Catalogue) partitionQuotaConflict(d *Demand) string {
 	rate := d.busiestPartition.share * float64(d.PeakIngress)
-	if c.Managed == nil || c.Managed.PartitionThroughput == 0 || rate <= float64(c.Managed.PartitionThroughput)*(1+1e-9) {
+	if c.Managed == nil || c.Managed.PartitionThroughput == 0 ||
+		rate <= float64(c.Managed.PartitionThroughput)*(1+1e-9) {
 		return ""
 	}
 	t := &d.workload.Topics[d.busiestPartition.topic]
 	limit := float64(c.Managed.PartitionThroughput)
-	return fmt.Sprintf("%s allows %s per partition, but a partition of topic %s receives %s. If its keys are spread evenly, the topic needs at least %d partitions.",
+	return fmt.Sprintf("%s allows %s per partition, but a partition of topic %s receives %s. "+
+		"If its keys are spread evenly, the topic needs at least %d partitions.",
 		c.Title, format.ByteRate(limit, 3), t.Name, format.ByteRate(rate, 3), ceilInt(float64(t.Partitions)*rate/limit))
 }
 
@@ -59,13 +61,18 @@ func ProviderQuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		}
 		worst := Limit{Used: 1 + 1e-9}
 		for _, l := range f.limits {
-			isOwnTopic := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.Name == l.Topic && t.Cluster == i })
+			isOwnTopic := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool {
+				return t.Name == l.Topic && t.Cluster == i
+			})
 			if (l.Kind == ProviderQuota || (l.Kind == PartitionQuota && isOwnTopic)) && l.Used > worst.Used {
 				worst = l
 			}
 		}
 		if worst.Kind != "" {
-			warnings = append(warnings, diag.ProviderQuotaExceeded.Warning(describeExceededQuota(&worst, &b, c.Title)+"; throttling is not simulated"))
+			warnings = append(
+				warnings, diag.ProviderQuotaExceeded.Warning(describeExceededQuota(&worst, &b, c.Title)+
+					"; throttling is not simulated"),
+			)
 		}
 	}
 	return warnings

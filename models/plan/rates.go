@@ -46,8 +46,12 @@ func GroupsOverride(spec *scenario.Spec, d Demand, n int) scenario.Override {
 	}
 	d.ConsumerGroupsPerByte = float64(n)
 	for i := range n {
-		groups = append(groups, fmt.Sprintf("{group: readers-%d, topics: [%s], members: %d, protocol: cooperative, processing: {time: %s us}}",
-			i+1, strings.Join(topics, ", "), d.ConsumersForPartitions(d.Partitions), format.DecimalToSixPlaces(1e6*float64(d.RecordSize)/float64(d.ConsumerThroughput))))
+		groups = append(groups,
+			fmt.Sprintf(
+				"{group: readers-%d, topics: [%s], members: %d, protocol: cooperative, processing: {time: %s us}}",
+				i+1, strings.Join(topics, ", "), d.ConsumersForPartitions(d.Partitions),
+				format.DecimalToSixPlaces(1e6*float64(d.RecordSize)/float64(d.ConsumerThroughput)),
+			))
 	}
 	return scenario.Override{Path: "consumers", Value: "[" + strings.Join(groups, ", ") + "]"}
 }
@@ -79,14 +83,18 @@ func RateOverrides(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) 
 		for _, t := range p.TopicIndexes() {
 			rate += megabytesOf(t) / float64(producerCounts[t])
 		}
-		changes = append(changes, scenario.Override{Path: "producers." + p.Name + ".rate", Value: format.DecimalToSixPlaces(rate/p.Config.CompressionRatio) + " MB/s"})
+		changes = append(changes, scenario.Override{
+			Path:  "producers." + p.Name + ".rate",
+			Value: format.DecimalToSixPlaces(rate/p.Config.CompressionRatio) + " MB/s",
+		})
 	}
 	if len(changes) > 0 {
 		return changes
 	}
 	var list []string
 	for t := range spec.Topics {
-		list = append(list, fmt.Sprintf("{name: %[1]q, topic: %[1]q, rate: %s MB/s, record_size: %d B, client: java}", spec.Topics[t].Name, format.DecimalToSixPlaces(megabytesOf(t)), int64(record)))
+		list = append(list, fmt.Sprintf("{name: %[1]q, topic: %[1]q, rate: %s MB/s, record_size: %d B, client: java}",
+			spec.Topics[t].Name, format.DecimalToSixPlaces(megabytesOf(t)), int64(record)))
 	}
 	return []scenario.Override{{Path: "producers", Value: "[" + strings.Join(list, ", ") + "]"}}
 }

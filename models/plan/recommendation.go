@@ -48,13 +48,17 @@ type Recommendation struct {
 	LoadFactorAtFullVolumes float64
 	// Bottleneck is the resource that saturates first as the load grows, assuming that volumes grow
 	// with the load.
-	Bottleneck                  ResourceUsage
-	LoadFactorAtSaturation      float64              // multiple of the highest demand at which Bottleneck saturates
-	ScaleOut, BrokerReplacement ReassignmentEstimate // estimated reassignments for adding one broker per zone, and for replacing one broker
-	ResyncTime                  time.Duration        // catch-up time after a zone or broker was down for an hour at peak
-	AWSGuideBrokers             int                  // broker count that AWS's sizing guide gives for the best plan's instance type
-	MSKScriptBrokers            int                  // broker count from AWS's MSK sizing script; 0 if the instance type has no MSK limits
-	MSKExpressBrokers           int                  // number of MSK Express brokers that AWS's sizing script gives
+	Bottleneck             ResourceUsage
+	LoadFactorAtSaturation float64 // multiple of the highest demand at which Bottleneck saturates
+	// estimated reassignments for adding one broker per zone, and for replacing one broker
+	ScaleOut, BrokerReplacement ReassignmentEstimate
+	// catch-up time after a zone or broker was down for an hour at peak
+	ResyncTime time.Duration
+	// broker count that AWS's sizing guide gives for the best plan's instance type
+	AWSGuideBrokers int
+	// broker count from AWS's MSK sizing script; 0 if the instance type has no MSK limits
+	MSKScriptBrokers  int
+	MSKExpressBrokers int // number of MSK Express brokers that AWS's sizing script gives
 }
 
 // An AlternativePlan is the plan for an instance type that was not among the best. It includes the
@@ -100,7 +104,9 @@ func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
 	for _, f := range req.loadFactors() {
 		d := req.Demand.Scaled(f)
 		if candidates, _ := ChoosePlans(c, &d); len(candidates) > 0 {
-			a.PlansByLoad = append(a.PlansByLoad, CheapestForLoadLevel{f, candidates[0], f * candidates[0].SafeGrowthFactor(&d)})
+			a.PlansByLoad = append(a.PlansByLoad, CheapestForLoadLevel{
+				f, candidates[0], f * candidates[0].SafeGrowthFactor(&d),
+			})
 		}
 	}
 	c.AnalyzeBestPlan(&a, req)
@@ -114,7 +120,8 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 	best := &a.Plans[0]
 	b := best.BrokerCapacity()
 	for i := range a.Alternatives {
-		a.Alternatives[i].BottleneckAtBestPlanSize = UsageClosestToLimit(c.usagesWithBrokers(&a.Alternatives[i].Plan, &high, best.Brokers))
+		a.Alternatives[i].BottleneckAtBestPlanSize = UsageClosestToLimit(c.usagesWithBrokers(&a.Alternatives[i].Plan,
+			&high, best.Brokers))
 	}
 	a.Savings, a.Tradeoffs = c.findSavings(req, best), c.findTradeoffs(req, &high, best)
 	a.Bottleneck = best.FirstToSaturate(&high)
@@ -123,7 +130,8 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 	if best.Disk.Volume != nil {
 		a.LoadFactorAtFullVolumes = DiskSpace.loadFactorAtSaturation(best.ResourceUsages)
 	}
-	a.ScaleOut, a.BrokerReplacement = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones)), high.EstimateBrokerReplacement(&b, best.Brokers)
+	a.ScaleOut, a.BrokerReplacement = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones)),
+		high.EstimateBrokerReplacement(&b, best.Brokers)
 	if high.ToleratedFailure != Healthy {
 		a.ResyncTime = high.ResyncTime(&b, best.Brokers, high.ToleratedFailure, ZoneOutageDuration)
 	}
@@ -132,7 +140,11 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 	a.MSKScriptBrokers = 0
 	a.MSKExpressBrokers = 0
 	if k := best.Machine.MSK; k != nil && high.ConsumerGroupsPerByte > 0 {
-		mskDemand := MSKSizingInput{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte), UsesTieredStorage: high.TieredBytes > 0}
+		mskDemand := MSKSizingInput{
+			Ingress:           high.PeakIngress,
+			Egress:            high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte),
+			UsesTieredStorage: high.TieredBytes > 0,
+		}
 		a.MSKScriptBrokers = k.BrokerCountByMSKScript(&mskDemand)
 		if k.ExpressIngress > 0 {
 			a.MSKExpressBrokers = k.ExpressBrokerCountByMSKScript(&mskDemand)
@@ -170,7 +182,8 @@ func (c *Catalogue) findTradeoffs(req *SizingRequest, d *Demand, best *Plan) []T
 		}
 	}
 	if req.CompressionRatio == 0 && req.UncompressedShare > 0 {
-		try("with zstd, if the records are not compressed yet and shrink 2.5 times", d.compressed(req.UncompressedShare, typicalCompressionRatio))
+		try("with zstd, if the records are not compressed yet and shrink 2.5 times",
+			d.compressed(req.UncompressedShare, typicalCompressionRatio))
 	}
 	less := *d
 	less.TieredBytes, less.RetainedBytes = d.TieredBytes/2, min(d.RetainedBytes, max(d.RetainedBytes, d.TieredBytes)/2)

@@ -24,7 +24,8 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 	switch {
 	case d.ToleratedFailure != Healthy:
 		d.ReplicationFactor = defaultReplicationFactor
-		reason = fmt.Sprintf("replication factor 3, so that writes continue with %s and each acknowledged record is still on two brokers", d.ToleratedFailure.Label())
+		reason = fmt.Sprintf("replication factor 3, so that writes continue with %s and each acknowledged record is "+
+			"still on two brokers", d.ToleratedFailure.Label())
 	case required == 0:
 		d.ReplicationFactor = defaultReplicationFactor
 		return "replication factor 3, the usual choice, because no failure or durability objective requires another"
@@ -34,7 +35,10 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 		d.ReplicationFactor++
 	}
 	if required > 0 && (d.ReplicationFactor > least || reason == "") {
-		reason = fmt.Sprintf("replication factor %g, which gives %.1f nines of durability against independent disk failures", d.ReplicationFactor, d.durabilityNines())
+		reason = fmt.Sprintf(
+			"replication factor %g, which gives %.1f nines of durability against independent disk failures",
+			d.ReplicationFactor, d.durabilityNines(),
+		)
 		fewer := *d
 		if d.ReplicationFactor > 1 {
 			fewer.ReplicationFactor--
@@ -54,8 +58,12 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 func (d *Demand) durabilityNines() float64 {
 	lossesPerYear := scenario.DataLossesPerYear(scenario.AWSNVMe)
 	repairYears := max(d.MaxRereplicationTime, time.Hour).Hours() / year.Hours()
-	retainedFraction := float64(d.RetainedBytes+d.TieredBytes) / (float64(d.PeakIngress) * d.MeanToPeakRatio * year.Seconds())
-	return max(0, -math.Log10(d.ReplicationFactor*lossesPerYear*math.Pow(lossesPerYear*repairYears, d.ReplicationFactor-1)*min(1, retainedFraction)))
+	retainedFraction := float64(d.RetainedBytes+d.TieredBytes) /
+		(float64(d.PeakIngress) * d.MeanToPeakRatio * year.Seconds())
+	return max(
+		0, -math.Log10(d.ReplicationFactor*lossesPerYear*math.Pow(lossesPerYear*repairYears, d.ReplicationFactor-1)*
+			min(1, retainedFraction)),
+	)
 }
 
 // requiredDurabilityNines returns the highest durability, in nines, that the objectives require, or 0 if they

@@ -28,7 +28,12 @@ func TestReplicationFactorMeetsDurabilityObjective(t *testing.T) {
 		{"no objective", Healthy, nil, 3},
 		{"3 nines", Healthy, nines(3), 1},
 		{"5 nines", Healthy, nines(5), 2},
-		{"99.999 %", Healthy, []scenario.Objective{{Metric: "durability.acked", Op: scenario.OpGreater, Value: 0.99999}}, 2},
+		{
+			"99.999 %",
+			Healthy,
+			[]scenario.Objective{{Metric: "durability.acked", Op: scenario.OpGreater, Value: 0.99999}},
+			2,
+		},
 		{"broker loss, 12 nines", BrokerLost, nines(12), 4},
 	} {
 		d := typicalDemand()

@@ -100,7 +100,9 @@ func (p *Plan) remapFaultTarget(text string, racks []string) string {
 // removeManualAssignment replaces a topic's manual replica assignment with the equivalent partition count
 // and replication factor. It reports whether the topic had an assignment.
 func removeManualAssignment(topic *yamltree.Node) bool {
-	at := slices.IndexFunc(topic.Entries, func(e yamltree.Entry) bool { return e.Key == "assignment" && len(e.Value.Items) > 0 })
+	at := slices.IndexFunc(topic.Entries, func(e yamltree.Entry) bool {
+		return e.Key == "assignment" && len(e.Value.Items) > 0
+	})
 	if at < 0 {
 		return false
 	}
@@ -118,7 +120,9 @@ func addTopicCounts(topic *yamltree.Node, partitions, replicas int) (isChanged b
 		value int
 	}{{"partitions", partitions}, {"replication_factor", replicas}} {
 		if topic.Get(count.key) == nil {
-			topic.Entries = append(topic.Entries, yamltree.Entry{Key: count.key, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: strconv.Itoa(count.value)}})
+			topic.Entries = append(topic.Entries, yamltree.Entry{
+				Key: count.key, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: strconv.Itoa(count.value)},
+			})
 			isChanged = true
 		}
 	}

@@ -16,7 +16,13 @@ func TestRetainedRecordsOfDiurnalLoadMatchClosedForm(t *testing.T) {
 	for _, c := range []struct {
 		retention time.Duration
 		share     float64 // expected records as a fraction of peak rate × retention
-	}{{4 * time.Hour, 0.982}, {6 * time.Hour, 0.960}, {8 * time.Hour, 0.931}, {24 * time.Hour, 0.6}, {7 * 24 * time.Hour, 0.6}} {
+	}{
+		{4 * time.Hour, 0.982},
+		{6 * time.Hour, 0.960},
+		{8 * time.Hour, 0.931},
+		{24 * time.Hour, 0.6},
+		{7 * 24 * time.Hour, 0.6},
+	} {
 		got := maxRetainedRecords(rate, day, c.retention) / (1e6 * c.retention.Seconds())
 		if !(math.Abs(got-c.share) <= 0.0005) {
 			t.Errorf("retention %v: %.4f of peak × time, want %.3f", c.retention, got, c.share)

@@ -23,7 +23,9 @@ const (
 
 // Label returns the name of the saving for people.
 func (k SavingKind) Label() string {
-	return [...]string{"same-zone reads", "resizing", "compression", "tiered storage", "consumer autoscaling", "another provider"}[k]
+	return [...]string{
+		"same-zone reads", "resizing", "compression", "tiered storage", "consumer autoscaling", "another provider",
+	}[k]
 }
 
 // A SavingStep is one step towards the cheapest safe cluster. Its plan includes all earlier steps.
@@ -181,7 +183,12 @@ func (c *Catalogue) findSavings(req *SizingRequest, best *Plan) []SavingStep {
 
 // FindClusterSavings returns the steps from an existing cluster, as priced by PriceCluster, to the
 // cheapest safe one. The last step may move to one of the other providers.
-func (c *Catalogue) FindClusterSavings(req *SizingRequest, spec *scenario.Spec, today *Plan, others []*Catalogue) []SavingStep {
+func (c *Catalogue) FindClusterSavings(
+	req *SizingRequest,
+	spec *scenario.Spec,
+	today *Plan,
+	others []*Catalogue,
+) []SavingStep {
 	s := savingSearch{demand: req.Demand, cost: today.Cost, existing: spec, existingIngress: req.Demand.PeakIngress}
 	nearest := c.ApplySaving(req, s.demand, FollowerFetching)
 	s.try(FollowerFetching, nearest, c.PriceCluster(&nearest, &spec.Clusters[0], today.Disk.Size))

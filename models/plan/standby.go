@@ -51,7 +51,8 @@ func (p *Plan) RegionOutageYAML(d Demand) string {
 	w.Linef("links: [{between: [primary, standby], rtt: %d ms}]", StandbyRTT.Milliseconds())
 	w.Lines("topics:")
 	for _, name := range clusters {
-		w.Linef("  - {name: events, cluster: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d}}",
+		w.Linef("  - {name: events, cluster: %s, partitions: %d, replication_factor: %d, "+
+			"config: {min.insync.replicas: %d}}",
 			name, p.Partitions, ceilInt(d.ReplicationFactor), d.MinInSyncReplicas())
 	}
 	w.Lines("producers:")

@@ -29,15 +29,19 @@ func (d *Demand) uploadDiskReads(b *BrokerCapacity, n int) float64 {
 	if d.TieredBytes == 0 {
 		return 0
 	}
-	openSegments := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) * cmp.Or(d.tieredSegmentBytes, plannedSegmentBytes)
-	return float64(d.PeakIngress) * (1 - d.UntieredShare) * tiered.UploadDiskReadShare(float64(b.PageCache), openSegments) / float64(n)
+	openSegments := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) *
+		cmp.Or(d.tieredSegmentBytes, plannedSegmentBytes)
+	return float64(d.PeakIngress) * (1 - d.UntieredShare) *
+		tiered.UploadDiskReadShare(float64(b.PageCache), openSegments) / float64(n)
 }
 
 // LongestObjectStoreOutage returns how long n brokers with the given disks can take the peak load without
 // uploads. Segments that were uploaded earlier still expire, so the local retention counts as free space.
 func (d *Demand) LongestObjectStoreOutage(n int, diskBytes float64) time.Duration {
-	open := min(float64(d.RetainedBytes), float64(d.PartitionCountFor(n))*cmp.Or(d.tieredSegmentBytes, plannedSegmentBytes))
-	free := diskBytes*float64(n)/d.ReplicationFactor - float64(d.RetainedBytes)*d.untieredDiskShare - open - float64(d.PendingDeleteBytes)
+	open := min(float64(d.RetainedBytes),
+		float64(d.PartitionCountFor(n))*cmp.Or(d.tieredSegmentBytes, plannedSegmentBytes))
+	free := diskBytes*float64(n)/d.ReplicationFactor - float64(d.RetainedBytes)*d.untieredDiskShare - open -
+		float64(d.PendingDeleteBytes)
 	return transferTime(max(0, free), float64(d.PeakIngress)*(1-d.UntieredShare))
 }
 
@@ -112,7 +116,8 @@ func (d *Demand) SetLocalRetention(local time.Duration) {
 func writeObjectStore(w *writer.Writer, c *scenario.Cluster) {
 	if c != nil && c.Config.Tiered.Enabled && c.ObjectStore != scenario.DefaultObjectStore() {
 		w.Linef("  object_store: {latency: %s, throughput: %s MB/s}",
-			format.ExactDuration(c.ObjectStore.Latency), format.DecimalToSixPlaces(float64(c.ObjectStore.Throughput)/1e6))
+			format.ExactDuration(c.ObjectStore.Latency),
+			format.DecimalToSixPlaces(float64(c.ObjectStore.Throughput)/1e6))
 	}
 }
 
@@ -120,8 +125,11 @@ func writeObjectStore(w *writer.Writer, c *scenario.Cluster) {
 func withTiering(settings []scenario.Setting, c *scenario.TopicConfig, local time.Duration) []scenario.Setting {
 	c.Tiered.Enabled = true
 	c.Tiered.LocalRetentionTime = local
-	others := slices.DeleteFunc(slices.Clone(settings), func(s scenario.Setting) bool { return s.Name == kafkaconfig.TieredTopicSetting })
-	return platform.WithMillis(append(others, scenario.Setting{Name: kafkaconfig.TieredTopicSetting, Value: "true"}), "local.retention.ms", local)
+	others := slices.DeleteFunc(slices.Clone(settings), func(s scenario.Setting) bool {
+		return s.Name == kafkaconfig.TieredTopicSetting
+	})
+	return platform.WithMillis(append(others, scenario.Setting{Name: kafkaconfig.TieredTopicSetting, Value: "true"}),
+		"local.retention.ms", local)
 }
 
 // withPlannedTopics returns a scenario's source in which the topics have their planned settings. If any
@@ -138,9 +146,11 @@ func (p *Plan) withPlannedTopics(source string, spec *scenario.Spec, d *Demand) 
 		t := &spec.Topics[i]
 		item := findTopicEntry(topics.Items, t.Name)
 		if item == nil {
-			item, _ = yamltree.Read(fmt.Appendf(nil, "{name: %s, partitions: %d, replication_factor: %d}", rewrite.QuoteJSON(t.Name), t.Partitions, t.ReplicationFactor), false)
+			item, _ = yamltree.Read(fmt.Appendf(nil, "{name: %s, partitions: %d, replication_factor: %d}",
+				rewrite.QuoteJSON(t.Name), t.Partitions, t.ReplicationFactor), false)
 			topics.Items = append(topics.Items, item)
-		} else if item.Get("assignment") == nil { // The planned cluster lacks num.partitions and default.replication.factor.
+		} else if item.Get("assignment") == nil {
+			// The planned cluster lacks num.partitions and default.replication.factor.
 			isChanged = addTopicCounts(item, t.Partitions, t.ReplicationFactor) || isChanged
 		}
 		isChanged = isChanged || !slices.Equal(settings, slices.Concat(t.Settings, t.OtherSettings))

@@ -58,11 +58,16 @@ func TrafficBounds(spec *scenario.Spec) []guarantee.Bound {
 
 // topicDemand returns the demand that one topic places on its cluster.
 func topicDemand(spec *scenario.Spec, topic int) Demand {
-	d := Demand{PeakIngress: peakIngress(spec, topic), ReplicationFactor: float64(spec.Topics[topic].ReplicationFactor), RetainedBytes: retainedBytes(spec, topic)}
+	d := Demand{
+		PeakIngress:       peakIngress(spec, topic),
+		ReplicationFactor: float64(spec.Topics[topic].ReplicationFactor),
+		RetainedBytes:     retainedBytes(spec, topic),
+	}
 	d.setTieredTopic(spec, topic)
 	// Cap file.delete.delay.ms at one year, so that the byte count fits in an int64 even if the
 	// delay is unlimited.
-	d.PendingDeleteBytes = unit.Bytes(float64(d.PeakIngress) * min(spec.Topics[topic].Config.FileDeleteDelay, year).Seconds())
+	d.PendingDeleteBytes = unit.Bytes(float64(d.PeakIngress) *
+		min(spec.Topics[topic].Config.FileDeleteDelay, year).Seconds())
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) && spec.Clusters[g.Cluster].CanCreateOffsetsTopic() {
 			d.ConsumerGroupsPerByte++
@@ -103,7 +108,9 @@ func diskUsageTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 	partitions := float64(t.Partitions)
 	segment := float64(t.Config.SegmentBytes)
 	term := guarantee.Term{
-		Name: "topic traffic", Of: t.Name, Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
+		Name:    "topic traffic",
+		Of:      t.Name,
+		Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
 		Inputs: []guarantee.Input{
 			{Name: "bytes kept", Value: float64(d.RetainedBytes), Unit: "bytes"},
 			{Name: "bytes awaiting deletion", Value: float64(d.PendingDeleteBytes), Unit: "bytes"},

@@ -26,12 +26,18 @@ const (
 
 // Label returns the name of the resource for people.
 func (r Resource) Label() string {
-	return [...]string{"network in", "network out", "disk throughput", "CPU", "disk space", "replica count", "ingress quota", "egress quota", "upload rate"}[r]
+	return [...]string{
+		"network in", "network out", "disk throughput", "CPU", "disk space", "replica count", "ingress quota",
+		"egress quota", "upload rate",
+	}[r]
 }
 
 // String returns the name of the resource in JSON.
 func (r Resource) String() string {
-	return [...]string{"network in", "network out", "disk throughput", "cpu", "disk space", "partitions", "ingress quota", "egress quota", "upload rate"}[r]
+	return [...]string{
+		"network in", "network out", "disk throughput", "cpu", "disk space", "partitions", "ingress quota",
+		"egress quota", "upload rate",
+	}[r]
 }
 
 // Unit returns the unit of the resource's load, in the form that format.Quantity accepts.
@@ -101,8 +107,10 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 		if s == Healthy && r <= CPU {
 			most = min(most, cmp.Or(d.MaxUtilization, 1), cmp.Or(b.MaxUtilization, 1))
 		}
-		if s == Rereplicating && b.IsShared(r) && r != NetworkOut { // Only one of the brokers on the machine has the extra load.
-			load = all[r].Load + (load-all[r].Load)/float64(n) // all starts with the healthy state, in the order of Resource.
+		// Only one of the brokers on the machine has the extra load.
+		if s == Rereplicating && b.IsShared(r) && r != NetworkOut {
+			// all starts with the healthy state, in the order of Resource.
+			load = all[r].Load + (load-all[r].Load)/float64(n)
 		}
 		limit *= b.shareOf(r, float64(n)*(1-d.fractionOfBrokersDown(n, s)))
 		all = append(all, ResourceUsage{r, s, load, fixed, limit, most})
@@ -117,11 +125,13 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ToleratedConsumerOutage.Seconds() {
 			t.DiskRead = 0
 		}
-		disk := float64(t.DiskWrite) + (float64(t.DiskRead)+d.uploadDiskReads(b, n))*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
+		disk := float64(t.DiskWrite) +
+			(float64(t.DiskRead)+d.uploadDiskReads(b, n))*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
 		add(NetworkIn, s, float64(t.NetworkIn), 0, float64(b.NetworkRate))
 		add(NetworkOut, s, float64(t.NetworkOut), 0, float64(b.NetworkRate))
 		add(DiskThroughput, s, disk+cleanerDisk, 0, float64(b.DiskWriteRate))
-		add(CPU, s, cleanerCores+fixedCores+float64(t.NetworkIn+t.NetworkOut)*coresPerByte, fixedCores, float64(b.Cores))
+		add(CPU, s, cleanerCores+fixedCores+float64(t.NetworkIn+t.NetworkOut)*coresPerByte, fixedCores,
+			float64(b.Cores))
 	}
 	replicas := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n)
 	add(PartitionCount, Healthy, replicas, replicas, float64(b.RecommendedReplicas()))
@@ -132,7 +142,8 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 	}
 	if d.maxUploadRate > 0 && !b.HasManagedStorage {
 		for _, s := range slices.Compact([]ClusterState{Healthy, d.ToleratedFailure}) {
-			add(Uploads, s, float64(d.PeakIngress)*d.meanUploadShare/float64(n)/(1-d.fractionOfBrokersDown(n, s)), 0, d.maxUploadRate)
+			add(Uploads, s, float64(d.PeakIngress)*d.meanUploadShare/float64(n)/(1-d.fractionOfBrokersDown(n, s)), 0,
+				d.maxUploadRate)
 		}
 	}
 	if b.DiskSize > 0 {
@@ -153,7 +164,8 @@ func (b *BrokerCapacity) pageCacheSeconds(write unit.ByteRate) float64 {
 // The second result is the space for those segments alone. Both results include any room
 // for a share of a lost broker's data.
 func (d *Demand) diskUsage(b *BrokerCapacity, n int) (bytes, fixed float64) {
-	fixed = float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) * min(defaultSegmentBytes, float64(d.RetainedBytes)/float64(d.PartitionCountFor(n)))
+	fixed = float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) *
+		min(defaultSegmentBytes, float64(d.RetainedBytes)/float64(d.PartitionCountFor(n)))
 	bytes = float64(d.RetainedBytes+d.PendingDeleteBytes)*d.ReplicationFactor/float64(n) + fixed
 	return bytes * d.diskReserveFactor(b, n), fixed * d.diskReserveFactor(b, n)
 }
@@ -226,7 +238,9 @@ func (p *Plan) FirstToReachLimit(d *Demand) ResourceUsage {
 
 // FirstToReachLimit is like FirstToExceedMaxUtilization, but includes catch-up and re-replication.
 func FirstToReachLimit(usages []ResourceUsage) ResourceUsage {
-	return slices.MinFunc(usages, func(u, v ResourceUsage) int { return cmp.Compare(u.SafeGrowthFactor(), v.SafeGrowthFactor()) })
+	return slices.MinFunc(usages, func(u, v ResourceUsage) int {
+		return cmp.Compare(u.SafeGrowthFactor(), v.SafeGrowthFactor())
+	})
 }
 
 // FirstToExceedMaxUtilization returns the usage that first reaches its MaxUtilization as the demand grows.

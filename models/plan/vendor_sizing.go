@@ -13,10 +13,15 @@ import (
 // Source: AWS, "Best practices for right-sizing your Apache Kafka clusters to optimize performance
 // and cost" (2022), equation 1.
 func BrokerCountByAWSGuide(b *BrokerCapacity, d *Demand) int {
-	plain := Demand{PeakIngress: d.PeakIngress, ReplicationFactor: max(1, math.Round(d.ReplicationFactor)), ConsumerGroupsPerByte: math.Round(d.ConsumerGroupsPerByte)}
+	plain := Demand{
+		PeakIngress:           d.PeakIngress,
+		ReplicationFactor:     max(1, math.Round(d.ReplicationFactor)),
+		ConsumerGroupsPerByte: math.Round(d.ConsumerGroupsPerByte),
+	}
 	for n := int(plain.ReplicationFactor); ; n++ {
 		traffic := plain.TrafficPerBroker(n, Healthy)
-		if traffic.DiskWrite <= b.DiskWriteRate && traffic.NetworkOut <= b.NetworkRate { // Incoming network traffic is not checked, because the AWS guide counts only outgoing traffic.
+		// Incoming network traffic is not checked, because the AWS guide counts only outgoing traffic.
+		if traffic.DiskWrite <= b.DiskWriteRate && traffic.NetworkOut <= b.NetworkRate {
 			return n
 		}
 	}
@@ -41,7 +46,8 @@ func (l *MSKLimits) BrokerCountByMSKScript(d *MSKSizingInput) int {
 		storage = 8
 		network = 7.2
 	}
-	each := min(float64(l.VolumeThroughput)/storage, float64(l.NetworkThroughput)/(1.5*float64(d.Egress/d.Ingress)+network)) / 2
+	each := min(float64(l.VolumeThroughput)/storage,
+		float64(l.NetworkThroughput)/(1.5*float64(d.Egress/d.Ingress)+network)) / 2
 	return roundUpToMultipleOfThree(float64(d.Ingress) / each)
 }
 
@@ -49,7 +55,8 @@ func (l *MSKLimits) BrokerCountByMSKScript(d *MSKSizingInput) int {
 // script. Each broker is allowed 0.75 times its rated client ingress, and 2.5 times that rating as
 // egress.
 func (l *MSKLimits) ExpressBrokerCountByMSKScript(d *MSKSizingInput) int {
-	return max(roundUpToMultipleOfThree(float64(d.Ingress/l.ExpressIngress)/0.75), roundUpToMultipleOfThree(float64(d.Egress/l.ExpressIngress)/2.5))
+	return max(roundUpToMultipleOfThree(float64(d.Ingress/l.ExpressIngress)/0.75),
+		roundUpToMultipleOfThree(float64(d.Egress/l.ExpressIngress)/2.5))
 }
 
 // roundUpToMultipleOfThree rounds a broker count up to a multiple of three, so that three zones have

@@ -19,15 +19,19 @@ type About struct {
 	Overrides   []string // PATH=VALUE overrides (--set) that were applied to the scenario file
 	Duration    time.Duration
 	Warmup      time.Duration // initial period excluded from latency, lag and stall metrics
-	Begins      string        // wall-clock time at which the run starts, as text; "" unless the scenario uses recorded traffic
-	RecordSize  float64       // mean record size after compression, in bytes; 0 if producers differ
-	Compression string        // sentence that lists the compression ratios used; "" if nothing is compressed
-	Settings    string        // summary of the imported Kafka settings and of the fixed pod counts; "" if there are none
-	ZoneClients string        // sentence that states which clients go down with a lost zone; "" if no client has zones or no zone is lost
-	Traffic     string        // the scenario's traffic factor in words; "" if it has none
-	Faults      []Fault       // scheduled faults, in scenario order
-	Random      []string      // one description per randomly timed fault, such as "broker crash: each broker, at random"
-	Doubts      []string      // warnings that the result may not apply to the user's cluster; reports show them first
+	// wall-clock time at which the run starts, as text; "" unless the scenario uses recorded traffic
+	Begins      string
+	RecordSize  float64 // mean record size after compression, in bytes; 0 if producers differ
+	Compression string  // sentence that lists the compression ratios used; "" if nothing is compressed
+	// summary of the imported Kafka settings and of the fixed pod counts; "" if there are none
+	Settings string
+	// sentence that states which clients go down with a lost zone; "" if no client has zones or no zone is lost
+	ZoneClients string
+	Traffic     string  // the scenario's traffic factor in words; "" if it has none
+	Faults      []Fault // scheduled faults, in scenario order
+	// one description per randomly timed fault, such as "broker crash: each broker, at random"
+	Random []string
+	Doubts []string // warnings that the result may not apply to the user's cluster; reports show them first
 
 	RandomKinds []scenario.FaultKind // the kind of each fault in Random
 
@@ -43,8 +47,8 @@ func (a *About) GroupsWithoutRTO(metric string) []string {
 	})
 }
 
-// GroupsWithEndlessLag returns the names of the StrandedGroups that a metric of lag covers. Their measured lag ends with
-// their cluster.
+// GroupsWithEndlessLag returns the names of the StrandedGroups that a metric of lag covers. Their
+// measured lag ends with their cluster.
 func (a *About) GroupsWithEndlessLag(metric string) (names []string) {
 	for _, g := range a.StrandedGroups {
 		if coversGroup(metric, "lag.", g.Name, g.IsReplaced) {
@@ -54,7 +58,8 @@ func (a *About) GroupsWithEndlessLag(metric string) (names []string) {
 	return names
 }
 
-// coversGroup reports whether a metric has the given prefix and describes a group. A replaced group needs its own label.
+// coversGroup reports whether a metric has the given prefix and describes a group. A replaced group
+// needs its own label.
 func coversGroup(metric, prefix, group string, isReplaced bool) bool {
 	name, label := SplitMetricName(metric)
 	return strings.HasPrefix(name, prefix) && (label == metricname.OfGroup(group) || (label == "" && !isReplaced))
@@ -71,8 +76,15 @@ func (s *Set) WarningsWithoutCaveats() []diag.Warning {
 // NewAbout collects the facts about a scenario that a report shows.
 func NewAbout(spec *scenario.Spec) About {
 	a := About{
-		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.StartClockTime(), Doubts: spec.AmbiguityWarnings(),
-		RecordSize: commonRecordSize(spec), Compression: spec.DescribeCompressionRatios(), ZoneClients: zones.Describe(spec),
+		Description: spec.Description,
+		Text:        spec.Text,
+		Duration:    spec.Duration,
+		Warmup:      spec.Warmup,
+		Begins:      spec.StartClockTime(),
+		Doubts:      spec.AmbiguityWarnings(),
+		RecordSize:  commonRecordSize(spec),
+		Compression: spec.DescribeCompressionRatios(),
+		ZoneClients: zones.Describe(spec),
 	}
 	if len(spec.Files) > 0 {
 		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {
@@ -127,7 +139,9 @@ func appendPodCountsToSummary(settings string, spec *scenario.Spec) string {
 // all producers, and 0 otherwise.
 func commonRecordSize(spec *scenario.Spec) float64 {
 	size := func(p scenario.Producer) float64 { return float64(p.RecordSize.Mean) * p.Config.CompressionRatio }
-	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return size(p) != size(spec.Producers[0]) }) {
+	if len(spec.Producers) == 0 || slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
+		return size(p) != size(spec.Producers[0])
+	}) {
 		return 0
 	}
 	return size(spec.Producers[0])

@@ -14,22 +14,27 @@ import (
 // Firings for different brokers or partitions are combined, because an injected fault hits
 // different ones in each run.
 type Alert struct {
-	Rule    string            `json:"rule"`
-	Labels  map[string]string `json:"labels"` // Prometheus labels that all firings share; the rule's own labels if the alert never fired
-	Runs    int               `json:"runs"`
-	Fired   int               `json:"fired"` // number of runs in which the alert fired
-	After   AlertTimes        `json:"after"`
-	False   int               `json:"false"`             // number of false alarms (firings without a fault or another real problem) in all runs
-	Unknown []string          `json:"unknown,omitempty"` // the rule's PromQL selectors that match no time series
+	Rule string `json:"rule"`
+	// Prometheus labels that all firings share; the rule's own labels if the alert never fired
+	Labels map[string]string `json:"labels"`
+	Runs   int               `json:"runs"`
+	Fired  int               `json:"fired"` // number of runs in which the alert fired
+	After  AlertTimes        `json:"after"`
+	// number of false alarms (firings without a fault or another real problem) in all runs
+	False   int      `json:"false"`
+	Unknown []string `json:"unknown,omitempty"` // the rule's PromQL selectors that match no time series
 	// Blind is true if the alerting rule cannot detect anything, because the time series that it
 	// needs do not exist. Unknown lists the selectors that match no series.
-	Blind       bool              `json:"blind,omitempty"`
-	Error       string            `json:"error,omitempty"`       // error message of the first failed evaluation of the rule; "" if none failed
-	Annotations map[string]string `json:"annotations,omitempty"` // the rule's Prometheus annotations, as they were when the alert first fired
-	For         Figure            `json:"for"`                   // the rule's "for" duration, in seconds
-	FalseTime   Figure            `json:"false_time"`            // total duration of the false alarms in all runs, in seconds
-	Groups      bool              `json:"of_groups,omitempty"`   // whether the rule queries consumer group series
-	Faulted     int               `json:"faulted"`               // number of runs with at least one injected fault
+	Blind bool `json:"blind,omitempty"`
+	// error message of the first failed evaluation of the rule; "" if none failed
+	Error string `json:"error,omitempty"`
+	// the rule's Prometheus annotations, as they were when the alert first fired
+	Annotations map[string]string `json:"annotations,omitempty"`
+	For         Figure            `json:"for"` // the rule's "for" duration, in seconds
+	// total duration of the false alarms in all runs, in seconds
+	FalseTime Figure `json:"false_time"`
+	Groups    bool   `json:"of_groups,omitempty"` // whether the rule queries consumer group series
+	Faulted   int    `json:"faulted"`             // number of runs with at least one injected fault
 	// Times holds the time at which the alert fired in each run. Due holds the time at which it
 	// would have fired, for a run that stopped producing while the alert was still pending. Both
 	// are in seconds since the run's first injected fault began. An element is NaN if the run has
@@ -37,11 +42,13 @@ type Alert struct {
 	Times numbers `json:"times"`
 	Due   numbers `json:"due"`
 
-	Instances []AlertInstance     `json:"instances,omitempty"`
-	Nearest   map[string][]string `json:"nearest,omitempty"` // for each selector that matches no series, the most similar series that exist
+	Instances []AlertInstance `json:"instances,omitempty"`
+	// for each selector that matches no series, the most similar series that exist
+	Nearest map[string][]string `json:"nearest,omitempty"`
 
-	Number int    `json:"number"`           // position of this alerting rule among all alerting rules, starting at 1
-	Stream string `json:"stream,omitempty"` // labels that identify the affected cluster, topic or group, such as consumergroup=billing
+	Number int `json:"number"` // position of this alerting rule among all alerting rules, starting at 1
+	// labels that identify the affected cluster, topic or group, such as consumergroup=billing
+	Stream string `json:"stream,omitempty"`
 }
 
 // AlertTimes holds the median and the maximum delay, in seconds, from the first injected fault of a
@@ -84,7 +91,8 @@ func MergeAlerts(alerts []Alert) Alert {
 		merged.Fired = max(merged.Fired, a.Fired)
 		merged.False += a.False
 		merged.Blind = merged.Blind && a.Blind
-		merged.Error, merged.FalseTime, merged.Labels = cmp.Or(merged.Error, a.Error), max(merged.FalseTime, a.FalseTime), SharedLabels(merged.Labels, a.Labels)
+		merged.Error, merged.FalseTime, merged.Labels = cmp.Or(merged.Error, a.Error),
+			max(merged.FalseTime, a.FalseTime), SharedLabels(merged.Labels, a.Labels)
 		if a.Stream != merged.Stream {
 			merged.Stream = ""
 		}
@@ -210,7 +218,9 @@ func (a *Alert) mergeRun(run *Alert, previousRuns int) {
 	a.Faulted += run.Faulted
 	a.Times = append(padWithNaN(a.Times, previousRuns), run.Times...)
 	a.Due = append(padWithNaN(a.Due, previousRuns), run.Due...)
-	a.Unknown = slices.DeleteFunc(slices.Clone(a.Unknown), func(text string) bool { return !slices.Contains(run.Unknown, text) })
+	a.Unknown = slices.DeleteFunc(slices.Clone(a.Unknown), func(text string) bool {
+		return !slices.Contains(run.Unknown, text)
+	})
 	a.Blind = a.Blind && run.Blind
 	a.Error = cmp.Or(a.Error, run.Error)
 	a.Instances = mergeAlertInstances(a.Instances, run.Instances)

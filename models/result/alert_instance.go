@@ -12,9 +12,11 @@ type AlertCause string
 // The reasons why an alert can fire. FiresWithoutFault, PendingBeforeFault and FiredWhileHealthy
 // are false alarms.
 const (
-	CausedByFault        AlertCause = "fault"
-	PendingAfterFault    AlertCause = "still_pending"    // an injected fault made the alert pending, but the producers stopped before it fired
-	CausedByOtherProblem AlertCause = "scenario_trouble" // the alert detected a real problem that was not caused by an injected fault
+	CausedByFault AlertCause = "fault"
+	// an injected fault made the alert pending, but the producers stopped before it fired
+	PendingAfterFault AlertCause = "still_pending"
+	// the alert detected a real problem that was not caused by an injected fault
+	CausedByOtherProblem AlertCause = "scenario_trouble"
 	FiresWithoutFault    AlertCause = "fires_without_fault"
 	PendingBeforeFault   AlertCause = "pending_before_fault"
 	FiredWhileHealthy    AlertCause = "nothing_broken"

@@ -9,8 +9,9 @@ import (
 // scenario, and explains why. Flow model metrics that are not listed are within the tolerances
 // given in models/agreement/README.md.
 type Approximation struct {
-	Metrics    []string `json:"metrics"`              // names of the approximate metrics, without labels
-	Statistics []string `json:"statistics,omitempty"` // affected statistics of a distribution, such as "max"; empty means all
+	Metrics []string `json:"metrics"` // names of the approximate metrics, without labels
+	// affected statistics of a distribution, such as "max"; empty means all
+	Statistics []string `json:"statistics,omitempty"`
 	Bias       Bias     `json:"bias,omitempty"`
 	// Factor is the largest known ratio between the real and the reported figure, in the direction of
 	// Bias. It is above 1, or 0 if objectives need no margin. For a ratio in which 1 is best, such as a

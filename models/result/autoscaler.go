@@ -22,14 +22,23 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 			if config != nil {
 				metric = config.Metrics()[e.MetricIndex]
 				perMember = config.IsPerMemberMetric(metric)
-				if metric == "cpu" { // Convert CPU usage from a fraction of the pod's CPU request to a fraction of its cores.
+				// Convert CPU usage from a fraction of the pod's CPU request to a fraction of its cores.
+				if metric == "cpu" {
 					e.MetricValue /= config.CPUWhenBusy()
 				}
 			}
 			out = append(out, Decision{
-				At: e.At, Group: spec.Groups[g].Name, From: e.PreviousMembers, To: e.Members, Wanted: e.DesiredMembers,
-				Metric: metric, Saw: e.MetricValue, Each: perMember, Held: e.LimitedBy, Concurrency: spec.Groups[g].Concurrency,
-				IsCapped: e.MetricIndex == 0 && config != nil && config.IsLagCapped(e.MetricValue, e.DesiredMembers),
+				At:          e.At,
+				Group:       spec.Groups[g].Name,
+				From:        e.PreviousMembers,
+				To:          e.Members,
+				Wanted:      e.DesiredMembers,
+				Metric:      metric,
+				Saw:         e.MetricValue,
+				Each:        perMember,
+				Held:        e.LimitedBy,
+				Concurrency: spec.Groups[g].Concurrency,
+				IsCapped:    e.MetricIndex == 0 && config != nil && config.IsLagCapped(e.MetricValue, e.DesiredMembers),
 			})
 		}
 	}
@@ -55,8 +64,10 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (warnings []diag
 		if until-d.At > autoscale.DownscaleStabilizationWindow {
 			warnedGroups = append(warnedGroups, d.Group)
 			warnings = append(warnings, diag.AutoscalerStuck.Warningf(
-				"KEDA kept group %s just below one consumer per partition despite its lag. KEDA never requests more than that, and the "+
-					"last step is within the HPA's tolerance (10 %% by default). Set ensureEvenDistributionOfPartitions: "+
+				"KEDA kept group %s just below one consumer per partition despite its lag. "+
+					"KEDA never requests more than that, and the "+
+					"last step is within the HPA's tolerance (10 %% by default). "+
+					"Set ensureEvenDistributionOfPartitions: "+
 					"\"true\" in the trigger, or a smaller tolerance in scaleUp", d.Group))
 		}
 	}

@@ -59,7 +59,10 @@ type scalingDecisionJSON struct {
 }
 
 func (d *Decision) toJSON() scalingDecisionJSON {
-	return scalingDecisionJSON{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency, d.IsCapped}
+	return scalingDecisionJSON{
+		Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency,
+		d.IsCapped,
+	}
 }
 
 func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
@@ -67,11 +70,21 @@ func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
 	for i := range f.ScalingDecisions {
 		in := &f.ScalingDecisions[i]
 		if !(in.AtSeconds >= 0) || in.PodsBefore < 0 || in.PodsAfter < 0 {
-			errs.addf("decisions: number %d, at %v, goes from %d members to %d", i+1, in.AtSeconds, in.PodsBefore, in.PodsAfter)
+			errs.addf("decisions: number %d, at %v, goes from %d members to %d",
+				i+1, in.AtSeconds, in.PodsBefore, in.PodsAfter)
 		}
 		out = append(out, Decision{
-			At: secondsToDuration(in.AtSeconds), Group: in.Group, From: in.PodsBefore, To: in.PodsAfter, Wanted: in.DesiredPods,
-			Saw: float64(in.MetricValue), Each: in.IsMetricPerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod, IsCapped: in.IsCapped,
+			At:          secondsToDuration(in.AtSeconds),
+			Group:       in.Group,
+			From:        in.PodsBefore,
+			To:          in.PodsAfter,
+			Wanted:      in.DesiredPods,
+			Saw:         float64(in.MetricValue),
+			Each:        in.IsMetricPerMember,
+			Metric:      in.Metric,
+			Held:        in.LimitReason,
+			Concurrency: in.ConsumersPerPod,
+			IsCapped:    in.IsCapped,
 		})
 	}
 	return out

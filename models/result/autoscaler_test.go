@@ -16,9 +16,15 @@ func TestAutoscalerDecisionsAreSortedByTime(t *testing.T) {
 	t.Parallel()
 	spec := &scenario.Spec{Groups: []scenario.Group{{Name: "a"}, {Name: "none"}, {Name: "b"}}}
 	var a, b autoscale.History
-	a.AddIfChanged(20*time.Second, 1, autoscale.Decision{Members: 4, DesiredMembers: 9, LimitedBy: autoscale.LimitedByPolicy})
-	b.AddIfChanged(10*time.Second, 2, autoscale.Decision{Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance})
-	b.AddIfChanged(20*time.Second, 2, autoscale.Decision{Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance})
+	a.AddIfChanged(20*time.Second, 1, autoscale.Decision{
+		Members: 4, DesiredMembers: 9, LimitedBy: autoscale.LimitedByPolicy,
+	})
+	b.AddIfChanged(10*time.Second, 2, autoscale.Decision{
+		Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance,
+	})
+	b.AddIfChanged(20*time.Second, 2, autoscale.Decision{
+		Members: 2, DesiredMembers: 2, LimitedBy: autoscale.WithinTolerance,
+	})
 	got := result.CollectScalingDecisions(spec, []autoscale.History{a, nil, b})
 	want := []result.Decision{
 		{At: 10 * time.Second, Group: "b", From: 2, To: 2, Wanted: 2, Held: "tolerance"},
@@ -40,9 +46,14 @@ func TestWarnsWhenKEDAIsStuckBelowPartitionCount(t *testing.T) {
 	}, 0)
 	var record autoscale.History
 	for range 4 {
-		record.AddIfChanged(s.NextEvaluationAt(), 23, s.Evaluate(&autoscale.GroupState{RequestedMembers: 23, ReadyMembers: 23, Partitions: []autoscale.PartitionOffsets{{LogEnd: 1e8, MergedPartitionCount: 23}}}))
+		record.AddIfChanged(s.NextEvaluationAt(), 23, s.Evaluate(&autoscale.GroupState{
+			RequestedMembers: 23,
+			ReadyMembers:     23,
+			Partitions:       []autoscale.PartitionOffsets{{LogEnd: 1e8, MergedPartitionCount: 23}},
+		}))
 	}
-	decisions := result.CollectScalingDecisions(&scenario.Spec{Groups: []scenario.Group{{Name: "g"}}}, []autoscale.History{record})
+	decisions := result.CollectScalingDecisions(&scenario.Spec{Groups: []scenario.Group{{Name: "g"}}},
+		[]autoscale.History{record})
 	if len(decisions) != 1 || decisions[0].To != 23 || decisions[0].Held != autoscale.NearPartitionCount {
 		t.Errorf("%+v, want one decision to stay at 23", decisions)
 	}

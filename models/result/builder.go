@@ -18,12 +18,13 @@ import (
 // few numbers per metric and run, and a bounded number of quantile sketches per distribution
 // metric.
 type Builder struct {
-	header                Header
-	runCount              int
-	lastRunIndex          int // index of the most recently added run
-	metricAccumulators    []metricAccumulator
-	durabilityScopes      []durabilityScope
-	sortedMetricPositions []int // final index in Set.Metrics of each metric; observed metrics come first, then derived ones
+	header             Header
+	runCount           int
+	lastRunIndex       int // index of the most recently added run
+	metricAccumulators []metricAccumulator
+	durabilityScopes   []durabilityScope
+	// final index in Set.Metrics of each metric; observed metrics come first, then derived ones
+	sortedMetricPositions []int
 	seriesAccumulators    []seriesAccumulator
 	runFingerprints       []uint64
 	runWarnings           warningCollector
@@ -58,11 +59,13 @@ type metricAccumulator struct {
 // distributionStats collects the statistics of a distribution metric, such as a latency. Each slice
 // has one value per run.
 type distributionStats struct {
-	p50, p99, max, mean        []float64
-	min                        []float64
-	weightedSums, totalWeights []float64 // weighted sum of the values and total weight in each run; 0 if nothing was observed
+	p50, p99, max, mean []float64
+	min                 []float64
+	// weighted sum of the values and total weight in each run; 0 if nothing was observed
+	weightedSums, totalWeights []float64
 	sketches                   groupedSketches
-	sketchUnitsPerMetricUnit   float64 // divisor that converts sketch values to the metric's unit, such as 1e9 for ns to seconds
+	// divisor that converts sketch values to the metric's unit, such as 1e9 for ns to seconds
+	sketchUnitsPerMetricUnit float64
 }
 
 // NewBuilder returns a Builder for a Set with the given header. It panics if header.Grid is
@@ -211,7 +214,8 @@ func newMetricAccumulator(name, unit string, kind Kind) metricAccumulator {
 	c := metricAccumulator{name: name, unit: unit, kind: kind}
 	c.distribution.sketchUnitsPerMetricUnit = 1
 	if unit == "s" {
-		c.distribution.sketchUnitsPerMetricUnit = 1e9 // Quantile sketches store durations in nanoseconds, but the metric is in seconds.
+		// Quantile sketches store durations in nanoseconds, but the metric is in seconds.
+		c.distribution.sketchUnitsPerMetricUnit = 1e9
 	}
 	return c
 }
@@ -226,7 +230,8 @@ func (b *Builder) validate(r Replication) error {
 	for i := range r.Observations {
 		o := &r.Observations[i]
 		if o.Name != b.metricAccumulators[i].name {
-			return fmt.Errorf("replication %d observed %s where the first observed %s", r.Index, o.Name, b.metricAccumulators[i].name)
+			return fmt.Errorf("replication %d observed %s where the first observed %s",
+				r.Index, o.Name, b.metricAccumulators[i].name)
 		}
 		if err := b.metricAccumulators[i].validate(o); err != nil {
 			return fmt.Errorf("replication %d: %w", r.Index, err)
@@ -234,8 +239,10 @@ func (b *Builder) validate(r Replication) error {
 	}
 	for i := range r.Series {
 		s := &r.Series[i]
-		if s.Name != b.seriesAccumulators[i].name || len(s.Values) != len(r.Series[0].Values) || len(s.Values) > b.header.Grid.Count {
-			return fmt.Errorf("replication %d has the series %s of %d values where the first had %s, and the grid has at most %d instants",
+		if s.Name != b.seriesAccumulators[i].name || len(s.Values) != len(r.Series[0].Values) ||
+			len(s.Values) > b.header.Grid.Count {
+			return fmt.Errorf("replication %d has the series %s of %d values where the first had %s, "+
+				"and the grid has at most %d instants",
 				r.Index, s.Name, len(s.Values), b.seriesAccumulators[i].name, b.header.Grid.Count)
 		}
 		for _, v := range s.Values {
@@ -362,7 +369,14 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 // BuildWith is like Build but distributes the work with forEach. The result does not depend on
 // forEach.
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
-	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog, Reassignment: b.reassignment}
+	s := &Set{
+		Header:       b.header,
+		Replications: b.runCount,
+		Warnings:     slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)),
+		Decisions:    b.scalingDecisions,
+		Operator:     b.operatorLog,
+		Reassignment: b.reassignment,
+	}
 	for _, w := range s.Warnings {
 		if w.Kind == diag.UnsimulatedOverload {
 			s.About.Doubts = append(slices.Clip(s.About.Doubts), w.Text)

@@ -18,7 +18,8 @@ import (
 func TestBuilderRejectsUnaccountedRecords(t *testing.T) {
 	t.Parallel()
 	b := result.NewBuilder(resulttest.NewExampleHeader())
-	good := resulttest.NewRunBuilder().WithRecordCount("delivered", 90).WithRecordCount("lost.expired", 7).WithRecordCount("in_flight_at_end", 3).WithRecordCount("acked", 95)
+	good := resulttest.NewRunBuilder().WithRecordCount("delivered", 90).WithRecordCount("lost.expired",
+		7).WithRecordCount("in_flight_at_end", 3).WithRecordCount("acked", 95)
 	if err := b.Add(good.Build(0)); err != nil {
 		t.Fatal(err)
 	}
@@ -46,20 +47,38 @@ func TestBuilderRejectsInvalidRuns(t *testing.T) {
 	}
 	header := resulttest.NewExampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 2}
-	series := func(values ...float64) *resulttest.RunBuilder { return run().WithSeries("rate", values...) } // name: made up
+	// name: made up
+	series := func(values ...float64) *resulttest.RunBuilder { return run().WithSeries("rate", values...) }
 	for _, c := range []struct {
 		name          string
 		first, second result.Replication
 	}{
 		{"an index that does not grow", series(1, 2).Build(4), series(1, 2).Build(4)},
-		{"another number of observations", series(1, 2).Build(0), withoutObservation(series(1, 2).Build(1), "produce.stall")},
-		{"another observation", series(1, 2).Build(0), withoutObservation(series(1, 2).WithValue("fencings", 0).Build(1), "produce.stall")},
+		{
+			"another number of observations",
+			series(1, 2).Build(0),
+			withoutObservation(series(1, 2).Build(1), "produce.stall"),
+		},
+		{
+			"another observation",
+			series(1, 2).Build(0),
+			withoutObservation(series(1, 2).WithValue("fencings", 0).Build(1), "produce.stall"),
+		},
 		{"a series off the grid", series(1, 2).Build(0), series(1, 2, 3).Build(1)},
-		{"a missing end of records", withoutObservation(series(1, 2).Build(0), "records.lost.skipped"), result.Replication{}},
+		{
+			"a missing end of records",
+			withoutObservation(series(1, 2).Build(0), "records.lost.skipped"),
+			result.Replication{},
+		},
 		{"half a record", series(1, 2).WithRecordCount("lost.buffer", 0.5).Build(0), result.Replication{}},
-		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}}, // name: unknown on purpose
+		// name: unknown on purpose
+		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}},
 		{"a derived metric", series(1, 2).WithValue("durability.acked.nines", 1).Build(0), result.Replication{}},
-		{"a metric twice", series(1, 2).WithValue("fencings", 1).WithValue("fencings", 1).Build(0), result.Replication{}},
+		{
+			"a metric twice",
+			series(1, 2).WithValue("fencings", 1).WithValue("fencings", 1).Build(0),
+			result.Replication{},
+		},
 		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}}, // name: made up
 		{"an infinite gauge", series(1, 2).WithValue("lag.drain", math.Inf(1)).Build(0), result.Replication{}},
 		{"a ratio above 1", series(1, 2).WithRatio("produce.availability", 3, 2).Build(0), result.Replication{}},
@@ -86,7 +105,8 @@ func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 	t.Parallel()
 	var all []*resulttest.RunBuilder
 	for i := range 4 {
-		r := resulttest.NewRunBuilder().WithValue("fencings", float64(i)).WithRatio("produce.availability", float64(3*i), float64(4*i))
+		r := resulttest.NewRunBuilder().WithValue("fencings", float64(i)).WithRatio("produce.availability",
+			float64(3*i), float64(4*i))
 		if i == 2 {
 			r.WithValue("lag.drain", math.NaN()).WithDistribution("leader.failover")
 		} else {
@@ -98,17 +118,20 @@ func TestBuilderSummarizesEachMetricKind(t *testing.T) {
 
 	// The values 0, 1, 2, 3 have mean 1.5 and standard error 0.645497. Student's t with 3 degrees
 	// of freedom is 3.182446. The interval is clamped at 0 because a count cannot be negative.
-	if m := mustMetric(t, s, "fencings"); m.Kind != result.Count || m.Mean != 1.5 || m.CI95.Low != 0 || !approxEqual(m.CI95.High, 3.554260) {
+	if m := mustMetric(t, s, "fencings"); m.Kind != result.Count || m.Mean != 1.5 || m.CI95.Low != 0 ||
+		!approxEqual(m.CI95.High, 3.554260) {
 		t.Errorf("count: %v %v", m.Mean, m.CI95)
 	}
 	// The values 0, 10, 30 have mean 13.3333 and standard error 8.819171. Student's t with 2
 	// degrees of freedom is 4.302653.
-	if m := mustMetric(t, s, "lag.drain"); !approxEqual(m.Mean, 13.333333) || !approxEqual(m.CI95.High, 51.279166) || !math.IsNaN(m.PerRunValues("value")[2]) {
+	if m := mustMetric(t, s, "lag.drain"); !approxEqual(m.Mean, 13.333333) || !approxEqual(m.CI95.High, 51.279166) ||
+		!math.IsNaN(m.PerRunValues("value")[2]) {
 		t.Errorf("gauge with a gap: %v %v %v", m.Mean, m.CI95, m.PerRunValues("value"))
 	}
 	// The first run's ratio is 0/0 and counts as not observed. The ratios of the other runs are all
 	// 3/4.
-	if m := mustMetric(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.PerRunValues("value")[0]) || m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
+	if m := mustMetric(t, s, "produce.availability"); m.Mean != 0.75 || !math.IsNaN(m.PerRunValues("value")[0]) ||
+		m.CI95 != (result.Interval{Low: 0.75, High: 0.75}) {
 		t.Errorf("ratio: %v %v %v", m.Mean, m.CI95, m.PerRunValues("value"))
 	}
 	m := mustMetric(t, s, "leader.failover")
@@ -152,8 +175,11 @@ func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 	h.Grid = result.Grid{Start: time.Second, Step: 500 * time.Millisecond, Count: 3}
 	nan := math.NaN()
 	s := resulttest.NewResultSet(t, h,
-		resulttest.NewRunBuilder().WithSeries("b", 1, nan, nan).WithSeries("a", 0, 0, 0).WithWarning("same").WithWarning("same").WithWarning("once"), // name: made up
-		resulttest.NewRunBuilder().WithSeries("b", 4, 2, nan).WithSeries("a", 0, 0, 0).WithWarning("same"))                                           // name: made up
+		// name: made up
+		resulttest.NewRunBuilder().WithSeries("b", 1, nan, nan).WithSeries("a", 0, 0,
+			0).WithWarning("same").WithWarning("same").WithWarning("once"),
+		// name: made up
+		resulttest.NewRunBuilder().WithSeries("b", 4, 2, nan).WithSeries("a", 0, 0, 0).WithWarning("same"))
 	if s.Series[0].Name != "a" || s.Series[1].Name != "b" { // name: made up
 		t.Fatalf("series %+v, want them by name", s.Series)
 	}
@@ -202,7 +228,8 @@ func TestBuiltResultIsUnaffectedByLaterRuns(t *testing.T) {
 	b := result.NewBuilder(resulttest.NewExampleHeader())
 	add := func(from, to int) {
 		for i := from; i < to; i++ {
-			run := resulttest.NewRunBuilder().WithDistribution("produce.latency", int64(i+1)*1e6).WithValue("fencings", float64(i))
+			run := resulttest.NewRunBuilder().WithDistribution("produce.latency", int64(i+1)*1e6).WithValue("fencings",
+				float64(i))
 			if err := b.Add(run.Build(i)); err != nil {
 				t.Fatal(err)
 			}

@@ -74,8 +74,18 @@ type OtherCause struct {
 // AsCause returns a Cause that has the same fields.
 func (o *OtherCause) AsCause() *Cause {
 	return &Cause{
-		Metric: o.Metric, Why: o.Why, Facts: o.Facts, Kind: o.Kind, Subject: o.Subject, Wait: o.Wait, Objective: o.Objective,
-		Run: o.Run, Faults: o.Faults, Without: o.Without, Cures: o.Cures, NoFix: o.NoFix,
+		Metric:    o.Metric,
+		Why:       o.Why,
+		Facts:     o.Facts,
+		Kind:      o.Kind,
+		Subject:   o.Subject,
+		Wait:      o.Wait,
+		Objective: o.Objective,
+		Run:       o.Run,
+		Faults:    o.Faults,
+		Without:   o.Without,
+		Cures:     o.Cures,
+		NoFix:     o.NoFix,
 	}
 }
 
@@ -140,11 +150,13 @@ type KafkaBehavior struct {
 
 // A Fix is a change that would have prevented or reduced a loss or stall, together with its cost.
 type Fix struct {
-	Setting       string   `json:"setting"`
-	TradeOff      string   `json:"price"`
-	Overrides     []string `json:"set"`                // PATH=VALUE arguments for --set that apply the fix; empty if it is not a scenario setting
-	Improvement   string   `json:"gain,omitempty"`     // description of how much the fix improved the result in a simulation
-	NeedsHardware bool     `json:"machines,omitempty"` // whether the fix needs more machines or more copies of the data
+	Setting  string `json:"setting"`
+	TradeOff string `json:"price"`
+	// PATH=VALUE arguments for --set that apply the fix; empty if it is not a scenario setting
+	Overrides []string `json:"set"`
+	// description of how much the fix improved the result in a simulation
+	Improvement   string `json:"gain,omitempty"`
+	NeedsHardware bool   `json:"machines,omitempty"` // whether the fix needs more machines or more copies of the data
 	// StepNumber is the position of the fix, from 1, in a series of fixes that were simulated
 	// cumulatively. For such a fix, Overrides includes the overrides of the earlier fixes, and
 	// Improvement is relative to the previous fix. StepNumber is 0 if the fix is not part of a
@@ -176,7 +188,8 @@ func (f *Fix) OverrideFlags() []string {
 // ShellQuote returns word, in single quotes if it contains characters that are special to a shell.
 func ShellQuote(word string) string {
 	isSafe := func(r rune) bool {
-		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') || strings.ContainsRune("-_./=:,+@%", r)
+		return (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9') ||
+			strings.ContainsRune("-_./=:,+@%", r)
 	}
 	if strings.IndexFunc(word, func(r rune) bool { return !isSafe(r) }) < 0 {
 		return word
@@ -235,15 +248,32 @@ func (c *Cause) toJSON() *causeJSON {
 		return nil
 	}
 	f := &causeJSON{
-		ExplainedMetric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
-		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules),
-		Fixes: nonNilCopy(c.Cures), Facts: &c.Facts, Kind: c.Kind, Subject: c.Subject, Faults: c.Faults, Ways: c.Ways,
-		Wait: c.Wait, Without: c.Without, NoFix: c.NoFix, Objective: c.Objective,
+		ExplainedMetric:     c.Metric,
+		RunNumber:           c.Run,
+		AtSeconds:           Figure(c.At.Seconds()),
+		IncidentDescription: c.Where,
+		Title:               c.Title,
+		ShortReason:         c.Why,
+		Topics:              c.Topics,
+		Machines:            nonNilCopy(c.Machines),
+		Timeline:            []timelineEventJSON{},
+		KafkaBehaviors:      nonNilCopy(c.Rules),
+		Fixes:               nonNilCopy(c.Cures),
+		Facts:               &c.Facts,
+		Kind:                c.Kind,
+		Subject:             c.Subject,
+		Faults:              c.Faults,
+		Ways:                c.Ways,
+		Wait:                c.Wait,
+		Without:             c.Without,
+		NoFix:               c.NoFix,
+		Objective:           c.Objective,
 	}
 	for i := range c.Others {
 		o := &c.Others[i]
 		f.Others = append(f.Others, otherCauseJSON{
-			o.Metric, o.Why, &o.Facts, o.Kind, o.Subject, o.Wait, o.Objective, o.Run, o.Faults, o.Without, o.Cures, o.NoFix,
+			o.Metric, o.Why, &o.Facts, o.Kind, o.Subject, o.Wait, o.Objective, o.Run, o.Faults, o.Without, o.Cures,
+			o.NoFix,
 		})
 	}
 	for _, s := range c.Steps {
@@ -266,9 +296,24 @@ func (f *resultJSON) decodeCause(s *Set, errs *decodeErrors) *Cause {
 		errs.addf("cause: run %d does not exist; the result has %d runs", in.RunNumber, f.Replications)
 	}
 	c := &Cause{
-		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Kind: in.Kind, Subject: in.Subject, Faults: in.Faults,
-		Wait: in.Wait, Ways: in.Ways, Without: in.Without, NoFix: in.NoFix, Objective: in.Objective,
+		Metric:    in.ExplainedMetric,
+		Run:       in.RunNumber,
+		At:        secondsToDuration(in.AtSeconds),
+		Where:     in.IncidentDescription,
+		Title:     in.Title,
+		Why:       in.ShortReason,
+		Topics:    in.Topics,
+		Machines:  in.Machines,
+		Rules:     in.KafkaBehaviors,
+		Cures:     in.Fixes,
+		Kind:      in.Kind,
+		Subject:   in.Subject,
+		Faults:    in.Faults,
+		Wait:      in.Wait,
+		Ways:      in.Ways,
+		Without:   in.Without,
+		NoFix:     in.NoFix,
+		Objective: in.Objective,
 	}
 	for _, e := range in.Timeline {
 		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(e.AtSeconds), e.Description})

@@ -37,7 +37,9 @@ func (c *Choices) AddTarget(faults []scenario.Fault, t *scenario.Target, node in
 	}
 	for i := range faults {
 		if position := slices.Index(faults[i].Targets(), t); position >= 0 {
-			c.Targets = slices.DeleteFunc(c.Targets, func(r ResolvedTarget) bool { return r.Fault == i && r.Position == position })
+			c.Targets = slices.DeleteFunc(c.Targets, func(r ResolvedTarget) bool {
+				return r.Fault == i && r.Position == position
+			})
 			c.Targets = append(c.Targets, ResolvedTarget{Fault: i, Position: position, Node: node})
 			return
 		}

@@ -31,6 +31,7 @@ func TestClockFormatsTimeOfDayIfTrafficHasOne(t *testing.T) {
 		begins string
 		at     time.Duration
 	}{{"22:00:00", 200 * time.Minute}, {"", 1506 * time.Minute}} {
-		messages.Check(t, fmt.Sprintf("%v after %q", c.at, c.begins), result.NewClock(c.begins, 48*time.Hour).Format(c.at))
+		messages.Check(t, fmt.Sprintf("%v after %q", c.at, c.begins),
+			result.NewClock(c.begins, 48*time.Hour).Format(c.at))
 	}
 }

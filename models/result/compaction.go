@@ -35,7 +35,10 @@ func (s *Set) tombstoneWarnings() []diag.Warning {
 	if len(groups) == 0 {
 		return nil
 	}
-	return []diag.Warning{diag.TombstonesMissed.Warning(format.Names("group", groups) + " can miss deletes on a compacted topic, " +
-		"because consumer lag or a state restore exceeded delete.retention.ms by up to " +
-		format.RoundedSeconds(s.MaxOrZero(MetricTombstoneOverrun)) + "; if producers write tombstones, raise the setting by more than that")}
+	return []diag.Warning{
+		diag.TombstonesMissed.Warning(format.Names("group", groups) + " can miss deletes on a compacted topic, " +
+			"because consumer lag or a state restore exceeded delete.retention.ms by up to " +
+			format.RoundedSeconds(s.MaxOrZero(MetricTombstoneOverrun)) +
+			"; if producers write tombstones, raise the setting by more than that"),
+	}
 }

@@ -60,9 +60,11 @@ type SideEffect struct {
 
 // A RemainingLoss is a kind of loss that still occurs after a Fix is applied.
 type RemainingLoss struct {
-	Metric            string   `json:"metric"`
-	MeanRecordsPerRun Figure   `json:"mean"`             // mean number of records lost per run
-	Topics            []string `json:"topics,omitempty"` // names of the topics that lose records, starting with the largest loss
-	Cause             string   `json:"why,omitempty"`    // short description of why the records are lost; empty if the loss was not diagnosed
-	Way               way.Way  `json:"way,omitempty"`    // how most of the records are lost
+	Metric            string `json:"metric"`
+	MeanRecordsPerRun Figure `json:"mean"` // mean number of records lost per run
+	// names of the topics that lose records, starting with the largest loss
+	Topics []string `json:"topics,omitempty"`
+	// short description of why the records are lost; empty if the loss was not diagnosed
+	Cause string  `json:"why,omitempty"`
+	Way   way.Way `json:"way,omitempty"` // how most of the records are lost
 }

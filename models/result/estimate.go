@@ -86,7 +86,11 @@ func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Esti
 		}
 	}
 	n := len(values)
-	return Estimate{Value: float64(k) / float64(n), CI95: fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)), RunCount: n}
+	return Estimate{
+		Value:    float64(k) / float64(n),
+		CI95:     fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)),
+		RunCount: n,
+	}
 }
 
 // EstimateMax estimates the maximum of metric m. For a distribution, this is the largest
@@ -157,11 +161,19 @@ func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if n == 0 {
 		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: m.distribution.sketches.mergedSketch().Quantile(q) / m.distribution.sketchUnitsPerMetricUnit, CI95: UnknownInterval(), RunCount: n}
+	e := Estimate{
+		Value:    m.distribution.sketches.mergedSketch().Quantile(q) / m.distribution.sketchUnitsPerMetricUnit,
+		CI95:     UnknownInterval(),
+		RunCount: n,
+	}
 	if n >= MinRunsForQuantileInterval {
 		stream := rng.New(s.Seed, "bootstrap/"+m.Name, "resamples")
-		i := stats.BootstrapQuantiles(m.distribution.sketches.sketches, []float64{q}, confidenceLevel, bootstrapResamples, &stream)[0]
-		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.sketchUnitsPerMetricUnit, High: i.High / m.distribution.sketchUnitsPerMetricUnit})
+		i := stats.BootstrapQuantiles(m.distribution.sketches.sketches, []float64{q}, confidenceLevel,
+			bootstrapResamples, &stream)[0]
+		e.CI95 = fromStatsInterval(stats.Interval{
+			Low:  i.Low / m.distribution.sketchUnitsPerMetricUnit,
+			High: i.High / m.distribution.sketchUnitsPerMetricUnit,
+		})
 	}
 	return e
 }

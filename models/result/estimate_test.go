@@ -53,9 +53,11 @@ func TestQuantilesOverRunsAreOrderStatistics(t *testing.T) {
 		{20, 0.5, 10, newInterval(6, 15)},
 		{6, 0.5, 3, newInterval(1, 6)},
 		{5, 0.5, 3, newInterval(nan, nan)},
-		{20, 0.99, 20, newInterval(19, nan)}, // The interval has no upper end: all 20 values are below the quantile with probability 0.99^20 = 0.82.
+		// The interval has no upper end: all 20 values are below the quantile with probability 0.99^20 = 0.82.
+		{20, 0.99, 20, newInterval(19, nan)},
 		{20, 0.01, 1, newInterval(nan, 2)},
-		{369, 0.99, 366, newInterval(361, 369)}, // 369 values are enough for an upper confidence limit, because 0.99^369 = 0.0245 < 0.025.
+		// 369 values are enough for an upper confidence limit, because 0.99^369 = 0.0245 < 0.025.
+		{369, 0.99, 366, newInterval(361, 369)},
 		{1, 0.5, 1, newInterval(nan, nan)},
 	} {
 		s, m := newResultWithGauge(t, shuffledRange(c.n)...)
@@ -107,10 +109,12 @@ func TestFractionOfRunsHasClopperPearsonInterval(t *testing.T) {
 	t.Parallel()
 	s, m := newResultWithGauge(t, shuffledRange(20)...)
 	// The upper Clopper-Pearson limit for 0 of 20 is 1 − 0.025^(1/20).
-	if e := s.EstimateFractionOfRuns(m, func(v float64) bool { return v > 20 }); e.Value != 0 || !sameInterval(e.CI95, newInterval(0, 0.168433)) {
+	if e := s.EstimateFractionOfRuns(m, func(v float64) bool { return v > 20 }); e.Value != 0 ||
+		!sameInterval(e.CI95, newInterval(0, 0.168433)) {
 		t.Errorf("none: %+v", e)
 	}
-	if e := s.EstimateFractionOfRuns(m, func(v float64) bool { return v > 18 }); e.Value != 0.1 || !sameInterval(e.CI95, newInterval(0.012349, 0.316983)) {
+	e := s.EstimateFractionOfRuns(m, func(v float64) bool { return v > 18 })
+	if e.Value != 0.1 || !sameInterval(e.CI95, newInterval(0.012349, 0.316983)) {
 		t.Errorf("2 of 20: %+v", e)
 	}
 }

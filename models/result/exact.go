@@ -53,11 +53,12 @@ type ExactOutcome string
 
 // The values of ExactOutcome.
 const (
-	ExactAgrees        ExactOutcome = "agrees"         // within ExactFactor, or the difference is trivial
-	ExactDiffers       ExactOutcome = "differs"        // beyond ExactFactor and the variation between runs
-	ExactWithinNoise   ExactOutcome = "within_noise"   // beyond ExactFactor, but within the variation between runs
-	ExactNotComputed   ExactOutcome = "not_computed"   // one of the models has no figure
-	ExactNotReproduced ExactOutcome = "not_reproduced" // the figure depends on the time before the window; Batch is unknown
+	ExactAgrees      ExactOutcome = "agrees"       // within ExactFactor, or the difference is trivial
+	ExactDiffers     ExactOutcome = "differs"      // beyond ExactFactor and the variation between runs
+	ExactWithinNoise ExactOutcome = "within_noise" // beyond ExactFactor, but within the variation between runs
+	ExactNotComputed ExactOutcome = "not_computed" // one of the models has no figure
+	// the figure depends on the time before the window; Batch is unknown
+	ExactNotReproduced ExactOutcome = "not_reproduced"
 )
 
 // An ExactSkip is the reason why the batch model did not simulate a window.

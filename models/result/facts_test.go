@@ -45,7 +45,9 @@ func TestKindsAndFactsSurviveJSONWithAnyWording(t *testing.T) {
 		Facts: operator.EntryFacts{Step: operator.Replacement, ReplacedBroker: 2, IsHealthy: true},
 	}}
 	set.Cause = &result.Cause{
-		Run: 1, Why: words, Facts: result.CauseFacts{Form: result.NamesLag, Groups: []string{"g"}, NamesOnlyFault: true},
+		Run:   1,
+		Why:   words,
+		Facts: result.CauseFacts{Form: result.NamesLag, Groups: []string{"g"}, NamesOnlyFault: true},
 		Others: []result.OtherCause{
 			{Why: words, Facts: result.CauseFacts{Form: result.NamesStall, Topic: "t", WhyWithoutTopic: "any"}},
 			{Why: "g fell behind"},

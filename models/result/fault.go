@@ -72,7 +72,8 @@ const uncleanElectionSetting = "unclean.leader.election.enable"
 
 func formOf(t *scenario.Target) TargetForm {
 	switch t.Kind {
-	case scenario.TargetLeaderOf, scenario.TargetFollowerOf, scenario.TargetActiveController, scenario.TargetConsumerNode:
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf, scenario.TargetActiveController,
+		scenario.TargetConsumerNode:
 		return RoleHolder
 	case scenario.TargetGroupMember:
 		if t.Node == 0 {
@@ -87,7 +88,8 @@ func formOf(t *scenario.Target) TargetForm {
 		return AllClients
 	case scenario.TargetRack, scenario.TargetCluster:
 		return FailureDomain
-	case scenario.NoTarget, scenario.TargetBroker, scenario.TargetController, scenario.TargetProducer, scenario.TargetService:
+	case scenario.NoTarget, scenario.TargetBroker, scenario.TargetController, scenario.TargetProducer,
+		scenario.TargetService:
 	}
 	return NamedTarget
 }

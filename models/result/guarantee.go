@@ -18,7 +18,8 @@ type Guarantee struct {
 	// events" for a producer and its topic. Names that differ only in a number are collapsed into
 	// one, with * in place of the number.
 	Subjects []string `json:"subjects"`
-	Level    int      `json:"level"` // strength of the guarantee, such as how many brokers may be down; higher is better
+	// strength of the guarantee, such as how many brokers may be down; higher is better
+	Level    int      `json:"level"`
 	Words    string   `json:"words"`
 	Settings []string `json:"settings"` // settings that the guarantee follows from, such as acks=all
 }

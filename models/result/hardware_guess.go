@@ -9,7 +9,8 @@ type Overload struct {
 // A HardwareGuess reports that a scenario omits its hardware and that the default is the bottleneck.
 // The figures then describe the default and not the user's cluster.
 type HardwareGuess struct {
-	Resource string `json:"resource"`      // the saturated resource: "cpu", "network" or "disk"
-	Set      string `json:"set,omitempty"` // PATH=VALUE override with an instance type that carries the load; "" if none does
-	Words    string `json:"words"`         // sentences on the problem and its correction
+	Resource string `json:"resource"` // the saturated resource: "cpu", "network" or "disk"
+	// PATH=VALUE override with an instance type that carries the load; "" if none does
+	Set   string `json:"set,omitempty"`
+	Words string `json:"words"` // sentences on the problem and its correction
 }

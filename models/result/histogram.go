@@ -34,7 +34,8 @@ func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 		return nil
 	}
 	var h Histogram
-	var low, zeroWeight float64 // low is the smallest positive observation; zeroWeight is the weight of those equal to 0
+	// low is the smallest positive observation; zeroWeight is the weight of those equal to 0
+	var low, zeroWeight float64
 	for b := range s.Buckets() {
 		if b.High > 0 {
 			low = max(float64(b.Low), 1)
@@ -82,7 +83,8 @@ func binEdges(low, high float64, logarithmic bool) []float64 {
 		return []float64{low, high}
 	}
 	width := high * sketchRelativeError * minSketchBucketsPerBin
-	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // Make each bin at least 1 wide, because the sketch holds only integers.
+	// Make each bin at least 1 wide, because the sketch holds only integers.
+	n := math.Min(maxBins, (high-low)/math.Max(width, 1))
 	if logarithmic {
 		n = maxBins
 	}

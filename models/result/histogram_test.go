@@ -29,14 +29,16 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution(c.metric, c.values...))
+			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+				resulttest.NewRunBuilder().WithDistribution(c.metric, c.values...))
 			h := mustMetric(t, s, c.metric).Histogram
 			sum := 0.0
 			for _, share := range h.Shares {
 				sum += share
 			}
 			// The tolerance only allows for rounding errors in the sum of the bin fractions.
-			if !(math.Abs(sum-1) <= 1e-12) || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins || !slices.IsSorted(h.Edges) {
+			if !(math.Abs(sum-1) <= 1e-12) || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins ||
+				!slices.IsSorted(h.Edges) {
 				t.Errorf("%d bins that hold %v: %+v", len(h.Shares), sum, h)
 			}
 			if c.edges != nil && !slices.Equal(h.Edges, c.edges) {
@@ -49,7 +51,8 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 			}
 		})
 	}
-	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution("produce.latency"))
+	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		resulttest.NewRunBuilder().WithDistribution("produce.latency"))
 	if h := mustMetric(t, empty, "produce.latency").Histogram; h != nil {
 		t.Errorf("a histogram of nothing: %+v", h)
 	}
@@ -60,7 +63,8 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 func TestHistogramBinFractions(t *testing.T) {
 	t.Parallel()
 	values := slices.Concat(slices.Repeat([]int64{1e6}, 10), slices.Repeat([]int64{1e9}, 30))
-	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithDistribution("produce.latency", values...))
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		resulttest.NewRunBuilder().WithDistribution("produce.latency", values...))
 	h := mustMetric(t, s, "produce.latency").Histogram
 	if n := len(h.Shares); n != 60 || h.Shares[0] != 0.25 || h.Shares[n-1] != 0.75 {
 		t.Errorf("shares %v", h.Shares)

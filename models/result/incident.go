@@ -42,7 +42,8 @@ func DescribeIncidents(incidents []Incident) []string {
 		n := 0
 		merged.Draws = nil
 		seen := map[string]bool{}
-		for ; n < len(incidents) && incidents[n].What == merged.What && incidents[n].Rate == merged.Rate && incidents[n].Words == merged.Words; n++ {
+		for ; n < len(incidents) && incidents[n].What == merged.What && incidents[n].Rate == merged.Rate &&
+			incidents[n].Words == merged.Words; n++ {
 			for _, d := range incidents[n].Draws {
 				if id := fmt.Sprint(incidents[n].Key, " ", d.Number); !seen[id] {
 					seen[id] = true
@@ -65,7 +66,8 @@ func (i *Incident) describe() string {
 		text += " at " + format.WholeNumber(i.Rate) + " records/s per partition"
 	}
 	return fmt.Sprintf("%s. On the affected partitions, writes stall %s and reads stall %s (mean of %s)", text,
-		describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Reads }),
+		describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Writes }),
+		describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Reads }),
 		format.Count(len(i.Draws), "simulation"))
 }
 

@@ -22,14 +22,23 @@ func newExampleResult(t *testing.T) *result.Set {
 	h.Seed = math.MaxUint64
 	h.Grid = result.Grid{Step: 250 * time.Millisecond, Count: 2}
 	h.About = result.About{
-		Description: "A leader dies.", Text: "scenario: leader-crash-acks-1\nduration: 40 s\n", Overrides: []string{"seed=7"},
-		Duration: 40 * time.Second, Warmup: 5 * time.Second,
+		Description: "A leader dies.",
+		Text:        "scenario: leader-crash-acks-1\nduration: 40 s\n",
+		Overrides:   []string{"seed=7"},
+		Duration:    40 * time.Second,
+		Warmup:      5 * time.Second,
 		Faults: []result.Fault{
 			{
 				At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0",
 				Kind: scenario.BrokerCrash, Target: "leader of events-0", TargetForm: result.RoleHolder,
 			},
-			{At: 20 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2", Kind: scenario.DiskLoss, Target: "broker 2"},
+			{
+				At:     20 * time.Second,
+				Until:  result.NoEndTime,
+				Words:  "disk loss: broker 2",
+				Kind:   scenario.DiskLoss,
+				Target: "broker 2",
+			},
 		},
 	}
 	run := func(lost float64) *resulttest.RunBuilder {
@@ -45,25 +54,57 @@ func newExampleResult(t *testing.T) *result.Set {
 	s := resulttest.NewResultSet(t, h, run(0), run(7))
 	s.Partial = true
 	s.Decisions = []result.Decision{
-		{At: 15 * time.Second, Group: "g", From: 1, To: 4, Wanted: 30, Saw: 30000, Each: true, Metric: "lag", Held: "policy"},
+		{
+			At:     15 * time.Second,
+			Group:  "g",
+			From:   1,
+			To:     4,
+			Wanted: 30,
+			Saw:    30000,
+			Each:   true,
+			Metric: "lag",
+			Held:   "policy",
+		},
 		{At: 30500 * time.Millisecond, Group: "g", From: 4, To: 4, Wanted: 4, Saw: math.NaN()},
 	}
 	s.Years = &result.YearlyResult{
 		Effective: 6.5, Largest: 0.4, Latency: result.BaselineLatency{Median: 0.006, P99: 0.014},
 		Span: 1, Sets: 12,
-		Parts: []result.LossByCause{{Cause: "a broker freezes", Often: 12, Lost: "lost.acked", Records: 5000, CI95: result.Interval{Low: 4000, High: 6000}}},
+		Parts: []result.LossByCause{
+			{
+				Cause:   "a broker freezes",
+				Often:   12,
+				Lost:    "lost.acked",
+				Records: 5000,
+				CI95:    result.Interval{Low: 4000, High: 6000},
+			},
+		},
 		Cases: []result.SensitivityCase{{
-			Name:  "high rates",
-			Acked: result.NinesEstimate{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}}, EndToEnd: result.NinesEstimate{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
-			AnyLoss: 0.25, AnyLossCI95: result.Interval{Low: 0.2, High: 0.3},
+			Name:        "high rates",
+			Acked:       result.NinesEstimate{Mean: 5.5, CI95: result.Interval{Low: 5.3, High: 5.7}},
+			EndToEnd:    result.NinesEstimate{Mean: math.NaN(), CI95: result.Interval{Low: 9, High: math.NaN()}},
+			AnyLoss:     0.25,
+			AnyLossCI95: result.Interval{Low: 0.2, High: 0.3},
 		}},
 	}
 	s.Objectives = []result.ObjectiveResult{
 		{
-			Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Limit: 5, Verdict: result.Fail, Observed: 2.4559,
-			CI95: result.Interval{Low: 1.5, High: math.NaN()}, Unit: "nines",
+			Expression: "durability.acked.nines >= 5",
+			Metric:     "durability.acked.nines",
+			Limit:      5,
+			Verdict:    result.Fail,
+			Observed:   2.4559,
+			CI95:       result.Interval{Low: 1.5, High: math.NaN()},
+			Unit:       "nines",
 		},
-		{Expression: "P(lag.time > 5 min) < 1 %", Metric: "lag.time", Limit: math.NaN(), Observed: math.NaN(), CI95: result.UnknownInterval(), Words: "no replication had anything to observe"},
+		{
+			Expression: "P(lag.time > 5 min) < 1 %",
+			Metric:     "lag.time",
+			Limit:      math.NaN(),
+			Observed:   math.NaN(),
+			CI95:       result.UnknownInterval(),
+			Words:      "no replication had anything to observe",
+		},
 	}
 	return s
 }
@@ -195,8 +236,12 @@ func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 		r.Observations = append(r.Observations, result.Observation{Name: name, Observed: true})
 	}
 	for i := range 3000 { // Create enough metrics that the aggregation is split into several chunks.
-		r.Observations = append(r.Observations, result.Observation{Name: fmt.Sprintf("produce.stall{topic=t%d}", i), Observed: true, Value: float64(i) / 7})
-		r.Series = append(r.Series, result.Series{Name: fmt.Sprintf("lag.records{group=g%d}", i), Values: []float64{float64(i), math.NaN()}})
+		r.Observations = append(r.Observations, result.Observation{
+			Name: fmt.Sprintf("produce.stall{topic=t%d}", i), Observed: true, Value: float64(i) / 7,
+		})
+		r.Series = append(r.Series, result.Series{
+			Name: fmt.Sprintf("lag.records{group=g%d}", i), Values: []float64{float64(i), math.NaN()},
+		})
 	}
 	if err := b.Add(r); err != nil {
 		t.Fatal(err)

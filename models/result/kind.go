@@ -7,8 +7,9 @@ type Kind = scenario.MetricKind
 
 // The kinds of metrics. The zero Kind is invalid.
 const (
-	Count        = scenario.CountMetric        // a metric with one integer per run
-	Gauge        = scenario.GaugeMetric        // a metric with one real number per run
-	Ratio        = scenario.RatioMetric        // a metric with one numerator and denominator per run; the quotient is in [0, 1]
+	Count = scenario.CountMetric // a metric with one integer per run
+	Gauge = scenario.GaugeMetric // a metric with one real number per run
+	// a metric with one numerator and denominator per run; the quotient is in [0, 1]
+	Ratio        = scenario.RatioMetric
 	Distribution = scenario.DistributionMetric // a metric with many values per run, such as a latency
 )

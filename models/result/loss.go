@@ -21,9 +21,10 @@ import (
 // A durabilityScope selects the records for which durability metrics are computed: either all
 // records of a run, or those with given labels, such as one topic.
 type durabilityScope struct {
-	metricLabels            string
-	ackedOnly               bool  // true if only acknowledged records are counted; false if all generated records are
-	totalMetricIndex        int   // index of the metric that counts the records at risk: records.acked or records.generated
+	metricLabels string
+	ackedOnly    bool // true if only acknowledged records are counted; false if all generated records are
+	// index of the metric that counts the records at risk: records.acked or records.generated
+	totalMetricIndex        int
 	lostMetricIndices       []int // indices of the metrics whose sum is the number of lost records
 	lossBoundMetricIndex    int   // index of the metric with the maximum possible loss; −1 if there is none
 	firstDerivedMetricIndex int   // index into Builder.sortedMetricPositions of the scope's first durability metric
@@ -89,8 +90,14 @@ func (s *durabilityScope) derivedMetricNames() []string {
 // zeroLossCI is known only if s selects acknowledged records and no run lost any. It is a
 // confidence interval for the mean loss that is based on the number of runs. It replaces Student's
 // t interval, which would have zero width.
-func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metricSummarizer) (derived []Metric, zeroLossCI Interval) {
-	l := lossesByRun{lostRecords: make([]float64, len(columns[s.totalMetricIndex].valueByRun)), totalRecords: columns[s.totalMetricIndex].valueByRun}
+func (s *durabilityScope) derivedMetrics(
+	columns []metricAccumulator,
+	sz *metricSummarizer,
+) (derived []Metric, zeroLossCI Interval) {
+	l := lossesByRun{
+		lostRecords:  make([]float64, len(columns[s.totalMetricIndex].valueByRun)),
+		totalRecords: columns[s.totalMetricIndex].valueByRun,
+	}
 	for _, col := range s.lostMetricIndices {
 		for i, v := range columns[col].valueByRun {
 			l.lostRecords[i] += v
@@ -116,7 +123,8 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 // observed.
 func isDerivedMetric(base string) bool {
 	switch base {
-	case metricname.DurabilityAcked, metricname.DurabilityAcked + ninesMetricSuffix, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEnd + ninesMetricSuffix, metricname.LossProbability:
+	case metricname.DurabilityAcked, metricname.DurabilityAcked + ninesMetricSuffix, metricname.DurabilityEndToEnd,
+		metricname.DurabilityEndToEnd + ninesMetricSuffix, metricname.LossProbability:
 		return true
 	}
 	return false
@@ -132,14 +140,17 @@ type lossesByRun struct {
 type lossEstimate struct {
 	lostFractionCI   Interval // confidence interval of the lost fraction, within [0, 1]
 	meanLostFraction float64  // lost records divided by all records; NaN if there were no records
-	noRunLostRecords bool     // true if no run lost a record; the confidence interval is then based on the worst-case loss
+	// true if no run lost a record; the confidence interval is then based on the worst-case loss
+	noRunLostRecords bool
 }
 
 func (l *lossesByRun) estimateLostFraction(student *stats.IntervalCalculator) lossEstimate {
 	mean, share := ratioOfTotals(l.lostRecords, l.totalRecords, student)
 	if mean == 0 {
 		_, atRisk := l.meanRecordsAtRisk()
-		return lossEstimate{meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noRunLostRecords: true}
+		return lossEstimate{
+			meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noRunLostRecords: true,
+		}
 	}
 	return lossEstimate{meanLostFraction: mean, lostFractionCI: share.clamp(1)}
 }
@@ -170,8 +181,20 @@ func (l *lossesByRun) meanLossUpperBound() float64 {
 // durabilityMetrics returns two metrics: the fraction of records that were not lost, named
 // names[0], and that fraction as a number of nines, named names[1].
 func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metricSummarizer) []Metric {
-	kept := Metric{Name: names[0], Unit: "ratio", Kind: Ratio, Mean: 1 - e.meanLostFraction, CI95: Interval{1 - e.lostFractionCI.High, 1 - e.lostFractionCI.Low}}
-	nines := Metric{Name: names[1], Unit: "nines", Kind: Gauge, Mean: ninesOf(e.meanLostFraction), CI95: Interval{ninesOf(e.lostFractionCI.High), ninesOf(e.lostFractionCI.Low)}}
+	kept := Metric{
+		Name: names[0],
+		Unit: "ratio",
+		Kind: Ratio,
+		Mean: 1 - e.meanLostFraction,
+		CI95: Interval{1 - e.lostFractionCI.High, 1 - e.lostFractionCI.Low},
+	}
+	nines := Metric{
+		Name: names[1],
+		Unit: "nines",
+		Kind: Gauge,
+		Mean: ninesOf(e.meanLostFraction),
+		CI95: Interval{ninesOf(e.lostFractionCI.High), ninesOf(e.lostFractionCI.Low)},
+	}
 	if e.noRunLostRecords {
 		nines.Mean = nines.CI95.Low
 		nines.Bound = true
@@ -217,7 +240,15 @@ func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) M
 		}
 	}
 	f := sz.summarize(values)
-	m := Metric{Name: name, Unit: "ratio", Kind: Ratio, Mean: f.mean, CI95: UnknownInterval(), Quantiles: f.quantiles, Samples: f.perRunValues}
+	m := Metric{
+		Name:      name,
+		Unit:      "ratio",
+		Kind:      Ratio,
+		Mean:      f.mean,
+		CI95:      UnknownInterval(),
+		Quantiles: f.quantiles,
+		Samples:   f.perRunValues,
+	}
 	if observed := DropNaN(values); len(observed) > 0 {
 		m.CI95 = sz.binomialInterval(int(sumOf(observed)), len(observed))
 	}

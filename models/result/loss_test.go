@@ -35,7 +35,8 @@ func runsWithLoss(n int, bound float64, lost ...float64) []*resulttest.RunBuilde
 		if i < len(lost) {
 			l = lost[i]
 		}
-		out[i] = resulttest.NewRunBuilder().WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-l).WithRecordCount("lost.acked", l)
+		out[i] = resulttest.NewRunBuilder().WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-
+			l).WithRecordCount("lost.acked", l)
 		if !math.IsNaN(bound) {
 			out[i].WithValue("loss.bound.acked", bound)
 		}
@@ -55,19 +56,24 @@ func TestZeroLossGivesLowerBoundOnDurabilityNines(t *testing.T) {
 		wantNines float64
 		wantLost  float64 // upper confidence limit of the mean loss per replication
 	}{
-		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108}, // The expected lost fraction is at most P(loss) · bound / acked = 0.139108 · 1000/40000 = 0.00347770.
+		// The expected lost fraction is at most P(loss) · bound / acked = 0.139108 · 1000/40000 = 0.00347770.
+		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108},
 		{"no bound known: all may go", 20, math.NaN(), 0.856648, 5564.32},
 		{"a bound of none counts as one record", 20, 0, 5.458647, 0.139108},
 		{"a bound above what there is", 20, 1e9, 0.856648, 5564.32},
-		{"one replication", 1, 1000, 1.624337, 950},    // With one run, the lost fraction is at most P(loss) · bound / acked = 0.95 · 0.025.
-		{"two hundred", 200, 1000, 3.429835, 14.86699}, // With 200 loss-free runs, P(loss) is at most 1 − 0.05^(1/200) = 0.01486699.
+		// With one run, the lost fraction is at most P(loss) · bound / acked = 0.95 · 0.025.
+		{"one replication", 1, 1000, 1.624337, 950},
+		// With 200 loss-free runs, P(loss) is at most 1 − 0.05^(1/200) = 0.01486699.
+		{"two hundred", 200, 1000, 3.429835, 14.86699},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(c.n, c.bound)...)
 			nines := mustMetric(t, s, "durability.acked.nines")
-			if !nines.Bound || !(math.Abs(nines.Mean-c.wantNines) <= 2e-4) || nines.CI95.Low != nines.Mean || !math.IsNaN(nines.CI95.High) {
-				t.Errorf("nines = %v %v, bound %v; want the bound %v and no upper end", nines.Mean, nines.CI95, nines.Bound, c.wantNines)
+			if !nines.Bound || !(math.Abs(nines.Mean-c.wantNines) <= 2e-4) || nines.CI95.Low != nines.Mean ||
+				!math.IsNaN(nines.CI95.High) {
+				t.Errorf("nines = %v %v, bound %v; want the bound %v and no upper end",
+					nines.Mean, nines.CI95, nines.Bound, c.wantNines)
 			}
 			for i, v := range nines.PerRunValues("value") {
 				if !math.IsNaN(v) {
@@ -94,7 +100,8 @@ func TestDurabilityWithLossIsRatioOfTotals(t *testing.T) {
 	t.Parallel()
 	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(4, 1000, 0, 40)...)
 	nines := mustMetric(t, s, "durability.acked.nines")
-	if nines.Bound || !approxEqual(nines.Mean, 3.60206) || !approxEqual(nines.CI95.Low, 2.98063) || !math.IsNaN(nines.CI95.High) {
+	if nines.Bound || !approxEqual(nines.Mean, 3.60206) || !approxEqual(nines.CI95.Low, 2.98063) ||
+		!math.IsNaN(nines.CI95.High) {
 		t.Errorf("nines = %v %v bound %v, want 3.60206 from 2.98063, open above", nines.Mean, nines.CI95, nines.Bound)
 	}
 	want := []float64{math.NaN(), 3, math.NaN(), math.NaN()}
@@ -117,7 +124,8 @@ func TestDurabilityWithLossIsRatioOfTotals(t *testing.T) {
 func TestEndToEndDurabilityCountsAllLossesAndIgnoresLossBound(t *testing.T) {
 	t.Parallel()
 	run := func() *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().WithRecordCount("acked", 900).WithRecordCount("delivered", 900).WithValue("loss.bound.acked", 1)
+		return resulttest.NewRunBuilder().WithRecordCount("acked", 900).WithRecordCount("delivered",
+			900).WithValue("loss.bound.acked", 1)
 	}
 	withoutLoss := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), run(), run())
 	// With two loss-free runs and no known worst-case loss, the lost fraction may be up to 1 −
@@ -125,7 +133,8 @@ func TestEndToEndDurabilityCountsAllLossesAndIgnoresLossBound(t *testing.T) {
 	if m := mustMetric(t, withoutLoss, "durability.end_to_end.nines"); !m.Bound || !approxEqual(m.Mean, 0.109918) {
 		t.Errorf("nines without a loss = %v, bound %v", m.Mean, m.Bound)
 	}
-	withLoss := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), run().WithRecordCount("lost.buffer", 60).WithRecordCount("lost.expired", 40), run())
+	withLoss := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		run().WithRecordCount("lost.buffer", 60).WithRecordCount("lost.expired", 40), run())
 	if m := mustMetric(t, withLoss, "durability.end_to_end"); !approxEqual(m.Mean, 1-100.0/1900) {
 		t.Errorf("durability.end_to_end = %v, want 1 − 100/1900", m.Mean)
 	}
@@ -142,7 +151,8 @@ func TestDurabilityIsDerivedPerTopic(t *testing.T) {
 		r.WithValue("records.acked{topic=u}", 20000).WithValue("records.lost.acked{topic=u}", 0)
 	}
 	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), a...)
-	if m := mustMetric(t, s, "durability.acked.nines{topic=t}"); m.Bound || !approxEqual(m.Mean, -math.Log10(20.0/40000)) {
+	if m := mustMetric(t, s, "durability.acked.nines{topic=t}"); m.Bound ||
+		!approxEqual(m.Mean, -math.Log10(20.0/40000)) {
 		t.Errorf("t: %v, bound %v", m.Mean, m.Bound)
 	}
 	// The worst-case loss of the whole run (1000 records) also applies to a single topic, so the
@@ -157,7 +167,8 @@ func TestDurabilityIsDerivedPerTopic(t *testing.T) {
 
 func TestDurabilityHasNoDataWithoutAckedRecords(t *testing.T) {
 	t.Parallel()
-	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder().WithRecordCount("delivered", 5), resulttest.NewRunBuilder())
+	s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		resulttest.NewRunBuilder().WithRecordCount("delivered", 5), resulttest.NewRunBuilder())
 	for _, name := range []string{"durability.acked", "durability.acked.nines", "loss.probability"} {
 		if m := mustMetric(t, s, name); !math.IsNaN(m.Mean) || m.CI95.Known() || m.Bound {
 			t.Errorf("%s = %v %v, want no data", name, m.Mean, m.CI95)

@@ -11,10 +11,12 @@ import (
 // results because many metrics of a large scenario have the same value in every run, such as losses
 // that are always 0.
 type metricSummarizer struct {
-	studentTIntervals    stats.IntervalCalculator
-	statsByConstantValue map[uint64]perRunStats // cached statistics of metrics with the same value in every run, keyed by that value's bits
-	binomialIntervals    map[[2]int]Interval    // cache of confidence intervals, keyed by the numbers of successes and trials
-	scratchSketch        stats.Sketch           // reusable buffer for merging the quantile sketches of all runs
+	studentTIntervals stats.IntervalCalculator
+	// cached statistics of metrics with the same value in every run, keyed by that value's bits
+	statsByConstantValue map[uint64]perRunStats
+	// cache of confidence intervals, keyed by the numbers of successes and trials
+	binomialIntervals map[[2]int]Interval
+	scratchSketch     stats.Sketch // reusable buffer for merging the quantile sketches of all runs
 }
 
 // perRunStats holds the statistics of a metric that has one value per replication.
@@ -30,7 +32,14 @@ type perRunStats struct {
 // interval of a ratio estimator. The mean of a distribution is treated as a ratio too: Σ
 // value·weight / Σ weight.
 func (c *metricAccumulator) summarize(sz *metricSummarizer) Metric {
-	m := Metric{Name: c.name, Unit: c.unit, Kind: c.kind, Mean: math.NaN(), CI95: UnknownInterval(), Unfinished: c.unfinishedRuns}
+	m := Metric{
+		Name:       c.name,
+		Unit:       c.unit,
+		Kind:       c.kind,
+		Mean:       math.NaN(),
+		CI95:       UnknownInterval(),
+		Unfinished: c.unfinishedRuns,
+	}
 	switch c.kind {
 	case Count, Gauge:
 		f := sz.summarize(c.valueByRun)
@@ -57,11 +66,18 @@ func (sz *metricSummarizer) summarize(values []float64) perRunStats {
 			return f
 		}
 	}
-	f := perRunStats{perRunValues: []PerRunValues{{"value", clipWithoutCopy(values)}}, quantiles: quantilesOfRunValues(values), mean: math.NaN(), ci95: UnknownInterval()}
+	f := perRunStats{
+		perRunValues: []PerRunValues{{"value", clipWithoutCopy(values)}},
+		quantiles:    quantilesOfRunValues(values),
+		mean:         math.NaN(),
+		ci95:         UnknownInterval(),
+	}
 	if observed := DropNaN(values); len(observed) > 0 {
-		f.mean, f.ci95 = meanOf(observed), fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
+		f.mean, f.ci95 = meanOf(observed),
+			fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
-			f.ci95 = f.ci95.clamp(math.Inf(1)) // Clamp the interval at 0, because non-negative values cannot have a negative mean.
+			// Clamp the interval at 0, because non-negative values cannot have a negative mean.
+			f.ci95 = f.ci95.clamp(math.Inf(1))
 		}
 	}
 	if isConstant {
@@ -122,7 +138,12 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
 	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.studentTIntervals)
 	m.Mean = merged.Mean() / d.sketchUnitsPerMetricUnit
 	m.CI95 = m.CI95.clamp(math.Inf(1)) // Clamp the interval at 0, because a distribution metric has no negative values.
-	m.distribution = &distributionStats{min: clipWithoutCopy(d.min), mean: clipWithoutCopy(d.mean), sketchUnitsPerMetricUnit: d.sketchUnitsPerMetricUnit, sketches: d.sketches.clone()}
+	m.distribution = &distributionStats{
+		min:                      clipWithoutCopy(d.min),
+		mean:                     clipWithoutCopy(d.mean),
+		sketchUnitsPerMetricUnit: d.sketchUnitsPerMetricUnit,
+		sketches:                 d.sketches.clone(),
+	}
 }
 
 // pooledQuantileLevels returns the quantile levels that are reported for a distribution metric.

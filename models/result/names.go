@@ -28,7 +28,8 @@ func LostRecordMetricNames() []string { return MetricNamesWithPrefix("records.lo
 // such as duplicates, come last.
 func RecordCountMetricNames() []string {
 	return slices.DeleteFunc(MetricNamesWithPrefix("records."), func(name string) bool {
-		return name == metricname.RecordsLate || slices.Contains(ProcessingFailureMetricNames(), name) // Only groups with windows drop late records.
+		// Only groups with windows drop late records.
+		return name == metricname.RecordsLate || slices.Contains(ProcessingFailureMetricNames(), name)
 	})
 }
 

@@ -91,7 +91,8 @@ func (s *Set) SetOmissions(omissions []Omission) {
 	for i := range s.Paths {
 		s.withholdOmittedZeros(&s.Paths[i])
 	}
-	outcomes := append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered, metricname.RecordsInFlightAtEnd)
+	outcomes := append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered,
+		metricname.RecordsInFlightAtEnd)
 	for i := range s.Metrics {
 		m := &s.Metrics[i]
 		name, _ := SplitMetricName(m.Name)
@@ -154,7 +155,9 @@ func (m *Metric) setConstant(value float64, runs int) {
 // other topics, producers or groups.
 func AppendOmissions(list []Omission, more ...Omission) []Omission {
 	for _, o := range more {
-		i := slices.IndexFunc(list, func(x Omission) bool { return x.Reason == o.Reason && slices.Equal(x.Metrics, o.Metrics) })
+		i := slices.IndexFunc(list, func(x Omission) bool {
+			return x.Reason == o.Reason && slices.Equal(x.Metrics, o.Metrics)
+		})
 		switch {
 		case i < 0:
 			list = append(list, o)

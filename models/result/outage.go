@@ -35,7 +35,8 @@ func (s *Set) SurvivedFault() string {
 		lost = max(lost, s.MeanOrZero(name))
 	}
 	interruption := max(s.MaxOrZero(metricname.ProduceStall), s.MaxOrZero(metricname.LagTime))
-	if interruption >= maxFractionOfOutage*seconds || lost >= maxLostFraction*s.MeanOrZero(metricname.RecordsGenerated) ||
+	if interruption >= maxFractionOfOutage*seconds ||
+		lost >= maxLostFraction*s.MeanOrZero(metricname.RecordsGenerated) ||
 		s.MeanOrZero(metricname.RequestsAnswered) < s.MeanOrZero(metricname.RequestsTotal) {
 		return ""
 	}
@@ -61,7 +62,8 @@ func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 		s.MeanOrZero(metricname.DiskFullAfter) > 0 {
 		return "", 0
 	}
-	if s.MeanOrZero(metricname.UnderReplicatedTime)+s.MeanOrZero(metricname.LeaderlessTime) == 0 { // The fault may have been skipped, for example because its target did not exist.
+	// The fault may have been skipped, for example because its target did not exist.
+	if s.MeanOrZero(metricname.UnderReplicatedTime)+s.MeanOrZero(metricname.LeaderlessTime) == 0 {
 		return "", 0
 	}
 	prefix := map[scenario.FaultKind]string{

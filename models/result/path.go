@@ -50,7 +50,8 @@ type Path struct {
 type PathStep struct {
 	Name string            `json:"name"`
 	Kind scenario.StepKind `json:"kind"`
-	// Cluster is empty if the scenario has only one. A group and its failover have the cluster in which the group starts.
+	// Cluster is empty if the scenario has only one. A group and its failover have the cluster in
+	// which the group starts.
 	Cluster string `json:"cluster,omitempty"`
 	Standby string `json:"standby,omitempty"` // the cluster to which a failover moves its group
 	After   []int  `json:"after,omitempty"`   // the indexes of the steps that pass records to this one
@@ -75,7 +76,8 @@ func validatePaths(paths []Path) error {
 	for i := range paths {
 		steps := paths[i].Steps
 		isMissing := func(index int) bool { return index < 0 || index >= len(steps) }
-		if len(steps) == 0 || slices.ContainsFunc(steps, func(s PathStep) bool { return slices.ContainsFunc(s.After, isMissing) }) {
+		if len(steps) == 0 ||
+			slices.ContainsFunc(steps, func(s PathStep) bool { return slices.ContainsFunc(s.After, isMissing) }) {
 			return fmt.Errorf("paths: number %d has no steps, or refers to a step that does not exist", i+1)
 		}
 	}

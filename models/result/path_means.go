@@ -68,7 +68,8 @@ func (c *pathCollector) means(paths []Path) []Path {
 		}
 		p.Lost, p.Duplicated, p.Steps = mean(total.Lost()), mean(total.Duplicated), slices.Clone(p.Steps)
 		for k, s := range total.Steps {
-			p.Steps[k].Lost, p.Steps[k].Duplicated, p.Steps[k].Deduplicated = mean(s.Lost), mean(s.Duplicated), mean(s.Deduplicated)
+			p.Steps[k].Lost, p.Steps[k].Duplicated, p.Steps[k].Deduplicated = mean(s.Lost), mean(s.Duplicated),
+				mean(s.Deduplicated)
 		}
 		p.admitCountedRisks()
 	}
@@ -120,13 +121,19 @@ func (s *Set) withholdOmittedZeros(p *Path) {
 func (p *Path) metricsOfStep(i int) (lost, duplicated []string) {
 	of := metricname.OfProducer(p.From)
 	inWriter := []string{
-		metricname.RecordsLostExpired + of, metricname.RecordsLostClientCrash + of, metricname.RecordsLostUnconfirmed + of,
+		metricname.RecordsLostExpired + of,
+		metricname.RecordsLostClientCrash + of,
+		metricname.RecordsLostUnconfirmed + of,
 	}
 	switch p.Steps[i].Kind {
 	case scenario.ProducerStep:
 		return append(inWriter, metricname.RecordsLostBuffer+of), []string{metricname.RecordsDuplicatedProduced + of}
 	case scenario.TopicStep:
-		return []string{metricname.RecordsLostAcked + of, metricname.RecordsLostUnconfirmed + of, metricname.RecordsLostRetention + of}, nil
+		return []string{
+			metricname.RecordsLostAcked + of,
+			metricname.RecordsLostUnconfirmed + of,
+			metricname.RecordsLostRetention + of,
+		}, nil
 	case scenario.FailoverStep, scenario.GroupStep:
 	}
 	group := p.Steps[i].Name

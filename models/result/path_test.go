@@ -17,8 +17,22 @@ func headerWithPath() result.Header {
 	h := resulttest.NewExampleHeader()
 	h.Paths = []result.Path{{From: "p", To: "g", CanLose: true, CanDuplicate: true, Steps: []result.PathStep{
 		{Name: "p", Kind: scenario.ProducerStep, Cluster: "east", CanLose: true, LossReason: "a", DuplicateReason: "b"},
-		{Name: "east:t", Kind: scenario.TopicStep, Cluster: "east", After: []int{0}, LossReason: "c", DuplicateReason: "d"},
-		{Name: "failover of g", Kind: scenario.FailoverStep, Cluster: "east", Standby: "west", After: []int{1}, CanDuplicate: true},
+		{
+			Name:            "east:t",
+			Kind:            scenario.TopicStep,
+			Cluster:         "east",
+			After:           []int{0},
+			LossReason:      "c",
+			DuplicateReason: "d",
+		},
+		{
+			Name:         "failover of g",
+			Kind:         scenario.FailoverStep,
+			Cluster:      "east",
+			Standby:      "west",
+			After:        []int{1},
+			CanDuplicate: true,
+		},
 		{Name: "g", Kind: scenario.GroupStep, Cluster: "east", After: []int{2}},
 	}}}
 	return h
@@ -28,7 +42,9 @@ func headerWithPath() result.Header {
 func runsWithPath() []result.Replication {
 	runs := []result.Replication{resulttest.NewRunBuilder().Build(0), resulttest.NewRunBuilder().Build(1)}
 	runs[0].Paths = []result.PathCounts{{Steps: make([]result.StepCounts, 4)}}
-	runs[1].Paths = []result.PathCounts{{Duplicated: 4, Steps: []result.StepCounts{{Lost: 3}, {}, {Duplicated: 10}, {Deduplicated: 6}}}}
+	runs[1].Paths = []result.PathCounts{
+		{Duplicated: 4, Steps: []result.StepCounts{{Lost: 3}, {}, {Duplicated: 10}, {Deduplicated: 6}}},
+	}
 	return runs
 }
 
@@ -46,7 +62,8 @@ func buildWithPath(t *testing.T, runs []result.Replication) *result.Set {
 func TestPathsHaveMeansPerRun(t *testing.T) {
 	t.Parallel()
 	p := buildWithPath(t, runsWithPath()).Paths[0]
-	if p.Lost != 1.5 || p.Duplicated != 2 || p.Steps[0].Lost != 1.5 || p.Steps[1].Lost != 0 || p.Steps[2].Duplicated != 5 || p.Steps[3].Deduplicated != 3 {
+	if p.Lost != 1.5 || p.Duplicated != 2 || p.Steps[0].Lost != 1.5 || p.Steps[1].Lost != 0 ||
+		p.Steps[2].Duplicated != 5 || p.Steps[3].Deduplicated != 3 {
 		t.Errorf("got %+v", p)
 	}
 }
@@ -124,7 +141,8 @@ func TestStoredPathsAreMergedReadAndWrittenAgain(t *testing.T) {
 	if err != nil || onlyPaths(read) != written || onlyPaths(buildWithPath(t, runsWithPath())) != written {
 		t.Errorf("the paths differ after reading or without parts: %v", err)
 	}
-	if _, err := result.Read(strings.NewReader(strings.Replace(written, `"after": [2]`, `"after": [4]`, 1))); err == nil {
+	if _, err := result.Read(strings.NewReader(strings.Replace(written, `"after": [2]`, `"after": [4]`, 1))); err ==
+		nil {
 		t.Error("a step that follows a missing step is accepted")
 	}
 }

@@ -55,7 +55,8 @@ func simplifyDecodeError(err error) error {
 // These types mirror the objects in a JSON result file.
 type (
 	resultJSON struct {
-		PartFormatVersion    int                                `json:"part,omitempty"` // format version of a partial result file (`run --part`); 0 in a complete result
+		// format version of a partial result file (`run --part`); 0 in a complete result
+		PartFormatVersion    int                                `json:"part,omitempty"`
 		Version              *string                            `json:"version"`
 		Origin               Origin                             `json:"origin"`
 		SimulationModel      string                             `json:"plane"`
@@ -330,7 +331,9 @@ func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
 	names := RecordCountMetricNames()
 	for _, name := range names {
 		if e, found := f.RecordCounts.lookup(name); found {
-			s.Ledger = append(s.Ledger, RecordCountSummary{Name: name, Mean: float64(e.MeanPerRun), Total: float64(e.TotalOfAllRuns)})
+			s.Ledger = append(s.Ledger, RecordCountSummary{
+				Name: name, Mean: float64(e.MeanPerRun), Total: float64(e.TotalOfAllRuns),
+			})
 		}
 	}
 	for _, e := range f.RecordCounts {
@@ -345,18 +348,24 @@ func (f *resultJSON) decodeSeries(s *Set, errs *decodeErrors) {
 		return
 	}
 	g, _ := f.Series.lookup("grid")
-	if g.FirstSampleSeconds == nil || g.SampleCount < 0 || !(g.SampleIntervalSeconds > 0) || !(*g.FirstSampleSeconds >= 0) {
+	if g.FirstSampleSeconds == nil || g.SampleCount < 0 || !(g.SampleIntervalSeconds > 0) ||
+		!(*g.FirstSampleSeconds >= 0) {
 		errs.addf("series: the grid is missing or wrong")
 		return
 	}
-	s.Grid = Grid{Start: secondsToDuration(*g.FirstSampleSeconds), Step: secondsToDuration(g.SampleIntervalSeconds), Count: g.SampleCount}
+	s.Grid = Grid{
+		Start: secondsToDuration(*g.FirstSampleSeconds),
+		Step:  secondsToDuration(g.SampleIntervalSeconds),
+		Count: g.SampleCount,
+	}
 	for _, l := range f.Series {
 		if l.name == "grid" {
 			continue
 		}
 		in := &l.value
 		if len(in.Mean) != g.SampleCount || len(in.Min) != g.SampleCount || len(in.Max) != g.SampleCount {
-			errs.addf("series: %s has %d, %d and %d values on a grid of %d", l.name, len(in.Mean), len(in.Min), len(in.Max), g.SampleCount)
+			errs.addf("series: %s has %d, %d and %d values on a grid of %d",
+				l.name, len(in.Mean), len(in.Min), len(in.Max), g.SampleCount)
 		}
 		s.Series = append(s.Series, SeriesSummary{Name: l.name, Mean: in.Mean, Min: in.Min, Max: in.Max})
 	}

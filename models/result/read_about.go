@@ -12,9 +12,21 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		return About{} // Result files from older versions have no "about" member, so this is not an error.
 	}
 	a := About{
-		Description: f.Description, Text: f.ScenarioSource, Overrides: f.Overrides, Compression: f.CompressionSummary, ZoneClients: f.ZoneClients, Traffic: f.Traffic,
-		Duration: secondsToDuration(f.DurationSeconds), Warmup: secondsToDuration(f.WarmupSeconds), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSizeBytes), Settings: f.SettingsSummary,
-		UnrecoverableGroups: f.UnrecoverableGroups, ReplacedGroups: f.ReplacedGroups,
+		Description:         f.Description,
+		Text:                f.ScenarioSource,
+		Overrides:           f.Overrides,
+		Compression:         f.CompressionSummary,
+		ZoneClients:         f.ZoneClients,
+		Traffic:             f.Traffic,
+		Duration:            secondsToDuration(f.DurationSeconds),
+		Warmup:              secondsToDuration(f.WarmupSeconds),
+		Random:              f.RandomFaults,
+		Doubts:              f.Caveats,
+		Begins:              f.StartTime,
+		RecordSize:          float64(f.RecordSizeBytes),
+		Settings:            f.SettingsSummary,
+		UnrecoverableGroups: f.UnrecoverableGroups,
+		ReplacedGroups:      f.ReplacedGroups,
 	}
 	for _, g := range f.StrandedGroups {
 		a.StrandedGroups = append(a.StrandedGroups, scenario.StrandedGroup{

@@ -26,8 +26,9 @@ type Replication struct {
 	Operator      []operator.Entry     // log of the cluster's Kubernetes operator
 	Reassignment  *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details
 	Alerts        []Alert              // outcome of the alerting rules in this run
-	Waits         []wait.Wait          // where the time of its lags, stalls and latencies went; missing in the parts of earlier releases
-	Choices       Choices              // the targets and samples that its faults selected
+	// where the time of its lags, stalls and latencies went; missing in the parts of earlier releases
+	Waits   []wait.Wait
+	Choices Choices // the targets and samples that its faults selected
 
 	Ways []way.Breakdown // how its losses and duplicates happened; missing in the parts of earlier releases
 

@@ -20,10 +20,11 @@ import (
 // metrics it has only the quantiles listed in the file.
 type Set struct {
 	Header
-	Replications  int               // number of runs that were aggregated
-	Partial       bool              // whether execution stopped before all requested replications finished
-	Metrics       []Metric          // statistics of all metrics, sorted by their unique names
-	Objectives    []ObjectiveResult // outcome of each objective, in scenario order; empty until the objectives are evaluated
+	Replications int      // number of runs that were aggregated
+	Partial      bool     // whether execution stopped before all requested replications finished
+	Metrics      []Metric // statistics of all metrics, sorted by their unique names
+	// outcome of each objective, in scenario order; empty until the objectives are evaluated
+	Objectives    []ObjectiveResult
 	Ledger        []RecordCountSummary
 	Series        []SeriesSummary // time series aggregated over all runs, sorted by name
 	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
@@ -34,15 +35,20 @@ type Set struct {
 	Decisions     []Decision           // autoscaler decisions of the first run, in chronological order
 	Operator      []operator.Entry     // log of the Kubernetes operator's actions in the first run
 	Reassignment  *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
-	Cause         *Cause               // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
-	Years         *YearlyResult        // additional results of the yearly durability model; nil for other models
-	Alerts        []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
-	Incidents     []string             // descriptions of the fault simulations that supplied outage durations to the flow model
-	Replay        *playback.Replay     // one run over time, for the player in the HTML report; nil if it was not recorded
+	// root cause of the worst loss or stall; nil if there was none or it was not diagnosed
+	Cause *Cause
+	Years *YearlyResult // additional results of the yearly durability model; nil for other models
+	// outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
+	Alerts []Alert
+	// descriptions of the fault simulations that supplied outage durations to the flow model
+	Incidents []string
+	// one run over time, for the player in the HTML report; nil if it was not recorded
+	Replay *playback.Replay
 	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
 	// is nil unless the comparison was requested, and empty if there is no scheduled fault.
 	Exact []ExactWindow
-	// Yearly is the result of the yearly model for the same scenario, if that was requested in addition. Its Years is set.
+	// Yearly is the result of the yearly model for the same scenario, if that was requested in
+	// addition. Its Years is set.
 	Yearly *Set
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
 	// subject of Cause comes first.
@@ -72,7 +78,8 @@ type Header struct {
 	Seed       uint64
 	Grid       Grid // sample times of all time series, if any; Grid.Count is an upper limit until runs are aggregated
 	About      About
-	Guarantees []Guarantee // properties that follow from the settings, sorted by kind and then weakest first; may be empty
+	// properties that follow from the settings, sorted by kind and then weakest first; may be empty
+	Guarantees []Guarantee
 	// Approximations lists the metrics that the flow model is known to estimate only roughly in this scenario.
 	Approximations []Approximation
 	// Paths is indexed like Spec.Paths. Its counts are meaningless until runs are aggregated. It is missing in the
@@ -126,20 +133,25 @@ type Metric struct {
 	CI95 Interval // 95 % confidence interval of Mean
 	// Bound is true if the metric gives durability in nines and only a lower bound is known,
 	// because no run lost a record. Mean and CI95.Low both hold that bound.
-	Bound      bool
-	Quantiles  []Quantile     // quantiles in ascending order: of all observations for a distribution, otherwise of per-run values
-	Samples    []PerRunValues // the metric's value in each run; for a distribution, its p50, p99, max and mean in each run
-	Histogram  *Histogram     // histogram of all observations of a distribution metric; nil if there are none
-	Unfinished UnfinishedRuns // runs that ended while the measured activity, such as a reassignment, was still in progress
+	Bound bool
+	// quantiles in ascending order: of all observations for a distribution, otherwise of per-run values
+	Quantiles []Quantile
+	// the metric's value in each run; for a distribution, its p50, p99, max and mean in each run
+	Samples   []PerRunValues
+	Histogram *Histogram // histogram of all observations of a distribution metric; nil if there are none
+	// runs that ended while the measured activity, such as a reassignment, was still in progress
+	Unfinished UnfinishedRuns
 
-	distribution *distributionStats // per-run data for a distribution's confidence intervals; nil if the result was read from a file
+	// per-run data for a distribution's confidence intervals; nil if the result was read from a file
+	distribution *distributionStats
 }
 
 // UnfinishedRuns counts the runs in which a duration metric could not be measured fully, because
 // the activity, such as a reassignment, was still in progress at the end.
 type UnfinishedRuns struct {
-	Runs              int     `json:"runs"`
-	MinElapsedSeconds float64 `json:"at_least"` // shortest time, over the unfinished runs, that the activity had lasted when the run ended
+	Runs int `json:"runs"`
+	// shortest time, over the unfinished runs, that the activity had lasted when the run ended
+	MinElapsedSeconds float64 `json:"at_least"`
 }
 
 func (u *UnfinishedRuns) add(elapsed float64) {
@@ -213,16 +225,19 @@ func (s *SeriesSummary) PeakIndex() int {
 
 // An ObjectiveResult is the outcome of evaluating one of the scenario's objectives.
 type ObjectiveResult struct {
-	Expression string  // the objective as written in the scenario
-	Metric     string  // name of the evaluated metric, with labels; "" if unknown
-	Limit      float64 // threshold that the objective sets for the metric or its quantile; NaN for a probability objective
-	Verdict    Verdict
-	Observed   float64 // value that was compared with the objective, in seconds, bytes, records or as a ratio; NaN if none
-	CI95       Interval
-	Unit       string // unit of the observed value, such as "s" or "nines"
-	Words      string // explanation of the verdict; for an inconclusive one, also how to get a pass or fail
-	Needs      int    // total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
-	Caveat     string // why a real cluster may miss an objective that passed; usually empty
+	Expression string // the objective as written in the scenario
+	Metric     string // name of the evaluated metric, with labels; "" if unknown
+	// threshold that the objective sets for the metric or its quantile; NaN for a probability objective
+	Limit   float64
+	Verdict Verdict
+	// value that was compared with the objective, in seconds, bytes, records or as a ratio; NaN if none
+	Observed float64
+	CI95     Interval
+	Unit     string // unit of the observed value, such as "s" or "nines"
+	Words    string // explanation of the verdict; for an inconclusive one, also how to get a pass or fail
+	// total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
+	Needs  int
+	Caveat string // why a real cluster may miss an objective that passed; usually empty
 	// Withheld is the Pass or Fail that the figures gave before a guess or an approximation made the
 	// verdict Inconclusive. It is NoData otherwise.
 	Withheld Verdict
@@ -230,7 +245,8 @@ type ObjectiveResult struct {
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
 	// JSON does not store it.
 	WorstGroup string
-	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit. JSON does not store it.
+	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit.
+	// JSON does not store it.
 	IsMissedByEstimate bool
 }
 

@@ -18,7 +18,9 @@ const minSlowWrite = time.Second
 // writes take seconds. It leaves out the peaks that objectives request. explain returns the longest wait that the model
 // has measured for the producer with the given index. That wait is ignored unless it accounts for the figure.
 func ExplainSlowWrites(
-	spec *scenario.Spec, observations []Observation, explain func(producer int, metric string, figure float64) (wait.Wait, bool),
+	spec *scenario.Spec,
+	observations []Observation,
+	explain func(producer int, metric string, figure float64) (wait.Wait, bool),
 ) (waits []wait.Wait) {
 	const tolerance = 0.03
 	isRequested := map[string]bool{}

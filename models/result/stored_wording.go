@@ -51,7 +51,10 @@ func parseStoredWarning(text string) diag.Warning {
 		phrase string
 		kind   diag.Kind
 	}{
-		{": the cause is catch-up traffic or reads from disk, and its effect on producers is not simulated", diag.UnsimulatedOverload},
+		{
+			": the cause is catch-up traffic or reads from disk, and its effect on producers is not simulated",
+			diag.UnsimulatedOverload,
+		},
 		{"is below the traffic", diag.ThrottleTooLow},
 		{"reassign.time has no value", diag.ReassignmentUnfinished},
 		{"restart.time has no value", diag.RestartUnfinished},
@@ -111,8 +114,16 @@ func (f *Fault) parseWords() {
 	}
 	first, _, _ := strings.Cut(strings.TrimSpace(f.Target), " ")
 	f.TargetForm = map[string]TargetForm{
-		"leader": RoleHolder, "follower": RoleHolder, "active": RoleHolder, "node": RoleHolder, "members": GroupMembers,
-		"random": RandomBroker, "each": AllBrokers, "clients": AllClients, "rack": FailureDomain, "cluster": FailureDomain,
+		"leader":   RoleHolder,
+		"follower": RoleHolder,
+		"active":   RoleHolder,
+		"node":     RoleHolder,
+		"members":  GroupMembers,
+		"random":   RandomBroker,
+		"each":     AllBrokers,
+		"clients":  AllClients,
+		"rack":     FailureDomain,
+		"cluster":  FailureDomain,
 	}[first]
 	f.IsTargetPlural = strings.Contains(f.Target, ", ") || f.Target == "clients" || f.TargetForm == GroupMembers
 	f.SetsUncleanElection = strings.Contains(f.Target, uncleanElectionSetting)

@@ -20,11 +20,20 @@ func TestWarningsOfEarlierReleasesGetAKind(t *testing.T) {
 		"1 broker gets more than its network in can do" + onset + runs:   overload,
 		"3 brokers get more than their network in can do" + onset + runs: overload,
 		"repetition 2 was disturbed: it was late: 3 s (twice) (in 1 of 3 replications)": {
-			Kind: diag.MeasurementDisturbed, Number: 2, Detail: "it was late: 3 s (twice)", RunCountSuffix: " (in 1 of 3 replications)",
+			Kind:           diag.MeasurementDisturbed,
+			Number:         2,
+			Detail:         "it was late: 3 s (twice)",
+			RunCountSuffix: " (in 1 of 3 replications)",
 		},
-		"the throttle of 1 MB/s is below the traffic, so the reassignment never finishes":            {Kind: diag.ThrottleTooLow},
-		"the reassign of line 9 had not finished when the load ended, so reassign.time has no value": {Kind: diag.ReassignmentUnfinished},
-		"a broker stopped because its disk was full":                                                 {Kind: diag.Unclassified},
+		"the throttle of 1 MB/s is below the traffic, so the reassignment never finishes": {
+			Kind: diag.ThrottleTooLow,
+		},
+		"the reassign of line 9 had not finished when the load ended, so reassign.time has no value": {
+			Kind: diag.ReassignmentUnfinished,
+		},
+		"a broker stopped because its disk was full": {
+			Kind: diag.Unclassified,
+		},
 	} {
 		want.Text = text
 		if got := result.ParseStoredWarnings([]string{text}, nil)[0]; got != want {
@@ -51,7 +60,10 @@ func TestResultOfEarlierReleaseGetsFacts(t *testing.T) {
 		t.Fatal(err)
 	}
 	fault := set.About.Faults[0]
-	got := []any{fault.Kind, fault.Target, set.Objectives[0].Basis, set.Operator[0].Facts, set.Operator[1].Facts, set.Cause.Facts, set.Cause.Others[0].Facts}
+	got := []any{
+		fault.Kind, fault.Target, set.Objectives[0].Basis, set.Operator[0].Facts, set.Operator[1].Facts,
+		set.Cause.Facts, set.Cause.Others[0].Facts,
+	}
 	want := []any{
 		scenario.ConsumerCrash, "member 1 of up", result.ByExceedingRuns,
 		operator.EntryFacts{Step: operator.Idle, IsHealthy: true},

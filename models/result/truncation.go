@@ -17,7 +17,8 @@ func (s *Set) DescribeTruncatedRecords() string {
 	if lost, found := s.Metric(metricname.RecordsLostAcked); found && lost.Mean > 0 {
 		alreadyRead -= lost.Mean
 	}
-	if !(alreadyRead > 1e-9*truncated.Mean) { // Ignore a tiny difference, because the means of two equal counts may differ by rounding.
+	// Ignore a tiny difference, because the means of two equal counts may differ by rounding.
+	if !(alreadyRead > 1e-9*truncated.Mean) {
 		return ""
 	}
 	count := format.Number(alreadyRead)
@@ -29,10 +30,12 @@ func (s *Set) DescribeTruncatedRecords() string {
 	if s.HasDestroyedPrimary() {
 		event = "destroyed with the primary cluster"
 	}
-	rest := " were " + event + ", but only after consumers had read them. They do not count as lost, although a replay would miss them"
+	rest := " were " + event +
+		", but only after consumers had read them. They do not count as lost, although a replay would miss them"
 	if count == "1" {
 		text = "1 acknowledged record"
-		rest = " was " + event + ", but only after consumers had read it. It does not count as lost, although a replay would miss it"
+		rest = " was " + event +
+			", but only after consumers had read it. It does not count as lost, although a replay would miss it"
 	}
 	if s.Replications > 1 {
 		text += " per run"

@@ -101,7 +101,9 @@ func (s *Set) AddCausesOfRun(run int, repeated *Set) {
 // ExplainRequest returns the waits behind the requested statistics of a metric, if a run has observed it. explain
 // returns the wait behind one figure, in seconds.
 func ExplainRequest(
-	r wait.Request, observations []Observation, explain func(metric string, s wait.Statistic, figure float64) (wait.Wait, bool),
+	r wait.Request,
+	observations []Observation,
+	explain func(metric string, s wait.Statistic, figure float64) (wait.Wait, bool),
 ) (waits []wait.Wait) {
 	at := slices.IndexFunc(observations, func(o Observation) bool { return o.Name == r.Metric })
 	if at < 0 || !observations[at].Observed {

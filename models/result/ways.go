@@ -71,7 +71,8 @@ func (c *wayCollector) means(runs int) map[string][]WaySummary {
 	return byMetric
 }
 
-// scaleWaysToMeans takes the runs without ways to be like the others, so that the ways of each metric add up to its mean.
+// scaleWaysToMeans takes the runs without ways to be like the others, so that the ways of each
+// metric add up to its mean.
 func (s *Set) scaleWaysToMeans() {
 	for metric, ways := range s.waysByMetric { // order: each metric is scaled on its own.
 		total := 0.0

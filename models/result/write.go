@@ -10,12 +10,31 @@ import (
 // toJSON converts the results to the structure of a JSON result file.
 func (s *Set) toJSON() *resultJSON {
 	f := &resultJSON{
-		Version: &s.Version, Origin: s.Origin, SimulationModel: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, ScenarioInfo: s.About.toJSON(),
-		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
-		Objectives: []objectiveJSON{}, RunFingerprints: []string{},
-		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
-		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess, Omissions: s.Omissions,
-		Waits: s.Waits, Exact: s.Exact, Paths: s.Paths, Evidence: s.Evidence.toJSON(),
+		Version:              &s.Version,
+		Origin:               s.Origin,
+		SimulationModel:      s.Plane,
+		Scenario:             s.Scenario,
+		SpecSHA256:           s.SpecSHA256,
+		ScenarioInfo:         s.About.toJSON(),
+		Seed:                 s.Seed,
+		Replications:         s.Replications,
+		IsIncomplete:         s.Partial,
+		Metrics:              make(map[string]metricJSON, len(s.Metrics)),
+		Objectives:           []objectiveJSON{},
+		RunFingerprints:      []string{},
+		RootCause:            s.Cause.toJSON(),
+		Guarantees:           nonNilCopy(s.Guarantees),
+		YearlyResult:         s.Years.toJSON(),
+		IncidentDescriptions: s.Incidents,
+		Alerts:               s.Alerts,
+		Approximations:       s.Approximations,
+		Replay:               s.Replay,
+		HardwareGuess:        s.HardwareGuess,
+		Omissions:            s.Omissions,
+		Waits:                s.Waits,
+		Exact:                s.Exact,
+		Paths:                s.Paths,
+		Evidence:             s.Evidence.toJSON(),
 	}
 	if s.Yearly != nil {
 		f.Yearly = s.Yearly.toJSON()
@@ -27,14 +46,25 @@ func (s *Set) toJSON() *resultJSON {
 		f.Objectives = append(f.Objectives, s.Objectives[i].toJSON())
 	}
 	for _, e := range s.Ledger {
-		f.RecordCounts = append(f.RecordCounts, jsonMember[recordCountJSON]{e.Name, recordCountJSON{Figure(e.Mean), Figure(e.Total)}})
+		f.RecordCounts = append(f.RecordCounts, jsonMember[recordCountJSON]{
+			e.Name, recordCountJSON{Figure(e.Mean), Figure(e.Total)},
+		})
 	}
 	if s.Grid.Count > 0 {
 		start := Figure(s.Grid.Start.Seconds())
-		f.Series = append(f.Series, jsonMember[seriesJSON]{"grid", seriesJSON{FirstSampleSeconds: &start, SampleIntervalSeconds: Figure(s.Grid.Step.Seconds()), SampleCount: s.Grid.Count}})
+		f.Series = append(f.Series, jsonMember[seriesJSON]{
+			"grid",
+			seriesJSON{
+				FirstSampleSeconds:    &start,
+				SampleIntervalSeconds: Figure(s.Grid.Step.Seconds()),
+				SampleCount:           s.Grid.Count,
+			},
+		})
 		for i := range s.Series {
 			l := &s.Series[i]
-			f.Series = append(f.Series, jsonMember[seriesJSON]{l.Name, seriesJSON{Mean: l.Mean, Min: l.Min, Max: l.Max}})
+			f.Series = append(f.Series, jsonMember[seriesJSON]{
+				l.Name, seriesJSON{Mean: l.Mean, Min: l.Min, Max: l.Max},
+			})
 		}
 	}
 	for _, hash := range s.Fingerprints {
@@ -92,13 +122,27 @@ func (a *About) toJSON() *scenarioInfoJSON {
 		return nil
 	}
 	f := &scenarioInfoJSON{
-		Description: a.Description, DurationSeconds: Figure(a.Duration.Seconds()), WarmupSeconds: Figure(a.Warmup.Seconds()), StartTime: a.Begins,
-		RecordSizeBytes: Figure(a.RecordSize), SettingsSummary: a.Settings, Faults: []faultJSON{}, RandomFaults: a.Random, Caveats: a.Doubts,
-		Overrides: nonNilCopy(a.Overrides), ScenarioSource: a.Text, CompressionSummary: a.Compression, ZoneClients: a.ZoneClients, Traffic: a.Traffic,
-		UnrecoverableGroups: a.UnrecoverableGroups, ReplacedGroups: a.ReplacedGroups,
+		Description:         a.Description,
+		DurationSeconds:     Figure(a.Duration.Seconds()),
+		WarmupSeconds:       Figure(a.Warmup.Seconds()),
+		StartTime:           a.Begins,
+		RecordSizeBytes:     Figure(a.RecordSize),
+		SettingsSummary:     a.Settings,
+		Faults:              []faultJSON{},
+		RandomFaults:        a.Random,
+		Caveats:             a.Doubts,
+		Overrides:           nonNilCopy(a.Overrides),
+		ScenarioSource:      a.Text,
+		CompressionSummary:  a.Compression,
+		ZoneClients:         a.ZoneClients,
+		Traffic:             a.Traffic,
+		UnrecoverableGroups: a.UnrecoverableGroups,
+		ReplacedGroups:      a.ReplacedGroups,
 	}
 	for _, g := range a.StrandedGroups {
-		f.StrandedGroups = append(f.StrandedGroups, strandedGroupJSON{g.Name, g.Cluster, Figure(g.At.Seconds()), g.IsReplaced})
+		f.StrandedGroups = append(f.StrandedGroups, strandedGroupJSON{
+			g.Name, g.Cluster, Figure(g.At.Seconds()), g.IsReplaced,
+		})
 	}
 	for _, x := range a.Faults {
 		until := UnknownFigure()
@@ -124,16 +168,30 @@ func (o *ObjectiveResult) toJSON() objectiveJSON {
 		withheld = o.Withheld.String()
 	}
 	return objectiveJSON{
-		Expression: o.Expression, Metric: o.Metric, Threshold: &limit, Verdict: o.Verdict.String(), ObservedValue: Figure(o.Observed),
-		CI95: o.CI95.toJSON(), Unit: o.Unit, Explanation: o.Words, RunsNeeded: o.Needs, Caveat: o.Caveat,
-		Withheld: withheld, Basis: verdictBasisNames()[o.Basis],
+		Expression:    o.Expression,
+		Metric:        o.Metric,
+		Threshold:     &limit,
+		Verdict:       o.Verdict.String(),
+		ObservedValue: Figure(o.Observed),
+		CI95:          o.CI95.toJSON(),
+		Unit:          o.Unit,
+		Explanation:   o.Words,
+		RunsNeeded:    o.Needs,
+		Caveat:        o.Caveat,
+		Withheld:      withheld,
+		Basis:         verdictBasisNames()[o.Basis],
 	}
 }
 
 func (m *Metric) toJSON() metricJSON {
 	f := metricJSON{
-		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.toJSON(), IsLowerBound: m.Bound, UnfinishedRuns: m.Unfinished,
-		Quantiles: make(map[string]Figure, len(m.Quantiles)),
+		Unit:           m.Unit,
+		Kind:           m.Kind.String(),
+		Mean:           Figure(m.Mean),
+		CI95:           m.CI95.toJSON(),
+		IsLowerBound:   m.Bound,
+		UnfinishedRuns: m.Unfinished,
+		Quantiles:      make(map[string]Figure, len(m.Quantiles)),
 	}
 	for _, q := range m.Quantiles {
 		f.Quantiles[format.Decimal(q.P)] = Figure(q.Value)

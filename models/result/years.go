@@ -86,17 +86,29 @@ func (y *YearlyResult) toJSON() *yearlyResultJSON {
 		return nil
 	}
 	f := &yearlyResultJSON{
-		YearsPerRun: Figure(y.Span), ReplicaSetCount: y.Sets, EffectiveSampleSize: Figure(y.Effective), LargestIncidentLossFraction: Figure(y.Largest),
-		BaselineProduceLatency: baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)}, LossesByCause: []lossByCauseJSON{}, SensitivityCases: []sensitivityCaseJSON{},
-		Covered: y.Covered, LeftOut: y.LeftOut, UncountedDuplicates: y.UncountedDuplicates,
+		YearsPerRun:                 Figure(y.Span),
+		ReplicaSetCount:             y.Sets,
+		EffectiveSampleSize:         Figure(y.Effective),
+		LargestIncidentLossFraction: Figure(y.Largest),
+		BaselineProduceLatency:      baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)},
+		LossesByCause:               []lossByCauseJSON{},
+		SensitivityCases:            []sensitivityCaseJSON{},
+		Covered:                     y.Covered,
+		LeftOut:                     y.LeftOut,
+		UncountedDuplicates:         y.UncountedDuplicates,
 	}
 	for _, x := range y.Parts {
-		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON()})
+		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{
+			x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON(),
+		})
 	}
 	for _, x := range y.Cases {
 		estimate := func(mean float64, ci Interval) estimateJSON { return estimateJSON{Figure(mean), ci.toJSON()} }
 		f.SensitivityCases = append(f.SensitivityCases, sensitivityCaseJSON{
-			x.Name, estimate(x.Acked.Mean, x.Acked.CI95), estimate(x.EndToEnd.Mean, x.EndToEnd.CI95), estimate(x.AnyLoss, x.AnyLossCI95),
+			x.Name,
+			estimate(x.Acked.Mean, x.Acked.CI95),
+			estimate(x.EndToEnd.Mean, x.EndToEnd.CI95),
+			estimate(x.AnyLoss, x.AnyLossCI95),
 		})
 	}
 	return f
@@ -107,20 +119,39 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		return nil
 	}
 	y := &YearlyResult{
-		Span: float64(f.YearlyResult.YearsPerRun), Sets: f.YearlyResult.ReplicaSetCount, Effective: float64(f.YearlyResult.EffectiveSampleSize), Largest: float64(f.YearlyResult.LargestIncidentLossFraction),
-		Latency: BaselineLatency{float64(f.YearlyResult.BaselineProduceLatency.Median), float64(f.YearlyResult.BaselineProduceLatency.P99)},
-		Covered: f.YearlyResult.Covered, LeftOut: f.YearlyResult.LeftOut, UncountedDuplicates: f.YearlyResult.UncountedDuplicates,
+		Span:      float64(f.YearlyResult.YearsPerRun),
+		Sets:      f.YearlyResult.ReplicaSetCount,
+		Effective: float64(f.YearlyResult.EffectiveSampleSize),
+		Largest:   float64(f.YearlyResult.LargestIncidentLossFraction),
+		Latency: BaselineLatency{
+			float64(f.YearlyResult.BaselineProduceLatency.Median), float64(f.YearlyResult.BaselineProduceLatency.P99),
+		},
+		Covered:             f.YearlyResult.Covered,
+		LeftOut:             f.YearlyResult.LeftOut,
+		UncountedDuplicates: f.YearlyResult.UncountedDuplicates,
 	}
 	for i := range f.YearlyResult.LossesByCause {
 		in := &f.YearlyResult.LossesByCause[i]
-		y.Parts = append(y.Parts, LossByCause{in.Cause, float64(in.IncidentsPerRun), in.LossMetric, float64(in.LostRecordsPerRun), decodeInterval(in.CI95, "years: "+in.Cause, errs)})
+		y.Parts = append(y.Parts, LossByCause{
+			in.Cause,
+			float64(in.IncidentsPerRun),
+			in.LossMetric,
+			float64(in.LostRecordsPerRun),
+			decodeInterval(in.CI95, "years: "+in.Cause, errs),
+		})
 	}
 	for i := range f.YearlyResult.SensitivityCases {
 		in := &f.YearlyResult.SensitivityCases[i]
 		nines := func(e *estimateJSON) NinesEstimate {
 			return NinesEstimate{float64(e.Mean), decodeInterval(e.CI95, "years: "+in.Name, errs)}
 		}
-		y.Cases = append(y.Cases, SensitivityCase{in.Name, nines(&in.AckedNines), nines(&in.EndToEndNines), float64(in.LossProbability.Mean), decodeInterval(in.LossProbability.CI95, "years: "+in.Name, errs)})
+		y.Cases = append(y.Cases, SensitivityCase{
+			in.Name,
+			nines(&in.AckedNines),
+			nines(&in.EndToEndNines),
+			float64(in.LossProbability.Mean),
+			decodeInterval(in.LossProbability.CI95, "years: "+in.Name, errs),
+		})
 	}
 	return y
 }

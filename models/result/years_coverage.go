@@ -40,7 +40,8 @@ func (y *YearlyResult) DescribeCoverage() string {
 	case len(y.Covered) == 0:
 		return "The estimate covers no failures."
 	}
-	return "The estimate covers " + describeFailureScopes(y.Covered) + ". It leaves out " + describeFailureScopes(y.LeftOut) + "."
+	return "The estimate covers " + describeFailureScopes(y.Covered) + ". It leaves out " +
+		describeFailureScopes(y.LeftOut) + "."
 }
 
 // describeFailureScopes returns a list such as "the loss of a whole region, and disk and zone failures in west". It
@@ -50,7 +51,8 @@ func describeFailureScopes(scopes []FailureScope) string {
 	for len(scopes) > 0 {
 		first := scopes[0]
 		var failures []Failure
-		for len(scopes) > 0 && scopes[0].Failure.noun() == first.Failure.noun() && slices.Equal(scopes[0].Clusters, first.Clusters) {
+		for len(scopes) > 0 && scopes[0].Failure.noun() == first.Failure.noun() &&
+			slices.Equal(scopes[0].Clusters, first.Clusters) {
 			failures = append(failures, scopes[0].Failure)
 			scopes = scopes[1:]
 		}

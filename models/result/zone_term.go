@@ -29,7 +29,8 @@ func (a *About) callsRacksZones() bool {
 			relevant.WriteString(line)
 		}
 	}
-	source := regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(relevant.String(), "") + "\n" + strings.Join(a.Overrides, "\n")
+	source := regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(relevant.String(), "") + "\n" +
+		strings.Join(a.Overrides, "\n")
 	return regexp.MustCompile(`\bzone_loss\b|\bzones?"?[:=]|\btarget"?[:=]\W*zone `).MatchString(source) &&
 		!regexp.MustCompile(`\btarget"?[:=]\W*rack `).MatchString(source)
 }

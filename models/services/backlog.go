@@ -12,7 +12,8 @@ import (
 // again, one at a time, as threads become free. Merging loses and rejects no request, and the times
 // of merged calls differ by about a thousandth of their wait.
 const (
-	defaultCallMergeThreshold = 1 << 18 // number of calls in memory (about 23 MB) at which merging of queued calls starts
+	// number of calls in memory (about 23 MB) at which merging of queued calls starts
+	defaultCallMergeThreshold = 1 << 18
 	// mergeTimePrecisionBits determines how close in time calls must be to be merged. A queue's
 	// waiting time is divided into up to 2^mergeTimePrecisionBits time buckets.
 	mergeTimePrecisionBits = 11
@@ -109,7 +110,8 @@ func (r *Run) mergeKeyOfQueuedCall(now sim.Time, c *call, wait time.Duration) (k
 		wait = min(wait, r.callParticipants[parent.executingParticipant].timeout)
 	}
 	key.sentAt = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits)
-	key.requestStart = roundDownToTimeBucket(c.requestStartedAt, max(wait, now.Sub(c.requestStartedAt)), r.mergePrecisionInBits)
+	key.requestStart = roundDownToTimeBucket(c.requestStartedAt, max(wait, now.Sub(c.requestStartedAt)),
+		r.mergePrecisionInBits)
 	return key, true
 }
 
@@ -214,7 +216,12 @@ func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 		src.backingOffRequestsByKey = make(map[callMergeKey]callID)
 		src.backoffBucketStart = current
 	}
-	key := callMergeKey{requestSourceIndex: c.requestSourceIndex, failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStartedAt, max(backoff, now.Sub(c.requestStartedAt)), mergeTimePrecisionBits)}
+	key := callMergeKey{
+		requestSourceIndex: c.requestSourceIndex,
+		failedAttempts:     c.failedAttempts,
+		requestStart: roundDownToTimeBucket(c.requestStartedAt, max(backoff, now.Sub(c.requestStartedAt)),
+			mergeTimePrecisionBits),
+	}
 	into, found := src.backingOffRequestsByKey[key]
 	if !found {
 		src.backingOffRequestsByKey[key] = id

@@ -12,10 +12,26 @@ import (
 // newFourServiceFixture returns a fixture in which each request passes through four services, with
 // timeouts.
 func newFourServiceFixture(duration time.Duration) *serviceFixture {
-	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
-	return newServiceFixture(10000, duration, scenario.RequestSource{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
-		scenario.Service{Instances: 20, Threads: 200, Time: fixedTime(500 * time.Microsecond), Calls: []int{1}, Timeout: 2 * time.Second},
-		scenario.Service{Instances: 20, Threads: 64, Time: fixedTime(time.Millisecond), Calls: []int{2, 3}, Timeout: time.Second, Retries: 2},
+	lognormal := scenario.ServiceTime{
+		Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond,
+	}
+	return newServiceFixture(10000, duration,
+		scenario.RequestSource{Timeout: 5 * time.Second, Retries: 3, Backoff: time.Second},
+		scenario.Service{
+			Instances: 20,
+			Threads:   200,
+			Time:      fixedTime(500 * time.Microsecond),
+			Calls:     []int{1},
+			Timeout:   2 * time.Second,
+		},
+		scenario.Service{
+			Instances: 20,
+			Threads:   64,
+			Time:      fixedTime(time.Millisecond),
+			Calls:     []int{2, 3},
+			Timeout:   time.Second,
+			Retries:   2,
+		},
 		scenario.Service{Instances: 12, Threads: 128, Time: lognormal, Timeout: noTimeout},
 		scenario.Service{Instances: 6, Threads: 256, Time: fixedTime(300 * time.Microsecond), Timeout: noTimeout})
 }
@@ -62,11 +78,12 @@ func TestNoAllocationInSteadyState(t *testing.T) {
 	f.runUntil(10 * time.Second)
 	const events = 200_000
 	// Up to ten allocations are allowed, because the latency histogram grows as it sees new values.
-	if n := testing.AllocsPerRun(1, func() {
+	n := testing.AllocsPerRun(1, func() {
 		for range events {
 			f.handleNextEvent()
 		}
-	}); n > 10 {
+	})
+	if n > 10 {
 		t.Errorf("%g allocations in %d events", n, events)
 	}
 }

@@ -54,7 +54,17 @@ func (r *Run) newCall() callID {
 	}
 	c := &r.calls[id]
 	r.liveCallCount++
-	*c = call{generation: c.generation, isInThreadHolderList: c.isInThreadHolderList, mergedCallCount: 1, threadAcquiredAt: sim.Never, parentCall: noCall, childCall: noCall, next: noCall, instanceIndex: -1, inUse: true}
+	*c = call{
+		generation:           c.generation,
+		isInThreadHolderList: c.isInThreadHolderList,
+		mergedCallCount:      1,
+		threadAcquiredAt:     sim.Never,
+		parentCall:           noCall,
+		childCall:            noCall,
+		next:                 noCall,
+		instanceIndex:        -1,
+		inUse:                true,
+	}
 	return id
 }
 
@@ -87,7 +97,10 @@ func (r *Run) runNextStepOfCall(now sim.Time, id callID) {
 		if c.requestSourceIndex >= 0 {
 			route = r.requestSources[c.requestSourceIndex].Route
 		}
-		c.wait.Record = r.opts.Environment.Publish(now, PublishedRecord{int(c.executingParticipant), at, route.Source, c.requestStartedAt, int64(id)<<callGenerationBits | int64(c.generation), route.Path == ShadowPath, r.waitOfRequest(now, id)})
+		c.wait.Record = r.opts.Environment.Publish(now, PublishedRecord{
+			int(c.executingParticipant), at, route.Source, c.requestStartedAt,
+			int64(id)<<callGenerationBits | int64(c.generation), route.Path == ShadowPath, r.waitOfRequest(now, id),
+		})
 		r.instances[c.instanceIndex].publishing.latestRecord = c.wait.Record
 	default:
 		r.finishCall(now, id, true)
@@ -137,7 +150,8 @@ func (r *Run) sendCall(now sim.Time, parent callID) {
 	c.mergedCallCount = parentCall.mergedCallCount
 	if p.timeout < forever {
 		if p.pendingTimeouts.add(pendingAttempt{now.Add(p.timeout), id, c.generation}, r.calls) {
-			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executingParticipant, evTimeoutCheck<<callGenerationBits)
+			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executingParticipant,
+				evTimeoutCheck<<callGenerationBits)
 		}
 	}
 	if s.networkDelay > 0 {

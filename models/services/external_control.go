@@ -47,7 +47,8 @@ func (r *Run) HalveBacklog(instance int) {
 	link := &inst.queueHead
 	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
-		if c.parentCall == noCall || (r.calls[c.parentCall].isExternalRequest() && r.callParticipants[r.calls[c.parentCall].executingParticipant].timeout == forever) {
+		if c.parentCall == noCall || (r.calls[c.parentCall].isExternalRequest() &&
+			r.callParticipants[r.calls[c.parentCall].executingParticipant].timeout == forever) {
 			left := (c.mergedCallCount + carry) / 2
 			carry = (c.mergedCallCount + carry) % 2
 			if left == 0 {

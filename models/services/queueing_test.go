@@ -22,14 +22,24 @@ type serviceFixture struct {
 }
 
 // newServiceFixture returns a fixture in which requests arrive at the first service at the given rate.
-func newServiceFixture(rate float64, duration time.Duration, requests scenario.RequestSource, all ...scenario.Service) *serviceFixture {
+func newServiceFixture(
+	rate float64,
+	duration time.Duration,
+	requests scenario.RequestSource,
+	all ...scenario.Service,
+) *serviceFixture {
 	f := &serviceFixture{}
 	requests.Arrivals = scenario.PoissonArrivals
 	requests.Buffer = max(requests.Buffer, 1)
 	requests.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
 	f.run = services.New(services.Options{
-		Services: all, RequestSources: []scenario.RequestSource{requests}, RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
-		Seed: 1, Engine: &f.engine, EventKind: 1, End: sim.Time(duration),
+		Services:          all,
+		RequestSources:    []scenario.RequestSource{requests},
+		RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
+		Seed:              1,
+		Engine:            &f.engine,
+		EventKind:         1,
+		End:               sim.Time(duration),
 	})
 	return f
 }
@@ -72,7 +82,9 @@ func checkNear(t *testing.T, what string, got, want, tolerance float64) {
 // formula.
 func TestLatencyMatchesQueueingTheory(t *testing.T) {
 	t.Parallel()
-	lognormal := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: time.Millisecond, P99: 4 * time.Millisecond}
+	lognormal := scenario.ServiceTime{
+		Distribution: scenario.LognormalDistribution, Time: time.Millisecond, P99: 4 * time.Millisecond,
+	}
 	v := math.Pow(math.Log(4)/2.3263479, 2) // variance of the logarithm of the service time
 	mean := math.Exp(v/2) / 1000
 	square := math.Exp(2*v) / 1e6
@@ -94,7 +106,9 @@ func TestLatencyMatchesQueueingTheory(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			duration := time.Duration(1e6 / c.rate * float64(time.Second))
-			f := newServiceFixture(c.rate, duration, scenario.RequestSource{Timeout: noTimeout}, scenario.Service{Instances: 1, Threads: c.threads, Time: c.time, Timeout: noTimeout})
+			f := newServiceFixture(c.rate, duration, scenario.RequestSource{Timeout: noTimeout}, scenario.Service{
+				Instances: 1, Threads: c.threads, Time: c.time, Timeout: noTimeout,
+			})
 			counts := f.runUntil(2 * duration)
 			checkNear(t, "the mean latency", counts.Latency.Mean()/1e9, c.want, c.tolerance)
 		})
@@ -109,7 +123,14 @@ func TestTimeoutsAndRetriesMatchRenewalTheory(t *testing.T) {
 	t.Parallel()
 	const threads, retries, duration = 8, 2, 30 * time.Second
 	f := newServiceFixture(10000, duration, scenario.RequestSource{Timeout: noTimeout},
-		scenario.Service{Instances: 1, Threads: threads, Calls: []int{1}, Timeout: time.Millisecond, Retries: retries, Time: fixedTime(0)},
+		scenario.Service{
+			Instances: 1,
+			Threads:   threads,
+			Calls:     []int{1},
+			Timeout:   time.Millisecond,
+			Retries:   retries,
+			Time:      fixedTime(0),
+		},
 		scenario.Service{Instances: 1, Threads: 1_000_000, Time: exponentialTime(time.Millisecond), Timeout: noTimeout})
 	counts := f.runUntil(duration)
 	q := math.Exp(-1)
@@ -133,12 +154,14 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 		staysDown bool // whether the service is expected to stay overloaded after the fault
 	}{{280, 1, true}, {280, 0, false}, {140, 1, false}} {
 		const faultStart, faultEnd, later, end = 60 * time.Second, 70 * time.Second, 10 * time.Minute, 12 * time.Minute
-		f := newServiceFixture(c.rate, end, scenario.RequestSource{Timeout: time.Second, Retries: c.retries}, scenario.Service{
-			Instances: 1, Threads: 30, Time: exponentialTime(100 * time.Millisecond), Timeout: noTimeout,
-		})
+		f := newServiceFixture(c.rate, end, scenario.RequestSource{Timeout: time.Second, Retries: c.retries},
+			scenario.Service{
+				Instances: 1, Threads: 30, Time: exponentialTime(100 * time.Millisecond), Timeout: noTimeout,
+			})
 		before := f.runUntil(faultStart)
 		if before.Answered < before.Total*99/100 {
-			t.Fatalf("%v/s: %d of %d requests are answered before anything breaks", c.rate, before.Answered, before.Total)
+			t.Fatalf("%v/s: %d of %d requests are answered before anything breaks",
+				c.rate, before.Answered, before.Total)
 		}
 		slow := services.InstanceFault{SlowdownFactor: 100}
 		f.run.InjectFault(sim.Time(faultStart), 0, 0, slow)
@@ -146,7 +169,8 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 		f.run.ClearFault(0, 0, slow)
 		total, answered := requestCountsBetween(f.runUntil(later), f.runUntil(end))
 		if staysDown := answered < total/10; staysDown != c.staysDown || (!staysDown && answered < total*99/100) {
-			t.Errorf("%v/s with %d retries: minutes later %d of %d requests are answered", c.rate, c.retries, answered, total)
+			t.Errorf("%v/s with %d retries: minutes later %d of %d requests are answered",
+				c.rate, c.retries, answered, total)
 		}
 	}
 }

@@ -89,5 +89,6 @@ func (r *Run) idleThreadAfter(now sim.Time, c *call) {
 	d := &r.callParticipants[c.executingParticipant].serviceTime
 	held := inst.scaledWorkTime(d.mean) + now.Sub(c.workDoneAt)
 	idle := time.Duration(min(float64(held)*inst.idleTimeRatio, math.MaxInt64/4))
-	r.opts.Engine.Schedule(now.Add(idle), r.opts.EventKind, sim.Entity(c.instanceIndex), evThreadIdleEnds<<callGenerationBits|int64(inst.incarnation))
+	r.opts.Engine.Schedule(now.Add(idle), r.opts.EventKind, sim.Entity(c.instanceIndex),
+		evThreadIdleEnds<<callGenerationBits|int64(inst.incarnation))
 }

@@ -20,7 +20,8 @@ type requestSource struct {
 	retryBufferSize       int64
 	counts                tally.RequestCounts
 
-	backingOffRequestsByKey map[callMergeKey]callID // requests that began their retry backoff in the current time bucket, for merging under overload
+	// requests that began their retry backoff in the current time bucket, for merging under overload
+	backingOffRequestsByKey map[callMergeKey]callID
 	backoffBucketStart      sim.Time
 }
 

@@ -23,8 +23,10 @@ type Validator struct {
 // validator, it never raises an alarm.
 func NewValidator(q *scenario.RequestSource, seed uint64) *Validator {
 	return &Validator{
-		Counts: tally.RolloutCounts{Steps: make([]tally.RolloutStepCounts, len(q.Rollout.Steps))}, RollbackAt: scenario.Forever,
-		Random: rng.New(seed, "requests/"+q.Name, "validator"), plan: q.Rollout,
+		Counts:     tally.RolloutCounts{Steps: make([]tally.RolloutStepCounts, len(q.Rollout.Steps))},
+		RollbackAt: scenario.Forever,
+		Random:     rng.New(seed, "requests/"+q.Name, "validator"),
+		plan:       q.Rollout,
 	}
 }
 

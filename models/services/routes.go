@@ -82,7 +82,8 @@ func SumBySource(all []scenario.Service, sources []scenario.RequestSource, count
 			sum.Rollout = c.Rollout
 		}
 		sum.Add(&c.RequestCounts)
-		if len(graph.ReachablePublishingServices(route.Service)) == 0 { // Without a queue, a write is visible once it is answered.
+		// Without a queue, a write is visible once it is answered.
+		if len(graph.ReachablePublishingServices(route.Service)) == 0 {
 			sum.TimeUntilWriteVisible.Merge(&c.Latency)
 		}
 	}

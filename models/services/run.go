@@ -29,16 +29,20 @@ import (
 
 // Options configures the services to simulate and the event engine that runs them.
 type Options struct {
-	Services              []scenario.Service
-	RequestSources        []scenario.RequestSource
-	RequestRateCurves     []*workload.Curve // rate of each request source; if nil, start requests with Run.StartRequest
-	Reductions            []*Reduction      // how each service is scaled down to the instances in Services; nil at full size
-	ServicesCalledByGroup [][]int           // the services that each consumer group calls
-	SkipsRetriesByGroup   []bool            // per consumer group, whether failed calls are not retried; nil retries all
+	Services          []scenario.Service
+	RequestSources    []scenario.RequestSource
+	RequestRateCurves []*workload.Curve // rate of each request source; if nil, start requests with Run.StartRequest
+	// how each service is scaled down to the instances in Services; nil at full size
+	Reductions            []*Reduction
+	ServicesCalledByGroup [][]int // the services that each consumer group calls
+	SkipsRetriesByGroup   []bool  // per consumer group, whether failed calls are not retried; nil retries all
 	Seed                  uint64
-	Environment           Environment                                                                      // handler of published records and consumer responses; may be nil if there are none
-	OnRequestEnd          func(now, since sim.Time, caller int, outcome RequestOutcome, failure way.Count) // called with each request's route and outcome; may be nil
-	OnLatency             func(now, since sim.Time, route Route, wait Wait)                                // called for each request whose latency is recorded; may be nil
+	// handler of published records and consumer responses; may be nil if there are none
+	Environment Environment
+	// called with each request's route and outcome; may be nil
+	OnRequestEnd func(now, since sim.Time, caller int, outcome RequestOutcome, failure way.Count)
+	// called for each request whose latency is recorded; may be nil
+	OnLatency func(now, since sim.Time, route Route, wait Wait)
 
 	Engine    *sim.Engine
 	EventKind sim.Kind // event kind that the Run schedules; the caller must pass such events to Run.HandleEvent
@@ -60,18 +64,20 @@ type Environment interface {
 // A PublishedRecord is a Kafka record that a service publishes while handling a call.
 type PublishedRecord struct {
 	ServiceIndex, InstanceIndex int
-	RequestSourceIndex          int      // index of the originating request's source in Options.RequestSources; -1 if none
-	RequestStart                sim.Time // when the originating request was first made
-	CompletionTicket            int64    // identifier of the waiting call, to be passed to Run.CompletePublish
-	IsShadow                    bool     // whether the originating request is a shadow request
-	Wait                        Wait     // what the originating request has waited for so far
+	// index of the originating request's source in Options.RequestSources; -1 if none
+	RequestSourceIndex int
+	RequestStart       sim.Time // when the originating request was first made
+	CompletionTicket   int64    // identifier of the waiting call, to be passed to Run.CompletePublish
+	IsShadow           bool     // whether the originating request is a shadow request
+	Wait               Wait     // what the originating request has waited for so far
 }
 
 // A Run holds the state of all services during one simulation run.
 type Run struct {
-	answeredWait        Wait // of the latest answered request
-	opts                Options
-	callParticipants    []callParticipant // everything that makes calls: the services, then the request sources, then the consumer groups
+	answeredWait Wait // of the latest answered request
+	opts         Options
+	// everything that makes calls: the services, then the request sources, then the consumer groups
+	callParticipants    []callParticipant
 	instances           []serviceInstance
 	calls               []call
 	freeListHead        callID   // index of the first reusable entry in calls; noCall if there is none
@@ -102,11 +108,13 @@ type callParticipant struct {
 	maxRetries               int
 	retryBackoff             time.Duration
 	pendingTimeouts          timeoutQueue
-	timeByService            []time.Duration // how long its calls took, by the slowest service of each; nil except for consumer groups
+	// how long its calls took, by the slowest service of each; nil except for consumer groups
+	timeByService []time.Duration
 
 	// The remaining fields are set only for services, not for request sources or consumer groups.
-	publishesToKafka                  bool
-	firstInstanceIndex, instanceCount int32      // index of the service's first instance in Run.instances, and its number of instances
+	publishesToKafka bool
+	// index of the service's first instance in Run.instances, and its number of instances
+	firstInstanceIndex, instanceCount int32
 	nextRoundRobinInstance            int32      // round-robin position within the service's instances
 	reduction                         *Reduction // nil at full size
 	nextPoolInstance                  int32      // round-robin position within the reduction's pool
@@ -118,16 +126,39 @@ type callParticipant struct {
 
 // New returns a Run with idle services and schedules the first requests.
 func New(o Options) *Run {
-	r := &Run{opts: o, freeListHead: noCall, callMergeThreshold: defaultCallMergeThreshold, callCountForNextMerge: defaultCallMergeThreshold, mergePrecisionInBits: mergeTimePrecisionBits}
+	r := &Run{
+		opts:                  o,
+		freeListHead:          noCall,
+		callMergeThreshold:    defaultCallMergeThreshold,
+		callCountForNextMerge: defaultCallMergeThreshold,
+		mergePrecisionInBits:  mergeTimePrecisionBits,
+	}
 	for i := range o.Services {
 		s := &o.Services[i]
 		r.callParticipants = append(r.callParticipants, callParticipant{
-			downstreamServiceIndices: s.Calls, timeout: s.Timeout, maxRetries: s.Retries, retryBackoff: s.Backoff, firstInstanceIndex: int32(len(r.instances)), instanceCount: int32(s.Instances),
-			networkDelay: s.Network, publishesToKafka: s.Publishes != nil, serviceTime: newServiceTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
-			wrongResults: rng.New(o.Seed, "service/"+s.Name, "wrong results"),
+			downstreamServiceIndices: s.Calls,
+			timeout:                  s.Timeout,
+			maxRetries:               s.Retries,
+			retryBackoff:             s.Backoff,
+			firstInstanceIndex:       int32(len(r.instances)),
+			instanceCount:            int32(s.Instances),
+			networkDelay:             s.Network,
+			publishesToKafka:         s.Publishes != nil,
+			serviceTime:              newServiceTimeDistribution(&s.Time),
+			random:                   rng.New(o.Seed, "service/"+s.Name, "times"),
+			wrongResults:             rng.New(o.Seed, "service/"+s.Name, "wrong results"),
 		})
 		for range s.Instances {
-			r.instances = append(r.instances, serviceInstance{serviceIndex: int32(i), threadCount: int32(s.Threads), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1, correctRate: 1})
+			r.instances = append(r.instances, serviceInstance{
+				serviceIndex:   int32(i),
+				threadCount:    int32(s.Threads),
+				freeThreads:    int32(s.Threads),
+				queueHead:      noCall,
+				queueTail:      noCall,
+				slowdownFactor: 1,
+				successRate:    1,
+				correctRate:    1,
+			})
 		}
 		if o.Reductions != nil {
 			r.applyReduction(i, o.Reductions[i])
@@ -137,7 +168,12 @@ func New(o Options) *Run {
 		r.addRoute(route)
 	}
 	for i, calls := range o.ServicesCalledByGroup {
-		p := callParticipant{downstreamServiceIndices: calls, timeout: forever, maxRetries: math.MaxInt32, retryBackoff: scenario.DefaultServiceCallBackoff}
+		p := callParticipant{
+			downstreamServiceIndices: calls,
+			timeout:                  forever,
+			maxRetries:               math.MaxInt32,
+			retryBackoff:             scenario.DefaultServiceCallBackoff,
+		}
 		p.timeByService = make([]time.Duration, len(o.Services))
 		if o.SkipsRetriesByGroup != nil && o.SkipsRetriesByGroup[i] {
 			p.maxRetries = 0
@@ -151,7 +187,12 @@ func New(o Options) *Run {
 func (r *Run) addRoute(route Route) {
 	i := len(r.requestSources)
 	q := &r.opts.RequestSources[route.Source]
-	caller := callParticipant{downstreamServiceIndices: []int{route.Service}, timeout: q.Timeout, maxRetries: q.Retries, retryBackoff: q.Backoff}
+	caller := callParticipant{
+		downstreamServiceIndices: []int{route.Service},
+		timeout:                  q.Timeout,
+		maxRetries:               q.Retries,
+		retryBackoff:             q.Backoff,
+	}
 	if route.Path == ShadowPath {
 		caller.maxRetries = 0
 	}
@@ -160,25 +201,31 @@ func (r *Run) addRoute(route Route) {
 	switch {
 	case r.opts.RequestRateCurves == nil:
 	case route.Path == OldPath:
-		r.requestSources[i].arrivals = workload.NewArrivalGenerator(r.opts.RequestRateCurves[i], q.Arrivals, 0, 1, rng.New(r.opts.Seed, "requests/"+q.Name, "arrivals"))
+		r.requestSources[i].arrivals = workload.NewArrivalGenerator(r.opts.RequestRateCurves[i], q.Arrivals, 0, 1,
+			rng.New(r.opts.Seed, "requests/"+q.Name, "arrivals"))
 		r.scheduleNextRequest(i)
 	case route.Path == NewPath:
-		r.requestSources[route.Source].rollout = &rollout{NewValidator(q, r.opts.Seed), i, rng.New(r.opts.Seed, "requests/"+q.Name, "users")}
+		r.requestSources[route.Source].rollout = &rollout{
+			NewValidator(q, r.opts.Seed), i, rng.New(r.opts.Seed, "requests/"+q.Name, "users"),
+		}
 	}
 }
 
 // The event types. An event's entity is a call unless noted otherwise.
 const (
-	evRequestArrival    int64 = iota // an external request arrives; the event's entity is the index of its request source
-	evTimeoutCheck                   // a caller's oldest outstanding call may have timed out; the event's entity identifies the caller
-	evCallArrival                    // a call reaches its instance over the network
-	evWorkDone                       // a call's service time has elapsed
-	evResponseArrival                // a call's response reaches its parent over the network
-	evRetry                          // a call makes a retry, or a consumer's call makes its first attempt
-	evPublishAcked                   // a call's published record was acknowledged
-	evPublishFailed                  // a call's published record was rejected
-	evSplitCallDeadline              // a call that was split from a merged queue entry may have timed out
-	evThreadIdleEnds                 // a thread of a scaled-down instance is available again; the entity is the instance
+	// an external request arrives; the event's entity is the index of its request source
+	evRequestArrival int64 = iota
+	// a caller's oldest outstanding call may have timed out; the event's entity identifies the caller
+	evTimeoutCheck
+	evCallArrival       // a call reaches its instance over the network
+	evWorkDone          // a call's service time has elapsed
+	evResponseArrival   // a call's response reaches its parent over the network
+	evRetry             // a call makes a retry, or a consumer's call makes its first attempt
+	evPublishAcked      // a call's published record was acknowledged
+	evPublishFailed     // a call's published record was rejected
+	evSplitCallDeadline // a call that was split from a merged queue entry may have timed out
+	// a thread of a scaled-down instance is available again; the entity is the instance
+	evThreadIdleEnds
 )
 
 const callGenerationBits = 32
@@ -240,7 +287,10 @@ func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
 	})
 	for i := range all {
 		s := &r.opts.Services[i]
-		all[i] = tally.Service{AvailableThreadSeconds: float64(s.Instances*s.Threads) * min(now, r.opts.End).Sub(r.opts.Start).Seconds(), BusyThreadSeconds: r.callParticipants[i].busyTime.Seconds()}
+		all[i] = tally.Service{
+			AvailableThreadSeconds: float64(s.Instances*s.Threads) * min(now, r.opts.End).Sub(r.opts.Start).Seconds(),
+			BusyThreadSeconds:      r.callParticipants[i].busyTime.Seconds(),
+		}
 	}
 	return all
 }

@@ -26,8 +26,13 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 		count := 1 + pick(5)
 		for i := range count {
 			v := scenario.Service{
-				Instances: 1 + pick(4), Threads: 1 + pick(6), Timeout: noTimeout, Retries: pick(3), Backoff: time.Duration(pick(2)) * 10 * time.Millisecond,
-				Network: time.Duration(pick(2)) * time.Millisecond, Time: exponentialTime(time.Duration(pick(10)) * time.Millisecond),
+				Instances: 1 + pick(4),
+				Threads:   1 + pick(6),
+				Timeout:   noTimeout,
+				Retries:   pick(3),
+				Backoff:   time.Duration(pick(2)) * 10 * time.Millisecond,
+				Network:   time.Duration(pick(2)) * time.Millisecond,
+				Time:      exponentialTime(time.Duration(pick(10)) * time.Millisecond),
 			}
 			if pick(3) > 0 {
 				v.Timeout = time.Duration(1+pick(50)) * time.Millisecond
@@ -40,16 +45,25 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 			all = append(all, v)
 		}
 		const duration = 10 * time.Second
-		s := newServiceFixture(float64(50+pick(500)), duration, scenario.RequestSource{Timeout: time.Duration(1+pick(200)) * time.Millisecond, Retries: pick(4), Backoff: 50 * time.Millisecond, Buffer: pick(20)}, all...)
+		s := newServiceFixture(float64(50+pick(500)),
+			duration, scenario.RequestSource{
+				Timeout: time.Duration(1+pick(200)) * time.Millisecond,
+				Retries: pick(4),
+				Backoff: 50 * time.Millisecond,
+				Buffer:  pick(20),
+			}, all...)
 		checkTotals := func() {
 			if e := s.run.RequestCounts()[0]; e.Total != e.Answered+e.Failed+e.Dropped+e.InFlight {
-				t.Fatalf("seed %d: %d requests, of which %d are answered, %d failed, %d dropped and %d under way", seed, e.Total, e.Answered, e.Failed, e.Dropped, e.InFlight)
+				t.Fatalf("seed %d: %d requests, of which %d are answered, %d failed, %d dropped and %d under way",
+					seed, e.Total, e.Answered, e.Failed, e.Dropped, e.InFlight)
 			}
 		}
 		for at := time.Second; at < duration; at += time.Second {
 			s.runUntil(at)
 			checkTotals()
-			x := services.InstanceFault{SlowdownFactor: float64(1 + pick(100)), ErrorRate: float64(pick(5)) / 4, Down: pick(3) == 0}
+			x := services.InstanceFault{
+				SlowdownFactor: float64(1 + pick(100)), ErrorRate: float64(pick(5)) / 4, Down: pick(3) == 0,
+			}
 			service := pick(count)
 			n := pick(all[service].Instances)
 			s.run.InjectFault(sim.Time(at), service, n, x)
@@ -67,7 +81,10 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 // are retried as fit in the buffer.
 func TestFullRetryBufferDropsRequests(t *testing.T) {
 	t.Parallel()
-	s := newServiceFixture(100, time.Second, scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixedTime(0)})
+	s := newServiceFixture(100, time.Second,
+		scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{
+			Instances: 1, Threads: 1, Time: fixedTime(0),
+		})
 	s.run.InjectFault(0, 0, 0, services.InstanceFault{SlowdownFactor: 1, Down: true})
 	if e := s.runUntil(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
 		t.Errorf("of %d requests %d failed and %d are dropped; want 30, and all others", e.Total, e.Failed, e.Dropped)
@@ -89,7 +106,10 @@ func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{SlowdownFactor: 1000})
 	s.runUntil(14 * time.Second)
 	got := s.run.SaturatedServices()
-	want := []services.SaturatedService{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}
+	want := []services.SaturatedService{
+		{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1},
+		{ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1},
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%v; want %v", got, want)
 	}
@@ -126,12 +146,20 @@ func TestPublishAndConsumerCallsUseEnvironment(t *testing.T) {
 			{Instances: 1, Threads: 1, Time: fixedTime(time.Millisecond), Publishes: &publishes, Timeout: noTimeout},
 			{Instances: 1, Threads: 1, Time: fixedTime(2 * time.Millisecond), Timeout: noTimeout},
 		},
-		RequestSources: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpacedArrivals, Timeout: noTimeout}}, RequestRateCurves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
-		ServicesCalledByGroup: [][]int{{1, 1}}, Engine: &p.engine, EventKind: 1, End: sim.Time(time.Second), Environment: p,
+		RequestSources: []scenario.RequestSource{
+			{Rate: curve, Arrivals: scenario.EvenlySpacedArrivals, Timeout: noTimeout},
+		},
+		RequestRateCurves:     []*workload.Curve{workload.NewCurve(curve, time.Second)},
+		ServicesCalledByGroup: [][]int{{1, 1}},
+		Engine:                &p.engine,
+		EventKind:             1,
+		End:                   sim.Time(time.Second),
+		Environment:           p,
 	})
 	p.run.CallFromConsumer(sim.Time(2*time.Second), 0, 7, 8)
 	if e := p.runUntil(time.Minute); e.Answered != 5 || e.Failed != 5 || len(p.published) != 10 {
-		t.Errorf("%d requests are answered and %d failed, with %d publications; want 5, 5 and 10", e.Answered, e.Failed, len(p.published))
+		t.Errorf("%d requests are answered and %d failed, with %d publications; want 5, 5 and 10",
+			e.Answered, e.Failed, len(p.published))
 	}
 	if want := []int64{int64(2*time.Second + 4*time.Millisecond), 7, 8}; !slices.Equal(p.responses, want) {
 		t.Errorf("the reader hears %v; want %v", p.responses, want)

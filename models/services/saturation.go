@@ -46,7 +46,8 @@ func (r *Run) diagnoseSaturation(service int) SaturatedService {
 		case !c.isQueuedOrRunning || int(c.executingParticipant) != service || c.threadAcquiredAt == sim.Never:
 		case c.awaitsPublish:
 			publishing++
-		case c.childCall == noCall && c.failedAttempts > 0: // A call in retry backoff counts as waiting for its downstream service.
+		case c.childCall == noCall && c.failedAttempts > 0:
+			// A call in retry backoff counts as waiting for its downstream service.
 			waiting[r.callParticipants[service].downstreamServiceIndices[c.downstreamCallIndex]]++
 		case c.childCall == noCall:
 			working++

@@ -31,7 +31,9 @@ func (p *timeoutQueue) add(t pendingAttempt, calls []call) bool {
 	if len(p.attempts)-p.head > max(pruneAbove, 2*p.lenAfterPrune) {
 		// With a long timeout, most attempts finish long before they expire, so remove the finished
 		// ones. Keep the oldest attempt, because the scheduled timeout event belongs to it.
-		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t pendingAttempt) bool { return calls[t.call].generation != t.generation })
+		open := slices.DeleteFunc(p.attempts[p.head+1:], func(t pendingAttempt) bool {
+			return calls[t.call].generation != t.generation
+		})
 		p.attempts = p.attempts[:p.head+1+len(open)]
 		p.lenAfterPrune = len(open)
 	}
@@ -54,7 +56,8 @@ func (r *Run) onTimeoutCheck(now sim.Time, caller participantID) {
 			r.opts.Engine.Schedule(t.deadline, r.opts.EventKind, caller, evTimeoutCheck<<callGenerationBits)
 			return
 		}
-		if isAwaited { // Abandon the call before advancing head, so that a retry does not schedule a second timeout event.
+		// Abandon the call before advancing head, so that a retry does not schedule a second timeout event.
+		if isAwaited {
 			r.abandonCall(now, t.call)
 			p = &r.callParticipants[caller].pendingTimeouts
 		}

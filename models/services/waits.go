@@ -59,7 +59,11 @@ func (p *publishingClock) addThreads(now sim.Time, count int32) {
 func (r *Run) queueWait(now sim.Time, c *call) Wait {
 	inst := &r.instances[c.instanceIndex]
 	publishing := (inst.publishing.totalAt(now) - c.publishingAtArrival) / time.Duration(inst.threadCount)
-	return Wait{Publishing: min(publishing, now.Sub(c.sentAt)), Service: inst.serviceIndex, Record: inst.publishing.latestRecord}
+	return Wait{
+		Publishing: min(publishing, now.Sub(c.sentAt)),
+		Service:    inst.serviceIndex,
+		Record:     inst.publishing.latestRecord,
+	}
 }
 
 // waitSoFar returns the wait of a call to a service from when it was sent until now.

@@ -42,7 +42,9 @@ func newFaultBuilder(spec *scenario.Spec) faultBuilder {
 	for i := range spec.Producers {
 		for _, t := range spec.Producers[i].TopicIndexes() {
 			topic := &spec.Topics[t]
-			if fb.targetTopic == nil || (topic.Cluster == fb.targetTopic.Cluster && topic.ReplicationFactor > fb.targetTopic.ReplicationFactor) {
+			if fb.targetTopic == nil ||
+				(topic.Cluster == fb.targetTopic.Cluster &&
+					topic.ReplicationFactor > fb.targetTopic.ReplicationFactor) {
 				fb.targetTopic = topic
 			}
 		}
@@ -51,7 +53,8 @@ func newFaultBuilder(spec *scenario.Spec) faultBuilder {
 		return fb
 	}
 	fb.cluster = &spec.Clusters[fb.targetTopic.Cluster]
-	fb.downtime = fb.cluster.Config.SessionTimeout + 6*time.Second // The extra 6 s let the controller fence the broker and the clients refresh their metadata.
+	// The extra 6 s let the controller fence the broker and the clients refresh their metadata.
+	fb.downtime = fb.cluster.Config.SessionTimeout + 6*time.Second
 	for i := range fb.cluster.Brokers {
 		fb.startupTime = max(fb.startupTime, fb.cluster.Brokers[i].Hardware.CleanLoad.P99)
 	}
@@ -145,12 +148,17 @@ func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 // isolatedLeaderFault returns a network partition that separates a leader from all other servers, but
 // not from its clients.
 func (fb *faultBuilder) isolatedLeaderFault(duration time.Duration) standardFault {
-	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, but not from its clients", duration: duration}
+	f := standardFault{
+		name:        "leader-cut-off",
+		description: "a leader is cut off from the other servers, but not from its clients",
+		duration:    duration,
+	}
 	if len(fb.cluster.Brokers) < 2 {
 		f.skipReason = "the cluster has only 1 broker"
 		return f
 	}
-	var others []string // all servers on the other side of the partition; listing the leader here does not cut it off from itself
+	// all servers on the other side of the partition; listing the leader here does not cut it off from itself
+	var others []string
 	for _, rack := range fb.cluster.AllRacks() {
 		others = append(others, failure.Rack(rack))
 	}
@@ -183,7 +191,9 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 		if racks := fb.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
 			f.description = "a rolling restart of one rack"
 			target = failure.Rack(racks[0])
-			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
+			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool {
+				return b.Rack != racks[0]
+			}))
 		}
 	}
 	f.duration = time.Duration(brokers)*perBroker + recoveryTime
@@ -218,8 +228,10 @@ func (fb *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
 	slowest := time.Duration(0)
 	for i := range fb.spec.Groups {
 		g := &fb.spec.Groups[i]
-		load := fb.peakRecordRate(g) * g.Processing.TotalTimePerRecord().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
-		if load >= 0.9 { // Use the maximum duration, because at 90 % utilization or more, catching up takes too long or never ends.
+		load := fb.peakRecordRate(g) * g.Processing.TotalTimePerRecord().Seconds() /
+			float64(max(1, g.Members)*g.Processing.Threads)
+		// Use the maximum duration, because at 90 % utilization or more, catching up takes too long or never ends.
+		if load >= 0.9 {
 			return maxFaultCaseDuration
 		}
 		slowest = max(slowest, time.Duration(float64(outage)*load/(1-load)))

@@ -17,9 +17,12 @@ func DescribeGuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		lost, found := set.Metric(metricname.RecordsLostAcked + metricname.OfProducer(p.Name))
-		guaranteed := !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return !guarantee.PreservesAcked(spec, p, t) })
+		guaranteed := !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool {
+			return !guarantee.PreservesAcked(spec, p, t)
+		})
 		if found && lost.Mean > 0 && guaranteed {
-			return fmt.Sprintf("%s acknowledged records are lost per run, although the settings guarantee no loss", format.Number(lost.Mean))
+			return fmt.Sprintf("%s acknowledged records are lost per run, although the settings guarantee no loss",
+				format.Number(lost.Mean))
 		}
 	}
 	return ""

@@ -30,7 +30,9 @@ func TestLossIsViolationOnlyIfGuaranteed(t *testing.T) {
 			Producers: []scenario.Producer{{Name: "p", Config: scenario.ProducerConfig{Acks: c.acks}}},
 		}
 		for range c.crashes {
-			spec.Faults = append(spec.Faults, scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second, Duration: time.Minute})
+			spec.Faults = append(spec.Faults, scenario.Fault{
+				Kind: scenario.BrokerCrash, At: time.Second, Duration: time.Minute,
+			})
 		}
 		set := &result.Set{Metrics: []result.Metric{{Name: "records.lost.acked{producer=p}", Mean: c.lost}}}
 		if got := DescribeGuaranteeViolation(spec, set); (got != "") != c.want {

@@ -44,7 +44,8 @@ func objectiveRequiresGoodOutcome(o *scenario.Objective, better scenario.MetricD
 	if o.Aggregate != scenario.AggregateProbability {
 		return requiresBetterThanLimit(o.Op, better)
 	}
-	likely := scenario.LessIsBetter // By default the objective's inner condition is a bad event, so a lower probability is better.
+	// By default the objective's inner condition is a bad event, so a lower probability is better.
+	likely := scenario.LessIsBetter
 	if requiresBetterThanLimit(o.InnerOp, better) {
 		likely = scenario.MoreIsBetter
 	}

@@ -42,7 +42,8 @@ func (s SkippedCase) String() string { return s.Description + ": " + s.Reason }
 
 // The start time of a standard fault and the longest duration of its scenario.
 const (
-	faultStart           = 15 * time.Second // time under load before the fault starts, so that clients and groups can settle
+	// time under load before the fault starts, so that clients and groups can settle
+	faultStart           = 15 * time.Second
 	maxFaultCaseDuration = 5 * time.Minute
 )
 
@@ -63,7 +64,9 @@ func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCa
 	faults := slices.DeleteFunc(standardFaults(spec), func(f standardFault) bool {
 		return slices.Contains([]string{"two-brokers-crash", "frozen-leader", "leader-cut-off"}, f.name)
 	})
-	burst := standardFault{name: Burst, description: "traffic triples for 30 s", duration: 30*time.Second + 2*recoveryTime}
+	burst := standardFault{
+		name: Burst, description: "traffic triples for 30 s", duration: 30*time.Second + 2*recoveryTime,
+	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		burst.overrides = append(burst.overrides, scenario.Override{
@@ -112,7 +115,8 @@ func parseWithOverrides(spec *scenario.Spec, set []scenario.Override, read parse
 	if err != nil {
 		return nil, err
 	}
-	if _, err := models.ChooseModel(other, modelname.Auto); err != nil { // Blame the injected fault for the error, because the scenario ran without it.
+	// Blame the injected fault for the error, because the scenario ran without it.
+	if _, err := models.ChooseModel(other, modelname.Auto); err != nil {
 		return nil, errors.New("the scenario needs the flow model, which does not support this fault")
 	}
 	return other, nil
@@ -124,13 +128,16 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 	var set []scenario.Override
 	steady := func(path string, rate *scenario.RateCurve) {
 		if rate.Shape != scenario.ConstantRate || len(rate.Bursts) > 0 {
-			set = append(set, scenario.Override{Path: path + ".rate", Value: format.Decimal(rate.PeakWithoutBursts()) + "/s"})
+			set = append(set, scenario.Override{
+				Path: path + ".rate", Value: format.Decimal(rate.PeakWithoutBursts()) + "/s",
+			})
 		}
 	}
 	for i := range spec.Producers {
 		publishes := func(s scenario.Service) bool { return s.Publishes != nil && *s.Publishes == i }
 		p := &spec.Producers[i]
-		if !slices.ContainsFunc(spec.Services, publishes) { // Skip a producer that belongs to a service, because its rate follows the service's requests.
+		// Skip a producer that belongs to a service, because its rate follows the service's requests.
+		if !slices.ContainsFunc(spec.Services, publishes) {
 			steady("producers."+p.Name, &p.Rate)
 		}
 	}
@@ -139,7 +146,10 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 		steady("requests."+r.Name, &r.Rate)
 		if r.Rollout != nil && len(r.Rollout.Steps) > 0 {
 			last := r.Rollout.Steps[len(r.Rollout.Steps)-1]
-			set = append(set, scenario.Override{Path: "requests." + r.Name + ".rollout.steps", Value: fmt.Sprintf("[{at: 0 s, share: %g %%}]", 100*last.Share)})
+			set = append(set, scenario.Override{
+				Path:  "requests." + r.Name + ".rollout.steps",
+				Value: fmt.Sprintf("[{at: 0 s, share: %g %%}]", 100*last.Share),
+			})
 		}
 	}
 	return set

@@ -67,7 +67,10 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 	for _, c := range cases {
 		names = append(names, c.Name)
 	}
-	if want := []string{"broker-crash", "two-brokers-crash", "rack-loss", "frozen-leader", "leader-cut-off", "rolling-restart", "consumer-crash"}; !slices.Equal(names, want) || len(skipped) > 0 {
+	if want := []string{
+		"broker-crash", "two-brokers-crash", "rack-loss", "frozen-leader", "leader-cut-off", "rolling-restart",
+		"consumer-crash",
+	}; !slices.Equal(names, want) || len(skipped) > 0 {
 		t.Fatalf("cases %v, skipped %v, want %v", names, skipped, want)
 	}
 	hashes := map[string]bool{spec.SHA256: true}
@@ -94,7 +97,8 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 				t.Errorf("%.0f records/s, want the peak of %.0f/s", got, want)
 			}
 			if lost, _ := set.Metric("records.lost.acked"); lost.Mean > 0 || delivered.Mean < offered.Mean {
-				t.Errorf("of %.0f records %.0f were delivered, and %.0f lost that were acknowledged", offered.Mean, delivered.Mean, lost.Mean)
+				t.Errorf("of %.0f records %.0f were delivered, and %.0f lost that were acknowledged",
+					offered.Mean, delivered.Mean, lost.Mean)
 			}
 			// When the load ends the group has caught up: its lag is at most half a second of
 			// traffic.
@@ -114,10 +118,11 @@ func TestStandardFaultsKeepOnlyLossDuplicateAndOrderObjectives(t *testing.T) {
 	for _, o := range cases[0].Spec.Objectives {
 		left = append(left, o.Expression)
 	}
-	if want := []string{
+	want := []string{
 		"records.lost.acked == 0", "max(records.lost.acked{producer=shop}) < 10", "durability.acked.nines >= 4",
 		"P(records.duplicated.produced > 0) <= 0.01", "records.out_of_order == 0",
-	}; !slices.Equal(left, want) {
+	}
+	if !slices.Equal(left, want) {
 		t.Errorf("objectives %q, want %q", left, want)
 	}
 }
@@ -131,10 +136,22 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 		set    []string
 		want   int // number of skipped faults
 	}{
-		{"one broker", "scenario: one\nduration: 1 min\ncluster: {brokers: 1}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n" +
-			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, client: java}]\n", nil, 4},
+		{
+			"one broker",
+			"scenario: one\nduration: 1 min\ncluster: {brokers: 1}\ntopics: [{name: t, partitions: 1, " +
+				"replication_factor: 1}]\n" +
+				"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, client: java}]\n",
+			nil,
+			4,
+		},
 		{"too many brokers to restart", ordersScenario, []string{"cluster.brokers=60", "cluster.racks=[a]"}, 2},
-		{"no producer", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, 1},
+		{
+			"no producer",
+			"scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, " +
+				"replication_factor: 1}]\n",
+			nil,
+			1,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -176,7 +193,9 @@ func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 			t.Errorf("%s has %d cases, and skips %q", e.Name, len(cases), skipped)
 		}
 		for _, s := range skipped {
-			if !slices.ContainsFunc(standardFaults(spec), func(f standardFault) bool { return f.skipReason == s.Reason }) {
+			if !slices.ContainsFunc(standardFaults(spec), func(f standardFault) bool {
+				return f.skipReason == s.Reason
+			}) {
 				t.Errorf("%s skips %s, which is not a limit of its setup", e.Name, s)
 			}
 		}

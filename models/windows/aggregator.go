@@ -132,7 +132,8 @@ func (a *Aggregator) closeWindows(now sim.Time, p *partitionState, s *trackedSes
 		a.tally.AddDelay(r, now, 1)
 	}
 	s.hasTimer = false
-	if !s.isComplete && s.events[len(s.events)-1].IsLast && !slices.ContainsFunc(s.events, func(e eventState) bool { return !e.wasProcessed() }) {
+	if !s.isComplete && s.events[len(s.events)-1].IsLast &&
+		!slices.ContainsFunc(s.events, func(e eventState) bool { return !e.wasProcessed() }) {
 		s.isComplete = true
 		p.uncommitted = append(p.uncommitted, completeSession{s, p.lastOffset})
 	}

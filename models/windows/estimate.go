@@ -29,11 +29,12 @@ type DisturbanceKind int
 
 // Kinds of disturbances. If several affect an event, Elsewhere takes precedence, then Loss.
 const (
-	Delay     DisturbanceKind = iota // the event is processed at a later stream time, or is still pending at the end
-	Repeat                           // the event is processed a second time
-	Replay                           // a new owner of the partition processes the event again; StreamTime is that of the store
-	Loss                             // the event is never processed
-	Elsewhere                        // the event goes to a topic that the group does not read
+	Delay  DisturbanceKind = iota // the event is processed at a later stream time, or is still pending at the end
+	Repeat                        // the event is processed a second time
+	// a new owner of the partition processes the event again; StreamTime is that of the store
+	Replay
+	Loss      // the event is never processed
+	Elsewhere // the event goes to a topic that the group does not read
 	kindCount
 )
 
@@ -150,7 +151,8 @@ func (e *estimator) sampleAllSessions(n int) {
 		step := sort.SearchFloat64s(started[:], target)
 		length = math.Mod(length+math.Phi, 1)
 		stop = math.Mod(stop+math.Sqrt2, 1)
-		e.generate(timeAt(float64(step)-(started[step]-target)/(started[step]-started[step-1])), e.intervalsAt(length), stop >= e.Sessions.NoStop)
+		e.generate(timeAt(float64(step)-(started[step]-target)/(started[step]-started[step-1])), e.intervalsAt(length),
+			stop >= e.Sessions.NoStop)
 		e.scoreUndisturbed(weight)
 		for _, r := range e.session.Results() {
 			if at := e.TimeOfStreamTime(ClosesAt(e.tally.rules, r)); at != sim.Never {
@@ -169,7 +171,9 @@ func (e *estimator) generate(start sim.Time, intervals int, hasStop bool) {
 			break
 		}
 		if at >= 0 {
-			e.events = append(e.events, Event{Number: int32(len(e.events)), Time: at, IsLast: i == intervals, IsStop: i == intervals && hasStop})
+			e.events = append(e.events, Event{
+				Number: int32(len(e.events)), Time: at, IsLast: i == intervals, IsStop: i == intervals && hasStop,
+			})
 		}
 	}
 }
@@ -239,7 +243,8 @@ func (e *estimator) generateAround(at sim.Time) {
 	if !e.random.Bernoulli(e.firstEventShare()) {
 		intervals += e.intervalsAt(e.random.Float64()) - 1
 	}
-	e.generate(at.Add(-time.Duration(e.random.IntN(intervals+1))*e.Sessions.Every), intervals, !e.random.Bernoulli(e.Sessions.NoStop))
+	e.generate(at.Add(-time.Duration(e.random.IntN(intervals+1))*e.Sessions.Every), intervals,
+		!e.random.Bernoulli(e.Sessions.NoStop))
 }
 
 // disturb applies all disturbances to the current session, given that drawn affects the event at
@@ -258,7 +263,8 @@ func (e *estimator) disturb(drawn *Disturbance, drawnAt sim.Time) (hits int) {
 		if d.To <= first || d.From > last || (d != drawn && offset-math.Floor(offset) >= d.SessionShare) {
 			continue
 		}
-		for k := int(max(0, d.From-first) / sim.Time(e.Sessions.Every)); k < len(e.events) && e.events[k].Time < d.To; k++ {
+		for k := int(max(0, d.From-first) / sim.Time(e.Sessions.Every)); k < len(e.events) &&
+			e.events[k].Time < d.To; k++ {
 			at := e.events[k].Time
 			if at >= d.From && ((d == drawn && at == drawnAt) || e.random.Bernoulli(d.RecordShare)) {
 				e.affect(d, &e.events[k])

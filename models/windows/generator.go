@@ -22,7 +22,12 @@ type Generator struct {
 // session IDs of different producers never collide.
 func NewGenerator(spec *scenario.Spec, producer int, seed uint64) *Generator {
 	p := &spec.Producers[producer]
-	return &Generator{sessions: p.Sessions, random: rng.New(seed, "producer/"+p.Name, "sessions"), nextKey: int32(producer), keyStep: int32(len(spec.Producers))}
+	return &Generator{
+		sessions: p.Sessions,
+		random:   rng.New(seed, "producer/"+p.Name, "sessions"),
+		nextKey:  int32(producer),
+		keyStep:  int32(len(spec.Producers)),
+	}
 }
 
 // Next returns the event of a record that is created at the given time. Times must not decrease.

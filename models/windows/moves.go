@@ -33,7 +33,8 @@ func (t *Tally) EstimateMoves(s *Source, moves float64, seen SessionPart, random
 			continue
 		}
 		hasStop := !random.Bernoulli(s.Sessions.NoStop)
-		if seen == AfterMove { // The rate of the other region's producer has counted these events as a session of their own.
+		// The rate of the other region's producer has counted these events as a session of their own.
+		if seen == AfterMove {
 			e.generate(at, intervals-before, hasStop)
 			e.scoreUndisturbed(-weight)
 		}

@@ -79,7 +79,9 @@ func (s *Session) Process(w *scenario.Windows, number int32, clock Clock) (isLat
 	}
 	e.timesCounted++
 	merged.Count++
-	kept := slices.DeleteFunc(s.results[from:to], func(r Result) bool { return isMerged(r) || (r.Start == merged.Start && r.End == merged.End) })
+	kept := slices.DeleteFunc(s.results[from:to], func(r Result) bool {
+		return isMerged(r) || (r.Start == merged.Start && r.End == merged.End)
+	})
 	s.results = slices.Replace(s.results, from+len(kept), to, merged)
 	for i := from + len(kept); i > 0 && s.results[i-1].Start > s.results[i].Start; i-- {
 		s.results[i-1], s.results[i] = s.results[i], s.results[i-1]
@@ -119,7 +121,9 @@ func causeOf(w *scenario.Windows, events []eventState, resultCount int) Cause {
 		return Split
 	case w.Gap > 0 && last.IsStop && last.timesCounted == 0:
 		return Timeout
-	case slices.ContainsFunc(events, func(e eventState) bool { return (e.timesCounted == 0 && e.wasLate) || e.wasEmittedAlone }):
+	case slices.ContainsFunc(events, func(e eventState) bool {
+		return (e.timesCounted == 0 && e.wasLate) || e.wasEmittedAlone
+	}):
 		return Late
 	case slices.ContainsFunc(events, func(e eventState) bool { return e.timesCounted == 0 }):
 		return Lost

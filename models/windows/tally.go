@@ -124,7 +124,14 @@ func (t *Tally) addState(r Result, events []eventState, weight float64) {
 // Counts returns the totals, rounded to whole numbers.
 func (t *Tally) Counts() *Counts {
 	round := func(x float64) int64 { return int64(math.Round(x)) }
-	c := &Counts{Total: round(t.total), Missing: round(t.missing), LateRecords: round(t.lateRecords), HasDetails: true, NoStop: round(max(0, t.noStop)), Delay: t.delay}
+	c := &Counts{
+		Total:       round(t.total),
+		Missing:     round(t.missing),
+		LateRecords: round(t.lateRecords),
+		HasDetails:  true,
+		NoStop:      round(max(0, t.noStop)),
+		Delay:       t.delay,
+	}
 	for cause, n := range t.wrongByCause {
 		c.WrongByCause[cause] = round(n)
 		c.Wrong += round(n)

@@ -32,23 +32,57 @@ func TestSessionFollowsKafkaStreams(t *testing.T) {
 		steps [][2]int
 		want  outcome
 	}{
-		"in order":                     {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}}, outcome{total: 1}},
-		"at the end of gap + grace":    {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 15}}, outcome{total: 1}},
-		"a closed part stays apart":    {session, [][2]int{{0, 0}, {1, 4}, {3, 12}, {2, 12}}, outcome{total: 2, wrong: [CauseCount]int64{Split: 2}}},
-		"first event lost":             {session, [][2]int{{1, 4}, {2, 8}, {3, 12}}, outcome{total: 1, wrong: [CauseCount]int64{Lost: 1}}},
-		"stop event late":              {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 20}}, outcome{total: 1, late: 1, wrong: [CauseCount]int64{Timeout: 1}}},
-		"old event, open session":      {session, [][2]int{{1, 4}, {2, 8}, {3, 12}, {0, 19}}, outcome{total: 1}},
-		"replay":                       {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {2, 12}}, outcome{total: 1, wrong: [CauseCount]int64{Duplicated: 1}}},
-		"deduplicated replay":          {deduplicated, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {2, 12}}, outcome{total: 1}},
-		"replay after the close":       {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {3, 20}}, outcome{total: 1, late: 1}},
-		"new owner, open session":      {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {0, 0}}, outcome{total: 1, wrong: [CauseCount]int64{Duplicated: 1}}},
-		"new owner, expired session":   {deduplicated, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {3, 20}, {2, 8}, {3, 12}, {3, 12}}, outcome{total: 3, late: 1, wrong: [CauseCount]int64{Duplicated: 2}}},
-		"new owner, closed but stored": {deduplicatedTumbling, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 19}, {2, 8}}, outcome{total: 2}},
-		"new owner, expired window":    {deduplicatedTumbling, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 20}, {2, 8}}, outcome{total: 2, wrong: [CauseCount]int64{Duplicated: 1}}},
-		"nothing arrives":              {session, nil, outcome{missing: 1}},
-		"within the grace period":      {tumbling, [][2]int{{0, 0}, {1, 4}, {2, 11}, {3, 12}}, outcome{total: 2}},
-		"at the end of the grace":      {tumbling, [][2]int{{0, 0}, {1, 4}, {3, 12}, {2, 12}}, outcome{total: 2, late: 1, wrong: [CauseCount]int64{Late: 1}}},
-		"a whole window is lost":       {tumbling, [][2]int{{3, 12}}, outcome{total: 1, missing: 1}},
+		"in order":                  {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}}, outcome{total: 1}},
+		"at the end of gap + grace": {session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 15}}, outcome{total: 1}},
+		"a closed part stays apart": {
+			session, [][2]int{{0, 0}, {1, 4}, {3, 12}, {2, 12}}, outcome{total: 2, wrong: [CauseCount]int64{Split: 2}},
+		},
+		"first event lost": {
+			session, [][2]int{{1, 4}, {2, 8}, {3, 12}}, outcome{total: 1, wrong: [CauseCount]int64{Lost: 1}},
+		},
+		"stop event late": {
+			session,
+			[][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 20}},
+			outcome{total: 1, late: 1, wrong: [CauseCount]int64{Timeout: 1}},
+		},
+		"old event, open session": {session, [][2]int{{1, 4}, {2, 8}, {3, 12}, {0, 19}}, outcome{total: 1}},
+		"replay": {
+			session,
+			[][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {2, 12}},
+			outcome{total: 1, wrong: [CauseCount]int64{Duplicated: 1}},
+		},
+		"deduplicated replay": {
+			deduplicated, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {2, 12}}, outcome{total: 1},
+		},
+		"replay after the close": {
+			session, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {3, 20}}, outcome{total: 1, late: 1},
+		},
+		"new owner, open session": {
+			session,
+			[][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {0, 0}},
+			outcome{total: 1, wrong: [CauseCount]int64{Duplicated: 1}},
+		},
+		"new owner, expired session": {
+			deduplicated,
+			[][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 12}, {3, 20}, {2, 8}, {3, 12}, {3, 12}},
+			outcome{total: 3, late: 1, wrong: [CauseCount]int64{Duplicated: 2}},
+		},
+		"new owner, closed but stored": {
+			deduplicatedTumbling, [][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 19}, {2, 8}}, outcome{total: 2},
+		},
+		"new owner, expired window": {
+			deduplicatedTumbling,
+			[][2]int{{0, 0}, {1, 4}, {2, 8}, {3, 20}, {2, 8}},
+			outcome{total: 2, wrong: [CauseCount]int64{Duplicated: 1}},
+		},
+		"nothing arrives":         {session, nil, outcome{missing: 1}},
+		"within the grace period": {tumbling, [][2]int{{0, 0}, {1, 4}, {2, 11}, {3, 12}}, outcome{total: 2}},
+		"at the end of the grace": {
+			tumbling,
+			[][2]int{{0, 0}, {1, 4}, {3, 12}, {2, 12}},
+			outcome{total: 2, late: 1, wrong: [CauseCount]int64{Late: 1}},
+		},
+		"a whole window is lost": {tumbling, [][2]int{{3, 12}}, outcome{total: 1, missing: 1}},
 	} {
 		var s Session
 		var times []sim.Time
@@ -71,7 +105,8 @@ func TestSessionFollowsKafkaStreams(t *testing.T) {
 		}
 		wrong, missing := Compare(Expected(&c.rules, times), s.Results())
 		if int64(wrong) != n.Wrong || int64(missing) != n.Missing {
-			t.Errorf("%s: Compare finds %d wrong and %d missing results, but Score finds %d and %d", name, wrong, missing, n.Wrong, n.Missing)
+			t.Errorf("%s: Compare finds %d wrong and %d missing results, but Score finds %d and %d",
+				name, wrong, missing, n.Wrong, n.Missing)
 		}
 	}
 }
@@ -91,7 +126,8 @@ func TestNewOwnerReplaysIntoClosedSession(t *testing.T) {
 			a.Process(seconds(30), Position{Assignment: int64(assignment), Offset: int64(offset)}, e)
 		}
 		if c := a.Finish(); c.LateRecords != want.late || c.Wrong != want.wrong {
-			t.Errorf("assignment %d: %d late records and %d wrong results, want %+v", assignment, c.LateRecords, c.Wrong, want)
+			t.Errorf("assignment %d: %d late records and %d wrong results, want %+v",
+				assignment, c.LateRecords, c.Wrong, want)
 		}
 	}
 }
@@ -101,7 +137,11 @@ func TestNewOwnerReplaysIntoClosedSession(t *testing.T) {
 func TestAggregatorHoldsOnlyOpenSessions(t *testing.T) {
 	t.Parallel()
 	const duration, open = 2000 * time.Second, 200 + 8*100.0/11
-	spec := &scenario.Spec{Producers: []scenario.Producer{{Sessions: &scenario.Sessions{Length: 20 * time.Second, Every: 2 * time.Second, NoStop: 0.5}}}}
+	spec := &scenario.Spec{
+		Producers: []scenario.Producer{
+			{Sessions: &scenario.Sessions{Length: 20 * time.Second, Every: 2 * time.Second, NoStop: 0.5}},
+		},
+	}
 	g := NewGenerator(spec, 0, 1)
 	a := NewAggregator(&scenario.Windows{Gap: 6 * time.Second, Grace: 2 * time.Second}, duration)
 	most := 0
@@ -118,10 +158,13 @@ func TestAggregatorHoldsOnlyOpenSessions(t *testing.T) {
 	}
 	// 18,000 sessions have a relative standard error of less than 1 %, and half of them of 1.1 %.
 	ended := 200_000.0 / 11
-	if !(math.Abs(float64(c.Total)/(ended+182)-1) <= 0.04) || !(math.Abs(float64(c.NoStop)/(ended/2)-1) <= 0.05) || c.Wrong != 0 {
-		t.Errorf("%d results, %d without a stop event and %d wrong, want about %.0f, half of them and 0", c.Total, c.NoStop, c.Wrong, ended)
+	if !(math.Abs(float64(c.Total)/(ended+182)-1) <= 0.04) || !(math.Abs(float64(c.NoStop)/(ended/2)-1) <= 0.05) ||
+		c.Wrong != 0 {
+		t.Errorf("%d results, %d without a stop event and %d wrong, want about %.0f, half of them and 0",
+			c.Total, c.NoStop, c.Wrong, ended)
 	}
-	if delay := time.Duration(c.Delay.Max()); (delay - 8*time.Second).Abs() > 100*time.Millisecond { // The next event advances stream time within 10 ms.
+	// The next event advances stream time within 10 ms.
+	if delay := time.Duration(c.Delay.Max()); (delay - 8*time.Second).Abs() > 100*time.Millisecond {
 		t.Errorf("results are final after %v, want gap + grace = 8 s", delay)
 	}
 }
@@ -140,10 +183,23 @@ func TestEstimateMatchesClosedForms(t *testing.T) {
 		// Each of five lost records belongs to another session.
 		"five lost records": {Disturbance{Kind: Loss, To: seconds(1), SessionShare: 5 / rate}, false, 5},
 		// A replay spoils the sessions that are active at its start, and those that start later.
-		"long replay":         {Disturbance{Kind: Repeat, To: seconds(600), SessionShare: 0.1}, false, 0.1 * (active + startsPerSecond*(600-every))},
+		"long replay": {
+			Disturbance{Kind: Repeat, To: seconds(600), SessionShare: 0.1},
+			false,
+			0.1 * (active + startsPerSecond*(600-every)),
+		},
 		"deduplicated replay": {Disturbance{Kind: Repeat, To: seconds(600), SessionShare: 0.1}, true, 0},
 		// If all sessions have left the store, each replayed event becomes a result of its own.
-		"expired sessions": {Disturbance{Kind: Replay, To: seconds(60), SessionShare: 0.1, StreamTime: func(sim.Time, *rng.Stream) sim.Time { return seconds(50_000) }}, true, 0.1 * rate * 60},
+		"expired sessions": {
+			Disturbance{
+				Kind:         Replay,
+				To:           seconds(60),
+				SessionShare: 0.1,
+				StreamTime:   func(sim.Time, *rng.Stream) sim.Time { return seconds(50_000) },
+			},
+			true,
+			0.1 * rate * 60,
+		},
 	} {
 		d := c.disturbance
 		random := rng.New(1, name, "windows")
@@ -152,7 +208,9 @@ func TestEstimateMatchesClosedForms(t *testing.T) {
 		d.RecordShare = 1
 		tally := NewTally(&scenario.Windows{Gap: 30 * time.Minute, Deduplicate: c.deduplicate}, 12*time.Hour)
 		tally.Estimate(&Source{
-			Sessions: &scenario.Sessions{Length: 40 * time.Minute, Every: every * time.Second}, Duration: 12 * time.Hour, Disturbances: []Disturbance{d},
+			Sessions:         &scenario.Sessions{Length: 40 * time.Minute, Every: every * time.Second},
+			Duration:         12 * time.Hour,
+			Disturbances:     []Disturbance{d},
 			Generated:        func(from, to sim.Time) float64 { return rate * to.Sub(from).Seconds() },
 			TimeOfStreamTime: func(at sim.Time) sim.Time { return at },
 		}, &random)
@@ -177,7 +235,8 @@ func TestEachPartOfAMovedSessionIsWrong(t *testing.T) {
 		}, 1000, seen, &random)
 		// Fewer than 1 % of the sessions are cut off by the start or the end of the run.
 		if c := tally.Counts(); c.WrongByCause[cause] < 990 || c.Wrong > 1000 || c.Missing != 0 {
-			t.Errorf("part %d: %v wrong and %d missing results, want 1000 with the cause %s", seen, c.WrongByCause, c.Missing, cause)
+			t.Errorf("part %d: %v wrong and %d missing results, want 1000 with the cause %s",
+				seen, c.WrongByCause, c.Missing, cause)
 		}
 	}
 }

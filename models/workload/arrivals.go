@@ -31,7 +31,12 @@ type ArrivalGenerator struct {
 
 // NewArrivalGenerator returns the generator for one instance of a producer, with 0 ≤ instance <
 // instances. Only Poisson arrivals use the random stream.
-func NewArrivalGenerator(c *Curve, kind scenario.ArrivalProcess, instance, instances int, stream rng.Stream) ArrivalGenerator {
+func NewArrivalGenerator(
+	c *Curve,
+	kind scenario.ArrivalProcess,
+	instance, instances int,
+	stream rng.Stream,
+) ArrivalGenerator {
 	if instance < 0 || instance >= instances {
 		panic(fmt.Sprintf("workload: instance %d of %d", instance, instances))
 	}
@@ -53,7 +58,8 @@ func EvenArrivalPhase(instance, instances int) float64 {
 // Next returns the arrival time of the next record, or sim.Never once the curve has ended.
 // Successive times never decrease.
 func (a *ArrivalGenerator) Next() sim.Time {
-	if a.kind == scenario.SendPerServiceCall { // Generate no arrivals, because the publishing service creates these records itself.
+	// Generate no arrivals, because the publishing service creates these records itself.
+	if a.kind == scenario.SendPerServiceCall {
 		return sim.Never
 	}
 	var n float64

@@ -22,7 +22,8 @@ func NewCheckpointTimer(p *scenario.Producer, instance int, seed uint64) Checkpo
 // its start (SourceTaskOffsetCommitter.schedule).
 func (t *CheckpointTimer) Restart(at time.Duration) { t.startedAt = at }
 
-// Latest returns the time of the latest checkpoint, or of the start if there has been none. Without an interval, it is now.
+// Latest returns the time of the latest checkpoint, or of the start if there has been none. Without
+// an interval, it is now.
 func (t *CheckpointTimer) Latest(now time.Duration) time.Duration {
 	if t.interval == 0 {
 		return now

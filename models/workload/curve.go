@@ -45,10 +45,11 @@ type Curve struct {
 // A curveSegment is the part of a rate curve between two breakpoints. In its formulas, x is the
 // time in seconds since the start of the segment.
 type curveSegment struct {
-	from                     sim.Time
-	durationSeconds          float64   // length of the segment
-	recordsBefore            float64   // expected number of records before this segment starts
-	polynomialCoefficients   []float64 // coefficients of the polynomial that is the product of rateFactors, lowest degree first
+	from            sim.Time
+	durationSeconds float64 // length of the segment
+	recordsBefore   float64 // expected number of records before this segment starts
+	// coefficients of the polynomial that is the product of rateFactors, lowest degree first
+	polynomialCoefficients   []float64
 	rateFactors              []linearFactor
 	isDiurnal                bool    // whether the rate is also multiplied by the daily cosine curve
 	hasSeveralVaryingFactors bool    // whether more than one rate multiplier changes within the segment
@@ -136,14 +137,16 @@ func (c *Curve) hasWeekend() bool { return c.spec.Weekend != 1 && c.spec.Period 
 
 func (c *Curve) newSegment(from, to sim.Time) curveSegment {
 	s := curveSegment{from: from, durationSeconds: to.Sub(from).Seconds()}
-	middle := from + (to-from)/2 // Look up the rate factors at the midpoint, because a boundary belongs to two segments.
+	// Look up the rate factors at the midpoint, because a boundary belongs to two segments.
+	middle := from + (to-from)/2
 	base := linearFactor{start: 1}
 	switch c.spec.Shape {
 	case scenario.ConstantRate:
 		base.start = float64(c.spec.Peak)
 	case scenario.DiurnalRate:
 		s.isDiurnal = true
-		s.diurnalStartAngle = c.angularFrequency * math.Mod((from-sim.Time(c.spec.Phase)).Seconds(), c.spec.Period.Seconds())
+		s.diurnalStartAngle = c.angularFrequency *
+			math.Mod((from-sim.Time(c.spec.Phase)).Seconds(), c.spec.Period.Seconds())
 	case scenario.StepRate:
 		base.start = c.stepRateAt(middle)
 	case scenario.TraceRate:
@@ -321,7 +324,8 @@ func (c *Curve) segmentIntegral(s *curveSegment, x float64) float64 {
 	if len(s.polynomialCoefficients) == 1 {
 		// The identity sin b − sin a = 2 cos((a+b)/2) sin((b−a)/2) avoids cancellation for small x.
 		half := c.angularFrequency * x / 2
-		return float64(c.diurnalMeanRate*plain) - s.polynomialCoefficients[0]*c.diurnalAmplitude*2*math.Cos(s.diurnalStartAngle+half)*math.Sin(half)/c.angularFrequency
+		return float64(c.diurnalMeanRate*plain) - s.polynomialCoefficients[0]*c.diurnalAmplitude*2*
+			math.Cos(s.diurnalStartAngle+half)*math.Sin(half)/c.angularFrequency
 	}
 	return float64(c.diurnalMeanRate*plain) - c.diurnalAmplitude*(c.integrateByParts(s, x)-c.integrateByParts(s, 0))
 }

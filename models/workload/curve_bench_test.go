@@ -19,7 +19,13 @@ func BenchmarkCurve(b *testing.B) {
 	}
 	bursts := diurnalCurve(1000, 200)
 	for hour := range 24 {
-		bursts.Bursts = append(bursts.Bursts, scenario.Burst{At: time.Duration(hour) * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute})
+		bursts.Bursts = append(bursts.Bursts, scenario.Burst{
+			At:     time.Duration(hour) * time.Hour,
+			Factor: 3,
+			Rise:   time.Minute,
+			Hold:   10 * time.Minute,
+			Decay:  5 * time.Minute,
+		})
 	}
 	for _, c := range []struct {
 		name  string

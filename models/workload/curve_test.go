@@ -49,7 +49,8 @@ func TestDiurnalRateIsLowestAtMidnightAndHighestAtNoon(t *testing.T) {
 	c.Weekend = 0.5
 	u = NewCurve(c, 14*day)
 	for d, want := range []float64{1000, 1000, 1000, 1000, 1000, 500, 500, 1000} {
-		checkNear(t, fmt.Sprintf("noon of day %d", d+1), float64(u.Rate(simTime(time.Duration(d)*day+12*time.Hour))), want, 1e-9)
+		checkNear(t, fmt.Sprintf("noon of day %d", d+1), float64(u.Rate(simTime(time.Duration(d)*day+12*time.Hour))),
+			want, 1e-9)
 	}
 	checkNear(t, "records of a week", u.Integral(simTime(7*day)), 6*600*86400, 1e-12)
 }
@@ -68,7 +69,9 @@ func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 	checkNear(t, "records of a trace", trace.Integral(simTime(30*time.Second)), 1000+2000+3000, 1e-12)
 
 	c := constantCurve(100)
-	c.Bursts = []scenario.Burst{{At: 10 * time.Second, Factor: 3, Rise: 2 * time.Second, Hold: 5 * time.Second, Decay: 4 * time.Second}}
+	c.Bursts = []scenario.Burst{
+		{At: 10 * time.Second, Factor: 3, Rise: 2 * time.Second, Hold: 5 * time.Second, Decay: 4 * time.Second},
+	}
 	burst := NewCurve(c, time.Minute)
 	checkNear(t, "halfway up", float64(burst.Rate(simTime(11*time.Second))), 200, 1e-12)
 	checkNear(t, "at the top", float64(burst.Rate(simTime(13*time.Second))), 300, 1e-12)
@@ -85,12 +88,17 @@ func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 func TestMaxRateIsAccurateWhenBurstDecaysAsBaseRateRises(t *testing.T) {
 	t.Parallel()
 	// The rate (100 + 10x)(3 − x/10) is 300 at x = 0 s and x = 20 s, and peaks at 400 at x = 10 s.
-	rising := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}}}
+	rising := scenario.RateCurve{
+		Shape:   scenario.TraceRate,
+		Weekend: 1,
+		Points:  []scenario.RatePoint{{At: 0, Rate: 100}, {At: 20 * time.Second, Rate: 300}},
+	}
 	rising.Bursts = []scenario.Burst{{Factor: 3, Decay: 20 * time.Second}}
 	u := NewCurve(rising, time.Minute)
 	checkNear(t, "highest", float64(u.MaxRate(0, u.End())), 400, 1e-6)
 	checkNear(t, "highest before that", float64(u.MaxRate(0, simTime(5*time.Second))), 150*2.5, 1e-6)
-	checkNear(t, "highest after that", float64(u.MaxRate(simTime(15*time.Second), simTime(20*time.Second))), 250*1.5, 1e-6)
+	checkNear(t, "highest after that", float64(u.MaxRate(simTime(15*time.Second), simTime(20*time.Second))), 250*1.5,
+		1e-6)
 
 	morning := diurnalCurve(1000, 100)
 	morning.Weekend = 0.5
@@ -109,8 +117,10 @@ func TestMaxRateIsAccurateWhenBurstDecaysAsBaseRateRises(t *testing.T) {
 // randomCurve returns a curve of any shape, with an optional weekend factor and up to three bursts.
 func randomCurve(s *rng.Stream) scenario.RateCurve {
 	c := scenario.RateCurve{
-		Shape: []scenario.RateShape{scenario.ConstantRate, scenario.DiurnalRate, scenario.StepRate, scenario.TraceRate}[s.IntN(4)],
-		Peak:  unit.Rate(10 + 1000*s.Float64()), Period: time.Duration(60+s.IntN(600)) * time.Second, Weekend: 1,
+		Shape: []scenario.RateShape{
+			scenario.ConstantRate, scenario.DiurnalRate, scenario.StepRate, scenario.TraceRate,
+		}[s.IntN(4)],
+		Peak: unit.Rate(10 + 1000*s.Float64()), Period: time.Duration(60+s.IntN(600)) * time.Second, Weekend: 1,
 	}
 	c.Trough = c.Peak * unit.Rate(s.Float64())
 	c.Phase = time.Duration(s.IntN(1000)-500) * time.Second
@@ -124,8 +134,11 @@ func randomCurve(s *rng.Stream) scenario.RateCurve {
 	}
 	for range s.IntN(4) {
 		c.Bursts = append(c.Bursts, scenario.Burst{
-			At: time.Duration(s.IntN(2000)) * time.Second, Rise: time.Duration(s.IntN(100)) * time.Second,
-			Hold: time.Duration(s.IntN(300)) * time.Second, Decay: time.Duration(s.IntN(100)) * time.Second, Factor: 4 * s.Float64(),
+			At:     time.Duration(s.IntN(2000)) * time.Second,
+			Rise:   time.Duration(s.IntN(100)) * time.Second,
+			Hold:   time.Duration(s.IntN(300)) * time.Second,
+			Decay:  time.Duration(s.IntN(100)) * time.Second,
+			Factor: 4 * s.Float64(),
 		})
 	}
 	return c
@@ -154,7 +167,8 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 			// (h⁴/180)·length·f⁗. Here ωh can reach 2π·3000/60/64, so skip segments that span many
 			// periods of the daily curve. Only the later checks cover them.
 			if u.angularFrequency*g.durationSeconds/n < 0.1 {
-				checkNear(t, fmt.Sprintf("curve %d segment %d", i, j), u.segmentIntegral(g, g.durationSeconds), sum*g.durationSeconds/n/3, 1e-6)
+				checkNear(t, fmt.Sprintf("curve %d segment %d", i, j), u.segmentIntegral(g, g.durationSeconds),
+					sum*g.durationSeconds/n/3, 1e-6)
 			}
 		}
 		for range 50 {
@@ -170,7 +184,8 @@ func TestRandomCurvesMatchNumericalIntegration(t *testing.T) {
 			n := u.Integral(x)
 			// The tolerance is one nanosecond at the highest rate, plus the integral's rounding
 			// error.
-			checkNear(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.InverseIntegral(n)), n, 1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
+			checkNear(t, fmt.Sprintf("curve %d: integral of the inverse", i), u.Integral(u.InverseIntegral(n)), n,
+				1e-9+float64(u.MaxRate(0, u.End()))*1e-9)
 		}
 		if u.InverseIntegral(u.Integral(u.End())+1) != sim.Never {
 			t.Errorf("curve %d has an instant for more records than it has", i)
@@ -183,7 +198,9 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 	t.Parallel()
 	c := diurnalCurve(5, 1)
 	c.Weekend = 0.8
-	c.Bursts = []scenario.Burst{{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute}}
+	c.Bursts = []scenario.Burst{
+		{At: 3 * time.Hour, Factor: 3, Rise: time.Minute, Hold: 10 * time.Minute, Decay: 5 * time.Minute},
+	}
 	u := NewCurve(c, 7*day)
 	const instances = 3
 	for _, kind := range []scenario.ArrivalProcess{scenario.PoissonArrivals, scenario.EvenlySpacedArrivals} {
@@ -203,9 +220,11 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 		}
 		want := u.Integral(u.End())
 		if kind == scenario.EvenlySpacedArrivals {
-			checkNear(t, "even arrivals", total, want, 1/want) // Allow one record more or less, because the count is an integer.
+			// Allow one record more or less, because the count is an integer.
+			checkNear(t, "even arrivals", total, want, 1/want)
 			for h, n := range buckets {
-				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
+				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) -
+					u.Integral(simTime(time.Duration(h)*time.Hour))
 				if !(math.Abs(n-hour) <= 2) {
 					t.Errorf("hour %d has %v even arrivals, want %v", h, n, hour)
 				}
@@ -247,7 +266,9 @@ func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 
 func TestNoArrivalsAtRateZero(t *testing.T) {
 	t.Parallel()
-	for _, c := range []scenario.RateCurve{constantCurve(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
+	for _, c := range []scenario.RateCurve{
+		constantCurve(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}},
+	} {
 		a := NewArrivalGenerator(NewCurve(c, time.Hour), scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 		if got := a.Next(); got != sim.Never {
 			t.Errorf("a record comes at %v of a curve without any", got)
@@ -262,11 +283,12 @@ func TestGeneratingRecordsDoesNotAllocate(t *testing.T) {
 	keys := NewKeySampler(scenario.KeyDistribution{Count: 1000, Skew: 0.9})
 	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	s := rng.New(1, "k", "k")
-	if n := testing.AllocsPerRun(1000, func() {
+	n := testing.AllocsPerRun(1000, func() {
 		a.Next()
 		PartitionOfKey(0, keys.Next(&s), 12)
 		sizes.Next(&s)
-	}); n != 0 {
+	})
+	if n != 0 {
 		t.Errorf("a record takes %v allocations", n)
 	}
 }

@@ -63,7 +63,8 @@ func (c *Curve) solveForOffset(s *curveSegment, low, remaining, records float64)
 			return x
 		}
 		next := x - excess/c.segmentRate(s, x)
-		if !(next > low && next < high && math.Abs(next-x) < step/2) { // Bisect if the Newton step leaves the bracket, shrinks too slowly, or is infinite because the rate is 0.
+		// Bisect if the Newton step leaves the bracket, shrinks too slowly, or is infinite because the rate is 0.
+		if !(next > low && next < high && math.Abs(next-x) < step/2) {
 			next = low + (high-low)/2
 		}
 		step = math.Abs(next - x)

@@ -42,7 +42,9 @@ func TestKeysFollowZipf(t *testing.T) {
 		const count, draws = 200, 100_000
 		k := scenario.KeyDistribution{Count: count, Skew: skew}
 		weights, sum := keyWeights(k)
-		for name, keys := range map[string]*KeySampler{"few": NewKeySampler(k), "many": {rejectionSampler: newZipfSampler(k)}} {
+		for name, keys := range map[string]*KeySampler{
+			"few": NewKeySampler(k), "many": {rejectionSampler: newZipfSampler(k)},
+		} {
 			s := rng.New(1, "keys", "draws")
 			seen := make([]float64, count)
 			for range draws {
@@ -55,7 +57,8 @@ func TestKeysFollowZipf(t *testing.T) {
 			for key, weight := range weights {
 				want += draws * weight / sum
 				got += seen[key]
-				if want >= 10 || key == count-1 { // Combine rare keys into one bin, because the χ² test needs at least 10 expected draws per bin.
+				// Combine rare keys into one bin, because the χ² test needs at least 10 expected draws per bin.
+				if want >= 10 || key == count-1 {
 					chi += (got - want) * (got - want) / max(want, 1)
 					classes++
 					want = 0
@@ -65,7 +68,8 @@ func TestKeysFollowZipf(t *testing.T) {
 			// Allow four standard deviations of χ², plus a margin because the last bin may have few
 			// draws.
 			if free := classes - 1; !(math.Abs(chi-free) <= 4*math.Sqrt(2*free)+3) {
-				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
+				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f",
+					skew, name, chi, free, 4*math.Sqrt(2*free))
 			}
 		}
 	}
@@ -78,7 +82,9 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 	const count, draws = 1_000_000_000, 20_000
 	for _, c := range []struct{ skew, first1000 float64 }{
 		{0, 1000.0 / count},
-		{1, 7.485471 / 21.300482}, // For skew 1, the expected fraction is the ratio of the harmonic numbers H(1000) and H(10⁹) ≈ ln 10⁹ + γ.
+		// For skew 1, the expected fraction is the ratio of the harmonic numbers H(1000) and H(10⁹)
+		// ≈ ln 10⁹ + γ.
+		{1, 7.485471 / 21.300482},
 		{2, 1.643935 / 1.644934},
 	} {
 		keys := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: c.skew})
@@ -90,7 +96,8 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 			}
 		}
 		if want := draws * c.first1000; !(math.Abs(frequent-want) <= 4*math.Sqrt(want*(1-c.first1000))+1) {
-			t.Errorf("skew %g: %.0f of %d records have one of the first 1000 keys, want %.0f", c.skew, frequent, draws, want)
+			t.Errorf("skew %g: %.0f of %d records have one of the first 1000 keys, want %.0f",
+				c.skew, frequent, draws, want)
 		}
 	}
 }
@@ -144,7 +151,8 @@ func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 		}
 		mean := sum / draws
 		spread := math.Sqrt((squares/draws - mean*mean) / draws)
-		if !(math.Abs(mean-1000) <= 4*spread+0.5) { // Allow four standard errors, plus 0.5 for rounding sizes to whole bytes.
+		// Allow four standard errors, plus 0.5 for rounding sizes to whole bytes.
+		if !(math.Abs(mean-1000) <= 4*spread+0.5) {
 			t.Errorf("p99 %d: mean = %.1f ± %.1f, want 1000", p99, mean, spread)
 		}
 		slices.Sort(all)
@@ -158,7 +166,9 @@ func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 
 // The check values of CRC-32 and FNV-1a for "123456789" are 0xCBF43926 and 0xBB86B11C.
 func TestLibrdkafkaKeyHashes(t *testing.T) {
-	for hash, want := range map[kafkaconfig.KeyHash]int32{kafkaconfig.CRC32: 0xCBF43926 % 997, kafkaconfig.FNV1a: (1<<32 - 0xBB86B11C) % 997} {
+	for hash, want := range map[kafkaconfig.KeyHash]int32{
+		kafkaconfig.CRC32: 0xCBF43926 % 997, kafkaconfig.FNV1a: (1<<32 - 0xBB86B11C) % 997,
+	} {
 		if got := PartitionOfKey(hash, 123456789, 997); got != want {
 			t.Errorf("hash %d: partition %d, want %d", hash, got, want)
 		}

@@ -95,7 +95,9 @@ func (s *RecordStream) TimeOfExpectedCount(records float64) sim.Time {
 	}
 	records = share.curveRecords + (records-share.streamRecords)/share.fraction
 	segment := sort.Search(len(segments)-1, func(i int) bool { return segments[i+1].recordsBefore >= records })
-	t, _ := s.curve.invertIntegralFrom(curvePosition{segmentIndex: segment, cumulativeRecords: segments[segment].recordsBefore}, records)
+	t, _ := s.curve.invertIntegralFrom(curvePosition{
+		segmentIndex: segment, cumulativeRecords: segments[segment].recordsBefore,
+	}, records)
 	return t.Add(s.start.Sub(0))
 }
 

@@ -35,13 +35,16 @@ func TestStreamCountsArePoissonInAnyOrderOfQueries(t *testing.T) {
 	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	var early, late, bytes []float64
 	for range 5000 {
-		s := NewRecordStream(StreamOptions{Curve: curve, Start: start, Arrivals: scenario.PoissonArrivals, Sizes: sizes, Random: &random})
+		s := NewRecordStream(StreamOptions{
+			Curve: curve, Start: start, Arrivals: scenario.PoissonArrivals, Sizes: sizes, Random: &random,
+		})
 		s.SetShare(0, 0.25)
 		s.ArrivalTime(300)
 		s.SetShare(start+9*hour, 0.5)
 		all := s.CountBy(start + 12*hour)
 		first := s.CountBy(start + 3*hour)
-		if s.ArrivalTime(all) > start+12*hour || s.ArrivalTime(all+1) < start+12*hour || s.CountBy(start+3*hour) != first {
+		if s.ArrivalTime(all) > start+12*hour || s.ArrivalTime(all+1) < start+12*hour ||
+			s.CountBy(start+3*hour) != first {
 			t.Fatalf("the arrival times contradict the counts %d and %d", first, all)
 		}
 		s.ForgetBefore(first)
@@ -68,7 +71,12 @@ func TestEvenStreamMatchesArrivalGenerator(t *testing.T) {
 		curve := NewCurve(randomCurve(&random), 10*time.Minute)
 		instances := 1 + int(curve.Integral(curve.End())/300)
 		generator := NewArrivalGenerator(curve, scenario.EvenlySpacedArrivals, 0, instances, rng.Stream{})
-		s := NewRecordStream(StreamOptions{Curve: curve, Arrivals: scenario.EvenlySpacedArrivals, Phase: EvenArrivalPhase(0, instances), Sizes: SizeSampler{fixedSize: 1}})
+		s := NewRecordStream(StreamOptions{
+			Curve:    curve,
+			Arrivals: scenario.EvenlySpacedArrivals,
+			Phase:    EvenArrivalPhase(0, instances),
+			Sizes:    SizeSampler{fixedSize: 1},
+		})
 		s.SetShare(0, 1/float64(instances))
 		for number, want := int64(1), sim.Time(0); want != sim.Never; number++ {
 			want = generator.Next()

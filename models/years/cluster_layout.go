@@ -17,14 +17,17 @@ type clusterLayout struct {
 	loadCyclePeriod time.Duration // period after which the producers' load repeats
 	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
 	replicaPlacementsByRun [][][]int
-	peakRateByPartition    []float64           // peak records/s per partition
-	peakRateWithoutOutbox  float64             // peak records/s of all partitions, except those that an outbox sends again if they fail
+	peakRateByPartition    []float64 // peak records/s per partition
+	// peak records/s of all partitions, except those that an outbox sends again if they fail
+	peakRateWithoutOutbox  float64
 	possibleTargetsByFault [][]scenario.Target // for each random fault, the targets that it can hit
 	partitionShareCache    *workload.PartitionFractionCache
 }
 
 func newClusterLayout(spec *scenario.Spec) clusterLayout {
-	return clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache)}
+	return clusterLayout{
+		spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache),
+	}
 }
 
 // maxLoadPeriod is the longest load curve that is simulated in full.
@@ -131,8 +134,12 @@ func (l *clusterLayout) brokerTarget(number int) scenario.Target {
 
 // hasWriterWithAcks reports whether a producer, or that of a forwarding group, uses one of the given settings.
 func (l *clusterLayout) hasWriterWithAcks(acks ...scenario.Acks) bool {
-	return slices.ContainsFunc(l.spec.Producers, func(p scenario.Producer) bool { return slices.Contains(acks, p.Config.Acks) }) ||
-		slices.ContainsFunc(l.spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && slices.Contains(acks, g.Writer.Config.Acks) })
+	return slices.ContainsFunc(l.spec.Producers, func(p scenario.Producer) bool {
+		return slices.Contains(acks, p.Config.Acks)
+	}) ||
+		slices.ContainsFunc(l.spec.Groups, func(g scenario.Group) bool {
+			return g.Writer != nil && slices.Contains(acks, g.Writer.Config.Acks)
+		})
 }
 
 // allWritersUseAcksAll reports whether every producer and forwarding group uses acks=all. Acknowledged records are
@@ -141,8 +148,9 @@ func (l *clusterLayout) allWritersUseAcksAll() bool {
 	return !l.hasWriterWithAcks(scenario.AcksNone, scenario.AcksLeader)
 }
 
-// StallsLoseNoRecords reports whether the length of a write stall affects only the availability and the duplicates. That
-// is the case if all writers use acks=all and keep their records meanwhile, as outboxes and forwarding groups do.
+// StallsLoseNoRecords reports whether the length of a write stall affects only the availability and
+// the duplicates. That is the case if all writers use acks=all and keep their records meanwhile, as
+// outboxes and forwarding groups do.
 func StallsLoseNoRecords(spec *scenario.Spec) bool {
 	l := clusterLayout{spec: spec}
 	return !l.hasWriterWithAcks(scenario.AcksNone, scenario.AcksLeader) &&
@@ -152,5 +160,6 @@ func StallsLoseNoRecords(spec *scenario.Spec) bool {
 // keepsAckedRecordsInCrashes reports whether acknowledged records survive any number of broker crashes
 // that leave the logs intact.
 func (l *clusterLayout) keepsAckedRecordsInCrashes() bool {
-	return l.allWritersUseAcksAll() && !slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection })
+	return l.allWritersUseAcksAll() &&
+		!slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection })
 }

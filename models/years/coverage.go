@@ -12,8 +12,10 @@ import (
 func coverageOf(spec *scenario.Spec) (covered, leftOut []result.FailureScope) {
 	byCluster := failuresByCluster(spec)
 	for _, failure := range []result.Failure{
-		result.RegionLoss, result.RegionOutage, result.BrokerFailure, result.MachineFailure, result.DiskFailure, result.ZoneFailure,
-		result.ObjectStoreFailure, result.NetworkFailure, result.ProducerFailure, result.ConsumerFailure, result.HumanError,
+		result.RegionLoss, result.RegionOutage, result.BrokerFailure, result.MachineFailure, result.DiskFailure,
+		result.ZoneFailure,
+		result.ObjectStoreFailure, result.NetworkFailure, result.ProducerFailure, result.ConsumerFailure,
+		result.HumanError,
 	} {
 		var with, without []string
 		for c := range spec.Clusters {
@@ -42,7 +44,9 @@ func canFail(spec *scenario.Spec, cluster int, failure result.Failure) bool {
 	case result.ConsumerFailure:
 		return slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster })
 	case result.ObjectStoreFailure:
-		return slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.Cluster == cluster && t.Config.Tiered.Enabled })
+		return slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool {
+			return t.Cluster == cluster && t.Config.Tiered.Enabled
+		})
 	}
 	return true
 }

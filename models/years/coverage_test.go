@@ -44,7 +44,11 @@ func TestCoverageFollowsRandomFaults(t *testing.T) {
 		{"default fleet", "", false},
 		{"own machines", "{fleet: own_hdd}", false},
 		{"fleet in one cluster", "{fleet: aws_nvme, cluster: west}", false},
-		{"crashes", random + "each: broker, kind: broker_crash}, " + random + "each: client, kind: consumer_crash}", false},
+		{
+			"crashes",
+			random + "each: broker, kind: broker_crash}, " + random + "each: client, kind: consumer_crash}",
+			false,
+		},
 		{"outage of a region", random + "each: cluster, kind: machine_loss}", false},
 		{"half of the disks", random + "each: cluster, together: 50 %, kind: disk_loss}", false},
 		{"loss of one region", "{fleet: aws_ebs}, " + random + "each: cluster, cluster: east, kind: disk_loss}", true},
@@ -52,7 +56,8 @@ func TestCoverageFollowsRandomFaults(t *testing.T) {
 	} {
 		var y result.YearlyResult
 		y.Covered, y.LeftOut = coverageOf(parseTwoRegions(t, c.faults))
-		if slices.ContainsFunc(y.Covered, func(s result.FailureScope) bool { return s.Failure == result.RegionLoss }) != c.coversRegionLoss {
+		if slices.ContainsFunc(y.Covered,
+			func(s result.FailureScope) bool { return s.Failure == result.RegionLoss }) != c.coversRegionLoss {
 			t.Errorf("%s: covers %v", c.name, y.Covered)
 		}
 		messages.Check(t, c.name, y.DescribeCoverage())
@@ -65,12 +70,14 @@ func TestPeakRatesFollowForwardingChain(t *testing.T) {
 	l.computePeakRates()
 	want := []float64{100, 100, 100}
 	if !slices.Equal(l.peakRateByPartition, want) || l.peakRateWithoutOutbox != 300 {
-		t.Errorf("peak rates %v, of which %v can be rejected; want %v and all", l.peakRateByPartition, l.peakRateWithoutOutbox, want)
+		t.Errorf("peak rates %v, of which %v can be rejected; want %v and all",
+			l.peakRateByPartition, l.peakRateWithoutOutbox, want)
 	}
 	l = newClusterLayout(parseTwoRegions(t, "", scenario.Override{Path: "producers.app.source", Value: "outbox"}))
 	l.computePeakRates()
 	if l.peakRateWithoutOutbox != 200 {
-		t.Errorf("with an outbox, %v records/s can be rejected; want only the 200 that groups forward", l.peakRateWithoutOutbox)
+		t.Errorf("with an outbox, %v records/s can be rejected; want only the 200 that groups forward",
+			l.peakRateWithoutOutbox)
 	}
 }
 

@@ -54,10 +54,17 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	if len(pairs) == 0 {
 		return nil
 	}
-	k := incidentClass{name: "two overlapping failures", rngStreamName: "two at a time", expectedCountPerRun: frequency, frequencyRelativeError: 2 / math.Sqrt(float64(len(pairs))), cannotLoseAckedRecords: s.layout.allWritersUseAcksAll()}
+	k := incidentClass{
+		name:                   "two overlapping failures",
+		rngStreamName:          "two at a time",
+		expectedCountPerRun:    frequency,
+		frequencyRelativeError: 2 / math.Sqrt(float64(len(pairs))),
+		cannotLoseAckedRecords: s.layout.allWritersUseAcksAll(),
+	}
 	err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 		var chosen []incident
-		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun }, n, s.layout.spec.Seed) {
+		for _, p := range systematicSample(pairs, func(p *doubleFailure) float64 { return p.expectedCountPerRun }, n,
+			s.layout.spec.Seed) {
 			chosen = append(chosen, p.incident)
 		}
 		return chosen
@@ -65,9 +72,11 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i := range pairs { // Subtract each pair from the frequencies of its single failures, to avoid counting them twice.
+	// Subtract each pair from the frequencies of its single failures, to avoid counting them twice.
+	for i := range pairs {
 		for _, fault := range []int{pairs[i].firstIncidentClassIndex, pairs[i].secondIncidentClassIndex} {
-			s.incidentClasses[fault].expectedCountPerRun = max(0, s.incidentClasses[fault].expectedCountPerRun-pairs[i].expectedCountPerRun)
+			s.incidentClasses[fault].expectedCountPerRun = max(0,
+				s.incidentClasses[fault].expectedCountPerRun-pairs[i].expectedCountPerRun)
 		}
 	}
 	return nil
@@ -96,27 +105,39 @@ func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, total f
 		to = max(to, o.From.Add(outageDuration(o)))
 	}
 	affected := x.affectedBrokers()
-	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementsByRun[x.runIndex]), func(replicas []int) bool { return countReplicasOn(replicas, affected) == 0 })
+	placed := slices.DeleteFunc(slices.Clone(s.layout.replicaPlacementsByRun[x.runIndex]), func(replicas []int) bool {
+		return countReplicasOn(replicas, affected) == 0
+	})
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d/%d", first, n), "second ones")
-	trialFrequency := s.incidentClasses[first].expectedCountPerRun / float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total / secondFailureDrawCount
+	trialFrequency := s.incidentClasses[first].expectedCountPerRun /
+		float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total /
+		secondFailureDrawCount
 	var found []doubleFailure
 	for range secondFailureDrawCount {
 		second := pickWeightedRandomIndex(rates, total, &draws)
 		at := from.Add(draws.UniformDuration(0, to.Sub(from)))
-		faults := s.layout.sampleFaultsOfFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerIncidentClass), &draws)
+		faults := s.layout.sampleFaultsOfFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0),
+			draws.IntN(s.SamplesPerIncidentClass), &draws)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}
 		combined := slices.Concat(x.faults, faults)
 		slices.SortStableFunc(combined, func(a, b scenario.Fault) int { return int(a.At - b.At) })
-		found = append(found, doubleFailure{incident{faults: combined, runIndex: x.runIndex}, trialFrequency, first, second})
+		found = append(found, doubleFailure{
+			incident{faults: combined, runIndex: x.runIndex}, trialFrequency, first, second,
+		})
 	}
 	return found
 }
 
 // isSurvivableOverlap reports whether faults affect a partition that is already missing a replica,
 // without taking the last replica of any such partition.
-func (l *clusterLayout) isSurvivableOverlap(outages []flow.Outage, faults []scenario.Fault, at sim.Time, placed [][]int) bool {
+func (l *clusterLayout) isSurvivableOverlap(
+	outages []flow.Outage,
+	faults []scenario.Fault,
+	at sim.Time,
+	placed [][]int,
+) bool {
 	down := make(map[int]bool)
 	affected := make(map[int]bool)
 	for _, o := range outages {

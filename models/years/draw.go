@@ -23,7 +23,8 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	firstFullDisk := scenario.Forever
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), cmp.Or(k.rngStreamName, k.name))
+		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i),
+			cmp.Or(k.rngStreamName, k.name))
 		for range s.sampleIncidentCount(k, &draws) {
 			x := &k.simulatedIncidents[draws.IntN(len(k.simulatedIncidents))]
 			if diskUsed >= 0 && x.metricImpacts[diskUsed] >= 1 {

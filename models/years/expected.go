@@ -63,13 +63,15 @@ func (t *metricTable) totalLostRecordsMeasure(labels string) impactMeasure {
 	for _, name := range result.LostRecordMetricNames() {
 		columns = append(columns, t.indexOf(name+labels))
 	}
-	return impactMeasure{includesAckedLoss: true, countsLostRecords: true, metricLabels: labels, valueOf: func(c metricValues) float64 {
-		sum := 0.0
-		for _, i := range columns {
-			sum += c[i]
-		}
-		return sum
-	}}
+	return impactMeasure{
+		includesAckedLoss: true, countsLostRecords: true, metricLabels: labels, valueOf: func(c metricValues) float64 {
+			sum := 0.0
+			for _, i := range columns {
+				sum += c[i]
+			}
+			return sum
+		},
+	}
 }
 
 // setDurabilityMetric sets m to the fraction of records that are not lost, or to the number of

@@ -35,9 +35,14 @@ func (l *clusterLayout) lossExposureOf(x *incident) lossExposure {
 		return lossExposure{}
 	}
 	allAffected := func(replicas []int) bool { return countReplicasOn(replicas, affected) == len(replicas) }
-	exposed := lossExposure{recordsOnLostReplicaSets: float64(l.peakRateOf(x.runIndex, allAffected)*(last.Sub(first)+maxUnflushedTime).Seconds()) + l.unconsumedRecordsOf(x.runIndex, allAffected)}
+	exposed := lossExposure{
+		recordsOnLostReplicaSets: float64(l.peakRateOf(x.runIndex, allAffected)*
+			(last.Sub(first)+maxUnflushedTime).Seconds()) + l.unconsumedRecordsOf(x.runIndex, allAffected),
+	}
 	if !l.allWritersUseAcksAll() {
-		exposed.recordRateOfLostLeaders = l.peakRateOf(x.runIndex, func(replicas []int) bool { return affected[replicas[0]] })
+		exposed.recordRateOfLostLeaders = l.peakRateOf(x.runIndex, func(replicas []int) bool {
+			return affected[replicas[0]]
+		})
 	}
 	return exposed
 }
@@ -105,7 +110,9 @@ func (l *clusterLayout) unconsumedRecordsOf(number int, include func(replicas []
 	first := 0
 	for t := range l.spec.Topics {
 		topic := &l.spec.Topics[t]
-		isConsumed := slices.ContainsFunc(l.spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Topics, t) })
+		isConsumed := slices.ContainsFunc(l.spec.Groups, func(g scenario.Group) bool {
+			return slices.Contains(g.Topics, t)
+		})
 		for p := first; p < first+topic.Partitions && !isConsumed; p++ {
 			if include(l.replicaPlacementsByRun[number][p]) {
 				records += float64(l.peakRateByPartition[p] * l.oldestRecordAge().Seconds())

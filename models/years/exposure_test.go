@@ -27,17 +27,27 @@ func TestRecordsAtRiskCoverAffectedPartitions(t *testing.T) {
 	}{
 		{"a leader", scenario.AcksLeader, []kafka.BrokerID{1}, lossExposure{recordRateOfLostLeaders: load}},
 		{"a leader that waits for others", scenario.AcksAll, []kafka.BrokerID{1}, lossExposure{}},
-		{"all copies", scenario.AcksAll, []kafka.BrokerID{1, 2}, lossExposure{recordsOnLostReplicaSets: load * (time.Minute + maxUnflushedTime).Seconds()}},
+		{
+			"all copies",
+			scenario.AcksAll,
+			[]kafka.BrokerID{1, 2},
+			lossExposure{recordsOnLostReplicaSets: load * (time.Minute + maxUnflushedTime).Seconds()},
+		},
 		{"nobody", scenario.AcksLeader, nil, lossExposure{}},
 	} {
 		s := clusterLayout{
-			spec:                   &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}}, Groups: make([]scenario.Group, 1)},
+			spec: &scenario.Spec{
+				Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}},
+				Groups:    make([]scenario.Group, 1),
+			},
 			replicaPlacementsByRun: [][][]int{{{1, 2}, {2, 3}, {3, 1}}},
 			peakRateByPartition:    []float64{load, load, load},
 		}
 		x := incident{}
 		for i, b := range c.brokers {
-			x.outages = append(x.outages, flow.Outage{Brokers: []kafka.BrokerID{b}, From: sim.Time(time.Duration(i) * time.Minute), To: sim.Time(time.Hour)})
+			x.outages = append(x.outages, flow.Outage{
+				Brokers: []kafka.BrokerID{b}, From: sim.Time(time.Duration(i) * time.Minute), To: sim.Time(time.Hour),
+			})
 		}
 		if got := s.lossExposureOf(&x); got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
@@ -49,7 +59,11 @@ func TestTopicWithoutConsumersPutsItsWholeLogAtRisk(t *testing.T) {
 	t.Parallel()
 	topic := scenario.Topic{Partitions: 1, Config: scenario.TopicConfig{RetentionTime: time.Hour}}
 	l := clusterLayout{
-		spec:                   &scenario.Spec{Duration: scenario.Year, Topics: []scenario.Topic{topic, topic}, Groups: []scenario.Group{{Topics: []int{0}}}},
+		spec: &scenario.Spec{
+			Duration: scenario.Year,
+			Topics:   []scenario.Topic{topic, topic},
+			Groups:   []scenario.Group{{Topics: []int{0}}},
+		},
 		replicaPlacementsByRun: [][][]int{{{1}, {1}}}, peakRateByPartition: []float64{100, 10},
 	}
 	var x incident
@@ -86,11 +100,13 @@ faults:
 	}
 	one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...)
 	if one != (lossBound{}) || two.acked != 0 || two.rejected < 100*3600 {
-		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records", one, two)
+		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records",
+			one, two)
 	}
 	// The third disk fails 30 min later. The topic has no consumer, so its 7 days of records are at risk too.
 	wantAcked := 100 * (30*time.Minute + maxUnflushedTime + 7*24*time.Hour).Seconds()
 	if all := boundOf(spec.Faults...); math.Abs(all.acked-wantAcked) > 1 || all.rejected < 100*1800 {
-		t.Errorf("three lost disks give %+v, want %.0f acknowledged records and at least 30 min of rejected ones", all, wantAcked)
+		t.Errorf("three lost disks give %+v, want %.0f acknowledged records and at least 30 min of rejected ones",
+			all, wantAcked)
 	}
 }

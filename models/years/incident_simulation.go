@@ -34,7 +34,13 @@ type incidentImpact struct {
 
 // simulateWithFaults runs the flow model once, for the given duration and with only the given
 // faults. It returns the run's summary and metric values.
-func (s *Study) simulateWithFaults(ctx context.Context, sampler *impact.Sampler, faults []scenario.Fault, duration time.Duration, number int) (flow.Summary, metricValues, error) {
+func (s *Study) simulateWithFaults(
+	ctx context.Context,
+	sampler *impact.Sampler,
+	faults []scenario.Fault,
+	duration time.Duration,
+	number int,
+) (flow.Summary, metricValues, error) {
 	c, err := s.layout.flowModelWithFaults(faults, duration).NewRunner(sampler).Summarize(ctx, number)
 	if err != nil {
 		return c, nil, err
@@ -48,7 +54,8 @@ func (l *clusterLayout) flowModelWithFaults(faults []scenario.Fault, duration ti
 	spec.Faults = faults
 	spec.Duration = duration
 	spec.Warmup = 0
-	return flow.NewWithKeyDistributionCache(&spec, l.partitionShareCache).WithHistory(l.oldestRecordAge(), l.spec.Duration)
+	return flow.NewWithKeyDistributionCache(&spec, l.partitionShareCache).WithHistory(l.oldestRecordAge(),
+		l.spec.Duration)
 }
 
 // simulationDuration returns how long the flow model runs for the incident.
@@ -130,7 +137,8 @@ func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
 	}
 	x.extraRunTime = 0
 	if duration := x.simulationDuration(); inSyncAt(duration) > sim.Time(duration) {
-		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) + incidentCooldownTime
+		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) +
+			incidentCooldownTime
 	}
 }
 

@@ -18,7 +18,11 @@ func TestIncidentsOfLaggingScenarioShareDuration(t *testing.T) {
 		{true, 28*time.Hour + 30*time.Minute, 31 * time.Hour},
 		{true, 30 * time.Hour, 45 * time.Hour},
 	} {
-		s := &Study{Options: Options{SamplesPerIncidentClass: 12}, layout: clusterLayout{loadCyclePeriod: 7 * 24 * time.Hour}, lagsWithoutFaults: c.lags}
+		s := &Study{
+			Options:           Options{SamplesPerIncidentClass: 12},
+			layout:            clusterLayout{loadCyclePeriod: 7 * 24 * time.Hour},
+			lagsWithoutFaults: c.lags,
+		}
 		x := incident{faults: []scenario.Fault{{At: c.at, Duration: time.Minute}}}
 		s.extendRunToShareBaseline(&x)
 		if got := x.simulationDuration(); got != c.want {

@@ -28,7 +28,8 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 	positions := make([]int, len(s.layout.spec.Topics))
 	for i := range s.layout.spec.Producers {
 		p := &s.layout.spec.Producers[i]
-		rate := workload.NewCurve(p.Rate, s.layout.loadCyclePeriod).Integral(sim.Time(s.layout.loadCyclePeriod)) / s.layout.loadCyclePeriod.Seconds()
+		rate := workload.NewCurve(p.Rate, s.layout.loadCyclePeriod).Integral(sim.Time(s.layout.loadCyclePeriod)) /
+			s.layout.loadCyclePeriod.Seconds()
 		for _, topic := range p.TopicIndexes() {
 			share := rate / float64(len(p.TopicIndexes()))
 			producers = append(producers, topicProducer{topic, positions[topic], share})
@@ -41,7 +42,8 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 		if w.rate == 0 {
 			continue
 		}
-		baseline, err := s.Sampler.Baseline(ctx, w.topic, unit.Rate(loads[w.topic]/float64(s.layout.spec.Topics[w.topic].Partitions)), 0)
+		baseline, err := s.Sampler.Baseline(ctx, w.topic,
+			unit.Rate(loads[w.topic]/float64(s.layout.spec.Topics[w.topic].Partitions)), 0)
 		if err != nil {
 			return err
 		}

@@ -24,19 +24,22 @@ type metricColumn struct {
 type aggregation uint8
 
 const (
-	aggregateNone         aggregation = iota // the yearly model does not report the metric
-	aggregateSum                             // the values of all incidents are added up, as for record counts, event counts and times
-	aggregateRatioDeficit                    // the metric is a ratio; its denominator minus its numerator is added up over incidents
-	aggregateMax                             // the metric is the maximum over all incidents
-	aggregateFaultFree                       // incidents do not change the value of the metric
-	aggregateDerived                         // the metric is computed from other metrics
+	aggregateNone aggregation = iota // the yearly model does not report the metric
+	// the values of all incidents are added up, as for record counts, event counts and times
+	aggregateSum
+	// the metric is a ratio; its denominator minus its numerator is added up over incidents
+	aggregateRatioDeficit
+	aggregateMax       // the metric is the maximum over all incidents
+	aggregateFaultFree // incidents do not change the value of the metric
+	aggregateDerived   // the metric is computed from other metrics
 )
 
 // aggregationOf returns how a metric is combined across incidents. Latency and lag distributions
 // cannot be combined.
 func aggregationOf(metric *scenario.Metric) aggregation {
 	switch {
-	case metric.Name == metricname.RegionsLate || metric.Name == metricname.RPOTime: // They need latencies, which incidents do not provide.
+	case metric.Name == metricname.RegionsLate || metric.Name == metricname.RPOTime:
+		// They need latencies, which incidents do not provide.
 		return aggregateNone
 	case strings.HasPrefix(metric.Name, "cleaner.") || strings.HasPrefix(metric.Name, "compaction.") ||
 		metric.Name == metricname.NetworkCrossZone:
@@ -69,7 +72,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		return err
 	}
 	for i := range c.Counts.Groups { // A summary weights the lag by nanoseconds, and omits lag-free periods.
-		s.lagsWithoutFaults = s.lagsWithoutFaults || time.Duration(c.Counts.Groups[i].LagTime.Count()) > s.layout.loadCyclePeriod/2
+		s.lagsWithoutFaults = s.lagsWithoutFaults ||
+			time.Duration(c.Counts.Groups[i].LagTime.Count()) > s.layout.loadCyclePeriod/2
 	}
 	observed := c.Counts.MetricObservations()
 	s.metrics.overloads = c.Overloads

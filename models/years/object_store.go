@@ -48,8 +48,11 @@ func (s *Study) addObjectStoreOutages(ctx context.Context) error {
 		}
 		quantile := downtimeQuantile(&f.Process.Duration)
 		durationOf := func(rank int) float64 { return quantile((float64(rank) + 0.5) / outageQuantileCount) }
-		headroom := s.shortestDiskHeadroom(ctx, i, time.Duration(min(float64(maxDiskHeadroom), durationOf(outageQuantileCount-1))))
-		shortShare := float64(sort.Search(outageQuantileCount, func(rank int) bool { return durationOf(rank) > float64(headroom) })) / outageQuantileCount
+		headroom := s.shortestDiskHeadroom(ctx, i,
+			time.Duration(min(float64(maxDiskHeadroom), durationOf(outageQuantileCount-1))))
+		shortShare := float64(sort.Search(outageQuantileCount, func(rank int) bool {
+			return durationOf(rank) > float64(headroom)
+		})) / outageQuantileCount
 		if err := s.addOutageClass(ctx, i, "object store outage", 0, shortShare); err != nil {
 			return err
 		}
@@ -72,12 +75,14 @@ func (s *Study) addOutageClass(ctx context.Context, fault int, name string, from
 	k.expectedCountPerRun = k.expectedCountPerRun * (to - from)
 	for n := range s.SamplesPerIncidentClass {
 		duration := meanOfStratum(func(p float64) float64 { return quantile(from + float64(p*(to-from))) }, n, steps)
-		k.simulatedIncidents = append(k.simulatedIncidents, s.sampleOutage(fault, n, min(duration, s.layout.spec.Duration)))
+		k.simulatedIncidents = append(k.simulatedIncidents,
+			s.sampleOutage(fault, n, min(duration, s.layout.spec.Duration)))
 	}
 	if err := s.simulateIncidents(ctx, name, k.simulatedIncidents); err != nil {
 		return err
 	}
-	k.cannotLoseAckedRecords = s.layout.keepsAckedRecordsInCrashes() || !slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.outages) > 0 })
+	k.cannotLoseAckedRecords = s.layout.keepsAckedRecordsInCrashes() ||
+		!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.outages) > 0 })
 	s.incidentClasses = append(s.incidentClasses, k)
 	return nil
 }

@@ -15,12 +15,14 @@ func (s *Study) Omissions() []result.Omission {
 	names := append(result.MetricNamesWithPrefix("windows."), metricname.RecordsLate, metricname.RecordsInFlightAtEnd)
 	for _, c := range s.metrics.columns {
 		name, labels := result.SplitMetricName(c.name)
-		if c.aggregation == aggregateNone && labels == "" && name != metricname.DiskFullAfter && !slices.Contains(names, name) {
+		if c.aggregation == aggregateNone && labels == "" && name != metricname.DiskFullAfter &&
+			!slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	list := []result.Omission{{
-		Metrics: names, Reason: "the yearly model does not compute this metric; simulate one incident as a fault to get it",
+		Metrics: names,
+		Reason:  "the yearly model does not compute this metric; simulate one incident as a fault to get it",
 	}}
 	if s.layout.hasWriterWithAcks(scenario.AcksNone) {
 		list = append(list, result.Omission{
@@ -43,8 +45,9 @@ func exactlyOnceGroupNames(spec *scenario.Spec) (names []string) {
 	return names
 }
 
-// exactlyOnceOmissions withholds the duplicates of exactly-once groups and of the groups downstream. Incidents are sampled
-// without the transactions of these groups, so the model does not know which ones a failure aborts.
+// exactlyOnceOmissions withholds the duplicates of exactly-once groups and of the groups
+// downstream. Incidents are sampled without the transactions of these groups, so the model does not
+// know which ones a failure aborts.
 func exactlyOnceOmissions(spec *scenario.Spec) []result.Omission {
 	var outputs []int
 	for i := range spec.Groups {

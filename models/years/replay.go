@@ -38,14 +38,23 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	}
 	x := s.typicalIncident(&s.incidentClasses[k], column)
 	if spec, note := s.layout.replaySpec(x); spec != nil {
-		return &Replay{&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex}, s.incidentClasses[k].describe(note), s.incidentClasses[k].expectedCountPerRun}, nil
+		return &Replay{
+			&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex},
+			s.incidentClasses[k].describe(note),
+			s.incidentClasses[k].expectedCountPerRun,
+		}, nil
 	}
-	drawn, err := s.layout.flowModelWithFaults(x.faults, x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstIncidentOfSummarizedRun(ctx, x.runIndex)
+	drawn, err := s.layout.flowModelWithFaults(x.faults,
+		x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstIncidentOfSummarizedRun(ctx, x.runIndex)
 	if err != nil || drawn == nil {
 		return nil, err
 	}
 	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.SampleIndex)
-	return &Replay{replay, s.incidentClasses[k].describe("on a smaller cluster with the same hardware"), s.incidentClasses[k].expectedCountPerRun}, err
+	return &Replay{
+		replay,
+		s.incidentClasses[k].describe("on a smaller cluster with the same hardware"),
+		s.incidentClasses[k].expectedCountPerRun,
+	}, err
 }
 
 // describe returns the name of this kind of incident, followed by note in parentheses if note is

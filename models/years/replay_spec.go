@@ -36,12 +36,14 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 	replay.Faults, replay.Duration, shortenedNote = compressFaultTimeline(x.faults)
 	replay.Warmup = replayWarmup / 2
 	replay.Objectives = nil
-	if len(replay.UnsupportedBy(scenario.BatchModel)) > 0 || slices.ContainsFunc(x.faults, isObjectStoreOutage) { // A shortened outage would fill no disk.
+	// A shortened outage would fill no disk.
+	if len(replay.UnsupportedBy(scenario.BatchModel)) > 0 || slices.ContainsFunc(x.faults, isObjectStoreOutage) {
 		return nil, ""
 	}
 	replay.Producers = slices.Clone(replay.Producers)
 	for i := range replay.Producers {
-		rate := workload.NewCurve(replay.Producers[i].Rate, l.loadCyclePeriod).Rate(sim.Time((x.faults[0].At - incidentWarmupTime) % l.loadCyclePeriod))
+		rate := workload.NewCurve(replay.Producers[i].Rate,
+			l.loadCyclePeriod).Rate(sim.Time((x.faults[0].At - incidentWarmupTime) % l.loadCyclePeriod))
 		replay.Producers[i].Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 	}
 	notes := []string{shortenedNote}
@@ -80,7 +82,9 @@ func scaleLoad(producers []scenario.Producer, share float64) []scenario.Producer
 // compressFaultTimeline returns the faults in the same order, with the time between consecutive
 // starts and ends capped at maxReplayFaultInterval. It also returns the duration of the replay. If
 // it shortened anything, shortenedNote gives the original and the shortened duration.
-func compressFaultTimeline(faults []scenario.Fault) (shortened []scenario.Fault, end time.Duration, shortenedNote string) {
+func compressFaultTimeline(
+	faults []scenario.Fault,
+) (shortened []scenario.Fault, end time.Duration, shortenedNote string) {
 	var instants []time.Duration
 	for i := range faults {
 		instants = append(instants, faults[i].At, faults[i].At+faults[i].Duration)
@@ -102,7 +106,8 @@ func compressFaultTimeline(faults []scenario.Fault) (shortened []scenario.Fault,
 		if original > time.Hour {
 			original = original.Round(time.Hour / 10)
 		}
-		shortenedNote = fmt.Sprintf("lasting %s, shortened to %s", format.Duration(original.Round(time.Second)), format.Duration(simulated))
+		shortenedNote = fmt.Sprintf("lasting %s, shortened to %s",
+			format.Duration(original.Round(time.Second)), format.Duration(simulated))
 	}
 	return shortened, at[last] + replayCooldown, shortenedNote
 }

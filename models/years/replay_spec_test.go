@@ -27,7 +27,8 @@ func TestReplaySpecKeepsOriginalCluster(t *testing.T) {
 duration: 8760 h
 cluster: {brokers: `+c.brokers+`, controllers: 3}
 topics: [{name: orders, partitions: 12, replication_factor: 3}]
-producers: [{name: shop, topic: orders, rate: {shape: diurnal, peak: `+c.peak+`, peak_to_trough: 1000000}, record_size: 1 KiB}]
+producers: [{name: shop, topic: orders, rate: {shape: diurnal, peak: `+c.peak+
+			`, peak_to_trough: 1000000}, record_size: 1 KiB}]
 faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, duration: 6 h}]
 `), nil)
 		if len(problems) > 0 {
@@ -35,7 +36,8 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, 
 		}
 		s := clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec)}
 		x := incident{faults: []scenario.Fault{{
-			Kind: scenario.MachineLoss, At: incidentWarmupTime + 30*time.Hour, Duration: 6 * time.Hour, // The fault starts at 06:00 on the second day.
+			// The fault starts at 06:00 on the second day.
+			Kind: scenario.MachineLoss, At: incidentWarmupTime + 30*time.Hour, Duration: 6 * time.Hour,
 			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 4},
 		}}}
 		replay, note := s.replaySpec(&x)
@@ -49,7 +51,8 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, 
 			t.Errorf("%+v: %.0f records/s, %q", c, got, note)
 		}
 		messages.Check(t, c.peak, note)
-		if len(replay.Clusters[0].Brokers) != 5 || replay.Topics[0].Name != "orders" || replay.Faults[0].Target.Node != 4 || replay.Duration > 5*time.Minute {
+		if len(replay.Clusters[0].Brokers) != 5 || replay.Topics[0].Name != "orders" ||
+			replay.Faults[0].Target.Node != 4 || replay.Duration > 5*time.Minute {
 			t.Errorf("%+v: another cluster than the reader's: %+v", c, replay)
 		}
 	}

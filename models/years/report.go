@@ -14,7 +14,12 @@ import (
 // Report returns the breakdown of the study's losses by cause.
 func (s *Study) Report() *result.YearlyResult {
 	w := s.sampleWeightSummaryOf(s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)))
-	y := &result.YearlyResult{Span: float64(s.layout.spec.Duration) / float64(scenario.Year), Sets: s.replicaSetCount, Effective: w.effectiveSampleSize, Largest: w.largestIncidentShare}
+	y := &result.YearlyResult{
+		Span:      float64(s.layout.spec.Duration) / float64(scenario.Year),
+		Sets:      s.replicaSetCount,
+		Effective: w.effectiveSampleSize,
+		Largest:   w.largestIncidentShare,
+	}
 	y.Covered, y.LeftOut = coverageOf(s.layout.spec)
 	y.UncountedDuplicates = exactlyOnceGroupNames(s.layout.spec)
 	if l := s.produceLatency; l != nil && l.Count() > 0 {
@@ -25,21 +30,34 @@ func (s *Study) Report() *result.YearlyResult {
 		for _, name := range result.LostRecordMetricNames() {
 			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
 			e := s.impactPerIncident(k, q)
-			if k.expectedCountPerRun*e.high == 0 || (e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1) { // Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
+			// Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
+			if k.expectedCountPerRun*e.high == 0 ||
+				(e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1) {
 				continue
 			}
 			if len(k.simulatedIncidents) == 0 && !q.includesAckedLoss {
-				continue // Without simulations there is only an upper bound, so report it once, as acknowledged records.
+				// Without simulations there is only an upper bound, so report it once, as acknowledged records.
+				continue
 			}
 			y.Parts = append(y.Parts, result.LossByCause{
-				Cause: k.name, Often: s.causeFrequency(k.name), Lost: strings.TrimPrefix(name, "records."),
-				Records: k.expectedCountPerRun * e.mean, CI95: result.Interval{Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * max(0, e.high)},
+				Cause:   k.name,
+				Often:   s.causeFrequency(k.name),
+				Lost:    strings.TrimPrefix(name, "records."),
+				Records: k.expectedCountPerRun * e.mean,
+				CI95: result.Interval{
+					Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * max(0, e.high),
+				},
 			})
 		}
 	}
 	for _, name := range result.LostRecordMetricNames() {
 		if lost := s.metrics.faultFreeValueOf(name); lost > 0 {
-			y.Parts = append(y.Parts, result.LossByCause{Cause: "normal load, without a failure", Lost: strings.TrimPrefix(name, "records."), Records: lost, CI95: result.Interval{Low: lost, High: lost}})
+			y.Parts = append(y.Parts, result.LossByCause{
+				Cause:   "normal load, without a failure",
+				Lost:    strings.TrimPrefix(name, "records."),
+				Records: lost,
+				CI95:    result.Interval{Low: lost, High: lost},
+			})
 		}
 	}
 	y.Parts = mergeByCause(y.Parts)
@@ -86,15 +104,22 @@ func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
 	all := s.metrics.totalLostRecordsMeasure("")
 	lossFrequency := s.frequencyOfImpact(acked)
 	return result.SensitivityCase{
-		Name: name, Acked: s.estimateNines(acked, s.metrics.faultFreeValueOf(metricname.RecordsAcked)),
+		Name:     name,
+		Acked:    s.estimateNines(acked, s.metrics.faultFreeValueOf(metricname.RecordsAcked)),
 		EndToEnd: s.estimateNines(all, s.metrics.faultFreeValueOf(metricname.RecordsGenerated)),
-		AnyLoss:  -math.Expm1(-lossFrequency.mean), AnyLossCI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
+		AnyLoss:  -math.Expm1(-lossFrequency.mean),
+		AnyLossCI95: result.Interval{
+			Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high),
+		},
 	}
 }
 
 func (s *Study) estimateNines(q impactMeasure, all float64) result.NinesEstimate {
 	e := s.expectedPerRun(q)
-	return result.NinesEstimate{Mean: ninesOfDurability(e.mean / all), CI95: result.Interval{Low: ninesOfDurability(max(e.high, 1) / all), High: ninesOfDurability(e.low / all)}}
+	return result.NinesEstimate{
+		Mean: ninesOfDurability(e.mean / all),
+		CI95: result.Interval{Low: ninesOfDurability(max(e.high, 1) / all), High: ninesOfDurability(e.low / all)},
+	}
 }
 
 // WithoutHumanError returns the study without operator mistakes, which no replication factor

@@ -50,7 +50,9 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 // the loss of one machine.
 func TestClusterWideFaultDescription(t *testing.T) {
 	t.Parallel()
-	for each, want := range map[string]string{"machine": "a broker's machine is lost", "cluster": "machine loss in a cluster"} {
+	for each, want := range map[string]string{
+		"machine": "a broker's machine is lost", "cluster": "machine loss in a cluster",
+	} {
 		f := scenario.Fault{Kind: scenario.MachineLoss, Process: &scenario.FaultProcess{Each: each}}
 		if got := faultIdentifier(&f); got != want {
 			t.Errorf("each %s: %q, want %q", each, got, want)

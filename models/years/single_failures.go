@@ -34,7 +34,8 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 			s.incidentClasses[i].simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
 			s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
 		}
-	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass, false); err != nil {
+	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass,
+		false); err != nil {
 		return err
 	}
 	s.singleFailureClassCount = len(s.incidentClasses)
@@ -56,7 +57,13 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 
 // sampleSingleFailures simulates sampleCount incidents for each of the given kinds of single
 // failure. If highPrecision is set, it uses Options.HighPrecisionSampler.
-func (s *Study) sampleSingleFailures(ctx context.Context, description string, classes []incidentClass, sampleCount int, highPrecision bool) error {
+func (s *Study) sampleSingleFailures(
+	ctx context.Context,
+	description string,
+	classes []incidentClass,
+	sampleCount int,
+	highPrecision bool,
+) error {
 	var all []incident
 	for i := range classes {
 		for n := range sampleCount {
@@ -72,7 +79,8 @@ func (s *Study) sampleSingleFailures(ctx context.Context, description string, cl
 		k := &classes[i]
 		k.simulatedIncidents = all[:sampleCount:sampleCount]
 		all = all[sampleCount:]
-		k.cannotLoseAckedRecords = s.layout.allWritersUseAcksAll() && !slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
+		k.cannotLoseAckedRecords = s.layout.allWritersUseAcksAll() &&
+			!slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return !x.leavesReplicaUnaffected })
 	}
 	return nil
 }
@@ -91,7 +99,8 @@ func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 		if !s.isLossUncertaintyAbove(&s.incidentClasses[i], toleratedLossErrorFraction) {
 			continue
 		}
-		if err := s.sampleSingleFailures(progress.NextPart(ctx), s.incidentClasses[i].name, s.incidentClasses[i:i+1], HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
+		if err := s.sampleSingleFailures(progress.NextPart(ctx), s.incidentClasses[i].name, s.incidentClasses[i:i+1],
+			HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
 			return err
 		}
 	}
@@ -102,7 +111,12 @@ func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 // with the given index occurs alone.
 func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 	f := &l.spec.Faults[fault]
-	return incidentClass{name: faultIdentifier(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
+	return incidentClass{
+		name:                faultIdentifier(f),
+		expectedCountPerRun: l.frequencyPerRun(f),
+		isHumanError:        f.Process.Human,
+		faultIndexes:        []int{fault},
+	}
 }
 
 // faultIdentifier returns the name under which results store a random fault. The name also selects a
@@ -112,7 +126,8 @@ func faultIdentifier(f *scenario.Fault) string {
 	switch each := f.Process.Each; {
 	case f.Process.Cause != "":
 		return f.Process.Cause
-	case (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss: // Such a fault affects many brokers at once.
+	case (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss:
+		// Such a fault affects many brokers at once.
 		return kind + " in a " + each
 	case f.Kind == scenario.MachineLoss && f.Target.Kind == scenario.TargetController:
 		return "a controller's machine is lost"
@@ -149,7 +164,8 @@ func (l *clusterLayout) sampleSingleFailureIncident(fault, n, sampleCount int) i
 // stopsClients reports whether a fault with random targets takes clients down with their zone.
 func (l *clusterLayout) stopsClients(fault int) bool {
 	f := &l.spec.Faults[fault]
-	return f.Kind == scenario.RackLoss && f.Process.Law != scenario.TraceFileFaults && (zones.StopsAnyProducer(l.spec) || zones.StopsAnyGroup(l.spec))
+	return f.Kind == scenario.RackLoss && f.Process.Law != scenario.TraceFileFaults &&
+		(zones.StopsAnyProducer(l.spec) || zones.StopsAnyGroup(l.spec))
 }
 
 // rackOfSample returns the rack that fails in the n-th incident of a fault. The racks take turns,
@@ -173,14 +189,16 @@ func (l *clusterLayout) sampleFaultsOfFailure(fault int, at time.Duration, n int
 			return nil
 		}
 		one := *f
-		one.Process, one.IsSampled, one.Duration, one.Target = nil, true, meanDowntimeOfStratum(&p.Duration, n), p.Failures[n%len(p.Failures)].Target
+		one.Process, one.IsSampled, one.Duration, one.Target = nil, true, meanDowntimeOfStratum(&p.Duration, n),
+			p.Failures[n%len(p.Failures)].Target
 		faults = []scenario.Fault{one}
 	} else {
 		units := l.possibleTargetsByFault[fault]
 		if len(units) == 0 {
 			return nil
 		}
-		faults = failures.ExpandFailure(l.spec, f, units[draws.IntN(len(units))], meanDowntimeOfStratum(&p.Duration, n), draws)
+		faults = failures.ExpandFailure(l.spec, f, units[draws.IntN(len(units))], meanDowntimeOfStratum(&p.Duration, n),
+			draws)
 	}
 	for i := range faults {
 		faults[i].At = at + faults[i].At.Round(faultDelayGranularity)

@@ -40,11 +40,12 @@ type Options struct {
 // incidents into classes, each with a frequency and the impacts of some simulated incidents.
 type Study struct {
 	Options
-	layout                  clusterLayout
-	metrics                 metricTable
-	produceLatency          *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
-	faultFreeRuns           *sync.Map     // cache of faultFreeRun
-	lagsWithoutFaults       bool          // a group lags most of the time, so the flow model cannot skip fault-free periods
+	layout         clusterLayout
+	metrics        metricTable
+	produceLatency *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
+	faultFreeRuns  *sync.Map     // cache of faultFreeRun
+	// a group lags most of the time, so the flow model cannot skip fault-free periods
+	lagsWithoutFaults       bool
 	incidentClasses         []incidentClass
 	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
@@ -53,17 +54,19 @@ type Study struct {
 // An incidentClass is a group of similar incidents, with their frequency and some simulated
 // samples.
 type incidentClass struct {
-	name                    string
-	rngStreamName           string  // selects the random numbers of a run, so it must never change; if empty, name does
-	expectedCountPerRun     float64 // expected number of incidents per run
-	isHumanError            bool
-	cannotLoseAckedRecords  bool       // whether analysis rules out losing acknowledged records, regardless of simulation results
-	alwaysLosesAckedRecords bool       // whether every incident of this kind loses acknowledged records
-	frequencyRelativeError  float64    // half-width of the 95 % confidence interval, relative to the frequency
-	frequencyWarning        string     // explanation of why the estimated frequency may be unreliable, or empty
-	faultIndexes            []int      // indexes into Spec.Faults of the faults that cause these incidents
-	simulatedIncidents      []incident // simulated examples; empty if the possible losses are too small to be worth simulating
-	lossBound               lossBound  // averaged over example incidents; used if none was simulated
+	name                string
+	rngStreamName       string  // selects the random numbers of a run, so it must never change; if empty, name does
+	expectedCountPerRun float64 // expected number of incidents per run
+	isHumanError        bool
+	// whether analysis rules out losing acknowledged records, regardless of simulation results
+	cannotLoseAckedRecords  bool
+	alwaysLosesAckedRecords bool    // whether every incident of this kind loses acknowledged records
+	frequencyRelativeError  float64 // half-width of the 95 % confidence interval, relative to the frequency
+	frequencyWarning        string  // explanation of why the estimated frequency may be unreliable, or empty
+	faultIndexes            []int   // indexes into Spec.Faults of the faults that cause these incidents
+	// simulated examples; empty if the possible losses are too small to be worth simulating
+	simulatedIncidents []incident
+	lossBound          lossBound // averaged over example incidents; used if none was simulated
 }
 
 // A lossBound holds upper bounds on the records that one incident loses after and before their
@@ -84,7 +87,8 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	s := &Study{Options: options, faultFreeRuns: new(sync.Map), layout: newClusterLayout(spec)}
 	s.layout.computePeakRates()
 	for i := range spec.Faults {
-		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault, spec.IndependentFailureTargets(&spec.Faults[i]))
+		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault,
+			spec.IndependentFailureTargets(&spec.Faults[i]))
 	}
 	s.layout.replicaPlacementsByRun = make([][][]int, HighPrecisionSampleFactor*options.SamplesPerIncidentClass)
 	for i := range s.layout.replicaPlacementsByRun {
@@ -155,7 +159,11 @@ const (
 // sampleAndAddIncidentClass adds a kind of incident to the study. If its possible losses are
 // negligible, nothing is simulated. Otherwise it simulates initialSampleCount incidents, and
 // doubles the number while the uncertainty is too large.
-func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass, drawIncidents func(n int) []incident) error {
+func (s *Study) sampleAndAddIncidentClass(
+	ctx context.Context,
+	k *incidentClass,
+	drawIncidents func(n int) []incident,
+) error {
 	at := len(s.incidentClasses)
 	s.incidentClasses = append(s.incidentClasses, incidentClass{})
 	if s.BaseStudy != nil {
@@ -204,7 +212,8 @@ func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
 	} {
 		e := s.impactPerIncident(k, q)
 		uncertainty := max(e.high-e.mean, e.mean-e.low)
-		if len(k.simulatedIncidents) == initialSampleCount { // Assume an uncertainty of at least the mean, because a few samples may agree by chance.
+		// Assume an uncertainty of at least the mean, because a few samples may agree by chance.
+		if len(k.simulatedIncidents) == initialSampleCount {
 			uncertainty = max(uncertainty, e.mean)
 		}
 		if k.expectedCountPerRun*uncertainty > max(threshold, share*s.expectedPerRun(q).mean) {

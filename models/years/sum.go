@@ -15,8 +15,9 @@ type meanWithConfidenceInterval struct{ mean, low, high float64 }
 // An impactMeasure computes one number, such as the count of lost records, from the metric values
 // of an incident.
 type impactMeasure struct {
-	valueOf           func(metricValues) float64
-	includesAckedLoss bool // whether the number includes lost acknowledged records; if so, zero loss still gets an upper bound
+	valueOf func(metricValues) float64
+	// whether the number includes lost acknowledged records; if so, zero loss still gets an upper bound
+	includesAckedLoss bool
 	isOnlyAckedLoss   bool // whether the number counts only lost acknowledged records
 	countsLostRecords bool // whether the number counts lost records of any kind
 	metricLabels      string
@@ -36,7 +37,8 @@ func (t *metricTable) measureOfColumn(i int) impactMeasure {
 // is the value without faults plus, for each kind of incident, the frequency times the impact per
 // incident.
 func (s *Study) expectedPerRun(q impactMeasure) meanWithConfidenceInterval {
-	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval { return s.impactPerIncident(k, q) })
+	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses,
+		func(k *incidentClass) meanWithConfidenceInterval { return s.impactPerIncident(k, q) })
 }
 
 // frequencyOfImpact returns the expected number of incidents per run for which the measure q, such
@@ -70,7 +72,11 @@ const confidenceLevel = 0.95
 // incident. The confidence interval is built from the intervals of the terms, because each may be
 // one-sided (the method of variance estimates recovery; Zou and Donner, Construction of confidence
 // limits about effect measures, Statistics in Medicine 27, 2008).
-func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) meanWithConfidenceInterval) meanWithConfidenceInterval {
+func sumOverIncidentClasses(
+	baseline float64,
+	classes []incidentClass,
+	impactOf func(*incidentClass) meanWithConfidenceInterval,
+) meanWithConfidenceInterval {
 	total := baseline
 	below := 0.0
 	above := 0.0
@@ -94,7 +100,8 @@ func square(x float64) float64 { return x * x }
 // impactPerIncident estimates the mean value of the measure q for one incident of kind k.
 func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithConfidenceInterval {
 	switch {
-	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords: // Return zero if the loss is ruled out, or if an unsimulated incident has no bound for this metric.
+	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords:
+		// Return zero if the loss is ruled out, or if an unsimulated incident has no bound for this metric.
 		return meanWithConfidenceInterval{}
 	case len(k.simulatedIncidents) == 0 && q.isOnlyAckedLoss:
 		return meanWithConfidenceInterval{0, 0, k.lossBound.acked}
@@ -109,7 +116,12 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithCon
 		if k.cannotLoseAckedRecords || !q.includesAckedLoss {
 			return meanWithConfidenceInterval{}
 		}
-		return meanWithConfidenceInterval{0, 0, stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) * s.maxLostAckedRecordsPerIncident(k, q.metricLabels)}
+		return meanWithConfidenceInterval{
+			0,
+			0,
+			stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) *
+				s.maxLostAckedRecordsPerIncident(k, q.metricLabels),
+		}
 	}
 	stride := 1
 	if len(k.faultIndexes) > 0 {
@@ -145,7 +157,8 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 	for i := range pairs {
 		squares += square(groups[i+stride] - groups[i])
 	}
-	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidenceLevel)/2) * math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
+	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidenceLevel)/2) *
+		math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
 	e := meanWithConfidenceInterval{mean, mean - halfWidth, mean + halfWidth}
 	if slices.Min(values) >= 0 {
 		e.low = max(0, e.low)
@@ -191,7 +204,9 @@ func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
 // independentSampleCount returns an upper bound on how many distinct batch-model simulations were
 // used for the incidents of kind k.
 func (s *Study) independentSampleCount(k *incidentClass) int {
-	if slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool { return len(x.faults) > 1 || x.usesHighPrecisionSampler }) {
+	if slices.ContainsFunc(k.simulatedIncidents, func(x incident) bool {
+		return len(x.faults) > 1 || x.usesHighPrecisionSampler
+	}) {
 		return len(k.simulatedIncidents)
 	}
 	return min(len(k.simulatedIncidents), s.Sampler.SampleCount())

@@ -28,7 +28,9 @@ func TestConfidenceIntervalCoversTrueTotalImpact(t *testing.T) {
 				rare[i] = 100
 			}
 		}
-		classes := []incidentClass{{name: "usual", expectedCountPerRun: commonFrequency}, {name: "rare", expectedCountPerRun: rareFrequency}}
+		classes := []incidentClass{
+			{name: "usual", expectedCountPerRun: commonFrequency}, {name: "rare", expectedCountPerRun: rareFrequency},
+		}
 		e := sumOverIncidentClasses(0, classes, func(k *incidentClass) meanWithConfidenceInterval {
 			if k.name == "usual" {
 				return estimateMean(common, sampleCount, 1)

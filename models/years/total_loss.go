@@ -68,8 +68,10 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		if rate.Value > 0 {
 			relativeError = max(relativeError, (rate.Interval.High-rate.Interval.Low)/2/rate.Value)
 		}
-		for i := range outages { // Widen the error, because each replica except the last to fail may be down longer than estimated.
-			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(isrRejoinTimeUncertainty)/float64(outages[i].MeanDuration+isrRejoinTimeUncertainty))
+		// Widen the error, because each replica except the last to fail may be down longer than estimated.
+		for i := range outages {
+			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(isrRejoinTimeUncertainty)/
+				float64(outages[i].MeanDuration+isrRejoinTimeUncertainty))
 		}
 		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
 		for i, p := range paths {
@@ -90,7 +92,13 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		{"all replicas lost in succession", "all copies, one by one", harmful, false},
 		{"all replicas temporarily down", "all copies away for a while", harmless, true},
 	} {
-		if err := s.addLossSequenceIncidents(ctx, incidentClass{name: x.name, rngStreamName: x.rngStreamName, cannotLoseAckedRecords: x.cannotLoseAcked, frequencyRelativeError: relativeError, frequencyWarning: warning}, x.paths); err != nil {
+		if err := s.addLossSequenceIncidents(ctx, incidentClass{
+			name:                   x.name,
+			rngStreamName:          x.rngStreamName,
+			cannotLoseAckedRecords: x.cannotLoseAcked,
+			frequencyRelativeError: relativeError,
+			frequencyWarning:       warning,
+		}, x.paths); err != nil {
 			return err
 		}
 	}
@@ -101,13 +109,15 @@ func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, p
 	if len(paths) == 0 {
 		return nil
 	}
-	k.alwaysLosesAckedRecords = !k.cannotLoseAckedRecords && !slices.ContainsFunc(paths, func(path replicaSetLossSequence) bool { return !s.layout.alwaysLosesRecords(&path) })
+	k.alwaysLosesAckedRecords = !k.cannotLoseAckedRecords && !slices.ContainsFunc(paths,
+		func(path replicaSetLossSequence) bool { return !s.layout.alwaysLosesRecords(&path) })
 	for i := range paths {
 		k.expectedCountPerRun += paths[i].LossesPerYear
 	}
 	return s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 		var chosen []incident
-		for i, path := range systematicSample(paths, func(path *replicaSetLossSequence) float64 { return path.LossesPerYear }, n, s.layout.spec.Seed) {
+		for i, path := range systematicSample(paths,
+			func(path *replicaSetLossSequence) float64 { return path.LossesPerYear }, n, s.layout.spec.Seed) {
 			chosen = append(chosen, incident{faults: s.layout.faultsOfLossSequence(&path, (float64(i)+0.5)/float64(n))})
 		}
 		return chosen
@@ -117,7 +127,9 @@ func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, p
 // alwaysLosesRecords reports whether a sequence of outages is certain to lose records: it destroys
 // the disks of all replicas, and the scenario has no consumers.
 func (l *clusterLayout) alwaysLosesRecords(path *replicaSetLossSequence) bool {
-	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.OverlappingOutages, func(b markov.LossPathOutage) bool { return path.outages[b.OutageIndex].kind != scenario.DiskLoss })
+	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.OverlappingOutages, func(b markov.LossPathOutage) bool {
+		return path.outages[b.OutageIndex].kind != scenario.DiskLoss
+	})
 }
 
 // maxUnflushedTime bounds how long a machine keeps records only in memory. Every 5 s the kernel
@@ -215,7 +227,8 @@ func (s *Study) outagesOfReplicaSets(sets [][]int) []replicaSetOutage {
 		}
 		all = append(all, s.outagesOfFault(i, sets)...)
 	}
-	slices.SortStableFunc(all, func(a, b replicaSetOutage) int { // Sort the outages by expected downtime per year, largest first.
+	// Sort the outages by expected downtime per year, largest first.
+	slices.SortStableFunc(all, func(a, b replicaSetOutage) int {
 		return int(math.Copysign(1, b.RatePerYear*float64(b.MeanDuration)-a.RatePerYear*float64(a.MeanDuration)))
 	})
 	return all[:min(len(all), maxOutageKinds)]
@@ -231,7 +244,8 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	if len(units) == 0 {
 		return nil
 	}
-	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos() // The rate is per year of uptime, not per calendar year.
+	// The rate is per year of uptime, not per calendar year.
+	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos()
 	catchUp := s.meanCatchUpTime(fault)
 	quantile := downtimeQuantile(&p.Duration)
 	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) replicaSetOutage {
@@ -257,7 +271,8 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d", fault), "whom it hits")
 	for n := range correlatedFailureDrawCount {
 		set := sets[n%len(sets)]
-		for kind, replicas := range s.layout.affectedReplicasByKind(failures.ExpandFailure(s.layout.spec, f, units[n%len(units)], time.Minute, &draws), set) {
+		for kind, replicas := range s.layout.affectedReplicasByKind(failures.ExpandFailure(s.layout.spec, f,
+			units[n%len(units)], time.Minute, &draws), set) {
 			if len(replicas) == 0 || len(replicas) == replicationFactor {
 				continue
 			}

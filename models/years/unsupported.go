@@ -9,8 +9,10 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 func FindUnsupportedFault(spec *scenario.Spec) (what string, line int) {
 	for i := range spec.Faults {
 		switch f := &spec.Faults[i]; f.Kind { //nolint:exhaustive // the default case rejects all other faults
-		case scenario.ConsumerCrash, scenario.ConsumerStop, scenario.ConsumerPause, scenario.ConsumerHang, scenario.SlowDownstream, scenario.ObjectStoreOutage:
-		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss, scenario.RackLoss:
+		case scenario.ConsumerCrash, scenario.ConsumerStop, scenario.ConsumerPause, scenario.ConsumerHang,
+			scenario.SlowDownstream, scenario.ObjectStoreOutage:
+		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
+			scenario.RackLoss:
 			if targetsController(f) {
 				return "a controller as the target of " + f.Kind.String(), f.Line
 			}

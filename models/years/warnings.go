@@ -57,13 +57,16 @@ func (s *Study) Warnings() []diag.Warning {
 	if w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
 		all = append(all, diag.FewIncidentSamples.Warningf(
 			"the interval for lost acknowledged records may be too narrow: "+
-				"of %d simulated incidents, only about %.0f determine the estimate, and one contributes %.0f %% of it; "+
+				"of %d simulated incidents, only about %.0f determine the estimate, "+
+				"and one contributes %.0f %% of it; "+
 				"add the precision key to simulate more",
 			w.sampleCount, math.Ceil(w.effectiveSampleSize), 100*w.largestIncidentShare))
 	}
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		if k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
+		if k.frequencyWarning != "" &&
+			k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*
+				s.expectedPerRun(acked).mean {
 			all = append(all, diag.TotalLossUncertain.Warning(
 				"the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning))
 		}

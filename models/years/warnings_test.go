@@ -37,7 +37,8 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 	messages.Check(t, "one of 12 dominates", warnings[0].Text)
 	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts = metricValues{10}
 	skewed.incidentClasses[0].frequencyWarning = "a frequency warning"
-	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0].Text, skewed.incidentClasses[0].frequencyWarning) {
+	if warnings := skewed.Warnings(); len(warnings) != 1 ||
+		!strings.HasSuffix(warnings[0].Text, skewed.incidentClasses[0].frequencyWarning) {
 		t.Errorf("how often they come is not doubted: %q", warnings)
 	}
 }

@@ -48,18 +48,21 @@ func describeSurvival(spec *scenario.Spec) string {
 	hasZones := slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return len(p.Zones) > 0 }) ||
 		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return len(g.Zones) > 0 })
 	failsZone := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.RackLoss || (f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetRack || (f.Process != nil && f.Process.Each == "rack")))
+		return f.Kind == scenario.RackLoss || (f.Kind.Traits().StopsTarget &&
+			(f.Target.Kind == scenario.TargetRack || (f.Process != nil && f.Process.Each == "rack")))
 	})
 	if !hasZones || !failsZone {
 		return ""
 	}
-	return "the zone failures stop only brokers, so producers and consumers keep running. Clients fail only in a rack_loss of their whole zone"
+	return "the zone failures stop only brokers, so producers and consumers keep running. " +
+		"Clients fail only in a rack_loss of their whole zone"
 }
 
 func describeLostProducers(spec *scenario.Spec) (all []string) {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		text := describeLostPods(spec, homeCluster(p.Location, spec.Topics[p.Topic].Cluster), p.Zones, p.Instances, "instance")
+		text := describeLostPods(spec, homeCluster(p.Location, spec.Topics[p.Topic].Cluster), p.Zones, p.Instances,
+			"instance")
 		if text != "" {
 			all = append(all, text+" of "+p.Name)
 		}
@@ -90,7 +93,9 @@ func describeLostGroups(spec *scenario.Spec) (all []string) {
 func describeLostPods(spec *scenario.Spec, cluster int, zones []string, pods int, noun string) string {
 	least, most := pods, 0
 	for k := range min(len(zones), pods) {
-		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return takesDown(spec, &f, cluster, zones[k:k+1]) }) {
+		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+			return takesDown(spec, &f, cluster, zones[k:k+1])
+		}) {
 			n := (pods - k + len(zones) - 1) / len(zones)
 			least, most = min(least, n), max(most, n)
 		}

@@ -22,8 +22,9 @@ func LosesRegion(spec *scenario.Spec, f *scenario.Fault, location *scenario.Loca
 	})
 }
 
-// MovesWithFailover reports whether a producer writes to another cluster from that cluster's region. That is the case if it
-// runs next to its primary cluster and can be lost with it. Otherwise it writes from its own location.
+// MovesWithFailover reports whether a producer writes to another cluster from that cluster's
+// region. That is the case if it runs next to its primary cluster and can be lost with it.
+// Otherwise it writes from its own location.
 func MovesWithFailover(spec *scenario.Spec, p *scenario.Producer) bool {
 	return p.Location != nil && p.Location.Cluster == spec.Topics[p.Topic].Cluster &&
 		slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return LosesRegion(spec, &f, p.Location) })
@@ -35,7 +36,8 @@ func MovesWithFailover(spec *scenario.Spec, p *scenario.Producer) bool {
 func TakeoverTime(spec *scenario.Spec, f *scenario.Fault, p *scenario.Producer) time.Duration {
 	at := scenario.Forever
 	cluster := spec.Topics[p.Topic].Cluster
-	if !LosesRegion(spec, f, p.Location) || p.Location.Cluster != cluster { // Only the failure of its primary cluster reroutes a producer.
+	// Only the failure of its primary cluster reroutes a producer.
+	if !LosesRegion(spec, f, p.Location) || p.Location.Cluster != cluster {
 		return at
 	}
 	if p.Standby != nil && spec.Topics[p.Standby.Topic].Cluster != cluster {

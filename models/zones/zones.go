@@ -41,7 +41,8 @@ func homeCluster(location *scenario.Location, cluster int) int {
 func outagesOf(spec *scenario.Spec, location *scenario.Location, cluster int, zones []string) (outages []Outage) {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
-		losesZone := f.Kind == scenario.RackLoss && f.Target.Kind == scenario.TargetRack && f.Target.Cluster == homeCluster(location, cluster) && slices.Contains(zones, f.Target.Rack)
+		losesZone := f.Kind == scenario.RackLoss && f.Target.Kind == scenario.TargetRack &&
+			f.Target.Cluster == homeCluster(location, cluster) && slices.Contains(zones, f.Target.Rack)
 		if !losesZone && !LosesRegion(spec, f, location) {
 			continue
 		}
@@ -86,7 +87,13 @@ func ForGroup(spec *scenario.Spec, group int) *Deployment {
 	return newDeployment(spec, g.Location, g.Cluster, g.Zones, g.MaxPods())
 }
 
-func newDeployment(spec *scenario.Spec, location *scenario.Location, cluster int, zones []string, pods int) *Deployment {
+func newDeployment(
+	spec *scenario.Spec,
+	location *scenario.Location,
+	cluster int,
+	zones []string,
+	pods int,
+) *Deployment {
 	if len(zones) == 0 && location == nil {
 		return nil
 	}
@@ -173,7 +180,9 @@ func takesDown(spec *scenario.Spec, f *scenario.Fault, cluster int, zones []stri
 	case f.Process == nil:
 		return f.Target.Cluster == cluster && slices.Contains(zones, f.Target.Rack)
 	}
-	return slices.ContainsFunc(possibleTargets(spec, f), func(t scenario.Target) bool { return t.Cluster == cluster && slices.Contains(zones, t.Rack) })
+	return slices.ContainsFunc(possibleTargets(spec, f), func(t scenario.Target) bool {
+		return t.Cluster == cluster && slices.Contains(zones, t.Rack)
+	})
 }
 
 // possibleTargets returns the racks or clusters that a random fault can take down as a whole.
@@ -193,12 +202,14 @@ func possibleTargets(spec *scenario.Spec, f *scenario.Fault) (targets []scenario
 // StopsProducer reports whether a fault can take down instances of a producer with their zone or
 // region.
 func StopsProducer(spec *scenario.Spec, f *scenario.Fault, p *scenario.Producer) bool {
-	return LosesRegion(spec, f, p.Location) || takesDown(spec, f, homeCluster(p.Location, spec.Topics[p.Topic].Cluster), p.Zones[:min(len(p.Zones), p.Instances)])
+	return LosesRegion(spec, f, p.Location) || takesDown(spec, f, homeCluster(p.Location, spec.Topics[p.Topic].Cluster),
+		p.Zones[:min(len(p.Zones), p.Instances)])
 }
 
 // StopsGroup reports whether a fault can take down pods of a consumer group with their zone or region.
 func StopsGroup(spec *scenario.Spec, f *scenario.Fault, g *scenario.Group) bool {
-	return LosesRegion(spec, f, g.Location) || takesDown(spec, f, homeCluster(g.Location, g.Cluster), g.Zones[:min(len(g.Zones), g.MaxPods())])
+	return LosesRegion(spec, f, g.Location) ||
+		takesDown(spec, f, homeCluster(g.Location, g.Cluster), g.Zones[:min(len(g.Zones), g.MaxPods())])
 }
 
 // StopsAnyProducer reports whether any fault of a scenario can take down producer instances with

@@ -10,7 +10,12 @@ import (
 )
 
 func rackLoss(rack string, at, duration time.Duration) scenario.Fault {
-	return scenario.Fault{Kind: scenario.RackLoss, Target: scenario.Target{Kind: scenario.TargetRack, Rack: rack}, At: at, Duration: duration}
+	return scenario.Fault{
+		Kind:     scenario.RackLoss,
+		Target:   scenario.Target{Kind: scenario.TargetRack, Rack: rack},
+		At:       at,
+		Duration: duration,
+	}
 }
 
 // threeZoneSpec returns a scenario with a producer of 4 instances and a group of 9 members.

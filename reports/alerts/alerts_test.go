@@ -49,13 +49,19 @@ func simulateIncidentScrapes(t *testing.T) (run *scrape.Run) {
 	return run
 }
 
-func simulateIncident(t *testing.T, model string, evaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error)) *result.Set {
+func simulateIncident(
+	t *testing.T,
+	model string,
+	evaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error),
+) *result.Set {
 	t.Helper()
 	spec, problems := scenarios.Parse("incident", []byte(incidentScenario), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, EvaluateAlerts: evaluateAlerts})
+	set, err := models.Simulate(t.Context(), spec, models.Options{
+		Plane: model, Workers: 1, EvaluateAlerts: evaluateAlerts,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +92,8 @@ func TestAgainstPromtool(t *testing.T) {
 		for _, r := range rules.orderedRules {
 			r.isReadByRules = r.isReadByRules || disableShortcuts
 		}
-		e := rules.newEvaluation(newSeriesStore(run, -run.At(1), 0)) // Start at time 0 without scrape history, because promtool's input series do.
+		// Start at time 0 without scrape history, because promtool's input series do.
+		e := rules.newEvaluation(newSeriesStore(run, -run.At(1), 0))
 		if err := e.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -136,7 +143,8 @@ func buildPromtoolTest(t *testing.T, e *ruleSetEvaluation) []byte {
 		for _, s := range e.scrapedSeriesByMetric[f.Name] {
 			var values []string
 			for k := 1; k < s.endIndex; k++ {
-				values = append(values, strings.Replace(strconv.FormatFloat(s.value(k), 'f', -1, 64), "NaN", "stale", 1))
+				values = append(values,
+					strings.Replace(strconv.FormatFloat(s.value(k), 'f', -1, 64), "NaN", "stale", 1))
 			}
 			input = append(input, object{"series": s.labels.String(), "values": strings.Join(values, " ")})
 		}
@@ -148,12 +156,16 @@ func buildPromtoolTest(t *testing.T, e *ruleSetEvaluation) []byte {
 				samples = append(samples, object{"labels": s.labels.String(), "value": 1})
 			}
 		}
-		expected = append(expected, object{"expr": alertsMetricName, "eval_time": fmt.Sprint(e.scrapeTimes.timeAt(k), "ms"), "exp_samples": samples})
+		expected = append(expected, object{
+			"expr": alertsMetricName, "eval_time": fmt.Sprint(e.scrapeTimes.timeAt(k), "ms"), "exp_samples": samples,
+		})
 	}
 	rules, _ := filepath.Abs(filepath.Join("testdata", "twenty.yaml"))
 	text, err := json.Marshal(object{
-		"rule_files": []string{rules}, "evaluation_interval": "15s", "group_eval_order": []string{"recorded", "brokers", "groups", "alerts"},
-		"tests": []object{{"interval": "15s", "input_series": input, "promql_expr_test": expected}},
+		"rule_files":          []string{rules},
+		"evaluation_interval": "15s",
+		"group_eval_order":    []string{"recorded", "brokers", "groups", "alerts"},
+		"tests":               []object{{"interval": "15s", "input_series": input, "promql_expr_test": expected}},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -167,25 +179,38 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	cases := []struct {
-		rule                   string
-		minSeconds, maxSeconds float64 // expected range of the firing time, in seconds after the first fault; NaN if it never fires
+		rule string
+		// expected range of the firing time, in seconds after the first fault; NaN if it never fires
+		minSeconds, maxSeconds float64
 	}{
 		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
 		{`expr: up == 0, for: 30s`, 30, 30},
-		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // The broker is fenced 9 s (its session timeout) after its last heartbeat.
-		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // This can take a scrape longer, because the exporter refreshes its metadata every second scrape.
-		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // The lag reaches 3,000 after 100 s, or up to 5 s sooner because of uncommitted records.
+		// The broker is fenced 9 s (its session timeout) after its last heartbeat.
+		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},
+		// This can take a scrape longer, because the exporter refreshes its metadata every second scrape.
+		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26},
+		// The lag reaches 3,000 after 100 s, or up to 5 s sooner because of uncommitted records.
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},
 		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
-		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // The crashed consumers leave the group after the session timeout of 45 s.
+		// The crashed consumers leave the group after the session timeout of 45 s.
+		{`expr: kafka_consumergroup_members == 0`, 102, 105},
 		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},
-		{`expr: 'sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="events"}[5m] offset 1h)) < 28'`, math.NaN(), 0},
+		{
+			`expr: 'sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="events"}[5m] offset 1h)) < 28'`,
+			math.NaN(),
+			0,
+		},
 		{`expr: 'delta(kafka_burrow_partition_current_offset[1m]) < 0'`, math.NaN(), 0},
 		{`expr: sum(kafka_controller_kafkacontroller_activecontrollercount) != 1`, math.NaN(), 0},
 		{`expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0`, math.NaN(), 0},
 		{`expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent < 0.8`, math.NaN(), 0},
 		// The disk usage threshold is reached after 5,000 records of 100 B, or fewer because of
 		// batch headers. The condition on up keeps the rule from firing without the broker crash.
-		{`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`, 30, 107},
+		{
+			`expr: 'kubelet_volume_stats_used_bytes > 5000 * 100 and on () min_over_time(up{job="kafka"}[10m]) == 0'`,
+			30,
+			107,
+		},
 	}
 	text := "groups:\n- name: g\n  rules:\n"
 	for i, c := range cases {
@@ -196,8 +221,10 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 		for i, a := range result.MergeAlertsByName(set.Alerts) {
 			c := cases[i]
 			after := a.Times[0]
-			if math.IsNaN(after) != math.IsNaN(c.minSeconds) || after < c.minSeconds || after > c.maxSeconds+15 || a.False > 0 || a.Unknown != nil {
-				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s", model, c.rule, after, a.False, a.Unknown, c.minSeconds, c.maxSeconds+15)
+			if math.IsNaN(after) != math.IsNaN(c.minSeconds) || after < c.minSeconds || after > c.maxSeconds+15 ||
+				a.False > 0 || a.Unknown != nil {
+				t.Errorf("%s, %s: fired after %v s and %d times falsely, unknown %v; want from %v to %v s",
+					model, c.rule, after, a.False, a.Unknown, c.minSeconds, c.maxSeconds+15)
 			}
 		}
 		plain := simulateIncident(t, model, nil)
@@ -212,7 +239,8 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 func TestRulesWithMissingSeriesAreReported(t *testing.T) {
 	t.Parallel()
 	run := simulateIncidentScrapes(t)
-	run.SimulateWithoutFaults = nil // Skip the comparison with a fault-free run, in which Counts and EachMinute would also fire.
+	// Skip the comparison with a fault-free run, in which Counts and EachMinute would also fire.
+	run.SimulateWithoutFaults = nil
 	all, err := mustReadRules(t, `
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -245,13 +273,16 @@ spec:
 	}
 	var got []string
 	for _, a := range result.MergeAlertsByName(all) {
-		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v", a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.RunsWithFaultDetected(), a.False, a.Due[0] > 600, a.Error != ""))
+		got = append(got, fmt.Sprintf("%s %s blind=%v %v caught=%d false=%d due=%v fails=%v",
+			a.Rule, a.Labels["team"], a.Blind, a.Unknown, a.RunsWithFaultDetected(), a.False, a.Due[0] > 600,
+			a.Error != ""))
 		want := (run.At(9) - time.Minute).Seconds()
 		if (a.Rule == "Counts" || a.Rule == "EachMinute") && a.Times[0] != want {
-			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute", a.Rule, a.Times[0], want)
+			t.Errorf("%s fired after %v s, want %v: at the ninth scrape, which is the third of each minute",
+				a.Rule, a.Times[0], want)
 		}
 	}
-	if diff := cmp.Diff([]string{
+	diff := cmp.Diff([]string{
 		"Typo kafka blind=true [kafka_consumergroup_lagg] caught=0 false=0 due=false fails=false",
 		`OtherJob kafka blind=true [up{job="brokers"}] caught=0 false=1 due=false fails=false`,
 		"Either kafka blind=false [kafka_lag] caught=1 false=0 due=false fails=false",
@@ -262,7 +293,8 @@ spec:
 		"Late kafka blind=false [] caught=0 false=0 due=true fails=false",
 		"Counts kafka blind=false [] caught=1 false=0 due=false fails=false",
 		"EachMinute  blind=false [] caught=1 false=0 due=false fails=false",
-	}, got); diff != "" {
+	}, got)
+	if diff != "" {
 		t.Error(diff)
 	}
 }

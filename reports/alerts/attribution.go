@@ -20,22 +20,29 @@ type firingClassifier struct {
 	faultPeriods []scrape.TimeRange
 	// firedWithoutFaults holds the identities of the alerts that also fire when the run is repeated
 	// without injected faults.
-	firedWithoutFaults    map[string]bool
-	fireTimeWithoutFaults map[string]time.Duration // for each alert still pending when the fault-free run ended, the time at which it would fire
+	firedWithoutFaults map[string]bool
+	// for each alert still pending when the fault-free run ended, the time at which it would fire
+	fireTimeWithoutFaults map[string]time.Duration
 
-	problemMatcher       *problemMatcher
-	problemWithoutFaults map[string]string // for each alert of the fault-free run, the real problem that it reports, such as a full disk
+	problemMatcher *problemMatcher
+	// for each alert of the fault-free run, the real problem that it reports, such as a full disk
+	problemWithoutFaults map[string]string
 }
 
 // newFiringClassifier evaluates the rules on a repeat of the run without injected faults. It
 // simulates the repeat only if the original run has both a fault and an active or fired alert.
 func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingClassifier, error) {
-	c := &firingClassifier{faultPeriods: e.exposition.DegradedPeriods(), firedWithoutFaults: map[string]bool{}, fireTimeWithoutFaults: map[string]time.Duration{}}
+	c := &firingClassifier{
+		faultPeriods:          e.exposition.DegradedPeriods(),
+		firedWithoutFaults:    map[string]bool{},
+		fireTimeWithoutFaults: map[string]time.Duration{},
+	}
 	c.problemMatcher = newProblemMatcher(e)
 	c.problemWithoutFaults = map[string]string{}
 	active := map[string]bool{} // set of the names of rules that have a pending alert or have fired
 	for _, ev := range e.evaluators {
-		if len(ev.activeAlerts) > 0 || slices.ContainsFunc(ev.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 }) {
+		if len(ev.activeAlerts) > 0 ||
+			slices.ContainsFunc(ev.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 }) {
 			active[ev.Alert] = true
 		}
 	}
@@ -46,7 +53,8 @@ func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingCla
 		c.problemMatcher.problems = findProblems(e.exposition.Run)
 		return c, nil
 	}
-	c.problemMatcher.problems = findDiskProblems(e.exposition.Run) // Look for disk problems in the run with faults too, because a disk stays full after a fault.
+	// Look for disk problems in the run with faults too, because a disk stays full after a fault.
+	c.problemMatcher.problems = findDiskProblems(e.exposition.Run)
 	if e.exposition.SimulateWithoutFaults == nil {
 		return c, nil
 	}
@@ -56,7 +64,9 @@ func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingCla
 	}
 	c.problemMatcher.problems = append(findProblems(run), c.problemMatcher.problems...)
 	control := e.newEvaluation(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
-	control.evaluators = slices.DeleteFunc(control.evaluators, func(ev *ruleEvaluator) bool { return !ev.isReadByRules && !active[ev.Alert] })
+	control.evaluators = slices.DeleteFunc(control.evaluators, func(ev *ruleEvaluator) bool {
+		return !ev.isReadByRules && !active[ev.Alert]
+	})
 	if err := control.run(ctx); err != nil {
 		return nil, err
 	}
@@ -98,7 +108,8 @@ func (c *firingClassifier) classify(ev *ruleEvaluator, x firingPeriod) (cause re
 	if !cause.IsFalseAlarm() {
 		return cause, ""
 	}
-	problem = cmp.Or(c.problemMatcher.findReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval), c.problemWithoutFaults[x.alert.crossRunID])
+	problem = cmp.Or(c.problemMatcher.findReportedProblem(ev, x.alert, x.pendingSinceEval, x.lastEval),
+		c.problemWithoutFaults[x.alert.crossRunID])
 	if problem != "" {
 		return result.CausedByOtherProblem, problem
 	}
@@ -133,7 +144,9 @@ func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fire
 // toAlertInstance converts an alert to its representation in the result.
 func (ev *ruleEvaluator) toAlertInstance(a *alert, cause result.AlertCause) result.AlertInstance {
 	withoutName := labels.NewBuilder(a.labels).Del(model.AlertNameLabel).Labels()
-	return result.AlertInstance{Labels: withoutName.Map(), Name: ev.formatIdentifyingLabels(withoutName), Cause: cause, Runs: 1}
+	return result.AlertInstance{
+		Labels: withoutName.Map(), Name: ev.formatIdentifyingLabels(withoutName), Cause: cause, Runs: 1,
+	}
 }
 
 // formatIdentifyingLabels formats the labels that identify an alert as name=value pairs. Several
@@ -144,7 +157,8 @@ func (ev *ruleEvaluator) formatIdentifyingLabels(all labels.Labels) string {
 	targets := []string{"pod", "kubernetes_pod_name", "instance"}
 	target := slices.IndexFunc(targets, all.Has)
 	isTargetLabel := func(name string) bool {
-		common := slices.Contains(targets, name) || name == "job" || name == "namespace" || name == "cluster" || strings.HasPrefix(name, "strimzi_io_")
+		common := slices.Contains(targets, name) || name == "job" || name == "namespace" || name == "cluster" ||
+			strings.HasPrefix(name, "strimzi_io_")
 		for _, l := range ev.exposition.Spec.Scrape.Labels {
 			common = common || l.Name == name
 		}

@@ -33,7 +33,10 @@ type evaluatedRun struct {
 // refers to are read from testdata.
 func simulateWithRules(tb testing.TB, text, model string, rules *Rules, cache *models.Cache) (x evaluatedRun) {
 	tb.Helper()
-	spec, problems := parse.Scenario("trial", []byte(text), parse.Options{Overrides: []scenario.Override{{Path: "replications", Value: "1"}}, ReadFile: func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name)) }})
+	spec, problems := parse.Scenario("trial", []byte(text), parse.Options{
+		Overrides: []scenario.Override{{Path: "replications", Value: "1"}},
+		ReadFile:  func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name)) },
+	})
 	if rules == nil && len(problems) == 0 {
 		rules, problems = Read(spec.Alerts)
 	}
@@ -63,7 +66,14 @@ func TestAlertForUnaffectedConsumerGroupIsFalseAlarm(t *testing.T) {
 		t.Fatal(err)
 	}
 	x := simulateWithRules(t, string(text), "flow", nil, nil)
-	want := []result.AlertInstance{{Labels: map[string]string{"consumergroup": "big"}, Name: "consumergroup=big", Cause: result.FiresWithoutFault, Runs: 1}}
+	want := []result.AlertInstance{
+		{
+			Labels: map[string]string{"consumergroup": "big"},
+			Name:   "consumergroup=big",
+			Cause:  result.FiresWithoutFault,
+			Runs:   1,
+		},
+	}
 	a := result.MergeAlertsByName(x.set.Alerts)[0]
 	if a.RunsWithFaultDetected() != 0 || a.False != 1 || !cmp.Equal(a.Instances, want) {
 		t.Errorf("got %+v, want one false alarm of the group big", a)
@@ -120,7 +130,7 @@ func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
 		for _, o := range objectives.Evaluate(x.set, x.spec) {
 			got = append(got, fmt.Sprint(o.Expression, " fails: ", o.Verdict == result.Fail))
 		}
-		if diff := cmp.Diff([]string{
+		diff := cmp.Diff([]string{
 			"AfterTheFault caught=1 due=0 consumergroup=slow:scenario_trouble consumergroup=hit:fault",
 			"Merged caught=1 due=0 owner=slow:scenario_trouble owner=hit:fault",
 			"OneStream caught=1 due=0 owner=slow:scenario_trouble owner=hit:fault",
@@ -130,7 +140,8 @@ func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
 			"alert(Merged{owner=slow}) < 5 min fails: true",
 			"alert(Merged{owner=hit}) < 5 min fails: false",
 			"alert(Merged{owner=slow}) == none fails: true",
-		}, got); diff != "" {
+		}, got)
+		if diff != "" {
 			t.Errorf("%s: %s", model, diff)
 		}
 	}
@@ -153,7 +164,10 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B}]
 consumers:
 `, seed, pick("5 s", "15 s"), pick("2", "3"))
 	for _, group := range []string{"a", "b"} {
-		scenario += fmt.Sprintf("  - {group: %s, topics: [t], members: 1, processing: {time: %s}, config: {max.poll.records: 10}}\n", group, pick("1 ms", "1 ms", "100 ms"))
+		scenario += fmt.Sprintf(
+			"  - {group: %s, topics: [t], members: 1, processing: {time: %s}, config: {max.poll.records: 10}}\n",
+			group, pick("1 ms", "1 ms", "100 ms"),
+		)
 	}
 	var drawn, objectives []string
 	for range 1 + r.IntN(2) {
@@ -166,10 +180,13 @@ consumers:
 		threshold := pick("20", "90", "300", "800", "1500")
 		rules += fmt.Sprintf("  - {alert: R%d, for: %s, expr: '%s'}\n", i, pick("0s", "30s", "90s"), pick(
 			"sum by (consumergroup) (kafka_consumergroup_lag) > "+threshold, "kafka_consumergroup_lag > "+threshold,
-			"sum(kafka_burrow_total_lag) > "+threshold, "kafka_cluster_partition_atminisr > 0", "up == 0", "kafka_log_log_size > 100000"))
-		objectives = append(objectives, fmt.Sprintf(`"alert(R%d%s) < 1 h"`, i, pick("", "", "{consumergroup=a}", "{partition=1}")))
+			"sum(kafka_burrow_total_lag) > "+threshold, "kafka_cluster_partition_atminisr > 0", "up == 0",
+			"kafka_log_log_size > 100000"))
+		objectives = append(objectives,
+			fmt.Sprintf(`"alert(R%d%s) < 1 h"`, i, pick("", "", "{consumergroup=a}", "{partition=1}")))
 	}
-	return scenario + "objectives: [" + strings.Join(objectives, ", ") + "]\n", "faults: [" + strings.Join(drawn, ", ") + "]\n", rules
+	return scenario + "objectives: [" + strings.Join(objectives, ", ") + "]\n",
+		"faults: [" + strings.Join(drawn, ", ") + "]\n", rules
 }
 
 // A firingEvent is the moment at which an alert starts firing, regardless of the cause.
@@ -216,7 +233,9 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 			selector := x.spec.Objectives[i].Alert
 			candidates := slices.DeleteFunc(slices.Clone(with), func(f firingEvent) bool {
 				return f.labels["alertname"] != selector.Rule || f.atSeconds < first.Seconds() ||
-					slices.ContainsFunc(selector.Labels, func(l scenario.Label) bool { return f.labels[l.Name] != l.Value })
+					slices.ContainsFunc(selector.Labels, func(l scenario.Label) bool {
+						return f.labels[l.Name] != l.Value
+					})
 			})
 			if slices.ContainsFunc(candidates, isFalse) {
 				withFalseAlarm++
@@ -229,7 +248,8 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 			if !slices.ContainsFunc(candidates, func(f firingEvent) bool {
 				return !isFalse(f) && math.Abs(f.atSeconds-first.Seconds()-o.Observed) < 1e-3
 			}) {
-				t.Errorf("%s: %s is satisfied after %v s by a false alarm\n%s%s%s", model, o.Expression, o.Observed, scenarioText, faults, text)
+				t.Errorf("%s: %s is satisfied after %v s by a false alarm\n%s%s%s",
+					model, o.Expression, o.Observed, scenarioText, faults, text)
 			}
 		}
 	}

@@ -75,7 +75,9 @@ func (r *Rules) resolveUpstreamRules() {
 			})
 			key := fmt.Sprint(matchers)
 			if shared[key] == nil {
-				shared[key] = &upstreamRules{rules: r.recordingRules.find(matchers, model.MetricNameLabel), maxRuleIndex: -1}
+				shared[key] = &upstreamRules{
+					rules: r.recordingRules.find(matchers, model.MetricNameLabel), maxRuleIndex: -1,
+				}
 				if acceptsLabelValue(matchers, model.MetricNameLabel, alertsMetricName) {
 					shared[key].rules = append(shared[key].rules, alerting.find(matchers, model.AlertNameLabel)...)
 				}
@@ -133,6 +135,8 @@ func (r *Rules) markDependencies(sources []*upstreamRules) {
 		}
 	}
 	r.needsLockstepEvaluation = slices.ContainsFunc(r.orderedRules, func(x *rule) bool {
-		return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool { return r.upstreamBySelector[s].maxRuleIndex >= x.index })
+		return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool {
+			return r.upstreamBySelector[s].maxRuleIndex >= x.index
+		})
 	})
 }

@@ -39,8 +39,9 @@ type ruleSetEvaluation struct {
 	*queryEngine
 	evaluators []*ruleEvaluator // one evaluator per rule, in the same order as Rules.orderedRules
 
-	upstreamInputChecks     map[*upstreamRules]*upstreamInputCheck
-	similarSeriesBySelector map[string][]string // names of similar existing series, keyed by the text of a selector that matches nothing
+	upstreamInputChecks map[*upstreamRules]*upstreamInputCheck
+	// names of similar existing series, keyed by the text of a selector that matches nothing
+	similarSeriesBySelector map[string][]string
 }
 
 // A ruleEvaluator evaluates one rule over a run.
@@ -58,7 +59,12 @@ type ruleEvaluator struct {
 }
 
 func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
-	e := &ruleSetEvaluation{Rules: r, queryEngine: newQueryEngine(s), upstreamInputChecks: map[*upstreamRules]*upstreamInputCheck{}, similarSeriesBySelector: map[string][]string{}}
+	e := &ruleSetEvaluation{
+		Rules:                   r,
+		queryEngine:             newQueryEngine(s),
+		upstreamInputChecks:     map[*upstreamRules]*upstreamInputCheck{},
+		similarSeriesBySelector: map[string][]string{},
+	}
 	s.recordingRulesByMetric = r.recordingRules.rulesByName
 	defaultLabels := scrape.ResourceLabelNames(s.exposition.Spec)
 	objectiveLabels := map[string][]string{}
@@ -71,7 +77,11 @@ func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
 		}
 	}
 	for _, x := range r.orderedRules {
-		ev := &ruleEvaluator{rule: x, queryEngine: e.queryEngine, evalTimes: timeGrid{s.scrapeTimes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapeTimes.stepMillis}}
+		ev := &ruleEvaluator{
+			rule:        x,
+			queryEngine: e.queryEngine,
+			evalTimes:   timeGrid{s.scrapeTimes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapeTimes.stepMillis},
+		}
 		ev.groupingLabels = append(slices.Clip(defaultLabels), objectiveLabels[x.Alert]...)
 		if x.evaluationInterval > 0 {
 			ev.evalTimes.stepMillis = x.evaluationInterval.Milliseconds()
@@ -142,7 +152,9 @@ func (ev *ruleEvaluator) trySkipTo(ctx context.Context, to int) bool {
 	sparse := timeGrid{ev.evalTimes.timeAt(to - 1 - (probes-1)*runLength), int64(runLength) * ev.evalTimes.stepMillis}
 	a, err := ev.queryRange(ctx, ev.query, sparse, 0, probes)
 	noMatches := err == nil
-	a.forEachEval(sparse, 0, probes, func(_ int, present []int, _ []float64) { noMatches = noMatches && len(present) == 0 })
+	a.forEachEval(sparse, 0, probes, func(_ int, present []int, _ []float64) {
+		noMatches = noMatches && len(present) == 0
+	})
 	if noMatches {
 		ev.nextEvalIndex = to
 	}
@@ -210,7 +222,8 @@ func (ev *ruleEvaluator) writeRecordedSeries(k int, m promql.Matrix, present []i
 
 // elapsedTimeAtEval returns the time from the start of the run to evaluation k.
 func (ev *ruleEvaluator) elapsedTimeAtEval(k int) time.Duration {
-	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond + ev.exposition.FirstScrapeAt + ev.queryOffset
+	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond +
+		ev.exposition.FirstScrapeAt + ev.queryOffset
 }
 
 // MaxValuePerScrape returns the highest value of each expression at each scrape during a run's load, or NaN

@@ -50,7 +50,8 @@ func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err 
 		const advice = "shorten the range or use a larger step"
 		if samples := math.Ceil(seconds / step(s)); samples > maxSubquerySamples {
 			err = fmt.Errorf("%w: the subquery over %s needs %s per series, and the limit is %s; %s",
-				errSampleLimit, model.Duration(s.Range), format.Number(samples), format.Number(maxSubquerySamples), advice)
+				errSampleLimit, model.Duration(s.Range), format.Number(samples), format.Number(maxSubquerySamples),
+				advice)
 		} else if reads > maxNestedSubqueryReads {
 			err = fmt.Errorf("%w: the nested subqueries read %s per series, and the limit is %s; %s",
 				errSampleLimit, format.Number(reads), format.Number(maxNestedSubqueryReads), advice)
@@ -69,7 +70,8 @@ func (qe *queryEngine) executeWithSampleLimits(ctx context.Context, q promql.Que
 	}
 	r := q.Exec(ctx)
 	if _, ok := errors.AsType[promql.ErrTooManySamples](r.Err); ok {
-		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, shorten the range or use a larger step",
+		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, "+
+			"shorten the range or use a larger step",
 			errSampleLimit, format.Number(maxQuerySamples))
 	}
 	return r
@@ -80,6 +82,8 @@ func (s *seriesStore) checkWriteLimit() error {
 	if s.writtenSampleCount <= maxWrittenSamples {
 		return nil
 	}
-	return fmt.Errorf("%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",
-		errSampleLimit, format.Number(maxWrittenSamples))
+	return fmt.Errorf(
+		"%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",
+		errSampleLimit, format.Number(maxWrittenSamples),
+	)
 }

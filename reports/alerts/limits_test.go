@@ -50,8 +50,15 @@ func TestSampleLimitStopsOnlyItsRule(t *testing.T) {
 func BenchmarkRules(b *testing.B) {
 	run := simulateWithRules(b, incidentScenario, "flow", &Rules{}, nil).run
 	for _, shape := range []struct{ name, rule string }{
-		{"one group", "  - {alert: A%[1]d, for: 1m, expr: 'sum by (consumergroup) (kafka_consumergroup_lag) > %[1]d'}\n"},
-		{"recorded", "- name: g%[1]d\n  rules:\n  - {record: lag%[1]d, expr: sum(kafka_consumergroup_lag)}\n  - {alert: A%[1]d, expr: lag%[1]d > %[1]d}\n"},
+		{
+			"one group",
+			"  - {alert: A%[1]d, for: 1m, expr: 'sum by (consumergroup) (kafka_consumergroup_lag) > %[1]d'}\n",
+		},
+		{
+			"recorded",
+			"- name: g%[1]d\n  rules:\n  - {record: lag%[1]d, expr: sum(kafka_consumergroup_lag)}\n" +
+				"  - {alert: A%[1]d, expr: lag%[1]d > %[1]d}\n",
+		},
 	} {
 		for _, n := range []int{1000, 4000, 16000} {
 			var text strings.Builder
@@ -66,7 +73,8 @@ func BenchmarkRules(b *testing.B) {
 						b.Fatal(problems[0])
 					}
 					all, err := rules.Evaluate(b.Context(), run)
-					if got := len(result.MergeAlertsByName(result.AggregateAlerts([][]result.Alert{all}))); err != nil || got != n {
+					if got := len(result.MergeAlertsByName(result.AggregateAlerts([][]result.Alert{all}))); err !=
+						nil || got != n {
 						b.Fatal(got, err)
 					}
 				}

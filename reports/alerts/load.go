@@ -17,7 +17,8 @@ func CheckSupported(spec *scenario.Spec, requestedModel string) error {
 	if len(spec.Alerts) == 0 || err != nil || modelName != modelname.Yearly {
 		return nil //nolint:nilerr // the simulation itself reports that no model supports the scenario
 	}
-	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; remove them, or measure their false alarms with `kafkasim alerts --judge`", spec.Name)
+	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; remove them, "+
+		"or measure their false alarms with `kafkasim alerts --judge`", spec.Name)
 }
 
 // Load parses a scenario's Prometheus rules and returns a function that evaluates them on a run. It

@@ -24,8 +24,14 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 		{`sum(kafka_server_replicamanager_value{name="UnderReplicatedPartitions"})`, underReplicated},
 		{`sum({__name__=~"kafka_server_ReplicaManager_UnderRep.*Partitions"})`, underReplicated},
 		{`sum({__name__=~"(?i)kafka_server_ReplicaManager_UnderRep.*"})`, underReplicated},
-		{`sum(kafka_controller_KafkaController_Value{name="FencedBrokerCount"})`, "sum(kafka_controller_kafkacontroller_fencedbrokercount)"},
-		{`sum(kafka_cluster_Partition_Value{name="AtMinIsr",partition="1"})`, `sum(kafka_cluster_partition_atminisr{partition="1"})`},
+		{
+			`sum(kafka_controller_KafkaController_Value{name="FencedBrokerCount"})`,
+			"sum(kafka_controller_kafkacontroller_fencedbrokercount)",
+		},
+		{
+			`sum(kafka_cluster_Partition_Value{name="AtMinIsr",partition="1"})`,
+			`sum(kafka_cluster_partition_atminisr{partition="1"})`,
+		},
 		{`sum(kafka_server_brokertopicmetrics_messagesinpersec_total{topic="events"})`, messages},
 		{`sum(kafka_server_BrokerTopicMetrics_Count{name="MessagesInPerSec",topic="events"})`, messages},
 		{mskLag + `"SumOffsetLag"}`, "kafka_burrow_total_lag"},
@@ -33,7 +39,8 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 		{"sum(" + mskLag + `"OffsetLag"})`, "kafka_burrow_total_lag"},
 	} {
 		values, err := MaxValuePerScrape(t.Context(), run, pair[:])
-		if err != nil || !cmp.Equal(values[0], values[1]) { // Missing values also fail this check, because they are NaN, which never compares equal.
+		// Missing values also fail this check, because they are NaN, which never compares equal.
+		if err != nil || !cmp.Equal(values[0], values[1]) {
 			t.Errorf("%s differs from %s: %v, %v", pair[0], pair[1], values, err)
 		}
 	}
@@ -67,7 +74,8 @@ func TestRuleWithMixedCaseMetricNameFires(t *testing.T) {
 	all, err := mustReadRules(t, `groups: [{name: bus, rules: [
   {alert: CopiesBehind, expr: 'max(kafka_server_ReplicaManager_UnderReplicatedPartitions) > 0', for: 1m},
   {record: kafka_server_ReplicaManager_LeaderCount, expr: kafka_server_replicamanager_leadercount},
-  {alert: RecordedOnce, expr: 'count(kafka_server_ReplicaManager_LeaderCount) > 3'}]}]`).Evaluate(t.Context(), simulateIncidentScrapes(t))
+  {alert: RecordedOnce, expr: 'count(kafka_server_ReplicaManager_LeaderCount) > 3'}]}]`).Evaluate(t.Context(),
+		simulateIncidentScrapes(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +95,8 @@ func TestPodNamesFollowStrimziManifest(t *testing.T) {
   {alert: Controller, expr: 'up{pod="prod-quorum-3",strimzi_io_pool_name="quorum"} == 0'},
   {alert: Volume, expr: 'kubelet_volume_stats_used_bytes{persistentvolumeclaim="data-0-prod-brokers-0"} < 0'},
   {alert: Exporter, expr: 'kafka_brokers{pod="prod-kafka-exporter",strimzi_io_cluster="prod"} < 0'}]}]`)
-	x := simulateWithRules(t, strings.Replace(incidentScenario, "{brokers: 3}", "{from: strimzi.kafka.yaml}", 1), "batch", rules, nil)
+	x := simulateWithRules(t, strings.Replace(incidentScenario, "{brokers: 3}", "{from: strimzi.kafka.yaml}", 1),
+		"batch", rules, nil)
 	for _, a := range x.set.Alerts {
 		if a.Blind {
 			t.Errorf("%s matches no series: %s", a.Rule, a.DescribeUnmatchedSelectors())
@@ -102,17 +111,27 @@ func TestSimilarSeriesAreSuggestedForUnmatchedSelector(t *testing.T) {
 	t.Parallel()
 	cases := [][2]string{
 		{"kafka_consumergroup_lagg", "kafka_consumergroup_lag"},
-		{"kafka_server_replica_manager_under_replicated_partitions", "kafka_server_replicamanager_underreplicatedpartitions"},
+		{
+			"kafka_server_replica_manager_under_replicated_partitions",
+			"kafka_server_replicamanager_underreplicatedpartitions",
+		},
 		{"group:lags", "group:lag"},
 		{`up{job="kafka",pod="prod-kafka-2"}`, `up{job="kafka",pod="main-kafka-2"}`},
 		{`kafka_consumergroup_lag{consumergroup="biling"}`, `kafka_consumergroup_lag{consumergroup="billing"}`},
 		{`kafka_consumergroup_lag{group="billing"}`, `kafka_consumergroup_lag{consumergroup="billing"}`},
 		{`kafka_brokers{env="prod"}`, `kafka_brokers{env=""}`},
-		{`kafka_server_ReplicaManager_Value{name="UnderReplicated"}`, `kafka_server_ReplicaManager_Value{name="UnderReplicatedPartitions"}`},
-		{"kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total", "kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"},
+		{
+			`kafka_server_ReplicaManager_Value{name="UnderReplicated"}`,
+			`kafka_server_ReplicaManager_Value{name="UnderReplicatedPartitions"}`,
+		},
+		{
+			"kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total",
+			"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate",
+		},
 		{"jvm_memory_used_bytes", ""},
 	}
-	text := "groups:\n- name: g\n  rules:\n  - {record: 'group:lag', expr: sum(kafka_consumergroup_lag)}\n  - {alert: Reader, expr: 'group:lag < 0'}\n"
+	text := "groups:\n- name: g\n  rules:\n  - {record: 'group:lag', expr: sum(kafka_consumergroup_lag)}\n" +
+		"  - {alert: Reader, expr: 'group:lag < 0'}\n"
 	for i, c := range cases {
 		text += fmt.Sprintf("  - {alert: Case%d, expr: '%s < 0'}\n", i, c[0])
 	}

@@ -18,8 +18,9 @@ import (
 // Above these thresholds, consumer lag and disk usage count as real problems, so an alert about
 // them is not a false alarm. docs/alerts.md lists the thresholds.
 const (
-	maxAcceptableLag              = 30 * time.Second
-	maxAcceptableLagInMaintenance = 10 * time.Minute // lag limit during maintenance; longer than it takes to redeploy a consumer group
+	maxAcceptableLag = 30 * time.Second
+	// lag limit during maintenance; longer than it takes to redeploy a consumer group
+	maxAcceptableLagInMaintenance = 10 * time.Minute
 	maxDiskUsageFraction          = 0.8
 )
 
@@ -53,15 +54,24 @@ func findProblems(run *scrape.Run) []clusterProblem {
 				k++
 			}
 			if k > from {
-				all = append(all, clusterProblem{TimeRange: scrape.TimeRange{From: run.At(from), To: run.At(k)}, kind: consumerGroupLagging, consumerGroupIndex: g, description: text})
+				all = append(all, clusterProblem{
+					TimeRange:          scrape.TimeRange{From: run.At(from), To: run.At(k)},
+					kind:               consumerGroupLagging,
+					consumerGroupIndex: g,
+					description:        text,
+				})
 			}
 		}
 	}
 	switch whole := (scrape.TimeRange{To: scenario.Forever}); {
 	case run.HasOverloadedBroker:
-		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "brokers were overloaded"})
+		all = append(all, clusterProblem{
+			TimeRange: whole, kind: clusterOverloaded, description: "brokers were overloaded",
+		})
 	case run.HasDroppedRecords && run.DiskFullAt == 0 && !run.HasMaintenance:
-		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "producers could not deliver all records"})
+		all = append(all, clusterProblem{
+			TimeRange: whole, kind: clusterOverloaded, description: "producers could not deliver all records",
+		})
 	}
 	return all
 }
@@ -69,7 +79,13 @@ func findProblems(run *scrape.Run) []clusterProblem {
 func findDiskProblems(run *scrape.Run) []clusterProblem {
 	switch {
 	case run.DiskFullAt > 0:
-		return []clusterProblem{{TimeRange: scrape.TimeRange{From: run.DiskFullAt, To: scenario.Forever}, kind: diskFull, description: "a disk filled up and stopped its broker"}}
+		return []clusterProblem{
+			{
+				TimeRange:   scrape.TimeRange{From: run.DiskFullAt, To: scenario.Forever},
+				kind:        diskFull,
+				description: "a disk filled up and stopped its broker",
+			},
+		}
 	case isDiskFilling(run):
 		return []clusterProblem{{kind: diskFilling, description: "a disk was filling up"}}
 	}
@@ -144,8 +160,9 @@ func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 // monitoredComponents describes what a Prometheus rule monitors, judging by the series that it
 // reads: disks, consumer groups or the rest of the cluster.
 type monitoredComponents struct {
-	includesDisks               bool
-	includesOtherClusterMetrics bool         // true if the rule reads a metric that concerns neither disks nor consumer groups
+	includesDisks bool
+	// true if the rule reads a metric that concerns neither disks nor consumer groups
+	includesOtherClusterMetrics bool
 	consumerGroups              map[int]bool // set of the monitored consumer groups, as indexes into Spec.Groups
 }
 
@@ -168,13 +185,18 @@ func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, 
 		reports := false
 		switch t.kind {
 		case diskFull: // A disk alert reports a full disk at any time. Other alerts do so only once the disk is full.
-			reports = s.includesDisks || ((s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From)
+			reports = s.includesDisks ||
+				((s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From)
 		case diskFilling:
 			reports = s.includesDisks
 		case consumerGroupLagging:
 			name := ev.exposition.Spec.Groups[t.consumerGroupIndex].Name
-			namesOtherGroup := func(label string) bool { return a.sample.Metric.Has(label) && a.sample.Metric.Get(label) != name }
-			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedTimeAtEval(from)-ev.queryOffset <= t.To && ev.elapsedTimeAtEval(to) >= t.From && !slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
+			namesOtherGroup := func(label string) bool {
+				return a.sample.Metric.Has(label) && a.sample.Metric.Get(label) != name
+			}
+			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedTimeAtEval(from)-ev.queryOffset <= t.To &&
+				ev.elapsedTimeAtEval(to) >= t.From &&
+				!slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
 		case clusterOverloaded:
 			reports = s.includesOtherClusterMetrics
 		}
@@ -214,9 +236,12 @@ func (m *problemMatcher) addSelectorComponents(s *monitoredComponents, v *parser
 			s.addConsumerGroups(e.exposition.Spec, v, func(g int) bool { return source.consumerGroups[g] })
 		}
 	case len(e.findSeries(v.LabelMatchers)) == 0:
-	case strings.HasPrefix(name, "kubelet_volume_"), strings.HasPrefix(name, "kafka_log_log_"), strings.Contains(name, "log_dir_size"):
+	case strings.HasPrefix(name, "kubelet_volume_"), strings.HasPrefix(name, "kafka_log_log_"),
+		strings.Contains(name, "log_dir_size"):
 		s.includesDisks = true
-	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.MetricFamily) bool { return x.HasConsumerGroupLabel }):
+	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.MetricFamily) bool {
+		return x.HasConsumerGroupLabel
+	}):
 		s.addConsumerGroups(e.exposition.Spec, v, func(int) bool { return true })
 	default:
 		s.includesOtherClusterMetrics = true
@@ -225,7 +250,11 @@ func (m *problemMatcher) addSelectorComponents(s *monitoredComponents, v *parser
 
 // addConsumerGroups marks as monitored each consumer group for which hasSeries is true, unless a
 // label matcher of selector v excludes it.
-func (s *monitoredComponents) addConsumerGroups(spec *scenario.Spec, v *parser.VectorSelector, hasSeries func(g int) bool) {
+func (s *monitoredComponents) addConsumerGroups(
+	spec *scenario.Spec,
+	v *parser.VectorSelector,
+	hasSeries func(g int) bool,
+) {
 	for g := range spec.Groups {
 		excludes := func(m *labels.Matcher) bool {
 			return slices.Contains(scrape.ConsumerGroupLabelNames(), m.Name) && !m.Matches(spec.Groups[g].Name)

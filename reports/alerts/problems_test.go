@@ -91,7 +91,10 @@ func TestAlertOnOverloadedBrokersIsNotFalseAlarm(t *testing.T) {
 	spec.Faults = nil
 	run.Spec = &spec
 	run.HasOverloadedBroker = true
-	all, err := mustReadRules(t, `groups: [{name: g, rules: [{alert: ISR, expr: sum(kafka_cluster_partition_underreplicated) > 0}]}]`).Evaluate(t.Context(), run)
+	all, err := mustReadRules(t,
+		`groups: [{name: g, rules: [{alert: ISR, expr: sum(kafka_cluster_partition_underreplicated) > 0}]}]`).Evaluate(
+		t.Context(), run,
+	)
 	if err != nil {
 		t.Fatal(err)
 	}

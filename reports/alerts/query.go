@@ -12,13 +12,16 @@ import (
 
 // A query is a parsed PromQL expression with the properties found by static analysis.
 type query struct {
-	text                   string               // PromQL text to run; excludes a trailing comparison that passesThreshold applies
-	passesThreshold        func(v float64) bool // reports whether a result value meets the rule's threshold; nil keeps all values
-	expr                   parser.Expr
-	selectors              []*parser.VectorSelector
-	maxLookback            time.Duration // upper bound on the age of the samples that the query reads
-	isTimeDependent        bool          // true if the query's result can change while its input series stay constant
-	usesStartOrEndModifier bool          // true if the query uses @ start() or @ end(), which prevents running it as a range query
+	// PromQL text to run; excludes a trailing comparison that passesThreshold applies
+	text string
+	// reports whether a result value meets the rule's threshold; nil keeps all values
+	passesThreshold func(v float64) bool
+	expr            parser.Expr
+	selectors       []*parser.VectorSelector
+	maxLookback     time.Duration // upper bound on the age of the samples that the query reads
+	isTimeDependent bool          // true if the query's result can change while its input series stay constant
+	// true if the query uses @ start() or @ end(), which prevents running it as a range query
+	usesStartOrEndModifier bool
 }
 
 // lookbackDelta is the default of Prometheus' --query.lookback-delta.
@@ -30,14 +33,18 @@ func newQuery(text string) (*query, error) {
 		return nil, err
 	}
 	if t := expr.Type(); t != parser.ValueTypeVector && t != parser.ValueTypeScalar {
-		return nil, fmt.Errorf("the expression returns a %s, but a rule needs an instant vector", parser.DocumentedType(t))
+		return nil, fmt.Errorf("the expression returns a %s, but a rule needs an instant vector",
+			parser.DocumentedType(t))
 	}
 	if err := checkSubquerySizes(expr, 0, unknownScrapeInterval); err != nil {
 		return nil, err
 	}
 	q := &query{text: text, expr: expr, maxLookback: lookbackDelta}
 	q.extractThreshold()
-	timeFuncs := []string{"time", "timestamp", "minute", "hour", "day_of_week", "day_of_month", "day_of_year", "days_in_month", "month", "year"}
+	timeFuncs := []string{
+		"time", "timestamp", "minute", "hour", "day_of_week", "day_of_month", "day_of_year", "days_in_month", "month",
+		"year",
+	}
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		switch n := node.(type) {
 		case *parser.VectorSelector:
@@ -69,9 +76,12 @@ func (q *query) extractThreshold() {
 	}
 	if n, ok := b.RHS.(*parser.NumberLiteral); ok {
 		q.passesThreshold = map[parser.ItemType]func(float64) bool{
-			parser.GTR: func(v float64) bool { return v > n.Val }, parser.GTE: func(v float64) bool { return v >= n.Val },
-			parser.LSS: func(v float64) bool { return v < n.Val }, parser.LTE: func(v float64) bool { return v <= n.Val },
-			parser.EQLC: func(v float64) bool { return v == n.Val }, parser.NEQ: func(v float64) bool { return v != n.Val },
+			parser.GTR:  func(v float64) bool { return v > n.Val },
+			parser.GTE:  func(v float64) bool { return v >= n.Val },
+			parser.LSS:  func(v float64) bool { return v < n.Val },
+			parser.LTE:  func(v float64) bool { return v <= n.Val },
+			parser.EQLC: func(v float64) bool { return v == n.Val },
+			parser.NEQ:  func(v float64) bool { return v != n.Val },
 		}[b.Op]
 	}
 	if q.passesThreshold != nil {
@@ -102,16 +112,24 @@ func (qe *queryEngine) clearCache() {
 	qe.openQueries = qe.openQueries[:0]
 	qe.cachedSampleCount = 0
 	if len(qe.resultCache) > 0 {
-		qe.resultCache = map[queryKey]promql.Matrix{} // Allocate a new map, because the cost of clear grows with the map's peak size.
+		// Allocate a new map, because the cost of clear grows with the map's peak size.
+		qe.resultCache = map[queryKey]promql.Matrix{}
 	}
 }
 
 func newQueryEngine(s *seriesStore) *queryEngine {
-	return &queryEngine{seriesStore: s, resultCache: map[queryKey]promql.Matrix{}, engine: promql.NewEngine(promql.EngineOpts{
-		MaxSamples: maxQuerySamples, LookbackDelta: lookbackDelta, EnableAtModifier: true, EnableNegativeOffset: true, Parser: newPromQLParser(),
-		Timeout:                  24 * time.Hour, // Effectively disable the timeout, so that results do not depend on the machine's speed.
-		NoStepSubqueryIntervalFn: func(int64) int64 { return s.scrapeTimes.stepMillis },
-	})}
+	return &queryEngine{
+		seriesStore: s, resultCache: map[queryKey]promql.Matrix{}, engine: promql.NewEngine(promql.EngineOpts{
+			MaxSamples:           maxQuerySamples,
+			LookbackDelta:        lookbackDelta,
+			EnableAtModifier:     true,
+			EnableNegativeOffset: true,
+			Parser:               newPromQLParser(),
+			// Effectively disable the timeout, so that results do not depend on the machine's speed.
+			Timeout:                  24 * time.Hour,
+			NoStepSubqueryIntervalFn: func(int64) int64 { return s.scrapeTimes.stepMillis },
+		}),
+	}
 }
 
 // evalsPerRangeQuery is the number of evaluations in one range query. It is small enough for the result
@@ -137,13 +155,15 @@ func (qe *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, fro
 	if a.Matrix, cached = qe.resultCache[queryKey{q.text, g, from, to}]; cached {
 		return a, nil
 	}
-	engineQuery, err := qe.engine.NewRangeQuery(ctx, qe.queryable(), nil, q.text, time.UnixMilli(g.timeAt(from)), time.UnixMilli(g.timeAt(to-1)), time.Duration(g.stepMillis)*time.Millisecond)
+	engineQuery, err := qe.engine.NewRangeQuery(ctx, qe.queryable(), nil, q.text, time.UnixMilli(g.timeAt(from)),
+		time.UnixMilli(g.timeAt(to-1)), time.Duration(g.stepMillis)*time.Millisecond)
 	if err != nil {
 		return a, err
 	}
 	qe.openQueries = append(qe.openQueries, engineQuery)
 	if a.Matrix, err = qe.executeWithSampleLimits(ctx, engineQuery).Matrix(); err == nil {
-		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSampleCount = a.Matrix, qe.cachedSampleCount+a.TotalSamples()
+		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSampleCount = a.Matrix,
+			qe.cachedSampleCount+a.TotalSamples()
 	}
 	return a, err
 }
@@ -157,7 +177,9 @@ func (qe *queryEngine) hasConstantInputs(q *query, g timeGrid, from, to int) boo
 		return false
 	}
 	return !slices.ContainsFunc(q.selectors, func(v *parser.VectorSelector) bool {
-		return slices.ContainsFunc(qe.findSeries(v.LabelMatchers), func(s *series) bool { return s.ruleOutputValues != nil || !s.scrapedValues.IsConstant(first, last) })
+		return slices.ContainsFunc(qe.findSeries(v.LabelMatchers), func(s *series) bool {
+			return s.ruleOutputValues != nil || !s.scrapedValues.IsConstant(first, last)
+		})
 	})
 }
 

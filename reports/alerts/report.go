@@ -29,8 +29,19 @@ func (e *ruleSetEvaluation) buildAlerts(ctx context.Context, t *firingClassifier
 		s := ruleInputCheck{ruleSetEvaluation: e, errorText: ev.errorText}
 		isMissingSeries := s.lacksSeries(ev.expr)
 		rule := result.Alert{
-			Rule: ev.Alert, Number: ev.alertingRuleNumber, Labels: maps.Clone(ev.Labels), Runs: 1, Faulted: int(scrape.BoolToFloat(hasFault)), For: result.Figure(time.Duration(ev.For).Seconds()),
-			Unknown: s.unmatchedSelectors, Nearest: s.suggestionsBySelector(), Blind: isMissingSeries, Groups: s.readsConsumerGroupMetrics, Error: s.errorText, Times: []float64{math.NaN()}, Due: []float64{math.NaN()},
+			Rule:    ev.Alert,
+			Number:  ev.alertingRuleNumber,
+			Labels:  maps.Clone(ev.Labels),
+			Runs:    1,
+			Faulted: int(scrape.BoolToFloat(hasFault)),
+			For:     result.Figure(time.Duration(ev.For).Seconds()),
+			Unknown: s.unmatchedSelectors,
+			Nearest: s.suggestionsBySelector(),
+			Blind:   isMissingSeries,
+			Groups:  s.readsConsumerGroupMetrics,
+			Error:   s.errorText,
+			Times:   []float64{math.NaN()},
+			Due:     []float64{math.NaN()},
 		}
 		maps.DeleteFunc(rule.Labels, func(_, v string) bool { return strings.Contains(v, "{{") })
 		ruleIndex := len(all)
@@ -85,7 +96,9 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 				a.False++
 			}
 			if x.lastEval > falseUntil {
-				a.FalseTime += result.Figure(time.Duration(ev.timeBetweenEvals(max(x.firstEval, falseUntil+1), x.lastEval+1)).Seconds())
+				a.FalseTime += result.Figure(
+					time.Duration(ev.timeBetweenEvals(max(x.firstEval, falseUntil+1), x.lastEval+1)).Seconds(),
+				)
 				falseUntil = x.lastEval
 			}
 		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
@@ -95,17 +108,21 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 	}
 	a.Fired = 1
 	a.Labels = s.commonLabels
-	a.Annotations = ev.expandAnnotations(ctx, promql.Sample{Metric: shown.alert.sample.Metric, T: ev.evalTimes.timeAt(shown.firstEval), F: shown.value})
+	a.Annotations = ev.expandAnnotations(ctx, promql.Sample{
+		Metric: shown.alert.sample.Metric, T: ev.evalTimes.timeAt(shown.firstEval), F: shown.value,
+	})
 }
 
 // reportPendingAlert stores in a when the first pending alert would have fired had the run
 // continued. It considers only alerts that an injected fault caused.
 func (ev *ruleEvaluator) reportPendingAlert(a *result.Alert, pending []*alert, t *firingClassifier) {
 	first, _ := ev.exposition.FirstFaultTime()
-	for _, x := range pending { // The alerts are ordered by when they became pending, so the first match is the earliest.
+	// The alerts are ordered by when they became pending, so the first match is the earliest.
+	for _, x := range pending {
 		due := x.activeSinceEval + ev.evalsUntilFiring()
 		if t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
-			a.Due[0], a.Instances = (ev.elapsedTimeAtEval(due) - first).Seconds(), append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
+			a.Due[0], a.Instances = (ev.elapsedTimeAtEval(due) - first).Seconds(),
+				append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
 			}
@@ -146,7 +163,8 @@ func (s *ruleInputCheck) lacksSeries(node parser.Node) bool {
 		isMissingSeries = append(isMissingSeries, s.lacksSeries(child))
 	}
 	if b, ok := node.(*parser.BinaryExpr); ok && b.Op == parser.LOR {
-		return isMissingSeries[0] && (isMissingSeries[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // In "x or vector(0)", the constant fallback does not make up for a missing x.
+		// In "x or vector(0)", the constant fallback does not make up for a missing x.
+		return isMissingSeries[0] && (isMissingSeries[1] || len(parser.ExtractSelectors(b.RHS)) == 0)
 	} else if ok && b.Op == parser.LUNLESS {
 		return isMissingSeries[0]
 	}
@@ -154,27 +172,32 @@ func (s *ruleInputCheck) lacksSeries(node parser.Node) bool {
 }
 
 func (s *ruleInputCheck) selectorLacksSeries(v *parser.VectorSelector) bool {
-	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.MetricFamily) bool { return f.HasConsumerGroupLabel })
+	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name),
+		func(f *scrape.MetricFamily) bool { return f.HasConsumerGroupLabel })
 	if f := s.upstreamBySelector[v]; len(f.rules) > 0 {
 		source := s.checkUpstreamInputs(f)
 		s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || source.readsConsumerGroupMetrics
 		s.errorText = cmp.Or(s.errorText, source.errorText)
 		s.addUnmatchedSelectors(source.unmatchedSelectors...)
 		if !source.hasRequiredSeries || !source.hasRecordedSeries {
-			return !source.hasRequiredSeries // Do not list this selector as unmatched: the recording rules' missing inputs were added above.
+			// Do not list this selector as unmatched: the recording rules' missing inputs were added above.
+			return !source.hasRequiredSeries
 		}
 	}
 	// The request handler's idle time counter has nearly the same name as the idle ratio. A rule
 	// that reads the counter outside rate() was written for the ratio, so treat the series as
 	// missing.
-	isMisread := strings.EqualFold(v.Name, scrape.HandlerIdleTimeMetricName) && !s.inRateCall && len(s.upstreamBySelector[v].rules) == 0
+	isMisread := strings.EqualFold(v.Name, scrape.HandlerIdleTimeMetricName) && !s.inRateCall &&
+		len(s.upstreamBySelector[v].rules) == 0
 	if !isMisread && len(s.findSeries(v.LabelMatchers)) > 0 {
 		return false
 	}
 	text := (&parser.VectorSelector{Name: v.Name, LabelMatchers: v.LabelMatchers}).String()
 	_, known := s.similarSeriesBySelector[text]
 	if isMisread {
-		s.similarSeriesBySelector[text] = []string{"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate"}
+		s.similarSeriesBySelector[text] = []string{
+			"kafka_server_KafkaRequestHandlerPool_RequestHandlerAvgIdlePercent_OneMinuteRate",
+		}
 	} else if !known && len(s.similarSeriesBySelector) < maxSelectorsWithSuggestions {
 		s.similarSeriesBySelector[text] = s.suggestSimilarSeries(v.LabelMatchers)
 	}
@@ -188,7 +211,8 @@ func (e *ruleSetEvaluation) checkUpstreamInputs(f *upstreamRules) *upstreamInput
 	if known := e.upstreamInputChecks[f]; known != nil {
 		return known
 	}
-	e.upstreamInputChecks[f] = &upstreamInputCheck{hasRequiredSeries: true} // Cache a placeholder first, to end the recursion for rules that read their own output.
+	// Cache a placeholder first, to end the recursion for rules that read their own output.
+	e.upstreamInputChecks[f] = &upstreamInputCheck{hasRequiredSeries: true}
 	source := &upstreamInputCheck{ruleInputCheck: ruleInputCheck{ruleSetEvaluation: e}}
 	for _, x := range f.rules {
 		ev := e.evaluators[x.index]

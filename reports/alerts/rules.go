@@ -75,7 +75,9 @@ func Read(files []scenario.RuleFile) (*Rules, []scenario.Problem) {
 func (r *Rules) AlertingRuleCount() int { return r.alertingRuleCount }
 
 func (r *ruleParser) addProblem(at *yaml.Node, format string, args ...any) {
-	r.problems = append(r.problems, scenario.Problem{File: r.currentFileName, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
+	r.problems = append(r.problems, scenario.Problem{
+		File: r.currentFileName, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...),
+	})
 }
 
 func (r *ruleParser) parseFile(f scenario.RuleFile) {
@@ -92,14 +94,16 @@ func (r *ruleParser) parseFile(f scenario.RuleFile) {
 		r.parseDocument(document.Content[0])
 	}
 	if len(r.rules.orderedRules)+len(r.problems) == before {
-		r.addProblem(&yaml.Node{}, "the file has no rules; a rule file starts with groups:, and a manifest has kind: PrometheusRule")
+		r.addProblem(&yaml.Node{},
+			"the file has no rules; a rule file starts with groups:, and a manifest has kind: PrometheusRule")
 	}
 }
 
 // formatYAMLError formats an error from the YAML decoder as a single line.
 func formatYAMLError(err error) string {
 	const invalidStart = "found character that cannot start any token"
-	replacer := strings.NewReplacer("yaml: ", "", "unmarshal errors:", "", invalidStart, "invalid YAML; indent with spaces instead of tabs, and remove any Markdown fence lines (```)")
+	replacer := strings.NewReplacer("yaml: ", "", "unmarshal errors:", "", invalidStart,
+		"invalid YAML; indent with spaces instead of tabs, and remove any Markdown fence lines (```)")
 	return strings.Join(strings.Fields(replacer.Replace(err.Error())), " ")
 }
 
@@ -162,7 +166,8 @@ func (r *ruleParser) checkKeys(n *yaml.Node, known ...string) {
 }
 
 func (r *ruleParser) parseGroup(n *yaml.Node) {
-	r.checkKeys(n, "name", "rules", "interval", "query_offset", "limit", "labels", "partial_response_strategy") // Also accept partial_response_strategy, which Thanos adds to rule groups.
+	// Also accept partial_response_strategy, which Thanos adds to rule groups.
+	r.checkKeys(n, "name", "rules", "interval", "query_offset", "limit", "labels", "partial_response_strategy")
 	var g struct {
 		Interval, Delay model.Duration
 		Limit           int
@@ -178,7 +183,12 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 	}
 	r.ruleGroupCount++
 	for i := range g.Rules {
-		parsed := &rule{ruleGroupNumber: r.ruleGroupCount, evaluationInterval: time.Duration(g.Interval), queryOffset: time.Duration(g.Delay), maxSeriesOrAlerts: g.Limit}
+		parsed := &rule{
+			ruleGroupNumber:    r.ruleGroupCount,
+			evaluationInterval: time.Duration(g.Interval),
+			queryOffset:        time.Duration(g.Delay),
+			maxSeriesOrAlerts:  g.Limit,
+		}
 		if !r.parseRule(resolveAlias(&g.Rules[i]), parsed) {
 			continue
 		}

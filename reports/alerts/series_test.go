@@ -39,14 +39,20 @@ func checkSeries(t *testing.T, modelNames []string, scenario string, expectation
 			for i, x := range expectations[:len(values)] {
 				from := max(run.FirstScrapeAtOrAfter(time.Duration(x.fromSeconds)*time.Second), 1)
 				to := min(run.FirstScrapeAtOrAfter(time.Duration(x.toSeconds)*time.Second), run.ScrapeCount)
-				got := values[i][from-1 : to-1] // Subtract 1 from the scrape numbers, because values[i] starts at scrape 1.
-				if len(got) == 0 || slices.ContainsFunc(got, func(v float64) bool { return v != x.want && (!math.IsNaN(v) || !math.IsNaN(x.want)) }) {
-					t.Errorf("%s model: %s from %d s to %d s is %v, want %v", model, x.expr, x.fromSeconds, x.toSeconds, got, x.want)
+				// Subtract 1 from the scrape numbers, because values[i] starts at scrape 1.
+				got := values[i][from-1 : to-1]
+				if len(got) == 0 || slices.ContainsFunc(got, func(v float64) bool {
+					return v != x.want && (!math.IsNaN(v) || !math.IsNaN(x.want))
+				}) {
+					t.Errorf("%s model: %s from %d s to %d s is %v, want %v",
+						model, x.expr, x.fromSeconds, x.toSeconds, got, x.want)
 				}
 			}
 			return nil, err
 		}
-		if _, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, SamplesPerIncident: 1, EvaluateAlerts: check}); err != nil {
+		if _, err := models.Simulate(t.Context(), spec, models.Options{
+			Plane: model, Workers: 1, SamplesPerIncident: 1, EvaluateAlerts: check,
+		}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,7 +78,9 @@ func TestExporterHangsOnAnUnresponsiveBroker(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for _, kind := range []string{"broker_pause", "machine_loss"} {
-		checkSeries(t, batchAndFlowModels(), "duration: 2 min\n"+ordersClusterYAML+ordersClientsYAML+"faults: [{at: 30 s, kind: "+kind+", target: broker 2, duration: 80 s}]",
+		checkSeries(t,
+			batchAndFlowModels(), "duration: 2 min\n"+ordersClusterYAML+ordersClientsYAML+"faults: [{at: 30 s, kind: "+
+				kind+", target: broker 2, duration: 80 s}]",
 			expectedQueryValue{exporterUpQuery, 0, 30, 1},
 			expectedQueryValue{exporterUpQuery, 31, 60, 0},
 			expectedQueryValue{exporterUpQuery, 61, 120, 1},
@@ -90,11 +98,14 @@ func TestExporterHangsWhenPartitionedFromBroker(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	partitionFrom := func(others string) string {
-		return "duration: 150 s\n" + ordersClusterYAML + ordersClientsYAML + "faults: [{at: 30 s, kind: partition, duration: 90 s, between: [[broker 2], [" + others + "]]}]"
+		return "duration: 150 s\n" + ordersClusterYAML + ordersClientsYAML +
+			"faults: [{at: 30 s, kind: partition, duration: 90 s, between: [[broker 2], [" + others + "]]}]"
 	}
 	const servers = "broker 1, broker 3, controller 101, controller 102, controller 103"
-	checkSeries(t, []string{"batch"}, partitionFrom("clients"), expectedQueryValue{exporterUpQuery, 31, 110, 0}, expectedQueryValue{exporterUpQuery, 121, 150, 1}, expectedQueryValue{"kminion_exporter_up", 31, 120, 0})
-	checkSeries(t, []string{"batch"}, partitionFrom("clients, "+servers), expectedQueryValue{exporterUpQuery, 31, 60, 0}, expectedQueryValue{exporterUpQuery, 61, 150, 1})
+	checkSeries(t, []string{"batch"}, partitionFrom("clients"), expectedQueryValue{exporterUpQuery, 31, 110, 0},
+		expectedQueryValue{exporterUpQuery, 121, 150, 1}, expectedQueryValue{"kminion_exporter_up", 31, 120, 0})
+	checkSeries(t, []string{"batch"}, partitionFrom("clients, "+servers),
+		expectedQueryValue{exporterUpQuery, 31, 60, 0}, expectedQueryValue{exporterUpQuery, 61, 150, 1})
 	checkSeries(t, []string{"batch"}, partitionFrom(servers), expectedQueryValue{exporterUpQuery, 0, 150, 1})
 }
 
@@ -105,7 +116,9 @@ func TestScrapedMetricsDuringBrokerCrash(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const brokers, exporter = "sum(kafka_server_replicamanager_underreplicatedpartitions)", "sum(kafka_topic_partition_under_replicated_partition)"
-	checkSeries(t, batchAndFlowModels(), "duration: 150 s\nscrape: {interval: 2 s}\n"+ordersClusterYAML+ordersClientsYAML+"faults: [{at: 30 s, kind: broker_crash, target: broker 2, duration: 50 s}]",
+	checkSeries(t,
+		batchAndFlowModels(), "duration: 150 s\nscrape: {interval: 2 s}\n"+ordersClusterYAML+ordersClientsYAML+
+			"faults: [{at: 30 s, kind: broker_crash, target: broker 2, duration: 50 s}]",
 		expectedQueryValue{exporterUpQuery, 0, 150, 1},
 		expectedQueryValue{"sum(kafka_server_replicamanager_partitioncount)", 0, 30, 3 * 53},
 		expectedQueryValue{`kafka_topic_partitions{topic="__consumer_offsets"}`, 0, 150, 50},
@@ -158,7 +171,9 @@ faults: [{at: 20 s, kind: remove_broker, target: broker 4}]
 func TestExportersDoNotSeeTheMembersOfAKIP848Group(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	checkSeries(t, batchAndFlowModels(), "duration: 90 s\n"+ordersClusterYAML+`producers: [{name: checkout, topic: orders, rate: 10/s, record_size: 1 KiB}]
+	checkSeries(t, batchAndFlowModels(),
+		"duration: 90 s\n"+ordersClusterYAML+
+			`producers: [{name: checkout, topic: orders, rate: 10/s, record_size: 1 KiB}]
 consumers: [{group: new, topics: [orders], members: 2, protocol: consumer, processing: {time: 5 ms}}, {group: old, topics: [orders], members: 2, processing: {time: 5 ms}}]`,
 		expectedQueryValue{`kafka_consumergroup_members{consumergroup="new"}`, 0, 90, 0},
 		expectedQueryValue{`kafka_consumergroup_members{consumergroup="old"}`, 0, 90, 2},
@@ -182,7 +197,8 @@ faults:
 `
 	const busy = "min(kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent) < bool 0.9"
 	checkSeries(t, []string{"batch"}, scenario, expectedQueryValue{busy, 0, 120, 0})
-	checkSeries(t, []string{"batch"}, scenario+"  - {at: 20 s, kind: broker_crash, target: broker 2, duration: 10 s}", expectedQueryValue{busy, 100, 120, 1})
+	checkSeries(t, []string{"batch"}, scenario+"  - {at: 20 s, kind: broker_crash, target: broker 2, duration: 10 s}",
+		expectedQueryValue{busy, 100, 120, 1})
 }
 
 // TestMessagesInMetricCountsAppendedRecords leaves one replica with min.insync.replicas=2, so the

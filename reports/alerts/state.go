@@ -65,7 +65,14 @@ type firingPeriod struct {
 
 // updateAlerts applies the query result of evaluation k to the rule's alerts. known caches the
 // alert for each result series, provided that the alert's labels are the same at every evaluation.
-func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matrix, known []*alert, present []int, values []float64) error {
+func (ev *ruleEvaluator) updateAlerts(
+	ctx context.Context,
+	k int,
+	m promql.Matrix,
+	known []*alert,
+	present []int,
+	values []float64,
+) error {
 	found := make([]*alert, len(present))
 	for i, s := range present {
 		sample := promql.Sample{Metric: m[s].Metric, T: ev.evalTimes.timeAt(k), F: values[i]}
@@ -138,14 +145,19 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 				s.commonLabels = a.labels.Map()
 			}
 			s.commonLabels = result.SharedLabels(s.commonLabels, a.labels.Map())
-			s.firingPeriods = append(s.firingPeriods, firingPeriod{alert: a, pendingSinceEval: a.activeSinceEval, firstEval: k, value: a.sample.F})
+			s.firingPeriods = append(s.firingPeriods, firingPeriod{
+				alert: a, pendingSinceEval: a.activeSinceEval, firstEval: k, value: a.sample.F,
+			})
 			a.firingPeriodNumber = len(s.firingPeriods)
 		}
 		alertState = "firing"
 		s.firingPeriods[a.firingPeriodNumber-1].lastEval = k
 	}
 	if ev.outputWriter != nil {
-		ev.outputWriter.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsMetricName).Set("alertstate", alertState).Labels(), k, 1)
+		ev.outputWriter.write(
+			labels.NewBuilder(a.labels).Set(model.MetricNameLabel,
+				alertsMetricName).Set("alertstate", alertState).Labels(), k, 1,
+		)
 	}
 }
 
@@ -154,7 +166,8 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *alert, isStable bool) {
 	b := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
 	isStable = true
-	var numericLabels []string          // names of the alert's labels whose values contain a number that may change between evaluations
+	// names of the alert's labels whose values contain a number that may change between evaluations
+	var numericLabels []string
 	for name, text := range ev.Labels { // order: numericLabels is used as a set
 		value := ev.expandTemplate(ctx, text, sample)
 		b.Set(name, value)
@@ -183,7 +196,9 @@ func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *
 // isVolatileTemplate reports whether a label's template may yield a different value at each evaluation.
 func isVolatileTemplate(text string) bool {
 	return strings.Contains(text, "{{") &&
-		slices.ContainsFunc([]string{"$value", ".Value", "query", "now"}, func(word string) bool { return strings.Contains(text, word) })
+		slices.ContainsFunc([]string{"$value", ".Value", "query", "now"}, func(word string) bool {
+			return strings.Contains(text, word)
+		})
 }
 
 func (ev *ruleEvaluator) alertGroupOf(all labels.Labels) *alertGroup {
@@ -215,9 +230,11 @@ func (ev *ruleEvaluator) expandTemplate(ctx context.Context, text string, sample
 	if !strings.Contains(text, "{{") {
 		return text
 	}
-	const variables = "{{$value := .Value}}{{$labels := .Labels}}{{$externalURL := .ExternalURL}}{{$externalLabels := .ExternalLabels}}"
+	const variables = "{{$value := .Value}}{{$labels := .Labels}}{{$externalURL := .ExternalURL}}{{$externalLabels " +
+		":= .ExternalLabels}}"
 	data := template.AlertTemplateData(sample.Metric.Map(), nil, "", sample)
-	expanded, err := template.NewTemplateExpander(ctx, variables+text, ev.Alert, data, model.Time(sample.T), ev.queryInstant, &url.URL{}, nil).Expand()
+	expanded, err := template.NewTemplateExpander(ctx, variables+text, ev.Alert, data, model.Time(sample.T),
+		ev.queryInstant, &url.URL{}, nil).Expand()
 	if err != nil {
 		return fmt.Sprintf("<error expanding template: %v>", err)
 	}

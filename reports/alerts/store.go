@@ -35,15 +35,17 @@ type series struct {
 	timeGrid
 	firstIndex, endIndex int
 	scrapedValues        scrape.TimeSeries
-	ruleOutputValues     []float64   // values written by a rule; nil for a scraped series
-	cache                *valueCache // cache of recently read scraped values; nil until needed, and for a constant series
+	ruleOutputValues     []float64 // values written by a rule; nil for a scraped series
+	// cache of recently read scraped values; nil until needed, and for a constant series
+	cache *valueCache
 }
 
 // A valueCache is a ring buffer of the most recently read values of a scraped series. Consecutive
 // rules tend to read the same values.
 type valueCache struct {
 	firstIndex, endIndex int
-	values               [2 * 256]float64 // ring buffer, large enough for the values of one range query and its lookback period
+	// ring buffer, large enough for the values of one range query and its lookback period
+	values [2 * 256]float64
 }
 
 func (c *valueCache) at(l *scrape.TimeSeries, k int) float64 {
@@ -86,7 +88,11 @@ func (v *seriesView) Iterator(chunkenc.Iterator) chunkenc.Iterator {
 	if v.cache == nil && v.ruleOutputValues == nil && !v.scrapedValues.IsConstant(v.firstIndex, v.endIndex) {
 		v.cache = &valueCache{}
 	}
-	return &sampleIterator{Iterator: chunkenc.NewNopIterator(), series: v.series, index: max(v.firstIndex, v.indexAtOrAfter(v.minTime)) - 1}
+	return &sampleIterator{
+		Iterator: chunkenc.NewNopIterator(),
+		series:   v.series,
+		index:    max(v.firstIndex, v.indexAtOrAfter(v.minTime)) - 1,
+	}
 }
 
 // A seriesView is the part of a series from minTime onwards.
@@ -130,21 +136,30 @@ type seriesStore struct {
 	firstScrapeIndex       int // index in scrapeTimes of the earliest scrape, including the history before the run
 	metricFamilies         []scrape.MetricFamily
 	aliasFamilies          []scrape.MetricFamily
-	recordingRulesByMetric map[string][]*rule   // recording rules, keyed by the metric name that they write
-	scrapedSeriesByMetric  map[string][]*series // scraped series by metric name; each entry is filled when a rule first selects the metric
-	selectorCache          map[string][]*series // cache of the scraped series that match each selector, keyed by the selector's matchers
-	ruleOutputSeries       []*series
-	postings               map[labels.Label][]*series // inverted index from a label to the series written by rules that have this label
-	writtenSampleCount     int
+	recordingRulesByMetric map[string][]*rule // recording rules, keyed by the metric name that they write
+	// scraped series by metric name; each entry is filled when a rule first selects the metric
+	scrapedSeriesByMetric map[string][]*series
+	// cache of the scraped series that match each selector, keyed by the selector's matchers
+	selectorCache    map[string][]*series
+	ruleOutputSeries []*series
+	// inverted index from a label to the series written by rules that have this label
+	postings           map[labels.Label][]*series
+	writtenSampleCount int
 }
 
 // newSeriesStore returns the Prometheus storage for a run. epoch is the Unix time at which the run
 // starts, and past is how much scrape history precedes the run.
 func newSeriesStore(run *scrape.Run, epoch, past time.Duration) *seriesStore {
 	return &seriesStore{
-		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), metricFamilies: scrape.MetricFamilies(), aliasFamilies: scrape.AliasFamilies(),
-		scrapeTimes: timeGrid{(epoch + run.FirstScrapeAt).Milliseconds(), run.ScrapeInterval.Milliseconds()}, firstScrapeIndex: 1 - int(past/run.ScrapeInterval),
-		scrapedSeriesByMetric: map[string][]*series{}, selectorCache: map[string][]*series{}, postings: map[labels.Label][]*series{},
+		Querier:               storage.NoopQuerier(),
+		exposition:            scrape.NewExposition(run),
+		metricFamilies:        scrape.MetricFamilies(),
+		aliasFamilies:         scrape.AliasFamilies(),
+		scrapeTimes:           timeGrid{(epoch + run.FirstScrapeAt).Milliseconds(), run.ScrapeInterval.Milliseconds()},
+		firstScrapeIndex:      1 - int(past/run.ScrapeInterval),
+		scrapedSeriesByMetric: map[string][]*series{},
+		selectorCache:         map[string][]*series{},
+		postings:              map[labels.Label][]*series{},
 	}
 }
 
@@ -236,7 +251,13 @@ func (s *seriesStore) scrapedSeries(name string) []*series {
 				b.Set(l.Name, l.Value)
 			}
 			b.Set(model.MetricNameLabel, name)
-			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapeTimes, firstIndex: s.firstScrapeIndex, endIndex: s.exposition.ScrapeCount, scrapedValues: x.Values})
+			all = append(all, &series{
+				labels:        b.Labels(),
+				timeGrid:      s.scrapeTimes,
+				firstIndex:    s.firstScrapeIndex,
+				endIndex:      s.exposition.ScrapeCount,
+				scrapedValues: x.Values,
+			})
 		}
 	}
 	s.scrapedSeriesByMetric[name] = all
@@ -244,7 +265,12 @@ func (s *seriesStore) scrapedSeries(name string) []*series {
 }
 
 // Select implements storage.Querier. The engine does not require sorted series.
-func (s *seriesStore) Select(_ context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
+func (s *seriesStore) Select(
+	_ context.Context,
+	_ bool,
+	hints *storage.SelectHints,
+	matchers ...*labels.Matcher,
+) storage.SeriesSet {
 	return &seriesSet{remaining: s.findSeries(matchers), minTime: hints.Start}
 }
 

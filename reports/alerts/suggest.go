@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	maxSuggestionsPerSelector   = 3   // most similar series to suggest for a PromQL selector that matches nothing
-	maxSelectorsWithSuggestions = 200 // most selectors per run that get suggestions; keeps the run time linear in the rule count
+	maxSuggestionsPerSelector = 3 // most similar series to suggest for a PromQL selector that matches nothing
+	// most selectors per run that get suggestions; keeps the run time linear in the rule count
+	maxSelectorsWithSuggestions = 200
 )
 
 // A suggestion is a series or a metric name with its similarity to a selector.
@@ -24,7 +25,9 @@ type suggestion struct {
 // suggestSimilarSeries suggests alternatives for a selector that matches no series: series of the same
 // metric with other labels, or else metrics with a similar name.
 func (e *ruleSetEvaluation) suggestSimilarSeries(matchers []*labels.Matcher) []string {
-	byName := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Name != model.MetricNameLabel })
+	byName := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool {
+		return m.Name != model.MetricNameLabel
+	})
 	if len(byName) == 0 {
 		return nil
 	}
@@ -57,7 +60,9 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 		if s.similarity < threshold || len(found) == maxSuggestionsPerSelector {
 			break
 		}
-		if len(e.findSeries([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
+		if len(
+			e.findSeries([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)}),
+		) > 0 {
 			found = append(found, s.text)
 			threshold = max(threshold, s.similarity-margin)
 		}
@@ -72,7 +77,9 @@ func seriesWithSimilarLabels(all []*series, matchers []*labels.Matcher) (found [
 	fewest := len(matchers)
 	seen := map[string]bool{}
 	for _, s := range all {
-		failed := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool { return m.Matches(s.labels.Get(m.Name)) })
+		failed := slices.DeleteFunc(slices.Clone(matchers), func(m *labels.Matcher) bool {
+			return m.Matches(s.labels.Get(m.Name))
+		})
 		if len(failed) > fewest {
 			continue
 		}

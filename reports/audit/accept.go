@@ -37,7 +37,10 @@ type acceptor struct {
 
 func (p *Project) newAcceptor() *acceptor {
 	return &acceptor{
-		entries: p.Config.Accepted, readFile: p.ReadFile, lines: map[string][]string{}, used: map[configfile.Location]bool{},
+		entries:  p.Config.Accepted,
+		readFile: p.ReadFile,
+		lines:    map[string][]string{},
+		used:     map[configfile.Location]bool{},
 	}
 }
 
@@ -48,7 +51,9 @@ func (p *Project) applyConfig(r *Report, a *acceptor) {
 	if p.Selection.Name+p.Selection.Cluster == "" { // Otherwise an entry may be for an environment that was left out.
 		a.noteUnusedEntries()
 		for _, e := range p.Config.Environments {
-			if !slices.ContainsFunc(r.Environments, func(found Environment) bool { return isWithin(found.Name, e.Name) }) {
+			if !slices.ContainsFunc(r.Environments, func(found Environment) bool {
+				return isWithin(found.Name, e.Name)
+			}) {
 				a.note(fmt.Sprintf("%s: the files define no environment named %s", e.Location, e.Name))
 			}
 		}
@@ -62,15 +67,19 @@ func (p *Project) applyConfig(r *Report, a *acceptor) {
 // isWithin reports whether a name is that of a parent or lies below it, as the environment prod/main does for prod.
 func isWithin(name, parent string) bool { return strings.HasPrefix(name+"/", parent+"/") }
 
-// noteNestedConfig reports the configuration files above a file that are not read, because they are below the given folders.
+// noteNestedConfig reports the configuration files above a file that are not read, because they are
+// below the given folders.
 func (p *Project) noteNestedConfig(a *acceptor, file string) {
 	isNested := func(folder string) bool {
 		return folder != path.Dir(folder) && !slices.Contains(p.Selection.Roots, folder) &&
-			slices.ContainsFunc(p.Selection.Roots, func(root string) bool { return root == "." || isWithin(folder, root) })
+			slices.ContainsFunc(p.Selection.Roots, func(root string) bool {
+				return root == "." || isWithin(folder, root)
+			})
 	}
 	for folder := path.Dir(file); isNested(folder); folder = path.Dir(folder) {
 		if name := path.Join(folder, auditconfig.FileName); len(a.linesOf(name)) > 1 {
-			a.note(name + ": only the files in the working directory and in the given folders are read; move its entries there")
+			a.note(name +
+				": only the files in the working directory and in the given folders are read; move its entries there")
 		}
 	}
 }
@@ -85,7 +94,9 @@ func (a *acceptor) acceptsAll(f *Finding) bool {
 func (r *Report) isAccepted(f *Finding, environment string) bool {
 	return slices.ContainsFunc(r.Accepted, func(a AcceptedFinding) bool {
 		return a.Environment == environment && a.File == f.File &&
-			slices.ContainsFunc(problemsOf(&a.Finding), func(p problem) bool { return slices.Contains(problemsOf(f), p) })
+			slices.ContainsFunc(problemsOf(&a.Finding), func(p problem) bool {
+				return slices.Contains(problemsOf(f), p)
+			})
 	})
 }
 
@@ -125,7 +136,14 @@ func (a *acceptor) withoutAccepted(notes []inventory.Note, t *Target) []inventor
 		if !n.IsAboutCommits {
 			return false
 		}
-		f := Finding{Severity: Warning, Rule: "offset-store", File: n.File, Line: n.Line, Subjects: []string{}, Environment: t.Name}
+		f := Finding{
+			Severity:    Warning,
+			Rule:        "offset-store",
+			File:        n.File,
+			Line:        n.Line,
+			Subjects:    []string{},
+			Environment: t.Name,
+		}
 		f.statement = n.Text
 		f.Title = format.Capitalize(n.Text)
 		if t.Kind != environment.Production {
@@ -162,8 +180,8 @@ func (a *acceptor) lineAt(at configfile.Location) string {
 	return ""
 }
 
-// commentsAt returns the ignore comments on a line, and those directly above it that have a line of their own. A finding
-// about a whole file is accepted on its first line.
+// commentsAt returns the ignore comments on a line, and those directly above it that have a line of
+// their own. A finding about a whole file is accepted on its first line.
 func (a *acceptor) commentsAt(at configfile.Location) (found []auditconfig.Acceptance) {
 	ignore := regex.Cached(`kafkasim:ignore\s+([\w-]+):?(.*?)(?:\*/[ -]*(?:\}\})?|-->|#\})?\s*$`)
 	own, commentLine := max(at.Line, 1), regex.Cached(`^\s*(?:[#;!*]|//|/\*|<!--|--\s|\{#|\{\{[- ]*/\*)`)
@@ -175,9 +193,12 @@ func (a *acceptor) commentsAt(at configfile.Location) (found []auditconfig.Accep
 		case !isRule(parts[1]):
 			a.note(describeUnknownRule(at, parts[1]))
 		case strings.TrimSpace(parts[2]) == "":
-			a.note(fmt.Sprintf("%s: the comment accepts nothing without a reason; write `kafkasim:ignore %s REASON`", at, parts[1]))
+			a.note(fmt.Sprintf("%s: the comment accepts nothing without a reason; write `kafkasim:ignore %s REASON`",
+				at, parts[1]))
 		default:
-			found = append(found, auditconfig.Acceptance{Rule: parts[1], Reason: strings.TrimSpace(parts[2]), Location: at})
+			found = append(found, auditconfig.Acceptance{
+				Rule: parts[1], Reason: strings.TrimSpace(parts[2]), Location: at,
+			})
 		}
 	}
 	return found

@@ -24,8 +24,9 @@ type Severity string
 
 // The severities, worst first.
 const (
-	Critical Severity = "critical" // one ordinary failure can lose acknowledged records or stop writes, or a client cannot connect
-	Warning  Severity = "warning"  // it takes two failures, or the damage is visible to the producer
+	// one ordinary failure can lose acknowledged records or stop writes, or a client cannot connect
+	Critical Severity = "critical"
+	Warning  Severity = "warning" // it takes two failures, or the damage is visible to the producer
 	Info     Severity = "info"
 )
 
@@ -59,10 +60,11 @@ type Finding struct {
 	changes      []change
 	experiment   *experiment // nil if the finding needs no simulation
 	untested     *wording    // what the finding read before the result of its experiment was added; nil until then
-	symptoms     []string    // metrics of which one is positive if the experiment shows the problem; nil to skip that check
-	isDemoted    bool        // it would be critical in production
-	isDefault    bool        // a default of a client's library or framework is the cause, which the statement names
-	hasNoGain    bool        // the experiment has shown that the changes do not help
+	// metrics of which one is positive if the experiment shows the problem; nil to skip that check
+	symptoms  []string
+	isDemoted bool // it would be critical in production
+	isDefault bool // a default of a client's library or framework is the cause, which the statement names
+	hasNoGain bool // the experiment has shown that the changes do not help
 }
 
 // Location returns where the finding's setting is written.
@@ -113,11 +115,13 @@ type Environment struct {
 	Summary      string `json:"read"`
 	// IsDevelopment reports that the environment is for laptops, tests or examples.
 	IsDevelopment bool `json:"-"`
-	// DevelopmentPaths holds the files and folders of an environment for laptops, tests or examples. It is nil for others.
+	// DevelopmentPaths holds the files and folders of an environment for laptops, tests or
+	// examples. It is nil for others.
 	DevelopmentPaths []string `json:"development_paths,omitempty"`
 	// SameAs holds the environments that are not listed, because they equal this one in everything about Kafka.
 	SameAs []string `json:"same_as,omitempty"`
-	// Undefined holds "cluster" and "producer" if the files define none, so that the audit assumes safe settings for it.
+	// Undefined holds "cluster" and "producer" if the files define none, so that the audit assumes
+	// safe settings for it.
 	Undefined []string `json:"undefined,omitempty"`
 }
 
@@ -155,18 +159,29 @@ type Setup struct {
 	IsTrafficAssumed bool   // the traffic was neither given nor measured
 	IsVersionAssumed bool   // the files do not give the version of Kafka
 
-	isClusterAssumed, areGroupsAssumed bool                             // the files define none
-	lineAt                             func(configfile.Location) string // returns a line of the user's files; may be nil
+	isClusterAssumed, areGroupsAssumed bool // the files define none
+	// returns a line of the user's files; may be nil
+	lineAt func(configfile.Location) string
 }
 
 // SetupOf returns the setup of a generated scenario. The caller sets its Spec.
 func SetupOf(d *draft.Draft, read parse.ReadFile) *Setup {
 	return &Setup{
-		ReadFile: read, ClusterLocation: d.Cluster.Location, ClientLocations: d.ClientLocations, Dependencies: d.Dependencies, Notes: d.Notes,
-		Definition: *d.Cluster, Ineffective: d.Ineffective, Parts: d.Parts, Provenance: d.Provenance,
-		IsTrafficAssumed: d.IsTrafficAssumed, IsVersionAssumed: !strings.Contains(configfile.WithDefaults(d.Cluster.Version.Value), "."),
+		ReadFile:         read,
+		ClusterLocation:  d.Cluster.Location,
+		ClientLocations:  d.ClientLocations,
+		Dependencies:     d.Dependencies,
+		Notes:            d.Notes,
+		Definition:       *d.Cluster,
+		Ineffective:      d.Ineffective,
+		Parts:            d.Parts,
+		Provenance:       d.Provenance,
+		IsTrafficAssumed: d.IsTrafficAssumed,
+		IsVersionAssumed: !strings.Contains(configfile.WithDefaults(d.Cluster.Version.Value), "."),
 		isClusterAssumed: d.Cluster.Format == "",
-		areGroupsAssumed: !slices.ContainsFunc(d.Spec.Groups, func(g scenario.Group) bool { return d.ClientLocations["consumers."+g.Name].File != "" }),
+		areGroupsAssumed: !slices.ContainsFunc(d.Spec.Groups, func(g scenario.Group) bool {
+			return d.ClientLocations["consumers."+g.Name].File != ""
+		}),
 	}
 }
 
@@ -175,7 +190,8 @@ func Run(ctx context.Context, setup *Setup, simulate Simulator) (*Report, error)
 	r := inspect(setup).report()
 	r.addUnknowns(setup.Notes)
 	sims := newSimulations(simulate, false)
-	if err := sims.complete(ctx, []*laboratory{sims.newLaboratory("", setup, r)}, func(*Finding) bool { return false }); err != nil {
+	if err := sims.complete(ctx, []*laboratory{sims.newLaboratory("", setup, r)},
+		func(*Finding) bool { return false }); err != nil {
 		return nil, err
 	}
 	r.addUnread(setup.Notes, true)
@@ -185,8 +201,14 @@ func Run(ctx context.Context, setup *Setup, simulate Simulator) (*Report, error)
 
 func newReport() *Report {
 	return &Report{
-		Findings: []Finding{}, Undecided: []string{}, Assumptions: []string{}, Notes: []string{}, Environments: []Environment{}, Unread: []Unread{},
-		Accepted: []AcceptedFinding{}, isUnreadListed: map[Unread]bool{},
+		Findings:       []Finding{},
+		Undecided:      []string{},
+		Assumptions:    []string{},
+		Notes:          []string{},
+		Environments:   []Environment{},
+		Unread:         []Unread{},
+		Accepted:       []AcceptedFinding{},
+		isUnreadListed: map[Unread]bool{},
 	}
 }
 
@@ -197,7 +219,8 @@ func (in *inspector) report() *Report {
 	r.Undecided = in.undecided
 	r.guessedLines = in.guessedLines
 	for _, n := range in.Notes {
-		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall && n.Kind != diag.ClientIncompatible { // Findings cover these.
+		// Findings cover these.
+		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall && n.Kind != diag.ClientIncompatible {
 			r.Notes = append(r.Notes, n.String())
 			if n.NeedsAction {
 				r.ActionNotes = append(r.ActionNotes, n.String())
@@ -223,7 +246,9 @@ func (r *Report) addUnread(notes []inventory.Note, isProduction bool) {
 }
 
 func (r *Report) sortFindings() {
-	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.Severity.rank(), b.Severity.rank()) })
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int {
+		return cmp.Compare(a.Severity.rank(), b.Severity.rank())
+	})
 }
 
 // conclude sorts the findings and sets the verdict.
@@ -244,7 +269,8 @@ func (r *Report) conclude() {
 
 // MarkInterrupted states that an interruption left the report without simulations, so that it cannot pass.
 func (r *Report) MarkInterrupted() {
-	r.Undecided = slices.Insert(r.Undecided, 0, "The audit was interrupted, so no failure was simulated and the fixes are untested.")
+	r.Undecided = slices.Insert(r.Undecided, 0,
+		"The audit was interrupted, so no failure was simulated and the fixes are untested.")
 	r.conclude()
 }
 

@@ -92,7 +92,9 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 
 func (s *script) patch(r *Report, setup *Setup, set []scenario.Override) *edit.Files {
 	in := inspect(setup)
-	state := newPatchState(patchTarget{isProduction: true, uses: func(string) bool { return true }, deployment: in.describeDeployment()}, in)
+	state := newPatchState(patchTarget{
+		isProduction: true, uses: func(string) bool { return true }, deployment: in.describeDeployment(),
+	}, in)
 	source := func(name string) (string, error) {
 		text, err := fileReader(s.files, func(path string) string { return path })(name)
 		return string(text), err
@@ -157,7 +159,9 @@ func (s *script) useFiles(files []inventory.File) {
 	s.files = files
 	s.read = func(files []inventory.File, set []scenario.Override) (*Setup, error) {
 		readFile := func(name string) ([]byte, error) {
-			return []byte(files[slices.IndexFunc(files, func(f inventory.File) bool { return f.Path == name })].Text), nil
+			return []byte(
+				files[slices.IndexFunc(files, func(f inventory.File) bool { return f.Path == name })].Text,
+			), nil
 		}
 		found, err := draft.Generate(inventory.Read(files), draft.Options{
 			RecordsPerSecond: 20, Reference: func(path string) string { return path }, ReadFile: readFile,
@@ -252,7 +256,8 @@ producers:
 consumers: [{group: g, topics: [one], members: 2, processing: 1 ms, %[1]s}]
 `
 	for _, library := range kafkaconfig.ClientLibraries() {
-		for _, version := range append(library.ReleasesWithNewDefaults(), kafkaconfig.LibraryVersion{}, kafkaconfig.LibraryVersion{0, 1}) {
+		for _, version := range append(library.ReleasesWithNewDefaults(), kafkaconfig.LibraryVersion{},
+			kafkaconfig.LibraryVersion{0, 1}) {
 			t.Run(fmt.Sprint(library.Name(), version), func(t *testing.T) {
 				t.Parallel()
 				setup := &Setup{}
@@ -267,7 +272,9 @@ consumers: [{group: g, topics: [one], members: 2, processing: 1 ms, %[1]s}]
 					t.Fatal(err)
 				}
 				r := must(Run(t.Context(), setup, simulateNothing))(t)
-				if !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Rule == "acks" && slices.Contains(f.Subjects, "weak") }) {
+				if !slices.ContainsFunc(r.Findings, func(f Finding) bool {
+					return f.Rule == "acks" && slices.Contains(f.Subjects, "weak")
+				}) {
 					t.Errorf("no finding about acks in %v", r.Findings)
 				}
 			})

@@ -10,7 +10,9 @@ import (
 func TestEachRuleHasASectionInTheManual(t *testing.T) {
 	t.Parallel()
 	var sections, ids []string
-	for _, parts := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllStringSubmatch(string(must(os.ReadFile("../../"+RulesPage))(t)), -1) {
+	for _, parts := range regexp.MustCompile(`(?m)^### (.*)$`).FindAllStringSubmatch(
+		string(must(os.ReadFile("../../"+RulesPage))(t)), -1,
+	) {
 		sections = append(sections, parts[1])
 	}
 	for _, r := range Rules() {

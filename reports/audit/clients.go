@@ -80,7 +80,9 @@ func (c client) add(f Finding, setting string) {
 		}
 		return
 	}
-	f.noun = map[kafkaconfig.SettingScope]string{kafkaconfig.ProducerScope: "producer", kafkaconfig.ConsumerScope: "group"}[c.Scope]
+	f.noun = map[kafkaconfig.SettingScope]string{
+		kafkaconfig.ProducerScope: "producer", kafkaconfig.ConsumerScope: "group",
+	}[c.Scope]
 	f.isDefault = c.origin(setting) != ""
 	c.in.add(f, c.name, c.owner, setting)
 }
@@ -93,7 +95,8 @@ func (c client) change(name string, value any) change {
 		return change{owner: c.owner, name: name, value: "-1", at: at, inCode: c.in.AcksFixes[at]}
 	case c.Library == scenario.Librdkafka && name != "acks" && name != "retries":
 		return c.in.newLibrdkafkaChange(c.owner, name, fmt.Sprint(value))
-	case name == "acks" && (c.Library.HasOwnNames() || (at.Line > 0 && c.in.Frameworks[c.owner].Name == "" && path.Ext(at.File) != ".properties")):
+	case name == "acks" && (c.Library.HasOwnNames() ||
+		(at.Line > 0 && c.in.Frameworks[c.owner].Name == "" && path.Ext(at.File) != ".properties")):
 		// Every library accepts the number, and the application may parse the value as one.
 		return change{owner: c.owner, name: name, value: "-1", at: at}
 	case !c.Library.HasOwnNames():

@@ -15,7 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
-const processingAssumption = "Hardware and processing times that the files do not give are guessed, so the lag is only a rough figure."
+const processingAssumption = "Hardware and processing times that the files do not give are guessed, " +
+	"so the lag is only a rough figure."
 
 // Run audits all environments. Only production is simulated, and nothing is if simulate is nil. The table of
 // failures and the assumptions are those of the first environment.
@@ -57,9 +58,13 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 	r.ActionNotes = actionNotes.list(production)
 	first := p.Targets[0]
 	if production == 0 {
-		r.Undecided = []string{"No environment is production. If " + first.Name + " is, add --environment " + result.ShellQuote(first.Name) + "."}
+		r.Undecided = []string{
+			"No environment is production. If " + first.Name + " is, add --environment " +
+				result.ShellQuote(first.Name) + ".",
+		}
 	} else if first.Err == nil {
-		r.Assumptions = slices.Concat(r.Assumptions, first.Draft.Assumptions, p.describeUncheckedGroups(), []string{processingAssumption})
+		r.Assumptions = slices.Concat(r.Assumptions, first.Draft.Assumptions, p.describeUncheckedGroups(),
+			[]string{processingAssumption})
 	}
 	p.applyConfig(r, a)
 	p.addDoubts(r, reports, undecided.texts)
@@ -93,7 +98,8 @@ func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *accep
 		return a.lineAt(at)
 	}
 	reports = make([]*Report, len(p.Targets))
-	if err := parallel.ForUntilDone(ctx, len(reports), func(i int) { reports[i] = p.Targets[i].inspect(lineAt) }); err != nil {
+	if err := parallel.ForUntilDone(ctx, len(reports),
+		func(i int) { reports[i] = p.Targets[i].inspect(lineAt) }); err != nil {
 		return nil, err
 	}
 	for k, t := range p.Targets {
@@ -113,7 +119,12 @@ func (p *Project) auditTargets(ctx context.Context, simulate Simulator, a *accep
 }
 
 func (t *Target) describe() Environment {
-	e := Environment{Name: t.Name, Path: t.Path, IsProduction: t.Kind == environment.Production, Summary: "no cluster, topic or client"}
+	e := Environment{
+		Name:         t.Name,
+		Path:         t.Path,
+		IsProduction: t.Kind == environment.Production,
+		Summary:      "no cluster, topic or client",
+	}
 	e.IsDevelopment = t.Kind == environment.Development
 	if e.IsDevelopment {
 		e.DevelopmentPaths = t.OwnPaths()
@@ -126,7 +137,9 @@ func (t *Target) describe() Environment {
 	if t.Cluster() == nil {
 		e.Undefined = append(e.Undefined, "cluster")
 	}
-	if !slices.ContainsFunc(t.Setup.Spec.Producers, func(p scenario.Producer) bool { return t.Setup.ClientLocations["producers."+p.Name].File != "" }) {
+	if !slices.ContainsFunc(t.Setup.Spec.Producers, func(p scenario.Producer) bool {
+		return t.Setup.ClientLocations["producers."+p.Name].File != ""
+	}) {
 		e.Undefined = append(e.Undefined, "producer")
 	}
 	return e
@@ -139,7 +152,9 @@ func (t *Target) inspect(lineAt func(configfile.Location) string) *Report {
 		err := bug.Catch(func() error {
 			t.Setup.lineAt = lineAt
 			in := inspect(t.Setup)
-			r, t.state = in.report(), newPatchState(patchTarget{t.Name, t.Kind == environment.Production, t.Uses, in.describeDeployment()}, in)
+			r, t.state = in.report(),
+				newPatchState(patchTarget{t.Name, t.Kind == environment.Production, t.Uses, in.describeDeployment()},
+					in)
 			return nil
 		})
 		if err == nil {

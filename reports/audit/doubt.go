@@ -11,7 +11,9 @@ import (
 // each environment, and inProduction the unknowns of production.
 func (p *Project) addDoubts(r *Report, reports []*Report, inProduction []string) {
 	for i, t := range p.Targets {
-		hasOwnUnknown := slices.ContainsFunc(reports[i].Undecided, func(text string) bool { return !slices.Contains(inProduction, text) })
+		hasOwnUnknown := slices.ContainsFunc(reports[i].Undecided, func(text string) bool {
+			return !slices.Contains(inProduction, text)
+		})
 		if text := t.describeDoubt(r, hasOwnUnknown); text != "" && len(r.ProductionEnvironments()) > 0 {
 			r.Undecided = append(r.Undecided, text)
 		}
@@ -23,7 +25,8 @@ func (p *Project) addDoubts(r *Report, reports []*Report, inProduction []string)
 func (t *Target) describeDoubt(r *Report, hasOwnUnknown bool) string {
 	describe := func(what, file string) string {
 		return fmt.Sprintf("%s, but it is not counted as production, only because %s. To decide, write "+
-			"`environments: {%s: {production: true}}` (or false) in %s.", what, t.Doubt(file), t.Name, auditconfig.FileName)
+			"`environments: {%s: {production: true}}` (or false) in %s.", what, t.Doubt(file), t.Name,
+			auditconfig.FileName)
 	}
 	for i := range r.Findings {
 		f := &r.Findings[i]
@@ -32,7 +35,8 @@ func (t *Target) describeDoubt(r *Report, hasOwnUnknown bool) string {
 		}
 	}
 	for _, n := range t.notes() {
-		if n.AffectsDurability && t.Doubt(n.File) != "" && !slices.ContainsFunc(r.Unread, func(u Unread) bool { return u.IsProduction && u.File == n.File }) {
+		if n.AffectsDurability && t.Doubt(n.File) != "" &&
+			!slices.ContainsFunc(r.Unread, func(u Unread) bool { return u.IsProduction && u.File == n.File }) {
 			return describe(n.File+" may hide a critical finding", n.File)
 		}
 	}
@@ -45,5 +49,6 @@ func (t *Target) describeDoubt(r *Report, hasOwnUnknown bool) string {
 // isInProduction reports whether production has the same critical finding, even if it is accepted there.
 func (r *Report) isInProduction(f *Finding) bool {
 	isSame := func(other Finding) bool { return other.Severity == Critical && other.key() == f.key() }
-	return slices.ContainsFunc(r.Findings, isSame) || slices.ContainsFunc(r.Accepted, func(a AcceptedFinding) bool { return isSame(a.Finding) })
+	return slices.ContainsFunc(r.Findings, isSame) ||
+		slices.ContainsFunc(r.Accepted, func(a AcceptedFinding) bool { return isSame(a.Finding) })
 }

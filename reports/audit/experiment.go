@@ -76,8 +76,13 @@ func (in *inspector) newClientTrial(owner string, index int, p *scenario.Produce
 func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 	t := &in.Spec.Topics[index]
 	tr := trial{
-		client: "client: java", topic: t, replicas: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
-		brokers: len(in.cluster.Brokers), offsetsReplicas: in.cluster.Config.OffsetsReplicationFactor, producerSettings: map[string]string{},
+		client:           "client: java",
+		topic:            t,
+		replicas:         t.ReplicationFactor,
+		minISR:           t.Config.MinInsyncReplicas,
+		brokers:          len(in.cluster.Brokers),
+		offsetsReplicas:  in.cluster.Config.OffsetsReplicationFactor,
+		producerSettings: map[string]string{},
 	}
 	if tr.brokers > 1 {
 		tr.voters = safeReplicationFactor
@@ -97,14 +102,18 @@ func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 	if p != nil {
 		tr.client = clientKeys(p.Client, p.ClientVersion)
 		for _, s := range p.Settings {
-			if s.DefaultSource == "" || p.ClientVersion == (kafkaconfig.LibraryVersion{}) { // The version implies its defaults.
+			// The version implies its defaults.
+			if s.DefaultSource == "" || p.ClientVersion == (kafkaconfig.LibraryVersion{}) {
 				tr.producerSettings[s.Name] = s.Value
 			}
 		}
 	}
-	if p != nil && p.Client == scenario.Librdkafka && tr.recordsPerSecond > maxTrialRate { // Scale the queue with the rate, so that it fills up as soon.
-		records := float64(min(p.Config.BufferRecords, p.Config.BufferMemory/int64(p.RecordSize.Mean))) * float64(p.Instances)
-		tr.producerSettings["queue.buffering.max.messages"] = fmt.Sprintf("%.0f", min(1e9, max(1, records*maxTrialRate/tr.recordsPerSecond)))
+	// Scale the queue with the rate, so that it fills up as soon.
+	if p != nil && p.Client == scenario.Librdkafka && tr.recordsPerSecond > maxTrialRate {
+		records := float64(min(p.Config.BufferRecords, p.Config.BufferMemory/int64(p.RecordSize.Mean))) *
+			float64(p.Instances)
+		tr.producerSettings["queue.buffering.max.messages"] = fmt.Sprintf("%.0f",
+			min(1e9, max(1, records*maxTrialRate/tr.recordsPerSecond)))
 	}
 	return tr
 }
@@ -169,7 +178,8 @@ func (t *trial) overrides(c *scenario.Cluster, f *incident) []scenario.Override 
 	for _, name := range slices.Sorted(maps.Keys(t.producerSettings)) {
 		config = append(config, fmt.Sprintf("%s: %q", name, t.producerSettings[name]))
 	}
-	layout := fmt.Sprintf("partitions: %d, replication_factor: %d", min(t.topic.Partitions, maxTrialPartitions), t.replicas)
+	layout := fmt.Sprintf("partitions: %d, replication_factor: %d",
+		min(t.topic.Partitions, maxTrialPartitions), t.replicas)
 	if t.topic.Assignment != nil && t.replicas == t.topic.ReplicationFactor && !t.isInThreeZones {
 		layout = "assignment: " + strings.ReplaceAll(fmt.Sprint(t.topic.Assignment), " ", ", ")
 	}
@@ -178,10 +188,14 @@ func (t *trial) overrides(c *scenario.Cluster, f *incident) []scenario.Override 
 		faults = f.fixedFaults
 	}
 	values := []string{
-		"duration", fmt.Sprint(max(120, f.runSeconds), " s"), "warmup", "5 s", "replications", fmt.Sprint(trialRuns), "objectives", "[]",
+		"duration", fmt.Sprint(max(120, f.runSeconds), " s"), "warmup", "5 s", "replications", fmt.Sprint(trialRuns),
+		"objectives", "[]",
 		"alerts", "[]", "consumers", "[" + t.group + "]", cluster + ".logs", "empty",
-		"topics", fmt.Sprintf("[{name: t, %s, config: {%s: %d, %s: %t}}]", layout, minISRSetting, t.minISR, uncleanSetting, t.isUnclean),
-		"producers", fmt.Sprintf("[{name: p, topic: t, rate: %g/s, record_size: 1 KiB, keys: {count: 10000}, %s, config: {%s}}]",
+		"topics",
+		fmt.Sprintf("[{name: t, %s, config: {%s: %d, %s: %t}}]",
+			layout, minISRSetting, t.minISR, uncleanSetting, t.isUnclean),
+		"producers",
+		fmt.Sprintf("[{name: p, topic: t, rate: %g/s, record_size: 1 KiB, keys: {count: 10000}, %s, config: {%s}}]",
 			t.simulatedRate(), t.client, strings.Join(config, ", ")),
 		"faults", failure.List(faults...),
 	}

@@ -155,11 +155,15 @@ func consumerCrashDuringBatch() incident {
 }
 
 func consumerCrashDuringRecord() incident {
-	return newIncident("a consumer crashes while it processes a record", failure.ConsumerCrash(trialGroup, period(80, 5)))
+	return newIncident("a consumer crashes while it processes a record",
+		failure.ConsumerCrash(trialGroup, period(80, 5)))
 }
 
 // slowRecords has no fault. The run lasts for several records and rebalances.
 func slowRecords(each time.Duration) incident {
 	const records = 6
-	return incident{description: "each record takes " + format.RoundedSeconds(each.Seconds()), runSeconds: int(records * each / time.Second)}
+	return incident{
+		description: "each record takes " + format.RoundedSeconds(each.Seconds()),
+		runSeconds:  int(records * each / time.Second),
+	}
 }

@@ -34,7 +34,9 @@ func collectExamples(t *testing.T) (all []example) {
 	t.Helper()
 	archiveInScript := regexp.MustCompile(`(?ms)^(?:read|files)[^\n]*\n(-- .*?)^----$`)
 	addArchive := func(name, text string) { all = append(all, example{name, filesOf(text)}) }
-	for _, root := range []string{"../../internal/scanner/inventory/testdata", "../../internal/scanner/draft/testdata", "testdata"} {
+	for _, root := range []string{
+		"../../internal/scanner/inventory/testdata", "../../internal/scanner/draft/testdata", "testdata",
+	} {
 		err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() || strings.Contains(path, "messages") {
 				return err
@@ -82,7 +84,9 @@ func vary(files []inventory.File, variable *regexp.Regexp, random *rand.Rand) []
 func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	variable := regexp.MustCompile(`(?i)((?:replica|broker|factor|isr|acks|unclean|members|concurrency)[\w.-]*["']?\s*[:= ]\s*["']?)(\d|all|true|false)\b`)
+	variable := regexp.MustCompile(
+		`(?i)((?:replica|broker|factor|isr|acks|unclean|members|concurrency)[\w.-]*["']?\s*[:= ]\s*["']?)(\d|all|true|false)\b`,
+	)
 	var reached sync.Map
 	var started atomic.Int64
 	examples := collectExamples(t)
@@ -91,7 +95,8 @@ func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 			return
 		}
 		for _, rule := range Rules() {
-			needsSimulation := slices.Contains([]string{"simulated-loss", "object-store-outage", DiskSpaceRule}, rule.ID)
+			needsSimulation := slices.Contains([]string{"simulated-loss", "object-store-outage", DiskSpaceRule},
+				rule.ID)
 			if _, isReached := reached.Load(rule.ID); !isReached && !needsSimulation {
 				t.Errorf("no example has a finding of the rule %s", rule.ID)
 			}
@@ -179,7 +184,8 @@ func checkFinding(t *testing.T, setup *Setup, f *Finding) {
 		t.Errorf("the finding is incomplete: %+v", f)
 	}
 	for _, subject := range f.Subjects {
-		if setup.StandIns[f.noun+"s."+subject] || (f.noun == "group" && setup.ClientLocations["consumers."+subject].File == "" && len(setup.Spellings) == 0) {
+		if setup.StandIns[f.noun+"s."+subject] ||
+			(f.noun == "group" && setup.ClientLocations["consumers."+subject].File == "" && len(setup.Spellings) == 0) {
 			t.Errorf("%q names something that the files do not define", f.Title)
 		}
 	}
@@ -217,7 +223,8 @@ func TestRulesCoverASetupThatNeedsSeveralScenarios(t *testing.T) {
 	var files []inventory.File
 	for i := range services {
 		files = append(files, inventory.File{
-			Path: fmt.Sprintf("s%d/application.yml", i), Text: fmt.Sprintf("spring.kafka: {producer.acks: 1, consumer.group-id: g%d}\n", i),
+			Path: fmt.Sprintf("s%d/application.yml", i),
+			Text: fmt.Sprintf("spring.kafka: {producer.acks: 1, consumer.group-id: g%d}\n", i),
 		})
 	}
 	var s script

@@ -152,7 +152,8 @@ func (in *inspector) newChange(owner, name string, value any) change {
 		c.anchors = []configfile.Property{{Name: "connector", Location: at}, {Name: "topic", Location: at}}
 		return c
 	}
-	c.isForBrokers = name == minISRSetting && (c.at.File == "" || c.at == in.locationOf(in.cluster.OverridePath(), name))
+	c.isForBrokers = name == minISRSetting &&
+		(c.at.File == "" || c.at == in.locationOf(in.cluster.OverridePath(), name))
 	for _, setting := range slices.Concat(in.cluster.Settings, in.cluster.OtherSettings) {
 		if at := in.locationOf(in.cluster.OverridePath(), setting.Name); at.Line > 0 {
 			c.anchors = append(c.anchors, configfile.Property{Name: setting.Name, Location: at})
@@ -240,8 +241,10 @@ func (in *inspector) commandsFor(changes []change) (commands []string) {
 			break
 		}
 		if topic, isTopic := strings.CutPrefix(c.owner, "topics."); isTopic {
-			commands = append(commands, fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s --add-config %s=%s",
-				result.ShellQuote(in.Address), result.ShellQuote(topic), c.name, c.value))
+			commands = append(commands,
+				fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s "+
+					"--add-config %s=%s",
+					result.ShellQuote(in.Address), result.ShellQuote(topic), c.name, c.value))
 		}
 	}
 	return commands

@@ -108,10 +108,13 @@ func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 		l.runs[key] = runs
 	}
 	if runs[0].err != nil {
-		return testResult{evidence: "This finding could not be simulated (" + summarize(runs[0].err) + ").", effect: untestedFix}
+		return testResult{
+			evidence: "This finding could not be simulated (" + summarize(runs[0].err) + ").", effect: untestedFix,
+		}
 	}
 	before := runs[0].set
-	outcome := fmt.Sprintf("%s, %s (simulated for %s at %s%s).", e.incident.description, e.before.describeOutcome(before),
+	outcome := fmt.Sprintf("%s, %s (simulated for %s at %s%s).",
+		e.incident.description, e.before.describeOutcome(before),
 		e.before.subject, l.describeRate(&e.before), l.describeAddedBrokers(&e.before))
 	hasSymptom := slices.ContainsFunc(f.symptoms, func(metric string) bool { return before.MeanOrZero(metric) > 0 })
 	if !hasSymptom && (f.symptoms != nil || slices.Max(e.before.harm(before)) == 0) {
@@ -120,7 +123,8 @@ func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 	r := testResult{evidence: "If " + outcome, effect: untestedFix}
 	if len(runs) > 1 && runs[1].err == nil {
 		after := runs[1].set
-		r.effect, r.hasNoGain = " With this fix, "+e.after.describeOutcome(after)+".", !isGain(e.before.harm(before), e.after.harm(after))
+		r.effect, r.hasNoGain = " With this fix, "+e.after.describeOutcome(after)+".",
+			!isGain(e.before.harm(before), e.after.harm(after))
 	}
 	return r
 }

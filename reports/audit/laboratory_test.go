@@ -29,11 +29,15 @@ producers: [{name: shop, topic: orders, rate: 50/s, record_size: 1 KiB, config: 
 func TestFindingIsListedIfItCannotBeSimulated(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("the model is broken")
-	r := must(Run(t.Context(), setupWithAcksOne(t), func(context.Context, string, *scenario.Spec) (*result.Set, error) { return nil, broken }))(t)
-	if len(r.Findings) != 1 || !strings.Contains(r.Findings[0].Evidence, broken.Error()) || !strings.HasSuffix(r.Findings[0].Fix, untestedFix) {
+	r := must(Run(t.Context(), setupWithAcksOne(t), func(context.Context, string, *scenario.Spec) (*result.Set, error) {
+		return nil, broken
+	}))(t)
+	if len(r.Findings) != 1 || !strings.Contains(r.Findings[0].Evidence, broken.Error()) ||
+		!strings.HasSuffix(r.Findings[0].Fix, untestedFix) {
 		t.Errorf("got %+v, want one finding with the error and an untested fix", r.Findings)
 	}
-	if len(r.Failures) > 0 || !slices.ContainsFunc(r.Undecided, func(text string) bool { return strings.Contains(text, broken.Error()) }) {
+	if len(r.Failures) > 0 ||
+		!slices.ContainsFunc(r.Undecided, func(text string) bool { return strings.Contains(text, broken.Error()) }) {
 		t.Errorf("got the failures %v and the unknowns %q, want only the error", r.Failures, r.Undecided)
 	}
 }

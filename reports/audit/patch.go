@@ -64,12 +64,17 @@ func (f *Finding) mayBePatched() bool {
 }
 
 // reread returns the setups of some environments with edited files.
-func (p *Project) reread(ctx context.Context, files []inventory.File, environments []*environment.Environment) (setups []*Setup, err error) {
+func (p *Project) reread(
+	ctx context.Context,
+	files []inventory.File,
+	environments []*environment.Environment,
+) (setups []*Setup, err error) {
 	if environments, err = environment.Reread(ctx, environments, files); err != nil {
 		return nil, err
 	}
 	targets := make([]*Target, len(environments))
-	if err := parallel.ForUntilDone(ctx, len(targets), func(i int) { targets[i] = p.newTarget(environments[i]) }); err != nil {
+	if err := parallel.ForUntilDone(ctx, len(targets),
+		func(i int) { targets[i] = p.newTarget(environments[i]) }); err != nil {
 		return nil, err
 	}
 	for _, t := range targets {
@@ -92,13 +97,16 @@ const (
 
 // The reasons why a patch lacks a fix.
 const (
-	omittedNoEdit    = "a patch only changes values, and this fix needs more"
-	omittedNoGain    = "the fix showed no gain in the simulation"
-	omittedSecret    = "the line may hold a secret, which the diff would show"
-	omittedInCode    = "the client does not get the value as a literal, and a constant or variable in code may have other uses"
-	omittedNotPlain  = "the value is not written there as a plain literal, and there is no similar setting next to which it could be added"
-	omittedNoEffect  = "the edit does not remove the finding when the files are read again"
-	omittedHarm      = "with the edit, an environment that uses the file would have a new critical finding, or an invalid or unread value"
+	omittedNoEdit = "a patch only changes values, and this fix needs more"
+	omittedNoGain = "the fix showed no gain in the simulation"
+	omittedSecret = "the line may hold a secret, which the diff would show"
+	omittedInCode = "the client does not get the value as a literal, " +
+		"and a constant or variable in code may have other uses"
+	omittedNotPlain = "the value is not written there as a plain literal, " +
+		"and there is no similar setting next to which it could be added"
+	omittedNoEffect = "the edit does not remove the finding when the files are read again"
+	omittedHarm     = "with the edit, an environment that uses the file would have a new critical finding, " +
+		"or an invalid or unread value"
 	omittedOtherUses = "the value may also be used for something else; give the setting a value of its own"
 	omittedUnchecked = "an environment that uses the file could not be read"
 	omittedUnread    = "the edit could not be checked, so make it by hand"
@@ -178,7 +186,8 @@ func patch(r *Report, in patchInput) *edit.Files {
 		}
 	}
 	attempts := p.pendingAttempts()
-	for size := len(attempts); len(attempts) > 0 && p.checks < maxPatchChecks && p.spent < patchBudget; attempts = p.pendingAttempts() {
+	for size := len(attempts); len(attempts) > 0 && p.checks < maxPatchChecks &&
+		p.spent < patchBudget; attempts = p.pendingAttempts() {
 		size = p.try(attempts[:min(size, len(attempts))])
 	}
 	for _, s := range p.states {
@@ -222,7 +231,9 @@ func (p *patcher) pendingAttempts() (all []attempt) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b attempt) int { return cmp.Compare(a.finding.Severity.rank(), b.finding.Severity.rank()) })
+	slices.SortStableFunc(all, func(a, b attempt) int {
+		return cmp.Compare(a.finding.Severity.rank(), b.finding.Severity.rank())
+	})
 	return all
 }
 
@@ -288,7 +299,9 @@ func (p *patcher) dropFrom(a *attempt, index int, reason string) {
 // brokers. It reports whether there were any. Other harm cannot be traced to one change.
 func (p *patcher) dropRejectedChanges(applied []attempt, harm map[problem]bool) (found bool) {
 	for i := range applied {
-		k := slices.IndexFunc(applied[i].changes, func(c change) bool { return harm[problem{guessDefect, c.owner + "." + c.name}] })
+		k := slices.IndexFunc(applied[i].changes, func(c change) bool {
+			return harm[problem{guessDefect, c.owner + "." + c.name}]
+		})
 		if k >= 0 {
 			p.dropFrom(&applied[i], k, omittedHarm)
 			found = true
@@ -332,7 +345,8 @@ func (p *patcher) check(edited *edit.Files, applied []attempt) checkResult {
 	if err != nil {
 		return checkResult{objection: omittedUnread + " (" + summarize(err) + ")"}
 	}
-	c, scope := checkResult{states: slices.Clone(p.states), resolved: files, harm: map[problem]bool{}}, scopeOf(applied...)
+	c, scope := checkResult{states: slices.Clone(p.states), resolved: files, harm: map[problem]bool{}},
+		scopeOf(applied...)
 	parallel.For(len(indexes), func(k int) {
 		c.states[indexes[k]] = newPatchState(p.states[indexes[k]].patchTarget, inspect(setups[k]))
 	})
@@ -358,7 +372,8 @@ func isOutputExplained(before, after []inventory.File, scope *edit.Scope) bool {
 	}
 	return !slices.ContainsFunc(before, func(old inventory.File) bool {
 		f := rendered[old.Path]
-		return old.Rendering != nil && (f == nil || f.Rendering.OtherDigest != old.Rendering.OtherDigest || !scope.Explains(old.Text, f.Text))
+		return old.Rendering != nil &&
+			(f == nil || f.Rendering.OtherDigest != old.Rendering.OtherDigest || !scope.Explains(old.Text, f.Text))
 	})
 }
 
@@ -378,7 +393,9 @@ func (b *batch) isIntact(at configfile.Location) bool {
 func (p *patcher) applyAll(attempts []attempt) (edited *edit.Files, applied []attempt) {
 	b := batch{p.files.Clone(), map[string]int{}}
 	attempts = slices.Clone(attempts)
-	slices.SortStableFunc(attempts, func(x, y attempt) int { return cmp.Compare(y.changes[0].at.Line, x.changes[0].at.Line) })
+	slices.SortStableFunc(attempts, func(x, y attempt) int {
+		return cmp.Compare(y.changes[0].at.Line, x.changes[0].at.Line)
+	})
 	for _, a := range attempts {
 		clusterFiles := p.states[a.state].clusterFiles
 		paths := p.open(b.files, a.changes, clusterFiles)
@@ -434,7 +451,8 @@ func explainFailedEdit(files *edit.Files, a *attempt) string {
 // may add a setting.
 func (b *batch) hasAffected(c change) bool {
 	mayInsert := c.name != "replication_factor" && !b.files.HasSetting(c.at, c.name)
-	return !b.isIntact(c.at) || (mayInsert && slices.ContainsFunc(c.anchors, func(a configfile.Property) bool { return !b.isIntact(a.Location) }))
+	return !b.isIntact(c.at) || (mayInsert &&
+		slices.ContainsFunc(c.anchors, func(a configfile.Property) bool { return !b.isIntact(a.Location) }))
 }
 
 // open adds the files that the changes may edit, and returns their paths. A file that cannot be read is not edited.
@@ -488,7 +506,8 @@ func apply(edited *edit.Files, changes []change, clusterFiles []string) bool {
 			c.name = c.ownName
 			c.value = c.ownValue
 		}
-		isDone := edited.Replace(c.at, c.name, c.value, copiesIn) || edited.ReplaceValue(c.at, c.oldValue, c.value, copiesIn)
+		isDone := edited.Replace(c.at, c.name, c.value, copiesIn) ||
+			edited.ReplaceValue(c.at, c.oldValue, c.value, copiesIn)
 		for _, anchor := range c.anchors {
 			isDone = isDone || c.insertNextTo(anchor, edited, copiesIn)
 		}
@@ -501,7 +520,8 @@ func apply(edited *edit.Files, changes []change, clusterFiles []string) bool {
 
 // insertNextTo adds the setting next to an anchor, and reports whether that was possible.
 func (c *change) insertNextTo(anchor configfile.Property, edited *edit.Files, copiesIn []string) bool {
-	if c.name == "replication_factor" || inventory.IsSourceFile(anchor.File) || (c.namesByAnchor != nil && !edited.HasKey(anchor.Location, anchor.Name)) {
+	if c.name == "replication_factor" || inventory.IsSourceFile(anchor.File) ||
+		(c.namesByAnchor != nil && !edited.HasKey(anchor.Location, anchor.Name)) {
 		return false
 	}
 	return edited.Insert(anchor, cmp.Or(c.namesByAnchor[anchor.Name], c.name), c.value, copiesIn)

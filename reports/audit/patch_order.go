@@ -21,27 +21,35 @@ import (
 // The reasons why a change must wait.
 const (
 	omittedUnknownBrokers  = "the files do not show that the cluster has enough brokers for more replicas"
-	omittedUntilReassigned = "a higher minimum ISR stops writes until the topic has 3 replicas; reassign it, and then create a second patch"
-	omittedUnreadUser      = "the brokers' minimum ISR applies to all topics, and something that was not read may use the file or create a topic"
-	omittedUnwritable      = "a topic has fewer replicas than its minimum ISR, so it would reject acks=all until it is reassigned"
+	omittedUntilReassigned = "a higher minimum ISR stops writes until the topic has 3 replicas; reassign it, " +
+		"and then create a second patch"
+	omittedUnreadUser = "the brokers' minimum ISR applies to all topics, " +
+		"and something that was not read may use the file or create a topic"
+	omittedUnwritable = "a topic has fewer replicas than its minimum ISR, " +
+		"so it would reject acks=all until it is reassigned"
 )
 
 // What a user must do besides applying a patch.
 const (
-	reassignmentAdvice = "A higher replication factor takes effect for an existing topic only after a partition reassignment, so this patch " +
+	reassignmentAdvice = "A higher replication factor takes effect for an existing topic only after a partition " +
+		"reassignment, so this patch " +
 		"does not raise the minimum ISR of such topics. After the reassignment, run the audit again for a second patch."
 	// Source: "Using Cruise Control to modify topic replication factor" in the manual of Streams for Apache Kafka 2.8.
-	strimziAdvice = "Strimzi's Topic Operator changes the replication factor of an existing KafkaTopic only if Cruise Control is deployed. " +
+	strimziAdvice = "Strimzi's Topic Operator changes the replication factor of an existing KafkaTopic only if " +
+		"Cruise Control is deployed. " +
 		"Otherwise, reassign the partitions with kafka-reassign-partitions.sh."
-	minimumAdvice = "The patch raises a minimum ISR. Before you apply it, confirm with `kafka-topics --describe` that the running " +
+	minimumAdvice = "The patch raises a minimum ISR. Before you apply it, " +
+		"confirm with `kafka-topics --describe` that the running " +
 		"topics have 3 replicas. The brokers' value also applies to __consumer_offsets."
 )
 
 // A deployment is what an environment is known to have before the patch.
 type deployment struct {
-	brokers       int             // a lower bound; 0 if the number was read, because the rules then check it
-	isReplicated  map[string]bool // whether a topic was read to have 3 replicas, by its path; the cluster's is for transactions
-	weakTopics    []string        // all that the brokers' minimum ISR applies to, and that was not read to have 3 replicas
+	brokers int // a lower bound; 0 if the number was read, because the rules then check it
+	// whether a topic was read to have 3 replicas, by its path; the cluster's is for transactions
+	isReplicated map[string]bool
+	// all that the brokers' minimum ISR applies to, and that was not read to have 3 replicas
+	weakTopics    []string
 	hasUnread     bool
 	hasUnwritable bool // some topic rejects acks=all
 }
@@ -58,7 +66,8 @@ func (in *inspector) describeDeployment() *deployment {
 		return isReplicated
 	}
 	add("new topics", in.readReplicas(draft.DefaultReplicationSetting, 1) >= safeReplicationFactor)
-	add("__consumer_offsets", in.readReplicas(offsetsReplicationSetting, in.cluster.Config.OffsetsReplicationFactor) >= safeReplicationFactor)
+	add("__consumer_offsets",
+		in.readReplicas(offsetsReplicationSetting, in.cluster.Config.OffsetsReplicationFactor) >= safeReplicationFactor)
 	transactionReplicas := in.readReplicas(transactionReplicationSetting, safeReplicationFactor)
 	d.isReplicated[in.cluster.OverridePath()] = add(transactionTopic, transactionReplicas >= safeReplicationFactor)
 	for _, spec := range in.specs {
@@ -70,7 +79,8 @@ func (in *inspector) describeDeployment() *deployment {
 			if !in.StandIns[owner] {
 				add(cmp.Or(in.Spellings[owner], t.Name), d.isReplicated[owner])
 			}
-			d.hasUnwritable = d.hasUnwritable || (isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor)
+			d.hasUnwritable = d.hasUnwritable ||
+				(isKnown && !in.isGuess(owner, minISRSetting) && t.Config.MinInsyncReplicas > t.ReplicationFactor)
 		}
 	}
 	d.hasUnread = slices.ContainsFunc(in.Notes, func(n inventory.Note) bool { return n.AffectsDurability })
@@ -141,7 +151,8 @@ func (s *patchState) findSideEffect(before *patchState, scope *edit.Scope) strin
 		now := s.settings[key]
 		old := before.settings[key]
 		owner, _, _ := strings.Cut(key, " ")
-		if now.Value == old.Value || now.SourceLocation == "" || now.Guess.Path != "" || strings.HasPrefix(owner, "producers.") ||
+		if now.Value == old.Value || now.SourceLocation == "" || now.Guess.Path != "" ||
+			strings.HasPrefix(owner, "producers.") ||
 			(strings.HasPrefix(owner, "consumers.") && old.Name == "") {
 			continue
 		}

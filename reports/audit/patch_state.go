@@ -38,8 +38,12 @@ const guessDefect = "guess"
 func newPatchState(t patchTarget, in *inspector) *patchState {
 	setup := in.Setup
 	s := &patchState{
-		patchTarget: t, findings: slices.Clone(in.findings), settings: in.settings, clusterFiles: setup.Definition.Files,
-		hasFinding: map[problem]bool{}, defects: map[problem]bool{},
+		patchTarget:  t,
+		findings:     slices.Clone(in.findings),
+		settings:     in.settings,
+		clusterFiles: setup.Definition.Files,
+		hasFinding:   map[problem]bool{},
+		defects:      map[problem]bool{},
 	}
 	for i := range s.findings {
 		f := &s.findings[i]
@@ -59,7 +63,8 @@ func newPatchState(t patchTarget, in *inspector) *patchState {
 	for i := range setup.Definition.Ineffective {
 		s.defects[problem{"ineffective", strconv.Itoa(i)}] = true // Any further one is a new defect.
 	}
-	s.defects[problem{"unwritable", "__consumer_offsets"}] = in.defaultMinISR() > in.cluster.Config.OffsetsReplicationFactor
+	s.defects[problem{"unwritable", "__consumer_offsets"}] = in.defaultMinISR() >
+		in.cluster.Config.OffsetsReplicationFactor
 	log := in.transactionLog()
 	s.defects[problem{"unwritable", transactionTopic}] = log.minISR > log.replicas || in.lacksBrokersFor(log.replicas)
 	for _, spec := range in.specs {

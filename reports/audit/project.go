@@ -90,7 +90,8 @@ func Load(ctx context.Context, in Input) (*Project, error) {
 	}
 	p := &Project{Input: in, files: files}
 	targets := make([]*Target, len(environments))
-	if err := parallel.ForUntilDone(ctx, len(targets), func(i int) { targets[i] = p.newTarget(environments[i]) }); err != nil {
+	if err := parallel.ForUntilDone(ctx, len(targets),
+		func(i int) { targets[i] = p.newTarget(environments[i]) }); err != nil {
 		return nil, err
 	}
 	for _, t := range targets {
@@ -121,7 +122,8 @@ func (p *Project) ensureProduction(environments []*environment.Environment) {
 // isRedundant reports whether an environment has nothing about Kafka, or only repeats an earlier one by accident.
 func (p *Project) isRedundant(t *Target) bool {
 	if t.Err != nil {
-		return errors.Is(t.Err, draft.ErrNothingFound) && !slices.ContainsFunc(t.notes(), func(n inventory.Note) bool { return n.AffectsDurability })
+		return errors.Is(t.Err, draft.ErrNothingFound) &&
+			!slices.ContainsFunc(t.notes(), func(n inventory.Note) bool { return n.AffectsDurability })
 	}
 	if t.Kind == environment.Development {
 		return len(p.Targets) > 0 && len(t.OwnPaths()) == 0
@@ -131,13 +133,16 @@ func (p *Project) isRedundant(t *Target) bool {
 		clientFiles = append(clientFiles, at.File)
 	}
 	return len(t.Draft.Parts) == 0 && t.IsIncidental(clientFiles) &&
-		slices.ContainsFunc(p.Targets, func(other *Target) bool { return other.Err == nil && bytes.Equal(other.Draft.Text, t.Draft.Text) })
+		slices.ContainsFunc(p.Targets, func(other *Target) bool {
+			return other.Err == nil && bytes.Equal(other.Draft.Text, t.Draft.Text)
+		})
 }
 
 // addTarget adds an environment, or merges it with an earlier one of its kind that is equal in everything about Kafka.
 func (p *Project) addTarget(t *Target) {
 	i := slices.IndexFunc(p.Targets, func(other *Target) bool {
-		return t.Err == nil && other.Err == nil && t.Kind == other.Kind && t.Kind != environment.Development && t.Doubt(t.Path)+other.Doubt(other.Path) == "" &&
+		return t.Err == nil && other.Err == nil && t.Kind == other.Kind && t.Kind != environment.Development &&
+			t.Doubt(t.Path)+other.Doubt(other.Path) == "" &&
 			isSameDraft(t.Draft, other.Draft) && !p.isConfigured(t) && !p.isConfigured(other)
 	})
 	switch {
@@ -153,15 +158,20 @@ func (p *Project) addTarget(t *Target) {
 
 // isSameDraft compares two scenarios, including the lines that their values come from, and what else the rules use.
 func isSameDraft(a, b *draft.Draft) bool {
-	return bytes.Equal(a.Text, b.Text) && slices.Equal(a.Notes, b.Notes) && slices.EqualFunc(a.Parts, b.Parts, isSameDraft) &&
-		reflect.DeepEqual([]any{a.Cluster, a.Dependencies, a.ClientLocations, a.Provenance}, []any{b.Cluster, b.Dependencies, b.ClientLocations, b.Provenance})
+	return bytes.Equal(a.Text, b.Text) && slices.Equal(a.Notes, b.Notes) &&
+		slices.EqualFunc(a.Parts, b.Parts, isSameDraft) &&
+		reflect.DeepEqual([]any{a.Cluster, a.Dependencies, a.ClientLocations, a.Provenance}, []any{
+			b.Cluster, b.Dependencies, b.ClientLocations, b.Provenance,
+		})
 }
 
 // isConfigured reports whether .kafkasim.yaml names an environment.
 func (p *Project) isConfigured(t *Target) bool {
 	group, _, _ := strings.Cut(t.Name, "/")
 	isOwn := func(name string) bool { return name == t.Name || name == group }
-	return slices.ContainsFunc(p.Config.Accepted, func(a auditconfig.Acceptance) bool { return isOwn(a.Environment) }) ||
+	return slices.ContainsFunc(p.Config.Accepted, func(a auditconfig.Acceptance) bool {
+		return isOwn(a.Environment)
+	}) ||
 		slices.ContainsFunc(p.Config.Environments, func(e auditconfig.Environment) bool { return isOwn(e.Name) })
 }
 
@@ -169,7 +179,8 @@ func (p *Project) isConfigured(t *Target) bool {
 func (p *Project) checkOverrides() error {
 	usable := slices.DeleteFunc(slices.Clone(p.Targets), func(t *Target) bool { return t.Err != nil })
 	for _, o := range p.Overrides {
-		if len(usable) > 0 && !slices.ContainsFunc(usable, func(t *Target) bool { return !slices.Contains(t.skippedOverrides, o) }) {
+		if len(usable) > 0 &&
+			!slices.ContainsFunc(usable, func(t *Target) bool { return !slices.Contains(t.skippedOverrides, o) }) {
 			return usable[0].overrideError
 		}
 	}
@@ -215,13 +226,18 @@ func (p *Project) Generate(t *Target, reference func(path string) string) (*draf
 		problems := p.CheckAlerts(scenario.RuleFile{Name: name, Text: string(text)})
 		if len(problems) > 0 {
 			text := "the alert rules are invalid and not used: " + problems[0].Message
-			found.Notes = append(slices.Clip(found.Notes), inventory.Note{Location: configfile.Location{File: name}, Text: text, NeedsAction: true})
+			found.Notes = append(slices.Clip(found.Notes), inventory.Note{
+				Location: configfile.Location{File: name}, Text: text, NeedsAction: true,
+			})
 		}
 		return len(problems) > 0
 	})
 	return draft.Generate(&found, draft.Options{
-		Profile: p.Selection.Profile, RecordsPerSecond: p.RecordsPerSecond, Reference: reference, ReadFile: fileReader(t.Files, reference),
-		Cache: &p.clients,
+		Profile:          p.Selection.Profile,
+		RecordsPerSecond: p.RecordsPerSecond,
+		Reference:        reference,
+		ReadFile:         fileReader(t.Files, reference),
+		Cache:            &p.clients,
 	})
 }
 
@@ -266,7 +282,9 @@ func (t *Target) applyOverrides(setup *Setup, overrides []scenario.Override) {
 		})
 	}
 	for _, o := range t.skippedOverrides {
-		setup.Notes = append(setup.Notes, inventory.Note{Text: fmt.Sprintf("--set %s does not apply to this environment", o.Path), NeedsAction: true})
+		setup.Notes = append(setup.Notes, inventory.Note{
+			Text: fmt.Sprintf("--set %s does not apply to this environment", o.Path), NeedsAction: true,
+		})
 	}
 }
 

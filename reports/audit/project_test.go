@@ -46,9 +46,11 @@ func (r *testRepository) audit(t *testing.T, simulate Simulator) (*Project, *Rep
 }
 
 func clusterManifest(brokers int) string {
-	return fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: main}\nspec:\n  zookeeper: {replicas: 3}\n"+
+	return fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: main}\nspec:\n"+
+		"  zookeeper: {replicas: 3}\n"+
 		"  kafka:\n    replicas: %d\n    storage: {type: persistent-claim, size: 1Ti}\n"+
-		"    config: {default.replication.factor: %[1]d, offsets.topic.replication.factor: %[1]d, min.insync.replicas: %d}\n",
+		"    config: {default.replication.factor: %[1]d, offsets.topic.replication.factor: %[1]d, "+
+		"min.insync.replicas: %d}\n",
 		brokers, min(brokers, safeMinISR))
 }
 
@@ -60,7 +62,8 @@ func topicManifest(name string, replicas int) string {
 func TestSharedFindingNamesEqualEnvironments(t *testing.T) {
 	t.Parallel()
 	r := &Report{
-		Environments: []Environment{{Name: "eu", IsProduction: true, SameAs: []string{"us"}}}, Findings: []Finding{{Environment: "eu"}},
+		Environments: []Environment{{Name: "eu", IsProduction: true, SameAs: []string{"us"}}},
+		Findings:     []Finding{{Environment: "eu"}},
 	}
 	if got := r.Groups()[0].Environments; !slices.Equal(got, []string{"eu", "us"}) {
 		t.Errorf("got %v", got)
@@ -73,7 +76,10 @@ func TestFileOfADevelopersToolHidesNothing(t *testing.T) {
 		{clusterManifest(3), "pass"},
 		{clusterManifest(1), "inconclusive"},
 		{strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: 3", 1), "inconclusive"},
-		{strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: $MINIMUM", 1), "inconclusive"},
+		{
+			strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: $MINIMUM", 1),
+			"inconclusive",
+		},
 	} {
 		repository := testRepository{
 			texts:      map[string]string{"kafka.yaml": c.text, "orders.yaml": topicManifest("orders", 3)},
@@ -88,7 +94,8 @@ func TestFileOfADevelopersToolHidesNothing(t *testing.T) {
 func TestBrokerDefaultAtOneLineIsOneGroup(t *testing.T) {
 	t.Parallel()
 	repository := testRepository{texts: map[string]string{
-		"main.tf":        "variable \"name\" {}\nresource \"aws_msk_cluster\" \"main\" {\n  cluster_name = var.name\n  number_of_broker_nodes = 3\n}\n",
+		"main.tf": "variable \"name\" {}\nresource \"aws_msk_cluster\" \"main\" {\n" +
+			"  cluster_name = var.name\n  number_of_broker_nodes = 3\n}\n",
 		"prod-eu.tfvars": "name = \"paris\"\n", "prod-us.tfvars": "name = \"ohio\"\n",
 	}}
 	_, r := repository.audit(t, nil)
@@ -101,12 +108,17 @@ func TestBrokerDefaultAtOneLineIsOneGroup(t *testing.T) {
 func TestFindingsOfOneDefaultAreOneGroup(t *testing.T) {
 	t.Parallel()
 	channel := func(name string) string {
-		return fmt.Sprintf("mp.messaging.outgoing.%s.connector=smallrye-kafka\nmp.messaging.outgoing.%[1]s.topic=%[1]s\n", name)
+		return fmt.Sprintf(
+			"mp.messaging.outgoing.%s.connector=smallrye-kafka\nmp.messaging.outgoing.%[1]s.topic=%[1]s\n", name,
+		)
 	}
-	repository := testRepository{texts: map[string]string{"shop/application.properties": channel("orders") + channel("mails")}}
+	repository := testRepository{
+		texts: map[string]string{"shop/application.properties": channel("orders") + channel("mails")},
+	}
 	_, r := repository.audit(t, nil)
 	groups := slices.DeleteFunc(r.Groups(), func(g Group) bool { return g.Findings[0].Rule != "acks" })
-	if len(groups) != 1 || len(groups[0].Findings) != 2 || !slices.Equal(groups[0].OtherFixes, []string{groups[0].Findings[1].Fix}) {
+	if len(groups) != 1 || len(groups[0].Findings) != 2 ||
+		!slices.Equal(groups[0].OtherFixes, []string{groups[0].Findings[1].Fix}) {
 		t.Errorf("got %+v", groups)
 	}
 }
@@ -118,7 +130,8 @@ func TestMoreReplicasForAKafkaTopicNeedCruiseControl(t *testing.T) {
 		repository := testRepository{texts: map[string]string{"k.yaml": clusterManifest(3), name: text}}
 		p, r := repository.audit(t, nil)
 		must(p.Patch(t.Context(), r))(t)
-		if !slices.Contains(r.PatchAdvice, reassignmentAdvice) || slices.Contains(r.PatchAdvice, strimziAdvice) != (name == "t.yaml") {
+		if !slices.Contains(r.PatchAdvice, reassignmentAdvice) ||
+			slices.Contains(r.PatchAdvice, strimziAdvice) != (name == "t.yaml") {
 			t.Errorf("%s: got %q", name, r.PatchAdvice)
 		}
 	}
@@ -128,7 +141,10 @@ func TestSourceOutsideTestsIsProduction(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]int{"src/app.js": 1, "test/app.js": 0} {
 		in := Input{Resolve: func(context.Context, map[string]string) ([]inventory.File, []inventory.Note, error) {
-			return []inventory.File{{Path: "test/k.yaml", Text: topicManifest("t", 1)}, {Path: name, Code: &inventory.Code{IsIncidental: true}}}, nil, nil
+			return []inventory.File{
+				{Path: "test/k.yaml", Text: topicManifest("t", 1)},
+				{Path: name, Code: &inventory.Code{IsIncidental: true}},
+			}, nil, nil
 		}}
 		r := must(must(Load(t.Context(), in))(t).Run(t.Context(), nil))(t)
 		if got := r.ProductionEnvironments(); len(got) != want {
@@ -139,8 +155,11 @@ func TestSourceOutsideTestsIsProduction(t *testing.T) {
 
 func TestPatchWritesANumberForAnUnknownLibrary(t *testing.T) {
 	t.Parallel()
-	repository := testRepository{texts: map[string]string{"k.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: shop}\n" +
-		"spec:\n  template:\n    spec:\n      containers:\n        - env:\n            - name: KAFKA_ACKS\n              value: \"1\"\n"}}
+	repository := testRepository{
+		texts: map[string]string{"k.yaml": "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: shop}\n" +
+			"spec:\n  template:\n    spec:\n      containers:\n        - env:\n            - name: KAFKA_ACKS\n" +
+			"              value: \"1\"\n"},
+	}
 	p, r := repository.audit(t, nil)
 	if diff, _ := must(p.Patch(t.Context(), r))(t).Diff(); !strings.Contains(string(diff), `value: "-1"`) {
 		t.Errorf("got %s", diff)
@@ -150,7 +169,9 @@ func TestPatchWritesANumberForAnUnknownLibrary(t *testing.T) {
 func TestOnlyProductionDecidesTheVerdict(t *testing.T) {
 	t.Parallel()
 	unread := func(file string) []inventory.Note {
-		return []inventory.Note{{Location: configfile.Location{File: file}, Text: "too large", AffectsDurability: true, IsUnread: true}}
+		return []inventory.Note{
+			{Location: configfile.Location{File: file}, Text: "too large", AffectsDurability: true, IsUnread: true},
+		}
 	}
 	safe := clusterManifest(3) + topicManifest("t", 3)
 	weak := clusterManifest(3) + topicManifest("t", 1)
@@ -158,15 +179,36 @@ func TestOnlyProductionDecidesTheVerdict(t *testing.T) {
 		testRepository
 		verdict string
 	}{
-		"weak staging":                {testRepository{texts: map[string]string{"prod/k.yaml": safe, "qa/k.yaml": weak}}, "pass"},
-		"weak second region":          {testRepository{texts: map[string]string{"prod-eu/k.yaml": safe, "prod-us/k.yaml": weak}}, "fail"},
-		"no production":               {testRepository{texts: map[string]string{"qa/k.yaml": weak}}, "inconclusive"},
-		"weak word":                   {testRepository{texts: map[string]string{"k.yaml": safe, "markets/it/t.yaml": topicManifest("u", 1)}}, "inconclusive"},
-		"weak word, nothing critical": {testRepository{texts: map[string]string{"k.yaml": safe, "markets/it/t.yaml": topicManifest("u", 3)}}, "pass"},
-		"weak word, unread":           {testRepository{texts: map[string]string{"k.yaml": safe}, notes: unread("markets/it/t.yaml")}, "inconclusive"},
-		"unread staging":              {testRepository{texts: map[string]string{"prod/k.yaml": safe, "qa/k.yaml": safe}, notes: unread("qa/t.yaml")}, "pass"},
-		"unread region":               {testRepository{texts: map[string]string{"prod-eu/k.yaml": safe}, notes: unread("prod-us/k.yaml")}, "inconclusive"},
-		"nothing but an unread one":   {testRepository{notes: unread("k.yaml")}, "inconclusive"},
+		"weak staging": {
+			testRepository{texts: map[string]string{"prod/k.yaml": safe, "qa/k.yaml": weak}}, "pass",
+		},
+		"weak second region": {
+			testRepository{texts: map[string]string{"prod-eu/k.yaml": safe, "prod-us/k.yaml": weak}}, "fail",
+		},
+		"no production": {testRepository{texts: map[string]string{"qa/k.yaml": weak}}, "inconclusive"},
+		"weak word": {
+			testRepository{texts: map[string]string{"k.yaml": safe, "markets/it/t.yaml": topicManifest("u", 1)}},
+			"inconclusive",
+		},
+		"weak word, nothing critical": {
+			testRepository{texts: map[string]string{"k.yaml": safe, "markets/it/t.yaml": topicManifest("u", 3)}},
+			"pass",
+		},
+		"weak word, unread": {
+			testRepository{texts: map[string]string{"k.yaml": safe}, notes: unread("markets/it/t.yaml")},
+			"inconclusive",
+		},
+		"unread staging": {
+			testRepository{
+				texts: map[string]string{"prod/k.yaml": safe, "qa/k.yaml": safe}, notes: unread("qa/t.yaml"),
+			},
+			"pass",
+		},
+		"unread region": {
+			testRepository{texts: map[string]string{"prod-eu/k.yaml": safe}, notes: unread("prod-us/k.yaml")},
+			"inconclusive",
+		},
+		"nothing but an unread one": {testRepository{notes: unread("k.yaml")}, "inconclusive"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -179,7 +221,9 @@ func TestOnlyProductionDecidesTheVerdict(t *testing.T) {
 
 func TestSharedFindingIsSimulatedAndCountedOnce(t *testing.T) {
 	t.Parallel()
-	repo := testRepository{texts: map[string]string{"topic.yaml": topicManifest("t", 1), "prod-eu/k.yaml": clusterManifest(3)}}
+	repo := testRepository{
+		texts: map[string]string{"topic.yaml": topicManifest("t", 1), "prod-eu/k.yaml": clusterManifest(3)},
+	}
 	var count atomic.Int64
 	simulate := func(context.Context, string, *scenario.Spec) (*result.Set, error) {
 		count.Add(1)
@@ -210,7 +254,9 @@ func TestPassingMentionMakesNoEnvironment(t *testing.T) {
 
 func TestConfigurationDecidesADoubt(t *testing.T) {
 	t.Parallel()
-	repo := testRepository{texts: map[string]string{"k.yaml": clusterManifest(3), "markets/it/t.yaml": topicManifest("u", 1)}}
+	repo := testRepository{
+		texts: map[string]string{"k.yaml": clusterManifest(3), "markets/it/t.yaml": topicManifest("u", 1)},
+	}
 	for isProduction, want := range map[bool]string{true: "fail", false: "pass"} {
 		in := repo.input()
 		in.Config.Environments = []auditconfig.Environment{{Name: "it", IsProduction: isProduction}}
@@ -223,7 +269,8 @@ func TestConfigurationDecidesADoubt(t *testing.T) {
 func TestEqualEnvironmentsAreMerged(t *testing.T) {
 	t.Parallel()
 	repo := testRepository{texts: map[string]string{
-		"main.tf":        "variable \"n\" { default = 3 }\nresource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  replication_factor = var.n\n}\n",
+		"main.tf": "variable \"n\" { default = 3 }\nresource \"kafka_topic\" \"t\" {\n  name = \"t\"\n" +
+			"  replication_factor = var.n\n}\n",
 		"prod-eu.tfvars": "zone = 1\n", "prod-us.tfvars": "zone = 2\n", "prod-uk.tfvars": "n = 1\n",
 	}}
 	_, r := repo.audit(t, nil)
@@ -234,7 +281,9 @@ func TestEqualEnvironmentsAreMerged(t *testing.T) {
 
 func TestFindingsBeyondTheBudgetAreListed(t *testing.T) {
 	t.Parallel()
-	repo := testRepository{texts: map[string]string{"k.yaml": clusterManifest(3) + topicManifest("one", 1) + topicManifest("two", 2)}}
+	repo := testRepository{
+		texts: map[string]string{"k.yaml": clusterManifest(3) + topicManifest("one", 1) + topicManifest("two", 2)},
+	}
 	_, r := repo.audit(t, func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 		if len(spec.Topics) == 1 && spec.Topics[0].ReplicationFactor == 2 {
 			t.Error("the second finding was simulated")
@@ -251,7 +300,9 @@ func TestFindingsBeyondTheBudgetAreListed(t *testing.T) {
 func TestPanicAffectsOnlyItsEnvironment(t *testing.T) {
 	t.Parallel()
 	repo := testRepository{texts: map[string]string{
-		"prod-eu/k.yaml": clusterManifest(3), "prod-eu/alerts.yaml": "groups: [{rules: []}]", "prod-us/k.yaml": clusterManifest(3) + topicManifest("t", 1),
+		"prod-eu/k.yaml":      clusterManifest(3),
+		"prod-eu/alerts.yaml": "groups: [{rules: []}]",
+		"prod-us/k.yaml":      clusterManifest(3) + topicManifest("t", 1),
 	}}
 	in := repo.input()
 	in.CheckAlerts = func(scenario.RuleFile) []scenario.Problem { panic("broken importer") }
@@ -264,10 +315,13 @@ func TestPanicAffectsOnlyItsEnvironment(t *testing.T) {
 func TestOverrideMustMatchInSomeEnvironment(t *testing.T) {
 	t.Parallel()
 	repo := testRepository{texts: map[string]string{
-		"prod-eu/k.yaml": clusterManifest(3) + topicManifest("a", 1), "prod-us/k.yaml": clusterManifest(3) + topicManifest("b", 1),
+		"prod-eu/k.yaml": clusterManifest(3) + topicManifest("a", 1),
+		"prod-us/k.yaml": clusterManifest(3) + topicManifest("b", 1),
 	}}
 	in := repo.input()
-	in.Overrides = []scenario.Override{{Path: "topics.a.replication_factor", Value: "3"}, {Path: "topics.b.replication_factor", Value: "3"}}
+	in.Overrides = []scenario.Override{
+		{Path: "topics.a.replication_factor", Value: "3"}, {Path: "topics.b.replication_factor", Value: "3"},
+	}
 	if r := must(must(Load(t.Context(), in))(t).Run(t.Context(), nil))(t); r.Verdict != "pass" {
 		t.Errorf("got %+v", r)
 	}
@@ -280,15 +334,17 @@ func TestOverrideMustMatchInSomeEnvironment(t *testing.T) {
 func TestBriefAuditSimulatesOnlyWhatItShows(t *testing.T) {
 	t.Parallel()
 	application := map[string]string{
-		"app/requirements.txt": "confluent-kafka==2.5.0\n", "app/config.yaml": "kafka: {producer: {topic: t, acks: all}}\n",
+		"app/requirements.txt": "confluent-kafka==2.5.0\n",
+		"app/config.yaml":      "kafka: {producer: {topic: t, acks: all}}\n",
 	}
 	for name, c := range map[string]struct {
 		texts map[string]string
 		runs  int64
 	}{
 		"only defaults of a library": {application, 0},
-		"a sound cluster":            {map[string]string{"k.yaml": clusterManifest(3)}, 2}, // A crash and a rolling restart
-		"a critical finding":         {map[string]string{"k.yaml": clusterManifest(3) + topicManifest("t", 1)}, 2},
+		// A crash and a rolling restart
+		"a sound cluster":    {map[string]string{"k.yaml": clusterManifest(3)}, 2},
+		"a critical finding": {map[string]string{"k.yaml": clusterManifest(3) + topicManifest("t", 1)}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -301,7 +357,8 @@ func TestBriefAuditSimulatesOnlyWhatItShows(t *testing.T) {
 			runs.Store(0)
 			p.IsBrief = true
 			brief := must(p.Run(t.Context(), simulate))(t)
-			if runs.Load() != c.runs || brief.Verdict != full.Verdict || len(brief.Findings) != len(full.Findings) || len(full.Failures) <= len(brief.Failures) {
+			if runs.Load() != c.runs || brief.Verdict != full.Verdict || len(brief.Findings) != len(full.Findings) ||
+				len(full.Failures) <= len(brief.Failures) {
 				t.Errorf("after %d runs, got %+v beside %+v", runs.Load(), brief, full)
 			}
 		})
@@ -311,7 +368,11 @@ func TestBriefAuditSimulatesOnlyWhatItShows(t *testing.T) {
 func TestEqualFindingsOfDifferentClustersShareATest(t *testing.T) {
 	t.Parallel()
 	weak := strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: 3", 1)
-	repo := testRepository{texts: map[string]string{"prod-eu/k.yaml": weak, "prod-us/k.yaml": strings.NewReplacer("main", "other", "1Ti", "2Ti").Replace(weak)}}
+	repo := testRepository{
+		texts: map[string]string{
+			"prod-eu/k.yaml": weak, "prod-us/k.yaml": strings.NewReplacer("main", "other", "1Ti", "2Ti").Replace(weak),
+		},
+	}
 	p := must(Load(t.Context(), repo.input()))(t)
 	p.IsBrief = true
 	var runs atomic.Int64
@@ -326,7 +387,8 @@ func TestEqualFindingsOfDifferentClustersShareATest(t *testing.T) {
 
 func TestScopeOfAcceptances(t *testing.T) {
 	t.Parallel()
-	const item = "- {apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaTopic, metadata: {name: %s}, spec: {partitions: 1, replicas: 1}}"
+	const item = "- {apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaTopic, metadata: {name: %s}, " +
+		"spec: {partitions: 1, replicas: 1}}"
 	weak := clusterManifest(3) + topicManifest("t", 1)
 	for name, c := range map[string]struct {
 		texts            map[string]string
@@ -335,23 +397,32 @@ func TestScopeOfAcceptances(t *testing.T) {
 		critical, notes  int
 	}{
 		"a trailing comment covers only its line": {critical: 1, texts: map[string]string{
-			"k.yaml": fmt.Sprintf("apiVersion: v1\nkind: List\nitems:\n"+item+" # kafkasim:ignore single-replica cache\n"+item+"\n", "a", "b"),
+			"k.yaml": fmt.Sprintf("apiVersion: v1\nkind: List\nitems:\n"+item+
+				" # kafkasim:ignore single-replica cache\n"+item+"\n", "a", "b"),
 		}},
-		"an environment covers its clusters": {configFile: ".kafkasim.yaml", rule: "single-replica", environment: "prod", texts: map[string]string{
-			"prod/a/k.yaml": weak, "prod/b/k.yaml": strings.ReplaceAll(weak, "main", "other"),
-		}},
-		"a file covers only its folder": {configFile: "a/.kafkasim.yaml", rule: "single-replica", critical: 1, texts: map[string]string{
-			"a/t.yaml": topicManifest("a", 1), "b/t.yaml": topicManifest("b", 1),
-		}},
+		"an environment covers its clusters": {
+			configFile: ".kafkasim.yaml", rule: "single-replica", environment: "prod", texts: map[string]string{
+				"prod/a/k.yaml": weak, "prod/b/k.yaml": strings.ReplaceAll(weak, "main", "other"),
+			},
+		},
+		"a file covers only its folder": {
+			configFile: "a/.kafkasim.yaml", rule: "single-replica", critical: 1, texts: map[string]string{
+				"a/t.yaml": topicManifest("a", 1), "b/t.yaml": topicManifest("b", 1),
+			},
+		},
 		"a nested file is reported": {critical: 1, notes: 1, texts: map[string]string{
 			"a/t.yaml": topicManifest("a", 1), "a/.kafkasim.yaml": "accept: []\n",
 		}},
-		"the topics do not cover their single broker": {configFile: ".kafkasim.yaml", rule: "single-replica", critical: 1, texts: map[string]string{
-			"k.yaml": clusterManifest(1) + topicManifest("t", 1),
-		}},
-		"a single broker covers its topics": {configFile: ".kafkasim.yaml", rule: "single-broker", texts: map[string]string{
-			"k.yaml": clusterManifest(1) + topicManifest("t", 1),
-		}},
+		"the topics do not cover their single broker": {
+			configFile: ".kafkasim.yaml", rule: "single-replica", critical: 1, texts: map[string]string{
+				"k.yaml": clusterManifest(1) + topicManifest("t", 1),
+			},
+		},
+		"a single broker covers its topics": {
+			configFile: ".kafkasim.yaml", rule: "single-broker", texts: map[string]string{
+				"k.yaml": clusterManifest(1) + topicManifest("t", 1),
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -379,7 +450,8 @@ func TestFixHasTheKeyToType(t *testing.T) {
 			"app/application.properties": "mp.messaging.outgoing.hooks.connector=smallrye-kafka\n",
 		},
 		"minimumInSyncReplicas=2": {
-			"t.yaml": "apiVersion: kafka.nais.io/v1\nkind: Topic\nmetadata: {name: t}\nspec:\n  config:\n    minimumInSyncReplicas: 3\n    replication: 3\n",
+			"t.yaml": "apiVersion: kafka.nais.io/v1\nkind: Topic\nmetadata: {name: t}\nspec:\n  config:\n" +
+				"    minimumInSyncReplicas: 3\n    replication: 3\n",
 		},
 	} {
 		_, r := (&testRepository{texts: texts}).audit(t, nil)
@@ -392,16 +464,27 @@ func TestFixHasTheKeyToType(t *testing.T) {
 func TestPatchGivesTheReasonForEachOmission(t *testing.T) {
 	t.Parallel()
 	for want, texts := range map[string]map[string]string{
-		omittedNoEdit:          {"k.yaml": clusterManifest(1)},
-		omittedHarm:            {"t.yaml": topicManifest("t", 1), "prod/k.yaml": clusterManifest(3), "qa/k.yaml": clusterManifest(1)},
-		omittedSecret:          {"app/application.yml": "spring.kafka.producer: {acks: 1, ssl.key-password: x}\n"},
-		omittedUnknownBrokers:  {"t.yaml": topicManifest("t", 1)},
-		omittedOtherUses:       {"k.yaml": clusterManifest(3), "t.yaml": strings.Replace(topicManifest("t", 1), "3\n  replicas: 1", "&n 1\n  replicas: *n", 1)},
-		omittedUntilReassigned: {"k.yaml": clusterManifest(3), "t.yaml": topicManifest("t", 2) + "  config: {min.insync.replicas: 1}\n"},
-		omittedUnwritable:      {"k.yaml": clusterManifest(3) + topicManifest("t", 1), "app/application.properties": "spring.kafka.producer.acks=1\n"},
+		omittedNoEdit: {"k.yaml": clusterManifest(1)},
+		omittedHarm: {
+			"t.yaml": topicManifest("t", 1), "prod/k.yaml": clusterManifest(3), "qa/k.yaml": clusterManifest(1),
+		},
+		omittedSecret:         {"app/application.yml": "spring.kafka.producer: {acks: 1, ssl.key-password: x}\n"},
+		omittedUnknownBrokers: {"t.yaml": topicManifest("t", 1)},
+		omittedOtherUses: {
+			"k.yaml": clusterManifest(3),
+			"t.yaml": strings.Replace(topicManifest("t", 1), "3\n  replicas: 1", "&n 1\n  replicas: *n", 1),
+		},
+		omittedUntilReassigned: {
+			"k.yaml": clusterManifest(3), "t.yaml": topicManifest("t", 2) + "  config: {min.insync.replicas: 1}\n",
+		},
+		omittedUnwritable: {
+			"k.yaml":                     clusterManifest(3) + topicManifest("t", 1),
+			"app/application.properties": "spring.kafka.producer.acks=1\n",
+		},
 		omittedNotPlain: {
-			"k.yaml":  clusterManifest(3),
-			"main.tf": "resource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  partitions = 1\n  replication_factor = 2 - 1\n}\n",
+			"k.yaml": clusterManifest(3),
+			"main.tf": "resource \"kafka_topic\" \"t\" {\n  name = \"t\"\n  partitions = 1\n" +
+				"  replication_factor = 2 - 1\n}\n",
 		},
 	} {
 		p, r := (&testRepository{texts: texts}).audit(t, nil)
@@ -435,7 +518,8 @@ func TestPatchHarmsNoOtherEnvironment(t *testing.T) {
 func TestLaptopLimitsOnlyThePatchOfWhatItRuns(t *testing.T) {
 	t.Parallel()
 	repo := testRepository{texts: map[string]string{
-		"k.yaml": clusterManifest(3) + topicManifest("deployed", 1), "compose.yml": "services: {kafka: {image: apache/kafka}}\n",
+		"k.yaml":                      clusterManifest(3) + topicManifest("deployed", 1),
+		"compose.yml":                 "services: {kafka: {image: apache/kafka}}\n",
 		"shop/application.properties": "app.topics.orders.partitions=3\napp.topics.orders.replicas=1\n",
 	}}
 	p, r := repo.audit(t, nil)
@@ -449,7 +533,9 @@ func TestLaptopLimitsOnlyThePatchOfWhatItRuns(t *testing.T) {
 
 func TestPatchChecksManyFixesAtOnce(t *testing.T) {
 	t.Parallel()
-	repo := testRepository{texts: map[string]string{"eu/prod-eu.yaml": clusterManifest(3), "us/prod-us.yaml": clusterManifest(3)}}
+	repo := testRepository{
+		texts: map[string]string{"eu/prod-eu.yaml": clusterManifest(3), "us/prod-us.yaml": clusterManifest(3)},
+	}
 	for i := range 40 {
 		repo.texts["prod/topics.yaml"] += topicManifest(fmt.Sprint("t", i), 1)
 		repo.texts["topics.yaml"] += topicManifest(fmt.Sprint("also-in-qa-", i), 1)
@@ -457,35 +543,58 @@ func TestPatchChecksManyFixesAtOnce(t *testing.T) {
 	repo.texts["qa/k.yaml"] = clusterManifest(1)
 	p, r := repo.audit(t, nil)
 	text := must(p.Patch(t.Context(), r))(t).Text("prod/topics.yaml", "")
-	if strings.Count(text, "replicas: 3") != 40 || repo.resolveCount != 3 { // For the audit, for all fixes, and for the harmless ones
+	// For the audit, for all fixes, and for the harmless ones
+	if strings.Count(text, "replicas: 3") != 40 || repo.resolveCount != 3 {
 		t.Errorf("after %d readings:\n%s", repo.resolveCount, text)
 	}
 }
 
 func TestBrokersMinimumWaitsForAllTopics(t *testing.T) {
 	t.Parallel()
-	weak := strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: 1", 1) + topicManifest("t", 3)
+	weak := strings.Replace(clusterManifest(3), "min.insync.replicas: 2", "min.insync.replicas: 1", 1) +
+		topicManifest("t", 3)
 	with := func(old, text string) map[string]string {
 		return map[string]string{"k.yaml": strings.Replace(weak, old, text, 1)}
 	}
 	unknown := strings.Replace(topicManifest("u", 1), ": 1", ": ${N}", 1)
-	unread := []inventory.Note{{Location: configfile.Location{File: "qa/helmfile.yaml"}, Text: "not read", AffectsDurability: true, IsUnread: true}}
+	unread := []inventory.Note{
+		{
+			Location:          configfile.Location{File: "qa/helmfile.yaml"},
+			Text:              "not read",
+			AffectsDurability: true,
+			IsUnread:          true,
+		},
+	}
 	for name, c := range map[string]struct {
 		testRepository
 		isRaised bool
 	}{
 		"all have three replicas": {testRepository{texts: with("", "")}, true},
-		"a topic":                 {testRepository{texts: map[string]string{"k.yaml": weak + topicManifest("u", 1)}}, false},
-		"an unknown topic":        {testRepository{texts: map[string]string{"k.yaml": weak, "u.yaml": unknown}}, false},
-		"a topic of staging":      {testRepository{texts: map[string]string{"k.yaml": weak, "qa/u.yaml": topicManifest("u", 2)}}, false},
-		"the default":             {testRepository{texts: with("default.replication.factor: 3", "num.partitions: 3")}, false},
-		"the offsets":             {testRepository{texts: with("topic.replication.factor: 3", "topic.replication.factor: 1")}, false},
-		"the transactions":        {testRepository{texts: with("config: {", "config: {transaction.state.log.replication.factor: 2, ")}, false},
-		"an unread deployment":    {testRepository{texts: map[string]string{"k.yaml": weak, "qa/u.yaml": topicManifest("u", 3)}, notes: unread}, false},
+		"a topic": {
+			testRepository{texts: map[string]string{"k.yaml": weak + topicManifest("u", 1)}}, false,
+		},
+		"an unknown topic": {testRepository{texts: map[string]string{"k.yaml": weak, "u.yaml": unknown}}, false},
+		"a topic of staging": {
+			testRepository{texts: map[string]string{"k.yaml": weak, "qa/u.yaml": topicManifest("u", 2)}}, false,
+		},
+		"the default": {
+			testRepository{texts: with("default.replication.factor: 3", "num.partitions: 3")}, false,
+		},
+		"the offsets": {
+			testRepository{texts: with("topic.replication.factor: 3", "topic.replication.factor: 1")}, false,
+		},
+		"the transactions": {
+			testRepository{texts: with("config: {", "config: {transaction.state.log.replication.factor: 2, ")}, false,
+		},
+		"an unread deployment": {
+			testRepository{texts: map[string]string{"k.yaml": weak, "qa/u.yaml": topicManifest("u", 3)}, notes: unread},
+			false,
+		},
 	} {
 		p, r := c.audit(t, nil)
 		text := must(p.Patch(t.Context(), r))(t).Text("k.yaml", "")
-		if strings.Contains(text, "min.insync.replicas: 2") != c.isRaised || slices.Contains(r.PatchAdvice, minimumAdvice) != c.isRaised {
+		if strings.Contains(text, "min.insync.replicas: 2") != c.isRaised ||
+			slices.Contains(r.PatchAdvice, minimumAdvice) != c.isRaised {
 			t.Errorf("%s: got %q and\n%s", name, r.PatchAdvice, text)
 		}
 	}
@@ -499,7 +608,9 @@ func TestUnknownsAreListedOncePerCauseAndFile(t *testing.T) {
 	}}
 	note := func(file string, line int) {
 		at := configfile.Location{File: file, Line: line}
-		repo.notes = append(repo.notes, inventory.Note{Location: at, Text: "not read", AffectsDurability: true, IsUnread: true})
+		repo.notes = append(repo.notes, inventory.Note{
+			Location: at, Text: "not read", AffectsDurability: true, IsUnread: true,
+		})
 	}
 	for line := range 90 {
 		note("helmfile.yaml", line+1)
@@ -514,8 +625,12 @@ func TestUnknownsAreListedOncePerCauseAndFile(t *testing.T) {
 func TestDifferentTrialsDoNotShareATest(t *testing.T) {
 	t.Parallel()
 	const weak = "spring.kafka.producer.acks=1\n"
-	for other, want := range map[string]int64{"": 2, "spring.kafka.producer.properties.delivery.timeout.ms=40000\n": 4} {
-		repo := testRepository{texts: map[string]string{"a/application.properties": weak, "b/application.properties": weak + other}}
+	for other, want := range map[string]int64{
+		"": 2, "spring.kafka.producer.properties.delivery.timeout.ms=40000\n": 4,
+	} {
+		repo := testRepository{
+			texts: map[string]string{"a/application.properties": weak, "b/application.properties": weak + other},
+		}
 		var trials atomic.Int64
 		_, r := repo.audit(t, func(_ context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 			if spec.Topics[0].Name == trialTopic {
@@ -550,8 +665,16 @@ func TestCommentAcceptsOnlyAnUnknownCommit(t *testing.T) {
 		unknowns       int
 	}{{"offset-store", true, 0}, {"offset-store", false, 1}, {"acks", true, 1}} {
 		repository := testRepository{
-			texts: map[string]string{"kafka.yaml": clusterManifest(3), "run.rb": "# kafkasim:ignore " + c.rule + " checked\nlisten\n"},
-			notes: []inventory.Note{{Location: configfile.Location{File: "run.rb", Line: 2}, AffectsDurability: true, IsAboutCommits: c.isAboutCommits}},
+			texts: map[string]string{
+				"kafka.yaml": clusterManifest(3), "run.rb": "# kafkasim:ignore " + c.rule + " checked\nlisten\n",
+			},
+			notes: []inventory.Note{
+				{
+					Location:          configfile.Location{File: "run.rb", Line: 2},
+					AffectsDurability: true,
+					IsAboutCommits:    c.isAboutCommits,
+				},
+			},
 		}
 		if _, r := repository.audit(t, nil); len(r.Undecided) != c.unknowns || len(r.Accepted) != 1-c.unknowns {
 			t.Errorf("%+v: got the unknowns %q, and accepted %v", c, r.Undecided, r.Accepted)

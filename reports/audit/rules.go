@@ -31,14 +31,19 @@ func (in *inspector) checkTopic(index int) {
 	t := &in.Spec.Topics[index]
 	owner := "topics." + t.Name
 	base := in.newTrial(index, nil)
-	in.usesDefaultReplication = in.usesDefaultReplication || in.Replication[owner].Name == draft.DefaultReplicationSetting
+	in.usesDefaultReplication = in.usesDefaultReplication ||
+		in.Replication[owner].Name == draft.DefaultReplicationSetting
 	if base.replicas == 1 && (in.hasOneBroker() || !in.isGuess(owner, "replication_factor")) {
 		in.unreplicated = base
 	}
 	if in.hasOneBroker() {
 		in.add(Finding{
-			Severity: Info, Rule: "single-replica", noun: "topic", statement: "only one replica",
-			Evidence: "This follows from the cluster's single broker.", Fix: "Set the replication factor to 3 once the cluster has 3 brokers.",
+			Severity:  Info,
+			Rule:      "single-replica",
+			noun:      "topic",
+			statement: "only one replica",
+			Evidence:  "This follows from the cluster's single broker.",
+			Fix:       "Set the replication factor to 3 once the cluster has 3 brokers.",
 		}, t.Name, owner, "replication_factor")
 		return
 	}
@@ -66,13 +71,15 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 		f.Severity = Warning
 		f.Rule = "min-isr"
 		base.minISR = 1
-		f.statement = "only 2 replicas, so either writes stop when one broker is down, or acks=all can acknowledge a record that only the leader has"
+		f.statement = "only 2 replicas, so either writes stop when one broker is down, " +
+			"or acks=all can acknowledge a record that only the leader has"
 		f.Evidence = "The test has min.insync.replicas=1."
 	case in.isGuess(owner, minISRSetting) || (in.isGuess(owner, "replication_factor") && minISR > 1):
 		return false
 	case minISR >= replicas:
 		f.Rule, f.symptoms, failure = "no-spare-replica", nil, leaderCrash()
-		f.statement = fmt.Sprintf("%d replicas and min.insync.replicas=%d, so writes stop when one broker is down", replicas, minISR)
+		f.statement = fmt.Sprintf("%d replicas and min.insync.replicas=%d, so writes stop when one broker is down",
+			replicas, minISR)
 		if replicas >= safeReplicationFactor {
 			setting = minISRSetting
 		}
@@ -149,12 +156,16 @@ func (in *inspector) makeDurable(f *Finding, owner string, base trial) (fixed tr
 	return fixed
 }
 
-// addOtherTopics extends a fix that raises the brokers' min.insync.replicas, which new topics and __consumer_offsets inherit.
+// addOtherTopics extends a fix that raises the brokers' min.insync.replicas, which new topics and
+// __consumer_offsets inherit.
 func (in *inspector) addOtherTopics(f *Finding) {
 	var steps []string
 	c := in.newChange(in.cluster.OverridePath(), draft.DefaultReplicationSetting, safeReplicationFactor)
-	hasKafkaDefaults := !slices.Contains([]string{"", inventory.ToolOutput}, in.Definition.Format) && !in.Definition.HasUnknownDefaults
-	isChanged := slices.ContainsFunc(f.changes, func(other change) bool { return other.name == c.name || (other.at == c.at && c.at.Line > 0) })
+	hasKafkaDefaults := !slices.Contains([]string{"", inventory.ToolOutput}, in.Definition.Format) &&
+		!in.Definition.HasUnknownDefaults
+	isChanged := slices.ContainsFunc(f.changes, func(other change) bool {
+		return other.name == c.name || (other.at == c.at && c.at.Line > 0)
+	})
 	if n := in.readReplicas(c.name, 1); n > 0 && n < safeReplicationFactor && hasKafkaDefaults && !isChanged {
 		steps = append(steps, "set "+in.toType(c))
 		f.changes = append(f.changes, c)
@@ -193,13 +204,15 @@ func (in *inspector) raiseReplication(f *Finding, owner string) string {
 // hasKafkaDefaultReplication reports whether neither a topic nor the brokers set its replication factor.
 func (in *inspector) hasKafkaDefaultReplication(owner string) bool {
 	_, isSet := configfile.Find(in.Definition.Settings, draft.DefaultReplicationSetting)
-	return !isSet && in.Replication[owner].Name == draft.DefaultReplicationSetting && in.settings[owner+" replication_factor"].SourceLocation != "--set"
+	return !isSet && in.Replication[owner].Name == draft.DefaultReplicationSetting &&
+		in.settings[owner+" replication_factor"].SourceLocation != "--set"
 }
 
 // checkZones finds a topic that has too few replicas outside one zone.
 func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 	racks := in.cluster.Racks()
-	if len(racks) < 2 || in.isGuess("topics."+t.Name, "replication_factor") || in.isGuess("topics."+t.Name, minISRSetting) {
+	if len(racks) < 2 || in.isGuess("topics."+t.Name, "replication_factor") ||
+		in.isGuess("topics."+t.Name, minISRSetting) {
 		return
 	}
 	// Kafka spreads replicas evenly over the racks.
@@ -208,7 +221,9 @@ func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 	for _, brokers := range t.Assignment {
 		for _, id := range brokers {
 			own := in.cluster.Brokers[id-1].Rack
-			n := len(slices.DeleteFunc(slices.Clone(brokers), func(other int) bool { return in.cluster.Brokers[other-1].Rack != own }))
+			n := len(slices.DeleteFunc(slices.Clone(brokers), func(other int) bool {
+				return in.cluster.Brokers[other-1].Rack != own
+			}))
 			if n > inRack {
 				rack = own
 				inRack = n
@@ -225,7 +240,8 @@ func (in *inspector) checkZones(t *scenario.Topic, base trial) {
 	}
 	in.add(Finding{
 		Severity: Critical, Rule: "zone", noun: "topic", Fix: fix, experiment: &experiment{zoneLoss(rack), base, fixed},
-		statement: fmt.Sprintf("%d of %d replicas in one zone, so writes stop when that zone is down", inRack, t.ReplicationFactor),
+		statement: fmt.Sprintf("%d of %d replicas in one zone, so writes stop when that zone is down",
+			inRack, t.ReplicationFactor),
 	}, t.Name, in.cluster.OverridePath(), "racks")
 }
 
@@ -236,7 +252,8 @@ func (in *inspector) checkQuorum() {
 	owner := in.cluster.OverridePath()
 	voters := c.VoterCount()
 	base := in.newTrial(in.mostReplicatedTopic(), nil)
-	if in.Definition.Format == inventory.FormatMSK || (c.Controllers == 0 && (len(c.Brokers) == 1 || in.isGuess(owner, "brokers"))) {
+	if in.Definition.Format == inventory.FormatMSK ||
+		(c.Controllers == 0 && (len(c.Brokers) == 1 || in.isGuess(owner, "brokers"))) {
 		return
 	}
 	base = base.withLeadersEverywhere().withOwnNodes()
@@ -245,13 +262,19 @@ func (in *inspector) checkQuorum() {
 	base.minISR = 1
 	base.brokers = max(base.brokers, 2)
 	fixed := base.inThreeZones()
-	f := Finding{Severity: Critical, Rule: "quorum", Fix: "Run three " + in.controllerNoun() + "s, each in its own zone."}
-	i := slices.IndexFunc(c.VoterRacks(), func(rack string) bool { return rack != "" && 2*c.VoterCountInRack(rack) >= voters })
+	f := Finding{
+		Severity: Critical, Rule: "quorum", Fix: "Run three " + in.controllerNoun() + "s, each in its own zone.",
+	}
+	i := slices.IndexFunc(c.VoterRacks(), func(rack string) bool {
+		return rack != "" && 2*c.VoterCountInRack(rack) >= voters
+	})
 	switch {
 	case voters < 3 && c.Controllers == 0:
-		f.statement, f.experiment = "One broker takes the controller quorum down with it", &experiment{combinedNodeCrash(), base, fixed}
+		f.statement, f.experiment = "One broker takes the controller quorum down with it",
+			&experiment{combinedNodeCrash(), base, fixed}
 	case i >= 0 && len(c.Racks()) > 1 && !in.isGuess(owner, "racks"):
-		f.statement, f.experiment = "One zone takes the controller quorum down with it", &experiment{zoneLoss(c.VoterRacks()[i]), base, fixed}
+		f.statement, f.experiment = "One zone takes the controller quorum down with it",
+			&experiment{zoneLoss(c.VoterRacks()[i]), base, fixed}
 	case voters < 3:
 		f.Severity, f.experiment = Warning, &experiment{controllerAndBrokerCrash(), base, fixed}
 		f.statement = fmt.Sprintf("The cluster has only %s, so no partition can get a new leader while %s is down",
@@ -275,15 +298,21 @@ func (in *inspector) controllerNoun() string {
 func (in *inspector) checkRackAwareness() {
 	if zone := in.Definition.MachineZone; zone.Value != "" && !in.hasOneBroker() {
 		in.addAt(Finding{
-			Severity: Critical, Rule: "zone", statement: "All brokers are in one zone, so writes stop when that zone is down",
-			Fix: "Spread the machines over three zones, set broker.rack to each broker's zone, and reassign the partitions.",
+			Severity:  Critical,
+			Rule:      "zone",
+			statement: "All brokers are in one zone, so writes stop when that zone is down",
+			Fix: "Spread the machines over three zones, set broker.rack to each broker's zone, " +
+				"and reassign the partitions.",
 		}, "", zone.Location)
 		return
 	}
 	if subnet := in.Definition.SingleZone; subnet.Value != "" && !in.hasOneBroker() { // Racks would not help.
 		in.addAt(Finding{
-			Severity: Warning, Rule: "zone", statement: "All Kubernetes nodes are in one subnet, so the whole cluster stops when its zone is down",
-			Fix: "Give the node groups subnets in three zones, spread the brokers over them, and reassign the partitions.",
+			Severity:  Warning,
+			Rule:      "zone",
+			statement: "All Kubernetes nodes are in one subnet, so the whole cluster stops when its zone is down",
+			Fix: "Give the node groups subnets in three zones, spread the brokers over them, " +
+				"and reassign the partitions.",
 		}, "", subnet.Location)
 		return
 	}
@@ -295,7 +324,9 @@ func (in *inspector) checkRackAwareness() {
 	base.replicas = safeReplicationFactor
 	base.minISR = safeMinISR
 	in.add(Finding{
-		Severity: Warning, Rule: "rack-awareness", statement: "The brokers have no broker.rack, so several replicas of a partition can be in one zone",
+		Severity:   Warning,
+		Rule:       "rack-awareness",
+		statement:  "The brokers have no broker.rack, so several replicas of a partition can be in one zone",
 		Fix:        "Set broker.rack to each broker's zone, and reassign the partitions.",
 		experiment: &experiment{twoReplicasInOneZone(), base, base.inThreeZones()},
 	}, "", in.cluster.OverridePath(), "brokers")
@@ -318,8 +349,12 @@ func (in *inspector) checkOffsetsTopic() {
 	fixed.offsetsReplicas = min(base.brokers, safeReplicationFactor)
 	c := in.newChange(owner, setting, fixed.offsetsReplicas)
 	f := Finding{
-		Severity: Warning, Rule: "offsets-topic", statement: "__consumer_offsets has only one replica, so groups cannot commit or rebalance while a broker is down",
-		Fix: "Set " + in.toType(c) + "." + in.describeUnknownBrokers(fixed.offsetsReplicas) + reassignNote, changes: []change{c},
+		Severity: Warning,
+		Rule:     "offsets-topic",
+		statement: "__consumer_offsets has only one replica, so groups cannot commit or rebalance while a " +
+			"broker is down",
+		Fix:     "Set " + in.toType(c) + "." + in.describeUnknownBrokers(fixed.offsetsReplicas) + reassignNote,
+		changes: []change{c},
 	}
 	if in.defaultMinISR() >= fixed.offsetsReplicas { // Commits would need every replica.
 		fixed.brokers = max(base.brokers, safeReplicationFactor)
@@ -352,8 +387,9 @@ func (in *inspector) checkGroups() {
 		if g.Members > partitions && !g.IsShareGroup() && !isGuess {
 			in.add(Finding{
 				Severity: Info, Rule: "idle-consumers", noun: "group", statement: "more consumers than partitions",
-				Evidence: fmt.Sprintf("%d consumers share %s, so %d get none.", g.Members, format.Count(partitions, "partition"), g.Members-partitions),
-				Fix:      "Run fewer consumers, or add partitions.",
+				Evidence: fmt.Sprintf("%d consumers share %s, so %d get none.",
+					g.Members, format.Count(partitions, "partition"), g.Members-partitions),
+				Fix: "Run fewer consumers, or add partitions.",
 			}, g.Name, owner, "members")
 		}
 	}

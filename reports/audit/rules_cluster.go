@@ -46,14 +46,20 @@ func (in *inspector) checkSingleBroker() {
 	base := in.newTrial(0, nil)
 	base.minISR = 1
 	in.add(Finding{
-		Severity: Critical, Rule: "single-broker", symptoms: lossMetrics(), experiment: &experiment{diskLoss(), base, base.replicated()},
-		statement:  format.Capitalize(in.clusterTitle()) + " has only one broker, so a restart stops all writes and a lost disk loses all records",
-		Fix:        "Run 3 brokers and 3 " + in.controllerNoun() + "s, give each topic 3 replicas, and set min.insync.replicas=2.",
+		Severity:   Critical,
+		Rule:       "single-broker",
+		symptoms:   lossMetrics(),
+		experiment: &experiment{diskLoss(), base, base.replicated()},
+		statement: format.Capitalize(in.clusterTitle()) +
+			" has only one broker, so a restart stops all writes and a lost disk loses all records",
+		Fix: "Run 3 brokers and 3 " + in.controllerNoun() +
+			"s, give each topic 3 replicas, and set min.insync.replicas=2.",
 		AlsoChange: in.describeSingleBrokerSettings(),
 	}, in.clusterName(), in.cluster.OverridePath(), "brokers")
 }
 
-// describeSingleBrokerSettings lists what would still leave a single point of failure if the cluster only got more brokers.
+// describeSingleBrokerSettings lists what would still leave a single point of failure if the
+// cluster only got more brokers.
 func (in *inspector) describeSingleBrokerSettings() (all []string) {
 	add := func(text string, at configfile.Location) {
 		if at.File != "" {
@@ -65,7 +71,13 @@ func (in *inspector) describeSingleBrokerSettings() (all []string) {
 	if n := in.cluster.Controllers; n > 0 && n < safeReplicationFactor && !in.isGuess(owner, "controllers") {
 		add(fmt.Sprintf("%ss from %d to 3", in.controllerNoun(), n), in.locationOf(owner, "controllers"))
 	}
-	for _, name := range []string{draft.DefaultReplicationSetting, minISRSetting, offsetsReplicationSetting, transactionReplicationSetting, transactionMinISRSetting} {
+	for _, name := range []string{
+		draft.DefaultReplicationSetting,
+		minISRSetting,
+		offsetsReplicationSetting,
+		transactionReplicationSetting,
+		transactionMinISRSetting,
+	} {
 		safe := safeReplicationFactor
 		if name == minISRSetting || name == transactionMinISRSetting {
 			safe = safeMinISR
@@ -82,8 +94,8 @@ func (in *inspector) describeSingleBrokerSettings() (all []string) {
 	return all
 }
 
-// brokerSetting returns a number that the files, the cluster or an override give, or 0. The scenario lacks a replication
-// factor that exceeds its brokers.
+// brokerSetting returns a number that the files, the cluster or an override give, or 0. The
+// scenario lacks a replication factor that exceeds its brokers.
 func (in *inspector) brokerSetting(name string) (n int, at configfile.Location) {
 	owner := in.cluster.OverridePath()
 	p, _ := configfile.Find(in.Definition.Settings, name)
@@ -94,7 +106,8 @@ func (in *inspector) brokerSetting(name string) (n int, at configfile.Location) 
 	return n, p.Location
 }
 
-// countProvenBrokers returns the number of brokers, or if that is a guess, the highest replication factor that was read.
+// countProvenBrokers returns the number of brokers, or if that is a guess, the highest replication
+// factor that was read.
 func (in *inspector) countProvenBrokers() int {
 	if !in.isGuess(in.cluster.OverridePath(), "brokers") {
 		return len(in.cluster.Brokers)
@@ -127,9 +140,12 @@ func (in *inspector) checkBrokerCount(topic string) {
 	}
 	const consequence = "Kafka rejects the creation of such a topic, so nothing can be written to it."
 	f := Finding{
-		Severity: Warning, Rule: "too-few-brokers", statement: fmt.Sprintf("%d replicas, which is probably a mistake", replicas),
-		Evidence: fmt.Sprintf("The files do not give the number of brokers. If there are fewer than %d, %s", replicas, consequence),
-		Fix:      "Set the replication factor to 3.",
+		Severity:  Warning,
+		Rule:      "too-few-brokers",
+		statement: fmt.Sprintf("%d replicas, which is probably a mistake", replicas),
+		Evidence: fmt.Sprintf("The files do not give the number of brokers. If there are fewer than %d, %s",
+			replicas, consequence),
+		Fix: "Set the replication factor to 3.",
 	}
 	if in.lacksBrokersFor(replicas) {
 		f = in.newBrokerShortage(replicas, consequence)
@@ -147,7 +163,8 @@ func (in *inspector) checkBrokerCountForOffsets() {
 	if replicas, _ := inventory.Count(wanted); in.lacksBrokersFor(replicas) {
 		f := in.newBrokerShortage(replicas, "Unless __consumer_offsets already exists, no consumer group can start.")
 		f.Severity = Warning
-		f.statement = fmt.Sprintf("%s is %d, but there %s", offsetsReplicationSetting, replicas, in.describeBrokerCount())
+		f.statement = fmt.Sprintf("%s is %d, but there %s",
+			offsetsReplicationSetting, replicas, in.describeBrokerCount())
 		in.addAt(f, "", wanted.Location)
 	}
 }
@@ -166,7 +183,10 @@ func (in *inspector) describeBrokerCount() string {
 // newBrokerShortage returns a finding without a statement. A single broker already has a critical one.
 func (in *inspector) newBrokerShortage(replicas int, consequence string) Finding {
 	f := Finding{
-		Severity: Critical, Rule: "too-few-brokers", Evidence: consequence + " This cannot be simulated.", Fix: fmt.Sprintf("Run at least %d brokers.", replicas),
+		Severity: Critical,
+		Rule:     "too-few-brokers",
+		Evidence: consequence + " This cannot be simulated.",
+		Fix:      fmt.Sprintf("Run at least %d brokers.", replicas),
 	}
 	if in.hasOneBroker() {
 		f.Severity = Warning
@@ -209,14 +229,20 @@ func (in *inspector) checkStorage() {
 		return
 	}
 	f := Finding{
-		Severity: Critical, Rule: "ephemeral-storage", symptoms: lossMetrics(), Fix: "Keep the brokers' logs on persistent volumes.",
-		statement: format.Capitalize(in.clusterTitle()) + " has no persistent storage, so a broker that is replaced starts without its records",
+		Severity: Critical,
+		Rule:     "ephemeral-storage",
+		symptoms: lossMetrics(),
+		Fix:      "Keep the brokers' logs on persistent volumes.",
+		statement: format.Capitalize(in.clusterTitle()) +
+			" has no persistent storage, so a broker that is replaced starts without its records",
 	}
 	base, failure := in.unreplicated, brokerReplacement()
 	if base.topic == nil {
-		base, failure = in.newTrial(in.mostReplicatedTopic(), nil).withOwnNodes(), replacementOfAllBrokers(len(in.cluster.Brokers))
+		base, failure = in.newTrial(in.mostReplicatedTopic(), nil).withOwnNodes(),
+			replacementOfAllBrokers(len(in.cluster.Brokers))
 		f.Severity = Warning
-		f.Evidence = "One broker at a time recovers from the other replicas, if the next restart waits until it has caught up."
+		f.Evidence = "One broker at a time recovers from the other replicas, " +
+			"if the next restart waits until it has caught up."
 	}
 	fixed := base
 	fixed.hasFixedFaults = true
@@ -234,7 +260,9 @@ func (in *inspector) checkIneffectiveSettings() {
 		})
 		if i < 0 {
 			groups = append(groups, []inventory.IneffectiveSetting{s})
-		} else if !slices.ContainsFunc(groups[i], func(other inventory.IneffectiveSetting) bool { return other.Name == s.Name }) {
+		} else if !slices.ContainsFunc(groups[i], func(other inventory.IneffectiveSetting) bool {
+			return other.Name == s.Name
+		}) {
 			groups[i] = append(groups[i], s)
 		}
 	}
@@ -248,7 +276,13 @@ func (in *inspector) checkIneffectiveSettings() {
 
 func affectsDurability(s inventory.IneffectiveSetting) bool {
 	return kafkaconfig.IsDurabilitySetting(s.KafkaName) ||
-		slices.Contains([]string{offsetsReplicationSetting, transactionReplicationSetting, transactionMinISRSetting, "broker.rack", "replication.factor"}, s.KafkaName)
+		slices.Contains([]string{
+			offsetsReplicationSetting,
+			transactionReplicationSetting,
+			transactionMinISRSetting,
+			"broker.rack",
+			"replication.factor",
+		}, s.KafkaName)
 }
 
 // describeIneffective returns the finding for settings that have the same reason.

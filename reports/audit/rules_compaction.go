@@ -16,8 +16,12 @@ func (in *inspector) checkCompaction() {
 			value = "true"
 		}
 		in.add(Finding{
-			Severity: Warning, Rule: "cleaner-off", statement: "The log cleaner is off", Fix: "Set " + name + "=" + value + ".",
-			Evidence: "Compacted topics, including __consumer_offsets, grow until the disks are full.", changes: []change{in.newChange(owner, name, value)},
+			Severity:  Warning,
+			Rule:      "cleaner-off",
+			statement: "The log cleaner is off",
+			Fix:       "Set " + name + "=" + value + ".",
+			Evidence:  "Compacted topics, including __consumer_offsets, grow until the disks are full.",
+			changes:   []change{in.newChange(owner, name, value)},
 		}, "", owner, name)
 	}
 	for i := range in.Spec.Topics {
@@ -26,9 +30,12 @@ func (in *inspector) checkCompaction() {
 			s, isSet := kafkaconfig.FindSetting(t.Settings, name)
 			if isSet && s.Value != "-1" && t.Config.Compaction.Policy == kafkaconfig.CleanupCompact {
 				in.add(Finding{
-					Severity: Info, Rule: "ignored-retention", noun: "topic", statement: "a " + name + " that has no effect",
-					Evidence: "With cleanup.policy=compact, the latest record of each key is kept forever.",
-					Fix:      "Remove " + name + ", or set cleanup.policy=compact,delete if old keys should expire.",
+					Severity:  Info,
+					Rule:      "ignored-retention",
+					noun:      "topic",
+					statement: "a " + name + " that has no effect",
+					Evidence:  "With cleanup.policy=compact, the latest record of each key is kept forever.",
+					Fix:       "Remove " + name + ", or set cleanup.policy=compact,delete if old keys should expire.",
 				}, t.Name, "topics."+t.Name, name)
 			}
 		}

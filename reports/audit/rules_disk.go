@@ -16,7 +16,8 @@ const DiskSpaceRule = "disk-space"
 // Without any information on the traffic, it only adds notes.
 func (r *Report) checkDiskSpace(s *Setup) {
 	retention := slices.DeleteFunc(s.Spec.Caveats(), func(w diag.Warning) bool { return w.Kind != diag.DisksTooSmall })
-	for _, text := range diag.Texts(slices.Concat(retention, tiered.OverloadWarnings(s.Spec), compaction.OverloadWarnings(s.Spec))) {
+	for _, text := range diag.Texts(slices.Concat(retention, tiered.OverloadWarnings(s.Spec),
+		compaction.OverloadWarnings(s.Spec))) {
 		if s.IsTrafficAssumed {
 			r.Notes = append(r.Notes, "at the assumed traffic, "+text)
 			continue

@@ -34,7 +34,8 @@ func (in *inspector) checkGroupClients() {
 
 // withGroup returns the trial with one consumer of the client's library. keys are its other keys in YAML.
 func (c client) withGroup(t trial, keys string) trial {
-	t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, %s, %s}", trialGroup, trialTopic, clientKeys(c.Library, c.Version), keys)
+	t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, %s, %s}",
+		trialGroup, trialTopic, clientKeys(c.Library, c.Version), keys)
 	return t
 }
 
@@ -55,22 +56,28 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 		before = batch + ", config: {" + storeSetting + ": true}"
 		after = batch + ", config: {" + storeSetting + ": false}"
 		f.statement = storeSetting + "=true" + consequence
-		f.Fix = "Set " + c.toType(storeSetting, false) + ", and store each offset after processing (store_offsets in Python, StoreOffset in .NET)."
-		f.Evidence = "An application that takes one record per call, as with Consume() in .NET, skips at most that record."
+		f.Fix = "Set " + c.toType(storeSetting, false) +
+			", and store each offset after processing (store_offsets in Python, StoreOffset in .NET)."
+		f.Evidence = "An application that takes one record per call, as with Consume() in .NET, " +
+			"skips at most that record."
 		if c.isDefault(setting) {
-			f.statement = "librdkafka's automatic offset store" + consequence + c.unlessCode(" unless the code turns it off")
+			f.statement = "librdkafka's automatic offset store" + consequence +
+				c.unlessCode(" unless the code turns it off")
 		}
 	case c.Library.HasMaxPollRecords():
 		before = "processing: 50 ms, config: {max.poll.records: 500}"
 		after = before + ", commit: after_each_poll"
 		f.statement = c.assignment(setting, true) + c.origin(setting) + consequence
 		f.Fix = "Set " + c.assignment(setting, false) + ", and call commit() after processing."
-		f.Evidence = "The automatic commits run in the background. An application that takes one record per call skips at most that record."
+		f.Evidence = "The automatic commits run in the background. An application that takes one record per call " +
+			"skips at most that record."
 	default: // No setting changes how kafka-go's Reader commits.
-		before = fmt.Sprintf("processing: 7 s, config: {auto.commit.interval.ms: %d}", g.Config.AutoCommitInterval.Milliseconds())
+		before = fmt.Sprintf("processing: 7 s, config: {auto.commit.interval.ms: %d}",
+			g.Config.AutoCommitInterval.Milliseconds())
 		after = before + ", commit: after_each_poll"
 		failure = consumerCrashDuringRecord()
-		f.statement = c.String() + "'s commit before processing" + consequence + c.unlessCode(" unless the code uses FetchMessage")
+		f.statement = c.String() + "'s commit before processing" + consequence +
+			c.unlessCode(" unless the code uses FetchMessage")
 		f.Fix = "Replace ReadMessage with FetchMessage, and call CommitMessages after processing."
 	}
 	f.experiment = &experiment{failure, c.withGroup(base, before), c.withGroup(base, after)}
@@ -83,13 +90,20 @@ func (c client) addCommitInCode(early inventory.EarlyCommit, base trial) {
 	base.metric, base.describe = metricname.RecordsLostSkipped, describeCount(metricname.RecordsLostSkipped, "skipped")
 	withCommit := func(mode string) trial {
 		t := base
-		t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, processing: 50 ms, commit: %s}", trialGroup, trialTopic, mode)
+		t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, processing: 50 ms, commit: %s}",
+			trialGroup, trialTopic, mode)
 		return t
 	}
 	c.in.addAt(Finding{
-		Severity: Critical, Rule: "offset-store", noun: "group", statement: early.Cause + ", so a crash can skip records", Fix: early.Fix,
-		symptoms:   []string{metricname.RecordsLostSkipped},
-		experiment: &experiment{consumerCrashDuringBatch(), withCommit("before_processing"), withCommit("after_each_poll")},
+		Severity:  Critical,
+		Rule:      "offset-store",
+		noun:      "group",
+		statement: early.Cause + ", so a crash can skip records",
+		Fix:       early.Fix,
+		symptoms:  []string{metricname.RecordsLostSkipped},
+		experiment: &experiment{
+			consumerCrashDuringBatch(), withCommit("before_processing"), withCommit("after_each_poll"),
+		},
 	}, c.name, early.Location)
 }
 
@@ -108,10 +122,12 @@ func (c client) checkHeartbeats(g *scenario.Group, base trial) {
 		if highest(set, metricname.Rebalances) == 0 {
 			return "the consumer stays in its group"
 		}
-		return "the consumer loses its session, and the group rebalances " + format.Count(int(highest(set, metricname.Rebalances)), "time")
+		return "the consumer loses its session, and the group rebalances " +
+			format.Count(int(highest(set, metricname.Rebalances)), "time")
 	}
 	withSession := func(d time.Duration) trial {
-		return c.withGroup(base, fmt.Sprintf("processing: %d ms, config: {%s: %d}", slow.Milliseconds(), setting, d.Milliseconds()))
+		return c.withGroup(base,
+			fmt.Sprintf("processing: %d ms, config: {%s: %d}", slow.Milliseconds(), setting, d.Milliseconds()))
 	}
 	c.add(Finding{
 		Severity: Warning, Rule: "heartbeats", symptoms: []string{metricname.Rebalances},
@@ -119,7 +135,8 @@ func (c client) checkHeartbeats(g *scenario.Group, base trial) {
 		statement: c.assignment(setting, session.Milliseconds()) + c.origin(setting) +
 			" and no heartbeats during a record, so a slower record causes a rebalance",
 		Evidence: "This affects a consumer that fetches from every broker.",
-		Fix: "Call heartbeat() in a slow handler, or raise " + c.OwnName(setting) + " above the longest processing time, here to " +
+		Fix: "Call heartbeat() in a slow handler, or raise " + c.OwnName(setting) +
+			" above the longest processing time, here to " +
 			format.RoundedSeconds(advised.Seconds()) + ".",
 		experiment: &experiment{slowRecords(slow), withSession(session), withSession(advised)},
 	}, setting)

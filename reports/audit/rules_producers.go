@@ -24,7 +24,8 @@ func (in *inspector) checkProducer(p *scenario.Producer) {
 	c := in.producerClient(p)
 	base := in.newClientTrial("producers."+p.Name, p.Topic, p)
 	c.checkRecordFormat(p.OtherSettings)
-	if base.replicas < safeReplicationFactor || base.minISR >= base.replicas { // Other rules report that, and it would hide the producer's effect.
+	// Other rules report that, and it would hide the producer's effect.
+	if base.replicas < safeReplicationFactor || base.minISR >= base.replicas {
 		base = base.replicated()
 		base.subject += " with 3 replicas and min.insync.replicas=2"
 	}
@@ -40,7 +41,8 @@ func (in *inspector) checkProducer(p *scenario.Producer) {
 	default:
 		if p.Config.Acks == scenario.AcksLeader {
 			c.checkRetryTime(p, base)
-		} else if !clientrules.ProducerOf(p.Client).PrefersConnectedBroker { // Its lookup would wait behind a stalled write, which pauses the retries.
+		} else if !clientrules.ProducerOf(p.Client).PrefersConnectedBroker {
+			// Its lookup would wait behind a stalled write, which pauses the retries.
 			c.checkRetryTime(p, withAcksAll)
 		}
 		c.checkIdempotence(p, withAcksAll)
@@ -51,12 +53,18 @@ func (in *inspector) checkProducer(p *scenario.Producer) {
 // checkAcks reports a producer that does not wait for the followers.
 func (c client) checkAcks(p *scenario.Producer, e *experiment) {
 	f := Finding{
-		Severity: Critical, Rule: "acks", Fix: "Set " + c.toType("acks", "all") + ".", changes: []change{c.change("acks", "all")}, experiment: e,
-		statement: c.assignment("acks", p.Config.Acks.SettingValue()) + c.origin("acks") + " and can lose records without noticing",
-		symptoms:  lossMetrics(),
+		Severity:   Critical,
+		Rule:       "acks",
+		Fix:        "Set " + c.toType("acks", "all") + ".",
+		changes:    []change{c.change("acks", "all")},
+		experiment: e,
+		statement: c.assignment("acks", p.Config.Acks.SettingValue()) + c.origin("acks") +
+			" and can lose records without noticing",
+		symptoms: lossMetrics(),
 	}
 	if p.Config.Librdkafka.SocketTimeout >= time.Minute {
-		f.Fix += " Records then wait for failed followers too, so also lower socket.timeout.ms, or more sends fail in an outage."
+		f.Fix += " Records then wait for failed followers too, so also lower socket.timeout.ms, " +
+			"or more sends fail in an outage."
 	}
 	if p.Client == scenario.KafkaGo && c.isDefault("acks") {
 		f.Evidence = "This is the default of &kafka.Writer{}. The deprecated kafka.NewWriter waits for all replicas."
@@ -87,22 +95,31 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 		fix = "Set %s, which retries for at least " + format.RoundedSeconds(total.Seconds()) + "."
 	}
 	if c.IsInOtherVersionsOnly(deliveryTimeoutSetting) {
-		fix = "Set %s. This version still drops a batch after " + c.OwnName("request.timeout.ms") + ", so also upgrade to a release with " +
+		fix = "Set %s. This version still drops a batch after " + c.OwnName("request.timeout.ms") +
+			", so also upgrade to a release with " +
 			c.OwnName(deliveryTimeoutSetting) + ", which the test does not include."
 	}
 	fixed := base
 	fixed.producerSettings = withSetting(base.producerSettings, "retries", fmt.Sprint(advised))
 	changes := []change{c.change("retries", advised)}
 	if s, isSet := kafkaconfig.FindSetting(p.Settings, deliveryTimeoutSetting); isSet && c.IsModelled(s.Name) {
-		if needed := p.Config.RequestTimeout + advisedRetryTime; p.Config.DeliveryTimeout < needed { // It would end the retries.
-			fix = "Set %s and " + c.toType(s.Name, needed.Milliseconds()) + ", so that there is time to retry after a request has timed out."
-			fixed.producerSettings[s.Name], changes = fmt.Sprint(needed.Milliseconds()), append(changes, c.change(s.Name, needed.Milliseconds()))
+		// It would end the retries.
+		if needed := p.Config.RequestTimeout + advisedRetryTime; p.Config.DeliveryTimeout < needed {
+			fix = "Set %s and " + c.toType(s.Name, needed.Milliseconds()) +
+				", so that there is time to retry after a request has timed out."
+			fixed.producerSettings[s.Name], changes = fmt.Sprint(needed.Milliseconds()),
+				append(changes, c.change(s.Name, needed.Milliseconds()))
 		}
 	}
 	c.add(Finding{
-		Severity: Warning, Rule: "retries", statement: c.assignment("retries", p.Config.Retries) + c.origin("retries") + ", so sends fail " + when,
-		Fix: fmt.Sprintf(fix, c.toType("retries", advised)), changes: changes, experiment: &experiment{failure, base, fixed},
-		symptoms: []string{metricname.RecordsLostExpired}, DefaultEffect: c.ifDefault("retries", "sends fail "+when),
+		Severity:      Warning,
+		Rule:          "retries",
+		statement:     c.assignment("retries", p.Config.Retries) + c.origin("retries") + ", so sends fail " + when,
+		Fix:           fmt.Sprintf(fix, c.toType("retries", advised)),
+		changes:       changes,
+		experiment:    &experiment{failure, base, fixed},
+		symptoms:      []string{metricname.RecordsLostExpired},
+		DefaultEffect: c.ifDefault("retries", "sends fail "+when),
 	}, "retries")
 }
 
@@ -127,13 +144,20 @@ func retriesLasting(p *scenario.Producer, d time.Duration) (retries int64, total
 
 // checkIdempotence finds a producer that is not idempotent, if that is the default of its library.
 func (c client) checkIdempotence(p *scenario.Producer, base trial) {
-	defaults, _ := kafkaconfig.DecodeProducerConfig(p.Client, p.Client.WithVersionDefaults(c.Scope, p.ClientVersion, nil), nil) // Defaults do not conflict.
+	// Defaults do not conflict.
+	defaults, _ := kafkaconfig.DecodeProducerConfig(p.Client,
+		p.Client.WithVersionDefaults(c.Scope, p.ClientVersion, nil), nil)
 	if p.Config.Idempotence || defaults.Idempotence {
 		return
 	}
 	base.metric = metricname.RecordsDuplicatedProduced
-	base.recordsPerSecond, base.describe = base.simulatedRate(), describeCount(metricname.RecordsDuplicatedProduced, "written twice")
-	f := Finding{Severity: Warning, Rule: "idempotence", experiment: &experiment{incident: leaderCrashWithSlowFollower(), before: base}}
+	base.recordsPerSecond, base.describe = base.simulatedRate(),
+		describeCount(metricname.RecordsDuplicatedProduced, "written twice")
+	f := Finding{
+		Severity:   Warning,
+		Rule:       "idempotence",
+		experiment: &experiment{incident: leaderCrashWithSlowFollower(), before: base},
+	}
 	f.DefaultEffect = "retries can duplicate records"
 	f.symptoms = []string{metricname.RecordsDuplicatedProduced}
 	if !c.IsModelled(idempotenceSetting) {
@@ -145,18 +169,23 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	fixed := base
 	fixed.producerSettings = withSetting(base.producerSettings, idempotenceSetting, "true")
 	delete(fixed.producerSettings, inFlightSetting)
-	f.statement, f.changes = "idempotence disabled, so retries can duplicate and reorder records", []change{c.change(idempotenceSetting, true)}
+	f.statement, f.changes = "idempotence disabled, so retries can duplicate and reorder records",
+		[]change{c.change(idempotenceSetting, true)}
 	companions := []string{c.toType("acks", "all"), "at most 5 requests in flight"}
 	if c.Library.HasOwnNames() {
-		f.statement = c.assignment(idempotenceSetting, false) + c.origin(idempotenceSetting) + ", so retries can duplicate records"
+		f.statement = c.assignment(idempotenceSetting, false) + c.origin(idempotenceSetting) +
+			", so retries can duplicate records"
 		companions = companions[:1]
 		required := []kafkaconfig.Setting{{Name: idempotenceSetting, Value: "true"}, {Name: "acks", Value: "all"}}
 		if inFlight, isSet := kafkaconfig.FindSetting(p.Settings, inFlightSetting); isSet {
 			required = append(required, inFlight)
 		}
-		for _, s := range c.RequiredCompanions(required, func(s kafkaconfig.Setting) bool { return s.Name == inFlightSetting }) {
+		for _, s := range c.RequiredCompanions(required, func(s kafkaconfig.Setting) bool {
+			return s.Name == inFlightSetting
+		}) {
 			fixed.producerSettings[s.Name] = s.Value
-			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)), append(f.changes, c.change(s.Name, s.Value))
+			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)),
+				append(f.changes, c.change(s.Name, s.Value))
 		}
 	}
 	f.Fix = "Set " + c.toType(idempotenceSetting, true) + ", with " + format.List(companions) + "."
@@ -180,9 +209,15 @@ func (c client) checkSocketTimeout(p *scenario.Producer, base trial) {
 		outage = zoneLoss(racks[0])
 	}
 	c.add(Finding{
-		Severity: Warning, Rule: SocketTimeoutRule, Fix: "Set " + c.toType(setting, advised) + ", and make the application handle a full queue.",
-		statement:  fmt.Sprintf("a %.0f s timeout for an unresponsive broker, and sends fail at once if the queue fills up meanwhile", wait.Seconds()),
-		experiment: &experiment{outage, base, fixed}, changes: []change{c.change(setting, advised)},
+		Severity: Warning,
+		Rule:     SocketTimeoutRule,
+		Fix:      "Set " + c.toType(setting, advised) + ", and make the application handle a full queue.",
+		statement: fmt.Sprintf(
+			"a %.0f s timeout for an unresponsive broker, and sends fail at once if the queue fills up meanwhile",
+			wait.Seconds(),
+		),
+		experiment:    &experiment{outage, base, fixed},
+		changes:       []change{c.change(setting, advised)},
 		DefaultEffect: c.ifDefault(setting, fmt.Sprintf("writes can stall for %.0f s", wait.Seconds())),
 	}, setting)
 }

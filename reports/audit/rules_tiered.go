@@ -17,9 +17,12 @@ import (
 func (in *inspector) checkTieredStorage(t *scenario.Topic) {
 	if t.IsTieredWithoutLocalRetention() {
 		in.add(Finding{
-			Severity: Info, Rule: "local-retention", noun: "topic", statement: "tiered storage without a local retention",
-			Evidence: "The brokers keep the whole log, so uploads save no disk space.",
-			Fix:      "Set local.retention.ms to the longest lag that consumers should recover from quickly.",
+			Severity:  Info,
+			Rule:      "local-retention",
+			noun:      "topic",
+			statement: "tiered storage without a local retention",
+			Evidence:  "The brokers keep the whole log, so uploads save no disk space.",
+			Fix:       "Set local.retention.ms to the longest lag that consumers should recover from quickly.",
 		}, t.Name, "topics."+t.Name, kafkaconfig.TieredTopicSetting)
 	}
 }
@@ -41,7 +44,8 @@ func (r *Report) checkObjectStoreOutage(ctx context.Context, s *Setup) {
 		return
 	}
 	if !s.Spec.HasDiskCapacityLimit() {
-		r.Notes = append(r.Notes, objectStoreSkipped+"the disk size is unknown; supply it with --set cluster.hardware.disk=SIZE")
+		r.Notes = append(r.Notes,
+			objectStoreSkipped+"the disk size is unknown; supply it with --set cluster.hardware.disk=SIZE")
 		return
 	}
 	if err := r.testObjectStoreOutage(ctx, s); err != nil {
@@ -68,20 +72,30 @@ func (r *Report) testObjectStoreOutage(ctx context.Context, s *Setup) error {
 	}
 	outage := format.RoundedSeconds(objectStoreOutage.Seconds())
 	r.addClusterFinding(s, Finding{
-		Severity: Warning, Rule: "object-store-outage", statement: "The disks fill up in less than " + outage + " if the object store is down",
-		Evidence: fmt.Sprintf("Brokers keep each segment until it is uploaded. The first disk is full after %s, and its broker stops (simulated with all topics at their full retention).", format.RoundedDuration(fullAfter)),
-		Fix:      fmt.Sprintf("Use disks of %s GB. With this fix, an outage of %s fills %.0f %% of the fullest disk.", format.RoundedCount(advisedGB), outage, 100*used),
+		Severity:  Warning,
+		Rule:      "object-store-outage",
+		statement: "The disks fill up in less than " + outage + " if the object store is down",
+		Evidence: fmt.Sprintf("Brokers keep each segment until it is uploaded. The first disk is full after %s, "+
+			"and its broker stops (simulated with all topics at their full retention).",
+			format.RoundedDuration(fullAfter)),
+		Fix: fmt.Sprintf("Use disks of %s GB. With this fix, an outage of %s fills %.0f %% of the fullest disk.",
+			format.RoundedCount(advisedGB), outage, 100*used),
 	})
 	return nil
 }
 
 func (s *Setup) diskOverride(gigabytes float64) scenario.Override {
-	return scenario.Override{Path: s.Spec.Clusters[0].OverridePath() + ".hardware.disk", Value: fmt.Sprintf("%.0f GB", gigabytes)}
+	return scenario.Override{
+		Path: s.Spec.Clusters[0].OverridePath() + ".hardware.disk", Value: fmt.Sprintf("%.0f GB", gigabytes),
+	}
 }
 
 // simulateObjectStoreOutage simulates an outage in each part of a day. It returns the peak used fraction
 // of a disk, and the shortest time from the start of an outage until a disk is full.
-func (s *Setup) simulateObjectStoreOutage(ctx context.Context, overrides ...scenario.Override) (used float64, fullAfter time.Duration, err error) {
+func (s *Setup) simulateObjectStoreOutage(
+	ctx context.Context,
+	overrides ...scenario.Override,
+) (used float64, fullAfter time.Duration, err error) {
 	spec, err := s.withOverrides(append(overrides, []scenario.Override{
 		{Path: "duration", Value: "24 h"},
 		{Path: "objectives", Value: "[]"},

@@ -45,9 +45,11 @@ func (in *inspector) checkTransactionLog() {
 	case replicas > 0 && in.readReplicas(transactionMinISRSetting, safeMinISR) > replicas:
 		f.Rule = "no-spare-replica"
 		at = cmp.Or(l.minISRAt, at)
-		f.statement = fmt.Sprintf("%s and %s=%d, so no transaction can be written", format.Count(replicas, "replica"), transactionMinISRSetting, l.minISR)
+		f.statement = fmt.Sprintf("%s and %s=%d, so no transaction can be written",
+			format.Count(replicas, "replica"), transactionMinISRSetting, l.minISR)
 		if in.hasOneBroker() {
-			f.Fix = "Set " + transactionMinISRSetting + "=1 while the cluster has one broker, and 2 once the topic has 3 replicas."
+			f.Fix = "Set " + transactionMinISRSetting +
+				"=1 while the cluster has one broker, and 2 once the topic has 3 replicas."
 		}
 	case in.hasOneBroker():
 		return
@@ -61,7 +63,8 @@ func (in *inspector) checkTransactionLog() {
 	case l.minISR >= l.replicas:
 		f.Rule = "no-spare-replica"
 		at = cmp.Or(l.minISRAt, at)
-		f.statement = fmt.Sprintf("%d replicas and %s=%d, so transactions stop when one broker is down", l.replicas, transactionMinISRSetting, l.minISR)
+		f.statement = fmt.Sprintf("%d replicas and %s=%d, so transactions stop when one broker is down",
+			l.replicas, transactionMinISRSetting, l.minISR)
 	case l.minISR == 1:
 		f.Severity = Warning
 		f.Rule = "min-isr"
@@ -77,7 +80,8 @@ func (in *inspector) checkTransactionLog() {
 		f.Evidence = cmp.Or(f.Evidence, "The files have a transactional producer.")
 	} else {
 		f.Severity = map[Severity]Severity{Critical: Warning, Warning: Info}[f.Severity]
-		f.Evidence = cmp.Or(f.Evidence, "This affects only transactional producers, such as Kafka Streams with exactly-once. The files show none.")
+		f.Evidence = cmp.Or(f.Evidence,
+			"This affects only transactional producers, such as Kafka Streams with exactly-once. The files show none.")
 	}
 	in.addAt(f, transactionTopic, cmp.Or(at, in.ClusterLocation))
 }

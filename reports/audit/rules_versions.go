@@ -48,13 +48,16 @@ func (in *inspector) dependencies() []draft.Dependency {
 		d := find(in.Spec.Groups[i].Client, in.Spec.Groups[i].ClientVersion)
 		d.Groups = append(d.Groups, in.Spec.Groups[i].Name)
 	}
-	return slices.DeleteFunc(all, func(d draft.Dependency) bool { return d.Versions.Min == kafkaconfig.LibraryVersion{} })
+	return slices.DeleteFunc(all, func(d draft.Dependency) bool {
+		return d.Versions.Min == kafkaconfig.LibraryVersion{}
+	})
 }
 
 // isVersionKnown reports whether the files, the cluster or an override give the version of Kafka.
 func (in *inspector) isVersionKnown() bool {
 	path := in.cluster.OverridePath() + ".kafka"
-	return !in.IsVersionAssumed || slices.ContainsFunc(in.Spec.Overrides, func(o scenario.Override) bool { return o.Path == path })
+	return !in.IsVersionAssumed ||
+		slices.ContainsFunc(in.Spec.Overrides, func(o scenario.Override) bool { return o.Path == path })
 }
 
 // addIncompatibility adds the finding for the rows that apply to a dependency. It is critical only if
@@ -67,10 +70,15 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 		row = rows[i]
 	}
 	f := Finding{
-		Severity: Warning, Rule: ClientVersionRule, statement: name + " may not work with Kafka 4",
-		File: d.File, Line: d.Line, Subjects: slices.Compact(slices.Concat(in.spell("producers.", d.Producers), in.spell("consumers.", d.Groups))),
-		Evidence: fmt.Sprintf("Kafka 4 removed old request versions (KIP-896). Before version %s of the client, %s.", row.FixedIn, row.Problem),
-		Fix:      fmt.Sprintf("Upgrade %s to %s or later.", library, rows[len(rows)-1].FixedIn),
+		Severity:  Warning,
+		Rule:      ClientVersionRule,
+		statement: name + " may not work with Kafka 4",
+		File:      d.File,
+		Line:      d.Line,
+		Subjects:  slices.Compact(slices.Concat(in.spell("producers.", d.Producers), in.spell("consumers.", d.Groups))),
+		Evidence: fmt.Sprintf("Kafka 4 removed old request versions (KIP-896). Before version %s of the client, %s.",
+			row.FixedIn, row.Problem),
+		Fix: fmt.Sprintf("Upgrade %s to %s or later.", library, rows[len(rows)-1].FixedIn),
 	}
 	switch {
 	case in.cluster.Version.IsBefore(scenario.V40):
@@ -79,8 +87,9 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.
 	case !in.isVersionKnown():
 		f.Evidence += " The files do not give the cluster's version."
 		if isCertain(row) {
-			in.undecided = append(in.undecided, fmt.Sprintf("The version of Kafka is a guess, and %s %s does not work with Kafka 4. "+
-				"Supply it with --set %s.kafka=VERSION.", library, d.Versions, in.cluster.OverridePath()))
+			in.undecided = append(in.undecided,
+				fmt.Sprintf("The version of Kafka is a guess, and %s %s does not work with Kafka 4. "+
+					"Supply it with --set %s.kafka=VERSION.", library, d.Versions, in.cluster.OverridePath()))
 		}
 	case isCertain(row):
 		f.Severity = Critical
@@ -103,16 +112,19 @@ func (c client) checkRecordFormat(otherSettings []scenario.Setting) {
 		return
 	}
 	f := Finding{
-		Severity: Critical, Rule: ClientVersionRule, statement: s.Name + "=" + s.Value + ", which selects a record format that Kafka 4 rejects",
-		Evidence: "Kafka 4 removed the request versions of the record format before 0.11 (KIP-896).",
-		Fix:      "Set " + s.Name + " to the version of the cluster, or to the newest that the library supports.",
+		Severity:  Critical,
+		Rule:      ClientVersionRule,
+		statement: s.Name + "=" + s.Value + ", which selects a record format that Kafka 4 rejects",
+		Evidence:  "Kafka 4 removed the request versions of the record format before 0.11 (KIP-896).",
+		Fix:       "Set " + s.Name + " to the version of the cluster, or to the newest that the library supports.",
 	}
 	if c.in.cluster.Version.IsKafka3() {
 		f.Severity = Info
 	} else if !c.in.isVersionKnown() {
 		f.Severity = Warning
-		c.in.undecided = append(c.in.undecided, fmt.Sprintf("The version of Kafka is a guess, and %s=%s of %s does not work with Kafka 4. "+
-			"Supply it with --set %s.kafka=VERSION.", s.Name, s.Value, c.name, c.in.cluster.OverridePath()))
+		c.in.undecided = append(c.in.undecided,
+			fmt.Sprintf("The version of Kafka is a guess, and %s=%s of %s does not work with Kafka 4. "+
+				"Supply it with --set %s.kafka=VERSION.", s.Name, s.Value, c.name, c.in.cluster.OverridePath()))
 	}
 	c.add(f, s.Name)
 }

@@ -38,8 +38,8 @@ func (s *simulations) newLaboratory(environment string, setup *Setup, r *Report)
 	return &laboratory{environment: environment, setup: setup, report: r, simulate: s.run, runs: s.runs}
 }
 
-// run simulates a scenario, unless it has the result. The budget is checked only while no run is in progress, so it does
-// not depend on the order in which runs end.
+// run simulates a scenario, unless it has the result. The budget is checked only while no run is in
+// progress, so it does not depend on the order in which runs end.
 func (s *simulations) run(ctx context.Context, what string, spec *scenario.Spec) (*result.Set, error) {
 	hash := spec.ComputeHash()
 	s.mutex.Lock()
@@ -74,7 +74,9 @@ func (s *simulations) complete(ctx context.Context, labs []*laboratory, isAccept
 		s.testFindings(ctx, labs, func(*Finding) bool { return true })
 	}
 	isFailed := slices.ContainsFunc(labs, func(l *laboratory) bool {
-		return slices.ContainsFunc(l.report.Findings, func(f Finding) bool { return f.Severity == Critical && !isAccepted(&f) })
+		return slices.ContainsFunc(l.report.Findings, func(f Finding) bool {
+			return f.Severity == Critical && !isAccepted(&f)
+		})
 	})
 	defer func(onFindings work.Units) { s.spent = onFindings }(s.spent)
 	s.spent = 0 // The ordinary failures can change the verdict, so they have a budget of their own.
@@ -110,12 +112,17 @@ func (s *simulations) testFindings(ctx context.Context, labs []*laboratory, isSe
 			}
 		}
 	}
-	slices.SortStableFunc(tasks, func(a, b task) int { return cmp.Compare(a.finding.Severity.rank(), b.finding.Severity.rank()) })
+	slices.SortStableFunc(tasks, func(a, b task) int {
+		return cmp.Compare(a.finding.Severity.rank(), b.finding.Severity.rank())
+	})
 	for _, t := range tasks {
 		switch {
 		case !isSelected(t.finding):
 		case (s.spent >= simulationBudget || ctx.Err() != nil) && s.runs[t.runsKey(t.finding.experiment)] == nil:
-			t.finding.addResult(testResult{evidence: "This was not simulated, because other findings have used up the audit's time.", effect: untestedFix})
+			t.finding.addResult(testResult{
+				evidence: "This was not simulated, because other findings have used up the audit's time.",
+				effect:   untestedFix,
+			})
 		default:
 			t.test(ctx, t.finding)
 		}

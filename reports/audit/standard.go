@@ -135,23 +135,29 @@ func (s *Setup) isGrounded(failure string) bool {
 	return failure != standard.Burst || !s.IsTrafficAssumed
 }
 
-// ordinaryCases returns the scenarios of the ordinary failures, and reports those that cannot be simulated. Like a trial,
-// they run at a lower rate if the traffic is only assumed. Their record counts must be multiplied by scale.
+// ordinaryCases returns the scenarios of the ordinary failures, and reports those that cannot be
+// simulated. Like a trial, they run at a lower rate if the traffic is only assumed. Their record
+// counts must be multiplied by scale.
 func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase, scale float64) {
 	r := l.report
 	spec := l.setup.Spec
 	if len(spec.Topics)+len(spec.Producers)+len(spec.Groups) > maxTableSize {
-		r.Notes = append(r.Notes, "the ordinary failures were not simulated with all topics and clients, because there are too many; "+
-			"save the scenario with --write, and run `kafkasim check FILE --faults standard`")
+		r.Notes = append(r.Notes,
+			"the ordinary failures were not simulated with all topics and clients, because there are too many; "+
+				"save the scenario with --write, and run `kafkasim check FILE --faults standard`")
 		return nil, 1
 	}
-	overrides := []scenario.Override{{Path: "replications", Value: "2"}, {Path: spec.Clusters[0].OverridePath() + ".logs", Value: "empty"}}
+	overrides := []scenario.Override{
+		{Path: "replications", Value: "2"}, {Path: spec.Clusters[0].OverridePath() + ".logs", Value: "empty"},
+	}
 	scale = 1
 	if l.setup.IsTrafficAssumed && len(spec.Overrides) == 0 {
 		scale = draft.AssumedRate / maxTrialRate
 		for i := range spec.Producers {
 			p := &spec.Producers[i]
-			overrides = append(overrides, scenario.Override{Path: "producers." + p.Name + ".rate", Value: fmt.Sprintf("%f/s", p.Rate.PeakWithoutBursts()/scale)})
+			overrides = append(overrides, scenario.Override{
+				Path: "producers." + p.Name + ".rate", Value: fmt.Sprintf("%f/s", p.Rate.PeakWithoutBursts()/scale),
+			})
 		}
 	}
 	spec, err := l.setup.withOverrides(overrides...)
@@ -172,7 +178,8 @@ func (l *laboratory) ordinaryCases(isDecisive bool) (cases []standard.FaultCase,
 
 // describeTable returns the assumptions of the table of failures, given its scenario of a broker crash.
 func describeTable(crash *scenario.Spec, scale float64) string {
-	text := "In the table, a failed broker or zone is back after " + format.RoundedSeconds(crash.Faults[0].Duration.Seconds()) +
+	text := "In the table, a failed broker or zone is back after " +
+		format.RoundedSeconds(crash.Faults[0].Duration.Seconds()) +
 		". A longer outage can cause longer stalls and more alerts."
 	if scale > 1 {
 		text += fmt.Sprintf(" The table is simulated at %d records/s, and its record counts are scaled.", maxTrialRate)
@@ -180,7 +187,8 @@ func describeTable(crash *scenario.Spec, scale float64) string {
 	return text
 }
 
-// addFailedCase reports an ordinary failure that cannot be simulated. It is only a note unless the verdict depends on it.
+// addFailedCase reports an ordinary failure that cannot be simulated. It is only a note unless the
+// verdict depends on it.
 func (r *Report) addFailedCase(subject, reason string, isDecisive bool) {
 	if isDecisive {
 		r.addUnsimulated(subject, reason)
@@ -200,9 +208,12 @@ func (r *Report) addUnexplainedLoss(o *Outcome, setup *Setup) {
 		return
 	}
 	r.addClusterFinding(setup, Finding{
-		Severity: Critical, Rule: "simulated-loss",
-		statement: "An ordinary failure loses acknowledged records", Evidence: fmt.Sprintf("With this failure (%s), %s.", strings.ToLower(o.Failure), o.describe()),
-		Fix: "Save the scenario with --write, and run `kafkasim check FILE --faults standard` on it to find the cause.",
+		Severity:  Critical,
+		Rule:      "simulated-loss",
+		statement: "An ordinary failure loses acknowledged records",
+		Evidence:  fmt.Sprintf("With this failure (%s), %s.", strings.ToLower(o.Failure), o.describe()),
+		Fix: "Save the scenario with --write, and run `kafkasim check FILE --faults standard` on it to find " +
+			"the cause.",
 	})
 }
 
@@ -219,7 +230,8 @@ func (r *Report) addClusterFinding(setup *Setup, f Finding) {
 func (r *Report) noteBlindAlerts(set *result.Set) {
 	for i := range set.Alerts {
 		if set.Alerts[i].Blind {
-			r.Notes = append(r.Notes, "the alert "+set.Alerts[i].Rule+" cannot fire, because its metrics are not simulated")
+			r.Notes = append(r.Notes,
+				"the alert "+set.Alerts[i].Rule+" cannot fire, because its metrics are not simulated")
 		}
 	}
 }

@@ -28,7 +28,8 @@ func (in *inspector) collectGuesses() {
 		}
 		owner, _, _ := strings.Cut(g.Path, ".config.")
 		isAssumed := in.StandIns[g.Path] || (key == "acks" && in.StandIns[owner])
-		isDecisive := (kafkaconfig.IsDurabilitySetting(key) && key != draft.DefaultReplicationSetting) || key == "racks" || key == "brokers"
+		isDecisive := (kafkaconfig.IsDurabilitySetting(key) && key != draft.DefaultReplicationSetting) ||
+			key == "racks" || key == "brokers"
 		if isDecisive && !isAssumed && !in.explained[g.Path] {
 			at, _ := splitReason(g)
 			replicas := in.Replication[strings.TrimSuffix(g.Path, ".replication_factor")]
@@ -74,14 +75,16 @@ func splitReason(g scenario.Guess) (at, reason string) {
 
 func describeGuess(g scenario.Guess) string {
 	if g.Key() == "racks" {
-		return fmt.Sprintf("The files do not list the brokers' zones. Supply their number with --set %s=VALUE.", result.ShellQuote(g.Path))
+		return fmt.Sprintf("The files do not list the brokers' zones. Supply their number with --set %s=VALUE.",
+			result.ShellQuote(g.Path))
 	}
 	subject := "The value of " + g.Key()
 	at, reason := splitReason(g)
 	if at != "" {
 		subject = at + ": " + g.Key()
 	}
-	return fmt.Sprintf("%s is a guess, because %s. Supply it with --set %s=VALUE.", subject, reason, result.ShellQuote(g.Path))
+	return fmt.Sprintf("%s is a guess, because %s. Supply it with --set %s=VALUE.",
+		subject, reason, result.ShellQuote(g.Path))
 }
 
 // addUnknowns adds a sentence for each cause and file among the notes that may hide a critical finding. A line of
@@ -140,10 +143,13 @@ func withoutReported(notes []inventory.Note, findings []Finding, lines func(file
 			return false
 		}
 		rule := map[string]string{clue.Acks: "acks", clue.ReplicationFactor: "single-replica"}[weak[0].Name]
-		words := regex.Cached(`[\w.-]+`).FindAllString(strings.Join(all[max(0, n.Line-1-distance):min(len(all), n.Line+distance)], "\n"), -1)
+		words := regex.Cached(`[\w.-]+`).FindAllString(
+			strings.Join(all[max(0, n.Line-1-distance):min(len(all), n.Line+distance)], "\n"), -1,
+		)
 		return slices.ContainsFunc(findings, func(f Finding) bool {
 			return f.Severity == Critical && f.Rule == rule &&
-				(f.Location() == n.Location || (f.noun == "topic" && slices.ContainsFunc(f.Subjects, func(topic string) bool { return slices.Contains(words, topic) })))
+				(f.Location() == n.Location || (f.noun == "topic" &&
+					slices.ContainsFunc(f.Subjects, func(topic string) bool { return slices.Contains(words, topic) })))
 		})
 	})
 }

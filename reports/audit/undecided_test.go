@@ -27,8 +27,16 @@ func TestEachLineOfCodeHasOneUnknown(t *testing.T) {
 	guessed := configfile.Location{File: "app.py", Line: 1}
 	noted := configfile.Location{File: "app.py", Line: 2}
 	r := auditCode(t, &inventory.Code{
-		Topics: []inventory.CodeTopic{{Location: guessed, Settings: []inventory.CodeSetting{{Name: inventory.CodeReplicas, Location: guessed, IsUnknown: true}}}},
-		Notes:  []inventory.Note{{Location: noted, Text: "first", AffectsDurability: true}, {Location: noted, Text: "second", AffectsDurability: true}},
+		Topics: []inventory.CodeTopic{
+			{
+				Location: guessed,
+				Settings: []inventory.CodeSetting{{Name: inventory.CodeReplicas, Location: guessed, IsUnknown: true}},
+			},
+		},
+		Notes: []inventory.Note{
+			{Location: noted, Text: "first", AffectsDurability: true},
+			{Location: noted, Text: "second", AffectsDurability: true},
+		},
 	})
 	if len(r.Undecided) != 2 {
 		t.Errorf("got %q, want one unknown for each line", r.Undecided)
@@ -39,10 +47,14 @@ func TestConsumerWithUnreadHandlerIsAnAssumption(t *testing.T) {
 	t.Parallel()
 	for _, isRead := range []bool{false, true} {
 		r := auditCode(t, &inventory.Code{Clients: []inventory.CodeClient{{
-			Scope: kafkaconfig.ConsumerScope, Library: kafkaconfig.KafkaPython, Location: configfile.Location{File: "app.py", Line: 1},
-			Group: []inventory.Property{{Value: "billing"}}, IsHandlerRead: isRead,
+			Scope:         kafkaconfig.ConsumerScope,
+			Library:       kafkaconfig.KafkaPython,
+			Location:      configfile.Location{File: "app.py", Line: 1},
+			Group:         []inventory.Property{{Value: "billing"}},
+			IsHandlerRead: isRead,
 		}}})
-		if slices.ContainsFunc(r.Assumptions, func(text string) bool { return strings.Contains(text, "billing") }) == isRead {
+		if slices.ContainsFunc(r.Assumptions,
+			func(text string) bool { return strings.Contains(text, "billing") }) == isRead {
 			t.Errorf("IsHandlerRead=%t: got %q", isRead, r.Assumptions)
 		}
 	}

@@ -18,21 +18,31 @@ import (
 
 // A Report holds the bounds of one scenario. Its JSON is the output of `kafkasim bounds --json`.
 type Report struct {
-	Scenario                string                   `json:"scenario"`
-	SpecSHA256              string                   `json:"spec_sha256"`
-	InputWarnings           []string                 `json:"doubts,omitempty"` // ways in which the scenario's files may have been misinterpreted
-	Assumptions             []string                 `json:"assumptions"`
-	FaultEpisodes           []guarantee.FaultEpisode `json:"parts,omitempty"` // groups of overlapping injected faults; each group is bounded separately
-	UpperBounds             []guarantee.Bound        `json:"bounds"`
-	BrokerTrafficAndStorage []guarantee.Bound        `json:"volumes"` // traffic and storage of an average broker under steady load
-	LagDrainBounds          []guarantee.Bound        `json:"drains"`  // upper bounds on the catch-up time (lag.drain), one per consumer group
+	Scenario   string `json:"scenario"`
+	SpecSHA256 string `json:"spec_sha256"`
+	// ways in which the scenario's files may have been misinterpreted
+	InputWarnings []string `json:"doubts,omitempty"`
+	Assumptions   []string `json:"assumptions"`
+	// groups of overlapping injected faults; each group is bounded separately
+	FaultEpisodes []guarantee.FaultEpisode `json:"parts,omitempty"`
+	UpperBounds   []guarantee.Bound        `json:"bounds"`
+	// traffic and storage of an average broker under steady load
+	BrokerTrafficAndStorage []guarantee.Bound `json:"volumes"`
+	// upper bounds on the catch-up time (lag.drain), one per consumer group
+	LagDrainBounds []guarantee.Bound `json:"drains"`
 }
 
 // Compute returns the report of upper bounds on the metrics of the scenario spec.
 func Compute(spec *scenario.Spec) Report {
 	r := Report{
-		Scenario: spec.Name, SpecSHA256: spec.SHA256, InputWarnings: spec.AmbiguityWarnings(), Assumptions: guarantee.BoundAssumptions(),
-		FaultEpisodes: guarantee.FaultEpisodes(spec), UpperBounds: guarantee.Bounds(spec), BrokerTrafficAndStorage: plan.TrafficBounds(spec), LagDrainBounds: []guarantee.Bound{},
+		Scenario:                spec.Name,
+		SpecSHA256:              spec.SHA256,
+		InputWarnings:           spec.AmbiguityWarnings(),
+		Assumptions:             guarantee.BoundAssumptions(),
+		FaultEpisodes:           guarantee.FaultEpisodes(spec),
+		UpperBounds:             guarantee.Bounds(spec),
+		BrokerTrafficAndStorage: plan.TrafficBounds(spec),
+		LagDrainBounds:          []guarantee.Bound{},
 	}
 	if note := spec.DescribeCompressionRatios(); note != "" {
 		r.Assumptions = append(r.Assumptions, note)
@@ -59,10 +69,13 @@ func (r *Report) Text(width int) []byte {
 		}
 	}
 	writeSection("WORST CASE IN ANY RUN", r.UpperBounds)
-	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool { return b.Metric == metricname.RecordsLostAcked && !b.Known }) {
+	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool {
+		return b.Metric == metricname.RecordsLostAcked && !b.Known
+	}) {
 		out.WriteString("\n")
-		render.WriteHangingIndent(&out, "", "\"No bound\" means that no formula covers every possible run of this scenario. "+
-			"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).", width)
+		render.WriteHangingIndent(&out, "",
+			"\"No bound\" means that no formula covers every possible run of this scenario. "+
+				"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).", width)
 	}
 	writeSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage)
 	out.WriteString("\nASSUMPTIONS\n")

@@ -48,16 +48,26 @@ func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, di
 			b.assumptions = append(b.assumptions, text)
 		}
 	}
-	b.pricedLoad = fmt.Sprintf("The cost is for %s, with an average of %s written and %s read. The total leaves out clients and staff.",
-		c.Title, formatLoad(d.PeakIngress, d.MeanToPeakRatio), formatLoad(d.PeakIngress, d.MeanToPeakRatio*d.ConsumerGroupsPerByte))
+	b.pricedLoad = fmt.Sprintf(
+		"The cost is for %s, with an average of %s written and %s read. The total leaves out clients and staff.",
+		c.Title, formatLoad(d.PeakIngress, d.MeanToPeakRatio),
+		formatLoad(d.PeakIngress, d.MeanToPeakRatio*d.ConsumerGroupsPerByte),
+	)
 	assume(true, b.pricedLoad)
 	if HasGuessedConsumers(spec) {
 		b.today.Cost.Consumers = 0
 		b.DropResizingAdvice("the consumers are only assumed")
-		assume(true, "Each further group that reads all topics adds "+format.Money(c.TransferCostPerGroup(*d), c.Currency)+". To price your own groups, run `kafkasim plan --cluster FILE --groups N`.")
+		assume(true, "Each further group that reads all topics adds "+
+			format.Money(c.TransferCostPerGroup(*d), c.Currency)+
+			". To price your own groups, run `kafkasim plan --cluster FILE --groups N`.")
 	}
-	assume(c.FindInstanceType(cluster.Brokers[0].Hardware) == nil, "The instance type is unknown, so the brokers are priced as "+b.today.Machine.Name+", the cheapest type that can carry the load.")
-	assume(diskSize == 0 && b.today.Disk.Volume != nil, "The disk size is unknown, so each broker is priced with the "+describeDisk(b.today.Disk)+" that it needs.")
+	assume(
+		c.FindInstanceType(cluster.Brokers[0].Hardware) == nil,
+		"The instance type is unknown, so the brokers are priced as "+b.today.Machine.Name+
+			", the cheapest type that can carry the load.",
+	)
+	assume(diskSize == 0 && b.today.Disk.Volume != nil,
+		"The disk size is unknown, so each broker is priced with the "+describeDisk(b.today.Disk)+" that it needs.")
 	assume(d.Zones < 2, "The brokers are not in several racks, so no transfer between zones is counted.")
 	assume(d.FetchesFromFollowers, "Consumers are assumed to fetch from the nearest replica.")
 	b.assumptions = append(b.assumptions, describePrices(c)...)
@@ -76,12 +86,15 @@ func (b *Bill) advisesResizing() bool {
 
 // HasGuessedConsumers reports whether the only group of a scenario is a placeholder from init or audit.
 func HasGuessedConsumers(spec *scenario.Spec) bool {
-	return len(spec.Groups) == 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Key() == "group" })
+	return len(spec.Groups) == 1 &&
+		slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Key() == "group" })
 }
 
 // hasGuessedTopicRates reports whether only the total rate of several topics is known.
 func hasGuessedTopicRates(spec *scenario.Spec) bool {
-	return len(spec.Topics) > 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic) })
+	return len(spec.Topics) > 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool {
+		return strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
+	})
 }
 
 func (b *Bill) formatTotal() string {
@@ -89,10 +102,18 @@ func (b *Bill) formatTotal() string {
 }
 
 func (b *Bill) sections() []render.CapacitySection {
-	cost := render.CapacitySection{Title: "Cost", Notes: b.assumptions, Table: append([][]string{{"", "per month"}, {"total", b.formatTotal()}}, costRows([]plan.Plan{*b.today})...)}
+	cost := render.CapacitySection{
+		Title: "Cost",
+		Notes: b.assumptions,
+		Table: append([][]string{{"", "per month"}, {"total", b.formatTotal()}}, costRows([]plan.Plan{*b.today})...),
+	}
 	savings := stepsSection("Possible savings", &b.request, b.savings)
 	if len(b.savings) > 0 {
-		addNotef(&savings, "The savings are calculated. To simulate a cheaper cluster, run `kafkasim plan FILE --optimize --provider %s`.", b.savings[len(b.savings)-1].Plan.Catalogue.Provider)
+		addNotef(
+			&savings, "The savings are calculated. To simulate a cheaper cluster, "+
+				"run `kafkasim plan FILE --optimize --provider %s`.",
+			b.savings[len(b.savings)-1].Plan.Catalogue.Provider,
+		)
 		if !b.today.Catalogue.IsBuiltIn() {
 			savings.Notes = []string{"The savings are calculated, not simulated."}
 		}
@@ -113,7 +134,10 @@ type BillJSON struct {
 
 func (b *Bill) json() *BillJSON {
 	c := b.today.Catalogue
-	return &BillJSON{c.Provider, c.Currency, b.today.Cost.Total(), b.today.Cost.Lines, b.today.Cost.Consumers, savingsJSON(&b.request, b.savings), b.assumptions}
+	return &BillJSON{
+		c.Provider, c.Currency, b.today.Cost.Total(), b.today.Cost.Lines, b.today.Cost.Consumers,
+		savingsJSON(&b.request, b.savings), b.assumptions,
+	}
 }
 
 // AuditCost returns the bill in the short form that an audit shows.

@@ -31,15 +31,19 @@ type Planner struct {
 	// ParseScenario parses the scenario of a planned cluster and reads the files that it references.
 	ParseScenario func(source []byte, overrides ...scenario.Override) (*scenario.Spec, error)
 
-	OutputPath              string // file to which the best plan is written as a scenario, or PlaceholderOutputPath
-	LoadAssumption          string // sentence on what was assumed when the load was derived from the scenario; may be empty
-	ReplicationFactorReason string // explanation of the planner's choice of replication factor; empty if the user specified one
+	OutputPath string // file to which the best plan is written as a scenario, or PlaceholderOutputPath
+	// sentence on what was assumed when the load was derived from the scenario; may be empty
+	LoadAssumption string
+	// explanation of the planner's choice of replication factor; empty if the user specified one
+	ReplicationFactorReason string
 
-	SimulationOutcomes   []proof.PlanVerification // simulation outcomes, in the order of Recommendation.Plans
-	NotSimulatedReason   string                   // which candidate clusters were not simulated, and why; empty if all were
-	DurabilityObjectives []scenario.Objective     // durability objectives, which need the yearly model
-	DurabilityVerdicts   []result.ObjectiveResult // yearly model's verdicts on DurabilityObjectives for the best cluster
-	DurabilityCoverage   string                   // sentences on the failures that those verdicts cover
+	SimulationOutcomes []proof.PlanVerification // simulation outcomes, in the order of Recommendation.Plans
+	// which candidate clusters were not simulated, and why; empty if all were
+	NotSimulatedReason   string
+	DurabilityObjectives []scenario.Objective // durability objectives, which need the yearly model
+	// yearly model's verdicts on DurabilityObjectives for the best cluster
+	DurabilityVerdicts []result.ObjectiveResult
+	DurabilityCoverage string // sentences on the failures that those verdicts cover
 
 	AppliedSavings []plan.SavingStep // steps that --optimize has applied to the request
 	RunnersUp      []plan.Plan       // calculated plans that a comparison of providers leaves out
@@ -75,7 +79,9 @@ func (p *Planner) PlatformNotes() []string {
 // withPlatformNotes puts the PlatformNotes, if there are any, before the other sections of a report.
 func (p *Planner) withPlatformNotes(r *render.CapacityReport) *render.CapacityReport {
 	if notes := p.PlatformNotes(); len(notes) > 0 {
-		r.Sections = slices.Insert(r.Sections, 0, render.CapacitySection{Title: "Changes for " + p.InstanceCatalogue.Platform.Name, Notes: notes})
+		r.Sections = slices.Insert(r.Sections, 0, render.CapacitySection{
+			Title: "Changes for " + p.InstanceCatalogue.Platform.Name, Notes: notes,
+		})
 	}
 	return r
 }

@@ -122,8 +122,13 @@ func (s *script) cluster(t *testing.T, d *datadriven.TestData, set string) *Clus
 	d.MaybeScanArgs(t, "survive", &survive)
 	failures := map[string]plan.ClusterState{"nothing": plan.Healthy, "broker": plan.BrokerLost, "zone": plan.ZoneLost}
 	request := &plan.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: 0.05, Demand: plan.Demand{
-		RecordSize: unit.KiB, Zones: 3, ToleratedFailure: failures[survive], ConsumerThroughput: 10e6,
-		ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute, MaxRereplicationTime: 48 * time.Hour,
+		RecordSize:              unit.KiB,
+		Zones:                   3,
+		ToleratedFailure:        failures[survive],
+		ConsumerThroughput:      10e6,
+		ToleratedConsumerOutage: 10 * time.Minute,
+		MaxCatchUpTime:          30 * time.Minute,
+		MaxRereplicationTime:    48 * time.Hour,
 	}}
 	if err := request.Demand.SetLoadFromScenario(spec); err != nil {
 		d.Fatalf(t, "%v", err)
@@ -142,8 +147,13 @@ func (s *script) planner(t *testing.T, d *datadriven.TestData, catalogue *plan.C
 	t.Helper()
 	c := s.cluster(t, d, d.Input)
 	p := &Planner{
-		InstanceCatalogue: catalogue, Request: c.PlanningRequest, Recommendation: catalogue.Recommend(c.PlanningRequest),
-		Spec: c.Spec, ScenarioSource: s.source, ParseScenario: parseScenario, OutputPath: PlaceholderOutputPath,
+		InstanceCatalogue: catalogue,
+		Request:           c.PlanningRequest,
+		Recommendation:    catalogue.Recommend(c.PlanningRequest),
+		Spec:              c.Spec,
+		ScenarioSource:    s.source,
+		ParseScenario:     parseScenario,
+		OutputPath:        PlaceholderOutputPath,
 	}
 	if d.HasArg("safety") {
 		if err := p.PlanSafetyOptions(true); err != nil {

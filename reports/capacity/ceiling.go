@@ -24,7 +24,12 @@ type CeilingJSON struct {
 
 // ReportOnCeiling reports the result of a search for the cluster's ceiling.
 func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport, ClusterJSON) {
-	x := &CeilingJSON{LimitedBy: found.Limit.Name, Evidence: found.Limit.Evidence, IsLowerBound: !found.IsFound, Caveats: c.ceilingCaveats(found)}
+	x := &CeilingJSON{
+		LimitedBy:    found.Limit.Name,
+		Evidence:     found.Limit.Evidence,
+		IsLowerBound: !found.IsFound,
+		Caveats:      c.ceilingCaveats(found),
+	}
 	for i := range c.Spec.Producers {
 		p := &c.Spec.Producers[i]
 		records := found.Factor * ceiling.PeakRate(c.Spec, p)
@@ -34,9 +39,16 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 	bytes := format.ApproximateQuantity(x.BytesPerSecond, "bytes/s")
 	records := format.ApproximateQuantity(x.RecordsPerSecond, "records")
 	r := &render.CapacityReport{
-		Title: "Ceiling of " + c.Spec.Name, Verdict: result.Pass, Caveats: inputWarnings(c.Spec, c.LoadAssumption), ScenarioYAML: string(c.ScenarioSource),
-		Headline: fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy), Details: x.Evidence,
-		Sections: []render.CapacitySection{c.limitsSection("Calculated limits"), {Title: "What was tested", Notes: append(describeCeilingSearch(&found), x.Caveats...)}},
+		Title:        "Ceiling of " + c.Spec.Name,
+		Verdict:      result.Pass,
+		Caveats:      inputWarnings(c.Spec, c.LoadAssumption),
+		ScenarioYAML: string(c.ScenarioSource),
+		Headline:     fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy),
+		Details:      x.Evidence,
+		Sections: []render.CapacitySection{
+			c.limitsSection("Calculated limits"),
+			{Title: "What was tested", Notes: append(describeCeilingSearch(&found), x.Caveats...)},
+		},
 	}
 	switch {
 	case !found.IsFound:
@@ -49,14 +61,16 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 		if found.Factor > 0 {
 			known = "between " + bytes + " and "
 		}
-		r.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) + ". " + r.Details
+		r.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) +
+			". " + r.Details
 	case found.Factor == 0:
 		r.Verdict = result.Fail
 		r.Headline = "No load passes: even a light load fails because of " + x.LimitedBy + "."
 		r.Details += " Use `kafkasim run` to find the cause."
 	case found.Factor < 1:
 		r.Verdict = result.Fail
-		r.Details = r.Details + " The ceiling is only " + format.WholePercent(found.Factor) + " of the scenario's peak load."
+		r.Details = r.Details + " The ceiling is only " + format.WholePercent(found.Factor) +
+			" of the scenario's peak load."
 	default:
 		r.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
@@ -75,7 +89,11 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 }
 
 func describeCeilingSearch(found *ceiling.Result) []string {
-	notes := []string{"All producers were scaled together, to find the highest load with no growing backlog. The search stops within " + format.WholePercent(ceiling.Precision) + ". Bytes are counted after compression."}
+	notes := []string{
+		"All producers were scaled together, to find the highest load with no growing backlog. " +
+			"The search stops within " + format.WholePercent(ceiling.Precision) +
+			". Bytes are counted after compression.",
+	}
 	if !found.IsFound || found.Factor == 0 {
 		return notes
 	}
@@ -85,27 +103,40 @@ func describeCeilingSearch(found *ceiling.Result) []string {
 	}
 	for i := range found.Objectives.Results {
 		o := &found.Objectives.Results[i]
-		notes = append(notes, fmt.Sprintf("The objective %s was tested %s. At the ceiling, the value is %s.", o.Expression, scope, format.ApproximateQuantity(o.Observed, o.Unit)))
+		notes = append(notes, fmt.Sprintf("The objective %s was tested %s. At the ceiling, the value is %s.",
+			o.Expression, scope, format.ApproximateQuantity(o.Observed, o.Unit)))
 	}
-	return append(notes, "A real ceiling can differ by a factor of two (docs/benchmarks.md), so confirm it with a load test.",
+	return append(notes,
+		"A real ceiling can differ by a factor of two (docs/benchmarks.md), so confirm it with a load test.",
 		"The ceiling leaves no headroom. For the load that the brokers can carry during failures, remove --ceiling.")
 }
 
 // ceilingCaveats returns sentences on why the real ceiling may be lower.
 func (c *Cluster) ceilingCaveats(found ceiling.Result) (caveats []string) {
 	if found.UsesFlowModel {
-		caveats = append(caveats, "This load needs the flow model, which may miss the limit of a single thread or connection.")
+		caveats = append(caveats,
+			"This load needs the flow model, which may miss the limit of a single thread or connection.")
 	}
 	for i := range c.Spec.Producers {
 		if p := &c.Spec.Producers[i]; !ceiling.CanFillBatches(c.Spec, p) {
-			caveats = append(caveats, "Producer "+p.Name+" cannot fill its batches, because buffer.memory does not hold one batch.size per partition. Raise buffer.memory, or the real ceiling may be much lower.")
+			caveats = append(caveats, "Producer "+
+				p.Name+" cannot fill its batches, because buffer.memory does not hold one batch.size per partition. "+
+				"Raise buffer.memory, or the real ceiling may be much lower.")
 		}
 	}
-	if found.Factor > 0 && slices.ContainsFunc(c.Spec.Objectives, func(o scenario.Objective) bool { return strings.Contains(o.Metric, ".latency") }) {
+	if found.Factor > 0 && slices.ContainsFunc(c.Spec.Objectives, func(o scenario.Objective) bool {
+		return strings.Contains(o.Metric, ".latency")
+	}) {
 		if found.Objectives.AreFromFlowModel {
-			caveats = append(caveats, "Latencies come from the flow model, which understates the queues of nearly saturated brokers. Check a few seconds of that load with `kafkasim run --plane batch`.")
+			caveats = append(
+				caveats, "Latencies come from the flow model, which understates the queues of nearly saturated "+
+					"brokers. Check a few seconds of that load with `kafkasim run --plane batch`.",
+			)
 		}
-		caveats = append(caveats, "Real tail latencies are often higher than simulated ones, so a latency objective may fail at a lower load.")
+		caveats = append(
+			caveats, "Real tail latencies are often higher than simulated ones, "+
+				"so a latency objective may fail at a lower load.",
+		)
 	}
 	for _, o := range c.Spec.Objectives {
 		if ceiling.IsUntested(o) {

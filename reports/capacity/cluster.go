@@ -21,8 +21,9 @@ type Cluster struct {
 	PlanningRequest *plan.SizingRequest  // the load that Spec puts on the cluster
 	BrokerCapacity  *plan.BrokerCapacity // the capacity of each broker
 	ScenarioSource  []byte               // YAML text from which Spec was parsed
-	LoadAssumption  string               // sentence on what was assumed when the load was derived from the scenario; may be empty
-	Bill            *Bill                // nil if the cluster cannot be priced
+	// sentence on what was assumed when the load was derived from the scenario; may be empty
+	LoadAssumption string
+	Bill           *Bill // nil if the cluster cannot be priced
 	// HasAssumedGroups is set if --groups replaced the scenario's consumers, whose size and speed are then unknown.
 	HasAssumedGroups bool
 
@@ -43,7 +44,8 @@ func (c *Cluster) Limits(peak time.Duration) []plan.Limit {
 func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 	hasGuessedGroup := c.HasAssumedGroups || HasGuessedConsumers(c.Spec)
 	return slices.DeleteFunc(limits, func(l plan.Limit) bool {
-		return (hasGuessedGroup && l.Group != "") || (c.LoadAssumption != "" && l.Kind == plan.ClientConnections) || c.isOfPlaceholderInstance(l)
+		return (hasGuessedGroup && l.Group != "") || (c.LoadAssumption != "" && l.Kind == plan.ClientConnections) ||
+			c.isOfPlaceholderInstance(l)
 	})
 }
 
@@ -51,8 +53,12 @@ func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 // and the default of one instance. Importers cannot count a producer's instances.
 func (c *Cluster) isOfPlaceholderInstance(l plan.Limit) bool {
 	return l.Kind == plan.ClientConnections &&
-		slices.ContainsFunc(c.Spec.Producers, func(p scenario.Producer) bool { return p.Name == l.Producer && p.Instances == 1 }) &&
-		slices.ContainsFunc(c.Spec.Guesses, func(g scenario.Guess) bool { return strings.HasPrefix(g.Path, "producers."+l.Producer+".") })
+		slices.ContainsFunc(c.Spec.Producers, func(p scenario.Producer) bool {
+			return p.Name == l.Producer && p.Instances == 1
+		}) &&
+		slices.ContainsFunc(c.Spec.Guesses, func(g scenario.Guess) bool {
+			return strings.HasPrefix(g.Path, "producers."+l.Producer+".")
+		})
 }
 
 // assess returns the limits and the headroom of the cluster. If the cluster is too small, it also removes
@@ -62,7 +68,8 @@ func (c *Cluster) assess() *plan.Assessment {
 		c.assessment = plan.Assess(c.Spec, &c.PlanningRequest.Demand, c.BrokerCapacity)
 		c.allLimits = slices.Clone(c.assessment.Limits)
 		c.assessment.Limits = c.withoutGuessedClients(c.assessment.Limits)
-		if c.Bill != nil && c.Bill.advisesResizing() && (c.assessment.Limits[0].Traffic < 1 || isOverloadedByFailure(new(c.tightestUsage()))) {
+		if c.Bill != nil && c.Bill.advisesResizing() &&
+			(c.assessment.Limits[0].Traffic < 1 || isOverloadedByFailure(new(c.tightestUsage()))) {
 			c.Bill.DropResizingAdvice("the cluster cannot carry its load")
 		}
 	}
@@ -75,7 +82,8 @@ func (c *Cluster) JSON() ClusterJSON {
 	j.InputWarnings = inputWarnings(c.Spec, c.LoadAssumption)
 	cleaner := compaction.SteadyDemand(c.Spec, 0)
 	j.CleanerUtilization = cleaner.Utilization()
-	for _, l := range c.Spec.ConnectionLoads() { // Clients add connections as their load grows, so theirs count only if overloaded.
+	// Clients add connections as their load grows, so theirs count only if overloaded.
+	for _, l := range c.Spec.ConnectionLoads() {
 		if l.IsSlow() && (l.IsReplication() || l.Utilization() > 1) {
 			j.SocketUtilization = max(j.SocketUtilization, l.Utilization())
 		}
@@ -95,14 +103,23 @@ func (c *Cluster) Report() *render.CapacityReport {
 	c.explainSharedMachine(r, c.Spec, usages)
 	r.Chart = utilizationChart(d.ToleratedFailure, chartColumn{"used", usages})
 	utilization := utilizationSection("Utilization at peak load", usages)
-	addNotef(&utilization, "The table is for an average broker at sustained rates. `kafkasim run` reports the busiest broker, and counts burst capacity.")
+	addNotef(
+		&utilization,
+		"The table is for an average broker at sustained rates. `kafkasim run` reports the busiest broker, "+
+			"and counts burst capacity.",
+	)
 	r.Sections = []render.CapacitySection{
-		c.limitsSection("Limits"), utilization, c.burstSection(), c.moreBrokersSection(), c.diskSection(), compressionSection(c.Spec), c.recoverySection(usages),
+		c.limitsSection("Limits"), utilization, c.burstSection(), c.moreBrokersSection(), c.diskSection(),
+		compressionSection(c.Spec), c.recoverySection(usages),
 		uploadsSection(c.Spec), compactionSection(c.Spec),
 	}
 	if c.Bill != nil {
 		r.Details += " The cluster costs " + c.Bill.formatTotal() + " per month."
-		r.KeyFigures[0] = render.CapacityFigure{Label: "Cost per month", Value: c.Bill.formatTotal(), Note: describeBrokers(c.brokerCount(), c.Bill.today.Machine.Name)}
+		r.KeyFigures[0] = render.CapacityFigure{
+			Label: "Cost per month",
+			Value: c.Bill.formatTotal(),
+			Note:  describeBrokers(c.brokerCount(), c.Bill.today.Machine.Name),
+		}
 		r.Sections = append(c.Bill.sections(), r.Sections...)
 	}
 	return r
@@ -112,7 +129,9 @@ func (c *Cluster) Report() *render.CapacityReport {
 func (c *Cluster) newReport() *render.CapacityReport {
 	first := &c.assess().Limits[0]
 	return &render.CapacityReport{
-		Title: "Capacity of " + c.Spec.Name, Caveats: inputWarnings(c.Spec, c.LoadAssumption), ScenarioYAML: string(c.ScenarioSource),
+		Title:        "Capacity of " + c.Spec.Name,
+		Caveats:      inputWarnings(c.Spec, c.LoadAssumption),
+		ScenarioYAML: string(c.ScenarioSource),
 		KeyFigures: []render.CapacityFigure{
 			{Label: "Brokers", Value: strconv.Itoa(c.brokerCount()), Note: c.hardware().Name},
 			{Label: "Peak load", Value: formatLoad(c.PlanningRequest.Demand.PeakIngress, 1)},
@@ -131,7 +150,9 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 	if b.IsShared(c.tightestUsage().Resource) {
 		return render.CapacitySection{}
 	}
-	s := render.CapacitySection{Title: "With more brokers", Table: [][]string{{"", "capacity", "gain", "lasts", "reassignment", "throttle"}}}
+	s := render.CapacitySection{
+		Title: "With more brokers", Table: [][]string{{"", "capacity", "gain", "lasts", "reassignment", "throttle"}},
+	}
 	current := c.assess().Limits[0].Traffic
 	isStalled := false
 	for _, added := range []int{max(1, d.Zones), 2 * max(1, d.Zones)} {
@@ -153,7 +174,9 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 		} else {
 			isStalled = true
 		}
-		s.Table = append(s.Table, []string{format.Count(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle})
+		s.Table = append(s.Table, []string{
+			format.Count(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle,
+		})
 		if len(s.Notes) == 0 && (first.IsOfClient() || first.Topic != "") {
 			addNotef(&s, "With %s, the capacity is limited by %s.", format.Count(n+added, "broker"), first.Name)
 		}
@@ -169,7 +192,11 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 	}
 	addBrokerReplacementNote(&s, d.EstimateBrokerReplacement(b, n), d)
 	if !isStalled && d.MaxRereplicationTime > 0 && d.ToleratedFailure != plan.Healthy {
-		addNotef(&s, "These throttles include live replica traffic and use all spare bandwidth. The utilization table instead spreads re-replication over %s.", format.RoundedDuration(d.MaxRereplicationTime))
+		addNotef(
+			&s, "These throttles include live replica traffic and use all spare bandwidth. "+
+				"The utilization table instead spreads re-replication over %s.",
+			format.RoundedDuration(d.MaxRereplicationTime),
+		)
 	}
 	return s
 }
@@ -182,7 +209,8 @@ func (c *Cluster) burstSection() render.CapacitySection {
 			addNotef(&s, "At peak load, %s exceeds even its burst rate.", x.Resource.Label())
 			continue
 		}
-		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.", x.Resource.Label(), format.RoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
+		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.",
+			x.Resource.Label(), format.RoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
 	}
 	return s
 }
@@ -194,11 +222,16 @@ func (c *Cluster) diskSection() render.CapacitySection {
 	if c.BrokerCapacity.HasManagedStorage {
 		return s
 	}
-	addNotef(&s, "Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per replica, and 20 %% stays free.",
-		format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), format.DiskSize(c.assess().RequiredDiskSize), describeRoomForLostBroker(d, c.BrokerCapacity, n))
+	addNotef(
+		&s, "Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per "+
+			"replica, and 20 %% stays free.",
+		format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)),
+		format.DiskSize(c.assess().RequiredDiskSize), describeRoomForLostBroker(d, c.BrokerCapacity, n),
+	)
 	size := cmp.Or(float64(c.BrokerCapacity.DiskSize), c.assess().RequiredDiskSize)
 	if d.TieredBytes > 0 {
-		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.", format.DiskSize(size), format.RoundedDuration(d.LongestObjectStoreOutage(n, size)))
+		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.",
+			format.DiskSize(size), format.RoundedDuration(d.LongestObjectStoreOutage(n, size)))
 	}
 	return s
 }
@@ -216,7 +249,8 @@ func localDiskHint(h *scenario.Hardware) string {
 func (c *Cluster) recoverySection(usages []plan.ResourceUsage) render.CapacitySection {
 	s := render.CapacitySection{Title: "Recovery time", IsDetail: true}
 	if first := plan.FirstToReachLimit(usages); first.State.IsRecovery() {
-		addNotef(&s, "Above %s, %s takes longer than its target.", formatLoad(c.PlanningRequest.Demand.PeakIngress, first.SafeGrowthFactor()), first.State.Label())
+		addNotef(&s, "Above %s, %s takes longer than its target.",
+			formatLoad(c.PlanningRequest.Demand.PeakIngress, first.SafeGrowthFactor()), first.State.Label())
 	}
 	return s
 }

@@ -50,7 +50,8 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 	brokers := describeBrokers(c.brokerCount(), c.hardware().Name)
 	capacity := c.formatCapacityAt(first) + ", limited by " + first.Name
 	subject := brokers
-	isHardware := (first.Kind == plan.BrokerResource && first.Resource != plan.Uploads) || first.Kind == plan.ProviderQuota
+	isHardware := (first.Kind == plan.BrokerResource && first.Resource != plan.Uploads) ||
+		first.Kind == plan.ProviderQuota
 	if !isHardware {
 		subject = "The cluster"
 	}
@@ -60,7 +61,8 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 		r.Verdict = result.Fail
 		r.Headline = subject + " can carry only " + capacity + "."
 		if first.IsDiskSpace() {
-			r.Headline = "The disks are too small: " + brokers + " can store the records of only " + c.formatCapacityAt(first) + "."
+			r.Headline = "The disks are too small: " + brokers + " can store the records of only " +
+				c.formatCapacityAt(first) + "."
 		} else if isHardware {
 			r.Headline = "The cluster is too small: " + r.Headline
 		}
@@ -70,12 +72,15 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 		}
 	case isOverloadedByFailure(&u):
 		r.Verdict = result.Fail
-		r.Headline = fmt.Sprintf("%s can carry %s, but not the current load with %s.", subject, c.formatCapacityAt(first), u.State.Label())
-		r.Cause, r.Fix = format.Sentence(describeBottleneck(&u)+" would be at "+format.WholePercent(u.Utilization())), c.describeFixFor(&u)
+		r.Headline = fmt.Sprintf("%s can carry %s, but not the current load with %s.",
+			subject, c.formatCapacityAt(first), u.State.Label())
+		r.Cause, r.Fix = format.Sentence(describeBottleneck(&u)+" would be at "+format.WholePercent(u.Utilization())),
+			c.describeFixFor(&u)
 	default:
 		r.Verdict = result.Pass
 		r.Headline = subject + " can carry " + capacity + "."
-		r.Details += fmt.Sprintf(" If it grows by %s per month, the capacity lasts %s. %s", format.Percent(growth), formatTimeToGrow(first.Traffic, growth), c.describeHeadroom(&u))
+		r.Details += fmt.Sprintf(" If it grows by %s per month, the capacity lasts %s. %s",
+			format.Percent(growth), formatTimeToGrow(first.Traffic, growth), c.describeHeadroom(&u))
 		if u.FractionOfAllowedLoad() > 1 {
 			r.Fix = c.describeFixFor(&u)
 		}
@@ -93,7 +98,8 @@ func (c *Cluster) describeHeadroom(u *plan.ResourceUsage) string {
 	if u.Resource == plan.DiskSpace {
 		text = "The disks are " + format.WholePercent(u.Utilization()) + " full"
 		if c.PlanningRequest.Demand.NeedsRoomForLostBroker(c.BrokerCapacity, n) {
-			text = fmt.Sprintf("The disks are %s full, or %s with the replicas of a lost broker", format.WholePercent(u.Utilization()*float64(n-1)/float64(n)), format.WholePercent(u.Utilization()))
+			text = fmt.Sprintf("The disks are %s full, or %s with the replicas of a lost broker",
+				format.WholePercent(u.Utilization()*float64(n-1)/float64(n)), format.WholePercent(u.Utilization()))
 		}
 	}
 	most := " (at most " + format.WholePercent(u.MaxUtilization) + ")"
@@ -108,7 +114,8 @@ func (c *Cluster) describeHeadroom(u *plan.ResourceUsage) string {
 	return text + "."
 }
 
-// describeOtherConcerns returns sentences on recovery, replica counts, a single producer and an unknown disk size, or "".
+// describeOtherConcerns returns sentences on recovery, replica counts, a single producer and an
+// unknown disk size, or "".
 func (c *Cluster) describeOtherConcerns(verdict result.Verdict) (text string) {
 	usages := c.assess().Usages
 	first := plan.FirstToReachLimit(usages)
@@ -129,12 +136,14 @@ func describeExcessReplicas(mean, recommended float64) string {
 	return fmt.Sprintf("Each broker has %.0f replicas, more than the recommended %.0f.", mean, recommended)
 }
 
-// describeSingleInstance returns a sentence on a placeholder instance that cannot send a multiple of its traffic, or "".
+// describeSingleInstance returns a sentence on a placeholder instance that cannot send a multiple
+// of its traffic, or "".
 func (c *Cluster) describeSingleInstance(traffic float64) string {
 	c.assess()
 	i := slices.IndexFunc(c.allLimits, c.isOfPlaceholderInstance)
 	if i >= 0 && c.allLimits[i].Traffic < traffic && c.LoadAssumption == "" {
-		return fmt.Sprintf("Producer %s needs more than one instance above a total load of %s.", c.allLimits[i].Producer, c.formatCapacityAt(&c.allLimits[i]))
+		return fmt.Sprintf("Producer %s needs more than one instance above a total load of %s.",
+			c.allLimits[i].Producer, c.formatCapacityAt(&c.allLimits[i]))
 	}
 	return ""
 }
@@ -153,7 +162,8 @@ func (c *Cluster) describeFixFor(u *plan.ResourceUsage) string {
 	switch {
 	case u.Resource == plan.DiskSpace: // Adding brokers is the most expensive way to get disk space.
 		size := max(c.assess().RequiredDiskSize, u.Load/plan.MaxDiskUsage(c.Spec))
-		return fmt.Sprintf("Enlarge each broker's disk from %s to %s, which leaves 10 %% for growth.", format.DiskSize(u.Capacity), format.DiskSize(spareFactor*size))
+		return fmt.Sprintf("Enlarge each broker's disk from %s to %s, which leaves 10 %% for growth.",
+			format.DiskSize(u.Capacity), format.DiskSize(spareFactor*size))
 	case u.Resource == plan.Uploads: // A setting is cheaper than more brokers.
 		uploads := tiered.SteadyUploads(c.Spec, 0)
 		limit, setting := uploads.BrokerLimit()
@@ -163,16 +173,20 @@ func (c *Cluster) describeFixFor(u *plan.ResourceUsage) string {
 		}
 		return fmt.Sprintf("Raise %s to at least %.0f.", setting, value)
 	case u.FractionOfAllowedLoad() <= 1:
-		return "Spread the load evenly over the brokers, with more partitions or other keys. An average broker has enough capacity."
+		return "Spread the load evenly over the brokers, with more partitions or other keys. " +
+			"An average broker has enough capacity."
 	}
-	return "Add " + format.Count(plan.MissingBrokers(u.Load*float64(n), u.Capacity, u.MaxUtilization, n), "broker") + "."
+	return "Add " + format.Count(plan.MissingBrokers(u.Load*float64(n), u.Capacity, u.MaxUtilization, n), "broker") +
+		"."
 }
 
 // explainLimit returns sentences on why the load exceeds a limit, and on what raises it.
 func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 	switch l.Kind {
 	case plan.BrokerResource, plan.ProviderQuota:
-		usages := slices.DeleteFunc(slices.Clone(c.assess().Usages), func(u plan.ResourceUsage) bool { return u.Resource != l.Resource || u.State.IsRecovery() })
+		usages := slices.DeleteFunc(slices.Clone(c.assess().Usages), func(u plan.ResourceUsage) bool {
+			return u.Resource != l.Resource || u.State.IsRecovery()
+		})
 		if len(usages) > 0 {
 			fix = c.describeFixFor(new(plan.UsageClosestToLimit(usages)))
 		}
@@ -188,14 +202,16 @@ func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 	case plan.HotPartition:
 		fix = "Choose keys that spread more evenly, or process each partition with several threads."
 	case plan.PartitionQuota, plan.PartitionUploads:
-		fix = "Give topic " + l.Topic + " at least " + format.Significant(spareFactor*l.Used, 2) + " times as many partitions, and spread the records evenly."
+		fix = "Give topic " + l.Topic + " at least " + format.Significant(spareFactor*l.Used, 2) +
+			" times as many partitions, and spread the records evenly."
 	case plan.ClientQuota:
 		fix = "Raise that quota."
 	case plan.ReplicaFetchers, plan.ClientConnections:
 		fix = describeConnectionFix(c.Spec, l)
 	case plan.LogCleaner:
 		reason := compaction.Limits(c.Spec, 0)[0]
-		return "The log cleaner cannot keep up, because " + reason.Reason + ". Compacted topics therefore need more disk space than shown.", format.Sentence(reason.Fix)
+		return "The log cleaner cannot keep up, because " + reason.Reason +
+			". Compacted topics therefore need more disk space than shown.", format.Sentence(reason.Fix)
 	}
 	return l.Evidence, fix
 }
@@ -203,7 +219,8 @@ func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 // describeConnectionFix suggests larger socket buffers if they are too small, and otherwise more connections.
 func describeConnectionFix(spec *scenario.Spec, limit *plan.Limit) string {
 	for _, l := range spec.ConnectionLoads() {
-		isSubject := (l.IsReplication() && !limit.IsOfClient()) || (l.Producer != nil && l.Producer.Name == limit.Producer) || (l.Group != nil && l.Group.Name == limit.Group)
+		isSubject := (l.IsReplication() && !limit.IsOfClient()) ||
+			(l.Producer != nil && l.Producer.Name == limit.Producer) || (l.Group != nil && l.Group.Name == limit.Group)
 		settings := spec.DescribeAutotuning(&l)
 		if isSubject && settings != "" && l.Utilization() > scenario.SaturatedConnectionUtilization {
 			return "Set " + settings + "."

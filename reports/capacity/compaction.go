@@ -16,7 +16,8 @@ func compactionSection(spec *scenario.Spec) (s render.CapacitySection) {
 	}
 	s.Title = "Compaction"
 	addNotef(&s, "The mean load needs %s of the log cleaner's capacity. On each broker, it reads %s and writes %s.",
-		format.WholePercent(d.Utilization()), formatLoad(unit.ByteRate(d.ReadBytes), 1), formatLoad(unit.ByteRate(d.WrittenBytes), 1))
+		format.WholePercent(d.Utilization()), formatLoad(unit.ByteRate(d.ReadBytes), 1),
+		formatLoad(unit.ByteRate(d.WrittenBytes), 1))
 	limit := compaction.Limits(spec, 0)[0]
 	if d.Utilization() > 1 {
 		addNotef(&s, "It cannot keep up, because %s. %s", limit.Reason, format.Sentence(limit.Fix))

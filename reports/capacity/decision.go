@@ -33,19 +33,28 @@ func (p *Planner) fillDecisionPage(r *render.CapacityReport) {
 			add(string(choice), text)
 		}
 		if !p.Request.Demand.HasStandby {
-			add("Risk", "Without a standby, a region outage stops Kafka. If the region never returns, all data is lost.")
+			add(
+				"Risk", "Without a standby, a region outage stops Kafka. If the region never returns, "+
+					"all data is lost.",
+			)
 		}
 		add(p.summarizeSavings())
 		add("Growth", p.describeGrowthCost())
 	}
 	prices := p.pricesSection()
-	if slices.ContainsFunc(p.comparedPlanners(), func(x *Planner) bool { return x.BestPlan().Partitions != p.BestPlan().Partitions }) {
-		addNotef(&prices, "Consumer costs can differ between the providers, because the number of consumers depends on each plan's number of partitions.")
+	if slices.ContainsFunc(p.comparedPlanners(), func(x *Planner) bool {
+		return x.BestPlan().Partitions != p.BestPlan().Partitions
+	}) {
+		addNotef(
+			&prices, "Consumer costs can differ between the providers, "+
+				"because the number of consumers depends on each plan's number of partitions.",
+		)
 	}
 	providers := p.providersSection()
 	providers.IsDetail = !slices.ContainsFunc(p.Providers, func(x *Planner) bool { return x.status() != p.status() })
 	r.Sections = append([]render.CapacitySection{
-		p.safetySection(), p.savingsSection(), p.durabilitySection(), prices, providers, p.safetyMethodSection(), p.safetyBillsSection(),
+		p.safetySection(), p.savingsSection(), p.durabilitySection(), prices, providers, p.safetyMethodSection(),
+		p.safetyBillsSection(),
 	}, p.detailSections()...)
 }
 
@@ -73,12 +82,14 @@ func (p *Planner) describeGrowthCost() string {
 		return text
 	}
 	limit := p.BestPlan().FirstToReachLimit(&peak)
-	text += fmt.Sprintf(" If the load grows by %s per month, you need more or larger brokers in %s.", format.Percent(growth), formatTimeToGrow(limit.SafeGrowthFactor(), growth))
+	text += fmt.Sprintf(" If the load grows by %s per month, you need more or larger brokers in %s.",
+		format.Percent(growth), formatTimeToGrow(limit.SafeGrowthFactor(), growth))
 	factor := math.Pow(1+growth, monthsPerYear)
 	later := peak.Scaled(factor)
 	later.SimulatedConsumers = peak.SimulatedConsumers * factor
 	if x := p.InstanceCatalogue.BestPlan(&later); x != nil {
-		text += fmt.Sprintf(" After a year, the bill would be about %s per month.", p.formatPrice(format.RoundSignificant(x.Cost.Total(), 2)))
+		text += fmt.Sprintf(" After a year, the bill would be about %s per month.",
+			p.formatPrice(format.RoundSignificant(x.Cost.Total(), 2)))
 	}
 	return text
 }
@@ -105,7 +116,8 @@ func (p *Planner) decideProvider() string {
 		gap := x.BestPlan().Cost.Total() - p.BestPlan().Cost.Total()
 		extra := x.BestPlan().Cost.PriceOf(plan.CostZoneTransfer) - p.BestPlan().Cost.PriceOf(plan.CostZoneTransfer)
 		if c.Cloud == p.InstanceCatalogue.Cloud && gap > 0 && extra >= gap {
-			text = fmt.Sprintf("%s %s is cheaper than %s because it does not charge for replication between zones.", text, p.InstanceCatalogue.Title, c.Title)
+			text = fmt.Sprintf("%s %s is cheaper than %s because it does not charge for replication between zones.",
+				text, p.InstanceCatalogue.Title, c.Title)
 		}
 		return text + " " + c.Title + " is self-managed, so it also takes more staff time."
 	}
@@ -127,13 +139,19 @@ func (p *Planner) decideSafety(choice safetyChoice) string {
 	price, reason := p.describePriceChange(o)
 	switch {
 	case choice == zonesChoice:
-		return fmt.Sprintf("Use %s. Running brokers and clients in one zone would %s, but a zone outage would stop Kafka.", o.plannedName, price)
+		return fmt.Sprintf(
+			"Use %s. Running brokers and clients in one zone would %s, but a zone outage would stop Kafka.",
+			o.plannedName, price,
+		)
 	case !o.isSafer:
-		return fmt.Sprintf("Use %s. Using %s would %s and %s.%s", o.plannedName, o.Name, price, o.Durability.describeLoss(), reason)
+		return fmt.Sprintf("Use %s. Using %s would %s and %s.%s",
+			o.plannedName, o.Name, price, o.Durability.describeLoss(), reason)
 	case p.extraCostOf(o) <= 0:
-		return fmt.Sprintf("Switch to %s, which would %s.%s The current setting would %s.", o.Name, price, reason, planned.Durability.describeLoss())
+		return fmt.Sprintf("Switch to %s, which would %s.%s The current setting would %s.",
+			o.Name, price, reason, planned.Durability.describeLoss())
 	}
-	return fmt.Sprintf("Consider %s, which would %s. The current setting would %s.", o.Name, price, planned.Durability.describeLoss())
+	return fmt.Sprintf("Consider %s, which would %s. The current setting would %s.",
+		o.Name, price, planned.Durability.describeLoss())
 }
 
 // describeTwoZones returns a sentence, after a space, if two replicas in two zones are cheaper. It is
@@ -147,7 +165,8 @@ func (p *Planner) describeTwoZones() string {
 	d.MinBrokers = 0
 	x := p.BestPlan().ResizedFor(&d)
 	if x != nil && three != nil && x.Catalogue.Managed != nil && x.Cost.Total() < three.Cost.Total() {
-		return fmt.Sprintf(" A cluster in two zones would save about %s per month (not simulated), but a zone outage would leave a single copy of the data.",
+		return fmt.Sprintf(" A cluster in two zones would save about %s per month (not simulated), "+
+			"but a zone outage would leave a single copy of the data.",
 			p.formatPrice(format.RoundSignificant(three.Cost.Total()-x.Cost.Total(), 2)))
 	}
 	return ""
@@ -167,7 +186,8 @@ func (p *Planner) describePriceChange(o *SafetyOption) (text, reason string) {
 		return "cost the same", ""
 	}
 	if o.choice == replicasChoice && o.isSafer == (extra < 0) && p.Request.Demand.FetchesFromFollowers {
-		reason = " The cost rises because one of the three zones has no replica, so its consumers pay to read from another zone."
+		reason = " The cost rises because one of the three zones has no replica, " +
+			"so its consumers pay to read from another zone."
 	}
 	if extra < 0 {
 		return "save " + p.formatPrice(-extra) + " per month", reason
@@ -185,14 +205,17 @@ func (d *Durability) describeLoss() string {
 	case d.LostRecords < 1.5:
 		return "lose up to one record per year on average"
 	}
-	return fmt.Sprintf("lose about %s records per year (1 in %s)", d.formatLostRecords(), format.ApproximateQuantity(math.Pow(10, float64(d.Nines)), "records"))
+	return fmt.Sprintf("lose about %s records per year (1 in %s)",
+		d.formatLostRecords(), format.ApproximateQuantity(math.Pow(10, float64(d.Nines)), "records"))
 }
 
 func (p *Planner) decideStandby(o *SafetyOption) string {
 	price := math.Abs(p.extraCostOf(o))
-	rule := " It pays off only if region outages cost you over " + p.formatPrice(format.RoundSignificant(monthsPerYear*price, 3)) + " per year on average."
+	rule := " It pays off only if region outages cost you over " +
+		p.formatPrice(format.RoundSignificant(monthsPerYear*price, 3)) + " per year on average."
 	if o.isSafer {
-		return "Skip the standby. A second cluster in another region would add " + p.formatPrice(price) + " per month." + rule
+		return "Skip the standby. A second cluster in another region would add " + p.formatPrice(price) +
+			" per month." + rule
 	}
 	return "The price includes " + p.formatPrice(price) + " for a standby in another region." + rule
 }
@@ -200,7 +223,9 @@ func (p *Planner) decideStandby(o *SafetyOption) string {
 // summarizeSavings names the savings on which the price depends, or else those that are still possible.
 func (p *Planner) summarizeSavings() (label, text string) {
 	if steps := p.AppliedSavings; len(steps) > 0 {
-		return "To do", fmt.Sprintf("Turn on %s. Otherwise, the bill would be %s per month.", joinSavingNames(steps), p.formatPrice(steps[0].Plan.Cost.Total()+steps[0].Saving)) + p.describeDecisiveSaving()
+		return "To do", fmt.Sprintf("Turn on %s. Otherwise, the bill would be %s per month.",
+			joinSavingNames(steps), p.formatPrice(steps[0].Plan.Cost.Total()+steps[0].Saving)) +
+			p.describeDecisiveSaving()
 	}
 	if x := p.cheapestAfterSavings(); len(x.Recommendation.Savings) > 0 {
 		text = fmt.Sprintf("With %s, %s would cost only %s. Add --optimize to plan that cluster.",
@@ -215,9 +240,13 @@ func (p *Planner) describeDecisiveSaving() string {
 	for _, x := range p.comparedPlanners()[1:] {
 		for i := range p.AppliedSavings {
 			step := &p.AppliedSavings[i]
-			isShared := slices.ContainsFunc(x.AppliedSavings, func(s plan.SavingStep) bool { return s.Kind == step.Kind })
-			if !isShared && !x.hasFailedSimulation() && x.BestPlan().Cost.Total() < p.BestPlan().Cost.Total()+step.Saving {
-				return fmt.Sprintf(" If you cannot use %s, choose %s instead.", step.Kind.Label(), x.InstanceCatalogue.Title)
+			isShared := slices.ContainsFunc(x.AppliedSavings, func(s plan.SavingStep) bool {
+				return s.Kind == step.Kind
+			})
+			if !isShared && !x.hasFailedSimulation() &&
+				x.BestPlan().Cost.Total() < p.BestPlan().Cost.Total()+step.Saving {
+				return fmt.Sprintf(" If you cannot use %s, choose %s instead.",
+					step.Kind.Label(), x.InstanceCatalogue.Title)
 			}
 		}
 	}

@@ -14,13 +14,25 @@ import (
 // ReportOnAddedLoad reports whether the cluster can sustain additional load, which is described in
 // the file called name. The argument spec is the cluster's scenario with that file merged in, and
 // after is the combined existing and additional load.
-func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *plan.SizingRequest) (*render.CapacityReport, AddedLoadJSON) {
+func (c *Cluster) ReportOnAddedLoad(
+	name string,
+	spec *scenario.Spec,
+	after *plan.SizingRequest,
+) (*render.CapacityReport, AddedLoadJSON) {
 	before := &c.PlanningRequest.Demand
 	b := c.BrokerCapacity
 	n := c.brokerCount()
 	fit := plan.CheckAddedWorkload(before, &after.Demand, b, n)
-	combined := &Cluster{Spec: spec, PlanningRequest: after, BrokerCapacity: b, ScenarioSource: c.ScenarioSource, LoadAssumption: c.LoadAssumption}
-	fitJSON := AddedLoadJSON{fit.Fits, newUtilizationJSON(&fit.BottleneckAfter), nil, fit.MissingBrokers, c.JSON(), combined.capacityJSON()}
+	combined := &Cluster{
+		Spec:            spec,
+		PlanningRequest: after,
+		BrokerCapacity:  b,
+		ScenarioSource:  c.ScenarioSource,
+		LoadAssumption:  c.LoadAssumption,
+	}
+	fitJSON := AddedLoadJSON{
+		fit.Fits, newUtilizationJSON(&fit.BottleneckAfter), nil, fit.MissingBrokers, c.JSON(), combined.capacityJSON(),
+	}
 	if !math.IsInf(fit.MaxWorkloadMultiple, 1) {
 		fitJSON.MaxCopiesOfAddedLoad = &fit.MaxWorkloadMultiple
 	}
@@ -37,12 +49,17 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 		r.Fix = combined.describeFixFor(&fit.BottleneckAfter)
 	}
 	c.explainSharedMachine(r, spec, with)
-	r.Chart = utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without}, chartColumn{"after", with})
+	r.Chart = utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
+		chartColumn{"after", with})
 	current := utilizationSection("Utilization without the added load", without)
 	current.IsDetail = true
 	r.Sections = []render.CapacitySection{
-		c.headroomSection(&fit, &after.Demand, spec), utilizationSection("Utilization with the added load", with), compressionSection(spec), current,
-		uploadsSection(spec), compactionSection(spec),
+		c.headroomSection(&fit, &after.Demand, spec),
+		utilizationSection("Utilization with the added load", with),
+		compressionSection(spec),
+		current,
+		uploadsSection(spec),
+		compactionSection(spec),
 	}
 	fitJSON.Fits = r.Verdict == result.Pass
 	return r, fitJSON
@@ -53,7 +70,8 @@ func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityChe
 	was := &fit.BottleneckBefore
 	u := &fit.BottleneckAfter
 	r.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
-		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization))
+		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()),
+		format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
 		r.Verdict = result.Pass
 		r.Headline = fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
@@ -62,7 +80,8 @@ func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityChe
 	r.Verdict = result.Fail
 	r.Headline = fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
 	if was.Load > u.Capacity*u.MaxUtilization {
-		r.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.", brokers, added)
+		r.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.",
+			brokers, added)
 	}
 	r.Fix = "More brokers of this type do not help. Run `kafkasim plan` to find another instance type."
 	if fit.MissingBrokers > 0 {
@@ -71,27 +90,40 @@ func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityChe
 }
 
 // headroomSection returns the section on how much room the cluster has for the added load.
-func (c *Cluster) headroomSection(fit *plan.WorkloadCapacityCheck, after *plan.Demand, spec *scenario.Spec) render.CapacitySection {
+func (c *Cluster) headroomSection(
+	fit *plan.WorkloadCapacityCheck,
+	after *plan.Demand,
+	spec *scenario.Spec,
+) render.CapacitySection {
 	s := render.CapacitySection{Title: "Headroom"}
 	before := &c.PlanningRequest.Demand
-	addNotef(&s, "Peak load rises from %s to %s, assuming that all producers peak together and no quota limits them.", formatLoad(before.PeakIngress, 1), formatLoad(after.PeakIngress, 1))
+	addNotef(&s, "Peak load rises from %s to %s, assuming that all producers peak together and no quota limits them.",
+		formatLoad(before.PeakIngress, 1), formatLoad(after.PeakIngress, 1))
 	switch {
 	case math.IsInf(fit.MaxWorkloadMultiple, 1):
 	case fit.Fits:
-		addNotef(&s, "The cluster has room for %s times the added load.", format.NumberRoundedDown(fit.MaxWorkloadMultiple))
+		addNotef(&s, "The cluster has room for %s times the added load.",
+			format.NumberRoundedDown(fit.MaxWorkloadMultiple))
 	case fit.MaxWorkloadMultiple > 0:
-		addNotef(&s, "The cluster has room for only %s of the added load.", format.WholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
+		addNotef(&s, "The cluster has room for only %s of the added load.",
+			format.WholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
 	}
-	if room := fit.MaxWorkloadMultipleForRecovery; fit.Fits && room >= 1 && room < fit.MaxWorkloadMultiple { // Below 1, the utilization section reports the slow recovery.
-		addNotef(&s, "Above %s times the added load, %s is saturated, so recovery takes longer than its target.", format.NumberRoundedDown(room), describeBottleneck(&fit.RecoveryBottleneck))
+	// Below 1, the utilization section reports the slow recovery.
+	if room := fit.MaxWorkloadMultipleForRecovery; fit.Fits && room >= 1 && room < fit.MaxWorkloadMultiple {
+		addNotef(&s, "Above %s times the added load, %s is saturated, so recovery takes longer than its target.",
+			format.NumberRoundedDown(room), describeBottleneck(&fit.RecoveryBottleneck))
 	}
 	for _, warning := range plan.QuotaWarnings(spec) {
 		s.Notes = append(s.Notes, format.Sentence(warning))
 	}
 	n := c.brokerCount()
 	if c.BrokerCapacity.DiskSize == 0 {
-		addNotef(&s, "Each broker needs %s of disk space instead of %s. To check whether it has enough, set the disk size with --disk.",
-			format.DiskSize(after.RequiredDiskSize(c.BrokerCapacity, n)), format.DiskSize(before.RequiredDiskSize(c.BrokerCapacity, n)))
+		addNotef(
+			&s, "Each broker needs %s of disk space instead of %s. To check whether it has enough, "+
+				"set the disk size with --disk.",
+			format.DiskSize(after.RequiredDiskSize(c.BrokerCapacity, n)),
+			format.DiskSize(before.RequiredDiskSize(c.BrokerCapacity, n)),
+		)
 	}
 	return s
 }

@@ -79,13 +79,15 @@ func describeToleratedFailure(spec *scenario.Spec, s plan.ClusterState) (clause,
 		p := &spec.Producers[i]
 		for _, index := range p.TopicIndexes() {
 			t := &spec.Topics[index]
-			if (t.ReplicationFactor == 1 || (t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll)) && !slices.Contains(topics, t.Name) {
+			if (t.ReplicationFactor == 1 || (t.NeedsAllReplicasForMinISR() && p.Config.Acks == scenario.AcksAll)) &&
+				!slices.Contains(topics, t.Name) {
 				topics = append(topics, t.Name)
 			}
 		}
 	}
 	if len(topics) > 0 {
-		return "", "With " + s.Label() + ", writes to " + format.Names("topic", topics) + " stop. To prevent that, raise the replication factor above min.insync.replicas. "
+		return "", "With " + s.Label() + ", writes to " + format.Names("topic", topics) +
+			" stop. To prevent that, raise the replication factor above min.insync.replicas. "
 	}
 	return ", even with " + s.Label(), ""
 }

@@ -54,12 +54,13 @@ func costItemsJSON(c *plan.MonthlyCost) (items []CostItemJSON) {
 // UtilizationJSON is the utilization of one broker resource, such as CPU, in one state of the
 // cluster, such as healthy or with a zone lost.
 type UtilizationJSON struct {
-	Resource                 string   `json:"resource"`
-	ClusterState             string   `json:"state"`
-	ResourceDemand           float64  `json:"load"`
-	ResourceCapacity         float64  `json:"limit"`
-	Utilization              float64  `json:"share"`
-	LoadMultipleAtSaturation *float64 `json:"factor"` // factor by which the load must grow to saturate the resource; null if it never saturates
+	Resource         string  `json:"resource"`
+	ClusterState     string  `json:"state"`
+	ResourceDemand   float64 `json:"load"`
+	ResourceCapacity float64 `json:"limit"`
+	Utilization      float64 `json:"share"`
+	// factor by which the load must grow to saturate the resource; null if it never saturates
+	LoadMultipleAtSaturation *float64 `json:"factor"`
 }
 
 // SimulationJSON is the outcome of simulating a planned cluster under the requested load.
@@ -72,18 +73,21 @@ type SimulationJSON struct {
 
 // RecommendationJSON is the output of `kafkasim plan --json`.
 type RecommendationJSON struct {
-	Headline                       string                     `json:"answer"`
-	InputWarnings                  []string                   `json:"doubts,omitempty"` // see inputWarnings
-	Currency                       string                     `json:"currency"`
-	Region                         string                     `json:"region"`
-	PriceDate                      string                     `json:"priced"`
-	PeakBytesPerSecond             float64                    `json:"load"`
-	RetainedBytes                  float64                    `json:"kept_bytes"` // bytes that the cluster retains at any one time, before replication
-	ReplicationFactor              float64                    `json:"copies"`     // number of replicas of each record
-	ReplicationFactorReason        string                     `json:"copies_because,omitempty"`
-	Plans                          []ClusterPlanJSON          `json:"plans"`
-	NotSimulatedReason             string                     `json:"not_simulated,omitempty"` // which candidate clusters were not simulated, and why
-	DurabilityVerdicts             []ObjectiveJSON            `json:"year,omitempty"`          // verdicts of the durability objectives for the best cluster
+	Headline           string   `json:"answer"`
+	InputWarnings      []string `json:"doubts,omitempty"` // see inputWarnings
+	Currency           string   `json:"currency"`
+	Region             string   `json:"region"`
+	PriceDate          string   `json:"priced"`
+	PeakBytesPerSecond float64  `json:"load"`
+	// bytes that the cluster retains at any one time, before replication
+	RetainedBytes           float64           `json:"kept_bytes"`
+	ReplicationFactor       float64           `json:"copies"` // number of replicas of each record
+	ReplicationFactorReason string            `json:"copies_because,omitempty"`
+	Plans                   []ClusterPlanJSON `json:"plans"`
+	// which candidate clusters were not simulated, and why
+	NotSimulatedReason string `json:"not_simulated,omitempty"`
+	// verdicts of the durability objectives for the best cluster
+	DurabilityVerdicts             []ObjectiveJSON            `json:"year,omitempty"`
 	PlansByLoadLevel               []ClusterPlanJSON          `json:"range,omitempty"`
 	CheaperPlansWithTradeOffs      []ClusterPlanJSON          `json:"cheaper,omitempty"`
 	PlansForOtherInstanceTypes     []ClusterPlanJSON          `json:"others"`
@@ -94,8 +98,10 @@ type RecommendationJSON struct {
 	AppliedSavings                 []ClusterPlanJSON          `json:"applied,omitempty"`
 	SafetyOptions                  []SafetyOption             `json:"safety,omitempty"`
 
-	PlatformNotes   []string `json:"platform_notes,omitempty"` // what the best plan changes because its platform does not accept it
-	CompressionNote string   `json:"compression,omitempty"`    // describes the compression ratios that were applied to the load
+	// what the best plan changes because its platform does not accept it
+	PlatformNotes []string `json:"platform_notes,omitempty"`
+	// describes the compression ratios that were applied to the load
+	CompressionNote string `json:"compression,omitempty"`
 }
 
 // RejectedInstanceTypeJSON is an instance type that cannot sustain the load, and the resource that it lacks.
@@ -106,7 +112,13 @@ type RejectedInstanceTypeJSON struct {
 }
 
 func newUtilizationJSON(u *plan.ResourceUsage) UtilizationJSON {
-	j := UtilizationJSON{Resource: u.Resource.String(), ClusterState: u.State.String(), ResourceDemand: u.Load, ResourceCapacity: u.Capacity, Utilization: u.Utilization()}
+	j := UtilizationJSON{
+		Resource:         u.Resource.String(),
+		ClusterState:     u.State.String(),
+		ResourceDemand:   u.Load,
+		ResourceCapacity: u.Capacity,
+		Utilization:      u.Utilization(),
+	}
 	if f := u.LoadFactorAtSaturation(); !math.IsInf(f, 1) {
 		j.LoadMultipleAtSaturation = &f
 	}
@@ -115,9 +127,18 @@ func newUtilizationJSON(u *plan.ResourceUsage) UtilizationJSON {
 
 func newClusterPlanJSON(p *plan.Plan) ClusterPlanJSON {
 	j := ClusterPlanJSON{
-		Provider: p.Catalogue.Provider, InstanceType: p.Machine.Name, BrokerCount: p.Brokers, DiskBytes: float64(p.Disk.Size), DiskThroughput: float64(p.Disk.Throughput),
-		PartitionCount: p.Partitions, ConsumersPerGroup: p.ConsumersPerGroup, MonthlyPrice: p.Cost.Total(), CostItems: costItemsJSON(&p.Cost), ConsumersPrice: p.Cost.Consumers,
-		FollowerFetchSavings: p.Cost.FollowerFetchSavings, Bottleneck: newUtilizationJSON(&p.BindingConstraint),
+		Provider:             p.Catalogue.Provider,
+		InstanceType:         p.Machine.Name,
+		BrokerCount:          p.Brokers,
+		DiskBytes:            float64(p.Disk.Size),
+		DiskThroughput:       float64(p.Disk.Throughput),
+		PartitionCount:       p.Partitions,
+		ConsumersPerGroup:    p.ConsumersPerGroup,
+		MonthlyPrice:         p.Cost.Total(),
+		CostItems:            costItemsJSON(&p.Cost),
+		ConsumersPrice:       p.Cost.Consumers,
+		FollowerFetchSavings: p.Cost.FollowerFetchSavings,
+		Bottleneck:           newUtilizationJSON(&p.BindingConstraint),
 	}
 	if p.Disk.Volume != nil {
 		j.VolumeType = p.Disk.Volume.Name
@@ -132,9 +153,21 @@ func (p *Planner) JSON() RecommendationJSON {
 	c := p.InstanceCatalogue
 	verdict := p.verdict()
 	j := RecommendationJSON{
-		Headline: strings.TrimSpace(verdict.Headline + " " + verdict.Details), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, PeakBytesPerSecond: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
-		ReplicationFactor: peak.ReplicationFactor, ReplicationFactorReason: p.ReplicationFactorReason, NotSimulatedReason: p.NotSimulatedReason, DurabilityVerdicts: p.durabilityVerdictsJSON(),
-		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
+		Headline:                       strings.TrimSpace(verdict.Headline + " " + verdict.Details),
+		Currency:                       c.Currency,
+		Region:                         c.Region,
+		PriceDate:                      c.PriceDate,
+		PeakBytesPerSecond:             float64(peak.PeakIngress),
+		RetainedBytes:                  float64(peak.RetainedBytes),
+		ReplicationFactor:              peak.ReplicationFactor,
+		ReplicationFactorReason:        p.ReplicationFactorReason,
+		NotSimulatedReason:             p.NotSimulatedReason,
+		DurabilityVerdicts:             p.durabilityVerdictsJSON(),
+		BrokerCountFromAWSGuide:        a.AWSGuideBrokers,
+		BrokerCountFromMSKSizingScript: a.MSKScriptBrokers,
+		MSKExpressBrokerCount:          a.MSKExpressBrokers,
+		Plans:                          []ClusterPlanJSON{},
+		PlansForOtherInstanceTypes:     []ClusterPlanJSON{},
 	}
 	j.PlatformNotes = p.PlatformNotes()
 	j.InputWarnings = p.inputWarnings()
@@ -154,7 +187,8 @@ func (p *Planner) JSON() RecommendationJSON {
 	}
 	for _, x := range p.comparedPlanners() {
 		j.Plans = append(j.Plans, x.plansJSON()...)
-		j.CheaperPlansWithTradeOffs = append(j.CheaperPlansWithTradeOffs, savingsJSON(x.Request, x.Recommendation.Savings)...)
+		j.CheaperPlansWithTradeOffs = append(j.CheaperPlansWithTradeOffs,
+			savingsJSON(x.Request, x.Recommendation.Savings)...)
 		j.AppliedSavings = append(j.AppliedSavings, savingsJSON(x.Request, x.AppliedSavings)...)
 	}
 	j.SafetyOptions = p.SafetyOptions
@@ -163,7 +197,9 @@ func (p *Planner) JSON() RecommendationJSON {
 	}
 	for i := range a.Rejected {
 		r := &a.Rejected[i]
-		j.RejectedInstanceTypes = append(j.RejectedInstanceTypes, RejectedInstanceTypeJSON{r.Machine.Name, r.Brokers, newUtilizationJSON(&r.Bottleneck)})
+		j.RejectedInstanceTypes = append(j.RejectedInstanceTypes, RejectedInstanceTypeJSON{
+			r.Machine.Name, r.Brokers, newUtilizationJSON(&r.Bottleneck),
+		})
 	}
 	return j
 }
@@ -181,7 +217,9 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 		}
 		if i < len(p.SimulationOutcomes) {
 			x := &p.SimulationOutcomes[i]
-			entry.Simulation = &SimulationJSON{x.FailureReason == "", x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256}
+			entry.Simulation = &SimulationJSON{
+				x.FailureReason == "", x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
+			}
 		}
 		all = append(all, entry)
 	}
@@ -190,24 +228,29 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 
 // A ClusterJSON is the capacity of an existing cluster in the --json output.
 type ClusterJSON struct {
-	InputWarnings          []string              `json:"doubts,omitempty"` // see inputWarnings
-	HardwareGuess          *result.HardwareGuess `json:"hardware_guess,omitempty"`
-	BrokerCount            int                   `json:"brokers"`
-	PeakBytesPerSecond     float64               `json:"load"`
-	Capacity               float64               `json:"capacity"` // the load at the first limit
-	LimitedBy              string                `json:"limited_by"`
-	MaxBytesPerSecond      float64               `json:"carries"` // the load up to which the brokers keep their recommended headroom
-	MonthsUntilFull        *float64              `json:"months"`  // months until load growth uses up the headroom; null if it never does
-	Bottleneck             UtilizationJSON       `json:"binds"`
-	FirstSaturatedResource UtilizationJSON       `json:"breaks"`
-	Utilizations           []UtilizationJSON     `json:"uses"`
-	DiskBytesNeeded        float64               `json:"disk_bytes_needed"`
-	CleanerUtilization     float64               `json:"cleaner_utilization,omitempty"` // above 1, the log cleaner cannot keep up
-	SocketUtilization      float64               `json:"socket_utilization,omitempty"`  // of the busiest connection, if it is slow
-	Bill                   *BillJSON             `json:"bill,omitempty"`
-	Ceiling                *CeilingJSON          `json:"ceiling,omitempty"`
+	InputWarnings      []string              `json:"doubts,omitempty"` // see inputWarnings
+	HardwareGuess      *result.HardwareGuess `json:"hardware_guess,omitempty"`
+	BrokerCount        int                   `json:"brokers"`
+	PeakBytesPerSecond float64               `json:"load"`
+	Capacity           float64               `json:"capacity"` // the load at the first limit
+	LimitedBy          string                `json:"limited_by"`
+	// the load up to which the brokers keep their recommended headroom
+	MaxBytesPerSecond float64 `json:"carries"`
+	// months until load growth uses up the headroom; null if it never does
+	MonthsUntilFull        *float64          `json:"months"`
+	Bottleneck             UtilizationJSON   `json:"binds"`
+	FirstSaturatedResource UtilizationJSON   `json:"breaks"`
+	Utilizations           []UtilizationJSON `json:"uses"`
+	DiskBytesNeeded        float64           `json:"disk_bytes_needed"`
+	// above 1, the log cleaner cannot keep up
+	CleanerUtilization float64 `json:"cleaner_utilization,omitempty"`
+	// of the busiest connection, if it is slow
+	SocketUtilization float64      `json:"socket_utilization,omitempty"`
+	Bill              *BillJSON    `json:"bill,omitempty"`
+	Ceiling           *CeilingJSON `json:"ceiling,omitempty"`
 
-	CompressionNote string `json:"compression,omitempty"` // describes the compression ratios that were applied to the load
+	// describes the compression ratios that were applied to the load
+	CompressionNote string `json:"compression,omitempty"`
 }
 
 func (c *Cluster) capacityJSON() ClusterJSON {
@@ -219,9 +262,16 @@ func (c *Cluster) capacityJSON() ClusterJSON {
 	firstSaturated := plan.FirstToSaturate(usages)
 	withHeadroom := min(bottleneck.SafeGrowthFactor(), firstClusterLimit(a.Limits).Traffic)
 	j := ClusterJSON{
-		BrokerCount: c.brokerCount(), PeakBytesPerSecond: load, Capacity: load * a.Limits[0].Traffic, LimitedBy: a.Limits[0].Name, MaxBytesPerSecond: load * withHeadroom,
-		Bottleneck: newUtilizationJSON(&bottleneck), FirstSaturatedResource: newUtilizationJSON(&firstSaturated), DiskBytesNeeded: a.RequiredDiskSize,
-		CompressionNote: c.Spec.DescribeCompressionRatios(), HardwareGuess: hardwareGuess(c.Spec, &bottleneck),
+		BrokerCount:            c.brokerCount(),
+		PeakBytesPerSecond:     load,
+		Capacity:               load * a.Limits[0].Traffic,
+		LimitedBy:              a.Limits[0].Name,
+		MaxBytesPerSecond:      load * withHeadroom,
+		Bottleneck:             newUtilizationJSON(&bottleneck),
+		FirstSaturatedResource: newUtilizationJSON(&firstSaturated),
+		DiskBytesNeeded:        a.RequiredDiskSize,
+		CompressionNote:        c.Spec.DescribeCompressionRatios(),
+		HardwareGuess:          hardwareGuess(c.Spec, &bottleneck),
 	}
 	if months := plan.MonthsToGrowByFactor(withHeadroom, q.MonthlyGrowth); !math.IsInf(months, 1) {
 		j.MonthsUntilFull = &months
@@ -237,7 +287,12 @@ func (p *Planner) durabilityVerdictsJSON() []ObjectiveJSON {
 	var all []ObjectiveJSON
 	for i := range p.DurabilityVerdicts {
 		o := &p.DurabilityVerdicts[i]
-		all = append(all, ObjectiveJSON{o.Expression, o.Verdict.String(), result.Figure(o.Observed), [2]result.Figure{result.Figure(o.CI95.Low), result.Figure(o.CI95.High)}})
+		all = append(all, ObjectiveJSON{
+			o.Expression,
+			o.Verdict.String(),
+			result.Figure(o.Observed),
+			[2]result.Figure{result.Figure(o.CI95.Low), result.Figure(o.CI95.High)},
+		})
 	}
 	return all
 }
@@ -253,10 +308,11 @@ type ObjectiveJSON struct {
 // An AddedLoadJSON is the --json output on whether an existing cluster can sustain an additional
 // workload.
 type AddedLoadJSON struct {
-	Fits                 bool            `json:"fits"`
-	Bottleneck           UtilizationJSON `json:"tightest"`
-	MaxCopiesOfAddedLoad *float64        `json:"streams"` // how many times the added workload fits on the cluster; null if unlimited
-	ExtraBrokersNeeded   int             `json:"brokers_missing"`
-	WithoutAddedLoad     ClusterJSON     `json:"before"`
-	WithAddedLoad        ClusterJSON     `json:"after"`
+	Fits       bool            `json:"fits"`
+	Bottleneck UtilizationJSON `json:"tightest"`
+	// how many times the added workload fits on the cluster; null if unlimited
+	MaxCopiesOfAddedLoad *float64    `json:"streams"`
+	ExtraBrokersNeeded   int         `json:"brokers_missing"`
+	WithoutAddedLoad     ClusterJSON `json:"before"`
+	WithAddedLoad        ClusterJSON `json:"after"`
 }

@@ -67,7 +67,8 @@ func (p *PeakPage) uncertainties() []string {
 	return sentences
 }
 
-// describeMissingData returns sentences on the guessed inputs, and on what neither a limit nor a simulation has decided.
+// describeMissingData returns sentences on the guessed inputs, and on what neither a limit nor a
+// simulation has decided.
 func (p *PeakPage) describeMissingData() (sentences []string) {
 	if guessed := p.guessedInputs(); len(guessed) > 0 {
 		sentences = append(sentences, "The answer depends on a guess of "+format.List(guessed)+".")
@@ -83,7 +84,12 @@ func (p *PeakPage) describeMissingData() (sentences []string) {
 	}
 	for _, l := range p.Answer.Today.Limits {
 		if l.IsEstimate && p.Answer.Traffic.Factor > (1-estimateError)*l.Traffic {
-			return append(sentences, fmt.Sprintf("The traffic is within %s of the estimated limit of %s, so confirm it by simulation.", format.WholePercent(estimateError), l.Name))
+			return append(
+				sentences, fmt.Sprintf(
+					"The traffic is within %s of the estimated limit of %s, so confirm it by simulation.",
+					format.WholePercent(estimateError), l.Name,
+				),
+			)
 		}
 	}
 	return sentences
@@ -97,11 +103,13 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		isCovered := false
-		isUpperBound := (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) && o.Aggregate != scenario.AggregateProbability
+		isUpperBound := (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) &&
+			o.Aggregate != scenario.AggregateProbability
 		switch name, _ := result.SplitMetricName(o.Metric); name {
 		case metricname.DiskUsed:
 			isCovered = isUpperBound && o.Metric == name // See plan.MaxDiskUsage.
-		case metricname.LagTime: // The limit of an autoscaled group is that of its largest size, which it may reach too late.
+		case metricname.LagTime:
+			// The limit of an autoscaled group is that of its largest size, which it may reach too late.
 			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds && !isAutoscaled
 		case metricname.ProduceStall:
 			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds
@@ -119,7 +127,8 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 func (p *PeakPage) guessedHardware() *result.HardwareGuess {
 	for _, l := range p.Answer.Today.Limits {
 		resource := l.Resource.HardwareName()
-		if l.Kind == plan.BrokerResource && l.Traffic < p.Answer.Traffic.Factor && p.Spec.Clusters[0].Brokers[0].Omitted.Has(resource) {
+		if l.Kind == plan.BrokerResource && l.Traffic < p.Answer.Traffic.Factor &&
+			p.Spec.Clusters[0].Brokers[0].Omitted.Has(resource) {
 			return plan.NewHardwareGuess(p.Spec, 0, resource)
 		}
 	}
@@ -152,8 +161,13 @@ func objectivesWithoutData(t *peak.Trial) []string {
 // Report returns the page.
 func (p *PeakPage) Report() *render.CapacityReport {
 	r := &render.CapacityReport{
-		Title: p.Spec.Name + " at " + p.describeTraffic(), Verdict: p.Verdict(), HardwareGuess: p.guessedHardware(),
-		Caveats: inputWarnings(p.Spec, p.LoadAssumption), ScenarioYAML: string(p.ScenarioSource), KeyFigures: p.keyFigures(), Chart: p.limitChart(),
+		Title:         p.Spec.Name + " at " + p.describeTraffic(),
+		Verdict:       p.Verdict(),
+		HardwareGuess: p.guessedHardware(),
+		Caveats:       inputWarnings(p.Spec, p.LoadAssumption),
+		ScenarioYAML:  string(p.ScenarioSource),
+		KeyFigures:    p.keyFigures(),
+		Chart:         p.limitChart(),
 	}
 	r.Headline, r.Details = p.headline(), strings.Join(p.details(), " ")
 	r.Sections = []render.CapacitySection{
@@ -194,7 +208,9 @@ func (p *PeakPage) details() (sentences []string) {
 	a := p.Answer
 	load := p.PlanningRequest.Demand.PeakIngress
 	add := func(text string, args ...any) { sentences = append(sentences, fmt.Sprintf(text, args...)) }
-	add("The peak load on %s goes from %s to %s.", describeBrokers(p.brokerCount(), p.hardwareName(a.Today)), formatLoad(load, 1), formatLoad(load, a.Traffic.Factor))
+	add("The peak load on %s goes from %s to %s.",
+		describeBrokers(p.brokerCount(), p.hardwareName(a.Today)), formatLoad(load, 1),
+		formatLoad(load, a.Traffic.Factor))
 	if t := a.Today.Trial; t != nil && t.Failure != "" {
 		add("No calculated limit is reached, but in the simulation, %s.", strings.TrimSuffix(t.Failure, "."))
 	} else if len(a.Today.Limits) > 0 {
@@ -231,7 +247,8 @@ func (p *PeakPage) describeConcerns() (sentences []string) {
 	if a.Holds && slices.ContainsFunc(a.Today.Limits, func(l plan.Limit) bool { return l.IsDiskSpace() }) {
 		used := p.peakDiskBytes() / float64(p.BrokerCapacity.DiskSize)
 		if used*peak.DiskMargin > plan.MaxDiskUsage(p.Spec) {
-			sentences = append(sentences, "The fullest disk reaches "+format.WholePercent(used)+", which leaves almost no margin.")
+			sentences = append(sentences,
+				"The fullest disk reaches "+format.WholePercent(used)+", which leaves almost no margin.")
 		}
 	}
 	if p.hasUnknownDiskSize() {
@@ -267,7 +284,8 @@ func (p *PeakPage) hardwareName(c *peak.Cluster) string {
 }
 
 func (p *PeakPage) compareWithToday(c *peak.Cluster) string {
-	return fmt.Sprintf("%s %s, compared with %s today", p.money(c.Price.WithPeak), p.pricedPeriod(), p.money(p.todaysPrice()))
+	return fmt.Sprintf("%s %s, compared with %s today",
+		p.money(c.Price.WithPeak), p.pricedPeriod(), p.money(p.todaysPrice()))
 }
 
 func (p *PeakPage) pricedPeriod() string {
@@ -289,22 +307,31 @@ func (p *PeakPage) money(amount float64) string {
 func (p *PeakPage) keyFigures() []render.CapacityFigure {
 	a := p.Answer
 	load := p.PlanningRequest.Demand.PeakIngress
-	figures := []render.CapacityFigure{{Label: "Peak load", Value: formatLoad(load, a.Traffic.Factor), Note: formatLoad(load, 1) + " today"}}
+	figures := []render.CapacityFigure{
+		{Label: "Peak load", Value: formatLoad(load, a.Traffic.Factor), Note: formatLoad(load, 1) + " today"},
+	}
 	if len(a.Today.Limits) > 0 {
-		figures = append(figures, render.CapacityFigure{Label: "Holds up to", Value: formatMultiple(a.Today.Limits[0].Traffic), Note: a.Today.Limits[0].Name})
+		figures = append(figures, render.CapacityFigure{
+			Label: "Holds up to", Value: formatMultiple(a.Today.Limits[0].Traffic), Note: a.Today.Limits[0].Name,
+		})
 	}
 	if p.todaysPrice() > 0 {
-		figures = append(figures, render.CapacityFigure{Label: "Bill today", Value: p.money(p.todaysPrice()), Note: "per month"})
+		figures = append(figures, render.CapacityFigure{
+			Label: "Bill today", Value: p.money(p.todaysPrice()), Note: "per month",
+		})
 	}
 	if c := a.Recommended(); c != nil && c.Price.WithPeak > 0 {
-		figures = append(figures, render.CapacityFigure{Label: "New bill", Value: p.money(c.Price.WithPeak), Note: p.pricedPeriod()})
+		figures = append(figures, render.CapacityFigure{
+			Label: "New bill", Value: p.money(c.Price.WithPeak), Note: p.pricedPeriod(),
+		})
 	}
 	return figures
 }
 
 // exceededCount returns the number of limits below the requested traffic.
 func (p *PeakPage) exceededCount() int {
-	n, _ := slices.BinarySearchFunc(p.Answer.Today.Limits, p.Answer.Traffic.Factor, func(l plan.Limit, traffic float64) int { return cmp.Compare(l.Traffic, traffic) })
+	n, _ := slices.BinarySearchFunc(p.Answer.Today.Limits, p.Answer.Traffic.Factor,
+		func(l plan.Limit, traffic float64) int { return cmp.Compare(l.Traffic, traffic) })
 	return n
 }
 
@@ -315,7 +342,9 @@ func (p *PeakPage) shownLimits() []plan.Limit {
 
 func (p *PeakPage) limitChart() *plot.BarChart {
 	factor := p.Answer.Traffic.Factor
-	chart := &plot.BarChart{Title: "What breaks first", Caption: "The multiple of today's traffic at which each limit is reached."}
+	chart := &plot.BarChart{
+		Title: "What breaks first", Caption: "The multiple of today's traffic at which each limit is reached.",
+	}
 	bars := plot.BarColumn{Title: "traffic", FullScale: factor}
 	add := func(name string, emphasis plot.Emphasis, traffic float64, label string) {
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: name, Emphasis: emphasis})
@@ -335,7 +364,8 @@ func (p *PeakPage) limitSection() render.CapacitySection {
 	for _, l := range shown {
 		text := fmt.Sprintf("%s, %s used today. %s", format.Capitalize(l.Name), format.WholePercent(l.Used), l.Evidence)
 		if l.IsDiskSpace() && p.Answer.Traffic.Factor > 1 {
-			text += fmt.Sprintf(" At %sx, it needs %s.", format.Number(p.Answer.Traffic.Factor), format.DiskSize(p.peakDiskBytes()))
+			text += fmt.Sprintf(" At %sx, it needs %s.",
+				format.Number(p.Answer.Traffic.Factor), format.DiskSize(p.peakDiskBytes()))
 		}
 		s.Steps = append(s.Steps, render.CapacityStep{Label: "At " + formatMultiple(l.Traffic), Text: text})
 	}
@@ -348,15 +378,24 @@ func (p *PeakPage) limitSection() render.CapacitySection {
 func (p *PeakPage) allLimitsSection() render.CapacitySection {
 	const maxMultiple = 10 // of the requested traffic
 	highest := maxMultiple * max(1, p.Answer.Traffic.Factor)
-	s := render.CapacitySection{Title: "All limits up to " + format.Number(highest) + "x", IsDetail: true, Table: [][]string{{"", "reached at", "used today"}}}
+	s := render.CapacitySection{
+		Title:    "All limits up to " + format.Number(highest) + "x",
+		IsDetail: true,
+		Table:    [][]string{{"", "reached at", "used today"}},
+	}
 	for i, l := range p.Answer.Today.Limits {
 		if i > 0 && l.Traffic > highest {
 			break
 		}
 		s.Table = append(s.Table, []string{l.Name, formatMultiple(l.Traffic), format.WholePercent(l.Used)})
 	}
-	if slices.ContainsFunc(p.Answer.Today.Limits[:len(s.Table)-1], func(l plan.Limit) bool { return l.Kind == plan.BrokerResource && l.Resource == plan.CPU }) {
-		addNotef(&s, "The CPU figures are for the large requests that saturated brokers receive. Below that, brokers use more CPU for many small requests.")
+	if slices.ContainsFunc(p.Answer.Today.Limits[:len(s.Table)-1], func(l plan.Limit) bool {
+		return l.Kind == plan.BrokerResource && l.Resource == plan.CPU
+	}) {
+		addNotef(
+			&s, "The CPU figures are for the large requests that saturated brokers receive. Below that, "+
+				"brokers use more CPU for many small requests.",
+		)
 	}
 	return s
 }
@@ -369,7 +408,10 @@ func (p *PeakPage) assumptionSection() render.CapacitySection {
 		addNotef(&s, "The groups of --groups count as load on the brokers. Their own limits are unknown.")
 	}
 	if len(p.Answer.Changes) > 0 {
-		addNotef(&s, "The changes leave about 10 %% of spare throughput and 5 %% of spare disk space. Make them before the peak, because rebalancing needs spare capacity too.")
+		addNotef(
+			&s, "The changes leave about 10 %% of spare throughput and 5 %% of spare disk space. "+
+				"Make them before the peak, because rebalancing needs spare capacity too.",
+		)
 	}
 	if slices.ContainsFunc(p.Answer.Providers, func(other peak.Alternative) bool { return other.Cluster != nil }) {
 		addNotef(&s, "The clusters of other providers have the headroom that `kafkasim plan` gives a new cluster.")
@@ -381,7 +423,9 @@ func (p *PeakPage) assumptionSection() render.CapacitySection {
 		s.Notes = append(s.Notes, describePrices(catalogues...)[0])
 	}
 	if c := p.Answer.Today; p.todaysPrice() > 0 && c.Catalogue.FindInstanceType(c.Hardware()) == nil {
-		addNotef(&s, "The instance type is unknown, so the brokers are priced as the cheapest type that can carry the load.")
+		addNotef(
+			&s, "The instance type is unknown, so the brokers are priced as the cheapest type that can carry the load.",
+		)
 	}
 	return s
 }

@@ -18,7 +18,10 @@ import (
 // describeChange returns a sentence for each difference between today's cluster and c.
 func (p *PeakPage) describeChange(c *peak.Cluster) []string {
 	sentences := slices.Concat(p.describeBrokerChanges(c), describeClientChanges(p.Answer.Today.Spec, c.Spec))
-	described := []string{".brokers", ".leaders", ".hardware", ".hardware.profile", ".hardware.disk", ".hardware.disk_write", ".hardware.disk_read", ".partitions", ".threads"}
+	described := []string{
+		".brokers", ".leaders", ".hardware", ".hardware.profile", ".hardware.disk", ".hardware.disk_write",
+		".hardware.disk_read", ".partitions", ".threads",
+	}
 	if c.IsNew() { // Its PlatformNotes describe these.
 		described = append(described, ".kafka", ".features", ".config")
 	}
@@ -30,8 +33,10 @@ func (p *PeakPage) describeChange(c *peak.Cluster) []string {
 		case isSetting && strings.HasPrefix(kind, "cluster"):
 			sentences = append(sentences, fmt.Sprintf("Set %s=%s on the brokers.", setting, o.Value))
 		case isSetting:
-			sentences = append(sentences, fmt.Sprintf("Set %s=%s for %s %s.", setting, o.Value, strings.TrimSuffix(kind, "s"), name))
-		case !isGroupSize && !slices.ContainsFunc(described, func(key string) bool { return strings.HasSuffix(o.Path, key) }):
+			sentences = append(sentences,
+				fmt.Sprintf("Set %s=%s for %s %s.", setting, o.Value, strings.TrimSuffix(kind, "s"), name))
+		case !isGroupSize &&
+			!slices.ContainsFunc(described, func(key string) bool { return strings.HasSuffix(o.Path, key) }):
 			sentences = append(sentences, "Set "+o.String()+".")
 		}
 	}
@@ -53,19 +58,25 @@ func (p *PeakPage) describeBrokerChanges(c *peak.Cluster) (sentences []string) {
 			disks = " with " + formatDisk(is.Disk) + " at " + formatLoad(is.DiskWrite, 1) + " each"
 		}
 		add(true, "Move to %s%s.", describeBrokers(c.Brokers(), p.hardwareName(c)), disks)
-		add(p.Answer.Traffic.For > 0 && c.Price.BrokersAfterwards < c.Brokers(), "After the peak, go down to %d brokers.", c.Price.BrokersAfterwards)
+		add(p.Answer.Traffic.For > 0 && c.Price.BrokersAfterwards < c.Brokers(),
+			"After the peak, go down to %d brokers.", c.Price.BrokersAfterwards)
 		return append(sentences, c.PlatformNotes...)
 	}
 	isNewType := is.InstanceType() != was.InstanceType()
 	isVolume := c.Catalogue.Quotas(is).VolumeSize > 0
 	add(isNewType, "Change the brokers from %s to %s.", was.InstanceType(), is.InstanceType())
-	add(c.Brokers() != today.Brokers(), "Go from %d to %d brokers, and rebalance the partitions.", today.Brokers(), c.Brokers())
-	add(c.Brokers() == today.Brokers() && c.Spec.Clusters[0].BalancedLeaders != today.Spec.Clusters[0].BalancedLeaders, "Balance the partitions and leaders over the brokers.")
+	add(c.Brokers() != today.Brokers(), "Go from %d to %d brokers, and rebalance the partitions.",
+		today.Brokers(), c.Brokers())
+	add(c.Brokers() == today.Brokers() && c.Spec.Clusters[0].BalancedLeaders != today.Spec.Clusters[0].BalancedLeaders,
+		"Balance the partitions and leaders over the brokers.")
 	if is.Disk != was.Disk && (isVolume || !isNewType) {
 		add(true, "Enlarge each disk from %s to %s.", formatDisk(was.Disk), formatDisk(is.Disk))
 	}
-	setsThroughput := slices.ContainsFunc(c.Overrides, func(o scenario.Override) bool { return strings.HasSuffix(o.Path, ".hardware.disk_write") })
-	add(setsThroughput, "Provision %s MiB/s for each disk.", format.WholeNumber(float64(is.DiskWrite)/float64(unit.MiB)))
+	setsThroughput := slices.ContainsFunc(c.Overrides, func(o scenario.Override) bool {
+		return strings.HasSuffix(o.Path, ".hardware.disk_write")
+	})
+	add(setsThroughput, "Provision %s MiB/s for each disk.",
+		format.WholeNumber(float64(is.DiskWrite)/float64(unit.MiB)))
 	return sentences
 }
 
@@ -119,10 +130,13 @@ func describeClientChanges(was, is *scenario.Spec) []string {
 			consumers.add(from.Name, from.Members, to.Members)
 		}
 	}
-	sentences := slices.Concat(partitions.describe("Raise the partitions", "topic"), consumers.describe("Raise the consumers", "group"),
-		autoscaled.describe("Raise the autoscaler's maximum", "group"), threads.describe("Raise the processing threads of each consumer", "group"))
+	sentences := slices.Concat(partitions.describe("Raise the partitions", "topic"),
+		consumers.describe("Raise the consumers", "group"),
+		autoscaled.describe("Raise the autoscaler's maximum", "group"),
+		threads.describe("Raise the processing threads of each consumer", "group"))
 	if len(threads) > 0 {
-		sentences = append(sentences, "The threads must process records with the same key in parallel, which gives up their order.")
+		sentences = append(sentences,
+			"The threads must process records with the same key in parallel, which gives up their order.")
 	}
 	return sentences
 }
@@ -150,11 +164,14 @@ func (p *PeakPage) changeSection() render.CapacitySection {
 		s.Steps = append(s.Steps, render.CapacityStep{Label: optionName(i), Text: strings.Join(own, " ")})
 	}
 	if len(shared) > 0 {
-		s.Steps = append(s.Steps, render.CapacityStep{Label: "Also", Text: "Every option needs these changes. " + strings.Join(shared, " ")})
+		s.Steps = append(s.Steps, render.CapacityStep{
+			Label: "Also", Text: "Every option needs these changes. " + strings.Join(shared, " "),
+		})
 	}
 	p.addNotesOnPermanentChanges(&s)
 	if c := a.Rejected; c != nil {
-		addNotef(&s, "This is not enough, because in its simulation, %s: %s", strings.TrimSuffix(c.Trial.Failure, "."), strings.Join(p.describeChange(c), " "))
+		addNotef(&s, "This is not enough, because in its simulation, %s: %s",
+			strings.TrimSuffix(c.Trial.Failure, "."), strings.Join(p.describeChange(c), " "))
 	}
 	if !a.Holds && len(a.Changes) == 0 {
 		addNotef(&s, "None was found. To see the cause and what helps, run `%s`.", p.RunCommand)
@@ -165,7 +182,9 @@ func (p *PeakPage) changeSection() render.CapacitySection {
 func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
 	sets := func(key string) bool {
 		return slices.ContainsFunc(p.Answer.Changes, func(c *peak.Cluster) bool {
-			return slices.ContainsFunc(c.Overrides, func(o scenario.Override) bool { return strings.HasSuffix(o.Path, key) })
+			return slices.ContainsFunc(c.Overrides, func(o scenario.Override) bool {
+				return strings.HasSuffix(o.Path, key)
+			})
 		})
 	}
 	today := p.Answer.Today
@@ -175,7 +194,8 @@ func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
 	}
 	for i, c := range p.Answer.Changes {
 		if after := c.Price.BrokersAfterwards; c.Price.Kept > 0 && after < c.Brokers() {
-			addNotef(s, "With %s, move the partitions back %s after the peak starts, and go down to %d brokers.", strings.ToLower(optionName(i)), format.RoundedDuration(c.Price.Kept), after)
+			addNotef(s, "With %s, move the partitions back %s after the peak starts, and go down to %d brokers.",
+				strings.ToLower(optionName(i)), format.RoundedDuration(c.Price.Kept), after)
 		}
 	}
 	if sets(".partitions") {
@@ -190,10 +210,14 @@ func (p *PeakPage) priceSection() render.CapacitySection {
 	}
 	s := p.comparisonSection("Cost", names, p.Answer.Changes)
 	if len(names) > 0 && p.Answer.Traffic.For > 0 {
-		addNotef(&s, "Changes that can be undone are priced only for the peak. Add the days on which you prepare for it.")
+		addNotef(
+			&s, "Changes that can be undone are priced only for the peak. Add the days on which you prepare for it.",
+		)
 	}
-	if i := slices.IndexFunc(p.Answer.Changes, func(c *peak.Cluster) bool { return c.Price.Kept > p.Answer.Traffic.For }); i >= 0 {
-		addNotef(&s, "Brokers that add disk space are priced for %s, until the records of the peak have expired.", format.RoundedDuration(p.Answer.Changes[i].Price.Kept))
+	i := slices.IndexFunc(p.Answer.Changes, func(c *peak.Cluster) bool { return c.Price.Kept > p.Answer.Traffic.For })
+	if i >= 0 {
+		addNotef(&s, "Brokers that add disk space are priced for %s, until the records of the peak have expired.",
+			format.RoundedDuration(p.Answer.Changes[i].Price.Kept))
 	}
 	return s
 }
@@ -247,7 +271,9 @@ func (p *PeakPage) describeLostKeyOrder(c *peak.Cluster) []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{"The change gives up the order of records with the same key in " + format.Names("group", names) + "."}
+	return []string{
+		"The change gives up the order of records with the same key in " + format.Names("group", names) + ".",
+	}
 }
 
 func firstLimit(c *peak.Cluster) string {
@@ -277,7 +303,10 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 		c := other.Cluster
 		title := other.Catalogue.Title
 		if c == nil {
-			notes = append(notes, strings.TrimSpace("No cluster of "+title+" was found that holds. "+other.Catalogue.UnsupportedReason(&p.PlanningRequest.Demand)))
+			notes = append(
+				notes, strings.TrimSpace("No cluster of "+title+" was found that holds. "+
+					other.Catalogue.UnsupportedReason(&p.PlanningRequest.Demand)),
+			)
 			continue
 		}
 		names = append(names, other.Catalogue.Provider)
@@ -287,9 +316,12 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 			first := p.describeChange(p.Answer.Changes[0])
 			own = slices.DeleteFunc(own, func(text string) bool { return slices.Contains(first, text) })
 		}
-		steps = append(steps, render.CapacityStep{Label: other.Catalogue.Provider, Text: title + ": " + strings.Join(own, " ")})
+		steps = append(steps, render.CapacityStep{
+			Label: other.Catalogue.Provider, Text: title + ": " + strings.Join(own, " "),
+		})
 		if c.Trial != nil && c.Trial.Failure != "" {
-			notes = append(notes, fmt.Sprintf("In the simulation of %s, %s.", title, strings.TrimSuffix(c.Trial.Failure, ".")))
+			notes = append(notes,
+				fmt.Sprintf("In the simulation of %s, %s.", title, strings.TrimSuffix(c.Trial.Failure, ".")))
 		}
 	}
 	s := p.comparisonSection("Other providers", names, clusters)

@@ -34,13 +34,15 @@ type LimitJSON struct {
 
 // A ChangeJSON is a complete alternative to today's cluster. Its prices are totals in the catalogue's currency.
 type ChangeJSON struct {
-	Provider        string   `json:"provider"`
-	Words           string   `json:"words"`
-	Overrides       []string `json:"set"`
-	Price           float64  `json:"usd_per_month"`                      // for a temporary peak, that of the month in which it starts
-	PriceAfterwards float64  `json:"usd_per_month_afterwards,omitempty"` // only for a temporary peak
-	AddedConsumers  float64  `json:"added_consumers_usd,omitempty"`      // not part of the totals
-	IsConfirmed     bool     `json:"confirmed"`                          // a simulation computed all objectives, and missed none
+	Provider  string   `json:"provider"`
+	Words     string   `json:"words"`
+	Overrides []string `json:"set"`
+	// for a temporary peak, that of the month in which it starts
+	Price           float64 `json:"usd_per_month"`
+	PriceAfterwards float64 `json:"usd_per_month_afterwards,omitempty"` // only for a temporary peak
+	AddedConsumers  float64 `json:"added_consumers_usd,omitempty"`      // not part of the totals
+	// a simulation computed all objectives, and missed none
+	IsConfirmed bool `json:"confirmed"`
 }
 
 // An OutageJSON holds the simulated effects of a failure during the peak.
@@ -55,8 +57,14 @@ type OutageJSON struct {
 func (p *PeakPage) JSON() PeakJSON {
 	a := p.Answer
 	j := PeakJSON{
-		ClusterJSON: p.Cluster.JSON(), Traffic: a.Traffic.Factor, ForSeconds: a.Traffic.For.Seconds(), Holds: a.Holds, Verdict: p.Verdict().String(),
-		Uncertainties: p.uncertainties(), Limits: []LimitJSON{}, Changes: []ChangeJSON{},
+		ClusterJSON:   p.Cluster.JSON(),
+		Traffic:       a.Traffic.Factor,
+		ForSeconds:    a.Traffic.For.Seconds(),
+		Holds:         a.Holds,
+		Verdict:       p.Verdict().String(),
+		Uncertainties: p.uncertainties(),
+		Limits:        []LimitJSON{},
+		Changes:       []ChangeJSON{},
 	}
 	for _, l := range a.Today.Limits {
 		j.Limits = append(j.Limits, LimitJSON{l.Name, l.Kind, l.Traffic, l.Evidence})
@@ -77,15 +85,21 @@ func (p *PeakPage) JSON() PeakJSON {
 		for _, f := range outageFigures() {
 			figures[f.key] = result.Figure(f.valueIn(o.Trial.Results))
 		}
-		j.Outages = append(j.Outages, OutageJSON{o.Trial.Spec.Faults[0].Kind.String(), o.Duration.Seconds(), o.Trial.Failure == "", figures})
+		j.Outages = append(j.Outages, OutageJSON{
+			o.Trial.Spec.Faults[0].Kind.String(), o.Duration.Seconds(), o.Trial.Failure == "", figures,
+		})
 	}
 	return j
 }
 
 func (p *PeakPage) changeJSON(c *peak.Cluster) ChangeJSON {
 	j := ChangeJSON{
-		Provider: c.Catalogue.Provider, Words: strings.Join(p.describeChange(c), " "), Overrides: overrideTexts(c),
-		Price: c.Price.WithPeak, AddedConsumers: c.Price.AddedConsumers, IsConfirmed: c.Trial != nil && c.Trial.Failure == "" && len(objectivesWithoutData(c.Trial)) == 0,
+		Provider:       c.Catalogue.Provider,
+		Words:          strings.Join(p.describeChange(c), " "),
+		Overrides:      overrideTexts(c),
+		Price:          c.Price.WithPeak,
+		AddedConsumers: c.Price.AddedConsumers,
+		IsConfirmed:    c.Trial != nil && c.Trial.Failure == "" && len(objectivesWithoutData(c.Trial)) == 0,
 	}
 	if p.Answer.Traffic.For > 0 {
 		j.PriceAfterwards = c.Price.Afterwards

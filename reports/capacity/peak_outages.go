@@ -24,7 +24,12 @@ type outageFigure struct {
 func outageFigures() []outageFigure {
 	return []outageFigure{
 		{"longest write stall", "stall_seconds", "s", []string{metricname.ProduceStall}},
-		{"records that producers drop", "dropped_records", "", []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}},
+		{
+			"records that producers drop",
+			"dropped_records",
+			"",
+			[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
+		},
 		{"acknowledged records lost", "lost_records", "", []string{metricname.RecordsLostAcked}},
 		{"highest consumer lag", "lag_seconds", "s", []string{metricname.LagTime}},
 	}
@@ -92,7 +97,10 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 		row(f.label, func(o *peak.Outage) string { return f.format(o.Trial.Results) })
 	}
 	row("replicas catch up in", p.describeResync)
-	addNotef(&s, "The catch-up time is calculated for constant peak load. Writes can be slower than usual until then, and the simulated figures may leave that out.")
+	addNotef(
+		&s, "The catch-up time is calculated for constant peak load. Writes can be slower than usual until then, "+
+			"and the simulated figures may leave that out.",
+	)
 	for _, f := range outageFigures() {
 		for i := range outages {
 			if o := outages[i].Trial.Results.FindOmission(f.metrics...); o != nil {

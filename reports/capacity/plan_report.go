@@ -35,9 +35,11 @@ func (p *Planner) Report() *render.CapacityReport {
 		return p.withPlatformNotes(r)
 	}
 	r.Sections = []render.CapacitySection{
-		p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(), p.safetySection(),
+		p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(),
+		p.safetySection(),
 		p.savingsSection(), p.tradeoffsSection(), p.growthSection(),
-		utilizationSection("Utilization at peak load", best.ResourceUsages), p.loadRangeSection(), p.assumptionsSection(), p.pricesSection(),
+		utilizationSection("Utilization at peak load", best.ResourceUsages), p.loadRangeSection(),
+		p.assumptionsSection(), p.pricesSection(),
 		p.safetyMethodSection(), p.operationsSection(), p.otherInstanceTypesSection(), p.awsGuidanceSection(),
 	}
 	return p.withPlatformNotes(r)
@@ -49,11 +51,17 @@ func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []strin
 	if spec != nil {
 		warnings = spec.AmbiguityWarnings()
 		if HasGuessedConsumers(spec) {
-			warnings = append(slices.Clip(warnings), "The consumers are a guess. Set the number of groups that read all topics with --groups, or edit the scenario and delete the guess mark.")
+			warnings = append(
+				slices.Clip(warnings),
+				"The consumers are a guess. Set the number of groups that read all topics with --groups, "+
+					"or edit the scenario and delete the guess mark.",
+			)
 		}
 		if hasGuessedTopicRates(spec) {
-			warnings = append(slices.Clip(warnings), "The traffic is divided equally among the topics, which is a guess. Disk space and the limits of partitions depend on it. "+
-				"Give the busiest topics their own producers and rates in the scenario, and delete the guess mark.")
+			warnings = append(slices.Clip(warnings),
+				"The traffic is divided equally among the topics, which is a guess. "+
+					"Disk space and the limits of partitions depend on it. "+
+					"Give the busiest topics their own producers and rates in the scenario, and delete the guess mark.")
 		}
 	}
 	if loadAssumption != "" {
@@ -68,7 +76,9 @@ func (p *Planner) inputWarnings() []string {
 		return inputWarnings(nil, p.LoadAssumption)
 	}
 	spec := *p.Spec
-	spec.Warnings = slices.DeleteFunc(slices.Clone(spec.Warnings), func(w scenario.Problem) bool { return w.Kind == diag.DisksTooSmall })
+	spec.Warnings = slices.DeleteFunc(slices.Clone(spec.Warnings), func(w scenario.Problem) bool {
+		return w.Kind == diag.DisksTooSmall
+	})
 	return inputWarnings(&spec, p.LoadAssumption)
 }
 
@@ -96,14 +106,16 @@ func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.Capac
 	load := p.Request.Demand.PeakIngress
 	fix := "Add partitions and consumers, or process records faster."
 	if l.Kind == plan.HotPartition {
-		fix = "Spread the keys more evenly, or process records faster. More processing.threads also help, but give up the order of a key's records."
+		fix = "Spread the keys more evenly, or process records faster. More processing.threads also help, " +
+			"but give up the order of a key's records."
 	} else if l.Kind == plan.ClientQuota {
 		fix = "Raise the quota."
 	}
 	return &render.CapacityReport{
-		Verdict:  result.Fail,
-		Headline: fmt.Sprintf("The plan can carry only %s of %s, limited by %s.", format.WholePercent(math.Floor(100*l.Traffic)/100), formatLoad(load, 1), l.Name),
-		Details:  fmt.Sprintf("%s The planned %s are enough, and more would not help. %s", l.Evidence, brokers, fix),
+		Verdict: result.Fail,
+		Headline: fmt.Sprintf("The plan can carry only %s of %s, limited by %s.",
+			format.WholePercent(math.Floor(100*l.Traffic)/100), formatLoad(load, 1), l.Name),
+		Details: fmt.Sprintf("%s The planned %s are enough, and more would not help. %s", l.Evidence, brokers, fix),
 	}
 }
 
@@ -113,7 +125,11 @@ func (p *Planner) verdict() *render.CapacityReport {
 	failure, warning := describeToleratedFailure(p.Spec, peak.ToleratedFailure)
 	load := formatLoad(peak.PeakIngress, 1) + failure
 	if len(p.Recommendation.Plans) == 0 {
-		return &render.CapacityReport{Verdict: result.Fail, Headline: "No cluster of these instance types can carry " + load + ".", Details: p.InstanceCatalogue.UnsupportedReason(&peak)}
+		return &render.CapacityReport{
+			Verdict:  result.Fail,
+			Headline: "No cluster of these instance types can carry " + load + ".",
+			Details:  p.InstanceCatalogue.UnsupportedReason(&peak),
+		}
 	}
 	if p.hasFailedSimulation() {
 		return p.failedSimulationVerdict()
@@ -125,31 +141,38 @@ func (p *Planner) verdict() *render.CapacityReport {
 	}
 	if failed := objectiveExpressions(p.DurabilityVerdicts, result.Fail); len(failed) > 0 {
 		return &render.CapacityReport{
-			Verdict: result.Fail, Headline: "The best plan is not durable enough: it fails " + strings.Join(failed, " and ") + ".",
-			Details: fmt.Sprintf("Its %s can carry %s.", brokers, load),
+			Verdict:  result.Fail,
+			Headline: "The best plan is not durable enough: it fails " + strings.Join(failed, " and ") + ".",
+			Details:  fmt.Sprintf("Its %s can carry %s.", brokers, load),
 		}
 	}
 	if failure != "" {
 		load += ","
 	}
 	verdict, evidence := p.describeEvidence()
-	recommendation := fmt.Sprintf("Recommended: %s, for %s per month.", p.InstanceCatalogue.Title, p.formatPrice(best.Cost.Total()))
+	recommendation := fmt.Sprintf("Recommended: %s, for %s per month.",
+		p.InstanceCatalogue.Title, p.formatPrice(best.Cost.Total()))
 	if p.isDecisionPage {
-		details := fmt.Sprintf("%s A cluster of %s can carry it%s. %s%s%s", p.describeWorkload(), brokers, failure, warning, evidence, p.describeZoneOutage())
+		details := fmt.Sprintf("%s A cluster of %s can carry it%s. %s%s%s",
+			p.describeWorkload(), brokers, failure, warning, evidence, p.describeZoneOutage())
 		return &render.CapacityReport{Verdict: verdict, Headline: recommendation, Details: details}
 	}
 	if len(p.SafetyOptions) > 1 {
-		evidence = "The price includes " + p.formatPrice(-p.extraCostOf(&p.SafetyOptions[1])) + " for a standby in another region. " + evidence
+		evidence = "The price includes " + p.formatPrice(-p.extraCostOf(&p.SafetyOptions[1])) +
+			" for a standby in another region. " + evidence
 	}
 	if len(p.Providers) > 0 {
 		return &render.CapacityReport{
 			Verdict: verdict, Headline: recommendation,
-			Details: fmt.Sprintf("%s can carry %s. %s%s%s", brokers, strings.TrimSuffix(load, ","), warning, evidence+p.describeUnsimulatedParts(), p.describeRunnersUp()),
+			Details: fmt.Sprintf("%s can carry %s. %s%s%s",
+				brokers, strings.TrimSuffix(load, ","), warning, evidence+p.describeUnsimulatedParts(),
+				p.describeRunnersUp()),
 		}
 	}
 	return &render.CapacityReport{
-		Verdict: verdict, Headline: fmt.Sprintf("%s can carry %s for %s per month.", brokers, load, p.formatPrice(best.Cost.Total())),
-		Details: warning + p.describeHeadroom() + " " + evidence + p.describeUnsimulatedParts(),
+		Verdict:  verdict,
+		Headline: fmt.Sprintf("%s can carry %s for %s per month.", brokers, load, p.formatPrice(best.Cost.Total())),
+		Details:  warning + p.describeHeadroom() + " " + evidence + p.describeUnsimulatedParts(),
 	}
 }
 
@@ -162,13 +185,18 @@ func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
 	best := &p.SimulationOutcomes[0]
 	r := &render.CapacityReport{
 		Verdict: result.Fail, Headline: "No plan passed the simulation.", FailedSimulation: best.Results,
-		Details: fmt.Sprintf("With %s, %s.", describeBrokers(best.Plan.Brokers, best.Plan.Machine.Name), strings.TrimSuffix(best.FailureReason, ".")),
+		Details: fmt.Sprintf("With %s, %s.",
+			describeBrokers(best.Plan.Brokers, best.Plan.Machine.Name), strings.TrimSuffix(best.FailureReason, ".")),
 	}
 	if p.NotSimulatedReason != "" {
 		r.Headline = "The best plan failed the simulation, and not all alternatives were simulated."
 	}
-	if c := best.Results.Cause; c != nil && len(c.Cures) > 0 && p.Spec == nil { // Without a scenario, plan does not accept --set.
-		r.Details += fmt.Sprintf(" To try a fix, save the plan with --write %[1]s and add the fix's flag to `kafkasim run %[1]s`.", result.ShellQuote(p.OutputPath))
+	// Without a scenario, plan does not accept --set.
+	if c := best.Results.Cause; c != nil && len(c.Cures) > 0 && p.Spec == nil {
+		r.Details += fmt.Sprintf(
+			" To try a fix, save the plan with --write %[1]s and add the fix's flag to `kafkasim run %[1]s`.",
+			result.ShellQuote(p.OutputPath),
+		)
 	}
 	return r
 }
@@ -184,12 +212,16 @@ func (p *Planner) describeHeadroom() string {
 	caveat := ""
 	subject := "These brokers"
 	if best.Disk.Volume != nil {
-		disk = "At this load, each broker needs " + describeDisk(best.Disk) + describeRoomForLostBroker(&p.Request.Demand, new(best.BrokerCapacity()), best.Brokers) + ". "
+		disk = "At this load, each broker needs " + describeDisk(best.Disk) +
+			describeRoomForLostBroker(&p.Request.Demand, new(best.BrokerCapacity()), best.Brokers) + ". "
 		caveat = ", even with upgraded volumes"
 		subject = "Volumes cost more as the load grows, but the same brokers"
 	}
 	if factor < 1.02 {
-		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
+		return fmt.Sprintf(
+			"%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.",
+			disk, caveat, describeBottleneck(&limit),
+		)
 	}
 	return fmt.Sprintf("%s can safely carry up to %s. At %s monthly growth, the load reaches that in %s.",
 		disk+subject, formatLoad(peak.PeakIngress, factor), format.Percent(growth), formatTimeToGrow(factor, growth))
@@ -211,18 +243,21 @@ func (p *Planner) describeEvidence() (result.Verdict, string) {
 		}
 		return result.Pass, "The plan was calculated, not simulated."
 	}
-	unproven := objectiveExpressions(append(p.userObjectives(&p.SimulationOutcomes[0]), p.DurabilityVerdicts...), result.Inconclusive, result.NoData)
+	unproven := objectiveExpressions(append(p.userObjectives(&p.SimulationOutcomes[0]), p.DurabilityVerdicts...),
+		result.Inconclusive, result.NoData)
 	if len(p.DurabilityVerdicts) == 0 {
 		for i := range p.DurabilityObjectives {
 			unproven = append(unproven, p.DurabilityObjectives[i].Expression)
 		}
 	}
 	if len(unproven) > 0 {
-		return result.Inconclusive, "The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."
+		return result.Inconclusive,
+			"The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."
 	}
 	if p.Spec != nil && p.Spec.Duration < scenario.Day {
-		return result.Pass, "The plan passed a simulation of only " + format.Duration(p.Spec.Duration) + ", with no added failures. " +
-			"To simulate a day with failures, set `duration: 24 h` and remove any `faults`."
+		return result.Pass,
+			"The plan passed a simulation of only " + format.Duration(p.Spec.Duration) + ", with no added failures. " +
+				"To simulate a day with failures, set `duration: 24 h` and remove any `faults`."
 	}
 	return result.Pass, "The plan passed the simulation."
 }
@@ -249,7 +284,9 @@ func (p *Planner) keyFigures() []render.CapacityFigure {
 	if p.hasFailedSimulation() { // Omit the calculated capacity, which the simulation did not confirm.
 		return figures
 	}
-	capacity := render.CapacityFigure{Label: "Safe capacity", Value: formatLoad(peak.PeakIngress, best.SafeGrowthFactor(&peak))}
+	capacity := render.CapacityFigure{
+		Label: "Safe capacity", Value: formatLoad(peak.PeakIngress, best.SafeGrowthFactor(&peak)),
+	}
 	if best.Disk.Volume != nil {
 		capacity.Note = "with upgraded volumes"
 	}

@@ -41,7 +41,9 @@ func (p *Planner) planComparisonSection() render.CapacitySection {
 	addRow("consumers per group", func(x *plan.Plan) string { return strconv.Itoa(x.ConsumersPerGroup) })
 	addRow("cost per month", func(x *plan.Plan) string { return p.formatPrice(x.Cost.Total()) })
 	s.Table = append(s.Table, costRows(plans)...)
-	addRow("safe capacity", func(x *plan.Plan) string { return formatLoad(peak.PeakIngress, x.SafeGrowthFactor(&peak)) })
+	addRow("safe capacity", func(x *plan.Plan) string {
+		return formatLoad(peak.PeakIngress, x.SafeGrowthFactor(&peak))
+	})
 	addRow("  limited by", func(x *plan.Plan) string { return x.FirstToReachLimit(&peak).Resource.Label() })
 	s.Notes = []string{p.explainBrokerCount()}
 	if n := plans[0].ReplicaFetchers(&peak); n > 1 && !p.InstanceCatalogue.HasManagedStorage() {
@@ -52,7 +54,8 @@ func (p *Planner) planComparisonSection() render.CapacitySection {
 	}
 	for i := range p.RunnersUp {
 		if x := p.RunnersUp[i]; x.Brokers < plans[0].Brokers {
-			addNotef(&s, "An unverified alternative with fewer brokers is %s, for about %s per month.", describeCluster(&x), p.formatPrice(x.Cost.Total()))
+			addNotef(&s, "An unverified alternative with fewer brokers is %s, for about %s per month.",
+				describeCluster(&x), p.formatPrice(x.Cost.Total()))
 		}
 	}
 	return s
@@ -66,13 +69,18 @@ func (p *Planner) explainBrokerCount() string {
 	case len(p.SimulationOutcomes) > 0 && len(p.SimulationOutcomes[0].EarlierFailures) > 0:
 		return fmt.Sprintf("Smaller %s clusters failed the simulation.", best.Machine.Name)
 	case best.Brokers == d.MinBalancedBrokers():
-		return fmt.Sprintf("A cluster with %s in %s needs at least %s.", format.Count(d.MinBrokersForReplicas(), "replica"), format.Count(d.Zones, "zone"), format.Count(best.Brokers, "broker"))
+		return fmt.Sprintf("A cluster with %s in %s needs at least %s.",
+			format.Count(d.MinBrokersForReplicas(), "replica"), format.Count(d.Zones, "zone"),
+			format.Count(best.Brokers, "broker"))
 	}
 	if smaller := d.PreviousBalancedBrokerCount(best.Brokers); smaller < best.Brokers-d.Zones {
-		return fmt.Sprintf("With %s, %s would exceed its limit. A count of %d is skipped, because Kafka's default placement would leave some brokers without leaders.",
-			describeBrokers(smaller, best.Machine.Name), describeBottleneck(&best.BindingConstraint), best.Brokers-d.Zones)
+		return fmt.Sprintf("With %s, %s would exceed its limit. A count of %d is skipped, "+
+			"because Kafka's default placement would leave some brokers without leaders.",
+			describeBrokers(smaller, best.Machine.Name), describeBottleneck(&best.BindingConstraint),
+			best.Brokers-d.Zones)
 	}
-	return fmt.Sprintf("With fewer %s brokers, %s would exceed its limit.", best.Machine.Name, describeBottleneck(&best.BindingConstraint))
+	return fmt.Sprintf("With fewer %s brokers, %s would exceed its limit.",
+		best.Machine.Name, describeBottleneck(&best.BindingConstraint))
 }
 
 // describeTradeOff compares an alternative plan with the best plan in price, broker count and
@@ -109,7 +117,11 @@ func (p *Planner) loadRangeSection() render.CapacitySection {
 	for _, h := range p.Recommendation.PlansByLoad {
 		rate := p.Request.Demand.PeakIngress
 		s.Table = append(s.Table, []string{
-			formatLoad(rate, h.LoadFactor), fmt.Sprintf("%d %s", h.Plan.Brokers, h.Plan.Machine.Name), describeDisk(h.Plan.Disk), p.formatPrice(h.Plan.Cost.Total()), formatLoad(rate, h.MaxLoadFactor),
+			formatLoad(rate, h.LoadFactor),
+			fmt.Sprintf("%d %s", h.Plan.Brokers, h.Plan.Machine.Name),
+			describeDisk(h.Plan.Disk),
+			p.formatPrice(h.Plan.Cost.Total()),
+			formatLoad(rate, h.MaxLoadFactor),
 		})
 	}
 	if p.Request.UsesDefaultLoadRange() && p.Spec == nil {
@@ -124,8 +136,14 @@ func (p *Planner) autoscalerSection() render.CapacitySection {
 	d := p.peakDemand()
 	if d.Autoscaled {
 		x := p.Recommendation.Plans[0].KEDASettings(&d)
-		addNotef(&s, "Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true.", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
-		addNotef(&s, "KEDA's lag includes up to 5 s of processed but uncommitted records, so a lower threshold would keep all %d consumers running for no benefit.", x.MaxConsumers)
+		addNotef(
+			&s, "Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, "+
+				"ensureEvenDistributionOfPartitions true.", x.LagThreshold, x.MinConsumers, x.MaxConsumers,
+		)
+		addNotef(
+			&s, "KEDA's lag includes up to 5 s of processed but uncommitted records, "+
+				"so a lower threshold would keep all %d consumers running for no benefit.", x.MaxConsumers,
+		)
 	}
 	return s
 }
@@ -143,15 +161,32 @@ func (p *Planner) growthSection() render.CapacitySection {
 	if safe.State.IsRecovery() {
 		consequence = "recovering from a failure takes too long"
 	}
-	limits := []limit{{safe.SafeGrowthFactor(), fmt.Sprintf("The load reaches the safe capacity. At a higher load, %s. The bottleneck is %s.", consequence, describeBottleneck(&safe))}}
-	if a.LoadFactorAtFullVolumes > 0 && a.LoadFactorAtFullVolumes < a.LoadFactorAtSaturation {
-		limits = append(limits, limit{a.LoadFactorAtFullVolumes, "The planned volumes are full. They can be enlarged online."})
+	limits := []limit{
+		{
+			safe.SafeGrowthFactor(),
+			fmt.Sprintf("The load reaches the safe capacity. At a higher load, %s. The bottleneck is %s.",
+				consequence, describeBottleneck(&safe)),
+		},
 	}
-	limits = append(limits, limit{a.LoadFactorAtSaturation, "The cluster is overloaded. The bottleneck is " + describeBottleneck(&a.Bottleneck) + "."})
+	if a.LoadFactorAtFullVolumes > 0 && a.LoadFactorAtFullVolumes < a.LoadFactorAtSaturation {
+		limits = append(limits, limit{
+			a.LoadFactorAtFullVolumes, "The planned volumes are full. They can be enlarged online.",
+		})
+	}
+	limits = append(limits, limit{
+		a.LoadFactorAtSaturation,
+		"The cluster is overloaded. The bottleneck is " + describeBottleneck(&a.Bottleneck) + ".",
+	})
 	slices.SortStableFunc(limits, func(a, b limit) int { return cmp.Compare(a.factor, b.factor) })
-	s := render.CapacitySection{Title: "If the load grows by " + format.Percent(p.Request.MonthlyGrowth) + " per month", IsDetail: true}
+	s := render.CapacitySection{
+		Title: "If the load grows by " + format.Percent(p.Request.MonthlyGrowth) + " per month", IsDetail: true,
+	}
 	for _, l := range limits {
-		s.Steps = append(s.Steps, render.CapacityStep{Label: formatLoad(peak.PeakIngress, l.factor) + " in " + formatTimeToGrow(l.factor, p.Request.MonthlyGrowth), Text: l.text})
+		s.Steps = append(s.Steps, render.CapacityStep{
+			Label: formatLoad(peak.PeakIngress, l.factor) + " in " +
+				formatTimeToGrow(l.factor, p.Request.MonthlyGrowth),
+			Text: l.text,
+		})
 	}
 	if a.Plans[0].Disk.Volume != nil {
 		addNotef(&s, "The planned volumes are sized for today's load. Upgrade them as the load grows.")
@@ -171,7 +206,8 @@ func (p *Planner) operationsSection() render.CapacitySection {
 	}
 	addBrokerReplacementNote(&s, a.BrokerReplacement, &p.Request.Demand)
 	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
-		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.", p.Request.Demand.ToleratedFailure.Label(), format.RoundedDuration(a.ResyncTime))
+		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.",
+			p.Request.Demand.ToleratedFailure.Label(), format.RoundedDuration(a.ResyncTime))
 	}
 	return s
 }
@@ -204,13 +240,24 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 			extraCosts = append(extraCosts, extra)
 			continue
 		}
-		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeUtilization(bottleneck) + " (limit " + format.WholePercent(bottleneck.MaxUtilization) + ")"})
+		s.Table = append(s.Table, []string{
+			x.Machine.Name,
+			strconv.Itoa(x.Brokers),
+			fmt.Sprintf("%+.0f %%", 100*extra),
+			describeUtilization(bottleneck) + " (limit " + format.WholePercent(bottleneck.MaxUtilization) + ")",
+		})
 	}
 	for _, r := range a.Rejected {
-		s.Table = append(s.Table, []string{r.Machine.Name, "over " + strconv.Itoa(r.Brokers), "", describeUtilization(&r.Bottleneck) + " even with " + strconv.Itoa(r.Brokers)})
+		s.Table = append(s.Table, []string{
+			r.Machine.Name,
+			"over " + strconv.Itoa(r.Brokers),
+			"",
+			describeUtilization(&r.Bottleneck) + " even with " + strconv.Itoa(r.Brokers),
+		})
 	}
 	if len(extraCosts) > 0 {
-		addNotef(&s, "%s would also work, for up to %s more.", format.Count(len(extraCosts), "other instance type"), format.WholePercent(slices.Max(extraCosts)))
+		addNotef(&s, "%s would also work, for up to %s more.",
+			format.Count(len(extraCosts), "other instance type"), format.WholePercent(slices.Max(extraCosts)))
 	}
 	return s
 }
@@ -229,9 +276,15 @@ func (p *Planner) awsGuidanceSection() render.CapacitySection {
 	if a.Plans[0].Machine.MSK == nil {
 		return s
 	}
-	addNotef(&s, "The AWS sizing guide (2022) gives %s, with no headroom, no allowance for failures and no check of disk space.", format.Count(a.AWSGuideBrokers, "broker"))
+	addNotef(
+		&s, "The AWS sizing guide (2022) gives %s, with no headroom, "+
+			"no allowance for failures and no check of disk space.", format.Count(a.AWSGuideBrokers, "broker"),
+	)
 	if a.MSKScriptBrokers > 0 {
-		addNotef(&s, "The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, reassignment and consumer catch-up.", a.MSKScriptBrokers)
+		addNotef(
+			&s, "The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, "+
+				"reassignment and consumer catch-up.", a.MSKScriptBrokers,
+		)
 	}
 	if a.MSKExpressBrokers > 0 {
 		addNotef(&s, "For MSK Express brokers of this size, the script gives %d.", a.MSKExpressBrokers)
@@ -260,11 +313,16 @@ func (p *Planner) assumptionsSection() render.CapacitySection {
 		addNotef(&s, "The load is constant all day (--swing).")
 	}
 	if d.ConsumerGroupsPerByte > 0 {
-		addNotef(&s, "Each consumer processes %s (--member). After an outage of %s, all consumers must catch up within %s (--catch-up).",
-			formatLoad(d.ConsumerThroughput, 1), format.RoundedDuration(d.ToleratedConsumerOutage), format.RoundedDuration(d.MaxCatchUpTime))
+		addNotef(
+			&s, "Each consumer processes %s (--member). After an outage of %s, "+
+				"all consumers must catch up within %s (--catch-up).",
+			formatLoad(d.ConsumerThroughput, 1), format.RoundedDuration(d.ToleratedConsumerOutage),
+			format.RoundedDuration(d.MaxCatchUpTime),
+		)
 	}
 	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 && !p.InstanceCatalogue.HasManagedStorage() {
-		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).", format.RoundedDuration(d.MaxRereplicationTime))
+		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).",
+			format.RoundedDuration(d.MaxRereplicationTime))
 	}
 	if len(p.Recommendation.Plans) > 0 {
 		s.Notes = append(s.Notes, p.describeCPUUncertainty())
@@ -291,6 +349,8 @@ func (p *Planner) describeCPUUncertainty() string {
 	if highest.Utilization() > 1 {
 		text = ", which exceeds the capacity"
 	}
-	return fmt.Sprintf("A broker uses %s of CPU time per MB transferred. Real brokers have needed up to %s. In that case, %s would be at %s%s.",
-		format.RoundedDuration(usual), format.RoundedDuration(b.CPUPerMB), describeBottleneck(&highest), format.WholePercent(highest.Utilization()), text)
+	return fmt.Sprintf("A broker uses %s of CPU time per MB transferred. Real brokers have needed up to %s. "+
+		"In that case, %s would be at %s%s.",
+		format.RoundedDuration(usual), format.RoundedDuration(b.CPUPerMB), describeBottleneck(&highest),
+		format.WholePercent(highest.Utilization()), text)
 }

@@ -66,10 +66,12 @@ func (p *Planner) priceAfterSavings() float64 {
 func (p *Planner) describeRunnersUp() (text string) {
 	all := slices.DeleteFunc(p.comparedPlanners(), (*Planner).hasFailedSimulation)
 	if i := slices.IndexFunc(all, func(x *Planner) bool { return x.InstanceCatalogue.Managed != nil }); i > 0 {
-		text = fmt.Sprintf(" The cheapest managed service is %s, for %s.", all[i].InstanceCatalogue.Title, p.formatPrice(all[i].BestPlan().Cost.Total()))
+		text = fmt.Sprintf(" The cheapest managed service is %s, for %s.",
+			all[i].InstanceCatalogue.Title, p.formatPrice(all[i].BestPlan().Cost.Total()))
 	}
 	if x := p.cheapestAfterSavings(); x != p {
-		text += fmt.Sprintf(" With all possible savings (--optimize), %s is the cheapest, for %s.", x.InstanceCatalogue.Title, p.formatPrice(x.priceAfterSavings()))
+		text += fmt.Sprintf(" With all possible savings (--optimize), %s is the cheapest, for %s.",
+			x.InstanceCatalogue.Title, p.formatPrice(x.priceAfterSavings()))
 	}
 	return text
 }
@@ -77,7 +79,9 @@ func (p *Planner) describeRunnersUp() (text string) {
 // cheapestAfterSavings returns the provider with the lowest priceAfterSavings. p must not have failed.
 func (p *Planner) cheapestAfterSavings() *Planner {
 	all := slices.DeleteFunc(p.comparedPlanners(), (*Planner).hasFailedSimulation)
-	return slices.MinFunc(all, func(a, b *Planner) int { return cmp.Compare(a.priceAfterSavings(), b.priceAfterSavings()) })
+	return slices.MinFunc(all, func(a, b *Planner) int {
+		return cmp.Compare(a.priceAfterSavings(), b.priceAfterSavings())
+	})
 }
 
 func (p *Planner) comparedPlans() (plans []plan.Plan) {
@@ -91,7 +95,12 @@ func (p *Planner) comparedPlans() (plans []plan.Plan) {
 func (p *Planner) compareProviders(r *render.CapacityReport) {
 	r.Title, r.Chart = "Kafka costs by provider", costChart(p.comparedPlans())
 	r.Sections = append([]render.CapacitySection{
-		p.providersSection(), p.safetySection(), p.savingsSection(), p.durabilitySection(), p.pricesSection(), p.safetyMethodSection(),
+		p.providersSection(),
+		p.safetySection(),
+		p.savingsSection(),
+		p.durabilitySection(),
+		p.pricesSection(),
+		p.safetyMethodSection(),
 	}, p.detailSections()...)
 }
 
@@ -99,8 +108,13 @@ func (p *Planner) compareProviders(r *render.CapacityReport) {
 func (p *Planner) detailSections() []render.CapacitySection {
 	plans := p.comparedPlans()
 	all := []render.CapacitySection{
-		billsSection("Monthly bills by provider", tableRow("", plans, func(x *plan.Plan) string { return x.Catalogue.Title }), plans),
-		p.planComparisonSection(), p.simulationSection(), p.autoscalerSection(), p.growthSection(), p.assumptionsSection(),
+		billsSection("Monthly bills by provider",
+			tableRow("", plans, func(x *plan.Plan) string { return x.Catalogue.Title }), plans),
+		p.planComparisonSection(),
+		p.simulationSection(),
+		p.autoscalerSection(),
+		p.growthSection(),
+		p.assumptionsSection(),
 	}
 	if !p.isDecisionPage { // The safety table has the same trade-offs, with their risks.
 		all = append(all, p.tradeoffsSection())
@@ -112,26 +126,39 @@ func (p *Planner) detailSections() []render.CapacitySection {
 }
 
 func billsSection(title string, headers []string, plans []plan.Plan) render.CapacitySection {
-	total := tableRow("total", plans, func(x *plan.Plan) string { return format.Money(x.Cost.Total(), x.Catalogue.Currency) })
-	return render.CapacitySection{Title: title, IsDetail: true, IsWide: true, Table: append([][]string{headers, total}, costRows(plans)...)}
+	total := tableRow("total", plans, func(x *plan.Plan) string {
+		return format.Money(x.Cost.Total(), x.Catalogue.Currency)
+	})
+	return render.CapacitySection{
+		Title: title, IsDetail: true, IsWide: true, Table: append([][]string{headers, total}, costRows(plans)...),
+	}
 }
 
 func (p *Planner) providersSection() render.CapacitySection {
 	if len(p.Providers) == 0 {
 		return render.CapacitySection{}
 	}
-	s := render.CapacitySection{Title: "Providers", Table: [][]string{{"", "per month", "with savings", "simulation", "brokers"}}, Notes: []string{p.describeWorkload()}}
+	s := render.CapacitySection{
+		Title: "Providers",
+		Table: [][]string{{"", "per month", "with savings", "simulation", "brokers"}},
+		Notes: []string{p.describeWorkload()},
+	}
 	hasSavings := false
 	for _, x := range p.Providers {
 		c := x.InstanceCatalogue
 		best := x.BestPlan()
 		if best == nil {
-			s.Notes = append(s.Notes, cmp.Or(c.UnsupportedReason(&x.Request.Demand), c.Title+" has no cluster that can carry the load."))
+			s.Notes = append(s.Notes,
+				cmp.Or(c.UnsupportedReason(&x.Request.Demand), c.Title+" has no cluster that can carry the load."))
 			continue
 		}
 		hasSavings = hasSavings || len(x.Recommendation.Savings) > 0
 		s.Table = append(s.Table, []string{
-			c.Title, p.formatPrice(best.Cost.Total()), p.formatPrice(x.priceAfterSavings()), [...]string{"passes", "not run", "fails"}[x.status()], proof.PlanName(best),
+			c.Title,
+			p.formatPrice(best.Cost.Total()),
+			p.formatPrice(x.priceAfterSavings()),
+			[...]string{"passes", "not run", "fails"}[x.status()],
+			proof.PlanName(best),
 		})
 		if x.hasFailedSimulation() {
 			addNotef(&s, "%s: %s.", c.Title, x.SimulationOutcomes[0].FailureReason)
@@ -147,7 +174,8 @@ func (p *Planner) providersSection() render.CapacitySection {
 		}
 	}
 	if best := p.BestPlan(); best != nil && best.Cost.Consumers > 0 {
-		addNotef(&s, "The prices leave out the consumers' machines, which cost another %s per month with %s.", p.formatPrice(best.Cost.Consumers), p.InstanceCatalogue.Title)
+		addNotef(&s, "The prices leave out the consumers' machines, which cost another %s per month with %s.",
+			p.formatPrice(best.Cost.Consumers), p.InstanceCatalogue.Title)
 	}
 	for i := 0; !hasSavings && i < len(s.Table); i++ {
 		s.Table[i] = slices.Delete(s.Table[i], 2, 3)
@@ -158,15 +186,19 @@ func (p *Planner) providersSection() render.CapacitySection {
 // describeWorkload states what was priced, for readers who have not seen the command.
 func (p *Planner) describeWorkload() string {
 	d := p.peakDemand()
-	load := fmt.Sprintf("The load is %s at peak and %s on average", formatLoad(d.PeakIngress, 1), formatLoad(d.PeakIngress, d.MeanToPeakRatio))
+	load := fmt.Sprintf("The load is %s at peak and %s on average",
+		formatLoad(d.PeakIngress, 1), formatLoad(d.PeakIngress, d.MeanToPeakRatio))
 	if p.Spec != nil {
 		return load + ", with the topics and clients of " + p.Spec.Name + "."
 	}
-	text := fmt.Sprintf("%s, with %s and %s of retention.", load, format.Count(int(d.ConsumerGroupsPerByte), "consumer group"), format.RoundedDuration(p.DailyLoad.Retention))
+	text := fmt.Sprintf("%s, with %s and %s of retention.",
+		load, format.Count(int(d.ConsumerGroupsPerByte), "consumer group"),
+		format.RoundedDuration(p.DailyLoad.Retention))
 	if p.isDecisionPage {
 		return text
 	}
-	return fmt.Sprintf("%s The plans use acks=all and %s in %s.", text, format.Count(int(d.ReplicationFactor), "replica"), format.Count(d.Zones, "zone"))
+	return fmt.Sprintf("%s The plans use acks=all and %s in %s.",
+		text, format.Count(int(d.ReplicationFactor), "replica"), format.Count(d.Zones, "zone"))
 }
 
 // A costCategory groups the items of a bill for a chart.
@@ -180,7 +212,10 @@ func costCategories() []costCategory {
 		{"brokers", []string{plan.CostBrokers, plan.CostControllers}},
 		{"storage", []string{plan.CostVolumes, plan.CostObjectStorage, plan.CostStorage, plan.CostIngest}},
 		{plan.CostZoneTransfer, []string{plan.CostZoneTransfer}},
-		{"standby region", []string{plan.CostStandby, plan.CostMirror, plan.CostStandbyZoneTransfer, plan.CostRegionTransfer}},
+		{
+			"standby region",
+			[]string{plan.CostStandby, plan.CostMirror, plan.CostStandbyZoneTransfer, plan.CostRegionTransfer},
+		},
 	}
 }
 
@@ -196,12 +231,16 @@ func costRows(plans []plan.Plan) (rows [][]string) {
 	for _, category := range costCategories() {
 		for _, item := range category.items {
 			if hasCostItem(plans, item) {
-				rows = append(rows, tableRow("  "+item, plans, func(x *plan.Plan) string { return format.Money(x.Cost.PriceOf(item), x.Catalogue.Currency) }))
+				rows = append(rows, tableRow("  "+item, plans, func(x *plan.Plan) string {
+					return format.Money(x.Cost.PriceOf(item), x.Catalogue.Currency)
+				}))
 			}
 		}
 	}
 	if slices.ContainsFunc(plans, func(x plan.Plan) bool { return x.Cost.Consumers > 0 }) {
-		rows = append(rows, tableRow("plus consumers", plans, func(x *plan.Plan) string { return format.Money(x.Cost.Consumers, x.Catalogue.Currency) }))
+		rows = append(rows, tableRow("plus consumers", plans, func(x *plan.Plan) string {
+			return format.Money(x.Cost.Consumers, x.Catalogue.Currency)
+		}))
 	}
 	return rows
 }
@@ -212,7 +251,9 @@ func costChart(plans []plan.Plan) *plot.StackedBarChart {
 		return plot.Bar{Value: price, Label: format.Money(price, plans[0].Catalogue.Currency)}
 	}
 	for i := range plans {
-		chart.Rows = append(chart.Rows, plot.StackedBar{BarRow: plot.BarRow{Name: plans[i].Catalogue.Title}, Total: bar(plans[i].Cost.Total())})
+		chart.Rows = append(chart.Rows, plot.StackedBar{
+			BarRow: plot.BarRow{Name: plans[i].Catalogue.Title}, Total: bar(plans[i].Cost.Total()),
+		})
 	}
 	chart.Rows[0].Emphasis = plot.EmphasisRecommended
 	for _, category := range costCategories() {
@@ -238,7 +279,11 @@ func (p *Planner) pricesSection() render.CapacitySection {
 		catalogues = append(catalogues, x.InstanceCatalogue)
 	}
 	s := render.CapacitySection{Title: "Prices", Notes: describePrices(catalogues...)}
-	addNotef(&s, "The totals leave out the consumers' machines, which are priced at one core per consumer. They also leave out staff, producers, Kubernetes, monitoring, load balancers, reads from tiered storage, support and taxes.")
+	addNotef(
+		&s, "The totals leave out the consumers' machines, which are priced at one core per consumer. "+
+			"They also leave out staff, producers, Kubernetes, monitoring, load balancers, "+
+			"reads from tiered storage, support and taxes.",
+	)
 	if slices.ContainsFunc(catalogues, func(c *plan.Catalogue) bool { return c.Cloud != p.InstanceCatalogue.Cloud }) {
 		addNotef(&s, "Each price assumes that the clients run in the same cloud as the brokers.")
 	}
@@ -261,10 +306,14 @@ func describePrices(catalogues ...*plan.Catalogue) []string {
 			caveats = append(caveats, c.Unconfirmed)
 		}
 	}
-	text := fmt.Sprintf("These are list prices in %s. The oldest price is from %s. Other regions may cost more. A month has 30 days.", format.List(slices.Compact(slices.Sorted(slices.Values(regions)))), slices.Min(dates))
+	text := fmt.Sprintf(
+		"These are list prices in %s. The oldest price is from %s. Other regions may cost more. A month has 30 days.",
+		format.List(slices.Compact(slices.Sorted(slices.Values(regions)))), slices.Min(dates),
+	)
 	discounts := catalogues[0].Discounts
 	if discounts.Commitment > 0 {
-		text += " A commitment takes " + format.Percent(discounts.Commitment) + " off instances, except the brokers of a managed service."
+		text += " A commitment takes " + format.Percent(discounts.Commitment) +
+			" off instances, except the brokers of a managed service."
 	}
 	if discounts.Negotiated > 0 {
 		text += " A discount takes " + format.Percent(discounts.Negotiated) + " off the whole bill."

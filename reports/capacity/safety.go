@@ -82,10 +82,21 @@ func (p *Planner) PlanSafetyOptions(varySettings bool) error {
 	p.addSafetyOption(&SafetyOption{Name: "planned"}, keep)
 	if varySettings {
 		acks, overrides := otherAcks(spec)
-		p.addSafetyOption(&SafetyOption{Name: "acks=" + acks, choice: acksChoice, plannedName: "acks=all, which waits for the replicas", isSafer: acks == "all", overrides: overrides}, keep)
+		p.addSafetyOption(&SafetyOption{
+			Name:        "acks=" + acks,
+			choice:      acksChoice,
+			plannedName: "acks=all, which waits for the replicas",
+			isSafer:     acks == "all",
+			overrides:   overrides,
+		}, keep)
 		current := int(math.Round(planned.ReplicationFactor))
 		replicas := 3
-		o := &SafetyOption{Name: "three replicas", choice: replicasChoice, plannedName: format.Count(current, "replica"), isSafer: current < 3}
+		o := &SafetyOption{
+			Name:        "three replicas",
+			choice:      replicasChoice,
+			plannedName: format.Count(current, "replica"),
+			isSafer:     current < 3,
+		}
 		if current == 3 {
 			replicas, o.Name, o.plannedName = 2, "two replicas", o.Name
 		}
@@ -111,7 +122,9 @@ func (p *Planner) PlanSafetyOptions(varySettings bool) error {
 // otherAcks returns the overrides that switch all producers from acks=all to acks=1, or else to acks=all.
 func otherAcks(spec *scenario.Spec) (acks string, overrides []scenario.Override) {
 	acks = "1"
-	if slices.ContainsFunc(spec.Producers, func(x scenario.Producer) bool { return x.Config.Acks != scenario.AcksAll }) {
+	if slices.ContainsFunc(spec.Producers, func(x scenario.Producer) bool {
+		return x.Config.Acks != scenario.AcksAll
+	}) {
 		acks = "all"
 	}
 	for i := range spec.Producers {
@@ -128,7 +141,8 @@ func otherAcks(spec *scenario.Spec) (acks string, overrides []scenario.Override)
 func replicaOverrides(spec *scenario.Spec, replicas int) (overrides []scenario.Override) {
 	for i := range spec.Topics {
 		path := "topics." + spec.Topics[i].Name
-		overrides = append(overrides, scenario.Override{Path: path + ".replication_factor", Value: strconv.Itoa(replicas)},
+		overrides = append(overrides,
+			scenario.Override{Path: path + ".replication_factor", Value: strconv.Itoa(replicas)},
 			scenario.Override{Path: path + ".config.min.insync.replicas", Value: strconv.Itoa(replicas - 1)})
 	}
 	return overrides
@@ -148,7 +162,8 @@ func (p *Planner) addSafetyOption(o *SafetyOption, change func(*plan.Demand)) {
 		best = best.ResizedFor(new(o.planner.peakDemand()))
 	}
 	if best == nil {
-		reason := cmp.Or(c.UnsupportedReason(d), fmt.Sprintf("%s has no cluster that is large enough for the option %q.", c.Title, o.Name))
+		reason := cmp.Or(c.UnsupportedReason(d),
+			fmt.Sprintf("%s has no cluster that is large enough for the option %q.", c.Title, o.Name))
 		if o.plannedName != "" {
 			reason = "Use " + o.plannedName + ". " + reason
 		}
@@ -204,9 +219,14 @@ func (p *Planner) SimulateSafetyOptions(evaluate ScenarioEvaluator, all bool) (i
 // consumers, so that a destroyed record counts as lost even if it could have been read by then.
 func (o *SafetyOption) daySpec(faults string) (*scenario.Spec, error) {
 	day := []scenario.Override{
-		{Path: "consumers", Value: "[]"}, {Path: "faults", Value: faults}, {Path: "duration", Value: "24 h"}, {Path: "replications", Value: "12"}, {Path: "objectives", Value: "[]"},
+		{Path: "consumers", Value: "[]"},
+		{Path: "faults", Value: faults},
+		{Path: "duration", Value: "24 h"},
+		{Path: "replications", Value: "12"},
+		{Path: "objectives", Value: "[]"},
 	}
-	return o.planner.ParseScenario([]byte(o.planner.ScenarioYAML(o.planner.BestPlan())), slices.Concat(o.overrides, day)...)
+	return o.planner.ParseScenario([]byte(o.planner.ScenarioYAML(o.planner.BestPlan())),
+		slices.Concat(o.overrides, day)...)
 }
 
 func (o *SafetyOption) simulateZoneOutage(evaluate ScenarioEvaluator) error {
@@ -233,7 +253,8 @@ func (o *SafetyOption) simulateRegionOutage(evaluate ScenarioEvaluator) error {
 	if o.Region != nil {
 		return nil
 	}
-	spec, problems := parse.Scenario("region outage", []byte(o.planner.BestPlan().RegionOutageYAML(o.planner.peakDemand())), parse.Options{})
+	spec, problems := parse.Scenario("region outage",
+		[]byte(o.planner.BestPlan().RegionOutageYAML(o.planner.peakDemand())), parse.Options{})
 	if len(problems) > 0 {
 		return fmt.Errorf("the region outage is invalid: %s", problems[0].Message)
 	}

@@ -31,7 +31,10 @@ func (p *Planner) safetySection() render.CapacitySection {
 			strings.TrimSpace("The yearly figures assume typical failure rates. "+options[i].coverage))
 	}
 	if slices.ContainsFunc(options[1:], func(o SafetyOption) bool { return o.tradesLossForUptime(&options[0]) }) {
-		addNotef(&s, "With acks=all, writes pause whenever they cannot be replicated. This adds downtime, but prevents loss.")
+		addNotef(
+			&s, "With acks=all, writes pause whenever they cannot be replicated. This adds downtime, "+
+				"but prevents loss.",
+		)
 	}
 	if slices.ContainsFunc(options, func(o SafetyOption) bool { return o.Zone != nil }) {
 		addRow("zone outage: RPO", func(o *SafetyOption) string { return o.Zone.formatRPO() })
@@ -39,10 +42,17 @@ func (p *Planner) safetySection() render.CapacitySection {
 	}
 	addRow("region outage: RPO", func(o *SafetyOption) string { return o.Region.formatRPO() })
 	addRow("region outage: RTO", func(o *SafetyOption) string { return o.Region.formatRTO() })
-	addNotef(&s, "RPO is the acknowledged data that is lost if the zone or region never returns. RTO is the time until writes resume.")
+	addNotef(
+		&s, "RPO is the acknowledged data that is lost if the zone or region never returns. "+
+			"RTO is the time until writes resume.",
+	)
 	if o := &options[len(options)-1]; o.choice == standbyChoice {
 		s.Notes = append(s.Notes, p.describeStandbyCost(o))
-		addNotef(&s, "The standby's RTO is an assumption: producers switch regions after %s. Writes during that time may fail, and are not counted in the RPO.", format.RoundedDuration(plan.FailoverDelay))
+		addNotef(
+			&s, "The standby's RTO is an assumption: producers switch regions after %s. "+
+				"Writes during that time may fail, and are not counted in the RPO.",
+			format.RoundedDuration(plan.FailoverDelay),
+		)
 	}
 	for i := range options {
 		note := "Some figures are missing: " + options[i].Problem + "."
@@ -65,7 +75,8 @@ func (o *SafetyOption) formatBrokers() string {
 
 func (o *SafetyOption) tradesLossForUptime(planned *SafetyOption) bool {
 	a, b := o.Durability, planned.Durability
-	return a != nil && b != nil && o.choice != standbyChoice && a.UnavailableSeconds < b.UnavailableSeconds && a.LostRecords > b.LostRecords
+	return a != nil && b != nil && o.choice != standbyChoice && a.UnavailableSeconds < b.UnavailableSeconds &&
+		a.LostRecords > b.LostRecords
 }
 
 // describeStandbyCost itemizes the difference between the plan and the option that adds or removes a standby.
@@ -82,10 +93,13 @@ func (p *Planner) describeStandbyCost(o *SafetyOption) string {
 		transfer += rest
 		rest = 0
 	}
-	text := fmt.Sprintf("The standby costs %s for a second cluster, %s for data transfer and %s for the servers that copy the data.",
-		p.formatPrice(cluster), p.formatPrice(transfer), p.formatPrice(mirror))
+	text := fmt.Sprintf(
+		"The standby costs %s for a second cluster, %s for data transfer and %s for the servers that copy the data.",
+		p.formatPrice(cluster), p.formatPrice(transfer), p.formatPrice(mirror),
+	)
 	if rest > 0 {
-		text += fmt.Sprintf(" Copying adds load, so the main cluster grows to %s, for another %s.", describeBrokers(with.Brokers, with.Machine.Name), p.formatPrice(rest))
+		text += fmt.Sprintf(" Copying adds load, so the main cluster grows to %s, for another %s.",
+			describeBrokers(with.Brokers, with.Machine.Name), p.formatPrice(rest))
 	}
 	return text
 }
@@ -105,7 +119,10 @@ func (p *Planner) safetyMethodSection() render.CapacitySection {
 		return s
 	}
 	if d := p.SafetyOptions[0].Durability; d != nil {
-		addNotef(&s, "Each nine of durability means ten times fewer lost records. At 6 nines, one acknowledged record in a million is lost.")
+		addNotef(
+			&s, "Each nine of durability means ten times fewer lost records. At 6 nines, "+
+				"one acknowledged record in a million is lost.",
+		)
 		addNotef(&s, `"No loss" means that no simulated failure lost a record. It is not a guarantee.`)
 		addNotef(&s, "More replicas or acknowledgements do not protect against an operator who wipes all replicas.")
 	}
@@ -119,7 +136,8 @@ func (p *Planner) safetyBillsSection() render.CapacitySection {
 	for i := range p.SafetyOptions {
 		plans = append(plans, *p.SafetyOptions[i].planner.BestPlan())
 	}
-	return billsSection("Monthly bills by safety option", tableRow("", p.SafetyOptions, func(o *SafetyOption) string { return o.Name }), plans)
+	return billsSection("Monthly bills by safety option",
+		tableRow("", p.SafetyOptions, func(o *SafetyOption) string { return o.Name }), plans)
 }
 
 func (d *Durability) formatLostRecords() string {
@@ -141,7 +159,9 @@ func durabilityRows(options []SafetyOption) [][]string {
 	return [][]string{
 		row("records lost per year", (*Durability).formatLostRecords),
 		row("durability (nines)", func(d *Durability) string { return formatNines(d.Nines, d.IsLowerBound) }),
-		row("downtime per year", func(d *Durability) string { return format.ApproximateQuantity(float64(d.UnavailableSeconds), "s") }),
+		row("downtime per year", func(d *Durability) string {
+			return format.ApproximateQuantity(float64(d.UnavailableSeconds), "s")
+		}),
 	}
 }
 

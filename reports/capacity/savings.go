@@ -14,11 +14,14 @@ import (
 func describeSaving(req *plan.SizingRequest, steps []plan.SavingStep) (action, drawback string) {
 	action, drawback = describeSavingKind(req, steps)
 	settings := steps[len(steps)-1].BufferSettings
-	if settings != "" && !slices.ContainsFunc(steps[:len(steps)-1], func(s plan.SavingStep) bool { return s.BufferSettings == settings }) {
+	if settings != "" && !slices.ContainsFunc(steps[:len(steps)-1], func(s plan.SavingStep) bool {
+		return s.BufferSettings == settings
+	}) {
 		action += " First set " + settings + ", or the busiest replica fetcher may not keep up."
 	}
 	if bytes := steps[len(steps)-1].LocalDiskBytes; bytes > 0 {
-		drawback += " Local disks are lost with their instance, so each replaced broker must copy " + format.DiskSize(bytes) + "."
+		drawback += " Local disks are lost with their instance, so each replaced broker must copy " +
+			format.DiskSize(bytes) + "."
 	}
 	return action, drawback
 }
@@ -38,17 +41,21 @@ func describeSavingKind(req *plan.SizingRequest, steps []plan.SavingStep) (actio
 		}
 		return action, "Records arrive slightly later, and a slow replica delays its consumers."
 	case plan.Autoscaling:
-		return "Autoscale the consumers. Their machines are not part of the total.", "Consumers pause briefly at each scaling step, and fall behind in sudden bursts."
+		return "Autoscale the consumers. Their machines are not part of the total.",
+			"Consumers pause briefly at each scaling step, and fall behind in sudden bursts."
 	case plan.Compression:
-		return fmt.Sprintf("Compress with zstd (%g to 1).%s", req.CompressionRatio, outcome), "Producers and consumers use more CPU time, which is not priced."
+		return fmt.Sprintf("Compress with zstd (%g to 1).%s", req.CompressionRatio, outcome),
+			"Producers and consumers use more CPU time, which is not priced."
 	case plan.TieredStorage:
 		drawback = "Uploads add broker load, older records are slower to read, and compacted topics cannot be tiered."
 		if step.Plan.Catalogue.Managed == nil {
 			drawback += " The brokers need a storage plugin."
 		} else if c := step.Plan.Catalogue; c.TieringRaisesRetention(req.Demand) {
-			drawback += " The retention of tiered topics rises to " + format.RoundedDuration(c.Platform.MinTieredRetention()) + ", which is the provider's minimum."
+			drawback += " The retention of tiered topics rises to " +
+				format.RoundedDuration(c.Platform.MinTieredRetention()) + ", which is the provider's minimum."
 		}
-		return fmt.Sprintf("Move records to tiered storage after %s.%s", format.RoundedDuration(req.Demand.SuggestedLocalRetention()), outcome), drawback
+		return fmt.Sprintf("Move records to tiered storage after %s.%s",
+			format.RoundedDuration(req.Demand.SuggestedLocalRetention()), outcome), drawback
 	case plan.Resizing:
 		return "Resize the cluster to " + cluster + ".", "The data must be moved, and there may be less room to grow."
 	case plan.ChangingProvider:
@@ -83,7 +90,9 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 		if saving < 0 { // A simulated autoscaler can cost more than a fixed group.
 			label = "Pay "
 		}
-		s.Steps = append(s.Steps, render.CapacityStep{Label: label + format.Money(math.Abs(saving), c.Currency), Text: action + " Drawback: " + drawback})
+		s.Steps = append(s.Steps, render.CapacityStep{
+			Label: label + format.Money(math.Abs(saving), c.Currency), Text: action + " Drawback: " + drawback,
+		})
 	}
 	return s
 }
@@ -116,10 +125,12 @@ func (p *Planner) savingsSection() render.CapacitySection {
 	if len(s.Steps) > 0 {
 		unchanged := "Replication and retention stay the same."
 		isTiering := func(x plan.SavingStep) bool { return x.Kind == plan.TieredStorage }
-		if slices.ContainsFunc(p.Recommendation.Savings, isTiering) && p.InstanceCatalogue.TieringRaisesRetention(p.Request.Demand) {
+		if slices.ContainsFunc(p.Recommendation.Savings, isTiering) &&
+			p.InstanceCatalogue.TieringRaisesRetention(p.Request.Demand) {
 			unchanged = "Replication stays the same."
 		}
-		addNotef(&s, "%s The savings are calculated; add --optimize to plan and simulate the resulting cluster.", unchanged)
+		addNotef(&s, "%s The savings are calculated; add --optimize to plan and simulate the resulting cluster.",
+			unchanged)
 	}
 	return s
 }
@@ -133,7 +144,8 @@ func (p *Planner) tradeoffsSection() render.CapacitySection {
 		addNotef(&s, "Save %s on the consumers' machines if they are autoscaled.", p.formatPrice(saved))
 	}
 	for _, c := range p.Recommendation.Tradeoffs {
-		addNotef(&s, "Save %s %s (%s).", p.formatPrice(cost.Total()-c.Plan.Cost.Total()), c.RelaxedRequirement, describeCluster(&c.Plan))
+		addNotef(&s, "Save %s %s (%s).",
+			p.formatPrice(cost.Total()-c.Plan.Cost.Total()), c.RelaxedRequirement, describeCluster(&c.Plan))
 	}
 	return s
 }

@@ -29,9 +29,11 @@ func (c *Cluster) explainSharedMachine(r *render.CapacityReport, spec *scenario.
 		r.Verdict = result.Inconclusive
 		r.Fix = ""
 	case u.FractionOfAllowedLoad() > 1:
-		r.Fix = "All brokers share one machine, so more brokers do not help. Run `kafkasim plan` to find an instance type."
+		r.Fix = "All brokers share one machine, so more brokers do not help. " +
+			"Run `kafkasim plan` to find an instance type."
 	case spec.Clusters[0].Brokers[0].Omitted.Has(u.Resource.HardwareName()):
-		r.Details += " The scenario names no instance type, so all brokers share one machine; name yours in cluster.hardware."
+		r.Details += " The scenario names no instance type, so all brokers share one machine; " +
+			"name yours in cluster.hardware."
 	default:
 		r.Details += " All brokers share one machine."
 	}

@@ -58,7 +58,8 @@ func resultWithStall(t *testing.T, d *datadriven.TestData, spec *scenario.Spec, 
 	}
 	run := resulttest.NewRunBuilder().WithRecordCount("records.delivered", 1000).WithRecordCount("records.acked", 1000).
 		WithValue("produce.stall", seconds).WithValue("consumers.time", float64(consumers)*spec.Duration.Seconds())
-	set := resulttest.NewResultSet(t, result.Header{Origin: result.Simulated}, slices.Repeat([]*resulttest.RunBuilder{run}, runs)...)
+	set := resulttest.NewResultSet(t, result.Header{Origin: result.Simulated},
+		slices.Repeat([]*resulttest.RunBuilder{run}, runs)...)
 	objectives.Evaluate(set, spec)
 	return set
 }
@@ -105,6 +106,7 @@ func (s *script) reportCeiling(t *testing.T, d *datadriven.TestData) string {
 	}
 	r, j := c.ReportOnCeiling(found)
 	x := j.Ceiling
-	return formatReport(r, d) + fmt.Sprintf("JSON: %.0f bytes/s, %.0f records/s, limited by %s, lower bound %t, %d caveats\n",
-		x.BytesPerSecond, x.RecordsPerSecond, x.LimitedBy, x.IsLowerBound, len(x.Caveats))
+	return formatReport(r, d) +
+		fmt.Sprintf("JSON: %.0f bytes/s, %.0f records/s, limited by %s, lower bound %t, %d caveats\n",
+			x.BytesPerSecond, x.RecordsPerSecond, x.LimitedBy, x.IsLowerBound, len(x.Caveats))
 }

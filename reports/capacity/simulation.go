@@ -65,10 +65,12 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 			return outcomes, nil
 		case err != nil:
 			return outcomes, err
-		case outcome.FailureReason == "" && p.hasDurabilityObjectives(): // Skip the other plans, to leave time for simulating the durability of this plan.
+		case outcome.FailureReason == "" && p.hasDurabilityObjectives():
+			// Skip the other plans, to leave time for simulating the durability of this plan.
 			return outcomes, nil
 		case outcome.ScalingDoesNotHelp:
-			enlargements = 0 // Stop adding brokers to later plans, because that will not help on other instance types either.
+			// Stop adding brokers to later plans, because that will not help on other instance types either.
+			enlargements = 0
 		}
 	}
 	return outcomes, nil
@@ -146,7 +148,8 @@ func (p *Planner) correctAutoscalingSaving(price float64) {
 func (p *Planner) CheaperRunnerUp() *plan.Plan {
 	for i := range p.RunnersUp {
 		x := &p.RunnersUp[i]
-		if p.hasFailedSimulation() || (p.brokersRequiredBySimulation() > 0 && x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total()) {
+		if p.hasFailedSimulation() || (p.brokersRequiredBySimulation() > 0 &&
+			x.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < p.BestPlan().Cost.Total()) {
 			return x
 		}
 	}
@@ -170,7 +173,9 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 // DurabilityObjectives returns the objectives of a scenario that concern rare losses, which only
 // the yearly model can evaluate.
 func DurabilityObjectives(spec *scenario.Spec) []scenario.Objective {
-	return slices.DeleteFunc(slices.Clone(spec.Objectives), func(o scenario.Objective) bool { return !plan.IsDurabilityMetric(o.Metric) })
+	return slices.DeleteFunc(slices.Clone(spec.Objectives), func(o scenario.Objective) bool {
+		return !plan.IsDurabilityMetric(o.Metric)
+	})
 }
 
 // hasDurabilityObjectives reports whether the best plan has objectives that need the yearly model.

@@ -73,7 +73,9 @@ func (p *Planner) addSimulationTable(s *render.CapacitySection) {
 		return "passes"
 	})
 	for i, o := range p.userObjectives(&p.SimulationOutcomes[0]) {
-		addRow(o.Expression, func(x *proof.PlanVerification) string { return verdictLabel(p.userObjectives(x)[i].Verdict) })
+		addRow(o.Expression, func(x *proof.PlanVerification) string {
+			return verdictLabel(p.userObjectives(x)[i].Verdict)
+		})
 	}
 	p.addMetricRows(addRow)
 }
@@ -87,16 +89,19 @@ func (p *Planner) addSimulationNotes(s *render.CapacitySection) {
 		for _, why := range x.EarlierFailures {
 			addNotef(s, "%s. Brokers were added.", strings.TrimSuffix(why, "."))
 		}
-		if x.FailureReason != "" && i > 0 && !best.ScalingDoesNotHelp { // The verdict explains the first plan. If adding brokers does not help, all plans fail for that reason.
+		// The verdict explains the first plan. If adding brokers does not help, all plans fail for that reason.
+		if x.FailureReason != "" && i > 0 && !best.ScalingDoesNotHelp {
 			addNotef(s, "%s: %s.", proof.PlanName(&x.Plan), strings.TrimSuffix(x.FailureReason, "."))
 		}
 	}
 	for _, g := range p.GuessesThatPreventProof() {
-		addNotef(s, "The value of %s is a guess, so the plan cannot be proven. Supply it with --set %s=VALUE.", g.Key(), g.Path)
+		addNotef(s, "The value of %s is a guess, so the plan cannot be proven. Supply it with --set %s=VALUE.",
+			g.Key(), g.Path)
 	}
 	for _, expression := range objectiveExpressions(p.userObjectives(best), result.Inconclusive) {
 		if len(p.GuessesThatPreventProof()) == 0 {
-			addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.", expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+			addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.",
+				expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
 }
@@ -128,9 +133,15 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		return formatWorstValue(x, metricname.ProduceStall)
 	})
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
-		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return format.WholePercent(x.SimulatedEgressUtilization(&d)) })
-		addRow("  planned", func(x *proof.PlanVerification) string { return format.WholePercent(x.PlannedEgressUtilization(&d)) })
-		addRow("replica catch-up time", func(x *proof.PlanVerification) string { return format.ApproximateQuantity(x.ResyncSeconds(&d), "s") })
+		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string {
+			return format.WholePercent(x.SimulatedEgressUtilization(&d))
+		})
+		addRow("  planned", func(x *proof.PlanVerification) string {
+			return format.WholePercent(x.PlannedEgressUtilization(&d))
+		})
+		addRow("replica catch-up time", func(x *proof.PlanVerification) string {
+			return format.ApproximateQuantity(x.ResyncSeconds(&d), "s")
+		})
 		addRow("  planned", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
 			return format.RoundedDuration(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration))
@@ -163,7 +174,9 @@ func (p *Planner) userObjectives(x *proof.PlanVerification) []result.ObjectiveRe
 	if p.Spec == nil {
 		all = all[max(0, len(all)-len(p.ObjectiveExpressions)):]
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o result.ObjectiveResult) bool { return plan.IsDurabilityMetric(o.Metric) })
+	return slices.DeleteFunc(slices.Clone(all), func(o result.ObjectiveResult) bool {
+		return plan.IsDurabilityMetric(o.Metric)
+	})
 }
 
 func verdictLabel(v result.Verdict) string {
@@ -209,7 +222,8 @@ func (p *Planner) durabilitySection() render.CapacitySection {
 		return s
 	}
 	for i := range p.DurabilityObjectives {
-		addNotef(&s, "%s: not proven. Run `kafkasim run %s --years 1` to test it, which can take a few minutes.", p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
+		addNotef(&s, "%s: not proven. Run `kafkasim run %s --years 1` to test it, which can take a few minutes.",
+			p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
 	}
 	if len(p.DurabilityObjectives) > 0 && p.OutputPath == PlaceholderOutputPath {
 		addNotef(&s, "Create that file with --write %s.", PlaceholderOutputPath)

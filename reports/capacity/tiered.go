@@ -17,7 +17,8 @@ func uploadsSection(spec *scenario.Spec) (s render.CapacitySection) {
 	}
 	limit, setting := d.BrokerLimit()
 	s.Title = "Tiered storage"
-	addNotef(&s, "Each broker uploads %s on average, and can upload %s (%s).", formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
+	addNotef(&s, "Each broker uploads %s on average, and can upload %s (%s).",
+		formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
 	for _, warning := range diag.Texts(tiered.QuotaWarnings(spec)) {
 		addNotef(&s, "%s", format.Sentence(warning))
 	}

@@ -17,7 +17,12 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 	if quotas := quotaUsages(usages); len(quotas) > 0 {
 		s := render.CapacitySection{Title: title, Table: [][]string{{"", "per broker", "used", "limit"}}}
 		for _, u := range quotas {
-			s.Table = append(s.Table, []string{u.Resource.Label(), formatCapacity(u), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization)})
+			s.Table = append(s.Table, []string{
+				u.Resource.Label(),
+				formatCapacity(u),
+				format.WholePercent(u.Utilization()),
+				format.WholePercent(u.MaxUtilization),
+			})
 		}
 		return s
 	}
@@ -34,26 +39,41 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 		row("sustained capacity", states[0], formatCapacity),
 	}}
 	for i, state := range states {
-		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string { return format.WholePercent(u.Utilization()) }))
-		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b plan.ResourceUsage) bool { return a.MaxUtilization == b.MaxUtilization }) {
+		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string {
+			return format.WholePercent(u.Utilization())
+		}))
+		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b plan.ResourceUsage) bool {
+			return a.MaxUtilization == b.MaxUtilization
+		}) {
 			name := "  limit"
 			if state[0].State.IsRecovery() {
 				name = "  limit during recovery"
 			}
-			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string { return format.WholePercent(u.MaxUtilization) }))
+			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string {
+				return format.WholePercent(u.MaxUtilization)
+			}))
 		}
 	}
-	addNotef(&s, "CPU is the least that the load needs. Monitoring and run show more, because small requests use spare CPU time.")
+	addNotef(
+		&s, "CPU is the least that the load needs. Monitoring and run show more, "+
+			"because small requests use spare CPU time.",
+	)
 	if slices.ContainsFunc(usages, func(u plan.ResourceUsage) bool { return u.State == plan.ZoneLost }) {
-		addNotef(&s, "In a zone outage, each remaining broker serves more consumers. Its disk load does not rise, because Kafka does not re-create the lost replicas.")
+		addNotef(
+			&s, "In a zone outage, each remaining broker serves more consumers. Its disk load does not rise, "+
+				"because Kafka does not re-create the lost replicas.",
+		)
 	}
-	recoveries := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return !u.State.IsRecovery() })
+	recoveries := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool {
+		return !u.State.IsRecovery()
+	})
 	if len(recoveries) == 0 {
 		return s
 	}
 	addNotef(&s, "Recovery may use a broker's full capacity, because it is temporary.")
 	if u := plan.UsageClosestToLimit(recoveries); u.FractionOfAllowedLoad() > 1 {
-		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.", describeBottleneck(&u), format.WholePercent(u.Utilization()))
+		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.",
+			describeBottleneck(&u), format.WholePercent(u.Utilization()))
 	}
 	return s
 }
@@ -98,7 +118,9 @@ func utilizationChart(toleratedFailure plan.ClusterState, columns ...chartColumn
 		chart.Caption = "The worst case, including " + toleratedFailure.Label() + "."
 	}
 	for _, u := range worstUsageByResource(columns[len(columns)-1].usages) {
-		chart.Rows = append(chart.Rows, plot.BarRow{Name: u.Resource.Label() + " (limit " + format.WholePercent(u.MaxUtilization) + ")"})
+		chart.Rows = append(chart.Rows, plot.BarRow{
+			Name: u.Resource.Label() + " (limit " + format.WholePercent(u.MaxUtilization) + ")",
+		})
 		scale = max(scale, u.Utilization())
 	}
 	for _, column := range columns {
@@ -118,7 +140,9 @@ func worstUsageByResource(usages []plan.ResourceUsage) (worst []plan.ResourceUsa
 		return append(quotas, replicaUsage(usages))
 	}
 	for r := plan.NetworkIn; r <= plan.PartitionCount; r++ {
-		all := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return u.Resource != r || u.State.IsRecovery() })
+		all := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool {
+			return u.Resource != r || u.State.IsRecovery()
+		})
 		if len(all) > 0 {
 			worst = append(worst, plan.UsageClosestToLimit(all))
 		}
@@ -128,7 +152,9 @@ func worstUsageByResource(usages []plan.ResourceUsage) (worst []plan.ResourceUsa
 
 // replicaUsage returns the number of partition replicas on a broker, including followers.
 func replicaUsage(usages []plan.ResourceUsage) plan.ResourceUsage {
-	return usages[slices.IndexFunc(usages, func(u plan.ResourceUsage) bool { return u.Resource == plan.PartitionCount })]
+	return usages[slices.IndexFunc(usages, func(u plan.ResourceUsage) bool {
+		return u.Resource == plan.PartitionCount
+	})]
 }
 
 // quotaUsages returns the usage of a managed service's published throughput limits. Reports show these

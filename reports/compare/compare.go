@@ -24,10 +24,11 @@ type Input struct {
 // Options configures Compare.
 type Options struct {
 	KafkasimVersion   string
-	SignificanceLevel float64  // significance level of the statistical tests, usually 0.05
-	MetricPatterns    []string // wildcard patterns that select the metrics to compare; empty selects the default metrics
-	FailOnRegression  bool     // whether to check if result B is significantly worse than result A
-	TolerancePercent  float64  // largest regression that still passes the check, in percent of result A's value
+	SignificanceLevel float64 // significance level of the statistical tests, usually 0.05
+	// wildcard patterns that select the metrics to compare; empty selects the default metrics
+	MetricPatterns   []string
+	FailOnRegression bool    // whether to check if result B is significantly worse than result A
+	TolerancePercent float64 // largest regression that still passes the check, in percent of result A's value
 }
 
 // ErrNoMetric is returned when no metric of either result matches the patterns.
@@ -42,12 +43,21 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)
 	if len(chosen) == 0 && len(o.MetricPatterns) > 0 {
-		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them", ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
+		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them",
+			ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
 	c := &Comparison{
-		HardwareGuess: cmp.Or(a.Set.HardwareGuess, b.Set.HardwareGuess),
-		Version:       o.KafkasimVersion, A: a.toResultDescription(), B: b.toResultDescription(), HasPairedReplications: p.hasPairedReplications, IsSameRun: isSameRun(a.Set, b.Set),
-		SignificanceLevel: o.SignificanceLevel, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{}, ChangedSettings: changedSettings(&a, &b),
+		HardwareGuess:         cmp.Or(a.Set.HardwareGuess, b.Set.HardwareGuess),
+		Version:               o.KafkasimVersion,
+		A:                     a.toResultDescription(),
+		B:                     b.toResultDescription(),
+		HasPairedReplications: p.hasPairedReplications,
+		IsSameRun:             isSameRun(a.Set, b.Set),
+		SignificanceLevel:     o.SignificanceLevel,
+		Rows:                  []Row{},
+		GeometricMeans:        []GeometricMean{},
+		Warnings:              []string{},
+		ChangedSettings:       changedSettings(&a, &b),
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {
@@ -142,7 +152,9 @@ func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
 	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(statistic string) bool {
 		title := (&Row{Metric: m.name, Statistic: statistic}).Title()
-		return !slices.ContainsFunc(patterns, func(p string) bool { return matchesPattern(p, m.name) || matchesPattern(p, title) })
+		return !slices.ContainsFunc(patterns, func(p string) bool {
+			return matchesPattern(p, m.name) || matchesPattern(p, title)
+		})
 	})
 }
 
@@ -221,7 +233,8 @@ func (p *resultPair) reasonToSkipMetric(m selectedMetric) (reason string, isObse
 	case a.observedRunCount == 0:
 		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications), true
 	case b.observedRunCount == 0:
-		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRunCount, p.a.Replications), true
+		return fmt.Sprintf("observed in %d of %d runs of A and in none of B",
+			a.observedRunCount, p.a.Replications), true
 	}
 	return "", false
 }

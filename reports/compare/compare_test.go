@@ -35,7 +35,8 @@ func buildResultSet(t *testing.T, n int, seed uint64, w fakeScenario) *result.Se
 		if w.lostRecords != nil {
 			lost = w.lostRecords(r)
 		}
-		run := resulttest.NewRunBuilder().WithRecordCount("acked", 10_000).WithRecordCount("delivered", 10_000-lost).WithRecordCount("lost.acked", lost)
+		run := resulttest.NewRunBuilder().WithRecordCount("acked", 10_000).WithRecordCount("delivered", 10_000-
+			lost).WithRecordCount("lost.acked", lost)
 		if w.stallSeconds != nil {
 			run.WithValue("produce.stall", w.stallSeconds(r))
 		}
@@ -110,14 +111,16 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	paired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 1, long))
 	row := findRow(t, paired, "produce.stall")
 	if !paired.HasPairedReplications || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
-		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
+		t.Errorf("twins: paired %v, %s, p = %v; want worse",
+			paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
 	}
 	d := row.PairedDifference
 	if d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
 	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
-	if row := findRow(t, unpaired, "produce.stall"); unpaired.HasPairedReplications || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
+	if row := findRow(t, unpaired, "produce.stall"); unpaired.HasPairedReplications ||
+		row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
 		t.Errorf("samples: paired %v, %s; want ~", unpaired.HasPairedReplications, row.Verdict)
 	}
 	messages.Check(t, "different seeds", strings.Join(unpaired.Methodology, "\n"))
@@ -137,8 +140,10 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 	}
 	c := mustCompare(t, buildResultSet(t, 60, 1, every(5, 100)), buildResultSet(t, 60, 1, every(60, 0)))
 	row := findRow(t, c, "records.lost.acked")
-	if row.Estimator != "mean" || row.EstimateA.Value != 20 || row.EstimateB.Value != 0 || row.Verdict != compare.Better {
-		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better", row.Estimator, row.EstimateA.Value, row.EstimateB.Value, row.Verdict)
+	if row.Estimator != "mean" || row.EstimateA.Value != 20 || row.EstimateB.Value != 0 ||
+		row.Verdict != compare.Better {
+		t.Errorf("lost.acked: %s of %v and %v, %s; want the means 20 and 0, better",
+			row.Estimator, row.EstimateA.Value, row.EstimateB.Value, row.Verdict)
 	}
 	if row.EstimateB.High <= 0 {
 		t.Errorf("what 60 quiet replications leave room for is %v, want more than 0", row.EstimateB.High)
@@ -149,7 +154,8 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 		t.Errorf("p = %v, want %v", row.PValue, want)
 	}
 	nines := findRow(t, c, "durability.acked.nines")
-	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.EstimateB.IsOneSidedBound || !math.IsNaN(float64(nines.Difference)) {
+	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.EstimateB.IsOneSidedBound ||
+		!math.IsNaN(float64(nines.Difference)) {
 		t.Errorf("nines: %+v; want the share's verdict, a bound, and no difference", nines)
 	}
 	share := findRow(t, c, "durability.acked")
@@ -169,7 +175,8 @@ func TestEqualRowsAreNotTested(t *testing.T) {
 		return fakeScenario{
 			stallSeconds: func(r int) float64 { return 10 + common(r) + shift*independent(r) },
 			addMetrics: func(r int, run *resulttest.RunBuilder) {
-				run.WithValue("rebalance.pause", 10+common(r)+shift*independent(r)).WithValue("elections.clean", float64(r%3)).
+				run.WithValue("rebalance.pause",
+					10+common(r)+shift*independent(r)).WithValue("elections.clean", float64(r%3)).
 					WithValue("lag.drain", math.NaN())
 			},
 		}
@@ -178,7 +185,8 @@ func TestEqualRowsAreNotTested(t *testing.T) {
 	if c.TestedRowCount != 1 {
 		t.Errorf("%d rows were tested, want 1", c.TestedRowCount)
 	}
-	if row := findRow(t, c, "rebalance.pause"); row.DuplicateOf != "produce.stall" || row.PValue != findRow(t, c, "produce.stall").PValue {
+	if row := findRow(t, c, "rebalance.pause"); row.DuplicateOf != "produce.stall" ||
+		row.PValue != findRow(t, c, "produce.stall").PValue {
 		t.Errorf("rebalance.pause: %+v; want the same as produce.stall", row)
 	}
 	for _, title := range []string{"elections.clean", "records.acked", "records.lost.acked", "durability.acked"} {
@@ -219,7 +227,10 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 			stallSeconds: func(r int) float64 { return values[r][0] },
 			lostRecords:  func(r int) float64 { return max(math.Round(values[r][8]-5), 0) },
 			addMetrics: func(r int, run *resulttest.RunBuilder) {
-				for i, name := range []string{"rebalance.pause", "elections.clean", "under_replicated.time", "leaderless.time", "lag.drain", "consumers.time", "broker.utilization"} {
+				for i, name := range []string{
+					"rebalance.pause", "elections.clean", "under_replicated.time", "leaderless.time", "lag.drain",
+					"consumers.time", "broker.utilization",
+				} {
 					run.WithValue(name, values[r][i+1])
 				}
 			},
@@ -237,7 +248,8 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 		}
 		t.Logf("seed of B %d: %d false alarms in %d comparisons", seedOfB, falsePositives, runs)
 		if share := float64(falsePositives) / runs; share > 0.05+0.044 || falsePositives == 0 {
-			t.Errorf("seed of B %d: %d of %d comparisons of equal laws say that something differs", seedOfB, falsePositives, runs)
+			t.Errorf("seed of B %d: %d of %d comparisons of equal laws say that something differs",
+				seedOfB, falsePositives, runs)
 		}
 	}
 }
@@ -247,7 +259,9 @@ func TestRegressionGateExitCodes(t *testing.T) {
 	common := normalNoise(1)
 	independent := normalNoise(2)
 	stall := func(longer float64) fakeScenario {
-		return fakeScenario{stallSeconds: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) }}
+		return fakeScenario{
+			stallSeconds: func(r int) float64 { return (10 + common(r)) * (1 + longer + 0.001*independent(r)) },
+		}
 	}
 	available := func(share float64) fakeScenario {
 		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) {
@@ -255,13 +269,19 @@ func TestRegressionGateExitCodes(t *testing.T) {
 		}}
 	}
 	crossZone := func(bytes float64) fakeScenario {
-		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) { run.WithValue("network.cross_zone", bytes) }}
+		return fakeScenario{
+			addMetrics: func(r int, run *resulttest.RunBuilder) { run.WithValue("network.cross_zone", bytes) },
+		}
 	}
-	if r := findRow(t, mustCompare(t, buildResultSet(t, 20, 1, crossZone(4e8)), buildResultSet(t, 20, 1, crossZone(3e8))), "network.cross_zone"); r.Verdict != compare.Better {
+	if r := findRow(t,
+		mustCompare(t, buildResultSet(t, 20, 1, crossZone(4e8)), buildResultSet(t, 20, 1, crossZone(3e8))),
+		"network.cross_zone"); r.Verdict != compare.Better {
 		t.Errorf("less cross-zone traffic is %s", r.Verdict)
 	}
 	elections := func(more float64) fakeScenario {
-		return fakeScenario{addMetrics: func(r int, run *resulttest.RunBuilder) { run.WithValue("elections.clean", 4+more) }}
+		return fakeScenario{
+			addMetrics: func(r int, run *resulttest.RunBuilder) { run.WithValue("elections.clean", 4+more) },
+		}
 	}
 	for _, c := range []struct {
 		name    string
@@ -280,9 +300,17 @@ func TestRegressionGateExitCodes(t *testing.T) {
 		{"a tenth more is down", 20, available(0.99), available(0.989), 50, 0},
 		{"what has no direction is no regression", 20, elections(0), elections(9), 0, 0},
 		{"cross-zone traffic is no regression", 20, crossZone(3e8), crossZone(4e8), 0, 0},
-		{"losses where there were none are infinitely worse", 60, fakeScenario{}, fakeScenario{lostRecords: func(r int) float64 { return float64(r % 2) }}, 1000, 99},
+		{
+			"losses where there were none are infinitely worse",
+			60,
+			fakeScenario{},
+			fakeScenario{lostRecords: func(r int) float64 { return float64(r % 2) }},
+			1000,
+			99,
+		},
 	} {
-		got := mustCompare(t, buildResultSet(t, c.n, 1, c.a), buildResultSet(t, c.n, 1, c.b), withRegressionCheck(c.percent))
+		got := mustCompare(t, buildResultSet(t, c.n, 1, c.a), buildResultSet(t, c.n, 1, c.b),
+			withRegressionCheck(c.percent))
 		if got.ExitCode() != c.want {
 			t.Errorf("%s: exit code %d, want %d (%s)", c.name, got.ExitCode(), c.want, got.RegressionCheck.Message)
 		}
@@ -306,13 +334,17 @@ func TestRegressionGateExitCodes(t *testing.T) {
 func TestGeometricMean(t *testing.T) {
 	t.Parallel()
 	scenario := func(stall, pause float64) fakeScenario {
-		return fakeScenario{stallSeconds: func(int) float64 { return stall }, addMetrics: func(r int, run *resulttest.RunBuilder) {
-			run.WithValue("rebalance.pause", pause).WithValue("lag.drain", 0).WithRatio("produce.availability", 1, stall)
-		}}
+		return fakeScenario{
+			stallSeconds: func(int) float64 { return stall }, addMetrics: func(r int, run *resulttest.RunBuilder) {
+				run.WithValue("rebalance.pause", pause).WithValue("lag.drain", 0).WithRatio("produce.availability", 1,
+					stall)
+			},
+		}
 	}
 	c := mustCompare(t, buildResultSet(t, 8, 1, scenario(10, 9)), buildResultSet(t, 8, 1, scenario(20, 4)))
 	i := slices.IndexFunc(c.GeometricMeans, func(m compare.GeometricMean) bool { return m.Category == "times" })
-	if i < 0 || !(math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) <= 1e-12) || c.GeometricMeans[i].IncludedRowCount != 2 || c.GeometricMeans[i].TotalRowCount != 3 {
+	if i < 0 || !(math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) <= 1e-12) ||
+		c.GeometricMeans[i].IncludedRowCount != 2 || c.GeometricMeans[i].TotalRowCount != 3 {
 		t.Errorf("geometric means: %+v, want √(8/9) of 2 of 3 rows", c.GeometricMeans)
 	}
 }
@@ -322,11 +354,14 @@ func TestComparisonWarnings(t *testing.T) {
 	messages := golden.NewMessages(t)
 	stall := fakeScenario{stallSeconds: func(r int) float64 { return 10 + normalNoise(1)(r) }}
 	long := func(shift float64) fakeScenario {
-		return fakeScenario{stallSeconds: func(r int) float64 { return 10 + shift + normalNoise(2)(r) }, addMetrics: func(r int, run *resulttest.RunBuilder) {
-			if r == 0 {
-				run.WithWarning("the fault named nothing")
-			}
-		}}
+		return fakeScenario{
+			stallSeconds: func(r int) float64 { return 10 + shift + normalNoise(2)(r) },
+			addMetrics: func(r int, run *resulttest.RunBuilder) {
+				if r == 0 {
+					run.WithWarning("the fault named nothing")
+				}
+			},
+		}
 	}
 	for _, c := range []struct {
 		name   string
@@ -386,14 +421,18 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 	compareRuns := func(n int, seed uint64) *compare.Comparison {
 		low := fakeScenario{stallSeconds: func(r int) float64 { return 10 + 0.1*normalNoise(1)(r) }}
 		high := fakeScenario{stallSeconds: func(r int) float64 { return 20 + 0.1*normalNoise(2)(r) }}
-		return mustCompare(t, buildResultSet(t, n, 1, low), buildResultSet(t, n, seed, high), withMetrics("produce.stall"))
+		return mustCompare(t, buildResultSet(t, n, 1, low), buildResultSet(t, n, seed, high),
+			withMetrics("produce.stall"))
 	}
-	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} { // The minimum p-value is 2·2⁻⁶ = 0.031 for 6 paired runs and 2/C(8,4) = 0.029 for 4 unpaired runs.
-		if c := compareRuns(minRuns, seed); findRow(t, c, "produce.stall").Verdict != compare.Worse || len(c.Warnings) > 0 {
+	// The minimum p-value is 2·2⁻⁶ = 0.031 for 6 paired runs and 2/C(8,4) = 0.029 for 4 unpaired runs.
+	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} {
+		if c := compareRuns(minRuns, seed); findRow(t, c, "produce.stall").Verdict != compare.Worse ||
+			len(c.Warnings) > 0 {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns, c.Rows[0].Verdict, c.Warnings)
 		}
 		c := compareRuns(minRuns-1, seed)
-		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], fmt.Sprint("--runs ", minRuns)) {
+		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 ||
+			!strings.Contains(c.Warnings[0], fmt.Sprint("--runs ", minRuns)) {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns-1, c.Rows[0].Verdict, c.Warnings)
 		}
 	}
@@ -401,10 +440,14 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 
 func TestMetricSelection(t *testing.T) {
 	t.Parallel()
-	scenario := fakeScenario{stallSeconds: func(int) float64 { return 1 }, addMetrics: func(_ int, run *resulttest.RunBuilder) {
-		run.WithValue("produce.stall{topic=a}", 1).WithValue("produce.stall{topic=b}", 1).WithValue("lag.drain", 2).WithValue("lag.drain{group=g}", 2).
-			WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{broker=2}", 0.5).WithDistribution("produce.latency", 1, 2)
-	}}
+	scenario := fakeScenario{
+		stallSeconds: func(int) float64 { return 1 }, addMetrics: func(_ int, run *resulttest.RunBuilder) {
+			run.WithValue("produce.stall{topic=a}", 1).WithValue("produce.stall{topic=b}", 1).WithValue("lag.drain",
+				2).WithValue("lag.drain{group=g}", 2).
+				WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{broker=2}",
+				0.5).WithDistribution("produce.latency", 1, 2)
+		},
+	}
 	a := buildResultSet(t, 8, 1, scenario)
 	titles := func(patterns ...string) string {
 		var out []string
@@ -431,19 +474,26 @@ func TestMetricSelection(t *testing.T) {
 	// values, such as topic names. Per-broker metrics are left out. A label with a single value is
 	// also left out, because it would only repeat the total.
 	all := titles()
-	for name, want := range map[string]bool{"produce.stall{topic=a}": true, "lag.drain{group=g}": false, "broker.utilization{broker=1}": false} {
+	for name, want := range map[string]bool{
+		"produce.stall{topic=a}": true, "lag.drain{group=g}": false, "broker.utilization{broker=1}": false,
+	} {
 		if strings.Contains(all, name) != want {
 			t.Errorf("%s is shown unasked: %v, want %v", name, !want, want)
 		}
 	}
-	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{SignificanceLevel: 0.05, MetricPatterns: []string{"no.such*"}}); err == nil {
+	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{
+		SignificanceLevel: 0.05, MetricPatterns: []string{"no.such*"},
+	}); err == nil {
 		t.Error("a pattern that fits nothing was taken")
 	}
 }
 
 func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	t.Parallel()
-	w := fakeScenario{stallSeconds: func(r int) float64 { return float64(r) }, lostRecords: func(r int) float64 { return float64(r % 2) }}
+	w := fakeScenario{
+		stallSeconds: func(r int) float64 { return float64(r) },
+		lostRecords:  func(r int) float64 { return float64(r % 2) },
+	}
 	a := buildResultSet(t, 6, 1, fakeScenario{stallSeconds: w.stallSeconds})
 	b := buildResultSet(t, 6, 1, w)
 	var first, second bytes.Buffer
@@ -474,11 +524,15 @@ func TestAcksZeroIsNotRatedBetterOnAckedLoss(t *testing.T) {
 	t.Parallel()
 	acked := buildResultSet(t, 12, 1, fakeScenario{lostRecords: func(r int) float64 { return 600 + float64(r) }})
 	acksZero := buildResultSet(t, 12, 1, fakeScenario{})
-	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0)); c.RegressionCheck.Verdict != compare.RegressionCheckFail {
+	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"),
+		withRegressionCheck(0)); c.RegressionCheck.Verdict != compare.RegressionCheckFail {
 		t.Fatalf("a change that loses 600 records passes: %+v", c.RegressionCheck)
 	}
 	acksZero.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
-	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withRegressionCheck(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0))} {
+	for _, c := range []*compare.Comparison{
+		mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withRegressionCheck(0)),
+		mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0)),
+	} {
 		got := findRow(t, c, "records.lost.acked").Verdict
 		if got != compare.Differs || c.RegressionCheck.Verdict != compare.RegressionCheckPass {
 			t.Errorf("records.lost.acked: %v, gate %+v", got, c.RegressionCheck)

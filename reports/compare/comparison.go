@@ -11,35 +11,48 @@ import (
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
 // it as JSON.
 type Comparison struct {
-	Version               string                 `json:"version"`                  // kafkasim version that made the comparison
-	HardwareGuess         *result.HardwareGuess  `json:"hardware_guess,omitempty"` // of the first result that has one
-	A                     ResultDescription      `json:"a"`
-	B                     ResultDescription      `json:"b"`
-	HasPairedReplications bool                   `json:"paired"`   // whether replication r of both results used the same random numbers
-	IsSameRun             bool                   `json:"same_run"` // whether the two results come from identical simulation runs
-	Methodology           []string               `json:"design"`   // sentences that describe the statistical method of the comparison
-	SignificanceLevel     float64                `json:"alpha"`
-	TestedRowCount        int                    `json:"tested"` // number of rows tested for significance; p-values are adjusted for this count
-	Rows                  []Row                  `json:"rows"`
-	GeometricMeans        []GeometricMean        `json:"geometric_means"`
-	SkippedMetrics        []SkippedMetric        `json:"absent,omitempty"`
-	RegressionCheck       *RegressionCheckResult `json:"gate,omitempty"` // outcome of --fail-on-regression; nil if the check was not requested
-	Warnings              []string               `json:"warnings"`
-	ScenarioWarnings      []string               `json:"doubts,omitempty"` // warnings about the scenario of either result
-	Unmeasured            []string               `json:"-"`                // what A or B uses beyond the stored measurements of real Kafka
-	HasModelCaveat        bool                   `json:"-"`                // whether one of ScenarioWarnings is a limit of the model
+	// kafkasim version that made the comparison
+	Version       string                `json:"version"`
+	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	A             ResultDescription     `json:"a"`
+	B             ResultDescription     `json:"b"`
+	// whether replication r of both results used the same random numbers
+	HasPairedReplications bool `json:"paired"`
+	// whether the two results come from identical simulation runs
+	IsSameRun bool `json:"same_run"`
+	// sentences that describe the statistical method of the comparison
+	Methodology       []string `json:"design"`
+	SignificanceLevel float64  `json:"alpha"`
+	// number of rows tested for significance; p-values are adjusted for this count
+	TestedRowCount int             `json:"tested"`
+	Rows           []Row           `json:"rows"`
+	GeometricMeans []GeometricMean `json:"geometric_means"`
+	SkippedMetrics []SkippedMetric `json:"absent,omitempty"`
+	// outcome of --fail-on-regression; nil if the check was not requested
+	RegressionCheck *RegressionCheckResult `json:"gate,omitempty"`
+	Warnings        []string               `json:"warnings"`
+	// warnings about the scenario of either result
+	ScenarioWarnings []string `json:"doubts,omitempty"`
+	// what A or B uses beyond the stored measurements of real Kafka
+	Unmeasured []string `json:"-"`
+	// whether one of ScenarioWarnings is a limit of the model
+	HasModelCaveat bool `json:"-"`
 
 	ChangedSettings []SettingChange `json:"-"`
-	RunsNeeded      int             `json:"-"` // runs per side from which a difference can be significant; 0 if there are enough
-	TotalLoss       *Row            `json:"-"` // sum of all lost records, if it differs significantly although RunsNeeded is not 0
+	// runs per side from which a difference can be significant; 0 if there are enough
+	RunsNeeded int `json:"-"`
+	// sum of all lost records, if it differs significantly although RunsNeeded is not 0
+	TotalLoss *Row `json:"-"`
 }
 
 // A ResultDescription identifies one of the two compared results: its scenario, model, seed and
 // version.
 type ResultDescription struct {
-	Scenario     string         `json:"scenario"`
-	Source       string         `json:"source,omitempty"`  // file or scenario name by which the user selected this result
-	Overrides    []string       `json:"changes,omitempty"` // --set overrides that were applied to this result's scenario
+	Scenario string `json:"scenario"`
+	// file or scenario name by which the user selected this result
+	Source string `json:"source,omitempty"`
+	// --set overrides that were applied to this result's scenario
+	Overrides    []string       `json:"changes,omitempty"`
 	Origin       string         `json:"origin"`
 	Model        string         `json:"plane"`
 	Replications int            `json:"replications"`
@@ -71,12 +84,14 @@ const (
 
 // A Row compares one statistic of one metric, taken per replication, between A and B.
 type Row struct {
-	Metric          string   `json:"metric"` // metric name, including labels
-	Statistic       string   `json:"column"` // compared statistic: "p50", "p99", "max" or "mean" of a distribution; otherwise "value"
-	CategoryHeading string   `json:"group"`  // heading under which the row is shown
-	Unit            string   `json:"unit"`
-	MetricKind      string   `json:"kind"`
-	BetterDirection string   `json:"better"` // direction in which the metric improves: "less", "more", or "" for neither
+	Metric string `json:"metric"` // metric name, including labels
+	// compared statistic: "p50", "p99", "max" or "mean" of a distribution; otherwise "value"
+	Statistic       string `json:"column"`
+	CategoryHeading string `json:"group"` // heading under which the row is shown
+	Unit            string `json:"unit"`
+	MetricKind      string `json:"kind"`
+	// direction in which the metric improves: "less", "more", or "" for neither
+	BetterDirection string   `json:"better"`
 	Estimator       string   `json:"centre"` // how the estimates were computed: "median", "mean" or "pooled"
 	EstimateA       Estimate `json:"a"`
 	EstimateB       Estimate `json:"b"`
@@ -93,8 +108,9 @@ type Row struct {
 	SampleSize     int           `json:"n"` // number of replication pairs; if unpaired, the size of the smaller sample
 	PValue         result.Figure `json:"p_value"`
 	AdjustedPValue result.Figure `json:"adjusted_p_value"`
-	DuplicateOf    string        `json:"same_as,omitempty"` // title of an earlier row whose significance test also applies to this row
-	IsRegression   bool          `json:"regression,omitempty"`
+	// title of an earlier row whose significance test also applies to this row
+	DuplicateOf  string `json:"same_as,omitempty"`
+	IsRegression bool   `json:"regression,omitempty"`
 }
 
 // An Estimate is a median, mean or pooled value with its 95 % confidence interval, in base units.
@@ -109,10 +125,11 @@ type Estimate struct {
 // A GeometricMean summarizes one category of comparison rows, such as "times". It is the geometric
 // mean of the ratio B/A over the rows for which lower is better.
 type GeometricMean struct {
-	Category         string        `json:"group"`
-	Ratio            result.Figure `json:"ratio"`
-	IncludedRowCount int           `json:"rows"` // number of rows in the mean; both of a row's estimates must be positive
-	TotalRowCount    int           `json:"of"`
+	Category string        `json:"group"`
+	Ratio    result.Figure `json:"ratio"`
+	// number of rows in the mean; both of a row's estimates must be positive
+	IncludedRowCount int `json:"rows"`
+	TotalRowCount    int `json:"of"`
 }
 
 // A SkippedMetric is a metric that could not be compared, with the reason.
@@ -125,7 +142,8 @@ type SkippedMetric struct {
 
 // A RegressionCheckResult is the outcome of the --fail-on-regression check.
 type RegressionCheckResult struct {
-	TolerancePercent float64           `json:"percent"` // largest regression that still passes the check, in percent of result A's value
+	// largest regression that still passes the check, in percent of result A's value
+	TolerancePercent float64           `json:"percent"`
 	Verdict          RegressionVerdict `json:"verdict"`
 	Regressions      []string          `json:"regressions"` // titles of the comparison rows that regressed
 	Message          string            `json:"words"`

@@ -32,8 +32,14 @@ func (p *resultPair) newRow(m selectedMetric, statistic string) *rowWithSamples 
 		unlabeledMetricName: m.definition.Name, betterDirection: m.definition.Direction,
 		valuesA: valuesPerRun(p.a, inA, statistic), valuesB: valuesPerRun(p.b, inB, statistic),
 		Row: Row{
-			Metric: m.name, Statistic: statistic, CategoryHeading: categoryHeading(m.definition), Unit: m.definition.Unit, MetricKind: m.definition.Kind.String(),
-			BetterDirection: m.definition.Direction.String(), PValue: toFigure(math.NaN()), AdjustedPValue: toFigure(math.NaN()),
+			Metric:          m.name,
+			Statistic:       statistic,
+			CategoryHeading: categoryHeading(m.definition),
+			Unit:            m.definition.Unit,
+			MetricKind:      m.definition.Kind.String(),
+			BetterDirection: m.definition.Direction.String(),
+			PValue:          toFigure(math.NaN()),
+			AdjustedPValue:  toFigure(math.NaN()),
 		},
 	}
 	if p.hasPairedReplications {
@@ -91,7 +97,8 @@ func (r *rowWithSamples) computeEstimates(inA, inB *result.Metric) {
 	}
 	r.Estimator = "median"
 	r.EstimateA, r.EstimateB = medianEstimate(a), medianEstimate(b)
-	if r.EstimateA.Value != r.EstimateB.Value || (isConstant(a) && isConstant(b)) || (r.areAAndBIdentical() && r.EstimateA.Value != 0) {
+	if r.EstimateA.Value != r.EstimateB.Value || (isConstant(a) && isConstant(b)) ||
+		(r.areAAndBIdentical() && r.EstimateA.Value != 0) {
 		r.EstimateA.widenIntervalOfZeroCount(inA, a)
 		r.EstimateB.widenIntervalOfZeroCount(inB, b)
 		return
@@ -117,13 +124,19 @@ func (v *Estimate) widenIntervalOfZeroCount(m *result.Metric, values []float64) 
 // metric over all replications.
 func estimateReportedByResult(m *result.Metric, observed int) Estimate {
 	return Estimate{
-		Value: toFigure(m.Mean), Low: toFigure(m.CI95.Low), High: toFigure(m.CI95.High), IsOneSidedBound: m.Bound, ObservedRunCount: observed,
+		Value:            toFigure(m.Mean),
+		Low:              toFigure(m.CI95.Low),
+		High:             toFigure(m.CI95.High),
+		IsOneSidedBound:  m.Bound,
+		ObservedRunCount: observed,
 	}
 }
 
 func medianEstimate(values []float64) Estimate {
 	low, high := finiteBounds(stats.QuantileInterval(values, 0.5, confidenceLevel))
-	return Estimate{Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values)}
+	return Estimate{
+		Value: toFigure(stats.Median(values)), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values),
+	}
 }
 
 func meanEstimate(values []float64) Estimate {
@@ -132,7 +145,12 @@ func meanEstimate(values []float64) Estimate {
 		sum += v
 	}
 	low, high := finiteBounds(stats.MeanInterval(values, confidenceLevel))
-	return Estimate{Value: toFigure(sum / float64(len(values))), Low: toFigure(low), High: toFigure(high), ObservedRunCount: len(values)}
+	return Estimate{
+		Value:            toFigure(sum / float64(len(values))),
+		Low:              toFigure(low),
+		High:             toFigure(high),
+		ObservedRunCount: len(values),
+	}
 }
 
 func isConstant(values []float64) bool {

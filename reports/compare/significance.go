@@ -41,7 +41,8 @@ func (p *resultPair) assignVerdicts(rows []*rowWithSamples, alpha float64) {
 			r.copySignificanceTestResult(original)
 		}
 		if r.Verdict == Equal && r.EstimateA.Value != r.EstimateB.Value {
-			r.Verdict = NotSignificant // Do not show "=" next to different estimates, such as two lower bounds on durability.
+			// Do not show "=" next to different estimates, such as two lower bounds on durability.
+			r.Verdict = NotSignificant
 		}
 	}
 }
@@ -54,7 +55,8 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 	_, b := p.b.ProducerAckModes()
 	for _, r := range rows {
 		switch r.unlabeledMetricName {
-		case metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
+		case metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.DurabilityAcked,
+			metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
 			if (a && r.Verdict == Worse) || (b && r.Verdict == Better) {
 				r.Verdict = Differs
 			}

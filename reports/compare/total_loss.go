@@ -18,8 +18,16 @@ import (
 // for paired runs, because their shared random numbers make the losses of A and B more alike.
 func (c *Comparison) testTotalLoss(rows []*rowWithSamples) {
 	total := rowWithSamples{
-		valuesA: make([]float64, c.A.Replications), valuesB: make([]float64, c.B.Replications), betterDirection: scenario.LessIsBetter,
-		Row: Row{Metric: lossMetricFamily, Statistic: "value", Unit: "records", BetterDirection: scenario.LessIsBetter.String(), Estimator: "median"},
+		valuesA:         make([]float64, c.A.Replications),
+		valuesB:         make([]float64, c.B.Replications),
+		betterDirection: scenario.LessIsBetter,
+		Row: Row{
+			Metric:          lossMetricFamily,
+			Statistic:       "value",
+			Unit:            "records",
+			BetterDirection: scenario.LessIsBetter.String(),
+			Estimator:       "median",
+		},
 	}
 	for _, r := range rows {
 		if strings.HasPrefix(r.Metric, lossMetricFamily+".") && r.Metric == r.unlabeledMetricName {
@@ -39,8 +47,10 @@ func (c *Comparison) testTotalLoss(rows []*rowWithSamples) {
 	total.AdjustedPValue = total.PValue
 	total.setVerdict(c.SignificanceLevel)
 	c.TotalLoss = &total.Row
-	c.Methodology = append(c.Methodology, fmt.Sprintf("The runs are too few for that test, so the total of lost records is tested on its own (Mann-Whitney test, p = %s).",
-		format.Significant(float64(total.PValue), 2)))
+	c.Methodology = append(c.Methodology,
+		fmt.Sprintf("The runs are too few for that test, so the total of lost records is tested on its own "+
+			"(Mann-Whitney test, p = %s).",
+			format.Significant(float64(total.PValue), 2)))
 }
 
 // lossMetricFamily is the common prefix of the metrics that count lost records.

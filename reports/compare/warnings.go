@@ -25,13 +25,25 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 		if a.Plane != b.Plane || a.Version != b.Version {
 			draws = "have the same seed"
 		}
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Paired: corresponding runs of A and B %s (seed %d) and are compared with each other.", draws, a.Seed))
+		c.Methodology = append(
+			c.Methodology,
+			fmt.Sprintf("Paired: corresponding runs of A and B %s (seed %d) and are compared with each other.",
+				draws, a.Seed),
+		)
 	case a.Origin != result.Simulated || b.Origin != result.Simulated:
 		c.Methodology = append(c.Methodology, "Not paired: measured runs have no seed.")
 	case a.Seed != b.Seed:
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the seeds differ (%d and %d). Use the same seed and number of runs for a more sensitive comparison.", a.Seed, b.Seed))
+		c.Methodology = append(
+			c.Methodology,
+			fmt.Sprintf("Not paired: the seeds differ (%d and %d). Use the same seed and number of runs for a more "+
+				"sensitive comparison.", a.Seed, b.Seed),
+		)
 	default:
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the numbers of runs differ (%d and %d). Use the same number for a more sensitive comparison.", a.Replications, b.Replications))
+		c.Methodology = append(
+			c.Methodology,
+			fmt.Sprintf("Not paired: the numbers of runs differ (%d and %d). "+
+				"Use the same number for a more sensitive comparison.", a.Replications, b.Replications),
+		)
 	}
 	if c.IsSameRun {
 		c.Methodology = append(c.Methodology, "A and B are the same run.")
@@ -40,20 +52,23 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 		c.Methodology = append(c.Methodology, "No row differs, so no significance test was needed.")
 		return
 	}
-	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
-		test, format.Count(c.TestedRowCount, "tested row"), format.Percent(c.SignificanceLevel)))
+	c.Methodology = append(c.Methodology,
+		fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
+			test, format.Count(c.TestedRowCount, "tested row"), format.Percent(c.SignificanceLevel)))
 }
 
 // warnOfDifferentMethods warns if two results differ in their origin, model, version or duration.
 func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...any)) {
 	if a.Origin != b.Origin {
-		warnf("A was %s and B was %s; use `kafkasim verify` to check a prediction against a measurement", a.Origin, b.Origin)
+		warnf("A was %s and B was %s; use `kafkasim verify` to check a prediction against a measurement",
+			a.Origin, b.Origin)
 	}
 	if a.Plane != b.Plane && a.Origin == b.Origin {
 		warnf("A used the %s model and B the %s model, which may account for some of the difference", a.Plane, b.Plane)
 	}
 	if a.Version != b.Version {
-		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference", describeVersion(a.Version), describeVersion(b.Version))
+		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference",
+			describeVersion(a.Version), describeVersion(b.Version))
 	}
 	durationA := a.About.Duration
 	durationB := b.About.Duration
@@ -77,7 +92,8 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 	case onlyOneProduces:
 		warnf("B writes nothing to Kafka, so only A has Kafka metrics")
 	case math.Abs(x-y) > 0.01*max(x, y):
-		warnf("A produced %s records per run and B %s, which affects record counts and every metric that depends on the load",
+		warnf("A produced %s records per run and B %s, which affects record counts and every metric that depends on "+
+			"the load",
 			format.Number(x), format.Number(y))
 	}
 	for _, side := range []struct {
@@ -102,7 +118,9 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		return w.Kind != diag.MeasurementDisturbed &&
 			slices.Contains(diag.Texts(a.Warnings), w.Text) && slices.Contains(diag.Texts(b.Warnings), w.Text)
 	}
-	relayResultWarnings(warnf, "A and B", slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w diag.Warning) bool { return !isShared(w) }), a.Replications)
+	relayResultWarnings(warnf, "A and B",
+		slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w diag.Warning) bool { return !isShared(w) }),
+		a.Replications)
 	relayResultWarnings(warnf, "A", slices.DeleteFunc(a.WarningsWithoutCaveats(), isShared), a.Replications)
 	relayResultWarnings(warnf, "B", slices.DeleteFunc(b.WarningsWithoutCaveats(), isShared), b.Replications)
 	c.Unmeasured = result.ListUnmeasured(a, b)
@@ -159,7 +177,8 @@ func (c *Comparison) TooFewRunsWarning() string {
 	if c.TotalLoss != nil {
 		subject = "no difference other than the total loss"
 	}
-	return fmt.Sprintf("%s can be confirmed with only %s; use --runs %d or more", subject, format.Count(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
+	return fmt.Sprintf("%s can be confirmed with only %s; use --runs %d or more",
+		subject, format.Count(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
 }
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.
@@ -209,6 +228,7 @@ func relayResultWarnings(warnf func(string, ...any), side string, warnings []dia
 		warnf("%s: %s more in its result file", side, format.Count(otherCount-maxShown, "warning"))
 	}
 	if disturbed > 0 {
-		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included", side, format.Number(float64(disturbed)), repetitions)
+		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included",
+			side, format.Number(float64(disturbed)), repetitions)
 	}
 }

@@ -111,18 +111,25 @@ func (c *Cluster) RemainingWork() (work []string) {
 	isManaged := c.Plan.Catalogue.Managed != nil
 	hasTLS, hasPlaintext := c.clientProtocols()
 	add(true, "Add the authentication that your clients use.")
-	add(true, "Check that your clients support Kafka "+c.Spec.Clusters[0].Version.String()+". The files create a new cluster, and do not upgrade an existing one.")
+	add(true, "Check that your clients support Kafka "+c.Spec.Clusters[0].Version.String()+
+		". The files create a new cluster, and do not upgrade an existing one.")
 	add(!isManaged, "Install "+c.platform().Name+", or another release that supports Kafka "+c.kafkaVersion()+".")
-	add(hasTLS && !isManaged, "Add the certificate in the secret "+c.name()+"-cluster-ca-cert to the truststore of each TLS client.")
-	add(!hasPlaintext && c.platform().EncryptsClients, "Enable TLS in each client, because the cluster does not accept plaintext.")
+	add(hasTLS && !isManaged,
+		"Add the certificate in the secret "+c.name()+"-cluster-ca-cert to the truststore of each TLS client.")
+	add(!hasPlaintext && c.platform().EncryptsClients,
+		"Enable TLS in each client, because the cluster does not accept plaintext.")
 	add(hasPlaintext,
-		"Check that plaintext is acceptable. The cluster allows it because some clients of the scenario do not set security.protocol to SSL or SASL_SSL.")
-	add(!hasPlaintext && !isManaged && c.Demand.Autoscaled, "Check that plaintext is acceptable. The cluster has a plaintext listener for the autoscalers.")
+		"Check that plaintext is acceptable. The cluster allows it because some clients of the scenario do not set "+
+			"security.protocol to SSL or SASL_SSL.")
+	add(!hasPlaintext && !isManaged && c.Demand.Autoscaled,
+		"Check that plaintext is acceptable. The cluster has a plaintext listener for the autoscalers.")
 	add(c.Demand.FetchesFromFollowers, "Set client.rack in each consumer to the broker.rack of its zone.")
 	add(c.AddsCompression, "Set compression.type=zstd in each producer.")
-	add(c.isTiered() && !isManaged, "Install a tiered storage plugin in the Kafka image, and configure it in kafka.yaml.")
+	add(c.isTiered() && !isManaged,
+		"Install a tiered storage plugin in the Kafka image, and configure it in kafka.yaml.")
 	for _, pool := range c.nodePools() {
-		add(!isManaged && storageClassParameters(pool.disk) == "", "Create the StorageClass "+c.storageClassName(pool.role)+" for the "+pool.role+"s' disks.")
+		add(!isManaged && storageClassParameters(pool.disk) == "",
+			"Create the StorageClass "+c.storageClassName(pool.role)+" for the "+pool.role+"s' disks.")
 	}
 	add(c.Demand.Autoscaled && isManaged, "Set up the consumers' autoscaler.")
 	add(c.Demand.HasStandby, "Deploy the files again in the standby region, and set up a mirror.")
@@ -141,8 +148,10 @@ func (c *Cluster) shareGroupCommands() (all []string) {
 			}
 		}
 		if len(pairs) > 0 {
-			all = append(all, fmt.Sprintf("Configure a share group: kafka-configs.sh --bootstrap-server HOST:PORT --alter --entity-type groups --entity-name %s --add-config %s",
-				result.ShellQuote(g.Name), result.ShellQuote(strings.Join(pairs, ","))))
+			all = append(all,
+				fmt.Sprintf("Configure a share group: kafka-configs.sh --bootstrap-server HOST:PORT --alter "+
+					"--entity-type groups --entity-name %s --add-config %s",
+					result.ShellQuote(g.Name), result.ShellQuote(strings.Join(pairs, ","))))
 		}
 	}
 	return all
@@ -150,7 +159,8 @@ func (c *Cluster) shareGroupCommands() (all []string) {
 
 // header returns the comment that starts the main file.
 func (c *Cluster) header() string {
-	return formatComment("Changes for "+c.platform().Name, c.Notes) + formatComment("Before you deploy", c.RemainingWork())
+	return formatComment("Changes for "+c.platform().Name, c.Notes) +
+		formatComment("Before you deploy", c.RemainingWork())
 }
 
 // formatComment formats a list as a comment with one line per item, or returns "" if it is empty.
@@ -169,7 +179,8 @@ func formatComment(title string, items []string) string {
 // changed gets a hash, so that different names stay different.
 func resourceName(name string) string {
 	const maxLength = 30 // Strimzi appends pool names and suffixes, and Kubernetes allows 63 characters.
-	clean := strings.TrimLeft(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(name), "-"), "-0123456789")
+	clean := strings.TrimLeft(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(name), "-"),
+		"-0123456789")
 	clean = strings.TrimRight(clean[:min(len(clean), maxLength)], "-")
 	if clean == name && name != "" {
 		return name

@@ -112,23 +112,30 @@ const documentSeparator = "---\n"
 
 // Strimzi returns the Kubernetes resources of a self-managed cluster.
 func (c *Cluster) Strimzi() []File {
-	kafka := c.header() + fmt.Sprintf(kafkaFormat, c.name(), c.kafkaVersion(), c.listeners(), c.brokerSettings().yaml("      "))
+	kafka := c.header() +
+		fmt.Sprintf(kafkaFormat, c.name(), c.kafkaVersion(), c.listeners(), c.brokerSettings().yaml("      "))
 	if c.isTiered() {
 		kafka += tieredStorageYAML
 	}
 	var topics, scalers []string
 	for i := range c.Spec.Topics {
 		t := &c.Spec.Topics[i]
-		topics = append(topics, fmt.Sprintf(topicFormat, resourceName(t.Name), c.name(), t.Name, t.Partitions, t.ReplicationFactor, c.topicSettings(t).yaml("    ")))
+		topics = append(topics, fmt.Sprintf(topicFormat, resourceName(t.Name), c.name(), t.Name, t.Partitions,
+			t.ReplicationFactor, c.topicSettings(t).yaml("    ")))
 	}
-	files := []File{{"kafka.yaml", kafka}, {"node-pools.yaml", c.nodePoolsYAML()}, {"topics.yaml", strings.Join(topics, documentSeparator)}}
+	files := []File{
+		{"kafka.yaml", kafka},
+		{"node-pools.yaml", c.nodePoolsYAML()},
+		{"topics.yaml", strings.Join(topics, documentSeparator)},
+	}
 	if !c.Demand.Autoscaled {
 		return files
 	}
 	keda := c.Plan.KEDASettings(&c.Demand)
 	for i := range c.Spec.Groups {
 		g := &c.Spec.Groups[i]
-		scalers = append(scalers, fmt.Sprintf(scaledObjectFormat, resourceName(g.Name), keda.MinConsumers, keda.MaxConsumers, c.name(), g.Name, c.Spec.Topics[g.Topics[0]].Name, keda.LagThreshold))
+		scalers = append(scalers, fmt.Sprintf(scaledObjectFormat, resourceName(g.Name), keda.MinConsumers,
+			keda.MaxConsumers, c.name(), g.Name, c.Spec.Topics[g.Topics[0]].Name, keda.LagThreshold))
 	}
 	return append(files, File{"scaled-objects.yaml", strings.Join(scalers, documentSeparator)})
 }
@@ -158,7 +165,12 @@ func (c *Cluster) nodePools() []nodePool {
 	catalogue := c.Plan.Catalogue
 	return []nodePool{
 		{"broker", c.Plan.Brokers, c.Plan.Machine, c.Plan.Disk},
-		{"controller", c.Spec.Clusters[0].Controllers, catalogue.ControllerInstanceType(), plan.Disk{Volume: catalogue.ControllerVolume(), Size: controllerDiskSize}},
+		{
+			"controller",
+			c.Spec.Clusters[0].Controllers,
+			catalogue.ControllerInstanceType(),
+			plan.Disk{Volume: catalogue.ControllerVolume(), Size: controllerDiskSize},
+		},
 	}
 }
 
@@ -166,9 +178,11 @@ func (c *Cluster) nodePools() []nodePool {
 func (c *Cluster) nodePoolsYAML() string {
 	var documents []string
 	for _, p := range c.nodePools() {
-		heapGiB := min(max(2, p.machine.PageCache*2/5/unit.GiB), 8) // about the heap that the catalogues subtract from the memory
+		// about the heap that the catalogues subtract from the memory
+		heapGiB := min(max(2, p.machine.PageCache*2/5/unit.GiB), 8)
 		storage := fmt.Sprintf("size: %dGi, class: %s", int64(p.disk.Size/unit.GiB), c.storageClassName(p.role))
-		documents = append(documents, fmt.Sprintf(nodePoolFormat, c.name(), p.role, p.replicas, storage, p.machine.Name, c.Demand.Zones, int(heapGiB)))
+		documents = append(documents, fmt.Sprintf(nodePoolFormat, c.name(), p.role, p.replicas, storage, p.machine.Name,
+			c.Demand.Zones, int(heapGiB)))
 		if parameters := storageClassParameters(p.disk); parameters != "" {
 			documents = append(documents, fmt.Sprintf(storageClassFormat, c.storageClassName(p.role), parameters))
 		}
@@ -192,11 +206,17 @@ func storageClassParameters(disk plan.Disk) string {
 	case "gp2":
 		return fmt.Sprintf(format, "ebs.csi.aws.com", "type: gp2")
 	case "hyperdisk-balanced":
-		return fmt.Sprintf(format, "pd.csi.storage.gke.io", fmt.Sprintf(`type: %s, provisioned-iops-on-create: "3000", provisioned-throughput-on-create: %.0fMi`, name, mib))
+		return fmt.Sprintf(format,
+			"pd.csi.storage.gke.io",
+			fmt.Sprintf(`type: %s, provisioned-iops-on-create: "3000", provisioned-throughput-on-create: %.0fMi`,
+				name, mib))
 	case "pd-balanced":
 		return fmt.Sprintf(format, "pd.csi.storage.gke.io", "type: "+name)
 	case "PremiumV2_LRS":
-		return fmt.Sprintf(format, "disk.csi.azure.com", fmt.Sprintf(`skuName: %s, cachingMode: None, DiskIOPSReadWrite: "3000", DiskMBpsReadWrite: "%.0f"`, name, math.Ceil(rate/1e6)))
+		return fmt.Sprintf(format,
+			"disk.csi.azure.com",
+			fmt.Sprintf(`skuName: %s, cachingMode: None, DiskIOPSReadWrite: "3000", DiskMBpsReadWrite: "%.0f"`,
+				name, math.Ceil(rate/1e6)))
 	}
 	return ""
 }

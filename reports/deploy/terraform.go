@@ -98,12 +98,15 @@ func (c *Cluster) Terraform() []File {
 	if _, hasPlaintext := c.clientProtocols(); hasPlaintext {
 		clientBroker = "TLS_PLAINTEXT"
 	}
-	main := c.header() + fmt.Sprintf(mskClusterFormat, c.name(), c.Demand.Zones, quoteHCL(c.kafkaVersion()), c.mskProperties(), c.Plan.Brokers, mode,
-		quoteHCL(c.Plan.Machine.Name), c.mskStorage(), clientBroker, c.Spec.Clusters[0].Config.ReplicationTLS)
+	main := c.header() +
+		fmt.Sprintf(mskClusterFormat, c.name(), c.Demand.Zones, quoteHCL(c.kafkaVersion()), c.mskProperties(),
+			c.Plan.Brokers, mode,
+			quoteHCL(c.Plan.Machine.Name), c.mskStorage(), clientBroker, c.Spec.Clusters[0].Config.ReplicationTLS)
 	var topics []string
 	for i := range c.Spec.Topics {
 		t := &c.Spec.Topics[i]
-		topics = append(topics, fmt.Sprintf(mskTopicFormat, resourceName(t.Name), c.name(), quoteHCL(t.Name), t.Partitions, t.ReplicationFactor, c.topicSettings(t).hcl()))
+		topics = append(topics, fmt.Sprintf(mskTopicFormat, resourceName(t.Name), c.name(), quoteHCL(t.Name),
+			t.Partitions, t.ReplicationFactor, c.topicSettings(t).hcl()))
 	}
 	return []File{{"main.tf", main}, {"topics.tf", strings.Join(topics, "\n")}}
 }
@@ -122,7 +125,8 @@ func (c *Cluster) mskStorage() string {
 
 // mskProperties returns the lines of the custom configuration.
 func (c *Cluster) mskProperties() string {
-	s := settings{"auto.create.topics.enable": "false"}.configurable(&c.platform().Broker) // This is MSK's default, and keeps the configuration from being empty.
+	// This is MSK's default, and keeps the configuration from being empty.
+	s := settings{"auto.create.topics.enable": "false"}.configurable(&c.platform().Broker)
 	maps.Copy(s, c.brokerSettings())
 	var lines strings.Builder
 	for _, name := range s.names() {

@@ -64,7 +64,12 @@ func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, op
 // Compare returns the comparison for set, which is a result of spec. It returns nil unless set comes from the flow
 // model, and an empty list if spec has no scheduled fault. Options.Progress counts the runs of the batch model, and
 // Options.Plane is ignored.
-func Compare(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) ([]result.ExactWindow, error) {
+func Compare(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	options models.Options,
+) ([]result.ExactWindow, error) {
 	if set.Plane != modelname.Flow {
 		return nil, nil
 	}
@@ -79,7 +84,8 @@ func Compare(ctx context.Context, spec *scenario.Spec, set *result.Set, options 
 		err = s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), options.Progress)
 	}
 	if err != nil {
-		return nil, cmp.Or(ctx.Err(), fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
+		return nil, cmp.Or(ctx.Err(),
+			fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
 	}
 	entries := []result.ExactWindow{}
 	for _, w := range s.windows {
@@ -232,11 +238,15 @@ func (s *study) checkSize(x *excerpt) *result.ExactSkip {
 	var words string
 	switch memory := batch.EstimateMemory(x.spec); {
 	case x.work > maxWork:
-		words = fmt.Sprintf("One run would take about %s of CPU time, and the limit is %s. Scale the scenario down with --set.",
-			cpuTime(x.work), cpuTime(maxWork))
+		words = fmt.Sprintf(
+			"One run would take about %s of CPU time, and the limit is %s. Scale the scenario down with --set.",
+			cpuTime(x.work), cpuTime(maxWork),
+		)
 	case memory > maxMemory:
-		words = fmt.Sprintf("One run would need about %s of memory, and the limit is %s. Scale the scenario down with --set.",
-			format.RoundedBytes(float64(memory)), format.RoundedBytes(float64(maxMemory)))
+		words = fmt.Sprintf(
+			"One run would need about %s of memory, and the limit is %s. Scale the scenario down with --set.",
+			format.RoundedBytes(float64(memory)), format.RoundedBytes(float64(maxMemory)),
+		)
 	case s.batchWork+s.flowWork+x.work > maxWork:
 		words = "With the earlier faults, the comparison would exceed its limit of " + cpuTime(maxWork) +
 			" of CPU time. Remove some of the faults."

@@ -79,7 +79,8 @@ func checkBothModels(t *testing.T, w *result.ExactWindow, metric string, low, hi
 	t.Helper()
 	f, found := w.Metrics[metric]
 	if !found || !(low <= f.Flow && f.Flow <= high && low <= f.Batch && f.Batch <= high) {
-		t.Errorf("fault %d: %s is %+v, want %v to %v in both models (skipped: %v)", w.Fault, metric, f, low, high, w.Skipped)
+		t.Errorf("fault %d: %s is %+v, want %v to %v in both models (skipped: %v)",
+			w.Fault, metric, f, low, high, w.Skipped)
 	}
 }
 
@@ -100,7 +101,8 @@ func TestEachWindowHasItsOwnLoadAndLosses(t *testing.T) {
 // although the excerpt loses records in its warm-up too. The limits are four standard deviations.
 func TestLossesOfEarlierFaultCountOnlyWithinWindow(t *testing.T) {
 	t.Parallel()
-	w := windowOf(t, compareWith(t, `faults=[{at: 2 h, kind: producer_crash, target: producer app, duration: 1 h}]`), 1, result.CoversEnd)
+	w := windowOf(t, compareWith(t, `faults=[{at: 2 h, kind: producer_crash, target: producer app, duration: 1 h}]`), 1,
+		result.CoversEnd)
 	checkBothModels(t, w, "records.lost.client_crash", 1060, 1340)
 }
 
@@ -108,14 +110,16 @@ func TestLossesOfEarlierFaultCountOnlyWithinWindow(t *testing.T) {
 // of 20 s leaves 600 records. The limits allow for the partitioner, which switches after about 16 records.
 func TestGroupHasSizeThatAutoscalerGaveIt(t *testing.T) {
 	t.Parallel()
-	windows := compareWith(t, `consumers.readers.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 2 h, members: 4}]}`,
+	windows := compareWith(t,
+		`consumers.readers.autoscaler={kind: schedule, steps: [{at: 0 s, members: 2}, {at: 2 h, members: 4}]}`,
 		`faults=[{at: 3 h, kind: consumer_pause, target: member 4 of readers, duration: 20 s}]`)
 	checkBothModels(t, &windows[0], "lag.time", 18, 23)
 	checkBothModels(t, &windows[0], "lag.records", 300, 900)
 }
 
-// With one of three brokers down, or with min.insync.replicas raised to 3, writes stall for as long as another broker is
-// stopped, plus its restart. Otherwise a controlled shutdown stalls them for less than a second.
+// With one of three brokers down, or with min.insync.replicas raised to 3, writes stall for as long
+// as another broker is stopped, plus its restart. Otherwise a controlled shutdown stalls them for
+// less than a second.
 func TestEarlierFaultIsPartOfState(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
@@ -123,7 +127,8 @@ func TestEarlierFaultIsPartOfState(t *testing.T) {
 		`{at: 1 h, kind: broker_crash, target: broker 1}`,
 		`{at: 1 h, kind: config_change, topic: events, config: {min.insync.replicas: 3}}`,
 	} {
-		windows := compareWith(t, `faults=[`+earlier+`, {at: 90 min, kind: broker_stop, target: broker 2, duration: 20 s}]`)
+		windows := compareWith(t,
+			`faults=[`+earlier+`, {at: 90 min, kind: broker_stop, target: broker 2, duration: 20 s}]`)
 		checkBothModels(t, windowOf(t, windows, 2, result.CoversStartAndEnd), "produce.stall", 20, 45)
 	}
 }
@@ -132,20 +137,25 @@ func TestEarlierFaultIsPartOfState(t *testing.T) {
 func TestPartitionsAreWhereEarlierReassignmentLeftThem(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	windows := compareWith(t, `topics=[{name: events, partitions: 2, replication_factor: 1, assignment: [[1], [1]]}]`,
-		`faults=[{at: 10 min, kind: reassign, to: [2]}, {at: 1 h, kind: broker_pause, target: broker 2, duration: 5 s}]`)
+	windows := compareWith(
+		t,
+		`topics=[{name: events, partitions: 2, replication_factor: 1, assignment: [[1], [1]]}]`,
+		`faults=[{at: 10 min, kind: reassign, to: [2]}, {at: 1 h, kind: broker_pause, target: broker 2, duration: 5 s}]`,
+	)
 	checkBothModels(t, windowOf(t, windows, 2, result.CoversStartAndEnd), "produce.stall", 4, 6)
 }
 
 func TestCloseFaultsShareWindowAndRandomFaultsHaveNone(t *testing.T) {
 	t.Parallel()
-	windows := compareWith(t, `faults=[{process: exponential, mtbf: 100000 h, each: broker, kind: broker_crash, duration: 1 min},
+	windows := compareWith(t,
+		`faults=[{process: exponential, mtbf: 100000 h, each: broker, kind: broker_crash, duration: 1 min},
 		{at: 1 h, kind: producer_crash, target: producer app, duration: 10 s},
 		{at: 61 min, kind: producer_crash, target: producer app, duration: 10 s}]`)
 	if len(windows) != 2 || windows[0].Fault != 2 || windows[1].Fault != 3 || windows[0].To != windows[1].To {
 		t.Fatalf("got %+v, want one window for faults 2 and 3", windows)
 	}
-	checkBothModels(t, &windows[1], "records.lost.client_crash", 680, 920) // 800 records, within four standard deviations
+	// 800 records, within four standard deviations
+	checkBothModels(t, &windows[1], "records.lost.client_crash", 680, 920)
 }
 
 func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
@@ -153,11 +163,23 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 	const pause = `{at: 3 h, kind: consumer_pause, target: member 1 of readers, duration: 5 s}`
 	for kind, assignments := range map[result.ExactSkipKind][]string{ // order: the cases are independent
 		result.SkipConsumerBacklog: {"consumers.readers.processing.time=20 ms", "faults=[" + pause + "]"},
-		result.SkipReassignment:    {"cluster.brokers=4", "faults=[{at: 170 min, kind: reassign, to: [2, 3, 4], throttle: 50 KB/s}, " + pause + "]"},
-		result.SkipReplicaBacklog:  {"faults=[{at: 3 h, kind: replace_broker, target: broker 1, duration: 10 s, throttle: 1 MB/s}]"},
-		result.SkipFullDisk:        {"cluster.hardware={profile: m7g.xlarge, disk: 500 MB}", "faults=[" + pause + "]"},
-		result.SkipUnsupported:     {"consumers.readers.state={size: 1 GB, checkpoint: 1 min}", "faults=[" + pause + "]"},
-		result.SkipTooLarge:        {"producers.app.rate=5M/s", "producers.app.record_size=10 B", "producers.app.instances=5000", "faults=[" + pause + "]"},
+		result.SkipReassignment: {
+			"cluster.brokers=4",
+			"faults=[{at: 170 min, kind: reassign, to: [2, 3, 4], throttle: 50 KB/s}, " + pause + "]",
+		},
+		result.SkipReplicaBacklog: {
+			"faults=[{at: 3 h, kind: replace_broker, target: broker 1, duration: 10 s, throttle: 1 MB/s}]",
+		},
+		result.SkipFullDisk: {"cluster.hardware={profile: m7g.xlarge, disk: 500 MB}", "faults=[" + pause + "]"},
+		result.SkipUnsupported: {
+			"consumers.readers.state={size: 1 GB, checkpoint: 1 min}", "faults=[" + pause + "]",
+		},
+		result.SkipTooLarge: {
+			"producers.app.rate=5M/s",
+			"producers.app.record_size=10 B",
+			"producers.app.instances=5000",
+			"faults=[" + pause + "]",
+		},
 	} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
@@ -186,7 +208,8 @@ func TestNothingIsComparedWithoutFlowModelOrScheduledFault(t *testing.T) {
 		t.Errorf("without faults, got %#v, want an empty list", windows)
 	}
 	spec := parseWith(t, `faults=[{at: 1 h, kind: broker_crash, target: broker 1}]`)
-	if windows, err := Compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{}); windows != nil || err != nil {
+	windows, err := Compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{})
+	if windows != nil || err != nil {
 		t.Errorf("for the batch model, got %v and %v", windows, err)
 	}
 }

@@ -31,8 +31,8 @@ const (
 	// longWarmup replaces shortWarmup if an earlier fault is still in effect. That fault begins again at
 	// earlierFaultStart. By default, sessions expire and ISRs shrink within 45 s, which leaves time to catch up.
 	longWarmup, earlierFaultStart = 90 * time.Second, 5 * time.Second
-	// earlierFailoverDuration replaces the duration of a group's failover that is over. The excerpt repeats that failover
-	// at earlierFaultStart, so that the group runs on its standby.
+	// earlierFailoverDuration replaces the duration of a group's failover that is over. The excerpt
+	// repeats that failover at earlierFaultStart, so that the group runs on its standby.
 	earlierFailoverDuration = time.Second
 	// rateSampleInterval is the longest time between two points of an excerpt's rate curve.
 	rateSampleInterval = 10 * time.Second
@@ -59,8 +59,13 @@ func (s *study) recordLongRun(ctx context.Context, number int) (*longRun, error)
 	}
 	out := &recording.Replication
 	run := &longRun{
-		number: number, spec: new(*s.spec), scene: recording.Scene, decisions: out.Decisions, samples: out.Choices.Samples,
-		diskFullAt: scenario.Forever, work: account.Own(),
+		number:     number,
+		spec:       new(*s.spec),
+		scene:      recording.Scene,
+		decisions:  out.Decisions,
+		samples:    out.Choices.Samples,
+		diskFullAt: scenario.Forever,
+		work:       account.Own(),
 	}
 	run.spec.Faults, _ = models.FaultsOfRun(s.spec, number, out.Choices)
 	for i := range out.Observations {
@@ -111,11 +116,14 @@ func (r *longRun) startOfExcerpt(measured span) time.Duration {
 	for i := range r.spec.Faults {
 		// MirrorMaker 2 translates an offset within one interval, and writes it to the other cluster within another.
 		f := &r.spec.Faults[i]
-		if f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.from && f.At < measured.to {
+		if f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At >= measured.from &&
+			f.At < measured.to {
 			start = min(start, measured.from-shortWarmup-2*f.Switch.Every)
 		}
 	}
-	if slices.ContainsFunc(r.spec.Faults, func(f scenario.Fault) bool { return isInEffect(&f, start) || r.hasFailedOver(&f, start) }) {
+	if slices.ContainsFunc(r.spec.Faults, func(f scenario.Fault) bool {
+		return isInEffect(&f, start) || r.hasFailedOver(&f, start)
+	}) {
 		start = min(start, measured.from-longWarmup)
 	}
 	return max(0, start)

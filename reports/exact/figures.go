@@ -11,7 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// Differences up to these sizes are trivial. The last three are tolerances of the flow model (models/agreement/README.md).
+// Differences up to these sizes are trivial. The last three are tolerances of the flow model
+// (models/agreement/README.md).
 const (
 	trivialCount          = 5 // about what one request in flight holds
 	trivialSeconds        = 1 // the flow model times the steps of an incident to about a second
@@ -56,15 +57,22 @@ func comparedMetrics() []comparedMetric {
 		of(metricname.ProduceLatency, p99, trivialLatencySeconds),
 		of(metricname.DeliveryLatency, p99, trivialLatencySeconds),
 	}
-	for _, name := range append(result.LostRecordMetricNames(), metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced,
+	for _, name := range append(result.LostRecordMetricNames(), metricname.RecordsTruncated,
+		metricname.RecordsDuplicatedProduced,
 		metricname.RecordsDuplicatedConsumed, metricname.RequestsFailed, metricname.RequestsDropped) {
-		all = append(all, comparedMetric{Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: countFigure})
+		all = append(all, comparedMetric{
+			Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: countFigure,
+		})
 	}
 	for _, name := range []string{metricname.RPORecords, metricname.RPOAcked} {
-		all = append(all, comparedMetric{Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: recoveryFigure})
+		all = append(all, comparedMetric{
+			Measure: rerun.Measure{Metric: name}, trivial: trivialCount, kind: recoveryFigure,
+		})
 	}
 	for _, name := range []string{metricname.RPOTime, metricname.RTOProducers, metricname.RTOConsumers} {
-		all = append(all, comparedMetric{Measure: rerun.Measure{Metric: name}, trivial: trivialSeconds, kind: recoveryFigure})
+		all = append(all, comparedMetric{
+			Measure: rerun.Measure{Metric: name}, trivial: trivialSeconds, kind: recoveryFigure,
+		})
 	}
 	return all
 }
@@ -94,9 +102,11 @@ func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*r
 		} else if found {
 			f.value = m.In(rerun.Run{Set: set})
 		}
-		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) && period.from > 0 {
+		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) &&
+			period.from > 0 {
 			if before == nil {
-				if before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from})); err != nil {
+				if before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from})); err !=
+					nil {
 					return nil, err
 				}
 			}
@@ -152,7 +162,10 @@ func compareFigures(trials []*trial) map[string]result.ExactFigures {
 
 // compare returns the means of a metric's values in each run, and the outcome of comparing them. The values of flow
 // and control are from the same runs.
-func (m *comparedMetric) compare(flowValues, controlValues, batchValues []float64, isComputed bool) result.ExactFigures {
+func (m *comparedMetric) compare(
+	flowValues, controlValues, batchValues []float64,
+	isComputed bool,
+) result.ExactFigures {
 	deviations := slices.Clone(controlValues)
 	for i := range deviations {
 		deviations[i] -= flowValues[i]
@@ -170,7 +183,8 @@ func (m *comparedMetric) compare(flowValues, controlValues, batchValues []float6
 	// A few runs of the batch model can underestimate its variance, or have none.
 	noise := noiseErrors * math.Sqrt(flow.variance/flow.count+max(flow.variance, batch.variance)/batch.count)
 	switch {
-	case isApart(flow.mean, flow.mean+deviation.mean, controlFactor, max(m.trivial, noiseErrors*math.Sqrt(deviation.variance/deviation.count))):
+	case isApart(flow.mean, flow.mean+deviation.mean, controlFactor,
+		max(m.trivial, noiseErrors*math.Sqrt(deviation.variance/deviation.count))):
 		f.Batch = result.UnknownFigure()
 		f.Outcome = result.ExactNotReproduced
 	case !f.Flow.Known() || !f.Batch.Known():

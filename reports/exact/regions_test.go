@@ -17,8 +17,10 @@ func TestReplicaBelongsToBrokerOfItsOwnCluster(t *testing.T) {
 	behind.Set(0, playback.OutOfSync)
 	for cluster, want := range map[string]bool{"east": false, "west": true} { // order: the cases are independent
 		v := view{Scene: &playback.Scene{
-			Nodes:      []playback.Node{{Cluster: "east", ID: 1, State: down}, {Cluster: "west", ID: 1}},
-			Partitions: []playback.Partition{{Cluster: cluster, Replicas: []playback.Replica{{Broker: 1, State: behind}}}},
+			Nodes: []playback.Node{{Cluster: "east", ID: 1, State: down}, {Cluster: "west", ID: 1}},
+			Partitions: []playback.Partition{
+				{Cluster: cluster, Replicas: []playback.Replica{{Broker: 1, State: behind}}},
+			},
 		}}
 		if got := v.hasReplicaBehind(0, playback.Running); got != want {
 			t.Errorf("a running broker in %s catches up: %v, want %v", cluster, got, want)

@@ -41,7 +41,9 @@ func (v view) hasValue(t playback.Track, values ...int64) bool {
 // changesTo reports whether a track changes to one of the values in the period.
 func (v view) changesTo(t playback.Track, values ...int64) bool {
 	from, to := playback.MillisOf(v.from), playback.MillisOf(v.to)
-	return slices.ContainsFunc(t, func(p playback.Point) bool { return from < p.At && p.At < to && slices.Contains(values, p.Value) })
+	return slices.ContainsFunc(t, func(p playback.Point) bool {
+		return from < p.At && p.At < to && slices.Contains(values, p.Value)
+	})
 }
 
 // becomesImpaired reports whether a fault or a restart begins to affect a process in the period.
@@ -55,7 +57,8 @@ func (v view) hasReplicaBehind(at time.Duration, states ...int64) bool {
 	for i := range v.Partitions {
 		p := &v.Partitions[i]
 		for _, r := range p.Replicas {
-			if r.State.At(now) == playback.OutOfSync && slices.Contains(states, v.broker(p.Cluster, r.Broker).State.At(now)) {
+			if r.State.At(now) == playback.OutOfSync &&
+				slices.Contains(states, v.broker(p.Cluster, r.Broker).State.At(now)) {
 				return true
 			}
 		}
@@ -63,7 +66,8 @@ func (v view) hasReplicaBehind(at time.Duration, states ...int64) bool {
 	return false
 }
 
-// broker returns the broker with an ID in a cluster. A scene lists the brokers of each cluster in the order of their IDs.
+// broker returns the broker with an ID in a cluster. A scene lists the brokers of each cluster in
+// the order of their IDs.
 func (v view) broker(cluster string, id int) *playback.Node {
 	return &v.Nodes[slices.IndexFunc(v.Nodes, func(n playback.Node) bool { return n.Cluster == cluster })+id-1]
 }
@@ -191,11 +195,15 @@ func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*ex
 
 // skipf returns the reason for a state of the long run that is described by a clause, followed by the next step.
 func skipf(kind result.ExactSkipKind, clause string, args ...any) *result.ExactSkip {
-	nextStep := "To simulate this state, schedule its causes in a scenario of a few minutes, and run it with --plane batch."
+	nextStep := "To simulate this state, schedule its causes in a scenario of a few minutes, " +
+		"and run it with --plane batch."
 	if kind == result.SkipConsumerBacklog || kind == result.SkipProducerBacklog {
-		nextStep = "To compare the fault, remove the cause of the backlog, or move the fault to a time without a backlog."
+		nextStep = "To compare the fault, remove the cause of the backlog, " +
+			"or move the fault to a time without a backlog."
 	}
-	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce. " + nextStep}
+	return &result.ExactSkip{
+		Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce. " + nextStep,
+	}
 }
 
 func (r *longRun) findOtherNodes(long, control view) *result.ExactSkip {
@@ -243,9 +251,12 @@ func skipForBacklog(kind result.ExactSkipKind, client string, long, short float6
 	if long > short {
 		return skipf(kind, "%s has a backlog of %s records", client, format.ApproximateQuantity(long, "records"))
 	}
-	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf("%s would still be recovering from an earlier fault in a short run, with a "+
-		"backlog of %s records. To compare this window, shorten that fault, and run the scenario with --plane batch.",
-		client, format.ApproximateQuantity(short, "records"))}
+	return &result.ExactSkip{
+		Kind: kind, Words: fmt.Sprintf("%s would still be recovering from an earlier fault in a short run, with a "+
+			"backlog of %s records. To compare this window, shorten that fault, "+
+			"and run the scenario with --plane batch.",
+			client, format.ApproximateQuantity(short, "records")),
+	}
 }
 
 func findOtherReplicas(long, control view) *result.ExactSkip {
@@ -253,7 +264,8 @@ func findOtherReplicas(long, control view) *result.ExactSkip {
 		return skipf(result.SkipReplicaBacklog, "Brokers copy data that was written before this window")
 	}
 	if n := long.degradedPartitions(); isApart(n, control.degradedPartitions(), result.ExactFactor, 0) {
-		return skipf(result.SkipReplicaBacklog, "Earlier events have left %s under-replicated", format.Count(int(n), "partition"))
+		return skipf(result.SkipReplicaBacklog, "Earlier events have left %s under-replicated",
+			format.Count(int(n), "partition"))
 	}
 	return nil
 }
@@ -262,8 +274,10 @@ func findOtherMembers(long, control view) *result.ExactSkip {
 	for i := range long.Groups {
 		running, impaired := long.members(i)
 		runningInControl, impairedInControl := control.members(i)
-		if isApart(running, runningInControl, result.ExactFactor, 0) || isApart(impaired, impairedInControl, result.ExactFactor, 0) {
-			return skipf(result.SkipGroupState, "Consumers of group %s are starting or restarting because of earlier events", long.Groups[i].Name)
+		if isApart(running, runningInControl, result.ExactFactor, 0) ||
+			isApart(impaired, impairedInControl, result.ExactFactor, 0) {
+			return skipf(result.SkipGroupState,
+				"Consumers of group %s are starting or restarting because of earlier events", long.Groups[i].Name)
 		}
 	}
 	return nil

@@ -131,7 +131,9 @@ func (s *study) addWindows(ctx context.Context, moments []moment, limit time.Dur
 		if err = s.addWindows(ctx, moments[:second], moments[second].at); err == nil {
 			err = s.addWindows(ctx, moments[second:], limit)
 		}
-		hasOtherOutcome := func(part *window) bool { return w.skip == nil || part.skip == nil || part.skip.Kind != w.skip.Kind }
+		hasOtherOutcome := func(part *window) bool {
+			return w.skip == nil || part.skip == nil || part.skip.Kind != w.skip.Kind
+		}
 		if err != nil || slices.ContainsFunc(s.windows[count:], hasOtherOutcome) {
 			return err
 		}
@@ -175,8 +177,13 @@ func indexAfterLongestGap(moments []moment) (index int) {
 // entries returns the result of the window for each of its faults.
 func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 	shared := result.ExactWindow{
-		From: result.Figure(w.from.Seconds()), To: result.Figure(w.to.Seconds()), IsUnfinished: w.isUnfinished && w.skip == nil,
-		FlowRuns: len(w.trials), OmittedRuns: w.omittedRuns, Metrics: compareFigures(w.trials), Skipped: w.skip,
+		From:         result.Figure(w.from.Seconds()),
+		To:           result.Figure(w.to.Seconds()),
+		IsUnfinished: w.isUnfinished && w.skip == nil,
+		FlowRuns:     len(w.trials),
+		OmittedRuns:  w.omittedRuns,
+		Metrics:      compareFigures(w.trials),
+		Skipped:      w.skip,
 	}
 	for _, t := range w.trials {
 		if t.batch != nil {

@@ -88,14 +88,16 @@ func (s situation) describeScaling() string {
 	stays := "the autoscaler stays at " + held + ", because "
 	if n, l := s.countResizes(from, end), s.wait.Load; n > 0 && (s.countResizes(start, end) > 0 ||
 		l.Consumers != s.group.ActiveMembers(x.limit.To*s.group.ConsumersPerPod(), l.Partitions)) {
-		stays = "the autoscaler resized the group " + format.Times(n) + " while the lag built up, but adds no consumers when "
+		stays = "the autoscaler resized the group " + format.Times(n) +
+			" while the lag built up, but adds no consumers when "
 	}
-	if text := map[autoscale.LimitReason]string{
+	text := map[autoscale.LimitReason]string{
 		autoscale.AtMaximum:          "the autoscaler is at its maximum of " + held,
 		autoscale.AtPartitionCount:   "the autoscaler stops at the partition count",
 		autoscale.NearPartitionCount: stays + "the partition count is within the HPA's tolerance",
 		autoscale.WithinTolerance:    stays + "its metric is within the tolerance",
-	}[x.limit.Held]; text != "" {
+	}[x.limit.Held]
+	if text != "" {
 		return text
 	}
 	grows := func(d result.Decision) bool {
@@ -148,7 +150,10 @@ func AutoscalerDecisions(spec *scenario.Spec, set *result.Set) *Explanation {
 	var decisions []result.Decision
 	decisions, e.Steps = timeline.OfAutoscaler(set, s.group.Name, peak)
 	if slices.ContainsFunc(decisions, func(d result.Decision) bool { return d.IsCapped }) {
-		e.rules = append(e.rules, `KEDA never reports a lag above partitions × lagThreshold. A higher lag therefore appears as "more than" that limit.`+definedIn+kedaSource)
+		e.rules = append(
+			e.rules,
+			`KEDA never reports a lag above partitions × lagThreshold. A higher lag therefore appears as "more than" that limit.`+definedIn+kedaSource,
+		)
 	}
 	if isFlapping(decisions) {
 		e.rules = append(e.rules, "The autoscaler is flapping: it scaled down and then up again soon after. Each "+

@@ -39,7 +39,8 @@ func (s situation) describeFollowerFetches() string {
 		return s.describeReadReplica()
 	}
 	if loss := s.pathFaults().Replicas.Loss; loss > 0 {
-		return text + ", and TCP has to retransmit the " + format.Percent(loss) + " of the packets that are lost between the brokers"
+		return text + ", and TCP has to retransmit the " + format.Percent(loss) +
+			" of the packets that are lost between the brokers"
 	}
 	if l := s.spec.ReplicationLoad(s.topic.Cluster); l.IsSlow() {
 		return text + ", and " + replicaBuffers + " limit the data per round trip of " + format.RoundedDuration(rtt)
@@ -74,7 +75,8 @@ func (s situation) describeResource(resource wait.Reason) string {
 	f := s.pathFaults()
 	factor := map[wait.Reason]float64{wait.BrokerCPU: f.CPUFactor, wait.BrokerDisk: f.DiskFactor}[resource]
 	if factor > 0 {
-		return fmt.Sprintf("that of %s is %s times as slow as usual", cmp.Or(broker, "the broker"), format.Number(factor))
+		return fmt.Sprintf("that of %s is %s times as slow as usual",
+			cmp.Or(broker, "the broker"), format.Number(factor))
 	}
 	u := mainUser(s.wait.Users, resource)
 	if u.Share == 0 {
@@ -198,9 +200,12 @@ func (s situation) describeDiskContents() string {
 	case 2*waiting*float64(largest.ReplicationFactor) >= totalBytes*float64(len(c.Brokers)) && waiting > 0 &&
 		totalBytes < float64(disk):
 		reason, _ := uploads.Overload()
-		wasDown := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ObjectStoreOutage })
+		wasDown := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
+			return f.Kind == scenario.ObjectStoreOutage
+		})
 		return "segments stay on disk until they are uploaded, and " +
-			cmp.Or(reason, "up to "+format.RoundedBytes(waiting)+" waited for the object store"+textIf(wasDown, ", which was down"))
+			cmp.Or(reason, "up to "+format.RoundedBytes(waiting)+" waited for the object store"+
+				textIf(wasDown, ", which was down"))
 	case s.set.IsCleanerBehind() || largest.Config.IsCompacted():
 		return s.describeCompactedLogs()
 	}

@@ -76,12 +76,14 @@ func (s situation) describeShortfall() string {
 	}
 	capacity := float64(l.Consumers) * l.ConsumerRate
 	b := &l.Busiest
-	receives := "receives " + format.RoundedRate(l.Rate*b.Share) + " and can handle only " + format.RoundedRate(l.ConsumerRate)
+	receives := "receives " + format.RoundedRate(l.Rate*b.Share) + " and can handle only " +
+		format.RoundedRate(l.ConsumerRate)
 	switch {
 	case l.Rate > capacity:
 		consumers := format.Count(l.Consumers, "consumer") +
 			textIf(l.Consumers == l.Partitions && l.Consumers > 1 && !s.group.IsShareGroup(), ", one per partition,")
-		return joinSentences(fmt.Sprintf("records arrive at %s%s, but %s can handle only %s", textIf(!l.IsSteady, "up to "),
+		return joinSentences(fmt.Sprintf("records arrive at %s%s, but %s can handle only %s",
+			textIf(!l.IsSteady, "up to "),
 			format.RoundedRate(l.Rate), consumers, format.RoundedRate(capacity)), s.describeScaling())
 	case l.Rate*b.Share <= l.ConsumerRate:
 		return ""

@@ -16,7 +16,9 @@ import (
 func Causes(spec *scenario.Spec, set *result.Set) (all []*Explanation) {
 	for _, subject := range Subjects(spec, set) {
 		s := newSituation(spec, set, subject)
-		s.omitsChain = slices.ContainsFunc(all, func(e *Explanation) bool { return isSameWait(e.Subject.Wait, subject.Wait) })
+		s.omitsChain = slices.ContainsFunc(all, func(e *Explanation) bool {
+			return isSameWait(e.Subject.Wait, subject.Wait)
+		})
 		if len(all) > 0 && subject.Objective < 0 {
 			s.givenCauses = all[0].causes
 		}
@@ -44,7 +46,8 @@ func (e *Explanation) isSameAs(other *Explanation) bool {
 	}
 	row := rowOf(baseOf(a.Metric))
 	return a.Metric == b.Metric ||
-		(row.describe != nil && slices.Contains(row.metrics, baseOf(b.Metric)) && parseLabels(a.Metric) == parseLabels(b.Metric))
+		(row.describe != nil && slices.Contains(row.metrics, baseOf(b.Metric)) &&
+			parseLabels(a.Metric) == parseLabels(b.Metric))
 }
 
 func isSameWait(a, b *wait.Wait) bool {
@@ -99,8 +102,19 @@ func Waits(set *result.Set, explanations []*Explanation) (waits []wait.Wait) {
 func (e *Explanation) Cause() *result.Cause {
 	s := &e.situation
 	c := &result.Cause{
-		Metric: s.baseMetric(), Subject: e.Subject.Metric, Wait: e.waitMetric(), Run: e.Subject.Run, At: e.At, Title: e.Title,
-		Objective: e.Subject.Objective + 1, Why: e.Why, Kind: e.Kind, Facts: e.facts(), Topics: s.topicsWithSameCause(), Rules: toBehaviors(e.rules), Cures: e.Fixes,
+		Metric:    s.baseMetric(),
+		Subject:   e.Subject.Metric,
+		Wait:      e.waitMetric(),
+		Run:       e.Subject.Run,
+		At:        e.At,
+		Title:     e.Title,
+		Objective: e.Subject.Objective + 1,
+		Why:       e.Why,
+		Kind:      e.Kind,
+		Facts:     e.facts(),
+		Topics:    s.topicsWithSameCause(),
+		Rules:     toBehaviors(e.rules),
+		Cures:     e.Fixes,
 	}
 	for _, x := range s.set.Ways(e.Subject.Metric) {
 		c.Ways = append(c.Ways, x.Stored())

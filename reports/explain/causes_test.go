@@ -94,7 +94,13 @@ func TestCauses(t *testing.T) {
 }
 
 // explainCase returns the root cause of a result, or else the cause of the subject's metric without its labels.
-func explainCase(t *testing.T, spec *scenario.Spec, set *result.Set, subject string, isFirst bool) *explain.Explanation {
+func explainCase(
+	t *testing.T,
+	spec *scenario.Spec,
+	set *result.Set,
+	subject string,
+	isFirst bool,
+) *explain.Explanation {
 	t.Helper()
 	if causes := explain.Causes(spec, set); isFirst && len(causes) > 0 {
 		return causes[0]
@@ -109,7 +115,8 @@ func explainCase(t *testing.T, spec *scenario.Spec, set *result.Set, subject str
 
 func TestEveryFailedObjectiveHasCauseForItsOwnGroup(t *testing.T) {
 	t.Parallel()
-	spec, set := simulate(t, "two-groups-crash", "batch", "duration=150 s", "producers.pb.rate=50/s", "faults.1.at=12 s",
+	spec, set := simulate(t, "two-groups-crash", "batch", "duration=150 s", "producers.pb.rate=50/s",
+		"faults.1.at=12 s",
 		"consumers.other.config.session.timeout.ms=10000",
 		"objectives=['max(lag.records{group=other}) < 10', 'records.lost.acked == 0', 'max(lag.time) < 5 s', "+
 			"'max(consumers.time) < 1 s']")
@@ -225,7 +232,8 @@ func TestSmallerLossHasCause(t *testing.T) {
 	for _, e := range explain.Causes(spec, set) {
 		got = append(got, e.Cause().Metric)
 	}
-	if set.MeanOrZero("records.lost.skipped") >= set.MeanOrZero("records.lost.acked") || !slices.Contains(got, "records.lost.skipped") {
+	if set.MeanOrZero("records.lost.skipped") >= set.MeanOrZero("records.lost.acked") ||
+		!slices.Contains(got, "records.lost.skipped") {
 		t.Errorf("the causes are of %q, want one for a smaller loss of skipped records", got)
 	}
 }

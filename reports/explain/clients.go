@@ -17,7 +17,9 @@ import (
 
 func (s situation) describeOpenTransaction() string {
 	reads := s.groupNoun + " reads only committed records, and "
-	writers := slices.DeleteFunc(s.producersOfTopic(""), func(p *scenario.Producer) bool { return !p.Config.Transactional })
+	writers := slices.DeleteFunc(s.producersOfTopic(""), func(p *scenario.Producer) bool {
+		return !p.Config.Transactional
+	})
 	if len(writers) != 1 { // The models do not record whose transaction is open.
 		return reads + "a transaction on topic " + s.topic.Name + " is still open"
 	}
@@ -47,7 +49,8 @@ func (s situation) describeBatching() string {
 	if s.producerRules().SendsEachRecord {
 		return s.client() + " sends one request per record"
 	}
-	return fmt.Sprintf("%s and %s determine how many requests %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
+	return fmt.Sprintf("%s and %s determine how many requests %s sends",
+		s.producerSetting("linger.ms", duration(c.Linger)),
 		s.batchLimit(), s.client())
 }
 
@@ -146,11 +149,13 @@ func (s situation) describeLinkShortfall() string {
 	for _, i := range s.spec.ProducersReaching(s.group) {
 		p := &s.spec.Producers[i]
 		if p.Rate.Shape != 0 {
-			offered += float64(p.Rate.MeanRate(0, s.spec.Duration) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio)
+			offered += float64(p.Rate.MeanRate(0, s.spec.Duration) * float64(p.RecordSize.Mean) *
+				p.Config.CompressionRatio)
 		}
 	}
 	limit, _ := s.spec.FetchThroughputAcrossLink(s.group)
-	return textIf(limit < offered, ", so it can fetch only "+format.ByteRateInKBOrMB(limit)+" of "+format.ByteRateInKBOrMB(offered))
+	return textIf(limit < offered,
+		", so it can fetch only "+format.ByteRateInKBOrMB(limit)+" of "+format.ByteRateInKBOrMB(offered))
 }
 
 // requestTimeout returns the time after which the client closes a connection that does not respond, and its setting.
@@ -206,7 +211,8 @@ func (s situation) describeMetadataRefresh() string {
 	case rules.OnlyOnTimer:
 		return text + ", on a timer of up to " + s.producerSetting("metadata.max.age.ms", duration(c.MetadataMaxAge))
 	case rules.RefreshesAfterReconnect():
-		return text + ", after an error or a reconnect backoff of up to " + s.producerSetting("reconnect.backoff.max.ms", duration(c.ReconnectBackoffMax))
+		return text + ", after an error or a reconnect backoff of up to " +
+			s.producerSetting("reconnect.backoff.max.ms", duration(c.ReconnectBackoffMax))
 	}
 	if policy == clientrules.MetadataAfterMinAge {
 		return text + ", at most once per " + setting("metadata_min_age", duration(minAge))
@@ -220,7 +226,8 @@ func (s situation) bufferLimit() string {
 	switch {
 	case s.producer.Vocabulary().Lacks("buffer.memory"):
 		return "its queue"
-	case c.BufferMemory == scenario.Unbounded || float64(c.BufferRecords)*float64(s.producer.RecordSize.Mean) < float64(c.BufferMemory):
+	case c.BufferMemory == scenario.Unbounded ||
+		float64(c.BufferRecords)*float64(s.producer.RecordSize.Mean) < float64(c.BufferMemory):
 		return s.producerSetting(kafkaconfig.BufferRecordsSetting, format.Int(c.BufferRecords))
 	}
 	return s.producerSetting("buffer.memory", size(c.BufferMemory))

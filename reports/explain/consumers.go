@@ -18,7 +18,8 @@ import (
 func (s situation) describeLongPoll() string {
 	g, perRecord := s.group, s.timePerRecord()
 	if s.consumerRules().HeartbeatsBetweenRecords {
-		return "a consumer" + s.ofGroupUnlessNamed() + " sends no heartbeats during a slow record, and is evicted after " + s.sessionTimeout()
+		return "a consumer" + s.ofGroupUnlessNamed() +
+			" sends no heartbeats during a slow record, and is evicted after " + s.sessionTimeout()
 	}
 	limit := s.consumerSetting("max.poll.interval.ms", duration(g.Config.MaxPollInterval))
 	poll := toDuration(float64(g.Config.MaxPollRecords) * perRecord.Seconds() / float64(max(1, g.Processing.Threads)))
@@ -56,13 +57,15 @@ func (s situation) describeMissingMembers() string {
 	g, failover := s.group, switchOf(s.spec, s.group.Name)
 	from, to := s.period()
 	switch scaling := s.scalingDuringBacklog(); {
-	case failover != nil && failover.Duration != scenario.Forever && failover.At < to && from < failover.At+failover.Duration:
+	case failover != nil && failover.Duration != scenario.Forever && failover.At < to &&
+		from < failover.At+failover.Duration:
 		return "the group starts on the standby only " + duration(failover.Duration) + " after it has left its cluster"
 	case g.Autoscaler != nil && scaling.smallest == 0:
 		return "the autoscaler had scaled the group to zero"
 	case g.CanReassignConnectTasks():
 		return "no task is running, and Kafka Connect waits for up to " +
-			setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay)) + " before it reassigns a lost one"
+			setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay)) +
+			" before it reassigns a lost one"
 	}
 	return "all consumers of the group have been stopped or have crashed"
 }
@@ -71,10 +74,12 @@ func (s situation) describeMissingCoordinator() string {
 	c := &s.spec.Clusters[s.group.Cluster]
 	switch replicas := c.Config.OffsetsReplicationFactor; {
 	case !c.CanCreateOffsetsTopic():
-		return "the cluster has fewer brokers than " + setting("offsets.topic.replication.factor", format.Int(replicas)) +
+		return "the cluster has fewer brokers than " +
+			setting("offsets.topic.replication.factor", format.Int(replicas)) +
 			", so the group has no coordinator"
 	case replicas == 1:
-		return "the group's coordinator is unavailable, and with offsets.topic.replication.factor=1 no other broker can take over"
+		return "the group's coordinator is unavailable, and with offsets.topic.replication.factor=1 no other broker " +
+			"can take over"
 	}
 	return "the group has lost its coordinator, and must find and join the next one"
 }
@@ -177,13 +182,15 @@ func (s situation) describeRetries() string {
 		return fmt.Sprintf("a failed record blocks %s for up to %s before each retry", blocked,
 			duration(slices.Max(f.Pauses)))
 	}
-	return "a failed record blocks " + blocked + " until a retry succeeds" + textIf(f.Lasts > 0, ", after "+duration(f.Lasts))
+	return "a failed record blocks " + blocked + " until a retry succeeds" +
+		textIf(f.Lasts > 0, ", after "+duration(f.Lasts))
 }
 
 func (s situation) describeExpiredLocks() string {
 	g := s.group
 	lock := setting("share.record.lock.duration.ms", duration(g.Config.Share.LockDuration))
-	poll := toDuration(float64(g.Config.MaxPollRecords) * s.timePerRecord().Seconds() / float64(max(1, g.Processing.Threads)))
+	poll := toDuration(float64(g.Config.MaxPollRecords) * s.timePerRecord().Seconds() /
+		float64(max(1, g.Processing.Threads)))
 	if poll < g.Config.Share.LockDuration || g.Config.MaxPollRecords == scenario.Unbounded {
 		return "a consumer" + s.ofGroupUnlessNamed() + " did not acknowledge its records within " + lock
 	}

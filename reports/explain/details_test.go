@@ -20,7 +20,8 @@ func TestDroppedRecordsAreExplainedByTheirOwnWait(t *testing.T) {
 		w := explain.Waits(set, causes)[0]
 		if c.Kind != "full_buffer" || c.Wait != "produce.latency{producer=p}" || w.Metric != c.Wait ||
 			w.Seconds < 0.99*set.MaxOrZero(w.Metric) || w.Parts.ByReason()[0].Reason != wait.BrokerNetwork {
-			t.Errorf("%s model: the cause is %q, with the wait %s of %g s: %v", model, c.Why, w.Metric, w.Seconds, w.Parts)
+			t.Errorf("%s model: the cause is %q, with the wait %s of %g s: %v",
+				model, c.Why, w.Metric, w.Seconds, w.Parts)
 		}
 	}
 }
@@ -43,7 +44,8 @@ func TestRecoveryPointHasWaitOfMirror(t *testing.T) {
 
 func TestCauseOfRootIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	spec, set := simulate(t, "steady", "batch", "duration=30 s", "topics.t.replication_factor=1", "producers.p.config.buffer.memory=200000",
+	spec, set := simulate(t, "steady", "batch", "duration=30 s", "topics.t.replication_factor=1",
+		"producers.p.config.buffer.memory=200000",
 		"producers.p.config.max.block.ms=0", "faults=[{at: 5 s, kind: broker_crash, target: broker 1, duration: 15 s}]",
 		"objectives=['max(lag.time) < 1 s']")
 	causes := explain.Causes(spec, set)

@@ -49,7 +49,8 @@ func clientEvents() map[wait.Event]eventRow {
 		}, transactionCommitRule),
 		wait.EarlierRequests: event(situation.describeRequestQueue, oneRequestRule),
 		wait.OutOfOrderBatches: event(func(s situation) string {
-			return "the leader rejects the batches of " + s.client() + " as out of order, and they are retried for up to " +
+			return "the leader rejects the batches of " + s.client() +
+				" as out of order, and they are retried for up to " +
 				s.producerSetting("delivery.timeout.ms", duration(s.producer.Config.DeliveryTimeout))
 		}, outOfOrderRule),
 		wait.RoundTrip:    event(situation.describeRoundTrip, inFlightRule),
@@ -75,7 +76,8 @@ func clusterEvents() map[wait.Event]eventRow {
 			}
 			return "all in-sync replicas of a partition of " + s.topic.Name + " are down, and no other replica may lead"
 		}, offlinePartitionRule),
-		wait.NoQuorum:        event(fixed("the controllers have lost their quorum and cannot hold an election"), quorumRule),
+		wait.NoQuorum: event(fixed("the controllers have lost their quorum and cannot hold an election"),
+			quorumRule),
 		wait.LeaderDiskFull:  event(situation.describeFullDisk, fullDiskRule, offlinePartitionRule),
 		wait.TooFewReplicas:  event(situation.describeMinISR, minISRRule),
 		wait.ReplicaDiskFull: event(situation.describeFullDisk, fullDiskRule, minISRRule),
@@ -86,10 +88,12 @@ func clusterEvents() map[wait.Event]eventRow {
 				"(num.replica.fetchers is " +
 				format.Int(s.cluster().Config.ReplicaFetchers) + ")"
 		}, sharedFetcherRule),
-		wait.CPUBusy:     event(func(s situation) string { return s.describeResource(wait.BrokerCPU) }, oneRequestRule),
-		wait.DiskBusy:    event(func(s situation) string { return s.describeResource(wait.BrokerDisk) }, oneRequestRule),
-		wait.NetworkBusy: event(func(s situation) string { return s.describeResource(wait.BrokerNetwork) }, oneRequestRule),
-		wait.RemoteRead:  event(situation.describeRemoteReads, remoteReadRule),
+		wait.CPUBusy: event(func(s situation) string { return s.describeResource(wait.BrokerCPU) }, oneRequestRule),
+		wait.DiskBusy: event(func(s situation) string { return s.describeResource(wait.BrokerDisk) },
+			oneRequestRule),
+		wait.NetworkBusy: event(func(s situation) string { return s.describeResource(wait.BrokerNetwork) },
+			oneRequestRule),
+		wait.RemoteRead: event(situation.describeRemoteReads, remoteReadRule),
 	}
 }
 
@@ -102,10 +106,12 @@ func groupEvents() map[wait.Event]eventRow {
 		wait.RebalanceAfterRestart: event(func(s situation) string {
 			return "each restarted consumer leaves and rejoins the group" + s.describeRebalanceCost()
 		}, rebalanceRule),
-		wait.RebalanceAfterScaling: event(func(s situation) string { return s.describeResizes() + s.describeRebalanceCost() }, rebalanceRule),
-		wait.CoordinatorFailover:   event(situation.describeMissingCoordinator, coordinatorRule),
-		wait.SessionTimeout:        event(situation.describeSilentMember, rebalanceRule),
-		wait.StuckMember:           event(situation.describeStuckMember, pollIntervalRule),
+		wait.RebalanceAfterScaling: event(func(s situation) string {
+			return s.describeResizes() + s.describeRebalanceCost()
+		}, rebalanceRule),
+		wait.CoordinatorFailover: event(situation.describeMissingCoordinator, coordinatorRule),
+		wait.SessionTimeout:      event(situation.describeSilentMember, rebalanceRule),
+		wait.StuckMember:         event(situation.describeStuckMember, pollIntervalRule),
 		wait.FailedForwarding: event(func(situation) string {
 			return "a consumer stops at a record that it has failed to write, and keeps its partitions"
 		}, expiryRule),

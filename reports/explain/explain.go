@@ -169,7 +169,8 @@ func (s situation) title() string {
 	case s.objective() != nil && s.objective().Alert != nil:
 		return "The objective " + s.objective().Expression + " failed."
 	case base == metricname.ProduceStall && s.wait != nil:
-		return fmt.Sprintf("Writes to topic %s stalled for up to %s.", s.topic.Name, format.RoundedSeconds(s.wait.Seconds))
+		return fmt.Sprintf("Writes to topic %s stalled for up to %s.",
+			s.topic.Name, format.RoundedSeconds(s.wait.Seconds))
 	case base == metricname.LagTime && s.wait != nil && s.wait.Statistic == wait.Max:
 		return fmt.Sprintf("The lag of group %s peaked at %s.", s.group.Name, format.RoundedSeconds(s.wait.Seconds))
 	case s.wait != nil && len(s.subject.Ways) == 0:

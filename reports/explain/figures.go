@@ -31,7 +31,8 @@ func (s situation) describeFigure() string {
 	}
 	p := s.largestPart(s.subject.Metric, m.AllowedLabels...)
 	if p.share > 0 && p.share < 1 && m.Kind != scenario.DistributionMetric {
-		return fmt.Sprintf("%s, and %s %s has the largest part (%s)", text, p.key, p.value, format.WholePercent(p.share))
+		return fmt.Sprintf("%s, and %s %s has the largest part (%s)",
+			text, p.key, p.value, format.WholePercent(p.share))
 	}
 	return text + ", and no cause of it was measured"
 }
@@ -99,7 +100,8 @@ func (s situation) describeAlert(o *scenario.AlertObjective) string {
 	holds := textIf(a.For > 0, " for "+format.RoundedSeconds(float64(a.For)))
 	switch {
 	case o.Never:
-		return fmt.Sprintf("the condition of %s held%s in %d of %s", o.Rule, holds, a.Fired, format.Count(a.Runs, "run"))
+		return fmt.Sprintf("the condition of %s held%s in %d of %s",
+			o.Rule, holds, a.Fired, format.Count(a.Runs, "run"))
 	case a.RunsWithFaultDetected() < a.Faulted:
 		return fmt.Sprintf("the fault did not make the condition of %s hold%s in %d of %s",
 			o.Rule, holds, a.Faulted-a.RunsWithFaultDetected(), format.Count(a.Faulted, "run"))
@@ -127,9 +129,11 @@ func (s situation) describeReordering() string {
 	case !c.Idempotence && c.MaxInFlight > 1:
 		v := s.producer.Vocabulary()
 		return "without " + v.Name("enable.idempotence") + ", a batch that producer " + s.producer.Name +
-			" retries can arrive after later ones (" + v.Name("max.in.flight.requests.per.connection") + " is " + format.Int(c.MaxInFlight) + ")"
+			" retries can arrive after later ones (" + v.Name("max.in.flight.requests.per.connection") + " is " +
+			format.Int(c.MaxInFlight) + ")"
 	}
-	return "Kafka orders records only within a partition and one consumer thread, and records of one key took different paths"
+	return "Kafka orders records only within a partition and one consumer thread, " +
+		"and records of one key took different paths"
 }
 
 func (s situation) describeFailures() string {
@@ -162,7 +166,8 @@ func (s situation) describeRebalances() string {
 func (s situation) describeFailovers() string {
 	fencings := int(s.valueInRun(metricname.Fencings))
 	if fencings == 0 {
-		return "leadership moved without a broker failure, in controlled shutdowns, preferred elections or reassignments"
+		return "leadership moved without a broker failure, in controlled shutdowns, " +
+			"preferred elections or reassignments"
 	}
 	return fmt.Sprintf("the controller fenced a broker %s, and replaces a failed leader only after %s",
 		format.Times(fencings), s.brokerSessionTimeout())
@@ -220,11 +225,13 @@ func (s situation) describeBrokerLoad() string {
 	text := fmt.Sprintf("%s write %s including replicas", format.Count(len(s.cluster().Brokers), "broker"),
 		format.ByteRateInKBOrMB(sum))
 	if sum > 0 && rates[largest] < sum {
-		text += fmt.Sprintf(", %s of it for topic %s", format.WholePercent(rates[largest]/sum), s.spec.Topics[largest].Name)
+		text += fmt.Sprintf(", %s of it for topic %s",
+			format.WholePercent(rates[largest]/sum), s.spec.Topics[largest].Name)
 	}
 	text += textIf(s.set.Reassignment != nil, ", and a reassignment adds its traffic")
 	if resource := s.largestPart(s.baseMetric(), "resource").value; resource != "" {
-		return joinSentences(text, "the busiest resource is the "+cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
+		return joinSentences(text,
+			"the busiest resource is the "+cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
 	}
 	return text
 }
@@ -236,8 +243,10 @@ func (s situation) describeGroupSize() string {
 		return fmt.Sprintf("%s runs %s all the time", cmp.Or(s.group.Name, "each group"),
 			s.group.FormatPodCount(s.group.InitialPodCount()))
 	}
-	return fmt.Sprintf("the autoscaler of %s runs %s consumers on average and up to %s, with a minimum of %s", s.group.Name,
-		format.RoundedNumber(m.Mean), format.WholeNumber(s.set.MaxOrZero(m.Name)), s.group.FormatPodCount(s.group.Autoscaler.Min))
+	return fmt.Sprintf("the autoscaler of %s runs %s consumers on average and up to %s, with a minimum of %s",
+		s.group.Name,
+		format.RoundedNumber(m.Mean), format.WholeNumber(s.set.MaxOrZero(m.Name)),
+		s.group.FormatPodCount(s.group.Autoscaler.Min))
 }
 
 func (s situation) describeReassignment() string {
@@ -280,12 +289,15 @@ func (s situation) describeGroupFailovers() string {
 			stateful = append(stateful, g.Name)
 		}
 	}
-	if last == nil || (lastStart < s.spec.Duration && s.valueInRun(metricname.RTOProducers) >= s.valueInRun(metricname.RTOConsumers)) {
+	if last == nil ||
+		(lastStart < s.spec.Duration &&
+			s.valueInRun(metricname.RTOProducers) >= s.valueInRun(metricname.RTOConsumers)) {
 		return ""
 	}
 	g := &s.spec.Groups[last.Target.Group]
 	text := fmt.Sprintf("group %s leaves its cluster at %s and starts on the standby only %s later%s", g.Name,
-		format.TimeInRun(last.At, s.spec.Duration), duration(lastStart-last.At), textIf(lastStart >= s.spec.Duration, ", after the load has ended"))
+		format.TimeInRun(last.At, s.spec.Duration), duration(lastStart-last.At),
+		textIf(lastStart >= s.spec.Duration, ", after the load has ended"))
 	if len(stateful) > 0 {
 		text += ". The state of " + format.Names("group", stateful) + " must be restored there first"
 	}

@@ -17,13 +17,18 @@ func IsForwardedDuplicate(spec *scenario.Spec, metric string, x way.Count) bool 
 		return false
 	}
 	return baseOf(metric) == metricname.RecordsDuplicatedProduced ||
-		(baseOf(metric) == metricname.RecordsDuplicatedConsumed && !parseLabels(metric).covers(spec, labels{group: x.Where}))
+		(baseOf(metric) == metricname.RecordsDuplicatedConsumed &&
+			!parseLabels(metric).covers(spec, labels{group: x.Where}))
 }
 
 // isCausedByProducer reports whether a producer creates the duplicates of a way, and not a consumer.
 func isCausedByProducer(w way.Way) bool {
 	return slices.Contains([]way.Way{
-		way.SentAgain, way.SentAgainToNewLeader, way.SentAgainDespiteIdempotence, way.RelayedAgain, way.TransactionTimeout,
+		way.SentAgain,
+		way.SentAgainToNewLeader,
+		way.SentAgainDespiteIdempotence,
+		way.RelayedAgain,
+		way.TransactionTimeout,
 	}, w)
 }
 

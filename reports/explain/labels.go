@@ -23,7 +23,13 @@ func parseLabels(metric string) labels {
 		v, _ := result.LabelValue(metric, key)
 		return v
 	}
-	return labels{cluster: value("cluster"), topic: value("topic"), producer: value("producer"), group: value("group"), caller: value("caller")}
+	return labels{
+		cluster:  value("cluster"),
+		topic:    value("topic"),
+		producer: value("producer"),
+		group:    value("group"),
+		caller:   value("caller"),
+	}
 }
 
 // covers reports whether the figures of a metric with the other labels concern l. A group, for example, concerns

@@ -86,8 +86,10 @@ func (s situation) describeLeaderlessFailure() string {
 		return s.client() + " does not wait for a leader, and failed the records of a partition that had none"
 	}
 	return s.client() + " failed the records of a partition without a leader, because " +
-		s.producerSetting(kafkaconfig.LookupRetriesSetting, format.Int(c.Library.MetadataRetries)) + " limits its search to " +
-		format.RoundedSeconds(rules.Backoff.Total(c.Library.MetadataRetries, c.Library.MetadataBackoff, c.RetryBackoffMax))
+		s.producerSetting(kafkaconfig.LookupRetriesSetting, format.Int(c.Library.MetadataRetries)) +
+		" limits its search to " +
+		format.RoundedSeconds(rules.Backoff.Total(c.Library.MetadataRetries, c.Library.MetadataBackoff,
+			c.RetryBackoffMax))
 }
 
 // describeResend describes a retry to the same leader by a producer without idempotence.
@@ -95,7 +97,8 @@ func (s situation) describeResend() string {
 	c := &s.producer.Config
 	v := s.producer.Vocabulary()
 	retried := " and, without " + v.Cite("enable.idempotence") + ", retried a batch that the leader had already written"
-	if c.Acks != scenario.AcksAll || c.Library.ResponseTimeout == 0 || c.RequestTimeout >= s.cluster().Config.SessionTimeout {
+	if c.Acks != scenario.AcksAll || c.Library.ResponseTimeout == 0 ||
+		c.RequestTimeout >= s.cluster().Config.SessionTimeout {
 		return s.client() + " got no response" + retried
 	}
 	const name = "request.timeout.ms"
@@ -104,7 +107,8 @@ func (s situation) describeResend() string {
 		own, _ := v.Library.ToOwnSetting(v.Scope, name, "")
 		limit = setting(own, duration(c.RequestTimeout))
 	}
-	return s.client() + " got a timeout or no response" + retried + ". A leader waits for its followers for only " + limit +
+	return s.client() + " got a timeout or no response" + retried + ". A leader waits for its followers for only " +
+		limit +
 		", but a failed one stays in the ISR for " + s.brokerSessionTimeout()
 }
 
@@ -121,7 +125,8 @@ func (s situation) batchLimit() string {
 
 func (s situation) describeEarlyCommit() string {
 	if s.group.SkipsRecordsByDefault() {
-		return s.groupName() + " leaves its commits to " + s.group.Client.Name() + ", which commits each record before the " +
+		return s.groupName() + " leaves its commits to " + s.group.Client.Name() +
+			", which commits each record before the " +
 			"application gets it, and a consumer stopped or lost its coordinator in between"
 	}
 	return s.groupName() + " commits offsets before it processes the records, and a consumer stopped in between"
@@ -130,7 +135,8 @@ func (s situation) describeEarlyCommit() string {
 func (s situation) describeBackgroundCommit() string {
 	const stopped = "still processing, and a consumer stopped before it had finished them"
 	if c := &s.group.Config; c.Library.AutoOffsetStore {
-		return s.groupName() + " commits in the background every " + s.consumerSetting("auto.commit.interval.ms", duration(c.AutoCommitInterval)) +
+		return s.groupName() + " commits in the background every " +
+			s.consumerSetting("auto.commit.interval.ms", duration(c.AutoCommitInterval)) +
 			", including records that it is " + stopped
 	}
 	return "with enable.auto.offset.store=true, " + s.groupName() + " commits records that it is " + stopped
@@ -140,13 +146,16 @@ func (s situation) sessionTimeout() string {
 	g := s.group
 	session := cmp.Or(g.WorkerSession, g.Config.SessionTimeout)
 	return s.consumerSetting("session.timeout.ms", duration(session)) +
-		textIf(g.SessionTimeout() > session, " plus "+setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay)))
+		textIf(g.SessionTimeout() > session,
+			" plus "+setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay)))
 }
 
 func (s situation) describeExpiredSession() string {
 	if s.consumerRules().HeartbeatsBetweenRecords {
-		return "a consumer of " + s.group.Name + " missed its heartbeats for " + s.sessionTimeout() + ", and " + s.resumesAtCommit() +
+		return "a consumer of " + s.group.Name + " missed its heartbeats for " + s.sessionTimeout() + ", and " +
+			s.resumesAtCommit() +
 			". Its library does not send heartbeats while it waits for a slow record"
 	}
-	return "a consumer of " + s.group.Name + " did not reach its coordinator for " + s.sessionTimeout() + ", and " + s.resumesAtCommit()
+	return "a consumer of " + s.group.Name + " did not reach its coordinator for " + s.sessionTimeout() + ", and " +
+		s.resumesAtCommit()
 }

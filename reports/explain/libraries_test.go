@@ -22,7 +22,14 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 			continue
 		}
 		for _, side := range []wait.Side{wait.Producer, wait.Consumer} {
-			w := &wait.Wait{Metric: "lag.time{group=billing}", Statistic: wait.Max, Run: 1, Seconds: 60, At: 100, Parts: wait.Parts{{State: e.On(side), Seconds: 60}}}
+			w := &wait.Wait{
+				Metric:    "lag.time{group=billing}",
+				Statistic: wait.Max,
+				Run:       1,
+				Seconds:   60,
+				At:        100,
+				Parts:     wait.Parts{{State: e.On(side), Seconds: 60}},
+			}
 			w.Load = &wait.Load{Rate: 1000, IsSteady: true, ConsumerRate: 200, Consumers: 3, Partitions: 6}
 			subjects = append(subjects, result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w})
 		}
@@ -30,7 +37,9 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 	for _, w := range way.All() {
 		if _, isOfRequest := requestWays()[w]; !isOfRequest {
 			ways := way.Counts{{Way: w, Where: "billing", Records: 1}}
-			subjects = append(subjects, result.Subject{Metric: "records.lost.acked{topic=orders}", Objective: -1, Run: 1, Ways: ways})
+			subjects = append(subjects, result.Subject{
+				Metric: "records.lost.acked{topic=orders}", Objective: -1, Run: 1, Ways: ways,
+			})
 		}
 	}
 	dotted := regexp.MustCompile(`<?\b[a-z]+(\.[a-z]+)+`)
@@ -46,7 +55,8 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 				text += " " + string(r)
 			}
 			for _, name := range dotted.FindAllString(text, -1) {
-				isOfClient := kafkaconfig.ProducerScope.DefinesSetting(name) || kafkaconfig.ConsumerScope.DefinesSetting(name)
+				isOfClient := kafkaconfig.ProducerScope.DefinesSetting(name) ||
+					kafkaconfig.ConsumerScope.DefinesSetting(name)
 				if (isOfClient && !strings.HasPrefix(name, "share.")) || name[0] == '<' {
 					t.Errorf("%s: %s in %q", l.Name(), name, text)
 				}
@@ -70,7 +80,12 @@ func TestWaysThatDependOnTheLibrary(t *testing.T) {
 			failures = []way.Way{way.RetriesExhausted, way.NoLeader}
 		}
 		for _, w := range append(failures, way.UnreplicatedTail, way.SentAgainToNewLeader, way.SessionExpired) {
-			subject := result.Subject{Metric: "records.lost.acked{topic=orders}", Objective: -1, Run: 1, Ways: way.Counts{{Way: w, Where: "billing", Records: 1}}}
+			subject := result.Subject{
+				Metric:    "records.lost.acked{topic=orders}",
+				Objective: -1,
+				Run:       1,
+				Ways:      way.Counts{{Way: w, Where: "billing", Records: 1}},
+			}
 			sentences = append(sentences, Explain(spec, set, subject).Why)
 		}
 		messages.Check(t, l.Name(), strings.Join(sentences, "\n"))

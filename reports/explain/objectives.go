@@ -53,16 +53,28 @@ func recordMappings() []mappingRow {
 	failedSends := names(metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostClientCrash,
 		stall)
 	return []mappingRow{
-		{names(metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability), mapping{explainedBy: names(metricname.RecordsLostAcked)}},
-		{names(metricname.LossBoundAcked), mapping{explainedBy: names(metricname.RecordsLostAcked), describe: situation.describeLossBound}},
-		{names(metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines, metricname.RegionsLost), mapping{explainedBy: LossMetrics()}},
+		{
+			names(metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability),
+			mapping{explainedBy: names(metricname.RecordsLostAcked)},
+		},
+		{
+			names(metricname.LossBoundAcked),
+			mapping{explainedBy: names(metricname.RecordsLostAcked), describe: situation.describeLossBound},
+		},
+		{
+			names(metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines, metricname.RegionsLost),
+			mapping{explainedBy: LossMetrics()},
+		},
 		{names(metricname.RecordsDelivered), mapping{explainedBy: append(LossMetrics(), lag)}},
 		{names(metricname.RecordsAcked, metricname.ProduceSuccess), mapping{explainedBy: failedSends}},
 		{names(metricname.RecordsPhantom), mapping{explainedBy: names(stall), intro: "producers gave up on " +
 			"records that a leader had written"}},
 		{names(metricname.RecordsInFlightAtEnd), mapping{explainedBy: names(lag, stall)}},
 		{names(metricname.RecordsOutOfOrder), mapping{describe: situation.describeReordering}},
-		{names(metricname.RecordsRetried, metricname.RecordsDeadLettered), mapping{describe: situation.describeFailures}},
+		{
+			names(metricname.RecordsRetried, metricname.RecordsDeadLettered),
+			mapping{describe: situation.describeFailures},
+		},
 		{names(metricname.RecordsSuperseded), mapping{explainedBy: names(lag), intro: "compaction removed records " +
 			"before a lagging group read them"}},
 		{names(metricname.TombstonesOverrun), mapping{explainedBy: names(lag), intro: "the group lagged for " +
@@ -71,8 +83,14 @@ func recordMappings() []mappingRow {
 			names(metricname.RequestsAvailability, metricname.RequestsAnswered, metricname.RolloutUsersAffected),
 			mapping{explainedBy: UnansweredRequestMetrics(), describe: situation.describeRequests},
 		},
-		{names(metricname.RequestsInFlightAtEnd, metricname.ServiceBusy), mapping{describe: situation.describeBusiestService}},
-		{names(metricname.RequestsWrong, metricname.RolloutDetectionTime, metricname.RolloutShare), mapping{describe: situation.describeRequests}},
+		{
+			names(metricname.RequestsInFlightAtEnd, metricname.ServiceBusy),
+			mapping{describe: situation.describeBusiestService},
+		},
+		{
+			names(metricname.RequestsWrong, metricname.RolloutDetectionTime, metricname.RolloutShare),
+			mapping{describe: situation.describeRequests},
+		},
 	}
 }
 
@@ -81,26 +99,41 @@ func delayMappings() []mappingRow {
 	lag := names(metricname.LagTime)
 	groupPauses := []wait.Reason{wait.Rebalance, wait.DeadMember, wait.NoMember, wait.Restore}
 	return []mappingRow{
-		{names(metricname.LagRecords, metricname.LagDrain, metricname.LagCommitted, metricname.DeliveryLatency), mapping{explainedBy: lag}},
+		{
+			names(metricname.LagRecords, metricname.LagDrain, metricname.LagCommitted, metricname.DeliveryLatency),
+			mapping{explainedBy: lag},
+		},
 		{names(metricname.WindowsDelay), mapping{explainedBy: lag, intro: "a result is final only after its grace " +
 			"period and the group's lag"}},
 		{names(metricname.ViewAge), mapping{explainedBy: lag, describe: situation.describeBusiestService}},
 		{names(metricname.RequestsLatency), mapping{describe: situation.describeBusiestService}},
-		{names(metricname.RebalancePause, metricname.Rebalances), mapping{explainedBy: lag, reasons: groupPauses, describe: situation.describeRebalances}},
+		{
+			names(metricname.RebalancePause, metricname.Rebalances),
+			mapping{explainedBy: lag, reasons: groupPauses, describe: situation.describeRebalances},
+		},
 		{names(metricname.NodesWait), mapping{explainedBy: lag, reasons: []wait.Reason{wait.NoMember}}},
 		{names(metricname.ProduceLatency, metricname.ProduceAvailability), mapping{explainedBy: stall}},
-		{names(metricname.ProduceRate), mapping{explainedBy: names(metricname.ProduceLatency, metricname.ProduceStall)}},
+		{
+			names(metricname.ProduceRate),
+			mapping{explainedBy: names(metricname.ProduceLatency, metricname.ProduceStall)},
+		},
 		{
 			names(metricname.LeaderlessTime, metricname.LeaderFailover),
 			mapping{explainedBy: stall, reasons: []wait.Reason{wait.NoLeader}, describe: situation.describeFailovers},
 		},
-		{names(metricname.UnderMinISRTime), mapping{explainedBy: stall, reasons: []wait.Reason{wait.MinISR}, describe: situation.describeMinISR}},
+		{
+			names(metricname.UnderMinISRTime),
+			mapping{explainedBy: stall, reasons: []wait.Reason{wait.MinISR}, describe: situation.describeMinISR},
+		},
 		{names(metricname.ThrottledTime), mapping{describe: situation.describeThrottledClient}},
 		{
 			names(metricname.RPOAcked, metricname.RPORecords, metricname.RPOTime, metricname.RPONoMirror),
 			mapping{describe: situation.describeRecoveryPoint, waitOf: situation.mirrorLag, growsWith: lag},
 		},
-		{names(metricname.RegionsDelay, metricname.RegionsLate), mapping{explainedBy: slices.Concat(lag, stall), concernsForwarders: true}},
+		{
+			names(metricname.RegionsDelay, metricname.RegionsLate),
+			mapping{explainedBy: slices.Concat(lag, stall), concernsForwarders: true},
+		},
 		{names(metricname.RTOProducers, metricname.RTOConsumers), mapping{describe: situation.describeRecoveryTime}},
 	}
 }
@@ -114,7 +147,10 @@ func figureMappings() []mappingRow {
 		by(fixed("the whole ISR of a partition was down, and unclean.leader.election.enable let another replica lead"),
 			metricname.ElectionsUnclean),
 		by(situation.describeISRShrinks, metricname.ISRShrinks, metricname.ISRExpands),
-		{names(metricname.UnderReplicatedTime), mapping{describe: situation.describeUnderReplication, growsWith: names(metricname.ProduceStall)}},
+		{
+			names(metricname.UnderReplicatedTime),
+			mapping{describe: situation.describeUnderReplication, growsWith: names(metricname.ProduceStall)},
+		},
 		by(situation.describeDiskUse, metricname.DiskUsed, metricname.DiskFullAfter, metricname.TieredLocalSize,
 			metricname.TieredUploadLag),
 		by(situation.describeBrokerLoad, metricname.BrokerUtilization, metricname.BrokerUtilizationPeak,
@@ -126,7 +162,9 @@ func figureMappings() []mappingRow {
 			metricname.CleanerUtilization),
 		by(situation.describeWindows, metricname.WindowsWrong, metricname.WindowsMissing, metricname.RecordsLate,
 			metricname.WindowsWrongLost,
-			metricname.WindowsWrongLate, metricname.WindowsWrongDuplicated, metricname.WindowsWrongTimeout, metricname.WindowsWrongSplit),
-		by(fixed("sessions changed region, and no cluster receives the events of both regions"), metricname.SessionsSplit),
+			metricname.WindowsWrongLate, metricname.WindowsWrongDuplicated, metricname.WindowsWrongTimeout,
+			metricname.WindowsWrongSplit),
+		by(fixed("sessions changed region, and no cluster receives the events of both regions"),
+			metricname.SessionsSplit),
 	}
 }

@@ -28,7 +28,8 @@ func (s situation) recoveryPointParts() (unmirrored, unsent, uncopied float64) {
 	return unmirrored, all - acked, acked - unmirrored
 }
 
-// isRecoveryPointFromLag reports whether the records that a mirror had not copied are the largest part of the recovery point.
+// isRecoveryPointFromLag reports whether the records that a mirror had not copied are the largest
+// part of the recovery point.
 func (s situation) isRecoveryPointFromLag() bool {
 	unmirrored, unsent, uncopied := s.recoveryPointParts()
 	return uncopied > unmirrored && uncopied >= unsent
@@ -52,7 +53,8 @@ func failureTimes(spec *scenario.Spec, cluster int) (times []time.Duration) {
 
 // failureDuring returns when the cluster of a group failed during a peak of its lag, or false if it did not.
 func failureDuring(spec *scenario.Spec, lag *wait.Wait) (time.Duration, bool) {
-	// The last sample of a lag that ends with its cluster is earlier by up to a step of the flow model, which grows with the lag.
+	// The last sample of a lag that ends with its cluster is earlier by up to a step of the flow
+	// model, which grows with the lag.
 	const lagsPerStep = 10
 	from, to := lag.Period()
 	for _, at := range failureTimes(spec, findGroup(spec, parseLabels(lag.Metric).group).Cluster) {
@@ -65,11 +67,14 @@ func failureDuring(spec *scenario.Spec, lag *wait.Wait) (time.Duration, bool) {
 
 // leadsToStandby reports whether the output of a group reaches another cluster, directly or through other topics.
 func leadsToStandby(spec *scenario.Spec, g *scenario.Group) bool {
-	return g.Forward != nil && slices.ContainsFunc(spec.TopicsReachedFrom(*g.Forward), func(t int) bool { return spec.Topics[t].Cluster != g.Cluster })
+	return g.Forward != nil && slices.ContainsFunc(spec.TopicsReachedFrom(*g.Forward), func(t int) bool {
+		return spec.Topics[t].Cluster != g.Cluster
+	})
 }
 
-// backlogAtFailure returns the part of a peak lag that a group on the way to the standby had when its cluster failed. It
-// returns nil for any other lag. Without a scheduled failure of the whole cluster, it leaves out all waits for failed brokers.
+// backlogAtFailure returns the part of a peak lag that a group on the way to the standby had when
+// its cluster failed. It returns nil for any other lag. Without a scheduled failure of the whole
+// cluster, it leaves out all waits for failed brokers.
 func backlogAtFailure(spec *scenario.Spec, lag *wait.Wait) *wait.Wait {
 	g := findGroup(spec, parseLabels(lag.Metric).group)
 	if _, coversFailure := failureDuring(spec, lag); !leadsToStandby(spec, g) || endsOnStandby(spec, lag) ||
@@ -115,10 +120,13 @@ func (s situation) describeRecoveryPoint() string {
 	case unmirrored >= max(unsent, uncopied):
 		return "no mirror copies the records of the primary cluster to the standby"
 	case unsent > uncopied:
-		return "the records were still in the producers, which kept sending to the primary cluster until they failed over"
+		return "the records were still in the producers, which kept sending to the primary cluster until they " +
+			"failed over"
 	}
 	if lag := s.mirrorLag(); lag != nil {
-		backlog := result.Subject{Metric: lag.Metric, Statistic: wait.Max, Objective: -1, Run: lag.Run, Wait: beforeOutage(s.spec, lag)}
+		backlog := result.Subject{
+			Metric: lag.Metric, Statistic: wait.Max, Objective: -1, Run: lag.Run, Wait: beforeOutage(s.spec, lag),
+		}
 		return Explain(s.spec, s.set, backlog).description().asBacklogOf(s.spec, lag).after(text)
 	}
 	return text + cmp.Or(s.describeLagBelowPeak(), ", because mirroring is asynchronous")
@@ -133,7 +141,8 @@ func (s situation) describeLagBelowPeak() (text string) {
 		for _, at := range failureTimes(s.spec, g.Cluster) {
 			if reason, seconds := lagBefore(lag.Timeline, at); seconds > longest && leadsToStandby(s.spec, g) {
 				longest = seconds
-				text = fmt.Sprintf("; %s was about %s behind when its cluster failed, and had spent the largest part of that time %s",
+				text = fmt.Sprintf("; %s was about %s behind when its cluster failed, "+
+					"and had spent the largest part of that time %s",
 					g.Name, format.RoundedSeconds(seconds), activities()[reason])
 			}
 		}

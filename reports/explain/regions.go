@@ -35,7 +35,8 @@ func endsOnStandby(spec *scenario.Spec, lag *wait.Wait) bool {
 	return f != nil && end > f.At
 }
 
-// describeBrokenPipeline names a stranded group that keeps a final group from recovering. It returns "" if there is none.
+// describeBrokenPipeline names a stranded group that keeps a final group from recovering. It
+// returns "" if there is none.
 func (s situation) describeBrokenPipeline() string {
 	asked, stranded := parseLabels(s.subject.Metric).group, s.spec.StrandedGroups()
 	for _, end := range s.spec.PipelineEnds() {
@@ -48,17 +49,20 @@ func (s situation) describeBrokenPipeline() string {
 		}
 		x := stranded[i]
 		if switchOf(s.spec, x.Name) != nil {
-			return "group " + x.Name + " still needs cluster " + x.Cluster + " after its failover, and that cluster is lost"
+			return "group " + x.Name + " still needs cluster " + x.Cluster +
+				" after its failover, and that cluster is lost"
 		}
 		return "no group_switch moves group " + x.Name + " out of cluster " + x.Cluster + ", which is lost" +
-			textIf(asked == "" && x.Name == name, ". If that is intended, limit the objective to another group with rto.consumers{group=NAME}")
+			textIf(asked == "" && x.Name == name,
+				". If that is intended, limit the objective to another group with rto.consumers{group=NAME}")
 	}
 	return ""
 }
 
 func (s situation) describeStandbyOffsets() string {
 	if f := switchOf(s.spec, s.group.Name); f != nil && f.Switch.Offsets == scenario.TranslatedOffsets {
-		return "it resumes on the standby at the mirror's last checkpoint, which is due every " + duration(f.Switch.Every)
+		return "it resumes on the standby at the mirror's last checkpoint, which is due every " +
+			duration(f.Switch.Every)
 	}
 	return "it resumes on the standby at offsets that are behind its position"
 }
@@ -92,7 +96,8 @@ func (s situation) cutLink() *scenario.Fault {
 func (s situation) destroyedTopics() (topics []int) {
 	paths := s.spec.Paths()
 	for i := range min(len(paths), len(s.set.Paths)) {
-		if paths[i].StepIndex(scenario.TopicStep, s.topicIndex) < 0 || len(paths[i].Steps) != len(s.set.Paths[i].Steps) {
+		if paths[i].StepIndex(scenario.TopicStep, s.topicIndex) < 0 ||
+			len(paths[i].Steps) != len(s.set.Paths[i].Steps) {
 			continue
 		}
 		for k, step := range paths[i].Steps {
@@ -105,7 +110,8 @@ func (s situation) destroyedTopics() (topics []int) {
 	return topics
 }
 
-// describeUnmirrored names the step that was too late for each topic that has lost records: its mirror, or else its groups.
+// describeUnmirrored names the step that was too late for each topic that has lost records: its
+// mirror, or else its groups.
 func (s situation) describeUnmirrored() string {
 	var mirrored, clauses []string
 	for _, t := range s.destroyedTopics() {
@@ -128,7 +134,8 @@ func (s situation) describeUnmirrored() string {
 	} else if len(mirrored) > 0 {
 		clauses = append(clauses, "a mirror had copied the records of "+format.List(mirrored))
 	}
-	return strings.TrimSpace("cluster "+s.cluster().Name) + " was destroyed before " + strings.Join(clauses, ", and before ")
+	return strings.TrimSpace("cluster "+s.cluster().Name) + " was destroyed before " +
+		strings.Join(clauses, ", and before ")
 }
 
 // commitInterval formats the setting that determines how often the group commits in the background.

@@ -23,7 +23,8 @@ func (s situation) describeBusiestService() string {
 	x := &s.spec.Services[i]
 	return fmt.Sprintf("the busiest service is %s, whose %s are %s busy at %s per call", x.Name,
 		format.Count(x.Instances*x.Threads, "thread"),
-		format.WholePercent(s.set.MeanOrZero(metricname.ServiceBusy+metricname.OfService(x.Name))), duration(x.Time.Time))
+		format.WholePercent(s.set.MeanOrZero(metricname.ServiceBusy+metricname.OfService(x.Name))),
+		duration(x.Time.Time))
 }
 
 // describeExhaustedService names the service that ran out of threads, and the busiest one that it depends on.
@@ -45,7 +46,8 @@ func (s situation) describeExhaustedService() string {
 		}
 	}
 	return joinSentences(text, "the busiest of its dependencies is "+
-		textIf(last != first, "service "+s.spec.Services[first].Name+", which waits for ")+s.describeService(s.spec.Services[last].Name))
+		textIf(last != first, "service "+s.spec.Services[first].Name+", which waits for ")+
+		s.describeService(s.spec.Services[last].Name))
 }
 
 // busiestDependency returns the index of the busiest service that a service calls, directly or not.
@@ -69,7 +71,9 @@ func (s situation) busyShare(service string) float64 {
 
 // serviceSlowdown returns the service_slow fault of a service during the wait, or nil.
 func (s situation) serviceSlowdown(service string) *scenario.Fault {
-	return s.activeFault(scenario.ServiceSlow, func(f *scenario.Fault) bool { return s.spec.Services[f.Target.Service].Name == service })
+	return s.activeFault(scenario.ServiceSlow, func(f *scenario.Fault) bool {
+		return s.spec.Services[f.Target.Service].Name == service
+	})
 }
 
 // describeService names a service, and adds its slowdown or the use of its threads.
@@ -82,7 +86,8 @@ func (s situation) describeService(name string) string {
 		return fmt.Sprintf("%s, which takes %s times as long as usual", target, format.Number(slow.Factor))
 	}
 	busy := s.busyShare(name)
-	return "service " + name + textIf(busy >= minBusyServiceShare, ", whose threads are "+format.WholePercent(busy)+" busy")
+	return "service " + name +
+		textIf(busy >= minBusyServiceShare, ", whose threads are "+format.WholePercent(busy)+" busy")
 }
 
 // describeRequests names the service that returns wrong results, and what delays the rollback of a rollout.
@@ -91,12 +96,15 @@ func (s situation) describeRequests() string {
 	for i := range s.spec.Requests {
 		q := &s.spec.Requests[i]
 		calls := s.spec.CallFanOut(q.EntryServices()...)
-		k := slices.IndexFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ServiceWrong && calls[f.Target.Service] > 0 })
+		k := slices.IndexFunc(s.spec.Faults, func(f scenario.Fault) bool {
+			return f.Kind == scenario.ServiceWrong && calls[f.Target.Service] > 0
+		})
 		if k < 0 || (caller != "" && q.Name != caller) {
 			continue
 		}
 		f := &s.spec.Faults[k]
-		text := s.spec.DescribeTarget(&f.Target) + " returns wrong results for " + format.Percent(f.Share) + " of its calls"
+		text := s.spec.DescribeTarget(&f.Target) + " returns wrong results for " + format.Percent(f.Share) +
+			" of its calls"
 		switch {
 		case q.Rollout == nil:
 			return text
@@ -132,9 +140,11 @@ func (s situation) describeWindows() string {
 	label := metricname.OfGroup(s.group.Name)
 	value := func(metric string) float64 { return s.set.MeanOrZero(metric + label) }
 	loss := MetricWithLargestMean(s.set, LossMetrics())
-	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost), value(metricname.WindowsWrongDuplicated)
+	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost),
+		value(metricname.WindowsWrongDuplicated)
 	// A lost record and a late one can both split a session, remove its stop event or empty a window.
-	either := value(metricname.WindowsWrongTimeout) + value(metricname.WindowsWrongSplit) + value(metricname.WindowsMissing)
+	either := value(metricname.WindowsWrongTimeout) + value(metricname.WindowsWrongSplit) +
+		value(metricname.WindowsMissing)
 	if late > lost || (late == lost && value(metricname.RecordsLate) > s.set.MeanOrZero(loss)) {
 		late += either
 	} else {
@@ -147,7 +157,8 @@ func (s situation) describeWindows() string {
 	case base == metricname.RecordsLate, base == metricname.WindowsWrongLate, base != metricname.WindowsWrongLost &&
 		late >= lost:
 		grace := cmp.Or(s.group.Windows, &scenario.Windows{}).Grace
-		return s.describeDelay().after("delayed records arrived after the grace period of " + duration(grace) + " and were dropped")
+		return s.describeDelay().after("delayed records arrived after the grace period of " + duration(grace) +
+			" and were dropped")
 	case s.set.MeanOrZero(metricname.SessionsSplit) > s.set.MeanOrZero(loss):
 		return "sessions changed region, and " + s.group.Name + " receives only the events of one region"
 	}
@@ -157,7 +168,8 @@ func (s situation) describeWindows() string {
 // describeDelay explains the longest stall of a producer or lag of a forwarding group, if there is one.
 func (s situation) describeDelay() description {
 	forwarder, found := subjectOfWait(s.spec, s.set, metricname.LagTime, labels{onlyForwarders: true}, wait.Max)
-	if found && forwarder.Wait.Group != s.group.Name && forwarder.Wait.Seconds > 2*s.set.MaxOrZero(metricname.ProduceStall) {
+	if found && forwarder.Wait.Group != s.group.Name &&
+		forwarder.Wait.Seconds > 2*s.set.MaxOrZero(metricname.ProduceStall) {
 		return s.causeOf(forwarder.Metric)
 	}
 	return s.causeOf(metricname.ProduceStall)

@@ -40,7 +40,8 @@ func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) 
 	s := situation{spec: spec, set: set, subject: subject, wait: subject.Wait}
 	if len(subject.Ways) > 0 {
 		s = s.withWay(subject.Ways[0])
-		if s.hasExhaustedRetries() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() && !isOutage(largestEvent(s.wait)) {
+		if s.hasExhaustedRetries() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() &&
+			!isOutage(largestEvent(s.wait)) {
 			s.wait = nil
 		}
 		return s
@@ -64,7 +65,8 @@ func (s situation) atOrigin() situation {
 // withWay returns the situation of the records that have a way. Its producer is the one with the most of them.
 func (s situation) withWay(x way.Count) situation {
 	l := parseLabels(s.subject.Metric)
-	s.way, l.group, l.producer = x, cmp.Or(findGroup(s.spec, x.Where).Name, l.group), cmp.Or(s.mainProducerOf(x), l.producer)
+	s.way, l.group, l.producer = x, cmp.Or(findGroup(s.spec, x.Where).Name, l.group),
+		cmp.Or(s.mainProducerOf(x), l.producer)
 	if isCausedByProducer(x.Way) && IsForwardedDuplicate(s.spec, s.subject.Metric, x) {
 		return s.at(l).on(wait.Forwarder)
 	}
@@ -182,7 +184,9 @@ func (s situation) pathFaults() *wait.PathFaults { return cmp.Or(s.wait.Faults, 
 // linkFault returns what the model applied to the link of the client that the described event holds up.
 func (s situation) linkFault() wait.LinkFault {
 	f := s.pathFaults()
-	return map[wait.Side]wait.LinkFault{wait.Producer: f.Producer, wait.Consumer: f.Consumer, wait.Forwarder: f.Forwarder}[s.side]
+	return map[wait.Side]wait.LinkFault{
+		wait.Producer: f.Producer, wait.Consumer: f.Consumer, wait.Forwarder: f.Forwarder,
+	}[s.side]
 }
 
 // activeFault returns a scheduled fault of a kind that matches and overlaps the period, or nil. Sentences use it
@@ -191,7 +195,8 @@ func (s situation) activeFault(kind scenario.FaultKind, matches func(*scenario.F
 	from, to := s.period()
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
-		if f.Kind == kind && f.Process == nil && f.At <= to && f.Duration >= from-f.At && (matches == nil || matches(f)) {
+		if f.Kind == kind && f.Process == nil && f.At <= to && f.Duration >= from-f.At &&
+			(matches == nil || matches(f)) {
 			return f
 		}
 	}

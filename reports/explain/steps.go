@@ -68,7 +68,8 @@ func (e *Explanation) AddTimeline(log *eventlog.Log) {
 	}
 	e.timelineIntro = fmt.Sprintf("The timeline is a sample of the incident at %s, simulated on a small copy of "+
 		"the cluster. "+
-		"The copy has its own brokers, partitions and clock, so its names and times differ from those in your scenario. "+
+		"The copy has its own brokers, partitions and clock, so its names and times differ from those in your "+
+		"scenario. "+
 		"Faults marked as stand-ins reproduce the effect of your faults, and may be shorter or of another kind. %s",
 		s.formatTime(log.IncidentStart), e.Title)
 	e.Title = title

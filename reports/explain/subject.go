@@ -172,16 +172,26 @@ func demandsWorseValue(o *scenario.Objective, outcome *result.ObjectiveResult) b
 }
 
 // measuredSubject returns the wait or the ways behind an objective. worstGroup is the group that fails it, or "".
-func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective, worstGroup string) (best result.Subject, found bool) {
+func measuredSubject(
+	spec *scenario.Spec,
+	set *result.Set,
+	o *scenario.Objective,
+	worstGroup string,
+) (best result.Subject, found bool) {
 	base := baseOf(o.Metric)
 	l := parseLabels(o.Metric)
 	statistic := wait.StatisticOf(o)
 	l.group = cmp.Or(worstGroup, l.group)
 	hasPercentiles := slices.Contains([]string{
-		metricname.LagTime, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.RequestsLatency, metricname.ViewAge,
+		metricname.LagTime,
+		metricname.ProduceLatency,
+		metricname.DeliveryLatency,
+		metricname.RequestsLatency,
+		metricname.ViewAge,
 	}, base)
 	// A peak does not explain a percentile or a mean that has a wait of its own.
-	if subject, found := subjectOfWait(spec, set, base, l, statistic); found || (hasPercentiles && statistic != wait.Max) {
+	if subject, found := subjectOfWait(spec, set, base, l, statistic); found ||
+		(hasPercentiles && statistic != wait.Max) {
 		return subject, found
 	}
 	mapping := mappingOf(base)
@@ -208,7 +218,13 @@ func measuredSubject(spec *scenario.Spec, set *result.Set, o *scenario.Objective
 }
 
 // subjectOfWait returns the longest measured wait of a metric among the groups or topics that l covers.
-func subjectOfWait(spec *scenario.Spec, set *result.Set, base string, l labels, statistic wait.Statistic) (result.Subject, bool) {
+func subjectOfWait(
+	spec *scenario.Spec,
+	set *result.Set,
+	base string,
+	l labels,
+	statistic wait.Statistic,
+) (result.Subject, bool) {
 	var longest *wait.Wait
 	for i := range set.MeasuredWaits {
 		w := &set.MeasuredWaits[i]
@@ -220,7 +236,8 @@ func subjectOfWait(spec *scenario.Spec, set *result.Set, base string, l labels, 
 			longest = w
 			break
 		}
-		if (statistic == wait.Max || base == metricname.LagTime) && l.covers(spec, own) && (longest == nil || w.Seconds > longest.Seconds) {
+		if (statistic == wait.Max || base == metricname.LagTime) && l.covers(spec, own) &&
+			(longest == nil || w.Seconds > longest.Seconds) {
 			longest = w
 		}
 	}
@@ -230,7 +247,9 @@ func subjectOfWait(spec *scenario.Spec, set *result.Set, base string, l labels, 
 	if longest.Metric == base && statistic == wait.Max {
 		longest = set.MeasuredWait(base, statistic)
 	}
-	return result.Subject{Metric: longest.Metric, Statistic: statistic, Objective: -1, Run: longest.Run, Wait: longest}, true
+	return result.Subject{
+		Metric: longest.Metric, Statistic: statistic, Objective: -1, Run: longest.Run, Wait: longest,
+	}, true
 }
 
 // subjectOfCount returns the ways of a count, for the worst of the groups, topics or callers that l covers.
@@ -292,13 +311,15 @@ func waitBehind(spec *scenario.Spec, set *result.Set, l labels, x *result.WaySum
 	l.onlyForwarders = x.Way == way.NotMirrored
 	for _, metric := range wayTable()[x.Way].follows {
 		s, found := subjectOfWait(spec, set, metric, l, wait.Max)
-		if w := set.MeasuredWait(metric, wait.Max); !found && w != nil && w.Metric == metric { // An objective has no labels.
+		// An objective has no labels.
+		if w := set.MeasuredWait(metric, wait.Max); !found && w != nil && w.Metric == metric {
 			s.Wait = w
 			found = l.covers(spec, labels{producer: w.Producer})
 		}
 		// A producer that cannot keep up may have only short waits, which still show what its writes wait for.
 		isLongEnough := found && (metric != metricname.LagTime || s.Wait.Seconds >= MinReportedDelay.Seconds())
-		if isLongEnough && !FollowsLoss(spec, s.Wait, x.Way) && (longest == nil || s.Wait.Seconds > minLatencyToStallRatio*longest.Seconds) {
+		if isLongEnough && !FollowsLoss(spec, s.Wait, x.Way) &&
+			(longest == nil || s.Wait.Seconds > minLatencyToStallRatio*longest.Seconds) {
 			longest = s.Wait
 		}
 	}

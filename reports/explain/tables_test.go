@@ -101,7 +101,9 @@ func TestSentencesThatDependOnConditions(t *testing.T) {
 			Metric: "lag.time{group=billing}", Statistic: wait.Max, Run: 1, Seconds: 60, At: 200,
 			Parts: wait.Parts{{State: e.On(wait.Producer), Seconds: 60}}, Origin: wait.Origin{Path: path},
 		}
-		messages.Check(t, name, Explain(spec, set, result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w}).Why)
+		messages.Check(t, name, Explain(spec, set, result.Subject{
+			Metric: w.Metric, Objective: -1, Run: 1, Wait: w,
+		}).Why)
 	}
 	slowReplicas := &wait.PathFaults{Replicas: wait.LinkFault{Delay: 50 * time.Millisecond}}
 	check("slow replicas", wait.SocketBuffer, wait.Path{Faults: slowReplicas}, func(*scenario.Producer) {})
@@ -147,7 +149,8 @@ func TestLossIsNotMovedToRunThatLostNothing(t *testing.T) {
 	for count, wantRun := range []int{1, 2} {
 		subject := result.Subject{Run: 1, Ways: way.Of(way.FullBuffer, 1, time.Second)}
 		addWaitOfLoss(&subject, &wait.Wait{Run: 2, At: 50, Seconds: 10}, []float64{5, float64(count)})
-		if subject.Run != wantRun || (subject.Wait == nil) != (count == 0) || (subject.Ways[0].First == time.Second) != (count == 0) {
+		if subject.Run != wantRun || (subject.Wait == nil) != (count == 0) ||
+			(subject.Ways[0].First == time.Second) != (count == 0) {
 			t.Errorf("with %d losses in the run of the wait, the subject is %+v", count, subject)
 		}
 	}

@@ -99,7 +99,8 @@ func write(t *testing.T, e *explain.Explanation) string {
 // The record of the timeline belongs to the subject's group, although another group has earlier duplicates.
 func TestTimelineFollowsGroupOfSubject(t *testing.T) {
 	t.Parallel()
-	spec, set := simulate(t, "two-groups-crash", "batch", "duration=100 s", "producers.pb.rate=50/s", "faults.1.at=12 s")
+	spec, set := simulate(t, "two-groups-crash", "batch", "duration=100 s", "producers.pb.rate=50/s",
+		"faults.1.at=12 s")
 	e := explain.Causes(spec, set)[0]
 	addTimeline(t, e, spec, set, 0)
 	if len(e.Steps) == 0 || e.Steps[0].At < 30*time.Second {
@@ -141,7 +142,9 @@ func TestAutoscalerDecisionsAroundPeakLag(t *testing.T) {
 	if want := explain.Causes(spec, set)[0].Why; e.Why != want {
 		t.Errorf("the decisions have the cause %q, and the summary %q", e.Why, want)
 	}
-	e.Fixes = []result.Fix{{Setting: "a change", TradeOff: "a cost", Overrides: []string{"consumers.Ann's.startup=2 s", "runs=1"}}}
+	e.Fixes = []result.Fix{
+		{Setting: "a change", TradeOff: "a cost", Overrides: []string{"consumers.Ann's.startup=2 s", "runs=1"}},
+	}
 	golden.File(t, "testdata/autoscaler_decisions.txt", write(t, e))
 	set.Decisions = nil
 	if explain.AutoscalerDecisions(spec, set) != nil {

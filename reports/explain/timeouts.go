@@ -28,7 +28,8 @@ func (s situation) canBrokerSessionHaveExpired() bool {
 
 func (s situation) describeSilentBroker() string {
 	if f := s.cutLink(); f != nil {
-		return "the link to cluster " + s.cluster().Name + " is down" + textIf(f.Duration != scenario.Forever, " for "+duration(f.Duration))
+		return "the link to cluster " + s.cluster().Name + " is down" +
+			textIf(f.Duration != scenario.Forever, " for "+duration(f.Duration))
 	}
 	if timeout, text := s.requestTimeout(); s.canHaveExpired(timeout, 0) {
 		if !s.isConsumerSide() && s.producerRules().KeepsSilentConnection {
@@ -51,7 +52,8 @@ func (s situation) describeSilentFollower() string {
 	if !s.canBrokerSessionHaveExpired() && !s.canHaveExpired(maxLag, 0) {
 		return s.fullDiskFirst() + "a follower briefly stops fetching while it is in the ISR"
 	}
-	return s.fullDiskFirst() + "a follower that stops fetching stays in the ISR until " + s.brokerSessionTimeout() + " or " +
+	return s.fullDiskFirst() + "a follower that stops fetching stays in the ISR until " + s.brokerSessionTimeout() +
+		" or " +
 		setting("replica.lag.time.max.ms", duration(maxLag)) + " expires"
 }
 
@@ -64,9 +66,11 @@ func (s situation) describeSilentMember() string {
 
 func (s situation) describeStuckMember() string {
 	if s.consumerRules().HeartbeatsBetweenRecords {
-		return "a consumer that is stuck on a record keeps its partitions until it has missed its heartbeats for " + s.sessionTimeout()
+		return "a consumer that is stuck on a record keeps its partitions until it has missed its heartbeats for " +
+			s.sessionTimeout()
 	}
 	limit := s.group.Config.MaxPollInterval
 	return "a consumer that has stopped polling still sends heartbeats, and keeps its partitions" +
-		textIf(limit != scenario.Forever && s.canHaveExpired(limit, 0), " for up to "+s.consumerSetting("max.poll.interval.ms", duration(limit)))
+		textIf(limit != scenario.Forever && s.canHaveExpired(limit, 0),
+			" for up to "+s.consumerSetting("max.poll.interval.ms", duration(limit)))
 }

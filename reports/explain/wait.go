@@ -45,12 +45,15 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	rest := slices.DeleteFunc(parts[1:], func(p wait.ReasonPart) bool {
 		return (isEviction(*first) && isEviction(p)) || (first.Reason == wait.Downstream && p.Reason == wait.Processing)
 	})
-	eviction := slices.IndexFunc(rest, func(p wait.ReasonPart) bool { return isEviction(p) && p.Seconds >= minRelatedShare*total })
+	eviction := slices.IndexFunc(rest, func(p wait.ReasonPart) bool {
+		return isEviction(p) && p.Seconds >= minRelatedShare*total
+	})
 	if !withSecond || len(rest) == 0 || (eviction < 0 && rest[0].Seconds < minSecondShare*total) {
 		return d
 	}
 	second := &rest[max(0, eviction)]
-	text := "another " + format.WholePercent(s.wait.ShareOf(second.Seconds)) + " is spent " + activities()[second.Reason]
+	text := "another " + format.WholePercent(s.wait.ShareOf(second.Seconds)) + " is spent " +
+		activities()[second.Reason]
 	cause, rules = s.describeEvent(second.Events[0].State)
 	d.add(text+textIf(eviction >= 0 || len(d.why) <= maxLengthForDetails, s.giveCause(cause)), rules)
 	return d

@@ -69,7 +69,9 @@ func (s situation) describeWays() description {
 		return d
 	}
 	// Each group that switches has a fault of its own.
-	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way || (x.Way.IsSwitch() && x.Where != s.way.Where) })
+	i := slices.IndexFunc(ways, func(x way.Count) bool {
+		return x.Way != s.way.Way || (x.Way.IsSwitch() && x.Where != s.way.Where)
+	})
 	if i >= 0 && ways[i].Records >= minSecondShare*ways.Total() {
 		row, other := table[ways[i].Way], s.withWay(ways[i])
 		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(other),
@@ -91,7 +93,8 @@ func DescribeLoss(changed *scenario.Spec, set *result.Set, loss *result.Remainin
 			subject.Ways[0].Where = name
 		}
 	}
-	if i := slices.IndexFunc(set.Ways(subject.Metric), func(x result.WaySummary) bool { return x.Way == loss.Way }); i >= 0 {
+	i := slices.IndexFunc(set.Ways(subject.Metric), func(x result.WaySummary) bool { return x.Way == loss.Way })
+	if i >= 0 {
 		subject.Ways[0].Where = set.Ways(subject.Metric)[i].Where
 	}
 	return Explain(changed, set, subject).Why
@@ -104,7 +107,9 @@ func wayTable() map[way.Way]wayRow {
 		row.isInSample = true
 		all[w] = row
 	}
-	for _, more := range []map[way.Way]wayRow{clusterLossWays(), producerWays(), skipWays(), redeliveryWays(), requestWays()} {
+	for _, more := range []map[way.Way]wayRow{
+		clusterLossWays(), producerWays(), skipWays(), redeliveryWays(), requestWays(),
+	} {
 		maps.Copy(all, more)
 	}
 	return all
@@ -147,7 +152,8 @@ func logWays() map[way.Way]wayRow {
 		way.NeverAppended: how(withAcks("the producer kept sending to a broker that was down, unreachable or no "+
 			"longer the leader"), acksRule),
 		way.SentAgain: how(func(s situation) string {
-			if s.producer.Config.Idempotence { // Another producer has written the records, such as that of a retry topic.
+			// Another producer has written the records, such as that of a retry topic.
+			if s.producer.Config.Idempotence {
 				return "a producer got no response, and retried a batch that the leader had already written"
 			}
 			return s.describeResend()
@@ -164,7 +170,8 @@ func logWays() map[way.Way]wayRow {
 			return s.client() + " retried a batch that was already written, and the leader no longer recognized " +
 				"its sequence numbers"
 		}, retryRule, sequenceRule),
-		way.SeveralRoutes: how(fixed("forwarding groups deliver the same records on more than one route"), sequenceRule),
+		way.SeveralRoutes: how(fixed("forwarding groups deliver the same records on more than one route"),
+			sequenceRule),
 	}
 }
 
@@ -172,7 +179,8 @@ func clusterLossWays() map[way.Way]wayRow {
 	return map[way.Way]wayRow{
 		way.NotMirrored: how(situation.describeUnmirrored, mirrorRule).afterBacklog(),
 		way.UnreadInLostCluster: how(func(s situation) string {
-			return "all brokers lost their data before " + cmp.Or(s.group.Name, "a lagging group") + " had read the records"
+			return "all brokers lost their data before " + cmp.Or(s.group.Name, "a lagging group") +
+				" had read the records"
 		}, pageCacheRule).afterBacklog(),
 		way.RetentionTime: how(func(s situation) string {
 			return setting("retention.ms", duration(s.topic.Config.RetentionTime)) + " deleted unread records of " +
@@ -230,9 +238,11 @@ func producerWays() map[way.Way]wayRow {
 		}, producerMemoryRule),
 		way.RelayedAgain: how(func(s situation) string {
 			if every := s.producer.CheckpointInterval; every > 0 {
-				return s.client() + " sent records from its outbox again, because it stores its position only every " + duration(every)
+				return s.client() + " sent records from its outbox again, because it stores its position only every " +
+					duration(every)
 			}
-			return s.client() + " sent records from its outbox again, because a crash or a failed send had kept it from marking them as sent"
+			return s.client() + " sent records from its outbox again, because a crash or a failed send had kept it " +
+				"from marking them as sent"
 		}, outboxRule),
 		way.ProducerDown: how(func(s situation) string {
 			return s.client() + " was down, and nothing stored the records that were generated in the meantime"
@@ -299,12 +309,14 @@ func redeliveryWays() map[way.Way]wayRow {
 				s.consumerSetting(name, duration(c.RebalanceTimeout)), s.resumesAtCommit())
 		}, rebalanceRule, resumeRule),
 		way.CoordinatorLost: how(func(s situation) string {
-			return "a consumer of " + s.group.Name + " lost its coordinator and dropped its partitions without a commit, and " +
+			return "a consumer of " + s.group.Name +
+				" lost its coordinator and dropped its partitions without a commit, and " +
 				s.resumesAtCommit()
 		}, coordinatorRule, resumeRule),
 		way.Rebalance: how(func(s situation) string {
 			return "a rebalance moved partitions of " + s.group.Name + ", and " + s.resumesAtCommit() +
-				textIf(s.group.Protocol == scenario.Cooperative, ". Cooperative consumers keep processing during a rebalance")
+				textIf(s.group.Protocol == scenario.Cooperative,
+					". Cooperative consumers keep processing during a rebalance")
 		}, resumeRule, cooperativeRule),
 		way.RetryRewind: how(ofGroup("to retry a failed record, $group seeks back past records that its other "+
 			"threads have finished"), seekRule),

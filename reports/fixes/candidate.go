@@ -31,7 +31,8 @@ type candidate struct {
 	isSpent  bool             // whether the search has finished with it
 	// isOutOfBudget is true if the work ran out before one of its variants was parsed, which may thus be valid.
 	isOutOfBudget bool
-	// isInconclusive is true if it helped in the run of the trials, and too few further runs were simulated to confirm or reject it.
+	// isInconclusive is true if it helped in the run of the trials, and too few further runs were
+	// simulated to confirm or reject it.
 	isInconclusive bool
 }
 
@@ -71,7 +72,8 @@ func findCandidates(sites []*site, g *goal) (all []*candidate) {
 		}
 	}
 	for _, c := range all {
-		c.top = len(slices.MaxFunc(c.changes, func(a, b change) int { return len(a.values) - len(b.values) }).values) - 1
+		c.top = len(slices.MaxFunc(c.changes, func(a, b change) int { return len(a.values) - len(b.values) }).values) -
+			1
 		if c.class == result.FreeFix && addsReplicasOrBrokers(c.overridesAt(c.top)) {
 			c.class = result.PaidFix
 		}
@@ -179,7 +181,9 @@ func (c *candidate) variantAt(from *variant, rung int) *variant {
 		return nil
 	}
 	if spec != nil && spec.SHA256 != from.spec.SHA256 && keepsLayout(from.spec, spec) {
-		earlier := slices.DeleteFunc(slices.Clone(from.overrides), func(o scenario.Override) bool { return setsPath(added, o.Path) })
+		earlier := slices.DeleteFunc(slices.Clone(from.overrides), func(o scenario.Override) bool {
+			return setsPath(added, o.Path)
+		})
 		v = &variant{spec: spec, overrides: append(earlier, added...), runCount: from.runCount, rerunner: from.rerunner}
 		v.mainPaths = append(slices.Clone(from.mainPaths), added[0].Path)
 	}
@@ -193,7 +197,8 @@ func keepsLayout(before, after *scenario.Spec) bool {
 	return slices.EqualFunc(before.Clusters, after.Clusters, func(a, b scenario.Cluster) bool {
 		was := a.InitialBrokers()
 		is := b.InitialBrokers()
-		return len(is) >= len(was) && slices.EqualFunc(was, is[:len(was)], func(x, y scenario.Broker) bool { return x.Rack == y.Rack })
+		return len(is) >= len(was) &&
+			slices.EqualFunc(was, is[:len(was)], func(x, y scenario.Broker) bool { return x.Rack == y.Rack })
 	})
 }
 

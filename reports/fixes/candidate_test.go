@@ -17,7 +17,9 @@ topics: [{name: t-*, count: 100, partitions: 1, replication_factor: 1}]}`), nil)
 	}
 	c := &candidate{setting: &setting{key: "partitions"}, variants: map[int]*variant{}}
 	for i := range topics {
-		c.changes = append(c.changes, change{row: c.setting, target: topicTarget(spec, i), values: []value{{number: 2}}})
+		c.changes = append(c.changes, change{
+			row: c.setting, target: topicTarget(spec, i), values: []value{{number: 2}},
+		})
 	}
 	c.changes[invalid].values[0].number = -1
 	if !c.prepare(&variant{spec: spec}) || len(c.changes) != topics-1 {
@@ -40,9 +42,13 @@ topics: [{name: t-*, count: 2, partitions: 1, replication_factor: 1}]}`), nil)
 	}{{exhausted, 1, 1, 2}, {exhausted, 2, 1, 2}, {nil, 1, 0, -1}, {nil, 2, 0, -1}} {
 		c := &candidate{setting: &setting{key: "partitions"}, variants: map[int]*variant{}}
 		for i := range tc.topics {
-			c.changes = append(c.changes, change{row: c.setting, target: topicTarget(spec, i), values: []value{{number: tc.partitions}}})
+			c.changes = append(c.changes, change{
+				row: c.setting, target: topicTarget(spec, i), values: []value{{number: tc.partitions}},
+			})
 		}
-		r := &round{from: &variant{spec: spec, rerunner: tc.rerunner}, candidates: []*candidate{c}, probed: map[string]bool{}}
+		r := &round{
+			from: &variant{spec: spec, rerunner: tc.rerunner}, candidates: []*candidate{c}, probed: map[string]bool{},
+		}
 		if r.admit(t.Context(), c) || !c.isSpent {
 			t.Errorf("%+v: the candidate was not given up", tc)
 		}

@@ -87,7 +87,9 @@ func splitAlternatives(all []result.Fix) (first, other []result.Fix) {
 func checkFlags(t *testing.T, steps []result.Fix, step int, starts string) {
 	t.Helper()
 	for start := range strings.FieldsSeq(starts) {
-		if step >= len(steps) || !slices.ContainsFunc(steps[step].Overrides, func(flag string) bool { return strings.HasPrefix(flag, start) }) {
+		if step >= len(steps) || !slices.ContainsFunc(steps[step].Overrides, func(flag string) bool {
+			return strings.HasPrefix(flag, start)
+		}) {
 			t.Errorf("step %d lacks the flag %s", step+1, start)
 		}
 	}

@@ -32,8 +32,10 @@ const (
 func (r *round) confirmSmallest(ctx context.Context, c *candidate, probed int) *step {
 	rung := r.findSmallest(ctx, c, probed)
 	st := r.confirm(ctx, c, rung)
-	lacksMargin := st == nil || (c.trials[probed].grade > helps && !(st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2))
-	if rung < probed && lacksMargin && r.rerunner.AffordableRuns(maxOverrun) > 0 && r.rerunner.RunsWithinLimit() >= r.leastConfirmationRuns() {
+	lacksMargin := st == nil || (c.trials[probed].grade > helps &&
+		!(st.variant.shortfall(&r.goal.Limit) <= (r.goal.safeBound()+r.goal.Bound)/2))
+	if rung < probed && lacksMargin && r.rerunner.AffordableRuns(maxOverrun) > 0 &&
+		r.rerunner.RunsWithinLimit() >= r.leastConfirmationRuns() {
 		if larger := r.confirm(ctx, c, (rung+probed+1)/2); larger != nil && (st == nil || larger.meetsGoal) {
 			return larger
 		}
@@ -71,7 +73,8 @@ func (r *round) findSmallest(ctx context.Context, c *candidate, probed int) int 
 // canRefine reports whether a multiple of the budget allows looking for a smaller value, and whether that leaves
 // enough work to confirm it. One of the trials counts as a confirmation run.
 func (r *round) canRefine(overrun float64) bool {
-	return r.rerunner.AffordableRuns(overrun) > 0 && r.rerunner.RunsWithinLimit() >= rerun.BatchSize+r.leastConfirmationRuns()-1
+	return r.rerunner.AffordableRuns(overrun) > 0 &&
+		r.rerunner.RunsWithinLimit() >= rerun.BatchSize+r.leastConfirmationRuns()-1
 }
 
 func (r *round) leastConfirmationRuns() int { return min(minConfirmationRuns, r.from.runCount) }
@@ -87,7 +90,9 @@ func (r *round) isAsGood(t, larger *trial) bool {
 			limits = append(limits, limit)
 		}
 	}
-	if slices.ContainsFunc(limits, func(l rerun.Limit) bool { return l.Shortfall(t.run) > l.Bound && l.Shortfall(larger.run) <= l.Bound }) {
+	if slices.ContainsFunc(limits, func(l rerun.Limit) bool {
+		return l.Shortfall(t.run) > l.Bound && l.Shortfall(larger.run) <= l.Bound
+	}) {
 		return false
 	}
 	return (t.grade == meets && r.goal.isObjective) || t.gain >= (1-slack)*larger.gain
@@ -107,7 +112,8 @@ func (r *round) confirm(ctx context.Context, c *candidate, rung int) *step {
 		return nil
 	}
 	// Further runs narrow the interval, which a proof does not need.
-	if !v.isProvenLossless(r.goal.reported) && !r.extend(ctx, v, min(maxConfirmationRuns, r.rerunner.SpareRuns()/confirmationShare)) {
+	if !v.isProvenLossless(r.goal.reported) &&
+		!r.extend(ctx, v, min(maxConfirmationRuns, r.rerunner.SpareRuns()/confirmationShare)) {
 		return nil
 	}
 	if !r.helpsInFurtherRuns(c, v) {
@@ -191,7 +197,8 @@ func countIn(run rerun.Run, metrics ...string) (total float64) {
 
 // lossIn returns the lost records and the unanswered requests of a run.
 func lossIn(run rerun.Run) float64 {
-	return countIn(run, append(result.LostRecordMetricNames(), metricname.RequestsFailed, metricname.RequestsDropped)...)
+	return countIn(run,
+		append(result.LostRecordMetricNames(), metricname.RequestsFailed, metricname.RequestsDropped)...)
 }
 
 // movesProblem reports whether a change only trades the problem for lost records, for another kind of loss, or for

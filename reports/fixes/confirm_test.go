@@ -22,7 +22,9 @@ func TestChangeThatMakesOtherRunsWorseIsRejected(t *testing.T) {
 		before, after  float64 // of the third run
 		isInconclusive bool
 	}{{30, 30, 30, true}, {30, 30, 31, true}, {30, 30, 60, false}, {30, 5, 60, false}, {10, 5, 60, false}} {
-		r := &round{from: variantOf(100, 30, c.before), goal: &goal{Limit: limit, reported: limit.Measure}, focus: limit}
+		r := &round{
+			from: variantOf(100, 30, c.before), goal: &goal{Limit: limit, reported: limit.Measure}, focus: limit,
+		}
 		change := &candidate{setting: new(setting)}
 		helps := r.helpsInFurtherRuns(change, variantOf(20, c.second, c.after))
 		if helps || change.isInconclusive != c.isInconclusive {

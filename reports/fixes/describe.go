@@ -24,7 +24,9 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 		fix := result.Fix{
 			Setting: setting, Overrides: flagsOf(s.spec, st.variant), StepNumber: i + 1,
 			Class: highestClass(series[:i+1]), Effect: s.measureEffect(st, m),
-			NeedsHardware: slices.ContainsFunc(series[:i+1], func(st *step) bool { return st.candidate.class == result.PaidFix }),
+			NeedsHardware: slices.ContainsFunc(series[:i+1], func(st *step) bool {
+				return st.candidate.class == result.PaidFix
+			}),
 		}
 		if st.remainder != "" { // The benefit would claim too much.
 			fix.Setting = fix.Headline()
@@ -90,7 +92,8 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 			}
 		}
 	}
-	return describeKeys(slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(described, key) }), valuesByKey)
+	return describeKeys(slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(described, key) }),
+		valuesByKey)
 }
 
 // describeKeys returns the sentence of describeFurtherFlags.
@@ -190,7 +193,8 @@ func (c *change) fillIn(rung int) string {
 	}
 	t := c.target
 	row := c.row
-	return strings.NewReplacer("{key}", key, "{from}", t.describeValue(row.key, row.unit, value{number: c.from}), "{to}", t.describeValue(row.key, row.unit, v),
+	return strings.NewReplacer("{key}", key, "{from}", t.describeValue(row.key, row.unit, value{number: c.from}),
+		"{to}", t.describeValue(row.key, row.unit, v),
 		"{members}", t.describeGroupSize(v.number)).Replace(t.vocabulary().Fill(action))
 }
 
@@ -253,7 +257,9 @@ func describeMargin(series []*step) string {
 // describeNoFix describes a round that has found no change.
 func (r *round) describeNoFix() *result.NoFix {
 	tried, untried := r.describeTried()
-	return &result.NoFix{Tried: tried, Untried: untried, Advice: cmp.Or(r.describeInconclusive(), adviceFor(r.sites[0]))}
+	return &result.NoFix{
+		Tried: tried, Untried: untried, Advice: cmp.Or(r.describeInconclusive(), adviceFor(r.sites[0])),
+	}
 }
 
 // describeInconclusive names the changes that too few runs could neither confirm nor reject, after any advice for the
@@ -326,13 +332,15 @@ func describeCost(st *step) string {
 	if c.clusterPrice >= 1 {
 		items = append(items, format.Money(c.clusterPrice, "USD")+" more per month for the cluster")
 	}
-	if c.pods >= minPods && (c.podPrice >= 1 || c.pods == math.Round(c.pods)) { // describeConsumerHours covers the rest.
+	// describeConsumerHours covers the rest.
+	if c.pods >= minPods && (c.podPrice >= 1 || c.pods == math.Round(c.pods)) {
 		pods := format.NumberInTenths(c.pods) + " more pods on average"
 		if c.pods == math.Round(c.pods) {
 			pods = format.Count(int(c.pods), "more pod")
 		}
 		if c.podPrice >= 1 {
-			pods += ", about " + format.Money(format.RoundSignificant(c.podPrice, 2), "USD") + " per month at one core each"
+			pods += ", about " + format.Money(format.RoundSignificant(c.podPrice, 2), "USD") +
+				" per month at one core each"
 		}
 		items = append(items, pods)
 	}
@@ -347,13 +355,17 @@ func describeCost(st *step) string {
 func (s *search) describeConsumerHours(st *step) string {
 	const digits = 3
 	hours := func(v *variant) float64 {
-		return format.RoundSignificant(v.estimate(rerun.Measure{Metric: metricname.ConsumersTime, Statistic: wait.Mean})/hour, digits)
+		return format.RoundSignificant(v.estimate(rerun.Measure{
+			Metric: metricname.ConsumersTime, Statistic: wait.Mean,
+		})/
+			hour, digits)
 	}
 	before, after := hours(s.original), hours(st.variant)
 	if t := st.candidate.changes[0].target; t.group == nil || !isAutoscaled(t) || before < 1 || after == before {
 		return ""
 	}
-	text := fmt.Sprintf("The consumers then use %s %s instead of %s", format.Number(after), s.set.ConsumerHoursUnit(), format.Number(before))
+	text := fmt.Sprintf("The consumers then use %s %s instead of %s",
+		format.Number(after), s.set.ConsumerHoursUnit(), format.Number(before))
 	if after < before {
 		text += ", because a group that catches up sooner also scales down sooner"
 	}
@@ -367,10 +379,13 @@ func describeWindowCosts(st *step) string {
 	state := rerun.MeasureOf(metricname.WindowsState, wait.Mean)
 	delay := rerun.MeasureOf(metricname.WindowsDelay, median)
 	if before, after := st.round.from.estimate(state), st.variant.estimate(state); after > minGrowth*before {
-		sentences = append(sentences, "The state grows from "+format.RoundedBytes(before)+" to "+format.RoundedBytes(after))
+		sentences = append(sentences,
+			"The state grows from "+format.RoundedBytes(before)+" to "+format.RoundedBytes(after))
 	}
-	if before, after := st.round.from.estimate(delay), st.variant.estimate(delay); before > 0 && after > minGrowth*before {
-		sentences = append(sentences, "Results are final after "+format.RoundedSeconds(after)+" instead of "+format.RoundedSeconds(before))
+	before, after := st.round.from.estimate(delay), st.variant.estimate(delay)
+	if before > 0 && after > minGrowth*before {
+		sentences = append(sentences,
+			"Results are final after "+format.RoundedSeconds(after)+" instead of "+format.RoundedSeconds(before))
 	}
 	return strings.Join(sentences, ". ")
 }
@@ -379,7 +394,8 @@ func describeSideEffects(all []result.SideEffect) string {
 	var clauses []string
 	for _, e := range all {
 		clauses = append(clauses, fmt.Sprintf("%s rises from %s to %s",
-			result.DescribeFigure(e.Metric, e.Statistic), result.FormatFigure(e.Metric, e.Before), result.FormatFigure(e.Metric, e.After)))
+			result.DescribeFigure(e.Metric, e.Statistic), result.FormatFigure(e.Metric, e.Before),
+			result.FormatFigure(e.Metric, e.After)))
 	}
 	if len(clauses) == 0 {
 		return ""
@@ -406,7 +422,8 @@ func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 		return fmt.Sprintf("%s %s instead of %s (%s)", describeDelayed(m), after, before, runs)
 	case e.IsProvenLossless:
 		return none + " (proven for these faults)"
-	case noun != "" && e.ValueAfterFix == 0 && e.ValueBeforeFix < 1: // A fraction of a record per run would only confuse.
+	case noun != "" && e.ValueAfterFix == 0 && e.ValueBeforeFix < 1:
+		// A fraction of a record per run would only confuse.
 		return none + " in " + runs
 	case noun != "":
 		after += " per run"
@@ -415,7 +432,8 @@ func describeEffect(e *result.FixEffect, m rerun.Measure) string {
 	if e.ValueAfterFix > e.ValueBeforeFix {
 		verb = "rises"
 	}
-	return fmt.Sprintf("%s %s from %s to %s (%s)", result.DescribeFigure(m.Metric, e.Statistic), verb, before, after, runs)
+	return fmt.Sprintf("%s %s from %s to %s (%s)",
+		result.DescribeFigure(m.Metric, e.Statistic), verb, before, after, runs)
 }
 
 // describeDelayed returns the subject and the verb of a stall or lag.

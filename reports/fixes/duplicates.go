@@ -51,7 +51,9 @@ func (s *site) addProducer(p *scenario.Producer) {
 
 // topicsOverTime returns the topics that a group reads and those to which it forwards, before and after its failover.
 func topicsOverTime(spec *scenario.Spec, g *scenario.Group) (inputs, outputs []int) {
-	x, _ := spec.FailoverOf(slices.IndexFunc(spec.Groups, func(other scenario.Group) bool { return other.Name == g.Name }))
+	x, _ := spec.FailoverOf(slices.IndexFunc(spec.Groups, func(other scenario.Group) bool {
+		return other.Name == g.Name
+	}))
 	for _, topic := range []*int{g.Forward, x.Forward} {
 		if topic != nil {
 			outputs = append(outputs, *topic)
@@ -70,10 +72,15 @@ func readsOutputOf(spec *scenario.Spec, reader, forwarder *scenario.Group) bool 
 	return slices.ContainsFunc(outputs, func(topic int) bool { return slices.Contains(inputs, topic) })
 }
 
-// receivesCopies reports whether a group reads records that another group has forwarded, or that a relay may send again.
+// receivesCopies reports whether a group reads records that another group has forwarded, or that a
+// relay may send again.
 func receivesCopies(t *target) bool {
-	return slices.ContainsFunc(t.spec.Groups, func(g scenario.Group) bool { return readsOutputOf(t.spec, t.group, &g) }) ||
-		slices.ContainsFunc(t.spec.ProducersReaching(t.group), func(p int) bool { return t.spec.Producers[p].HasOutbox })
+	return slices.ContainsFunc(t.spec.Groups, func(g scenario.Group) bool {
+		return readsOutputOf(t.spec, t.group, &g)
+	}) ||
+		slices.ContainsFunc(t.spec.ProducersReaching(t.group), func(p int) bool {
+			return t.spec.Producers[p].HasOutbox
+		})
 }
 
 // readCommittedOutput returns the overrides that hide the aborted transactions of a forwarding group from its readers.
@@ -92,26 +99,46 @@ const isolationKey = "config.isolation.level"
 
 func pipelineSettings() []setting {
 	resumed := ways{
-		way.ConsumerCrash, way.PollIntervalExceeded, way.SessionExpired, way.RebalanceTimeout, way.CoordinatorLost, way.Rebalance,
+		way.ConsumerCrash,
+		way.PollIntervalExceeded,
+		way.SessionExpired,
+		way.RebalanceTimeout,
+		way.CoordinatorLost,
+		way.Rebalance,
 	}
 	isExactlyOnce := func(t *target) bool { return t.group.Delivery == scenario.ExactlyOnce }
 	return []setting{
 		{
-			ways: append(ways{way.TransactionTimeout}, resumed...), scope: ofGroup, ladder: to("read_committed"), with: readCommittedOutput,
-			when:   func(t *target) bool { return isExactlyOnce(t) && len(readCommittedOutput(t, value{})) > 0 },
-			action: "set isolation.level=read_committed for the groups that read the output of {target}", namedKeys: []string{"isolation.level"},
-			benefit: "they then skip the records of aborted transactions", tradeOff: "they see each record only after its transaction has committed",
+			ways:      append(ways{way.TransactionTimeout}, resumed...),
+			scope:     ofGroup,
+			ladder:    to("read_committed"),
+			with:      readCommittedOutput,
+			when:      func(t *target) bool { return isExactlyOnce(t) && len(readCommittedOutput(t, value{})) > 0 },
+			action:    "set isolation.level=read_committed for the groups that read the output of {target}",
+			namedKeys: []string{"isolation.level"},
+			benefit:   "they then skip the records of aborted transactions",
+			tradeOff:  "they see each record only after its transaction has committed",
 		},
 		{
-			ways: resumed, scope: ofGroup, key: "delivery", ladder: to("exactly_once"), with: readCommittedOutput,
-			when:   func(t *target) bool { return t.group.Forward != nil && !isExactlyOnce(t) && !isShareGroup(t) },
-			action: "use exactly-once delivery in {target}", benefit: "its output and its offsets are then committed together",
-			tradeOff: "its readers need isolation.level=read_committed, and wait for each commit", namedKeys: []string{"isolation.level"},
+			ways:      resumed,
+			scope:     ofGroup,
+			key:       "delivery",
+			ladder:    to("exactly_once"),
+			with:      readCommittedOutput,
+			when:      func(t *target) bool { return t.group.Forward != nil && !isExactlyOnce(t) && !isShareGroup(t) },
+			action:    "use exactly-once delivery in {target}",
+			benefit:   "its output and its offsets are then committed together",
+			tradeOff:  "its readers need isolation.level=read_committed, and wait for each commit",
+			namedKeys: []string{"isolation.level"},
 		},
 		{
-			metrics: metrics{metricname.RecordsDuplicatedConsumed}, scope: ofReader, key: "deduplicate", ladder: to("true"),
-			when:   func(t *target) bool { return !t.group.IgnoresUpstreamDuplicates() && receivesCopies(t) },
-			action: "deduplicate records in {target}", benefit: "a record that arrives again is ignored",
+			metrics:  metrics{metricname.RecordsDuplicatedConsumed},
+			scope:    ofReader,
+			key:      "deduplicate",
+			ladder:   to("true"),
+			when:     func(t *target) bool { return !t.group.IgnoresUpstreamDuplicates() && receivesCopies(t) },
+			action:   "deduplicate records in {target}",
+			benefit:  "a record that arrives again is ignored",
 			tradeOff: "each record needs a unique ID, which the application stores together with its result",
 		},
 	}

@@ -67,7 +67,9 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 		if mean == 0 {
 			continue
 		}
-		remaining := result.RemainingLoss{Metric: loss, MeanRecordsPerRun: result.Figure(mean), Topics: result.TopicsWithNonzeroMetric(loss, sets...)}
+		remaining := result.RemainingLoss{
+			Metric: loss, MeanRecordsPerRun: result.Figure(mean), Topics: result.TopicsWithNonzeroMetric(loss, sets...),
+		}
 		if worst, _ := v.run(v.worstRun(&limit)); len(worst.Set.Ways(loss)) > 0 {
 			remaining.Way = worst.Set.Ways(loss)[0].Way
 		}
@@ -91,7 +93,8 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		{rerun.MeasureOf(metricname.DeliveryLatency, p99), negligibleLatency},
 		{rerun.MeasureOf(metricname.RequestsLatency, p99), negligibleLatency},
 	}
-	for _, name := range result.MetricNamesWithPrefix("records.lost.", "records.duplicated.", metricname.RecordsOutOfOrder,
+	for _, name := range result.MetricNamesWithPrefix("records.lost.", "records.duplicated.",
+		metricname.RecordsOutOfOrder,
 		metricname.RecordsDeadLettered, metricname.RequestsFailed, metricname.RequestsDropped) {
 		headlines = append(headlines, headline{rerun.MeasureOf(name, wait.Mean), negligibleCount})
 	}
@@ -104,13 +107,19 @@ func (s *search) findSideEffects(v *variant, fixed rerun.Measure) (all []result.
 		after := v.estimate(h.Measure)
 		if h.Metric != fixed.Metric && after >= worseFactor*before && after >= before+h.negligible &&
 			exceedsVariation(after, s.original.values(h.InOrZero)) {
-			all = append(all, result.SideEffect{Metric: h.Metric, Statistic: h.StatisticName(), Before: result.Figure(before), After: result.Figure(after)})
+			all = append(all, result.SideEffect{
+				Metric:    h.Metric,
+				Statistic: h.StatisticName(),
+				Before:    result.Figure(before),
+				After:     result.Figure(after),
+			})
 		}
 	}
 	return all
 }
 
-// exceedsVariation reports whether a figure is further above the largest of some values than that is above the smallest.
+// exceedsVariation reports whether a figure is further above the largest of some values than that
+// is above the smallest.
 func exceedsVariation(figure float64, values []float64) bool {
 	return figure-slices.Max(values) > slices.Max(values)-slices.Min(values)
 }
@@ -144,7 +153,8 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 		halfWidth := float64(t * math.Sqrt(max(variance, mean)*varianceFactor))
 		high := figure + halfWidth
 		if slices.Contains(values, 0) {
-			worstWithout := slices.Max(append(st.round.from.values(measure.InOrZero), s.original.values(measure.InOrZero)...))
+			worstWithout := slices.Max(append(st.round.from.values(measure.InOrZero),
+				s.original.values(measure.InOrZero)...))
 			high = max(high, meanUpperBoundForSparseCount(values, worstWithout))
 		}
 		return result.Interval{Low: max(0, figure-halfWidth), High: high}
@@ -157,7 +167,9 @@ func (s *search) predictionInterval(st *step, measure rerun.Measure) result.Inte
 	if isDelay(measure) && figure < negligibleDelay {
 		return result.Interval{Low: 0, High: max(high, negligibleDelay)}
 	}
-	return result.Interval{Low: max(0, min(low, (1-minRelativeHalfWidth)*figure)), High: max(high, (1+minRelativeHalfWidth)*figure)}
+	return result.Interval{
+		Low: max(0, min(low, (1-minRelativeHalfWidth)*figure)), High: max(high, (1+minRelativeHalfWidth)*figure),
+	}
 }
 
 // meanUpperBoundForSparseCount returns an upper bound on the mean of a count that is zero in some runs. Student's t

@@ -107,7 +107,13 @@ func withoutRedundant(original *scenario.Spec, v *variant, all overrides) overri
 
 // withWildcards replaces each set of at least minCount overrides that differ only in the text between the two
 // groups of variablePart with one override that has a * there.
-func withWildcards(original *scenario.Spec, v *variant, all overrides, variablePart *regexp.Regexp, minCount int) overrides {
+func withWildcards(
+	original *scenario.Spec,
+	v *variant,
+	all overrides,
+	variablePart *regexp.Regexp,
+	minCount int,
+) overrides {
 	var patterns overrides
 	matches := map[scenario.Override]overrides{}
 	for _, o := range all {
@@ -122,7 +128,9 @@ func withWildcards(original *scenario.Spec, v *variant, all overrides, variableP
 	for _, pattern := range patterns {
 		shorter := slices.Clone(all)
 		shorter[slices.Index(shorter, matches[pattern][0])] = pattern
-		shorter = slices.DeleteFunc(shorter, func(o scenario.Override) bool { return slices.Contains(matches[pattern], o) })
+		shorter = slices.DeleteFunc(shorter, func(o scenario.Override) bool {
+			return slices.Contains(matches[pattern], o)
+		})
 		if spec, _ := v.parse(original, shorter); spec != nil && spec.SHA256 == v.spec.SHA256 {
 			all = shorter
 		}

@@ -51,13 +51,16 @@ func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 			})
 		}
 	})
-	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval", advised.Load(), ran.Load(), offered.Load(), misses.Load())
+	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval",
+		advised.Load(), ran.Load(), offered.Load(), misses.Load())
 	const twoSidedConfidence = 0.98
 	if stats.ClopperPearsonInterval(int(misses.Load()), int(offered.Load()), twoSidedConfidence).Low > 0.05 {
 		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), offered.Load())
 	}
-	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSidedConfidence).High < 0.7 || advised.Load() == 0 {
-		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct", advised.Load(), ran.Load())
+	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSidedConfidence).High < 0.7 ||
+		advised.Load() == 0 {
+		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct",
+			advised.Load(), ran.Load())
 	}
 }
 
@@ -69,7 +72,8 @@ func isFixEffectReproduced(t *testing.T, c *reruntest.Case, fix *result.Fix, see
 	e := fix.Effect
 	got := observedFigure(t, set, e)
 	within := float64(e.PredictionInterval[0]) <= got && got <= float64(e.PredictionInterval[1])
-	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v", within, set.Plane, fix.StepNumber, got, fix.Headline(), fix.Improvement, fix.Overrides)
+	t.Logf("within=%v %s step %d, got %.4g: %s: %s %v",
+		within, set.Plane, fix.StepNumber, got, fix.Headline(), fix.Improvement, fix.Overrides)
 	if e.IsProvenLossless && !within {
 		t.Errorf("%s is %g, although it was proven to be 0", e.Metric, got)
 	}
@@ -98,34 +102,44 @@ func randomMultiClientScenario(seed uint64) (text, model string) {
 	random := rng.New(seed, "advice", "several clients")
 	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	producer := func() string {
-		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}", "client: franz-go",
-			"config: {buffer.memory: 40000, max.block.ms: 200}", "config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
+		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}",
+			"client: franz-go",
+			"config: {buffer.memory: 40000, max.block.ms: 200}",
+			"config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
 	}
 	group := func() string {
-		return pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager", "processing: {time: 1 ms}, client: franz-go",
+		return pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager",
+			"processing: {time: 1 ms}, client: franz-go",
 			"processing: {time: 150 ms}", "processing: {time: 40 ms}, commit: before_processing")
 	}
 	mostly := func(shared string, other func() string) string { return pick(shared, shared, shared, other()) }
 	var b strings.Builder
 	fmt.Fprintf(&b, "scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8\n", seed, seed+1)
-	fmt.Fprintf(&b, "cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:\n", pick("1", "1", "0"))
+	fmt.Fprintf(&b,
+		"cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:\n",
+		pick("1", "1", "0"))
 	for _, name := range []string{"a", "b"} {
 		fmt.Fprintf(&b, "  - {name: %s, partitions: 3, replication_factor: %s}\n", name,
-			pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2", "2, config: {min.insync.replicas: 2}"))
+			pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2",
+				"2, config: {min.insync.replicas: 2}"))
 	}
 	b.WriteString("producers:\n")
 	shared := producer()
 	for i := range 2 + random.IntN(2) {
-		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n", i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
+		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n",
+			i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
 	}
 	b.WriteString("consumers:\n")
 	shared = group()
 	for i := range 2 {
-		fmt.Fprintf(&b, "  - {group: g%d, topics: [%c], members: %s, %s}\n", i+1, "ab"[i], pick("1", "2"), mostly(shared, group))
+		fmt.Fprintf(&b, "  - {group: g%d, topics: [%c], members: %s, %s}\n",
+			i+1, "ab"[i], pick("1", "2"), mostly(shared, group))
 	}
 	fmt.Fprintf(&b, "faults: [{at: 3 s, duration: %s, %s}]\n", pick("12 s", "15 s"), pick(
-		"kind: broker_pause, target: broker 2", "kind: broker_pause, target: leader of a-0", "kind: broker_crash, target: broker 2",
-		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2", "kind: consumer_crash, target: member 1 of g1",
+		"kind: broker_pause, target: broker 2", "kind: broker_pause, target: leader of a-0",
+		"kind: broker_crash, target: broker 2",
+		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2",
+		"kind: consumer_crash, target: member 1 of g1",
 		"kind: slow_downstream, target: member 1 of g2, factor: 5",
 	))
 	if seed%5 == 4 {

@@ -21,7 +21,8 @@ func TestEveryLibraryAcceptsItsFixes(t *testing.T) {
 	for _, client := range clients {
 		t.Run(client, func(t *testing.T) {
 			t.Parallel()
-			spec, problems := scenarios.Parse("all.yaml", fmt.Appendf(nil, `{scenario: all, duration: 1 min, cluster: {brokers: 3, racks: 3},
+			spec, problems := scenarios.Parse("all.yaml",
+				fmt.Appendf(nil, `{scenario: all, duration: 1 min, cluster: {brokers: 3, racks: 3},
 topics: [{name: t, partitions: 6, replication_factor: 3}], faults: [{at: 5 s, kind: broker_crash, target: broker 1}],
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KB, client: %[1]s}],
 consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}]}`, client), nil)
@@ -30,7 +31,13 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}
 			}
 			producer := producerTarget(spec, &spec.Producers[0])
 			group := groupTarget(spec, &spec.Groups[0])
-			targets := map[scope]*target{ofProducer: producer, ofBusyProducer: producer, ofNeighbour: producer, ofGroup: group, ofBusyGroup: group}
+			targets := map[scope]*target{
+				ofProducer:     producer,
+				ofBusyProducer: producer,
+				ofNeighbour:    producer,
+				ofGroup:        group,
+				ofBusyGroup:    group,
+			}
 			checked := 0
 			for _, row := range settings() {
 				if x := targets[row.scope]; x != nil {
@@ -61,7 +68,9 @@ func checkChanges(t *testing.T, c *candidate) (checked int) {
 		if applyOverrides(x.target.spec, all) == nil || strings.ContainsAny(action, "<{") {
 			t.Errorf("%s: %v is invalid", action, all)
 		}
-		for _, o := range slices.DeleteFunc(all, func(o scenario.Override) bool { return !strings.HasPrefix(o.Path, x.target.path+".config.") }) {
+		for _, o := range slices.DeleteFunc(all, func(o scenario.Override) bool {
+			return !strings.HasPrefix(o.Path, x.target.path+".config.")
+		}) {
 			canonical, canonicalValue := v.Library.Catalog(v.Scope, v.Version).Canonical(x.target.keyOf(o), o.Value)
 			name, value := v.Library.ToOwnSetting(v.Scope, canonical, canonicalValue)
 			if name != x.target.keyOf(o) || value != o.Value {

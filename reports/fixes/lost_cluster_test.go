@@ -38,7 +38,8 @@ func TestAdviceAfterTheLossOfACluster(t *testing.T) {
 		// The loss is 3 s of the traffic at the failure, but 0.5 s of the mean traffic.
 		{"the mirror is behind at a low rate", "", []string{
 			"producers.p.rate={shape: steps, steps: [{at: 0 s, rate: 200/s}, {at: 30 s, rate: 20/s}]}",
-			"faults=[{at: 37 s, kind: consumer_stop, target: members of mirror}, {at: 40 s, kind: machine_loss, target: cluster east}]",
+			"faults=[{at: 37 s, kind: consumer_stop, target: members of mirror}, {at: 40 s, kind: machine_loss, " +
+				"target: cluster east}]",
 		}},
 	} {
 		var advice string
@@ -51,7 +52,8 @@ func TestAdviceAfterTheLossOfACluster(t *testing.T) {
 	}
 	// A mirror loses the records that linger only if it runs in the lost region.
 	lingering := reruntest.Simulate(t, lostPrimary, "batch",
-		"consumers.mirror.location=east", "producers.mirror.config.linger.ms=900", "objectives=[max(records.lost.acked) < 30]")
+		"consumers.mirror.location=east", "producers.mirror.config.linger.ms=900",
+		"objectives=[max(records.lost.acked) < 30]")
 	checkFlags(t, search(t, lingering, "").Cures, 0, "producers.mirror.config.linger.ms=")
 }
 
@@ -64,7 +66,8 @@ func TestTooFewRunsDoNotRejectAChange(t *testing.T) {
 		"faults=[{at: 100 s, kind: group_switch, target: members of sink, offsets: translated, duration: 45 s}]")
 	const change = "every 1 s instead of 60 s"
 	none := search(t, c, "").NoFix
-	if none == nil || strings.Contains(strings.Join(none.Tried, "; "), change) || !strings.Contains(none.Advice, change) {
+	if none == nil || strings.Contains(strings.Join(none.Tried, "; "), change) ||
+		!strings.Contains(none.Advice, change) {
 		t.Errorf("got %+v, want an unconfirmed change %q", none, change)
 	}
 }

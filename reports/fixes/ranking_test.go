@@ -32,7 +32,8 @@ func TestLargerDiskOnlyPostponesUnlimitedGrowth(t *testing.T) {
 	checkFlags(t, steps, 0, "topics.a.config.retention.ms=")
 	checkFlags(t, other, 0, "cluster.hardware.disk=")
 	if !t.Failed() && (steps[0].Effect.HidesProblem || !other[0].Effect.HidesProblem) {
-		t.Errorf("got %+v and %+v, want a problem that remains only with the larger disk", steps[0].Effect, other[0].Effect)
+		t.Errorf("got %+v and %+v, want a problem that remains only with the larger disk",
+			steps[0].Effect, other[0].Effect)
 	}
 }
 
@@ -77,7 +78,8 @@ func TestFixCoversAGroupThatFailsOnceAnotherIsFixed(t *testing.T) {
 	t.Parallel()
 	all := searchFlow(t, "chain", slowGroup, "",
 		"topics=[{name: a, partitions: 12, replication_factor: 3}, {name: b, partitions: 12, replication_factor: 3}]",
-		"consumers=[{group: first, topics: [a], members: 2, processing: 40 ms, forward: {topic: b}, config: {max.poll.records: 10}}, "+
+		"consumers=[{group: first, topics: [a], members: 2, processing: 40 ms, forward: {topic: b}, "+
+			"config: {max.poll.records: 10}}, "+
 			"{group: second, topics: [b], members: 2, processing: 25 ms, config: {max.poll.records: 10}}]")
 	checkFlags(t, all, 0, "consumers.first.members= consumers.second.members=")
 }
@@ -97,7 +99,9 @@ faults:
 objectives: [max(produce.stall) < 2 s]
 `
 	all := searchFlow(t, "partial", text, "")
-	if !slices.ContainsFunc(all, func(f result.Fix) bool { return f.Class == result.WeakeningFix && f.Effect.FailsObjective }) {
+	if !slices.ContainsFunc(all, func(f result.Fix) bool {
+		return f.Class == result.WeakeningFix && f.Effect.FailsObjective
+	}) {
 		t.Errorf("got %+v, want a weakening change with which the objective still fails", all)
 	}
 }
@@ -159,8 +163,11 @@ objectives: [max(reassign.time) < 100 min]
 func TestTradeOffOmitsARequirementThatIsMet(t *testing.T) {
 	t.Parallel()
 	suggest := func(acks string) string {
-		c := reruntest.Simulate(t, slowGroup, "flow", "objectives=[]", "producers.web.config={enable.idempotence: false, acks: "+acks+"}")
-		return describeFixes(fixes.Suggest(c.Spec, c.Set, &result.Subject{Metric: "records.out_of_order", Objective: -1, Run: 1}))
+		c := reruntest.Simulate(t, slowGroup, "flow", "objectives=[]",
+			"producers.web.config={enable.idempotence: false, acks: "+acks+"}")
+		return describeFixes(fixes.Suggest(c.Spec, c.Set, &result.Subject{
+			Metric: "records.out_of_order", Objective: -1, Run: 1,
+		}))
 	}
 	golden.File(t, "testdata/ranking/idempotence.txt", suggest("1")+suggest("all"))
 }

@@ -40,7 +40,8 @@ func (r *round) describeLaterFullDisk(changed *scenario.Spec) string {
 	if _, filled := parse.TimeUntilDiskIsFull(r.from.spec, cluster); filled && s.totalShareOf(disks) < minShare {
 		return ""
 	}
-	return "However, the retained data keeps growing, and a disk is full after about " + format.NanosecondsInWords(float64(at))
+	return "However, the retained data keeps growing, and a disk is full after about " +
+		format.NanosecondsInWords(float64(at))
 }
 
 // describeUnchangedTail covers a slow period that becomes too short for a percentile, but no milder. It compares the
@@ -52,16 +53,20 @@ func (r *round) describeUnchangedTail(run rerun.Run) string {
 		return ""
 	}
 	const precision = 1e9 // The result must equal a percentile that was parsed, such as 0.999.
-	tail := rerun.Measure{Metric: m.Metric, Statistic: wait.Statistic(math.Round(precision*(1-(1-float64(m.Statistic))/tailFactor)) / precision)}
+	tail := rerun.Measure{
+		Metric:    m.Metric,
+		Statistic: wait.Statistic(math.Round(precision*(1-(1-float64(m.Statistic))/tailFactor)) / precision),
+	}
 	before, after := tail.InOrZero(r.base), tail.InOrZero(run)
-	if before > samePeriodFactor*m.InOrZero(r.base) || !isNearlyUnchanged(before, after) || after <= samePeriodFactor*r.goal.Bound {
+	if before > samePeriodFactor*m.InOrZero(r.base) || !isNearlyUnchanged(before, after) ||
+		after <= samePeriodFactor*r.goal.Bound {
 		return ""
 	}
 	return "However, the slow period is only shorter: " + describeUnchanged(tail, before, after)
 }
 
-// describeUnchangedLag covers a lag that ends just short of causing a loss. A setting that lets records outlast the lag,
-// such as a longer retention, is a complete fix if the group catches up.
+// describeUnchangedLag covers a lag that ends just short of causing a loss. A setting that lets
+// records outlast the lag, such as a longer retention, is a complete fix if the group catches up.
 func (r *round) describeUnchangedLag(c *candidate, run rerun.Run) string {
 	s := r.sites[0]
 	if s.wait == nil || !isLoss(s.metric) {
@@ -79,7 +84,8 @@ func (r *round) describeUnchangedLag(c *candidate, run rerun.Run) string {
 	drain, found := run.Set.Metric(metricname.LagDrain + labels)
 	if found && math.IsNaN(drain.Mean) && after > worseFactor*before {
 		return fmt.Sprintf("However, %s reaches %s, and the group has not caught up when the run ends",
-			result.DescribeFigure(lag.Metric, lag.StatisticName()), result.FormatFigure(lag.Metric, result.Figure(after)))
+			result.DescribeFigure(lag.Metric, lag.StatisticName()),
+			result.FormatFigure(lag.Metric, result.Figure(after)))
 	}
 	return ""
 }

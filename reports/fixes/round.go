@@ -154,7 +154,8 @@ func (r *round) findWaitFix(ctx context.Context, least result.FixClass) *step {
 		if t != nil && t.run.Set != nil && isNearlyUnchanged(m.InOrZero(r.base), m.InOrZero(t.run)) {
 			return false
 		}
-		return rankOf(c.class) >= rankOf(least) && slices.ContainsFunc(w.Parts, func(p wait.Part) bool { return c.governs(p.State) })
+		return rankOf(c.class) >= rankOf(least) &&
+			slices.ContainsFunc(w.Parts, func(p wait.Part) bool { return c.governs(p.State) })
 	})
 	if st == nil || !st.isComplete() || r.leavesWait(st.variant) {
 		return nil
@@ -249,7 +250,8 @@ func (r *round) widen(c *candidate, t *trial) {
 
 // overshoots reports whether only the top rung has been tried, and made things worse.
 func (c *candidate) overshoots() bool {
-	return len(c.trials) == 1 && c.top > 0 && c.trials[c.top].grade == useless && math.Abs(c.trials[c.top].gain) >= minGain
+	return len(c.trials) == 1 && c.top > 0 && c.trials[c.top].grade == useless &&
+		math.Abs(c.trials[c.top].gain) >= minGain
 }
 
 // admit prepares a candidate for its first trial, and reports whether that can start. It gives up a candidate that

@@ -79,7 +79,11 @@ func Search(
 }
 
 // solve describes the series of steps that find returns for a subject, the best first.
-func (s *search) solve(ctx context.Context, subject *result.Subject, find func(context.Context, *round) [][]*step) (Outcome, error) {
+func (s *search) solve(
+	ctx context.Context,
+	subject *result.Subject,
+	find func(context.Context, *round) [][]*step,
+) (Outcome, error) {
 	g := goalOf(s.spec, s.set, subject)
 	switch {
 	case g == nil && subject.Objective >= 0:
@@ -239,8 +243,11 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 			setting, tradeOff, namedKeys := c.describe(rung, spec, v.spec)
 			flags := flagsOf(spec, v)
 			all = append(all, result.Fix{
-				Setting: setting, TradeOff: joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, namedKeys)), Overrides: flags,
-				Class: c.class, NeedsHardware: c.class == result.PaidFix,
+				Setting:       setting,
+				TradeOff:      joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, namedKeys)),
+				Overrides:     flags,
+				Class:         c.class,
+				NeedsHardware: c.class == result.PaidFix,
 			})
 		}
 	}
@@ -255,7 +262,8 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 func adviceFor(s *site) string {
 	switch {
 	case s.isUnrecoverable:
-		return "give each stranded group its input and output topics on the standby, and a group_switch that moves it there"
+		return "give each stranded group its input and output topics on the standby, " +
+			"and a group_switch that moves it there"
 	case s.isInTransit:
 		return "keep acknowledged records at their source for a few seconds, and send them again after a failover. " +
 			"The loss is under 1 s of traffic, and even groups and mirrors that keep up have records in transit"

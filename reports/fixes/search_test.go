@@ -45,7 +45,8 @@ func TestFixHasTheFewestConsumersThatKeepUp(t *testing.T) {
 	all := search(t, reruntest.Simulate(t, slowGroup, "flow"), "").Cures
 	checkFlags(t, all, 0, "consumers.g.members=6")
 	// Four more cores of an m7g.large cost 4 × $0.0408 × 720 h.
-	if len(all) != 2 || all[0].Class != result.PaidFix || all[0].USDPerMonth != 118 || all[1].Class != result.WeakeningFix {
+	if len(all) != 2 || all[0].Class != result.PaidFix || all[0].USDPerMonth != 118 ||
+		all[1].Class != result.WeakeningFix {
 		t.Errorf("got %+v, want a fix for $118 and an alternative that weakens a guarantee", all)
 	}
 }
@@ -55,7 +56,8 @@ func TestLargerDisksComeBeforeDeletingData(t *testing.T) {
 	steps, other := splitAlternatives(search(t, reruntest.Simulate(t, fullDisk, "flow"), "").Cures)
 	checkFlags(t, steps, 0, "cluster.hardware.disk=16GiB")
 	checkFlags(t, other, 0, "topics.a.config.retention.ms=")
-	if !t.Failed() && (steps[0].USDPerMonth != 2 || !steps[0].NeedsHardware || other[0].Class != result.WeakeningFix) { // 3 × 8 GiB × $0.10
+	// 3 × 8 GiB × $0.10
+	if !t.Failed() && (steps[0].USDPerMonth != 2 || !steps[0].NeedsHardware || other[0].Class != result.WeakeningFix) {
 		t.Errorf("got %+v and %+v", steps[0], other[0])
 	}
 }
@@ -72,16 +74,19 @@ func TestNoFixIsSoughtForLagWithinItsObjective(t *testing.T) {
 func TestLossThatRemainsIsReportedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	c := simulateCase(t, "paused", "producers.safe.config.buffer.memory=40000", "producers.safe.config.max.block.ms=100")
+	c := simulateCase(t, "paused", "producers.safe.config.buffer.memory=40000",
+		"producers.safe.config.max.block.ms=100")
 	steps, _ := splitAlternatives(search(t, c, "records.lost.acked").Cures)
 	if len(steps) < 2 {
 		t.Fatalf("got %d steps, want one for each loss", len(steps))
 	}
 	remaining := steps[0].Effect.RemainingLosses
-	if !steps[0].Effect.IsProvenLossless || len(remaining) != 1 || remaining[0].Way != way.FullBuffer || !slices.Equal(remaining[0].Topics, []string{"c"}) {
+	if !steps[0].Effect.IsProvenLossless || len(remaining) != 1 || remaining[0].Way != way.FullBuffer ||
+		!slices.Equal(remaining[0].Topics, []string{"c"}) {
 		t.Fatalf("the first step has the effect %+v, want a proof and the buffer's loss in topic c", steps[0].Effect)
 	}
-	if e := steps[1].Effect; e.ValueBeforeFix != remaining[0].MeanRecordsPerRun || e.ValueAfterFix >= e.ValueBeforeFix ||
+	if e := steps[1].Effect; e.ValueBeforeFix != remaining[0].MeanRecordsPerRun ||
+		e.ValueAfterFix >= e.ValueBeforeFix ||
 		e.IsProvenLossless || !(e.PredictionInterval[1] > 0) {
 		t.Errorf("the second step has the effect %+v", e)
 	}
@@ -92,7 +97,8 @@ func TestFixForEveryProducerUsesAWildcard(t *testing.T) {
 	t.Parallel()
 	var producers []string
 	for _, name := range []string{"web", "logs", "shop", "search"} {
-		producers = append(producers, "{name: "+name+", topic: a, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {acks: 1}}")
+		producers = append(producers,
+			"{name: "+name+", topic: a, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {acks: 1}}")
 	}
 	c := simulateCase(t, "paused", "producers=["+strings.Join(producers, ", ")+"]")
 	checkFlags(t, search(t, c, "records.lost.acked").Cures, 0, "producers.*.config.acks=all")
@@ -111,7 +117,9 @@ func TestChangeThatOnlyMovesALossIsRejected(t *testing.T) {
 func TestFixReportsWhatItMakesWorse(t *testing.T) {
 	t.Parallel()
 	all := search(t, simulateCase(t, "link-outage"), "records.lost.expired").Cures
-	if len(all) == 0 || !slices.ContainsFunc(all[0].Effect.SideEffects, func(e result.SideEffect) bool { return e.Metric == "produce.latency" }) {
+	if len(all) == 0 || !slices.ContainsFunc(all[0].Effect.SideEffects, func(e result.SideEffect) bool {
+		return e.Metric == "produce.latency"
+	}) {
 		t.Errorf("got %+v, want the latency of the buffered records as a side effect", all)
 	}
 }
@@ -183,7 +191,8 @@ objectives: [max(produce.stall) < 2 s]
 func TestFixDoesNotClaimObjectivesThatItCannotEvaluate(t *testing.T) {
 	t.Parallel()
 	const met, untested = "max(lag.records) < 5000", "rebalances == 7"
-	all := search(t, reruntest.Simulate(t, slowGroup, "flow", "objectives=[max(lag.time) < 10 s, "+met+", "+untested+"]"), "").Cures
+	all := search(t,
+		reruntest.Simulate(t, slowGroup, "flow", "objectives=[max(lag.time) < 10 s, "+met+", "+untested+"]"), "").Cures
 	if len(all) == 0 || !strings.Contains(all[0].Improvement, met) || !strings.Contains(all[0].Improvement, untested) {
 		t.Errorf("got %+v, want the names of the met objectives and of the untested one", all)
 	}
@@ -245,7 +254,8 @@ func TestSearchSkipsFailedRunsAndStopsWhenCanceled(t *testing.T) {
 func describeFixes(all []result.Fix) (text string) {
 	for i := range all {
 		f := &all[i]
-		text += fmt.Sprintf("Fix: %s\nEffect: %s\nTrade-off: %s\nTry: %s\n\n", f.Setting, f.Improvement, f.TradeOff, strings.Join(f.Overrides, " "))
+		text += fmt.Sprintf("Fix: %s\nEffect: %s\nTrade-off: %s\nTry: %s\n\n",
+			f.Setting, f.Improvement, f.TradeOff, strings.Join(f.Overrides, " "))
 	}
 	return text
 }

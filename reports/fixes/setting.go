@@ -92,11 +92,20 @@ func applicationAdvice() []advice {
 			"keep each record in durable storage, such as an outbox table, until it is acknowledged. " +
 				"No Kafka setting protects records that a crashed producer had not sent",
 		},
-		{ways{way.SeveralRoutes}, "forward the records on only one route, or deduplicate them by their ID where the routes meet"},
+		{
+			ways{way.SeveralRoutes},
+			"forward the records on only one route, or deduplicate them by their ID where the routes meet",
+		},
 		{ways{way.NoLeader}, "resend the record from the application, or use a client library that waits for a leader"},
 		{ways{way.NonRetriableError}, "resend the record from the application. No producer setting retries this error"},
 		{
-			ways{way.SentAgainDespiteIdempotence, way.RelayedAgain, way.ConsumerCrash, way.RetryRewind, way.AcknowledgementLost},
+			ways{
+				way.SentAgainDespiteIdempotence,
+				way.RelayedAgain,
+				way.ConsumerCrash,
+				way.RetryRewind,
+				way.AcknowledgementLost,
+			},
 			"make processing idempotent, for example by deduplicating records by their ID. " +
 				"At-least-once delivery repeats records after a failure",
 		},

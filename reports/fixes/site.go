@@ -46,7 +46,8 @@ func findSites(spec *scenario.Spec, run rerun.Run, g *goal, subject *result.Subj
 	problem := g.problemIn(run)
 	names := g.missingMetrics(problem, run)
 	if subject != nil && (len(names) == 0 || slices.Contains(names, subject.Metric) || subject.Metric != problem) {
-		names = slices.Insert(slices.DeleteFunc(names, func(name string) bool { return name == subject.Metric }), 0, subject.Metric)
+		names = slices.Insert(slices.DeleteFunc(names, func(name string) bool { return name == subject.Metric }), 0,
+			subject.Metric)
 	}
 	if len(names) == 0 {
 		names = []string{problem}
@@ -55,7 +56,14 @@ func findSites(spec *scenario.Spec, run rerun.Run, g *goal, subject *result.Subj
 }
 
 // appendSites appends a site for each metric. One whose parts were not measured gets those of the first site.
-func appendSites(sites []*site, spec *scenario.Spec, run rerun.Run, g *goal, names []string, subject *result.Subject) []*site {
+func appendSites(
+	sites []*site,
+	spec *scenario.Spec,
+	run rerun.Run,
+	g *goal,
+	names []string,
+	subject *result.Subject,
+) []*site {
 	for _, name := range names {
 		s := &site{spec: spec, metric: name, ways: waysOf(run.Set, name)}
 		s.findEntries()
@@ -64,12 +72,14 @@ func appendSites(sites []*site, spec *scenario.Spec, run rerun.Run, g *goal, nam
 		if subject != nil && name == subject.Metric && subject.Wait != nil {
 			s.wait = subject.Wait
 		}
-		if len(sites) > 0 && s.wait == nil && len(s.ways) == 0 { // The model explains only figures that objectives name.
+		// The model explains only figures that objectives name.
+		if len(sites) > 0 && s.wait == nil && len(s.ways) == 0 {
 			s.wait = sites[0].wait
 			s.ways = sites[0].ways
 		}
 		s.narrowToOrigin()
-		s.isUnrecoverable, s.isInTransit = len(run.Set.About.GroupsWithoutRTO(name)) > 0, s.losesOnlyRecordsInTransit(run.Set)
+		s.isUnrecoverable, s.isInTransit = len(run.Set.About.GroupsWithoutRTO(name)) > 0,
+			s.losesOnlyRecordsInTransit(run.Set)
 		sites = append(sites, s)
 	}
 	return sites
@@ -80,7 +90,9 @@ func appendSites(sites []*site, spec *scenario.Spec, run rerun.Run, g *goal, nam
 func (s *site) losesOnlyRecordsInTransit(set *result.Set) bool {
 	name, _ := result.SplitMetricName(s.metric)
 	if !isLoss(name) || len(s.ways) == 0 ||
-		slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster }) {
+		slices.ContainsFunc(s.ways, func(c way.Count) bool {
+			return c.Way != way.NotMirrored && c.Way != way.UnreadInLostCluster
+		}) {
 		return false
 	}
 	lostAt := scenario.Forever
@@ -144,10 +156,14 @@ func (s *site) findEntries() {
 		})
 	}
 	if len(s.groups) == 0 {
-		s.groups = pointersIf(spec.Groups, func(g *scenario.Group) bool { return slices.ContainsFunc(g.Topics, isInvolved) })
+		s.groups = pointersIf(spec.Groups, func(g *scenario.Group) bool {
+			return slices.ContainsFunc(g.Topics, isInvolved)
+		})
 	}
 	caller, hasCaller := result.LabelValue(s.metric, "caller")
-	s.callers = pointersIf(spec.Requests, func(q *scenario.RequestSource) bool { return !hasCaller || q.Name == caller })
+	s.callers = pointersIf(spec.Requests, func(q *scenario.RequestSource) bool {
+		return !hasCaller || q.Name == caller
+	})
 }
 
 // narrowToOrigin reduces the groups of a site to the one that its wait belongs to.
@@ -196,10 +212,13 @@ func pointersIf[T any](all []T, keep func(*T) bool) (kept []*T) {
 // findWait returns the wait of the site's own metric, or else the longest stall or lag that can cause it.
 func (s *site) findWait(set *result.Set, statistic wait.Statistic) (longest *wait.Wait) {
 	name, _ := result.SplitMetricName(s.metric) // A latency has waits only under the labels that objectives use.
-	if own := cmp.Or(set.MeasuredWait(s.metric, statistic), set.MeasuredWait(name, statistic)); own != nil && name == metricname.ProduceLatency {
+	if own := cmp.Or(set.MeasuredWait(s.metric, statistic), set.MeasuredWait(name, statistic)); own != nil &&
+		name == metricname.ProduceLatency {
 		return own // A slow producer also has a peak, which does not explain a percentile.
 	}
-	if own := cmp.Or(set.MeasuredWait(s.metric, statistic), set.MeasuredWait(s.metric, wait.Max), set.MeasuredWait(name, statistic)); own != nil {
+	own := cmp.Or(set.MeasuredWait(s.metric, statistic), set.MeasuredWait(s.metric, wait.Max),
+		set.MeasuredWait(name, statistic))
+	if own != nil {
 		return own
 	}
 	consider := func(metric string) {
@@ -218,7 +237,8 @@ func (s *site) findWait(set *result.Set, statistic wait.Statistic) (longest *wai
 		for _, i := range s.topics {
 			t := &s.spec.Topics[i]
 			consider(metricname.ProduceStall + metricname.OfTopic(t.Name))
-			consider(metricname.ProduceStall + metricname.InCluster(s.spec.Clusters[t.Cluster].Name, metricname.OfTopic(t.Name)))
+			consider(metricname.ProduceStall +
+				metricname.InCluster(s.spec.Clusters[t.Cluster].Name, metricname.OfTopic(t.Name)))
 		}
 	}
 	return longest
@@ -300,7 +320,8 @@ func (s *setting) governs(state wait.State) bool {
 	if !slices.Contains(s.events, state.Event) && !slices.Contains(s.reasons, reason) {
 		return false
 	}
-	isOnPath := slices.Contains(reasons{wait.Connection, wait.Link, wait.DeadConnection, wait.Quota, wait.NoLeader}, reason)
+	isOnPath := slices.Contains(reasons{wait.Connection, wait.Link, wait.DeadConnection, wait.Quota, wait.NoLeader},
+		reason)
 	switch s.scope { //nolint:exhaustive // the other scopes serve all clients
 	case ofProducer:
 		return !isOnPath || state.Side != wait.Consumer
@@ -431,7 +452,8 @@ func (s *site) services() []*scenario.Service {
 	var named, others []*scenario.Service
 	for i, calls := range s.spec.CallFanOut(entries...) {
 		v := &s.spec.Services[i]
-		if (s.wait != nil && s.wait.Service == v.Name) || slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == v.Name }) {
+		if (s.wait != nil && s.wait.Service == v.Name) ||
+			slices.ContainsFunc(s.ways, func(c way.Count) bool { return c.Where == v.Name }) {
 			named = append(named, v)
 		} else if calls > 0 {
 			others = append(others, v)

@@ -20,26 +20,38 @@ func failoverSettings() []setting {
 	return []setting{
 		{
 			events:  events{wait.LeaderFailover, wait.SilentFollower, wait.RequestTimeout, wait.CoordinatorFailover},
-			metrics: metrics{metricname.LeaderFailover, metricname.LeaderlessTime}, scope: ofCluster,
-			key: "config.broker.session.timeout.ms", unit: millis,
+			metrics: metrics{metricname.LeaderFailover, metricname.LeaderlessTime},
+			scope:   ofCluster,
+			key:     "config.broker.session.timeout.ms",
+			unit:    millis,
 			ladder: down(18*second, 9*second, 6*second, 4500*ms).where(func(t *target, n float64) bool {
 				return n >= 2*t.cluster.Config.HeartbeatInterval.Seconds()
 			}),
-			benefit: "a dead broker is fenced sooner", tradeOff: "a broker that pauses that long (GC, a slow disk) is fenced and loses leadership",
+			benefit:  "a dead broker is fenced sooner",
+			tradeOff: "a broker that pauses that long (GC, a slow disk) is fenced and loses leadership",
 		},
 		{
-			events: events{wait.LeaderFailover}, scope: ofCluster, when: func(t *target) bool { return !t.cluster.Config.ControlledShutdown },
-			key: "config.controlled.shutdown.enable", ladder: to("true"),
-			benefit: "a broker hands over its partitions before it stops", tradeOff: "a shutdown takes longer",
+			events:   events{wait.LeaderFailover},
+			scope:    ofCluster,
+			when:     func(t *target) bool { return !t.cluster.Config.ControlledShutdown },
+			key:      "config.controlled.shutdown.enable",
+			ladder:   to("true"),
+			benefit:  "a broker hands over its partitions before it stops",
+			tradeOff: "a shutdown takes longer",
 		},
 		{
-			events: events{wait.NoQuorum}, scope: ofCluster,
+			events: events{wait.NoQuorum},
+			scope:  ofCluster,
 			when: func(t *target) bool {
 				return t.cluster.Controllers == 0 && len(t.cluster.InitialBrokers()) >= safeReplicationFactor
 			},
-			key: "voters", current: func(t *target) float64 { return float64(t.cluster.VoterCount()) },
-			ladder: up(3, 5).where(func(t *target, n float64) bool { return int(n) <= len(t.cluster.InitialBrokers()) }),
-			action: "make {to} brokers of {target} controllers instead of {from}", benefit: "the quorum then survives more failures",
+			key:     "voters",
+			current: func(t *target) float64 { return float64(t.cluster.VoterCount()) },
+			ladder: up(3, 5).where(func(t *target, n float64) bool {
+				return int(n) <= len(t.cluster.InitialBrokers())
+			}),
+			action:   "make {to} brokers of {target} controllers instead of {from}",
+			benefit:  "the quorum then survives more failures",
 			tradeOff: "more brokers spend time on metadata",
 		},
 		{
@@ -49,14 +61,25 @@ func failoverSettings() []setting {
 			benefit: "the quorum then survives the loss of one", tradeOff: "more instances to run", isPaid: true,
 		},
 		{
-			events: events{wait.NoQuorum}, scope: ofCluster, when: func(t *target) bool { return t.cluster.Controllers == safeReplicationFactor },
-			key: "controllers", ladder: to("5"), action: "run five dedicated controllers for {target}",
-			benefit: "the quorum then survives the loss of two", tradeOff: "more instances to run", isPaid: true,
+			events:   events{wait.NoQuorum},
+			scope:    ofCluster,
+			when:     func(t *target) bool { return t.cluster.Controllers == safeReplicationFactor },
+			key:      "controllers",
+			ladder:   to("5"),
+			action:   "run five dedicated controllers for {target}",
+			benefit:  "the quorum then survives the loss of two",
+			tradeOff: "more instances to run",
+			isPaid:   true,
 		},
 		{
-			events: events{wait.NoQuorum}, scope: ofCluster, when: func(t *target) bool { return !hasSmallQuorum(t) },
-			key: "config.controller.quorum.fetch.timeout.ms", unit: millis, ladder: down(2*second, 1*second).first(1),
-			benefit: "a dead controller is replaced sooner", tradeOff: "a short pause of the active controller causes an election",
+			events:   events{wait.NoQuorum},
+			scope:    ofCluster,
+			when:     func(t *target) bool { return !hasSmallQuorum(t) },
+			key:      "config.controller.quorum.fetch.timeout.ms",
+			unit:     millis,
+			ladder:   down(2*second, 1*second).first(1),
+			benefit:  "a dead controller is replaced sooner",
+			tradeOff: "a short pause of the active controller causes an election",
 		},
 		{
 			events: events{wait.CoordinatorFailover, wait.SyncCommit}, scope: ofCluster,
@@ -71,9 +94,16 @@ func failoverSettings() []setting {
 func availabilitySettings() []setting {
 	return []setting{
 		{
-			events: events{wait.NoReplica, wait.TooFewReplicas}, metrics: metrics{metricname.UnderMinISRTime}, scope: ofTopic,
-			when: hasAutomaticAssignment, key: "replication_factor", current: replicationFactor, ladder: moreReplicas, with: brokersFor,
-			action: "raise replication_factor of {target} from {from} to {to}", benefit: "enough replicas then remain when brokers are down",
+			events:   events{wait.NoReplica, wait.TooFewReplicas},
+			metrics:  metrics{metricname.UnderMinISRTime},
+			scope:    ofTopic,
+			when:     hasAutomaticAssignment,
+			key:      "replication_factor",
+			current:  replicationFactor,
+			ladder:   moreReplicas,
+			with:     brokersFor,
+			action:   "raise replication_factor of {target} from {from} to {to}",
+			benefit:  "enough replicas then remain when brokers are down",
 			tradeOff: extraReplica,
 		},
 		{
@@ -85,7 +115,9 @@ func availabilitySettings() []setting {
 			benefit: "a crashed broker recovers its logs sooner", tradeOff: "more disk traffic while a broker starts",
 		},
 		{
-			events: events{wait.TooFewReplicas}, scope: ofTopic, when: func(t *target) bool { return t.topic.NeedsAllReplicasForMinISR() },
+			events: events{wait.TooFewReplicas},
+			scope:  ofTopic,
+			when:   func(t *target) bool { return t.topic.NeedsAllReplicasForMinISR() },
 			choices: []setting{
 				{
 					when: func(t *target) bool { return t.topic.ReplicationFactor < safeReplicationFactor },
@@ -93,38 +125,56 @@ func availabilitySettings() []setting {
 					action: "raise replication_factor of {target} to {to}",
 				},
 				{
-					key: "config.min.insync.replicas", current: replicationFactor, action: "lower min.insync.replicas of {target} by 1",
-					ladder: func(_ *target, from float64, _ valueUnit) []value { return []value{{number: from - 1}} },
+					key:     "config.min.insync.replicas",
+					current: replicationFactor,
+					action:  "lower min.insync.replicas of {target} by 1",
+					ladder:  func(_ *target, from float64, _ valueUnit) []value { return []value{{number: from - 1}} },
 				},
 			},
-			weakens: "writes are acknowledged with fewer replicas, so they are easier to lose", tradeOff: extraReplica, losesRecords: true,
+			weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
+			tradeOff:     extraReplica,
+			losesRecords: true,
 		},
 		{
-			events: events{wait.TooFewReplicas}, metrics: metrics{metricname.UnderMinISRTime}, scope: ofTopic,
-			key: "config.min.insync.replicas", current: func(t *target) float64 { return float64(t.topic.EffectiveMinISR()) },
-			ladder: down(4, 3, 2, 1).first(2), benefit: "writes continue with fewer replicas", losesRecords: true,
-			weakens: "writes are acknowledged with fewer replicas, so they are easier to lose",
+			events:       events{wait.TooFewReplicas},
+			metrics:      metrics{metricname.UnderMinISRTime},
+			scope:        ofTopic,
+			key:          "config.min.insync.replicas",
+			current:      func(t *target) float64 { return float64(t.topic.EffectiveMinISR()) },
+			ladder:       down(4, 3, 2, 1).first(2),
+			benefit:      "writes continue with fewer replicas",
+			losesRecords: true,
+			weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
 		},
 		{
-			events: events{wait.NoReplica}, scope: ofTopic,
-			when: func(t *target) bool { return !t.topic.Config.UncleanElection && t.topic.ReplicationFactor > 1 },
-			key:  "config.unclean.leader.election.enable", ladder: to("true"), benefit: "any live replica can then become the leader",
-			weakens: "records that the new leader lacks are lost, even if they were acknowledged", losesRecords: true,
+			events: events{wait.NoReplica},
+			scope:  ofTopic,
+			when: func(t *target) bool {
+				return !t.topic.Config.UncleanElection && t.topic.ReplicationFactor > 1
+			},
+			key:          "config.unclean.leader.election.enable",
+			ladder:       to("true"),
+			benefit:      "any live replica can then become the leader",
+			weakens:      "records that the new leader lacks are lost, even if they were acknowledged",
+			losesRecords: true,
 		},
 		{
-			events: events{wait.SilentFollower, wait.FollowerFetch, wait.TooFewReplicas, wait.ReplicaCatchUp}, scope: ofProducer,
+			events: events{wait.SilentFollower, wait.FollowerFetch, wait.TooFewReplicas, wait.ReplicaCatchUp},
+			scope:  ofProducer,
 			when: func(t *target) bool {
 				return t.producer.Config.Acks == scenario.AcksAll && !t.producer.Config.Transactional
 			},
-			key: "config.acks", ladder: to("1"),
+			key:    "config.acks",
+			ladder: to("1"),
 			with: func(t *target, _ value) overrides {
 				if kafkaconfig.HasSetting(t.producer.Settings, "enable.idempotence") || t.rejects("acks", "1") {
 					return overrides{t.set("config.enable.idempotence", "false")}
 				}
 				return nil
 			},
-			benefit: "writes no longer wait for followers", losesRecords: true,
-			weakens: "acknowledged records are lost if the leader dies before they are replicated",
+			benefit:      "writes no longer wait for followers",
+			losesRecords: true,
+			weakens:      "acknowledged records are lost if the leader dies before they are replicated",
 		},
 	}
 }
@@ -161,9 +211,14 @@ func brokersFor(t *target, replicas value) overrides {
 func replicationSettings() []setting {
 	return []setting{
 		{
-			events: events{wait.SilentFollower, wait.FollowerFetch}, ways: ways{way.LaggingFollower}, scope: ofCluster,
-			key: "config.replica.lag.time.max.ms", unit: millis, ladder: down(15*second, 10*second, 5*second),
-			benefit: "a follower that falls behind leaves the ISR sooner", tradeOff: "slow followers drop out of the ISR more often",
+			events:   events{wait.SilentFollower, wait.FollowerFetch},
+			ways:     ways{way.LaggingFollower},
+			scope:    ofCluster,
+			key:      "config.replica.lag.time.max.ms",
+			unit:     millis,
+			ladder:   down(15*second, 10*second, 5*second),
+			benefit:  "a follower that falls behind leaves the ISR sooner",
+			tradeOff: "slow followers drop out of the ISR more often",
 		},
 		{
 			events: events{wait.SilentFollower, wait.FollowerFetch}, scope: ofCluster,
@@ -172,24 +227,40 @@ func replicationSettings() []setting {
 			benefit: "a follower finds a new leader sooner", tradeOff: "followers retry failed fetches more often",
 		},
 		{
-			events: events{wait.FollowerFetch}, scope: ofCluster, key: "config.replica.fetch.min.bytes", unit: bytes, ladder: down(1),
-			benefit: "the leader answers its followers at once", tradeOff: "more fetch requests",
+			events:   events{wait.FollowerFetch},
+			scope:    ofCluster,
+			key:      "config.replica.fetch.min.bytes",
+			unit:     bytes,
+			ladder:   down(1),
+			benefit:  "the leader answers its followers at once",
+			tradeOff: "more fetch requests",
 		},
 		{
-			events: events{wait.FollowerFetch, wait.ReplicaCatchUp}, scope: ofCluster,
-			metrics: metrics{metricname.UnderReplicatedTime, metricname.ReassignTime, metricname.RestartTime},
-			key:     "config.num.replica.fetchers", ladder: up(2, 4, 8),
-			benefit: "followers fetch more partitions in parallel", tradeOff: "more threads and connections on each broker",
+			events:   events{wait.FollowerFetch, wait.ReplicaCatchUp},
+			scope:    ofCluster,
+			metrics:  metrics{metricname.UnderReplicatedTime, metricname.ReassignTime, metricname.RestartTime},
+			key:      "config.num.replica.fetchers",
+			ladder:   up(2, 4, 8),
+			benefit:  "followers fetch more partitions in parallel",
+			tradeOff: "more threads and connections on each broker",
 		},
 		{
-			events: events{wait.FollowerFetch}, scope: ofCluster,
-			key: "config.replica.fetch.max.bytes", unit: bytes, ladder: up(1*mib, 4*mib, 8*mib),
-			benefit: "each fetch of a follower carries more of a busy partition", tradeOff: "more memory in the brokers",
+			events:   events{wait.FollowerFetch},
+			scope:    ofCluster,
+			key:      "config.replica.fetch.max.bytes",
+			unit:     bytes,
+			ladder:   up(1*mib, 4*mib, 8*mib),
+			benefit:  "each fetch of a follower carries more of a busy partition",
+			tradeOff: "more memory in the brokers",
 		},
 		{
-			events: events{wait.ReplicaCatchUp}, scope: ofCluster,
-			key: "config.replica.fetch.response.max.bytes", unit: bytes, ladder: down(1 * mib),
-			benefit: "new records wait behind less old data", tradeOff: "more fetch requests, and a restarted broker catches up more slowly",
+			events:   events{wait.ReplicaCatchUp},
+			scope:    ofCluster,
+			key:      "config.replica.fetch.response.max.bytes",
+			unit:     bytes,
+			ladder:   down(1 * mib),
+			benefit:  "new records wait behind less old data",
+			tradeOff: "more fetch requests, and a restarted broker catches up more slowly",
 		},
 	}
 }
@@ -198,7 +269,8 @@ func replicationSettings() []setting {
 func operationSettings() []setting {
 	restarts := func(ofConsumers bool) func(*target) bool {
 		return func(t *target) bool {
-			return t.fault.Kind == scenario.RollingRestart && (t.fault.Target.Kind == scenario.TargetGroupMember) == ofConsumers
+			return t.fault.Kind == scenario.RollingRestart &&
+				(t.fault.Target.Kind == scenario.TargetGroupMember) == ofConsumers
 		}
 	}
 	pause := func(t *target) float64 { return t.fault.Pause.Seconds() }
@@ -206,30 +278,56 @@ func operationSettings() []setting {
 	throttle := func(t *target) float64 { return float64(t.fault.Move.Throttle) }
 	return []setting{
 		{
-			events: events{wait.NoReplica, wait.TooFewReplicas, wait.ReplicaCatchUp}, scope: ofFault, when: restarts(false),
-			ways: ways{way.UncleanElection, way.LastKnownLeader, way.LaggingFollower},
-			key:  "pause", unit: duration, current: pause, ladder: up(30*second, 2*minute, 10*minute).where(leavesTimeForRestarts),
-			action: "pause for {to} between broker restarts", benefit: "each broker rejoins the ISR before the next one stops",
+			events:   events{wait.NoReplica, wait.TooFewReplicas, wait.ReplicaCatchUp},
+			scope:    ofFault,
+			when:     restarts(false),
+			ways:     ways{way.UncleanElection, way.LastKnownLeader, way.LaggingFollower},
+			key:      "pause",
+			unit:     duration,
+			current:  pause,
+			ladder:   up(30*second, 2*minute, 10*minute).where(leavesTimeForRestarts),
+			action:   "pause for {to} between broker restarts",
+			benefit:  "each broker rejoins the ISR before the next one stops",
 			tradeOff: "the rolling restart takes longer",
 		},
 		{
-			events: events{wait.RebalanceAfterRestart, wait.StateRestore}, scope: ofFault, when: restarts(true),
-			key: "pause", unit: duration, current: pause, ladder: up(30*second, 2*minute).where(leavesTimeForRestarts),
-			action: "pause for {to} between the restarts of consumers", benefit: "the group catches up between two rebalances",
+			events:   events{wait.RebalanceAfterRestart, wait.StateRestore},
+			scope:    ofFault,
+			when:     restarts(true),
+			key:      "pause",
+			unit:     duration,
+			current:  pause,
+			ladder:   up(30*second, 2*minute).where(leavesTimeForRestarts),
+			action:   "pause for {to} between the restarts of consumers",
+			benefit:  "the group catches up between two rebalances",
 			tradeOff: "the deploy takes longer",
 		},
 		{
-			events: events{wait.ReplicaCatchUp}, reasons: brokerResources(), scope: ofFault, when: moves,
-			key: "throttle", unit: byteRate, current: throttle,
+			events:  events{wait.ReplicaCatchUp},
+			reasons: brokerResources(),
+			scope:   ofFault,
+			when:    moves,
+			key:     "throttle",
+			unit:    byteRate,
+			current: throttle,
 			ladder: func(t *target, from float64, u valueUnit) []value {
-				return times(0.5, 0.25, 0.1)(t, min(from, float64(min(t.hardware().NetworkBase, t.hardware().DiskWrite))), u)
+				return times(0.5, 0.25, 0.1)(t,
+					min(from, float64(min(t.hardware().NetworkBase, t.hardware().DiskWrite))), u)
 			},
-			action: "throttle the reassignment to {to}", benefit: "it leaves bandwidth for clients", tradeOff: "the reassignment takes longer",
+			action:   "throttle the reassignment to {to}",
+			benefit:  "it leaves bandwidth for clients",
+			tradeOff: "the reassignment takes longer",
 		},
 		{
-			metrics: copyMetrics(), scope: ofFault, when: moves,
-			key: "throttle", unit: byteRate, current: throttle, ladder: times(1.5, 2, 4, 8),
-			action: "raise the throttle of the reassignment from {from} to {to}", tradeOff: "less bandwidth is left for clients",
+			metrics:  copyMetrics(),
+			scope:    ofFault,
+			when:     moves,
+			key:      "throttle",
+			unit:     byteRate,
+			current:  throttle,
+			ladder:   times(1.5, 2, 4, 8),
+			action:   "raise the throttle of the reassignment from {from} to {to}",
+			tradeOff: "less bandwidth is left for clients",
 		},
 	}
 }
@@ -241,32 +339,58 @@ func groupSwitchSettings() []setting {
 	repeats := events{wait.ReprocessingAfterFailover}
 	isSwitch := func(t *target) bool { return t.fault.Switch != nil }
 	isFailover := func(t *target) bool {
-		return slices.ContainsFunc(t.spec.Failovers(), func(x scenario.Failover) bool { return &t.spec.Faults[x.Fault] == t.fault })
+		return slices.ContainsFunc(t.spec.Failovers(), func(x scenario.Failover) bool {
+			return &t.spec.Faults[x.Fault] == t.fault
+		})
 	}
 	return []setting{
 		{
 			events: repeats, ways: switched, scope: ofFault, key: "offsets", ladder: to("translated"),
-			when:     func(t *target) bool { return isFailover(t) && t.fault.Switch.Offsets != scenario.TranslatedOffsets },
+			when: func(t *target) bool {
+				return isFailover(t) && t.fault.Switch.Offsets != scenario.TranslatedOffsets
+			},
 			action:   "let {target} resume at the offsets that MirrorMaker 2 has translated",
 			tradeOff: "the group processes the records since the last checkpoint again",
 		},
 		{
-			ways: switched, scope: ofFault, when: isSwitch, key: "duration", unit: duration, current: every, ladder: times(2),
-			with:     func(t *target, _ value) overrides { return overrides{t.set("offsets", "translated")} },
-			action:   "use translated offsets, and wait {to} between stopping the group and starting it on the other cluster",
+			ways:    switched,
+			scope:   ofFault,
+			when:    isSwitch,
+			key:     "duration",
+			unit:    duration,
+			current: every,
+			ladder:  times(2),
+			with:    func(t *target, _ value) overrides { return overrides{t.set("offsets", "translated")} },
+			action: "use translated offsets, and wait {to} between stopping the group and starting it on the " +
+				"other cluster",
 			tradeOff: "the wait adds to the group's lag",
 		},
 		{
-			events: repeats, ways: switched, scope: ofFault,
-			when: func(t *target) bool { return isSwitch(t) && t.fault.Switch.Offsets == scenario.TranslatedOffsets },
-			key:  "every", unit: duration, current: every, ladder: down(10*second, 5*second, 1*second),
-			action: "let MirrorMaker 2 translate the offsets of {target} every {to} instead of {from}", benefit: "the last checkpoint is more recent",
-			tradeOff: "lower values of emit.checkpoints.interval.seconds and sync.group.offsets.interval.seconds cause more requests in both clusters",
+			events: repeats,
+			ways:   switched,
+			scope:  ofFault,
+			when: func(t *target) bool {
+				return isSwitch(t) && t.fault.Switch.Offsets == scenario.TranslatedOffsets
+			},
+			key:     "every",
+			unit:    duration,
+			current: every,
+			ladder:  down(10*second, 5*second, 1*second),
+			action:  "let MirrorMaker 2 translate the offsets of {target} every {to} instead of {from}",
+			benefit: "the last checkpoint is more recent",
+			tradeOff: "lower values of emit.checkpoints.interval.seconds and sync.group.offsets.interval.seconds " +
+				"cause more requests in both clusters",
 		},
 		{
-			metrics: metrics{metricname.RTOConsumers}, reasons: reasons{wait.NoMember}, scope: ofFault, when: isFailover,
-			key: "duration", unit: duration, current: func(t *target) float64 { return t.fault.Duration.Seconds() },
-			ladder: down(5*minute, 2*minute, 1*minute, 30*second), action: "start {target} on the standby within {to}",
+			metrics:  metrics{metricname.RTOConsumers},
+			reasons:  reasons{wait.NoMember},
+			scope:    ofFault,
+			when:     isFailover,
+			key:      "duration",
+			unit:     duration,
+			current:  func(t *target) float64 { return t.fault.Duration.Seconds() },
+			ladder:   down(5*minute, 2*minute, 1*minute, 30*second),
+			action:   "start {target} on the standby within {to}",
 			tradeOff: "the failover must be automated, and a short outage may then also move the group",
 		},
 	}
@@ -277,18 +401,28 @@ func operatorSettings() []setting {
 	const responseTime = 2 * minute // for an alert to fire, and for an operator or a script to act
 	return []setting{
 		{
-			reasons: append(brokerResources(), wait.Replication, wait.Link), scope: ofSlowBroker, unit: duration, with: stopBroker,
+			reasons: append(brokerResources(), wait.Replication, wait.Link),
+			scope:   ofSlowBroker,
+			unit:    duration,
+			with:    stopBroker,
 			ladder: up(responseTime).where(func(t *target, n float64) bool {
 				return 2*n <= min(t.fault.Duration, t.spec.Duration-t.fault.At).Seconds()
 			}),
-			action: "stop {name} once it has been degraded for {to}", benefit: "its partitions then have healthy leaders and followers",
-			tradeOff: "monitoring must detect the degraded broker in time, and its partitions have one replica fewer until it has caught up",
+			action:  "stop {name} once it has been degraded for {to}",
+			benefit: "its partitions then have healthy leaders and followers",
+			tradeOff: "monitoring must detect the degraded broker in time, " +
+				"and its partitions have one replica fewer until it has caught up",
 		},
 		{
-			metrics: copyMetrics(), scope: ofCluster, when: func(t *target) bool { return t.cluster.HasAutomaticBrokerReplacement() },
-			key: "operator.throttle", unit: byteRate, ladder: times(1.5, 2, 4, 8),
-			current: func(t *target) float64 { return float64(t.cluster.Operator.Throttle) },
-			action:  "raise the replication throttle of {target} from {from} to {to}", tradeOff: "less bandwidth is left for clients",
+			metrics:  copyMetrics(),
+			scope:    ofCluster,
+			when:     func(t *target) bool { return t.cluster.HasAutomaticBrokerReplacement() },
+			key:      "operator.throttle",
+			unit:     byteRate,
+			ladder:   times(1.5, 2, 4, 8),
+			current:  func(t *target) float64 { return float64(t.cluster.Operator.Throttle) },
+			action:   "raise the replication throttle of {target} from {from} to {to}",
+			tradeOff: "less bandwidth is left for clients",
 		},
 	}
 }
@@ -296,7 +430,8 @@ func operatorSettings() []setting {
 // stopBroker returns the override that adds a controlled shutdown of a degraded broker, from some time after its fault
 // begins until that ends.
 func stopBroker(t *target, delay value) overrides {
-	fault := "{at: " + duration.write(value{number: t.fault.At.Seconds() + delay.number}) + ", kind: broker_stop, target: " + t.name
+	fault := "{at: " + duration.write(value{number: t.fault.At.Seconds() + delay.number}) +
+		", kind: broker_stop, target: " + t.name
 	if len(t.spec.Clusters) > 1 {
 		fault += ", cluster: " + t.cluster.Name
 	}
@@ -349,7 +484,8 @@ func socketSetting(sc scope, governed events, action string, ends func(*target) 
 
 func socketSettings() []setting {
 	onLink := events{wait.SocketBuffer, wait.RoundTrip, wait.EarlierRequests}
-	producer := socketSetting(ofProducer, onLink, "use socket buffers of {to} and larger batches for {target} and its brokers",
+	producer := socketSetting(ofProducer, onLink,
+		"use socket buffers of {to} and larger batches for {target} and its brokers",
 		func(t *target) []socketEnd {
 			return []socketEnd{
 				{t, "config.send.buffer.bytes", t.producer.Config.SendBuffer},
@@ -358,25 +494,28 @@ func socketSettings() []setting {
 		})
 	buffers := producer.with
 	producer.with = func(t *target, v value) overrides {
-		if batch := min(v.number/4, 512*kib); float64(t.producer.Config.BatchSize) < batch { // Five requests must fill the buffer.
+		// Five requests must fill the buffer.
+		if batch := min(v.number/4, 512*kib); float64(t.producer.Config.BatchSize) < batch {
 			return append(buffers(t, v), t.setNumber("config.batch.size", bytes, batch))
 		}
 		return buffers(t, v)
 	}
 	return []setting{
 		producer,
-		socketSetting(ofGroup, onLink, "use socket buffers of {to} for {target} and its brokers", func(t *target) []socketEnd {
-			return []socketEnd{
-				{t, "config.receive.buffer.bytes", t.group.Config.ReceiveBuffer},
-				{t.brokers(), "config.socket.send.buffer.bytes", t.cluster.Config.SendBuffer},
-			}
-		}),
-		socketSetting(ofCluster, events{wait.FollowerFetch}, "use socket buffers of {to} between the brokers of {target}", func(t *target) []socketEnd {
-			return []socketEnd{
-				{t, "config.replica.socket.receive.buffer.bytes", t.cluster.Config.ReplicaReceiveBuffer},
-				{t, "config.socket.send.buffer.bytes", t.cluster.Config.SendBuffer},
-			}
-		}),
+		socketSetting(ofGroup, onLink, "use socket buffers of {to} for {target} and its brokers",
+			func(t *target) []socketEnd {
+				return []socketEnd{
+					{t, "config.receive.buffer.bytes", t.group.Config.ReceiveBuffer},
+					{t.brokers(), "config.socket.send.buffer.bytes", t.cluster.Config.SendBuffer},
+				}
+			}),
+		socketSetting(ofCluster, events{wait.FollowerFetch},
+			"use socket buffers of {to} between the brokers of {target}", func(t *target) []socketEnd {
+				return []socketEnd{
+					{t, "config.replica.socket.receive.buffer.bytes", t.cluster.Config.ReplicaReceiveBuffer},
+					{t, "config.socket.send.buffer.bytes", t.cluster.Config.SendBuffer},
+				}
+			}),
 		{
 			reasons: reasons{wait.Link, wait.Connection}, scope: ofForwarder, key: "location",
 			ladder: func(t *target, _ float64, _ valueUnit) []value {
@@ -400,8 +539,12 @@ func quotaSetting(sc scope, name string, u valueUnit, limit func(*scenario.Quota
 		return &t.group.Config.Quota
 	}
 	return setting{
-		events: events{wait.Throttled}, metrics: metrics{metricname.ThrottledTime}, scope: sc,
-		unit: u, current: func(t *target) float64 { return limit(quota(t)) }, ladder: times(1.5, 2, 3, 5, 10),
+		events:  events{wait.Throttled},
+		metrics: metrics{metricname.ThrottledTime},
+		scope:   sc,
+		unit:    u,
+		current: func(t *target) float64 { return limit(quota(t)) },
+		ladder:  times(1.5, 2, 3, 5, 10),
 		with: func(t *target, v value) overrides {
 			owner := *t
 			if user, isShared := strings.CutPrefix(quota(t).Of, "user "); isShared {
@@ -409,15 +552,20 @@ func quotaSetting(sc scope, name string, u valueUnit, limit func(*scenario.Quota
 			}
 			return overrides{owner.override("config."+name, u, v)}
 		},
-		action: "raise the quota " + name + " of {target} from {from} to {to}", tradeOff: "less broker capacity is left for other clients",
+		action:   "raise the quota " + name + " of {target} from {from} to {to}",
+		tradeOff: "less broker capacity is left for other clients",
 	}
 }
 
 func quotaSettings() []setting {
 	requestShare := func(q *scenario.Quota) float64 { return q.Request }
 	return []setting{
-		quotaSetting(ofProducer, "producer_byte_rate", byteRate, func(q *scenario.Quota) float64 { return float64(q.Produce) }),
-		quotaSetting(ofGroup, "consumer_byte_rate", byteRate, func(q *scenario.Quota) float64 { return float64(q.Fetch) }),
+		quotaSetting(ofProducer, "producer_byte_rate", byteRate, func(q *scenario.Quota) float64 {
+			return float64(q.Produce)
+		}),
+		quotaSetting(ofGroup, "consumer_byte_rate", byteRate, func(q *scenario.Quota) float64 {
+			return float64(q.Fetch)
+		}),
 		quotaSetting(ofProducer, "request_percentage", count, requestShare),
 		quotaSetting(ofGroup, "request_percentage", count, requestShare),
 	}

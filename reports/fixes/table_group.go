@@ -30,54 +30,76 @@ func recordsPerPoll(t *target) float64 { return float64(t.group.Config.MaxPollRe
 
 func pollSettings() []setting {
 	larger := setting{
-		events: events{wait.SyncCommit}, scope: ofGroup, key: "config.max.poll.records", current: recordsPerPoll,
+		events:  events{wait.SyncCommit},
+		scope:   ofGroup,
+		key:     "config.max.poll.records",
+		current: recordsPerPoll,
 		when: func(t *target) bool {
-			return !t.group.FlushesTasks() && (!commitsInEachCall(t) || t.group.Commit != scenario.CommitAfterProcessing)
+			return !t.group.FlushesTasks() &&
+				(!commitsInEachCall(t) || t.group.Commit != scenario.CommitAfterProcessing)
 		},
-		ladder: up(20, 100, 500), benefit: "each commit then covers more records", tradeOff: "a crash repeats more records",
+		ladder:   up(20, 100, 500),
+		benefit:  "each commit then covers more records",
+		tradeOff: "a crash repeats more records",
 	}
 	largerBatch := larger
 	largerBatch.key = recordsPerCallKey // The smaller of the two keys applies.
 	return []setting{
 		{
-			events: append(evictions(), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling, wait.RebalanceAfterFailure),
-			ways:   ways{way.PollIntervalExceeded}, scope: ofGroup,
+			events: append(evictions(), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
+				wait.RebalanceAfterFailure),
+			ways: ways{way.PollIntervalExceeded}, scope: ofGroup,
 			key: "config.max.poll.records", current: recordsPerPoll, ladder: down(100, 20, 5, 1).first(2),
 			benefit: "each poll then finishes sooner", tradeOff: "more polls and commits",
 		},
 		{
-			events: evictions(), ways: ways{way.PollIntervalExceeded, way.RebalanceTimeout}, scope: ofGroup,
-			key: "config.max.poll.interval.ms", unit: millis, ladder: times(2, 4, 10), benefit: "a slow poll then finishes in time",
+			events:   evictions(),
+			ways:     ways{way.PollIntervalExceeded, way.RebalanceTimeout},
+			scope:    ofGroup,
+			key:      "config.max.poll.interval.ms",
+			unit:     millis,
+			ladder:   times(2, 4, 10),
+			benefit:  "a slow poll then finishes in time",
 			tradeOff: "a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		},
 		{
 			events: events{wait.StuckMember}, scope: ofGroup,
 			key: "config.max.poll.interval.ms", unit: millis, ladder: down(2*minute, 1*minute, 30*second, 10*second),
 			with: func(t *target, v value) overrides { // librdkafka requires a session that is no longer.
-				if t.group.Config.SessionTimeout.Seconds() > v.number && t.rejects("max.poll.interval.ms", millis.write(v)) {
+				if t.group.Config.SessionTimeout.Seconds() > v.number &&
+					t.rejects("max.poll.interval.ms", millis.write(v)) {
 					return overrides{t.override("config.session.timeout.ms", millis, v)}
 				}
 				return nil
 			},
-			benefit:  "the partitions of a hung consumer are reassigned sooner",
-			tradeOff: "a consumer that needs longer for one poll loses its partitions, and its records are processed again",
+			benefit: "the partitions of a hung consumer are reassigned sooner",
+			tradeOff: "a consumer that needs longer for one poll loses its partitions, " +
+				"and its records are processed again",
 		},
 		{
-			events: events{wait.SyncCommit}, scope: ofGroup,
+			events: events{wait.SyncCommit},
+			scope:  ofGroup,
 			when: func(t *target) bool {
-				return t.group.Commit == scenario.CommitAfterEachPoll && !commitsEarlyByDefault(t) && !commitsInEachCall(t)
+				return t.group.Commit == scenario.CommitAfterEachPoll && !commitsEarlyByDefault(t) &&
+					!commitsInEachCall(t)
 			},
-			key: "config.enable.auto.commit", ladder: to("true"),
+			key:    "config.enable.auto.commit",
+			ladder: to("true"),
 			with: func(t *target, v value) overrides { // A scenario can use either key.
 				return append(storeOffsetsAfterProcessing(t, v), t.set("commit", "after_processing"))
 			},
-			benefit: "offsets are then committed in the background", tradeOff: "a crash repeats the records since the last automatic commit",
+			benefit:  "offsets are then committed in the background",
+			tradeOff: "a crash repeats the records since the last automatic commit",
 		},
 		larger, largerBatch,
 		{
-			events: events{wait.SyncCommit}, scope: ofGroup, when: func(t *target) bool { return t.group.FlushesTasks() },
-			key: "config." + kafkaconfig.StreamsCacheSetting, ladder: to("0"),
-			benefit: "a commit then flushes all tasks at once", tradeOff: "every update is written to the changelog and sent downstream",
+			events:   events{wait.SyncCommit},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return t.group.FlushesTasks() },
+			key:      "config." + kafkaconfig.StreamsCacheSetting,
+			ladder:   to("0"),
+			benefit:  "a commit then flushes all tasks at once",
+			tradeOff: "every update is written to the changelog and sent downstream",
 		},
 	}
 }
@@ -91,13 +113,23 @@ func storeOffsetsAfterProcessing(t *target, _ value) overrides {
 }
 
 // brokerSideSetting returns a row for a timing of groups that the brokers set, together with its lower limit.
-func brokerSideSetting(governed events, protocol scenario.Protocol, name string, values ladder, benefit, tradeOff string) setting {
+func brokerSideSetting(
+	governed events,
+	protocol scenario.Protocol,
+	name string,
+	values ladder,
+	benefit, tradeOff string,
+) setting {
 	prefix := "group.consumer."
 	if protocol == scenario.ShareProtocol {
 		prefix = "group.share."
 	}
 	return setting{
-		events: governed, scope: ofGroup, when: func(t *target) bool { return t.group.Protocol == protocol }, unit: millis, ladder: values,
+		events: governed,
+		scope:  ofGroup,
+		when:   func(t *target) bool { return t.group.Protocol == protocol },
+		unit:   millis,
+		ladder: values,
 		current: func(t *target) float64 {
 			return (&setting{key: "config." + prefix + name, unit: millis}).valueIn(t.brokers())
 		},
@@ -109,7 +141,9 @@ func brokerSideSetting(governed events, protocol scenario.Protocol, name string,
 			}
 			return all
 		},
-		action: "lower the brokers' " + prefix + name + " from {from} to {to}", benefit: benefit, tradeOff: tradeOff,
+		action:   "lower the brokers' " + prefix + name + " from {from} to {to}",
+		benefit:  benefit,
+		tradeOff: tradeOff,
 	}
 }
 
@@ -119,9 +153,13 @@ func membershipSettings() []setting {
 	deadMember := events{wait.SessionTimeout}
 	return []setting{
 		{
-			events: events{wait.SessionTimeout, wait.MembersDown}, scope: ofGroup, when: func(t *target) bool { return t.group.Config.StaysOnClose },
-			key: "config.internal.leave.group.on.close", ladder: to("true"),
-			benefit: "the partitions of a closing consumer are reassigned immediately", tradeOff: "partitions and their state move at every restart",
+			events:   events{wait.SessionTimeout, wait.MembersDown},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return t.group.Config.StaysOnClose },
+			key:      "config.internal.leave.group.on.close",
+			ladder:   to("true"),
+			benefit:  "the partitions of a closing consumer are reassigned immediately",
+			tradeOff: "partitions and their state move at every restart",
 		},
 		{
 			events: deadMember, metrics: metrics{metricname.RebalancePause}, scope: ofGroup, when: isClassic,
@@ -130,24 +168,36 @@ func membershipSettings() []setting {
 				return n >= t.cluster.Config.GroupMinSessionTimeout.Seconds()
 			}),
 			with: func(t *target, v value) overrides {
-				if heartbeat := v.number / heartbeatsPerSession; t.group.Config.HeartbeatInterval.Seconds() > heartbeat {
+				heartbeat := v.number / heartbeatsPerSession
+				if t.group.Config.HeartbeatInterval.Seconds() > heartbeat {
 					return overrides{t.setNumber("config.heartbeat.interval.ms", millis, millis.round(heartbeat))}
 				}
 				return nil
 			},
 			benefit: sooner, tradeOff: pauses,
 		},
-		brokerSideSetting(deadMember, scenario.ConsumerProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
-		brokerSideSetting(deadMember, scenario.ShareProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
+		brokerSideSetting(deadMember, scenario.ConsumerProtocol, "session.timeout.ms",
+			down(30*second, 20*second, 10*second), sooner, pauses),
+		brokerSideSetting(deadMember, scenario.ShareProtocol, "session.timeout.ms",
+			down(30*second, 20*second, 10*second), sooner, pauses),
 		{
-			ways: ways{way.SessionExpired}, scope: ofGroup, when: func(t *target) bool { return isClassic(t) && !heartbeatsBetweenRecords(t) },
-			key: "config.session.timeout.ms", unit: millis, ladder: times(2, 4),
-			benefit: "a consumer then keeps its partitions through a pause", tradeOff: "the partitions of a dead consumer wait longer",
+			ways:     ways{way.SessionExpired},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return isClassic(t) && !heartbeatsBetweenRecords(t) },
+			key:      "config.session.timeout.ms",
+			unit:     millis,
+			ladder:   times(2, 4),
+			benefit:  "a consumer then keeps its partitions through a pause",
+			tradeOff: "the partitions of a dead consumer wait longer",
 		},
 		{
-			reasons: reasons{wait.DeadMember, wait.NoMember, wait.Rebalance}, scope: ofGroup,
-			key: "config.scheduled.rebalance.max.delay.ms", unit: millis, ladder: down(1*minute, 30*second, 10*second),
-			benefit: "the tasks of a lost worker restart sooner", tradeOff: "tasks move even if the worker only restarts",
+			reasons:  reasons{wait.DeadMember, wait.NoMember, wait.Rebalance},
+			scope:    ofGroup,
+			key:      "config.scheduled.rebalance.max.delay.ms",
+			unit:     millis,
+			ladder:   down(1*minute, 30*second, 10*second),
+			benefit:  "the tasks of a lost worker restart sooner",
+			tradeOff: "tasks move even if the worker only restarts",
 		},
 		{
 			events: events{wait.UnknownPartition}, scope: ofGroup,
@@ -158,44 +208,73 @@ func membershipSettings() []setting {
 }
 
 func rebalanceSettings() []setting {
-	rebalances := events{wait.RebalanceAfterEviction, wait.RebalanceAfterFailure, wait.RebalanceAfterRestart, wait.RebalanceAfterScaling}
+	rebalances := events{
+		wait.RebalanceAfterEviction, wait.RebalanceAfterFailure, wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
+	}
 	const noticed, heartbeats = "consumers notice a rebalance sooner", "more heartbeat requests"
 	return []setting{
 		{
-			events: rebalances, metrics: metrics{metricname.RebalancePause}, scope: ofGroup,
-			when: canCooperate,
-			key:  "protocol", ladder: to("cooperative"), action: "use the cooperative-sticky assignor for {target}",
-			benefit: "consumers keep processing during a rebalance", tradeOff: "switching takes two rolling restarts of the group",
+			events:   rebalances,
+			metrics:  metrics{metricname.RebalancePause},
+			scope:    ofGroup,
+			when:     canCooperate,
+			key:      "protocol",
+			ladder:   to("cooperative"),
+			action:   "use the cooperative-sticky assignor for {target}",
+			benefit:  "consumers keep processing during a rebalance",
+			tradeOff: "switching takes two rolling restarts of the group",
 		},
 		{
-			events: rebalances, scope: ofGroup, when: isClassic,
-			key: "config.heartbeat.interval.ms", unit: millis, ladder: down(3*second, 1*second), benefit: noticed, tradeOff: heartbeats,
+			events:   rebalances,
+			scope:    ofGroup,
+			when:     isClassic,
+			key:      "config.heartbeat.interval.ms",
+			unit:     millis,
+			ladder:   down(3*second, 1*second),
+			benefit:  noticed,
+			tradeOff: heartbeats,
 		},
-		brokerSideSetting(rebalances, scenario.ConsumerProtocol, "heartbeat.interval.ms", down(5*second, 2*second, 1*second), noticed, heartbeats),
-		brokerSideSetting(rebalances, scenario.ShareProtocol, "heartbeat.interval.ms", down(5*second, 2*second, 1*second), noticed, heartbeats),
+		brokerSideSetting(rebalances, scenario.ConsumerProtocol, "heartbeat.interval.ms",
+			down(5*second, 2*second, 1*second), noticed, heartbeats),
+		brokerSideSetting(rebalances, scenario.ShareProtocol, "heartbeat.interval.ms",
+			down(5*second, 2*second, 1*second), noticed, heartbeats),
 		{
 			reasons: reasons{wait.Rebalance}, scope: ofCluster,
 			key: "config.group.initial.rebalance.delay.ms", unit: millis, ladder: down(3*second, 0).first(1),
 			benefit: "an empty group starts sooner", tradeOff: "members that start together cause several rebalances",
 		},
 		{
-			events: events{wait.RebalanceAfterRestart, wait.StateRestore}, metrics: metrics{metricname.Rebalances}, scope: ofGroup,
+			events:  events{wait.RebalanceAfterRestart, wait.StateRestore},
+			metrics: metrics{metricname.Rebalances},
+			scope:   ofGroup,
 			when: func(t *target) bool {
 				return !t.group.Config.StaticMembership && !isShareGroup(t) && len(t.spec.Faults) > 0
 			},
-			key: "config.group.instance.id", ladder: to("pod-name"), action: "give each consumer of {target} a fixed <group.instance.id>",
-			benefit: "a restart then causes no rebalance", tradeOff: "the partitions of a stopped consumer wait until it returns or its session expires",
+			key:      "config.group.instance.id",
+			ladder:   to("pod-name"),
+			action:   "give each consumer of {target} a fixed <group.instance.id>",
+			benefit:  "a restart then causes no rebalance",
+			tradeOff: "the partitions of a stopped consumer wait until it returns or its session expires",
 		},
 		{
-			ways: ways{way.Rebalance}, scope: ofGroup, when: func(t *target) bool { return t.group.Protocol == scenario.Cooperative },
-			key: "protocol", ladder: to("eager"), action: "use eager rebalancing for {target}",
-			benefit: "consumers commit and stop before their partitions move", tradeOff: "all partitions pause during each rebalance",
+			ways:     ways{way.Rebalance},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return t.group.Protocol == scenario.Cooperative },
+			key:      "protocol",
+			ladder:   to("eager"),
+			action:   "use eager rebalancing for {target}",
+			benefit:  "consumers commit and stop before their partitions move",
+			tradeOff: "all partitions pause during each rebalance",
 		},
 		{
-			events: events{wait.ProcessingRecords}, scope: ofGroup,
-			when: func(t *target) bool { return canCooperate(t) && len(t.group.Topics) > 1 },
-			key:  "protocol", ladder: to("cooperative"), action: "use the cooperative-sticky assignor for {target}",
-			benefit: "it spreads the partitions of several topics evenly", tradeOff: "switching takes two rolling restarts of the group",
+			events:   events{wait.ProcessingRecords},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return canCooperate(t) && len(t.group.Topics) > 1 },
+			key:      "protocol",
+			ladder:   to("cooperative"),
+			action:   "use the cooperative-sticky assignor for {target}",
+			benefit:  "it spreads the partitions of several topics evenly",
+			tradeOff: "switching takes two rolling restarts of the group",
 		},
 	}
 }
@@ -206,20 +285,40 @@ func fetchSettings() []setting {
 	const smallerFetches = "more fetch requests, each with fewer records"
 	return []setting{
 		{
-			events: events{wait.FetchMinBytes}, scope: ofGroup, key: "config.fetch.max.wait.ms", unit: millis, ladder: down(500*ms, 100*ms, 20*ms).first(2),
-			benefit: "brokers hold a fetch for less time", tradeOff: smallerFetches,
+			events:   events{wait.FetchMinBytes},
+			scope:    ofGroup,
+			key:      "config.fetch.max.wait.ms",
+			unit:     millis,
+			ladder:   down(500*ms, 100*ms, 20*ms).first(2),
+			benefit:  "brokers hold a fetch for less time",
+			tradeOff: smallerFetches,
 		},
 		{
-			events: events{wait.FetchMinBytes}, scope: ofGroup, key: "config.fetch.min.bytes", unit: bytes, ladder: down(1),
-			benefit: "brokers answer as soon as there is a record", tradeOff: smallerFetches,
+			events:   events{wait.FetchMinBytes},
+			scope:    ofGroup,
+			key:      "config.fetch.min.bytes",
+			unit:     bytes,
+			ladder:   down(1),
+			benefit:  "brokers answer as soon as there is a record",
+			tradeOff: smallerFetches,
 		},
 		{
-			events: events{wait.FullBatch}, scope: ofGroup, key: "processing.batch", current: recordsPerPoll, ladder: down(100, 10, 1),
-			benefit: "each call then waits for fewer records", tradeOff: "more calls and commits",
+			events:   events{wait.FullBatch},
+			scope:    ofGroup,
+			key:      "processing.batch",
+			current:  recordsPerPoll,
+			ladder:   down(100, 10, 1),
+			benefit:  "each call then waits for fewer records",
+			tradeOff: "more calls and commits",
 		},
 		{
-			events: events{wait.PrefetchBackoff}, scope: ofGroup, key: "config.fetch.queue.backoff.ms", unit: millis, ladder: down(100*ms, 10*ms),
-			benefit: "fetching resumes before the prefetch queue runs empty", tradeOff: "slightly more CPU time while the queue is full",
+			events:   events{wait.PrefetchBackoff},
+			scope:    ofGroup,
+			key:      "config.fetch.queue.backoff.ms",
+			unit:     millis,
+			ladder:   down(100*ms, 10*ms),
+			benefit:  "fetching resumes before the prefetch queue runs empty",
+			tradeOff: "slightly more CPU time while the queue is full",
 		},
 		{
 			events: events{wait.RoundTrip, wait.EarlierRequests, wait.RemoteRead, wait.FetchMinBytes}, scope: ofGroup,
@@ -227,13 +326,24 @@ func fetchSettings() []setting {
 			benefit: "each fetch then carries more records", tradeOff: "more memory in brokers and consumers",
 		},
 		{
-			events: events{wait.RoundTrip, wait.EarlierRequests}, scope: ofGroup, key: "config.fetch.max.bytes", unit: bytes, ladder: up(50 * mib),
-			benefit: "each fetch then carries more records", tradeOff: "more memory in brokers and consumers",
+			events:   events{wait.RoundTrip, wait.EarlierRequests},
+			scope:    ofGroup,
+			key:      "config.fetch.max.bytes",
+			unit:     bytes,
+			ladder:   up(50 * mib),
+			benefit:  "each fetch then carries more records",
+			tradeOff: "more memory in brokers and consumers",
 		},
 		{
-			events: deadBroker, scope: ofGroup, key: "config.request.timeout.ms", unit: millis,
-			ladder:  down(10*second, 5*second).where(func(t *target, n float64) bool { return n >= 2*t.group.Config.FetchMaxWait.Seconds() }),
-			benefit: "its consumers stop waiting for an unresponsive broker sooner", tradeOff: "slow fetches time out and are repeated",
+			events: deadBroker,
+			scope:  ofGroup,
+			key:    "config.request.timeout.ms",
+			unit:   millis,
+			ladder: down(10*second, 5*second).where(func(t *target, n float64) bool {
+				return n >= 2*t.group.Config.FetchMaxWait.Seconds()
+			}),
+			benefit:  "its consumers stop waiting for an unresponsive broker sooner",
+			tradeOff: "slow fetches time out and are repeated",
 		},
 		{
 			events: append(deadBroker, wait.LeaderFailover), scope: ofGroup, when: hasSetting("metadata_min_age"),
@@ -292,13 +402,21 @@ func offsetSettings() []setting {
 	resets := ways{way.NewPartitions, way.NoCommittedOffset, way.OffsetOutOfRange, way.UntranslatedOffsets}
 	return []setting{
 		{
-			ways: resets, scope: ofGroup, when: func(t *target) bool { return !t.group.Config.ResetEarliest && !isShareGroup(t) },
-			key: "config.auto.offset.reset", ladder: to("earliest"), benefit: "a partition without a valid offset is read from its start",
+			ways:     resets,
+			scope:    ofGroup,
+			when:     func(t *target) bool { return !t.group.Config.ResetEarliest && !isShareGroup(t) },
+			key:      "config.auto.offset.reset",
+			ladder:   to("earliest"),
+			benefit:  "a partition without a valid offset is read from its start",
 			tradeOff: "consumers may reread the log from the start, so processing must be idempotent",
 		},
 		{
-			ways: resets, scope: ofGroup, when: func(t *target) bool { return !t.group.Config.ResetEarliest && isShareGroup(t) },
-			key: "config.share.auto.offset.reset", ladder: to("earliest"), tradeOff: "a new group reads the whole topic",
+			ways:     resets,
+			scope:    ofGroup,
+			when:     func(t *target) bool { return !t.group.Config.ResetEarliest && isShareGroup(t) },
+			key:      "config.share.auto.offset.reset",
+			ladder:   to("earliest"),
+			tradeOff: "a new group reads the whole topic",
 		},
 		{
 			ways: ways{way.CommittedBeforeProcessing}, scope: ofGroup, ladder: to("after_processing"),
@@ -312,7 +430,10 @@ func offsetSettings() []setting {
 			action: "commit offsets after processing instead of before in {target}", tradeOff: repeatsUncommitted,
 		},
 		{
-			ways: ways{way.StoredBeforeProcessing}, scope: ofGroup, key: "config.enable.auto.offset.store", ladder: to("false"),
+			ways:     ways{way.StoredBeforeProcessing},
+			scope:    ofGroup,
+			key:      "config.enable.auto.offset.store",
+			ladder:   to("false"),
 			action:   "set enable.auto.offset.store=false for {target}, and store each offset after processing",
 			tradeOff: "the application must call store_offsets (StoreOffset in .NET), and " + repeatsUncommitted,
 		},

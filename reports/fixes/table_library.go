@@ -49,22 +49,38 @@ func libraryProducerSettings() []setting {
 	const queuesGrow = "failures are reported later, and records accumulate in the producer's memory until then"
 	return []setting{
 		{
-			ways: ways{way.RetriesExhausted}, scope: ofProducer, when: func(t *target) bool { return !hasDeliveryTimeout(t) },
-			key: "config.retries", ladder: lastingRetries("retries", func(c *scenario.ProducerConfig) time.Duration { return c.RetryBackoff }),
-			benefit: "the retries then outlast a leader election", tradeOff: queuesGrow,
+			ways:  ways{way.RetriesExhausted},
+			scope: ofProducer,
+			when:  func(t *target) bool { return !hasDeliveryTimeout(t) },
+			key:   "config.retries",
+			ladder: lastingRetries("retries", func(c *scenario.ProducerConfig) time.Duration {
+				return c.RetryBackoff
+			}),
+			benefit:  "the retries then outlast a leader election",
+			tradeOff: queuesGrow,
 		},
 		{
-			ways: ways{way.NoLeader}, scope: ofProducer,
-			when: func(t *target) bool { return producerRules(t).Leaderless == clientrules.FailAfterLookups },
-			key:  "config." + kafkaconfig.LookupRetriesSetting, current: func(t *target) float64 { return float64(t.producer.Config.Library.MetadataRetries) },
-			ladder:  lastingRetries(kafkaconfig.LookupRetriesSetting, func(c *scenario.ProducerConfig) time.Duration { return c.Library.MetadataBackoff }),
-			benefit: "it then waits longer for a leader", tradeOff: queuesGrow,
+			ways:    ways{way.NoLeader},
+			scope:   ofProducer,
+			when:    func(t *target) bool { return producerRules(t).Leaderless == clientrules.FailAfterLookups },
+			key:     "config." + kafkaconfig.LookupRetriesSetting,
+			current: func(t *target) float64 { return float64(t.producer.Config.Library.MetadataRetries) },
+			ladder: lastingRetries(kafkaconfig.LookupRetriesSetting, func(c *scenario.ProducerConfig) time.Duration {
+				return c.Library.MetadataBackoff
+			}),
+			benefit:  "it then waits longer for a leader",
+			tradeOff: queuesGrow,
 		},
 		{
-			events: events{wait.StaleMetadata, wait.RequestTimeout}, ways: ways{way.RetriesExhausted, way.NeverAppended}, scope: ofProducer,
-			when: func(t *target) bool { return producerRules(t).OnlyOnTimer },
-			key:  "config.metadata.max.age.ms", unit: millis, ladder: down(2*second, 1*second, 250*ms),
-			benefit: "it finds a new leader sooner", tradeOff: "more metadata requests, also while nothing fails",
+			events:   events{wait.StaleMetadata, wait.RequestTimeout},
+			ways:     ways{way.RetriesExhausted, way.NeverAppended},
+			scope:    ofProducer,
+			when:     func(t *target) bool { return producerRules(t).OnlyOnTimer },
+			key:      "config.metadata.max.age.ms",
+			unit:     millis,
+			ladder:   down(2*second, 1*second, 250*ms),
+			benefit:  "it finds a new leader sooner",
+			tradeOff: "more metadata requests, also while nothing fails",
 		},
 		{
 			events: events{wait.StaleMetadata}, scope: ofProducer, when: func(t *target) bool {
@@ -75,11 +91,14 @@ func libraryProducerSettings() []setting {
 			benefit: "it finds a new leader sooner", tradeOff: "more connection attempts during an outage",
 		},
 		{
-			events: events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch}, scope: ofProducer,
-			when: func(t *target) bool { return t.producer.Config.Library.BatchRecords > 0 },
-			key:  "config." + kafkaconfig.BatchRecordsSetting, ladder: up(100, 500, 2000, 10000).first(3),
-			current: func(t *target) float64 { return float64(t.producer.Config.Library.BatchRecords) },
-			benefit: "each request then carries more records", tradeOff: "a batch takes longer to fill",
+			events:   events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch},
+			scope:    ofProducer,
+			when:     func(t *target) bool { return t.producer.Config.Library.BatchRecords > 0 },
+			key:      "config." + kafkaconfig.BatchRecordsSetting,
+			ladder:   up(100, 500, 2000, 10000).first(3),
+			current:  func(t *target) float64 { return float64(t.producer.Config.Library.BatchRecords) },
+			benefit:  "each request then carries more records",
+			tradeOff: "a batch takes longer to fill",
 		},
 	}
 }
@@ -96,8 +115,12 @@ func commitsInEachCall(t *target) bool { return t.group.Config.Library.CommitsEa
 func libraryCommitSettings() []setting {
 	return []setting{
 		{
-			events: events{wait.SyncCommit}, scope: ofGroup, when: commitsInEachCall,
-			key: "config.auto.commit.interval.ms", unit: millis, ladder: up(1 * second),
+			events: events{wait.SyncCommit},
+			scope:  ofGroup,
+			when:   commitsInEachCall,
+			key:    "config.auto.commit.interval.ms",
+			unit:   millis,
+			ladder: up(1 * second),
 			with: func(t *target, _ value) overrides {
 				if t.group.SkipsRecordsByDefault() { // Otherwise a crash would skip more records than before.
 					return overrides{t.set("commit", "after_each_poll")}
@@ -111,7 +134,8 @@ func libraryCommitSettings() []setting {
 				return "set {key} to {to} for {target}"
 			},
 			namedKeys: []string{"commit"},
-			benefit:   "commits are then sent in the background", tradeOff: "a crash repeats the records since the last commit",
+			benefit:   "commits are then sent in the background",
+			tradeOff:  "a crash repeats the records since the last commit",
 		},
 		{
 			events: events{wait.SyncCommit}, scope: ofGroup,
@@ -123,7 +147,9 @@ func libraryCommitSettings() []setting {
 			benefit: "the library then commits once per fetched batch", tradeOff: "a crash repeats up to one batch",
 		},
 		{
-			ways: ways{way.CommittedBeforeProcessing, way.StoredBeforeProcessing}, scope: ofGroup, when: commitsEarlyByDefault,
+			ways:   ways{way.CommittedBeforeProcessing, way.StoredBeforeProcessing},
+			scope:  ofGroup,
+			when:   commitsEarlyByDefault,
 			ladder: to("after_each_poll"),
 			with: func(t *target, v value) overrides {
 				if t.group.Delivery == scenario.AtMostOnce {
@@ -141,20 +167,32 @@ func libraryGroupSettings() []setting {
 	rebalanceTimeout := func(t *target) float64 { return t.group.Config.Library.RebalanceTimeout.Seconds() }
 	return []setting{
 		{
-			events: evictions(), ways: ways{way.SessionExpired}, scope: ofGroup, when: heartbeatsBetweenRecords,
-			key: "config.session.timeout.ms", unit: millis, ladder: times(2, 4, 10),
+			events: evictions(),
+			ways:   ways{way.SessionExpired},
+			scope:  ofGroup,
+			when:   heartbeatsBetweenRecords,
+			key:    "config.session.timeout.ms",
+			unit:   millis,
+			ladder: times(2, 4, 10),
 			with: func(t *target, v value) overrides {
 				if rebalanceTimeout(t) < v.number { // A busy consumer does not rejoin either.
 					return overrides{t.override("config."+kafkaconfig.RebalanceTimeoutSetting, millis, v)}
 				}
 				return nil
 			},
-			benefit: "a slow record then finishes within the session", tradeOff: "the partitions of a dead consumer wait longer",
+			benefit:  "a slow record then finishes within the session",
+			tradeOff: "the partitions of a dead consumer wait longer",
 		},
 		{
-			ways: ways{way.RebalanceTimeout}, scope: ofGroup, when: func(t *target) bool { return rebalanceTimeout(t) > 0 },
-			key: "config." + kafkaconfig.RebalanceTimeoutSetting, unit: millis, current: rebalanceTimeout, ladder: times(2, 4, 10),
-			benefit: "a busy consumer then rejoins in time", tradeOff: "rebalances wait longer for busy or hung consumers",
+			ways:     ways{way.RebalanceTimeout},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return rebalanceTimeout(t) > 0 },
+			key:      "config." + kafkaconfig.RebalanceTimeoutSetting,
+			unit:     millis,
+			current:  rebalanceTimeout,
+			ladder:   times(2, 4, 10),
+			benefit:  "a busy consumer then rejoins in time",
+			tradeOff: "rebalances wait longer for busy or hung consumers",
 		},
 		{
 			events: events{wait.StaleMetadata}, scope: ofGroup,
@@ -163,9 +201,14 @@ func libraryGroupSettings() []setting {
 			benefit: "its consumers find a new leader sooner", tradeOff: "more metadata requests during an outage",
 		},
 		{
-			events: events{wait.RequestTimeout}, scope: ofGroup, when: func(t *target) bool { return consumerRules(t).TimesOutAtMaxWait },
-			key: "config.fetch.max.wait.ms", unit: millis, ladder: down(5*second, 2*second),
-			benefit: "its consumers stop waiting for an unresponsive broker sooner", tradeOff: "slow fetches time out and are repeated",
+			events:   events{wait.RequestTimeout},
+			scope:    ofGroup,
+			when:     func(t *target) bool { return consumerRules(t).TimesOutAtMaxWait },
+			key:      "config.fetch.max.wait.ms",
+			unit:     millis,
+			ladder:   down(5*second, 2*second),
+			benefit:  "its consumers stop waiting for an unresponsive broker sooner",
+			tradeOff: "slow fetches time out and are repeated",
 		},
 	}
 }

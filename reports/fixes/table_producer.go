@@ -34,56 +34,90 @@ func batchingSettings() []setting {
 			key: "config.linger.ms", unit: millis, ladder: down(500*ms, 100*ms, 20*ms, 5*ms),
 			benefit: "batches are sent sooner", tradeOff: "smaller batches and more requests",
 		},
-		{ // A mirror holds its records while it lingers. Up to the 100 ms of Kafka Streams, its round trips take about as long.
-			ways: ways{way.NotMirrored}, scope: ofProducer, when: func(t *target) bool { return t.producer.Config.Linger > 100*time.Millisecond },
-			key: "config.linger.ms", unit: millis, ladder: down(100*ms, 20*ms, 5*ms),
-			benefit: "records reach the other cluster sooner", tradeOff: "smaller batches and more requests",
+		// A mirror holds its records while it lingers. Up to the 100 ms of Kafka Streams, its round
+		// trips take about as long.
+		{
+			ways:     ways{way.NotMirrored},
+			scope:    ofProducer,
+			when:     func(t *target) bool { return t.producer.Config.Linger > 100*time.Millisecond },
+			key:      "config.linger.ms",
+			unit:     millis,
+			ladder:   down(100*ms, 20*ms, 5*ms),
+			benefit:  "records reach the other cluster sooner",
+			tradeOff: "smaller batches and more requests",
 		},
 		{
 			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
 			key: "config.linger.ms", unit: millis,
-			ladder:  up(20*ms, 50*ms, 100*ms, 200*ms).where(func(t *target, n float64) bool { return n <= t.maxDelay/2 }),
+			ladder: up(20*ms, 50*ms, 100*ms, 200*ms).where(func(t *target, n float64) bool {
+				return n <= t.maxDelay/2
+			}),
 			benefit: "each request then carries more records", tradeOff: "each record waits longer for its batch",
 		},
 		{
-			events: events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch}, scope: ofProducer,
-			key: "config.batch.size", unit: bytes, ladder: up(16*kib, 64*kib, 256*kib, 512*kib),
-			benefit: "each request then carries more records", tradeOff: "more memory in the producers",
+			events:   events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch},
+			scope:    ofProducer,
+			key:      "config.batch.size",
+			unit:     bytes,
+			ladder:   up(16*kib, 64*kib, 256*kib, 512*kib),
+			benefit:  "each request then carries more records",
+			tradeOff: "more memory in the producers",
 		},
 		{
-			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
-			when: func(t *target) bool { return t.producer.Config.Idempotence && !t.rejects(maxInFlight, "5") },
-			key:  "config." + maxInFlight, ladder: up(5),
-			benefit: "requests no longer wait for each other's round trips", tradeOff: "more requests to repeat after an error",
+			events:   events{wait.EarlierRequests, wait.RoundTrip},
+			scope:    ofProducer,
+			when:     func(t *target) bool { return t.producer.Config.Idempotence && !t.rejects(maxInFlight, "5") },
+			key:      "config." + maxInFlight,
+			ladder:   up(5),
+			benefit:  "requests no longer wait for each other's round trips",
+			tradeOff: "more requests to repeat after an error",
 		},
 		{
-			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
-			when: func(t *target) bool { return !t.producer.Config.Idempotence },
-			key:  "config." + maxInFlight, ladder: up(5),
-			benefit: "requests no longer wait for each other's round trips", weakens: "without idempotence, a retry can reorder records",
+			events:  events{wait.EarlierRequests, wait.RoundTrip},
+			scope:   ofProducer,
+			when:    func(t *target) bool { return !t.producer.Config.Idempotence },
+			key:     "config." + maxInFlight,
+			ladder:  up(5),
+			benefit: "requests no longer wait for each other's round trips",
+			weakens: "without idempotence, a retry can reorder records",
 		},
 		{
-			reasons: reasons{wait.Connection, wait.Link}, metrics: metrics{metricname.ProduceRate}, scope: ofProducer,
+			reasons: reasons{wait.Connection, wait.Link},
+			metrics: metrics{metricname.ProduceRate},
+			scope:   ofProducer,
 			when: func(t *target) bool {
 				return t.producer.Rate.Shape != 0 || t.producer.Arrivals == scenario.SendAfterAck
 			},
-			key: "instances", current: func(t *target) float64 { return float64(t.producer.Instances) }, ladder: times(2, 4, 8),
-			action: "run {to} instances of {target} instead of {from}", benefit: "each has its own connections",
-			tradeOff: "more instances to run", isPaid: true,
+			key:      "instances",
+			current:  func(t *target) float64 { return float64(t.producer.Instances) },
+			ladder:   times(2, 4, 8),
+			action:   "run {to} instances of {target} instead of {from}",
+			benefit:  "each has its own connections",
+			tradeOff: "more instances to run",
+			isPaid:   true,
 		},
 		{
-			events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica}, scope: ofProducer,
+			events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica},
+			scope:  ofProducer,
 			when: func(t *target) bool {
 				return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable &&
 					!t.producer.Client.HasOwnNames() // Those libraries have no partitioner that observes the brokers.
 			},
-			key: "partitioner", ladder: to("avoid_unavailable"), action: "use the avoid_unavailable partitioner for {target}",
-			benefit: "records without a key go to responsive partitions", tradeOff: "uneven load on the partitions",
+			key:      "partitioner",
+			ladder:   to("avoid_unavailable"),
+			action:   "use the avoid_unavailable partitioner for {target}",
+			benefit:  "records without a key go to responsive partitions",
+			tradeOff: "uneven load on the partitions",
 		},
 		{
-			reasons: reasons{wait.Processing, wait.BrokerDisk, wait.BrokerCPU, wait.Link}, scope: ofProducer, when: canSpreadRecords,
-			key: "keys", ladder: to("none"), action: "remove the record keys of {target}",
-			benefit: "records then avoid hot and slow partitions", weakens: "related records lose their order",
+			reasons: reasons{wait.Processing, wait.BrokerDisk, wait.BrokerCPU, wait.Link},
+			scope:   ofProducer,
+			when:    canSpreadRecords,
+			key:     "keys",
+			ladder:  to("none"),
+			action:  "remove the record keys of {target}",
+			benefit: "records then avoid hot and slow partitions",
+			weakens: "related records lose their order",
 		},
 	}
 }
@@ -91,7 +125,9 @@ func batchingSettings() []setting {
 // canSpreadRecords reports whether a producer has keys that tie its records to hot or slow partitions, and that no
 // topic requires. A compacted topic rejects records without a key (LogValidator.validateKey).
 func canSpreadRecords(t *target) bool {
-	for i, isWritten := range t.spec.TopicsReceivingRecords(func(i int) bool { return t.spec.Producers[i].Name == t.name }) {
+	for i, isWritten := range t.spec.TopicsReceivingRecords(func(i int) bool {
+		return t.spec.Producers[i].Name == t.name
+	}) {
 		if isWritten && t.spec.Topics[i].Config.IsCompacted() {
 			return false
 		}
@@ -110,15 +146,24 @@ func producerTimeoutSettings() []setting {
 			benefit: "it stops waiting for an unresponsive broker sooner", tradeOff: retriesDuplicate,
 		},
 		{
-			events: events{wait.RequestTimeout, wait.StaleMetadata}, scope: ofProducer,
-			key: "config.socket.connection.setup.timeout.ms", unit: millis, ladder: down(2 * second),
-			benefit: "it gives up connecting to a dead broker sooner", tradeOff: "connections over a slow network fail more often",
+			events:   events{wait.RequestTimeout, wait.StaleMetadata},
+			scope:    ofProducer,
+			key:      "config.socket.connection.setup.timeout.ms",
+			unit:     millis,
+			ladder:   down(2 * second),
+			benefit:  "it gives up connecting to a dead broker sooner",
+			tradeOff: "connections over a slow network fail more often",
 		},
 		{
-			events: events{wait.StaleMetadata, wait.LeaderFailover}, scope: ofProducer, when: hasSetting("metadata_min_age"),
-			key: "client_options.metadata_min_age", unit: duration, ladder: down(1*second, 250*ms),
-			current: func(t *target) float64 { return t.producer.Config.MetadataMinAge.Seconds() },
-			benefit: "it finds a new leader sooner", tradeOff: "more metadata requests during an outage",
+			events:   events{wait.StaleMetadata, wait.LeaderFailover},
+			scope:    ofProducer,
+			when:     hasSetting("metadata_min_age"),
+			key:      "client_options.metadata_min_age",
+			unit:     duration,
+			ladder:   down(1*second, 250*ms),
+			current:  func(t *target) float64 { return t.producer.Config.MetadataMinAge.Seconds() },
+			benefit:  "it finds a new leader sooner",
+			tradeOff: "more metadata requests during an outage",
 		},
 		{
 			events: events{wait.StaleMetadata}, scope: ofProducer,
@@ -126,31 +171,54 @@ func producerTimeoutSettings() []setting {
 			benefit: "it tries the new leader sooner", tradeOff: "more retries during an outage",
 		},
 		{
-			ways: ways{way.SentAgain, way.SentAgainDespiteIdempotence}, scope: ofProducer,
-			key: "config.request.timeout.ms", unit: millis, ladder: up(10*second, 30*second, 60*second),
-			benefit: "slow requests are not retried", tradeOff: "the producer takes longer to detect an unresponsive broker",
+			ways:     ways{way.SentAgain, way.SentAgainDespiteIdempotence},
+			scope:    ofProducer,
+			key:      "config.request.timeout.ms",
+			unit:     millis,
+			ladder:   up(10*second, 30*second, 60*second),
+			benefit:  "slow requests are not retried",
+			tradeOff: "the producer takes longer to detect an unresponsive broker",
 		},
 		{
-			ways: ways{way.RetriesExhausted}, scope: ofProducer, when: hasDeliveryTimeout, key: "config.retries", ladder: up(math.MaxInt32),
-			action: "leave <retries> unlimited for {target}", benefit: "the delivery timeout is then the only limit",
+			ways:     ways{way.RetriesExhausted},
+			scope:    ofProducer,
+			when:     hasDeliveryTimeout,
+			key:      "config.retries",
+			ladder:   up(math.MaxInt32),
+			action:   "leave <retries> unlimited for {target}",
+			benefit:  "the delivery timeout is then the only limit",
 			tradeOff: "failures are reported later, and the producer's buffer can fill up in the meantime",
 		},
 		{ // An upgrade is more work than a setting, so it follows the row for retries.
-			ways: ways{way.RetriesExhausted, way.DeliveryTimeout}, scope: ofProducer,
+			ways:  ways{way.RetriesExhausted, way.DeliveryTimeout},
+			scope: ofProducer,
 			when: func(t *target) bool {
 				return t.producer.Client == scenario.KafkaPython && t.lacks("config.delivery.timeout.ms")
 			},
-			key: "client_version", ladder: to("2.2.0"), action: "upgrade kafka-python to {to} or later for {target}",
-			benefit: "it then retries for delivery_timeout_ms", tradeOff: "failures are reported later, and records accumulate in the producer's memory until then",
+			key:      "client_version",
+			ladder:   to("2.2.0"),
+			action:   "upgrade kafka-python to {to} or later for {target}",
+			benefit:  "it then retries for delivery_timeout_ms",
+			tradeOff: "failures are reported later, and records accumulate in the producer's memory until then",
 		},
 		{
-			events: events{wait.OutOfOrderBatches}, ways: ways{way.OutOfOrderSequence}, metrics: metrics{metricname.RecordsOutOfOrder},
-			scope: ofProducer, when: func(t *target) bool { return len(t.spec.Faults) > 0 }, // Only retries reorder batches.
-			key: "config." + maxInFlight, ladder: down(1),
-			benefit: "batches then cannot overtake each other", tradeOff: "lower throughput, especially with long round trips",
+			events:  events{wait.OutOfOrderBatches},
+			ways:    ways{way.OutOfOrderSequence},
+			metrics: metrics{metricname.RecordsOutOfOrder},
+			// Only retries reorder batches.
+			scope:    ofProducer,
+			when:     func(t *target) bool { return len(t.spec.Faults) > 0 },
+			key:      "config." + maxInFlight,
+			ladder:   down(1),
+			benefit:  "batches then cannot overtake each other",
+			tradeOff: "lower throughput, especially with long round trips",
 		},
 		{
-			ways: ways{way.FalseDuplicate}, scope: ofProducer, key: "config.delivery.timeout.ms", unit: millis, ladder: up(24 * hour),
+			ways:     ways{way.FalseDuplicate},
+			scope:    ofProducer,
+			key:      "config.delivery.timeout.ms",
+			unit:     millis,
+			ladder:   up(24 * hour),
 			benefit:  "batches then do not expire, so their sequence numbers are not reused",
 			tradeOff: "the producer's buffer must hold all records for the whole outage",
 		},
@@ -172,26 +240,37 @@ func outboxSettings() []setting {
 			when: func(t *target) bool {
 				return !t.producer.HasOutbox && t.producer.Arrivals.IsOpenLoop() && when(t.producer)
 			},
-			action:   "keep the records of {target} in an outbox table until they are acknowledged",
-			benefit:  "a crash or a failed send then only delays them",
-			tradeOff: "a database write for each record, and consumers must tolerate the records that the relay repeats",
+			action:  "keep the records of {target} in an outbox table until they are acknowledged",
+			benefit: "a crash or a failed send then only delays them",
+			tradeOff: "a database write for each record, and consumers must tolerate the records that the " +
+				"relay repeats",
 		}
 	}
 	return []setting{
-		addOutbox(ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction}, func(*scenario.Producer) bool { return true }),
+		addOutbox(ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction}, func(*scenario.Producer) bool {
+			return true
+		}),
 		// No timeout or buffer saves the records that wait for a cluster from which their producer has failed over.
-		addOutbox(ways{way.FullBuffer, way.DeliveryTimeout}, func(p *scenario.Producer) bool { return p.Standby != nil }),
+		addOutbox(ways{way.FullBuffer, way.DeliveryTimeout}, func(p *scenario.Producer) bool {
+			return p.Standby != nil
+		}),
 		{
-			events: events{wait.RelayRepeat}, ways: ways{way.RelayedAgain}, scope: ofProducer,
-			when: func(t *target) bool { return t.producer.CheckpointInterval > 0 },
-			key:  "checkpoint_interval", unit: duration, ladder: down(10*second, 1*second),
-			current: func(t *target) float64 { return t.producer.CheckpointInterval.Seconds() },
-			benefit: "a crash repeats only the records since the last checkpoint", tradeOff: "the relay writes its position more often",
+			events:   events{wait.RelayRepeat},
+			ways:     ways{way.RelayedAgain},
+			scope:    ofProducer,
+			when:     func(t *target) bool { return t.producer.CheckpointInterval > 0 },
+			key:      "checkpoint_interval",
+			unit:     duration,
+			ladder:   down(10*second, 1*second),
+			current:  func(t *target) float64 { return t.producer.CheckpointInterval.Seconds() },
+			benefit:  "a crash repeats only the records since the last checkpoint",
+			tradeOff: "the relay writes its position more often",
 		},
 		{
 			events: events{wait.RelayDown}, scope: ofProducer, key: "zones", ladder: to("all"),
 			when: func(t *target) bool {
-				return t.producer.Instances > 1 && len(t.producer.Zones) > 0 && len(t.producer.Zones) < len(t.cluster.Racks())
+				return t.producer.Instances > 1 && len(t.producer.Zones) > 0 &&
+					len(t.producer.Zones) < len(t.cluster.Racks())
 			},
 			action: "spread the instances of {target} over all zones", tradeOff: "more traffic between zones",
 		},
@@ -220,13 +299,17 @@ func producerBufferSettings() []setting {
 			benefit: "the buffer then holds the records of the stall", tradeOff: largerBuffer,
 		},
 		{
-			events: events{wait.FailedForwarding}, ways: ways{way.DeliveryTimeout, way.FullBuffer, way.FailedTransaction}, scope: ofProducer,
-			key: "config.delivery.timeout.ms", unit: millis,
+			events: events{wait.FailedForwarding},
+			ways:   ways{way.DeliveryTimeout, way.FullBuffer, way.FailedTransaction},
+			scope:  ofProducer,
+			key:    "config.delivery.timeout.ms",
+			unit:   millis,
 			ladder: up(30*second, 1*minute, 2*minute, 5*minute, 15*minute, 30*minute, 1*hour, 2*hour).first(5),
 			with: func(t *target, v value) overrides {
 				return bufferForOutage(t, min(v.number, t.spec.Duration.Seconds()))
 			},
-			benefit: "records then outlast the outage", tradeOff: "failures are reported later, and the buffer must hold the records until then",
+			benefit:  "records then outlast the outage",
+			tradeOff: "failures are reported later, and the buffer must hold the records until then",
 		},
 		{
 			ways: ways{way.FullBuffer, way.NoMetadata}, scope: ofProducer, when: hasSetting("max.block.ms"),
@@ -298,8 +381,12 @@ func durabilitySettings() []setting {
 	}
 	return []setting{
 		{
-			ways: leaderLoss, metrics: lossRisk(), scope: ofProducer,
-			when: func(t *target) bool { return len(durableWrites(t, value{})) > 0 }, ladder: to("all"), with: durableWrites,
+			ways:         leaderLoss,
+			metrics:      lossRisk(),
+			scope:        ofProducer,
+			when:         func(t *target) bool { return len(durableWrites(t, value{})) > 0 },
+			ladder:       to("all"),
+			with:         durableWrites,
 			actionFor:    describeDurableWrites,
 			namedKeys:    []string{"acks", "min.insync.replicas", "replication_factor"},
 			benefit:      "records are replicated before they are acknowledged",
@@ -307,29 +394,42 @@ func durabilitySettings() []setting {
 			acksTradeOff: waitsForReplicas,
 		},
 		{
-			ways: ways{way.UncleanElection, way.OffsetsReused}, metrics: lossRisk(), scope: ofTopic,
-			when: func(t *target) bool { return t.topic.Config.UncleanElection },
-			key:  "config.unclean.leader.election.enable", ladder: to("false"),
-			benefit: "only a replica with all acknowledged records can become the leader", tradeOff: "a partition stays offline while its ISR is down",
+			ways:     ways{way.UncleanElection, way.OffsetsReused},
+			metrics:  lossRisk(),
+			scope:    ofTopic,
+			when:     func(t *target) bool { return t.topic.Config.UncleanElection },
+			key:      "config.unclean.leader.election.enable",
+			ladder:   to("false"),
+			benefit:  "only a replica with all acknowledged records can become the leader",
+			tradeOff: "a partition stays offline while its ISR is down",
 		},
 		{
-			ways: ways{way.MachineLoss, way.LastKnownLeader}, scope: ofTopic, key: "config.flush.messages", ladder: down(1),
-			action: "set flush.messages=1 for {target}", benefit: "every append is flushed to disk before it is acknowledged",
+			ways:     ways{way.MachineLoss, way.LastKnownLeader},
+			scope:    ofTopic,
+			key:      "config.flush.messages",
+			ladder:   down(1),
+			action:   "set flush.messages=1 for {target}",
+			benefit:  "every append is flushed to disk before it is acknowledged",
 			tradeOff: "an fsync for each append on every replica",
 		},
 		{
 			ways: ways{way.MachineLoss, way.DiskLoss, way.LastKnownLeader}, metrics: lossRisk(), scope: ofTopic,
 			when: hasAutomaticAssignment, key: "replication_factor", current: replicationFactor, ladder: moreReplicas,
 			with: func(t *target, v value) overrides {
-				return append(brokersFor(t, v), t.setNumber("config.min.insync.replicas", count, max(safeMinISR, v.number-1)))
+				return append(brokersFor(t, v),
+					t.setNumber("config.min.insync.replicas", count, max(safeMinISR, v.number-1)))
 			},
 			action:  "raise replication_factor of {target} from {from} to {to}, and min.insync.replicas with it",
 			benefit: "more brokers have each acknowledged record than fail together", tradeOff: extraReplica,
 		},
 		{
-			ways: ways{way.SentAgain, way.SentAgainToNewLeader}, metrics: metrics{metricname.RecordsOutOfOrder}, scope: ofProducer,
-			when: func(t *target) bool { return !t.producer.Config.Idempotence },
-			key:  "config.enable.idempotence", ladder: to("true"), with: idempotentWrites,
+			ways:         ways{way.SentAgain, way.SentAgainToNewLeader},
+			metrics:      metrics{metricname.RecordsOutOfOrder},
+			scope:        ofProducer,
+			when:         func(t *target) bool { return !t.producer.Config.Idempotence },
+			key:          "config.enable.idempotence",
+			ladder:       to("true"),
+			with:         idempotentWrites,
 			benefit:      "the leader recognizes a retried batch and discards it",
 			tradeOff:     "the brokers keep a little state for each producer",
 			acksTradeOff: "it requires <acks=all>, so " + waitsForReplicas,
@@ -353,7 +453,8 @@ func durableWrites(t *target, _ value) (all overrides) {
 	for _, topic := range t.topics() {
 		replicas := (value{number: safeReplicationFactor})
 		if topic.topic.ReplicationFactor < safeReplicationFactor && hasAutomaticAssignment(topic) {
-			all = append(append(all, topic.override("replication_factor", count, replicas)), brokersFor(topic, replicas)...)
+			all = append(append(all, topic.override("replication_factor", count, replicas)),
+				brokersFor(topic, replicas)...)
 		}
 		if topic.topic.Config.MinInsyncReplicas < safeMinISR {
 			all = append(all, topic.setNumber("config.min.insync.replicas", count, safeMinISR))
@@ -366,7 +467,9 @@ func durableWrites(t *target, _ value) (all overrides) {
 func describeDurableWrites(t *target) string {
 	var items []string
 	all := durableWrites(t, value{})
-	for _, item := range [][2]string{{"min.insync.replicas", "min.insync.replicas=2"}, {"replication_factor", "3 replicas"}} {
+	for _, item := range [][2]string{
+		{"min.insync.replicas", "min.insync.replicas=2"}, {"replication_factor", "3 replicas"},
+	} {
 		if setsKey(all, item[0]) {
 			items = append(items, item[1])
 		}
@@ -386,9 +489,12 @@ func idempotentWrites(t *target, _ value) (all overrides) {
 		all = overrides{t.set("config.acks", "all")}
 	}
 	switch {
-	case t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "2") && !t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "1"):
+	case t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "2") &&
+		!t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "1"):
 		all = append(all, t.setNumber("config."+maxInFlight, count, 1))
-	case t.producer.Config.MaxInFlight > maxIdempotentRequests && kafkaconfig.HasSetting(t.producer.Settings, maxInFlight): // A library lowers its own default.
+	case t.producer.Config.MaxInFlight > maxIdempotentRequests &&
+		kafkaconfig.HasSetting(t.producer.Settings, maxInFlight):
+		// A library lowers its own default.
 		all = append(all, t.setNumber("config."+maxInFlight, count, maxIdempotentRequests))
 	}
 	return all
@@ -399,22 +505,35 @@ func transactionSettings() []setting {
 	every := func(t *target) float64 { return t.producer.CommitEvery.Seconds() }
 	return []setting{
 		{
-			events: events{wait.OpenTransaction}, ways: ways{way.TransactionTimeout, way.AbandonedTransaction}, scope: ofProducer,
-			when: isTransactional, key: "transactions.every", unit: duration, current: every,
+			events:   events{wait.OpenTransaction},
+			ways:     ways{way.TransactionTimeout, way.AbandonedTransaction},
+			scope:    ofProducer,
+			when:     isTransactional,
+			key:      "transactions.every",
+			unit:     duration,
+			current:  every,
 			ladder:   down(30*second, 10*second, 5*second, 1*second, 500*ms, 100*ms, 20*ms).first(4),
 			action:   "commit transactions every {to} instead of every {from} for {target}",
 			tradeOff: "more requests to the transaction coordinator",
 		},
 		{
-			events: events{wait.OpenTransaction}, scope: ofProducer, when: isTransactional,
-			key: "config.transaction.timeout.ms", unit: millis,
-			ladder:  down(60*second, 30*second, 10*second, 5*second).where(func(t *target, n float64) bool { return n >= 2*every(t) }),
-			benefit: "an abandoned transaction is aborted sooner", tradeOff: "a healthy transaction that takes longer is aborted too",
+			events: events{wait.OpenTransaction},
+			scope:  ofProducer,
+			when:   isTransactional,
+			key:    "config.transaction.timeout.ms",
+			unit:   millis,
+			ladder: down(60*second, 30*second, 10*second, 5*second).where(func(t *target, n float64) bool {
+				return n >= 2*every(t)
+			}),
+			benefit:  "an abandoned transaction is aborted sooner",
+			tradeOff: "a healthy transaction that takes longer is aborted too",
 		},
 		{
 			events: events{wait.TransactionCommit}, scope: ofProducer, when: isTransactional,
 			key: "transactions.every", unit: duration, current: every,
-			ladder:   up(100*ms, 500*ms, 1*second, 5*second).where(func(t *target, n float64) bool { return n <= t.maxDelay/2 }),
+			ladder: up(100*ms, 500*ms, 1*second, 5*second).where(func(t *target, n float64) bool {
+				return n <= t.maxDelay/2
+			}),
 			action:   "commit transactions every {to} instead of every {from} for {target}",
 			tradeOff: "read_committed consumers get each record later",
 		},

@@ -38,12 +38,17 @@ func brokerLoadSettings() []setting {
 			benefit: "the brokers then handle fewer bytes", tradeOff: compression,
 		},
 		{
-			reasons: brokerResources(), scope: ofNeighbour, key: "config.producer_byte_rate", unit: byteRate,
+			reasons: brokerResources(),
+			scope:   ofNeighbour,
+			key:     "config.producer_byte_rate",
+			unit:    byteRate,
 			current: func(t *target) float64 {
 				return peakByteRate(t.spec, t.producer) / float64(len(t.cluster.InitialBrokers()))
 			},
-			ladder: times(0.75, 0.5, 0.25, 0.1), action: "limit {target} to {to} per broker with a quota",
-			benefit: "its traffic then leaves room for others", tradeOff: "its own records wait, and it must be able to buffer them",
+			ladder:   times(0.75, 0.5, 0.25, 0.1),
+			action:   "limit {target} to {to} per broker with a quota",
+			benefit:  "its traffic then leaves room for others",
+			tradeOff: "its own records wait, and it must be able to buffer them",
 		},
 		{
 			reasons: brokerResources(), scope: ofBusyGroup, key: "config.consumer_byte_rate", unit: byteRate,
@@ -57,30 +62,48 @@ func brokerLoadSettings() []setting {
 			benefit: "the brokers then handle fewer requests", tradeOff: "each record waits longer for its batch",
 		},
 		{
-			events: events{wait.CPUBusy}, scope: ofCluster, key: "config.num.network.threads", ladder: threadsUpToCores(),
-			benefit: "the brokers then use more of their cores", tradeOff: "more threads on each broker",
+			events:   events{wait.CPUBusy},
+			scope:    ofCluster,
+			key:      "config.num.network.threads",
+			ladder:   threadsUpToCores(),
+			benefit:  "the brokers then use more of their cores",
+			tradeOff: "more threads on each broker",
 		},
 		{
 			events: events{wait.CPUBusy}, scope: ofCluster, key: "config.num.io.threads", ladder: threadsUpToCores(),
 			benefit: "the brokers then use more of their cores", tradeOff: "more threads on each broker",
 		},
 		{
-			events: events{wait.Throttled, wait.SocketBuffer, wait.PacketLoss}, scope: ofProducer, when: isCompressible,
-			key: "config.compression.type", ladder: to("lz4", "zstd"), benefit: "it then sends fewer bytes", tradeOff: compression,
+			events:   events{wait.Throttled, wait.SocketBuffer, wait.PacketLoss},
+			scope:    ofProducer,
+			when:     isCompressible,
+			key:      "config.compression.type",
+			ladder:   to("lz4", "zstd"),
+			benefit:  "it then sends fewer bytes",
+			tradeOff: compression,
 		},
 		{
-			events: events{wait.DiskBusy, wait.FollowerFetch}, scope: ofTopic, key: "config.flush.messages",
-			when: func(t *target) bool { return t.topic.Config.FlushMessages < unlimited }, ladder: to(kafkaconfig.JavaLongMaxText),
-			action: "remove flush.messages from {target}", benefit: "appends no longer wait for an fsync", losesRecords: true,
-			weakens: "acknowledged records are lost if all replicas lose power together",
+			events:       events{wait.DiskBusy, wait.FollowerFetch},
+			scope:        ofTopic,
+			key:          "config.flush.messages",
+			when:         func(t *target) bool { return t.topic.Config.FlushMessages < unlimited },
+			ladder:       to(kafkaconfig.JavaLongMaxText),
+			action:       "remove flush.messages from {target}",
+			benefit:      "appends no longer wait for an fsync",
+			losesRecords: true,
+			weakens:      "acknowledged records are lost if all replicas lose power together",
 		},
 		{
-			metrics: metrics{metricname.NetworkCrossZone}, scope: ofGroup, when: func(t *target) bool { return t.group.Config.Rack == "" },
-			key: "config.client.rack", ladder: to(kafkaconfig.OwnRack),
+			metrics: metrics{metricname.NetworkCrossZone},
+			scope:   ofGroup,
+			when:    func(t *target) bool { return t.group.Config.Rack == "" },
+			key:     "config.client.rack",
+			ladder:  to(kafkaconfig.OwnRack),
 			with: func(t *target, _ value) overrides {
 				return overrides{t.brokers().set("config.replica.selector.class", kafkaconfig.RackAwareReplicaSelector)}
 			},
-			action: "let {target} fetch from the replica in its own zone", tradeOff: "records arrive slightly later",
+			action:   "let {target} fetch from the replica in its own zone",
+			tradeOff: "records arrive slightly later",
 		},
 	}
 }
@@ -94,48 +117,87 @@ func hardwareSettings() []setting {
 	load := slices.Concat(loadMetrics(), copyMetrics())
 	return []setting{
 		{
-			events: fullDisks(), metrics: diskMetrics(), scope: ofCluster,
-			key: "hardware.disk", unit: diskSize, current: func(t *target) float64 { return float64(t.hardware().Disk) },
-			ladder: times(1.25, 1.5, 2, 2.5, 3, 4, 8), action: "use disks of {to} instead of {from} for {target}",
-			benefit: "all retained data then fits", tradeOff: "more storage to pay for", isPaid: true,
+			events:   fullDisks(),
+			metrics:  diskMetrics(),
+			scope:    ofCluster,
+			key:      "hardware.disk",
+			unit:     diskSize,
+			current:  func(t *target) float64 { return float64(t.hardware().Disk) },
+			ladder:   times(1.25, 1.5, 2, 2.5, 3, 4, 8),
+			action:   "use disks of {to} instead of {from} for {target}",
+			benefit:  "all retained data then fits",
+			tradeOff: "more storage to pay for",
+			isPaid:   true,
 		},
 		{
-			events: events{wait.DiskBusy}, metrics: append(copyMetrics(), metricname.CompactionBacklog, metricname.CleanerUtilization), scope: ofCluster,
-			key: "hardware.disk_write", unit: byteRate, current: func(t *target) float64 { return float64(t.hardware().DiskWrite) },
-			ladder: times(1.5, 2, 4, 8, 16).where(func(t *target, n float64) bool { return n <= maxDiskThroughput(t.hardware()) }),
+			events:  events{wait.DiskBusy},
+			metrics: append(copyMetrics(), metricname.CompactionBacklog, metricname.CleanerUtilization),
+			scope:   ofCluster,
+			key:     "hardware.disk_write",
+			unit:    byteRate,
+			current: func(t *target) float64 { return float64(t.hardware().DiskWrite) },
+			ladder: times(1.5, 2, 4, 8, 16).where(func(t *target, n float64) bool {
+				return n <= maxDiskThroughput(t.hardware())
+			}),
 			with: func(t *target, v value) overrides {
 				if float64(t.hardware().DiskRead) < v.number {
 					return overrides{t.override("hardware.disk_read", byteRate, v)}
 				}
 				return nil
 			},
-			action: "raise the disk throughput of {target} from {from} to {to}", tradeOff: "faster disks to pay for", isPaid: true,
+			action:   "raise the disk throughput of {target} from {from} to {to}",
+			tradeOff: "faster disks to pay for",
+			isPaid:   true,
 		},
 		{
-			events: events{wait.CPUBusy}, scope: ofCluster,
+			events: events{wait.CPUBusy},
+			scope:  ofCluster,
 			when: func(t *target) bool {
 				return isCustom(t, func(h *scenario.Hardware) float64 { return float64(h.Cores) })
 			},
-			key: "hardware.cores", current: func(t *target) float64 { return float64(t.hardware().Cores) }, ladder: times(2, 4, 8),
-			action: "give the brokers of {target} {to} cores instead of {from}", tradeOff: morePay, isPaid: true,
+			key:      "hardware.cores",
+			current:  func(t *target) float64 { return float64(t.hardware().Cores) },
+			ladder:   times(2, 4, 8),
+			action:   "give the brokers of {target} {to} cores instead of {from}",
+			tradeOff: morePay,
+			isPaid:   true,
 		},
 		{
-			events: events{wait.NetworkBusy}, metrics: copyMetrics(), scope: ofCluster,
+			events:  events{wait.NetworkBusy},
+			metrics: copyMetrics(),
+			scope:   ofCluster,
 			when: func(t *target) bool {
 				return isCustom(t, func(h *scenario.Hardware) float64 { return float64(h.NetworkBase) })
 			},
-			key: "hardware.network", unit: byteRate, current: func(t *target) float64 { return float64(t.hardware().NetworkBase) },
-			ladder: times(2, 4, 8), action: "give the brokers of {target} a network of {to} instead of {from}", tradeOff: morePay, isPaid: true,
+			key:      "hardware.network",
+			unit:     byteRate,
+			current:  func(t *target) float64 { return float64(t.hardware().NetworkBase) },
+			ladder:   times(2, 4, 8),
+			action:   "give the brokers of {target} a network of {to} instead of {from}",
+			tradeOff: morePay,
+			isPaid:   true,
 		},
 		{
-			reasons: brokerResources(), metrics: load, scope: ofCluster, key: "hardware.profile", ladder: largerInstanceTypes,
-			action: "run the brokers of {target} on {to} instances", tradeOff: morePay, isPaid: true,
+			reasons:  brokerResources(),
+			metrics:  load,
+			scope:    ofCluster,
+			key:      "hardware.profile",
+			ladder:   largerInstanceTypes,
+			action:   "run the brokers of {target} on {to} instances",
+			tradeOff: morePay,
+			isPaid:   true,
 		},
 		{
-			reasons: brokerResources(), events: fullDisks(), metrics: slices.Concat(load, diskMetrics()), scope: ofCluster,
-			key: "brokers", current: func(t *target) float64 { return float64(len(t.cluster.InitialBrokers())) }, ladder: moreBrokers,
-			action: "run {to} brokers instead of {from} for {target}", tradeOff: "the partitions have to be reassigned to the new brokers",
-			isPaid: true,
+			reasons:  brokerResources(),
+			events:   fullDisks(),
+			metrics:  slices.Concat(load, diskMetrics()),
+			scope:    ofCluster,
+			key:      "brokers",
+			current:  func(t *target) float64 { return float64(len(t.cluster.InitialBrokers())) },
+			ladder:   moreBrokers,
+			action:   "run {to} brokers instead of {from} for {target}",
+			tradeOff: "the partitions have to be reassigned to the new brokers",
+			isPaid:   true,
 		},
 	}
 }
@@ -187,7 +249,8 @@ func moreBrokers(t *target, from float64, _ valueUnit) (values []value) {
 }
 
 func cleanerSettings() []setting {
-	backlog := append(diskMetrics(), metricname.CompactionSize, metricname.CompactionBacklog, metricname.CleanerUtilization,
+	backlog := append(diskMetrics(), metricname.CompactionSize, metricname.CompactionBacklog,
+		metricname.CleanerUtilization,
 		metricname.CleanerPasses, metricname.CleanerRead, metricname.CleanerWritten)
 	restoresAndDisks := append(fullDisks(), wait.UncleanedRestore)
 	compacts := func(t *target) bool { return t.spec.HasCompactedTopic() && t.cluster.Config.Cleaner.IsRunning() }
@@ -196,19 +259,31 @@ func cleanerSettings() []setting {
 	const moreCleaning = "the cleaner rewrites the logs more often"
 	return []setting{
 		{
-			events: events{wait.UncleanedRestore}, scope: ofChangelog, key: "config.segment.ms", unit: millis, ladder: down(1*hour, 10*minute),
-			benefit: "the cleaner never compacts the active segment, so it should be short", tradeOff: "more segments, and " + moreCleaning,
+			events:   events{wait.UncleanedRestore},
+			scope:    ofChangelog,
+			key:      "config.segment.ms",
+			unit:     millis,
+			ladder:   down(1*hour, 10*minute),
+			benefit:  "the cleaner never compacts the active segment, so it should be short",
+			tradeOff: "more segments, and " + moreCleaning,
 		},
 		{
-			events: events{wait.UncleanedRestore}, scope: ofChangelog, key: "config.min.cleanable.dirty.ratio", current: dirtyRatio,
-			ladder: down(0.2, 0.1), benefit: "the log is compacted sooner", tradeOff: moreCleaning,
+			events:   events{wait.UncleanedRestore},
+			scope:    ofChangelog,
+			key:      "config.min.cleanable.dirty.ratio",
+			current:  dirtyRatio,
+			ladder:   down(0.2, 0.1),
+			benefit:  "the log is compacted sooner",
+			tradeOff: moreCleaning,
 		},
 		{
 			events: restoresAndDisks, metrics: backlog, scope: ofCluster,
 			when: func(t *target) bool { return t.spec.HasCompactedTopic() && !t.cluster.Config.Cleaner.IsRunning() },
 			key:  "config.log.cleaner.enable", ladder: to("true"),
 			with: func(t *target, _ value) overrides {
-				return overrides{t.setNumber("config.log.cleaner.threads", count, max(1, float64(t.cluster.Config.Cleaner.Threads)))}
+				return overrides{
+					t.setNumber("config.log.cleaner.threads", count, max(1, float64(t.cluster.Config.Cleaner.Threads))),
+				}
 			},
 			action: "enable the log cleaner of {target}", tradeOff: "more disk traffic",
 		},
@@ -228,26 +303,47 @@ func cleanerSettings() []setting {
 			key: "config.log.cleaner.threads", ladder: times(2, 4, 8),
 			with: func(t *target, v value) overrides { // The threads share the buffer.
 				c := &t.cluster.Config.Cleaner
-				return overrides{t.setNumber("config.log.cleaner.dedupe.buffer.size", bytes, math.Round(float64(c.DedupeBuffer)*v.number/float64(c.Threads)))}
+				return overrides{
+					t.setNumber("config.log.cleaner.dedupe.buffer.size", bytes,
+						math.Round(float64(c.DedupeBuffer)*v.number/float64(c.Threads))),
+				}
 			},
 			tradeOff: "more CPU time, disk traffic and heap on each broker",
 		},
 		{
-			events: fullDisks(), metrics: append(diskMetrics(), metricname.CompactionSize), scope: ofLargeTopic, when: isCompacted,
-			key: "config.min.cleanable.dirty.ratio", current: dirtyRatio, ladder: down(0.2),
+			events:  fullDisks(),
+			metrics: append(diskMetrics(), metricname.CompactionSize),
+			scope:   ofLargeTopic,
+			when:    isCompacted,
+			key:     "config.min.cleanable.dirty.ratio",
+			current: dirtyRatio,
+			ladder:  down(0.2),
 			with: func(t *target, _ value) overrides {
-				return overrides{t.setNumber("config.segment.bytes", bytes, min(100*mib, float64(t.topic.Config.SegmentBytes)))}
+				return overrides{
+					t.setNumber("config.segment.bytes", bytes, min(100*mib, float64(t.topic.Config.SegmentBytes))),
+				}
 			},
-			action: "compact {target} sooner, with min.cleanable.dirty.ratio={to} and segments of at most 100 MiB", tradeOff: moreCleaning,
+			action:   "compact {target} sooner, with min.cleanable.dirty.ratio={to} and segments of at most 100 MiB",
+			tradeOff: moreCleaning,
 		},
 		{
-			metrics: metrics{metricname.RecordsSuperseded}, scope: ofTopic, when: isCompacted,
-			key: "config.min.compaction.lag.ms", unit: millis, ladder: up(10*minute, 1*hour, 6*hour, 24*hour),
-			benefit: "consumers then read each record before it is compacted", tradeOff: "larger logs, and consumers take longer to catch up",
+			metrics:  metrics{metricname.RecordsSuperseded},
+			scope:    ofTopic,
+			when:     isCompacted,
+			key:      "config.min.compaction.lag.ms",
+			unit:     millis,
+			ladder:   up(10*minute, 1*hour, 6*hour, 24*hour),
+			benefit:  "consumers then read each record before it is compacted",
+			tradeOff: "larger logs, and consumers take longer to catch up",
 		},
 		{
-			metrics: metrics{metricname.TombstonesOverrun}, scope: ofTopic, when: isCompacted,
-			key: "config.delete.retention.ms", unit: millis, ladder: times(2, 4, 10), tradeOff: "tombstones stay in the log for longer",
+			metrics:  metrics{metricname.TombstonesOverrun},
+			scope:    ofTopic,
+			when:     isCompacted,
+			key:      "config.delete.retention.ms",
+			unit:     millis,
+			ladder:   times(2, 4, 10),
+			tradeOff: "tombstones stay in the log for longer",
 		},
 	}
 }
@@ -259,8 +355,13 @@ func tieredSettings() []setting {
 	const competes = "the transfers compete more with live traffic"
 	return []setting{
 		{
-			events: remoteRead, scope: ofCluster, key: "config.remote.fetch.max.wait.ms", unit: millis, ladder: up(2*second, 5*second),
-			benefit: "slow reads from the object store are not abandoned", tradeOff: "other partitions in the same fetch wait longer",
+			events:   remoteRead,
+			scope:    ofCluster,
+			key:      "config.remote.fetch.max.wait.ms",
+			unit:     millis,
+			ladder:   up(2*second, 5*second),
+			benefit:  "slow reads from the object store are not abandoned",
+			tradeOff: "other partitions in the same fetch wait longer",
 		},
 		{
 			events: remoteRead, scope: ofCluster, key: "config.remote.log.manager.fetch.max.bytes.per.second",
@@ -271,9 +372,15 @@ func tieredSettings() []setting {
 			benefit: "brokers read more segments at once", tradeOff: "more memory in the brokers",
 		},
 		{
-			events: remoteRead, scope: ofTopic, when: func(t *target) bool { return t.topic.Config.IsTiered() },
-			key: "config.local.retention.ms", unit: millis, ladder: times(2, 4, 10, 30),
-			benefit: "the backlog then stays on the brokers", tradeOff: "more disk space on every replica", isPaid: true,
+			events:   remoteRead,
+			scope:    ofTopic,
+			when:     func(t *target) bool { return t.topic.Config.IsTiered() },
+			key:      "config.local.retention.ms",
+			unit:     millis,
+			ladder:   times(2, 4, 10, 30),
+			benefit:  "the backlog then stays on the brokers",
+			tradeOff: "more disk space on every replica",
+			isPaid:   true,
 		},
 		{
 			events: fullDisks(), metrics: uploads, scope: ofCluster, when: isEnabled,
@@ -290,17 +397,36 @@ func retentionSettings() []setting {
 	const moreDisk = "more disk space on every replica"
 	return []setting{
 		{
-			ways: ways{way.RetentionTime}, scope: ofTopic, key: "config.retention.ms", unit: millis, ladder: times(1.5, 2, 4, 8, 24),
-			benefit: "it must cover the longest lag", tradeOff: moreDisk, isPaid: true,
+			ways:     ways{way.RetentionTime},
+			scope:    ofTopic,
+			key:      "config.retention.ms",
+			unit:     millis,
+			ladder:   times(1.5, 2, 4, 8, 24),
+			benefit:  "it must cover the longest lag",
+			tradeOff: moreDisk,
+			isPaid:   true,
 		},
 		{
-			ways: ways{way.RetentionSize}, scope: ofTopic, key: "config.retention.bytes", unit: bytes, ladder: times(1.5, 2, 4, 8, 24),
-			benefit: "it must cover the longest lag", tradeOff: moreDisk, isPaid: true,
+			ways:     ways{way.RetentionSize},
+			scope:    ofTopic,
+			key:      "config.retention.bytes",
+			unit:     bytes,
+			ladder:   times(1.5, 2, 4, 8, 24),
+			benefit:  "it must cover the longest lag",
+			tradeOff: moreDisk,
+			isPaid:   true,
 		},
 		{
-			events: fullDisks(), metrics: diskMetrics(), scope: ofLargeTopic, when: func(t *target) bool { return t.topic.Config.IsTiered() },
-			key: "config.local.retention.ms", unit: millis, current: localRetention, ladder: shorterRetention,
-			tradeOff: "consumers that lag further read from the object store, which is slower and charges for requests", isPaid: true,
+			events:   fullDisks(),
+			metrics:  diskMetrics(),
+			scope:    ofLargeTopic,
+			when:     func(t *target) bool { return t.topic.Config.IsTiered() },
+			key:      "config.local.retention.ms",
+			unit:     millis,
+			current:  localRetention,
+			ladder:   shorterRetention,
+			tradeOff: "consumers that lag further read from the object store, which is slower and charges for requests",
+			isPaid:   true,
 		},
 		{
 			events: fullDisks(), metrics: diskMetrics(), scope: ofLargeTopic,
@@ -320,6 +446,8 @@ func localRetention(t *target) float64 {
 
 // shorterRetention returns fractions of the age that a topic's oldest records reach in the run.
 func shorterRetention(t *target, from float64, u valueUnit) []value {
-	index := slices.IndexFunc(t.spec.Topics, func(x scenario.Topic) bool { return x.Name == t.name && x.Cluster == t.topic.Cluster })
+	index := slices.IndexFunc(t.spec.Topics, func(x scenario.Topic) bool {
+		return x.Name == t.name && x.Cluster == t.topic.Cluster
+	})
 	return times(0.75, 0.5, 0.33, 0.25, 0.1)(t, min(from, (t.spec.Duration+t.spec.InitialLogAge(index)).Seconds()), u)
 }

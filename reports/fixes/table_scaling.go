@@ -16,7 +16,13 @@ const maxGrowth = 16
 
 // busyConsumers returns the events that more consumers share among them.
 func busyConsumers() events {
-	return events{wait.ProcessingRecords, wait.DownstreamCall, wait.SyncCommit, wait.ReprocessingAfterFailure, wait.ReprocessingAfterFailover}
+	return events{
+		wait.ProcessingRecords,
+		wait.DownstreamCall,
+		wait.SyncCommit,
+		wait.ReprocessingAfterFailure,
+		wait.ReprocessingAfterFailover,
+	}
 }
 
 func isAutoscaled(t *target) bool { return t.group.Autoscaler != nil }
@@ -25,8 +31,13 @@ func isAutoscaled(t *target) bool { return t.group.Autoscaler != nil }
 func autoscalerKeyNames() map[string]map[string]string {
 	const window = "scaleDown.stabilizationWindowSeconds"
 	return map[string]map[string]string{
-		"keda": {"min": "minReplicaCount", "max": "maxReplicaCount", "lag_threshold": "lagThreshold", "scale_down_stabilization_window": window},
-		"hpa":  {"min": "minReplicas", "max": "maxReplicas", "scale_down_stabilization_window": window},
+		"keda": {
+			"min":                             "minReplicaCount",
+			"max":                             "maxReplicaCount",
+			"lag_threshold":                   "lagThreshold",
+			"scale_down_stabilization_window": window,
+		},
+		"hpa": {"min": "minReplicas", "max": "maxReplicas", "scale_down_stabilization_window": window},
 	}
 }
 
@@ -47,58 +58,87 @@ func autoscalerLimitSettings() []setting {
 			ladder: times(0.5, 0.2, 0.1).where(func(t *target, n float64) bool {
 				// The uncommitted records of a healthy pod must stay below the threshold.
 				const minSeconds = 2
-				return n*t.group.Processing.TotalTimePerRecord().Seconds() >= minSeconds*float64(t.group.Processing.Threads*t.group.ConsumersPerPod())
+				return n*t.group.Processing.TotalTimePerRecord().Seconds() >= minSeconds*
+					float64(t.group.Processing.Threads*t.group.ConsumersPerPod())
 			}),
 			action: "lower {key} of {name} from {from} to {to}", benefit: "KEDA adds pods at a smaller lag",
 			tradeOff: "more consumers to run, even at low load", isPaid: true,
 		},
 		{
-			events: busyConsumers(), scope: ofGroup, key: "autoscaler.ensure_even_distribution_of_partitions", ladder: to("true"),
-			when:   func(t *target) bool { return scalesOnLag(t) && !isShareGroup(t) },
-			action: "set ensureEvenDistributionOfPartitions in the KEDA trigger of {name}", benefit: "the group can then scale up to its partition count",
-			tradeOff: "larger scaling steps", isPaid: true,
+			events:   busyConsumers(),
+			scope:    ofGroup,
+			key:      "autoscaler.ensure_even_distribution_of_partitions",
+			ladder:   to("true"),
+			when:     func(t *target) bool { return scalesOnLag(t) && !isShareGroup(t) },
+			action:   "set ensureEvenDistributionOfPartitions in the KEDA trigger of {name}",
+			benefit:  "the group can then scale up to its partition count",
+			tradeOff: "larger scaling steps",
+			isPaid:   true,
 		},
 		{
-			events: busyConsumers(), scope: ofGroup, when: scalesOnLag, key: "autoscaler.tolerance",
+			events:  busyConsumers(),
+			scope:   ofGroup,
+			when:    scalesOnLag,
+			key:     "autoscaler.tolerance",
 			current: func(t *target) float64 { return t.group.Autoscaler.Parameters["tolerance"] },
 			ladder: func(t *target, from float64, u valueUnit) []value { // One more pod must exceed the tolerance.
 				const percent = 100
 				return down(max(1, float64(percent/t.partitionCount()))/percent)(t, from, u)
 			},
-			action: "lower the HPA's scaleUp tolerance of {name} from {from} to {to}", benefit: "KEDA can then scale up to the partition count",
-			tradeOff: "more frequent scaling, with a rebalance each time", isPaid: true,
+			action:   "lower the HPA's scaleUp tolerance of {name} from {from} to {to}",
+			benefit:  "KEDA can then scale up to the partition count",
+			tradeOff: "more frequent scaling, with a rebalance each time",
+			isPaid:   true,
 		},
 		{
-			events: busyConsumers(), scope: ofGroup, key: "autoscaler.allow_idle_consumers", ladder: to("true"),
-			when:   func(t *target) bool { return scalesOnLag(t) && isShareGroup(t) },
-			action: "let the autoscaler of {name} exceed the partition count", benefit: "a share group gives every consumer work",
-			tradeOff: atPeak, isPaid: true,
+			events:   busyConsumers(),
+			scope:    ofGroup,
+			key:      "autoscaler.allow_idle_consumers",
+			ladder:   to("true"),
+			when:     func(t *target) bool { return scalesOnLag(t) && isShareGroup(t) },
+			action:   "let the autoscaler of {name} exceed the partition count",
+			benefit:  "a share group gives every consumer work",
+			tradeOff: atPeak,
+			isPaid:   true,
 		},
 		{
-			events: busyConsumers(), scope: ofGroup, key: "autoscaler.target", ladder: times(0.75, 0.5),
-			when:    func(t *target) bool { return isAutoscaled(t) && t.group.Autoscaler.Metric == "cpu" },
-			current: func(t *target) float64 { return t.group.Autoscaler.Target },
-			action:  "lower the CPU target of {name} from {from} to {to}", benefit: "the group then has headroom for a spike",
-			tradeOff: "more consumers to run, even at low load", isPaid: true,
+			events:   busyConsumers(),
+			scope:    ofGroup,
+			key:      "autoscaler.target",
+			ladder:   times(0.75, 0.5),
+			when:     func(t *target) bool { return isAutoscaled(t) && t.group.Autoscaler.Metric == "cpu" },
+			current:  func(t *target) float64 { return t.group.Autoscaler.Target },
+			action:   "lower the CPU target of {name} from {from} to {to}",
+			benefit:  "the group then has headroom for a spike",
+			tradeOff: "more consumers to run, even at low load",
+			isPaid:   true,
 		},
 	}
 }
 
 func autoscalerSpeedSettings() []setting {
 	usesHPA := func(t *target) bool { return isAutoscaled(t) && autoscalerKeyNames()[t.group.Autoscaler.Kind] != nil }
-	scaling := append(busyConsumers(), wait.RebalanceAfterScaling, wait.MembersDown, wait.MemberStarting, wait.NoNode, wait.StateRestore)
+	scaling := append(busyConsumers(), wait.RebalanceAfterScaling, wait.MembersDown, wait.MemberStarting, wait.NoNode,
+		wait.StateRestore)
 	cooldown := func(key string) setting {
 		return setting{
-			events: busyConsumers(), scope: ofGroup, when: isAutoscaled, key: "autoscaler." + key, unit: duration, ladder: down(2*minute, 1*minute),
-			current: func(t *target) float64 { return t.group.Autoscaler.Parameters[key] },
-			benefit: "the group grows sooner", tradeOff: "brief spikes also start new consumers",
+			events:   busyConsumers(),
+			scope:    ofGroup,
+			when:     isAutoscaled,
+			key:      "autoscaler." + key,
+			unit:     duration,
+			ladder:   down(2*minute, 1*minute),
+			current:  func(t *target) float64 { return t.group.Autoscaler.Parameters[key] },
+			benefit:  "the group grows sooner",
+			tradeOff: "brief spikes also start new consumers",
 		}
 	}
 	return []setting{
 		{
 			events: busyConsumers(), scope: ofGroup, ladder: to("100%"), with: doublingPolicy,
-			when:     func(t *target) bool { return usesHPA(t) && len(doublingPolicy(t, value{})) > 0 },
-			action:   "change the scaleUp rules of {name} so that the pod count may double every 15 s, without a stabilization window",
+			when: func(t *target) bool { return usesHPA(t) && len(doublingPolicy(t, value{})) > 0 },
+			action: "change the scaleUp rules of {name} so that the pod count may double every 15 s, " +
+				"without a stabilization window",
 			tradeOff: "brief spikes also start new pods", isPaid: true,
 		},
 		cooldown("cooldown"), cooldown("scale_out_cooldown"),
@@ -115,7 +155,10 @@ func autoscalerSpeedSettings() []setting {
 			tradeOff: "extra consumers keep running after a peak", isPaid: true,
 		},
 		{
-			events: scaling, scope: ofGroup, when: isAutoscaled, key: "autoscaler.min",
+			events:  scaling,
+			scope:   ofGroup,
+			when:    isAutoscaled,
+			key:     "autoscaler.min",
 			current: func(t *target) float64 { return float64(t.group.Autoscaler.Min) },
 			ladder: ladder(morePods).where(func(t *target, n float64) bool { // The autoscaler must keep some range.
 				return 2*int(n) <= t.group.Autoscaler.Min+t.group.Autoscaler.Max+1
@@ -126,8 +169,10 @@ func autoscalerSpeedSettings() []setting {
 				}
 				return nil
 			},
-			action: "raise {key} of {name} from {from} to {members}", benefit: "fewer have to start when the load rises",
-			tradeOff: "more consumers to run, even at low load", isPaid: true,
+			action:   "raise {key} of {name} from {from} to {members}",
+			benefit:  "fewer have to start when the load rises",
+			tradeOff: "more consumers to run, even at low load",
+			isPaid:   true,
 		},
 	}
 }
@@ -139,8 +184,12 @@ func doublingPolicy(t *target, _ value) (all overrides) {
 	if behavior == nil {
 		return nil
 	}
-	if !slices.ContainsFunc(behavior.Up.Policies, func(p autoscale.ScalingPolicy) bool { return p.Share >= 1 && p.Period.Seconds() <= period }) {
-		all = overrides{t.set("autoscaler.scale_up_percent", "100%"), t.setNumber("autoscaler.scale_up_period", duration, period)}
+	if !slices.ContainsFunc(behavior.Up.Policies, func(p autoscale.ScalingPolicy) bool {
+		return p.Share >= 1 && p.Period.Seconds() <= period
+	}) {
+		all = overrides{
+			t.set("autoscaler.scale_up_percent", "100%"), t.setNumber("autoscaler.scale_up_period", duration, period),
+		}
 	}
 	if behavior.Up.Select != autoscale.SelectMax {
 		all = append(all, t.set("autoscaler.scale_up_select_policy", "max"))
@@ -153,10 +202,17 @@ func doublingPolicy(t *target, _ value) (all overrides) {
 
 func groupSizeSettings() []setting {
 	members := setting{
-		events: append(busyConsumers(), wait.MembersDown, wait.StateRestore, wait.SocketBuffer, wait.RoundTrip, wait.FailedRecord),
-		ways:   ways{way.NotMirrored, way.UnreadInLostCluster}, scope: ofGroup, when: func(t *target) bool { return !isAutoscaled(t) },
-		current: func(t *target) float64 { return float64(t.group.InitialPodCount()) }, ladder: morePods, with: setPods,
-		action: "run {members} of {name} instead of {from}", tradeOff: "more consumers to run, and a rebalance when they join", isPaid: true,
+		events: append(busyConsumers(), wait.MembersDown, wait.StateRestore, wait.SocketBuffer, wait.RoundTrip,
+			wait.FailedRecord),
+		ways:     ways{way.NotMirrored, way.UnreadInLostCluster},
+		scope:    ofGroup,
+		when:     func(t *target) bool { return !isAutoscaled(t) },
+		current:  func(t *target) float64 { return float64(t.group.InitialPodCount()) },
+		ladder:   morePods,
+		with:     setPods,
+		action:   "run {members} of {name} instead of {from}",
+		tradeOff: "more consumers to run, and a rebalance when they join",
+		isPaid:   true,
 	}
 	forwarders := members
 	forwarders.scope = ofForwarder
@@ -170,7 +226,8 @@ func groupSizeSettings() []setting {
 				return []value{{number: 2 * from}, {number: 3 * from}, {number: 4 * from}, {number: 6 * from}}
 			},
 			when: func(t *target) bool {
-				return !isShareGroup(t) && t.partitionsPerConsumer(t.group.MaxPods()) == t.partitionsPerConsumer(t.partitionCount()) &&
+				return !isShareGroup(t) &&
+					t.partitionsPerConsumer(t.group.MaxPods()) == t.partitionsPerConsumer(t.partitionCount()) &&
 					!slices.ContainsFunc(t.topics(), func(topic *target) bool { return !hasAutomaticAssignment(topic) })
 			},
 			current: func(t *target) float64 { return float64(t.partitionCount()) },
@@ -186,30 +243,59 @@ func podSettings() []setting {
 	nodeWait := metrics{metricname.NodesWait}
 	return []setting{
 		{
-			events: events{wait.MemberStarting}, scope: ofGroup, key: "startup", unit: duration, ladder: times(0.5, 0.25, 0.1),
-			current: func(t *target) float64 { return t.group.Startup.Seconds() },
-			action:  "cut the startup time of {name} from {from} to {to}", tradeOff: "work on the application and its image",
+			events:   events{wait.MemberStarting},
+			scope:    ofGroup,
+			key:      "startup",
+			unit:     duration,
+			ladder:   times(0.5, 0.25, 0.1),
+			current:  func(t *target) float64 { return t.group.Startup.Seconds() },
+			action:   "cut the startup time of {name} from {from} to {to}",
+			tradeOff: "work on the application and its image",
 		},
 		{
-			events: events{wait.MembersDown, wait.NoNode, wait.SessionTimeout}, scope: ofGroup, key: "zones", ladder: to("all"),
-			when:   func(t *target) bool { return len(t.group.Zones) > 0 && len(t.group.Zones) < len(t.cluster.Racks()) },
-			action: "spread the pods of {name} over all zones", tradeOff: "more traffic between zones",
+			events: events{wait.MembersDown, wait.NoNode, wait.SessionTimeout},
+			scope:  ofGroup,
+			key:    "zones",
+			ladder: to("all"),
+			when: func(t *target) bool {
+				return len(t.group.Zones) > 0 && len(t.group.Zones) < len(t.cluster.Racks())
+			},
+			action:   "spread the pods of {name} over all zones",
+			tradeOff: "more traffic between zones",
 		},
 		{
-			events: append(noNode, wait.MembersDown), metrics: nodeWait, scope: ofGroup, when: hasNodes,
-			key: "nodes.evict_after", unit: duration, ladder: down(1*minute, 10*second),
-			current: func(t *target) float64 { return t.group.Nodes.EvictAfter.Seconds() },
-			benefit: "the pods of a lost node are rescheduled sooner", tradeOff: "pods also move when a node is only briefly unreachable",
+			events:   append(noNode, wait.MembersDown),
+			metrics:  nodeWait,
+			scope:    ofGroup,
+			when:     hasNodes,
+			key:      "nodes.evict_after",
+			unit:     duration,
+			ladder:   down(1*minute, 10*second),
+			current:  func(t *target) float64 { return t.group.Nodes.EvictAfter.Seconds() },
+			benefit:  "the pods of a lost node are rescheduled sooner",
+			tradeOff: "pods also move when a node is only briefly unreachable",
 		},
 		{
-			events: noNode, metrics: nodeWait, scope: ofGroup, when: func(t *target) bool { return hasNodes(t) && t.group.Nodes.Spare > 0 },
-			key: "nodes.reserved", ladder: to("true"), action: "reserve the spare nodes of {name} for that group",
+			events:   noNode,
+			metrics:  nodeWait,
+			scope:    ofGroup,
+			when:     func(t *target) bool { return hasNodes(t) && t.group.Nodes.Spare > 0 },
+			key:      "nodes.reserved",
+			ladder:   to("true"),
+			action:   "reserve the spare nodes of {name} for that group",
 			tradeOff: "other groups wait for nodes more often",
 		},
 		{
-			events: append(noNode, busyConsumers()...), metrics: nodeWait, scope: ofGroup, when: hasNodes,
-			key: "nodes.spare", current: func(t *target) float64 { return float64(t.group.Nodes.Spare) }, ladder: up(1, 2, 4, 8, 16).first(4),
-			action: "raise the spare nodes of {name} from {from} to {to}", tradeOff: "idle nodes to pay for around the clock", isPaid: true,
+			events:   append(noNode, busyConsumers()...),
+			metrics:  nodeWait,
+			scope:    ofGroup,
+			when:     hasNodes,
+			key:      "nodes.spare",
+			current:  func(t *target) float64 { return float64(t.group.Nodes.Spare) },
+			ladder:   up(1, 2, 4, 8, 16).first(4),
+			action:   "raise the spare nodes of {name} from {from} to {to}",
+			tradeOff: "idle nodes to pay for around the clock",
+			isPaid:   true,
 		},
 	}
 }
@@ -219,20 +305,29 @@ func parallelismSettings() []setting {
 	const recordsPerSharePoll = 20 // With the default, only four consumers can work on a partition's backlog.
 	return []setting{
 		{
-			events: events{wait.ProcessingRecords, wait.DownstreamCall}, scope: ofGroup, key: "processing.threads", ladder: times(2, 4, 8),
-			current: func(t *target) float64 { return float64(t.group.Processing.Threads) },
-			action:  "process {to} records at a time in each consumer of {name} instead of {from}",
-			weakens: "the records of a partition are no longer processed in order", tradeOff: "the application must track which offsets are complete",
+			events:   events{wait.ProcessingRecords, wait.DownstreamCall},
+			scope:    ofGroup,
+			key:      "processing.threads",
+			ladder:   times(2, 4, 8),
+			current:  func(t *target) float64 { return float64(t.group.Processing.Threads) },
+			action:   "process {to} records at a time in each consumer of {name} instead of {from}",
+			weakens:  "the records of a partition are no longer processed in order",
+			tradeOff: "the application must track which offsets are complete",
 		},
 		{
-			events: events{wait.ProcessingRecords, wait.DownstreamCall}, scope: ofGroup, when: canShare, ladder: times(2, 4, 8),
+			events:  events{wait.ProcessingRecords, wait.DownstreamCall},
+			scope:   ofGroup,
+			when:    canShare,
+			ladder:  times(2, 4, 8),
 			current: func(t *target) float64 { return float64(t.group.PodCountForConsumers(t.partitionCount())) },
 			with: func(t *target, v value) overrides {
 				poll := t.setNumber("config.max.poll.records", count, min(recordsPerSharePoll, recordsPerPoll(t)))
 				return append(overrides{t.set("protocol", "share"), poll}, setPods(t, v)...)
 			},
-			action: "run {name} as a share group of {members}", benefit: "several consumers can then read each partition",
-			weakens:  "records are processed out of order, even within a key, and a record that keeps failing is skipped",
+			action:  "run {name} as a share group of {members}",
+			benefit: "several consumers can then read each partition",
+			weakens: "records are processed out of order, even within a key, " +
+				"and a record that keeps failing is skipped",
 			tradeOff: "the application must use KafkaShareConsumer",
 		},
 	}
@@ -242,7 +337,8 @@ func parallelismSettings() []setting {
 // change too (docs/share-groups.md).
 func canShare(t *target) bool {
 	g := t.group
-	needsOwnership := g.State != nil || g.Windows != nil || g.Config.Streams != scenario.StreamsConfig{} || g.Config.TaskDelay > 0
+	needsOwnership := g.State != nil || g.Windows != nil || g.Config.Streams != scenario.StreamsConfig{} ||
+		g.Config.TaskDelay > 0
 	isAtLeastOnce := g.Delivery != scenario.ExactlyOnce && g.Commit != scenario.CommitBeforeProcessing
 	isSupported := supportsProtocol(t, scenario.ShareProtocol) && !t.cluster.Version.IsBefore(scenario.V42)
 	return !g.IsShareGroup() && isSupported && !isAutoscaled(t) && !needsOwnership && isAtLeastOnce

@@ -25,7 +25,9 @@ func TestEveryEventHasASetting(t *testing.T) {
 	}
 	for _, match := range declared {
 		e := wait.Event(match[1])
-		if !slices.ContainsFunc(settings(), func(s setting) bool { return s.governs(e.On(wait.Producer)) || s.governs(e.On(wait.Consumer)) }) {
+		if !slices.ContainsFunc(settings(), func(s setting) bool {
+			return s.governs(e.On(wait.Producer)) || s.governs(e.On(wait.Consumer))
+		}) {
 			t.Errorf("no setting governs %s", e)
 		}
 	}
@@ -44,7 +46,9 @@ func TestEveryWayHasASettingOrAdvice(t *testing.T) {
 func TestEveryRowIsComplete(t *testing.T) {
 	t.Parallel()
 	var rules []kafkaconfig.SettingRule
-	for _, scope := range []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
+	for _, scope := range []kafkaconfig.SettingScope{
+		kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope,
+	} {
 		rules = append(rules, scope.NamesAndRules().Rules()...)
 	}
 	rules = append(rules, kafkaconfig.Librdkafka.Rules(kafkaconfig.ConsumerScope)...)

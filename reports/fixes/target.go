@@ -64,21 +64,38 @@ func topicTarget(spec *scenario.Spec, index int) *target {
 	if slices.IndexFunc(spec.Topics, func(other scenario.Topic) bool { return other.Name == t.Name }) < index {
 		entry = strconv.Itoa(index) // The name would select another cluster's topic.
 	}
-	return &target{spec: spec, noun: "topic", name: t.Name, path: "topics." + entry, cluster: &spec.Clusters[t.Cluster], topic: t}
+	return &target{
+		spec: spec, noun: "topic", name: t.Name, path: "topics." + entry, cluster: &spec.Clusters[t.Cluster], topic: t,
+	}
 }
 
 func producerTarget(spec *scenario.Spec, p *scenario.Producer) *target {
 	cluster := &spec.Clusters[spec.Topics[p.Topic].Cluster]
-	return &target{spec: spec, noun: "producer", name: p.Name, path: "producers." + p.Name, cluster: cluster, producer: p}
+	return &target{
+		spec: spec, noun: "producer", name: p.Name, path: "producers." + p.Name, cluster: cluster, producer: p,
+	}
 }
 
 func groupTarget(spec *scenario.Spec, g *scenario.Group) *target {
-	return &target{spec: spec, noun: "group", name: g.Name, path: "consumers." + g.Name, cluster: &spec.Clusters[g.Cluster], group: g}
+	return &target{
+		spec:    spec,
+		noun:    "group",
+		name:    g.Name,
+		path:    "consumers." + g.Name,
+		cluster: &spec.Clusters[g.Cluster],
+		group:   g,
+	}
 }
 
 // faultTarget returns the target for an entry of the scenario's faults. A group_switch has the name of its group.
 func faultTarget(spec *scenario.Spec, entry int, f *scenario.Fault) *target {
-	t := &target{spec: spec, noun: "fault", path: "faults." + strconv.Itoa(entry), cluster: &spec.Clusters[f.Target.Cluster], fault: f}
+	t := &target{
+		spec:    spec,
+		noun:    "fault",
+		path:    "faults." + strconv.Itoa(entry),
+		cluster: &spec.Clusters[f.Target.Cluster],
+		fault:   f,
+	}
 	if f.Switch != nil {
 		t.noun = "group"
 		t.name = spec.Groups[f.Target.Group].Name
@@ -106,11 +123,25 @@ func (sc scope) targetsIn(s *site, side wait.Side) (all []*target) {
 		all = append(all, clusterTarget(spec, s.clusterOn(side)))
 	case ofService:
 		for _, v := range s.services() {
-			all = append(all, &target{spec: spec, noun: "service", name: v.Name, path: "services." + v.Name, cluster: &spec.Clusters[0], service: v})
+			all = append(all, &target{
+				spec:    spec,
+				noun:    "service",
+				name:    v.Name,
+				path:    "services." + v.Name,
+				cluster: &spec.Clusters[0],
+				service: v,
+			})
 		}
 	case ofCaller:
 		for _, q := range s.callers {
-			all = append(all, &target{spec: spec, noun: "caller", name: q.Name, path: "requests." + q.Name, cluster: &spec.Clusters[0], caller: q})
+			all = append(all, &target{
+				spec:    spec,
+				noun:    "caller",
+				name:    q.Name,
+				path:    "requests." + q.Name,
+				cluster: &spec.Clusters[0],
+				caller:  q,
+			})
 		}
 	case ofSlowBroker:
 		all = slowBrokers(spec)
@@ -128,7 +159,8 @@ func (sc scope) targetsIn(s *site, side wait.Side) (all []*target) {
 func slowBrokers(spec *scenario.Spec) (all []*target) {
 	for i, entry := range rerun.FaultEntries(spec) {
 		f := &spec.Faults[entry[0]]
-		if f.Process == nil && f.Kind.Traits().IsOngoing && f.Target.Kind == scenario.TargetBroker && len(f.Between[0]) == 0 {
+		if f.Process == nil && f.Kind.Traits().IsOngoing && f.Target.Kind == scenario.TargetBroker &&
+			len(f.Between[0]) == 0 {
 			all = append(all, &target{
 				spec: spec, noun: "broker", name: spec.DescribeTarget(&f.Target), path: "faults." + strconv.Itoa(i),
 				cluster: &spec.Clusters[f.Target.Cluster], fault: f,
@@ -206,10 +238,12 @@ func (t *target) kafkaSetting(javaName string) string {
 	var own, java []kafkaconfig.SettingRule
 	switch {
 	case t.producer != nil:
-		own, java = t.producer.Client.ProducerRules(&t.producer.Config), kafkaconfig.ProducerSettingRules(&t.producer.Config)
+		own, java = t.producer.Client.ProducerRules(&t.producer.Config),
+			kafkaconfig.ProducerSettingRules(&t.producer.Config)
 	case t.group != nil:
 		g := t.group
-		own, java = g.Client.ConsumerRules(g.Protocol, &g.Config), kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config)
+		own, java = g.Client.ConsumerRules(g.Protocol, &g.Config),
+			kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config)
 	case t.topic != nil:
 		java = kafkaconfig.TopicSettingRules(&t.topic.Config)
 	default:

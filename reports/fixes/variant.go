@@ -63,7 +63,8 @@ func (v *variant) estimate(m rerun.Measure) float64 {
 
 // shortfall predicts the figure that a limit bounds. It is NaN if a run has no such figure.
 func (v *variant) shortfall(l *rerun.Limit) float64 {
-	return v.combine(v.values(func(run rerun.Run) float64 { return shortfallIn(l, run, v.isQuick) }), l.AppliesToEachRun)
+	return v.combine(v.values(func(run rerun.Run) float64 { return shortfallIn(l, run, v.isQuick) }),
+		l.AppliesToEachRun)
 }
 
 // shortfallIn returns the figure that a limit bounds in one run. A quick run has no lag or latency for a client
@@ -122,7 +123,9 @@ func countsAckedLoss(m rerun.Measure) bool {
 // guaranteesNoAckedLoss reports whether no fault in a scenario can lose an acknowledged record.
 func guaranteesNoAckedLoss(spec *scenario.Spec) bool {
 	return !slices.ContainsFunc(allProducers(spec), func(p *scenario.Producer) bool {
-		return slices.ContainsFunc(p.TopicIndexes(), func(topic int) bool { return !guarantee.PreservesAcked(spec, p, topic) })
+		return slices.ContainsFunc(p.TopicIndexes(), func(topic int) bool {
+			return !guarantee.PreservesAcked(spec, p, topic)
+		})
 	})
 }
 

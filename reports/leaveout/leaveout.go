@@ -74,10 +74,16 @@ func Find(
 	return newStudy(rerunner, spec, set, subject).run(ctx)
 }
 
-// FindForOther is Find for a further objective, once the search for fixes has ended. It may use the rest of the budget.
-// If the objective also fails in firstRun, which Find has tested, it tests that run, whose results the rerunner has kept.
+// FindForOther is Find for a further objective, once the search for fixes has ended. It may use the
+// rest of the budget. If the objective also fails in firstRun, which Find has tested, it tests that
+// run, whose results the rerunner has kept.
 func FindForOther(
-	ctx context.Context, rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject, firstRun int,
+	ctx context.Context,
+	rerunner *rerun.Rerunner,
+	spec *scenario.Spec,
+	set *result.Set,
+	subject *result.Subject,
+	firstRun int,
 ) (Finding, error) {
 	moved := *subject
 	moved.Run = firstRun
@@ -154,8 +160,11 @@ func (s *study) find(ctx context.Context) Finding {
 	}
 	for _, e := range tested {
 		finding.Without.Faults = append(finding.Without.Faults, result.LeftOutFault{
-			Number: e + 1, Name: s.nameOf(e), StrandsSubject: s.strandsSubject(s.explained([]int{e})),
-			Without: result.Figure(s.figureOf(s.explained([]int{e}))), Alone: result.Figure(s.figureOf(s.explained(s.allExcept(e)))),
+			Number:         e + 1,
+			Name:           s.nameOf(e),
+			StrandsSubject: s.strandsSubject(s.explained([]int{e})),
+			Without:        result.Figure(s.figureOf(s.explained([]int{e}))),
+			Alone:          result.Figure(s.figureOf(s.explained(s.allExcept(e)))),
 		})
 	}
 	return finding
@@ -232,7 +241,8 @@ func (s *study) numbersOfSufficientSets(ctx context.Context) (numbers []int) {
 	}
 	for e := range s.entries {
 		isReplaceable := func(member int) bool { return isEnough(member, e) }
-		if !s.hitsOnlyOtherClients(e) && (slices.Contains(sufficient, e) || slices.ContainsFunc(sufficient, isReplaceable)) {
+		if !s.hitsOnlyOtherClients(e) &&
+			(slices.Contains(sufficient, e) || slices.ContainsFunc(sufficient, isReplaceable)) {
 			numbers = append(numbers, e+1)
 		}
 	}
@@ -309,14 +319,15 @@ func (s *study) runOf(t trial) (run rerun.Run, isKnown bool) {
 	return rerun.Run{Set: set}, set != nil
 }
 
-// strandsSubject reports whether only a trial leaves the group whose lag is explained in a lost cluster. Its measured lag
-// then ends with that cluster, which is no improvement.
+// strandsSubject reports whether only a trial leaves the group whose lag is explained in a lost
+// cluster. Its measured lag then ends with that cluster, which is no improvement.
 func (s *study) strandsSubject(t trial) bool {
 	name, _ := result.LabelValue(s.subject.Metric, "group")
 	isSubject := func(g scenario.StrandedGroup) bool { return g.Name == name }
 	run, isKnown := s.runOf(t)
 	return isKnown && strings.HasPrefix(s.subject.Metric, "lag.") &&
-		slices.ContainsFunc(run.Set.About.StrandedGroups, isSubject) && !slices.ContainsFunc(s.set.About.StrandedGroups, isSubject)
+		slices.ContainsFunc(run.Set.About.StrandedGroups, isSubject) &&
+		!slices.ContainsFunc(s.set.About.StrandedGroups, isSubject)
 }
 
 // figureOf returns the subject's figure in a trial, or NaN if the trial has no result or strands the subject.

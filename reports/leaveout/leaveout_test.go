@@ -50,16 +50,21 @@ func TestFaultsThatMatter(t *testing.T) {
 		faults, flag string
 		want         []int
 	}{
-		"no faults":             {"", "consumers.ga.processing=200 ms", []int{}},
-		"also without faults":   {stop(5, 20), "consumers.ga.processing=200 ms", []int{}},
-		"the only fault":        {stop(5, 20), "", []int{1}},
-		"one of two":            {harmless + ", " + stop(5, 20), "", []int{2}},
-		"either is enough":      {stop(5, 15) + ", " + harmless + ", " + stop(35, 15), "", []int{1, 3}},
-		"both are needed":       {follower(2) + ", " + follower(3) + ", " + harmless, "objectives=['max(produce.stall{topic=a}) < 15 s']", []int{1, 2}},
+		"no faults":           {"", "consumers.ga.processing=200 ms", []int{}},
+		"also without faults": {stop(5, 20), "consumers.ga.processing=200 ms", []int{}},
+		"the only fault":      {stop(5, 20), "", []int{1}},
+		"one of two":          {harmless + ", " + stop(5, 20), "", []int{2}},
+		"either is enough":    {stop(5, 15) + ", " + harmless + ", " + stop(35, 15), "", []int{1, 3}},
+		"both are needed": {
+			follower(2) + ", " + follower(3) + ", " + harmless,
+			"objectives=['max(produce.stall{topic=a}) < 15 s']",
+			[]int{1, 2},
+		},
 		"too short to matter":   {stop(5, 2) + ", " + stop(25, 25), "", []int{2}},
 		"the one near the peak": {many + stop(30, 20), "", []int{10}},
 	} {
-		for _, model := range effort.ByTestMode([]string{"batch"}, []string{"batch", "flow"}, []string{"batch", "flow"}) {
+		for _, model := range effort.ByTestMode([]string{"batch"}, []string{"batch", "flow"},
+			[]string{"batch", "flow"}) {
 			t.Run(name+"/"+model, func(t *testing.T) {
 				t.Parallel()
 				flags := []string{"faults=[" + tc.faults + "]"}
@@ -82,7 +87,8 @@ func TestProblemThatNeedsAnyTwoOfThreeFaults(t *testing.T) {
 	for id := 1; id <= 3; id++ {
 		faults += fmt.Sprintf(", {at: 10 s, kind: broker_stop, target: broker %d, duration: 30 s}", id)
 	}
-	c := reruntest.Simulate(t, twoGroups, "batch", "faults=["+faults+"]", "objectives=['max(produce.stall{topic=a}) < 15 s']")
+	c := reruntest.Simulate(t, twoGroups, "batch", "faults=["+faults+"]",
+		"objectives=['max(produce.stall{topic=a}) < 15 s']")
 	if got := find(t, c, ""); !reflect.DeepEqual(got.Faults, []int{3, 4, 5}) {
 		t.Errorf("the faults are %v, want the three brokers; %+v", got.Faults, got.Without)
 	}
@@ -91,7 +97,8 @@ func TestProblemThatNeedsAnyTwoOfThreeFaults(t *testing.T) {
 // The group falls behind even without its fault, but then only by 37 s instead of 44 s.
 func TestFaultThatTipsTheObjectiveMatters(t *testing.T) {
 	t.Parallel()
-	c := reruntest.Simulate(t, twoGroups, "batch", "runs=1", "consumers.ga.processing=150 ms", "objectives=[max(lag.time) < 40 s]",
+	c := reruntest.Simulate(t, twoGroups, "batch", "runs=1", "consumers.ga.processing=150 ms",
+		"objectives=[max(lag.time) < 40 s]",
 		"faults=[{at: 20 s, kind: slow_downstream, target: member 1 of ga, factor: 2, duration: 10 s}]")
 	got := find(t, c, "")
 	if !reflect.DeepEqual(got.Faults, []int{1}) || got.Without.WithoutAny < 0.8*got.Without.WithAll {
@@ -112,16 +119,19 @@ func TestFaultMattersToAFigureInWhichMoreIsBetter(t *testing.T) {
 func TestManyFaultsLeaveBudgetForAFix(t *testing.T) {
 	t.Parallel()
 	faults := strings.Repeat("{at: 1 s, kind: config_change, topic: b, config: {retention.ms: 3600000}}, ", 99)
-	c := reruntest.Simulate(t, twoGroups, "batch", "faults=["+faults+"{at: 30 s, kind: consumer_stop, target: members of ga, duration: 20 s}]")
+	c := reruntest.Simulate(t, twoGroups, "batch",
+		"faults=["+faults+"{at: 30 s, kind: consumer_stop, target: members of ga, duration: 20 s}]")
 	runs := c.SetRunCost(2 * work.PerCPUSecond)
 	if got := find(t, c, ""); !reflect.DeepEqual(got.Faults, []int{100}) || c.Rerunner.AffordableRuns(1) < 2 {
-		t.Errorf("the faults are %#v after %d runs, want the last one and budget for 2 more runs", got.Faults, runs.Load())
+		t.Errorf("the faults are %#v after %d runs, want the last one and budget for 2 more runs",
+			got.Faults, runs.Load())
 	}
 }
 
 func TestFindingHasTheFigureWithoutEachFault(t *testing.T) {
 	t.Parallel()
-	c := reruntest.Simulate(t, twoGroups, "batch", "faults=["+harmless+", {at: 5 s, kind: consumer_stop, target: members of ga, duration: 20 s}]")
+	c := reruntest.Simulate(t, twoGroups, "batch",
+		"faults=["+harmless+", {at: 5 s, kind: consumer_stop, target: members of ga, duration: 20 s}]")
 	w := find(t, c, "").Without
 	if w == nil || len(w.Faults) != 2 || w.Faults[0].Name == w.Faults[1].Name {
 		t.Fatalf("got %+v, want two faults with different names", w)
@@ -138,9 +148,12 @@ func TestHarmlessFaultIsNotBlamedForARareLoss(t *testing.T) {
 	t.Parallel()
 	withLoss := 0
 	for seed := range effort.ByTestMode(0, 6, 100) {
-		c := reruntest.Simulate(t, twoGroups, "batch", fmt.Sprint("seed=", seed+1), "duration=8 s", "drain=20 s", "runs=4",
-			"producers.pa.rate=500/s", "producers.pa.config={acks: 1, linger.ms: 0}", "objectives=['records.lost.acked{topic=a} == 0']",
-			"faults=[{at: 1 s, kind: producer_crash, target: pb, duration: 2 s}, {at: 5 s, kind: broker_crash, target: broker 1}]")
+		c := reruntest.Simulate(t, twoGroups, "batch", fmt.Sprint("seed=", seed+1), "duration=8 s", "drain=20 s",
+			"runs=4",
+			"producers.pa.rate=500/s", "producers.pa.config={acks: 1, linger.ms: 0}",
+			"objectives=['records.lost.acked{topic=a} == 0']",
+			"faults=[{at: 1 s, kind: producer_crash, target: pb, duration: 2 s}, {at: 5 s, kind: broker_crash, "+
+				"target: broker 1}]")
 		if !c.Set.Objectives[0].IsMissed() {
 			continue
 		}
@@ -169,7 +182,8 @@ func TestOtherObjectiveReusesTheRunsOfTheFirst(t *testing.T) {
 	other.Run = 3 - first.Run
 	got, err := leaveout.FindForOther(t.Context(), c.Rerunner, c.Spec, c.Set, other, first.Run)
 	if err != nil || !reflect.DeepEqual(got.Faults, []int{1}) || got.Run != first.Run || runs.Load() != before {
-		t.Errorf("got %+v from %d further runs (%v), want fault 1 in run %d from none", got, runs.Load()-before, err, first.Run)
+		t.Errorf("got %+v from %d further runs (%v), want fault 1 in run %d from none",
+			got, runs.Load()-before, err, first.Run)
 	}
 }
 

@@ -30,9 +30,11 @@ func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
 		return objectiveOutcome{reason: "no series matches " + rule.DescribeUnmatchedSelectors()}
 	}
 	a := result.Alert{Runs: rule.Runs, Faulted: rule.Faulted}
-	if matching := slices.DeleteFunc(named, func(a result.Alert) bool {
-		return a.Blind || slices.ContainsFunc(o.Labels, func(l scenario.Label) bool { return a.Labels[l.Name] != l.Value })
-	}); len(matching) > 0 {
+	matching := slices.DeleteFunc(named, func(a result.Alert) bool {
+		return a.Blind ||
+			slices.ContainsFunc(o.Labels, func(l scenario.Label) bool { return a.Labels[l.Name] != l.Value })
+	})
+	if len(matching) > 0 {
 		a = result.MergeAlerts(matching)
 	}
 	a.Error = rule.Error
@@ -40,11 +42,15 @@ func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
 	case !o.Never:
 		return ev.evaluateAlertDelay(&a)
 	case a.Fired > 0:
-		return objectiveOutcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, format.Count(a.Runs, "run"))}
+		return objectiveOutcome{
+			verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, format.Count(a.Runs, "run")),
+		}
 	case rule.Error != "":
 		return objectiveOutcome{reason: "the rule cannot be evaluated: " + rule.Error}
 	}
-	return ev.outcomeIfHeldInEveryRun(result.Estimate{Value: math.NaN(), CI95: result.UnknownInterval(), RunCount: a.Runs}, result.MinRunsForQuantileInterval)
+	return ev.outcomeIfHeldInEveryRun(result.Estimate{
+		Value: math.NaN(), CI95: result.UnknownInterval(), RunCount: a.Runs,
+	}, result.MinRunsForQuantileInterval)
 }
 
 // evaluateAlertDelay checks whether an alert fires soon enough after the first fault in every run
@@ -71,15 +77,33 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 	runs := format.Count(a.Faulted, "run")
 	switch missed := a.Faulted - a.RunsWithFaultDetected() - pending; {
 	case missed > 0 && (a.False > 0 || a.DescribeProblemsWithoutFault() != ""):
-		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not trigger it in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))}
+		return objectiveOutcome{
+			verdict:  result.Fail,
+			estimate: e,
+			reason: fmt.Sprintf("the fault did not trigger it in %d of %s; %s",
+				missed, runs, describeUnrelatedAlertFiring(a)),
+		}
 	case missed > 0 && a.Error != "":
-		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)}
+		return objectiveOutcome{
+			verdict:  result.Fail,
+			estimate: e,
+			reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s",
+				missed, runs, a.Error),
+		}
 	case missed > 0:
-		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs)}
+		return objectiveOutcome{
+			verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s", missed, runs),
+		}
 	case late > 0:
-		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs)}
+		return objectiveOutcome{
+			verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs),
+		}
 	case pending > 0:
-		return objectiveOutcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; increase the duration", pending, runs)}
+		return objectiveOutcome{
+			verdict: result.Inconclusive,
+			reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; increase the duration",
+				pending, runs),
+		}
 	}
 	return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 }
@@ -95,5 +119,6 @@ func describeUnrelatedAlertFiring(a *result.Alert) string {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.FalseAlarmReason()
 		}
 	}
-	return result.FiredWhileHealthy.FalseAlarmReason() // Fall back to a generic reason, because the result was stored without its alert instances.
+	// Fall back to a generic reason, because the result was stored without its alert instances.
+	return result.FiredWhileHealthy.FalseAlarmReason()
 }

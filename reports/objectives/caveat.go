@@ -41,12 +41,14 @@ func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *res
 	name, _, _ := strings.Cut(o.Metric, "{")
 	isLatencyLimit := (name == metricname.ProduceLatency || name == metricname.DeliveryLatency) &&
 		(o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
-	if !isLatencyLimit || r.Verdict != result.Pass || set.Origin == result.Measured || !slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
+	if !isLatencyLimit || r.Verdict != result.Pass || set.Origin == result.Measured ||
+		!slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
 		return
 	}
 	isTypical := slices.Contains(closestStatistics(o, result.Distribution), "p50")
 	if highest := HighestRealLatency(set, r.Observed, !isTypical); highest > o.Value {
-		r.Caveat = "a real cluster may reach " + format.Seconds(format.RoundUpSignificant(highest, 2)) + ". Measure yours with kafkasim calibrate --perf-test"
+		r.Caveat = "a real cluster may reach " + format.Seconds(format.RoundUpSignificant(highest, 2)) +
+			". Measure yours with kafkasim calibrate --perf-test"
 	}
 }
 

@@ -21,12 +21,19 @@ type trafficCoverage struct {
 }
 
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
-	c := trafficCoverage{results: set, spec: spec, producerGeneratedRecords: make([]bool, len(spec.Producers)), topicHasConsumers: make([]bool, len(spec.Topics))}
+	c := trafficCoverage{
+		results:                  set,
+		spec:                     spec,
+		producerGeneratedRecords: make([]bool, len(spec.Producers)),
+		topicHasConsumers:        make([]bool, len(spec.Topics)),
+	}
 	for i := range spec.Producers {
 		m, found := set.Metric(metricname.RecordsGenerated + metricname.OfProducer(spec.Producers[i].Name))
 		c.producerGeneratedRecords[i] = !found || m.Mean > 0
 	}
-	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool { return c.producerGeneratedRecords[producer] })
+	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool {
+		return c.producerGeneratedRecords[producer]
+	})
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			c.topicHasConsumers[t] = true
@@ -123,7 +130,8 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	for _, t := range topics {
 		if !isIdleProducer && c.topicReceivedRecords[t] && (c.topicHasConsumers[t] || s != needsConsumedRecords) {
 			if scope.topic != "" && c.isCountedUpstream(metricName, labels) {
-				return "forwarded records count under the topic that their producer wrote to; remove the label, or name that topic"
+				return "forwarded records count under the topic that their producer wrote to; remove the label, " +
+					"or name that topic"
 			}
 			return c.acksZeroNoDataReason(metricName, scope)
 		}
@@ -154,7 +162,8 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 			return ""
 		}
 	}
-	if len(producers) == 0 { // Treat the metric as having data, because the records came from a forwarding consumer group.
+	// Treat the metric as having data, because the records came from a forwarding consumer group.
+	if len(producers) == 0 {
 		return ""
 	}
 	return "with acks=0, no record is acknowledged; set the objective on records.lost.unconfirmed instead"
@@ -172,9 +181,11 @@ func (c *trafficCoverage) isCountedUpstream(metricName, labels string) bool {
 type metricTrafficRequirement uint8
 
 const (
-	needsNoRecords       metricTrafficRequirement = iota // the metric is meaningful even without any records
-	needsProducedRecords                                 // the metric is meaningful only if a producer generated records
-	needsConsumedRecords                                 // the metric is meaningful only if records were written to a topic that a consumer group reads
+	needsNoRecords metricTrafficRequirement = iota // the metric is meaningful even without any records
+	// the metric is meaningful only if a producer generated records
+	needsProducedRecords
+	// the metric is meaningful only if records were written to a topic that a consumer group reads
+	needsConsumedRecords
 )
 
 func trafficRequirementOf(metricName string) metricTrafficRequirement {

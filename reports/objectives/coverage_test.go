@@ -37,11 +37,15 @@ func newThreeTopicSpec(acks scenario.Acks, faults ...scenario.Fault) *scenario.S
 func losslessRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder {
 	runs := make([]*resulttest.RunBuilder, n)
 	for i := range runs {
-		r := resulttest.NewRunBuilder().WithRecordCount("delivered", checkout+web).WithRecordCount("acked", checkout+web).
-			WithValue("records.generated{producer=checkout}", checkout).WithValue("records.generated{producer=web}", web).
-			WithValue("loss.bound.acked", bound).WithValue("produce.stall", 0).WithRatio("produce.availability{topic=invoices}", 60, 60)
+		r := resulttest.NewRunBuilder().WithRecordCount("delivered", checkout+web).WithRecordCount("acked", checkout+
+			web).
+			WithValue("records.generated{producer=checkout}", checkout).WithValue("records.generated{producer=web}",
+			web).
+			WithValue("loss.bound.acked", bound).WithValue("produce.stall",
+			0).WithRatio("produce.availability{topic=invoices}", 60, 60)
 		for _, label := range []string{"{topic=orders}", "{topic=views}", "{topic=invoices}", "{producer=checkout}"} {
-			r.WithValue("records.lost.acked"+label, 0).WithValue("loss.bound.acked"+label, bound).WithValue("records.lost.retention"+label, 0)
+			r.WithValue("records.lost.acked"+label, 0).WithValue("loss.bound.acked"+
+				label, bound).WithValue("records.lost.retention"+label, 0)
 		}
 		for _, label := range []string{"", "{group=billing}", "{group=billing-2}"} {
 			r.WithDistribution("lag.time"+label, 0, 0)
@@ -52,7 +56,13 @@ func losslessRuns(n int, checkout, web, bound float64) []*resulttest.RunBuilder 
 }
 
 // evaluateOnRuns evaluates a list of objectives on the given runs of a scenario.
-func evaluateOnRuns(t *testing.T, origin result.Origin, spec *scenario.Spec, runs []*resulttest.RunBuilder, list ...scenario.Objective) []result.ObjectiveResult {
+func evaluateOnRuns(
+	t *testing.T,
+	origin result.Origin,
+	spec *scenario.Spec,
+	runs []*resulttest.RunBuilder,
+	list ...scenario.Objective,
+) []result.ObjectiveResult {
 	t.Helper()
 	h := resulttest.NewExampleHeader()
 	h.Origin = origin
@@ -73,19 +83,50 @@ func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), true},
 		{"no writes: loss objective", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), false},
 		{"no writes: stall objective", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), false},
-		{"no writes: the objective expects none", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), true},
+		{
+			"no writes: the objective expects none",
+			0,
+			0,
+			objectiveWithoutAggregate("records.generated", opEqual, 0),
+			true,
+		},
 		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), true},
 		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), true},
 		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), false},
-		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), false},
-		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), false},
+		{
+			"a topic without a producer",
+			9,
+			9,
+			objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9),
+			false,
+		},
+		{
+			"a producer that writes nothing",
+			0,
+			9,
+			objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0),
+			false,
+		},
 		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", opLess, 1), true},
-		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), false},
+		{
+			"a group of a topic without records",
+			9,
+			9,
+			aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1),
+			false,
+		},
 		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), true},
 		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), false},
-		{"retention objective for a topic without consumers", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), false},
+		{
+			"retention objective for a topic without consumers",
+			9,
+			9,
+			objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0),
+			false,
+		},
 	} {
-		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll), losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
+		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll),
+			losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
 		if (got.Verdict != result.NoData) != c.hasData {
 			t.Errorf("%s: %v: %s", c.name, got.Verdict, got.Words)
 		}
@@ -100,14 +141,18 @@ func TestAckedLossHasNoDataWithAcksZero(t *testing.T) {
 	t.Parallel()
 	spec := newThreeTopicSpec(scenario.AcksNone)
 	list := []scenario.Objective{
-		objectiveWithoutAggregate("records.lost.acked", opEqual, 0), objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), objectiveWithoutAggregate("records.lost.unconfirmed", opEqual, 0),
+		objectiveWithoutAggregate("records.lost.acked", opEqual, 0),
+		objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0),
+		objectiveWithoutAggregate("records.lost.unconfirmed", opEqual, 0),
 	}
 	got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0), list...)
-	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass || !strings.Contains(got[0].Words, "records.lost.unconfirmed") {
+	if got[0].Verdict != result.NoData || got[1].Verdict != result.NoData || got[2].Verdict != result.Pass ||
+		!strings.Contains(got[0].Words, "records.lost.unconfirmed") {
 		t.Errorf("%+v", got)
 	}
 	spec.Producers[0].Config.Acks = scenario.AcksAll
-	if got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0), list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
+	if got := evaluateOnRuns(t, result.Simulated, spec, losslessRuns(30, 9, 9, 0),
+		list...); got[0].Verdict != result.Pass || got[1].Verdict != result.Pass {
 		t.Errorf("one producer asks for acknowledgements: %+v", got)
 	}
 }
@@ -118,11 +163,15 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 	t.Parallel()
 	crash := scenario.Fault{Kind: scenario.BrokerCrash, At: time.Second}
 	machine := scenario.Fault{Kind: scenario.MachineLoss, At: time.Second}
-	allBrokersCrash := scenario.Fault{Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEachBroker}}
+	allBrokersCrash := scenario.Fault{
+		Kind: scenario.BrokerCrash, Target: scenario.Target{Kind: scenario.TargetEachBroker},
+	}
 	consumerCrash := scenario.Fault{Kind: scenario.ConsumerCrash}
 	shortTimeout := newThreeTopicSpec(scenario.AcksAll, crash)
 	shortTimeout.Producers[0].Client = scenario.FranzGo
-	shortTimeout.Producers[0].Config = scenario.ProducerConfig{Acks: scenario.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32}
+	shortTimeout.Producers[0].Config = scenario.ProducerConfig{
+		Acks: scenario.AcksAll, Idempotence: true, DeliveryTimeout: time.Second, Retries: math.MaxInt32,
+	}
 	for _, c := range []struct {
 		name   string
 		spec   *scenario.Spec
@@ -165,7 +214,8 @@ func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 	list := []scenario.Objective{
 		objectiveWithoutAggregate("fencings", opEqual, 1),
 		aggregateObjective(scenario.AggregateMax, "fencings", opLess, 5),
-		probabilityObjective("fencings", opGreater, 1, opLess, 0.05), // This objective needs 72 runs, because 0.95^72 is just below 0.025.
+		// This objective needs 72 runs, because 0.95^72 is just below 0.025.
+		probabilityObjective("fencings", opGreater, 1, opLess, 0.05),
 		probabilityObjective("fencings", opGreater, 1, opLessEqual, 0),
 		objectiveWithoutAggregate("fencings", opEqual, 2),
 	}
@@ -177,17 +227,24 @@ func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 		}
 	}
 	// If every second run has no observation, twice as many runs are needed.
-	gaps := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithValues("lag.drain", 1, math.NaN(), 1, math.NaN())...)
-	if got := objectives.Evaluate(gaps, &scenario.Spec{Objectives: []scenario.Objective{aggregateObjective(scenario.AggregateMax, "lag.drain", opLess, 5)}})[0]; got.Needs != 12 {
+	gaps := resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		runsWithValues("lag.drain", 1, math.NaN(), 1, math.NaN())...)
+	if got := objectives.Evaluate(gaps, &scenario.Spec{
+		Objectives: []scenario.Objective{aggregateObjective(scenario.AggregateMax, "lag.drain", opLess, 5)},
+	})[0]; got.Needs != 12 {
 		t.Errorf("%d runs for 6 that drain, want 12: %s", got.Needs, got.Words)
 	}
 	// With the reported number of runs, the objectives pass and need no more runs.
-	if got := objectives.Evaluate(resulttest.NewResultSet(t, resulttest.NewExampleHeader(), identicalRuns("fencings", 72, 1)...), spec); got[0].Verdict != result.Pass || got[2].Verdict != result.Pass || got[2].Needs != 0 {
+	if got := objectives.Evaluate(resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+		identicalRuns("fencings", 72, 1)...), spec); got[0].Verdict != result.Pass || got[2].Verdict != result.Pass ||
+		got[2].Needs != 0 {
 		t.Errorf("after 72 runs: %+v", got)
 	}
 	// For measured runs and for expectations, holding in every run is enough to pass.
 	few.Origin = result.Measured
-	for _, results := range [][]result.ObjectiveResult{objectives.Evaluate(few, spec)[:2], objectives.EvaluateExpectations(few, spec)} {
+	for _, results := range [][]result.ObjectiveResult{
+		objectives.Evaluate(few, spec)[:2], objectives.EvaluateExpectations(few, spec),
+	} {
 		for _, o := range results {
 			if o.Verdict != result.Pass || o.Basis != result.ByRuns || o.Needs != 0 {
 				t.Errorf("%v: %s (%d more)", o.Verdict, o.Words, o.Needs)
@@ -220,14 +277,18 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 		{objectiveWithoutAggregate("durability.end_to_end", opGreater, 0.5), result.NoData},
 		{objectiveWithoutAggregate("under_replicated.time", opLess, 10), result.NoData},
 		{objectiveWithoutAggregate("consumers.time", opLess, 10), result.Pass},
-		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass}, // This objective passes despite the overload, because the computed upper bound on the loss is 0.
+		// This objective passes despite the overload, because the computed upper bound on the loss is 0.
+		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass},
 	} {
 		runs := runsWithLoss(30, 0)
 		for _, r := range runs {
-			r.WithRecordCount("lost.buffer", 0).WithValue("produce.stall", 2).WithValue("under_replicated.time", 2).WithValue("consumers.time", 2)
+			r.WithRecordCount("lost.buffer", 0).WithValue("produce.stall", 2).WithValue("under_replicated.time",
+				2).WithValue("consumers.time", 2)
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
-		set.SetOmissions([]result.Omission{{Metrics: result.MetricNamesWithPrefix("records.lost.", "produce.", "under_"), Reason: "overload"}})
+		set.SetOmissions([]result.Omission{
+			{Metrics: result.MetricNamesWithPrefix("records.lost.", "produce.", "under_"), Reason: "overload"},
+		})
 		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
 		if got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
@@ -253,7 +314,8 @@ func TestDisksPreventProofOnlyIfTheyMayFillUp(t *testing.T) {
 		for i, run := range runs {
 			run.WithValue("disk.used", c.used[i])
 		}
-		got := evaluateOnRuns(t, result.Simulated, spec, runs, objectiveWithoutAggregate("records.lost.acked", opEqual, 0))[0]
+		got := evaluateOnRuns(t, result.Simulated, spec, runs,
+			objectiveWithoutAggregate("records.lost.acked", opEqual, 0))[0]
 		if got.Verdict != c.want {
 			t.Errorf("disks at %v: %v, want %v", c.used, got.Verdict, c.want)
 		}

@@ -13,12 +13,13 @@ import (
 
 // An objectiveEvaluator holds one objective and the results that it is evaluated against.
 type objectiveEvaluator struct {
-	results           *result.Set
-	trafficCoverage   *trafficCoverage
-	metric            *result.Metric
-	objective         *scenario.Objective
-	approximations    []result.Approximation // those whose factor a verdict must allow for
-	ignoreMinRunCount bool                   // if true, an objective that holds in every run passes, however few runs there are
+	results         *result.Set
+	trafficCoverage *trafficCoverage
+	metric          *result.Metric
+	objective       *scenario.Objective
+	approximations  []result.Approximation // those whose factor a verdict must allow for
+	// if true, an objective that holds in every run passes, however few runs there are
+	ignoreMinRunCount bool
 }
 
 const nothingObservedReason = "no run has a value for this metric"
@@ -26,7 +27,9 @@ const nothingObservedReason = "no run has a value for this metric"
 // evaluateWithoutAggregate evaluates an objective without an aggregate function.
 func (ev *objectiveEvaluator) evaluateWithoutAggregate() objectiveOutcome {
 	if ev.metric.Kind == result.Distribution {
-		return objectiveOutcome{reason: "this metric is a distribution; use mean(), median(), max(), p99() or another quantile"}
+		return objectiveOutcome{
+			reason: "this metric is a distribution; use mean(), median(), max(), p99() or another quantile",
+		}
 	}
 	e := ev.results.EstimateMean(ev.metric)
 	required, exact := ev.requiredExactCount()
@@ -50,7 +53,8 @@ func (ev *objectiveEvaluator) requiredExactCount() (float64, bool) {
 	}
 	requiresZero := o.Op == scenario.OpLessEqual && o.Value == 0
 	if o.Aggregate == scenario.AggregateMax {
-		return 0, requiresZero || (o.Op == scenario.OpEqual && o.Value == 0) || (o.Op == scenario.OpLess && o.Value <= 1)
+		return 0, requiresZero || (o.Op == scenario.OpEqual && o.Value == 0) ||
+			(o.Op == scenario.OpLess && o.Value <= 1)
 	}
 	return o.Value, requiresZero || o.Op == scenario.OpEqual
 }
@@ -97,7 +101,8 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 		reason = "missed"
 		basis = result.ByRuns
 	}
-	reason += fmt.Sprintf(" in %d of %s; run %d had %s", exceptions, format.Count(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
+	reason += fmt.Sprintf(" in %d of %s; run %d had %s",
+		exceptions, format.Count(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
 	if ev.metric.Unit == "records" && strings.HasPrefix(ev.metric.Name, "records.lost") {
 		reason += " lost " + map[bool]string{true: "record", false: "records"}[values[worst] == 1]
 	}
@@ -152,7 +157,9 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	case satisfiesLimit(e.Value, op, limit):
 		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 	}
-	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "reached in none of " + format.Count(e.RunCount, "run")}
+	out := objectiveOutcome{
+		verdict: result.Fail, estimate: e, reason: "reached in none of " + format.Count(e.RunCount, "run"),
+	}
 	if e.RunCount < result.MinRunsForQuantileInterval {
 		out.markNeedsExactRunCount(result.MinRunsForQuantileInterval)
 	}
@@ -162,7 +169,12 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 // isDecidedByObservedMaxOrMin reports whether an observed maximum or minimum already decides an
 // objective, whatever further runs would show, and returns the verdict. Further runs can only raise
 // a maximum or lower a minimum.
-func isDecidedByObservedMaxOrMin(observed float64, isMax bool, op scenario.ComparisonOp, limit float64) (bool, result.Verdict) {
+func isDecidedByObservedMaxOrMin(
+	observed float64,
+	isMax bool,
+	op scenario.ComparisonOp,
+	limit float64,
+) (bool, result.Verdict) {
 	possible := result.Interval{Low: observed, High: math.Inf(1)}
 	if !isMax {
 		possible = result.Interval{Low: math.Inf(-1), High: observed}
@@ -173,7 +185,11 @@ func isDecidedByObservedMaxOrMin(observed float64, isMax bool, op scenario.Compa
 
 // describeDecidingRuns describes in how many runs the maximum or minimum was far enough past the
 // limit to decide the verdict, as in "exceeded in 1 of 7 runs".
-func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool, verdict result.Verdict) (string, result.VerdictBasis) {
+func (ev *objectiveEvaluator) describeDecidingRuns(
+	e result.Estimate,
+	isMax bool,
+	verdict result.Verdict,
+) (string, result.VerdictBasis) {
 	op := ev.objective.Op
 	verb := "reached"
 	basis := result.ByEstimate
@@ -185,7 +201,8 @@ func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool
 			basis = result.ByExceedingRuns
 		}
 	}
-	if op == scenario.OpEqual { // Replace == with an inequality, to count only the runs above the limit for max() or below it for min().
+	// Replace == with an inequality, to count only the runs above the limit for max() or below it for min().
+	if op == scenario.OpEqual {
 		op = scenario.OpGreaterEqual
 		if isMax {
 			op = scenario.OpLessEqual
@@ -217,12 +234,18 @@ func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 	case e.RunCount == 0:
 		return objectiveOutcome{reason: nothingObservedReason}
 	case !e.CI95.Known() && e.RunCount >= result.MinRunsForQuantileInterval && distribution:
-		return objectiveOutcome{verdict: result.Inconclusive, estimate: e, reason: "the result file does not store the confidence interval; run the scenario to evaluate it"}
+		return objectiveOutcome{
+			verdict:  result.Inconclusive,
+			estimate: e,
+			reason:   "the result file does not store the confidence interval; run the scenario to evaluate it",
+		}
 	case distribution:
 		return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 	}
 	if minRuns := ev.minRunsForQuantile(e, q); minRuns > e.RunCount {
-		out := objectiveOutcome{estimate: e, reason: format.Count(e.RunCount, "run") + " cannot estimate such an extreme quantile"}
+		out := objectiveOutcome{
+			estimate: e, reason: format.Count(e.RunCount, "run") + " cannot estimate such an extreme quantile",
+		}
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
@@ -235,7 +258,9 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 		return objectiveOutcome{reason: "P() needs one value per run, but this metric is a distribution"}
 	}
 	o := ev.objective
-	e := ev.results.EstimateFractionOfRuns(ev.metric, func(v float64) bool { return satisfiesLimit(v, o.InnerOp, o.InnerValue) })
+	e := ev.results.EstimateFractionOfRuns(ev.metric, func(v float64) bool {
+		return satisfiesLimit(v, o.InnerOp, o.InnerValue)
+	})
 	if e.RunCount == 0 {
 		return objectiveOutcome{reason: nothingObservedReason}
 	}
@@ -256,7 +281,8 @@ func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
 	aggregate := ev.objective.Aggregate
 	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") ||
 		strings.HasPrefix(name, metricname.LossProbability)
-	return ev.results.Years != nil && isLoss && (aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)
+	return ev.results.Years != nil && isLoss &&
+		(aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)
 }
 
 // evaluateByConfidenceInterval evaluates an objective by its confidence interval alone. minRuns is the number
@@ -271,12 +297,14 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 	out.verdict = intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value)
 	switch {
 	case out.verdict == result.Inconclusive && ev.isExpectedYearlyLoss():
-		out.reason = "too few incidents were simulated to decide. To simulate more, add a `precision` key to the scenario"
+		out.reason = "too few incidents were simulated to decide. To simulate more, " +
+			"add a `precision` key to the scenario"
 	case out.verdict == result.Inconclusive && ev.usesZeroObservedLossBound():
 		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", format.Count(e.RunCount, "run"))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case out.verdict == result.Inconclusive:
-		out.reason = fmt.Sprintf("after %s, the true value may be above or below %s", format.Count(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
+		out.reason = fmt.Sprintf("after %s, the true value may be above or below %s",
+			format.Count(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case e.RunCount < ev.results.Replications:
 		out.reason = fmt.Sprintf("%d of %s had a value", e.RunCount, format.Count(ev.results.Replications, "run"))

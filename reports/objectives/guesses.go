@@ -26,7 +26,8 @@ func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 			r.Withheld = result.Pass
 			r.Needs = 0
 			r.Basis = result.ByEstimate
-			r.Words = fmt.Sprintf("met, but only with a guess for %s (%s). Supply the value with --set %s=VALUE", g.Key(), g.Reason, g.Path)
+			r.Words = fmt.Sprintf("met, but only with a guess for %s (%s). Supply the value with --set %s=VALUE",
+				g.Key(), g.Reason, g.Path)
 		}
 	}
 }

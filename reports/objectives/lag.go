@@ -15,7 +15,8 @@ import (
 // or quantile.
 func limitsLagOfEachGroup(o *scenario.Objective) bool {
 	isLag := o.Metric == metricname.LagRecords || o.Metric == metricname.LagTime || o.Metric == metricname.LagCommitted
-	isTypicalValue := o.Aggregate == scenario.AggregateMean || o.Aggregate == scenario.AggregateMedian || o.Aggregate == scenario.AggregateQuantile
+	isTypicalValue := o.Aggregate == scenario.AggregateMean || o.Aggregate == scenario.AggregateMedian ||
+		o.Aggregate == scenario.AggregateQuantile
 	return isLag && isTypicalValue && isUpperLimit(o.Op)
 }
 
@@ -31,7 +32,8 @@ func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) result.
 	}
 	severity := []result.Verdict{result.NoData, result.Pass, result.Inconclusive, result.Fail}
 	worst := slices.MaxFunc(outcomes, func(a, b result.ObjectiveResult) int {
-		return cmp.Or(slices.Index(severity, a.Verdict)-slices.Index(severity, b.Verdict), cmp.Compare(a.Observed, b.Observed))
+		return cmp.Or(slices.Index(severity, a.Verdict)-slices.Index(severity, b.Verdict),
+			cmp.Compare(a.Observed, b.Observed))
 	})
 	if group, found := result.LabelValue(worst.Metric, "group"); found && worst.Verdict != result.NoData {
 		worst.WorstGroup = group

@@ -32,7 +32,8 @@ func (ev *objectiveEvaluator) requireMargin(out objectiveOutcome) objectiveOutco
 		}
 		return objectiveOutcome{
 			verdict: result.Inconclusive, withheld: out.verdict, estimate: out.estimate,
-			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g%s", state, bias, factor, ev.batchModelAdvice()),
+			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g%s",
+				state, bias, factor, ev.batchModelAdvice()),
 		}
 	}
 	return out
@@ -93,8 +94,10 @@ func (ev *objectiveEvaluator) largestFactor(bias result.Bias) (factor float64) {
 		a := &ev.approximations[i]
 		hasStatistic := len(a.Statistics) == 0 ||
 			slices.ContainsFunc(statistics, func(s string) bool { return slices.Contains(a.Statistics, s) })
-		isDirect := hasStatistic && slices.Contains(a.Metrics, name) && (a.Bias == bias || a.Bias == result.TooHighOrLow)
-		isDerived := a.Bias != bias && slices.ContainsFunc(a.Metrics, func(loss string) bool { return isReducedBy(name, loss) })
+		isDirect := hasStatistic && slices.Contains(a.Metrics, name) &&
+			(a.Bias == bias || a.Bias == result.TooHighOrLow)
+		isDerived := a.Bias != bias &&
+			slices.ContainsFunc(a.Metrics, func(loss string) bool { return isReducedBy(name, loss) })
 		if isDirect || isDerived {
 			factor = max(factor, a.Factor)
 		}
@@ -128,7 +131,8 @@ func closestStatistics(o *scenario.Objective, kind result.Kind) []string {
 		return []string{"p99", "max"}
 	case o.Aggregate == scenario.AggregateQuantile && o.Quantile > 0.5:
 		return []string{"p99"}
-	case o.Aggregate == scenario.AggregateMin, o.Aggregate == scenario.AggregateMedian, o.Aggregate == scenario.AggregateQuantile:
+	case o.Aggregate == scenario.AggregateMin, o.Aggregate == scenario.AggregateMedian,
+		o.Aggregate == scenario.AggregateQuantile:
 		return []string{"p50"}
 	}
 	return []string{"mean"}

@@ -79,7 +79,9 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 func TestFactorOfApproximationIsStored(t *testing.T) {
 	t.Parallel()
 	h := resulttest.NewExampleHeader()
-	h.Approximations = []result.Approximation{{Metrics: []string{"lag.time"}}, {Metrics: []string{"produce.stall"}, Factor: 3}}
+	h.Approximations = []result.Approximation{
+		{Metrics: []string{"lag.time"}}, {Metrics: []string{"produce.stall"}, Factor: 3},
+	}
 	var file bytes.Buffer
 	if err := resulttest.NewResultSet(t, h, identicalRuns("produce.stall", 6, 10)...).WriteJSON(&file); err != nil {
 		t.Fatal(err)

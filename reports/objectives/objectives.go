@@ -40,7 +40,9 @@ import (
 // Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
 // It stores the verdicts in the result's Objectives field and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	ev := objectiveEvaluator{results: set, ignoreMinRunCount: set.Origin == result.Measured, approximations: set.Approximations}
+	ev := objectiveEvaluator{
+		results: set, ignoreMinRunCount: set.Origin == result.Measured, approximations: set.Approximations,
+	}
 	set.Objectives = ev.evaluateAll(spec, spec.Objectives)
 	guesses := spec.DecisiveGuesses()
 	for i := range set.Objectives {
@@ -61,7 +63,10 @@ func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.Objecti
 	return ev.evaluateAll(spec, spec.Expectations)
 }
 
-func (ev *objectiveEvaluator) evaluateAll(spec *scenario.Spec, objectives []scenario.Objective) []result.ObjectiveResult {
+func (ev *objectiveEvaluator) evaluateAll(
+	spec *scenario.Spec,
+	objectives []scenario.Objective,
+) []result.ObjectiveResult {
 	results := make([]result.ObjectiveResult, 0, len(objectives))
 	covered := newTrafficCoverage(ev.results, spec)
 	for i := range objectives {
@@ -148,12 +153,13 @@ func (ev *objectiveEvaluator) evaluateAggregate() objectiveOutcome {
 // An objectiveOutcome is the verdict on one objective, together with the estimate and the reason
 // behind it.
 type objectiveOutcome struct {
-	verdict    result.Verdict
-	withheld   result.Verdict // see result.ObjectiveResult.Withheld
-	estimate   result.Estimate
-	reason     string
-	basis      result.VerdictBasis
-	runsNeeded int // number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
+	verdict  result.Verdict
+	withheld result.Verdict // see result.ObjectiveResult.Withheld
+	estimate result.Estimate
+	reason   string
+	basis    result.VerdictBasis
+	// number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
+	runsNeeded int
 }
 
 func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {

@@ -33,8 +33,11 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 	if satisfiesLimit(value, o.Op, o.Value) {
 		out.verdict = result.Pass
 	}
-	if !math.IsInf(value, 0) { // Report the value only if it is finite; without any loss, durability in nines is infinite.
-		out.estimate = result.Estimate{Value: value, CI95: result.Interval{Low: value, High: value}, RunCount: ev.results.Replications}
+	// Report the value only if it is finite; without any loss, durability in nines is infinite.
+	if !math.IsInf(value, 0) {
+		out.estimate = result.Estimate{
+			Value: value, CI95: result.Interval{Low: value, High: value}, RunCount: ev.results.Replications,
+		}
 	}
 	return out, true
 }
@@ -61,7 +64,8 @@ func (ev *objectiveEvaluator) isProvenLossless(labels string) bool {
 		return false
 	}
 	bounds := ev.results.Values(m)
-	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) && // An unknown loss bound (NaN) counts as nonzero and so prevents the proof.
+	// An unknown loss bound (NaN) counts as nonzero and so prevents the proof.
+	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) &&
 		ev.trafficCoverage.guaranteesNoAckedLoss(ev.specWithoutRoomyDisks(), parseMetricScope(labels))
 }
 
@@ -95,6 +99,8 @@ func (ev *objectiveEvaluator) specWithoutRoomyDisks() *scenario.Spec {
 func (c *trafficCoverage) guaranteesNoAckedLoss(spec *scenario.Spec, p metricScope) bool {
 	topics := c.topicsInScope(p)
 	return !slices.ContainsFunc(c.activeProducersInScope(p), func(x *scenario.Producer) bool {
-		return slices.ContainsFunc(x.TopicIndexes(), func(t int) bool { return slices.Contains(topics, t) && !guarantee.PreservesAcked(spec, x, t) })
+		return slices.ContainsFunc(x.TopicIndexes(), func(t int) bool {
+			return slices.Contains(topics, t) && !guarantee.PreservesAcked(spec, x, t)
+		})
 	})
 }

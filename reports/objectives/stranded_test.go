@@ -12,15 +12,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resultWithStrandedGroup returns a result, read back from its JSON, in which group east is stranded and group west works.
+// resultWithStrandedGroup returns a result, read back from its JSON, in which group east is
+// stranded and group west works.
 func resultWithStrandedGroup(t *testing.T, isReplaced bool) *result.Set {
 	t.Helper()
 	runs := make([]*resulttest.RunBuilder, 40)
 	for i := range runs {
 		runs[i] = resulttest.NewRunBuilder().WithRecordCount("records.generated", 1000).WithValue("lag.drain", 1).
-			WithValue("rto.consumers", 20).WithValue("rto.consumers{group=east}", 20).WithValue("rto.consumers{group=west}", 20).
+			WithValue("rto.consumers", 20).WithValue("rto.consumers{group=east}",
+			20).WithValue("rto.consumers{group=west}", 20).
 			WithDistribution("lag.records", make([]int64, 200)...).
-			WithDistribution("lag.records{group=east}", make([]int64, 200)...).WithDistribution("lag.records{group=west}", make([]int64, 200)...)
+			WithDistribution("lag.records{group=east}",
+				make([]int64, 200)...).WithDistribution("lag.records{group=west}", make([]int64, 200)...)
 	}
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	set.About = result.About{

@@ -26,10 +26,14 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 	plain := o.Aggregate != scenario.AggregateProbability
 	upper := plain && isUpperLimit(o.Op)
 	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
-	decides := o.Aggregate == scenario.AggregateMax || (u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution)
-	reason := fmt.Sprintf("unfinished after %s in %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
-	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) { // Use other wording, because this metric is a sum over partitions and not an elapsed time.
-		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
+	decides := o.Aggregate == scenario.AggregateMax ||
+		(u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution)
+	reason := fmt.Sprintf("unfinished after %s in %d of %s",
+		ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
+	// Use other wording, because this metric is a sum over partitions and not an elapsed time.
+	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) {
+		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s",
+			ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
 	}
 	if groups := ev.results.About.GroupsWithoutRTO(ev.metric.Name); len(groups) > 0 && !holdsAtInfinity(o) {
 		estimate := result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs}
@@ -45,11 +49,17 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 	case out.verdict == result.Fail && !lower, out.verdict == result.Pass && lower:
 		return out
 	case upper && decides && !satisfiesLimit(u.MinElapsedSeconds, o.Op, o.Value):
-		return objectiveOutcome{verdict: result.Fail, estimate: result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs}, reason: reason}
+		return objectiveOutcome{
+			verdict:  result.Fail,
+			estimate: result.Estimate{Value: u.MinElapsedSeconds, CI95: result.UnknownInterval(), RunCount: u.Runs},
+			reason:   reason,
+		}
 	case out.verdict == result.NoData:
 		return objectiveOutcome{reason: reason + "; " + ev.adviceForUnfinishedRuns()}
 	}
-	return objectiveOutcome{verdict: result.Inconclusive, estimate: out.estimate, reason: reason + "; " + ev.adviceForUnfinishedRuns()}
+	return objectiveOutcome{
+		verdict: result.Inconclusive, estimate: out.estimate, reason: reason + "; " + ev.adviceForUnfinishedRuns(),
+	}
 }
 
 // valueAtInfinity returns what an objective compares with its limit if its metric is infinite in every run.
@@ -68,15 +78,17 @@ func holdsAtInfinity(o *scenario.Objective) bool {
 	return satisfiesLimit(valueAtInfinity(o), o.Op, o.Value)
 }
 
-// withholdLagOfStrandedGroups gives a limit on lag no data if it covers a group that never reads again. The measured lag
-// ends with the group's cluster, so only a failure stands.
+// withholdLagOfStrandedGroups gives a limit on lag no data if it covers a group that never reads
+// again. The measured lag ends with the group's cluster, so only a failure stands.
 func (ev *objectiveEvaluator) withholdLagOfStrandedGroups(r result.ObjectiveResult) result.ObjectiveResult {
 	o := ev.objective
 	groups := ev.results.About.GroupsWithEndlessLag(o.Metric)
 	if len(groups) == 0 || o.Alert != nil || r.Verdict == result.Fail || holdsAtInfinity(o) {
 		return r
 	}
-	return objectiveOutcome{reason: "group " + groups[0] + " never processes a record again once its cluster is lost"}.toResult(o, r.Unit)
+	return objectiveOutcome{
+		reason: "group " + groups[0] + " never processes a record again once its cluster is lost",
+	}.toResult(o, r.Unit)
 }
 
 // adviceForUnfinishedRuns tells the user what to change when an objective has no verdict because

@@ -19,10 +19,17 @@ func TestUpperLimitObjectiveDoesNotPassWithUnfinishedRun(t *testing.T) {
 		{scenario.Objective{Aggregate: scenario.AggregateMax, Op: scenario.OpLess, Value: 90}, result.Fail},
 		{scenario.Objective{Aggregate: scenario.AggregateMax, Op: scenario.OpLess, Value: 200}, result.Inconclusive},
 		{scenario.Objective{Aggregate: scenario.AggregateMean, Op: scenario.OpLess, Value: 90}, result.Inconclusive},
-		{scenario.Objective{Aggregate: scenario.AggregateProbability, Op: scenario.OpLess, Value: 0.5}, result.Inconclusive},
+		{
+			scenario.Objective{Aggregate: scenario.AggregateProbability, Op: scenario.OpLess, Value: 0.5},
+			result.Inconclusive,
+		},
 		{scenario.Objective{Aggregate: scenario.AggregateMin, Op: scenario.OpGreater, Value: 10}, result.Pass},
 	} {
-		ev := objectiveEvaluator{results: new(result.Set), objective: &c.objective, metric: &result.Metric{Unit: "s", Unfinished: result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 100}}}
+		ev := objectiveEvaluator{
+			results:   new(result.Set),
+			objective: &c.objective,
+			metric:    &result.Metric{Unit: "s", Unfinished: result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 100}},
+		}
 		ev.results.Replications = 10
 		if got := ev.adjustForUnfinishedRuns(objectiveOutcome{verdict: result.Pass}); got.verdict != c.want {
 			t.Errorf("%+v: %s (%s), want %s", c.objective, got.verdict, got.reason, c.want)

@@ -75,7 +75,8 @@ func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 		wanted = 5
 	}
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/wanted)))
-	for _, factor := range []float64{2, 2.5, 2} { // Widen the tick spacing to 2, 5 or 10 times the power of ten until few enough ticks remain.
+	// Widen the tick spacing to 2, 5 or 10 times the power of ten until few enough ticks remain.
+	for _, factor := range []float64{2, 2.5, 2} {
 		if (high-low)/step > wanted+1 {
 			step *= factor
 		}
@@ -147,7 +148,13 @@ type percentileTicks struct{}
 // Ticks implements plot.Ticker.
 func (percentileTicks) Ticks(_, high float64) []plot.Tick {
 	ticks := []plot.Tick{{Value: 0, Label: "0 %"}, {Value: percentilePosition(0.5), Label: "50"}}
-	for _, t := range []plot.Tick{{Value: 1, Label: "90"}, {Value: 2, Label: "99"}, {Value: 3, Label: "99.9"}, {Value: 4, Label: "99.99"}, {Value: maxPercentilePosition, Label: "max"}} {
+	for _, t := range []plot.Tick{
+		{Value: 1, Label: "90"},
+		{Value: 2, Label: "99"},
+		{Value: 3, Label: "99.9"},
+		{Value: 4, Label: "99.99"},
+		{Value: maxPercentilePosition, Label: "max"},
+	} {
 		if t.Value <= high+1e-9 {
 			ticks = append(ticks, t)
 		}

@@ -83,7 +83,9 @@ func (b *BarChart) Figure() *Figure {
 			break
 		}
 	}
-	f := &Figure{Name: "bars", Title: b.Title, HTMLCaption: b.Caption, width: figureWidth, draw: l.draw, tooltips: l.tooltips}
+	f := &Figure{
+		Name: "bars", Title: b.Title, HTMLCaption: b.Caption, width: figureWidth, draw: l.draw, tooltips: l.tooltips,
+	}
 	if slices.ContainsFunc(l.Columns, BarColumn.hasLowerBound) {
 		f.HTMLCaption = strings.TrimSpace(b.Caption + " An arrow is a lower bound: the true value may be higher.")
 	}
@@ -180,10 +182,14 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 		length := vg.Length(0)
 		if bar.Value > 0 {
 			length = max(fullLength*vg.Length(min(bar.Value/scale, 1)), 1)
-			bar.draw(c, vg.Rectangle{Min: vg.Point{X: left, Y: bottom + 3.5}, Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5}}, l.Rows[i].Emphasis.colour())
+			bar.draw(c, vg.Rectangle{
+				Min: vg.Point{X: left, Y: bottom + 3.5},
+				Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5},
+			}, l.Rows[i].Emphasis.colour())
 		}
 		c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
-		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3}, ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
+		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3},
+			ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
 	}
 }
 
@@ -195,7 +201,11 @@ func (b Bar) draw(c draw.Canvas, box vg.Rectangle, colour color.NRGBA) {
 	}
 	neck := max(box.Min.X, box.Max.X-box.Size().Y/2)
 	c.StrokeLines(draw.LineStyle{Color: colour, Width: 1.2}, []vg.Point{
-		box.Min, {X: neck, Y: box.Min.Y}, {X: box.Max.X, Y: box.Min.Y + box.Size().Y/2}, {X: neck, Y: box.Max.Y}, {X: box.Min.X, Y: box.Max.Y},
+		box.Min,
+		{X: neck, Y: box.Min.Y},
+		{X: box.Max.X, Y: box.Min.Y + box.Size().Y/2},
+		{X: neck, Y: box.Max.Y},
+		{X: box.Min.X, Y: box.Max.Y},
 	})
 }
 
@@ -217,7 +227,10 @@ func (l *barLayout) tooltips(c draw.Canvas) (all []tooltip) {
 		for _, column := range l.Columns {
 			lines = append(lines, column.Title+": "+column.Bars[i].Label)
 		}
-		box := vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: c.Max.Y - l.rowOffset(i+1)}, Max: vg.Point{X: c.Max.X, Y: c.Max.Y - l.rowOffset(i)}}
+		box := vg.Rectangle{
+			Min: vg.Point{X: c.Min.X, Y: c.Max.Y - l.rowOffset(i+1)},
+			Max: vg.Point{X: c.Max.X, Y: c.Max.Y - l.rowOffset(i)},
+		}
 		all = append(all, tooltip{box, strings.Join(lines, "\n")})
 	}
 	return all

@@ -33,7 +33,12 @@ func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeCha
 	for i := range faults {
 		faults[i].Words = useTerms(faults[i].Words)
 	}
-	return &timeChart{unit: unit, lines: lines, markers: append(faultMarkers(faults), phaseMarkers(about)...), xAxis: timeAxisOf(about.Clock())}
+	return &timeChart{
+		unit:    unit,
+		lines:   lines,
+		markers: append(faultMarkers(faults), phaseMarkers(about)...),
+		xAxis:   timeAxisOf(about.Clock()),
+	}
 }
 
 // A timeAxis defines how a chart labels time.
@@ -57,7 +62,11 @@ func timeAxisOf(clock result.Clock) timeAxis {
 	case clock.RunLength >= format.MinRunLengthInMinutes:
 		return timeAxis{"time since start [min]", minuteTicks{}, label}
 	}
-	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return format.TimeInRun(secondsToDuration(at), 0) }}
+	return timeAxis{
+		"time since start [s]",
+		linearTicks{},
+		func(at float64) string { return format.TimeInRun(secondsToDuration(at), 0) },
+	}
 }
 
 // A chartLine is one time series in a chart, with its label and style.
@@ -170,7 +179,9 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 	}
 	for i := range ch.lines {
 		l := &ch.lines[i]
-		p.Add(l.timeSeries.lineSegments(m.conversionFactor, draw.LineStyle{Color: l.colour, Width: 1.4, Dashes: l.dashPattern})...)
+		p.Add(l.timeSeries.lineSegments(m.conversionFactor, draw.LineStyle{
+			Color: l.colour, Width: 1.4, Dashes: l.dashPattern,
+		})...)
 	}
 	p.Y.Max = yMax // Restore the limit, because adding a line extends the axis to its highest value.
 	return p
@@ -241,7 +252,8 @@ func formatChartValue(v float64, unit string) string {
 func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
 	c.SetColor(labelBackground())
 	c.Fill(vg.Rectangle{
-		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},
+		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size},
+		Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},
 	}.Path())
 	c.FillText(style, at, text)
 }
@@ -294,6 +306,8 @@ func (b *histogramBars) Plot(c draw.Canvas, p *plot.Plot) {
 		if right-left < 1.5 { // Widen a very narrow bar so that it stays visible.
 			left, right = (left+right)/2-0.75, (left+right)/2+0.75
 		}
-		c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: max(y(share), c.Min.Y+0.5)}}.Path())
+		c.Fill(vg.Rectangle{
+			Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: max(y(share), c.Min.Y+0.5)},
+		}.Path())
 	}
 }

@@ -54,7 +54,8 @@ const maxComparisonFigures = 8
 func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure {
 	inA, hasA := a.SeriesByName(name)
 	inB, hasB := b.SeriesByName(name)
-	if !hasA || !hasB || slices.EqualFunc(inA.Mean, inB.Mean, func(x, y float64) bool { return x == y || (x != x && y != y) }) {
+	if !hasA || !hasB ||
+		slices.EqualFunc(inA.Mean, inB.Mean, func(x, y float64) bool { return x == y || (x != x && y != y) }) {
 		return nil
 	}
 	about := a.About

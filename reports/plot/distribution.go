@@ -25,8 +25,9 @@ type distribution struct {
 	unit                   string
 	binEdges, binFractions []float64
 	quantiles              []result.Quantile
-	sortedValuesPerRun     []float64 // the metric's value in each replication, sorted; nil if it has many values per replication
-	limitLines             []limitLine
+	// the metric's value in each replication, sorted; nil if it has many values per replication
+	sortedValuesPerRun []float64
+	limitLines         []limitLine
 }
 
 // A limitLine marks an objective's limit or a theoretical bound in a distribution plot.
@@ -93,7 +94,10 @@ func (d *distribution) buildAxis() valueAxis {
 	if low == 0 && len(d.binEdges) > 1 {
 		minNonzero = d.binEdges[1]
 	}
-	a := valueAxis{logarithmic: minNonzero > 0 && high > logScaleThresholdRatio*minNonzero && len(d.binFractions) > 1 && d.sortedValuesPerRun == nil}
+	a := valueAxis{
+		logarithmic: minNonzero > 0 && high > logScaleThresholdRatio*minNonzero && len(d.binFractions) > 1 &&
+			d.sortedValuesPerRun == nil,
+	}
 	top := high
 	for _, l := range d.limitLines {
 		top = max(top, l.value)
@@ -136,7 +140,8 @@ func (a *valueAxis) coordinateOf(v float64) float64 {
 // logTicksWithZero places ticks on a logarithmic axis that reserves a position for 0.
 type logTicksWithZero struct {
 	logTicks
-	zeroPosition, minNonzero float64 // coordinate of the tick for 0 (0 if there is none), and smallest nonzero value on the axis
+	// coordinate of the tick for 0 (0 if there is none), and smallest nonzero value on the axis
+	zeroPosition, minNonzero float64
 }
 
 // Ticks implements plot.Ticker.
@@ -163,8 +168,12 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 	histogram := d.histogramPanel(&a)
 	cdf := d.cdfPanel(&a)
 	return &Figure{
-		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: description, HTMLCaption: metricDescription(m.Name) + "; " + description,
-		width: figureWidth, height: 300,
+		Name:        "distribution-" + m.Name,
+		Title:       m.Name,
+		Subtitle:    description,
+		HTMLCaption: metricDescription(m.Name) + "; " + description,
+		width:       figureWidth,
+		height:      300,
 		draw: func(c draw.Canvas) {
 			above, below := stackPanels(histogram, cdf, c)
 			histogram.Draw(above)
@@ -232,7 +241,9 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 	if d.sortedValuesPerRun != nil {
 		n := float64(len(d.sortedValuesPerRun))
 		for i, v := range d.sortedValuesPerRun {
-			line = append(line, plotter.XY{X: a.coordinateOf(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.coordinateOf(v), Y: 100 * float64(i+1) / n})
+			line = append(line, plotter.XY{X: a.coordinateOf(v), Y: 100 * float64(i) / n}, plotter.XY{
+				X: a.coordinateOf(v), Y: 100 * float64(i+1) / n,
+			})
 		}
 	} else {
 		sum := 0.0
@@ -249,8 +260,10 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}})
 	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
-			x: a.coordinateOf(q.Value), label: percentileName(q.P) + " " + format.Quantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
-			style: draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
+			x:        a.coordinateOf(q.Value),
+			label:    percentileName(q.P) + " " + format.Quantity(q.Value, d.unit),
+			labelRow: i - len(d.markedQuantiles()),
+			style:    draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
 	d.drawLimitLines(a, p, false)
@@ -278,7 +291,8 @@ func (d *distribution) markedQuantiles() []result.Quantile {
 		case 0.5, 0.9, 0.99, 0.999:
 			out = append(out, q)
 		case 0.95:
-			if d.sortedValuesPerRun != nil { // Mark p95 only for a metric with one value per replication, which has no higher quantiles.
+			// Mark p95 only for a metric with one value per replication, which has no higher quantiles.
+			if d.sortedValuesPerRun != nil {
 				out = append(out, q)
 			}
 		}
@@ -297,7 +311,10 @@ func (d *distribution) tooltips(a *valueAxis, p *plot.Plot, above, below draw.Ca
 	for i, share := range d.binFractions {
 		sum += share
 		low, high := d.binEdges[i], d.binEdges[i+1]
-		box := vg.Rectangle{Min: vg.Point{X: x(a.coordinateOf(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.coordinateOf(high)), Y: above.Max.Y}}
+		box := vg.Rectangle{
+			Min: vg.Point{X: x(a.coordinateOf(low)), Y: below.Min.Y},
+			Max: vg.Point{X: x(a.coordinateOf(high)), Y: above.Max.Y},
+		}
 		if box.Max.X-box.Min.X < 3 {
 			middle := (box.Min.X + box.Max.X) / 2
 			box.Min.X = middle - 1.5

@@ -26,7 +26,8 @@ type Figure struct {
 	legendEntries []legendEntry
 	draw          func(draw.Canvas)           // draws the area below the title and legend
 	tooltips      func(draw.Canvas) []tooltip // returns the tooltips for the drawn area; may be nil
-	timeAxis      string                      // after drawing a time chart: the first and last time in seconds, and their x coordinates
+	// after drawing a time chart: the first and last time in seconds, and their x coordinates
+	timeAxis string
 }
 
 // A legendEntry is one item in a figure's legend.
@@ -139,7 +140,9 @@ func (f *Figure) extraLegendHeight() vg.Length {
 func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
 	for i, at := range f.layOutLegend() {
 		x, y := c.Min.X+at.x, top-legendLineHeight*vg.Length(at.line)
-		f.legendEntries[i].drawSymbol(c, vg.Rectangle{Min: vg.Point{X: x, Y: y - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: y}})
+		f.legendEntries[i].drawSymbol(c, vg.Rectangle{
+			Min: vg.Point{X: x, Y: y - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: y},
+		})
 		c.FillText(textStyle(labelFontSize, textColour(), false), vg.Point{X: x + 22, Y: y}, at.text)
 	}
 	return top - f.extraLegendHeight()
@@ -156,21 +159,30 @@ func textStyle(size vg.Length, colour color.Color, bold bool) draw.TextStyle {
 
 // The color palette is from Okabe and Ito, Color Universal Design (2008). The grays are specific to
 // kafkasim.
-func blue() color.NRGBA              { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // color of predicted values
-func translucentBlue() color.NRGBA   { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} } // fill color of prediction intervals and ranges
-func orange() color.NRGBA            { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // color of measured values
-func green() color.NRGBA             { return color.NRGBA{0x00, 0x9e, 0x73, 0xff} } // color of recoveries and recommendations
-func violet() color.NRGBA            { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // color of fault markers
-func faultShade() color.NRGBA        { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
-func textColour() color.NRGBA        { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
-func mutedColour() color.NRGBA       { return color.NRGBA{0x66, 0x66, 0x66, 0xff} }
-func gridColour() color.NRGBA        { return color.NRGBA{0xe2, 0xe2, 0xe2, 0xff} }
-func backgroundColour() color.NRGBA  { return color.NRGBA{0xff, 0xff, 0xff, 0xff} }
-func labelBackground() color.NRGBA   { return color.NRGBA{0xff, 0xff, 0xff, 0xb0} } // translucent background behind labels
-func warmupShade() color.NRGBA       { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
-func translucentOrange() color.NRGBA { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} } // fill color of the range of measured values
+func blue() color.NRGBA { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // color of predicted values
+
+// fill color of prediction intervals and ranges.
+func translucentBlue() color.NRGBA { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} }
+func orange() color.NRGBA          { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // color of measured values
+// color of recoveries and recommendations.
+func green() color.NRGBA            { return color.NRGBA{0x00, 0x9e, 0x73, 0xff} }
+func violet() color.NRGBA           { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // color of fault markers
+func faultShade() color.NRGBA       { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
+func textColour() color.NRGBA       { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
+func mutedColour() color.NRGBA      { return color.NRGBA{0x66, 0x66, 0x66, 0xff} }
+func gridColour() color.NRGBA       { return color.NRGBA{0xe2, 0xe2, 0xe2, 0xff} }
+func backgroundColour() color.NRGBA { return color.NRGBA{0xff, 0xff, 0xff, 0xff} }
+
+// translucent background behind labels.
+func labelBackground() color.NRGBA { return color.NRGBA{0xff, 0xff, 0xff, 0xb0} }
+func warmupShade() color.NRGBA     { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
+// fill color of the range of measured values.
+func translucentOrange() color.NRGBA { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} }
+
 func seriesPalette() []color.NRGBA {
-	return []color.NRGBA{blue(), orange(), green(), {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff}}
+	return []color.NRGBA{
+		blue(), orange(), green(), {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff},
+	}
 }
 
 // lineLegend returns a legend entry for a line.

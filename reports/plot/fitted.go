@@ -54,8 +54,16 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 	p.Y.Max = high
 	p.Add(
 		newGrid(),
-		&plotter.Polygon{XYs: []plotter.XYs{{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}}}, Color: translucentBlue()},
-		&plotter.Line{XYs: plotter.XYs{{X: low, Y: low}, {X: high, Y: high}}, LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8}},
+		&plotter.Polygon{
+			XYs: []plotter.XYs{
+				{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}},
+			},
+			Color: translucentBlue(),
+		},
+		&plotter.Line{
+			XYs:       plotter.XYs{{X: low, Y: low}, {X: high, Y: high}},
+			LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8},
+		},
 	)
 	// Restore the axis ranges, because adding the 10 % band widened them.
 	p.X.Min = low
@@ -84,7 +92,14 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 // categoryMarkerStyle returns the marker style for the ith category of points. Categories differ in
 // both color and shape.
 func categoryMarkerStyle(i int) draw.GlyphStyle {
-	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.TriangleGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}, draw.CrossGlyph{}}
+	shapes := []draw.GlyphDrawer{
+		draw.CircleGlyph{},
+		draw.BoxGlyph{},
+		draw.TriangleGlyph{},
+		draw.PyramidGlyph{},
+		draw.RingGlyph{},
+		draw.CrossGlyph{},
+	}
 	colours := seriesPalette()
 	return draw.GlyphStyle{Color: colours[i%len(colours)], Radius: 3, Shape: shapes[(i+i/len(colours))%len(shapes)]}
 }

@@ -43,7 +43,8 @@ func (f *Figure) WriteInlineSVG(w io.Writer) error {
 		for _, s := range tooltips {
 			size := s.box.Size()
 			fmt.Fprintf(&b, `<rect x="%.5g" y="%.5g" width="%.4g" height="%.4g"><title>%s</title></rect>`+"\n",
-				s.box.Min.X.Points(), (height - s.box.Max.Y).Points(), size.X.Points(), size.Y.Points(), html.EscapeString(s.text))
+				s.box.Min.X.Points(), (height - s.box.Max.Y).Points(), size.X.Points(), size.Y.Points(),
+				html.EscapeString(s.text))
 		}
 		b.WriteString("</g>\n")
 	}
@@ -68,7 +69,8 @@ func addTextLengths(svg string) string {
 			return element
 		}
 		width := textStyle(vg.Length(size), textColour(), part[2] == "bold").Width(html.UnescapeString(part[4]))
-		return fmt.Sprintf(`<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s>%s</text>`, width.Points(), part[1], part[4])
+		return fmt.Sprintf(`<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s>%s</text>`,
+			width.Points(), part[1], part[4])
 	})
 }
 
@@ -83,7 +85,9 @@ func inlineStyleReplacer() *strings.Replacer {
 		pairs = append(pairs, v.LightThemeColour, "var(--"+v.Name+")")
 	}
 	// vgsvg may write a translucent color slightly darker, so replace that form too.
-	for _, c := range []color.NRGBA{warmupShade(), translucentOrange(), translucentBlue(), faultShade(), labelBackground()} {
+	for _, c := range []color.NRGBA{
+		warmupShade(), translucentOrange(), translucentBlue(), faultShade(), labelBackground(),
+	} {
 		for _, v := range CSSVariables() {
 			if v.LightThemeColour == hexColour(c.R, c.G, c.B) {
 				pairs = append(pairs, unpremultipliedHex(c), "var(--"+v.Name+")")

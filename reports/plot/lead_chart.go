@@ -21,13 +21,15 @@ import (
 // WritesLeadChart plots produced against acknowledged records. It returns nil if the result has no
 // such series.
 func WritesLeadChart(set *result.Set) *Figure {
-	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover", earliestEndOfLongestStall(set), (&timeChartBuilder{set: set}).writeLines())
+	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover",
+		earliestEndOfLongestStall(set), (&timeChartBuilder{set: set}).writeLines())
 }
 
 // RequestsLeadChart plots sent against answered requests. It returns nil if the result has no such
 // series.
 func RequestsLeadChart(set *result.Set) *Figure {
-	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", 0, (&timeChartBuilder{set: set}).requestLines())
+	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", 0,
+		(&timeChartBuilder{set: set}).requestLines())
 }
 
 // WrongResultsLeadChart plots the rate of wrong results that reach users. It returns nil if the result
@@ -42,7 +44,12 @@ func WrongResultsLeadChart(set *result.Set) *Figure {
 
 // shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
 // which the served rate keeps up again. A recovery before minFullRecoverySeconds is marked as partial.
-func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullRecoverySeconds float64, lines []chartLine) *Figure {
+func shortfallChart(
+	set *result.Set,
+	title, unit, recoveryLabel string,
+	minFullRecoverySeconds float64,
+	lines []chartLine,
+) *Figure {
 	offered := lines[0].timeSeries
 	served := lines[1].timeSeries
 	ch := newLeadChart(set, unit, lines...)
@@ -60,10 +67,12 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullR
 			ch.addEvent(at, recoveryLabel, green())
 		}
 	}
-	ch.yLimit = 1.6 * maxOrZero(offered.meanValues) // Cut off the spike after a stall, because it would flatten the shortfall.
+	// Cut off the spike after a stall, because it would flatten the shortfall.
+	ch.yLimit = 1.6 * maxOrZero(offered.meanValues)
 	f := ch.toLeadFigure(set, title)
 	if peak := maxOrZero(served.meanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
-		f.HTMLCaption = "After the stall, the rate briefly reaches " + formatChartValue(format.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
+		f.HTMLCaption = "After the stall, the rate briefly reaches " +
+			formatChartValue(format.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
 	}
 	return f
 }
@@ -84,9 +93,13 @@ const negligibleFraction = 0.005
 
 // smallShortfallEnd returns the end of the shortfall that is in progress at fromSeconds, however small
 // it is. It returns false if there is none, or if it lasts until the load ends.
-func smallShortfallEnd(offered, served *timeSeries, fromSeconds, loadEndSeconds float64) (atSeconds float64, found bool) {
+func smallShortfallEnd(
+	offered, served *timeSeries,
+	fromSeconds, loadEndSeconds float64,
+) (atSeconds float64, found bool) {
 	start, _ := slices.BinarySearch(offered.timesSeconds, fromSeconds)
-	for i := start; i < min(len(offered.meanValues), len(served.meanValues)) && offered.timesSeconds[i] < loadEndSeconds; i++ {
+	for i := start; i < min(len(offered.meanValues), len(served.meanValues)) &&
+		offered.timesSeconds[i] < loadEndSeconds; i++ {
 		if offered.meanValues[i]-served.meanValues[i] <= negligibleFraction*offered.meanValues[i] {
 			return offered.timesSeconds[i], i > start
 		}
@@ -110,7 +123,8 @@ func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSecond
 	deepest := maxOrZero(shortfalls)
 	for i, s := range slices.Backward(shortfalls) {
 		if s > minFractionOfDeepest*deepest && s > minFractionOfOffered*offered.meanValues[i] {
-			for i+1 < len(shortfalls) && shortfalls[i+1] > negligibleFraction*offered.meanValues[i+1] { // A partial recovery is not the end.
+			// A partial recovery is not the end.
+			for i+1 < len(shortfalls) && shortfalls[i+1] > negligibleFraction*offered.meanValues[i+1] {
 				i++
 			}
 			return offered.timesSeconds[min(i+1, len(shortfalls)-1)], i+1 < len(shortfalls)
@@ -137,7 +151,12 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 		// Omit a limit far above the lag, because it would flatten the curve.
 		o := &set.Objectives[i]
 		if (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
-			ch.lines = append(ch.lines, chartLine{timeSeries: line.constantLike(o.Limit), label: "objective", colour: orange(), dashPattern: []vg.Length{5, 2}})
+			ch.lines = append(ch.lines, chartLine{
+				timeSeries:  line.constantLike(o.Limit),
+				label:       "objective",
+				colour:      orange(),
+				dashPattern: []vg.Length{5, 2},
+			})
 			break
 		}
 	}
@@ -146,7 +165,8 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	}
 	f := ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
 	if worst := set.MaxOrZero(name); f != nil && set.Replications > 1 && worst > 1.2*peak {
-		f.HTMLCaption = "The line is the average of all runs. The worst run reached " + formatChartValue(format.RoundSeconds(worst), "s") + "."
+		f.HTMLCaption = "The line is the average of all runs. The worst run reached " +
+			formatChartValue(format.RoundSeconds(worst), "s") + "."
 	}
 	return f
 }
@@ -184,7 +204,8 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 	return 0, false
 }
 
-// IsStranded reports whether the group that label selects stops permanently with a lost cluster, so that it never catches up.
+// IsStranded reports whether the group that label selects stops permanently with a lost cluster, so
+// that it never catches up.
 func IsStranded(set *result.Set, label string) bool {
 	for _, g := range set.About.StrandedGroups {
 		if metricname.OfGroup(g.Name) == label {

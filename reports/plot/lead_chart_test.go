@@ -18,7 +18,9 @@ func resultWithSeries(t *testing.T, step time.Duration, run *resulttest.RunBuild
 	t.Helper()
 	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: step, Count: 7}
-	h.About = result.About{Duration: 6 * step, Faults: []result.Fault{{At: step, Until: 4 * step, Words: "rack loss: rack a"}}}
+	h.About = result.About{
+		Duration: 6 * step, Faults: []result.Fault{{At: step, Until: 4 * step, Words: "rack loss: rack a"}},
+	}
 	return resulttest.NewResultSet(t, h, run)
 }
 
@@ -35,18 +37,21 @@ func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	chart := func(acked ...float64) *plot.Figure {
-		run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90, 90).WithSeries("records.acked", acked...)
+		run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90,
+			90).WithSeries("records.acked", acked...)
 		return plot.WritesLeadChart(resultWithSeries(t, 10*time.Second, run))
 	}
 	recovered := chart(90, 0, 40, 230, 90, 90, 90)
 	messages.Check(t, "recovery", wordLabels(renderInline(t, recovered))+recovered.HTMLCaption)
-	messages.Check(t, "some partitions stall for longer", wordLabels(renderInline(t, chart(90, 0, 80, 80, 200, 90, 90))))
+	messages.Check(t, "some partitions stall for longer",
+		wordLabels(renderInline(t, chart(90, 0, 80, 80, 200, 90, 90))))
 	messages.Check(t, "no recovery", wordLabels(renderInline(t, chart(90, 0, 0, 0, 0, 0, 0))))
 }
 
 func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) {
 	t.Parallel()
-	run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90, 90).WithSeries("records.acked", 90, 0, 170, 87, 87, 99, 90)
+	run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90,
+		90).WithSeries("records.acked", 90, 0, 170, 87, 87, 99, 90)
 	set := resultWithSeries(t, 10*time.Second, run)
 	set.Metrics = []result.Metric{{Name: "produce.stall", Mean: 38}}
 	set.About.Text = "cluster: {zones: 3}"
@@ -55,7 +60,8 @@ func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) 
 
 func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
 	t.Parallel()
-	set := resultWithSeries(t, time.Hour, resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 0, 0, 900, 400, 1, 0, 0))
+	set := resultWithSeries(t, time.Hour,
+		resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 0, 0, 900, 400, 1, 0, 0))
 	set.About.Begins = "2026-12-01T05:00:00"
 	set.Objectives = []result.ObjectiveResult{{Metric: "lag.time{group=g}", Limit: 120}}
 	svg := renderInline(t, plot.LagLeadChart(set, "{group=g}"))
@@ -65,7 +71,8 @@ func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
 
 func TestRecurringLagHasNoCatchUpTime(t *testing.T) {
 	t.Parallel()
-	set := resultWithSeries(t, time.Hour, resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 90, 9, 80, 9, 80, 9, 0))
+	set := resultWithSeries(t, time.Hour,
+		resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 90, 9, 80, 9, 80, 9, 0))
 	if at, found := plot.CatchUpTime(set, "{group=g}"); found {
 		t.Errorf("caught up at %v, although the group caught up and fell behind several times", at)
 	}
@@ -73,9 +80,13 @@ func TestRecurringLagHasNoCatchUpTime(t *testing.T) {
 
 func TestBarChartOmitsColumnsInsteadOfBreakingWords(t *testing.T) {
 	t.Parallel()
-	chart := plot.BarChart{Rows: []plot.BarRow{{Name: "acks 1"}, {Name: "acks all", Emphasis: plot.EmphasisRecommended}}}
+	chart := plot.BarChart{
+		Rows: []plot.BarRow{{Name: "acks 1"}, {Name: "acks all", Emphasis: plot.EmphasisRecommended}},
+	}
 	for _, title := range []string{"durability.end_to_end.nines", "USD per month", "longest stall", "p99 latency"} {
-		chart.Columns = append(chart.Columns, plot.BarColumn{Title: title, Bars: []plot.Bar{{Value: 7, Label: "7 s"}, {Value: math.NaN(), Label: "–"}}})
+		chart.Columns = append(chart.Columns, plot.BarColumn{
+			Title: title, Bars: []plot.Bar{{Value: 7, Label: "7 s"}, {Value: math.NaN(), Label: "–"}},
+		})
 	}
 	svg := renderInline(t, chart.Figure())
 	checkContains(t, svg, ">durability.end_to_end.nines<", ">USD per month<", ">acks all<", ">7 s<")

@@ -50,7 +50,9 @@ func faultMarkers(faults []result.Fault) []marker {
 // at which producers stop.
 func phaseMarkers(about *result.About) (markers []marker) {
 	if about.Warmup > 0 {
-		markers = append(markers, marker{endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour(), shade: warmupShade()})
+		markers = append(markers, marker{
+			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour(), shade: warmupShade(),
+		})
 	}
 	if about.Duration > 0 {
 		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", mutedColour()))
@@ -69,7 +71,9 @@ func alertMarkers(set *result.Set) (markers []marker) {
 		return nil
 	}
 	first := slices.MinFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.At, b.At) }).At.Seconds()
-	fired := slices.DeleteFunc(result.MergeAlertsByName(set.Alerts), func(a result.Alert) bool { return a.Blind || !a.After.P50.Known() })
+	fired := slices.DeleteFunc(result.MergeAlertsByName(set.Alerts), func(a result.Alert) bool {
+		return a.Blind || !a.After.P50.Known()
+	})
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
 	for _, a := range fired[:min(len(fired), maxAlertMarkers)] {
 		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, textColour())
@@ -86,7 +90,8 @@ func (m *marker) lineStyle() draw.LineStyle {
 // isVisible reports whether the marker starts within the time axis of p. The end of the load is not
 // visible in a chart that ends with it.
 func (m *marker) isVisible(p *plot.Plot) bool {
-	return m.startSeconds < p.X.Max && (m.startSeconds >= p.X.Min || (m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1)))
+	return m.startSeconds < p.X.Max &&
+		(m.startSeconds >= p.X.Min || (m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1)))
 }
 
 // Plot implements plot.Plotter. The label is drawn by a labelLane.
@@ -98,7 +103,9 @@ func (m *marker) Plot(c draw.Canvas, p *plot.Plot) {
 	at := x(max(m.startSeconds, p.X.Min))
 	if !math.IsInf(m.endSeconds, 1) {
 		c.SetColor(m.shade)
-		c.Fill(vg.Rectangle{Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y}}.Path())
+		c.Fill(vg.Rectangle{
+			Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y},
+		}.Path())
 	}
 	c.StrokeLine2(m.lineStyle(), at, c.Min.Y, at, c.Max.Y)
 }
@@ -142,7 +149,9 @@ const (
 // from right to left and prefers a row above all labels in the way, so that a marker's line does
 // not cross the labels below its own.
 func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
-	area := p.DataCanvas(draw.Canvas{Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}}})
+	area := p.DataCanvas(draw.Canvas{
+		Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}},
+	})
 	width := area.Size().X
 	style := textStyle(tickFontSize, textColour(), false)
 	var labels []placedLabel
@@ -201,7 +210,9 @@ func (lane *labelLane) draw(area draw.Canvas) {
 		left := area.Min.X + l.left + labelPadding
 		right := area.Min.X + l.right - labelPadding
 		area.SetColor(backgroundColour())
-		area.Fill(vg.Rectangle{Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)}}.Path())
+		area.Fill(vg.Rectangle{
+			Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)},
+		}.Path())
 		area.FillText(textStyle(tickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)
 	}
 }

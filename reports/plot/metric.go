@@ -57,7 +57,9 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
 		width: figureWidth, height: 270,
 		legendEntries: []legendEntry{
-			lineLegend("predicted", blue()), areaLegend("95 % interval for one repetition", translucentBlue()), dotLegend("measured", measuredDotStyle()),
+			lineLegend("predicted", blue()),
+			areaLegend("95 % interval for one repetition", translucentBlue()),
+			dotLegend("measured", measuredDotStyle()),
 		},
 	}
 	if len(panels) == 1 {
@@ -90,7 +92,8 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 func isWorthPlotting(r *verify.MetricRow) bool {
 	_, labels := result.SplitMetricName(r.Metric)
 	n := len(r.Quantiles)
-	return r.NotCountedReason == verify.ReasonInformational && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
+	return r.NotCountedReason == verify.ReasonInformational && labels == "" && n > 0 &&
+		r.Quantiles[0].Value < r.Quantiles[n-1].Value
 }
 
 // drawPanelGrid draws four panels in a 2×2 grid with aligned axes.

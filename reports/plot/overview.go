@@ -31,8 +31,11 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
 		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
 		legendEntries: []legendEntry{
-			areaLegend("95 % interval for one repetition", translucentBlue()), lineLegend("predicted median", blue()),
-			dotLegend("measured, inside", insideIntervalDotStyle()), dotLegend("outside", outsideIntervalDotStyle()), dotLegend("off scale", offScaleDotStyle()),
+			areaLegend("95 % interval for one repetition", translucentBlue()),
+			lineLegend("predicted median", blue()),
+			dotLegend("measured, inside", insideIntervalDotStyle()),
+			dotLegend("outside", outsideIntervalDotStyle()),
+			dotLegend("off scale", offScaleDotStyle()),
 		},
 		draw: o.draw,
 	}
@@ -70,7 +73,8 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	name := textStyle(labelFontSize, textColour(), false)
 	figure := textStyle(labelFontSize-0.5, mutedColour(), false)
 	x := func(v float64) vg.Length {
-		return c.Min.X + (c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
+		return c.Min.X +
+			(c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
 	head := textStyle(labelFontSize-0.5, mutedColour(), true)
 	head.XAlign = draw.XRight
@@ -92,7 +96,8 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	}
 	foot := textStyle(tickFontSize, mutedColour(), false)
 	foot.XAlign = draw.XCenter
-	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3}, "Each row is scaled to the width of its interval.")
+	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3},
+		"Each row is scaled to the width of its interval.")
 }
 
 // ellipsize replaces the middle of text with an ellipsis if the text is wider than width.
@@ -119,7 +124,8 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 	}
 	c.SetColor(translucentBlue())
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5, x(position(float64(r.PredictedMedian))), y+4.5)
+	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
+		x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
 		at := position(v)
 		style := insideIntervalDotStyle()

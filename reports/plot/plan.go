@@ -13,8 +13,9 @@ import (
 // Capacity. The load on the resource is IdleLoad + LoadPerBytePerSecond × throughput. The
 // throughput is the sum of the time series in SeriesNames, in bytes per second.
 type ResourceLimit struct {
-	Name, Title                    string
-	SeriesNames                    []string // names of the time series whose throughput loads the resource, such as network.out
+	Name, Title string
+	// names of the time series whose throughput loads the resource, such as network.out
+	SeriesNames                    []string
 	IdleLoad, LoadPerBytePerSecond float64
 	Capacity                       float64
 	Unit                           string
@@ -31,7 +32,12 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 		}
 		ch := newTimeChart(&set.About, limit.Unit,
 			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue()},
-			chartLine{timeSeries: busiest.constantLike(limit.Capacity), label: "sustained capacity", colour: orange(), dashPattern: []vg.Length{3, 2}})
+			chartLine{
+				timeSeries:  busiest.constantLike(limit.Capacity),
+				label:       "sustained capacity",
+				colour:      orange(),
+				dashPattern: []vg.Length{3, 2},
+			})
 		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {
 			figures = append(figures, f)
 		}
@@ -54,7 +60,9 @@ func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
 			}
 		}
 		if busiest == nil {
-			busiest = &timeSeries{timesSeconds: line.timesSeconds, meanValues: slices.Repeat([]float64{math.NaN()}, len(load))}
+			busiest = &timeSeries{
+				timesSeconds: line.timesSeconds, meanValues: slices.Repeat([]float64{math.NaN()}, len(load)),
+			}
 			busiest.minValues = busiest.meanValues
 			busiest.maxValues = busiest.meanValues
 		}

@@ -59,7 +59,8 @@ func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *
 			lost = float64(s.IntN(40))
 		}
 		all = append(all, resulttest.NewRunBuilder().
-			WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-lost).WithRecordCount("lost.acked", lost).
+			WithRecordCount("acked", 40000).WithRecordCount("delivered", 40000-lost).WithRecordCount("lost.acked",
+			lost).
 			WithValue("elections.clean", 4).
 			WithValue("produce.stall", outage+0.3*s.Exp()).
 			WithValue("leaderless.time", 4*outage).
@@ -76,8 +77,18 @@ func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *
 // crashScenario describes a scenario with one fault that heals and one that does not.
 func crashScenario() result.About {
 	return result.About{Duration: 35 * time.Second, Warmup: 5 * time.Second, Faults: []result.Fault{
-		{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0", Kind: scenario.BrokerCrash},
-		{At: 16 * time.Second, Until: result.NoEndTime, Words: "consumer crash: member 1 of viewing-history", Kind: scenario.ConsumerCrash},
+		{
+			At:    15 * time.Second,
+			Until: 30 * time.Second,
+			Words: "broker crash: leader of events-0",
+			Kind:  scenario.BrokerCrash,
+		},
+		{
+			At:    16 * time.Second,
+			Until: result.NoEndTime,
+			Words: "consumer crash: member 1 of viewing-history",
+			Kind:  scenario.ConsumerCrash,
+		},
 	}}
 }
 
@@ -107,7 +118,8 @@ func renderFigure(t *testing.T, f *plot.Figure) (svg, picture []byte) {
 	}
 	if dir := os.Getenv("PLOTS"); dir != "" {
 		path := filepath.Join(dir, f.Name)
-		if err := errors.Join(os.WriteFile(path+".svg", a.Bytes(), 0o644), os.WriteFile(path+".png", b.Bytes(), 0o644)); err != nil {
+		if err := errors.Join(os.WriteFile(path+".svg", a.Bytes(), 0o644),
+			os.WriteFile(path+".png", b.Bytes(), 0o644)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -184,10 +196,15 @@ func TestFiguresAreDeterministic(t *testing.T) {
 
 func TestNoFigureWithoutPlottableData(t *testing.T) {
 	t.Parallel()
-	if f := plot.VerificationOverviewFigure(&verify.ScenarioResult{Rows: []verify.MetricRow{{Metric: "fencings", Statistic: "value"}}}); f != nil {
+	if f := plot.VerificationOverviewFigure(&verify.ScenarioResult{
+		Rows: []verify.MetricRow{{Metric: "fencings", Statistic: "value"}},
+	}); f != nil {
 		t.Errorf("an overview of nothing: %+v", f)
 	}
-	if f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1}}); f != nil {
+	f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{
+		{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1},
+	})
+	if f != nil {
 		t.Error("a scatter of nothing")
 	}
 }
@@ -196,8 +213,25 @@ func TestOverviewHandlesZeroWidthIntervalsAndOutliers(t *testing.T) {
 	t.Parallel()
 	nan := result.Figure(math.NaN())
 	s := &verify.ScenarioResult{Name: "s", Verdict: verify.Fail, Rows: []verify.MetricRow{
-		{Metric: "records.lost.acked", Statistic: "value", Unit: "records", CountsInVerdict: true, Measured: []result.Figure{0, 500, nan}, MeasuredMedian: 250},
-		{Metric: "produce.stall", Statistic: "value", Unit: "s", CountsInVerdict: true, IntervalLow: 7, IntervalHigh: 10, PredictedMedian: 8.6, Measured: []result.Figure{8, 11, 99}, MeasuredMedian: 11},
+		{
+			Metric:          "records.lost.acked",
+			Statistic:       "value",
+			Unit:            "records",
+			CountsInVerdict: true,
+			Measured:        []result.Figure{0, 500, nan},
+			MeasuredMedian:  250,
+		},
+		{
+			Metric:          "produce.stall",
+			Statistic:       "value",
+			Unit:            "s",
+			CountsInVerdict: true,
+			IntervalLow:     7,
+			IntervalHigh:    10,
+			PredictedMedian: 8.6,
+			Measured:        []result.Figure{8, 11, 99},
+			MeasuredMedian:  11,
+		},
 	}}
 	svg := checkValidImages(t, plot.VerificationOverviewFigure(s))
 	for _, wantText := range []string{"0 → 250", "7 … 10 s → 11 s"} {
@@ -215,7 +249,12 @@ func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 	for g := range 7 {
 		for range 5 {
 			m := 0.001 * math.Exp(2*stream.Norm())
-			pairs = append(pairs, plot.CalibrationPoint{Category: fmt.Sprintf("delivery.latency of group %d", g), Measured: m, Fitted: m * math.Exp(0.05*stream.Norm()), LogStdErr: 0.05})
+			pairs = append(pairs, plot.CalibrationPoint{
+				Category:  fmt.Sprintf("delivery.latency of group %d", g),
+				Measured:  m,
+				Fitted:    m * math.Exp(0.05*stream.Norm()),
+				LogStdErr: 0.05,
+			})
 		}
 	}
 	f := plot.FittedVsMeasured("Latencies of a healthy cluster", "a machine", "s", pairs)

@@ -41,7 +41,8 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	p.X.Max = slices.Max(all) * m.conversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
-	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor, p.X.Max-p.X.Min), newGrid())
+	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor,
+		p.X.Max-p.X.Min), newGrid())
 	p.Add(cdfLine(row.Quantiles, m.conversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
@@ -147,11 +148,23 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 	}
 	p.Add(newGrid())
 	if !slices.Equal(d.Low, d.High) {
-		p.Add(&plotter.Polygon{XYs: []plotter.XYs{append(percentileCurve(d.QuantileLevels, d.High, scale), reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...)}, Color: translucentBlue()})
+		p.Add(&plotter.Polygon{
+			XYs: []plotter.XYs{
+				append(percentileCurve(d.QuantileLevels, d.High, scale),
+					reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...),
+			},
+			Color: translucentBlue(),
+		})
 	}
 	p.Add(
-		&plotter.Line{XYs: percentileCurve(d.QuantileLevels, d.Predicted, scale), LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}},
-		&plotter.Line{XYs: percentileCurve(d.QuantileLevels, d.Measured, scale), LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}}},
+		&plotter.Line{
+			XYs:       percentileCurve(d.QuantileLevels, d.Predicted, scale),
+			LineStyle: draw.LineStyle{Color: blue(), Width: 1.6},
+		},
+		&plotter.Line{
+			XYs:       percentileCurve(d.QuantileLevels, d.Measured, scale),
+			LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}},
+		},
 	)
 	if !logarithmic {
 		p.Y.Min = min(p.Y.Min, 0)

@@ -18,12 +18,25 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 	var figures []*Figure
 	for i := range d.Series {
 		l := &d.Series[i]
-		ch := &timeChart{unit: l.Quantity.Unit(), markers: faultMarkers(d.Faults), xAxis: timeAxisOf(result.Clock{RunLength: d.OverlapEnd})}
+		ch := &timeChart{
+			unit:    l.Quantity.Unit(),
+			markers: faultMarkers(d.Faults),
+			xAxis:   timeAxisOf(result.Clock{RunLength: d.OverlapEnd}),
+		}
 		if d.HasTimeOfDay {
-			ch.xAxis = timeAxis{"time of day", timeOfDayTicks{d.StartTimeOfDay}, func(at float64) string { return d.FormatTime(secondsToDuration(at)) }}
+			ch.xAxis = timeAxis{
+				"time of day",
+				timeOfDayTicks{d.StartTimeOfDay},
+				func(at float64) string { return d.FormatTime(secondsToDuration(at)) },
+			}
 		}
 		if l.SimulatedValues != nil {
-			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.SimulatedValues), label: "simulated", colour: blue(), bandLegendNoun: "runs"}
+			simulated := chartLine{
+				timeSeries:     timeSeriesFromComparison(l, l.SimulatedValues),
+				label:          "simulated",
+				colour:         blue(),
+				bandLegendNoun: "runs",
+			}
 			if l.SimulatedMin != nil {
 				simulated.minValues = l.SimulatedMin
 				simulated.maxValues = l.SimulatedMax
@@ -31,7 +44,9 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
-		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange()})
+		ch.lines = append(ch.lines, chartLine{
+			timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange(),
+		})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
 		if f := ch.toFigure(name, l.Title(), d.Scenario+"; simulated and measured"); f != nil {
 			figures = append(figures, f)

@@ -22,7 +22,8 @@ const timeChartHeight = 220
 func ResultTimeCharts(set *result.Set) []*Figure {
 	builder := timeChartBuilder{set: set}
 	builder.addChart("time-records", "Records per second", "records/s",
-		append(builder.writeLines(), builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green(), 4, 2))...)
+		append(builder.writeLines(),
+			builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green(), 4, 2))...)
 	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
 	if set.MeanOrZero(metricname.RequestsWrong) > 0 {
 		builder.addChart("time-wrong-results", "Wrong results per second", "requests/s", builder.wrongResultsLine())
@@ -127,8 +128,10 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 		f.Subtitle = f.Subtitle + "; " + note
 		f.HTMLCaption = note
 	}
-	if f != nil && len(lines) > 1 && b.set.Replications > 1 { // Several lines have no band that would show the worst run.
-		f.HTMLCaption = strings.TrimPrefix(f.HTMLCaption+"; averaged over the "+runNoun(b.set)+"s, so peaks are lower than in the worst "+runNoun(b.set), "; ")
+	// Several lines have no band that would show the worst run.
+	if f != nil && len(lines) > 1 && b.set.Replications > 1 {
+		f.HTMLCaption = strings.TrimPrefix(f.HTMLCaption+"; averaged over the "+runNoun(b.set)+
+			"s, so peaks are lower than in the worst "+runNoun(b.set), "; ")
 	}
 }
 
@@ -142,7 +145,9 @@ func (b *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.Seri
 		}
 	}
 	if key == "broker" { // Sort by name length, so that broker 2 precedes broker 10.
-		slices.SortStableFunc(all, func(a, b *result.SeriesSummary) int { return cmp.Compare(len(a.Name), len(b.Name)) })
+		slices.SortStableFunc(all, func(a, b *result.SeriesSummary) int {
+			return cmp.Compare(len(a.Name), len(b.Name))
+		})
 	}
 	return all
 }
@@ -177,7 +182,9 @@ func seriesWithHighestPeaks(all []*result.SeriesSummary) []*result.SeriesSummary
 		return all
 	}
 	shown := slices.Clone(all)
-	slices.SortStableFunc(shown, func(a, b *result.SeriesSummary) int { return cmp.Compare(maxOrZero(b.Mean), maxOrZero(a.Mean)) })
+	slices.SortStableFunc(shown, func(a, b *result.SeriesSummary) int {
+		return cmp.Compare(maxOrZero(b.Mean), maxOrZero(a.Mean))
+	})
 	return shown[:maxLinesPerChart]
 }
 
@@ -226,7 +233,9 @@ func distributionOf(set *result.Set, m *result.Metric) *distribution {
 		if m.Histogram == nil || len(m.Histogram.Shares) < 2 {
 			return nil
 		}
-		return &distribution{unit: m.Unit, binEdges: m.Histogram.Edges, binFractions: m.Histogram.Shares, quantiles: m.Quantiles}
+		return &distribution{
+			unit: m.Unit, binEdges: m.Histogram.Edges, binFractions: m.Histogram.Shares, quantiles: m.Quantiles,
+		}
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	bound := theoreticalBound(set, m)

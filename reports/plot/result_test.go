@@ -35,7 +35,9 @@ func simulatedResult(t *testing.T) *result.Set {
 		{Expression: "P(produce.stall > 1 s) < 1", Metric: "produce.stall", Limit: math.NaN()},
 	}
 	line := slices.Repeat([]float64{2}, s.Grid.Count)
-	for _, name := range []string{"leaders{broker=1}", "leaders{broker=2}", "lag.records{group=a}", "lag.records{group=b}"} {
+	for _, name := range []string{
+		"leaders{broker=1}", "leaders{broker=2}", "lag.records{group=a}", "lag.records{group=b}",
+	} {
 		s.Series = append(s.Series, result.SeriesSummary{Name: name, Mean: line, Min: line, Max: line})
 	}
 	slices.SortFunc(s.Series, func(a, b result.SeriesSummary) int { return strings.Compare(a.Name, b.Name) })
@@ -56,7 +58,8 @@ func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
 	}
 	want := []string{
 		"time-lag-records", "time-leaders",
-		"distribution-records.lost.acked", "distribution-produce.latency", "distribution-lag.records", "distribution-produce.stall", "distribution-leaderless.time",
+		"distribution-records.lost.acked", "distribution-produce.latency", "distribution-lag.records",
+		"distribution-produce.stall", "distribution-leaderless.time",
 	}
 	if !slices.Equal(names, want) {
 		t.Errorf("figures %v, want %v", names, want)
@@ -69,7 +72,8 @@ func TestResultFiguresHaveExpectedNamesAndLabels(t *testing.T) {
 	tooltip := regexp.MustCompile(`<title>[^<]*\b15 s\n[^<]*</title>`).FindString(svgs["time-leaders"])
 	messages.Check(t, "tooltip at the crash", tooltip)
 	for _, name := range []string{"distribution-produce.stall", "distribution-lag.records"} {
-		messages.Check(t, name+": first tooltip", regexp.MustCompile(`<title>[^<]*%[^<]*</title>`).FindString(svgs[name]))
+		messages.Check(t, name+": first tooltip",
+			regexp.MustCompile(`<title>[^<]*%[^<]*</title>`).FindString(svgs[name]))
 	}
 }
 
@@ -80,7 +84,11 @@ func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 	messages := golden.NewMessages(t)
 	var runs []*resulttest.RunBuilder
 	for i := range 4 {
-		runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithRecordCount("delivered", 100).WithValue("loss.bound.acked", float64(40+i)))
+		runs = append(
+			runs,
+			resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithRecordCount("delivered",
+				100).WithValue("loss.bound.acked", float64(40+i)),
+		)
 	}
 	figures := plot.ResultDistributions(resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...))
 	if len(figures) != 1 {
@@ -93,14 +101,16 @@ func TestLossDistributionShowsTheoreticalBound(t *testing.T) {
 // width of its text elements.
 func TestInlineFiguresUsePageStyles(t *testing.T) {
 	t.Parallel()
-	for _, f := range slices.Concat(plot.ResultTimeCharts(simulatedResult(t)), plot.ResultDistributions(simulatedResult(t)), verificationFigures(t, 4)) {
+	for _, f := range slices.Concat(plot.ResultTimeCharts(simulatedResult(t)),
+		plot.ResultDistributions(simulatedResult(t)), verificationFigures(t, 4)) {
 		if colours := regexp.MustCompile(`#[0-9A-Fa-f]{6}`).FindAllString(renderInline(t, f), -1); len(colours) > 0 {
 			t.Errorf("%s: the colours %v do not follow the page", f.Name, colours)
 		}
 	}
 	f := plot.ResultTimeCharts(simulatedResult(t))[0]
 	text := renderInline(t, f)
-	if strings.Contains(text, "font-family") || strings.Contains(text, "<?xml") || strings.Contains(text, ">"+f.Title+"<") {
+	if strings.Contains(text, "font-family") || strings.Contains(text, "<?xml") ||
+		strings.Contains(text, ">"+f.Title+"<") {
 		t.Errorf("the figure has a font, a header or a title of its own:\n%s", text)
 	}
 	texts := regexp.MustCompile(`<text [^>]*>[^<]{2,}</text>`).FindAllString(text, -1)
@@ -125,7 +135,9 @@ func TestBrokerLabelsIncludeClusterName(t *testing.T) {
 	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}
 	run := resulttest.NewRunBuilder()
-	for _, name := range []string{"leaders{cluster=east,broker=1}", "leaders{cluster=west,broker=1}", "lag.time{group=a}"} {
+	for _, name := range []string{
+		"leaders{cluster=east,broker=1}", "leaders{cluster=west,broker=1}", "lag.time{group=a}",
+	} {
 		run.WithSeries(name, 1, 2, 3)
 	}
 	figures := plot.ResultTimeCharts(resulttest.NewResultSet(t, h, run))
@@ -171,7 +183,9 @@ func TestChartShowsOnlyHighestOfManySeries(t *testing.T) {
 	s.Series = nil
 	for i := range 30 {
 		line := slices.Repeat([]float64{float64(100 + i)}, s.Grid.Count)
-		s.Series = append(s.Series, result.SeriesSummary{Name: fmt.Sprintf("lag.records{group=g%02d}", i), Mean: line, Min: line, Max: line})
+		s.Series = append(s.Series, result.SeriesSummary{
+			Name: fmt.Sprintf("lag.records{group=g%02d}", i), Mean: line, Min: line, Max: line,
+		})
 	}
 	figures := plot.ResultTimeCharts(s)
 	if len(figures) != 1 {

@@ -32,7 +32,8 @@ func (s *StackedBarChart) Figure() *Figure {
 	for i, name := range s.Parts {
 		f.legendEntries = append(f.legendEntries, areaLegend(name, seriesPalette()[i]))
 	}
-	f.height = f.titleHeight() + 2*marginPoints + labelFontSize + 13 + f.extraLegendHeight() + vg.Length(stackedRowHeight*len(s.Rows))
+	f.height = f.titleHeight() + 2*marginPoints + labelFontSize + 13 + f.extraLegendHeight() +
+		vg.Length(stackedRowHeight*len(s.Rows))
 	return f
 }
 
@@ -46,13 +47,16 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 	for i, row := range s.Rows {
 		top := c.Max.Y - vg.Length(stackedRowHeight*i)
 		left := c.Min.X
-		c.FillText(barNameStyle(row.BarRow), vg.Point{X: left, Y: top}, ellipsize(barNameStyle(row.BarRow), row.Name, c.Size().X))
+		c.FillText(barNameStyle(row.BarRow), vg.Point{X: left, Y: top},
+			ellipsize(barNameStyle(row.BarRow), row.Name, c.Size().X))
 		top -= barNameHeight
 		for k, part := range row.Parts {
 			if part.Value > 0 {
 				right := left + (c.Size().X-labelWidth-2*barColumnInset)*vg.Length(part.Value/scale)
 				c.SetColor(seriesPalette()[k])
-				c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: top - barRowHeight + 4}, Max: vg.Point{X: right, Y: top}}.Path())
+				c.Fill(vg.Rectangle{
+					Min: vg.Point{X: left, Y: top - barRowHeight + 4}, Max: vg.Point{X: right, Y: top},
+				}.Path())
 				left = right
 			}
 		}

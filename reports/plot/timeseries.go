@@ -28,8 +28,20 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 	for i := range s.PlotData.TimeSeries {
 		l := &s.PlotData.TimeSeries[i]
 		ch := newTimeChart(&about, seriesUnit(l.Name),
-			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: translucentBlue(), bandLegendNoun: "runs"},
-			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: translucentOrange(), bandLegendNoun: "repetitions"})
+			chartLine{
+				timeSeries:     seriesFromBand(s.PlotData, &l.Predicted),
+				label:          "predicted mean",
+				colour:         blue(),
+				bandColour:     translucentBlue(),
+				bandLegendNoun: "runs",
+			},
+			chartLine{
+				timeSeries:     seriesFromBand(s.PlotData, &l.Measured),
+				label:          "measured mean",
+				colour:         orange(),
+				bandColour:     translucentOrange(),
+				bandLegendNoun: "repetitions",
+			})
 		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name); f != nil {
 			figures = append(figures, f)
 		}
@@ -124,7 +136,12 @@ func (t *timeSeries) toRangeBand(scale float64, colour color.Color) *rangeBand {
 		}
 		return out
 	}
-	return &rangeBand{xValues: t.timesSeconds, lowerYValues: scaled(t.minValues), upperYValues: scaled(t.maxValues), setFillColour: func(c draw.Canvas) { c.SetColor(colour) }}
+	return &rangeBand{
+		xValues:       t.timesSeconds,
+		lowerYValues:  scaled(t.minValues),
+		upperYValues:  scaled(t.maxValues),
+		setFillColour: func(c draw.Canvas) { c.SetColor(colour) },
+	}
 }
 
 // lineSegments returns one line for each contiguous range in which the mean has values.

@@ -84,7 +84,9 @@ func newWaitStack(t *wait.Timeline) *waitStack {
 	}
 	s.peakSeconds = maxOrZero(totals)
 	peakOf := func(l chartLine) float64 { return maxOrZero(l.meanValues) }
-	s.bands = slices.DeleteFunc(s.bands, func(l chartLine) bool { return peakOf(l) <= minVisibleFraction*s.peakSeconds })
+	s.bands = slices.DeleteFunc(s.bands, func(l chartLine) bool {
+		return peakOf(l) <= minVisibleFraction*s.peakSeconds
+	})
 	slices.SortStableFunc(s.bands, func(a, b chartLine) int { return cmp.Compare(peakOf(b), peakOf(a)) })
 	if len(s.bands) == 0 || !(s.step > 0) || s.step*float64(s.intervalCount) > maxTimelineSeconds {
 		return nil

@@ -15,7 +15,9 @@ import (
 // rules, a list of failures, and a table of detection times by rule and failure. It fails only if
 // writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	d := &document{title: q.Scenario, verdict: verdict{headline: format.Capitalize(SummarizeAlertQuality(q)), style: styleSuccess}}
+	d := &document{
+		title: q.Scenario, verdict: verdict{headline: format.Capitalize(SummarizeAlertQuality(q)), style: styleSuccess},
+	}
 	var undetected []string
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant && !f.DetectedInTime {
@@ -51,7 +53,9 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryL
 	var rules []result.Alert
 	var neverFired []string
 	for i, r := range q.Rules {
-		rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error})
+		rules = append(rules, result.Alert{
+			Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error,
+		})
 		if r.ReportedProblem != "" {
 			add("Real problem", styleWarning, r.Name+" "+r.ReportedProblem)
 		} else if !r.LacksSeries && r.Error == "" && !q.DetectsAnyFailure(i) && r.FalseAlarmsPerMonth == 0 {
@@ -84,9 +88,12 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 	}
 	falseAlarmText := "no false alarms in " + format.Count(q.HealthyDayCount, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
-		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)", format.Count(int(math.Ceil(n)), "false alarm"), format.Count(q.HealthyDayCount, "healthy day"))
+		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)",
+			format.Count(int(math.Ceil(n)), "false alarm"), format.Count(q.HealthyDayCount, "healthy day"))
 	}
-	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.", detected, format.Count(significant, "serious failure"), format.MinutesAndSeconds(q.DetectionDeadline), falseAlarmText)
+	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.",
+		detected, format.Count(significant, "serious failure"), format.MinutesAndSeconds(q.DetectionDeadline),
+		falseAlarmText)
 }
 
 // failureColumnLetter returns the letter (A, B, ...) that identifies the simulated failure with the
@@ -100,7 +107,8 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 		text := "no alert"
 		s := styleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
-			text = f.EarliestDetection.Rule + " after " + format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
+			text = f.EarliestDetection.Rule + " after " +
+				format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
 		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.RunCount {
 			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.RunCount)
@@ -112,7 +120,11 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 		case !f.DetectedInTime:
 			s = styleError
 		}
-		blocks = append(blocks, paragraph{failureColumnLetter(i) + spaces(spacesBetweenColumns), s, f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; ")})
+		blocks = append(blocks, paragraph{
+			failureColumnLetter(i) + spaces(spacesBetweenColumns),
+			s,
+			f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; "),
+		})
 	}
 	return blocks
 }

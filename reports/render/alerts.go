@@ -47,7 +47,9 @@ func summarizeAlerts(set *result.Set) (lines []summaryLine) {
 	}
 	silent := slices.DeleteFunc(slices.Clone(rest), func(a result.Alert) bool { return a.Blind || a.Error != "" })
 	for _, forConsumerGroups := range []bool{true, false} {
-		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool { return a.Groups != forConsumerGroups })
+		matching := slices.DeleteFunc(slices.Clone(silent), func(a result.Alert) bool {
+			return a.Groups != forConsumerGroups
+		})
 		if missed := describeUndetectedProblem(set, forConsumerGroups); len(matching) > 0 && missed != "" {
 			add(styleWarning, joinRuleNames(matching)+" never fired, although "+missed)
 			silent = slices.DeleteFunc(silent, func(a result.Alert) bool { return a.Groups == forConsumerGroups })
@@ -69,7 +71,9 @@ func describeAlertFirings(a *result.Alert, fault string) (lines []summaryLine) {
 		lines = append(lines, summaryLine{"Alerts", text, styleNormal})
 	}
 	if text := a.DescribeProblemsWithoutFault(); text != "" {
-		lines = append(lines, summaryLine{"Alerts", buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal})
+		lines = append(lines, summaryLine{
+			"Alerts", buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal,
+		})
 	}
 	for _, text := range describeFalseAlarms(a, maxAlertInstancesInSummary) {
 		lines = append(lines, summaryLine{"Alerts", text, styleWarning})
@@ -78,7 +82,8 @@ func describeAlertFirings(a *result.Alert, fault string) (lines []summaryLine) {
 }
 
 func hasOnlyFalseAlarms(a result.Alert) bool {
-	return a.False > 0 && a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) == 0 && a.DescribeProblemsWithoutFault() == ""
+	return a.False > 0 && a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) == 0 &&
+		a.DescribeProblemsWithoutFault() == ""
 }
 
 // alertSortKey returns the key by which the summary orders alerts. Alerts triggered by an injected
@@ -115,13 +120,15 @@ func describeFaultDetection(a *result.Alert, cause string) string {
 		text := "fired " + format.MinutesAndSeconds(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
 			text += fmt.Sprintf(", in %d of %s", n, format.Count(a.Faulted, "run"))
-		} else if latest := format.MinutesAndSeconds(float64(a.After.Max)); latest != format.MinutesAndSeconds(float64(a.After.P50)) {
+		} else if latest := format.MinutesAndSeconds(float64(a.After.Max)); latest !=
+			format.MinutesAndSeconds(float64(a.After.P50)) {
 			text += " (at most " + latest + ")"
 		}
 		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
-		text := "was still pending when the load ended; it would fire " + format.MinutesAndSeconds(float64(due.P50)) + " after " + cause + " if the problem persisted"
+		text := "was still pending when the load ended; it would fire " + format.MinutesAndSeconds(float64(due.P50)) +
+			" after " + cause + " if the problem persisted"
 		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
 	return ""
@@ -148,15 +155,18 @@ func buildAlertSentence(a *result.Alert, cause result.AlertCause, predicate stri
 func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
 	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
 		if len(a.InstanceNames(cause)) > 0 {
-			sentences = append(sentences, buildAlertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
+			sentences = append(sentences,
+				buildAlertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
 		}
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
-		text := fmt.Sprintf("fired %s in %s while nothing was broken", format.Times(a.False), format.Count(a.Runs, "run"))
+		text := fmt.Sprintf("fired %s in %s while nothing was broken",
+			format.Times(a.False), format.Count(a.Runs, "run"))
 		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, text, limit))
 	case len(a.InstanceNames(result.FiredWhileHealthy)) > 0:
-		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
+		sentences = append(sentences,
+			buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
 	}
 	return sentences
 }
@@ -169,11 +179,15 @@ func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 		if a.Blind {
 			continue
 		}
-		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
-			sentences = append(sentences, buildAlertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
+		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool {
+			return name != a.Stream
+		}) {
+			sentences = append(sentences,
+				buildAlertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
 		}
 		if text := a.DescribeProblemsWithoutFault(); text != "" {
-			sentences = append(sentences, buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
+			sentences = append(sentences,
+				buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
 		}
 		sentences = append(sentences, describeFalseAlarms(a, maxAlertInstancesInNote)...)
 	}
@@ -187,11 +201,16 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	const pagingThresholdSeconds = 10 // A lag or write stall that is shorter than this is not worth an alert.
 	if groups := set.LabelledMetrics(metricname.LagTime); forConsumerGroups && len(groups) > 0 &&
 		set.MaxOrZero(metricname.LagTime) >= pagingThresholdSeconds {
-		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
+		worst := slices.MaxFunc(groups, func(a, b result.Metric) int {
+			return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value)
+		})
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
 		return group + " was " + format.MinutesAndSeconds(set.MaxOrZero(worst.Name)) + " behind"
 	}
-	if forConsumerGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.RunsWithFaultDetected() > 0 }) {
+	if forConsumerGroups ||
+		slices.ContainsFunc(set.Alerts, func(a result.Alert) bool {
+			return !a.Blind && a.RunsWithFaultDetected() > 0
+		}) {
 		return ""
 	}
 	if hasLostRecords(set) {
@@ -221,7 +240,8 @@ func joinWithLimit(items []string, limit int) string {
 // selector matching no time series. Users need this warning, because such a rule may stay silent
 // even when the cluster is unhealthy.
 func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
-	var rules, selectors [2][]string // rule names and unmatched selectors: [0] of partly evaluated rules, [1] of unevaluated rules
+	// rule names and unmatched selectors: [0] of partly evaluated rules, [1] of unevaluated rules
+	var rules, selectors [2][]string
 	listed := [2]map[string]bool{{}, {}}
 	similarSeriesBySelector := map[string][]string{}
 	for i := range alerts {
@@ -246,7 +266,8 @@ func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 	}
 	for kind, suffix := range slices.Backward([]string{" only partly evaluated", " not evaluated"}) {
 		if len(rules[kind]) > 0 {
-			sentences = append(sentences, joinWithLimit(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+formatUnmatchedSelectors(selectors[kind], similarSeriesBySelector))
+			sentences = append(sentences, joinWithLimit(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+
+				formatUnmatchedSelectors(selectors[kind], similarSeriesBySelector))
 		}
 	}
 	return sentences
@@ -288,7 +309,13 @@ func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 
 // alertsTable returns a table with one row for each alert that could be evaluated.
 func alertsTable(alerts []result.Alert) *table {
-	t := &table{title: "rule", headers: []columnHeader{{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0}}, hasTwoLineHeaders: true}
+	t := &table{
+		title: "rule",
+		headers: []columnHeader{
+			{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0},
+		},
+		hasTwoLineHeaders: true,
+	}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
 			after := format.MinutesAndSeconds(float64(a.After.P50))
@@ -296,7 +323,10 @@ func alertsTable(alerts []result.Alert) *table {
 				after = "pending"
 			}
 			t.rows = append(t.rows, tableRow{name: a.Title(), cells: []string{
-				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, format.MinutesAndSeconds(float64(a.After.Max)), format.Number(float64(a.False)),
+				fmt.Sprintf("%d of %d", a.Fired, a.Runs),
+				after,
+				format.MinutesAndSeconds(float64(a.After.Max)),
+				format.Number(float64(a.False)),
 			}})
 		}
 	}
@@ -309,8 +339,10 @@ func alertSection(set *result.Set) section {
 	if len(set.Alerts) > 0 {
 		s.blocks = []block{
 			alertsTable(set.Alerts),
-			faintParagraph("Times are measured from the start of the first fault. A false alarm is a firing without a fault or other problem, counted over all runs."),
-			append(bullets(styleNormal, describeAlertInstances(set.Alerts)...), bullets(styleWarning, describeUnevaluatedRules(set.Alerts)...)...),
+			faintParagraph("Times are measured from the start of the first fault. " +
+				"A false alarm is a firing without a fault or other problem, counted over all runs."),
+			append(bullets(styleNormal, describeAlertInstances(set.Alerts)...),
+				bullets(styleWarning, describeUnevaluatedRules(set.Alerts)...)...),
 		}
 	}
 	return s

@@ -60,7 +60,8 @@ func workflowCommand(level string, at configfile.Location, title, text string) s
 	if at.File != "" {
 		position = fmt.Sprintf("file=%s,line=%d,", escapeWorkflowCommandProperty(at.File), max(at.Line, 1))
 	}
-	return fmt.Sprintf("::%s %stitle=%s::%s\n", level, position, escapeWorkflowCommandProperty(title), escapeWorkflowCommandMessage(text))
+	return fmt.Sprintf("::%s %stitle=%s::%s\n",
+		level, position, escapeWorkflowCommandProperty(title), escapeWorkflowCommandMessage(text))
 }
 
 // escapeWorkflowCommandMessage escapes text for the message of a GitHub workflow command (actions/toolkit,

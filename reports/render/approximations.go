@@ -20,9 +20,24 @@ func approximationSection(set *result.Set) section {
 		omissions = append(omissions, set.Omissions[i].String())
 	}
 	return section{visibility: inFullOutputAndPages, blocks: []block{
-		section{id: "incidents", title: "Samples of incidents (long outages are shortened)", isCollapsed: true, blocks: []block{bullets(styleNormal, set.Incidents...)}},
-		section{id: "approximations", title: "Approximations", isCollapsed: true, blocks: []block{bullets(styleNormal, approximations...)}},
-		section{id: "not-computed", title: "Not computed", isCollapsed: true, blocks: []block{bullets(styleNormal, omissions...)}},
+		section{
+			id:          "incidents",
+			title:       "Samples of incidents (long outages are shortened)",
+			isCollapsed: true,
+			blocks:      []block{bullets(styleNormal, set.Incidents...)},
+		},
+		section{
+			id:          "approximations",
+			title:       "Approximations",
+			isCollapsed: true,
+			blocks:      []block{bullets(styleNormal, approximations...)},
+		},
+		section{
+			id:          "not-computed",
+			title:       "Not computed",
+			isCollapsed: true,
+			blocks:      []block{bullets(styleNormal, omissions...)},
+		},
 	}}
 }
 
@@ -81,7 +96,9 @@ func describeApproximations(set *result.Set) string {
 		{"broker load", []string{"network.", "disk.", metricname.BrokerUtilization}},
 	} {
 		belongs := func(name string) bool {
-			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool {
+				return strings.HasPrefix(name, prefix)
+			})
 		}
 		if slices.ContainsFunc(approximated, belongs) {
 			names = append(names, subject.name)

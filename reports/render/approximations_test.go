@@ -10,7 +10,11 @@ import (
 
 func TestTerminalListsApproximatedMetrics(t *testing.T) {
 	messages := golden.NewMessages(t)
-	set := &result.Set{Objectives: []result.ObjectiveResult{{Expression: "max(lag.records{group=g}) < 10", Metric: "lag.records{group=g}"}}}
+	set := &result.Set{
+		Objectives: []result.ObjectiveResult{
+			{Expression: "max(lag.records{group=g}) < 10", Metric: "lag.records{group=g}"},
+		},
+	}
 	set.Approximations = []result.Approximation{
 		{Metrics: []string{"lag.records"}, Statistics: []string{"max"}, Bias: result.TooHigh, Reason: "First reason."},
 		{Metrics: []string{"network.out"}, Reason: "Second reason."},

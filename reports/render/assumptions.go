@@ -24,14 +24,17 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	if set.About.HasFault(scenario.ConsumerCrash, scenario.ProducerCrash, scenario.NodeLoss) {
 		text += ", unless another fault stops them"
 	}
-	return []summaryLine{{label: "Assumed", text: text + "; if they run in the cluster's zones, add `zones: all` to them"}}
+	return []summaryLine{
+		{label: "Assumed", text: text + "; if they run in the cluster's zones, add `zones: all` to them"},
+	}
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far
 // more partition leaders than an even distribution would give it.
 func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	var clusters []string
-	var leaders [][]*result.SeriesSummary // time series of each broker's partition leader count, indexed by cluster and then by broker
+	// time series of each broker's partition leader count, indexed by cluster and then by broker
+	var leaders [][]*result.SeriesSummary
 	for i := range set.Series {
 		s := &set.Series[i]
 		name, labels := result.SplitMetricName(s.Name)
@@ -52,7 +55,8 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 		sum := 0.0
 		least := math.Inf(1)
 		most := 0.0
-		for _, s := range brokers { // Take the extremes over all runs rather than the mean, because replica placement differs between runs.
+		// Take the extremes over all runs rather than the mean, because replica placement differs between runs.
+		for _, s := range brokers {
 			sum += s.Mean[0]
 			least = min(least, s.Min[0])
 			most = max(most, s.Max[0])
@@ -66,7 +70,8 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 			clusterSuffix = " of " + strings.TrimSuffix(strings.TrimPrefix(clusters[k], "{cluster="), ",")
 		}
 		return []summaryLine{{label: "Balance", text: fmt.Sprintf(
-			"the brokers%s lead %.0f to %.0f partitions each, instead of at most %.0f; to spread the leaders, set `leaders: balanced` in the cluster or `assignment` in a topic", clusterSuffix, least, most, even)}}
+			"the brokers%s lead %.0f to %.0f partitions each, instead of at most %.0f; to spread the leaders, "+
+				"set `leaders: balanced` in the cluster or `assignment` in a topic", clusterSuffix, least, most, even)}}
 	}
 	return nil
 }

@@ -18,7 +18,12 @@ func resultWithMetrics(metrics ...result.Metric) *result.Set {
 }
 
 func gaugeMetric(name string, value float64) result.Metric {
-	return result.Metric{Name: name, Kind: result.Gauge, Mean: value, Samples: []result.PerRunValues{{Name: "value", Values: []float64{value}}}}
+	return result.Metric{
+		Name:    name,
+		Kind:    result.Gauge,
+		Mean:    value,
+		Samples: []result.PerRunValues{{Name: "value", Values: []float64{value}}},
+	}
 }
 
 func timeSeriesOf(name string, values ...float64) result.SeriesSummary {
@@ -36,7 +41,8 @@ func TestSummaryReportsTruncatedRecords(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, c := range []struct{ lost, truncated float64 }{{0, 0}, {0, 7}, {5, 5}, {5, 7}} {
-		set := resultWithMetrics(gaugeMetric("records.generated", 100), gaugeMetric("records.lost.acked", c.lost), gaugeMetric("records.truncated", c.truncated))
+		set := resultWithMetrics(gaugeMetric("records.generated", 100), gaugeMetric("records.lost.acked", c.lost),
+			gaugeMetric("records.truncated", c.truncated))
 		messages.Check(t, fmt.Sprintf("%+v", c), summaryText(summarizeLosses(set)))
 	}
 }
@@ -45,7 +51,8 @@ func TestSummaryExplainsLowConsumerLagDuringLongOutage(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, c := range []struct{ outage, expired float64 }{{4 * 3600, 10}, {4 * 3600, 0}, {120, 10}} {
-		set := resultWithMetrics(gaugeMetric("lag.time", 113), gaugeMetric("leader.failover", c.outage), gaugeMetric("records.lost.expired", c.expired))
+		set := resultWithMetrics(gaugeMetric("lag.time", 113), gaugeMetric("leader.failover", c.outage),
+			gaugeMetric("records.lost.expired", c.expired))
 		messages.Check(t, fmt.Sprintf("%+v", c), summaryText(summarizeLag(set)))
 	}
 }
@@ -64,11 +71,14 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		// it.
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}},
 	} {
-		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
+		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100),
+			gaugeMetric("lag.time{group=g}", 100))
 		set.Plane = c.model
 		set.Grid = result.Grid{Step: 20 * time.Second, Count: 6}
 		set.About.Duration = time.Hour
-		set.Series = []result.SeriesSummary{timeSeriesOf("lag.records{group=g}", c.lagRecords...), timeSeriesOf("lag.time{group=g}", c.lagSeconds...)}
+		set.Series = []result.SeriesSummary{
+			timeSeriesOf("lag.records{group=g}", c.lagRecords...), timeSeriesOf("lag.time{group=g}", c.lagSeconds...),
+		}
 		messages.Check(t, fmt.Sprint(c.model, " ", c.lagSeconds), summaryText(summarizeLag(set)))
 	}
 }
@@ -79,7 +89,9 @@ func TestSummaryNotesThatClientsAreAssumedToSurviveZoneLoss(t *testing.T) {
 	set := resultWithMetrics()
 	set.About.Faults = []result.Fault{{Words: "rack loss: rack a", Kind: scenario.RackLoss}}
 	messages.Check(t, "a zone loss", summaryText(summarizeZoneLossAssumption(set)))
-	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g", Kind: scenario.ConsumerCrash})
+	set.About.Faults = append(set.About.Faults, result.Fault{
+		Words: "consumer crash: member 1 of g", Kind: scenario.ConsumerCrash,
+	})
 	messages.Check(t, "a consumer crashes too", summaryText(summarizeZoneLossAssumption(set)))
 	set.About.ZoneClients = "any wording"
 	if got := summaryText(summarizeZoneLossAssumption(set)); got != set.About.ZoneClients {

@@ -40,10 +40,19 @@ const (
 // the user's input. The rest is in the full output and the pages.
 func auditReport(r *audit.Report) *document {
 	groups, others := splitGroups(r)
-	d := &document{title: "Kafka audit", verdict: auditVerdict(r, groups), metadata: []string{"simulated", "kafkasim " + r.Version}, hasPaths: true}
+	d := &document{
+		title:    "Kafka audit",
+		verdict:  auditVerdict(r, groups),
+		metadata: []string{"simulated", "kafkasim " + r.Version},
+		hasPaths: true,
+	}
 	d.keyFigures = []keyFigure{
 		{label: "Critical findings", value: strconv.Itoa(countBySeverity(groups, audit.Critical))},
-		{label: "Warnings", value: strconv.Itoa(countBySeverity(groups, audit.Warning)), note: "apart from library defaults"},
+		{
+			label: "Warnings",
+			value: strconv.Itoa(countBySeverity(groups, audit.Warning)),
+			note:  "apart from library defaults",
+		},
 		{label: "Unknown settings", value: strconv.Itoa(len(r.Undecided)), note: "that could hide a finding"},
 	}
 	d.lead = []block{environmentLines(r, others)}
@@ -58,7 +67,12 @@ func auditReport(r *audit.Report) *document {
 			minor = append(minor, g)
 		}
 		d.sections = append(d.sections, section{visibility: shown, blocks: []block{findingLines(r, g, false)}},
-			section{id: "finding-" + strconv.Itoa(i+1), title: g.Title, visibility: inPagesOnly, blocks: []block{findingLines(r, g, true)}})
+			section{
+				id:         "finding-" + strconv.Itoa(i+1),
+				title:      g.Title,
+				visibility: inPagesOnly,
+				blocks:     []block{findingLines(r, g, true)},
+			})
 	}
 	d.sections = slices.Concat(d.sections,
 		listSections("undecided", undecidedTitle, styleWarning, r.Undecided, r.Undecided),
@@ -87,8 +101,17 @@ func briefOutcomes(r *audit.Report) []audit.Outcome {
 func failureSections(r *audit.Report) []section {
 	title, brief := "Ordinary failures"+inFirstEnvironment(r), briefOutcomes(r)
 	return []section{
-		{title: title, visibility: inShortOutputOnly, blocks: []block{failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief)}},
-		{id: "failures", title: title, visibility: inFullOutputAndPages, blocks: []block{failureTable(r.Failures, true), failureAlerts(r.Failures)}},
+		{
+			title:      title,
+			visibility: inShortOutputOnly,
+			blocks:     []block{failureTable(brief, len(brief) > 0 && brief[0].IsLagKnown), failureAlerts(brief)},
+		},
+		{
+			id:         "failures",
+			title:      title,
+			visibility: inFullOutputAndPages,
+			blocks:     []block{failureTable(r.Failures, true), failureAlerts(r.Failures)},
+		},
 	}
 }
 
@@ -150,12 +173,15 @@ func shorten(all []string, format string) []string {
 
 // countBySeverity counts the findings of a severity, apart from the warnings about libraries' defaults.
 func countBySeverity(groups []audit.Group, s audit.Severity) int {
-	return len(slices.DeleteFunc(slices.Clone(groups), func(g audit.Group) bool { return g.Findings[0].Severity != s || isLibraryDefault(g) }))
+	return len(slices.DeleteFunc(slices.Clone(groups), func(g audit.Group) bool {
+		return g.Findings[0].Severity != s || isLibraryDefault(g)
+	}))
 }
 
 // describeCritical summarizes the critical findings. An incompatible client fails without any fault.
 func describeCritical(r *audit.Report) string {
-	const failure, client = "one ordinary failure can lose records or stop writes", "a client library does not work with this version of Kafka"
+	const failure, client = "one ordinary failure can lose records or stop writes", "a client library does not work " +
+		"with this version of Kafka"
 	var problems []string
 	for i := range r.Findings {
 		problem := failure
@@ -192,19 +218,40 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return verdict{headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".", details: details, style: styleError}
+		return verdict{
+			headline: describeCritical(r) + ": " + describeCriticalCount(groups) + ".",
+			details:  details,
+			style:    styleError,
+		}
 	case hasNoProduction(r):
-		return verdict{headline: "The audit is inconclusive: the files define no production environment.", style: styleWarning}
+		return verdict{
+			headline: "The audit is inconclusive: the files define no production environment.", style: styleWarning,
+		}
 	case len(r.Undecided) > 0:
-		return verdict{headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.", details: details, style: styleWarning}
+		return verdict{
+			headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.",
+			details:  details,
+			style:    styleWarning,
+		}
 	case slices.ContainsFunc(r.Accepted, func(a audit.AcceptedFinding) bool { return a.Severity == audit.Critical }):
-		return verdict{headline: "There is no critical finding besides the accepted ones.", details: details, style: styleSuccess}
+		return verdict{
+			headline: "There is no critical finding besides the accepted ones.", details: details, style: styleSuccess,
+		}
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
-		return verdict{headline: "The disks may fill up at this traffic, which would stop the brokers.", details: "Until then, no ordinary failure loses acknowledged records.", style: styleWarning}
+		return verdict{
+			headline: "The disks may fill up at this traffic, which would stop the brokers.",
+			details:  "Until then, no ordinary failure loses acknowledged records.",
+			style:    styleWarning,
+		}
 	}
 	details = strings.TrimSpace(describeScope(r) + " " + details)
-	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning }) {
-		return verdict{headline: "No ordinary failure loses acknowledged records.", details: details, style: styleSuccess} // That finding reports the stall.
+	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool {
+		return f.Rule == audit.SocketTimeoutRule && f.Severity == audit.Warning
+	}) {
+		// That finding reports the stall.
+		return verdict{
+			headline: "No ordinary failure loses acknowledged records.", details: details, style: styleSuccess,
+		}
 	}
 	// A failover takes at most a request timeout (30 s) and a broker session timeout (9 s), by default.
 	longest := audit.Outcome{StallSeconds: 45}
@@ -214,11 +261,17 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 		}
 	}
 	if longest.Failure != "" {
-		headline := "No ordinary failure loses acknowledged records, but writes can stall for " + format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
-		const hint = "To find the cause, save the scenario with --write, and run `kafkasim check FILE --faults standard`."
+		headline := "No ordinary failure loses acknowledged records, but writes can stall for " +
+			format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
+		const hint = "To find the cause, save the scenario with --write, " +
+			"and run `kafkasim check FILE --faults standard`."
 		return verdict{headline: headline, details: hint + prefixIfAny(" ", details), style: styleWarning}
 	}
-	return verdict{headline: "No ordinary failure loses acknowledged records or stops writes for long.", details: details, style: styleSuccess}
+	return verdict{
+		headline: "No ordinary failure loses acknowledged records or stops writes for long.",
+		details:  details,
+		style:    styleSuccess,
+	}
 }
 
 // findingLines describes a finding. The terminal has each location on a line of its own, and a page has them in one.
@@ -279,7 +332,10 @@ func failureTable(outcomes []audit.Outcome, showsLag bool) *table {
 func failureAlerts(outcomes []audit.Outcome) (list bulletList) {
 	for _, o := range outcomes {
 		if o.HasRules {
-			list = append(list, bullet{text: format.Capitalize(o.Failure) + ". Alerts that fire: " + cmp.Or(strings.Join(o.Alerts, ", "), "none")})
+			list = append(list, bullet{
+				text: format.Capitalize(o.Failure) + ". Alerts that fire: " +
+					cmp.Or(strings.Join(o.Alerts, ", "), "none"),
+			})
 		}
 	}
 	return list

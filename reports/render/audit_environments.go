@@ -16,9 +16,11 @@ func hasNoProduction(r *audit.Report) bool {
 	return len(r.Environments) > 0 && !r.Environments[0].IsProduction
 }
 
-// hasSeveralEnvironments reports whether the output must name environments. The files for development are listed by path.
+// hasSeveralEnvironments reports whether the output must name environments. The files for
+// development are listed by path.
 func hasSeveralEnvironments(r *audit.Report) bool {
-	return len(r.Environments) > 1 && slices.ContainsFunc(r.Environments[1:], func(e audit.Environment) bool { return !e.IsDevelopment })
+	return len(r.Environments) > 1 &&
+		slices.ContainsFunc(r.Environments[1:], func(e audit.Environment) bool { return !e.IsDevelopment })
 }
 
 // inFirstEnvironment completes the title of a section that describes only the first of several environments.
@@ -36,7 +38,9 @@ func describeScope(r *audit.Report) string {
 	}
 	undefined := slices.Clone(r.Environments[0].Undefined)
 	for _, e := range r.Environments {
-		undefined = slices.DeleteFunc(undefined, func(what string) bool { return e.IsProduction && !slices.Contains(e.Undefined, what) })
+		undefined = slices.DeleteFunc(undefined, func(what string) bool {
+			return e.IsProduction && !slices.Contains(e.Undefined, what)
+		})
 	}
 	where := ""
 	if len(undefined) < len(r.Environments[0].Undefined) { // Other environments have it.
@@ -53,7 +57,8 @@ func describeScope(r *audit.Report) string {
 // findings of the first environment are shown in full, unless they are about tests.
 func splitGroups(r *audit.Report) (shown, others []audit.Group) {
 	for _, g := range r.Groups() {
-		if g.IsProduction || (hasNoProduction(r) && slices.Contains(g.Environments, r.Environments[0].Name) && !g.Findings[0].IsInTest()) {
+		if g.IsProduction || (hasNoProduction(r) && slices.Contains(g.Environments, r.Environments[0].Name) &&
+			!g.Findings[0].IsInTest()) {
 			shown = append(shown, g)
 		} else {
 			others = append(others, g)
@@ -96,7 +101,8 @@ func environmentLines(r *audit.Report, otherFindings []audit.Group) (lines summa
 		}
 	}
 	if len(unread) > 0 {
-		text := format.CommaList(unread, maxDescribedEnvironments, maxDescribedEnvironments-1) + " (wholly or in part; --full gives the reasons)"
+		text := format.CommaList(unread, maxDescribedEnvironments, maxDescribedEnvironments-1) +
+			" (wholly or in part; --full gives the reasons)"
 		lines = append(lines, summaryLine{label: "Not read", text: text, style: styleWarning})
 	}
 	return lines

@@ -18,11 +18,13 @@ func WriteAuditAnnotations(w io.Writer, r *audit.Report) error {
 	for _, f := range productionFindings(r) {
 		level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning"}[f.Severity]
 		if level != "" {
-			out.WriteString(workflowCommand(level, f.Location(), "kafkasim: "+f.Rule, describeFinding(f)+"\n"+audit.HelpURL(f.Rule)))
+			out.WriteString(workflowCommand(level, f.Location(), "kafkasim: "+f.Rule,
+				describeFinding(f)+"\n"+audit.HelpURL(f.Rule)))
 		}
 	}
 	if len(r.Undecided) > 0 { // The action does not fail on an inconclusive audit, so it must show why.
-		out.WriteString(workflowCommand("warning", configfile.Location{}, "kafkasim: "+undecidedTitle, strings.Join(shorten(r.Undecided, moreWithFull), "\n")))
+		out.WriteString(workflowCommand("warning", configfile.Location{}, "kafkasim: "+undecidedTitle,
+			strings.Join(shorten(r.Undecided, moreWithFull), "\n")))
 	}
 	if _, err := io.WriteString(w, out.String()); err != nil {
 		return fmt.Errorf("writing annotations: %w", err)

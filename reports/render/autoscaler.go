@@ -60,13 +60,21 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), format.Times(changes)+whichRun)}}
+		return []summaryLine{
+			{
+				label: "Scaling",
+				text:  fmt.Sprintf("%d groups were resized %s", len(groups), format.Times(changes)+whichRun),
+			},
+		}
 	}
 	var all []summaryLine
 	for _, group := range groups {
 		decisions, changes := scalingDecisionsOfGroup(set, group)
 		if changes == 0 {
-			all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To))})
+			all = append(all, summaryLine{
+				label: "Scaling",
+				text:  fmt.Sprintf("%s stayed at %s", group, decisions[0].DescribeGroupSize(decisions[0].To)),
+			})
 			continue
 		}
 		least, most := decisions[0].From, decisions[0].From
@@ -74,7 +82,8 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
-			group, format.Times(changes)+whichRun, format.Number(float64(least)), decisions[0].DescribeGroupSize(most))})
+			group, format.Times(changes)+whichRun, format.Number(float64(least)),
+			decisions[0].DescribeGroupSize(most))})
 		if n := set.MeanOrZero(metricname.Rebalances); n > 0 && n < 0.9*float64(changes) {
 			all[len(all)-1].text += ". Changes in quick succession can share a rebalance"
 		}
@@ -87,7 +96,9 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 func autoscalerSection(set *result.Set) section {
 	s := section{id: "autoscalers", visibility: inPagesOnly}
 	for _, group := range autoscaledGroups(set) {
-		s.blocks = append(s.blocks, section{title: "Autoscaler decisions for " + group, isCollapsed: true, blocks: scalingDecisionBlocks(set, group)})
+		s.blocks = append(s.blocks, section{
+			title: "Autoscaler decisions for " + group, isCollapsed: true, blocks: scalingDecisionBlocks(set, group),
+		})
 	}
 	return s
 }
@@ -99,10 +110,13 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 	if peak, isKnown := timeOfPeakValue(set, metricname.LagTime+metricname.OfGroup(group)); isKnown &&
 		changes > maxListedScalingDecisions {
 		shown = selectChangesAround(all, peak)
-		caption = fmt.Sprintf("The table shows the %d changes around the peak lag, out of %d in the first run.", len(shown), changes)
+		caption = fmt.Sprintf("The table shows the %d changes around the peak lag, out of %d in the first run.",
+			len(shown), changes)
 	}
 	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != autoscale.NotLimited })
-	t := &table{title: "time", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}}}
+	t := &table{
+		title: "time", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}},
+	}
 	if anyLimited {
 		t.headers = append(t.headers, columnHeader{"limited by", 0})
 	}
@@ -120,7 +134,8 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 		t.rows = append(t.rows, r)
 	}
 	if slices.ContainsFunc(shown, func(d result.Decision) bool { return d.IsCapped }) {
-		caption += " KEDA never reports a lag above partitions × lagThreshold. The desired size is calculated from the real lag, which may be higher."
+		caption += " KEDA never reports a lag above partitions × lagThreshold. " +
+			"The desired size is calculated from the real lag, which may be higher."
 	}
 	return []block{plainParagraph(caption), t, plainParagraph(describeBlockedScalingReasons(all))}
 }
@@ -136,7 +151,8 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	if omitted == 0 {
 		return "The table shows each decision that differed from the previous one" + where
 	}
-	omittedChanges := changes // Start from all changes of the group's size; the loop subtracts those that the table lists.
+	// Start from all changes of the group's size; the loop subtracts those that the table lists.
+	omittedChanges := changes
 	for i := range shown {
 		if shown[i].From != shown[i].To {
 			omittedChanges--
@@ -144,7 +160,8 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	}
 	text := fmt.Sprintf("The table shows the %d largest changes", len(shown))
 	if omittedChanges == 0 {
-		text = fmt.Sprintf("The table shows %s and the most strongly limited decisions", format.Count(changes, "change"))
+		text = fmt.Sprintf("The table shows %s and the most strongly limited decisions",
+			format.Count(changes, "change"))
 	}
 	var out []string
 	if omittedChanges > 0 {
@@ -199,7 +216,9 @@ func selectLargestScalingDecisions(all []result.Decision) []result.Decision {
 // thirds of them before the given time if possible. There must be at least that many changes.
 func selectChangesAround(all []result.Decision, at time.Duration) []result.Decision {
 	changes := slices.DeleteFunc(slices.Clone(all), func(d result.Decision) bool { return d.From == d.To })
-	next, _ := slices.BinarySearchFunc(changes, at, func(d result.Decision, at time.Duration) int { return cmp.Compare(d.At, at) })
+	next, _ := slices.BinarySearchFunc(changes, at, func(d result.Decision, at time.Duration) int {
+		return cmp.Compare(d.At, at)
+	})
 	first := min(max(0, next-2*maxListedScalingDecisions/3), len(changes)-maxListedScalingDecisions)
 	return changes[first : first+maxListedScalingDecisions]
 }

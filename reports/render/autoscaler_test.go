@@ -14,7 +14,9 @@ import (
 // at noon. Half an hour after each change, the autoscaler tries to add more but is blocked by its
 // cool-down.
 func hourlyScalingResult(hours int) *result.Set {
-	set := &result.Set{Replications: 2, Header: result.Header{Plane: "batch", About: result.About{Duration: 24 * time.Hour}}}
+	set := &result.Set{
+		Replications: 2, Header: result.Header{Plane: "batch", About: result.About{Duration: 24 * time.Hour}},
+	}
 	members := 2
 	for h := range hours {
 		added := 1
@@ -23,11 +25,26 @@ func hourlyScalingResult(hours int) *result.Set {
 		}
 		at := time.Duration(h) * time.Hour
 		set.Decisions = append(set.Decisions, result.Decision{
-			At: at, Group: "g", From: members, To: members + added, Wanted: members + added, Metric: "cpu", Saw: 0.9, Each: true,
+			At:     at,
+			Group:  "g",
+			From:   members,
+			To:     members + added,
+			Wanted: members + added,
+			Metric: "cpu",
+			Saw:    0.9,
+			Each:   true,
 		})
 		members += added
 		set.Decisions = append(set.Decisions, result.Decision{
-			At: at + 30*time.Minute, Group: "g", From: members, To: members, Wanted: members + 9, Metric: "cpu", Saw: 0.95, Each: true, Held: "cool-down",
+			At:     at + 30*time.Minute,
+			Group:  "g",
+			From:   members,
+			To:     members,
+			Wanted: members + 9,
+			Metric: "cpu",
+			Saw:    0.95,
+			Each:   true,
+			Held:   "cool-down",
 		})
 	}
 	return set
@@ -37,7 +54,9 @@ func TestSummaryReportsAutoscalerChanges(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	twoGroups := hourlyScalingResult(3)
-	twoGroups.Decisions = append(twoGroups.Decisions, result.Decision{Group: "h", From: 4, To: 4, Wanted: 9, Held: "maximum"})
+	twoGroups.Decisions = append(twoGroups.Decisions, result.Decision{
+		Group: "h", From: 4, To: 4, Wanted: 9, Held: "maximum",
+	})
 	manyGroups := hourlyScalingResult(3)
 	for _, g := range []string{"a", "b", "c"} {
 		manyGroups.Decisions = append(manyGroups.Decisions, result.Decision{Group: g, From: 4, To: 5, Wanted: 9})
@@ -77,7 +96,9 @@ func TestReportListsLargestAutoscalerChanges(t *testing.T) {
 func TestChangesAreSelectedAroundPeak(t *testing.T) {
 	t.Parallel()
 	all := hourlyScalingResult(100).Decisions
-	for peak, first := range map[time.Duration]time.Duration{0: 0, 50 * time.Hour: 30 * time.Hour, 99 * time.Hour: 70 * time.Hour} {
+	for peak, first := range map[time.Duration]time.Duration{
+		0: 0, 50 * time.Hour: 30 * time.Hour, 99 * time.Hour: 70 * time.Hour,
+	} {
 		if got := selectChangesAround(all, peak); len(got) != 30 || got[0].At != first {
 			t.Errorf("peak at %v: %d changes from %v, want 30 from %v", peak, len(got), got[0].At, first)
 		}

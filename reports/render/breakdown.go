@@ -35,7 +35,9 @@ func (b *breakdown) tableBlocks() []block {
 		t.title += " (" + b.note + ")"
 	}
 	for _, p := range b.parts {
-		t.rows = append(t.rows, tableRow{name: p.label, cells: []string{formatWaitShare(p.share), format.RoundedSeconds(p.seconds)}})
+		t.rows = append(t.rows, tableRow{
+			name: p.label, cells: []string{formatWaitShare(p.share), format.RoundedSeconds(p.seconds)},
+		})
 	}
 	return append([]block{t}, paragraphs(plainParagraph, b.remarks...)...)
 }
@@ -70,7 +72,8 @@ func (b *breakdown) writeHTML(h *htmlWriter) {
 		if p.share >= minShareWithText {
 			text = formatWaitShare(p.share)
 		}
-		h.writef("<span style=\"flex-grow:%.1f;background:%s\" title=\"%s\">%s</span>", 100*p.share, p.cssColour, p.label, text)
+		h.writef("<span style=\"flex-grow:%.1f;background:%s\" title=\"%s\">%s</span>",
+			100*p.share, p.cssColour, p.label, text)
 	}
 	h.writef("</div>\n<ul>\n")
 	for _, p := range b.parts {

@@ -27,7 +27,8 @@ func rootCauseBlocks(set *result.Set) []block {
 	var steps timeline
 	for _, m := range c.Steps {
 		steps = append(steps, timelineEvent{format.DurationInSeconds(m.At, 3), m.Words})
-		if clock := set.About.Clock(); c.Where == "" && clock.RunLength >= time.Hour { // The times of a separately simulated incident are not times of the run.
+		// The times of a separately simulated incident are not times of the run.
+		if clock := set.About.Clock(); c.Where == "" && clock.RunLength >= time.Hour {
 			steps[len(steps)-1].timestamp = formatTimestamp(m.At, clock)
 		}
 	}

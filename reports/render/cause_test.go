@@ -12,7 +12,10 @@ import (
 // argument, and does not execute a $(...) in a consumer group's name.
 func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 	t.Parallel()
-	fix := result.Fix{Setting: "another one", Overrides: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"}}
+	fix := result.Fix{
+		Setting:   "another one",
+		Overrides: []string{"consumers.g.members=3", "consumers.$(it's).processing.time=250 ms"},
+	}
 	var got []string
 	for _, s := range summarizeRootCause(&result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{fix}}}) {
 		if s.label == suggestedFlagLabel {

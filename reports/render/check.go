@@ -66,10 +66,12 @@ func checkNotes(r *gate.Report) []string {
 }
 
 func checkReport(r *gate.Report, outcomes outcomeList, notes []string) *document {
-	return &document{title: "Result of kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
-		{blocks: paragraphs(faintParagraph, notes...)},
-		{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
-	}}
+	return &document{
+		title: "Result of kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
+			{blocks: paragraphs(faintParagraph, notes...)},
+			{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
+		},
+	}
 }
 
 // checkVerdict states whether the check passes. The worst state of any scenario decides.
@@ -84,15 +86,26 @@ func checkVerdict(r *gate.Report) verdict {
 	v := verdict{headline: "The check passes.", style: styleSuccess}
 	switch {
 	case r.CountScenariosInState(gate.StateInvalid) > 0:
-		v = verdict{headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), style: styleError}
+		v = verdict{
+			headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), style: styleError,
+		}
 	case r.CountScenariosInState(gate.StateRegressed) > 0:
-		v = verdict{headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"), style: styleError}
+		v = verdict{
+			headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"),
+			style:    styleError,
+		}
 	case r.LacksRequiredRuns():
 		v = verdict{headline: "The check fails: no run finished within the time limit.", style: styleError}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0 && slices.ContainsFunc(r.Scenarios, hasHardwareGuess):
-		v = verdict{headline: "The default hardware is the bottleneck, so the check is inconclusive.", style: styleWarning}
+		v = verdict{
+			headline: "The default hardware is the bottleneck, so the check is inconclusive.", style: styleWarning,
+		}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
-		v = verdict{headline: "The check is inconclusive: " + count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), style: styleWarning}
+		v = verdict{
+			headline: "The check is inconclusive: " +
+				count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"),
+			style: styleWarning,
+		}
 	}
 	if len(r.Scenarios) > 1 {
 		v.details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
@@ -117,7 +130,9 @@ func hasHardwareGuess(c gate.ScenarioReport) bool { return c.HardwareGuess != ni
 func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 	for _, c := range r.ScenariosWorstFirst() {
 		state := c.State()
-		o := outcome{label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c)}
+		o := outcome{
+			label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c),
+		}
 		for _, f := range c.Findings {
 			isRoutine := state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == ""
 			if showsAllFindings || f.Severity == gate.SeverityWarning || (!c.IsInvalid && !isRoutine) {
@@ -130,7 +145,11 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 }
 
 func checkFindingNote(f gate.Finding) outcomeNote {
-	note := outcomeNote{text: f.Text(), detail: f.Detail, isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning}
+	note := outcomeNote{
+		text:    f.Text(),
+		detail:  f.Detail,
+		isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning,
+	}
 	if f.Severity == gate.SeverityPreexisting {
 		note.text = "known: " + note.text
 	}
@@ -158,7 +177,8 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 	}
 	var parts []string
 	if c.TotalObjectiveCount > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s met", c.PassedObjectiveCount, format.Count(c.TotalObjectiveCount, "objective")))
+		parts = append(parts,
+			fmt.Sprintf("%d of %s met", c.PassedObjectiveCount, format.Count(c.TotalObjectiveCount, "objective")))
 	}
 	if c.RunCount > 0 {
 		parts = append(parts, format.Count(c.RunCount, "run"))
@@ -175,7 +195,9 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 // formatScenarioCountsByState returns the number of checked scenarios in each state, as in "2 worse, 10 ok".
 func formatScenarioCountsByState(r *gate.Report) string {
 	var parts []string
-	for _, state := range []gate.CheckState{gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateNew, gate.StateOK} {
+	for _, state := range []gate.CheckState{
+		gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateNew, gate.StateOK,
+	} {
 		if n := r.CountScenariosInState(state); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, state))
 		}

@@ -19,16 +19,61 @@ func exampleCheckReport() *gate.Report {
 	return &gate.Report{
 		BaselinePath: "kafka/baseline.yaml",
 		Scenarios: []gate.ScenarioReport{
-			{Name: "orders", Source: "kafka/orders.yaml", RunCount: 20, PassedObjectiveCount: 3, TotalObjectiveCount: 3, Findings: []gate.Finding{{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"}}},
 			{
-				Name: "payments", Source: "kafka/payments.yaml", RunCount: 32, PassedObjectiveCount: 1, TotalObjectiveCount: 3, ElapsedSeconds: 1.5, Findings: []gate.Finding{
-					{Severity: gate.SeverityFailure, Message: "app → payments: 1 copy when a record is acknowledged (acks=1); before: 2 copies"},
-					{Severity: gate.SeverityFailure, Message: "records.lost.acked == 0 does not hold: it is 12.3", Detail: "exceeded in 32 of 32 runs", Line: 31},
-					{Severity: gate.SeverityPreexisting, Message: "max(produce.stall) < 1 s does not hold: it is 8.7 s"},
+				Name:                 "orders",
+				Source:               "kafka/orders.yaml",
+				RunCount:             20,
+				PassedObjectiveCount: 3,
+				TotalObjectiveCount:  3,
+				Findings: []gate.Finding{
+					{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"},
 				},
 			},
-			{Name: "clicks", Source: "kafka/clicks.yaml", RunCount: 8, IsNew: true, TotalObjectiveCount: 1, PassedObjectiveCount: 1},
-			{Name: "views", Source: "kafka/views.yaml", RunCount: 64, TotalObjectiveCount: 1, Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "P(records.lost.acked > 0) <= 1e-06: inconclusive", Detail: "about 3,700,000 runs would settle it"}}},
+			{
+				Name:                 "payments",
+				Source:               "kafka/payments.yaml",
+				RunCount:             32,
+				PassedObjectiveCount: 1,
+				TotalObjectiveCount:  3,
+				ElapsedSeconds:       1.5,
+				Findings: []gate.Finding{
+					{
+						Severity: gate.SeverityFailure,
+						Message:  "app → payments: 1 copy when a record is acknowledged (acks=1); before: 2 copies",
+					},
+					{
+						Severity: gate.SeverityFailure,
+						Message:  "records.lost.acked == 0 does not hold: it is 12.3",
+						Detail:   "exceeded in 32 of 32 runs",
+						Line:     31,
+					},
+					{
+						Severity: gate.SeverityPreexisting,
+						Message:  "max(produce.stall) < 1 s does not hold: it is 8.7 s",
+					},
+				},
+			},
+			{
+				Name:                 "clicks",
+				Source:               "kafka/clicks.yaml",
+				RunCount:             8,
+				IsNew:                true,
+				TotalObjectiveCount:  1,
+				PassedObjectiveCount: 1,
+			},
+			{
+				Name:                "views",
+				Source:              "kafka/views.yaml",
+				RunCount:            64,
+				TotalObjectiveCount: 1,
+				Findings: []gate.Finding{
+					{
+						Severity: gate.SeverityInconclusive,
+						Message:  "P(records.lost.acked > 0) <= 1e-06: inconclusive",
+						Detail:   "about 3,700,000 runs would settle it",
+					},
+				},
+			},
 		},
 		Notes: []string{"3 other files have no scenario: at the top and were left out"},
 	}
@@ -52,11 +97,13 @@ func newCheckReportWriter(width int) func(io.Writer, *gate.Report) error {
 func TestCheckReportMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	for _, width := range []int{40, 80} {
-		checkGoldenFile(t, fmt.Sprintf("gate-%d.txt", width), renderCheckReport(t, newCheckReportWriter(width), exampleCheckReport()))
+		checkGoldenFile(t, fmt.Sprintf("gate-%d.txt", width),
+			renderCheckReport(t, newCheckReportWriter(width), exampleCheckReport()))
 	}
 	checkGoldenFile(t, "gate.md", renderCheckReport(t, render.WriteCheckMarkdown, exampleCheckReport()))
 	checkGoldenFile(t, "gate.xml", renderCheckReport(t, render.WriteJUnit, exampleCheckReport()))
-	checkGoldenFile(t, "gate-annotations.txt", renderCheckReport(t, render.WriteGitHubAnnotations, exampleCheckReport()))
+	checkGoldenFile(t, "gate-annotations.txt",
+		renderCheckReport(t, render.WriteGitHubAnnotations, exampleCheckReport()))
 }
 
 func TestCheckStatesCoverageOfYearlyResultsOnce(t *testing.T) {
@@ -77,15 +124,28 @@ func TestCheckStatesCoverageOfYearlyResultsOnce(t *testing.T) {
 func TestWorstFindingsAreAnnotatedFirst(t *testing.T) {
 	t.Parallel()
 	r := &gate.Report{Scenarios: []gate.ScenarioReport{
-		{Name: "a", Source: "a.yaml", Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "unclear"}}},
+		{
+			Name:     "a",
+			Source:   "a.yaml",
+			Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "unclear"}},
+		},
 		{Name: "b", Source: "b.yaml"},
-		{Name: "c", Source: "c.yaml", Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: "its only one", File: "c.properties", Line: 4}}},
+		{
+			Name:   "c",
+			Source: "c.yaml",
+			Findings: []gate.Finding{
+				{Severity: gate.SeverityFailure, Message: "its only one", File: "c.properties", Line: 4},
+			},
+		},
 	}}
 	for range 20 {
-		r.Scenarios[1].Findings = append(r.Scenarios[1].Findings, gate.Finding{Severity: gate.SeverityFailure, Message: "one of many"})
+		r.Scenarios[1].Findings = append(r.Scenarios[1].Findings, gate.Finding{
+			Severity: gate.SeverityFailure, Message: "one of many",
+		})
 	}
 	lines := strings.Split(strings.TrimSpace(renderCheckReport(t, render.WriteGitHubAnnotations, r)), "\n")
-	if len(lines) != 22 || !strings.HasPrefix(lines[1], "::error file=c.properties,line=4,") || !strings.HasPrefix(lines[21], "::warning ") {
+	if len(lines) != 22 || !strings.HasPrefix(lines[1], "::error file=c.properties,line=4,") ||
+		!strings.HasPrefix(lines[21], "::warning ") {
 		t.Errorf("%d lines, which begin with\n%s\n%s", len(lines), lines[0], lines[1])
 	}
 }
@@ -95,7 +155,15 @@ func TestWorstFindingsAreAnnotatedFirst(t *testing.T) {
 func TestCheckReportEscapesNamesAndMessages(t *testing.T) {
 	t.Parallel()
 	const unsafeText = "a|b</details><script>\x1b[2J\n::error::x,y"
-	r := &gate.Report{Scenarios: []gate.ScenarioReport{{Name: unsafeText, Source: unsafeText, Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: unsafeText, Detail: unsafeText}}}}}
+	r := &gate.Report{
+		Scenarios: []gate.ScenarioReport{
+			{
+				Name:     unsafeText,
+				Source:   unsafeText,
+				Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: unsafeText, Detail: unsafeText}},
+			},
+		},
+	}
 	for width := 40; width <= 120; width += 7 {
 		for line := range strings.SplitSeq(renderCheckReport(t, newCheckReportWriter(width), r), "\n") {
 			if strings.Contains(line, "\x1b") || utf8.RuneCountInString(line) > width {
@@ -125,7 +193,10 @@ func TestJobSummaryStaysWithinGitHubSizeLimit(t *testing.T) {
 	messages := golden.NewMessages(t)
 	r := &gate.Report{}
 	for i := range 5000 {
-		r.Scenarios = append(r.Scenarios, gate.ScenarioReport{Name: fmt.Sprint("scenario ", i), Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: strings.Repeat("word ", 100)}}})
+		r.Scenarios = append(r.Scenarios, gate.ScenarioReport{
+			Name:     fmt.Sprint("scenario ", i),
+			Findings: []gate.Finding{{Severity: gate.SeverityFailure, Message: strings.Repeat("word ", 100)}},
+		})
 	}
 	md := renderCheckReport(t, render.WriteCheckMarkdown, r)
 	if len(md) > 1<<20 {

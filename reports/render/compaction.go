@@ -15,7 +15,10 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 	if size == 0 {
 		return nil
 	}
-	line := summaryLine{label: "Compaction", text: "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas"}
+	line := summaryLine{
+		label: "Compaction",
+		text:  "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas",
+	}
 	busy := set.MeanOrZero(metricname.CleanerUtilization)
 	switch passes, found := set.Metric(metricname.CleanerPasses); {
 	case found && passes.Mean == 0:
@@ -26,12 +29,18 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 		line.text += "; the log cleaners were almost idle"
 	}
 	if set.IsCleanerBehind() {
-		line.text = line.text + ", and " + format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes") + " were waiting at the end"
+		line.text = line.text + ", and " +
+			format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes") +
+			" were waiting at the end"
 		line.style = styleWarning
 	}
 	lines = append(lines, line)
 	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
-		lines = append(lines, summaryLine{label: "Superseded", text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) + " were replaced by newer values before a group read them"})
+		lines = append(lines, summaryLine{
+			label: "Superseded",
+			text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) +
+				" were replaced by newer values before a group read them",
+		})
 	}
 	return lines
 }
@@ -59,8 +68,16 @@ func compactionFindings(set *result.Set) (all []finding) {
 	}
 	if overrun := set.MaxOrZero(result.MetricTombstoneOverrun); overrun > 0 {
 		all = append(all, finding{
-			clause: "a slow group can miss deletes", metrics: []string{result.MetricTombstoneOverrun}, style: styleWarning,
-			figures: []keyFigure{{label: "Lag beyond tombstone retention", value: format.ApproximateQuantity(overrun, "s"), style: styleWarning}},
+			clause:  "a slow group can miss deletes",
+			metrics: []string{result.MetricTombstoneOverrun},
+			style:   styleWarning,
+			figures: []keyFigure{
+				{
+					label: "Lag beyond tombstone retention",
+					value: format.ApproximateQuantity(overrun, "s"),
+					style: styleWarning,
+				},
+			},
 		})
 	}
 	return all

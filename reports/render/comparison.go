@@ -32,7 +32,11 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 // results over time, their root causes and their scenarios.
 func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
 	d := comparisonReport(c,
-		section{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}}},
+		section{
+			id:     "time",
+			title:  "Over time",
+			blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}},
+		},
 		section{id: "cause-a", title: "Root cause in A", isCollapsed: true, blocks: rootCauseBlocks(a)},
 		section{id: "cause-b", title: "Root cause in B", isCollapsed: true, blocks: rootCauseBlocks(b)})
 	d.sections = append(d.sections,
@@ -49,8 +53,10 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 	nameB := distinctName(&c.B, &c.A)
 	d := &document{
 		title: nameA + " vs. " + nameB, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
-		chart:    func() *plot.Figure { return comparisonChart(c, leading) },
-		lead:     []block{slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c))},
+		chart: func() *plot.Figure { return comparisonChart(c, leading) },
+		lead: []block{
+			slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c)),
+		},
 		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
 	}
 	d.basis = "These results were " + c.A.Origin + "."
@@ -68,7 +74,8 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 		inVerdict = []string{c.TooFewRunsWarning()}
 	}
 	all := []block{summaryList{
-		{label: "A", text: joinNonEmpty(comparedResultMetadata(&c.A), ", ")}, {label: "B", text: joinNonEmpty(comparedResultMetadata(&c.B), ", ")},
+		{label: "A", text: joinNonEmpty(comparedResultMetadata(&c.A), ", ")},
+		{label: "B", text: joinNonEmpty(comparedResultMetadata(&c.B), ", ")},
 	}, plainParagraph(strings.Join(c.Methodology, " "))}
 	for _, group := range metricGroupNames(c) {
 		all = append(all, metricGroupComparisonTable(c, group))
@@ -87,7 +94,9 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 
 // summarizeComparedResults returns the names of the two results and their faults.
 func summarizeComparedResults(c *compare.Comparison) summaryList {
-	lines := summaryList{{label: "A", text: comparedResultName(&c.A, &c.B)}, {label: "B", text: comparedResultName(&c.B, &c.A)}}
+	lines := summaryList{
+		{label: "A", text: comparedResultName(&c.A, &c.B)}, {label: "B", text: comparedResultName(&c.B, &c.A)},
+	}
 	traffic := summarizeTraffic(c.A.About)
 	if slices.EqualFunc(traffic, summarizeTraffic(c.B.About), func(a, b summaryLine) bool { return a.text == b.text }) {
 		lines = append(lines, traffic...)
@@ -100,7 +109,9 @@ func summarizeComparedResults(c *compare.Comparison) summaryList {
 	}
 	switch {
 	case faults[0] != faults[1]:
-		return append(lines, summaryLine{label: "Fault in A", text: cmp.Or(faults[0], "none")}, summaryLine{label: "Fault in B", text: cmp.Or(faults[1], "none")})
+		return append(lines, summaryLine{label: "Fault in A", text: cmp.Or(faults[0], "none")}, summaryLine{
+			label: "Fault in B", text: cmp.Or(faults[1], "none"),
+		})
 	case faults[0] != "":
 		return append(lines, summaryLine{label: "Fault", text: faults[0]})
 	}
@@ -115,7 +126,8 @@ func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
 		var names []string
 		for _, s := range c.ChangedSettings {
 			name := s.Name
-			if _, setting, found := strings.Cut(name, ".config."); found && setting != "file" { // Many clients often get the same change.
+			// Many clients often get the same change.
+			if _, setting, found := strings.Cut(name, ".config."); found && setting != "file" {
 				name = setting
 			} else if found {
 				name = "config.file"
@@ -124,10 +136,14 @@ func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
 				names = append(names, name)
 			}
 		}
-		return summaryList{{label: "Changes", text: format.Count(n, "setting") + " differ, including " + format.List(names)}}
+		return summaryList{
+			{label: "Changes", text: format.Count(n, "setting") + " differ, including " + format.List(names)},
+		}
 	}
 	for _, s := range c.ChangedSettings {
-		lines = append(lines, summaryLine{label: "Changes", text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set")})
+		lines = append(lines, summaryLine{
+			label: "Changes", text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set"),
+		})
 	}
 	return lines
 }
@@ -135,7 +151,8 @@ func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
 // distinctName returns the scenario name of a compared result. It returns the file name instead if the
 // other result has the same scenario name and overrides, but comes from another file.
 func distinctName(s, other *compare.ResultDescription) string {
-	if s.Scenario == other.Scenario && slices.Equal(s.Overrides, other.Overrides) && s.Source != other.Source && s.Source != "" && other.Source != "" {
+	if s.Scenario == other.Scenario && slices.Equal(s.Overrides, other.Overrides) && s.Source != other.Source &&
+		s.Source != "" && other.Source != "" {
 		return s.Source
 	}
 	return s.Scenario
@@ -174,8 +191,10 @@ func metricGroupNames(c *compare.Comparison) []string {
 // omits the metrics on which both results are equal in every run.
 func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 	t := &table{
-		title:   group,
-		headers: []columnHeader{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"paired, 95 %", 5}, {"p", 2}, {"n", 4}},
+		title: group,
+		headers: []columnHeader{
+			{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"paired, 95 %", 5}, {"p", 2}, {"n", 4},
+		},
 	}
 	for i := range c.Rows {
 		r := &c.Rows[i]
@@ -183,15 +202,19 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: comparisonRowTitle(r), cells: []string{
-			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit), formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
-			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
+			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit),
+			formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
+			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)),
+			formatSampleSizes(r),
 		}, style: comparisonRowStyle(r)})
 	}
 	for _, m := range c.GeometricMeans {
 		if m.Category == group && len(t.rows) > 0 {
-			t.rows = append(t.rows, tableRow{name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), cells: []string{
-				"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
-			}, style: styleBold})
+			t.rows = append(t.rows, tableRow{
+				name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), cells: []string{
+					"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
+				}, style: styleBold,
+			})
 		}
 	}
 	return t
@@ -287,11 +310,13 @@ func formatPairedDifferenceInterval(r *compare.Row) string {
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return ""
 	}
-	if noise := 1e-9 * math.Abs(low); high-low <= noise { // Collapse the interval to a point if its width is only floating-point rounding error.
+	// Collapse the interval to a point if its width is only floating-point rounding error.
+	if noise := 1e-9 * math.Abs(low); high-low <= noise {
 		high = low
 	}
 	if r.Unit == "ratio" {
-		return format.Sign(low) + format.RoundedNumber(100*math.Abs(low)) + " … " + format.Sign(high) + format.PercentagePoints(math.Abs(high))
+		return format.Sign(low) + format.RoundedNumber(100*math.Abs(low)) + " … " + format.Sign(high) +
+			format.PercentagePoints(math.Abs(high))
 	}
 	return format.Range(low, high, r.Unit)
 }
@@ -350,9 +375,11 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 		r := &c.Rows[i]
 		switch {
 		case r.Verdict != compare.Equal && !isComparisonRowShown(r):
-			duplicates = append(duplicates, comparisonRowTitle(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
+			duplicates = append(duplicates,
+				comparisonRowTitle(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
 		case r.Verdict != compare.Equal:
-		case r.EstimateA.Value == 0: // An estimate of 0 means 0 in every run, because a mostly zero metric is estimated by its mean.
+		case r.EstimateA.Value == 0:
+			// An estimate of 0 means 0 in every run, because a mostly zero metric is estimated by its mean.
 			zero = append(zero, comparisonRowTitle(r))
 		default:
 			same = append(same, comparisonRowTitle(r)+" "+formatEstimate(&r.EstimateA, r.Unit))

@@ -18,9 +18,12 @@ func resultWithLosses(t *testing.T, kind string, losses ...float64) *result.Set 
 	var runs []*resulttest.RunBuilder
 	for _, n := range losses {
 		lost := map[string]float64{kind: n}
-		runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 1e8).WithRecordCount("delivered", 1e8-lost["lost.acked"]).
-			WithRecordCount("lost.acked", lost["lost.acked"]).WithRecordCount("lost.expired", lost["lost.expired"]).
-			WithValue("regions.lost", lost["lost.expired"]).WithValue("regions.late", 1000).WithDistribution("regions.delay", 60e9))
+		runs = append(runs,
+			resulttest.NewRunBuilder().WithRecordCount("acked", 1e8).WithRecordCount("delivered",
+				1e8-lost["lost.acked"]).
+				WithRecordCount("lost.acked", lost["lost.acked"]).WithRecordCount("lost.expired", lost["lost.expired"]).
+				WithValue("regions.lost",
+					lost["lost.expired"]).WithValue("regions.late", 1000).WithDistribution("regions.delay", 60e9))
 	}
 	return resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 }
@@ -38,10 +41,12 @@ func TestComparisonOfLossesWithFewRuns(t *testing.T) {
 		options compare.Options
 		isWhole bool // whether to check more than the verdict
 	}{
-		"only A loses":       {a: millions, b: none, isWhole: true},
-		"only B loses":       {a: none, b: millions},
-		"the runs overlap":   {a: resultWithLosses(t, expired, 25e6, 24e6, 26e6, 0), b: none},
-		"three runs":         {a: resultWithLosses(t, expired, 25e6, 24e6, 26e6), b: resultWithLosses(t, expired, 0, 0, 0)},
+		"only A loses":     {a: millions, b: none, isWhole: true},
+		"only B loses":     {a: none, b: millions},
+		"the runs overlap": {a: resultWithLosses(t, expired, 25e6, 24e6, 26e6, 0), b: none},
+		"three runs": {
+			a: resultWithLosses(t, expired, 25e6, 24e6, 26e6), b: resultWithLosses(t, expired, 0, 0, 0),
+		},
 		"regression check":   {a: none, b: millions, options: compare.Options{FailOnRegression: true}},
 		"a more severe loss": {a: millions, b: resultWithLosses(t, acked, 3000, 3000, 3000, 3000)},
 	} {

@@ -15,7 +15,9 @@ type sharedObjective struct {
 
 func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
 	for _, a := range c.A.Objectives {
-		i := slices.IndexFunc(c.B.Objectives, func(b result.ObjectiveResult) bool { return b.Expression == a.Expression })
+		i := slices.IndexFunc(c.B.Objectives, func(b result.ObjectiveResult) bool {
+			return b.Expression == a.Expression
+		})
 		if i >= 0 {
 			all = append(all, sharedObjective{a.Expression, a.Verdict, c.B.Objectives[i].Verdict})
 		}
@@ -39,7 +41,8 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 	if !isB {
 		loser, winner, drawbacks, wins, letter, verdicts = winner, loser, wins, drawbacks, "A", inA
 	}
-	if (!isB && !slices.Contains(inB, result.Fail)) || slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
+	if (!isB && !slices.Contains(inB, result.Fail)) ||
+		slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
 		return nil, false
 	}
 	object := "the objective"
@@ -48,7 +51,8 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 	} else if len(verdicts) > 1 {
 		object = "all objectives"
 	}
-	sentences = append([]string{winner + " meets " + object + ", but " + loser + " does not."}, describeGainAndDrawbacks(letter, wins, drawbacks, isB)...)
+	sentences = append([]string{winner + " meets " + object + ", but " + loser + " does not."},
+		describeGainAndDrawbacks(letter, wins, drawbacks, isB)...)
 	if slices.ContainsFunc(slices.Concat(wins, drawbacks), difference.isUnconfirmed) {
 		return append(sentences, describeRunsToConfirm(c)), true
 	}
@@ -57,10 +61,17 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 
 // summarizeComparedObjectives returns a line for each shared objective that either result fails.
 func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
-	verbs := map[result.Verdict]string{result.Pass: "passes", result.Fail: "fails", result.Inconclusive: "is inconclusive", result.NoData: "has no data"}
+	verbs := map[result.Verdict]string{
+		result.Pass:         "passes",
+		result.Fail:         "fails",
+		result.Inconclusive: "is inconclusive",
+		result.NoData:       "has no data",
+	}
 	for _, o := range sharedObjectives(c) {
 		if o.inA == result.Fail || o.inB == result.Fail {
-			lines = append(lines, summaryLine{label: "Objective", text: o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B"})
+			lines = append(lines, summaryLine{
+				label: "Objective", text: o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B",
+			})
 		}
 	}
 	return lines

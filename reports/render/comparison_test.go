@@ -22,7 +22,8 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 	build := func(acksAll bool) *result.Set {
 		var runs []*resulttest.RunBuilder
 		for i := range 20 {
-			noise := float64(i * 7 % 20) // The noise depends only on the run index, so that the runs of both results are paired.
+			// The noise depends only on the run index, so that the runs of both results are paired.
+			noise := float64(i * 7 % 20)
 			lost := 3000 + 10*noise
 			latencyMillis := 5.2
 			stall := 15 + 0.001*noise
@@ -31,13 +32,15 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 				latencyMillis = 6.1 + 0.01*noise
 				stall += 0.1
 			}
-			r := resulttest.NewRunBuilder().WithRecordCount("acked", 36_000).WithRecordCount("delivered", 36_000-lost).WithRecordCount("lost.acked", lost).
+			r := resulttest.NewRunBuilder().WithRecordCount("acked", 36_000).WithRecordCount("delivered", 36_000-
+				lost).WithRecordCount("lost.acked", lost).
 				WithRecordCount("truncated", lost).WithRecordCount("duplicated.consumed", float64(i%3)*100).
 				WithValue("produce.stall", stall).WithValue("leaderless.time", 0).
 				WithValue("loss.bound.acked", lost*2).
 				WithRatio("produce.availability", 95-latencyMillis+0.02*noise, 100).
 				WithValue("elections.clean", 1).WithValue("lag.drain", float64((i*13+int(lost))%7)).
-				WithDistribution("produce.latency", int64(latencyMillis*1e6), int64(latencyMillis*1e6), int64(1e9*stall)).
+				WithDistribution("produce.latency", int64(latencyMillis*1e6), int64(latencyMillis*1e6),
+					int64(1e9*stall)).
 				WithDistribution("network.in", int64(4e5+1e3*noise+3e4*latencyMillis)).
 				WithDistribution("leader.failover")
 			runs = append(runs, r)
@@ -56,7 +59,8 @@ func mustCompare(t *testing.T, a, b *result.Set, o compare.Options) *compare.Com
 	t.Helper()
 	o.SignificanceLevel = 0.05
 	o.KafkasimVersion = "0.1.0"
-	c, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: b, Overrides: []string{"producers.playback.config.acks=all"}}, o)
+	c, err := compare.Compare(compare.Input{Set: a},
+		compare.Input{Set: b, Overrides: []string{"producers.playback.config.acks=all"}}, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,9 +81,13 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	a, b := resultsForAcksOneAndAcksAll(t)
 	c := mustCompare(t, a, b, compare.Options{FailOnRegression: true, TolerancePercent: 1})
 	for _, width := range []int{40, 80, 120} {
-		checkGoldenFile(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{Width: width, ShowAllTables: true}))
+		checkGoldenFile(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{
+			Width: width, ShowAllTables: true,
+		}))
 	}
-	checkGoldenFile(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{Width: 80, Footer: "--full shows all rows"}))
+	checkGoldenFile(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{
+		Width: 80, Footer: "--full shows all rows",
+	}))
 	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true})
 	checkGoldenFile(t, "comparison-colour-80.txt", coloured)
 	plain := coloured
@@ -92,7 +100,9 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 	b.Seed = 2
 	b.Plane = "flow"
 	b.Partial = true
-	checkGoldenFile(t, "comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}), render.TerminalOptions{Width: 80, ShowAllTables: true}))
+	checkGoldenFile(t,
+		"comparison-unpaired-80.txt", renderComparison(t, mustCompare(t, a, b, compare.Options{}),
+			render.TerminalOptions{Width: 80, ShowAllTables: true}))
 	var markdown bytes.Buffer
 	if err := render.WriteComparisonMarkdown(&markdown, c); err != nil {
 		t.Fatal(err)
@@ -118,15 +128,21 @@ func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	build := func(elections, utilization float64) *result.Set {
 		var runs []*resulttest.RunBuilder
 		for range 20 {
-			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithValue("elections.clean", elections).WithValue("isr.shrinks", 1).WithValue("broker.utilization", utilization))
+			runs = append(
+				runs,
+				resulttest.NewRunBuilder().WithRecordCount("acked", 100).WithValue("elections.clean",
+					elections).WithValue("isr.shrinks", 1).WithValue("broker.utilization", utilization),
+			)
 		}
 		return resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	}
 	other := renderComparison(t, mustCompare(t, build(1, 0.5), build(3, 0.501), compare.Options{}), options)
-	if !strings.Contains(other, "elections.clean  1  3") || strings.Contains(other, "isr.shrinks") || strings.Contains(other, "utilization") {
+	if !strings.Contains(other, "elections.clean  1  3") || strings.Contains(other, "isr.shrinks") ||
+		strings.Contains(other, "utilization") {
 		t.Errorf("only the elections differ by more than a little:\n%s", other)
 	}
-	failed := renderComparison(t, mustCompare(t, build(1, 0.5), build(1, 0.501), compare.Options{FailOnRegression: true}), options)
+	failed := renderComparison(t,
+		mustCompare(t, build(1, 0.5), build(1, 0.501), compare.Options{FailOnRegression: true}), options)
 	if !strings.Contains(failed, "broker.utilization  50 %") {
 		t.Errorf("what the comparison failed for is told, however little it is:\n%s", failed)
 	}
@@ -141,7 +157,9 @@ func TestComparisonLinesFitTerminalWidth(t *testing.T) {
 	c.Warnings = append(c.Warnings, strings.Repeat("y", 300)+strings.Repeat(" word", 100))
 	c.Rows[len(c.Rows)-1].Metric += "{group=" + strings.Repeat("g", 249) + "}"
 	for width := 40; width <= 200; width++ {
-		for i, line := range strings.Split(renderComparison(t, c, render.TerminalOptions{Width: width, ShowAllTables: width%2 == 0}), "\n") {
+		for i, line := range strings.Split(renderComparison(t, c, render.TerminalOptions{
+			Width: width, ShowAllTables: width%2 == 0,
+		}), "\n") {
 			if n := utf8.RuneCountInString(line); n > width {
 				t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
 			}
@@ -175,7 +193,14 @@ func TestComparisonCountsAcksZeroLossAsSilentLoss(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	row := func(metric string, a, b float64) compare.Row {
-		return compare.Row{Metric: metric, Statistic: "value", Unit: "records", Verdict: compare.Differs, EstimateA: compare.Estimate{Value: result.Figure(a)}, EstimateB: compare.Estimate{Value: result.Figure(b)}}
+		return compare.Row{
+			Metric:    metric,
+			Statistic: "value",
+			Unit:      "records",
+			Verdict:   compare.Differs,
+			EstimateA: compare.Estimate{Value: result.Figure(a)},
+			EstimateB: compare.Estimate{Value: result.Figure(b)},
+		}
 	}
 	rows := []compare.Row{row("records.lost.acked", 600, 0), row("records.lost.unconfirmed", 0, 1117)}
 	text := renderComparison(t, &compare.Comparison{Rows: rows}, render.TerminalOptions{Width: 120})
@@ -189,15 +214,29 @@ func TestComparisonLeadsWithObjectives(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	side := func(v result.Verdict) compare.ResultDescription {
-		return compare.ResultDescription{Replications: 6, ConsumerHoursUnit: "pod-hours", Objectives: []result.ObjectiveResult{{Expression: "max(lag.time) < 2 min", Verdict: v}}}
+		return compare.ResultDescription{
+			Replications:      6,
+			ConsumerHoursUnit: "pod-hours",
+			Objectives:        []result.ObjectiveResult{{Expression: "max(lag.time) < 2 min", Verdict: v}},
+		}
 	}
 	row := func(metric, statistic, unit string, a, b result.Figure) compare.Row {
 		return compare.Row{
-			Metric: metric, Statistic: statistic, Unit: unit, Verdict: compare.NotSignificant, BetterDirection: "less", SampleSize: 6,
-			EstimateA: compare.Estimate{Value: a}, EstimateB: compare.Estimate{Value: b}, Difference: b - a, RelativeChange: b/a - 1,
+			Metric:          metric,
+			Statistic:       statistic,
+			Unit:            unit,
+			Verdict:         compare.NotSignificant,
+			BetterDirection: "less",
+			SampleSize:      6,
+			EstimateA:       compare.Estimate{Value: a},
+			EstimateB:       compare.Estimate{Value: b},
+			Difference:      b - a,
+			RelativeChange:  b/a - 1,
 		}
 	}
-	rows := []compare.Row{row("lag.time", "max", "s", 3000, 61), row("consumers.time", "value", "member-seconds", 194*3600, 335*3600)}
+	rows := []compare.Row{
+		row("lag.time", "max", "s", 3000, 61), row("consumers.time", "value", "member-seconds", 194*3600, 335*3600),
+	}
 	for name, verdicts := range map[string][2]result.Verdict{
 		"only B passes":     {result.Fail, result.Pass},
 		"only A passes":     {result.Pass, result.Fail},

@@ -116,10 +116,12 @@ func notableDifferences(c *compare.Comparison) (all []difference, isKey bool) {
 func isNotableDifference(r *compare.Row) bool {
 	significant := r.Verdict != compare.Equal && r.Verdict != compare.NoData && r.Verdict != compare.NotSignificant
 	base := float64(r.EstimateA.Value)
-	if r.Unit == "ratio" { // Measure a ratio from the nearer of 0 and 1, so that 99 % vs 99.9 % counts like 1 % vs 0.1 %.
+	// Measure a ratio from the nearer of 0 and 1, so that 99 % vs 99.9 % counts like 1 % vs 0.1 %.
+	if r.Unit == "ratio" {
 		base = min(base, 1-base)
 	}
-	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base // The threshold is relative to result A, so no difference is negligible if A's value is 0.
+	// The threshold is relative to result A, so no difference is negligible if A's value is 0.
+	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base
 	return significant && (r.IsRegression || !negligible)
 }
 
@@ -140,13 +142,16 @@ func shownDifferences(c *compare.Comparison) []difference {
 	if notable, _ := notableDifferences(c); len(notable) > 0 {
 		return notable
 	}
-	unconfirmed := slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || (c.RunsNeeded == 0 && !d.differsByFactor(2)) })
+	unconfirmed := slices.DeleteFunc(keyRows(c), func(d difference) bool {
+		return !d.isUnconfirmed() || (c.RunsNeeded == 0 && !d.differsByFactor(2))
+	})
 	if !hasNotableTotalLoss(c) {
 		return unconfirmed
 	}
 	total := difference{"records lost", c.TotalLoss}
 	repeatsTotal := func(d difference) bool {
-		return d.Unit == total.Unit && d.EstimateA.Value == total.EstimateA.Value && d.EstimateB.Value == total.EstimateB.Value
+		return d.Unit == total.Unit && d.EstimateA.Value == total.EstimateA.Value &&
+			d.EstimateB.Value == total.EstimateB.Value
 	}
 	if i := slices.IndexFunc(unconfirmed, repeatsTotal); i >= 0 {
 		total.title = unconfirmed[i].title
@@ -188,15 +193,19 @@ func splitByWinner(differences []difference) (winsOfA, winsOfB []difference) {
 // values formats the rounded values of A and B for the verdict, the key figures and the table.
 func (d difference) values() (a, b string) {
 	if d.isInHours() {
-		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""), format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")
+		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""),
+			format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")
 	}
-	for _, formatValue := range []func(float64, string) string{format.ApproximateQuantity, format.RoundedQuantity, format.Quantity} {
+	for _, formatValue := range []func(float64, string) string{
+		format.ApproximateQuantity, format.RoundedQuantity, format.Quantity,
+	} {
 		a, b = formatValue(float64(d.EstimateA.Value), d.Unit), formatValue(float64(d.EstimateB.Value), d.Unit)
 		if a != b {
 			return a, b
 		}
 	}
-	return format.ApproximateQuantity(float64(d.EstimateA.Value), d.Unit), format.ApproximateQuantity(float64(d.EstimateB.Value), d.Unit)
+	return format.ApproximateQuantity(float64(d.EstimateA.Value), d.Unit),
+		format.ApproximateQuantity(float64(d.EstimateB.Value), d.Unit)
 }
 
 // isInHours reports whether the values are shown in hours. The title then has the unit, as in "pod-hours".
@@ -215,7 +224,9 @@ func differencesTable(differences []difference) *table {
 		if relative := float64(d.RelativeChange); !math.IsNaN(relative) {
 			change = format.RelativeChange(relative) + " " + change
 		}
-		t.rows = append(t.rows, tableRow{name: d.title, style: comparisonRowStyle(d.Row), cells: []string{a, b, change}})
+		t.rows = append(t.rows, tableRow{
+			name: d.title, style: comparisonRowStyle(d.Row), cells: []string{a, b, change},
+		})
 	}
 	return t
 }
@@ -232,7 +243,8 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 			sentences, v.notesTooFewRuns = describeLackOfDifferences(c)
 			v.details = joinNonEmpty(append([]string{v.details}, sentences...), " ")
 		}
-		v.label, v.details = string(g.Verdict), joinNonEmpty(slices.Concat([]string{v.details}, losses, describeComparedCoverage(c)), " ")
+		v.label, v.details = string(g.Verdict),
+			joinNonEmpty(slices.Concat([]string{v.details}, losses, describeComparedCoverage(c)), " ")
 		return v
 	}
 	s := styleSuccess
@@ -251,7 +263,8 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 		func(d difference) bool { return d.Metric == metricname.RecordsLostAcked }) {
 		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
 	}
-	details := strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses, describeComparedCoverage(c)), " ")
+	details := strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses,
+		describeComparedCoverage(c)), " ")
 	return verdict{headline: sentences[0], details: details, style: s, notesTooFewRuns: notesTooFewRuns}
 }
 
@@ -282,7 +295,8 @@ func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFe
 	nameA, nameB := shortResultNames(c)
 	isLoss := func(d difference) bool {
 		return strings.HasPrefix(d.Metric, "records.lost") ||
-			slices.Contains([]string{metricname.RequestsDropped, metricname.RequestsFailed, metricname.RequestsWrong}, d.Metric)
+			slices.Contains([]string{metricname.RequestsDropped, metricname.RequestsFailed, metricname.RequestsWrong},
+				d.Metric)
 	}
 	aLosesLess := slices.ContainsFunc(winsOfA, isLoss)
 	bLosesLess := slices.ContainsFunc(winsOfB, isLoss)
@@ -305,7 +319,9 @@ func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFe
 func describeLackOfDifferences(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	unconfirmed := shownDifferences(c)
 	if len(unconfirmed) == 0 {
-		return []string{fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)}, false
+		return []string{
+			fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange),
+		}, false
 	}
 	return []string{
 		"The comparison is inconclusive after " + format.Count(unconfirmed[0].SampleSize, "run") + ".",
@@ -440,7 +456,11 @@ func describeAvailabilityComparison(c *compare.Comparison) []string {
 		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
 			return []string{"Both answer all requests."}
 		}
-		return []string{fmt.Sprintf("A answers %s of requests, and B answers %s.", format.RoundedQuantity(float64(r.EstimateA.Value), "ratio"), format.RoundedQuantity(float64(r.EstimateB.Value), "ratio"))}
+		return []string{
+			fmt.Sprintf("A answers %s of requests, and B answers %s.",
+				format.RoundedQuantity(float64(r.EstimateA.Value), "ratio"),
+				format.RoundedQuantity(float64(r.EstimateB.Value), "ratio")),
+		}
 	}
 	return nil
 }
@@ -486,7 +506,8 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 func describeComparedRunCounts(c *compare.Comparison) string {
 	text := format.Count(c.A.Replications, "run") + " of each"
 	if c.A.Replications != c.B.Replications {
-		text = fmt.Sprintf("%s of A and %s of B", format.Count(c.A.Replications, "run"), format.Number(float64(c.B.Replications)))
+		text = fmt.Sprintf("%s of A and %s of B",
+			format.Count(c.A.Replications, "run"), format.Number(float64(c.B.Replications)))
 	}
 	if c.HasPairedReplications {
 		text += " with the same random numbers"

@@ -30,9 +30,13 @@ func TestSummaryDistinguishesSlowWritesFromStalls(t *testing.T) {
 func TestOverloadIsReportedAsLossAndNotAsOutage(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	set := resultWithMetrics(gaugeMetric("produce.latency", 120), gaugeMetric("produce.stall", 36000), gaugeMetric("lag.time", 180),
-		gaugeMetric("records.generated", 1000), gaugeMetric("records.lost.expired", 7), gaugeMetric("records.phantom", 5))
-	set.Objectives = []result.ObjectiveResult{{Expression: "max(lag.time) < 60 s", Metric: "lag.time", Verdict: result.Fail}}
+	set := resultWithMetrics(gaugeMetric("produce.latency", 120), gaugeMetric("produce.stall", 36000),
+		gaugeMetric("lag.time", 180),
+		gaugeMetric("records.generated", 1000), gaugeMetric("records.lost.expired", 7),
+		gaugeMetric("records.phantom", 5))
+	set.Objectives = []result.ObjectiveResult{
+		{Expression: "max(lag.time) < 60 s", Metric: "lag.time", Verdict: result.Fail},
+	}
 	messages.Check(t, "writes", summaryText(summarizeWriteStalls(set)))
 	messages.Check(t, "headline", resultVerdict(set, collectFindings(set)).headline)
 }
@@ -41,7 +45,9 @@ func TestOverloadIsReportedAsLossAndNotAsOutage(t *testing.T) {
 func TestTimesOfPeakAndCatchUpAreMeasured(t *testing.T) {
 	t.Parallel()
 	const label = "{group=g}"
-	for drainSeconds, want := range map[float64]time.Duration{400: 710 * time.Second, 100: 900 * time.Second, 700: 900 * time.Second} {
+	for drainSeconds, want := range map[float64]time.Duration{
+		400: 710 * time.Second, 100: 900 * time.Second, 700: 900 * time.Second,
+	} {
 		run := resulttest.NewRunBuilder().WithSeries("lag.time"+label, 0, 290, 300, 80, 0, 0)
 		header := resulttest.NewExampleHeader()
 		header.Plane = "flow"

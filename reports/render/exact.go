@@ -92,7 +92,9 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 	for i := range entries {
 		e := &entries[i]
 		label := fmt.Sprintf("Fault %d: ", e.Fault)
-		isItsEnd := func(other result.ExactWindow) bool { return other.Fault == e.Fault && other.Covers == result.CoversEnd }
+		isItsEnd := func(other result.ExactWindow) bool {
+			return other.Fault == e.Fault && other.Covers == result.CoversEnd
+		}
 		if e.Covers == result.CoversEnd {
 			label = fmt.Sprintf("End of fault %d: ", e.Fault)
 		} else if slices.ContainsFunc(set.Exact, isItsEnd) {
@@ -111,7 +113,8 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 	for i := range catalogue {
 		m := &catalogue[i]
 		f, found := w.Metrics[m.Name]
-		isZero := m.Kind == scenario.CountMetric && !(f.Flow > 0) && !(f.Batch > 0) && f.Outcome != result.ExactNotReproduced
+		isZero := m.Kind == scenario.CountMetric && !(f.Flow > 0) && !(f.Batch > 0) &&
+			f.Outcome != result.ExactNotReproduced
 		if found && (!isZero || m.Name == metricname.RecordsLostAcked) {
 			t.rows = append(t.rows, exactRow(m, f))
 		}
@@ -134,7 +137,11 @@ func exactRow(m *scenario.Metric, f result.ExactFigures) tableRow {
 		comparison = "not reproduced"
 	case result.ExactNotComputed:
 	}
-	row.cells = []string{format.ApproximateQuantity(float64(f.Flow), m.Unit), format.ApproximateQuantity(float64(f.Batch), m.Unit), comparison}
+	row.cells = []string{
+		format.ApproximateQuantity(float64(f.Flow), m.Unit),
+		format.ApproximateQuantity(float64(f.Batch), m.Unit),
+		comparison,
+	}
 	return row
 }
 

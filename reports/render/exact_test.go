@@ -24,7 +24,10 @@ func TestStoredExactWindowsAreRenderedAndWrittenAgain(t *testing.T) {
 	d := &document{sections: []section{exactSection(set)}}
 	var written, terminal, markdown, page strings.Builder
 	for _, err := range []error{
-		set.WriteJSON(&written), d.writeTerminal(&terminal, TerminalOptions{}), d.writeMarkdown(&markdown), WriteHTML(&page, set),
+		set.WriteJSON(&written),
+		d.writeTerminal(&terminal, TerminalOptions{}),
+		d.writeMarkdown(&markdown),
+		WriteHTML(&page, set),
 	} {
 		if err != nil {
 			t.Fatal(err)

@@ -30,8 +30,9 @@ type finding struct {
 	isAboutWindows       bool
 	isMinor              bool // whether the verdict omits the finding
 	figures              []keyFigure
-	hasTwoMainFigures    bool                           // whether the second figure also precedes those of other findings
-	chart                func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
+	// whether the second figure also precedes those of other findings
+	hasTwoMainFigures bool
+	chart             func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
 }
 
 // explains reports whether the finding states why an objective fails.
@@ -43,7 +44,9 @@ func (f *finding) explains(o result.ObjectiveResult) bool {
 // collectFindings returns a result's findings, most important first. Those that explain a failed
 // objective come before all others.
 func collectFindings(set *result.Set) []finding {
-	all := slices.Concat(regionFindings(set), windowFindings(set), lossFindings(set), rolloutFindings(set), requestFindings(set), operationFindings(set), offlineFindings(set), delayFindings(set), compactionFindings(set), riskFindings(set), duplicateFindings(set))
+	all := slices.Concat(regionFindings(set), windowFindings(set), lossFindings(set), rolloutFindings(set),
+		requestFindings(set), operationFindings(set), offlineFindings(set), delayFindings(set), compactionFindings(set),
+		riskFindings(set), duplicateFindings(set))
 	if set.Years != nil {
 		all = yearlyFindings(set)
 	}
@@ -61,7 +64,9 @@ func collectFindings(set *result.Set) []finding {
 	// The verdict leads with the loss that the summary goes on to explain.
 	if c := set.Cause; c != nil && c.Metric == metricname.RecordsLostSkipped && set.Years == nil {
 		from := slices.IndexFunc(rest, func(f finding) bool { return slices.Contains(f.metrics, c.Metric) })
-		to := slices.IndexFunc(rest, func(f finding) bool { return slices.Contains(f.metrics, metricname.RecordsLostAcked) })
+		to := slices.IndexFunc(rest, func(f finding) bool {
+			return slices.Contains(f.metrics, metricname.RecordsLostAcked)
+		})
 		if 0 <= to && to < from {
 			rest[from], rest[to] = rest[to], rest[from]
 		}
@@ -80,7 +85,8 @@ func lossFindings(set *result.Set) (all []finding) {
 		qualifier := "about "
 		runs := ""
 		worstRunNote := ""
-		if n := countNonZeroRuns(m); n > 0 && (2*n < set.Replications || m.Mean < 1) { // Report the worst run, because the mean of a rare loss is not typical of any run.
+		// Report the worst run, because the mean of a rare loss is not typical of any run.
+		if n := countNonZeroRuns(m); n > 0 && (2*n < set.Replications || m.Mean < 1) {
 			count = worstRunValue(m, false)
 			qualifier = "up to "
 			runs = fmt.Sprintf(" in %d of %d runs", n, set.Replications)
@@ -88,10 +94,19 @@ func lossFindings(set *result.Set) (all []finding) {
 		}
 		topics := formatTopicNames(set, set.TopicsWithLoss(kind.metricName))
 		f := finding{
-			clause: kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs, style: styleError, isAboutLoss: true,
-			metrics: []string{kind.metricName, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines},
-			figures: []keyFigure{{kind.title, format.ApproximateQuantity(count, "records"), cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))), styleError}},
-			chart:   plot.WritesLeadChart,
+			clause:      kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs,
+			style:       styleError,
+			isAboutLoss: true,
+			metrics:     []string{kind.metricName, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines},
+			figures: []keyFigure{
+				{
+					kind.title,
+					format.ApproximateQuantity(count, "records"),
+					cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))),
+					styleError,
+				},
+			},
+			chart: plot.WritesLeadChart,
 		}
 		switch kind.metricName {
 		case metricname.RecordsLostAcked:
@@ -153,7 +168,8 @@ func riskFindings(set *result.Set) []finding {
 		}
 		value := format.ApproximateQuantity(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
-		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but in the worst case " + value + " records could be lost." + remedy
+		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") +
+			", but in the worst case " + value + " records could be lost." + remedy
 		f.metrics = []string{metricname.LossBoundAcked}
 		f.figures = []keyFigure{{
 			"Records at risk", value,
@@ -187,7 +203,14 @@ func requestFindings(set *result.Set) []finding {
 	return []finding{{
 		clause: share + " of requests fail or are dropped", style: styleError, chart: plot.RequestsLeadChart,
 		metrics: []string{metricname.RequestsAvailability, metricname.RequestsDropped, metricname.RequestsFailed},
-		figures: []keyFigure{{"Unanswered requests", share, "about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set), styleError}},
+		figures: []keyFigure{
+			{
+				"Unanswered requests",
+				share,
+				"about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set),
+				styleError,
+			},
+		},
 	}}
 }
 
@@ -197,8 +220,10 @@ func operationFindings(set *result.Set) (all []finding) {
 		after := format.ApproximateQuantity(m.Mean, "s")
 		all = append(all, finding{
 			clause:  "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m),
-			metrics: []string{m.Name, metricname.DiskUsed}, style: styleError,
-			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}}, chart: plot.WritesLeadChart,
+			metrics: []string{m.Name, metricname.DiskUsed},
+			style:   styleError,
+			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}},
+			chart:   plot.WritesLeadChart,
 		})
 	}
 	move, _ := replicaMoveNames(set)
@@ -213,7 +238,8 @@ func operationFindings(set *result.Set) (all []finding) {
 			f.clause = "the " + op.name + " takes " + duration + observedRunsSuffix(set, m)
 			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: duration}}
 		case isOperationUnfinished(set, op.metric):
-			f.clause = "the " + op.name + " does not finish within " + format.ApproximateQuantity(set.About.Duration.Seconds(), "s")
+			f.clause = "the " + op.name + " does not finish within " +
+				format.ApproximateQuantity(set.About.Duration.Seconds(), "s")
 			f.style = styleWarning
 			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished", style: styleWarning}}
 		default:
@@ -276,15 +302,24 @@ func lagFinding(set *result.Set, label string) finding {
 	f := finding{
 		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when,
 		metrics: []string{metricname.LagTime}, labels: label, style: styleWarning,
-		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning}},
+		figures: []keyFigure{
+			{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning},
+		},
 	}
 	if at, found := catchUpTime(set, label); found {
-		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group)})
-	} else if drain := set.MaxOrZero(metricname.LagDrain + label); drain >= minNoticeableSeconds && !plot.IsStranded(set, label) {
-		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: format.ApproximateQuantity(drain, "s"), note: "from the largest backlog"})
+		f.figures = append(f.figures, keyFigure{
+			label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group),
+		})
+	} else if drain := set.MaxOrZero(metricname.LagDrain + label); drain >= minNoticeableSeconds &&
+		!plot.IsStranded(set, label) {
+		f.figures = append(f.figures, keyFigure{
+			label: "Time to catch up", value: format.ApproximateQuantity(drain, "s"), note: "from the largest backlog",
+		})
 	}
 	if backlog := set.MaxOrZero(metricname.LagRecords + label); backlog > 0 {
-		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records"})
+		f.figures = append(f.figures, keyFigure{
+			label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records",
+		})
 	}
 	// If the samples miss the peak, a chart of the writes shows a fault better.
 	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
@@ -303,8 +338,12 @@ func duplicateFindings(set *result.Set) (all []finding) {
 		if n := set.MeanOrZero(d.metric); n >= 1.5 { // Leave a single duplicate to the details.
 			value := format.ApproximateQuantity(n, "records")
 			all = append(all, finding{
-				clause: "about " + value + " records are " + d.verb + " twice", metrics: []string{d.metric}, style: styleWarning,
-				figures: []keyFigure{{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))}},
+				clause:  "about " + value + " records are " + d.verb + " twice",
+				metrics: []string{d.metric},
+				style:   styleWarning,
+				figures: []keyFigure{
+					{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))},
+				},
 			})
 		}
 	}
@@ -366,7 +405,11 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	generated := set.MeanOrZero(metricname.RecordsGenerated)
 	if generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
-		all = append(all, keyFigure{label: noLossLabel, value: "0", note: "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set)})
+		all = append(all, keyFigure{
+			label: noLossLabel,
+			value: "0",
+			note:  "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set),
+		})
 	}
 	for _, q := range []struct{ metric, label string }{
 		{metricname.RequestsLatency, "Request latency"},
@@ -374,7 +417,11 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 		{metricname.DeliveryLatency, "End-to-end latency"},
 	} {
 		if m, found := set.Metric(q.metric); found && !math.IsNaN(storedQuantile(m, 0.99)) {
-			all = append(all, keyFigure{label: q.label, value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"), note: "99th percentile"})
+			all = append(all, keyFigure{
+				label: q.label,
+				value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"),
+				note:  "99th percentile",
+			})
 		}
 	}
 	if lag := set.MaxOrZero(metricname.LagTime); lag > 0 && lag < minNoticeableSeconds {

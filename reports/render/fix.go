@@ -19,7 +19,8 @@ const tradeOffLabel = "Trade-off"
 // Pages also leave out the lines on waits, because they show bars or tables instead.
 func causeAndFixBlocks(set *result.Set) []block {
 	all := buildSummary(set, causeLineBuilders())
-	hasSteps := set.Cause != nil && slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
+	hasSteps := set.Cause != nil &&
+		slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
 	if !hasSteps && len(explainedWaits(set)) == 0 {
 		return []block{all}
 	}
@@ -27,13 +28,17 @@ func causeAndFixBlocks(set *result.Set) []block {
 	isDetail := false
 	for _, line := range all {
 		if line.label != "" { // A line without a label continues the previous one.
-			isDetail = line.label == waitLabel || (hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel))
+			isDetail = line.label == waitLabel ||
+				(hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel))
 		}
 		if !isDetail {
 			brief = append(brief, line)
 		}
 	}
-	return []block{section{visibility: inTerminalOnly, blocks: []block{all}}, section{visibility: inPagesOnly, blocks: []block{brief}}}
+	return []block{
+		section{visibility: inTerminalOnly, blocks: []block{all}},
+		section{visibility: inPagesOnly, blocks: []block{brief}},
+	}
 }
 
 // summarizeFixes returns summary lines for the configuration changes (fixes) that were tested
@@ -50,7 +55,9 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 	for i := range fixes {
 		fix := &fixes[i]
 		if i > 0 && fix.StepNumber == 0 && fix.NeedsHardware == fixes[i-1].NeedsHardware {
-			continue // Unnumbered fixes are alternatives. Show only the best that needs new hardware and the best that does not.
+			// Unnumbered fixes are alternatives. Show only the best that needs new hardware and the
+			// best that does not.
+			continue
 		}
 		line := summaryLine{label: "Fix", text: fix.Headline(), style: styleSuccess}
 		if i > 0 && fix.StepNumber == 1 {
@@ -59,7 +66,8 @@ func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 		remaining := describeRemainingLoss(set, fix)
 		last := lastStepIndex(fixes, i)
 		if leavesProblem(set, &fixes[last]) {
-			line.style = styleNormal // All steps of a fix are needed, so they share the colour of their combined outcome.
+			// All steps of a fix are needed, so they share the colour of their combined outcome.
+			line.style = styleNormal
 		}
 		lines = append(lines, line)
 		if fix.Improvement != "" {
@@ -92,11 +100,13 @@ func describeNoFix(none *result.NoFix, maxTried int) string {
 	}
 	text := cmp.Or(none.Advice, "none found")
 	if len(none.Tried) > 0 {
-		text += ". These changes did not help: " + strings.Join(format.Abbreviate(none.Tried, maxTried, maxTried-1), "; ")
+		text += ". These changes did not help: " +
+			strings.Join(format.Abbreviate(none.Tried, maxTried, maxTried-1), "; ")
 	}
 	switch {
 	case none.Untried > 0:
-		text += ". The search reached its work limit before it could test " + format.Count(none.Untried, "possible change")
+		text += ". The search reached its work limit before it could test " +
+			format.Count(none.Untried, "possible change")
 	case len(none.Tried) == 0 && none.Advice == "":
 		text += ". The search has no setting to try for this objective"
 	}
@@ -116,7 +126,9 @@ func summarizeFlags(flags []string) (lines []summaryLine) {
 	const maxListed, listedIfShortened = 8, 4
 	for i, flag := range flags {
 		if i == listedIfShortened && len(flags) > maxListed {
-			return append(lines, summaryLine{text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i)})
+			return append(lines, summaryLine{
+				text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i),
+			})
 		}
 		lines = append(lines, summaryLine{label: suggestedFlagLabel, text: flag})
 	}
@@ -145,11 +157,15 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 			if loss.Metric != kind.metricName {
 				continue
 			}
-			text := formatLossPerRun(set, float64(loss.MeanRecordsPerRun), kind.singularDescription, kind.pluralDescription)
-			if topics := formatTopicNames(set, loss.Topics); topics != "" && len(loss.Topics) <= 3 { // The verdict has the longer lists.
+			text := formatLossPerRun(set, float64(loss.MeanRecordsPerRun), kind.singularDescription,
+				kind.pluralDescription)
+			// The verdict has the longer lists.
+			if topics := formatTopicNames(set, loss.Topics); topics != "" && len(loss.Topics) <= 3 {
 				text += ", in " + topics
 			}
-			if loss.Cause != "" && !slices.ContainsFunc(set.Cause.Others, func(other result.OtherCause) bool { return other.Why == loss.Cause }) {
+			if loss.Cause != "" && !slices.ContainsFunc(set.Cause.Others, func(other result.OtherCause) bool {
+				return other.Why == loss.Cause
+			}) {
 				text += ". Cause: " + loss.Cause
 			}
 			all = append(all, text)

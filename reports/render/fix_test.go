@@ -15,7 +15,16 @@ func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	effectWithLoss := func(mean result.Figure) *result.FixEffect {
-		return &result.FixEffect{RemainingLosses: []result.RemainingLoss{{Metric: "records.lost.acked", MeanRecordsPerRun: mean, Topics: []string{"b"}, Cause: "an unclean election"}}}
+		return &result.FixEffect{
+			RemainingLosses: []result.RemainingLoss{
+				{
+					Metric:            "records.lost.acked",
+					MeanRecordsPerRun: mean,
+					Topics:            []string{"b"},
+					Cause:             "an unclean election",
+				},
+			},
+		}
 	}
 	set := &result.Set{
 		Replications: 20,
@@ -41,7 +50,13 @@ func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 	t.Parallel()
 	for _, fails := range []bool{false, true} {
-		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{{Setting: "more consumers", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: fails}}}}}
+		set := &result.Set{
+			Cause: &result.Cause{
+				Cures: []result.Fix{
+					{Setting: "more consumers", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: fails}},
+				},
+			},
+		}
 		if highlighted := summarizeFixes(set, set.Cause)[0].style == styleSuccess; highlighted == fails {
 			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
 		}
@@ -69,7 +84,8 @@ func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 func TestPagesOpenWithAllFixStepsAndTerminalKeepsTheirFlags(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{
-		{Setting: "first", StepNumber: 1, TradeOff: "costs more"}, {Setting: "in addition, second", StepNumber: 2, TradeOff: "costs even more"},
+		{Setting: "first", StepNumber: 1, TradeOff: "costs more"},
+		{Setting: "in addition, second", StepNumber: 2, TradeOff: "costs even more"},
 	}}}
 	var terminal, page strings.Builder
 	if err := errors.Join(WriteTerminal(&terminal, set, TerminalOptions{}), WriteMarkdown(&page, set)); err != nil {
@@ -77,7 +93,8 @@ func TestPagesOpenWithAllFixStepsAndTerminalKeepsTheirFlags(t *testing.T) {
 	}
 	for name, text := range map[string]string{"terminal": terminal.String(), "page": page.String()} {
 		opening, _, found := strings.Cut(text, "in addition, second")
-		if !found || strings.Contains(opening, "costs more") != (name == "terminal") || !strings.Contains(text, "costs even more") {
+		if !found || strings.Contains(opening, "costs more") != (name == "terminal") ||
+			!strings.Contains(text, "costs even more") {
 			t.Errorf("%s:\n%s", name, text)
 		}
 	}

@@ -35,7 +35,8 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 		return v
 	}
 	sentences, _ := describeFindings(set, findings)
-	isLossless := set.MeanOrZero(metricname.RecordsGenerated) > 0 && lostFraction(set) == 0 && set.FindOmission(result.LostRecordMetricNames()...) == nil
+	isLossless := set.MeanOrZero(metricname.RecordsGenerated) > 0 && lostFraction(set) == 0 &&
+		set.FindOmission(result.LostRecordMetricNames()...) == nil
 	if isLossless && lostFraction(previous) > 0 {
 		headline := "No records are lost."
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }) { // A loss is still possible.
@@ -93,9 +94,13 @@ func DetailsHTML(set *result.Set, c *compare.Comparison) string {
 	sections := []section{d.caveatSection(), {id: "explanation", title: "What happened", blocks: d.lead}}
 	if c != nil {
 		v := comparisonVerdict(c)
-		sections = append(sections, section{id: "comparison", title: "Previous run (A) and this run (B)", blocks: []block{
-			plainParagraph(v.headline + " " + v.details), slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)), differencesTable(shownDifferences(c)),
-		}})
+		sections = append(sections, section{
+			id: "comparison", title: "Previous run (A) and this run (B)", blocks: []block{
+				plainParagraph(v.headline + " " + v.details),
+				slices.Concat(summarizeChangedSettings(c), summarizeComparedObjectives(c)),
+				differencesTable(shownDifferences(c)),
+			},
+		})
 	}
 	h := &htmlWriter{headingLevel: 1}
 	for _, s := range append(sections, d.sections...) {

@@ -31,10 +31,16 @@ func guaranteeSection(set *result.Set) section {
 	for _, text := range unmet {
 		summary = append(summary, paragraph{"", styleWarning, text})
 	}
-	return section{id: "guarantees", title: "Guarantees of the settings", visibility: inFullOutputAndPages, isCollapsed: true, blocks: replaceText(set.About.UseScenarioTerms(),
-		section{visibility: inTerminalOnly, blocks: summary},
-		section{visibility: inPagesOnly, blocks: guaranteeBlocks(set)},
-	)}
+	return section{
+		id:          "guarantees",
+		title:       "Guarantees of the settings",
+		visibility:  inFullOutputAndPages,
+		isCollapsed: true,
+		blocks: replaceText(set.About.UseScenarioTerms(),
+			section{visibility: inTerminalOnly, blocks: summary},
+			section{visibility: inPagesOnly, blocks: guaranteeBlocks(set)},
+		),
+	}
 }
 
 // maxListedGuarantees is the number of satisfied configuration guarantees that the summary
@@ -48,7 +54,8 @@ const maxListedGuarantees = 4
 func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	type reason struct{ settings, scope string }
 	var reasons []reason
-	singleReplica := false // True if a record may exist on only one replica. The rack and power loss guarantees are then omitted.
+	// True if a record may exist on only one replica. The rack and power loss guarantees are then omitted.
+	singleReplica := false
 	for i := range all {
 		g := &all[i]
 		if i > 0 && all[i-1].Kind == g.Kind {
@@ -68,7 +75,9 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 		if i+1 < len(all) && all[i+1].Kind == g.Kind {
 			why.scope = " This applies to " + g.DescribeScope() + "."
 		}
-		at := slices.IndexFunc(reasons, func(r reason) bool { return r.scope == why.scope && strings.HasPrefix(why.settings, r.settings) })
+		at := slices.IndexFunc(reasons, func(r reason) bool {
+			return r.scope == why.scope && strings.HasPrefix(why.settings, r.settings)
+		})
 		if at >= 0 {
 			unmet[at] += ", or that " + text
 			continue
@@ -88,7 +97,8 @@ func guaranteeBlocks(set *result.Set) []block {
 	var met, unmet bulletList
 	for i := range set.Guarantees {
 		g := &set.Guarantees[i]
-		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() + "."
+		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() +
+			"."
 		if _, holds := g.Summary(); holds {
 			met = append(met, bullet{text: text})
 		} else {

@@ -27,7 +27,8 @@ func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 		guarantee("clean_leaders", "topic t", 1, "unclean.leader.election.enable=false"),
 		guarantee("no_duplicates", "producer a", 0, "acks=1"),
 		guarantee("in_order", "producer a", 0, "acks=1", "max.in.flight.requests.per.connection=5"),
-		guarantee("none_skipped", "group g", 2, "commit=after_each_poll"), guarantee("from_positions", "group g", 2, "auto.offset.reset=earliest"),
+		guarantee("none_skipped", "group g", 2, "commit=after_each_poll"),
+		guarantee("from_positions", "group g", 2, "auto.offset.reset=earliest"),
 		guarantee("of_a_later_version", "t", 1, "x=1"),
 	}}}
 	messages.Check(t, "full output", renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}))

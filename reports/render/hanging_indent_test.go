@@ -13,9 +13,21 @@ func TestWriteHangingIndent(t *testing.T) {
 		want               string
 	}{
 		{"fits", "a  ", "one two", 40, "a  one two\n"},
-		{"breaks at spaces, below the first", "a  ", "one two three four five six", 23, "a  one two three four\n   five six\n"},
+		{
+			"breaks at spaces, below the first",
+			"a  ",
+			"one two three four five six",
+			23,
+			"a  one two three four\n   five six\n",
+		},
 		{"a line may be as wide as allowed", "a  ", "one two three four fi s", 26, "a  one two three four fi s\n"},
-		{"a long word stands alone", "a  ", "one abcdefghijklmnopqrstuvwxyz two", 24, "a  one\n   abcdefghijklmnopqrstuvwxyz\n   two\n"},
+		{
+			"a long word stands alone",
+			"a  ",
+			"one abcdefghijklmnopqrstuvwxyz two",
+			24,
+			"a  one\n   abcdefghijklmnopqrstuvwxyz\n   two\n",
+		},
 		{"narrow", "a long head  ", "one two", 20, "a long head\n    one two\n"},
 		{"letters and not bytes are counted", "é  ", "één twéé thréé", 17 + 6, "é  één twéé thréé\n"},
 	} {

@@ -52,7 +52,8 @@ func breakableHeading(text string) escapedHTML {
 	words := strings.Split(escaped.String(), " ")
 	for i, word := range words {
 		if displayWidth(word) >= minLength {
-			words[i] = `<span class="long-word">` + regexp.MustCompile(`([.,={_/]|\b\()(\pL)`).ReplaceAllString(word, "$1<wbr>$2") + "</span>"
+			words[i] = `<span class="long-word">` +
+				regexp.MustCompile(`([.,={_/]|\b\()(\pL)`).ReplaceAllString(word, "$1<wbr>$2") + "</span>"
 		}
 	}
 	return escapedHTML(strings.Join(words, " "))
@@ -79,7 +80,8 @@ func (h *htmlWriter) writeElement(tag, class, text string) {
 func (d *document) writeHTML(w io.Writer) error {
 	h := &htmlWriter{headingLevel: 1}
 	h.writef("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
-	h.writef("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light dark\">\n")
+	h.writef("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n" +
+		"<meta name=\"color-scheme\" content=\"light dark\">\n")
 	h.writef("<title>%s · kafkasim</title>\n<style>\n", d.title)
 	h.WriteString(colourVariablesCSS() + stylesheet + d.stylesheet)
 	if len(d.breakdowns) > 0 {
@@ -120,7 +122,8 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	h.writef("<div class=\"lead %s\">\n<dl class=\"key-figures\">\n", layout)
 	for _, f := range d.keyFigures {
-		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n", f.style.cssClass(), breakableHeading(f.label), f.value, f.note)
+		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n",
+			f.style.cssClass(), breakableHeading(f.label), f.value, f.note)
 	}
 	h.writef("</dl>\n")
 	if d.chart != nil {
@@ -140,7 +143,8 @@ func colourVariablesCSS() string {
 		fmt.Fprintf(&light, "--%s:%s;", v.Name, v.LightThemeColour)
 		fmt.Fprintf(&dark, "--%s:%s;", v.Name, v.DarkThemeColour)
 	}
-	return ":root{" + light.String() + "}\n@media screen and (prefers-color-scheme:dark){:root{" + dark.String() + "}}\n"
+	return ":root{" + light.String() + "}\n@media screen and (prefers-color-scheme:dark){:root{" + dark.String() +
+		"}}\n"
 }
 
 // cssClass returns the name of the style's class in the style sheet.

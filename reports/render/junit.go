@@ -51,7 +51,13 @@ type (
 // WriteJUnit writes the result of `kafkasim check` as JUnit XML, with one test case per scenario.
 // An inconclusive scenario is reported as skipped. It fails only if writing to w fails.
 func WriteJUnit(w io.Writer, r *gate.Report) error {
-	suite := junitTestSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountScenariosInState(gate.StateRegressed), Errors: r.CountScenariosInState(gate.StateInvalid), Skipped: r.CountScenariosInState(gate.StateInconclusive)}
+	suite := junitTestSuite{
+		Name:     "kafkasim check",
+		Tests:    len(r.Scenarios),
+		Failures: r.CountScenariosInState(gate.StateRegressed),
+		Errors:   r.CountScenariosInState(gate.StateInvalid),
+		Skipped:  r.CountScenariosInState(gate.StateInconclusive),
+	}
 	seconds := 0.0
 	for i := range r.Scenarios {
 		c := &r.Scenarios[i]
@@ -60,7 +66,13 @@ func WriteJUnit(w io.Writer, r *gate.Report) error {
 	}
 	suite.Time = fmt.Sprintf("%.3f", seconds)
 	all := junitTestSuites{
-		Name: suite.Name, Tests: suite.Tests, Failures: suite.Failures, Errors: suite.Errors, Skipped: suite.Skipped, Time: suite.Time, Suite: suite,
+		Name:     suite.Name,
+		Tests:    suite.Tests,
+		Failures: suite.Failures,
+		Errors:   suite.Errors,
+		Skipped:  suite.Skipped,
+		Time:     suite.Time,
+		Suite:    suite,
 	}
 	text, err := xml.MarshalIndent(&all, "", "  ")
 	if err != nil {

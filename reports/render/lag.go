@@ -20,7 +20,8 @@ func summarizeLag(set *result.Set) []summaryLine {
 	if len(set.About.StrandedGroups) == 0 {
 		return lines
 	}
-	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds && set.FindOmission(metricname.LagTime) == nil {
+	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds &&
+		set.FindOmission(metricname.LagTime) == nil {
 		lines[0].text = "lag stayed below 1 s while the groups were reading"
 	}
 	return append(lines, summaryLine{"Stranded", describeStrandedGroups(&set.About), styleError})
@@ -90,7 +91,9 @@ func mostLaggingGroupLabel(set *result.Set) string {
 	if len(groups) == 0 {
 		return ""
 	}
-	worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.MaxOrZero(a.Name), set.MaxOrZero(b.Name)) })
+	worst := slices.MaxFunc(groups, func(a, b result.Metric) int {
+		return cmp.Compare(set.MaxOrZero(a.Name), set.MaxOrZero(b.Name))
+	})
 	_, label := result.SplitMetricName(worst.Name)
 	return label
 }
@@ -116,7 +119,8 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 		return 0, false // The samples missed the peak.
 	}
 	at = set.Grid.At(series.PeakIndex())
-	if set.Plane == modelname.Flow { // Use the middle of the preceding interval, because each flow model value is the maximum over that interval.
+	// Use the middle of the preceding interval, because each flow model value is the maximum over that interval.
+	if set.Plane == modelname.Flow {
 		at = max(0, at-set.Grid.Step/2)
 	}
 	return at, true

@@ -66,9 +66,11 @@ func offlineFindings(set *result.Set) []finding {
 	names := format.Names("topic", topics)
 	value := format.ApproximateQuantity(longest, "s")
 	return []finding{{
-		clause:  "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
-		metrics: []string{metricname.LeaderlessTime, metricname.LeaderFailover},
-		style:   styleWarning, isAboutOfflineTopics: true, figures: []keyFigure{{"Longest time offline", value, names, styleWarning}},
+		clause:               "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
+		metrics:              []string{metricname.LeaderlessTime, metricname.LeaderFailover},
+		style:                styleWarning,
+		isAboutOfflineTopics: true,
+		figures:              []keyFigure{{"Longest time offline", value, names, styleWarning}},
 	}}
 }
 
@@ -81,7 +83,8 @@ func describeOfflineTopics(set *result.Set) string {
 	if names == "" {
 		return ""
 	}
-	text := "partitions of " + names + " had no leader for " + offlineBound(set, offline) + format.RoundedQuantity(seconds, "s")
+	text := "partitions of " + names + " had no leader for " + offlineBound(set, offline) +
+		format.RoundedQuantity(seconds, "s")
 	longestElsewhere := 0.0
 	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
 		if !slices.Contains(offline, topic) {
@@ -101,11 +104,22 @@ func summarizeUncleanElections(set *result.Set) []summaryLine {
 	const kind = "clean_leaders"
 	count := set.MeanOrZero(metricname.ElectionsUnclean)
 	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
-	isEnabled := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind && g.Level == 0 }) ||
+	isEnabled := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool {
+		return g.Kind == kind && g.Level == 0
+	}) ||
 		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.SetsUncleanElection })
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}
-	return []summaryLine{{label: "Elections", text: "up to " + format.Count(int(math.Ceil(set.MaxOrZero(metricname.ElectionsUnclean))), "unclean election") + lossTopicsSuffix(set, metricname.ElectionsUnclean) +
-		". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and count that as unclean, even with unclean.leader.election.enable=false"}}
+	return []summaryLine{
+		{
+			label: "Elections",
+			text: "up to " +
+				format.Count(int(math.Ceil(set.MaxOrZero(metricname.ElectionsUnclean))), "unclean election") +
+				lossTopicsSuffix(set, metricname.ElectionsUnclean) +
+				". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and " +
+				"count that " +
+				"as unclean, even with unclean.leader.election.enable=false",
+		},
+	}
 }

@@ -31,7 +31,9 @@ func TestOfflineTopicWithoutClientsIsNamed(t *testing.T) {
 
 func TestPartitionThatNeverGetsALeaderIsOffline(t *testing.T) {
 	t.Parallel()
-	set := zoneLossResult(map[string]float64{"leaderless.time": 612, "leaderless.time{topic=dlq}": 612, "leader.failover{topic=dlq}": 12})
+	set := zoneLossResult(map[string]float64{
+		"leaderless.time": 612, "leaderless.time{topic=dlq}": 612, "leader.failover{topic=dlq}": 12,
+	})
 	for i := range set.Metrics {
 		if m := &set.Metrics[i]; m.Name == "leader.failover{topic=dlq}" {
 			m.Unfinished = result.UnfinishedRuns{Runs: 1, MinElapsedSeconds: 600}
@@ -39,6 +41,7 @@ func TestPartitionThatNeverGetsALeaderIsOffline(t *testing.T) {
 	}
 	topics, seconds := offlineTopics(set)
 	if len(topics) != 1 || seconds != 600 || offlineBound(set, topics) != "at least " {
-		t.Errorf("the topics %v are offline for %s%g s, want dlq for at least 600 s", topics, offlineBound(set, topics), seconds)
+		t.Errorf("the topics %v are offline for %s%g s, want dlq for at least 600 s",
+			topics, offlineBound(set, topics), seconds)
 	}
 }

@@ -15,8 +15,9 @@ type recordLossKind struct {
 	metricName                             string
 	title                                  string // label of a key figure or table row
 	singularDescription, pluralDescription nounPhrase
-	clauseFormat                           string // its arguments are the count, "record" or "records", and "is" or "are"
-	explanation                            string // how this kind of loss occurs in Kafka
+	// its arguments are the count, "record" or "records", and "is" or "are"
+	clauseFormat string
+	explanation  string // how this kind of loss occurs in Kafka
 }
 
 // A nounPhrase is a noun with an optional relative clause.
@@ -38,22 +39,26 @@ func recordLossKinds() []recordLossKind {
 			nounPhrase{"acknowledged record", ""},
 			nounPhrase{"acknowledged records", ""},
 			"%[1]s acknowledged %[2]s %[3]s lost",
-			"The producer received an acknowledgement, but the next leader did not have the records. In general, this can happen with acks=1, " +
-				"after an unclean leader election, or when a machine loses power before it has flushed the records to disk.",
+			"The producer received an acknowledgement, but the next leader did not have the records. In general, " +
+				"this can happen with acks=1, " +
+				"after an unclean leader election, or when a machine loses power before it has flushed the records " +
+				"to disk.",
 		},
 		{
 			metricname.RecordsLostBuffer, "Records dropped by full buffers",
 			nounPhrase{"record", "that a full producer buffer dropped"},
 			nounPhrase{"records", "that a full producer buffer dropped"},
 			"full producer buffers drop %[1]s %[2]s",
-			"Writes stalled or were too slow until the producer's buffer was full. The application dropped records that found no space within max.block.ms.",
+			"Writes stalled or were too slow until the producer's buffer was full. " +
+				"The application dropped records that found no space within max.block.ms.",
 		},
 		{
 			metricname.RecordsLostExpired, "Records expired or rejected",
 			nounPhrase{"record", "that its producer gave up on"},
 			nounPhrase{"records", "that producers gave up on"},
 			"producers give up on %[1]s %[2]s",
-			"The producer reached delivery.timeout.ms or received a non-retriable error, and the records are not in the log.",
+			"The producer reached delivery.timeout.ms or received a non-retriable error, " +
+				"and the records are not in the log.",
 		},
 		{
 			metricname.RecordsLostUnconfirmed, "Records lost with acks=0",
@@ -81,7 +86,8 @@ func recordLossKinds() []recordLossKind {
 			nounPhrase{"record", "that a group never processed"},
 			nounPhrase{"records", "that a group never processed"},
 			"consumers skip %[1]s %[2]s",
-			"A consumer committed its offsets before processing these records, and then crashed or lost the partition. The next consumer started after them.",
+			"A consumer committed its offsets before processing these records, " +
+				"and then crashed or lost the partition. The next consumer started after them.",
 		},
 	}
 }
@@ -97,13 +103,24 @@ func (k *recordLossKind) clause(qualifier string, count float64) string {
 }
 
 func hasLostRecords(set *result.Set) bool {
-	return slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool { return set.MeanOrZero(name) > 0 })
+	return slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool {
+		return set.MeanOrZero(name) > 0
+	})
 }
 
 // lossSection returns the section on lost records and on how certain those figures are. It is
 // collapsed if no records were lost.
 func lossSection(set *result.Set) section {
-	t := &table{title: "lost records", headers: []columnHeader{{"mean per run", 0}, {"95 % interval", 0}, {"worst run", 0}, {"share of all records", 0}, {"runs with a loss", 0}}}
+	t := &table{
+		title: "lost records",
+		headers: []columnHeader{
+			{"mean per run", 0},
+			{"95 % interval", 0},
+			{"worst run", 0},
+			{"share of all records", 0},
+			{"runs with a loss", 0},
+		},
+	}
 	var explanations []block
 	for _, kind := range recordLossKinds() {
 		m, found := set.Metric(kind.metricName)
@@ -111,14 +128,18 @@ func lossSection(set *result.Set) section {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
-			format.RoundedQuantity(m.Mean, m.Unit), format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit), format.RoundedQuantity(worstRunValue(m, false), m.Unit),
+			format.RoundedQuantity(m.Mean, m.Unit),
+			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit),
+			format.RoundedQuantity(worstRunValue(m, false), m.Unit),
 			format.Share(m.Mean / set.MeanOrZero(metricname.RecordsGenerated)),
 			fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
 		}})
 		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
 	}
 	blocks := slices.Concat([]block{t}, explanations, paragraphs(plainParagraph, describeLossCertainty(set)...))
-	return section{id: "losses", title: "Data loss", visibility: inPagesOnly, isCollapsed: len(t.rows) == 0, blocks: blocks}
+	return section{
+		id: "losses", title: "Data loss", visibility: inPagesOnly, isCollapsed: len(t.rows) == 0, blocks: blocks,
+	}
 }
 
 // describeLossCertainty returns sentences on whether acknowledged records were lost and how certain
@@ -138,7 +159,8 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 		return append(sentences, "The scenario has no faults, so it does not test whether a failure can lose them.")
 	case worstRunValue(bound, false) == 0: // Omit the statistical estimates, because they add nothing to a proof.
 		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
-	case set.MeanOrZero(metricname.RecordsLostAcked) > 0: // The simulated loss answers the question better than its upper bound.
+	case set.MeanOrZero(metricname.RecordsLostAcked) > 0:
+		// The simulated loss answers the question better than its upper bound.
 	case lacksOnlyELR(set):
 		return append(sentences, missingELRNote+".")
 	default:
@@ -166,7 +188,8 @@ func describeLossProbability(set *result.Set) string {
 	case m.Mean == 0:
 		return subject + "at most " + format.RoundedQuantity(m.CI95.High, "ratio") + ", with 95 % confidence."
 	default:
-		return subject + format.RoundedQuantity(m.Mean, "ratio") + " (95 % interval " + format.RoundedInterval(m.CI95.Low, m.CI95.High, "ratio") + ")."
+		return subject + format.RoundedQuantity(m.Mean, "ratio") + " (95 % interval " +
+			format.RoundedInterval(m.CI95.Low, m.CI95.High, "ratio") + ")."
 	}
 }
 
@@ -179,8 +202,11 @@ func describeDurabilityNines(set *result.Set) string {
 	case m.Bound:
 		return subject + "at least " + format.RoundedQuantity(m.Mean, "") + " nines. More runs may raise this bound."
 	case math.IsNaN(m.CI95.High) && !math.IsNaN(m.CI95.Low):
-		return subject + format.RoundedQuantity(m.Mean, "") + " nines. Allowing for statistical error, it may be as low as " + format.RoundedQuantity(m.CI95.Low, "") + " nines."
+		return subject + format.RoundedQuantity(m.Mean, "") +
+			" nines. Allowing for statistical error, it may be as low as " + format.RoundedQuantity(m.CI95.Low, "") +
+			" nines."
 	default:
-		return subject + format.RoundedQuantity(m.Mean, "") + " nines (95 % interval " + format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit) + ")."
+		return subject + format.RoundedQuantity(m.Mean, "") + " nines (95 % interval " +
+			format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit) + ")."
 	}
 }

@@ -36,7 +36,8 @@ func (d *document) writeMarkdown(w io.Writer) error {
 	}
 	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
 	m.writeKeyFigures(d.keyFigures)
-	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}, d.breakdowns.tableSection()}, d.sections...) {
+	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}, d.breakdowns.tableSection()},
+		d.sections...) {
 		s.writeMarkdown(m)
 	}
 	m.writeParagraph(escapeMarkdown(joinNonEmpty(d.metadata, " · ")))
@@ -133,7 +134,8 @@ func (o *outcome) markdown() string {
 		}
 	}
 	if len(minor) > 0 {
-		text += "\n  - <details><summary>" + format.Count(len(minor), "more note") + "</summary>\n\n" + strings.Join(minor, "") + "    </details>"
+		text += "\n  - <details><summary>" + format.Count(len(minor), "more note") + "</summary>\n\n" +
+			strings.Join(minor, "") + "    </details>"
 	}
 	return text
 }
@@ -209,7 +211,8 @@ func escapeMarkdown(text string) string {
 		text = regexp.MustCompile(`&(#?\w+;)`).ReplaceAllString(text, "&amp;$1")
 	}
 	text = strings.NewReplacer(
-		`\`, `\\`, "|", `\|`, "<", "&lt;", ">", "&gt;", "*", `\*`, "_", `\_`, "~~", `\~\~`, "`", "\\`", "[", `\[`, "]", `\]`,
+		`\`, `\\`, "|", `\|`, "<", "&lt;", ">", "&gt;", "*", `\*`, "_", `\_`, "~~", `\~\~`, "`", "\\`", "[", `\[`, "]",
+		`\]`,
 	).Replace(text)
 	if strings.ContainsAny(text, "#@") {
 		text = regexp.MustCompile(`#(\d)`).ReplaceAllString(text, "#&#8203;$1")
@@ -219,7 +222,8 @@ func escapeMarkdown(text string) string {
 	switch {
 	case first != "" && strings.Trim(first, "#+-=") == "":
 		return `\` + text
-	case len(first) > 1 && strings.Trim(first[:len(first)-1], "0123456789") == "" && strings.ContainsAny(first[len(first)-1:], ".)"):
+	case len(first) > 1 && strings.Trim(first[:len(first)-1], "0123456789") == "" &&
+		strings.ContainsAny(first[len(first)-1:], ".)"):
 		return first[:len(first)-1] + `\` + text[len(first)-1:]
 	}
 	return text

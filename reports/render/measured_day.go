@@ -33,7 +33,9 @@ func measuredDayReport(d *realday.Comparison) *document {
 	charts := func() []*plot.Figure { // The series that differs most comes first.
 		all := plot.SimulatedVsMeasuredDayFigures(d)
 		worst, _ := d.WorstSeries()
-		i := slices.IndexFunc(all, func(f *plot.Figure) bool { return worst >= 0 && f.Title == d.Series[worst].Title() })
+		i := slices.IndexFunc(all, func(f *plot.Figure) bool {
+			return worst >= 0 && f.Title == d.Series[worst].Title()
+		})
 		if i > 0 {
 			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
 		}
@@ -41,21 +43,34 @@ func measuredDayReport(d *realday.Comparison) *document {
 	}
 	doc := &document{
 		title: d.Scenario + ": simulated vs. measured", metadata: measuredDayMetadata(d),
-		verdict: verdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."), styleNormal),
-		chart:   func() *plot.Figure { return firstChart(charts()) },
+		verdict: verdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."),
+			styleNormal),
+		chart: func() *plot.Figure { return firstChart(charts()) },
 	}
 	for i := range d.Series {
 		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.keyFigures) < maxKeyFigures {
 			r := &l.SummaryRows[0]
 			doc.keyFigures = append(doc.keyFigures, keyFigure{
-				label: format.Capitalize(l.RowLabel(r)), value: l.FormatRowValue(r, r.SimulatedValue), note: "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
+				label: format.Capitalize(l.RowLabel(r)),
+				value: l.FormatRowValue(r, r.SimulatedValue),
+				note:  "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
 			})
 		}
 	}
 	doc.setCaveats(d.Warnings, d.HasModelCaveat)
 	doc.sections = []section{
-		{id: "differences", title: "Differences", blocks: []block{measuredDayTable(d), section{blocks: []block{faintParagraph(strings.Join(measuredDayNotes(d), " "))}}}},
-		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return otherCharts(charts()) }}}},
+		{
+			id:    "differences",
+			title: "Differences",
+			blocks: []block{
+				measuredDayTable(d), section{blocks: []block{faintParagraph(strings.Join(measuredDayNotes(d), " "))}},
+			},
+		},
+		{
+			id:     "time",
+			title:  "Over time",
+			blocks: []block{chartGrid{build: func() []*plot.Figure { return otherCharts(charts()) }}},
+		},
 	}
 	return doc
 }
@@ -79,18 +94,29 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 		zone = " UTC"
 	}
 	return []string{
-		string(d.Origin), format.Count(d.Replications, "run"),
-		"measured: " + strings.Join(d.MeasurementFileNames, ", "), d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
+		string(d.Origin),
+		format.Count(d.Replications, "run"),
+		"measured: " + strings.Join(d.MeasurementFileNames, ", "),
+		d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
 	}
 }
 
 func measuredDayTable(d *realday.Comparison) *table {
-	t := &table{title: "metric", headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}}}
+	t := &table{
+		title:   "metric",
+		headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}},
+	}
 	for i := range d.Series {
 		l := &d.Series[i]
 		for k := range l.SummaryRows {
 			r := &l.SummaryRows[k]
-			cells := []string{l.FormatRowValue(r, r.SimulatedValue), "", l.FormatRowValue(r, r.MeasuredValue), "", r.DescribeDifference()}
+			cells := []string{
+				l.FormatRowValue(r, r.SimulatedValue),
+				"",
+				l.FormatRowValue(r, r.MeasuredValue),
+				"",
+				r.DescribeDifference(),
+			}
 			if r.Statistic == realday.StatisticPeak && r.SimulatedValue > 0 {
 				cells[1] = d.FormatTime(r.SimulatedPeakTime)
 			}

@@ -183,7 +183,8 @@ func durabilityCells(m *result.Metric) []string {
 	if m.Bound {
 		return []string{"≥ " + format.Quantity(m.Mean, m.Unit) + " (bound)", ""}
 	}
-	if m.Unit == "ratio" && m.Mean == 1 && m.CI95.Low < 0.9 { // Without a loss, the interval reflects only the number of runs.
+	// Without a loss, the interval reflects only the number of runs.
+	if m.Unit == "ratio" && m.Mean == 1 && m.CI95.Low < 0.9 {
 		return []string{format.Quantity(m.Mean, m.Unit), "too few runs"}
 	}
 	return []string{format.Quantity(m.Mean, m.Unit), format.Interval(m.CI95.Low, m.CI95.High, m.Unit)}
@@ -237,7 +238,8 @@ func isSummedOverPartitions(baseName string) bool {
 // belongsInOtherMetricsTable reports whether a metric belongs in neither the table of record counts
 // nor the durability table.
 func belongsInOtherMetricsTable(baseName string) bool {
-	return !strings.HasPrefix(baseName, "records.") && !strings.HasPrefix(baseName, "durability.") && !strings.HasPrefix(baseName, "loss.")
+	return !strings.HasPrefix(baseName, "records.") && !strings.HasPrefix(baseName, "durability.") &&
+		!strings.HasPrefix(baseName, "loss.")
 }
 
 // metricsToShow returns the overall metric with the given name, followed by its breakdowns by

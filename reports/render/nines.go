@@ -20,7 +20,8 @@ func ninesSection(set *result.Set) section {
 	tables.visibility = inFullOutputAndPages
 	tables.isCollapsed = true
 	warnings := slices.DeleteFunc(slices.Clone(yearly.Warnings), func(w diag.Warning) bool {
-		isAboutMainResult := w.Kind == diag.ScheduledFaultsIgnored || w.Kind == diag.RecoveryNotReported || w.Kind == diag.WindowsNotReported
+		isAboutMainResult := w.Kind == diag.ScheduledFaultsIgnored || w.Kind == diag.RecoveryNotReported ||
+			w.Kind == diag.WindowsNotReported
 		return isAboutMainResult || slices.Contains(diag.Texts(set.Warnings), w.Text)
 	})
 	basis := "These figures come from random failures, without the scheduled faults."

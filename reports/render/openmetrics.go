@@ -79,10 +79,14 @@ func (e *openMetricsEncoder) endTime() time.Duration {
 func (e *openMetricsEncoder) addRunInfo() {
 	s := e.results
 	labels := strings.Join([]string{
-		formatLabel("scenario", s.Scenario), formatLabel("origin", string(s.Origin)), formatLabel("plane", s.Plane), formatLabel("seed", strconv.FormatUint(s.Seed, 10)),
-		formatLabel("replications", strconv.Itoa(s.Replications)), formatLabel("spec_sha256", s.SpecSHA256), formatLabel("version", s.Version),
+		formatLabel("scenario", s.Scenario), formatLabel("origin", string(s.Origin)), formatLabel("plane", s.Plane),
+		formatLabel("seed", strconv.FormatUint(s.Seed, 10)),
+		formatLabel("replications", strconv.Itoa(s.Replications)), formatLabel("spec_sha256", s.SpecSHA256),
+		formatLabel("version", s.Version),
 	}, ",")
-	e.addToFamily(prometheusMetric{familyName: "kafkasim_run", metricType: "info", help: "What was run; all values are means over its runs."},
+	e.addToFamily(prometheusMetric{
+		familyName: "kafkasim_run", metricType: "info", help: "What was run; all values are means over its runs.",
+	},
 		labelledSeries{"_info", labels, []timedValue{{s.Grid.Start, 1}}})
 }
 
@@ -227,7 +231,8 @@ func (e *openMetricsEncoder) formatLabels(x prometheusMetric, labels string) str
 
 // formatLabel formats a name="value" pair, with the value escaped as OpenMetrics requires.
 func formatLabel(name, value string) string {
-	return name + `="` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(value, "�")) + `"`
+	return name + `="` +
+		strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(value, "�")) + `"`
 }
 
 // encode returns the OpenMetrics text: all metric families sorted by name, each preceded by its
@@ -243,7 +248,8 @@ func (e *openMetricsEncoder) encode() string {
 		fmt.Fprintf(&b, "# HELP %s %s\n", f.name, strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(f.help))
 		for _, l := range f.series {
 			for _, p := range l.points {
-				fmt.Fprintf(&b, "%s%s{%s} %s %s\n", f.name, l.nameSuffix, l.labels, formatSampleValue(p.value), e.formatTimestamp(p.at))
+				fmt.Fprintf(&b, "%s%s{%s} %s %s\n",
+					f.name, l.nameSuffix, l.labels, formatSampleValue(p.value), e.formatTimestamp(p.at))
 			}
 		}
 	}

@@ -21,7 +21,8 @@ func (e *openMetricsEncoder) addLagByTopic() {
 			e.addToFamily(x, labelledSeries{"", e.formatLabels(x, topic), e.pointsOnTimeGrid(sum)})
 		}
 	}
-	for i := range e.results.Series { // The series are sorted by name, so one pass can sum the adjacent partitions of each topic.
+	// The series are sorted by name, so one pass can sum the adjacent partitions of each topic.
+	for i := range e.results.Series {
 		s := &e.results.Series[i]
 		base, labels := result.SplitMetricName(s.Name)
 		if base != metricname.LagCommitted || !strings.Contains(labels, ",topic=") {

@@ -11,9 +11,10 @@ import (
 // A prometheusMetric holds the name and metadata under which a kafkasim metric is exposed to
 // Prometheus.
 type prometheusMetric struct {
-	familyName     string // Prometheus metric family name; for a counter, without _total
-	metricType     string // gauge, counter, summary or info
-	firstLabelName string // name that replaces the metric's first label name, such as consumergroup for group; may be empty
+	familyName string // Prometheus metric family name; for a counter, without _total
+	metricType string // gauge, counter, summary or info
+	// name that replaces the metric's first label name, such as consumergroup for group; may be empty
+	firstLabelName string
 	unit           string
 	help           string
 }
@@ -26,18 +27,26 @@ func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetri
 	if isTimeSeries {
 		entry, found = scenario.TimelineMetricByName(base)
 	}
-	x := prometheusMetric{familyName: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
+	x := prometheusMetric{
+		familyName: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + ".",
+	}
 	if found {
 		x.metricType = openMetricsType(entry)
 		x.unit = prometheusUnit(entry.Unit)
 		x.help = format.Sentence(entry.Description)
 	}
-	if isTimeSeries && x.metricType == "summary" { // Export the time series of a distribution as a gauge, because it has one value per timestamp.
+	// Export the time series of a distribution as a gauge, because it has one value per timestamp.
+	if isTimeSeries && x.metricType == "summary" {
 		x.metricType = "gauge"
 	}
 	for _, k := range entry.KafkaNames {
 		if k.IsTimeSeries == isTimeSeries && (k.RequiredLabel == "*" || k.RequiredLabel == firstLabelName(labels)) {
-			return prometheusMetric{familyName: k.Name, metricType: x.metricType, firstLabelName: k.ExportedLabel, help: cmp.Or(k.Help, x.help)}
+			return prometheusMetric{
+				familyName:     k.Name,
+				metricType:     x.metricType,
+				firstLabelName: k.ExportedLabel,
+				help:           cmp.Or(k.Help, x.help),
+			}
 		}
 	}
 	if !isTimeSeries && x.metricType != "counter" {

@@ -66,7 +66,8 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 				}
 				unit = true
 			case "HELP":
-				if parts[1] != family || help || last != "" || parts[2] == "" || strings.Contains(strings.NewReplacer(`\\`, "", `\"`, "", `\n`, "").Replace(parts[2]), `\`) {
+				if parts[1] != family || help || last != "" || parts[2] == "" ||
+					strings.Contains(strings.NewReplacer(`\\`, "", `\"`, "", `\n`, "").Replace(parts[2]), `\`) {
 					fail("help of another family, or twice, or too late, or badly escaped")
 				}
 				help = true
@@ -90,7 +91,8 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 			fail("the series was left and is back")
 		case len(before) > 0 && before[len(before)-1][0] >= at:
 			fail("time does not go on")
-		case suffix == "_total" && (value < 0 || math.IsInf(value, 0) || (len(before) > 0 && before[len(before)-1][1] > value)):
+		case suffix == "_total" &&
+			(value < 0 || math.IsInf(value, 0) || (len(before) > 0 && before[len(before)-1][1] > value)):
 			fail("a counter that falls, or is no number from 0")
 		case math.IsNaN(value):
 			fail("not a number")
@@ -100,7 +102,9 @@ func parseOpenMetrics(t *testing.T, text string) parsedOpenMetrics {
 	}
 	// These are the sample name suffixes that OpenMetrics 1.0.0 reserves for each type of metric
 	// family. A gauge has none.
-	suffixes := map[string][]string{"counter": {"_total", "_created"}, "info": {"_info"}, "summary": {"_count", "_sum", "_created"}}
+	suffixes := map[string][]string{
+		"counter": {"_total", "_created"}, "info": {"_info"}, "summary": {"_count", "_sum", "_created"},
+	}
 	for name, kind := range r.typeByFamily {
 		for _, suffix := range []string{"_total", "_created", "_info", "_count", "_sum"} {
 			base, ok := strings.CutSuffix(name, suffix)
@@ -128,7 +132,8 @@ func parseSampleLine(line string, fail func(string, ...any)) (series string, val
 			i++
 		}
 		equals := strings.Index(line[i:], `="`)
-		if equals < 0 || !regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`).MatchString(line[i:i+equals]) || seen[line[i:i+equals]] {
+		if equals < 0 || !regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`).MatchString(line[i:i+equals]) ||
+			seen[line[i:i+equals]] {
 			fail("a bad or repeated label at %d", i)
 		}
 		seen[line[i:i+equals]] = true
@@ -160,7 +165,8 @@ func resultWithTimeSeries(t *testing.T) *result.Set {
 	t.Helper()
 	nan := math.NaN()
 	run := func(factor float64, tail float64) *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().WithRecordCount("acked", 10*factor).WithRecordCount("delivered", 9*factor).WithRecordCount("lost.acked", factor).
+		return resulttest.NewRunBuilder().WithRecordCount("acked", 10*factor).WithRecordCount("delivered", 9*
+			factor).WithRecordCount("lost.acked", factor).
 			WithSeries("records.generated", 0, 4*factor, 6*factor, tail).
 			WithSeries("records.acked", 0, 3*factor, 5*factor, 2*factor+tail).
 			WithSeries("leaderless", 0, factor, 0, nan).
@@ -208,26 +214,54 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 		`kafkasim_records_generated_total{scenario="lines"}`: {{0, 0}, {1, 8}, {2, 20}, {3, 20}},
 		// Only the first run has a rate in the last interval (2 per second). The counter therefore
 		// ends at the mean total of both runs, 20, and not at the sum of the rates.
-		`kafka_server_brokertopicmetrics_messagesin_total{scenario="lines"}`:                      {{0, 0}, {1, 6}, {2, 16}, {3, 20}},
-		`kafkasim_records_lost_acked_total{scenario="lines"}`:                                     {{0, 0}, {3, 2}},
-		`kafka_controller_kafkacontroller_offlinepartitionscount{scenario="lines"}`:               {{0, 0}, {1, 2}, {2, 0}},
-		`kafka_controller_kafkacontroller_offlinepartitionscount_max{scenario="lines"}`:           {{0, 0}, {1, 3}, {2, 0}},
-		`kafka_server_replicamanager_underminisrpartitioncount{scenario="lines"}`:                 {{0, 0}, {1, 1}, {2, 0}},
-		`kafkasim_lag_min_records{scenario="lines",group="a \"quoted\" \\ group"}`:                {{0, 0}, {1, 7}, {3, 1}},
-		`kafkasim_lag_records{scenario="lines",group="a \"quoted\" \\ group"}`:                    {{0, 0}, {1, 14}, {3, 1}},
-		`kafka_consumergroup_lag{scenario="lines",consumergroup="g",topic="t",partition="0"}`:     {{0, 0}, {1, 4}, {3, 1}},
-		`kafka_consumergroup_lag_max{scenario="lines",consumergroup="g",topic="t",partition="0"}`: {{0, 0}, {1, 6}, {3, 1}},
-		`kafka_consumergroup_lag_sum{scenario="lines",consumergroup="g",topic="t"}`:               {{0, 0}, {1, 14}, {3, 3}},
-		`kafka_consumergroup_lag_sum{scenario="lines",consumergroup="g",topic="t-2"}`:             {{0, 5}, {1, 5}, {3, 5}},
-		`kafkasim_lag_seconds{scenario="lines",group="g"}`:                                        {{0, 0}, {1, 0.5}, {2, 0.25}, {3, 0}},
-		`kafka_server_replicamanager_leadercount{scenario="lines",broker="1"}`:                    {{0, 4}, {1, 3}, {2, 4}, {3, 4}},
-		`kafkasim_network_in_bytes_per_second{scenario="lines",broker="1"}`:                       {{1, 1e6}, {2, 2e6}, {3, 0}},
-		`kafkasim_brand_new{scenario="lines",topic="t"}`:                                          {{0, 1}, {1, 2}, {2, 3}, {3, 4}},
-		`kafka_server_replicamanager_isrshrinks_total{scenario="lines",topic="events"}`:           {{0, 0}, {3, 3}},
-		`kafkasim_result_produce_stall_seconds{scenario="lines"}`:                                 {{3, 1}},
-		`kafkasim_result_produce_availability_ratio{scenario="lines"}`:                            {{3, 0.9}},
-		`kafkasim_result_lag_records{scenario="lines",quantile="1"}`:                              {{3, 4}},
-		`kafkasim_result_durability_acked_ratio{scenario="lines"}`:                                {{3, 0.9}},
+		`kafka_server_brokertopicmetrics_messagesin_total{scenario="lines"}`: {
+			{0, 0}, {1, 6}, {2, 16}, {3, 20},
+		},
+		`kafkasim_records_lost_acked_total{scenario="lines"}`: {{0, 0}, {3, 2}},
+		`kafka_controller_kafkacontroller_offlinepartitionscount{scenario="lines"}`: {
+			{0, 0}, {1, 2}, {2, 0},
+		},
+		`kafka_controller_kafkacontroller_offlinepartitionscount_max{scenario="lines"}`: {
+			{0, 0}, {1, 3}, {2, 0},
+		},
+		`kafka_server_replicamanager_underminisrpartitioncount{scenario="lines"}`: {
+			{0, 0}, {1, 1}, {2, 0},
+		},
+		`kafkasim_lag_min_records{scenario="lines",group="a \"quoted\" \\ group"}`: {
+			{0, 0}, {1, 7}, {3, 1},
+		},
+		`kafkasim_lag_records{scenario="lines",group="a \"quoted\" \\ group"}`: {
+			{0, 0}, {1, 14}, {3, 1},
+		},
+		`kafka_consumergroup_lag{scenario="lines",consumergroup="g",topic="t",partition="0"}`: {
+			{0, 0}, {1, 4}, {3, 1},
+		},
+		`kafka_consumergroup_lag_max{scenario="lines",consumergroup="g",topic="t",partition="0"}`: {
+			{0, 0}, {1, 6}, {3, 1},
+		},
+		`kafka_consumergroup_lag_sum{scenario="lines",consumergroup="g",topic="t"}`: {
+			{0, 0}, {1, 14}, {3, 3},
+		},
+		`kafka_consumergroup_lag_sum{scenario="lines",consumergroup="g",topic="t-2"}`: {
+			{0, 5}, {1, 5}, {3, 5},
+		},
+		`kafkasim_lag_seconds{scenario="lines",group="g"}`: {
+			{0, 0}, {1, 0.5}, {2, 0.25}, {3, 0},
+		},
+		`kafka_server_replicamanager_leadercount{scenario="lines",broker="1"}`: {
+			{0, 4}, {1, 3}, {2, 4}, {3, 4},
+		},
+		`kafkasim_network_in_bytes_per_second{scenario="lines",broker="1"}`: {
+			{1, 1e6}, {2, 2e6}, {3, 0},
+		},
+		`kafkasim_brand_new{scenario="lines",topic="t"}`: {
+			{0, 1}, {1, 2}, {2, 3}, {3, 4},
+		},
+		`kafka_server_replicamanager_isrshrinks_total{scenario="lines",topic="events"}`: {{0, 0}, {3, 3}},
+		`kafkasim_result_produce_stall_seconds{scenario="lines"}`:                       {{3, 1}},
+		`kafkasim_result_produce_availability_ratio{scenario="lines"}`:                  {{3, 0.9}},
+		`kafkasim_result_lag_records{scenario="lines",quantile="1"}`:                    {{3, 4}},
+		`kafkasim_result_durability_acked_ratio{scenario="lines"}`:                      {{3, 0.9}},
 	} {
 		values := got.samplesBySeries[series]
 		if len(values) != len(want) {
@@ -262,6 +296,8 @@ func TestOpenMetricsHandlesSingleRunNoLossAndUnusualNames(t *testing.T) {
 			t.Errorf("one replication has %s", name)
 		}
 	}
-	parseOpenMetrics(t, renderOpenMetrics(t, &result.Set{Header: result.Header{Scenario: "\x00\xff\"\n\\"}}, time.Unix(1, 0)))
-	parseOpenMetrics(t, renderOpenMetrics(t, leaderCrashResult(t), time.Date(2199, 12, 31, 23, 59, 59, 999e6, time.UTC)))
+	parseOpenMetrics(t,
+		renderOpenMetrics(t, &result.Set{Header: result.Header{Scenario: "\x00\xff\"\n\\"}}, time.Unix(1, 0)))
+	parseOpenMetrics(t,
+		renderOpenMetrics(t, leaderCrashResult(t), time.Date(2199, 12, 31, 23, 59, 59, 999e6, time.UTC)))
 }

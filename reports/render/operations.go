@@ -28,9 +28,17 @@ func summarizeOperations(set *result.Set) (lines []summaryLine) {
 	}
 	lines = append(lines, summarizeTieredStorage(set)...)
 	if m, found := set.Metric(metricname.DiskFullAfter); found && m.Mean == m.Mean {
-		lines = append(lines, summaryLine{"Disk", "the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
-	} else if used := set.MaxOrZero(metricname.DiskUsed); found && used >= 0.01 { // Less shows only that the run was short.
-		lines = append(lines, summaryLine{label: "Disk", text: "usage peaked at " + format.ApproximateQuantity(used, "ratio")})
+		lines = append(lines, summaryLine{
+			"Disk",
+			"the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) +
+				", and its broker stopped",
+			styleError,
+		})
+	} else if used := set.MaxOrZero(metricname.DiskUsed); found && used >= 0.01 {
+		// Less shows only that the run was short.
+		lines = append(lines, summaryLine{
+			label: "Disk", text: "usage peaked at " + format.ApproximateQuantity(used, "ratio"),
+		})
 	}
 	return lines
 }
@@ -101,13 +109,15 @@ func describeOperatorActions(set *result.Set) string {
 	var actions []string
 	for _, e := range set.Operator {
 		if e.Facts.Step == operator.Replacement && len(actions) < maxAutoscalersInSummary {
-			actions = append(actions, fmt.Sprintf("replaced broker %d at %s", e.Facts.ReplacedBroker, set.About.Clock().Format(e.At)))
+			actions = append(actions,
+				fmt.Sprintf("replaced broker %d at %s", e.Facts.ReplacedBroker, set.About.Clock().Format(e.At)))
 		}
 	}
 	n := len(set.Operator)
 	if n > 0 && !set.Operator[n-1].Facts.IsHealthy && set.Operator[n-1].Facts.Step != operator.Idle {
 		last := set.Operator[n-1]
-		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s", set.About.Clock().Format(last.At), last.State, last.Step))
+		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s",
+			set.About.Clock().Format(last.At), last.State, last.Step))
 	}
 	return strings.Join(actions, "; ")
 }
@@ -116,7 +126,12 @@ func describeOperatorActions(set *result.Set) string {
 // each of its goals.
 func operatorLogSection(set *result.Set) section {
 	const maxExpandedEntries = 30
-	s := section{id: "operator", title: "Operator actions in the first run", visibility: inFullOutputAndPages, isCollapsed: len(set.Operator) > maxExpandedEntries}
+	s := section{
+		id:          "operator",
+		title:       "Operator actions in the first run",
+		visibility:  inFullOutputAndPages,
+		isCollapsed: len(set.Operator) > maxExpandedEntries,
+	}
 	var steps timeline
 	for i, e := range set.Operator {
 		state := e.State

@@ -32,7 +32,12 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
-		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})}}
+		return []summaryLine{
+			{
+				label: "Problem",
+				text:  describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts}),
+			},
+		}
 	}
 	return []summaryLine{{label: "Why", text: why}}
 }
@@ -47,7 +52,8 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	for i := range set.Cause.Others {
 		other := &set.Cause.Others[i]
 		fixes := summarizeFixes(set, other.AsCause())
-		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) || (isPartOfRootCause(set, other) && len(fixes) == 0) {
+		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) ||
+			(isPartOfRootCause(set, other) && len(fixes) == 0) {
 			continue
 		}
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
@@ -87,7 +93,8 @@ func indexOfLeadingLoss(set *result.Set) int {
 		return -1
 	}
 	return slices.IndexFunc(c.Others, func(other result.OtherCause) bool {
-		isLarge := set.Years != nil || set.MeanOrZero(other.Metric) >= set.MeanOrZero(c.Metric) // Yearly causes are of single incidents.
+		// Yearly causes are of single incidents.
+		isLarge := set.Years != nil || set.MeanOrZero(other.Metric) >= set.MeanOrZero(c.Metric)
 		return slices.Contains(losses, other.Metric) && isLarge
 	})
 }
@@ -107,7 +114,8 @@ func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 		losses := lossFindings(set)
 		if i := slices.IndexFunc(losses, func(f finding) bool { return slices.Contains(f.metrics, metric) }); i >= 0 {
 			problem = losses[i].clause
-			if metric == metricname.RecordsLostClientCrash { // The verdict has the figure, and the cause names the producers.
+			// The verdict has the figure, and the cause names the producers.
+			if metric == metricname.RecordsLostClientCrash {
 				problem = "unsent records are lost"
 			}
 		}

@@ -112,12 +112,14 @@ func boxLines(s *result.PathStep, isPathCounted bool) []bullet {
 
 func (d *pathDiagram) writeHTML(h *htmlWriter) {
 	width := len(d.lanes)*(laneWidth+laneGap) - laneGap
-	h.writef("<div class=\"path-diagram\"><svg viewBox=\"0 0 %d %d\" style=\"width:%dpx;max-width:100%%;min-width:%dpx\" role=\"img\" aria-label=\"%s\">\n",
+	h.writef("<div class=\"path-diagram\"><svg viewBox=\"0 0 %d %d\" "+
+		"style=\"width:%dpx;max-width:100%%;min-width:%dpx\" role=\"img\" aria-label=\"%s\">\n",
 		width, d.height, width, width*4/5, "The steps from "+d.path.From+" to "+d.path.To+", as listed in the table")
 	for i, name := range d.lanes {
 		left := i * (laneWidth + laneGap)
 		if name != "" {
-			h.writef("<g class=\"lane\"><rect x=\"%d\" width=\"%d\" height=\"%d\" rx=\"8\"/><text x=\"%d\" y=\"%d\">%s</text></g>\n",
+			h.writef("<g class=\"lane\"><rect x=\"%d\" width=\"%d\" height=\"%d\" rx=\"8\"/><text x=\"%d\" "+
+				"y=\"%d\">%s</text></g>\n",
 				left, laneWidth, d.height, left+laneWidth/2, boxLineHeight+2, elideMiddle(name, maxBoxTextWidth))
 		}
 	}
@@ -148,7 +150,8 @@ func shortArrow(from, to *pathBox) string {
 	y1 := to.top - boxRowGap
 	y2 := to.top - arrowheadLength
 	return fmt.Sprintf("<path class=\"arrow\" d=\"M%d %dV%dC%d %d %d %d %d %d\"/><path d=\"M%d %dl%d %dh%dz\"/>\n",
-		x1, from.top+from.height(), y1, x1, y2, x2, y1, x2, y2, x2, to.top, -arrowheadWidth, -arrowheadLength, 2*arrowheadWidth)
+		x1, from.top+from.height(), y1, x1, y2, x2, y1, x2, y2, x2, to.top, -arrowheadWidth, -arrowheadLength,
+		2*arrowheadWidth)
 }
 
 // longArrow returns the SVG of an arrow between the sides of two boxes. It passes the boxes in between at the edge
@@ -177,7 +180,8 @@ func (b *pathBox) writeHTML(h *htmlWriter, s *result.PathStep) {
 		if i == 0 || line.style == styleFaint { // These lines have the user's names.
 			line.text = elideMiddle(line.text, maxBoxTextWidth)
 		}
-		h.writef("<text class=\"%s\" x=\"%d\" y=\"%d\">%s</text>", line.style.cssClass(), b.centre(), b.top+boxPadding+i*boxLineHeight+baseline, line.text)
+		h.writef("<text class=\"%s\" x=\"%d\" y=\"%d\">%s</text>",
+			line.style.cssClass(), b.centre(), b.top+boxPadding+i*boxLineHeight+baseline, line.text)
 	}
 	h.writef("</g>\n")
 }

@@ -33,7 +33,9 @@ func pathSection(set *result.Set) section {
 		}
 	}
 	if n := len(paths) - maxPathsInReport; n > 0 {
-		more.blocks = append(more.blocks, section{blocks: []block{faintParagraph("The JSON result has " + format.Count(n, "more path") + ".")}})
+		more.blocks = append(more.blocks, section{
+			blocks: []block{faintParagraph("The JSON result has " + format.Count(n, "more path") + ".")},
+		})
 	}
 	note := "\"No\" follows from the settings. " + guarantee.PathAssumptions
 	if slices.ContainsFunc(paths, func(p result.Path) bool { return p.IsCounted() }) {
@@ -43,7 +45,8 @@ func pathSection(set *result.Set) section {
 	}
 	notes := []block{faintParagraph(note)}
 	if len(paths) > maxPathsInSummary {
-		hint := faintParagraph("These are the worst " + format.Int(maxPathsInSummary) + " of " + format.Count(len(paths), "path") + ". For more, add --full.")
+		hint := faintParagraph("These are the worst " + format.Int(maxPathsInSummary) + " of " +
+			format.Count(len(paths), "path") + ". For more, add --full.")
 		notes = append(notes, section{visibility: inShortOutputOnly, blocks: []block{hint}})
 	}
 	s.blocks = append(s.blocks, more, section{blocks: notes})
@@ -64,7 +67,9 @@ func shownPaths(set *result.Set) []result.Path {
 	if set.Replications == 0 {
 		return nil
 	}
-	return slices.SortedStableFunc(slices.Values(set.Paths), func(a, b result.Path) int { return slices.Compare(severityOf(&b), severityOf(&a)) })
+	return slices.SortedStableFunc(slices.Values(set.Paths), func(a, b result.Path) int {
+		return slices.Compare(severityOf(&b), severityOf(&a))
+	})
 }
 
 // severityOf returns the keys by which paths are ranked: their losses, their duplicates, and then the risks of each.
@@ -154,8 +159,10 @@ func styleOfCounts(lost, duplicated result.Figure) style {
 // table returns a row for each step, and one for the whole path. It has no counts if the model does not follow paths.
 func (v pathView) table(withReasons bool) *table {
 	t := &table{
-		title:   v.From + " → " + v.To,
-		headers: []columnHeader{{"lost", 0}, {"duplicated", 0}, {"deduplicated", 3}, {"can lose", 1}, {"can duplicate", 2}},
+		title: v.From + " → " + v.To,
+		headers: []columnHeader{
+			{"lost", 0}, {"duplicated", 0}, {"deduplicated", 3}, {"can lose", 1}, {"can duplicate", 2},
+		},
 
 		hasTwoLineHeaders: true,
 	}
@@ -172,9 +179,18 @@ func (v pathView) table(withReasons bool) *table {
 		if s.Deduplicated > 0 {
 			dropped = formatPathCount(s.Deduplicated)
 		}
-		t.rows = append(t.rows, tableRow{name: s.Name, indentWidth: spacesBetweenColumns, style: styleOfCounts(s.Lost, s.Duplicated), cells: []string{
-			formatPathCount(s.Lost), formatPathCount(s.Duplicated), dropped, answer(s.CanLose, s.LossReason), answer(s.CanDuplicate, s.DuplicateReason),
-		}})
+		t.rows = append(t.rows, tableRow{
+			name:        s.Name,
+			indentWidth: spacesBetweenColumns,
+			style:       styleOfCounts(s.Lost, s.Duplicated),
+			cells: []string{
+				formatPathCount(s.Lost),
+				formatPathCount(s.Duplicated),
+				dropped,
+				answer(s.CanLose, s.LossReason),
+				answer(s.CanDuplicate, s.DuplicateReason),
+			},
+		})
 	}
 	t.rows = append(t.rows, tableRow{name: "end to end", style: styleBold, cells: []string{
 		formatPathCount(v.Lost), formatPathCount(v.Duplicated), "", answer(v.CanLose, ""), answer(v.CanDuplicate, ""),
@@ -219,7 +235,9 @@ func (v pathView) reasons(includesSafeSteps bool) (lines summaryList) {
 func (v pathView) writeTerminal(out *terminalWriter) {
 	v.table(false).writeTerminal(out)
 	if v.isWorst || out.ShowAllTables {
-		reasons := editCopy(v.reasons(out.ShowAllTables), func(line *summaryLine) { line.label = elideMiddle(line.label, out.Width/3) })
+		reasons := editCopy(v.reasons(out.ShowAllTables), func(line *summaryLine) {
+			line.label = elideMiddle(line.label, out.Width/3)
+		})
 		section{blocks: []block{reasons}}.writeTerminal(out)
 	}
 }

@@ -16,12 +16,22 @@ import (
 func resultWithPath(t *testing.T) *result.Set {
 	t.Helper()
 	step := func(name string, kind scenario.StepKind, cluster string, after ...int) result.PathStep {
-		return result.PathStep{Name: name, Kind: kind, Cluster: cluster, After: after, LossReason: "reason for losses", DuplicateReason: "reason for duplicates"}
+		return result.PathStep{
+			Name:            name,
+			Kind:            kind,
+			Cluster:         cluster,
+			After:           after,
+			LossReason:      "reason for losses",
+			DuplicateReason: "reason for duplicates",
+		}
 	}
 	steps := []result.PathStep{
-		step("relay", scenario.ProducerStep, "east"), step("east:payments", scenario.TopicStep, "east", 0),
-		step("mm2", scenario.GroupStep, "east", 1), step("west:payments", scenario.TopicStep, "west", 0, 2),
-		step("failover of <b>ledger", scenario.FailoverStep, "east", 1, 3), step("<b>ledger", scenario.GroupStep, "east", 4),
+		step("relay", scenario.ProducerStep, "east"),
+		step("east:payments", scenario.TopicStep, "east", 0),
+		step("mm2", scenario.GroupStep, "east", 1),
+		step("west:payments", scenario.TopicStep, "west", 0, 2),
+		step("failover of <b>ledger", scenario.FailoverStep, "east", 1, 3),
+		step("<b>ledger", scenario.GroupStep, "east", 4),
 	}
 	steps[1].Lost = 1234
 	steps[1].CanLose = true
@@ -31,7 +41,8 @@ func resultWithPath(t *testing.T) *result.Set {
 	steps[4].CanDuplicate = true
 	steps[4].Standby = "west"
 	steps[5].Deduplicated = 2.5e6
-	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder(), resulttest.NewRunBuilder())
+	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder(),
+		resulttest.NewRunBuilder())
 	set.Paths = []result.Path{{From: "relay", To: "<b>ledger", Lost: 1234, CanLose: true, Steps: steps}}
 	return set
 }
@@ -49,13 +60,17 @@ func TestPathInEachFormat(t *testing.T) {
 	t.Parallel()
 	set := resultWithPath(t)
 	var markdown, page strings.Builder
-	for _, err := range []error{(&document{sections: []section{pathSection(set)}}).writeMarkdown(&markdown), WriteHTML(&page, set)} {
+	for _, err := range []error{
+		(&document{sections: []section{pathSection(set)}}).writeMarkdown(&markdown), WriteHTML(&page, set),
+	} {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 	golden.File(t, "testdata/path-80.txt", sectionText(t, pathSection(set), TerminalOptions{}))
-	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{Width: 40, ShowAllTables: true}))
+	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{
+		Width: 40, ShowAllTables: true,
+	}))
 	golden.File(t, "testdata/path.md", markdown.String())
 	html := page.String()
 	boxes := strings.Count(html, `<g class="step `)
@@ -95,7 +110,9 @@ func TestManySimilarTopicsShareOneStep(t *testing.T) {
 	t.Parallel()
 	topics := slices.Repeat([]result.PathStep{{Kind: scenario.TopicStep, After: []int{0}, Lost: 2}}, 5)
 	steps := mergeSimilarTopics(result.Path{Steps: slices.Concat(
-		[]result.PathStep{{Kind: scenario.ProducerStep}}, topics, []result.PathStep{{Kind: scenario.GroupStep, After: []int{1, 2, 3, 4, 5}}},
+		[]result.PathStep{{Kind: scenario.ProducerStep}}, topics, []result.PathStep{
+			{Kind: scenario.GroupStep, After: []int{1, 2, 3, 4, 5}},
+		},
 	)}).Steps
 	if len(steps) != 3 || steps[1].Lost != 10 || !slices.Equal(steps[2].After, []int{1}) {
 		t.Errorf("got %+v", steps)
@@ -106,7 +123,10 @@ func TestPathThatCanLoseRecordsPrecedesSafeOnes(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Replications: 1}
 	set.Paths = []result.Path{
-		{From: "safe"}, {From: "repeats", CanDuplicate: true}, {From: "loses", CanLose: true}, {From: "unknown", CanLose: true, Lost: result.UnknownFigure()},
+		{From: "safe"},
+		{From: "repeats", CanDuplicate: true},
+		{From: "loses", CanLose: true},
+		{From: "unknown", CanLose: true, Lost: result.UnknownFigure()},
 	}
 	var got []string
 	for _, p := range shownPaths(set) {

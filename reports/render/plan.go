@@ -21,10 +21,11 @@ type CapacityReport struct {
 	Decisions        []CapacityStep // shown next to the chart
 	KeyFigures       []CapacityFigure
 	Chart            interface{ Figure() *plot.Figure } // the chart on the first screen; may be nil
-	Caveats          []string                           // warnings that the report may not apply, such as unread settings
-	Sections         []CapacitySection
-	ScenarioYAML     string   // the cluster as a scenario; may be empty
-	Metadata         []string // details shown at the end, such as the kafkasim version
+	// warnings that the report may not apply, such as unread settings
+	Caveats      []string
+	Sections     []CapacitySection
+	ScenarioYAML string   // the cluster as a scenario; may be empty
+	Metadata     []string // details shown at the end, such as the kafkasim version
 }
 
 // A CapacityFigure is a prominent number on the first screen of a CapacityReport.
@@ -35,12 +36,13 @@ type CapacitySection struct {
 	Title string
 	// Table holds the column headers, followed by the rows. Each starts with the row's name, and a
 	// name that starts with a space is indented. A narrow terminal omits the last columns.
-	Table    [][]string
-	IsWide   bool // whether the terminal continues the table below instead of omitting columns
-	Steps    []CapacityStep
-	Notes    []string
-	Charts   func() []*plot.Figure // may be nil
-	IsDetail bool                  // whether an HTML page collapses the section, and the terminal shows it only with ShowAllTables
+	Table  [][]string
+	IsWide bool // whether the terminal continues the table below instead of omitting columns
+	Steps  []CapacityStep
+	Notes  []string
+	Charts func() []*plot.Figure // may be nil
+	// whether an HTML page collapses the section, and the terminal shows it only with ShowAllTables
+	IsDetail bool
 }
 
 // A CapacityStep is a labelled paragraph, such as what happens when the load reaches a level.
@@ -58,7 +60,11 @@ func (r *CapacityReport) WriteMarkdown(w io.Writer) error { return r.document().
 func (r *CapacityReport) WriteHTML(w io.Writer) error { return r.document().writeHTML(w) }
 
 func (r *CapacityReport) document() *document {
-	d := &document{title: r.Title, metadata: r.Metadata, verdict: verdict{headline: r.Headline, details: r.Details, style: verdictStyle(r.Verdict)}}
+	d := &document{
+		title:    r.Title,
+		metadata: r.Metadata,
+		verdict:  verdict{headline: r.Headline, details: r.Details, style: verdictStyle(r.Verdict)},
+	}
 	for _, f := range r.KeyFigures {
 		d.keyFigures = append(d.keyFigures, keyFigure{label: f.Label, value: f.Value, note: f.Note})
 	}
@@ -94,7 +100,12 @@ func (s *CapacitySection) section(id string) section {
 	for _, step := range s.Steps {
 		steps = append(steps, summaryLine{label: step.Label, text: step.Text})
 	}
-	built := section{id: id, title: s.Title, isCollapsed: s.IsDetail, blocks: []block{s.table(), steps, bullets(styleNormal, s.Notes...)}}
+	built := section{
+		id:          id,
+		title:       s.Title,
+		isCollapsed: s.IsDetail,
+		blocks:      []block{s.table(), steps, bullets(styleNormal, s.Notes...)},
+	}
 	if s.Charts != nil {
 		built.blocks = append(built.blocks, chartGrid{build: s.Charts})
 	}

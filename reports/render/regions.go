@@ -48,13 +48,19 @@ func recoveryFindings(set *result.Set) []finding {
 		}
 	}
 	return []finding{{
-		clause:       fmt.Sprintf("the standby takes over with an RPO of %s (%s)%s", period, withNoun(records, "record"), recovery),
+		clause: fmt.Sprintf("the standby takes over with an RPO of %s (%s)%s",
+			period, withNoun(records, "record"), recovery),
 		nextSentence: describeMissingAckedRecords(set),
 		metrics: []string{
 			metricname.RPOTime, metricname.RPORecords, metricname.RPOAcked, metricname.RPONoMirror,
 			metricname.RTOProducers, metricname.RTOConsumers,
-		}, style: styleWarning, chart: plot.WritesLeadChart,
-		figures: []keyFigure{{"RPO", period, withNoun(records, "record"), styleWarning}, {"RTO", rto, clients, styleWarning}}, hasTwoMainFigures: true,
+		},
+		style: styleWarning,
+		chart: plot.WritesLeadChart,
+		figures: []keyFigure{
+			{"RPO", period, withNoun(records, "record"), styleWarning}, {"RTO", rto, clients, styleWarning},
+		},
+		hasTwoMainFigures: true,
 	}}
 }
 
@@ -85,13 +91,15 @@ func describeRecoveryPoint(set *result.Set) string {
 // describeMissingAckedRecords returns a sentence on the acknowledged records that the standby lacks.
 func describeMissingAckedRecords(set *result.Set) string {
 	if unmirrored := set.MaxOrZero(metricname.RPONoMirror); unmirrored >= 1 {
-		return "No mirror feeds the standby, so it lacks all " + format.ApproximateQuantity(unmirrored, "records") + " records that the primary cluster had acknowledged."
+		return "No mirror feeds the standby, so it lacks all " + format.ApproximateQuantity(unmirrored, "records") +
+			" records that the primary cluster had acknowledged."
 	}
 	acked := set.MaxOrZero(metricname.RPOAcked)
 	if acked < 1 {
 		return "The standby has every acknowledged record."
 	}
-	if set.MaxOrZero(metricname.RecordsLostAcked) >= acked { // The finding on lost records has the count, as a mean over the runs.
+	// The finding on lost records has the count, as a mean over the runs.
+	if set.MaxOrZero(metricname.RecordsLostAcked) >= acked {
 		return "The mirror had not yet copied the latest acknowledged records."
 	}
 	lacks := "The standby lacks " + withNoun(format.ApproximateQuantity(acked, "records"), "acknowledged record")
@@ -114,7 +122,9 @@ func describeMissingAckedRecords(set *result.Set) string {
 
 // hasGroupFailover reports whether a scheduled fault moves a group to a standby cluster.
 func hasGroupFailover(set *result.Set) bool {
-	return slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.Kind == scenario.GroupSwitchToMirror && f.Peers != "" })
+	return slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool {
+		return f.Kind == scenario.GroupSwitchToMirror && f.Peers != ""
+	})
 }
 
 // formatRecoveryTime formats the worst value of an RTO metric. It returns "" if there was no outage.
@@ -128,8 +138,8 @@ func formatRecoveryTime(set *result.Set, metric string) string {
 	return format.ApproximateQuantity(set.MaxOrZero(metric), "s")
 }
 
-// describeConsumerRecovery returns the RTO of the consumers. If only some final groups recover, it returns the RTO of the
-// slowest of them, and names the others.
+// describeConsumerRecovery returns the RTO of the consumers. If only some final groups recover, it
+// returns the RTO of the slowest of them, and names the others.
 func describeConsumerRecovery(set *result.Set) (phrases []string) {
 	var recovered, unfinished []string
 	longest := 0.0
@@ -168,16 +178,26 @@ func crossRegionFindings(set *result.Set) []finding {
 	lostText := format.ApproximateQuantity(lost,
 		"records")
 	delay := format.ApproximateQuantity(set.MaxOrZero(metricname.RegionsDelay), "s")
-	lateText := "about " + format.ApproximateQuantity(late, "records") + " records reach the other region up to " + delay + " late"
+	lateText := "about " + format.ApproximateQuantity(late, "records") + " records reach the other region up to " +
+		delay + " late"
 	f := finding{
 		clause: lateText, metrics: []string{metricname.RegionsLost, metricname.RegionsLate, metricname.RegionsDelay},
 		style: styleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
-		figures: []keyFigure{{"Longest delay between regions", delay, format.ApproximateQuantity(late, "records") + " records late", styleWarning}},
+		figures: []keyFigure{
+			{
+				"Longest delay between regions",
+				delay,
+				format.ApproximateQuantity(late, "records") + " records late",
+				styleWarning,
+			},
+		},
 	}
 	if lost < 1 {
 		f.nextSentence = "None is lost."
 		if set.MeanOrZero(metricname.RecordsInFlightAtEnd) >= 1 {
-			f.nextSentence = "None is lost, but about " + format.ApproximateQuantity(set.MeanOrZero(metricname.RecordsInFlightAtEnd), "records") + " are still waiting when the run ends."
+			f.nextSentence = "None is lost, but about " +
+				format.ApproximateQuantity(set.MeanOrZero(metricname.RecordsInFlightAtEnd), "records") +
+				" are still waiting when the run ends."
 		}
 		return []finding{f}
 	}
@@ -200,9 +220,11 @@ func movedSessionFindings(set *result.Set) []finding {
 	}
 	value := format.ApproximateQuantity(split, "records")
 	return []finding{{
-		clause: "about " + value + " sessions are split between regions", nextSentence: "No router brings their events together in one cluster.",
-		metrics: []string{metricname.SessionsSplit}, style: styleError,
-		figures: []keyFigure{{"Sessions split between regions", value, "", styleError}},
+		clause:       "about " + value + " sessions are split between regions",
+		nextSentence: "No router brings their events together in one cluster.",
+		metrics:      []string{metricname.SessionsSplit},
+		style:        styleError,
+		figures:      []keyFigure{{"Sessions split between regions", value, "", styleError}},
 	}}
 }
 
@@ -210,21 +232,30 @@ func movedSessionFindings(set *result.Set) []finding {
 func summarizeRegions(set *result.Set) (lines []summaryLine) {
 	m, found := set.Metric(metricname.RegionsDelay)
 	if found && !math.IsNaN(storedQuantile(m, 0.5)) && set.FindOmission(m.Name) == nil {
-		lines = append(lines, summaryLine{label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
-			format.RoundedQuantity(storedQuantile(m, 0.5), "s"), format.RoundedQuantity(set.MaxOrZero(m.Name), "s"))})
+		lines = append(lines, summaryLine{
+			label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
+				format.RoundedQuantity(storedQuantile(m, 0.5), "s"),
+				format.RoundedQuantity(set.MaxOrZero(m.Name), "s")),
+		})
 	}
 	if moved := set.MeanOrZero(metricname.SessionsMoved); moved >= 1 {
 		outcome := "the events of each meet in one region"
 		if split := set.MeanOrZero(metricname.SessionsSplit); split >= 1 {
 			outcome = "the events of " + format.RoundedQuantity(split, "records") + " never meet in one region"
 		}
-		lines = append(lines, summaryLine{label: "Sessions", text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome})
+		lines = append(lines, summaryLine{
+			label: "Sessions", text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome,
+		})
 	}
 	if len(recoveryFindings(set)) > 0 {
 		lines = append(lines, summaryLine{label: "RPO", text: describeRecoveryPoint(set)})
 	}
 	if set.MaxOrZero(metricname.RPONoMirror) >= 1 {
-		lines = append(lines, summaryLine{label: "Mirror", text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, cluster: NAME}`"})
+		lines = append(lines, summaryLine{
+			label: "Mirror",
+			text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, " +
+				"cluster: NAME}`",
+		})
 	}
 	var times []string
 	if text := formatRecoveryTime(set, metricname.RTOProducers); text != "" {
@@ -244,7 +275,9 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 	for _, key := range []struct{ metric, statistic string }{
 		{metricname.RegionsLost, "value"}, {metricname.RegionsLate, "value"}, {metricname.RegionsDelay, "max"},
 	} {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == key.metric && r.Statistic == key.statistic })
+		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
+			return r.Metric == key.metric && r.Statistic == key.statistic
+		})
 		if i < 0 {
 			return nil
 		}
@@ -263,12 +296,15 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 		if late < 1 {
 			return name + loss + ", and delivers none late."
 		}
-		return name + loss + connective + format.ApproximateQuantity(late, "records") + " to the other region up to " + format.ApproximateQuantity(delay, "s") + " late."
+		return name + loss + connective + format.ApproximateQuantity(late, "records") + " to the other region up to " +
+			format.ApproximateQuantity(delay, "s") + " late."
 	}
 	nameA, nameB := shortResultNames(c)
 	return append([]string{
-		describe(nameA, float64(rows[0].EstimateA.Value), float64(rows[1].EstimateA.Value), float64(rows[2].EstimateA.Value)),
-		describe(nameB, float64(rows[0].EstimateB.Value), float64(rows[1].EstimateB.Value), float64(rows[2].EstimateB.Value)),
+		describe(nameA, float64(rows[0].EstimateA.Value), float64(rows[1].EstimateA.Value),
+			float64(rows[2].EstimateA.Value)),
+		describe(nameB, float64(rows[0].EstimateB.Value), float64(rows[1].EstimateB.Value),
+			float64(rows[2].EstimateB.Value)),
 	}, describeLossesWithinRegions(c, rows[0])...)
 }
 
@@ -280,7 +316,9 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 	kinds := recordLossKinds()
 	lostByKind := make([][2]float64, len(kinds))
 	for k := range kinds {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == kinds[k].metricName && r.Statistic == "value" })
+		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
+			return r.Metric == kinds[k].metricName && r.Statistic == "value"
+		})
 		if i >= 0 {
 			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
 			a, b = a+lostByKind[k][0], b+lostByKind[k][1]
@@ -297,7 +335,10 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 	}
 	const tolerance = 0.01 // less than the rounding of the counts
 	noun := "records"
-	if k := slices.IndexFunc(lostByKind, func(lost [2]float64) bool { return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b) }); k >= 0 {
+	k := slices.IndexFunc(lostByKind, func(lost [2]float64) bool {
+		return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b)
+	})
+	if k >= 0 {
 		noun = kinds[k].pluralDescription.String()
 	}
 	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}

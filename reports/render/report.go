@@ -40,15 +40,21 @@ func resultReport(set *result.Set) *document {
 	findings := collectFindings(set)
 	useTerms := set.About.UseScenarioTerms()
 	d := &document{
-		title: set.Scenario, description: set.About.Description, metadata: runMetadata(set), basis: describeBasis(set),
-		verdict: resultVerdict(set, findings), breakdowns: mainBreakdowns(set), keyFigures: withYearlyNines(set, resultKeyFigures(set, findings)),
-		chart: func() *plot.Figure { return leadChart(set, findings) },
-		lead:  replaceText(useTerms, causeAndFixBlocks(set)...),
+		title:       set.Scenario,
+		description: set.About.Description,
+		metadata:    runMetadata(set),
+		basis:       describeBasis(set),
+		verdict:     resultVerdict(set, findings),
+		breakdowns:  mainBreakdowns(set),
+		keyFigures:  withYearlyNines(set, resultKeyFigures(set, findings)),
+		chart:       func() *plot.Figure { return leadChart(set, findings) },
+		lead:        replaceText(useTerms, causeAndFixBlocks(set)...),
 	}
 	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
 	d.leadWithHardwareGuess(set.HardwareGuess)
 	if set.Partial {
-		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") + ". " + d.verdict.notice)
+		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +
+			". " + d.verdict.notice)
 	}
 	if len(set.Paths) > 0 {
 		d.stylesheet = pathStylesheet
@@ -57,13 +63,22 @@ func resultReport(set *result.Set) *document {
 		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
 		exactSection(set),
 		replaySection(set),
-		{id: "waits-over-time", title: "Waits over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}}},
+		{
+			id:     "waits-over-time",
+			title:  "Waits over time",
+			blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
+		},
 		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},
 		pathSection(set),
 		ninesSection(set),
 		yearlyModelSection(set),
 		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
-		{id: "cause", title: "Root cause", visibility: inPagesOnly, blocks: replaceText(useTerms, rootCauseBlocks(set)...)},
+		{
+			id:         "cause",
+			title:      "Root cause",
+			visibility: inPagesOnly,
+			blocks:     replaceText(useTerms, rootCauseBlocks(set)...),
+		},
 		lossSection(set),
 		alertSection(set),
 	}, timeChartSections(set), []section{
@@ -71,7 +86,13 @@ func resultReport(set *result.Set) *document {
 		operatorLogSection(set),
 		distributionSection(set),
 		allWaitsSection(set),
-		{id: "metrics", title: "All metrics", visibility: inFullOutputAndPages, isCollapsed: true, blocks: metricTableBlocks(set)},
+		{
+			id:          "metrics",
+			title:       "All metrics",
+			visibility:  inFullOutputAndPages,
+			isCollapsed: true,
+			blocks:      metricTableBlocks(set),
+		},
 		guaranteeSection(set),
 		approximationSection(set),
 		{id: "assumptions", blocks: assumptionBlocks(set)},
@@ -109,7 +130,13 @@ func objectiveOutcomes(objectives []result.ObjectiveResult) (list outcomeList) {
 	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass} {
 		for i := range objectives {
 			if o := &objectives[i]; o.Verdict == v {
-				list = append(list, outcome{label: v.String(), style: verdictStyle(v), name: o.Expression, isExpression: true, evidence: describeEvidence(o) + prefixIfAny("; caveat: ", o.Caveat)})
+				list = append(list, outcome{
+					label:        v.String(),
+					style:        verdictStyle(v),
+					name:         o.Expression,
+					isExpression: true,
+					evidence:     describeEvidence(o) + prefixIfAny("; caveat: ", o.Caveat),
+				})
 			}
 		}
 	}
@@ -131,10 +158,13 @@ func verdictStyle(v result.Verdict) style {
 // objective's verdict.
 func describeEvidence(o *result.ObjectiveResult) string {
 	var parts []string
-	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low { // Without a loss, the value is only a lower bound.
-		return "no loss observed, so at least " + formatObserved(o) + " nines with 95 % confidence" + prefixIfAny("; ", o.Words)
+	// Without a loss, the value is only a lower bound.
+	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low {
+		return "no loss observed, so at least " + formatObserved(o) + " nines with 95 % confidence" +
+			prefixIfAny("; ", o.Words)
 	}
-	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns // A fraction of a record would only confuse.
+	// A fraction of a record would only confuse.
+	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns
 	if isRareLoss {
 		return o.Words
 	}
@@ -169,7 +199,9 @@ func formatEvidenceInterval(o *result.ObjectiveResult) string {
 func timeChartSections(set *result.Set) []section {
 	grid := func(showsProblem bool) chartGrid {
 		return chartGrid{build: func() []*plot.Figure {
-			return slices.DeleteFunc(plot.ResultTimeCharts(set), func(f *plot.Figure) bool { return isProblemChart(set, f.Name) != showsProblem })
+			return slices.DeleteFunc(plot.ResultTimeCharts(set), func(f *plot.Figure) bool {
+				return isProblemChart(set, f.Name) != showsProblem
+			})
 		}}
 	}
 	return []section{

@@ -29,23 +29,55 @@ func detailedCrashResult(t *testing.T) *result.Set {
 		Description: "A leader dies at peak & comes back.",
 		Text:        "# A leader dies.\nscenario: leader-crash-acks-1\nduration: 40 s # <not long>\n",
 		Overrides:   []string{"seed=7"}, Duration: 40 * time.Second, Warmup: 5 * time.Second,
-		Faults: []result.Fault{{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0", Kind: scenario.BrokerCrash, Target: "leader of events-0", TargetForm: result.RoleHolder}},
+		Faults: []result.Fault{
+			{
+				At:         15 * time.Second,
+				Until:      30 * time.Second,
+				Words:      "broker crash: leader of events-0",
+				Kind:       scenario.BrokerCrash,
+				Target:     "leader of events-0",
+				TargetForm: result.RoleHolder,
+			},
+		},
 	}
 	set.Cause = &result.Cause{
-		Metric: "records.lost.acked", Run: 2, Title: "Record 7 of producer playback was acknowledged, and then gone from the log.",
-		Why:      "the leader acknowledged records, and died before a follower had fetched them",
-		Machines: []result.Machine{{Name: "broker 1", Rack: "a", Outcome: "killed at 15 s"}, {Name: "broker 2", Rack: "b"}, {Name: "controller 101", Rack: "a"}},
-		Steps:    []result.TimelineEvent{{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"}},
-		Rules:    []result.KafkaBehavior{{Description: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
+		Metric: "records.lost.acked",
+		Run:    2,
+		Title:  "Record 7 of producer playback was acknowledged, and then gone from the log.",
+		Why:    "the leader acknowledged records, and died before a follower had fetched them",
+		Machines: []result.Machine{
+			{Name: "broker 1", Rack: "a", Outcome: "killed at 15 s"},
+			{Name: "broker 2", Rack: "b"},
+			{Name: "controller 101", Rack: "a"},
+		},
+		Steps: []result.TimelineEvent{
+			{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"},
+		},
+		Rules: []result.KafkaBehavior{
+			{
+				Description: "With acks=1 the leader answers as soon as the batch is in its own log.",
+				Source:      "Partition.scala",
+			},
+		},
 		Cures: []result.Fix{{
-			Setting: "acks=all: then a record is on every replica in sync", TradeOff: "each acknowledgement waits for the slowest of them",
+			Setting:   "acks=all: then a record is on every replica in sync",
+			TradeOff:  "each acknowledgement waits for the slowest of them",
 			Overrides: []string{"producers.playback.config.acks=all"},
 		}},
 	}
 	set.Grid = result.Grid{Step: 10 * time.Second, Count: 5}
-	for _, name := range []string{"lag.records{group=viewing-history}", "leaderless", "leaders{broker=1}", "network.in{broker=1}", "records.acked"} {
+	for _, name := range []string{
+		"lag.records{group=viewing-history}",
+		"leaderless",
+		"leaders{broker=1}",
+		"network.in{broker=1}",
+		"records.acked",
+	} {
 		set.Series = append(set.Series, result.SeriesSummary{
-			Name: name, Mean: []float64{1, 2, 3, 4, math.NaN()}, Min: []float64{0, 1, 2, 3, math.NaN()}, Max: []float64{2, 3, 4, 5, math.NaN()},
+			Name: name,
+			Mean: []float64{1, 2, 3, 4, math.NaN()},
+			Min:  []float64{0, 1, 2, 3, math.NaN()},
+			Max:  []float64{2, 3, 4, 5, math.NaN()},
 		})
 	}
 	return set
@@ -91,7 +123,8 @@ func TestHTMLReportIsSelfContained(t *testing.T) {
 		}
 	}
 	for _, m := range regexp.MustCompile(`https?://[^"\s<]+`).FindAllString(text, -1) {
-		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" { // These two URLs are allowed, because they are XML namespaces that a browser never fetches.
+		// These two URLs are allowed, because they are XML namespaces that a browser never fetches.
+		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" {
 			t.Errorf("the page names %s", m)
 		}
 	}
@@ -133,7 +166,8 @@ func TestHTMLReportIsIdenticalAfterJSONRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	var first, second bytes.Buffer
-	if err := errors.Join(render.WriteVerificationHTML(&first, v), render.WriteVerificationHTML(&second, read)); err != nil {
+	if err := errors.Join(render.WriteVerificationHTML(&first, v),
+		render.WriteVerificationHTML(&second, read)); err != nil {
 		t.Fatal(err)
 	}
 	if first.String() != second.String() {
@@ -152,8 +186,12 @@ func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		`<li class="bad"><b class="word">fail</b>`, `href="#scenario-2"`, `id="figure-overview"`, `id="figure-produce.latency"`,
-		"the load generator was 412 ms late", "Kafka 4.3.1",
+		`<li class="bad"><b class="word">fail</b>`,
+		`href="#scenario-2"`,
+		`id="figure-overview"`,
+		`id="figure-produce.latency"`,
+		"the load generator was 412 ms late",
+		"Kafka 4.3.1",
 	} {
 		if !strings.Contains(strings.ReplaceAll(b.String(), "\u00a0", " "), want) {
 			t.Errorf("the page has no %q", want)
@@ -180,7 +218,12 @@ func TestReportEscapesScenarioText(t *testing.T) {
 	set.Objectives[0].Expression = evil
 	set.Objectives[0].Words = evil
 	set.About.Faults[0].Words = evil
-	set.Series = append(set.Series, result.SeriesSummary{Name: "lag.time{group=" + evil + "}", Mean: make([]float64, 5), Min: make([]float64, 5), Max: make([]float64, 5)})
+	set.Series = append(set.Series, result.SeriesSummary{
+		Name: "lag.time{group=" + evil + "}",
+		Mean: make([]float64, 5),
+		Min:  make([]float64, 5),
+		Max:  make([]float64, 5),
+	})
 	text := renderHTML(t, set)
 	if strings.Contains(text, "<img") || strings.Contains(text, "<script") || strings.Count(text, "</pre>") != 1 {
 		t.Error("a file's text is part of the page's code")
@@ -191,7 +234,9 @@ func TestReportEscapesScenarioText(t *testing.T) {
 		t.Fatal(err)
 	}
 	before, after, found := strings.Cut(md.String(), "\n````yaml\n")
-	if !found || strings.Contains(before, "<img") || !strings.Contains(after, "<img") || strings.Count(after, "\n````\n") != 1 || strings.Contains(after[strings.LastIndex(after, "\n````\n"):], "<img") {
+	if !found || strings.Contains(before, "<img") || !strings.Contains(after, "<img") ||
+		strings.Count(after, "\n````\n") != 1 ||
+		strings.Contains(after[strings.LastIndex(after, "\n````\n"):], "<img") {
 		t.Errorf("a file's text is part of the Markdown:\n%s", md.String())
 	}
 }
@@ -221,7 +266,8 @@ func TestEmptyAndPartialResultsRenderAsHTML(t *testing.T) {
 	for name, set := range map[string]*result.Set{
 		"empty": {Header: resulttest.NewExampleHeader(), Partial: true}, "healthy": healthyResult(t),
 	} {
-		messages.Check(t, name, distinctMatches(renderHTML(t, set), `(<(?:h1|h2|p class="[^"]*notice)[^>]*>.*?</(?:h1|h2|p)>)`))
+		messages.Check(t, name,
+			distinctMatches(renderHTML(t, set), `(<(?:h1|h2|p class="[^"]*notice)[^>]*>.*?</(?:h1|h2|p)>)`))
 	}
 }
 

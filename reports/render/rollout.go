@@ -29,14 +29,18 @@ func rolloutFindings(set *result.Set) []finding {
 	case wrong > 0:
 		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
 		f.chart = plot.WrongResultsLeadChart
-		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError}}
+		f.figures = []keyFigure{
+			{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError},
+		}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
 	case set.MeanOrZero(metricname.RolloutAlarms) > 0:
 		f.clause = "the rollout is rolled back before it affects any user"
 		f.style = styleWarning
 	default:
-		f.clause = "the new path serves up to " + format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio") + " of users without a wrong result or an alarm"
+		f.clause = "the new path serves up to " +
+			format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio") +
+			" of users without a wrong result or an alarm"
 		f.style = styleSuccess
 		if set.MeanOrZero(metricname.RequestsFailed)+set.MeanOrZero(metricname.RequestsDropped) > 0 {
 			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
@@ -52,7 +56,14 @@ func rolloutFindings(set *result.Set) []finding {
 }
 
 func rolloutFigures(set *result.Set, s style) []keyFigure {
-	figures := []keyFigure{{"Users affected", format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutUsersAffected), "records"), "on the new path", s}}
+	figures := []keyFigure{
+		{
+			"Users affected",
+			format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutUsersAffected), "records"),
+			"on the new path",
+			s,
+		},
+	}
 	if set.MeanOrZero(metricname.RolloutAlarms) > 0 {
 		figures = append(figures, keyFigure{
 			label: "Time to alarm",
@@ -60,7 +71,9 @@ func rolloutFigures(set *result.Set, s style) []keyFigure {
 		})
 	}
 	if overhead := set.MeanOrZero(metricname.RolloutShadowOverhead); overhead > 0 {
-		figures = append(figures, keyFigure{"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", styleNormal})
+		figures = append(figures, keyFigure{
+			"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", styleNormal,
+		})
 	}
 	return figures
 }
@@ -80,7 +93,8 @@ func describeAlarm(set *result.Set) string {
 	if !found || math.IsNaN(m.Mean) {
 		return "no alarm is raised, so the rollout is not rolled back"
 	}
-	return "the validator raises its alarm after " + format.ApproximateQuantity(m.Mean, "s") + observedRunsSuffix(set, m)
+	return "the validator raises its alarm after " + format.ApproximateQuantity(m.Mean, "s") +
+		observedRunsSuffix(set, m)
 }
 
 // summarizeRollout returns summary lines on the validator, on each step and on the cost of shadowing.
@@ -97,14 +111,19 @@ func summarizeRollout(set *result.Set) []summaryLine {
 		}
 		line := summaryLine{label: fmt.Sprintf("Step %d", step), text: "not reached before the rollback"}
 		if !math.IsNaN(share.Mean) {
-			line.text = format.RoundedQuantity(share.Mean, "ratio") + " of users" + describeStepImpact(set, label, set.EstimateMax(share).RunCount)
+			line.text = format.RoundedQuantity(share.Mean, "ratio") + " of users" +
+				describeStepImpact(set, label, set.EstimateMax(share).RunCount)
 		}
 		lines = append(lines, line)
 	}
 	if n := set.MeanOrZero(metricname.RolloutShadowRequests); n > 0 {
-		lines = append(lines, summaryLine{label: "Shadow", text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) + "; while it runs, shadowing adds " +
-			format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutShadowOverhead),
-				"ratio") + " to the thread time of the old path"})
+		lines = append(lines, summaryLine{
+			label: "Shadow",
+			text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) +
+				"; while it runs, shadowing adds " +
+				format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutShadowOverhead),
+					"ratio") + " to the thread time of the old path",
+		})
 	}
 	return lines
 }
@@ -119,7 +138,8 @@ func describeStepImpact(set *result.Set, label string, reachedRuns int) string {
 		prefix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications)
 		suffix = " per run that reached it"
 	}
-	users, wrong := scale*set.MeanOrZero(metricname.RolloutUsersAffected+label), scale*set.MeanOrZero(metricname.RequestsWrong+label)
+	users, wrong := scale*set.MeanOrZero(metricname.RolloutUsersAffected+label),
+		scale*set.MeanOrZero(metricname.RequestsWrong+label)
 	switch {
 	case users == 0:
 		return prefix + "none affected"

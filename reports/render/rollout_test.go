@@ -14,8 +14,10 @@ import (
 func rolloutResult(t *testing.T) *result.Set {
 	t.Helper()
 	run := func(share, wrong float64) *resulttest.RunBuilder {
-		return resulttest.NewRunBuilder().WithValue("rollout.alarms", 1).WithValue("requests.wrong", wrong).WithValue("rollout.share{step=1}", share).
-			WithValue("requests.wrong{step=1}", wrong).WithValue("rollout.users_affected{step=1}", wrong/2).WithSeries("requests.wrong", 0, wrong, 0)
+		return resulttest.NewRunBuilder().WithValue("rollout.alarms", 1).WithValue("requests.wrong",
+			wrong).WithValue("rollout.share{step=1}", share).
+			WithValue("requests.wrong{step=1}", wrong).WithValue("rollout.users_affected{step=1}",
+			wrong/2).WithSeries("requests.wrong", 0, wrong, 0)
 	}
 	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: time.Second, Count: 3}

@@ -55,7 +55,9 @@ func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 	var rules []sarifRule
 	for _, rule := range audit.Rules() {
 		help := audit.HelpURL(rule.ID)
-		rules = append(rules, sarifRule{rule.ID, sarifText{rule.Summary}, sarifText{rule.Summary + ". See " + help}, help})
+		rules = append(rules, sarifRule{
+			rule.ID, sarifText{rule.Summary}, sarifText{rule.Summary + ". See " + help}, help,
+		})
 	}
 	notifications := []sarifResult{}
 	for _, text := range r.Undecided {
@@ -95,7 +97,9 @@ func sarifResults(r *audit.Report) []sarifResult {
 }
 
 func newSARIFResult(f *audit.Finding) sarifResult {
-	level := map[audit.Severity]string{audit.Critical: "error", audit.Warning: "warning", audit.Info: "note"}[f.Severity]
+	level := map[audit.Severity]string{
+		audit.Critical: "error", audit.Warning: "warning", audit.Info: "note",
+	}[f.Severity]
 	result := sarifResult{RuleID: f.Rule, Level: level, Message: sarifText{escapeSARIFLinks(describeFinding(f))}}
 	if f.File != "" {
 		var at sarifLocation

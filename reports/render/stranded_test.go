@@ -15,7 +15,8 @@ func TestSummaryNamesStrandedGroups(t *testing.T) {
 	t.Parallel()
 	run := resulttest.NewRunBuilder().WithValue("rto.producers", 20).WithValue("rto.consumers", 100).
 		WithValue("rto.consumers{group=ledger}", 53).WithValue("lag.drain{group=audit}", 5).
-		WithDistribution("lag.time", int64(8*time.Second)).WithDistribution("lag.time{group=audit}", int64(8*time.Second))
+		WithDistribution("lag.time", int64(8*time.Second)).WithDistribution("lag.time{group=audit}",
+		int64(8*time.Second))
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), run)
 	for i := range set.Metrics {
 		if set.Metrics[i].Name == "rto.consumers" {

@@ -25,12 +25,16 @@ func causeLineBuilders() []summaryLineBuilder {
 // order. To add a line to the summary, add a function here.
 func detailLineBuilders(set *result.Set) []summaryLineBuilder {
 	if set.Years != nil {
-		return []summaryLineBuilder{summarizeYearlyModelResult, summarizeCompaction, summarizeTieredStorage, summarizeZoneLossAssumption}
+		return []summaryLineBuilder{
+			summarizeYearlyModelResult, summarizeCompaction, summarizeTieredStorage, summarizeZoneLossAssumption,
+		}
 	}
 	return []summaryLineBuilder{
 		summarizeRegions, summarizeWindows,
-		summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeRollout, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures,
-		summarizeWriteStalls, summarizeUncleanElections, summarizeLeaderImbalance, summarizeLag, summarizeCompaction, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes,
+		summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeRollout, summarizeLosses,
+		summarizeDuplicates, summarizeProcessingFailures,
+		summarizeWriteStalls, summarizeUncleanElections, summarizeLeaderImbalance, summarizeLag, summarizeCompaction,
+		summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes,
 		summarizeConsumerCost, summarizeAlerts, summarizeZoneLossAssumption,
 	}
 }
@@ -73,7 +77,13 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 	if !found || m.Mean != m.Mean {
 		return nil
 	}
-	return []summaryLine{{label: "Throughput", text: format.RoundedQuantity(m.Mean, "records") + " records/s from producers that wait for each acknowledgement"}}
+	return []summaryLine{
+		{
+			label: "Throughput",
+			text: format.RoundedQuantity(m.Mean, "records") +
+				" records/s from producers that wait for each acknowledgement",
+		},
+	}
 }
 
 // summarizeLosses returns a summary line for each kind of loss, with the number of records, their
@@ -93,14 +103,16 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		if m.Mean == 1 {
 			phrase = l.singularDescription
 		}
-		text := format.RoundedQuantity(m.Mean, "records") + " " + phrase.perRun(set) + " (" + format.Share(m.Mean/generated.Mean) + ")"
+		text := format.RoundedQuantity(m.Mean, "records") + " " + phrase.perRun(set) + " (" +
+			format.Share(m.Mean/generated.Mean) + ")"
 		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
 			text = "up to " + format.RoundedQuantity(worst, "records") + " " +
 				map[bool]nounPhrase{true: l.singularDescription, false: l.pluralDescription}[worst == 1].String()
 		}
 		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
 		if n := countNonZeroRuns(m); n < set.Replications {
-			text += fmt.Sprintf(". The loss occurred in %s of %s", format.Number(float64(n)), format.Count(set.Replications, "run"))
+			text += fmt.Sprintf(". The loss occurred in %s of %s",
+				format.Number(float64(n)), format.Count(set.Replications, "run"))
 		}
 		lost = append(lost, summaryLine{"Lost", text, styleError})
 	}
@@ -108,12 +120,16 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		lost[0].text += set.DescribeTruncatedRecords()
 		if lacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
 			set.MaxOrZero(metricname.LossBoundAcked) > 0 {
-			lost = append(lost, summaryLine{label: "Lost", text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote})
+			lost = append(lost, summaryLine{
+				label: "Lost", text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote,
+			})
 		}
 		return lost
 	}
 	if set.HasUnsimulatedOverload() {
-		return []summaryLine{{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning}}
+		return []summaryLine{
+			{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning},
+		}
 	}
 	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil {
 		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
@@ -163,7 +179,8 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-const missingELRNote = "A loss is still possible if replicas are already out of sync when the zone fails. To prevent it, enable eligible leader replicas"
+const missingELRNote = "A loss is still possible if replicas are already out of sync when the zone fails. " +
+	"To prevent it, enable eligible leader replicas"
 
 // recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records were at
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
@@ -212,7 +229,8 @@ func summarizeDuplicates(set *result.Set) []summaryLine {
 // pipeline across clusters. The sum then counts a record at each step, including the mirror.
 func divideAmongGroups(set *result.Set, metric string) string {
 	const maxGroups = 4
-	if len(set.Paths) == 0 || !slices.ContainsFunc(set.Paths[0].Steps, func(s result.PathStep) bool { return s.Cluster != "" }) {
+	if len(set.Paths) == 0 ||
+		!slices.ContainsFunc(set.Paths[0].Steps, func(s result.PathStep) bool { return s.Cluster != "" }) {
 		return ""
 	}
 	var parts []string
@@ -252,14 +270,17 @@ const minNoticeableSeconds = 1
 func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= minNoticeableSeconds {
-		text := cmp.Or(describeSlowWrites(set, stall), "stalled for up to "+format.RoundedQuantity(stall, "s")+" on a partition")
+		text := cmp.Or(describeSlowWrites(set, stall),
+			"stalled for up to "+format.RoundedQuantity(stall, "s")+" on a partition")
 		lines = append(lines, summaryLine{
 			label: "Writes",
 			text:  text + rootCauseStartTimeSuffix(set, metricname.ProduceStall) + lateAcksNote(set, stall),
 		})
 	}
 	if leaderlessSeconds := set.MeanOrZero(metricname.LeaderlessTime); leaderlessSeconds >= minNoticeableSeconds {
-		lines = append(lines, summaryLine{label: "Leaders", text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds))})
+		lines = append(lines, summaryLine{
+			label: "Leaders", text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds)),
+		})
 	}
 	return lines
 }
@@ -285,7 +306,8 @@ func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 	if latency < minLatencyToStallRatio*stallSeconds {
 		return ""
 	}
-	return "were slow, so records queued for up to " + format.RoundedQuantity(latency, "s") + " before their acknowledgement. " +
+	return "were slow, so records queued for up to " + format.RoundedQuantity(latency, "s") +
+		" before their acknowledgement. " +
 		"The longest complete stall of a partition was " + format.RoundedQuantity(stallSeconds, "s")
 }
 
@@ -302,12 +324,16 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	if failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
 		if _, hasRollingRestart := set.Metric(metricname.RestartTime); n > 1 &&
 			(hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
-			return format.Count(int(n), "failover") + perRunSuffix(set) + " of " + format.RoundedQuantity(totalSeconds/n, "s") + " each"
+			return format.Count(int(n), "failover") + perRunSuffix(set) + " of " +
+				format.RoundedQuantity(totalSeconds/n, "s") + " each"
 		}
-		return format.Count(int(n), "partition") + " had no leader for about " + format.RoundedQuantity(totalSeconds/n, "s")
+		return format.Count(int(n), "partition") + " had no leader for about " +
+			format.RoundedQuantity(totalSeconds/n, "s")
 	}
-	if duration := set.About.Duration.Seconds(); duration > 0 && totalSeconds >= 2*duration { // A sum that exceeds the run is confusing.
-		return "on average, " + format.Count(int(math.Round(totalSeconds/duration)), "partition") + " were without a leader at a time"
+	// A sum that exceeds the run is confusing.
+	if duration := set.About.Duration.Seconds(); duration > 0 && totalSeconds >= 2*duration {
+		return "on average, " + format.Count(int(math.Round(totalSeconds/duration)), "partition") +
+			" were without a leader at a time"
 	}
 	return "partitions had no leader for a combined " + format.RoundedQuantity(totalSeconds, "s") + perRunSuffix(set)
 }
@@ -327,11 +353,15 @@ func summarizeWaitsForNodes(set *result.Set) []summaryLine {
 // of a duration metric.
 func summarizeLongestDelays(set *result.Set, metric, label, template string) []summaryLine {
 	const maxClients = 3
-	all := slices.DeleteFunc(slices.Clone(set.LabelledMetrics(metric)), func(m result.Metric) bool { return !(set.MaxOrZero(m.Name) >= minNoticeableSeconds) })
+	all := slices.DeleteFunc(slices.Clone(set.LabelledMetrics(metric)), func(m result.Metric) bool {
+		return !(set.MaxOrZero(m.Name) >= minNoticeableSeconds)
+	})
 	if len(all) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(all, func(a, b result.Metric) int { return cmp.Compare(set.MaxOrZero(b.Name), set.MaxOrZero(a.Name)) })
+	slices.SortStableFunc(all, func(a, b result.Metric) int {
+		return cmp.Compare(set.MaxOrZero(b.Name), set.MaxOrZero(a.Name))
+	})
 	var parts []string
 	for _, m := range all[:min(len(all), maxClients)] {
 		client := strings.Replace(strings.Trim(strings.TrimPrefix(m.Name, metric), "{}"), "=", " ", 1)
@@ -373,7 +403,8 @@ func summarizeRootCause(set *result.Set) []summaryLine {
 		}
 		return nil
 	}
-	return slices.Concat(summarizeMainCauses(set), summarizeFaultsLeftOut(set, set.Cause), summarizeFixes(set, set.Cause))
+	return slices.Concat(summarizeMainCauses(set), summarizeFaultsLeftOut(set, set.Cause),
+		summarizeFixes(set, set.Cause))
 }
 
 // summarizeServiceRequests returns a summary line with the fraction of requests to simulated
@@ -386,7 +417,13 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 		return nil
 	}
 	if answered == total {
-		return []summaryLine{{"Requests", "all " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered", styleSuccess}}
+		return []summaryLine{
+			{
+				"Requests",
+				"all " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered",
+				styleSuccess,
+			},
+		}
 	}
 	var unanswered []string
 	for _, name := range []string{"dropped", "failed"} {
@@ -397,5 +434,12 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 	if open := set.MeanOrZero(metricname.RequestsInFlightAtEnd); open > 0 {
 		unanswered = append(unanswered, format.RoundedQuantity(open, "records")+" still in flight at the end")
 	}
-	return []summaryLine{{"Requests", format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered; " + format.List(unanswered), styleError}}
+	return []summaryLine{
+		{
+			"Requests",
+			format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") +
+				perRunSuffix(set) + " were answered; " + format.List(unanswered),
+			styleError,
+		},
+	}
 }

@@ -16,7 +16,8 @@ import (
 // summaryAsOneLine returns the summary lines of a result, joined into one string.
 func summaryAsOneLine(set *result.Set) string {
 	var all []string
-	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)), buildSummary(set, causeLineBuilders())) {
+	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)),
+		buildSummary(set, causeLineBuilders())) {
 		all = append(all, s.label+": "+s.text)
 	}
 	return strings.Join(all, ". ")
@@ -36,13 +37,22 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 	} {
 		b := result.NewBuilder(result.Header{Plane: c.model, Origin: result.Simulated, Guarantees: []result.Guarantee{
 			{Kind: "copies", Subjects: []string{"web → clicks", "web → views"}, Level: 1, Settings: []string{"acks=1"}},
-			{Kind: "copies", Subjects: []string{"shop → orders"}, Level: 2, Settings: []string{"acks=all", "min.insync.replicas=2"}},
+			{
+				Kind:     "copies",
+				Subjects: []string{"shop → orders"},
+				Level:    2,
+				Settings: []string{"acks=all", "min.insync.replicas=2"},
+			},
 		}})
 		observation := func(name string, v float64) result.Observation {
 			return result.Observation{Name: name, Observed: true, Value: v}
 		}
-		observations := []result.Observation{observation("consumers.time", 1200*3600), {Name: "lag.time", Observed: true, Distribution: lag}}
-		outcomes := map[string]float64{"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost}
+		observations := []result.Observation{
+			observation("consumers.time", 1200*3600), {Name: "lag.time", Observed: true, Distribution: lag},
+		}
+		outcomes := map[string]float64{
+			"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost,
+		}
 		for _, name := range result.RecordCountMetricNames() {
 			observations = append(observations, observation(name, outcomes[name]))
 		}
@@ -56,7 +66,8 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
 	messages := golden.NewMessages(t)
 	messages.Check(t, "noun", nounPhrase{"records", ""}.perRun(&result.Set{Replications: 12}))
-	messages.Check(t, "relative clause", nounPhrase{"records", "that nobody read"}.perRun(&result.Set{Replications: 12}))
+	messages.Check(t, "relative clause",
+		nounPhrase{"records", "that nobody read"}.perRun(&result.Set{Replications: 12}))
 }
 
 // A warning that the user's files may have been misinterpreted is announced before the verdict,
@@ -65,7 +76,9 @@ func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const inputWarning, otherWarning = "ack in producer.properties is no setting of Kafka", "one controller is no quorum"
-	b := result.NewBuilder(result.Header{Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}}})
+	b := result.NewBuilder(result.Header{
+		Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}},
+	})
 	b.AddWarnings([]diag.Warning{{Text: inputWarning}, {Text: otherWarning}})
 	var observations []result.Observation
 	for _, name := range result.RecordCountMetricNames() {
@@ -92,7 +105,10 @@ func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 	t.Parallel()
 	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
-	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}}}
+	set := &result.Set{
+		Replications: 1,
+		Cause:        &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}},
+	}
 	var out strings.Builder
 	if err := WriteTerminal(&out, set, TerminalOptions{Width: 60}); err != nil {
 		t.Fatal(err)

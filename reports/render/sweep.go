@@ -60,9 +60,11 @@ func sweepTable(t *vary.Table) *table {
 func sweepReport(t *vary.Table) *document {
 	summary := t.Summary()
 	d := &document{
-		title: t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)), verdict: sweepVerdict(t, summary),
-		keyFigures: sweepKeyFigures(t), chart: func() *plot.Figure { return sweepChart(t) },
-		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+		title:      t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)),
+		verdict:    sweepVerdict(t, summary),
+		keyFigures: sweepKeyFigures(t),
+		chart:      func() *plot.Figure { return sweepChart(t) },
+		metadata:   variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	sets := make([]*result.Set, len(t.Runs))
 	for i := range t.Runs {
@@ -79,17 +81,31 @@ func sweepReport(t *vary.Table) *document {
 	d.setCaveats(t.ScenarioWarnings, t.HasModelCaveat)
 	d.leadWithHardwareGuess(t.HardwareGuess)
 	if n := t.SkippedOptionCount; n > 0 {
-		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ", len(t.Rows), len(t.Rows)+n)
+		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ",
+			len(t.Rows), len(t.Rows)+n)
 		d.verdict.notice = strings.TrimSpace(notice + d.verdict.notice)
 	}
 	d.sections = []section{
 		{id: "options", title: "Options", blocks: []block{
 			sweepTable(t), faintParagraph(describeConstantColumns(t)),
-			section{blocks: paragraphs(faintParagraph, slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...)},
+			section{
+				blocks: paragraphs(faintParagraph,
+					slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...),
+			},
 		}},
 		warningSection(t.Warnings, t.ScenarioWarnings),
-		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}}},
-		{id: "objectives", title: "Objectives by option", visibility: inPagesOnly, isCollapsed: true, blocks: sweepObjectiveBlocks(t)},
+		{
+			id:     "time",
+			title:  "Over time",
+			blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}},
+		},
+		{
+			id:          "objectives",
+			title:       "Objectives by option",
+			visibility:  inPagesOnly,
+			isCollapsed: true,
+			blocks:      sweepObjectiveBlocks(t),
+		},
 		{id: "assumptions", blocks: []block{missingEvidenceFootnote(result.ListUnmeasured(sets...))}},
 		scenarioTextSection(sourceText(t.Runs[0].Set.About.Text)),
 	}
@@ -118,7 +134,13 @@ func sweepVerdict(t *vary.Table, s vary.Summary) verdict {
 
 // variantMetadata returns the metadata of a report that compares several variants of a scenario.
 func variantMetadata(model string, runs int, seed uint64, version string) []string {
-	return []string{"simulated", modelName(model), format.Count(runs, "run") + " each", fmt.Sprintf("seed %d", seed), prefixIfAny("kafkasim ", version)}
+	return []string{
+		"simulated",
+		modelName(model),
+		format.Count(runs, "run") + " each",
+		fmt.Sprintf("seed %d", seed),
+		prefixIfAny("kafkasim ", version),
+	}
 }
 
 // tradeOffColumns returns the measures by which the options differ most visibly: those of the
@@ -127,7 +149,8 @@ func tradeOffColumns(t *vary.Table) []plot.BarColumn {
 	var byRank [3][]plot.BarColumn
 	for k := range t.Columns {
 		c, column := &t.Columns[k], tradeOffColumn(t, k)
-		if !t.IsColumnShown(k) || !slices.ContainsFunc(column.Bars, func(b plot.Bar) bool { return b.Label != column.Bars[0].Label }) {
+		if !t.IsColumnShown(k) ||
+			!slices.ContainsFunc(column.Bars, func(b plot.Bar) bool { return b.Label != column.Bars[0].Label }) {
 			continue
 		}
 		switch isCost := c.Name == vary.PriceColumnName || strings.HasSuffix(c.Unit, "-seconds"); {
@@ -144,7 +167,8 @@ func tradeOffColumns(t *vary.Table) []plot.BarColumn {
 		i := slices.IndexFunc(columns, func(other plot.BarColumn) bool { return slices.Equal(other.Bars, column.Bars) })
 		if i < 0 {
 			columns = append(columns, column)
-		} else if strings.Contains(columns[i].Title, ".") { // Show equal columns once, and prefer a plain title to a metric name.
+		} else if strings.Contains(columns[i].Title, ".") {
+			// Show equal columns once, and prefer a plain title to a metric name.
 			columns[i].Title = column.Title
 		}
 	}
@@ -178,7 +202,9 @@ func sweepKeyFigures(t *vary.Table) (figures []keyFigure) {
 	}
 	for _, column := range tradeOffColumns(t) {
 		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < maxKeyFigures {
-			figures = append(figures, keyFigure{label: capitalizeWords(column.Title), value: bar.Label, note: t.OptionName(*t.RecommendedRowIndex)})
+			figures = append(figures, keyFigure{
+				label: capitalizeWords(column.Title), value: bar.Label, note: t.OptionName(*t.RecommendedRowIndex),
+			})
 		}
 	}
 	return figures
@@ -206,7 +232,10 @@ func sweepChart(t *vary.Table) *plot.Figure {
 // sweepObjectiveBlocks returns the objective verdicts of each option.
 func sweepObjectiveBlocks(t *vary.Table) (blocks []block) {
 	for i := range t.Runs {
-		blocks = append(blocks, section{title: t.OptionName(i) + ": " + t.Rows[i].Verdict, blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)}})
+		blocks = append(blocks, section{
+			title:  t.OptionName(i) + ": " + t.Rows[i].Verdict,
+			blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)},
+		})
 	}
 	return blocks
 }

@@ -141,7 +141,8 @@ func (out *terminalWriter) writeTable(t *table) {
 // column.
 func (out *terminalWriter) fitColumns(t *table) (shown []int, omitted []string) {
 	for i := range t.headers {
-		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) || t.headers[i].dropPriority == 0 {
+		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) ||
+			t.headers[i].dropPriority == 0 {
 			shown = append(shown, i)
 		}
 	}

@@ -53,11 +53,21 @@ func tenantsTable(t *tenants.Table) *table {
 	}
 	for k := range t.ClusterLayouts[0].Tenants {
 		heading(t.ClusterLayouts[0].Tenants[k].Name)
-		add("median produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
-		add("p99 produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
-		add("peak consumer lag", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
-		add("throttled for", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ThrottledSeconds) })
-		add("records lost", "records", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
+		add("median produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 {
+			return float64(w.Tenants[k].ProduceLatencyP50)
+		})
+		add("p99 produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 {
+			return float64(w.Tenants[k].ProduceLatencyP99)
+		})
+		add("peak consumer lag", "s", func(w *tenants.ClusterLayoutResult) float64 {
+			return float64(w.Tenants[k].MaxLagSeconds)
+		})
+		add("throttled for", "s", func(w *tenants.ClusterLayoutResult) float64 {
+			return float64(w.Tenants[k].ThrottledSeconds)
+		})
+		add("records lost", "records", func(w *tenants.ClusterLayoutResult) float64 {
+			return float64(w.Tenants[k].LostRecords)
+		})
 	}
 	heading("cost")
 	brokers := tableRow{name: "brokers", indentWidth: 1}
@@ -73,8 +83,12 @@ func tenantsTable(t *tenants.Table) *table {
 		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
 	}
 	out.rows = append(out.rows, brokers)
-	add("brokers, USD per month", "", func(w *tenants.ClusterLayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
-	add("dedicated controllers", "", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.DedicatedControllerCount) })
+	add("brokers, USD per month", "", func(w *tenants.ClusterLayoutResult) float64 {
+		return math.Round(w.MonthlyPriceUSD)
+	})
+	add("dedicated controllers", "", func(w *tenants.ClusterLayoutResult) float64 {
+		return float64(w.DedicatedControllerCount)
+	})
 	return out
 }
 
@@ -92,8 +106,10 @@ const maxListedClusterSizes = 4
 
 func tenantsReport(t *tenants.Table) *document {
 	d := &document{
-		title: t.Scenario + ": comparing tenant isolation", verdict: verdictFromText(t.Summary(), styleNormal),
-		chart: func() *plot.Figure { return tenantsChart(t) }, metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+		title:    t.Scenario + ": comparing tenant isolation",
+		verdict:  verdictFromText(t.Summary(), styleNormal),
+		chart:    func() *plot.Figure { return tenantsChart(t) },
+		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
@@ -106,7 +122,11 @@ func tenantsReport(t *tenants.Table) *document {
 	d.setCaveats(t.ScenarioWarnings, false)
 	d.leadWithHardwareGuess(t.HardwareGuess)
 	d.sections = []section{
-		{id: "tenants", title: "Tenants", blocks: []block{tenantsTable(t), section{blocks: paragraphs(plainParagraph, t.Notes...)}}},
+		{
+			id:     "tenants",
+			title:  "Tenants",
+			blocks: []block{tenantsTable(t), section{blocks: paragraphs(plainParagraph, t.Notes...)}},
+		},
 		warningSection(t.Warnings, t.ScenarioWarnings),
 		scenarioTextSection(sourceText(t.ScenarioText)),
 	}
@@ -122,10 +142,14 @@ func tenantsChart(t *tenants.Table) *plot.Figure {
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: layoutTitle(layout)})
-		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: float64(layout.BrokerCount), Label: strconv.Itoa(layout.BrokerCount)})
+		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{
+			Value: float64(layout.BrokerCount), Label: strconv.Itoa(layout.BrokerCount),
+		})
 		for k, tenant := range layout.Tenants {
 			p99 := float64(tenant.ProduceLatencyP99)
-			chart.Columns[k+1].Bars = append(chart.Columns[k+1].Bars, plot.Bar{Value: p99, Label: format.ApproximateQuantity(p99, "s")})
+			chart.Columns[k+1].Bars = append(chart.Columns[k+1].Bars, plot.Bar{
+				Value: p99, Label: format.ApproximateQuantity(p99, "s"),
+			})
 		}
 	}
 	return chart.Figure()

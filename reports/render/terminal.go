@@ -43,7 +43,8 @@ func (d *document) writeTerminal(w io.Writer, options TerminalOptions) error {
 	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}}, d.sections...) {
 		s.writeTerminal(out)
 	}
-	if options.ShowAllTables || !slices.ContainsFunc(d.sections, func(s section) bool { return s.visibility == inFullOutputAndPages }) {
+	if options.ShowAllTables ||
+		!slices.ContainsFunc(d.sections, func(s section) bool { return s.visibility == inFullOutputAndPages }) {
 		options.Footer = ""
 	}
 	if len(d.metadata) > 0 || options.Footer != "" {
@@ -92,7 +93,8 @@ func (out *terminalWriter) writeStyled(label string, s style, text string) {
 
 func (out *terminalWriter) writeWrapped(label string, labelStyle style, text string, textStyle style) {
 	label = sanitizeLine(label)
-	if displayWidth(label) > out.Width/2 { // Let a long label flow into the text, because it would leave too little room.
+	// Let a long label flow into the text, because it would leave too little room.
+	if displayWidth(label) > out.Width/2 {
 		label, text = "", label+text
 	}
 	indent := displayWidth(label)
@@ -152,7 +154,8 @@ func (l summaryList) writeTerminal(out *terminalWriter) {
 	}
 	for i, line := range l {
 		label := "  " + padRight(l.labelAt(i), widest+spacesBetweenColumns)
-		if line.label == suggestedFlagLabel || (line.label == locationLabel && out.keepsWordsWhole) { // A line break would end a pasted command or path.
+		// A line break would end a pasted command or path.
+		if line.label == suggestedFlagLabel || (line.label == locationLabel && out.keepsWordsWhole) {
 			out.writeLine(out.colourize(line.style, label) + sanitizeLine(line.text))
 			continue
 		}

@@ -41,7 +41,8 @@ func leaderCrashResult(t *testing.T) *result.Set {
 		generated := float64(40000 + stream.IntN(400) - 200)
 		failover := 8.6 + 0.6*stream.Norm()
 		r := resulttest.NewRunBuilder().
-			WithRecordCount("acked", generated-25).WithRecordCount("delivered", generated-25-lost).WithRecordCount("lost.acked", lost).
+			WithRecordCount("acked", generated-25).WithRecordCount("delivered", generated-25-
+			lost).WithRecordCount("lost.acked", lost).
 			WithRecordCount("lost.expired", 25).WithRecordCount("duplicated.consumed", float64(stream.IntN(300))).
 			WithValue("loss.bound.acked", 5000).
 			WithValue("produce.stall", failover+0.4).
@@ -58,7 +59,9 @@ func leaderCrashResult(t *testing.T) *result.Set {
 			WithDistribution("lag.time", latencies(50, 0.02, 2)...).
 			WithDistribution("lag.time{group=viewing-history}", latencies(50, 0.02, 2)...).
 			WithDistribution("lag.time{group=search-index-updates-eu-west-1}", latencies(50, 0.01, 1)...)
-		for _, name := range []string{"lag.records", "lag.records{group=viewing-history}", "lag.records{group=search-index-updates-eu-west-1}"} {
+		for _, name := range []string{
+			"lag.records", "lag.records{group=viewing-history}", "lag.records{group=search-index-updates-eu-west-1}",
+		} {
 			r.WithDistribution(name, int64(stream.IntN(20)), int64(stream.IntN(200)), int64(stream.IntN(9000)))
 		}
 		if i == 7 {
@@ -70,13 +73,49 @@ func leaderCrashResult(t *testing.T) *result.Set {
 	}
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{
-		{Expression: "durability.acked.nines >= 5", Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
-		{Expression: "p99(produce.latency) < 50 ms", Aggregate: scenario.AggregateQuantile, Quantile: 0.99, Metric: "produce.latency", Op: scenario.OpLess, Value: 0.05},
-		{Expression: "max(produce.stall) < 60 s", Aggregate: scenario.AggregateMax, Metric: "produce.stall", Op: scenario.OpLess, Value: 60},
-		{Expression: "P(records.lost.acked > 0) <= 1e-6", Aggregate: scenario.AggregateProbability, Metric: "records.lost.acked", InnerOp: scenario.OpGreater, Op: scenario.OpLessEqual, Value: 1e-6},
+		{
+			Expression: "durability.acked.nines >= 5",
+			Metric:     "durability.acked.nines",
+			Op:         scenario.OpGreaterEqual,
+			Value:      5,
+		},
+		{
+			Expression: "p99(produce.latency) < 50 ms",
+			Aggregate:  scenario.AggregateQuantile,
+			Quantile:   0.99,
+			Metric:     "produce.latency",
+			Op:         scenario.OpLess,
+			Value:      0.05,
+		},
+		{
+			Expression: "max(produce.stall) < 60 s",
+			Aggregate:  scenario.AggregateMax,
+			Metric:     "produce.stall",
+			Op:         scenario.OpLess,
+			Value:      60,
+		},
+		{
+			Expression: "P(records.lost.acked > 0) <= 1e-6",
+			Aggregate:  scenario.AggregateProbability,
+			Metric:     "records.lost.acked",
+			InnerOp:    scenario.OpGreater,
+			Op:         scenario.OpLessEqual,
+			Value:      1e-6,
+		},
 		{Expression: "elections.clean == 4", Metric: "elections.clean", Op: scenario.OpEqual, Value: 4},
-		{Expression: "records.duplicated.consumed < 150", Metric: "records.duplicated.consumed", Op: scenario.OpLess, Value: 150},
-		{Expression: "max(rebalance.pause) < 5 s", Aggregate: scenario.AggregateMax, Metric: "rebalance.pause", Op: scenario.OpLess, Value: 5},
+		{
+			Expression: "records.duplicated.consumed < 150",
+			Metric:     "records.duplicated.consumed",
+			Op:         scenario.OpLess,
+			Value:      150,
+		},
+		{
+			Expression: "max(rebalance.pause) < 5 s",
+			Aggregate:  scenario.AggregateMax,
+			Metric:     "rebalance.pause",
+			Op:         scenario.OpLess,
+			Value:      5,
+		},
 	}})
 	return set
 }
@@ -118,12 +157,18 @@ func checkGoldenFile(t *testing.T, name, got string) {
 func TestTerminalMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	for _, width := range []int{40, 60, 80, 120} {
-		checkGoldenFile(t, fmt.Sprintf("crash-%d.txt", width), renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, ShowAllTables: true}))
+		checkGoldenFile(t, fmt.Sprintf("crash-%d.txt", width),
+			renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, ShowAllTables: true}))
 	}
 	checkGoldenFile(t, "calm-80.txt", renderTerminal(t, healthyResult(t), render.TerminalOptions{ShowAllTables: true}))
-	checkGoldenFile(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true}))
+	checkGoldenFile(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{
+		Width: 80, UseColour: true, ShowAllTables: true,
+	}))
 	for _, width := range []int{40, 80} {
-		checkGoldenFile(t, fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{Width: width, Footer: "--full shows all numbers"}))
+		checkGoldenFile(t,
+			fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{
+				Width: width, Footer: "--full shows all numbers",
+			}))
 	}
 }
 
@@ -131,7 +176,9 @@ func TestOutputLinesFitTerminalWidth(t *testing.T) {
 	t.Parallel()
 	long := leaderCrashResult(t)
 	long.Scenario = strings.Repeat("a-very-long-name", 20)
-	long.Warnings = append(long.Warnings, diag.Warning{Text: strings.Repeat("x", 500) + " " + strings.Repeat("word ", 100)})
+	long.Warnings = append(long.Warnings, diag.Warning{
+		Text: strings.Repeat("x", 500) + " " + strings.Repeat("word ", 100),
+	})
 	long.Objectives[0].Expression = "max(lag.records{group=" + strings.Repeat("g", 249) + "}) < 1"
 	name := "lag.drain{group=" + strings.Repeat("g", 249) + "}"
 	long.Metrics = append(long.Metrics, result.Metric{
@@ -140,7 +187,9 @@ func TestOutputLinesFitTerminalWidth(t *testing.T) {
 	})
 	for _, set := range []*result.Set{long, healthyResult(t), {}} {
 		for width := 40; width <= 200; width++ {
-			for i, line := range strings.Split(renderTerminal(t, set, render.TerminalOptions{Width: width, ShowAllTables: true}), "\n") {
+			for i, line := range strings.Split(renderTerminal(t, set, render.TerminalOptions{
+				Width: width, ShowAllTables: true,
+			}), "\n") {
 				if n := utf8.RuneCountInString(line); n > width {
 					t.Fatalf("width %d, line %d has %d columns: %s", width, i+1, n, line)
 				}
@@ -152,10 +201,12 @@ func TestOutputLinesFitTerminalWidth(t *testing.T) {
 func TestTerminalWidthIsClamped(t *testing.T) {
 	t.Parallel()
 	set := leaderCrashResult(t)
-	if renderTerminal(t, set, render.TerminalOptions{Width: 3}) != renderTerminal(t, set, render.TerminalOptions{Width: 40}) {
+	if renderTerminal(t, set, render.TerminalOptions{Width: 3}) != renderTerminal(t, set,
+		render.TerminalOptions{Width: 40}) {
 		t.Error("width 3 is not drawn as 40")
 	}
-	if renderTerminal(t, set, render.TerminalOptions{Width: 5000}) != renderTerminal(t, set, render.TerminalOptions{Width: 200}) {
+	if renderTerminal(t, set, render.TerminalOptions{Width: 5000}) != renderTerminal(t, set,
+		render.TerminalOptions{Width: 200}) {
 		t.Error("width 5000 is not drawn as 200")
 	}
 	if renderTerminal(t, set, render.TerminalOptions{}) != renderTerminal(t, set, render.TerminalOptions{Width: 80}) {
@@ -216,7 +267,8 @@ func (failingWriter) Write([]byte) (int, error) { return 0, errDiskFull }
 
 func TestWriteErrorsAreReturned(t *testing.T) {
 	t.Parallel()
-	if err := render.WriteTerminal(failingWriter{}, healthyResult(t), render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
+	if err := render.WriteTerminal(failingWriter{}, healthyResult(t),
+		render.TerminalOptions{}); !errors.Is(err, errDiskFull) {
 		t.Errorf("error = %v, want %v", err, errDiskFull)
 	}
 	if err := healthyResult(t).WriteJSON(failingWriter{}); !errors.Is(err, errDiskFull) {

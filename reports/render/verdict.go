@@ -21,10 +21,11 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	}
 	var sentences []string
 	var s style
-	if stall := slices.IndexFunc(findings, func(f finding) bool {
+	stall := slices.IndexFunc(findings, func(f finding) bool {
 		return slices.Contains(f.metrics,
 			metricname.ProduceStall)
-	}); stall >= 0 && set.UnsurvivedFault() != "" {
+	})
+	if stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences = describeFailedObjectives(set, failed, findings)
@@ -80,7 +81,9 @@ func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]
 }
 
 func objectivesWithVerdict(set *result.Set, v result.Verdict) []result.ObjectiveResult {
-	return slices.DeleteFunc(slices.Clone(set.Objectives), func(o result.ObjectiveResult) bool { return o.Verdict != v })
+	return slices.DeleteFunc(slices.Clone(set.Objectives), func(o result.ObjectiveResult) bool {
+		return o.Verdict != v
+	})
 }
 
 // describeObjectiveCount returns the subject and verb of a sentence about n of the objectives, such
@@ -102,14 +105,18 @@ func describeObjectiveCount(n, total int, singular, plural string) string {
 // describeUnfailedObjectives returns the sentence on the objectives of a result in which no objective failed.
 func describeUnfailedObjectives(set *result.Set) (string, style) {
 	total := len(set.Objectives)
-	inconclusive, noData := len(objectivesWithVerdict(set, result.Inconclusive)), len(objectivesWithVerdict(set, result.NoData))
+	inconclusive, noData := len(objectivesWithVerdict(set, result.Inconclusive)),
+		len(objectivesWithVerdict(set, result.NoData))
 	switch {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
-	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Withheld != result.NoData }):
+	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
+		return o.Withheld != result.NoData
+	}):
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:
-		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " + format.Count(set.Replications, "run") + ".", styleWarning
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " +
+			format.Count(set.Replications, "run") + ".", styleWarning
 	case noData > 0:
 		return describeObjectiveCount(noData, total, "has", "have") + " no data.", styleWarning
 	}
@@ -145,7 +152,8 @@ func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, 
 	survived := set.SurvivedFault()
 	if survived != "" {
 		headline = "The cluster survives " + survived + ", but " + strings.ToLower(headline)
-	} else if lost := lostFraction(set); set.Years == nil && lost >= minHeadlineLossFraction && areAboutLagOrLatency(failed) {
+	} else if lost := lostFraction(set); set.Years == nil && lost >= minHeadlineLossFraction &&
+		areAboutLagOrLatency(failed) {
 		headline = format.SignificantPercent(lost, 2) + " of the records are lost, and " + strings.ToLower(headline)
 	}
 	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
@@ -185,7 +193,8 @@ func describeObservedValue(o *result.ObjectiveResult) string {
 	if math.IsNaN(o.Observed) || condition == "" {
 		return o.Expression
 	}
-	return statistic + " is " + formatObserved(o) + ", but must be " + strings.TrimSpace(strings.TrimPrefix(condition, "=="))
+	return statistic + " is " + formatObserved(o) + ", but must be " +
+		strings.TrimSpace(strings.TrimPrefix(condition, "=="))
 }
 
 // formatObserved formats an objective's observed value. It keeps more digits if rounding would make
@@ -214,9 +223,11 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	switch {
 	case survived != "" && caveat >= 0:
 		findings = slices.Concat(findings[caveat:caveat+1], findings[:caveat], findings[caveat+1:])
-		return sentencesAfterHeadline("The cluster survives "+survived+", but "+findings[0].clause, findings), findings[0].style
+		return sentencesAfterHeadline("The cluster survives "+survived+", but "+findings[0].clause,
+			findings), findings[0].style
 	case survived != "":
-		return append([]string{"The cluster survives " + survived + ", and no records are lost."}, findingSentences(findings)...), styleSuccess
+		return append([]string{"The cluster survives " + survived + ", and no records are lost."},
+			findingSentences(findings)...), styleSuccess
 	case len(findings) > 0:
 		first := &findings[0]
 		return sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings), first.style
@@ -255,7 +266,8 @@ func faultClause(set *result.Set, f *finding) string {
 	if c.Subject == "" {
 		// Earlier releases did not test the faults. A record that a fault loses may have been sent shortly before
 		// it. A cause with a Where comes from a separate simulation. The flow model gave no time, but named the fault.
-		matters = c.Where != "" || (c.At == 0 && c.Facts.NamesOnlyFault) || (c.At >= fault.At-time.Second && c.At <= end)
+		matters = c.Where != "" || (c.At == 0 && c.Facts.NamesOnlyFault) ||
+			(c.At >= fault.At-time.Second && c.At <= end)
 	}
 	if !matters {
 		return ""

@@ -19,13 +19,31 @@ import (
 // zoneLossResult returns a result of one run that loses zone a for two minutes. values holds further
 // metrics.
 func zoneLossResult(values map[string]float64) *result.Set {
-	all := map[string]float64{"under_replicated.time": 600, "records.generated": 1e6, "records.generated{topic=clickstream}": 9e5, "records.generated{topic=payments}": 1e5}
+	all := map[string]float64{
+		"under_replicated.time":                600,
+		"records.generated":                    1e6,
+		"records.generated{topic=clickstream}": 9e5,
+		"records.generated{topic=payments}":    1e5,
+	}
 	maps.Copy(all, values)
 	set := resultWithMetrics()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		set.Metrics = append(set.Metrics, gaugeMetric(name, all[name]))
 	}
-	set.About = result.About{Text: "cluster: {zones: 3}", Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a", Kind: scenario.RackLoss, Target: "rack a", TargetForm: result.FailureDomain}}}
+	set.About = result.About{
+		Text:     "cluster: {zones: 3}",
+		Duration: 5 * time.Minute,
+		Faults: []result.Fault{
+			{
+				At:         time.Minute,
+				Until:      3 * time.Minute,
+				Words:      "rack loss: rack a",
+				Kind:       scenario.RackLoss,
+				Target:     "rack a",
+				TargetForm: result.FailureDomain,
+			},
+		},
+	}
 	return set
 }
 
@@ -38,7 +56,9 @@ func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for name, values := range map[string]map[string]float64{
-		"a small loss":           {"produce.stall": 30.2, "records.lost.acked": 5.2, "records.lost.acked{topic=clickstream}": 5.2},
+		"a small loss": {
+			"produce.stall": 30.2, "records.lost.acked": 5.2, "records.lost.acked{topic=clickstream}": 5.2,
+		},
 		"a short stall":          {"produce.stall": 9, "lag.time": 9.5},
 		"a possible loss":        {"produce.stall": 9, "loss.bound.acked": 2044},
 		"writes stop throughout": {"produce.stall": 121, "produce.stall{topic=payments}": 121},
@@ -79,11 +99,15 @@ func TestVerdictStartsWithObjectives(t *testing.T) {
 		"both pass":           {passed, passed},
 		"one is inconclusive": {passed, {Verdict: result.Inconclusive}},
 		"no data":             {{Verdict: result.NoData}},
-		"lag fails":           {passed, objective(result.Fail, "max(lag.time{group=b}) < 5 s", "lag.time{group=b}", 20)},
-		"a count fails":       {objective(result.Fail, "max(rebalances) <= 10", "rebalances", 44)},
-		"an alert fails":      {objective(result.Fail, "alert(Behind) < 1 min", "", math.NaN())},
+		"lag fails": {
+			passed, objective(result.Fail, "max(lag.time{group=b}) < 5 s", "lag.time{group=b}", 20),
+		},
+		"a count fails":  {objective(result.Fail, "max(rebalances) <= 10", "rebalances", 44)},
+		"an alert fails": {objective(result.Fail, "alert(Behind) < 1 min", "", math.NaN())},
 	} {
-		set := zoneLossResult(map[string]float64{"records.lost.acked": 7, "lag.time": 90, "lag.time{group=a}": 90, "lag.time{group=b}": 20})
+		set := zoneLossResult(map[string]float64{
+			"records.lost.acked": 7, "lag.time": 90, "lag.time{group=a}": 90, "lag.time{group=b}": 20,
+		})
 		set.Objectives = objectives
 		messages.Check(t, name, verdictText(set))
 	}
@@ -118,7 +142,9 @@ func TestVerdictOnOutageStatesSurvivalBeforeObjectives(t *testing.T) {
 		{9, result.Pass},
 	} {
 		set := zoneLossResult(map[string]float64{"produce.stall": c.stall})
-		set.Objectives = []result.ObjectiveResult{{Verdict: c.verdict, Expression: "max(produce.stall) < 20 s", Metric: "produce.stall"}}
+		set.Objectives = []result.ObjectiveResult{
+			{Verdict: c.verdict, Expression: "max(produce.stall) < 20 s", Metric: "produce.stall"},
+		}
 		messages.Check(t, fmt.Sprintf("%g s, %v", c.stall, c.verdict), verdictText(set))
 	}
 }
@@ -136,11 +162,18 @@ func TestVerdictNamesTopicsAtRiskAndAcksOne(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for _, subject := range []string{"web-* → clickstream", "shop → payments"} {
 		set := zoneLossResult(map[string]float64{
-			"produce.stall": 128, "records.lost.buffer": 5000, "records.lost.expired": 5000,
-			"loss.bound.acked": 1500, "loss.bound.acked{producer=web-1}": 600, "loss.bound.acked{topic=clickstream}": 600,
-			"loss.bound.acked{producer=checkout}": 900, "loss.bound.acked{topic=orders}": 900,
+			"produce.stall":                       128,
+			"records.lost.buffer":                 5000,
+			"records.lost.expired":                5000,
+			"loss.bound.acked":                    1500,
+			"loss.bound.acked{producer=web-1}":    600,
+			"loss.bound.acked{topic=clickstream}": 600,
+			"loss.bound.acked{producer=checkout}": 900,
+			"loss.bound.acked{topic=orders}":      900,
 		})
-		set.Guarantees = []result.Guarantee{{Kind: "copies", Subjects: []string{subject}, Level: 1, Settings: []string{"acks=1"}}}
+		set.Guarantees = []result.Guarantee{
+			{Kind: "copies", Subjects: []string{subject}, Level: 1, Settings: []string{"acks=1"}},
+		}
 		messages.Check(t, subject, verdictText(set))
 	}
 }
@@ -150,7 +183,10 @@ func TestVerdictOmitsRiskIfOnlyELRIsMissing(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for racksLost, name := range []string{"a rack loss can lose records", "only ELR is missing"} {
 		set := zoneLossResult(map[string]float64{"produce.stall": 9, "loss.bound.acked": 2044})
-		set.Guarantees = []result.Guarantee{{Kind: "racks.lost", Level: racksLost}, {Kind: "on_disk", Settings: []string{"eligible_leader_replicas=false"}}}
+		set.Guarantees = []result.Guarantee{
+			{Kind: "racks.lost", Level: racksLost},
+			{Kind: "on_disk", Settings: []string{"eligible_leader_replicas=false"}},
+		}
 		messages.Check(t, name, verdictText(set)+"\n"+summaryText(summarizeLosses(set)))
 	}
 }
@@ -159,8 +195,11 @@ func TestReportUsesScenarioTermForRacks(t *testing.T) {
 	t.Parallel()
 	set := zoneLossResult(map[string]float64{"produce.stall": 9, "records.lost.acked": 5000})
 	set.Cause = &result.Cause{
-		Metric: "records.lost.acked", Why: "rack a was lost", Steps: []result.TimelineEvent{{At: time.Minute, Words: "rack a was lost"}},
-		Machines: []result.Machine{{Name: "broker 1", Rack: "a"}}, Facts: result.CauseFacts{NamesOnlyFault: true},
+		Metric:   "records.lost.acked",
+		Why:      "rack a was lost",
+		Steps:    []result.TimelineEvent{{At: time.Minute, Words: "rack a was lost"}},
+		Machines: []result.Machine{{Name: "broker 1", Rack: "a"}},
+		Facts:    result.CauseFacts{NamesOnlyFault: true},
 	}
 	var out strings.Builder
 	if err := WriteMarkdown(&out, set); err != nil {
@@ -221,7 +260,9 @@ func TestComparisonOpensWithRecommendation(t *testing.T) {
 			row("records.lost.acked", "records", 614, 0, compare.NotSignificant),
 		},
 	} {
-		v := comparisonVerdict(&compare.Comparison{Rows: rows, B: compare.ResultDescription{Overrides: []string{"producers.p.config.acks=all"}}})
+		v := comparisonVerdict(&compare.Comparison{
+			Rows: rows, B: compare.ResultDescription{Overrides: []string{"producers.p.config.acks=all"}},
+		})
 		messages.Check(t, name, strings.TrimSpace(v.headline+" "+v.details))
 	}
 }

@@ -18,7 +18,11 @@ func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
 	if s.HardwareProfileCount > 1 {
 		replications += fmt.Sprintf(" on %d sampled hardware profiles", s.HardwareProfileCount)
 	}
-	return []string{"predicted: " + modelName(s.ModelName) + ", " + replications, "measured: " + format.Count(s.MeasuredRuns, "repetition"), shortSpecHash(s.SpecSHA256)}
+	return []string{
+		"predicted: " + modelName(s.ModelName) + ", " + replications,
+		"measured: " + format.Count(s.MeasuredRuns, "repetition"),
+		shortSpecHash(s.SpecSHA256),
+	}
 }
 
 // predictedVsMeasuredTable returns a table of predicted and measured values for the metrics that count
@@ -41,8 +45,12 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: r.Title(), cells: []string{
-			r.FormatInterval(), formatMeasuredRange(r), fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
-			format.CoarsePercent(float64(r.RelativeError)), format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)), format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
+			r.FormatInterval(),
+			formatMeasuredRange(r),
+			fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
+			format.CoarsePercent(float64(r.RelativeError)),
+			format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)),
+			format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
 		}, style: scoredMetricStyle(r.Verdict)})
 	}
 	return t
@@ -51,9 +59,14 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 // verifiedPathTables returns a table for each path, with the steps that lost or duplicated records on either side.
 func verifiedPathTables(s *verify.ScenarioResult) (tables []block) {
 	for _, path := range s.Paths {
-		t := &table{title: "path from " + path.From + " to " + path.To, headers: []columnHeader{{"predicted mean", 0}, {"measured mean", 0}}}
+		t := &table{
+			title:   "path from " + path.From + " to " + path.To,
+			headers: []columnHeader{{"predicted mean", 0}, {"measured mean", 0}},
+		}
 		addRow := func(name string, counts verify.MeanCounts) {
-			row := tableRow{name: name, cells: []string{formatPathCount(counts.Predicted), formatPathCount(counts.Measured)}}
+			row := tableRow{
+				name: name, cells: []string{formatPathCount(counts.Predicted), formatPathCount(counts.Measured)},
+			}
 			if counts.IsUnpredicted() {
 				row.style = styleWarning
 			}
@@ -90,7 +103,10 @@ func formatMeasuredRange(r *verify.MetricRow) string {
 // their predicted intervals, and the medians of the relative error, the relative interval width and
 // the interval score.
 func describeAccuracy(s *verify.Summary) string {
-	parts := []string{fmt.Sprintf("%s of %s inside", format.Number(float64(s.ValuesInsideInterval)), format.Number(float64(s.MeasuredValueCount)))}
+	parts := []string{
+		fmt.Sprintf("%s of %s inside",
+			format.Number(float64(s.ValuesInsideInterval)), format.Number(float64(s.MeasuredValueCount))),
+	}
 	if !math.IsNaN(float64(s.IntervalCoverage)) {
 		parts[0] += " (" + format.Percent(float64(s.IntervalCoverage)) + ")"
 	}
@@ -167,7 +183,10 @@ func verificationFindings(s *verify.ScenarioResult) []block {
 	}
 	rest := bullet{text: fmt.Sprintf("and %d more, which the JSON lists.", len(mispredictions)-maxListedMispredictions)}
 	return []block{
-		section{visibility: inShortOutputOnly, blocks: []block{slices.Concat(mispredictions[:maxListedMispredictions], bulletList{rest}, warnings)}},
+		section{
+			visibility: inShortOutputOnly,
+			blocks:     []block{slices.Concat(mispredictions[:maxListedMispredictions], bulletList{rest}, warnings)},
+		},
 		section{visibility: inFullOutputAndPages, blocks: []block{slices.Concat(mispredictions, warnings)}},
 	}
 }
@@ -184,8 +203,11 @@ func accuracyByMetricTable(v *verify.Verification) *table {
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
 		t.rows = append(t.rows, tableRow{name: m.Name, cells: []string{
-			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount), format.Percent(float64(m.IntervalCoverage)),
-			format.CoarsePercent(float64(m.RelativeError)), format.CoarseRatio(float64(m.IntervalWidthToSpreadRatio)), format.CoarseRatio(float64(m.MedianIntervalScoreRatio)),
+			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount),
+			format.Percent(float64(m.IntervalCoverage)),
+			format.CoarsePercent(float64(m.RelativeError)),
+			format.CoarseRatio(float64(m.IntervalWidthToSpreadRatio)),
+			format.CoarseRatio(float64(m.MedianIntervalScoreRatio)),
 		}})
 	}
 	return t

@@ -38,8 +38,11 @@ func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
 // real Kafka.
 func verificationReport(v *verify.Verification) *document {
 	d := &document{
-		title: "Verification", metadata: verificationMetadata(v), verdict: verificationVerdict(v), keyFigures: verificationKeyFigures(v),
-		chart: func() *plot.Figure { return verificationChart(v) },
+		title:      "Verification",
+		metadata:   verificationMetadata(v),
+		verdict:    verificationVerdict(v),
+		keyFigures: verificationKeyFigures(v),
+		chart:      func() *plot.Figure { return verificationChart(v) },
 	}
 	if len(v.Scenarios) == 1 {
 		d.title += " of " + v.Scenarios[0].Name
@@ -51,8 +54,19 @@ func verificationReport(v *verify.Verification) *document {
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
 		id := fmt.Sprintf("scenario-%d", i+1)
-		outcomes = append(outcomes, outcome{label: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), name: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: id})
-		scenarios = append(scenarios, section{id: id, title: s.Name + ": " + string(s.Verdict), isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass, blocks: verifiedScenarioBlocks(s)})
+		outcomes = append(outcomes, outcome{
+			label:     string(s.Verdict),
+			style:     verificationVerdictStyle(s.Verdict),
+			name:      s.Name,
+			evidence:  describeAccuracy(&s.Summary),
+			sectionID: id,
+		})
+		scenarios = append(scenarios, section{
+			id:          id,
+			title:       s.Name + ": " + string(s.Verdict),
+			isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass,
+			blocks:      verifiedScenarioBlocks(s),
+		})
 		hasModelCaveat = hasModelCaveat || s.Facts().HasModelCaveat
 		for _, text := range s.InputAmbiguities {
 			caveats = append(caveats, s.Name+": "+text)
@@ -63,7 +77,9 @@ func verificationReport(v *verify.Verification) *document {
 		d.verdict.notice = strings.TrimSpace(partialVerificationNotice + " " + d.verdict.notice)
 	}
 	d.lead = []block{accuracyGoalOutcomes(v)}
-	d.sections = []section{{id: "scenarios", title: "Scenarios", blocks: []block{outcomes}}, warningSection(v.Warnings, nil)}
+	d.sections = []section{
+		{id: "scenarios", title: "Scenarios", blocks: []block{outcomes}}, warningSection(v.Warnings, nil),
+	}
 	if len(v.Scenarios) > 1 {
 		d.sections = append(d.sections, section{id: "metrics", title: "Accuracy by metric", blocks: []block{
 			accuracyByMetricTable(v), paragraph{"Total: ", styleBold, describeAccuracy(&v.OverallSummary)},
@@ -78,7 +94,11 @@ func verificationReport(v *verify.Verification) *document {
 	d.sections = append(d.sections, scenarios...)
 	if c := v.Calibration; c != nil {
 		d.sections = append(d.sections, section{
-			id: "calibration", title: "Source of the hardware profile", visibility: inPagesOnly, isCollapsed: true, blocks: []block{sourceText(strings.Join(c.Provenance, "\n"))},
+			id:          "calibration",
+			title:       "Source of the hardware profile",
+			visibility:  inPagesOnly,
+			isCollapsed: true,
+			blocks:      []block{sourceText(strings.Join(c.Provenance, "\n"))},
 		})
 	}
 	return d
@@ -97,7 +117,12 @@ func verificationVerdict(v *verify.Verification) verdict {
 		headline = "It is not yet clear whether the predictions match real Kafka."
 	case verify.NoData:
 	}
-	return verdict{label: string(v.Verdict), headline: headline, details: strings.Join(v.Explanation, " "), style: verificationVerdictStyle(v.Verdict)}
+	return verdict{
+		label:    string(v.Verdict),
+		headline: headline,
+		details:  strings.Join(v.Explanation, " "),
+		style:    verificationVerdictStyle(v.Verdict),
+	}
 }
 
 func verificationKeyFigures(v *verify.Verification) []keyFigure {
@@ -113,10 +138,16 @@ func verificationKeyFigures(v *verify.Verification) []keyFigure {
 	}
 	return []keyFigure{
 		{
-			"Inside the 95 % interval", format.CoarsePercent(float64(s.IntervalCoverage)),
-			fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount), verificationVerdictStyle(v.Verdict),
+			"Inside the 95 % interval",
+			format.CoarsePercent(float64(s.IntervalCoverage)),
+			fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount),
+			verificationVerdictStyle(v.Verdict),
 		},
-		{label: "Median error", value: format.ApproximateQuantity(float64(s.RelativeError), "ratio"), note: "of the predicted medians"},
+		{
+			label: "Median error",
+			value: format.ApproximateQuantity(float64(s.RelativeError), "ratio"),
+			note:  "of the predicted medians",
+		},
 		{label: "Scenarios that pass", value: fmt.Sprintf("%d of %d", passed, len(v.Scenarios))},
 	}
 }
@@ -130,7 +161,12 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 		summary *verify.Summary
 	}
 	var items []item
-	chart := plot.BarChart{Title: "Accuracy by scenario", Columns: []plot.BarColumn{{Title: "inside the interval", FullScale: 1}, {Title: "median error", FullScale: 0.1}}}
+	chart := plot.BarChart{
+		Title: "Accuracy by scenario",
+		Columns: []plot.BarColumn{
+			{Title: "inside the interval", FullScale: 1}, {Title: "median error", FullScale: 0.1},
+		},
+	}
 	for i := range v.Scenarios {
 		items = append(items, item{v.Scenarios[i].Name, &v.Scenarios[i].Summary})
 	}
@@ -142,14 +178,18 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 		}
 	}
 	items = slices.DeleteFunc(items, func(x item) bool { return x.summary.MeasuredValueCount == 0 })
-	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.summary.IntervalCoverage, b.summary.IntervalCoverage) })
+	slices.SortStableFunc(items, func(a, b item) int {
+		return cmp.Compare(a.summary.IntervalCoverage, b.summary.IntervalCoverage)
+	})
 	if len(items) > maxRows {
 		items, chart.Caption = items[:maxRows], fmt.Sprintf("the %d least accurate of %d", maxRows, len(items))
 	}
 	for _, x := range items {
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: x.name})
 		for k, value := range []float64{float64(x.summary.IntervalCoverage), float64(x.summary.RelativeError)} {
-			chart.Columns[k].Bars = append(chart.Columns[k].Bars, plot.Bar{Value: value, Label: format.CoarsePercent(value)})
+			chart.Columns[k].Bars = append(chart.Columns[k].Bars, plot.Bar{
+				Value: value, Label: format.CoarsePercent(value),
+			})
 		}
 	}
 	return chart.Figure()
@@ -196,7 +236,9 @@ func verifiedScenarioBlocks(s *verify.ScenarioResult) []block {
 	}
 	charts := func(isPrimary bool) chartGrid {
 		return chartGrid{hasUnevenHeights: true, build: func() []*plot.Figure {
-			return slices.DeleteFunc(plot.VerificationFigures(s), func(f *plot.Figure) bool { return isPrimaryVerificationChart(f.Name) != isPrimary })
+			return slices.DeleteFunc(plot.VerificationFigures(s), func(f *plot.Figure) bool {
+				return isPrimaryVerificationChart(f.Name) != isPrimary
+			})
 		}}
 	}
 	blocks = append(blocks, predictedVsMeasuredTable(s), bullets(styleFaint, describeUnscoredMetrics(s)...))
@@ -206,7 +248,9 @@ func verifiedScenarioBlocks(s *verify.ScenarioResult) []block {
 		charts(true), section{title: "More charts", isCollapsed: true, blocks: []block{charts(false)}})
 	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
 		about := s.PlotData.About()
-		blocks = append(blocks, section{title: "Scenario", visibility: inPagesOnly, isCollapsed: true, blocks: scenarioBlocks(&about, s.SpecSHA256)})
+		blocks = append(blocks, section{
+			title: "Scenario", visibility: inPagesOnly, isCollapsed: true, blocks: scenarioBlocks(&about, s.SpecSHA256),
+		})
 	}
 	return blocks
 }

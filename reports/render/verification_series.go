@@ -10,11 +10,17 @@ import (
 
 // seriesSections returns the figures of a series of generated scenarios, its misses, and the runs that it leaves out.
 func seriesSections(s *verify.Series) []section {
-	coverage := &table{title: "values", headers: []columnHeader{{"inside", 0}, {"share", 1}, {"without zeros", 0}, {"share", 0}, {"width", 2}}}
+	coverage := &table{
+		title:   "values",
+		headers: []columnHeader{{"inside", 0}, {"share", 1}, {"without zeros", 0}, {"share", 0}, {"width", 2}},
+	}
 	addRow := func(name string, c *verify.SeriesCoverage) {
 		coverage.rows = append(coverage.rows, tableRow{name: name, cells: []string{
-			describeCoverageCount(c.All), format.CoarsePercent(c.All.Share()),
-			describeCoverageCount(c.NonZero), format.CoarsePercent(c.NonZero.Share()), format.CoarseRatio(float64(c.WidthRatio)),
+			describeCoverageCount(c.All),
+			format.CoarsePercent(c.All.Share()),
+			describeCoverageCount(c.NonZero),
+			format.CoarsePercent(c.NonZero.Share()),
+			format.CoarseRatio(float64(c.WidthRatio)),
 		}})
 	}
 	for i := range s.Groups {
@@ -30,22 +36,39 @@ func seriesSections(s *verify.Series) []section {
 		}
 	}
 	for _, d := range s.Discarded {
-		discarded = append(discarded, fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
+		discarded = append(discarded,
+			fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
 	}
 	var flawed []block
 	if len(s.Flawed) > 0 {
 		flawed = []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...), faintParagraph(fmt.Sprintf(
-			"Without the disturbed runs and the zeros, %s values are inside their intervals.", describeCoverageCount(s.Total.Undisturbed)))}
+			"Without the disturbed runs and the zeros, %s values are inside their intervals.",
+			describeCoverageCount(s.Total.Undisturbed)))}
 	}
 	return []section{
-		{id: "series", title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of seed %d", format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), s.Seed), blocks: []block{
-			seriesGoals(s), coverage, faintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
-		}},
-		{id: "underestimates", title: "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median", blocks: []block{bullets(styleNormal, underestimates...)}},
+		{
+			id: "series",
+			title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of seed %d",
+				format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), s.Seed),
+			blocks: []block{
+				seriesGoals(s),
+				coverage,
+				faintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
+			},
+		},
+		{
+			id:     "underestimates",
+			title:  "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median",
+			blocks: []block{bullets(styleNormal, underestimates...)},
+		},
 		{id: "misses", title: "Other values outside their intervals", blocks: []block{bullets(styleNormal, others...)}},
 		{id: "flawed", title: "Runs that count despite a disturbance or a skipped fault", blocks: flawed},
 		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
-		{id: "not-compared", title: "Scenarios that were not compared", blocks: []block{bullets(styleWarning, describeScenarioProblems(s.NotCompared)...)}},
+		{
+			id:     "not-compared",
+			title:  "Scenarios that were not compared",
+			blocks: []block{bullets(styleWarning, describeScenarioProblems(s.NotCompared)...)},
+		},
 	}
 }
 
@@ -76,15 +99,19 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 		}
 		goals = append(goals, o)
 	}
-	add(len(s.NotCompared) == 0, "every scenario is compared", fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))
+	add(len(s.NotCompared) == 0, "every scenario is compared",
+		fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))
 	// Most kinds of loss are 0 in any scenario, so with the zeros even a useless model would meet the goal.
-	add(s.Total.NonZero.Share() >= verify.MinSeriesCoverage, format.WholePercent(verify.MinSeriesCoverage)+" of the values are inside their 95 % intervals",
-		fmt.Sprintf("observed %s without zeros (%s with them)", format.CoarsePercent(s.Total.NonZero.Share()), format.CoarsePercent(s.Total.All.Share())))
+	add(s.Total.NonZero.Share() >= verify.MinSeriesCoverage,
+		format.WholePercent(verify.MinSeriesCoverage)+" of the values are inside their 95 % intervals",
+		fmt.Sprintf("observed %s without zeros (%s with them)",
+			format.CoarsePercent(s.Total.NonZero.Share()), format.CoarsePercent(s.Total.All.Share())))
 	width := "no value, because too few repetitions differ"
 	if s.Total.WidthRatio.Known() {
 		width = "observed " + format.RoundedQuantity(float64(s.Total.WidthRatio), "")
 	}
-	add(s.Total.WidthRatio <= verify.MaxSeriesWidthRatio, describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}), width)
+	add(s.Total.WidthRatio <= verify.MaxSeriesWidthRatio,
+		describeAccuracyGoal(verify.AccuracyGoal{Name: verify.WidthGoal, Limit: verify.MaxSeriesWidthRatio}), width)
 	count := 0
 	inside := 0
 	for i := range s.Misses {

@@ -63,11 +63,16 @@ func exampleVerification(t *testing.T) *verify.Verification {
 		sessionTimeout := 9 - 3*float64(i)
 		in := verify.ScenarioInput{Measured: resulttest.NewResultSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
 		for d := range uint64(4) {
-			in.Predicted = append(in.Predicted, resulttest.NewResultSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
+			in.Predicted = append(in.Predicted,
+				resulttest.NewResultSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
 		}
 		if i == 0 {
-			in.DisturbedRepetitions = []verify.DisturbedRepetition{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
-			in.Measured.Warnings = []diag.Warning{{Text: "latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"}}
+			in.DisturbedRepetitions = []verify.DisturbedRepetition{
+				{Repetition: 2, Reason: "the load generator was 412 ms late"},
+			}
+			in.Measured.Warnings = []diag.Warning{
+				{Text: "latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"},
+			}
 		}
 		inputs = append(inputs, in)
 	}
@@ -94,9 +99,11 @@ func TestVerificationMatchesGoldenFiles(t *testing.T) {
 	t.Parallel()
 	v := exampleVerification(t)
 	for _, width := range []int{40, 80, 120} {
-		checkGoldenFile(t, fmt.Sprintf("verification-%d.txt", width), renderVerification(t, v, render.TerminalOptions{Width: width}))
+		checkGoldenFile(t, fmt.Sprintf("verification-%d.txt", width),
+			renderVerification(t, v, render.TerminalOptions{Width: width}))
 	}
-	checkGoldenFile(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, UseColour: true}))
+	checkGoldenFile(t, "verification-colour-100.txt",
+		renderVerification(t, v, render.TerminalOptions{Width: 100, UseColour: true}))
 }
 
 func TestVerificationShowsStepsThatLostOrDuplicatedRecords(t *testing.T) {
@@ -107,7 +114,11 @@ func TestVerificationShowsStepsThatLostOrDuplicatedRecords(t *testing.T) {
 			{From: "shop", To: "ledger", Steps: []verify.StepComparison{
 				{Name: "shop"},
 				{Name: "east:payments", Lost: verify.MeanCounts{Predicted: 0.4}},
-				{Name: "failover of ledger", Lost: verify.MeanCounts{Measured: 2}, Duplicated: verify.MeanCounts{Predicted: 640, Measured: 710}},
+				{
+					Name:       "failover of ledger",
+					Lost:       verify.MeanCounts{Measured: 2},
+					Duplicated: verify.MeanCounts{Predicted: 640, Measured: 710},
+				},
 			}},
 		},
 	}}}

@@ -101,7 +101,9 @@ func mainBreakdowns(set *result.Set) (all breakdownList) {
 // only if their first screen has no room for some of the waits.
 func allWaitsSection(set *result.Set) section {
 	waits := explainedWaits(set)
-	tables := section{id: "all-waits", title: waitsTitle + ", in full", visibility: inFullOutputAndPages, isCollapsed: true}
+	tables := section{
+		id: "all-waits", title: waitsTitle + ", in full", visibility: inFullOutputAndPages, isCollapsed: true,
+	}
 	for _, w := range waits {
 		b := newBreakdown(set, w, w.Parts.ByReason(), len(w.Users))
 		tables.blocks = append(tables.blocks, b.tableBlocks()...)

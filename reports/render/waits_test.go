@@ -109,7 +109,8 @@ func TestWaitsWithoutPartsChangeNothing(t *testing.T) {
 	t.Parallel()
 	set := detailedCrashResult(t)
 	renderAll := func() string {
-		return renderTerminal(t, set, render.TerminalOptions{ShowAllTables: true}) + renderMarkdown(t, set) + renderHTML(t, set)
+		return renderTerminal(t, set, render.TerminalOptions{ShowAllTables: true}) + renderMarkdown(t, set) +
+			renderHTML(t, set)
 	}
 	want := renderAll()
 	set.Waits = []wait.Wait{{Metric: "lag.time", Seconds: 1}}

@@ -38,7 +38,9 @@ func windowFindings(set *result.Set) []finding {
 	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
 	note := "of " + format.ApproximateQuantity(total, "records") + perRunSuffix(set)
 	if wrong+missing == 0 && set.FindOmission(metricname.WindowsWrong) != nil {
-		return []finding{{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true}}
+		return []finding{
+			{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true},
+		}
 	}
 	if wrong+missing == 0 {
 		f.figures = []keyFigure{{"Wrong results", "0", note, styleSuccess}}
@@ -59,11 +61,14 @@ func windowFindings(set *result.Set) []finding {
 	}
 	f.clause = "about " + format.ApproximateQuantity(missing, "records") + " window results are missing"
 	if wrong > 0 {
-		f.clause = "about " + format.ApproximateQuantity(wrong, "records") + " window results (" + format.ApproximateQuantity(wrong/total, "ratio") + ") are wrong"
+		f.clause = "about " + format.ApproximateQuantity(wrong, "records") + " window results (" +
+			format.ApproximateQuantity(wrong/total, "ratio") + ") are wrong"
 		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, styleError}}
 	}
 	if missing > 0 {
-		f.figures = append(f.figures, keyFigure{"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleError})
+		f.figures = append(f.figures, keyFigure{
+			"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleError,
+		})
 	}
 	if wrong > 0 && missing > 0 {
 		f.clause += ", and another " + format.ApproximateQuantity(missing, "records") + " are missing"
@@ -78,9 +83,12 @@ func summarizeWindows(set *result.Set) []summaryLine {
 		return nil
 	}
 	count := func(metric string) string { return format.RoundedQuantity(set.MeanOrZero(metric), "records") }
-	lines := []summaryLine{{label: "Windows", text: count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + ", none wrong"}}
+	lines := []summaryLine{
+		{label: "Windows", text: count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + ", none wrong"},
+	}
 	if o := set.FindOmission(metricname.WindowsWrong); o != nil {
-		lines[0].text = count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + "; some may be wrong, because " + o.Reason
+		lines[0].text = count(metricname.WindowsTotal) + " results" + perRunSuffix(set) +
+			"; some may be wrong, because " + o.Reason
 	}
 	if set.MeanOrZero(metricname.WindowsWrong) > 0 {
 		var causes []string
@@ -89,13 +97,22 @@ func summarizeWindows(set *result.Set) []summaryLine {
 				causes = append(causes, count(c.metric)+" because "+c.text)
 			}
 		}
-		lines[0].text = count(metricname.WindowsWrong) + " of " + count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + " were wrong" + prefixIfAny(": ", strings.Join(causes, ", "))
+		lines[0].text = count(metricname.WindowsWrong) + " of " + count(metricname.WindowsTotal) + " results" +
+			perRunSuffix(set) + " were wrong" + prefixIfAny(": ", strings.Join(causes, ", "))
 		lines[0].style = styleError
 	}
 	for _, l := range []struct{ label, metric, text string }{
-		{"Missing", metricname.WindowsMissing, " results" + perRunSuffix(set) + " were never emitted, because all their records were lost or late"},
+		{
+			"Missing",
+			metricname.WindowsMissing,
+			" results" + perRunSuffix(set) + " were never emitted, because all their records were lost or late",
+		},
 		{"Late", metricname.RecordsLate, " records" + perRunSuffix(set) + " were dropped after the grace period"},
-		{"No stop", metricname.WindowsNoStop, " sessions" + perRunSuffix(set) + " sent no stop event and ended by their timeout"},
+		{
+			"No stop",
+			metricname.WindowsNoStop,
+			" sessions" + perRunSuffix(set) + " sent no stop event and ended by their timeout",
+		},
 	} {
 		if set.MeanOrZero(l.metric) > 0 {
 			lines = append(lines, summaryLine{label: l.label, text: count(l.metric) + l.text})
@@ -117,7 +134,8 @@ func summarizeWindowCosts(set *result.Set) []summaryLine {
 	if m, found := set.Metric(metricname.WindowsDelay); found && len(m.PerRunValues("p50")) > 0 &&
 		!math.IsNaN(m.PerRunValues("p50")[0]) {
 		delay = "a result is typically final " + format.RoundedQuantity(m.PerRunValues("p50")[0],
-			"s") + " after its window ends, and at most " + format.RoundedQuantity(set.MaxOrZero(metricname.WindowsDelay), "s") + " after"
+			"s") + " after its window ends, and at most " +
+			format.RoundedQuantity(set.MaxOrZero(metricname.WindowsDelay), "s") + " after"
 	}
 	return []summaryLine{{label: "State", text: size}, {label: "Delay", text: delay}}
 }

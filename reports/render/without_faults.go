@@ -23,14 +23,16 @@ func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []summaryLine {
 		return nil
 	}
 	metric := cmp.Or(c.Subject, c.Metric)
-	if set.Replications > 1 && result.FormatFigure(metric, c.Without.WithAll) != result.FormatFigure(metric, figureInVerdict(set, c, metric)) {
+	if set.Replications > 1 &&
+		result.FormatFigure(metric, c.Without.WithAll) != result.FormatFigure(metric, figureInVerdict(set, c, metric)) {
 		text = "In run " + format.Int(c.Run) + ", " + text
 	}
 	return []summaryLine{{text: format.Capitalize(text)}}
 }
 
-// withoutMisleadingTopic removes the label from the subject of a cause if it counts all losses, but names only the first of
-// the topics in which they occurred. A loss counts under the topic of the record's producer.
+// withoutMisleadingTopic removes the label from the subject of a cause if it counts all losses, but
+// names only the first of the topics in which they occurred. A loss counts under the topic of the
+// record's producer.
 func withoutMisleadingTopic(set *result.Set, c *result.Cause) *result.Cause {
 	name, _ := result.SplitMetricName(c.Subject)
 	topic, hasTopic := result.LabelValue(c.Subject, "topic")
@@ -50,7 +52,9 @@ func withUnknownFiguresUntested(c *result.Cause) *result.Cause {
 	}
 	known := *c
 	w := *c.Without
-	w.Faults = slices.DeleteFunc(slices.Clone(w.Faults), func(f result.LeftOutFault) bool { return !f.Without.Known() && !f.StrandsSubject })
+	w.Faults = slices.DeleteFunc(slices.Clone(w.Faults), func(f result.LeftOutFault) bool {
+		return !f.Without.Known() && !f.StrandsSubject
+	})
 	w.Untested += len(c.Without.Faults) - len(w.Faults)
 	known.Without = &w
 	return &known
@@ -87,7 +91,8 @@ func describeFaultsLeftOut(c *result.Cause) string {
 		return "without any fault, " + describeFigureWithout(c, w.WithoutAny, true)
 	}
 	faults, useless := splitOffUselessFaults(c)
-	slices.SortStableFunc(faults, func(a, b result.LeftOutFault) int { return cmp.Compare(-b.Without, -a.Without) }) // Unknown figures come last.
+	// Unknown figures come last.
+	slices.SortStableFunc(faults, func(a, b result.LeftOutFault) int { return cmp.Compare(-b.Without, -a.Without) })
 	var sentences []string
 	var unnamed []result.LeftOutFault
 	for i, f := range faults {
@@ -101,7 +106,8 @@ func describeFaultsLeftOut(c *result.Cause) string {
 			sentences = append(sentences, f.Name+", "+describeFigureWithout(c, f.Without, i == 0))
 		}
 	}
-	if len(c.Faults) > 1 && !slices.ContainsFunc(faults, func(f result.LeftOutFault) bool { return 2*f.Without < w.WithAll }) {
+	if len(c.Faults) > 1 &&
+		!slices.ContainsFunc(faults, func(f result.LeftOutFault) bool { return 2*f.Without < w.WithAll }) {
 		sentences = append(sentences, "any fault, "+describeFigureWithout(c, w.WithoutAny, false))
 	}
 	if len(sentences) == 0 {
@@ -110,8 +116,8 @@ func describeFaultsLeftOut(c *result.Cause) string {
 	return "without " + strings.Join(sentences, ". Without ") + describeUnnamedFaults(c, unnamed, useless)
 }
 
-// splitOffUselessFaults separates the tested faults that do not matter, and without which the figure is no better. There
-// are none unless another fault is known to matter.
+// splitOffUselessFaults separates the tested faults that do not matter, and without which the
+// figure is no better. There are none unless another fault is known to matter.
 func splitOffUselessFaults(c *result.Cause) (others, useless []result.LeftOutFault) {
 	metric := cmp.Or(c.Subject, c.Metric)
 	withAll := c.Without.WithAll
@@ -145,7 +151,8 @@ func describeUnnamedFaults(c *result.Cause, tested, useless []result.LeftOutFaul
 		text += ". Removing any of " + format.Count(len(useless), "other fault") + " does not help"
 	}
 	if n := c.Without.Untested; n > 0 {
-		text += ". Only " + format.Int(len(c.Without.Faults)) + " of the " + format.Count(len(c.Without.Faults)+n, "fault") + " were tested"
+		text += ". Only " + format.Int(len(c.Without.Faults)) + " of the " +
+			format.Count(len(c.Without.Faults)+n, "fault") + " were tested"
 	}
 	return text
 }

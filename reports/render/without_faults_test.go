@@ -12,15 +12,31 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 	t.Parallel()
 	const lag = "lag.time{group=billing}"
 	faults := func(slow, deploy result.Figure) []result.LeftOutFault {
-		return []result.LeftOutFault{{Number: 1, Name: "the slow dependency", Without: slow}, {Number: 2, Name: "the deploy", Without: deploy}}
+		return []result.LeftOutFault{
+			{Number: 1, Name: "the slow dependency", Without: slow}, {Number: 2, Name: "the deploy", Without: deploy},
+		}
 	}
 	more := func(figure result.Figure) []result.LeftOutFault {
-		return []result.LeftOutFault{{Number: 3, Name: "the disk loss", Without: figure}, {Number: 4, Name: "the slow disk", Without: figure}}
+		return []result.LeftOutFault{
+			{Number: 3, Name: "the disk loss", Without: figure}, {Number: 4, Name: "the slow disk", Without: figure},
+		}
 	}
 	var text strings.Builder
 	for _, c := range []result.Cause{
-		{Why: "one of two", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 2640, WithoutAny: 1, Faults: faults(40, 2520)}},
-		{Why: "either", Subject: lag, Faults: []int{1, 2}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1, Faults: faults(60, 55)}},
+		{
+			Why:     "one of two",
+			Subject: lag,
+			Faults:  []int{1},
+			Without: &result.FiguresWithoutFaults{
+				Statistic: "max", WithAll: 2640, WithoutAny: 1, Faults: faults(40, 2520),
+			},
+		},
+		{
+			Why:     "either",
+			Subject: lag,
+			Faults:  []int{1, 2},
+			Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1, Faults: faults(60, 55)},
+		},
 		{Why: "four of nine", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{
 			Statistic: "max", WithAll: 60, Untested: 5, Faults: append(faults(1, 60), more(60)...),
 		}},
@@ -33,11 +49,27 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 		{Why: "unknown", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{
 			Statistic: "max", WithAll: 60, Faults: faults(1, result.UnknownFigure()),
 		}},
-		{Why: "stranded", Subject: lag, Faults: []int{1, 2}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, Faults: []result.LeftOutFault{
-			{Number: 1, Name: "the cluster loss", Without: 5}, {Number: 2, Name: "the failover", Without: result.UnknownFigure(), StrandsSubject: true},
-		}}},
-		{Why: "none", Subject: "produce.latency", Faults: []int{}, Without: &result.FiguresWithoutFaults{Statistic: "p99", WithAll: 4, WithoutAny: 4}},
-		{Why: "the only one", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1}},
+		{
+			Why:     "stranded",
+			Subject: lag,
+			Faults:  []int{1, 2},
+			Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, Faults: []result.LeftOutFault{
+				{Number: 1, Name: "the cluster loss", Without: 5},
+				{Number: 2, Name: "the failover", Without: result.UnknownFigure(), StrandsSubject: true},
+			}},
+		},
+		{
+			Why:     "none",
+			Subject: "produce.latency",
+			Faults:  []int{},
+			Without: &result.FiguresWithoutFaults{Statistic: "p99", WithAll: 4, WithoutAny: 4},
+		},
+		{
+			Why:     "the only one",
+			Subject: lag,
+			Faults:  []int{1},
+			Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1},
+		},
 		{Why: "no fix", NoFix: &result.NoFix{Tried: []string{"a", "b", "c", "d", "e"}}},
 		{Why: "no budget", NoFix: &result.NoFix{Tried: []string{"a"}, Untried: 3}},
 		{Why: "no setting", NoFix: &result.NoFix{}},
@@ -57,7 +89,12 @@ func TestFigureWithoutFaultsNamesItsRunIfTheVerdictDiffers(t *testing.T) {
 	for observed, namesRun := range map[float64]bool{16: false, 64: true} {
 		set := &result.Set{
 			Objectives: []result.ObjectiveResult{{Metric: metric, Verdict: result.Fail, Observed: observed}},
-			Cause:      &result.Cause{Subject: metric, Run: 3, Faults: []int{}, Without: &result.FiguresWithoutFaults{Statistic: "mean", WithAll: 16, WithoutAny: 15}},
+			Cause: &result.Cause{
+				Subject: metric,
+				Run:     3,
+				Faults:  []int{},
+				Without: &result.FiguresWithoutFaults{Statistic: "mean", WithAll: 16, WithoutAny: 15},
+			},
 		}
 		set.Replications = 6
 		if text := summarizeFaultsLeftOut(set, set.Cause)[0].text; strings.Contains(text, "run 3") != namesRun {
@@ -70,18 +107,36 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 	t.Parallel()
 	lag := func(group string, objective int) result.OtherCause {
 		return result.OtherCause{
-			Metric: "lag.time", Subject: "lag.time{group=" + group + "}", Kind: "processing", Why: group + " is slow", Objective: objective,
+			Metric:    "lag.time",
+			Subject:   "lag.time{group=" + group + "}",
+			Kind:      "processing",
+			Why:       group + " is slow",
+			Objective: objective,
 		}
 	}
 	fixed, untested := lag("a", 2), lag("b", 3)
 	fixed.Faults = []int{}
 	fixed.Without = &result.FiguresWithoutFaults{Statistic: "max", WithAll: 44, WithoutAny: 42}
-	fixed.Cures = []result.Fix{{Setting: "add a consumer", Improvement: "less lag", TradeOff: "a pod", Overrides: []string{"x=2"}, StepNumber: 1}}
+	fixed.Cures = []result.Fix{
+		{
+			Setting:     "add a consumer",
+			Improvement: "less lag",
+			TradeOff:    "a pod",
+			Overrides:   []string{"x=2"},
+			StepNumber:  1,
+		},
+	}
 	untested.NoFix = &result.NoFix{Untried: 3}
 	set := &result.Set{
-		Objectives: []result.ObjectiveResult{{Expression: "p99(produce.latency) < 5 ms", Verdict: result.Inconclusive}, {}, {}},
+		Objectives: []result.ObjectiveResult{
+			{Expression: "p99(produce.latency) < 5 ms", Verdict: result.Inconclusive}, {}, {},
+		},
 		Cause: &result.Cause{
-			Metric: "produce.latency", Why: "writes wait", Objective: 1, Faults: []int{1}, Others: []result.OtherCause{fixed, untested},
+			Metric:    "produce.latency",
+			Why:       "writes wait",
+			Objective: 1,
+			Faults:    []int{1},
+			Others:    []result.OtherCause{fixed, untested},
 		},
 	}
 	set.About.Faults = []result.Fault{{}}

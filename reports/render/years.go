@@ -21,7 +21,8 @@ const acksZeroNote = "the yearly model does not count records that are lost with
 // describeYearlyPeriod returns "per year" or a phrase such as "in 10 years".
 func describeYearlyPeriod(set *result.Set) string {
 	years := set.Years.Span
-	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole { // Round to whole years, because a year may be given as 8,760 or 8,766 hours.
+	// Round to whole years, because a year may be given as 8,760 or 8,766 hours.
+	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole {
 		years = whole
 	}
 	if years == 1 {
@@ -83,7 +84,13 @@ func yearlyLossFinding(set *result.Set) finding {
 			metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 			metricname.LossProbability,
 		},
-		figures: []keyFigure{{label: "Acknowledged records lost", value: format.ApproximateQuantity(mean, "records"), note: "on average, " + period}},
+		figures: []keyFigure{
+			{
+				label: "Acknowledged records lost",
+				value: format.ApproximateQuantity(mean, "records"),
+				note:  "on average, " + period,
+			},
+		},
 	}
 	switch {
 	case probability >= 0.5:
@@ -92,7 +99,9 @@ func yearlyLossFinding(set *result.Set) finding {
 	case probability > 0:
 		f.clause = "the chance of losing acknowledged records is " + format.Probability(probability) + " " + period
 		f.style = styleWarning
-		f.figures = append(f.figures, keyFigure{label: "Chance of any loss", value: format.Probability(probability), note: period})
+		f.figures = append(f.figures, keyFigure{
+			label: "Chance of any loss", value: format.Probability(probability), note: period,
+		})
 	case hasAcksZeroProducers:
 		f.clause = f.clause + ", but " + acksZeroNote
 		f.style = styleWarning
@@ -124,14 +133,21 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 func lossByCauseChart(set *result.Set) *plot.Figure {
 	const maxRows = 6
 	period := describeYearlyPeriod(set)
-	chart := plot.BarChart{Title: "Largest causes of lost and rejected records", Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}}}
+	chart := plot.BarChart{
+		Title:   "Largest causes of lost and rejected records",
+		Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}},
+	}
 	for _, p := range set.Years.Parts {
 		if p.Records <= 0 || len(chart.Rows) == maxRows {
 			continue
 		}
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: describeLossCause(&p)})
-		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: p.Records, Label: format.ApproximateQuantity(p.Records, "records")})
-		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{Value: p.Often, Label: format.ApproximateQuantity(p.Often, "")})
+		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{
+			Value: p.Records, Label: format.ApproximateQuantity(p.Records, "records"),
+		})
+		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{
+			Value: p.Often, Label: format.ApproximateQuantity(p.Often, ""),
+		})
 	}
 	return chart.Figure()
 }
@@ -139,7 +155,12 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 // describeLossCause returns the cause of a loss and how the records are lost, as in "a bad roll-out
 // (buffer full)".
 func describeLossCause(p *result.LossByCause) string {
-	kinds := map[string]string{"lost.acked": "silent loss", "lost.buffer": "buffer full", "lost.expired": "timed out", "lost.client_crash": "producer down"}
+	kinds := map[string]string{
+		"lost.acked":        "silent loss",
+		"lost.buffer":       "buffer full",
+		"lost.expired":      "timed out",
+		"lost.client_crash": "producer down",
+	}
 	return scenario.FailureCauseTitle(p.Cause) + " (" + cmp.Or(kinds[p.Lost], strings.TrimPrefix(p.Lost, "lost.")) + ")"
 }
 
@@ -150,7 +171,8 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	lines := []summaryLine{
 		{label: "Durability", text: describeNinesMetric(set, metricname.DurabilityAckedNines,
-			"acknowledged records") + "; " + describeNinesMetric(set, metricname.DurabilityEndToEndNines, "all records")},
+			"acknowledged records") + "; " +
+			describeNinesMetric(set, metricname.DurabilityEndToEndNines, "all records")},
 		{label: "Lost", text: describeTypicalYearlyLoss(set)},
 		{label: "Monitoring", text: describeDurabilitySeenByProducers(set)},
 	}
@@ -164,12 +186,16 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
 	}
 	if groups := set.Years.UncountedDuplicates; len(groups) > 0 {
-		text := "the duplicates of " + format.List(groups) + ", because the yearly model does not follow exactly-once transactions"
+		text := "the duplicates of " + format.List(groups) +
+			", because the yearly model does not follow exactly-once transactions"
 		lines = append(lines, summaryLine{"Not counted", text, styleWarning})
 	}
 	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
-		interval := result.Interval{Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low)}
-		text := "an average partition is unavailable for " + format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
+		interval := result.Interval{
+			Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low),
+		}
+		text := "an average partition is unavailable for " +
+			format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
 		if format.RoundedQuantity(interval.Low, "s") != format.RoundedQuantity(interval.High, "s") {
 			text += " (" + format.RoundedInterval(interval.Low, interval.High, "s") + ")"
 		}
@@ -205,7 +231,8 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	if p.Mean == 0 {
 		text := "no simulated incident lost an acknowledged record"
 		if p.CI95.High > 0 {
-			text += "; the chance of any loss is below " + format.Probability(p.CI95.High) + " " + describeYearlyPeriod(set)
+			text += "; the chance of any loss is below " + format.Probability(p.CI95.High) + " " +
+				describeYearlyPeriod(set)
 		}
 		return text
 	}
@@ -215,12 +242,14 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		if set.Years.Span < 0.99 {
 			usual = "runs"
 		}
-		return fmt.Sprintf("most %s lose no acknowledged records. The chance of a loss is %s %s, and the long-term average is %s records %s",
+		return fmt.Sprintf("most %s lose no acknowledged records. The chance of a loss is %s %s, "+
+			"and the long-term average is %s records %s",
 			usual, format.Probability(p.Mean), period, format.ApproximateQuantity(m.Mean, "records"), period)
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
-		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set), format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
+		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set),
+		format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
 }
 
 // describeYearlyTruncation describes the acknowledged records that are removed from the log after all
@@ -234,7 +263,8 @@ func describeYearlyTruncation(set *result.Set) string {
 	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero(metricname.RecordsLostAcked),
 		"records") + " records " + describeYearlyPeriod(set)
 	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
-		return "Incidents delete an average of " + mean + " that consumers have already read. These records do not count as lost."
+		return "Incidents delete an average of " + mean +
+			" that consumers have already read. These records do not count as lost."
 	}
 	return "Rare incidents delete old records that consumers have already read. These records do not count as lost. " +
 		"The long-term average is " + mean + ", but most years have no such incident."
@@ -255,7 +285,8 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	}
 	text := "producer error metrics would show no loss"
 	if failed > 0 {
-		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines", format.Number(math.Round(-100*math.Log10(failed/generated))/100))
+		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines",
+			format.Number(math.Round(-100*math.Log10(failed/generated))/100))
 	}
 	if missed >= 1 {
 		text += ". They count only failed sends, not acknowledged records that are lost later"
@@ -271,7 +302,10 @@ func yearlyModelTables(set *result.Set) []*table {
 	if y == nil || (hasAcksZeroProducers && !hasAckedProducers) {
 		return nil
 	}
-	byCause := &table{title: "loss by cause", headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
+	byCause := &table{
+		title:   "loss by cause",
+		headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}},
+	}
 	total := 0.0
 	for i := range y.Parts {
 		total += y.Parts[i].Records
@@ -282,13 +316,30 @@ func yearlyModelTables(set *result.Set) []*table {
 		if p.Records == 0 {
 			lost = "< " + format.Number(p.CI95.High)
 		}
-		byCause.rows = append(byCause.rows, tableRow{name: describeLossCause(p), cells: []string{format.RoundedQuantity(p.Often, ""), lost, format.RoundedInterval(p.CI95.Low, p.CI95.High, "records"), formatShareOfLoss(p.Records, total)}})
+		byCause.rows = append(byCause.rows, tableRow{
+			name: describeLossCause(p),
+			cells: []string{
+				format.RoundedQuantity(p.Often, ""),
+				lost,
+				format.RoundedInterval(p.CI95.Low, p.CI95.High, "records"),
+				formatShareOfLoss(p.Records, total),
+			},
+		})
 	}
-	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2}}, hasTwoLineHeaders: true}
+	sensitivity := &table{
+		title: "sensitivity",
+		headers: []columnHeader{
+			{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2},
+		},
+		hasTwoLineHeaders: true,
+	}
 	for i := range y.Cases {
 		c := &y.Cases[i]
 		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
-			formatNinesEstimate(&c.Acked), format.RoundedInterval(c.Acked.CI95.Low, c.Acked.CI95.High, ""), formatNinesEstimate(&c.EndToEnd), format.Probability(c.AnyLoss),
+			formatNinesEstimate(&c.Acked),
+			format.RoundedInterval(c.Acked.CI95.Low, c.Acked.CI95.High, ""),
+			formatNinesEstimate(&c.EndToEnd),
+			format.Probability(c.AnyLoss),
 		}})
 	}
 	return []*table{byCause, sensitivity}

@@ -17,18 +17,23 @@ import (
 func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.4, High: 0.6}}
-	lines := summarizeYearlyModelResult(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
+	lines := summarizeYearlyModelResult(&result.Set{
+		Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available},
+	})
 	golden.NewMessages(t).Check(t, "available half of the time", labelledLines(lines))
 }
 
 func TestYearlyVerdictStatesWhatIsLeftOut(t *testing.T) {
 	t.Parallel()
 	set := &result.Set{Replications: 1, Years: &result.YearlyResult{
-		Span: 1, UncountedDuplicates: []string{"settle"},
-		Covered: []result.FailureScope{{Failure: result.DiskFailure}}, LeftOut: []result.FailureScope{{Failure: result.RegionLoss}},
+		Span:                1,
+		UncountedDuplicates: []string{"settle"},
+		Covered:             []result.FailureScope{{Failure: result.DiskFailure}},
+		LeftOut:             []result.FailureScope{{Failure: result.RegionLoss}},
 	}}
 	v := resultVerdict(set, yearlyFindings(set))
-	golden.NewMessages(t).Check(t, "disks only", v.headline+"\n"+v.details+"\n"+labelledLines(summarizeYearlyModelResult(set)))
+	golden.NewMessages(t).Check(t, "disks only",
+		v.headline+"\n"+v.details+"\n"+labelledLines(summarizeYearlyModelResult(set)))
 }
 
 func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
@@ -41,7 +46,11 @@ func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
 	} {
 		yearly := &result.Set{
 			Replications: 1, Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}},
-			Years: &result.YearlyResult{Span: 1, Covered: []result.FailureScope{{Failure: result.DiskFailure}}, LeftOut: []result.FailureScope{leftOut}},
+			Years: &result.YearlyResult{
+				Span:    1,
+				Covered: []result.FailureScope{{Failure: result.DiskFailure}},
+				LeftOut: []result.FailureScope{leftOut},
+			},
 		}
 		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
 		set := &result.Set{Yearly: yearly}
@@ -58,7 +67,9 @@ func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
 func TestYearlySummaryOmitsUntestedFixes(t *testing.T) {
 	t.Parallel()
 	for model, want := range map[string]bool{"years": false, "batch": true} {
-		set := &result.Set{Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", TradeOff: "more"}}}}
+		set := &result.Set{
+			Cause: &result.Cause{Why: "it broke", Cures: []result.Fix{{Setting: "another one", TradeOff: "more"}}},
+		}
 		set.Plane = model
 		if got := strings.Contains(summaryText(summarizeRootCause(set)), "another one"); got != want {
 			t.Errorf("%s shows advice: %v", model, got)
@@ -72,7 +83,10 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, settings := range []string{"acks=0", "acks=0 acks=1", "acks=1"} {
-		set := &result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}}}
+		set := &result.Set{
+			Years:   &result.YearlyResult{Span: 1},
+			Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}},
+		}
 		for acks := range strings.FieldsSeq(settings) {
 			set.Guarantees = append(set.Guarantees, result.Guarantee{Kind: "copies", Settings: []string{acks}})
 		}
@@ -107,7 +121,8 @@ func TestYearlyTruncationIsCalledRareIfTypicalYearHasNone(t *testing.T) {
 	} {
 		var runs []*resulttest.RunBuilder
 		for _, n := range counts {
-			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 1e9).WithRecordCount("truncated", n))
+			runs = append(runs,
+				resulttest.NewRunBuilder().WithRecordCount("acked", 1e9).WithRecordCount("truncated", n))
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 		set.Years = &result.YearlyResult{Span: 1}

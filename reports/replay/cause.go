@@ -78,7 +78,8 @@ const (
 func isWorthExtraRuns(spec *scenario.Spec, set *result.Set) bool {
 	isFailed := func(o result.ObjectiveResult) bool { return o.IsMissed() || o.IsBeyondLimit() }
 	losses := slices.Concat(result.LostRecordMetricNames(), explain.UnansweredRequestMetrics())
-	if set.Plane != modelname.Batch || slices.ContainsFunc(set.Objectives, isFailed) || explain.MetricWithLargestMean(set, losses) != "" {
+	if set.Plane != modelname.Batch || slices.ContainsFunc(set.Objectives, isFailed) ||
+		explain.MetricWithLargestMean(set, losses) != "" {
 		return true
 	}
 	if set.MaxOrZero(metricname.RecordsGenerated) <= maxRecordsOfSmallRun {
@@ -96,7 +97,8 @@ func (r *Replayer) measureMissingCauses(ctx context.Context) error {
 		if !set.LacksCausesOfRun(run) {
 			continue
 		}
-		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, run-1)
+		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec,
+			models.Options{Plane: set.Plane, Cache: r.IncidentCache}, run-1)
 		if err != nil {
 			return err
 		}

@@ -51,7 +51,8 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB, keys: {count: 100
 	} {
 		cause := findRootCause(t, text+c.rest, "batch").Results.Cause
 		isSkipped := cause.NoFix != nil && cause.NoFix.IsSkipped
-		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || (isSkipped && len(cause.Steps) > 0) || cause.Why == "" {
+		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || (isSkipped && len(cause.Steps) > 0) ||
+			cause.Why == "" {
 			t.Errorf("%q: got %+v", c.rest, cause)
 		}
 	}
@@ -77,7 +78,12 @@ faults: [{at: 12 s, kind: zone_loss, target: zone b}]
 		for _, other := range set.Cause.Others {
 			got = append(got, other.Subject)
 		}
-		want := []string{"records.lost.client_crash{topic=clicks}", "produce.stall{topic=clicks}", "records.duplicated.consumed{group=g}", "lag.time{group=g}"}
+		want := []string{
+			"records.lost.client_crash{topic=clicks}",
+			"produce.stall{topic=clicks}",
+			"records.duplicated.consumed{group=g}",
+			"lag.time{group=g}",
+		}
 		if !slices.Equal(got, want) || !slices.Equal(set.Cause.Faults, []int{1}) || len(set.Cause.Ways) == 0 ||
 			len(set.Waits) != 2 {
 			t.Errorf("%s model: the subjects are %v, with the faults %v, the ways %v and %d waits",
@@ -100,7 +106,8 @@ faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 `, "batch")
 	for i, seconds := range explain.ValuesByRun(r.Results, "produce.stall") {
 		text, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1}, 200)
-		for _, figure := range []string{format.Seconds(seconds), format.RoundedSeconds(seconds)} { // The timeline and the cause.
+		// The timeline and the cause.
+		for _, figure := range []string{format.Seconds(seconds), format.RoundedSeconds(seconds)} {
 			if err != nil || !strings.Contains(string(text), " "+figure+" ") {
 				t.Errorf("run %d stalled for %s (%v):\n%s", i+1, figure, err, text)
 			}
@@ -156,7 +163,8 @@ objectives: [max(records.generated) < 5, max(lag.time) < 15 s, p90(lag.time) < 1
 	if c.Objective != 1 || c.NoFix == nil || len(c.Others) < 2 {
 		t.Fatalf("got %+v, want no fix for the first objective, and two other causes", c)
 	}
-	if o := &c.Others[0]; o.Objective != 2 || len(o.Cures) == 0 || o.Cures[0].Effect.FailsObjective || o.Faults == nil || len(o.Faults) > 0 {
+	if o := &c.Others[0]; o.Objective != 2 || len(o.Cures) == 0 || o.Cures[0].Effect.FailsObjective ||
+		o.Faults == nil || len(o.Faults) > 0 {
 		t.Errorf("got %+v, want a fix, and no fault that matters", o)
 	}
 	if o := &c.Others[1]; o.Objective != 3 || o.Cures != nil || o.NoFix != nil || o.Without == nil {

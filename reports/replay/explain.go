@@ -77,7 +77,8 @@ func (r *Replayer) fixesOf(set *result.Set, subject *result.Subject) []result.Fi
 		}
 	}
 	return slices.Concat(tested, slices.DeleteFunc(fixes.Suggest(r.Spec, set, subject), func(f result.Fix) bool {
-		return len(f.Overrides) > 0 && slices.ContainsFunc(tested, func(t result.Fix) bool { return setsSamePath(&t, f.Overrides[0]) })
+		return len(f.Overrides) > 0 &&
+			slices.ContainsFunc(tested, func(t result.Fix) bool { return setsSamePath(&t, f.Overrides[0]) })
 	}))
 }
 
@@ -118,9 +119,16 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 }
 
 // writeUnexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.
-func (r *Replayer) writeUnexplainedMetricHints(text *bytes.Buffer, explained []result.Subject, set *result.Set, skippedRuns int) {
+func (r *Replayer) writeUnexplainedMetricHints(
+	text *bytes.Buffer,
+	explained []result.Subject,
+	set *result.Set,
+	skippedRuns int,
+) {
 	for _, metric := range slices.Concat(explain.LossMetrics(), explain.DuplicateMetrics()) {
-		isExplained := slices.ContainsFunc(explained, func(s result.Subject) bool { return baseName(s.Metric) == metric })
+		isExplained := slices.ContainsFunc(explained, func(s result.Subject) bool {
+			return baseName(s.Metric) == metric
+		})
 		if n := slices.IndexFunc(explain.ValuesByRun(set, metric), func(v float64) bool { return v > 0 }); n >= 0 &&
 			!isExplained {
 			fmt.Fprintf(text, "\n%s also occurred, first in run %d. Use --explain=%s to see why.\n",

@@ -38,14 +38,16 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	if set.Plane == modelname.Flow {
 		shareOfScene /= 1 + maxIncidentScenes
 	}
-	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec,
+		models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
 	if err != nil || (n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n]) {
 		return err
 	}
 	title := fmt.Sprintf("Run %d of %d", n+1, set.Replications)
 	note := ""
 	if set.Plane == modelname.Flow {
-		note = "The flow model works with rates, so buffers and the times of losses are estimates, and lag omits records in transit."
+		note = "The flow model works with rates, so buffers and the times of losses are estimates, " +
+			"and lag omits records in transit."
 	}
 	if len(run.Incidents) > maxIncidentScenes {
 		note += fmt.Sprintf(" The %d worst of %d incidents can be opened.", maxIncidentScenes, len(run.Incidents))
@@ -81,7 +83,9 @@ func runToPlay(spec *scenario.Spec, set *result.Set) int {
 
 // recordYearlyPlayback records a typical incident of the kind that contributes most to loss or stalls.
 func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
-	for _, group := range withFailedObjectivesFirst(r.Results, [][]string{explain.LossMetrics(), {metricname.ProduceStall}}) {
+	for _, group := range withFailedObjectivesFirst(r.Results, [][]string{
+		explain.LossMetrics(), {metricname.ProduceStall},
+	}) {
 		metric := explain.MetricWithLargestMean(r.Results, group)
 		if metric == "" || r.yearlyIncidents == nil {
 			continue
@@ -93,7 +97,9 @@ func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
 		if incident != nil {
 			incident.IsSample = true
 			note := fmt.Sprintf("The main cause of %s is “%s”.", metric, kind.Description)
-			r.Results.Replay = &playback.Replay{Main: scenes.Build(incident, &r.Results.About, "A typical incident", note)}
+			r.Results.Replay = &playback.Replay{
+				Main: scenes.Build(incident, &r.Results.About, "A typical incident", note),
+			}
 			break
 		}
 	}

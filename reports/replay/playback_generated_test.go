@@ -27,7 +27,9 @@ func TestReplaysOfGeneratedScenariosShowTheirLosses(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {
 				text := catalog.RandomScenario(target, seed).YAMLText
 				t.Log(text)
-				spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(catalog.Files)})
+				spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{
+					ReadFile: parse.ReadFiles(catalog.Files),
+				})
 				if spec == nil {
 					t.Fatal(problems)
 				}

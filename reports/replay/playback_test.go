@@ -87,19 +87,25 @@ func TestReplayShowsFailoverInBothModels(t *testing.T) {
 			checkEvent(t, s, "moved the leadership of t-0", 17_000, 20_200)
 			checkEvent(t, s, "Consumer 1 of g stopped", 50_000, 50_000)
 			old := p.Leader.At(0)
-			replica := p.Replicas[slices.IndexFunc(p.Replicas, func(r playback.Replica) bool { return int64(r.Broker) == old })]
-			if p.Leader.At(16_000) != old || p.Leader.At(21_000) == old || replica.State.At(21_000) != playback.OutOfSync || replica.State.Last() != playback.InSync {
+			replica := p.Replicas[slices.IndexFunc(p.Replicas, func(r playback.Replica) bool {
+				return int64(r.Broker) == old
+			})]
+			if p.Leader.At(16_000) != old || p.Leader.At(21_000) == old ||
+				replica.State.At(21_000) != playback.OutOfSync || replica.State.Last() != playback.InSync {
 				t.Errorf("leader %v, old leader's replica %v", p.Leader, replica.State)
 			}
 			state := s.Nodes[old-1].State
-			if state.At(9_999) != playback.Running || state.At(24_999) != playback.Down || state.Last() != playback.Running {
+			if state.At(9_999) != playback.Running || state.At(24_999) != playback.Down ||
+				state.Last() != playback.Running {
 				t.Errorf("old leader's state %v", state)
 			}
 			// Each value is 50 records/s times 6 or 10 s. The margin is 4 standard deviations of a Poisson
 			// count of 500, and the 20 records between two samples.
 			for name, x := range map[string][2]int64{
-				"buffer": {s.Producers[0].Buffered.At(16_000), 300}, "high watermark": {p.HighWatermark.At(16_000), 500},
-				"group lag": {s.Groups[0].Lag.At(56_000), 300}, "consumer lag": {s.Groups[0].Members[0].Lag.At(56_000), 300},
+				"buffer":         {s.Producers[0].Buffered.At(16_000), 300},
+				"high watermark": {p.HighWatermark.At(16_000), 500},
+				"group lag":      {s.Groups[0].Lag.At(56_000), 300},
+				"consumer lag":   {s.Groups[0].Members[0].Lag.At(56_000), 300},
 			} {
 				if max(x[0]-x[1], x[1]-x[0]) > 110 {
 					t.Errorf("the %s is %d, want about %d", name, x[0], x[1])
@@ -123,12 +129,24 @@ func TestRecordsAreShownAsLostWhenTheyAreLost(t *testing.T) {
 		name, model, config, faults, event string
 		from, to                           playback.Millis
 	}{
-		{"a replaced leader resumes", "batch", "acks: 1", "{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}", "silently lost", 22_000, 23_000},
-		{"a follower takes over", "batch", "acks: 1", "{at: 8 s, kind: partition, between: [[broker 1, broker 2], [broker 3]], duration: 3 s}, " +
-			"{at: 8 s, kind: partition, between: [[broker 1], [broker 2]], duration: 3 s}, " + crash, "silently lost", 17_000, 20_200},
+		{
+			"a replaced leader resumes", "batch", "acks: 1",
+			"{at: 10 s, kind: broker_pause, target: leader of t-0, duration: 12 s}", "silently lost", 22_000, 23_000,
+		},
+		{
+			"a follower takes over", "batch", "acks: 1",
+			"{at: 8 s, kind: partition, between: [[broker 1, broker 2], [broker 3]], duration: 3 s}, " +
+				"{at: 8 s, kind: partition, between: [[broker 1], [broker 2]], duration: 3 s}, " + crash,
+			"silently lost",
+			17_000, 20_200,
+		},
 		{"the delivery timeout expires", "batch", timeout, crash, "gave up", 13_900, 15_000},
 		{"the delivery timeout expires", "flow", timeout, crash, "gave up", 13_900, 15_000},
-		{"the producer dies", "batch", "acks: all", crash + ", {at: 15 s, kind: producer_crash, target: producer p, duration: 1 s}", "with a producer", 15_000, 16_000},
+		{
+			"the producer dies", "batch", "acks: all",
+			crash + ", {at: 15 s, kind: producer_crash, target: producer p, duration: 1 s}", "with a producer", 15_000,
+			16_000,
+		},
 	} {
 		t.Run(c.name+"/"+c.model, func(t *testing.T) {
 			t.Parallel()
@@ -156,8 +174,10 @@ faults:
 	hasBroker := slices.ContainsFunc(s.Nodes, func(n playback.Node) bool { return n.ID == 57 })
 	hasConsumer := slices.ContainsFunc(s.Groups[0].Members, func(m playback.Member) bool { return m.Number == 93 })
 	hasOtherLeader := slices.ContainsFunc(s.Partitions, func(p playback.Partition) bool { return p.Leader.At(0) != 57 })
-	if !hasBroker || !hasConsumer || hasOtherLeader || !strings.Contains(s.Note, "12 of 60 brokers, 12 of 1,200 partitions and 12 of 100 consumers") {
-		t.Errorf("failed broker: %t, failed consumer: %t, partitions of other leaders: %t; %s", hasBroker, hasConsumer, hasOtherLeader, s.Note)
+	if !hasBroker || !hasConsumer || hasOtherLeader ||
+		!strings.Contains(s.Note, "12 of 60 brokers, 12 of 1,200 partitions and 12 of 100 consumers") {
+		t.Errorf("failed broker: %t, failed consumer: %t, partitions of other leaders: %t; %s",
+			hasBroker, hasConsumer, hasOtherLeader, s.Note)
 	}
 	if got := s.Totals.UnderReplicated.Peak().Value; got != 1200*3/60 {
 		t.Errorf("%d partitions are under-replicated, want all 60 of the broker", got)
@@ -166,7 +186,8 @@ faults:
 
 func TestReplayIsStoredAndEscaped(t *testing.T) {
 	t.Parallel()
-	set := recordPlayback(t, parseScenario(t, smallScenario("acks: 1", "{at: 10 s, kind: broker_stop, target: broker 1}")), "batch")
+	set := recordPlayback(t,
+		parseScenario(t, smallScenario("acks: 1", "{at: 10 s, kind: broker_stop, target: broker 1}")), "batch")
 	set.Replay.Main.Events[0].Text = "</script><img>"
 	var stored, page, again bytes.Buffer
 	if err := set.WriteJSON(&stored); err != nil {
@@ -176,7 +197,8 @@ func TestReplayIsStoredAndEscaped(t *testing.T) {
 	if err != nil || render.WriteHTML(&page, set) != nil || render.WriteHTML(&again, read) != nil {
 		t.Fatal("cannot read or render the result: ", err)
 	}
-	if page.String() != again.String() || strings.Contains(page.String(), "<img") || !strings.Contains(page.String(), "&lt;img&gt;") {
+	if page.String() != again.String() || strings.Contains(page.String(), "<img") ||
+		!strings.Contains(page.String(), "&lt;img&gt;") {
 		t.Error("the page changes when the result is stored, or does not list the event as text")
 	}
 	for _, damaged := range []string{"[1]", "[5,1,4,2]"} {
@@ -207,7 +229,9 @@ func TestReportsOfShippedScenariosStayBelowThreeMegabytes(t *testing.T) {
 
 func TestReplayShowsLagOfShareGroup(t *testing.T) {
 	t.Parallel()
-	text := strings.Replace(smallScenario("acks: all", ""), "members: 1, processing: {time: 1 ms}", "protocol: share, members: 1, config: {max.poll.records: 10}, processing: {time: 100 ms, distribution: fixed}", 1)
+	text := strings.Replace(smallScenario("acks: all", ""), "members: 1, processing: {time: 1 ms}",
+		"protocol: share, members: 1, config: {max.poll.records: 10}, processing: {time: 100 ms, distribution: fixed}",
+		1)
 	for _, model := range []string{"batch", "flow"} {
 		// The lag grows by 50 - 10 records/s. The margin is 4 standard deviations of 1,500 arrivals, plus
 		// the growth during the flow model's step of up to 3 s.
@@ -228,7 +252,9 @@ topics: [{name: large, partitions: 48, replication_factor: 3}, {name: small, par
 producers: [{name: p, topic: large, rate: 300/s, record_size: 100 B}, {name: q, topic: small, rate: 10/s, record_size: 100 B}]
 consumers: [{group: g, topics: [large], members: 4, processing: {time: 20 ms}, autoscaler: {kind: keda, lag_threshold: 1000, min: 1, max: 48}}]
 faults: [{at: 22 h, kind: zone_loss, target: zone b, duration: 1 min}]`), "flow").Replay.Main
-	if !slices.ContainsFunc(s.Partitions, func(p playback.Partition) bool { return p.Topic == "small" && len(p.BelowMinISR) > 0 }) {
+	if !slices.ContainsFunc(s.Partitions, func(p playback.Partition) bool {
+		return p.Topic == "small" && len(p.BelowMinISR) > 0
+	}) {
 		t.Error("the unavailable topic is not shown")
 	}
 	if !strings.Contains(s.Note, " events") {

@@ -29,8 +29,9 @@ type Replayer struct {
 	IncidentCache *models.Cache // incident simulations that were cached while producing Results
 	SkipSearch    bool          // FindRootCause neither leaves out faults nor searches for fixes
 
-	lastEventLog    *eventlog.Log
-	errTooLarge     error               // of a run that was too large for an event log, after which no other run is tried
+	lastEventLog *eventlog.Log
+	// of a run that was too large for an event log, after which no other run is tried
+	errTooLarge     error
 	yearlyIncidents *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
 }
 
@@ -53,7 +54,8 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	}
 	r.lastEventLog = nil
 	ctx = progress.BeginPhase(ctx, replayPhase)
-	log, replication, err := models.RecordEventLog(ctx, r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	log, replication, err := models.RecordEventLog(ctx, r.Spec,
+		models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
 	if errors.Is(err, batch.ErrEventLogTooLarge) {
 		r.errTooLarge = err
 	}
@@ -61,7 +63,8 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 		return nil, err
 	}
 	if n < len(r.Results.Fingerprints) && replication.Fingerprint != r.Results.Fingerprints[n] {
-		return nil, errors.Join(ErrFingerprintMismatch, bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrFingerprintMismatch))
+		return nil, errors.Join(ErrFingerprintMismatch,
+			bug.Errorf("run %d of %s %v", n+1, r.Spec.Name, ErrFingerprintMismatch))
 	}
 	r.lastEventLog = log
 	return log, nil

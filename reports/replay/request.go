@@ -39,7 +39,9 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 	case "":
 		return nil, nil
 	case SelectWorstMetrics:
-		return [][]string{explain.WindowMetrics(), explain.LossMetrics(), explain.DuplicateMetrics(), {metricname.ProduceStall}}, nil
+		return [][]string{
+			explain.WindowMetrics(), explain.LossMetrics(), explain.DuplicateMetrics(), {metricname.ProduceStall},
+		}, nil
 	}
 	var groups [][]string
 	for name := range strings.SplitSeq(q.MetricNames, ",") { // name: a word of --explain
@@ -70,7 +72,8 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 			metric = "records." + name
 		}
 		if !slices.Contains(explain.ExplainableMetrics(), metric) {
-			return nil, fmt.Errorf("--explain=%s is not recognized; use all, loss, duplicate, stall, lag, requests, autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
+			return nil, fmt.Errorf("--explain=%s is not recognized; use all, loss, duplicate, stall, lag, requests, "+
+				"autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
 		}
 		groups = append(groups, []string{metric})
 	}
@@ -80,12 +83,17 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 // selectSubjects returns, for each requested group of related metrics, the subject of the first metric that
 // occurs in a result. It also returns the groups that do not occur. By default, the causes come first, because
 // the report's summary names them.
-func (q ExplainRequest) selectSubjects(spec *scenario.Spec, set *result.Set) (found []result.Subject, missing [][]string) {
-	q.MetricNames = cmp.Or(q.MetricNames, SelectWorstMetrics) // Without --explain, its default chooses the run to trace.
+func (q ExplainRequest) selectSubjects(
+	spec *scenario.Spec,
+	set *result.Set,
+) (found []result.Subject, missing [][]string) {
+	// Without --explain, its default chooses the run to trace.
+	q.MetricNames = cmp.Or(q.MetricNames, SelectWorstMetrics)
 	groups, _ := q.metricGroups()
 	causes := explain.Subjects(spec, set)
 	for i := range causes {
-		if q.MetricNames == SelectWorstMetrics && (i == 0 || causes[i].Objective >= 0) && !hasSubject(found, causes[i].Metric) {
+		if q.MetricNames == SelectWorstMetrics && (i == 0 || causes[i].Objective >= 0) &&
+			!hasSubject(found, causes[i].Metric) {
 			found = append(found, causes[i])
 		}
 	}
@@ -101,7 +109,12 @@ func (q ExplainRequest) selectSubjects(spec *scenario.Spec, set *result.Set) (fo
 }
 
 // firstSubject returns the subject of the first of some metrics that occurs. It prefers the group or topic of a cause.
-func firstSubject(spec *scenario.Spec, set *result.Set, metrics []string, causes []result.Subject) (result.Subject, bool) {
+func firstSubject(
+	spec *scenario.Spec,
+	set *result.Set,
+	metrics []string,
+	causes []result.Subject,
+) (result.Subject, bool) {
 	for _, metric := range metrics {
 		if i := slices.IndexFunc(causes, func(s result.Subject) bool { return baseName(s.Metric) == metric }); i >= 0 {
 			return causes[i], true

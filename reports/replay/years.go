@@ -101,7 +101,8 @@ func writeIncidentExplanation(text *bytes.Buffer, x *models.RecordedIncident, me
 		metric, x.Cause.Description, format.Number(x.Cause.ExpectedCountPerRun))
 	e := explain.SampledIncident(x.Log, x.Results, metric)
 	if e == nil {
-		_, err := fmt.Fprintln(text, "It did not occur in this incident, because it is rare or takes longer to develop.")
+		_, err := fmt.Fprintln(text,
+			"It did not occur in this incident, because it is rare or takes longer to develop.")
 		return err
 	}
 	return explain.Write(text, e, width)
@@ -112,7 +113,9 @@ func writeIncidentExplanation(text *bytes.Buffer, x *models.RecordedIncident, me
 // incident may make other incidents worse.
 func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
 	set := r.Results
-	groups := [][]string{explain.LossMetrics(), {metricname.ProduceStall}, explain.DuplicateMetrics(), {metricname.LagTime}}
+	groups := [][]string{
+		explain.LossMetrics(), {metricname.ProduceStall}, explain.DuplicateMetrics(), {metricname.LagTime},
+	}
 	for _, group := range withFailedObjectivesFirst(set, groups) {
 		metric := explain.MetricWithLargestMean(set, group)
 		if metric == "" || r.yearlyIncidents == nil || (!failsObjective(set, metric) &&
@@ -135,7 +138,8 @@ func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
 func addYearlyCause(set *result.Set, x *models.RecordedIncident, metric string) {
 	cause := &result.Cause{
 		Metric: metric, Subject: metric, Run: 1, Title: "It did not occur in this incident.",
-		Why: fmt.Sprintf("the main cause of %s is “%s”, but only some of these incidents have that effect", metric, x.Cause.Description),
+		Why: fmt.Sprintf("the main cause of %s is “%s”, but only some of these incidents have that effect",
+			metric, x.Cause.Description),
 	}
 	if e := explain.SampledIncident(x.Log, x.Results, metric); e != nil {
 		cause = e.Cause()

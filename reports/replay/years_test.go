@@ -10,7 +10,9 @@ import (
 
 func TestYearlyExplanationStartsWithLossThatFailsObjective(t *testing.T) {
 	t.Parallel()
-	set := &result.Set{Metrics: []result.Metric{{Name: "records.lost.acked", Mean: 10}, {Name: "records.lost.buffer", Mean: 20}}}
+	set := &result.Set{
+		Metrics: []result.Metric{{Name: "records.lost.acked", Mean: 10}, {Name: "records.lost.buffer", Mean: 20}},
+	}
 	for verdict, want := range map[result.Verdict][][]string{
 		result.Fail: {{"records.lost.acked"}, explain.LossMetrics()},
 		result.Pass: {explain.LossMetrics()},

@@ -79,7 +79,8 @@ func (b *budget) allocate(spec *scenario.Spec, set *result.Set, full *work.Accou
 	reserve := reserveRuns * (full.Own() + minWorkPerRerun) // The size of a result does not raise the budget.
 	b.withReserve = min(b.limit, original+min(max(original, reserve, minReserve), maxAllowance))
 	if spec.IsLarge() && quick != nil {
-		laterRuns := work.Units(min(set.Replications, spec.AffordableRuns()) - 1) // Runs that the user adds take nothing away.
+		// Runs that the user adds take nothing away.
+		laterRuns := work.Units(min(set.Replications, spec.AffordableRuns()) - 1)
 		b.limitTotalWork(set, full.Total()+b.overhead+laterRuns*b.changedCost)
 	}
 }

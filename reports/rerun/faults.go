@@ -19,7 +19,9 @@ func FaultEntries(spec *scenario.Spec) (entries [][]int) {
 		}
 	}
 	if !slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Line <= 0 }) { // --set gives no lines.
-		slices.SortStableFunc(entries, func(a, b []int) int { return cmp.Compare(spec.Faults[a[0]].Line, spec.Faults[b[0]].Line) })
+		slices.SortStableFunc(entries, func(a, b []int) int {
+			return cmp.Compare(spec.Faults[a[0]].Line, spec.Faults[b[0]].Line)
+		})
 	}
 	return entries
 }

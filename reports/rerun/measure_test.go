@@ -32,7 +32,8 @@ objectives:
 		limit, ok := rerun.LimitOf(&c.Spec.Objectives[i])
 		o := &c.Set.Objectives[i]
 		if got := limit.Shortfall(rerun.Run{Set: c.Set}); !ok || got <= limit.Bound != (o.Verdict == result.Pass) {
-			t.Errorf("%s has the verdict %s, but the shortfall %g and the bound %g", o.Expression, o.Verdict, got, limit.Bound)
+			t.Errorf("%s has the verdict %s, but the shortfall %g and the bound %g",
+				o.Expression, o.Verdict, got, limit.Bound)
 		}
 	}
 }

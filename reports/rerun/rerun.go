@@ -78,7 +78,9 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 		}
 		return models.Rerun(ctx, job.Changed, options, job.Run)
 	}
-	return &Rerunner{Simulate: simulate, ParallelFor: parallel.For, spec: spec, set: set, budget: budget{limit: maxWork}}
+	return &Rerunner{
+		Simulate: simulate, ParallelFor: parallel.For, spec: spec, set: set, budget: budget{limit: maxWork},
+	}
 }
 
 // KeepResults makes the Rerunner keep the results of Run, so that repeating a job is free. Each run measures all

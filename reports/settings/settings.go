@@ -27,7 +27,8 @@ type Row struct {
 	ModellingStatus   string   `json:"status"`
 	StatusReason      string   `json:"reason,omitempty"`
 	IsGuess           bool     `json:"guess,omitempty"`
-	KafkaName         string   `json:"kafka_name,omitempty"` // set only if the client library has another name for the setting
+	// set only if the client library has another name for the setting
+	KafkaName string `json:"kafka_name,omitempty"`
 }
 
 // Rows flattens the groups of Kafka settings into one list, with one row per setting.
@@ -37,7 +38,8 @@ func Rows(all []scenario.ComponentSettings) []Row {
 		for _, e := range owner.Settings {
 			row := Row{
 				owner.ComponentPaths, e.OwnName, e.OwnValue, e.SourceLocation, e.DefaultSource,
-				e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), cmp.Or(e.StatusReason, e.Guess.Reason), e.Guess.Path != "", "",
+				e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), cmp.Or(e.StatusReason, e.Guess.Reason),
+				e.Guess.Path != "", "",
 			}
 			if e.Name != e.OwnName {
 				row.KafkaName = e.Name
@@ -58,7 +60,8 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
 					return w == e.Name || w == e.OwnName || (e.IsSize && w == path+"."+e.Name) ||
-						strings.HasPrefix(path+".config."+e.Name+".", w+".") || strings.HasPrefix(path+".config."+e.OwnName+".", w+".")
+						strings.HasPrefix(path+".config."+e.Name+".", w+".") ||
+						strings.HasPrefix(path+".config."+e.OwnName+".", w+".")
 				})
 			})
 			if len(settings) > 0 {
@@ -125,8 +128,11 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 		}
 	}
 	for i, e := range rows {
-		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.OwnName, valueWidth, formatValue(e.OwnValue)), describeOrigin(e), width)
-		if e.StatusReason != "" && (i+1 == len(rows) || rows[i+1].StatusReason != e.StatusReason) { // Print a setting's explanation once, after the last of the adjacent rows that share it.
+		render.WriteHangingIndent(out,
+			fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.OwnName, valueWidth, formatValue(e.OwnValue)), describeOrigin(e),
+			width)
+		// Print a setting's explanation once, after the last of the adjacent rows that share it.
+		if e.StatusReason != "" && (i+1 == len(rows) || rows[i+1].StatusReason != e.StatusReason) {
 			render.WriteHangingIndent(out, "      ", e.StatusReason+".", width)
 		}
 	}

@@ -16,7 +16,9 @@ func (t *tracer) traceServerEvents() {
 	}
 	for i := range t.Fencings {
 		f := &t.Fencings[i]
-		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "session expired", "fencing", eventArg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
+		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "session expired", "fencing", eventArg{
+			name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds()),
+		})
 	}
 	for i := range t.BrokerRegistrationChanges {
 		b := &t.BrokerRegistrationChanges[i]
@@ -35,12 +37,22 @@ func (t *tracer) traceServerEvents() {
 	}
 	for i := range t.Truncations {
 		c := &t.Truncations[i]
-		name := map[eventlog.TruncationReason]string{eventlog.DivergedFromLeader: "truncated", eventlog.UnsyncedDataLost: "unsynced bytes lost", eventlog.DisksLost: "disks lost"}[c.Reason]
-		t.addInstantEvent(t.serverPID(c.Broker), partitionThreadID(c.Partition), c.At, name, "log", eventArg{name: "from offset", value: c.FromOffset}, eventArg{name: "records", value: c.ToOffset - c.FromOffset})
+		name := map[eventlog.TruncationReason]string{
+			eventlog.DivergedFromLeader: "truncated",
+			eventlog.UnsyncedDataLost:   "unsynced bytes lost",
+			eventlog.DisksLost:          "disks lost",
+		}[c.Reason]
+		t.addInstantEvent(t.serverPID(c.Broker), partitionThreadID(c.Partition), c.At, name, "log",
+			eventArg{name: "from offset", value: c.FromOffset}, eventArg{
+				name: "records", value: c.ToOffset - c.FromOffset,
+			})
 	}
 	for i := range t.RetentionDeletions {
 		r := &t.RetentionDeletions[i]
-		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, "deleted by retention", "log", eventArg{name: "from offset", value: r.FromOffset}, eventArg{name: "records", value: r.ToOffset - r.FromOffset})
+		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, "deleted by retention", "log",
+			eventArg{name: "from offset", value: r.FromOffset}, eventArg{
+				name: "records", value: r.ToOffset - r.FromOffset,
+			})
 	}
 	for i := range t.ReplicaRoleChanges {
 		r := &t.ReplicaRoleChanges[i]
@@ -48,7 +60,10 @@ func (t *tracer) traceServerEvents() {
 		if r.IsLeader {
 			name = "leads"
 		}
-		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log", eventArg{name: "leader epoch", value: int64(r.LeaderEpoch)}, eventArg{name: "log end", value: r.LogEndOffset})
+		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log",
+			eventArg{name: "leader epoch", value: int64(r.LeaderEpoch)}, eventArg{
+				name: "log end", value: r.LogEndOffset,
+			})
 	}
 }
 
@@ -112,12 +127,14 @@ func (t *tracer) traceClusterMetadata() {
 		state := t.Partitions[p].InitialState
 		since := time.Duration(0)
 		for _, e := range changes[p] {
-			t.addDurationEvent(pid, partitionThreadID(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
+			t.addDurationEvent(pid, partitionThreadID(int32(p)), since, e.At,
+				t.describePartitionState(int32(p), &state), "metadata")
 			t.tracePartitionChange(int32(p), e)
 			state = e.After
 			since = e.At
 		}
-		t.addDurationEvent(pid, partitionThreadID(int32(p)), since, t.EndTime, t.describePartitionState(int32(p), &state), "metadata")
+		t.addDurationEvent(pid, partitionThreadID(int32(p)), since, t.EndTime,
+			t.describePartitionState(int32(p), &state), "metadata")
 	}
 	for i := range t.ControllerChanges {
 		c := &t.ControllerChanges[i]
@@ -151,7 +168,10 @@ func (t *tracer) describePartitionState(p int32, s *eventlog.PartitionState) str
 // tracePartitionChange adds instant events for a leader election and for ISR changes.
 func (t *tracer) tracePartitionChange(p int32, e *eventlog.PartitionChange) {
 	mark := func(name, category string) {
-		t.addInstantEvent(t.firstPIDs.metadata, partitionThreadID(p), e.At, name, category, eventArg{name: "leader epoch", value: int64(e.After.LeaderEpoch)}, eventArg{name: "ISR", text: t.Partitions[p].FormatReplicaSet(e.After.ISR)})
+		t.addInstantEvent(t.firstPIDs.metadata, partitionThreadID(p), e.At, name, category,
+			eventArg{name: "leader epoch", value: int64(e.After.LeaderEpoch)}, eventArg{
+				name: "ISR", text: t.Partitions[p].FormatReplicaSet(e.After.ISR),
+			})
 	}
 	switch e.ElectionKind {
 	case eventlog.CleanElection:

@@ -126,12 +126,15 @@ func (t *tracer) appendProcessAndThreadNames(line []byte) []byte {
 		if k.pid != last {
 			last = k.pid
 			comma()
-			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_name","args":{"name":%s}}`, k.pid, quoteJSON(t.processName(k.pid)))
+			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_name","args":{"name":%s}}`,
+				k.pid, quoteJSON(t.processName(k.pid)))
 			comma()
-			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_sort_index","args":{"sort_index":%d}}`, k.pid, k.pid)
+			line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":0,"name":"process_sort_index","args":{"sort_index":%d}}`,
+				k.pid, k.pid)
 		}
 		comma()
-		line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":%d,"name":"thread_name","args":{"name":%s}}`, k.pid, k.tid, quoteJSON(t.threadName(k.pid, k.tid)))
+		line = fmt.Appendf(line, `{"ph":"M","pid":%d,"tid":%d,"name":"thread_name","args":{"name":%s}}`,
+			k.pid, k.tid, quoteJSON(t.threadName(k.pid, k.tid)))
 	}
 	return line
 }

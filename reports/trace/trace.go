@@ -28,7 +28,8 @@ type TooLargeError struct{ EventCount, Limit int }
 
 // Error describes the problem and suggests how to get a smaller trace.
 func (e *TooLargeError) Error() string {
-	return fmt.Sprintf("the trace would have %s events, but browsers cannot load more than %s; shorten the run, as in --set duration=20s, or lower its rates",
+	return fmt.Sprintf("the trace would have %s events, but browsers cannot load more than %s; shorten the run, "+
+		"as in --set duration=20s, or lower its rates",
 		format.Number(float64(e.EventCount)), format.Number(float64(e.Limit)))
 }
 
@@ -36,7 +37,8 @@ func (e *TooLargeError) Error() string {
 type event struct {
 	at       time.Duration
 	duration time.Duration // length of a duration event (phase 'X'); unused for other event types
-	phase    byte          // event type: 'X' duration, 'i' instant, 's' and 'f' ends of a flow arrow, 'b' and 'e' ends of an async span
+	// event type: 'X' duration, 'i' instant, 's' and 'f' ends of a flow arrow, 'b' and 'e' ends of an async span
+	phase    byte
 	pid, tid int32
 	id       int64 // ID shared by the begin and end events of a flow arrow or of an asynchronous span
 	name     string
@@ -115,8 +117,8 @@ const (
 // partitionThreadID returns the trace thread ID of partition p.
 func partitionThreadID(p int32) int32 { return firstPartitionThreadID + p }
 
-// controllersThreadID returns the trace thread ID of a cluster's controllers. Those of all clusters but the first follow
-// the threads of the partitions.
+// controllersThreadID returns the trace thread ID of a cluster's controllers. Those of all clusters
+// but the first follow the threads of the partitions.
 func (t *tracer) controllersThreadID(cluster int32) int32 {
 	if cluster == 0 {
 		return lifecycleThreadID
@@ -140,7 +142,9 @@ func (t *tracer) add(e event) {
 
 // addDurationEvent adds an event that lasts from one time to another.
 func (t *tracer) addDurationEvent(pid, tid int32, from, to time.Duration, name, category string, args ...eventArg) {
-	t.add(event{at: from, duration: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args})
+	t.add(event{
+		at: from, duration: to - from, phase: 'X', pid: pid, tid: tid, name: name, category: category, args: args,
+	})
 }
 
 // addInstantEvent adds an event without a duration.
@@ -160,7 +164,9 @@ func (t *tracer) addFlowArrow(from, to flowArrowEndpoint, name string) {
 		return
 	}
 	t.lastFlowArrowID++
-	t.add(event{at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.lastFlowArrowID, name: name, category: name})
+	t.add(event{
+		at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.lastFlowArrowID, name: name, category: name,
+	})
 	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.lastFlowArrowID, name: name, category: name})
 }
 

@@ -89,7 +89,13 @@ func writeAndDecodeTrace(t *testing.T, s *eventlog.Log) []decodedEvent {
 // duration events, and every asynchronous span ends.
 func TestTraceIsWellFormed(t *testing.T) {
 	effort.SkipIfShort(t)
-	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.ByTestMode(0, 2, 5)] {
+	for _, name := range []string{
+		"unclean-election-elr-on",
+		"publish-buffer-full",
+		"member-leaves-cooperative",
+		"combined-leader-kill",
+		"leader-pause-15s",
+	}[:effort.ByTestMode(0, 2, 5)] {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			events := writeAndDecodeTrace(t, recordScenarioEvents(t, name))
@@ -152,7 +158,8 @@ func checkDurationEvents(t *testing.T, events []decodedEvent) {
 		key := thread{e.PID, e.TID}
 		if e.Phase == "X" {
 			if *e.TimestampMicros < end[key]-ns || e.DurationMicros < 0 {
-				t.Fatalf("slice %s at %f begins before the last one of its thread ends, at %f", e.Name, *e.TimestampMicros, end[key])
+				t.Fatalf("slice %s at %f begins before the last one of its thread ends, at %f",
+					e.Name, *e.TimestampMicros, end[key])
 			}
 			end[key] = *e.TimestampMicros + e.DurationMicros
 		}
@@ -176,7 +183,8 @@ func checkDurationEvents(t *testing.T, events []decodedEvent) {
 			n++
 		}
 		next[key] = n
-		if len(list) == 0 || *list[n].TimestampMicros > *e.TimestampMicros || *list[n].TimestampMicros+list[n].DurationMicros < *e.TimestampMicros-ns {
+		if len(list) == 0 || *list[n].TimestampMicros > *e.TimestampMicros ||
+			*list[n].TimestampMicros+list[n].DurationMicros < *e.TimestampMicros-ns {
 			t.Fatalf("the end of flow %d at %f is in no slice", e.ID, *e.TimestampMicros)
 		}
 	}

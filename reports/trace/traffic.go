@@ -17,11 +17,22 @@ func (t *tracer) traceProducers() {
 		if !begun[s.Batch] {
 			begun[s.Batch] = true
 			t.add(event{
-				at: s.At, phase: 'b', pid: pid, tid: partitionThreadID(b.Partition), id: int64(s.Batch), name: "batch", category: "batch",
-				args: []eventArg{{name: "partition", text: t.Partitions[b.Partition].Name}, {name: "records", value: int64(b.RecordCount)}, {name: "bytes", value: int64(b.Bytes)}},
+				at:       s.At,
+				phase:    'b',
+				pid:      pid,
+				tid:      partitionThreadID(b.Partition),
+				id:       int64(s.Batch),
+				name:     "batch",
+				category: "batch",
+				args: []eventArg{
+					{name: "partition", text: t.Partitions[b.Partition].Name},
+					{name: "records", value: int64(b.RecordCount)},
+					{name: "bytes", value: int64(b.Bytes)},
+				},
 			})
 		}
-		t.addDurationEvent(pid, partitionThreadID(b.Partition), s.At, s.At+minTraceEventDuration, fmt.Sprintf("send to broker %d", t.ServerID(s.Broker)), "produce",
+		t.addDurationEvent(pid, partitionThreadID(b.Partition), s.At, s.At+minTraceEventDuration,
+			fmt.Sprintf("send to broker %d", t.ServerID(s.Broker)), "produce",
 			eventArg{name: "batch", value: int64(s.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 	}
 	for i := range t.ProduceResponses {
@@ -30,28 +41,49 @@ func (t *tracer) traceProducers() {
 		if name == "" {
 			name = "acknowledged"
 		}
-		t.addDurationEvent(t.firstPIDs.producer+a.Producer, partitionThreadID(t.Batches[a.Batch].Partition), a.At, a.At+minTraceEventDuration, name, "produce", eventArg{name: "batch", value: int64(a.Batch)})
+		t.addDurationEvent(t.firstPIDs.producer+a.Producer, partitionThreadID(t.Batches[a.Batch].Partition), a.At,
+			a.At+minTraceEventDuration, name, "produce", eventArg{name: "batch", value: int64(a.Batch)})
 	}
 	for i := range t.BatchCompletions {
 		e := &t.BatchCompletions[i]
 		b := &t.Batches[e.Batch]
 		if begun[e.Batch] {
 			begun[e.Batch] = false
-			t.add(event{at: e.At, phase: 'e', pid: t.firstPIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
+			t.add(event{
+				at:       e.At,
+				phase:    'e',
+				pid:      t.firstPIDs.producer + b.Producer,
+				tid:      partitionThreadID(b.Partition),
+				id:       int64(e.Batch),
+				name:     "batch",
+				category: "batch",
+			})
 		}
 		if e.Outcome != eventlog.Acked {
-			t.addInstantEvent(t.firstPIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch failed", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
+			t.addInstantEvent(t.firstPIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch failed",
+				"loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{
+					name: "records", value: int64(b.RecordCount),
+				})
 		}
 	}
 	for id, open := range begun {
 		if open {
 			b := &t.Batches[id]
-			t.add(event{at: t.EndTime, phase: 'e', pid: t.firstPIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(id), name: "batch", category: "batch"})
+			t.add(event{
+				at:       t.EndTime,
+				phase:    'e',
+				pid:      t.firstPIDs.producer + b.Producer,
+				tid:      partitionThreadID(b.Partition),
+				id:       int64(id),
+				name:     "batch",
+				category: "batch",
+			})
 		}
 	}
 	for i := range t.Disconnects {
 		d := &t.Disconnects[i]
-		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, fmt.Sprintf("connection to broker %d closed", t.ServerID(d.Broker)), "produce")
+		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At,
+			fmt.Sprintf("connection to broker %d closed", t.ServerID(d.Broker)), "produce")
 	}
 	for i := range t.DroppedRecords {
 		d := &t.DroppedRecords[i]
@@ -62,7 +94,9 @@ func (t *tracer) traceProducers() {
 		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, name, "loss",
 			eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
 	}
-	t.traceClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.firstPIDs.producer + i, lifecycleThreadID })
+	t.traceClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) {
+		return t.firstPIDs.producer + i, lifecycleThreadID
+	})
 }
 
 // traceClientLifecycles adds an instant event for each lifecycle change of the n clients whose node
@@ -85,9 +119,11 @@ func (t *tracer) traceClientLifecycles(n int, firstNode int32, threadOf func(i i
 // traceLogAppends adds trace events for the log appends of leaders and followers, with flow arrows
 // for the produce and replication requests.
 func (t *tracer) traceLogAppends() {
-	lastSend := make([]int, len(t.Batches)) // For each batch, lastSend holds 1 + the index of its latest send, or 0 if it has not been sent.
+	// For each batch, lastSend holds 1 + the index of its latest send, or 0 if it has not been sent.
+	lastSend := make([]int, len(t.Batches))
 	next := 0
-	logs := make([][]flowArrowEndpoint, len(t.Partitions)) // For each partition, logs holds the trace positions of the leader's appends so far.
+	// For each partition, logs holds the trace positions of the leader's appends so far.
+	logs := make([][]flowArrowEndpoint, len(t.Partitions))
 	baseOffsets := make([][]int64, len(t.Partitions))
 	nextFollowerAppend := 0
 	for i := range t.LeaderAppends {
@@ -103,10 +139,12 @@ func (t *tracer) traceLogAppends() {
 		b := &t.Batches[a.Batch]
 		here := flowArrowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)}
 		t.addDurationEvent(here.pid, here.tid, a.At, a.At+minTraceEventDuration, "append", "produce",
-			eventArg{name: "offset", value: a.BaseOffset}, eventArg{name: "records", value: int64(b.RecordCount)}, eventArg{name: "batch", value: int64(a.Batch)})
+			eventArg{name: "offset", value: a.BaseOffset}, eventArg{name: "records", value: int64(b.RecordCount)},
+			eventArg{name: "batch", value: int64(a.Batch)})
 		if n := lastSend[a.Batch]; n > 0 {
 			s := &t.BatchSends[n-1]
-			t.addFlowArrow(flowArrowEndpoint{s.At, t.firstPIDs.producer + s.Producer, partitionThreadID(b.Partition)}, here, "produce")
+			t.addFlowArrow(flowArrowEndpoint{s.At, t.firstPIDs.producer + s.Producer, partitionThreadID(b.Partition)},
+				here, "produce")
 		}
 		logs[a.Partition] = append(logs[a.Partition], here)
 		baseOffsets[a.Partition] = append(baseOffsets[a.Partition], a.BaseOffset)
@@ -120,9 +158,11 @@ func (t *tracer) traceLogAppends() {
 // the last leader append that the follower replicates.
 func (t *tracer) traceFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowArrowEndpoint, baseOffsets [][]int64) {
 	here := flowArrowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
-	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration, fmt.Sprintf("replicate from broker %d", t.ServerID(k.Leader)), "replicate",
+	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration,
+		fmt.Sprintf("replicate from broker %d", t.ServerID(k.Leader)), "replicate",
 		eventArg{name: "offset", value: k.BaseOffset}, eventArg{name: "records", value: k.EndOffset - k.BaseOffset})
-	from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader))
+	from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset,
+		t.serverPID(k.Leader))
 	if found {
 		t.addFlowArrow(from, here, "replicate")
 	}
@@ -153,13 +193,17 @@ func (t *tracer) traceConsumerGroups() {
 		f := &t.Fetches[i]
 		for next < len(t.LeaderAppends) && t.LeaderAppends[next].At < f.At {
 			a := &t.LeaderAppends[next]
-			logs[a.Partition] = append(logs[a.Partition], flowArrowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)})
+			logs[a.Partition] = append(logs[a.Partition], flowArrowEndpoint{
+				a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition),
+			})
 			bases[a.Partition] = append(bases[a.Partition], a.BaseOffset)
 			next++
 		}
 		pid, tid := t.memberThreadIDs(f.Member, fetchThreadOffset)
-		t.addDurationEvent(pid, tid, f.At, f.At+minTraceEventDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
-			eventArg{name: "offset", value: f.FromOffset}, eventArg{name: "records", value: f.ToOffset - f.FromOffset}, eventArg{name: "broker", value: int64(f.Broker) + 1})
+		t.addDurationEvent(pid, tid, f.At, f.At+minTraceEventDuration, "fetched "+t.Partitions[f.Partition].Name,
+			"fetch",
+			eventArg{name: "offset", value: f.FromOffset}, eventArg{name: "records", value: f.ToOffset - f.FromOffset},
+			eventArg{name: "broker", value: int64(f.Broker) + 1})
 		from, found := lastAppendBelowOffset(logs[f.Partition], bases[f.Partition], f.ToOffset, t.serverPID(f.Broker))
 		if found {
 			t.addFlowArrow(from, flowArrowEndpoint{f.At, pid, tid}, "fetch")
@@ -173,7 +217,10 @@ func (t *tracer) traceConsumerGroups() {
 		if c.Error != "" {
 			name = "commit failed: " + c.Error
 		}
-		t.addInstantEvent(pid, tid, c.At, name, "commit", eventArg{name: "partition", text: t.Partitions[c.Partition].Name}, eventArg{name: "offset", value: c.Offset})
+		t.addInstantEvent(pid, tid, c.At, name, "commit",
+			eventArg{name: "partition", text: t.Partitions[c.Partition].Name}, eventArg{
+				name: "offset", value: c.Offset,
+			})
 	}
 	for i := range t.AssignmentChanges {
 		o := &t.AssignmentChanges[i]
@@ -184,7 +231,9 @@ func (t *tracer) traceConsumerGroups() {
 		}
 		t.addInstantEvent(pid, tid, o.At, name+t.Partitions[o.Partition].Name, "rebalance")
 	}
-	t.traceClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) { return t.memberThreadIDs(i, pollThreadOffset) })
+	t.traceClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) {
+		return t.memberThreadIDs(i, pollThreadOffset)
+	})
 }
 
 // Each consumer has two threads in its group's trace process. These are their offsets from the
@@ -214,12 +263,14 @@ func (t *tracer) traceGroupStates() {
 				continue
 			}
 			if last != nil {
-				t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, s.At, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
+				t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, s.At, last.State,
+					"rebalance", eventArg{name: "generation", value: int64(last.Generation)})
 			}
 			last = s
 		}
 		if last != nil {
-			t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, until, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
+			t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, until, last.State, "rebalance",
+				eventArg{name: "generation", value: int64(last.Generation)})
 		}
 	}
 }
@@ -227,7 +278,8 @@ func (t *tracer) traceGroupStates() {
 // traceConsumerPolls adds a trace event for each period in which a group member's application
 // processes polled records.
 func (t *tracer) traceConsumerPolls() {
-	firstPoll := make([]int, len(t.Members)) // For each member, firstPoll holds 1 + the index of its first unfinished poll, or 0 if there is none.
+	// For each member, firstPoll holds 1 + the index of its first unfinished poll, or 0 if there is none.
+	firstPoll := make([]int, len(t.Members))
 	records := make([]int64, len(t.Members))
 	next := 0
 	end := func(i int32, e eventlog.PollProcessingEnd) {
@@ -235,7 +287,9 @@ func (t *tracer) traceConsumerPolls() {
 			return
 		}
 		pid, tid := t.memberThreadIDs(i, pollThreadOffset)
-		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "processing", "process", eventArg{name: "records", value: records[i]})
+		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "processing", "process", eventArg{
+			name: "records", value: records[i],
+		})
 		firstPoll[i] = 0
 		records[i] = 0
 	}

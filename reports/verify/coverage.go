@@ -64,7 +64,11 @@ func (n nullDistribution) minCoveredValuesToPass(values int, level float64) int 
 // expectedUncoveredFraction is the fraction of values that the intervals are assumed to exclude.
 // Each resample treats randomly chosen simulated runs of one result.Set as the measured
 // repetitions.
-func (s *comparedScenario) sampleNullDistributions(expectedUncoveredFraction float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
+func (s *comparedScenario) sampleNullDistributions(
+	expectedUncoveredFraction float64,
+	resamples int,
+	seed uint64,
+) (all nullDistribution, byMetric map[string]nullDistribution) {
 	all = newNullDistribution(expectedUncoveredFraction, resamples)
 	byMetric = map[string]nullDistribution{}
 	var counted []*metricRowState
@@ -129,7 +133,12 @@ func chooseRandomReplications(chosen, order []int, n int, stream *rng.Stream) []
 // each one among the remaining runs. It returns the number of chosen runs outside the prediction
 // interval, minus the expected number. Each run is expected to be outside with probability
 // expectedUncoveredFraction.
-func (r *metricRowState) excessUncoveredCount(expectedUncoveredFraction float64, set int, chosen []int, stream *rng.Stream) float64 {
+func (r *metricRowState) excessUncoveredCount(
+	expectedUncoveredFraction float64,
+	set int,
+	chosen []int,
+	stream *rng.Stream,
+) float64 {
 	ranks := r.predictedRanks[set]
 	taken := 0
 	for i, c := range chosen {

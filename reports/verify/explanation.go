@@ -32,7 +32,9 @@ func (r *metricRowState) describeValuesOutsideInterval() string {
 	if below+above == 0 {
 		return figures + "; significantly biased to one side"
 	}
-	return fmt.Sprintf("%s; %s, by %s%s", figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1), format.Quantity(maxDistance, r.Unit))
+	return fmt.Sprintf("%s; %s, by %s%s",
+		figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1),
+		format.Quantity(maxDistance, r.Unit))
 }
 
 // describeCountsOutsideInterval describes how many of n repetitions fell below and above the interval.
@@ -81,9 +83,11 @@ func (r *MetricRow) FormatInterval() string {
 func (s *ScenarioResult) explainMissingData() string {
 	switch {
 	case s.MeasuredRuns < minRepetitions:
-		return fmt.Sprintf("%s; at least %d are needed to rule out a one-off disturbance", format.Count(s.MeasuredRuns, "repetition"), minRepetitions)
+		return fmt.Sprintf("%s; at least %d are needed to rule out a one-off disturbance",
+			format.Count(s.MeasuredRuns, "repetition"), minRepetitions)
 	case s.SimulatedRuns < minSimulatedRuns:
-		return fmt.Sprintf("%s; at least %d are needed for a 95 %% interval", format.Count(s.SimulatedRuns, "run"), minSimulatedRuns)
+		return fmt.Sprintf("%s; at least %d are needed for a 95 %% interval",
+			format.Count(s.SimulatedRuns, "run"), minSimulatedRuns)
 	}
 	return "no metric that can vary was both predicted and measured"
 }
@@ -107,7 +111,8 @@ func (s *ScenarioResult) explain() (out []string, failed []int) {
 		}
 	}
 	slices.SortStableFunc(missed, func(a, b *MetricRow) int {
-		return cmp.Or(cmp.Compare(min(b.ValuesOutsideTolerance, 1), min(a.ValuesOutsideTolerance, 1)), cmp.Compare(a.PValue, b.PValue))
+		return cmp.Or(cmp.Compare(min(b.ValuesOutsideTolerance, 1), min(a.ValuesOutsideTolerance, 1)),
+			cmp.Compare(a.PValue, b.PValue))
 	})
 	for _, r := range missed {
 		if r.Verdict == Fail {
@@ -139,13 +144,15 @@ func (v *Verification) explain() []string {
 	ending := "A correct model fails at most 1 in 20 verifications."
 	if v.CoverageGate != nil {
 		least = v.CoverageGate.MinCoveredValues
-		ending = fmt.Sprintf("Only the overall coverage decides the verdict: a model whose intervals cover %s fails %s of verifications.",
+		ending = fmt.Sprintf("Only the overall coverage decides the verdict: a model whose intervals cover %s fails "+
+			"%s of verifications.",
 			format.Percent(v.CoverageGate.MinCoverage), format.Percent(pooledSignificanceLevel))
 	}
 	out := []string{}
 	if p.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("%s of %s lie in their 95 %% prediction interval (%s); fewer than %s would fail.",
-			format.Number(float64(p.ValuesInsideInterval)), format.Count(p.MeasuredValueCount, "measured value"), format.SignificantPercent(float64(p.IntervalCoverage), 2), format.Number(float64(least))))
+			format.Number(float64(p.ValuesInsideInterval)), format.Count(p.MeasuredValueCount, "measured value"),
+			format.SignificantPercent(float64(p.IntervalCoverage), 2), format.Number(float64(least))))
 	}
 	var failed, reasons []string
 	lacking := map[string][]string{} // the scenarios without data, by reason
@@ -163,9 +170,17 @@ func (v *Verification) explain() []string {
 		}
 	}
 	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Fail }); n > 0 {
-		out = append(out, fmt.Sprintf("%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.", format.CountIsOrAre(n, "row")))
+		out = append(
+			out, fmt.Sprintf(
+				"%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.",
+				format.CountIsOrAre(n, "row"),
+			),
+		)
 	}
-	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel }); n > 0 {
+	n := v.countRows(func(r *MetricRow) bool {
+		return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel
+	})
+	if n > 0 {
 		out = append(out, fmt.Sprintf("%s significantly off, but by at most %s, which is within the tolerance.",
 			format.CountIsOrAre(n, "row"), format.Percent(relativeIntervalTolerance)))
 	}
@@ -177,10 +192,12 @@ func (v *Verification) explain() []string {
 	}
 	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("Without the disturbed repetitions, %s of %s are inside (%s).",
-			format.Number(float64(u.ValuesInsideInterval)), format.Number(float64(u.MeasuredValueCount)), format.Percent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
+			format.Number(float64(u.ValuesInsideInterval)), format.Number(float64(u.MeasuredValueCount)),
+			format.Percent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
-		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", format.SignificantPercent(float64(p.RelativeError), 2)))
+		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.",
+			format.SignificantPercent(float64(p.RelativeError), 2)))
 	}
 	return append(out, ending)
 }

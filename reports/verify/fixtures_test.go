@@ -38,16 +38,28 @@ func generateResultSet(t *testing.T, origin result.Origin, seed uint64, n int, f
 
 // newResultSetFromSamples returns a result.Set with the given values, which are indexed by metric
 // name, statistic (such as p50) and run.
-func newResultSetFromSamples(t *testing.T, origin result.Origin, seed uint64, n int, values map[string][][]float64) *result.Set {
+func newResultSetFromSamples(
+	t *testing.T,
+	origin result.Origin,
+	seed uint64,
+	n int,
+	values map[string][][]float64,
+) *result.Set {
 	t.Helper()
-	s := &result.Set{Header: result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed}, Replications: n} // name: made up
+	// name: made up
+	s := &result.Set{
+		Header:       result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed},
+		Replications: n,
+	}
 	for name, columnValues := range values {
 		base, _ := result.SplitMetricName(name)
 		metric, found := scenario.MetricByName(base)
 		if !found {
 			t.Fatalf("no metric %s", name)
 		}
-		m := result.Metric{Name: name, Unit: metric.Unit, Kind: metric.Kind, Mean: math.NaN(), CI95: result.UnknownInterval()}
+		m := result.Metric{
+			Name: name, Unit: metric.Unit, Kind: metric.Kind, Mean: math.NaN(), CI95: result.UnknownInterval(),
+		}
 		for c, column := range comparedStatisticNames(metric.Kind) {
 			m.Samples = append(m.Samples, result.PerRunValues{Name: column, Values: columnValues[c]})
 		}
@@ -88,10 +100,14 @@ func failoverGenerator(sessionTimeout float64) metricGenerator {
 			"under_replicated.time":           {4*failoverTime + 20 + s.Exp()},
 			"produce.availability":            {1 - 4*failoverTime/720},
 			"leader.failover":                 {failoverTime, failoverTime, failoverTime, failoverTime},
-			"produce.latency":                 {latency, latency * (4 + s.Exp()), stall, latency * 3 * (1 + s.Float64())},
-			"delivery.latency":                {2 * latency, latency * (8 + s.Exp()), stall + 0.2*s.Exp(), latency * 5 * (1 + s.Float64())},
-			"lag.records":                     {0, 800 * stall, 1000 * stall, 90 * stall},
-			"network.in":                      {1e6, 1e6, 1e6, 1e6},
+			"produce.latency": {
+				latency, latency * (4 + s.Exp()), stall, latency * 3 * (1 + s.Float64()),
+			},
+			"delivery.latency": {
+				2 * latency, latency * (8 + s.Exp()), stall + 0.2*s.Exp(), latency * 5 * (1 + s.Float64()),
+			},
+			"lag.records": {0, 800 * stall, 1000 * stall, 90 * stall},
+			"network.in":  {1e6, 1e6, 1e6, 1e6},
 		}
 	}
 }

@@ -37,8 +37,16 @@ cluster: {brokers: 3, hardware: `+hardware+"}"), overrides)
 func TestKafka3MeasurementOfEarlierReleaseMatchesAsKafka40(t *testing.T) {
 	for _, c := range []struct{ cluster, topicKeys, hash string }{
 		{`cluster: {brokers: 3, kafka: "3.9"}`, "", "1170b358205b11b8d600afdbed1fda0df9fe98e16fd29ffaa09abd7d829ead97"},
-		{`cluster: {brokers: 3, config: {zookeeper.connect: "z:2181"}}`, "", "250961c73f7dff3fa00c06f11b106ef9973d832f5ef4ae77201d076b73217737"},
-		{`clusters: {eu: {brokers: 3, kafka: "3.8"}, us: {brokers: 3}}`, ", cluster: eu", "2004efd822f68fff9d7e3639e5c3d7e123a988bb81d11d7e34dcbf42e9866cf6"},
+		{
+			`cluster: {brokers: 3, config: {zookeeper.connect: "z:2181"}}`,
+			"",
+			"250961c73f7dff3fa00c06f11b106ef9973d832f5ef4ae77201d076b73217737",
+		},
+		{
+			`clusters: {eu: {brokers: 3, kafka: "3.8"}, us: {brokers: 3}}`,
+			", cluster: eu",
+			"2004efd822f68fff9d7e3639e5c3d7e123a988bb81d11d7e34dcbf42e9866cf6",
+		},
 	} {
 		parse := func(overrides []scenario.Override) *scenario.Spec {
 			spec, _ := scenarios.Parse("s.yaml", []byte(`

@@ -36,7 +36,9 @@ func NewInput(predicted []*result.Set, measured *result.Set) ScenarioInput {
 	in := ScenarioInput{Predicted: predicted, Measured: measured}
 	for _, w := range measured.Warnings {
 		if w.Kind == diag.MeasurementDisturbed {
-			in.DisturbedRepetitions = append(in.DisturbedRepetitions, DisturbedRepetition{Repetition: w.Number, Reason: w.Detail})
+			in.DisturbedRepetitions = append(in.DisturbedRepetitions, DisturbedRepetition{
+				Repetition: w.Number, Reason: w.Detail,
+			})
 		}
 	}
 	return in
@@ -50,7 +52,8 @@ func (in *ScenarioInput) validate() error {
 	}
 	for _, p := range in.Predicted {
 		if p.Scenario != in.Measured.Scenario || p.SpecSHA256 != in.Measured.SpecSHA256 {
-			return fmt.Errorf("the prediction is for %s (spec %.12s) but the measurement is for %s (spec %.12s), so they cannot be compared",
+			return fmt.Errorf("the prediction is for %s (spec %.12s) but the measurement is for %s (spec %.12s), "+
+				"so they cannot be compared",
 				p.Scenario, p.SpecSHA256, in.Measured.Scenario, in.Measured.SpecSHA256)
 		}
 	}

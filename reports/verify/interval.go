@@ -9,14 +9,16 @@ import (
 
 // Confidence and significance levels, and minimum sample sizes. The package comment explains them.
 const (
-	confidenceLevel               = 0.95 // probability with which a prediction interval should contain a measured value
-	alpha                         = 1 - confidenceLevel
-	pooledSignificanceLevel       = 0.03
-	scenarioSignificanceLevel     = 0.01
-	metricSignificanceLevel       = 0.01
-	accuracyGoalSignificanceLevel = 0.05 // significance level for the accuracy goal that intervals cover 95 % (docs/contract.md)
-	minSimulatedRuns              = 39   // fewest simulated runs that can give a 95 % prediction interval: ⌈2/0.05⌉ − 1
-	minRepetitions                = 2    // fewest runs on real Kafka for a verdict, because a single run could be a fluke
+	confidenceLevel           = 0.95 // probability with which a prediction interval should contain a measured value
+	alpha                     = 1 - confidenceLevel
+	pooledSignificanceLevel   = 0.03
+	scenarioSignificanceLevel = 0.01
+	metricSignificanceLevel   = 0.01
+	// significance level for the accuracy goal that intervals cover 95 % (docs/contract.md)
+	accuracyGoalSignificanceLevel = 0.05
+	minSimulatedRuns              = 39 // fewest simulated runs that can give a 95 % prediction interval: ⌈2/0.05⌉ − 1
+	// fewest runs on real Kafka for a verdict, because a single run could be a fluke
+	minRepetitions = 2
 )
 
 // roundingEpsilon keeps a product that should be a whole number from being rounded to the wrong
@@ -44,7 +46,8 @@ func (r *metricRowState) computePredictionInterval() {
 func tailFraction(n float64) (fraction, guaranteed float64) {
 	left := math.Floor(alpha/2*(n+1) + roundingEpsilon)
 	if left < 1 {
-		return 0, max(1-2/(n+1), 0) // Exclude nothing, because with so few samples even the full range covers less than 95 %.
+		// Exclude nothing, because with so few samples even the full range covers less than 95 %.
+		return 0, max(1-2/(n+1), 0)
 	}
 	fraction = left / (n + 1)
 	return fraction, 1 - 2*fraction

@@ -26,11 +26,27 @@ func (s *comparedScenario) lossProbabilityRows() []*metricRowState {
 		observed := sum(measured) / float64(len(measured))
 		low, high := proportionPredictionInterval(int(sum(predicted)), len(predicted), len(measured))
 		r := &metricRowState{baseMetricName: metricname.LossProbability, MetricRow: MetricRow{
-			Metric: name, Statistic: "share", Unit: "ratio", MetricKind: result.Ratio.String(), Verdict: NoData, NotCountedReason: ReasonInformational,
-			PredictedValueCount: len(predicted), PredictedMedian: result.Figure(share), IntervalLow: result.Figure(low), IntervalHigh: result.Figure(high), GuaranteedCoverage: confidenceLevel,
-			Quantiles: []Quantile{}, Measured: []result.Figure{result.Figure(observed)}, MeasuredMedian: result.Figure(observed), MeasuredValueCount: 1,
-			RelativeError: result.Figure(relativeError(share, observed, "ratio")), IntervalScore: result.Figure(intervalScore(low, high, observed)),
-			ReferenceIntervalScore: result.UnknownFigure(), IntervalWidthToSpreadRatio: result.UnknownFigure(), PValue: result.UnknownFigure(), AdjustedPValue: result.UnknownFigure(),
+			Metric:                     name,
+			Statistic:                  "share",
+			Unit:                       "ratio",
+			MetricKind:                 result.Ratio.String(),
+			Verdict:                    NoData,
+			NotCountedReason:           ReasonInformational,
+			PredictedValueCount:        len(predicted),
+			PredictedMedian:            result.Figure(share),
+			IntervalLow:                result.Figure(low),
+			IntervalHigh:               result.Figure(high),
+			GuaranteedCoverage:         confidenceLevel,
+			Quantiles:                  []Quantile{},
+			Measured:                   []result.Figure{result.Figure(observed)},
+			MeasuredMedian:             result.Figure(observed),
+			MeasuredValueCount:         1,
+			RelativeError:              result.Figure(relativeError(share, observed, "ratio")),
+			IntervalScore:              result.Figure(intervalScore(low, high, observed)),
+			ReferenceIntervalScore:     result.UnknownFigure(),
+			IntervalWidthToSpreadRatio: result.UnknownFigure(),
+			PValue:                     result.UnknownFigure(),
+			AdjustedPValue:             result.UnknownFigure(),
 		}}
 		if low <= observed && observed <= high {
 			r.ValuesInsideInterval = 1

@@ -33,7 +33,8 @@ func (r *MetricRow) intervalContains(value float64) bool {
 // because 99.9 % availability means ten times the downtime of 99.99 %. The distance from a bound of
 // zero is infinite, so that one lost record never matches a prediction of no loss.
 func (r *MetricRow) relativeDistanceFromInterval(value float64) float64 {
-	bound := min(max(value, float64(r.IntervalLow)), float64(r.IntervalHigh)) // Clamp value to the prediction interval to find the nearest point inside it.
+	// Clamp value to the prediction interval to find the nearest point inside it.
+	bound := min(max(value, float64(r.IntervalLow)), float64(r.IntervalHigh))
 	if value == bound {
 		return 0
 	}

@@ -33,7 +33,14 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 		{"15.04 s for 15.01 s", "produce.stall", 14.99, 15.01, []float64{15.02, 15.03, 15.04}, Pass},
 		{"14.9 s for 14.99 s", "produce.stall", 14.99, 15.01, []float64{14.9, 14.95, 14.9}, Pass},
 		{"one of three is 2 % longer", "produce.stall", 14.99, 15.01, []float64{15.02, 15.03, 15.32}, Fail},
-		{"a thousandth of the time without writes", "produce.availability", 0.93331, 0.93332, []float64{0.93325, 0.93329, 0.93325}, Pass},
+		{
+			"a thousandth of the time without writes",
+			"produce.availability",
+			0.93331,
+			0.93332,
+			[]float64{0.93325, 0.93329, 0.93325},
+			Pass,
+		},
 		{"three nines for four", "produce.availability", 0.99989, 0.99991, []float64{0.999, 0.9991, 0.999}, Fail},
 		{"a share near 0", "produce.availability", 0.001, 0.0011, []float64{0.0012, 0.0012, 0.0013}, Fail},
 		{"not always for always", "produce.availability", 1, 1, []float64{0.99999, 0.99999, 0.99998}, Fail},
@@ -44,13 +51,16 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.low, c.high)}, map[string][][]float64{c.metric: {c.measured}})
+			v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.low, c.high)},
+				map[string][][]float64{c.metric: {c.measured}})
 			r := findRow(t, v, c.metric)
 			if r.Verdict != c.want {
-				t.Errorf("%s, want %s; %d of %d missed", r.Verdict, c.want, r.ValuesOutsideTolerance, r.MeasuredValueCount)
+				t.Errorf("%s, want %s; %d of %d missed",
+					r.Verdict, c.want, r.ValuesOutsideTolerance, r.MeasuredValueCount)
 			}
 			if r.ValuesInsideInterval != 0 || r.AdjustedPValue > metricSignificanceLevel {
-				t.Errorf("%d covered with P %v, want none with less than %v", r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
+				t.Errorf("%d covered with P %v, want none with less than %v",
+					r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
 			if failed := v.Scenarios[0].Facts().FailedPredictions; (len(failed) == 1) != (c.want == Fail) {
 				t.Errorf("sentences %v of %q are about failures", failed, v.Scenarios[0].Explanation)
@@ -76,9 +86,11 @@ func TestIntervalAllowsForMeasurementResolution(t *testing.T) {
 		{"produce.stall", 0, []float64{0, 1e-9, 1e-9}, 1},
 		{"records.generated", 60_000, []float64{60_001, 59_999, 60_000}, 1},
 	} {
-		v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.predicted, c.predicted)}, map[string][][]float64{c.metric: {c.measured}})
+		v := verifySamples(t, map[string][][]float64{c.metric: evenlySpaced(c.predicted, c.predicted)},
+			map[string][][]float64{c.metric: {c.measured}})
 		if r := findRow(t, v, c.metric); r.ValuesInsideInterval != c.covered {
-			t.Errorf("%s, told as %v: %d of %v are covered, want %d", c.metric, c.predicted, r.ValuesInsideInterval, c.measured, c.covered)
+			t.Errorf("%s, told as %v: %d of %v are covered, want %d",
+				c.metric, c.predicted, r.ValuesInsideInterval, c.measured, c.covered)
 		}
 	}
 }
@@ -88,10 +100,14 @@ func TestIntervalAllowsForMeasurementResolution(t *testing.T) {
 // inside the prediction interval.
 func TestBiasedValuesInsidePredictionIntervalPass(t *testing.T) {
 	t.Parallel()
-	v := verifySamples(t, map[string][][]float64{"produce.stall": evenlySpaced(5, 10)}, map[string][][]float64{"produce.stall": constantSamples(9.82, 10)})
+	v := verifySamples(t, map[string][][]float64{"produce.stall": evenlySpaced(5, 10)}, map[string][][]float64{
+		"produce.stall": constantSamples(9.82, 10),
+	})
 	r := findRow(t, v, "produce.stall")
-	if r.Verdict != Pass || r.ValuesInsideInterval != 10 || r.AdjustedPValue > metricSignificanceLevel || v.Verdict != Pass {
-		t.Errorf("%s with %d covered and P %v, altogether %s", r.Verdict, r.ValuesInsideInterval, r.AdjustedPValue, v.Verdict)
+	if r.Verdict != Pass || r.ValuesInsideInterval != 10 || r.AdjustedPValue > metricSignificanceLevel ||
+		v.Verdict != Pass {
+		t.Errorf("%s with %d covered and P %v, altogether %s",
+			r.Verdict, r.ValuesInsideInterval, r.AdjustedPValue, v.Verdict)
 	}
 	golden.NewMessages(t).Check(t, "explanation", strings.Join(v.Scenarios[0].Explanation, "\n"))
 }

@@ -12,9 +12,14 @@ import (
 // defaults have changed since the measurement, or a 3.x cluster was measured as 4.0, it adds the former
 // values. On success, it updates the scenario hash in measured and appends those values to the overrides
 // listed there. The parse function parses the scenario with overrides and returns nil if it is invalid.
-func MatchOverrides(measured *result.Set, original []scenario.Override, parse func([]scenario.Override) *scenario.Spec) (changes []scenario.Override, found bool) {
+func MatchOverrides(
+	measured *result.Set,
+	original []scenario.Override,
+	parse func([]scenario.Override) *scenario.Spec,
+) (changes []scenario.Override, found bool) {
 	wasMeasured := func(spec *scenario.Spec) bool {
-		return spec != nil && (measured.SpecSHA256 == spec.SHA256 || slices.Contains(spec.FormerHashes(), measured.SpecSHA256))
+		return spec != nil &&
+			(measured.SpecSHA256 == spec.SHA256 || slices.Contains(spec.FormerHashes(), measured.SpecSHA256))
 	}
 	former := [][]scenario.Override{nil}
 	if spec := parse(original); spec != nil {

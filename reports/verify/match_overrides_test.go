@@ -36,9 +36,11 @@ producers: [{name: app, topic: events, rate: 1/s, record_size: 1 KiB, client: fr
 	for name, c := range map[string]struct {
 		measured, want []scenario.Override
 	}{
-		"as it is now":            {original, []scenario.Override{acks}},
-		"with a former default":   {slices.Concat(original, former), slices.Concat([]scenario.Override{acks}, former)},
-		"with something else set": {append(slices.Clip(original), scenario.Override{Path: "duration", Value: "20 s"}), nil},
+		"as it is now":          {original, []scenario.Override{acks}},
+		"with a former default": {slices.Concat(original, former), slices.Concat([]scenario.Override{acks}, former)},
+		"with something else set": {
+			append(slices.Clip(original), scenario.Override{Path: "duration", Value: "20 s"}), nil,
+		},
 	} {
 		set := &result.Set{Header: result.Header{SpecSHA256: parse(c.measured).SHA256}}
 		changes, found := MatchOverrides(set, original, parse)

@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A PathComparison holds the steps in which a path lost or duplicated records, in the prediction and in the measurement.
-// It does not affect the verdict: results store only the means of these counts, which give no prediction interval.
+// A PathComparison holds the steps in which a path lost or duplicated records, in the prediction
+// and in the measurement. It does not affect the verdict: results store only the means of these
+// counts, which give no prediction interval.
 type PathComparison struct {
 	From  string           `json:"from"`  // the producer
 	To    string           `json:"to"`    // the final group
@@ -24,7 +25,8 @@ type StepComparison struct {
 	Duplicated MeanCounts        `json:"duplicated"`
 }
 
-// MeanCounts holds a number of records per simulated run and per repetition. A side that has not counted them is unknown.
+// MeanCounts holds a number of records per simulated run and per repetition. A side that has not
+// counted them is unknown.
 type MeanCounts struct {
 	Predicted result.Figure `json:"predicted"`
 	Measured  result.Figure `json:"measured"`
@@ -44,7 +46,9 @@ func comparePaths(in *ScenarioInput) (paths []PathComparison) {
 		for k := range measured.Steps {
 			step := &measured.Steps[k]
 			lost, duplicated := in.predictedStepCounts(measured, step)
-			path.Steps = append(path.Steps, StepComparison{step.Name, step.Kind, MeanCounts{lost, step.Lost}, MeanCounts{duplicated, step.Duplicated}})
+			path.Steps = append(path.Steps, StepComparison{
+				step.Name, step.Kind, MeanCounts{lost, step.Lost}, MeanCounts{duplicated, step.Duplicated},
+			})
 		}
 		paths = append(paths, path)
 	}
@@ -52,7 +56,10 @@ func comparePaths(in *ScenarioInput) (paths []PathComparison) {
 }
 
 // predictedStepCounts returns the means of a measured step's counts over the runs of all hardware profiles.
-func (in *ScenarioInput) predictedStepCounts(path *result.Path, step *result.PathStep) (lost, duplicated result.Figure) {
+func (in *ScenarioInput) predictedStepCounts(
+	path *result.Path,
+	step *result.PathStep,
+) (lost, duplicated result.Figure) {
 	for _, set := range in.Predicted {
 		if set.Replications == 0 {
 			continue
@@ -89,8 +96,10 @@ func unpredictedStepNotes(paths []PathComparison) (notes []string) {
 		for _, step := range path.Steps {
 			note := func(counts MeanCounts, verb string) {
 				if counts.IsUnpredicted() {
-					notes = append(notes, fmt.Sprintf("On the path from %s to %s, the step %s %s records on real Kafka, but in no simulated run.",
-						path.From, path.To, step.Name, verb))
+					notes = append(notes,
+						fmt.Sprintf("On the path from %s to %s, the step %s %s records on real Kafka, "+
+							"but in no simulated run.",
+							path.From, path.To, step.Name, verb))
 				}
 			}
 			note(step.Lost, "lost")

@@ -10,7 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestStepsOfPathsAreCompared has a model that predicts the number of lost records, but attributes them to the wrong step.
+// TestStepsOfPathsAreCompared has a model that predicts the number of lost records, but attributes
+// them to the wrong step.
 func TestStepsOfPathsAreCompared(t *testing.T) {
 	t.Parallel()
 	newSet := func(origin result.Origin, runs int, lostInTopic, lostInGroup, duplicated result.Figure) *result.Set {

@@ -14,16 +14,18 @@ import (
 // report can be rendered again from a verification file. Numbers are rounded to the precision of a
 // plot.
 type PlotData struct {
-	Description        string               `json:"description"`
-	DurationSeconds    result.Figure        `json:"duration"` // length of the scenario's load, in seconds
-	WarmupSeconds      result.Figure        `json:"warmup"`   // length of the scenario's warm-up, in seconds
-	Faults             []Fault              `json:"faults,omitempty"`
-	Overrides          []string             `json:"overrides,omitempty"`
-	ScenarioText       string               `json:"text"`  // source text of the scenario file
-	SeriesStartSeconds result.Figure        `json:"start"` // time of the first point of each series, in seconds
-	SeriesStepSeconds  result.Figure        `json:"step"`
-	TimeSeries         []SeriesComparison   `json:"time_lines,omitempty"` // time series that exist in both the prediction and the measurement
-	Distributions      []PooledDistribution `json:"pooled,omitempty"`     // distribution metrics that exist in both the prediction and the measurement
+	Description        string        `json:"description"`
+	DurationSeconds    result.Figure `json:"duration"` // length of the scenario's load, in seconds
+	WarmupSeconds      result.Figure `json:"warmup"`   // length of the scenario's warm-up, in seconds
+	Faults             []Fault       `json:"faults,omitempty"`
+	Overrides          []string      `json:"overrides,omitempty"`
+	ScenarioText       string        `json:"text"`  // source text of the scenario file
+	SeriesStartSeconds result.Figure `json:"start"` // time of the first point of each series, in seconds
+	SeriesStepSeconds  result.Figure `json:"step"`
+	// time series that exist in both the prediction and the measurement
+	TimeSeries []SeriesComparison `json:"time_lines,omitempty"`
+	// distribution metrics that exist in both the prediction and the measurement
+	Distributions []PooledDistribution `json:"pooled,omitempty"`
 }
 
 // A Fault is a fault that the scenario schedules at a fixed time.
@@ -65,7 +67,11 @@ type PooledDistribution struct {
 // About returns the scenario's description in the form that a result.Set uses.
 func (p *PlotData) About() result.About {
 	a := result.About{
-		Description: p.Description, Text: p.ScenarioText, Overrides: p.Overrides, Duration: secondsToDuration(p.DurationSeconds), Warmup: secondsToDuration(p.WarmupSeconds),
+		Description: p.Description,
+		Text:        p.ScenarioText,
+		Overrides:   p.Overrides,
+		Duration:    secondsToDuration(p.DurationSeconds),
+		Warmup:      secondsToDuration(p.WarmupSeconds),
 	}
 	for _, f := range p.Faults {
 		out := result.Fault{At: secondsToDuration(f.StartSeconds), Until: result.NoEndTime, Words: f.Description}
@@ -106,7 +112,9 @@ func newPlotData(in *ScenarioInput) *PlotData {
 		measured := &in.Measured.Series[i]
 		predicted, found := pooledSeries(in.Predicted, measured.Name, grid)
 		if found && hasValues(measured.Mean) && hasValues(predicted.Mean) {
-			p.TimeSeries = append(p.TimeSeries, SeriesComparison{Name: measured.Name, Predicted: newSeriesWithRange(predicted), Measured: newSeriesWithRange(measured)})
+			p.TimeSeries = append(p.TimeSeries, SeriesComparison{
+				Name: measured.Name, Predicted: newSeriesWithRange(predicted), Measured: newSeriesWithRange(measured),
+			})
 		}
 	}
 	for i := range in.Measured.Metrics {

@@ -20,10 +20,26 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 	header := resulttest.NewExampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 3}
 	header.About = result.About{
-		Description: "A leader dies.", Text: "scenario: x\n", Overrides: []string{"seed=7"}, Duration: 3 * time.Second, Warmup: time.Second,
+		Description: "A leader dies.",
+		Text:        "scenario: x\n",
+		Overrides:   []string{"seed=7"},
+		Duration:    3 * time.Second,
+		Warmup:      time.Second,
 		Faults: []result.Fault{
-			{At: time.Second, Until: 2 * time.Second, Words: "broker crash: broker 1", Kind: scenario.BrokerCrash, Target: "broker 1"},
-			{At: 2 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2", Kind: scenario.DiskLoss, Target: "broker 2"},
+			{
+				At:     time.Second,
+				Until:  2 * time.Second,
+				Words:  "broker crash: broker 1",
+				Kind:   scenario.BrokerCrash,
+				Target: "broker 1",
+			},
+			{
+				At:     2 * time.Second,
+				Until:  result.NoEndTime,
+				Words:  "disk loss: broker 2",
+				Kind:   scenario.DiskLoss,
+				Target: "broker 2",
+			},
 		},
 	}
 	nan := math.NaN()
@@ -32,17 +48,20 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		h.Origin = origin
 		var runs []*resulttest.RunBuilder
 		for range n {
-			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("delivered", 10).WithRecordCount("acked", 10).
-				WithDistribution("produce.latency", latency).WithDistribution("produce.latency{topic=t}", latency).
-				WithSeries("lag.records", lag...).WithSeries("leaderless", nan, nan, nan))
+			runs = append(runs,
+				resulttest.NewRunBuilder().WithRecordCount("delivered", 10).WithRecordCount("acked", 10).
+					WithDistribution("produce.latency", latency).WithDistribution("produce.latency{topic=t}", latency).
+					WithSeries("lag.records", lag...).WithSeries("leaderless", nan, nan, nan))
 		}
 		return resulttest.NewResultSet(t, h, runs...)
 	}
 	in := verify.ScenarioInput{
 		// The predicted mean at the first time point is weighted by the number of runs: (1 +
 		// 3·5)/4. Neither prediction has a value at the last time point.
-		Predicted: []*result.Set{newSet(result.Simulated, 1e6, 1, 1, nan, nan), newSet(result.Simulated, 3e6, 3, 5, 1./3, nan)},
-		Measured:  newSet(result.Measured, 2e6, 2, 4, 2, 1),
+		Predicted: []*result.Set{
+			newSet(result.Simulated, 1e6, 1, 1, nan, nan), newSet(result.Simulated, 3e6, 3, 5, 1./3, nan),
+		},
+		Measured: newSet(result.Measured, 2e6, 2, 4, 2, 1),
 	}
 	v, err := verify.Compare([]verify.ScenarioInput{in})
 	if err != nil {
@@ -76,11 +95,13 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 	}
 	pooled := &p.Distributions[0]
 	last := len(pooled.QuantileLevels) - 1
-	if pooled.QuantileLevels[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 || pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
+	if pooled.QuantileLevels[last] != 1 || pooled.Low[last] != 0.001 || pooled.High[last] != 0.003 ||
+		pooled.Predicted[last] != 0.002 || pooled.Measured[last] != 0.002 {
 		t.Errorf("pooled: %+v", pooled)
 	}
 	about := p.About()
-	if about.Duration != 3*time.Second || about.Warmup != time.Second || !slices.Equal(about.Faults, header.About.Faults) || about.Text != header.About.Text {
+	if about.Duration != 3*time.Second || about.Warmup != time.Second ||
+		!slices.Equal(about.Faults, header.About.Faults) || about.Text != header.About.Text {
 		t.Errorf("about: %+v", about)
 	}
 }

@@ -14,13 +14,16 @@ import (
 // the working data needed to compute it.
 type metricRowState struct {
 	MetricRow
-	baseMetricName             string      // metric name without labels
-	predictedByHardwareProfile [][]float64 // predicted values, indexed by hardware profile and run; NaN if a run had no value
+	baseMetricName string // metric name without labels
+	// predicted values, indexed by hardware profile and run; NaN if a run had no value
+	predictedByHardwareProfile [][]float64
 	measuredValues             []float64
 	sortedPredictedValues      []float64 // all non-NaN predicted samples, in ascending order
 	predictedRanks             [][]int   // 1-based rank of each predicted sample, ties broken at random; 0 for NaN
-	intraclassCorrelation      float64   // correlation between the ranks of simulated runs that share a hardware profile
-	widthToSpreadRatio         float64   // prediction interval width divided by the measured spread; +Inf if only the spread is 0
+	// correlation between the ranks of simulated runs that share a hardware profile
+	intraclassCorrelation float64
+	// prediction interval width divided by the measured spread; +Inf if only the spread is 0
+	widthToSpreadRatio float64
 }
 
 // comparedStatisticNames returns the statistics, such as p50 or max, on which prediction and
@@ -48,7 +51,9 @@ func buildMetricRows(in *ScenarioInput) ([]*metricRowState, []UnobservedMetric) 
 				continue
 			}
 			for _, column := range comparedStatisticNames(metric.Kind) {
-				rows = append(rows, newMetricRowState(metric, name, column, in, func(set *result.Set) []float64 { return statisticValuesPerRun(set, name, column) }))
+				rows = append(rows, newMetricRowState(metric, name, column, in, func(set *result.Set) []float64 {
+					return statisticValuesPerRun(set, name, column)
+				}))
 			}
 		}
 	}
@@ -74,7 +79,9 @@ func metricNamesWithLabels(in *ScenarioInput, base string) []string {
 // sideWithoutObservations returns which results lack any value of a metric: "predicted", "measured"
 // or "both". It returns "" if both the prediction and the measurement have a value.
 func sideWithoutObservations(in *ScenarioInput, name, column string) string {
-	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool { return hasObservations(s, name, column) })
+	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool {
+		return hasObservations(s, name, column)
+	})
 	switch measured := !hasObservations(in.Measured, name, column); {
 	case predicted && measured:
 		return "both"
@@ -105,11 +112,19 @@ func statisticValuesPerRun(set *result.Set, name, column string) []float64 {
 	return values
 }
 
-// newMetricRowState returns the row of a metric's statistic. valuesPerRun returns the statistic in each run of a result.
-func newMetricRowState(metric scenario.Metric, name, column string, in *ScenarioInput, valuesPerRun func(*result.Set) []float64) *metricRowState {
+// newMetricRowState returns the row of a metric's statistic. valuesPerRun returns the statistic in
+// each run of a result.
+func newMetricRowState(
+	metric scenario.Metric,
+	name, column string,
+	in *ScenarioInput,
+	valuesPerRun func(*result.Set) []float64,
+) *metricRowState {
 	r := &metricRowState{
 		baseMetricName: metric.Name, measuredValues: valuesPerRun(in.Measured),
-		MetricRow: MetricRow{Metric: name, Statistic: column, Unit: metric.Unit, MetricKind: metric.Kind.String(), Verdict: NoData},
+		MetricRow: MetricRow{
+			Metric: name, Statistic: column, Unit: metric.Unit, MetricKind: metric.Kind.String(), Verdict: NoData,
+		},
 	}
 	for _, set := range in.Predicted {
 		r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, valuesPerRun(set))
@@ -185,14 +200,16 @@ func countBelowAndUpTo(sorted []float64, v float64) (below, upTo int) {
 // constantPrediction returns the predicted value and true if every simulated run produced the same
 // value.
 func (r *metricRowState) constantPrediction() (float64, bool) {
-	return r.sortedPredictedValues[0], r.sortedPredictedValues[0] == r.sortedPredictedValues[len(r.sortedPredictedValues)-1]
+	return r.sortedPredictedValues[0],
+		r.sortedPredictedValues[0] == r.sortedPredictedValues[len(r.sortedPredictedValues)-1]
 }
 
 // matchesConstantPrediction reports whether all simulated runs and all measured runs produced one
 // and the same value.
 func (r *metricRowState) matchesConstantPrediction() bool {
 	value, constant := r.constantPrediction()
-	return constant && !slices.ContainsFunc(r.measuredValues, func(v float64) bool { return !math.IsNaN(v) && v != value })
+	return constant &&
+		!slices.ContainsFunc(r.measuredValues, func(v float64) bool { return !math.IsNaN(v) && v != value })
 }
 
 // duplicateTolerance is the relative difference up to which two statistics of one metric count as

@@ -10,9 +10,11 @@ import (
 
 // Accuracy targets for the simulator's predictions (docs/contract.md).
 const (
-	maxRelativeError              = 0.10 // highest relative error of a predicted median that meets the accuracy target
-	maxIntervalWidthToSpreadRatio = 2.0  // highest acceptable ratio of prediction interval width to the spread of measured values
-	zeroMedianErrorScaleSeconds   = 0.05 // denominator for the relative error of a predicted time when the measured median is 0
+	maxRelativeError = 0.10 // highest relative error of a predicted median that meets the accuracy target
+	// highest acceptable ratio of prediction interval width to the spread of measured values
+	maxIntervalWidthToSpreadRatio = 2.0
+	// denominator for the relative error of a predicted time when the measured median is 0
+	zeroMedianErrorScaleSeconds = 0.05
 )
 
 // normalQuantile975 is the 97.5th percentile of the standard normal distribution.

@@ -109,7 +109,8 @@ type metricGroup struct {
 func seriesMetricGroups() []metricGroup {
 	return []metricGroup{
 		{"losses", false, []string{
-			metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostUnconfirmed,
+			metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
+			metricname.RecordsLostUnconfirmed,
 			metricname.RecordsLostClientCrash, metricname.RecordsLostRetention, metricname.RecordsLostSkipped,
 		}},
 		{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
@@ -186,9 +187,16 @@ func (c *SeriesCoverage) add(r *metricRowState, in *ScenarioInput) {
 func (r *metricRowState) misses(scenarioName string, isDelay bool) (all []Miss) {
 	for i, v := range r.measuredValues {
 		m := Miss{
-			Scenario: scenarioName, Repetition: i + 1, Metric: r.Title(), Unit: r.Unit, Measured: v,
-			Median: float64(r.PredictedMedian), Low: float64(r.IntervalLow), High: float64(r.IntervalHigh),
-			IsInside: r.intervalContains(v), IsUnderestimate: isDelay && v > MaxUnderestimate*float64(r.PredictedMedian),
+			Scenario:        scenarioName,
+			Repetition:      i + 1,
+			Metric:          r.Title(),
+			Unit:            r.Unit,
+			Measured:        v,
+			Median:          float64(r.PredictedMedian),
+			Low:             float64(r.IntervalLow),
+			High:            float64(r.IntervalHigh),
+			IsInside:        r.intervalContains(v),
+			IsUnderestimate: isDelay && v > MaxUnderestimate*float64(r.PredictedMedian),
 		}
 		if !math.IsNaN(v) && (!m.IsInside || m.IsUnderestimate) {
 			all = append(all, m)
@@ -209,7 +217,8 @@ func (m *Miss) size() float64 {
 
 // Describe returns the measured value and its prediction, without the scenario's name.
 func (m *Miss) Describe() string {
-	return fmt.Sprintf("%s was %s in repetition %d; predicted %s, median %s", m.Metric, format.Quantity(m.Measured, m.Unit), m.Repetition,
+	return fmt.Sprintf("%s was %s in repetition %d; predicted %s, median %s",
+		m.Metric, format.Quantity(m.Measured, m.Unit), m.Repetition,
 		format.Range(m.Low, m.High, m.Unit), format.Quantity(m.Median, m.Unit))
 }
 

@@ -29,7 +29,11 @@ func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 		for n, want := range map[int]float64{39: 0.95, 100: 1 - 4./101, 199: 0.95} {
 			covered := 0
 			for range trials {
-				r := metricRowState{predictedByHardwareProfile: [][]float64{make([]float64, n)}, sortedPredictedValues: make([]float64, n), MetricRow: MetricRow{PredictedValueCount: n}}
+				r := metricRowState{
+					predictedByHardwareProfile: [][]float64{make([]float64, n)},
+					sortedPredictedValues:      make([]float64, n),
+					MetricRow:                  MetricRow{PredictedValueCount: n},
+				}
 				for i := range r.sortedPredictedValues {
 					r.sortedPredictedValues[i] = dist(&stream)
 				}
@@ -63,7 +67,8 @@ func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
 	for range trials {
 		r := metricRowState{}
 		for range draws {
-			r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, slices.Repeat([]float64{stream.Norm()}, replicationsPerDraw))
+			r.predictedByHardwareProfile = append(r.predictedByHardwareProfile,
+				slices.Repeat([]float64{stream.Norm()}, replicationsPerDraw))
 		}
 		r.sortedPredictedValues = slices.Concat(r.predictedByHardwareProfile...)
 		slices.Sort(r.sortedPredictedValues)
@@ -117,7 +122,9 @@ func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	shared := increasingSamples(1, 200)[0]
 	rare := slices.Repeat([]float64{0}, 200)
 	rare[17] = 3
-	values := map[string][][]float64{"produce.stall": {shared}, "records.phantom": {rare}, "lag.drain": {shared}, "leaderless.time": {shared}}
+	values := map[string][][]float64{
+		"produce.stall": {shared}, "records.phantom": {rare}, "lag.drain": {shared}, "leaderless.time": {shared},
+	}
 	for _, distinct := range []string{"lag.drain", "leaderless.time"} {
 		values[distinct] = [][]float64{slices.Clone(shared)}
 		values[distinct][0][3]++ // Change one value, because a metric that exactly duplicates another is not counted.
@@ -126,7 +133,10 @@ func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	in := ScenarioInput{
 		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 200, values)},
 		Measured: newResultSetFromSamples(t, result.Measured, 1, 3, map[string][][]float64{
-			"produce.stall": {{1, 2, 3}}, "records.phantom": {{0, 0, 0}}, "lag.drain": {{1, 2, 3}}, "leaderless.time": {{1, 2, 3}},
+			"produce.stall":   {{1, 2, 3}},
+			"records.phantom": {{0, 0, 0}},
+			"lag.drain":       {{1, 2, 3}},
+			"leaderless.time": {{1, 2, 3}},
 		}),
 	}
 	s := newComparedScenario(&in, 20_000)
@@ -221,7 +231,14 @@ func TestIntervalScoreRatioGrowsWithIntervalWidth(t *testing.T) {
 	for _, widthFactor := range []float64{1, 3} {
 		var scores, widths []float64
 		for range 500 {
-			r := metricRowState{MetricRow: MetricRow{Unit: "s", IntervalLow: result.Figure(100 - 1.96*20*widthFactor), IntervalHigh: result.Figure(100 + 1.96*20*widthFactor), PredictedMedian: 100}}
+			r := metricRowState{
+				MetricRow: MetricRow{
+					Unit:            "s",
+					IntervalLow:     result.Figure(100 - 1.96*20*widthFactor),
+					IntervalHigh:    result.Figure(100 + 1.96*20*widthFactor),
+					PredictedMedian: 100,
+				},
+			}
 			for range 10 {
 				r.measuredValues = append(r.measuredValues, 100+20*stream.Norm())
 			}
@@ -229,7 +246,8 @@ func TestIntervalScoreRatioGrowsWithIntervalWidth(t *testing.T) {
 			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
 			widths = append(widths, float64(r.IntervalWidthToSpreadRatio))
 		}
-		if got := sum(scores) / 500; !(math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) <= 0.15*widthFactor) {
+		if got := sum(scores) /
+			500; !(math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) <= 0.15*widthFactor) {
 			t.Errorf("%v times as wide scores %.3f", widthFactor, got)
 		}
 		slices.Sort(widths)
@@ -287,10 +305,19 @@ func TestProportionPredictionIntervals(t *testing.T) {
 
 func TestJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	c := syntheticVerification{scenarioCount: 2, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 4, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
+	c := syntheticVerification{
+		scenarioCount:             2,
+		mispredictedScenarioCount: 1,
+		repetitions:               2,
+		hardwareProfileCount:      4,
+		predictionGenerator:       failoverGenerator(6),
+		measurementGenerator:      failoverGenerator(9),
+	}
 	v := c.verify(t, 3)
 	v.Version = "1.2.3"
-	v.Calibration = &Calibration{Profile: "container", Source: "measured here", HardwareProfileCount: 4, Provenance: []string{"a line"}}
+	v.Calibration = &Calibration{
+		Profile: "container", Source: "measured here", HardwareProfileCount: 4, Provenance: []string{"a line"},
+	}
 	v.Environment = &Environment{KafkaVersions: []string{"4.3.1"}, Image: "kafkasim/kafka:4.3.1"}
 	var first, second bytes.Buffer
 	if err := v.WriteJSON(&first); err != nil {

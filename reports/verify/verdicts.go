@@ -42,13 +42,18 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 		}
 	}
 	c.assignRowVerdicts()
-	v.OverallSummary = summarizeCoverageAndErrors(rowsCountedInVerdict(c.scenarios, includeAllRows), c.pooledNullDistribution, pooledSignificanceLevel)
+	v.OverallSummary = summarizeCoverageAndErrors(rowsCountedInVerdict(c.scenarios, includeAllRows),
+		c.pooledNullDistribution, pooledSignificanceLevel)
 	v.OverallSummary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(c.scenarios)
 	v.AccuracyGoals = evaluateAccuracyGoals(&v.OverallSummary)
 	for _, metric := range scenario.Metrics() {
 		if nullDist, observed := c.nullDistributionByMetric[metric.Name]; observed {
-			rows := rowsCountedInVerdict(c.scenarios, func(r *metricRowState) bool { return r.baseMetricName == metric.Name })
-			v.Metrics = append(v.Metrics, MetricSummary{metric.Name, summarizeCoverageAndErrors(rows, nullDist, pooledSignificanceLevel)})
+			rows := rowsCountedInVerdict(c.scenarios, func(r *metricRowState) bool {
+				return r.baseMetricName == metric.Name
+			})
+			v.Metrics = append(v.Metrics, MetricSummary{
+				metric.Name, summarizeCoverageAndErrors(rows, nullDist, pooledSignificanceLevel),
+			})
 		}
 	}
 	v.Scenarios = c.assignScenarioVerdicts()
@@ -61,8 +66,14 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 // DefaultTestParameters returns the significance levels and minimum sample sizes of the tests.
 func DefaultTestParameters() TestParameters {
 	return TestParameters{
-		Confidence: confidenceLevel, PooledSignificanceLevel: pooledSignificanceLevel, ScenarioSignificanceLevel: scenarioSignificanceLevel, MetricSignificanceLevel: metricSignificanceLevel,
-		RelativeIntervalTolerance: relativeIntervalTolerance, ResampleCount: defaultResampleCount, MinRepetitions: minRepetitions, MinReplications: minSimulatedRuns,
+		Confidence:                confidenceLevel,
+		PooledSignificanceLevel:   pooledSignificanceLevel,
+		ScenarioSignificanceLevel: scenarioSignificanceLevel,
+		MetricSignificanceLevel:   metricSignificanceLevel,
+		RelativeIntervalTolerance: relativeIntervalTolerance,
+		ResampleCount:             defaultResampleCount,
+		MinRepetitions:            minRepetitions,
+		MinReplications:           minSimulatedRuns,
 	}
 }
 
@@ -125,7 +136,8 @@ func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
 		o := &out[judged[i]]
 		o.AdjustedPValue = result.Figure(adjusted)
 		o.Verdict = Pass
-		if adjusted <= scenarioSignificanceLevel || slices.ContainsFunc(o.Rows, func(r MetricRow) bool { return r.Verdict == Fail }) {
+		if adjusted <= scenarioSignificanceLevel ||
+			slices.ContainsFunc(o.Rows, func(r MetricRow) bool { return r.Verdict == Fail }) {
 			o.Verdict = Fail
 		}
 	}
@@ -140,18 +152,31 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 	measured := s.input.Measured
 	predicted := s.input.Predicted
 	o := ScenarioResult{
-		Name: measured.Scenario, SpecSHA256: measured.SpecSHA256, Verdict: NoData, AdjustedPValue: result.UnknownFigure(),
-		ModelName: predicted[0].Plane, SimulatedRuns: s.input.totalReplications(), HardwareProfileCount: len(predicted), MeasuredRuns: measured.Replications,
-		Partial:              measured.Partial || slices.ContainsFunc(predicted, func(p *result.Set) bool { return p.Partial }),
-		DisturbedRepetitions: s.input.DisturbedRepetitions, UnobservedMetrics: s.unobservedMetrics, Notes: observationRateMismatchNotes(s.input), Rows: []MetricRow{}, PlotData: newPlotData(s.input),
-		StoredFacts: &ScenarioFacts{}, Paths: comparePaths(s.input),
+		Name:                 measured.Scenario,
+		SpecSHA256:           measured.SpecSHA256,
+		Verdict:              NoData,
+		AdjustedPValue:       result.UnknownFigure(),
+		ModelName:            predicted[0].Plane,
+		SimulatedRuns:        s.input.totalReplications(),
+		HardwareProfileCount: len(predicted),
+		MeasuredRuns:         measured.Replications,
+		Partial: measured.Partial ||
+			slices.ContainsFunc(predicted, func(p *result.Set) bool { return p.Partial }),
+		DisturbedRepetitions: s.input.DisturbedRepetitions,
+		UnobservedMetrics:    s.unobservedMetrics,
+		Notes:                observationRateMismatchNotes(s.input),
+		Rows:                 []MetricRow{},
+		PlotData:             newPlotData(s.input),
+		StoredFacts:          &ScenarioFacts{},
+		Paths:                comparePaths(s.input),
 	}
 	o.Notes = append(o.Notes, unpredictedStepNotes(o.Paths)...)
 	for _, r := range s.rows {
 		o.Rows = append(o.Rows, r.MetricRow)
 	}
 	alone := []*comparedScenario{s}
-	o.Summary = summarizeCoverageAndErrors(rowsCountedInVerdict(alone, includeAllRows), s.coverageNullDistribution, pooledSignificanceLevel)
+	o.Summary = summarizeCoverageAndErrors(rowsCountedInVerdict(alone, includeAllRows), s.coverageNullDistribution,
+		pooledSignificanceLevel)
 	o.Summary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(alone)
 	for _, set := range append([]*result.Set{measured}, predicted...) {
 		for _, w := range set.About.Doubts {
@@ -191,12 +216,16 @@ func (c *comparison) evaluateCoverageGate(minCoverage float64, all Summary, resa
 	nullDist := newNullDistribution(1-minCoverage, resamples)
 	for _, s := range c.scenarios {
 		if s.hasEnoughData() {
-			scenarioDist, _ := s.sampleNullDistributions(nullDist.expectedUncoveredFraction, resamples, s.input.Predicted[0].Seed)
+			scenarioDist, _ := s.sampleNullDistributions(nullDist.expectedUncoveredFraction, resamples,
+				s.input.Predicted[0].Seed)
 			nullDist.add(scenarioDist)
 		}
 	}
 	return &CoverageGate{
-		MinCoverage: minCoverage, PValue: result.Figure(nullDist.pValue(all.MeasuredValueCount, all.MeasuredValueCount-all.ValuesInsideInterval)), MinCoveredValues: nullDist.minCoveredValuesToPass(all.MeasuredValueCount, pooledSignificanceLevel),
+		MinCoverage: minCoverage,
+		PValue: result.Figure(nullDist.pValue(all.MeasuredValueCount,
+			all.MeasuredValueCount-all.ValuesInsideInterval)),
+		MinCoveredValues: nullDist.minCoveredValuesToPass(all.MeasuredValueCount, pooledSignificanceLevel),
 	}
 }
 
@@ -206,7 +235,12 @@ func evaluateAccuracyGoals(s *Summary) []AccuracyGoal {
 	return []AccuracyGoal{
 		{CoverageGoal, accuracyGoalSignificanceLevel, s.PValue, s.PValue > accuracyGoalSignificanceLevel},
 		{ErrorGoal, maxRelativeError, s.RelativeError, s.RelativeError <= maxRelativeError},
-		{WidthGoal, maxIntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio},
+		{
+			WidthGoal,
+			maxIntervalWidthToSpreadRatio,
+			s.IntervalWidthToSpreadRatio,
+			s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio,
+		},
 	}
 }
 

@@ -12,29 +12,35 @@ import (
 // A Verification is the result of comparing predictions with measurements. `kafkasim verify --json`
 // writes it as JSON.
 type Verification struct {
-	Version        string           `json:"version"`           // version of kafkasim that produced the verification
-	Partial        bool             `json:"partial,omitempty"` // true if the verification was interrupted before all scenarios and repetitions finished
-	Verdict        Verdict          `json:"verdict"`
-	Explanation    []string         `json:"words"`          // sentences that explain the verdict
-	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // tests whether enough measured values lie in their prediction intervals; if not nil, it alone decides the verdict
-	TestParameters TestParameters   `json:"method"`
-	OverallSummary Summary          `json:"pooled"`  // interval coverage and prediction errors of all scenarios together
-	AccuracyGoals  []AccuracyGoal   `json:"goals"`   // accuracy targets, and whether these scenarios meet them
-	Metrics        []MetricSummary  `json:"metrics"` // summary of each metric over all scenarios, in the order of the metric catalog
-	Scenarios      []ScenarioResult `json:"scenarios"`
-	Series         *Series          `json:"series,omitempty"` // nil unless the scenarios were generated
-	Calibration    *Calibration     `json:"calibration,omitempty"`
-	Environment    *Environment     `json:"environment,omitempty"`
-	Warnings       []string         `json:"warnings,omitempty"`
+	Version string `json:"version"` // version of kafkasim that produced the verification
+	// true if the verification was interrupted before all scenarios and repetitions finished
+	Partial     bool     `json:"partial,omitempty"`
+	Verdict     Verdict  `json:"verdict"`
+	Explanation []string `json:"words"` // sentences that explain the verdict
+	// tests whether enough measured values lie in their prediction intervals; if not nil, it alone decides the verdict
+	CoverageGate   *CoverageGate  `json:"gate,omitempty"`
+	TestParameters TestParameters `json:"method"`
+	// interval coverage and prediction errors of all scenarios together
+	OverallSummary Summary        `json:"pooled"`
+	AccuracyGoals  []AccuracyGoal `json:"goals"` // accuracy targets, and whether these scenarios meet them
+	// summary of each metric over all scenarios, in the order of the metric catalog
+	Metrics     []MetricSummary  `json:"metrics"`
+	Scenarios   []ScenarioResult `json:"scenarios"`
+	Series      *Series          `json:"series,omitempty"` // nil unless the scenarios were generated
+	Calibration *Calibration     `json:"calibration,omitempty"`
+	Environment *Environment     `json:"environment,omitempty"`
+	Warnings    []string         `json:"warnings,omitempty"`
 }
 
 // A CoverageGate tests whether the prediction intervals of all scenarios together contain a
 // required fraction of the measured values. If a verification has a gate, the gate alone decides
 // the verdict.
 type CoverageGate struct {
-	MinCoverage      float64       `json:"coverage"`      // required fraction of measured values inside their prediction intervals
-	PValue           result.Figure `json:"p_value"`       // p-value of the hypothesis that the required coverage is met
-	MinCoveredValues int           `json:"least_covered"` // number of measured values that must lie inside their prediction intervals to pass
+	// required fraction of measured values inside their prediction intervals
+	MinCoverage float64       `json:"coverage"`
+	PValue      result.Figure `json:"p_value"` // p-value of the hypothesis that the required coverage is met
+	// number of measured values that must lie inside their prediction intervals to pass
+	MinCoveredValues int `json:"least_covered"`
 }
 
 // A Verdict is the outcome of testing a prediction.
@@ -52,14 +58,21 @@ const (
 
 // TestParameters holds the parameters of the statistical tests, which the package comment explains.
 type TestParameters struct {
-	Confidence                float64 `json:"confidence"`         // probability with which a prediction interval should contain a measured value
-	PooledSignificanceLevel   float64 `json:"pooled_level"`       // significance level for the interval coverage of all scenarios together
-	ScenarioSignificanceLevel float64 `json:"scenario_level"`     // family-wise significance level for the coverage of single scenarios
-	MetricSignificanceLevel   float64 `json:"row_level"`          // family-wise significance level for the rank tests of single metrics
-	RelativeIntervalTolerance float64 `json:"margin"`             // how far a value may lie outside its prediction interval, as a fraction of the nearest bound
-	ResampleCount             int     `json:"resamples"`          // number of resamples of the null distribution
-	MinRepetitions            int     `json:"least_repetitions"`  // fewest runs on real Kafka that a scenario needs; with fewer, its verdict is NoData
-	MinReplications           int     `json:"least_replications"` // fewest simulated runs that can give a prediction interval at the confidence level
+	// probability with which a prediction interval should contain a measured value
+	Confidence float64 `json:"confidence"`
+	// significance level for the interval coverage of all scenarios together
+	PooledSignificanceLevel float64 `json:"pooled_level"`
+	// family-wise significance level for the coverage of single scenarios
+	ScenarioSignificanceLevel float64 `json:"scenario_level"`
+	// family-wise significance level for the rank tests of single metrics
+	MetricSignificanceLevel float64 `json:"row_level"`
+	// how far a value may lie outside its prediction interval, as a fraction of the nearest bound
+	RelativeIntervalTolerance float64 `json:"margin"`
+	ResampleCount             int     `json:"resamples"` // number of resamples of the null distribution
+	// fewest runs on real Kafka that a scenario needs; with fewer, its verdict is NoData
+	MinRepetitions int `json:"least_repetitions"`
+	// fewest simulated runs that can give a prediction interval at the confidence level
+	MinReplications int `json:"least_replications"`
 }
 
 // A Summary holds the prediction interval coverage and the prediction errors of the metrics that
@@ -126,34 +139,42 @@ type MetricSummary struct {
 
 // A ScenarioResult is the verification result for one scenario.
 type ScenarioResult struct {
-	Name                 string                `json:"name"`
-	SpecSHA256           string                `json:"spec_sha256"`
-	Verdict              Verdict               `json:"verdict"`
-	Explanation          []string              `json:"words"` // sentences that explain which predictions were wrong, and by how much
-	ModelName            string                `json:"plane"` // name of the model that made the prediction
-	SimulatedRuns        int                   `json:"replications"`
-	HardwareProfileCount int                   `json:"profile_draws"` // number of randomly drawn hardware profiles that were simulated
+	Name       string  `json:"name"`
+	SpecSHA256 string  `json:"spec_sha256"`
+	Verdict    Verdict `json:"verdict"`
+	// sentences that explain which predictions were wrong, and by how much
+	Explanation   []string `json:"words"`
+	ModelName     string   `json:"plane"` // name of the model that made the prediction
+	SimulatedRuns int      `json:"replications"`
+	// number of randomly drawn hardware profiles that were simulated
+	HardwareProfileCount int                   `json:"profile_draws"`
 	MeasuredRuns         int                   `json:"repetitions"`
 	Partial              bool                  `json:"partial,omitempty"`
 	DisturbedRepetitions []DisturbedRepetition `json:"disturbed,omitempty"`
 	Summary              Summary               `json:"summary"`
-	AdjustedPValue       result.Figure         `json:"adjusted_p_value"` // p-value of the interval coverage, Holm-adjusted over scenarios
-	Rows                 []MetricRow           `json:"rows"`
-	Paths                []PathComparison      `json:"paths,omitempty"`
-	UnobservedMetrics    []UnobservedMetric    `json:"not_observed,omitempty"`
-	InputAmbiguities     []string              `json:"doubts,omitempty"`   // ways in which the scenario's input files may have been misread
-	Notes                []string              `json:"notes,omitempty"`    // notes on metrics and steps of paths that occurred far more often on one side
-	Warnings             []string              `json:"warnings,omitempty"` // warnings from the measurement and the prediction
-	PlotData             *PlotData             `json:"picture,omitempty"`  // data for the report's plots; nil in files written by older versions
+	// p-value of the interval coverage, Holm-adjusted over scenarios
+	AdjustedPValue    result.Figure      `json:"adjusted_p_value"`
+	Rows              []MetricRow        `json:"rows"`
+	Paths             []PathComparison   `json:"paths,omitempty"`
+	UnobservedMetrics []UnobservedMetric `json:"not_observed,omitempty"`
+	// ways in which the scenario's input files may have been misread
+	InputAmbiguities []string `json:"doubts,omitempty"`
+	// notes on metrics and steps of paths that occurred far more often on one side
+	Notes []string `json:"notes,omitempty"`
+	// warnings from the measurement and the prediction
+	Warnings []string `json:"warnings,omitempty"`
+	// data for the report's plots; nil in files written by older versions
+	PlotData *PlotData `json:"picture,omitempty"`
 
 	StoredFacts *ScenarioFacts `json:"facts,omitempty"` // nil in files written by older versions; use Facts
 }
 
 // ScenarioFacts records what the sentences of a ScenarioResult state, so that reports need not search them.
 type ScenarioFacts struct {
-	FailedPredictions []int `json:"failed,omitempty"`       // indexes into Explanation of the rows that fail
-	Disturbances      []int `json:"disturbances,omitempty"` // indexes into Warnings of those that DisturbedRepetitions covers
-	HasModelCaveat    bool  `json:"model_caveat,omitempty"` // whether one of InputAmbiguities is a limit of the model
+	FailedPredictions []int `json:"failed,omitempty"` // indexes into Explanation of the rows that fail
+	// indexes into Warnings of those that DisturbedRepetitions covers
+	Disturbances   []int `json:"disturbances,omitempty"`
+	HasModelCaveat bool  `json:"model_caveat,omitempty"` // whether one of InputAmbiguities is a limit of the model
 }
 
 // Facts returns what the scenario's sentences state.
@@ -180,8 +201,9 @@ const (
 // A MetricRow compares the prediction and the measurement of one statistic of a metric, such as the
 // p99 of produce latency. The statistic has one value per run.
 type MetricRow struct {
-	Metric              string  `json:"metric"` // metric name, including labels
-	Statistic           string  `json:"column"` // compared statistic: "p50", "p99", "max", "mean", "share" (fraction of runs) or a plain "value"
+	Metric string `json:"metric"` // metric name, including labels
+	// compared statistic: "p50", "p99", "max", "mean", "share" (fraction of runs) or a plain "value"
+	Statistic           string  `json:"column"`
 	Unit                string  `json:"unit"`
 	MetricKind          string  `json:"kind"`
 	Verdict             Verdict `json:"verdict"`
@@ -189,25 +211,32 @@ type MetricRow struct {
 	NotCountedReason    string  `json:"reason,omitempty"` // why the row does not count towards the verdict
 	PredictedValueCount int     `json:"observed"`         // number of simulated runs in which the metric had a value
 
-	PredictedMedian    result.Figure `json:"predicted_median"`
-	IntervalLow        result.Figure `json:"low"` // lower bound of the prediction interval
-	IntervalHigh       result.Figure `json:"high"`
-	GuaranteedCoverage result.Figure `json:"promised"` // minimum probability that the prediction interval contains the value of one more run
+	PredictedMedian result.Figure `json:"predicted_median"`
+	IntervalLow     result.Figure `json:"low"` // lower bound of the prediction interval
+	IntervalHigh    result.Figure `json:"high"`
+	// minimum probability that the prediction interval contains the value of one more run
+	GuaranteedCoverage result.Figure `json:"promised"`
 	Quantiles          []Quantile    `json:"predicted_quantiles"`
 
-	Measured               []result.Figure `json:"measured"` // value measured in each run on real Kafka; null for a run without a value
-	MeasuredMedian         result.Figure   `json:"measured_median"`
-	MeasuredValueCount     int             `json:"values"` // number of measured values
-	ValuesInsideInterval   int             `json:"covered"`
-	ValuesOutsideTolerance int             `json:"missed"` // number of measured values that lie more than 1 % outside the prediction interval
+	// value measured in each run on real Kafka; null for a run without a value
+	Measured             []result.Figure `json:"measured"`
+	MeasuredMedian       result.Figure   `json:"measured_median"`
+	MeasuredValueCount   int             `json:"values"` // number of measured values
+	ValuesInsideInterval int             `json:"covered"`
+	// number of measured values that lie more than 1 % outside the prediction interval
+	ValuesOutsideTolerance int `json:"missed"`
 
-	RelativeError              result.Figure `json:"relative_error"`
-	IntervalScore              result.Figure `json:"score"`       // mean interval score (Gneiting and Raftery), in the metric's unit
-	ReferenceIntervalScore     result.Figure `json:"reference"`   // interval score of a baseline interval that is built from the measurements alone
-	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"` // prediction interval width divided by the spread of the measured values; null if that is 0
-	PValue                     result.Figure `json:"p_value"`     // p-value of the rank test on the measured values
+	RelativeError result.Figure `json:"relative_error"`
+	// mean interval score (Gneiting and Raftery), in the metric's unit
+	IntervalScore result.Figure `json:"score"`
+	// interval score of a baseline interval that is built from the measurements alone
+	ReferenceIntervalScore result.Figure `json:"reference"`
+	// prediction interval width divided by the spread of the measured values; null if that is 0
+	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"`
+	PValue                     result.Figure `json:"p_value"` // p-value of the rank test on the measured values
 	AdjustedPValue             result.Figure `json:"adjusted_p_value"`
-	Explanation                string        `json:"words,omitempty"` // how the measurement differs from the prediction; "" if they agree
+	// how the measurement differs from the prediction; "" if they agree
+	Explanation string `json:"words,omitempty"`
 }
 
 // A Quantile is the value that a fraction P of the predicted samples does not exceed.
@@ -218,10 +247,13 @@ type Quantile struct {
 
 // A Calibration describes the origin of the hardware profile.
 type Calibration struct {
-	Profile              string   `json:"profile"`              // name of the hardware profile
-	Source               string   `json:"source"`               // origin of the profile, such as "measured here" or a file name
-	HardwareProfileCount int      `json:"draws"`                // number of profiles drawn to represent calibration uncertainty
-	Provenance           []string `json:"provenance,omitempty"` // lines describing the data that the profile was fitted to
+	Profile string `json:"profile"` // name of the hardware profile
+	// origin of the profile, such as "measured here" or a file name
+	Source string `json:"source"`
+	// number of profiles drawn to represent calibration uncertainty
+	HardwareProfileCount int `json:"draws"`
+	// lines describing the data that the profile was fitted to
+	Provenance []string `json:"provenance,omitempty"`
 }
 
 // An Environment describes the software on which the measurement ran.

@@ -57,12 +57,18 @@ func newComparison(inputs []ScenarioInput, resamples int) (*comparison, error) {
 		if err := in.validate(); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.input.Measured.Scenario == in.Measured.Scenario }) {
+		if slices.ContainsFunc(all, func(s *comparedScenario) bool {
+			return s.input.Measured.Scenario == in.Measured.Scenario
+		}) {
 			return nil, fmt.Errorf("scenario %s appears twice", in.Measured.Scenario)
 		}
 		all = append(all, newComparedScenario(in, resamples))
 	}
-	return &comparison{scenarios: all, pooledNullDistribution: newNullDistribution(alpha, resamples), nullDistributionByMetric: map[string]nullDistribution{}}, nil
+	return &comparison{
+		scenarios:                all,
+		pooledNullDistribution:   newNullDistribution(alpha, resamples),
+		nullDistributionByMetric: map[string]nullDistribution{},
+	}, nil
 }
 
 // A comparedScenario holds the intermediate results of comparing one scenario's prediction with its
@@ -148,8 +154,10 @@ func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistributio
 	for _, v := range scores {
 		mean += v
 	}
-	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores))) // The mean is 0/0, which is NaN, if there are no scores.
-	s.RelativeError, s.MedianIntervalScoreRatio, s.IntervalWidthToSpreadRatio = finiteMedian(errors), finiteMedian(scores), finiteMedian(widths)
+	// The mean is 0/0, which is NaN, if there are no scores.
+	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores)))
+	s.RelativeError, s.MedianIntervalScoreRatio, s.IntervalWidthToSpreadRatio = finiteMedian(errors),
+		finiteMedian(scores), finiteMedian(widths)
 	return s
 }
 

@@ -21,7 +21,8 @@ import (
 type syntheticVerification struct {
 	scenarioCount, repetitions, hardwareProfileCount int
 	predictionGenerator, measurementGenerator        metricGenerator
-	mispredictedScenarioCount                        int // number of scenarios whose measurements come from a different generator than their predictions
+	// number of scenarios whose measurements come from a different generator than their predictions
+	mispredictedScenarioCount int
 }
 
 // generateInputs generates the inputs of the n-th verification, with seeds derived from n. The
@@ -36,9 +37,16 @@ func (c *syntheticVerification) generateInputs(t *testing.T, n int) (inputs []Sc
 			measured = c.measurementGenerator
 		}
 		name := fmt.Sprintf("scenario-%d", s)
-		in := ScenarioInput{Measured: withScenarioName(generateResultSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
+		in := ScenarioInput{
+			Measured: withScenarioName(generateResultSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions,
+				measured), name),
+		}
 		for d := range c.hardwareProfileCount {
-			in.Predicted = append(in.Predicted, withScenarioName(generateResultSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.hardwareProfileCount, c.predictionGenerator), name))
+			in.Predicted = append(
+				in.Predicted,
+				withScenarioName(generateResultSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)),
+					400/c.hardwareProfileCount, c.predictionGenerator), name),
+			)
 		}
 		inputs = append(inputs, in)
 	}
@@ -105,11 +113,27 @@ func TestCorrectModelsPassVerification(t *testing.T) {
 		allowed++
 	}
 	for name, c := range map[string]syntheticVerification{
-		"one scenario, two repetitions":      {scenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
-		"one scenario, ten repetitions":      {scenarioCount: 1, repetitions: 10, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
-		"six scenarios, two repetitions":     {scenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
-		"the machine is known to 30 %":       {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(0.3)},
-		"hardly more than the machine's law": {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(3)},
+		"one scenario, two repetitions": {
+			scenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9),
+		},
+		"one scenario, ten repetitions": {
+			scenarioCount: 1, repetitions: 10, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9),
+		},
+		"six scenarios, two repetitions": {
+			scenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9),
+		},
+		"the machine is known to 30 %": {
+			scenarioCount:        1,
+			repetitions:          3,
+			hardwareProfileCount: 40,
+			predictionGenerator:  machineDependentGenerator(0.3),
+		},
+		"hardly more than the machine's law": {
+			scenarioCount:        1,
+			repetitions:          3,
+			hardwareProfileCount: 40,
+			predictionGenerator:  machineDependentGenerator(3),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -128,11 +152,46 @@ func TestWrongModelsFailVerification(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for name, c := range map[string]syntheticVerification{
-		"two repetitions":                        {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
-		"six scenarios":                          {scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
-		"one of six":                             {scenarioCount: 6, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
-		"one of 20, five repetitions":            {scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
-		"the same where latencies are uncertain": {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(0.3), measurementGenerator: failoverGenerator(12)},
+		"two repetitions": {
+			scenarioCount:             1,
+			mispredictedScenarioCount: 1,
+			repetitions:               2,
+			hardwareProfileCount:      1,
+			predictionGenerator:       failoverGenerator(6),
+			measurementGenerator:      failoverGenerator(9),
+		},
+		"six scenarios": {
+			scenarioCount:             6,
+			mispredictedScenarioCount: 6,
+			repetitions:               2,
+			hardwareProfileCount:      1,
+			predictionGenerator:       failoverGenerator(6),
+			measurementGenerator:      failoverGenerator(9),
+		},
+		"one of six": {
+			scenarioCount:             6,
+			mispredictedScenarioCount: 1,
+			repetitions:               2,
+			hardwareProfileCount:      1,
+			predictionGenerator:       failoverGenerator(6),
+			measurementGenerator:      failoverGenerator(9),
+		},
+		"one of 20, five repetitions": {
+			scenarioCount:             20,
+			mispredictedScenarioCount: 1,
+			repetitions:               5,
+			hardwareProfileCount:      1,
+			predictionGenerator:       failoverGenerator(6),
+			measurementGenerator:      failoverGenerator(9),
+		},
+		"the same where latencies are uncertain": {
+			scenarioCount:             1,
+			mispredictedScenarioCount: 1,
+			repetitions:               2,
+			hardwareProfileCount:      40,
+			predictionGenerator:       machineDependentGenerator(0.3),
+			measurementGenerator:      failoverGenerator(12),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -152,7 +211,9 @@ func TestWrongModelsFailVerification(t *testing.T) {
 // verification usually fails.
 func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 	t.Parallel()
-	c := syntheticVerification{scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0.3)}
+	c := syntheticVerification{
+		scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0.3),
+	}
 	trials := effort.ByTestMode(0, 15, 30)
 	if n := c.countPasses(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
@@ -162,7 +223,14 @@ func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 func TestExplanationNamesFailedScenario(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	c := syntheticVerification{scenarioCount: 3, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
+	c := syntheticVerification{
+		scenarioCount:             3,
+		mispredictedScenarioCount: 1,
+		repetitions:               2,
+		hardwareProfileCount:      1,
+		predictionGenerator:       failoverGenerator(6),
+		measurementGenerator:      failoverGenerator(9),
+	}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Errorf("exit code %d, want 99", v.ExitCode())
@@ -197,7 +265,14 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 		}
 		return values
 	}
-	c := syntheticVerification{scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9), measurementGenerator: offInOneRow}
+	c := syntheticVerification{
+		scenarioCount:             20,
+		mispredictedScenarioCount: 1,
+		repetitions:               5,
+		hardwareProfileCount:      1,
+		predictionGenerator:       failoverGenerator(9),
+		measurementGenerator:      offInOneRow,
+	}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Fatalf("exit code %d, want 99", v.ExitCode())
@@ -208,14 +283,23 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), explanation)
 	}
 	messages.Check(t, "1 of 20 fails", strings.Join(v.Explanation, "\n"))
-	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
+	c = syntheticVerification{
+		scenarioCount:             6,
+		mispredictedScenarioCount: 6,
+		repetitions:               2,
+		hardwareProfileCount:      1,
+		predictionGenerator:       failoverGenerator(6),
+		measurementGenerator:      failoverGenerator(9),
+	}
 	for _, covered := range []float64{0.95, 0.8} {
 		v = c.verifyWithMinCoverage(t, 1, covered)
 		if v.ExitCode() != 99 {
 			t.Errorf("a wrong model at %g: exit code %d, want 99", covered, v.ExitCode())
 		}
 	}
-	c = syntheticVerification{scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)}
+	c = syntheticVerification{
+		scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9),
+	}
 	v = c.verifyWithMinCoverage(t, 1, 0.95)
 	if v.ExitCode() != 98 {
 		t.Errorf("a single repetition: exit code %d, want 98", v.ExitCode())
@@ -231,7 +315,14 @@ func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
 	strict := 0
 	loose := 0
 	for n := range trials {
-		c := syntheticVerification{scenarioCount: 8, mispredictedScenarioCount: 8, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0), measurementGenerator: machineDependentGenerator(0.15)}
+		c := syntheticVerification{
+			scenarioCount:             8,
+			mispredictedScenarioCount: 8,
+			repetitions:               2,
+			hardwareProfileCount:      1,
+			predictionGenerator:       machineDependentGenerator(0),
+			measurementGenerator:      machineDependentGenerator(0.15),
+		}
 		if c.verifyWithMinCoverage(t, n, 0.95).Verdict == Pass {
 			strict++
 		}
@@ -312,14 +403,17 @@ func TestConstantPredictionCountsOnlyIfMeasurementDiffers(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := verifySamples(t, map[string][][]float64{"records.lost.acked": constantSamples(0, 400), "produce.stall": increasingSamples(1, 400)},
+			v := verifySamples(t, map[string][][]float64{
+				"records.lost.acked": constantSamples(0, 400), "produce.stall": increasingSamples(1, 400),
+			},
 				map[string][][]float64{"records.lost.acked": {c.measured}, "produce.stall": {{100, 200, 300}}})
 			r := findRow(t, v, "records.lost.acked")
 			if r.IntervalLow != 0 || r.IntervalHigh != 0 {
 				t.Errorf("the interval is %v to %v, want 0 alone", r.IntervalLow, r.IntervalHigh)
 			}
 			if r.CountsInVerdict != c.counted || r.ValuesInsideInterval != c.covered || r.Verdict != c.verdict {
-				t.Errorf("counted %v, covered %d, %s; want %v, %d, %s", r.CountsInVerdict, r.ValuesInsideInterval, r.Verdict, c.counted, c.covered, c.verdict)
+				t.Errorf("counted %v, covered %d, %s; want %v, %d, %s",
+					r.CountsInVerdict, r.ValuesInsideInterval, r.Verdict, c.counted, c.covered, c.verdict)
 			}
 		})
 	}
@@ -361,16 +455,29 @@ func TestInformationalAndUnobservedMetricsAreNotCounted(t *testing.T) {
 	messages := golden.NewMessages(t)
 	never := constantSamples(math.NaN(), 100)
 	v := verifySamples(t, map[string][][]float64{
-		"produce.stall": increasingSamples(1, 100), "lag.drain": never, "rebalance.pause": increasingSamples(1, 100), "under_min_isr.time": increasingSamples(0, 100),
-		"loss.bound.acked": increasingSamples(1, 100), "durability.acked.nines": increasingSamples(1, 100), "durability.acked": increasingSamples(1, 100),
-		"loss.probability": constantSamples(0, 100), "leaderless.time": {append(slices.Repeat([]float64{math.NaN()}, 70), increasingSamples(1, 30)[0]...)},
+		"produce.stall":          increasingSamples(1, 100),
+		"lag.drain":              never,
+		"rebalance.pause":        increasingSamples(1, 100),
+		"under_min_isr.time":     increasingSamples(0, 100),
+		"loss.bound.acked":       increasingSamples(1, 100),
+		"durability.acked.nines": increasingSamples(1, 100),
+		"durability.acked":       increasingSamples(1, 100),
+		"loss.probability":       constantSamples(0, 100),
+		"leaderless.time":        {append(slices.Repeat([]float64{math.NaN()}, 70), increasingSamples(1, 30)[0]...)},
 	}, map[string][][]float64{
-		"produce.stall": {{50, math.NaN(), 60}}, "lag.drain": {{1, 2, 3}}, "rebalance.pause": constantSamples(math.NaN(), 3),
-		"loss.bound.acked": {{1, 2, 3}}, "durability.acked.nines": {{1, 2, 3}}, "durability.acked": {{1, 2, 3}},
-		"loss.probability": {{0, 1, 1}}, "leaderless.time": {{1, 2, 3}},
+		"produce.stall":          {{50, math.NaN(), 60}},
+		"lag.drain":              {{1, 2, 3}},
+		"rebalance.pause":        constantSamples(math.NaN(), 3),
+		"loss.bound.acked":       {{1, 2, 3}},
+		"durability.acked.nines": {{1, 2, 3}},
+		"durability.acked":       {{1, 2, 3}},
+		"loss.probability":       {{0, 1, 1}},
+		"leaderless.time":        {{1, 2, 3}},
 	})
 	s := &v.Scenarios[0]
-	want := []UnobservedMetric{{"under_min_isr.time", "measured"}, {"lag.drain", "predicted"}, {"rebalance.pause", "measured"}}
+	want := []UnobservedMetric{
+		{"under_min_isr.time", "measured"}, {"lag.drain", "predicted"}, {"rebalance.pause", "measured"},
+	}
 	if !slices.Equal(s.UnobservedMetrics, want) {
 		t.Errorf("not observed: %v, want %v", s.UnobservedMetrics, want)
 	}
@@ -387,8 +494,10 @@ func TestInformationalAndUnobservedMetricsAreNotCounted(t *testing.T) {
 	}
 	messages.Check(t, "leaderless.time", findRow(t, v, "leaderless.time").NotCountedReason)
 	// None of the 100 simulated runs lost records, but two of the three measured runs did.
-	if r := findRow(t, v, "loss.probability share"); r.PredictedMedian != 0 || !(math.Abs(float64(r.MeasuredMedian)-2./3) <= 1e-12) || r.ValuesInsideInterval != 0 {
-		t.Errorf("loss.probability: %v predicted, %v measured, covered %d", r.PredictedMedian, r.MeasuredMedian, r.ValuesInsideInterval)
+	r := findRow(t, v, "loss.probability share")
+	if r.PredictedMedian != 0 || !(math.Abs(float64(r.MeasuredMedian)-2./3) <= 1e-12) || r.ValuesInsideInterval != 0 {
+		t.Errorf("loss.probability: %v predicted, %v measured, covered %d",
+			r.PredictedMedian, r.MeasuredMedian, r.ValuesInsideInterval)
 	}
 	messages.Check(t, "notes", strings.Join(s.Notes, "\n"))
 }
@@ -405,7 +514,8 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			v := verifySamples(t, map[string][][]float64{"produce.stall": increasingSamples(1, c.replications)}, map[string][][]float64{"produce.stall": increasingSamples(5, c.repetitions)})
+			v := verifySamples(t, map[string][][]float64{"produce.stall": increasingSamples(1, c.replications)},
+				map[string][][]float64{"produce.stall": increasingSamples(5, c.repetitions)})
 			if v.Verdict != NoData || v.ExitCode() != 98 {
 				t.Errorf("%s, exit code %d: %q", v.Verdict, v.ExitCode(), v.Scenarios[0].Explanation)
 			}
@@ -422,8 +532,10 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 func TestFailVerdictTakesPrecedenceOverNoData(t *testing.T) {
 	t.Parallel()
 	lacking := ScenarioInput{
-		Predicted: []*result.Set{withScenarioName(generateResultSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking")},
-		Measured:  withScenarioName(generateResultSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
+		Predicted: []*result.Set{
+			withScenarioName(generateResultSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking"),
+		},
+		Measured: withScenarioName(generateResultSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
 	}
 	for session, want := range map[float64]Verdict{9: NoData, 6: Fail} {
 		v, err := Compare([]ScenarioInput{lacking, {
@@ -438,10 +550,16 @@ func TestFailVerdictTakesPrecedenceOverNoData(t *testing.T) {
 
 func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	t.Parallel()
-	predicted := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
-	measured := newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
+	predicted := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{
+		"produce.stall": increasingSamples(1, 100),
+	})
+	measured := newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{
+		"produce.stall": {{40, 500, 50, 60}},
+	})
 	v, err := Compare([]ScenarioInput{{
-		Predicted: []*result.Set{predicted}, Measured: measured, DisturbedRepetitions: []DisturbedRepetition{{2, "the clock jumped"}},
+		Predicted:            []*result.Set{predicted},
+		Measured:             measured,
+		DisturbedRepetitions: []DisturbedRepetition{{2, "the clock jumped"}},
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -461,8 +579,14 @@ func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	const ambiguity = "measured.csv: its column may be no traffic"
 	in := ScenarioInput{
-		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})},
-		Measured:  newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
+		Predicted: []*result.Set{
+			newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{
+				"produce.stall": increasingSamples(1, 100),
+			}),
+		},
+		Measured: newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{
+			"produce.stall": {{40, 50, 50, 60}},
+		}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
 		set.About.Doubts = []string{ambiguity}
@@ -473,15 +597,20 @@ func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &v.Scenarios[0]
-	if !slices.Equal(s.InputAmbiguities, []string{ambiguity}) || !slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
+	if !slices.Equal(s.InputAmbiguities, []string{ambiguity}) ||
+		!slices.Equal(s.Warnings, []string{"measured: another", "simulated: another"}) {
 		t.Errorf("doubts %q, warnings %q", s.InputAmbiguities, s.Warnings)
 	}
 }
 
 func TestResultsOfDifferentScenariosAreRejected(t *testing.T) {
 	t.Parallel()
-	a := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
-	b := newResultSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
+	a := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{
+		"produce.stall": increasingSamples(1, 100),
+	})
+	b := newResultSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{
+		"produce.stall": increasingSamples(1, 100),
+	})
 	b.SpecSHA256 = "other"
 	if _, err := Compare([]ScenarioInput{{Predicted: []*result.Set{a}, Measured: b}}); err == nil {
 		t.Error("two specs were compared")

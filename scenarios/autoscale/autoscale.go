@@ -18,20 +18,24 @@ type Scaler interface {
 
 // A GroupState holds what an autoscaler can observe about a consumer group.
 type GroupState struct {
-	RequestedMembers          int                // number of members running or starting, as last requested
-	ReadyMembers              int                // number of members that have started and joined the group
-	Partitions                []PartitionOffsets // offsets of the partitions of all consumed topics; may be empty unless NeedsOffsets is true
-	OldestRecordAge           time.Duration      // age of the oldest unprocessed record
-	ProcessedRecordsPerSecond float64            // records/s processed by the whole group since the last evaluation
-	Utilization               float64            // fraction of time that a ready member was busy since the last evaluation, 0 to 1
-	CPUUtilization            float64            // fraction of its cores that a ready member used, 0 to 1; unlike Utilization, it excludes waits
+	RequestedMembers int // number of members running or starting, as last requested
+	ReadyMembers     int // number of members that have started and joined the group
+	// offsets of the partitions of all consumed topics; may be empty unless NeedsOffsets is true
+	Partitions                []PartitionOffsets
+	OldestRecordAge           time.Duration // age of the oldest unprocessed record
+	ProcessedRecordsPerSecond float64       // records/s processed by the whole group since the last evaluation
+	// fraction of time that a ready member was busy since the last evaluation, 0 to 1
+	Utilization float64
+	// fraction of its cores that a ready member used, 0 to 1; unlike Utilization, it excludes waits
+	CPUUtilization float64
 }
 
 // PartitionOffsets holds a partition's log start and end offsets and the group's committed offset.
 type PartitionOffsets struct {
-	LogStart, LogEnd     int64
-	Committed            int64 // the group's committed offset, or NotCommitted if it has never committed
-	MergedPartitionCount int   // number of additional partitions whose offsets are summed into this entry; see NeedsPerPartitionOffsets
+	LogStart, LogEnd int64
+	Committed        int64 // the group's committed offset, or NotCommitted if it has never committed
+	// number of additional partitions whose offsets are summed into this entry; see NeedsPerPartitionOffsets
+	MergedPartitionCount int
 }
 
 // partitionCount returns the number of partitions that the entries represent. An entry that sums
@@ -49,8 +53,10 @@ const NotCommitted int64 = -1
 
 // A Decision is the outcome of one autoscaler evaluation.
 type Decision struct {
-	Members        int         // consumer group size after this decision
-	MetricValue    float64     // observed value of the scaling metric, in base units such as records or seconds; per member or per group, depending on the autoscaler
+	Members int // consumer group size after this decision
+	// observed value of the scaling metric, in base units such as records or seconds; per member or
+	// per group, depending on the autoscaler
+	MetricValue    float64
 	MetricIndex    int         // index in Config.Metrics of the metric that determined the group size
 	DesiredMembers int         // group size computed from the metric alone
 	LimitedBy      LimitReason // why Members differs from DesiredMembers, or NotLimited

@@ -9,15 +9,22 @@ import (
 // io.mantisrx.control.clutch).
 func clutchAutoscalerKind() Kind {
 	return Kind{
-		Name: "clutch", SupportedMetrics: []string{"cpu"}, DefaultMetric: "cpu", TargetConfigKey: "set_point", UsesOffsets: true,
+		Name:             "clutch",
+		SupportedMetrics: []string{"cpu"},
+		DefaultMetric:    "cpu",
+		TargetConfigKey:  "set_point",
+		UsesOffsets:      true,
 		ConfigKeys: []ConfigKey{
 			newConfigKey("set_point", FractionValue, "target CPU usage (default: 60 %)", "60 %"),
 			newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 0 %)", "0 %"),
 			newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 25 %)", "25 %"),
-			newConfigKey("kp", NumberValue, "proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
+			newConfigKey("kp", NumberValue,
+				"proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
 			newConfigKey("kd", NumberValue, "derivative gain (default: 0.01)", "0.01"),
-			newConfigKey("max_adjustment", NumberValue, "maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)", "300 s"),
+			newConfigKey("max_adjustment", NumberValue,
+				"maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
+			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+				"300 s"),
 		},
 		newScaler: newClutchScaler,
 	}
@@ -27,20 +34,25 @@ func clutchAutoscalerKind() Kind {
 // group size and adds a correction for the backlog (Netflix/mantis, io.mantisrx.control.clutch).
 type clutchScaler struct {
 	ticker
-	minMembers, maxMembers                             int
-	targetCPUPercent                                   float64 // CPU usage to maintain, 0 to 100; the dead band (tolerated deviation) is in percent too
+	minMembers, maxMembers int
+	// CPU usage to maintain, 0 to 100; the dead band (tolerated deviation) is in percent too
+	targetCPUPercent                                   float64
 	deadBandWidthBelowTarget, deadBandWidthAboveTarget float64
 	proportionalGain, derivativeGain                   float64
-	maxLagCorrectionStep                               float64 // maximum number of members added per evaluation to work off a backlog
-	cooldown                                           time.Duration
+	// maximum number of members added per evaluation to work off a backlog
+	maxLagCorrectionStep float64
+	cooldown             time.Duration
 
-	delayedReadings       delayBuffer[clutchReading]
-	backlogEstimator      backlogEstimator
-	desiredSize           float64 // group size that the PD controller has computed, in members; 0 before the first evaluation
-	lastControlError      float64 // distance of the CPU usage from the dead band at the previous evaluation, in percentage points
-	extraMembersForLag    float64 // extra members to work off the backlog
-	lastScaledAt          time.Duration
-	recentScaleDirections []timestamped[int] // directions of recent scaling actions: +1 for a scale-up, -1 for a scale-down
+	delayedReadings  delayBuffer[clutchReading]
+	backlogEstimator backlogEstimator
+	// group size that the PD controller has computed, in members; 0 before the first evaluation
+	desiredSize float64
+	// distance of the CPU usage from the dead band at the previous evaluation, in percentage points
+	lastControlError   float64
+	extraMembersForLag float64 // extra members to work off the backlog
+	lastScaledAt       time.Duration
+	// directions of recent scaling actions: +1 for a scale-up, -1 for a scale-down
+	recentScaleDirections []timestamped[int]
 	controllerGain        float64
 	gainUpdateTicker      ticker // fires when the controller gain is due to be recomputed
 }
@@ -48,9 +60,19 @@ type clutchScaler struct {
 func newClutchScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	return &clutchScaler{
-		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, targetCPUPercent: 100 * p["set_point"], deadBandWidthBelowTarget: 100 * p["rope_low"], deadBandWidthAboveTarget: 100 * p["rope_high"],
-		proportionalGain: p["kp"], derivativeGain: p["kd"], maxLagCorrectionStep: p["max_adjustment"], cooldown: secondsToDuration(p["cooldown"]),
-		delayedReadings: delayBuffer[clutchReading]{delay: config.MetricDelay}, lastScaledAt: distantPast, gainUpdateTicker: ticker{evaluationTicker.nextDueAt, time.Minute},
+		ticker:                   evaluationTicker,
+		minMembers:               config.Min,
+		maxMembers:               config.Max,
+		targetCPUPercent:         100 * p["set_point"],
+		deadBandWidthBelowTarget: 100 * p["rope_low"],
+		deadBandWidthAboveTarget: 100 * p["rope_high"],
+		proportionalGain:         p["kp"],
+		derivativeGain:           p["kd"],
+		maxLagCorrectionStep:     p["max_adjustment"],
+		cooldown:                 secondsToDuration(p["cooldown"]),
+		delayedReadings:          delayBuffer[clutchReading]{delay: config.MetricDelay},
+		lastScaledAt:             distantPast,
+		gainUpdateTicker:         ticker{evaluationTicker.nextDueAt, time.Minute},
 	}
 }
 
@@ -96,7 +118,8 @@ func (c *clutchScaler) Evaluate(state *GroupState) Decision {
 		if allowed < n {
 			direction = -1
 		}
-		c.recentScaleDirections = append(pruneBefore(c.recentScaleDirections, now-time.Hour), timestamped[int]{now, direction})
+		c.recentScaleDirections = append(pruneBefore(c.recentScaleDirections, now-time.Hour),
+			timestamped[int]{now, direction})
 	}
 	return d
 }
@@ -106,7 +129,8 @@ func (c *clutchScaler) updateController(now time.Duration, observed clutchReadin
 	if c.gainUpdateTicker.advanceIfDue(now) {
 		c.controllerGain = c.dampedGain(now)
 	}
-	e := distanceOutsideDeadBand(observed.cpuPercent, c.targetCPUPercent-c.deadBandWidthBelowTarget, c.targetCPUPercent+c.deadBandWidthAboveTarget)
+	e := distanceOutsideDeadBand(observed.cpuPercent, c.targetCPUPercent-c.deadBandWidthBelowTarget,
+		c.targetCPUPercent+c.deadBandWidthAboveTarget)
 	c.desiredSize += c.controllerGain * (c.proportionalGain*e + c.derivativeGain*(e-c.lastControlError))
 	c.desiredSize = min(max(c.desiredSize, float64(c.minMembers-1)), float64(c.maxMembers+1))
 	c.lastControlError = e
@@ -114,7 +138,8 @@ func (c *clutchScaler) updateController(now time.Duration, observed clutchReadin
 		c.extraMembersForLag += min(observed.backlogInMemberSeconds, c.maxLagCorrectionStep)
 	}
 	c.extraMembersForLag *= 0.99
-	const minLagCorrection = 0.01 // smallest lag correction that is kept, in members; exponential decay alone would never reach 0
+	// smallest lag correction that is kept, in members; exponential decay alone would never reach 0
+	const minLagCorrection = 0.01
 	if c.extraMembersForLag < minLagCorrection {
 		c.extraMembersForLag = 0
 	}

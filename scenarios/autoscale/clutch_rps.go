@@ -8,17 +8,26 @@ import (
 // clutchRPSAutoscalerKind describes the Mantis autoscaler that is based on records per second per member.
 func clutchRPSAutoscalerKind() Kind {
 	return Kind{
-		Name: "clutch_rps", SupportedMetrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
+		Name:             "clutch_rps",
+		SupportedMetrics: []string{"records_per_second"},
+		DefaultMetric:    "records_per_second",
+		UsesOffsets:      true,
 		ConfigKeys: []ConfigKey{
 			newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 30 %)", "30 %"),
 			newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 0 %)", "0 %"),
-			newConfigKey("integral_decay", FractionValue, "fraction of the accumulated error that is dropped at each evaluation (default: 0.1)", "0.1"),
-			newConfigKey("scale_up_above_pct", FractionValue, "smallest relative increase that triggers a scale-up (default: 0 %)", "0 %"),
-			newConfigKey("scale_down_below_pct", FractionValue, "smallest relative decrease that triggers a scale-down (default: 0 %)", "0 %"),
+			newConfigKey("integral_decay", FractionValue,
+				"fraction of the accumulated error that is dropped at each evaluation (default: 0.1)", "0.1"),
+			newConfigKey("scale_up_above_pct", FractionValue,
+				"smallest relative increase that triggers a scale-up (default: 0 %)", "0 %"),
+			newConfigKey("scale_down_below_pct", FractionValue,
+				"smallest relative decrease that triggers a scale-down (default: 0 %)", "0 %"),
 			newConfigKey("scale_up_multiplier", NumberValue, "factor applied to each scale-up step (default: 1)", "1"),
-			newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step (default: 1)", "1"),
-			newConfigKey("learn", DurationValue, "how long the autoscaler observes the rate before it first scales (default: 10 min)", "10 min"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)", "300 s"),
+			newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step (default: 1)",
+				"1"),
+			newConfigKey("learn", DurationValue,
+				"how long the autoscaler observes the rate before it first scales (default: 10 min)", "10 min"),
+			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+				"300 s"),
 		},
 		newScaler: newClutchRPSScaler,
 	}
@@ -29,12 +38,16 @@ func clutchRPSAutoscalerKind() Kind {
 // .../clutch/rps).
 type clutchRPSScaler struct {
 	ticker
-	minMembers, maxMembers                             int
-	deadBandWidthBelowTarget, deadBandWidthAboveTarget float64 // tolerated deviation below and above the target rate, as fractions of it (Mantis's "rope")
-	integralRetentionFactor                            float64 // fraction of the error integral that is kept at each evaluation
-	minScaleUpFraction, minScaleDownFraction           float64 // smallest relative changes in group size that trigger scaling
-	scaleUpMultiplier, scaleDownMultiplier             float64 // factors applied to the error integral to get the relative change in group size
-	cooldown                                           time.Duration
+	minMembers, maxMembers int
+	// tolerated deviation below and above the target rate, as fractions of it (Mantis's "rope")
+	deadBandWidthBelowTarget, deadBandWidthAboveTarget float64
+	// fraction of the error integral that is kept at each evaluation
+	integralRetentionFactor float64
+	// smallest relative changes in group size that trigger scaling
+	minScaleUpFraction, minScaleDownFraction float64
+	// factors applied to the error integral to get the relative change in group size
+	scaleUpMultiplier, scaleDownMultiplier float64
+	cooldown                               time.Duration
 
 	delayedRates         delayBuffer[float64]
 	backlogEstimator     backlogEstimator
@@ -42,18 +55,29 @@ type clutchRPSScaler struct {
 	setPointUpdateTicker ticker // fires when the target rate per member is due to be recomputed
 	targetRatePerMember  float64
 	controllerGain       float64
-	lastControlError     float64 // distance of the rate per member from the dead band at the previous evaluation, in records/s
-	errorIntegral        float64 // accumulated control error, as a relative change in group size
-	lastScaledAt         time.Duration
+	// distance of the rate per member from the dead band at the previous evaluation, in records/s
+	lastControlError float64
+	errorIntegral    float64 // accumulated control error, as a relative change in group size
+	lastScaledAt     time.Duration
 }
 
 func newClutchRPSScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	return &clutchRPSScaler{
-		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, deadBandWidthBelowTarget: p["rope_low"], deadBandWidthAboveTarget: p["rope_high"], integralRetentionFactor: 1 - p["integral_decay"],
-		minScaleUpFraction: p["scale_up_above_pct"], minScaleDownFraction: p["scale_down_below_pct"], scaleUpMultiplier: p["scale_up_multiplier"], scaleDownMultiplier: p["scale_down_multiplier"],
-		cooldown: secondsToDuration(p["cooldown"]), delayedRates: delayBuffer[float64]{delay: config.MetricDelay}, lastScaledAt: distantPast,
-		setPointUpdateTicker: ticker{evaluationTicker.nextDueAt + secondsToDuration(p["learn"]), time.Hour},
+		ticker:                   evaluationTicker,
+		minMembers:               config.Min,
+		maxMembers:               config.Max,
+		deadBandWidthBelowTarget: p["rope_low"],
+		deadBandWidthAboveTarget: p["rope_high"],
+		integralRetentionFactor:  1 - p["integral_decay"],
+		minScaleUpFraction:       p["scale_up_above_pct"],
+		minScaleDownFraction:     p["scale_down_below_pct"],
+		scaleUpMultiplier:        p["scale_up_multiplier"],
+		scaleDownMultiplier:      p["scale_down_multiplier"],
+		cooldown:                 secondsToDuration(p["cooldown"]),
+		delayedRates:             delayBuffer[float64]{delay: config.MetricDelay},
+		lastScaledAt:             distantPast,
+		setPointUpdateTicker:     ticker{evaluationTicker.nextDueAt + secondsToDuration(p["learn"]), time.Hour},
 	}
 }
 
@@ -67,7 +91,8 @@ func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
 	if state.ReadyMembers == 0 {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	rate, ok := c.delayedRates.pushAndReadDelayed(now, (state.ProcessedRecordsPerSecond+backlog)/float64(state.ReadyMembers))
+	rate, ok := c.delayedRates.pushAndReadDelayed(now,
+		(state.ProcessedRecordsPerSecond+backlog)/float64(state.ReadyMembers))
 	if !ok {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
@@ -79,7 +104,8 @@ func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
 	if c.targetRatePerMember == 0 {
 		return d
 	}
-	e := distanceOutsideDeadBand(rate, c.targetRatePerMember*(1-c.deadBandWidthBelowTarget), c.targetRatePerMember*(1+c.deadBandWidthAboveTarget))
+	e := distanceOutsideDeadBand(rate, c.targetRatePerMember*(1-c.deadBandWidthBelowTarget),
+		c.targetRatePerMember*(1+c.deadBandWidthAboveTarget))
 	c.errorIntegral = c.errorIntegral*c.integralRetentionFactor + c.controllerGain*(e+e-c.lastControlError)
 	c.lastControlError = e
 	d.DesiredMembers = c.desiredMembers(n)

@@ -11,13 +11,18 @@ type Config struct {
 	Metric      string
 	MetricDelay time.Duration
 	Startup     time.Duration
-	Target      float64            // target metric value per member, in base units (1/s, s, records, ratio)
-	Parameters  map[string]float64 // numeric settings specific to this kind of autoscaler, by key, in base units (seconds for durations)
-	Flags       map[string]bool    // boolean settings specific to this kind of autoscaler, by key
-	Words       map[string]string  // settings whose value is one of a fixed list of strings, by key
-	Behavior    *Behavior          `json:",omitempty"` // the HPA's behavior block (keda and hpa only); nil if there is none, which scales differently from a block of defaults
-	Also        []MetricTarget     `json:",omitempty"` // additional metrics (keda and hpa only); the largest desired group size wins
-	Steps       []ScheduleStep     `json:",omitempty"` // group sizes by time of day; used only by the "schedule" autoscaler
+	Target      float64 // target metric value per member, in base units (1/s, s, records, ratio)
+	// numeric settings specific to this kind of autoscaler, by key, in base units (seconds for durations)
+	Parameters map[string]float64
+	Flags      map[string]bool   // boolean settings specific to this kind of autoscaler, by key
+	Words      map[string]string // settings whose value is one of a fixed list of strings, by key
+	// the HPA's behavior block (keda and hpa only); nil if there is none, which scales differently
+	// from a block of defaults
+	Behavior *Behavior `json:",omitempty"`
+	// additional metrics (keda and hpa only); the largest desired group size wins
+	Also []MetricTarget `json:",omitempty"`
+	// group sizes by time of day; used only by the "schedule" autoscaler
+	Steps []ScheduleStep `json:",omitempty"`
 
 	// ThreadsPerCore is a pod's number of processing threads divided by its CPU limit. It is 0 if the
 	// limit leaves a core for each thread.

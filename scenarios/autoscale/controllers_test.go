@@ -8,9 +8,18 @@ import (
 
 func defaultFlinkConfig() *Config {
 	return &Config{Kind: "flink", Min: 1, Max: 200, Interval: 15 * time.Second, Parameters: map[string]float64{
-		"catch_up": 1800, "restart_time": 300, "utilization_target": 0.7, "utilization_min": 0.4, "utilization_max": 1,
-		"max_scale_down_factor": 0.6, "max_scale_up_factor": 100_000, "scale_down_interval": 3600, "metrics_window": 900,
-		"stabilization_interval": 300, "lag_threshold": 30, "backlog_threshold": 300,
+		"catch_up":               1800,
+		"restart_time":           300,
+		"utilization_target":     0.7,
+		"utilization_min":        0.4,
+		"utilization_max":        1,
+		"max_scale_down_factor":  0.6,
+		"max_scale_up_factor":    100_000,
+		"scale_down_interval":    3600,
+		"metrics_window":         900,
+		"stabilization_interval": 300,
+		"lag_threshold":          30,
+		"backlog_threshold":      300,
 	}}
 }
 
@@ -27,7 +36,8 @@ func TestFlinkDesiredMembersWithBacklog(t *testing.T) {
 		"never fewer while a backlog waits":                {40, 64, 400_000, 50_000, 20e6, 40},
 		"no more than partitions":                          {8, 12, 100_000, 900_000, 0, 12},
 	} {
-		got, _ := newFlinkScaler(defaultFlinkConfig(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input, c.backlog, c.partitions)
+		got, _ := newFlinkScaler(defaultFlinkConfig(), ticker{}).(*flinkScaler).desiredMembers(c.n, c.capacity, c.input,
+			c.backlog, c.partitions)
 		if got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
@@ -58,7 +68,9 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 		{20_000, 20_000, 0.2, 4, 5*time.Minute + 15*time.Minute + time.Hour},
 	} {
 		s := New(defaultFlinkConfig(), 0)
-		v := GroupState{RequestedMembers: 8, ReadyMembers: 8, ProcessedRecordsPerSecond: c.processed, Utilization: c.utilization}
+		v := GroupState{
+			RequestedMembers: 8, ReadyMembers: 8, ProcessedRecordsPerSecond: c.processed, Utilization: c.utilization,
+		}
 		v.Partitions = make([]PartitionOffsets, 64)
 		var at time.Duration
 		var last Decision
@@ -70,7 +82,8 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 			v.RequestedMembers = last.Members
 		}
 		if v.RequestedMembers != c.want || at != c.wantResizeAt {
-			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.RequestedMembers, at, c.want, c.wantResizeAt)
+			t.Errorf("%v records/s: %d members after %v, want %d after %v",
+				c.input, v.RequestedMembers, at, c.want, c.wantResizeAt)
 		}
 		if perMember := c.processed / 8; !(math.Abs(last.MetricValue-perMember) <= 1) {
 			t.Errorf("it saw %v records/s a member, and there were %v", last.MetricValue, perMember)
@@ -86,16 +99,22 @@ func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 		utilization       float64
 		evaluations, want int
 	}{
-		{0.9, 1, 11},   // the control error is 5, so the first evaluation adds 0.01·5 + 0.01·5 members, which rounds up to 1
+		// the control error is 5, so the first evaluation adds 0.01·5 + 0.01·5 members, which rounds up to 1
+		{0.9, 1, 11},
 		{0.47, 7, 9},   // the desired size falls by 0.26 members at the first evaluation and by 0.13 at each later one
 		{0.8, 200, 10}, // 80 % CPU usage is inside the dead band, so the group size never changes
 	} {
-		s := New(&Config{Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
-			"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
-		}}, 0)
-		after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200)
+		s := New(&Config{
+			Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
+				"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
+			},
+		}, 0)
+		after, d := evaluateUntilResize(s, GroupState{
+			RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: c.utilization, ProcessedRecordsPerSecond: 1000,
+		}, 200)
 		if after != c.evaluations || d.Members != c.want {
-			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.utilization, d.Members, after, c.want, c.evaluations)
+			t.Errorf("%v busy: %d members after %d looks, want %d after %d",
+				c.utilization, d.Members, after, c.want, c.evaluations)
 		}
 	}
 }
@@ -103,11 +122,14 @@ func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 func TestClutchDampsOscillation(t *testing.T) {
 	t.Parallel()
 	var c clutchScaler
-	for _, want := range []float64{1, 1, 0.125} { // These are the expected gains after no scaling, after a scale-up, and after a scale-up and a scale-down.
+	// These are the expected gains after no scaling, after a scale-up, and after a scale-up and a scale-down.
+	for _, want := range []float64{1, 1, 0.125} {
 		if got := c.dampedGain(0); !(math.Abs(got-want) <= 1e-12) {
 			t.Errorf("%d actions: %v, want %v", len(c.recentScaleDirections), got, want)
 		}
-		c.recentScaleDirections = append(c.recentScaleDirections, timestamped[int]{0, 1 - 2*len(c.recentScaleDirections)})
+		c.recentScaleDirections = append(c.recentScaleDirections, timestamped[int]{
+			0, 1 - 2*len(c.recentScaleDirections),
+		})
 	}
 }
 
@@ -116,12 +138,21 @@ func TestClutchDampsOscillation(t *testing.T) {
 func TestClutchRPSLearnsSetPoint(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{Kind: "clutch_rps", Min: 1, Max: 100, Interval: 30 * time.Second, Parameters: map[string]float64{
-		"rope_low": 0.3, "integral_decay": 0.1, "scale_up_above_pct": 0.205, "scale_up_multiplier": 1, "scale_down_multiplier": 1, "learn": 600, "cooldown": 300,
+		"rope_low":              0.3,
+		"integral_decay":        0.1,
+		"scale_up_above_pct":    0.205,
+		"scale_up_multiplier":   1,
+		"scale_down_multiplier": 1,
+		"learn":                 600,
+		"cooldown":              300,
 	}}, 0)
-	if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 20_000}, 100); d.Members != 20 {
+	if after, d := evaluateUntilResize(s,
+		GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 20_000}, 100); d.Members != 20 {
 		t.Errorf("%d members after %d looks at what is usual", d.Members, after)
 	}
-	if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 24_000}, 100); d.Members != 24 {
+	after, d := evaluateUntilResize(s,
+		GroupState{RequestedMembers: 20, ReadyMembers: 20, ProcessedRecordsPerSecond: 24_000}, 100)
+	if d.Members != 24 {
 		t.Errorf("%d members after %d looks at 1.2 times as much, want 24", d.Members, after)
 	}
 }

@@ -17,7 +17,11 @@ type fixedScaler struct {
 }
 
 func newFixedScaler(config *Config, evaluationTicker ticker) Scaler {
-	return &fixedScaler{nextEvaluationAt: evaluationTicker.nextDueAt, interval: evaluationTicker.interval, memberCount: max(config.Min, 1)}
+	return &fixedScaler{
+		nextEvaluationAt: evaluationTicker.nextDueAt,
+		interval:         evaluationTicker.interval,
+		memberCount:      max(config.Min, 1),
+	}
 }
 
 func (f *fixedScaler) NextEvaluationAt() time.Duration { return f.nextEvaluationAt }

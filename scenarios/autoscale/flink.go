@@ -9,22 +9,38 @@ import (
 // flinkAutoscalerKind describes the autoscaler of the Flink Kubernetes operator 1.15.
 func flinkAutoscalerKind() Kind {
 	return Kind{
-		Name: "flink", SupportedMetrics: []string{"records_per_second"}, DefaultMetric: "records_per_second", UsesOffsets: true,
+		Name:             "flink",
+		SupportedMetrics: []string{"records_per_second"},
+		DefaultMetric:    "records_per_second",
+		UsesOffsets:      true,
 		ConfigKeys: []ConfigKey{
-			newConfigKey("catch_up", DurationValue, "time within which a backlog should be cleared (default: 30 min)", "30 min"),
-			newConfigKey("restart_time", DurationValue, "expected downtime of a rescaling, for which extra capacity is reserved (default: 5 min)", "5 min"),
+			newConfigKey("catch_up", DurationValue, "time within which a backlog should be cleared (default: 30 min)",
+				"30 min"),
+			newConfigKey("restart_time", DurationValue,
+				"expected downtime of a rescaling, for which extra capacity is reserved (default: 5 min)", "5 min"),
 			newConfigKey("utilization_target", FractionValue, "utilization to scale to (default: 0.7)", "0.7"),
-			newConfigKey("utilization_min", FractionValue, "utilization below which the group scales down (default: 0.4)", "0.4"),
-			newConfigKey("utilization_max", FractionValue, "utilization above which the group scales up (default: 1)", "1"),
-			newConfigKey("max_scale_down_factor", FractionValue, "largest fraction of the group that one rescaling removes (default: 0.6)", "0.6"),
-			newConfigKey("max_scale_up_factor", NumberValue, "largest increase in one rescaling, as a multiple of the group size (default: 100000)", "100000"),
-			newConfigKey("scale_down_interval", DurationValue, "how long a scale-down is delayed (default: 1 h)", "1 h"),
-			newConfigKey("metrics_window", DurationValue, "period over which the metrics are averaged (default: 15 min)", "15 min"),
-			newConfigKey("stabilization_interval", DurationValue, "time after a rescaling in which the metrics are ignored (default: 5 min)", "5 min"),
-			newConfigKey("lag_threshold", DurationValue, "backlog above which the job counts as catching up (default: 30 s)", "30 s"),
-			newConfigKey("backlog_threshold", DurationValue, "backlog above which the job does not scale down (default: 5 min)", "5 min"),
-			newConfigKey("block_ineffective_scaling", BoolValue, "stop scaling up if the last scale-up was ineffective (default: false)", "false"),
-			newConfigKey("ineffective_threshold", FractionValue, "fraction of the expected capacity gain below which a scale-up is ineffective (default: 0.1)", "0.1"),
+			newConfigKey("utilization_min", FractionValue,
+				"utilization below which the group scales down (default: 0.4)", "0.4"),
+			newConfigKey("utilization_max", FractionValue, "utilization above which the group scales up (default: 1)",
+				"1"),
+			newConfigKey("max_scale_down_factor", FractionValue,
+				"largest fraction of the group that one rescaling removes (default: 0.6)", "0.6"),
+			newConfigKey("max_scale_up_factor", NumberValue,
+				"largest increase in one rescaling, as a multiple of the group size (default: 100000)", "100000"),
+			newConfigKey("scale_down_interval", DurationValue, "how long a scale-down is delayed (default: 1 h)",
+				"1 h"),
+			newConfigKey("metrics_window", DurationValue,
+				"period over which the metrics are averaged (default: 15 min)", "15 min"),
+			newConfigKey("stabilization_interval", DurationValue,
+				"time after a rescaling in which the metrics are ignored (default: 5 min)", "5 min"),
+			newConfigKey("lag_threshold", DurationValue,
+				"backlog above which the job counts as catching up (default: 30 s)", "30 s"),
+			newConfigKey("backlog_threshold", DurationValue,
+				"backlog above which the job does not scale down (default: 5 min)", "5 min"),
+			newConfigKey("block_ineffective_scaling", BoolValue,
+				"stop scaling up if the last scale-up was ineffective (default: false)", "false"),
+			newConfigKey("ineffective_threshold", FractionValue,
+				"fraction of the expected capacity gain below which a scale-up is ineffective (default: 0.1)", "0.1"),
 		},
 		newScaler: newFlinkScaler,
 	}
@@ -36,35 +52,54 @@ func flinkAutoscalerKind() Kind {
 // AutoScalerUtils.java).
 type flinkScaler struct {
 	ticker
-	minMembers, maxMembers               int
-	catchUpTime, restartTime             time.Duration
-	targetUtilization                    float64 // utilization to scale to; no scaling happens between minUtilization and maxUtilization
-	minUtilization, maxUtilization       float64
-	maxScaleDownFactor, maxScaleUpFactor float64       // largest allowed change per rescaling, as a fraction of the group size
+	minMembers, maxMembers   int
+	catchUpTime, restartTime time.Duration
+	// utilization to scale to; no scaling happens between minUtilization and maxUtilization
+	targetUtilization              float64
+	minUtilization, maxUtilization float64
+	// largest allowed change per rescaling, as a fraction of the group size
+	maxScaleDownFactor, maxScaleUpFactor float64
 	scaleDownDelay                       time.Duration // how long a scale-down is postponed
-	metricsWindow, stabilizationInterval time.Duration // time over which metrics are averaged, and time after a rescaling in which they are ignored
-	catchUpLagThreshold                  time.Duration // the group counts as catching up if its backlog exceeds the input of this much time
-	maxLagForScaleDown                   time.Duration // scaling down is blocked if the backlog exceeds the input of this much time
-	minScaleUpEffectiveness              float64       // fraction of the expected capacity gain that a scale-up must achieve for further scale-ups to be allowed; 0 disables the check
+	// time over which metrics are averaged, and time after a rescaling in which they are ignored
+	metricsWindow, stabilizationInterval time.Duration
+	// the group counts as catching up if its backlog exceeds the input of this much time
+	catchUpLagThreshold time.Duration
+	// scaling down is blocked if the backlog exceeds the input of this much time
+	maxLagForScaleDown time.Duration
+	// fraction of the expected capacity gain that a scale-up must achieve for further scale-ups to
+	// be allowed; 0 disables the check
+	minScaleUpEffectiveness float64
 
-	backlogEstimator             backlogEstimator
-	delayedReadings              delayBuffer[flinkReading]
-	windowReadings               []flinkReading // readings in the metrics window
-	lastScaledAt                 time.Duration
-	pendingScaleDowns            []timestamped[int] // recommended smaller group sizes that are waiting for scaleDownDelay to pass
-	capacityBeforeScaleUp        float64            // group capacity in records/s before the last scale-up
-	expectedCapacityAfterScaleUp float64            // group capacity in records/s expected from the last scale-up
+	backlogEstimator backlogEstimator
+	delayedReadings  delayBuffer[flinkReading]
+	windowReadings   []flinkReading // readings in the metrics window
+	lastScaledAt     time.Duration
+	// recommended smaller group sizes that are waiting for scaleDownDelay to pass
+	pendingScaleDowns            []timestamped[int]
+	capacityBeforeScaleUp        float64 // group capacity in records/s before the last scale-up
+	expectedCapacityAfterScaleUp float64 // group capacity in records/s expected from the last scale-up
 }
 
 func newFlinkScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	f := &flinkScaler{
-		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, catchUpTime: secondsToDuration(p["catch_up"]), restartTime: secondsToDuration(p["restart_time"]),
-		targetUtilization: p["utilization_target"], minUtilization: p["utilization_min"], maxUtilization: p["utilization_max"],
-		maxScaleDownFactor: p["max_scale_down_factor"], maxScaleUpFactor: p["max_scale_up_factor"], scaleDownDelay: secondsToDuration(p["scale_down_interval"]),
-		metricsWindow: secondsToDuration(p["metrics_window"]), stabilizationInterval: secondsToDuration(p["stabilization_interval"]),
-		catchUpLagThreshold: secondsToDuration(p["lag_threshold"]), maxLagForScaleDown: secondsToDuration(p["backlog_threshold"]),
-		delayedReadings: delayBuffer[flinkReading]{delay: config.MetricDelay}, lastScaledAt: evaluationTicker.nextDueAt,
+		ticker:                evaluationTicker,
+		minMembers:            config.Min,
+		maxMembers:            config.Max,
+		catchUpTime:           secondsToDuration(p["catch_up"]),
+		restartTime:           secondsToDuration(p["restart_time"]),
+		targetUtilization:     p["utilization_target"],
+		minUtilization:        p["utilization_min"],
+		maxUtilization:        p["utilization_max"],
+		maxScaleDownFactor:    p["max_scale_down_factor"],
+		maxScaleUpFactor:      p["max_scale_up_factor"],
+		scaleDownDelay:        secondsToDuration(p["scale_down_interval"]),
+		metricsWindow:         secondsToDuration(p["metrics_window"]),
+		stabilizationInterval: secondsToDuration(p["stabilization_interval"]),
+		catchUpLagThreshold:   secondsToDuration(p["lag_threshold"]),
+		maxLagForScaleDown:    secondsToDuration(p["backlog_threshold"]),
+		delayedReadings:       delayBuffer[flinkReading]{delay: config.MetricDelay},
+		lastScaledAt:          evaluationTicker.nextDueAt,
 	}
 	if config.Flags["block_ineffective_scaling"] {
 		f.minScaleUpEffectiveness = p["ineffective_threshold"]
@@ -86,9 +121,12 @@ func (f *flinkScaler) Evaluate(state *GroupState) Decision {
 	n := state.RequestedMembers
 	f.nextDueAt += f.interval
 	backlog := f.backlogEstimator.update(now, state)
-	reading, ok := f.delayedReadings.pushAndReadDelayed(now, flinkReading{now, state.ProcessedRecordsPerSecond, f.backlogEstimator.inputRecordsPerSecond, state.Utilization, backlog})
+	reading, ok := f.delayedReadings.pushAndReadDelayed(now, flinkReading{
+		now, state.ProcessedRecordsPerSecond, f.backlogEstimator.inputRecordsPerSecond, state.Utilization, backlog,
+	})
 	d := Decision{Members: n, DesiredMembers: n, LimitedBy: WaitingForDataOrMembers}
-	if !ok || now < f.lastScaledAt+f.stabilizationInterval || state.ReadyMembers < n || n == 0 || len(state.Partitions) == 0 {
+	if !ok || now < f.lastScaledAt+f.stabilizationInterval || state.ReadyMembers < n || n == 0 ||
+		len(state.Partitions) == 0 {
 		f.windowReadings = f.windowReadings[:0]
 		return d
 	}
@@ -104,11 +142,15 @@ func (f *flinkScaler) Evaluate(state *GroupState) Decision {
 		return d
 	}
 	d.MetricValue = average.processedRate / float64(n)
-	d.DesiredMembers, d.LimitedBy = f.desiredMembers(n, capacity, average.inputRate, average.backlogRecords, partitionCount(state.Partitions))
+	d.DesiredMembers, d.LimitedBy = f.desiredMembers(n, capacity, average.inputRate, average.backlogRecords,
+		partitionCount(state.Partitions))
 	switch {
 	case d.DesiredMembers > n:
 		f.pendingScaleDowns = f.pendingScaleDowns[:0]
-		if f.minScaleUpEffectiveness > 0 && f.expectedCapacityAfterScaleUp > 0 && capacity-f.capacityBeforeScaleUp < f.minScaleUpEffectiveness*(f.expectedCapacityAfterScaleUp-f.capacityBeforeScaleUp) {
+		if f.minScaleUpEffectiveness > 0 &&
+			f.expectedCapacityAfterScaleUp > 0 && capacity-
+			f.capacityBeforeScaleUp < f.minScaleUpEffectiveness*
+			(f.expectedCapacityAfterScaleUp-f.capacityBeforeScaleUp) {
 			d.LimitedBy = LimitedByPolicy
 			return d
 		}
@@ -143,7 +185,12 @@ func (f *flinkScaler) windowAverage() flinkReading {
 		sum.inputRate += r.inputRate
 	}
 	count := float64(len(f.windowReadings))
-	return flinkReading{processedRate: sum.processedRate / count, utilization: sum.utilization / count, inputRate: sum.inputRate / count, backlogRecords: f.windowReadings[len(f.windowReadings)-1].backlogRecords}
+	return flinkReading{
+		processedRate:  sum.processedRate / count,
+		utilization:    sum.utilization / count,
+		inputRate:      sum.inputRate / count,
+		backlogRecords: f.windowReadings[len(f.windowReadings)-1].backlogRecords,
+	}
 }
 
 // processingCapacity estimates how many records per second the group could process, as its
@@ -182,14 +229,18 @@ func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, pa
 	if capacity >= minCapacity && capacity <= maxCapacity {
 		return n, WithinTolerance
 	}
-	scale := min(max(f.requiredCapacity(input, backlog, f.targetUtilization, true)/capacity, 1-f.maxScaleDownFactor), 1+f.maxScaleUpFactor)
+	scale := min(max(f.requiredCapacity(input, backlog, f.targetUtilization, true)/capacity, 1-f.maxScaleDownFactor),
+		1+f.maxScaleUpFactor)
 	maxMembers := min(f.maxMembers, partitions)
 	unclamped := int(math.Ceil(float64(n) * scale))
 	desired := min(max(unclamped, f.minMembers), maxMembers)
 	aligned := alignToPartitions(desired, partitions, maxMembers)
 	switch {
-	case (desired > n && aligned <= n) || (desired < n && aligned >= n) || (desired == n && unclamped > n && maxMembers == partitions):
-		return n, AtPartitionCount // Keep the size, because the size limits and the rounding to a divisor of the partition count cancel the change.
+	case (desired > n && aligned <= n) || (desired < n && aligned >= n) ||
+		(desired == n && unclamped > n && maxMembers == partitions):
+		// Keep the size, because the size limits and the rounding to a divisor of the partition
+		// count cancel the change.
+		return n, AtPartitionCount
 	case desired < unclamped:
 		return aligned, AtMaximum
 	case desired > unclamped:

@@ -40,7 +40,9 @@ const (
 func DefaultBehavior(tolerance float64) Behavior {
 	const period = 15 * time.Second
 	return Behavior{
-		Up:   ScalingRules{0, tolerance, SelectMax, []ScalingPolicy{{Members: 4, Period: period}, {Share: 1, Period: period}}},
+		Up: ScalingRules{
+			0, tolerance, SelectMax, []ScalingPolicy{{Members: 4, Period: period}, {Share: 1, Period: period}},
+		},
 		Down: ScalingRules{300 * time.Second, tolerance, SelectMax, []ScalingPolicy{{Share: 1, Period: period}}},
 	}
 }
@@ -50,19 +52,33 @@ func DefaultBehavior(tolerance float64) Behavior {
 // scenario gives the HPA a behavior block.
 func hpaConfigKeys() []ConfigKey {
 	return []ConfigKey{
-		withOmitDefault(newConfigKey("requests", KubernetesQuantityValue, "CPU request of a pod, such as 500m; the cpu metric is then relative to it", "")),
+		withOmitDefault(newConfigKey("requests", KubernetesQuantityValue,
+			"CPU request of a pod, such as 500m; the cpu metric is then relative to it", "")),
 		withOmitDefault(newConfigKey("limits", KubernetesQuantityValue, "CPU limit of a pod", "")),
-		newConfigKey("tolerance", ToleranceValue, "relative deviation from the target that causes no scaling (default: 0.1)", "0.1"),
-		newConfigKey("scale_up_stabilization_window", DurationValue, "scale up only to the lowest recommendation in this window (default: 0 s)", "0 s"),
-		newConfigKey("scale_down_stabilization_window", DurationValue, "scale down only to the highest recommendation in this window (default: 300 s)", "300 s"),
-		newConfigKey("scale_up_percent", FractionValue, "maximum growth per period (default: 100 %, unless scale_up_pods is set)", "100 %"),
-		newConfigKey("scale_up_pods", IntValue, "maximum number of pods added per period (default: 4, unless scale_up_percent is set)", "4"),
-		newConfigKey("scale_up_period", IntervalValue, "period to which scale_up_pods and scale_up_percent apply (default: 15 s)", "15 s"),
-		newConfigKey("scale_up_select_policy", EnumValue, "max or min picks the policy that allows the larger or smaller change; disabled prevents scaling up (default: max)", "max", "max", "min", "disabled"),
-		newConfigKey("scale_down_percent", FractionValue, "maximum shrinkage per period (default: 100 %, unless scale_down_pods is set)", "100 %"),
-		newConfigKey("scale_down_pods", IntValue, "maximum number of pods removed per period; 0 disables this policy", "0"),
-		newConfigKey("scale_down_period", IntervalValue, "period to which scale_down_pods and scale_down_percent apply (default: 15 s)", "15 s"),
-		newConfigKey("scale_down_select_policy", EnumValue, "max or min picks the policy that allows the larger or smaller change; disabled prevents scaling down (default: max)", "max", "max", "min", "disabled"),
+		newConfigKey("tolerance", ToleranceValue,
+			"relative deviation from the target that causes no scaling (default: 0.1)", "0.1"),
+		newConfigKey("scale_up_stabilization_window", DurationValue,
+			"scale up only to the lowest recommendation in this window (default: 0 s)", "0 s"),
+		newConfigKey("scale_down_stabilization_window", DurationValue,
+			"scale down only to the highest recommendation in this window (default: 300 s)", "300 s"),
+		newConfigKey("scale_up_percent", FractionValue,
+			"maximum growth per period (default: 100 %, unless scale_up_pods is set)", "100 %"),
+		newConfigKey("scale_up_pods", IntValue,
+			"maximum number of pods added per period (default: 4, unless scale_up_percent is set)", "4"),
+		newConfigKey("scale_up_period", IntervalValue,
+			"period to which scale_up_pods and scale_up_percent apply (default: 15 s)", "15 s"),
+		newConfigKey("scale_up_select_policy",
+			EnumValue, "max or min picks the policy that allows the larger or smaller change; "+
+				"disabled prevents scaling up (default: max)", "max", "max", "min", "disabled"),
+		newConfigKey("scale_down_percent", FractionValue,
+			"maximum shrinkage per period (default: 100 %, unless scale_down_pods is set)", "100 %"),
+		newConfigKey("scale_down_pods", IntValue, "maximum number of pods removed per period; 0 disables this policy",
+			"0"),
+		newConfigKey("scale_down_period", IntervalValue,
+			"period to which scale_down_pods and scale_down_percent apply (default: 15 s)", "15 s"),
+		newConfigKey("scale_down_select_policy",
+			EnumValue, "max or min picks the policy that allows the larger or smaller change; "+
+				"disabled prevents scaling down (default: max)", "max", "max", "min", "disabled"),
 	}
 }
 
@@ -71,15 +87,22 @@ func hpaConfigKeys() []ConfigKey {
 // (pkg/controller/podautoscaler/horizontal.go).
 type hpaController struct {
 	minMembers, maxMembers int
-	defaultTolerance       float64            // tolerated relative metric error in both directions, if there is no behavior block
-	behavior               *Behavior          // the HPA's behavior block, or nil if it has none
-	recentDesiredSizes     []timestamped[int] // recent desired sizes, oldest first
-	scaleUpEvents          []timestamped[int] // members added per scale-up; recorded only if the HPA has a behavior block
-	scaleDownEvents        []timestamped[int]
+	// tolerated relative metric error in both directions, if there is no behavior block
+	defaultTolerance   float64
+	behavior           *Behavior          // the HPA's behavior block, or nil if it has none
+	recentDesiredSizes []timestamped[int] // recent desired sizes, oldest first
+	// members added per scale-up; recorded only if the HPA has a behavior block
+	scaleUpEvents   []timestamped[int]
+	scaleDownEvents []timestamped[int]
 }
 
 func newHPAController(config *Config) hpaController {
-	return hpaController{minMembers: max(1, config.Min), maxMembers: config.Max, defaultTolerance: config.Parameters["tolerance"], behavior: config.Behavior}
+	return hpaController{
+		minMembers:       max(1, config.Min),
+		maxMembers:       config.Max,
+		defaultTolerance: config.Parameters["tolerance"],
+		behavior:         config.Behavior,
+	}
 }
 
 // DownscaleStabilizationWindow is the scale-down stabilization window of an HPA without a behavior block
@@ -115,7 +138,8 @@ func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, L
 	lower := h.minMembers
 	upper := h.maxMembers
 	if h.behavior == nil {
-		upper = min(upper, max(2*n, 4)) // Allow at most twice the size, or 4 members (Kubernetes's scaleUpLimitFactor and scaleUpLimitMinimum).
+		// Allow at most twice the size, or 4 members (Kubernetes's scaleUpLimitFactor and scaleUpLimitMinimum).
+		upper = min(upper, max(2*n, 4))
 	} else {
 		lower = max(lower, h.scaleDownLimit(now, n))
 		upper = min(upper, h.scaleUpLimit(now, n))
@@ -249,7 +273,8 @@ func (h *hpaController) recordScaleEvent(now time.Duration, from, to int) int {
 			longest = max(longest, p.Period)
 		}
 	}
-	h.scaleUpEvents, h.scaleDownEvents = pruneBefore(h.scaleUpEvents, now-longest), pruneBefore(h.scaleDownEvents, now-longest)
+	h.scaleUpEvents, h.scaleDownEvents = pruneBefore(h.scaleUpEvents, now-longest),
+		pruneBefore(h.scaleDownEvents, now-longest)
 	if to > from {
 		h.scaleUpEvents = append(h.scaleUpEvents, timestamped[int]{now, to - from})
 	} else {

@@ -11,7 +11,11 @@ func hpaAutoscalerKind() Kind {
 		Name: "hpa", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target", UsesHPA: true,
 		ConfigKeys: append([]ConfigKey{
 			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-			withOmitDefault(newConfigKey("metric_type", EnumValue, "average_value divides the metric among the pods; value multiplies the pod count by metric/target (default: average_value, or value for a metric that cannot be divided among pods)", "average_value", "average_value", "value")),
+			withOmitDefault(newConfigKey("metric_type",
+				EnumValue, "average_value divides the metric among the pods; "+
+					"value multiplies the pod count by metric/target (default: average_value, "+
+					"or value for a metric that cannot be divided among pods)", "average_value", "average_value",
+				"value")),
 		}, hpaConfigKeys()...),
 		newScaler: newPodAutoscaler,
 	}
@@ -36,16 +40,25 @@ type hpaMetric struct {
 type hpaScalingMode uint8
 
 const (
-	scaleByPodAverage   hpaScalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
-	scaleByAverageValue                           // External and Object metrics with target type AverageValue: the desired size is value/target
-	scaleByValue                                  // target type Value: the desired size is the ready members times value/target
+	scaleByPodAverage hpaScalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
+	// External and Object metrics with target type AverageValue: the desired size is value/target
+	scaleByAverageValue
+	// target type Value: the desired size is the ready members times value/target
+	scaleByValue
 )
 
 // newHPAMetric builds an hpaMetric from its configuration. Processing rate and CPU usage are
 // measured per member, and all other metrics for the whole group. Unless metric_type is set, total
 // lag uses the HPA target type AverageValue, and the other group-wide metrics use Value.
 func newHPAMetric(config *Config, target MetricTarget) hpaMetric {
-	m := hpaMetric{gauge: gauge{metricName: target.Metric, cpuWhenBusy: config.CPUWhenBusy(), delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}, targetValue: target.Target}
+	m := hpaMetric{
+		gauge: gauge{
+			metricName:      target.Metric,
+			cpuWhenBusy:     config.CPUWhenBusy(),
+			delayedReadings: delayBuffer[float64]{delay: config.MetricDelay},
+		},
+		targetValue: target.Target,
+	}
 	switch target.Metric {
 	case "lag", metricTotalLag:
 		m.gauge.metricName = metricTotalLag
@@ -74,7 +87,9 @@ func newHPAMetric(config *Config, target MetricTarget) hpaMetric {
 
 func newPodAutoscaler(config *Config, evaluationTicker ticker) Scaler {
 	p := &podAutoscaler{ticker: evaluationTicker, hpa: newHPAController(config)}
-	for _, f := range append([]MetricTarget{{Metric: config.Metric, Type: config.Words["metric_type"], Target: config.Target}}, config.Also...) {
+	for _, f := range append([]MetricTarget{
+		{Metric: config.Metric, Type: config.Words["metric_type"], Target: config.Target},
+	}, config.Also...) {
 		p.metrics = append(p.metrics, newHPAMetric(config, f))
 	}
 	return p
@@ -110,7 +125,12 @@ type sizeProposal struct {
 // largestSizeProposal returns the largest of the group sizes that the metrics recommend. It returns
 // false if no metric is available, or if one metric is unavailable and the remaining metrics would
 // shrink the group (computeReplicasForMetrics in Kubernetes's horizontal.go).
-func largestSizeProposal(metrics []hpaMetric, now time.Duration, state *GroupState, h *hpaController) (best sizeProposal, found bool) {
+func largestSizeProposal(
+	metrics []hpaMetric,
+	now time.Duration,
+	state *GroupState,
+	h *hpaController,
+) (best sizeProposal, found bool) {
 	anyUnavailable := false
 	for i := range metrics {
 		m := &metrics[i]
@@ -120,7 +140,8 @@ func largestSizeProposal(metrics []hpaMetric, now time.Duration, state *GroupSta
 			continue
 		}
 		p := sizeProposal{metricIndex: i, metricValue: value}
-		p.desiredMembers, p.withinTolerance = m.desiredMembers(value, state.RequestedMembers, min(state.ReadyMembers, state.RequestedMembers), h)
+		p.desiredMembers, p.withinTolerance = m.desiredMembers(value, state.RequestedMembers,
+			min(state.ReadyMembers, state.RequestedMembers), h)
 		p.proposedMembers = p.desiredMembers
 		if p.withinTolerance {
 			p.proposedMembers = state.RequestedMembers
@@ -142,7 +163,8 @@ func (m *hpaMetric) desiredMembers(value float64, n, ready int, h *hpaController
 		return int(math.Ceil(ratio)), n > 0 && h.isWithinTolerance(ratio/float64(n))
 	case m.mode == scaleByValue:
 		return int(math.Ceil(ratio * float64(ready))), h.isWithinTolerance(ratio)
-	case ratio > 1 && ready < n: // Lower the average, because the HPA assumes zero usage for pods that are still starting.
+	case ratio > 1 && ready < n:
+		// Lower the average, because the HPA assumes zero usage for pods that are still starting.
 		ratio *= float64(ready) / float64(n)
 		return int(math.Ceil(ratio * float64(n))), ratio < 1 || h.isWithinTolerance(ratio)
 	}
@@ -152,7 +174,8 @@ func (m *hpaMetric) desiredMembers(value float64, n, ready int, h *hpaController
 // DefaultsToAverageValue reports whether the HPA divides the metric among the members when
 // metric_type is not set.
 func (c *Config) DefaultsToAverageValue() bool {
-	return c.Kind != "hpa" || c.Metric == "lag" || c.Metric == "total_lag" || c.Metric == "records_per_second" || c.Metric == "cpu"
+	return c.Kind != "hpa" || c.Metric == "lag" || c.Metric == "total_lag" || c.Metric == "records_per_second" ||
+		c.Metric == "cpu"
 }
 
 // CPUWhenBusy returns the value of the cpu metric for a member that uses all of its cores, relative to the CPU

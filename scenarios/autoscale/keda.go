@@ -9,23 +9,46 @@ import (
 // kedaAutoscalerKind describes a ScaledObject of KEDA 2.20.
 func kedaAutoscalerKind() Kind {
 	return Kind{
-		Name: "keda", SupportedMetrics: slices.DeleteFunc(SupportedMetricNames(), func(name string) bool { return name == "cpu" }), DefaultMetric: "lag", TargetConfigKey: "lag_threshold",
-		CanScaleToZero: true, DefaultMaxMembers: 100, UsesHPA: true,
+		Name:              "keda",
+		SupportedMetrics:  slices.DeleteFunc(SupportedMetricNames(), func(name string) bool { return name == "cpu" }),
+		DefaultMetric:     "lag",
+		TargetConfigKey:   "lag_threshold",
+		CanScaleToZero:    true,
+		DefaultMaxMembers: 100,
+		UsesHPA:           true,
 		ConfigKeys: append([]ConfigKey{
-			newConfigKey("lag_threshold", PositiveMetricUnitValue, "target lag per consumer in records, or the target of another metric in its unit (default: 10)", "10"),
-			newConfigKey("activation_lag_threshold", MetricUnitValue, "lag above which the group scales up from zero (default: 0)", "0"),
-			newConfigKey("polling_interval", IntervalValue, "how often KEDA reads the lag to decide on scaling from or to zero (default: 30 s)", "30 s"),
-			newConfigKey("cooldown_period", DurationValue, "how long to wait before scaling to zero (default: 300 s)", "300 s"),
-			newConfigKey("exclude_persistent_lag", BoolValue, "ignore partitions whose committed offset does not advance (default: false)", "false"),
-			newConfigKey("ensure_even_distribution_of_partitions", BoolValue, "scale only to divisors of the partition count (default: false)", "false"),
-			newConfigKey("allow_idle_consumers", BoolValue, "allow more consumers than partitions (default: false)", "false"),
-			newConfigKey("limit_to_partitions_with_lag", BoolValue, "run at most one consumer per partition that has lag (default: false)", "false"),
-			newConfigKey("scale_to_zero_on_invalid_offset", BoolValue, "count a partition without a committed offset as having no lag (default: false)", "false"),
-			newConfigKey("offset_reset_policy", EnumValue, "lag of a partition without a committed offset: 1 record with latest, the whole log with earliest (default: latest)", "latest", "latest", "earliest"),
-			withOmitDefault(newConfigKey("metric_type", EnumValue, "average_value divides the lag among the pods; value multiplies the pod count by lag/threshold (default: average_value)", "average_value", "average_value", "value")),
-			withOmitDefault(newConfigKey("use_cached_metrics", BoolValue, "give the HPA the value from KEDA's last poll (default: false)", "false")),
-			withOmitDefault(newConfigKey("idle_replica_count", IntValue, "number of consumers while there is no lag; min applies once there is lag", "")),
-			withOmitDefault(newConfigKey("version", EnumValue, "KEDA version; from 2.21 on, the lag of a group without committed offsets counts from the log start offset (default: 2.20)", "2.20", "2.20", "2.21")),
+			newConfigKey("lag_threshold", PositiveMetricUnitValue,
+				"target lag per consumer in records, or the target of another metric in its unit (default: 10)", "10"),
+			newConfigKey("activation_lag_threshold", MetricUnitValue,
+				"lag above which the group scales up from zero (default: 0)", "0"),
+			newConfigKey("polling_interval", IntervalValue,
+				"how often KEDA reads the lag to decide on scaling from or to zero (default: 30 s)", "30 s"),
+			newConfigKey("cooldown_period", DurationValue, "how long to wait before scaling to zero (default: 300 s)",
+				"300 s"),
+			newConfigKey("exclude_persistent_lag", BoolValue,
+				"ignore partitions whose committed offset does not advance (default: false)", "false"),
+			newConfigKey("ensure_even_distribution_of_partitions", BoolValue,
+				"scale only to divisors of the partition count (default: false)", "false"),
+			newConfigKey("allow_idle_consumers", BoolValue, "allow more consumers than partitions (default: false)",
+				"false"),
+			newConfigKey("limit_to_partitions_with_lag", BoolValue,
+				"run at most one consumer per partition that has lag (default: false)", "false"),
+			newConfigKey("scale_to_zero_on_invalid_offset", BoolValue,
+				"count a partition without a committed offset as having no lag (default: false)", "false"),
+			newConfigKey("offset_reset_policy",
+				EnumValue, "lag of a partition without a committed offset: 1 record with latest, "+
+					"the whole log with earliest (default: latest)", "latest", "latest", "earliest"),
+			withOmitDefault(newConfigKey("metric_type",
+				EnumValue, "average_value divides the lag among the pods; "+
+					"value multiplies the pod count by lag/threshold (default: average_value)", "average_value",
+				"average_value", "value")),
+			withOmitDefault(newConfigKey("use_cached_metrics", BoolValue,
+				"give the HPA the value from KEDA's last poll (default: false)", "false")),
+			withOmitDefault(newConfigKey("idle_replica_count", IntValue,
+				"number of consumers while there is no lag; min applies once there is lag", "")),
+			withOmitDefault(newConfigKey("version",
+				EnumValue, "KEDA version; from 2.21 on, the lag of a group without committed offsets counts from "+
+					"the log start offset (default: 2.20)", "2.20", "2.20", "2.21")),
 		}, hpaConfigKeys()...),
 		newScaler: newKedaScaler,
 	}
@@ -41,8 +64,9 @@ type kedaScaler struct {
 	delayedReadings           delayBuffer[kedaReading]
 	pollTicker, hpaSyncTicker ticker
 	hpa                       hpaController
-	isMetricTypeValue         bool // whether KEDA's metricType is Value, so that the HPA multiplies the group size by lag/threshold
-	extraMetrics              []hpaMetric
+	// whether KEDA's metricType is Value, so that the HPA multiplies the group size by lag/threshold
+	isMetricTypeValue bool
+	extraMetrics      []hpaMetric
 
 	minMembers          int
 	idleMemberCount     int // group size while the trigger is inactive (KEDA's idleReplicaCount), or -1 if not set
@@ -61,24 +85,33 @@ func newKedaScaler(config *Config, evaluationTicker ticker) Scaler {
 	flags := config.Flags
 	k := &kedaScaler{
 		lagReader: kedaLagReader{
-			lagThreshold: p["lag_threshold"], resetToEarliest: config.Words["offset_reset_policy"] == "earliest",
-			countsLagFromLogStart: config.Words["version"] == "2.21", scaleToZeroOnInvalidOffset: flags["scale_to_zero_on_invalid_offset"],
-			excludePersistentLag: flags["exclude_persistent_lag"], allowIdleConsumers: flags["allow_idle_consumers"],
-			limitToLaggingPartitions: flags["limit_to_partitions_with_lag"], ensureEvenDistribution: flags["ensure_even_distribution_of_partitions"],
+			lagThreshold:               p["lag_threshold"],
+			resetToEarliest:            config.Words["offset_reset_policy"] == "earliest",
+			countsLagFromLogStart:      config.Words["version"] == "2.21",
+			scaleToZeroOnInvalidOffset: flags["scale_to_zero_on_invalid_offset"],
+			excludePersistentLag:       flags["exclude_persistent_lag"],
+			allowIdleConsumers:         flags["allow_idle_consumers"],
+			limitToLaggingPartitions:   flags["limit_to_partitions_with_lag"],
+			ensureEvenDistribution:     flags["ensure_even_distribution_of_partitions"],
 		},
-		delayedReadings: delayBuffer[kedaReading]{delay: config.MetricDelay},
-		pollTicker:      ticker{evaluationTicker.nextDueAt, secondsToDuration(p["polling_interval"])}, hpaSyncTicker: evaluationTicker,
-		hpa:               newHPAController(config),
-		isMetricTypeValue: config.Words["metric_type"] == "value", useCachedMetrics: flags["use_cached_metrics"],
-		minMembers: config.Min, idleMemberCount: int(paramOrDefault(p, "idle_replica_count", -1)),
-		activationThreshold: p["activation_lag_threshold"], cooldown: secondsToDuration(p["cooldown_period"]),
-		lastActiveAt: evaluationTicker.nextDueAt,
+		delayedReadings:     delayBuffer[kedaReading]{delay: config.MetricDelay},
+		pollTicker:          ticker{evaluationTicker.nextDueAt, secondsToDuration(p["polling_interval"])},
+		hpaSyncTicker:       evaluationTicker,
+		hpa:                 newHPAController(config),
+		isMetricTypeValue:   config.Words["metric_type"] == "value",
+		useCachedMetrics:    flags["use_cached_metrics"],
+		minMembers:          config.Min,
+		idleMemberCount:     int(paramOrDefault(p, "idle_replica_count", -1)),
+		activationThreshold: p["activation_lag_threshold"],
+		cooldown:            secondsToDuration(p["cooldown_period"]),
+		lastActiveAt:        evaluationTicker.nextDueAt,
 	}
 	for _, f := range config.Also {
 		k.extraMetrics = append(k.extraMetrics, newHPAMetric(config, f))
 	}
 	if config.Metric != "lag" {
-		metric := newHPAMetric(config, MetricTarget{Metric: config.Metric, Type: "value"}).gauge // Use target type "value", because a KEDA query returns one value for the whole group.
+		// Use target type "value", because a KEDA query returns one value for the whole group.
+		metric := newHPAMetric(config, MetricTarget{Metric: config.Metric, Type: "value"}).gauge
 		k.queryMetric = &metric
 	}
 	return k
@@ -153,7 +186,10 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	n := state.RequestedMembers
 	ratio := reading.reportedValue / k.lagReader.lagThreshold
 	recommended := int(math.Ceil(reading.reportedValue / k.lagReader.lagThreshold))
-	d := Decision{MetricValue: reading.reportedValue, DesiredMembers: int(math.Ceil(reading.uncappedValue / k.lagReader.lagThreshold))}
+	d := Decision{
+		MetricValue:    reading.reportedValue,
+		DesiredMembers: int(math.Ceil(reading.uncappedValue / k.lagReader.lagThreshold)),
+	}
 	if k.isMetricTypeValue {
 		recommended = int(math.Ceil(ratio * float64(min(state.ReadyMembers, n))))
 		d.DesiredMembers = recommended
@@ -166,7 +202,8 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	if withinTolerance {
 		recommended = n
 	}
-	if other, reading := largestSizeProposal(k.extraMetrics, now, state, &k.hpa); reading && other.proposedMembers > recommended {
+	if other, reading := largestSizeProposal(k.extraMetrics, now, state, &k.hpa); reading &&
+		other.proposedMembers > recommended {
 		recommended = other.proposedMembers
 		isCapped = false
 		withinTolerance = other.withinTolerance
@@ -177,7 +214,8 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	d.Members, d.LimitedBy = k.hpa.nextGroupSize(now, n, recommended)
 	switch {
 	case n == 0 && k.isTriggerActive:
-		d.LimitedBy = WaitingForDataOrMembers // The group is empty, and the KEDA operator will start its first member at the next poll.
+		// The group is empty, and the KEDA operator will start its first member at the next poll.
+		d.LimitedBy = WaitingForDataOrMembers
 	case d.LimitedBy == NotLimited && isCapped && isShortOfTarget:
 		d.LimitedBy = NearPartitionCount
 	case d.LimitedBy == NotLimited && isCapped && d.Members >= recommended:
@@ -185,7 +223,8 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	case n == 0 || (d.LimitedBy == NotLimited && withinTolerance):
 		d.LimitedBy = WithinTolerance
 	case d.LimitedBy == AtMinimum && !k.isTriggerActive && k.minMembers == 0:
-		d.LimitedBy = CoolingDown // The HPA cannot scale to zero; the KEDA operator will do that when its cooldown ends.
+		// The HPA cannot scale to zero; the KEDA operator will do that when its cooldown ends.
+		d.LimitedBy = CoolingDown
 	}
 	return d
 }

@@ -5,15 +5,18 @@ import "math"
 // kedaLagReader models KEDA's Kafka scaler, which computes lag from a group's offsets
 // (pkg/scalers/kafka_scaler.go).
 type kedaLagReader struct {
-	lagThreshold               float64 // KEDA's lagThreshold: the target lag per member, in records
-	resetToEarliest            bool    // whether KEDA's offsetResetPolicy is earliest
-	countsLagFromLogStart      bool    // whether a partition without a committed offset counts lag from its log start offset (KEDA 2.21 and later)
-	scaleToZeroOnInvalidOffset bool    // KEDA's scaleToZeroOnInvalidOffset: a partition without a committed offset has no lag
-	excludePersistentLag       bool    // ignore partitions whose committed offset has not moved
-	allowIdleConsumers         bool    // allow more members than partitions
-	limitToLaggingPartitions   bool    // KEDA's limitToPartitionsWithLag: at most one member per partition with lag
-	ensureEvenDistribution     bool    // KEDA's ensureEvenDistributionOfPartitions: the group size must divide the partition count
-	previousCommittedOffsets   []int64 // committed offsets at the last read by the operator or the HPA
+	lagThreshold    float64 // KEDA's lagThreshold: the target lag per member, in records
+	resetToEarliest bool    // whether KEDA's offsetResetPolicy is earliest
+	// whether a partition without a committed offset counts lag from its log start offset (KEDA 2.21 and later)
+	countsLagFromLogStart bool
+	// KEDA's scaleToZeroOnInvalidOffset: a partition without a committed offset has no lag
+	scaleToZeroOnInvalidOffset bool
+	excludePersistentLag       bool // ignore partitions whose committed offset has not moved
+	allowIdleConsumers         bool // allow more members than partitions
+	limitToLaggingPartitions   bool // KEDA's limitToPartitionsWithLag: at most one member per partition with lag
+	// KEDA's ensureEvenDistributionOfPartitions: the group size must divide the partition count
+	ensureEvenDistribution   bool
+	previousCommittedOffsets []int64 // committed offsets at the last read by the operator or the HPA
 }
 
 // A kedaReading holds the values that a KEDA trigger reports for a group.

@@ -11,8 +11,10 @@ import (
 func newTestKeda(threshold float64, options ...func(*Config)) Scaler {
 	config := &Config{
 		Kind: "keda", Min: 1, Max: 100, Interval: 15 * time.Second, Metric: "lag",
-		Parameters: map[string]float64{"lag_threshold": threshold, "polling_interval": 30, "cooldown_period": 300, "tolerance": 0.1},
-		Flags:      map[string]bool{}, Words: map[string]string{},
+		Parameters: map[string]float64{
+			"lag_threshold": threshold, "polling_interval": 30, "cooldown_period": 300, "tolerance": 0.1,
+		},
+		Flags: map[string]bool{}, Words: map[string]string{},
 	}
 	for _, option := range options {
 		option(config)
@@ -63,7 +65,12 @@ func partitionsWithLag(partitions int, lag int64) []PartitionOffsets {
 
 // collectGroupSizes runs an autoscaler until the given time, with offsets that depend on the time,
 // and returns the sequence of group sizes.
-func collectGroupSizes(s Scaler, n int, until time.Duration, offsetsAt func(at time.Duration) []PartitionOffsets) []int {
+func collectGroupSizes(
+	s Scaler,
+	n int,
+	until time.Duration,
+	offsetsAt func(at time.Duration) []PartitionOffsets,
+) []int {
 	groupSizes := []int{n}
 	for s.NextEvaluationAt() <= until {
 		v := GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(s.NextEvaluationAt())}
@@ -96,18 +103,48 @@ func TestKedaScalingFollowsHPABehaviorSettings(t *testing.T) {
 		offsetsAt func(time.Duration) []PartitionOffsets
 		want      []int
 	}{
-		"without a block the limit is twice the members, or 4 (O1)":     {newTestKeda(1000), 1, overload(100), []int{1, 4, 8, 16, 32, 64, 100}},
-		"with any block it is twice the members, or 4 more (O1)":        {newTestKeda(1000, withDefaultHPABehavior), 1, overload(100), []int{1, 5, 10, 20, 40, 80, 100}},
-		"a spike that has gone goes on to scale up without one (O2)":    {newTestKeda(1000, withGroupSizeBounds(1, 40)), 2, spike, []int{2, 4, 8, 16, 30, 1}},
-		"with one it does not (O2)":                                     {newTestKeda(1000, withGroupSizeBounds(1, 40), withDefaultHPABehavior), 2, spike, []int{2, 6, 1}},
-		"with a block the tolerance stops short of the partitions (O3)": {newTestKeda(1000, withDefaultHPABehavior), 11, overload(24), []int{11, 22}},
-		"without one the memory of 5 minutes gets there (O3)":           {newTestKeda(1000), 11, overload(24), []int{11, 22, 24}},
-		"one partition that lags, of 64 (O3)":                           {newTestKeda(3000), 63, constantOffsets(partitionsWithLag(64, 455_040)), []int{63}},
-		"an average counts for all members together (O5)":               {newTestKeda(100_000, withGroupSizeBounds(1, 12)), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2}},
-		"a value multiplies them again and again (O5)":                  {newTestKeda(100_000, withGroupSizeBounds(1, 12), withEnumParameter("metric_type", "value")), 1, constantOffsets(partitionsWithLag(12, 120_000)), []int{1, 2, 3, 4, 5, 6, 8, 10, 12}},
-		"a lag within the tolerance (O7)":                               {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_400_000)), []int{50}},
-		"a lag above it (O7)":                                           {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_600_000)), []int{50, 56}},
-		"a lag below it (O7)":                                           {newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 4_400_000)), []int{50, 44}},
+		"without a block the limit is twice the members, or 4 (O1)": {
+			newTestKeda(1000), 1, overload(100), []int{1, 4, 8, 16, 32, 64, 100},
+		},
+		"with any block it is twice the members, or 4 more (O1)": {
+			newTestKeda(1000, withDefaultHPABehavior), 1, overload(100), []int{1, 5, 10, 20, 40, 80, 100},
+		},
+		"a spike that has gone goes on to scale up without one (O2)": {
+			newTestKeda(1000, withGroupSizeBounds(1, 40)), 2, spike, []int{2, 4, 8, 16, 30, 1},
+		},
+		"with one it does not (O2)": {
+			newTestKeda(1000, withGroupSizeBounds(1, 40), withDefaultHPABehavior), 2, spike, []int{2, 6, 1},
+		},
+		"with a block the tolerance stops short of the partitions (O3)": {
+			newTestKeda(1000, withDefaultHPABehavior), 11, overload(24), []int{11, 22},
+		},
+		"without one the memory of 5 minutes gets there (O3)": {
+			newTestKeda(1000), 11, overload(24), []int{11, 22, 24},
+		},
+		"one partition that lags, of 64 (O3)": {
+			newTestKeda(3000), 63, constantOffsets(partitionsWithLag(64, 455_040)), []int{63},
+		},
+		"an average counts for all members together (O5)": {
+			newTestKeda(100_000, withGroupSizeBounds(1, 12)),
+			1,
+			constantOffsets(partitionsWithLag(12, 120_000)),
+			[]int{1, 2},
+		},
+		"a value multiplies them again and again (O5)": {
+			newTestKeda(100_000, withGroupSizeBounds(1, 12), withEnumParameter("metric_type", "value")),
+			1,
+			constantOffsets(partitionsWithLag(12, 120_000)),
+			[]int{1, 2, 3, 4, 5, 6, 8, 10, 12},
+		},
+		"a lag within the tolerance (O7)": {
+			newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_400_000)), []int{50},
+		},
+		"a lag above it (O7)": {
+			newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 5_600_000)), []int{50, 56},
+		},
+		"a lag below it (O7)": {
+			newTestKeda(100_000), 50, constantOffsets(partitionsWithLag(100, 4_400_000)), []int{50, 44},
+		},
 	} {
 		if got := collectGroupSizes(c.scaler, c.from, 10*time.Minute, c.offsetsAt); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
@@ -133,22 +170,46 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 		option     func(*Config)
 		from, want int
 	}{
-		"one more than partitions slips through (O4)":             {5, partitionsWithLag(5, 26), withFlagEnabled(""), 4, 6},
-		"and still does just below one threshold more (O4)":       {5, partitionsWithLag(5, 29), withFlagEnabled(""), 4, 6},
-		"from there on the lag is cut (O4)":                       {5, partitionsWithLag(5, 30), withFlagEnabled(""), 4, 5},
-		"nothing committed, latest: one record a partition (O10)": {10, uncommitted(4_990_000), withFlagEnabled(""), 1, 2},
-		"nothing committed, and the flag for it (O10)":            {10, uncommitted(4_990_000), withFlagEnabled("scale_to_zero_on_invalid_offset"), 1, 1},
-		"nothing committed, earliest (O10)":                       {10, uncommitted(4_990_000), earliest, 8, 16},
-		"an empty log counts as a full one (O10)":                 {10, uncommitted(5_000_000), earliest, 8, 16},
-		"from 2.21 on it counts from the log's start (O10)":       {10, uncommitted(4_999_999), func(a *Config) { earliest(a); a.Words["version"] = "2.21" }, 1, 2},
-		"evenly, of 36 partitions (O12)":                          {100, partitionsWithLag(36, 1250), even, 9, 18},
-		"evenly, of 20 partitions (O12)":                          {10, partitionsWithLag(20, 45), even, 3, 5},
-		"a prime has no middle (O12)":                             {10, partitionsWithLag(13, 15), even, 7, 13},
-		"the most members break the evenness (O12)":               {10, partitionsWithLag(12, 1000), func(a *Config) { even(a); a.Max = 10 }, 5, 10},
-		"more than partitions, where it is allowed":               {10, partitionsWithLag(4, 100), withFlagEnabled("allow_idle_consumers"), 5, 10},
-		"no more than partitions with lag":                        {10, append(partitionsWithLag(1, 500), partitionsWithLag(9, 0)...), withFlagEnabled("limit_to_partitions_with_lag"), 1, 1},
+		"one more than partitions slips through (O4)": {
+			5, partitionsWithLag(5, 26), withFlagEnabled(""), 4, 6,
+		},
+		"and still does just below one threshold more (O4)": {
+			5, partitionsWithLag(5, 29), withFlagEnabled(""), 4, 6,
+		},
+		"from there on the lag is cut (O4)": {
+			5, partitionsWithLag(5, 30), withFlagEnabled(""), 4, 5,
+		},
+		"nothing committed, latest: one record a partition (O10)": {
+			10, uncommitted(4_990_000), withFlagEnabled(""), 1, 2,
+		},
+		"nothing committed, and the flag for it (O10)": {
+			10, uncommitted(4_990_000), withFlagEnabled("scale_to_zero_on_invalid_offset"), 1, 1,
+		},
+		"nothing committed, earliest (O10)":       {10, uncommitted(4_990_000), earliest, 8, 16},
+		"an empty log counts as a full one (O10)": {10, uncommitted(5_000_000), earliest, 8, 16},
+		"from 2.21 on it counts from the log's start (O10)": {
+			10, uncommitted(4_999_999), func(a *Config) { earliest(a); a.Words["version"] = "2.21" }, 1, 2,
+		},
+		"evenly, of 36 partitions (O12)": {100, partitionsWithLag(36, 1250), even, 9, 18},
+		"evenly, of 20 partitions (O12)": {10, partitionsWithLag(20, 45), even, 3, 5},
+		"a prime has no middle (O12)":    {10, partitionsWithLag(13, 15), even, 7, 13},
+		"the most members break the evenness (O12)": {
+			10, partitionsWithLag(12, 1000), func(a *Config) { even(a); a.Max = 10 }, 5, 10,
+		},
+		"more than partitions, where it is allowed": {
+			10, partitionsWithLag(4, 100), withFlagEnabled("allow_idle_consumers"), 5, 10,
+		},
+		"no more than partitions with lag": {
+			10,
+			append(partitionsWithLag(1, 500), partitionsWithLag(9, 0)...),
+			withFlagEnabled("limit_to_partitions_with_lag"),
+			1,
+			1,
+		},
 	} {
-		got := newTestKeda(c.threshold, c.option).Evaluate(&GroupState{RequestedMembers: c.from, ReadyMembers: c.from, Partitions: c.partitions})
+		got := newTestKeda(c.threshold, c.option).Evaluate(&GroupState{
+			RequestedMembers: c.from, ReadyMembers: c.from, Partitions: c.partitions,
+		})
 		if got.Members != c.want {
 			t.Errorf("%s: %+v, want %d members", name, got, c.want)
 		}
@@ -157,7 +218,12 @@ func TestKedaDesiredMembersFromLag(t *testing.T) {
 
 // firstResize returns the time of the autoscaler's first size change and the new size. The time is
 // -1 if the size never changes.
-func firstResize(s Scaler, n int, until time.Duration, offsetsAt func(time.Duration) []PartitionOffsets) (time.Duration, int) {
+func firstResize(
+	s Scaler,
+	n int,
+	until time.Duration,
+	offsetsAt func(time.Duration) []PartitionOffsets,
+) (time.Duration, int) {
 	for s.NextEvaluationAt() <= until {
 		now := s.NextEvaluationAt()
 		d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Partitions: offsetsAt(now)})
@@ -179,7 +245,8 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 			return partitionsWithLag(len(partitions), 0)
 		}
 	}
-	slowScaleDown := func(a *Config) { // This option makes the HPA wait 40 minutes and then remove one member every 20 minutes.
+	// This option makes the HPA wait 40 minutes and then remove one member every 20 minutes.
+	slowScaleDown := func(a *Config) {
 		withDefaultHPABehavior(a)
 		a.Min = 0
 		a.Behavior.Down.Window = 40 * time.Minute
@@ -200,17 +267,57 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 	}{
 		// Expect scaling to zero at 7 min: lag is last observed at 1.5 min, the cooldown ends at
 		// 6.5 min, and KEDA polls next at 7 min.
-		"to zero in one step, past all policies (O8)": {[]func(*Config){slowScaleDown}, 12, lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)), 7 * time.Minute, 0},
-		"with a least number the policy holds (O8)": {
-			[]func(*Config){slowScaleDown, withMin(1)}, 12, lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)), lagClearedAt + 40*time.Minute - 15*time.Second, 11,
+		"to zero in one step, past all policies (O8)": {
+			[]func(*Config){slowScaleDown},
+			12,
+			lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)),
+			7 * time.Minute,
+			0,
 		},
-		"markers keep one alive at a threshold of 11 (O9)": {[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 11)}, 1, constantOffsets(markers), -1, 1},
-		"and not at 12 (O9)":                              {[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 12)}, 1, constantOffsets(markers), 330 * time.Second, 0},
-		"markers count although they persist (O9)":        {[]func(*Config){withMin(0), withFlagEnabled("exclude_persistent_lag")}, 1, constantOffsets(markers), -1, 1},
-		"a group that never committed wakes (O10)":        {[]func(*Config){withMin(0)}, 0, constantOffsets(uncommitted), 0, 1},
-		"but not if an invalid offset is no lag (O10)":    {[]func(*Config){withMin(0), withFlagEnabled("scale_to_zero_on_invalid_offset")}, 0, constantOffsets(uncommitted), -1, 0},
-		"an idle group with a least number wakes to that": {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 0, constantOffsets(markers), 0, 5},
-		"and sleeps again, whatever the least number":     {[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 5, lagUntil(0, markers), 330 * time.Second, 0},
+		"with a least number the policy holds (O8)": {
+			[]func(*Config){slowScaleDown, withMin(1)},
+			12,
+			lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)),
+			lagClearedAt + 40*time.Minute - 15*time.Second,
+			11,
+		},
+		"markers keep one alive at a threshold of 11 (O9)": {
+			[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 11)},
+			1,
+			constantOffsets(markers),
+			-1,
+			1,
+		},
+		"and not at 12 (O9)": {
+			[]func(*Config){withMin(0), withParameter("activation_lag_threshold", 12)},
+			1,
+			constantOffsets(markers),
+			330 * time.Second,
+			0,
+		},
+		"markers count although they persist (O9)": {
+			[]func(*Config){withMin(0), withFlagEnabled("exclude_persistent_lag")}, 1, constantOffsets(markers), -1, 1,
+		},
+		"a group that never committed wakes (O10)": {
+			[]func(*Config){withMin(0)}, 0, constantOffsets(uncommitted), 0, 1,
+		},
+		"but not if an invalid offset is no lag (O10)": {
+			[]func(*Config){withMin(0), withFlagEnabled("scale_to_zero_on_invalid_offset")},
+			0,
+			constantOffsets(uncommitted),
+			-1,
+			0,
+		},
+		"an idle group with a least number wakes to that": {
+			[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)}, 0, constantOffsets(markers), 0, 5,
+		},
+		"and sleeps again, whatever the least number": {
+			[]func(*Config){withMin(5), withParameter("idle_replica_count", 0)},
+			5,
+			lagUntil(0, markers),
+			330 * time.Second,
+			0,
+		},
 	} {
 		when, n := firstResize(newTestKeda(1000, c.options...), c.from, time.Hour, c.offsetsAt)
 		if when != c.at || n != c.want {
@@ -224,20 +331,26 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 // group that commits only once a minute appears to have no lag at most reads.
 func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 	t.Parallel()
-	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // The key is the commit time within each minute, and the value is the expected number of HPA reads that see lag.
+	// The key is the commit time within each minute, and the value is the expected number of HPA reads that see lag.
+	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} {
 		s := newTestKeda(1000, withFlagEnabled("exclude_persistent_lag"))
 		readsWithLag := 0
 		reads := 0
 		for s.NextEvaluationAt() < 10*time.Minute {
 			committed := int64((s.NextEvaluationAt()-offset+time.Minute)/time.Minute) * 1000
-			d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Partitions: []PartitionOffsets{{LogEnd: committed + 50_000, Committed: committed}}})
+			d := s.Evaluate(&GroupState{
+				RequestedMembers: 1,
+				ReadyMembers:     1,
+				Partitions:       []PartitionOffsets{{LogEnd: committed + 50_000, Committed: committed}},
+			})
 			reads++
 			if d.MetricValue > 0 {
 				readsWithLag++
 			}
 		}
 		if reads != 40 || readsWithLag != wantWithLag {
-			t.Errorf("a commit %v after the minute: the HPA sees lag at %d of %d reads, want %d of 40", offset, readsWithLag, reads, wantWithLag)
+			t.Errorf("a commit %v after the minute: the HPA sees lag at %d of %d reads, want %d of 40",
+				offset, readsWithLag, reads, wantWithLag)
 		}
 	}
 }

@@ -10,7 +10,9 @@ type ConfigKey struct {
 	Description   string
 	Default       string   // default value in the syntax of a scenario file; "" if there is no default
 	AllowedValues []string // valid values if the key's type is EnumValue
-	OmitDefault   bool     // whether a default value is left out of the parsed scenario, so that adding this key did not change scenario hashes
+	// whether a default value is left out of the parsed scenario, so that adding this key did not
+	// change scenario hashes
+	OmitDefault bool
 }
 
 func newConfigKey(name string, valueType ValueType, doc, defaultValue string, allowed ...string) ConfigKey {

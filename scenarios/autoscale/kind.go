@@ -13,21 +13,25 @@ import (
 // has its own source file and is listed in Kinds.
 type Kind struct {
 	Name              string
-	SupportedMetrics  []string    // names of the metrics that this kind of autoscaler can track; nil if it uses none
-	DefaultMetric     string      // metric tracked by default; "" if the scenario must name a metric
-	TargetConfigKey   string      // configuration key that holds the per-member target value; "" if there is none
-	CanScaleToZero    bool        // whether the autoscaler can scale a group down to zero members and back up
-	DefaultMaxMembers int         // default maximum group size; 0 if the scenario must set one
-	UsesHPA           bool        // whether the autoscaler scales through a Kubernetes HPA, and so accepts a behavior block and additional metrics
-	UsesOffsets       bool        // whether the autoscaler reads partition offsets even if its metric is not a lag metric
-	ConfigKeys        []ConfigKey // configuration keys in addition to those that every autoscaler accepts
-	newScaler         func(config *Config, c ticker) Scaler
+	SupportedMetrics  []string // names of the metrics that this kind of autoscaler can track; nil if it uses none
+	DefaultMetric     string   // metric tracked by default; "" if the scenario must name a metric
+	TargetConfigKey   string   // configuration key that holds the per-member target value; "" if there is none
+	CanScaleToZero    bool     // whether the autoscaler can scale a group down to zero members and back up
+	DefaultMaxMembers int      // default maximum group size; 0 if the scenario must set one
+	// whether the autoscaler scales through a Kubernetes HPA, and so accepts a behavior block and additional metrics
+	UsesHPA bool
+	// whether the autoscaler reads partition offsets even if its metric is not a lag metric
+	UsesOffsets bool
+	ConfigKeys  []ConfigKey // configuration keys in addition to those that every autoscaler accepts
+	newScaler   func(config *Config, c ticker) Scaler
 }
 
 // Kinds returns all kinds of autoscaler, in the order in which they are presented to users.
 func Kinds() []Kind {
 	return []Kind{
-		fixedAutoscalerKind(), thresholdAutoscalerKind(), kedaAutoscalerKind(), targetTrackingAutoscalerKind(), clutchAutoscalerKind(), clutchRPSAutoscalerKind(), flinkAutoscalerKind(), managedFlinkAutoscalerKind(), pidAutoscalerKind(), hpaAutoscalerKind(),
+		fixedAutoscalerKind(), thresholdAutoscalerKind(), kedaAutoscalerKind(), targetTrackingAutoscalerKind(),
+		clutchAutoscalerKind(), clutchRPSAutoscalerKind(), flinkAutoscalerKind(), managedFlinkAutoscalerKind(),
+		pidAutoscalerKind(), hpaAutoscalerKind(),
 		scheduleAutoscalerKind(),
 	}
 }
@@ -87,13 +91,15 @@ func New(config *Config, first time.Duration) Scaler {
 // NeedsOffsets reports whether an autoscaler reads partition offsets. If it does not,
 // GroupState.Partitions may be empty.
 func NeedsOffsets(config *Config) bool {
-	return config.kind().UsesOffsets || slices.ContainsFunc(config.Metrics(), func(metric string) bool { return strings.HasSuffix(metric, "lag") })
+	return config.kind().UsesOffsets ||
+		slices.ContainsFunc(config.Metrics(), func(metric string) bool { return strings.HasSuffix(metric, "lag") })
 }
 
 // NeedsPerPartitionOffsets reports whether an autoscaler needs the offsets of each partition rather
 // than their sum. If it does not, a GroupState may merge the offsets of several partitions.
 func NeedsPerPartitionOffsets(config *Config) bool {
-	return config.Flags["exclude_persistent_lag"] || config.Flags["limit_to_partitions_with_lag"] || slices.Contains(config.Metrics(), "max_lag")
+	return config.Flags["exclude_persistent_lag"] || config.Flags["limit_to_partitions_with_lag"] ||
+		slices.Contains(config.Metrics(), "max_lag")
 }
 
 // IsPerMemberMetric reports whether the autoscaler observes a metric per member rather than for the

@@ -11,14 +11,25 @@ import (
 // member.
 func newThroughputScaler(kind string, parameters map[string]float64) Scaler {
 	return New(&Config{
-		Kind: kind, Min: 2, Max: 100, Interval: 15 * time.Second, Metric: "records_per_second", Target: 1000, Parameters: parameters,
+		Kind:       kind,
+		Min:        2,
+		Max:        100,
+		Interval:   15 * time.Second,
+		Metric:     "records_per_second",
+		Target:     1000,
+		Parameters: parameters,
 	}, 0)
 }
 
 // simulateLoad runs an autoscaler on a consumer group that receives rate records per second. Each
 // member can process 1190 records per second. It returns each new group size and the time of the
 // change.
-func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration) float64) (groupSizes []int, at []time.Duration) {
+func simulateLoad(
+	s Scaler,
+	n int,
+	until time.Duration,
+	rate func(time.Duration) float64,
+) (groupSizes []int, at []time.Duration) {
 	const memberCapacity = 1190
 	backlog := 0.0
 	previous := time.Duration(0)
@@ -40,7 +51,9 @@ func simulateLoad(s Scaler, n int, until time.Duration, rate func(time.Duration)
 }
 
 func defaultTargetTrackingParameters() map[string]float64 {
-	return map[string]float64{"scale_out_cooldown": 300, "scale_in_cooldown": 300, "high_points": 3, "low_points": 15, "low_at": 0.9}
+	return map[string]float64{
+		"scale_out_cooldown": 300, "scale_in_cooldown": 300, "high_points": 3, "low_points": 15, "low_at": 0.9,
+	}
 }
 
 // Saturated members process only 1.19 times the target rate, however high the load is, so the group
@@ -48,7 +61,8 @@ func defaultTargetTrackingParameters() map[string]float64 {
 // one. For example, a group of 12 members needs 3 more, but 2 were just added, so it gets only 1.
 func TestTargetTrackingScaleOutIsLimitedBySaturatedMetric(t *testing.T) {
 	t.Parallel()
-	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10,
+		20*time.Minute, func(time.Duration) float64 { return 49_800 })
 	if want := []int{12, 13, 16, 17, 21, 25}; !slices.Equal(got, want) {
 		t.Fatalf("%v at %v, want %v", got, at, want)
 	}
@@ -65,7 +79,9 @@ func TestTargetTrackingScalesAtMostOncePerDataPoint(t *testing.T) {
 	t.Parallel()
 	p := defaultTargetTrackingParameters()
 	p["scale_out_cooldown"] = 0
-	got, at := simulateLoad(newThroughputScaler("target_tracking", p), 10, 5*time.Minute, func(time.Duration) float64 { return 49_800 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", p), 10, 5*time.Minute, func(time.Duration) float64 {
+		return 49_800
+	})
 	if want := []int{12, 15, 18}; !slices.Equal(got, want) {
 		t.Fatalf("%v at %v, want %v", got, at, want)
 	}
@@ -80,7 +96,8 @@ func TestTargetTrackingScalesInSlowlyAndRoundsUp(t *testing.T) {
 	t.Parallel()
 	// 8,500 records/s need 8.5 members at 1000 records/s each, which rounds up to 9. The first data
 	// point is at time 0, so the 15th is at 14 minutes.
-	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, time.Hour, func(time.Duration) float64 { return 8500 })
+	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, time.Hour,
+		func(time.Duration) float64 { return 8500 })
 	if !slices.Equal(got, []int{9}) || at[0] != 14*time.Minute {
 		t.Errorf("%v at %v, want 9 at 14 min", got, at)
 	}
@@ -102,7 +119,15 @@ func TestTargetTrackingWaitsForStartingMembers(t *testing.T) {
 // number of members.
 func TestTargetTrackingOnTotalLagNeverConverges(t *testing.T) {
 	t.Parallel()
-	s := New(&Config{Kind: "target_tracking", Min: 2, Max: 100, Interval: time.Minute, Metric: "total_lag", Target: 100_000, Parameters: defaultTargetTrackingParameters()}, 0)
+	s := New(&Config{
+		Kind:       "target_tracking",
+		Min:        2,
+		Max:        100,
+		Interval:   time.Minute,
+		Metric:     "total_lag",
+		Target:     100_000,
+		Parameters: defaultTargetTrackingParameters(),
+	}, 0)
 	n := 4
 	var groupSizes []int
 	for s.NextEvaluationAt() < 20*time.Minute {
@@ -136,14 +161,19 @@ func TestThresholdUsesSeparateStepsAndCooldownsPerDirection(t *testing.T) {
 		t.Fatalf("%v, want %v", got, want)
 	}
 	const interval = 15 * time.Second
-	if want := []time.Duration{2 * interval, 6 * interval, 10 * interval, time.Hour + interval, time.Hour + interval + 5*time.Minute}; !slices.Equal(at, want) {
+	want := []time.Duration{
+		2 * interval, 6 * interval, 10 * interval, time.Hour + interval, time.Hour + interval + 5*time.Minute,
+	}
+	if !slices.Equal(at, want) {
 		t.Errorf("at %v, want %v", at, want)
 	}
 }
 
 func TestScheduleRepeatsDaily(t *testing.T) {
 	t.Parallel()
-	s := New(&Config{Kind: "schedule", Steps: []ScheduleStep{{At: 6 * time.Hour, Members: 200}, {At: 22 * time.Hour, Members: 50}}}, -10*time.Second)
+	s := New(&Config{
+		Kind: "schedule", Steps: []ScheduleStep{{At: 6 * time.Hour, Members: 200}, {At: 22 * time.Hour, Members: 50}},
+	}, -10*time.Second)
 	for _, want := range []struct {
 		at      time.Duration
 		members int
@@ -177,7 +207,13 @@ func TestMetricDelayYieldsOlderValues(t *testing.T) {
 
 // Evaluate must not allocate memory, because it runs thousands of times per simulated day.
 func TestEvaluateDoesNotAllocate(t *testing.T) {
-	v := GroupState{RequestedMembers: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedRecordsPerSecond: 38_000, Utilization: 0.5}
+	v := GroupState{
+		RequestedMembers:          40,
+		ReadyMembers:              40,
+		Partitions:                partitionsWithLag(1000, 45_000),
+		ProcessedRecordsPerSecond: 38_000,
+		Utilization:               0.5,
+	}
 	for name, s := range map[string]Scaler{
 		"flink":           New(defaultFlinkConfig(), 0),
 		"clutch":          New(&Config{Kind: "clutch", Min: 1, Max: 99, Interval: time.Second}, 0),
@@ -197,7 +233,12 @@ func TestEvaluateDoesNotAllocate(t *testing.T) {
 }
 
 func BenchmarkEvaluate(b *testing.B) {
-	v := GroupState{RequestedMembers: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedRecordsPerSecond: 38_000}
+	v := GroupState{
+		RequestedMembers:          40,
+		ReadyMembers:              40,
+		Partitions:                partitionsWithLag(1000, 45_000),
+		ProcessedRecordsPerSecond: 38_000,
+	}
 	s := newTestKeda(1000)
 	for b.Loop() {
 		s.Evaluate(&v)
@@ -213,15 +254,61 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 		want      int
 		limitedBy LimitReason
 	}{
-		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.71}, 10, WithinTolerance},
-		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.72}, 12, NotLimited},
-		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{RequestedMembers: 20, ReadyMembers: 10, CPUUtilization: 0.99}, 20, WithinTolerance},
-		"a lag divided among them":                    {"lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)}, 6, NotLimited},
-		"the age of a lag against its target":         {"lag_time", 60, GroupState{RequestedMembers: 4, ReadyMembers: 4, OldestRecordAge: 90 * time.Second}, 6, NotLimited},
-		"records a second, beyond the limit":          {"records_per_second", 100, GroupState{RequestedMembers: 5, ReadyMembers: 5, ProcessedRecordsPerSecond: 2000}, 10, LimitedByPolicy},
-		"the worst partition against its target":      {"max_lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{LogEnd: 1500}, {LogEnd: 100}}}, 6, NotLimited},
-		"a partition on average":                      {"average_lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{LogEnd: 1500, MergedPartitionCount: 1}, {LogEnd: 4500, MergedPartitionCount: 1}}}, 6, NotLimited},
-		"nobody to ask":                               {"cpu", 0.65, GroupState{RequestedMembers: 3}, 3, MetricUnavailable},
+		"cpu within the tolerance: 71 % of 65 % (O7)": {
+			"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.71}, 10, WithinTolerance,
+		},
+		"cpu above it (O7)": {
+			"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.72}, 12, NotLimited,
+		},
+		"pods that start are taken to be idle": {
+			"cpu", 0.5, GroupState{RequestedMembers: 20, ReadyMembers: 10, CPUUtilization: 0.99}, 20, WithinTolerance,
+		},
+		"a lag divided among them": {
+			"lag",
+			1000,
+			GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)},
+			6,
+			NotLimited,
+		},
+		"the age of a lag against its target": {
+			"lag_time",
+			60,
+			GroupState{RequestedMembers: 4, ReadyMembers: 4, OldestRecordAge: 90 * time.Second},
+			6,
+			NotLimited,
+		},
+		"records a second, beyond the limit": {
+			"records_per_second",
+			100,
+			GroupState{RequestedMembers: 5, ReadyMembers: 5, ProcessedRecordsPerSecond: 2000},
+			10,
+			LimitedByPolicy,
+		},
+		"the worst partition against its target": {
+			"max_lag",
+			1000,
+			GroupState{
+				RequestedMembers: 4, ReadyMembers: 4, Partitions: []PartitionOffsets{{LogEnd: 1500}, {LogEnd: 100}},
+			},
+			6,
+			NotLimited,
+		},
+		"a partition on average": {
+			"average_lag",
+			1000,
+			GroupState{
+				RequestedMembers: 4,
+				ReadyMembers:     4,
+				Partitions: []PartitionOffsets{
+					{LogEnd: 1500, MergedPartitionCount: 1}, {LogEnd: 4500, MergedPartitionCount: 1},
+				},
+			},
+			6,
+			NotLimited,
+		},
+		"nobody to ask": {
+			"cpu", 0.65, GroupState{RequestedMembers: 3}, 3, MetricUnavailable,
+		},
 	} {
 		s := New(&Config{
 			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metric, Target: c.target,
@@ -238,7 +325,14 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 // It does not scale down while a metric is unavailable.
 func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 	t.Parallel()
-	v := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), OldestRecordAge: 90 * time.Second, ProcessedRecordsPerSecond: 4000, CPUUtilization: 0.9}
+	v := GroupState{
+		RequestedMembers:          4,
+		ReadyMembers:              4,
+		Partitions:                partitionsWithLag(3, 6000),
+		OldestRecordAge:           90 * time.Second,
+		ProcessedRecordsPerSecond: 4000,
+		CPUUtilization:            0.9,
+	}
 	idle := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 600)}
 	for name, c := range map[string]struct {
 		metrics     []MetricTarget
@@ -246,19 +340,42 @@ func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 		want        int
 		metricIndex int
 	}{
-		"a lag divided among them":          {[]MetricTarget{{Metric: "lag", Target: 1000}}, v, 6, 0},
-		"a lag against its target":          {[]MetricTarget{{Metric: "lag", Target: 4000, Type: "value"}}, v, 6, 0},
-		"a time against its target":         {[]MetricTarget{{Metric: "lag_time", Target: 60}}, v, 6, 0},
-		"a time divided among them":         {[]MetricTarget{{Metric: "lag_time", Target: 15, Type: "average_value"}}, v, 6, 0},
-		"what all process against a target": {[]MetricTarget{{Metric: "records_per_second", Target: 3000, Type: "value"}}, v, 6, 0},
-		"cpu asks for more than the lag":    {[]MetricTarget{{Metric: "lag", Target: 2000}, {Metric: "cpu", Target: 0.6}}, v, 6, 1},
-		"the lag asks for more than cpu":    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, v, 6, 0},
-		"both for fewer":                    {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, idle, 1, 0},
-		"cpu cannot be seen":                {[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, GroupState{RequestedMembers: 4, Partitions: partitionsWithLag(3, 600)}, 4, 0},
+		"a lag divided among them":  {[]MetricTarget{{Metric: "lag", Target: 1000}}, v, 6, 0},
+		"a lag against its target":  {[]MetricTarget{{Metric: "lag", Target: 4000, Type: "value"}}, v, 6, 0},
+		"a time against its target": {[]MetricTarget{{Metric: "lag_time", Target: 60}}, v, 6, 0},
+		"a time divided among them": {
+			[]MetricTarget{{Metric: "lag_time", Target: 15, Type: "average_value"}}, v, 6, 0,
+		},
+		"what all process against a target": {
+			[]MetricTarget{{Metric: "records_per_second", Target: 3000, Type: "value"}}, v, 6, 0,
+		},
+		"cpu asks for more than the lag": {
+			[]MetricTarget{{Metric: "lag", Target: 2000}, {Metric: "cpu", Target: 0.6}}, v, 6, 1,
+		},
+		"the lag asks for more than cpu": {
+			[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, v, 6, 0,
+		},
+		"both for fewer": {
+			[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}}, idle, 1, 0,
+		},
+		"cpu cannot be seen": {
+			[]MetricTarget{{Metric: "lag", Target: 1000}, {Metric: "cpu", Target: 0.9}},
+			GroupState{RequestedMembers: 4, Partitions: partitionsWithLag(3, 600)},
+			4,
+			0,
+		},
 	} {
 		config := &Config{
-			Kind: "hpa", Min: 1, Max: 40, Interval: 15 * time.Second, Metric: c.metrics[0].Metric, Target: c.metrics[0].Target, Also: c.metrics[1:],
-			Words: map[string]string{"metric_type": c.metrics[0].Type}, Parameters: map[string]float64{"tolerance": 0.1}, Behavior: &Behavior{},
+			Kind:       "hpa",
+			Min:        1,
+			Max:        40,
+			Interval:   15 * time.Second,
+			Metric:     c.metrics[0].Metric,
+			Target:     c.metrics[0].Target,
+			Also:       c.metrics[1:],
+			Words:      map[string]string{"metric_type": c.metrics[0].Type},
+			Parameters: map[string]float64{"tolerance": 0.1},
+			Behavior:   &Behavior{},
 		}
 		withDefaultHPABehavior(config)
 		config.Behavior.Down.Window = 0
@@ -286,7 +403,9 @@ func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 			groupSizes[now] = d.Members
 		}
 	}
-	want := map[time.Duration]int{14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3}
+	want := map[time.Duration]int{
+		14 * time.Minute: 8, 29 * time.Minute: 10, 6*time.Hour + 59*time.Minute: 5, 12*time.Hour + 59*time.Minute: 3,
+	}
 	if !maps.Equal(groupSizes, want) {
 		t.Errorf("%v, want %v", groupSizes, want)
 	}

@@ -5,13 +5,19 @@ import "time"
 // managedFlinkAutoscalerKind describes the autoscaler of Amazon Managed Service for Apache Flink, which has
 // no settings (docs.aws.amazon.com, managed-flink, how-scaling-auto).
 func managedFlinkAutoscalerKind() Kind {
-	return Kind{Name: "managed_flink", SupportedMetrics: []string{"cpu"}, DefaultMetric: "cpu", newScaler: newManagedFlinkScaler}
+	return Kind{
+		Name:             "managed_flink",
+		SupportedMetrics: []string{"cpu"},
+		DefaultMetric:    "cpu",
+		newScaler:        newManagedFlinkScaler,
+	}
 }
 
 // managedFlinkScaler doubles the group size after 15 minutes of high CPU usage, and halves it after six
 // hours of very low usage.
 type managedFlinkScaler struct {
-	ticker                                            // schedules the evaluations, at most one per minute; each yields one CPU data point
+	// schedules the evaluations, at most one per minute; each yields one CPU data point
+	ticker
 	cpuGauge                                          gauge
 	minMembers, maxMembers                            int
 	consecutiveHighCPUPoints, consecutiveLowCPUPoints int // consecutive data points with high and with low CPU usage
@@ -19,7 +25,9 @@ type managedFlinkScaler struct {
 
 func newManagedFlinkScaler(config *Config, evaluationTicker ticker) Scaler {
 	evaluationTicker.interval = max(evaluationTicker.interval, time.Minute)
-	return &managedFlinkScaler{ticker: evaluationTicker, cpuGauge: newGauge(config), minMembers: config.Min, maxMembers: config.Max}
+	return &managedFlinkScaler{
+		ticker: evaluationTicker, cpuGauge: newGauge(config), minMembers: config.Min, maxMembers: config.Max,
+	}
 }
 
 func (m *managedFlinkScaler) NextEvaluationAt() time.Duration { return m.nextDueAt }

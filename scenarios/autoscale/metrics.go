@@ -62,7 +62,9 @@ type gauge struct {
 // read returns the delayed value of the metric, or false if none is available.
 func (g *gauge) read(now time.Duration, state *GroupState) (float64, bool) {
 	ready := float64(state.ReadyMembers)
-	if state.ReadyMembers == 0 && (g.metricName == "lag" || g.metricName == "records_per_second" || g.metricName == "cpu") { // Report no value, because a per-member metric is undefined without a ready member.
+	// Report no value, because a per-member metric is undefined without a ready member.
+	if state.ReadyMembers == 0 &&
+		(g.metricName == "lag" || g.metricName == "records_per_second" || g.metricName == "cpu") {
 		return 0, false
 	}
 	var value float64
@@ -101,7 +103,9 @@ func committedLag(partitions []PartitionOffsets) float64 {
 }
 
 func newGauge(config *Config) gauge {
-	return gauge{metricName: config.Metric, cpuWhenBusy: 1, delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}
+	return gauge{
+		metricName: config.Metric, cpuWhenBusy: 1, delayedReadings: delayBuffer[float64]{delay: config.MetricDelay},
+	}
 }
 
 // distantPast serves as the time of the last scaling action for a group that was never scaled.

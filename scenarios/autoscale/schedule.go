@@ -31,7 +31,8 @@ func (s *scheduleScaler) Evaluate(*GroupState) Decision {
 	for nextStep < len(s.steps) && s.steps[nextStep].At <= timeOfDay {
 		nextStep++
 	}
-	current := s.steps[(nextStep+len(s.steps)-1)%len(s.steps)] // Take the latest step that has begun; before today's first step, that is yesterday's last step.
+	// Take the latest step that has begun; before today's first step, that is yesterday's last step.
+	current := s.steps[(nextStep+len(s.steps)-1)%len(s.steps)]
 	if nextStep < len(s.steps) {
 		s.nextEvaluationAt += s.steps[nextStep].At - timeOfDay
 	} else {

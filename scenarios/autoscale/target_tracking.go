@@ -11,12 +11,18 @@ func targetTrackingAutoscalerKind() Kind {
 		Name: "target_tracking", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target",
 		ConfigKeys: []ConfigKey{
 			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-			newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)", "300 s"),
-			newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)", "300 s"),
-			newConfigKey("high_points", PositiveIntValue, "consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
-			newConfigKey("low_points", PositiveIntValue, "consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
-			newConfigKey("low_at", FractionValue, "fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
-			withOmitDefault(newConfigKey("point", IntervalValue, "period over which each data point is averaged (default: 1 min)", "1 min")),
+			newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)",
+				"300 s"),
+			newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)",
+				"300 s"),
+			newConfigKey("high_points", PositiveIntValue,
+				"consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
+			newConfigKey("low_points", PositiveIntValue,
+				"consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
+			newConfigKey("low_at", FractionValue,
+				"fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
+			withOmitDefault(newConfigKey("point", IntervalValue,
+				"period over which each data point is averaged (default: 1 min)", "1 min")),
 		},
 		newScaler: newTargetTrackingScaler,
 	}
@@ -27,29 +33,43 @@ func targetTrackingAutoscalerKind() Kind {
 // consecutive data points, which are one-minute averages.
 type targetTrackingScaler struct {
 	ticker
-	metric                                        gauge
-	minMembers, maxMembers                        int
-	targetValue, lowAlarmFraction                 float64 // target of the metric, and the fraction of that target below which the scale-in alarm fires
+	metric                 gauge
+	minMembers, maxMembers int
+	// target of the metric, and the fraction of that target below which the scale-in alarm fires
+	targetValue, lowAlarmFraction                 float64
 	dataPointsForHighAlarm, dataPointsForLowAlarm int
 	scaleOutCooldown                              time.Duration
 	scaleInCooldown                               time.Duration
 
-	dataPointTicker                                     ticker        // fires at the end of each period over which the metric is averaged into a data point
-	metricSampleSum, metricSampleCount                  float64       // sum and number of the metric samples in the current data point
-	lastDataPoint                                       float64       // value of the last complete data point
-	consecutiveHighDataPoints, consecutiveLowDataPoints int           // consecutive high and low data points so far
-	lastLimitReason                                     LimitReason   // what limited the scaling decision at the last complete data point
-	nextScaleOutAt, nextScaleInAt                       time.Duration // when the scale-out and scale-in cooldowns end
-	membersAddedByLastScaleOut                          int           // number of members added by the scale-out that began the current cooldown
+	// fires at the end of each period over which the metric is averaged into a data point
+	dataPointTicker ticker
+	// sum and number of the metric samples in the current data point
+	metricSampleSum, metricSampleCount                  float64
+	lastDataPoint                                       float64 // value of the last complete data point
+	consecutiveHighDataPoints, consecutiveLowDataPoints int     // consecutive high and low data points so far
+	// what limited the scaling decision at the last complete data point
+	lastLimitReason               LimitReason
+	nextScaleOutAt, nextScaleInAt time.Duration // when the scale-out and scale-in cooldowns end
+	// number of members added by the scale-out that began the current cooldown
+	membersAddedByLastScaleOut int
 }
 
 func newTargetTrackingScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	return &targetTrackingScaler{
-		ticker: evaluationTicker, metric: newGauge(config), minMembers: config.Min, maxMembers: config.Max,
-		targetValue: config.Target, lowAlarmFraction: p["low_at"], dataPointsForHighAlarm: int(p["high_points"]), dataPointsForLowAlarm: int(p["low_points"]),
-		scaleOutCooldown: secondsToDuration(p["scale_out_cooldown"]), scaleInCooldown: secondsToDuration(p["scale_in_cooldown"]),
-		dataPointTicker: ticker{evaluationTicker.nextDueAt, max(config.Interval, secondsToDuration(paramOrDefault(p, "point", 60)))},
+		ticker:                 evaluationTicker,
+		metric:                 newGauge(config),
+		minMembers:             config.Min,
+		maxMembers:             config.Max,
+		targetValue:            config.Target,
+		lowAlarmFraction:       p["low_at"],
+		dataPointsForHighAlarm: int(p["high_points"]),
+		dataPointsForLowAlarm:  int(p["low_points"]),
+		scaleOutCooldown:       secondsToDuration(p["scale_out_cooldown"]),
+		scaleInCooldown:        secondsToDuration(p["scale_in_cooldown"]),
+		dataPointTicker: ticker{
+			evaluationTicker.nextDueAt, max(config.Interval, secondsToDuration(paramOrDefault(p, "point", 60))),
+		},
 	}
 }
 
@@ -72,7 +92,12 @@ func (t *targetTrackingScaler) Evaluate(state *GroupState) Decision {
 	// contribute to the metric.
 	ready := min(state.ReadyMembers, n)
 	if !isPointComplete { // Keep the group size, because the alarms are evaluated only when a data point is complete.
-		return Decision{Members: n, MetricValue: t.lastDataPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: t.lastLimitReason}
+		return Decision{
+			Members:        n,
+			MetricValue:    t.lastDataPoint,
+			DesiredMembers: t.desiredMembers(ready),
+			LimitedBy:      t.lastLimitReason,
+		}
 	}
 	t.finishDataPoint()
 	d := t.evaluateAlarms(now, n, ready)
@@ -87,7 +112,9 @@ func (t *targetTrackingScaler) desiredMembers(ready int) int {
 
 // evaluateAlarms returns the decision that the high and low alarms make for the last data point.
 func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) Decision {
-	d := Decision{Members: n, MetricValue: t.lastDataPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: WithinTolerance}
+	d := Decision{
+		Members: n, MetricValue: t.lastDataPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: WithinTolerance,
+	}
 	allowed := min(max(d.DesiredMembers, t.minMembers), t.maxMembers)
 	switch {
 	case t.lastDataPoint > t.targetValue:
@@ -118,7 +145,8 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 		}
 	case t.lastDataPoint < t.lowAlarmFraction*t.targetValue:
 		switch {
-		case d.DesiredMembers >= n && ready == n: // Keep the group size, because the excess capacity is less than one member.
+		case d.DesiredMembers >= n && ready == n:
+			// Keep the group size, because the excess capacity is less than one member.
 		case t.consecutiveLowDataPoints < t.dataPointsForLowAlarm || ready < n:
 			d.LimitedBy = WaitingForDataOrMembers
 		case allowed >= n:

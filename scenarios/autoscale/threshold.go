@@ -7,15 +7,21 @@ func thresholdAutoscalerKind() Kind {
 	return Kind{
 		Name: "threshold", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "scale_up_above",
 		ConfigKeys: []ConfigKey{
-			newConfigKey("scale_up_above", MetricUnitValue, "scale up above this value per consumer, in the metric's unit", ""),
-			newConfigKey("scale_down_below", MetricUnitValue, "scale down below this value per consumer, in the metric's unit", ""),
+			newConfigKey("scale_up_above", MetricUnitValue,
+				"scale up above this value per consumer, in the metric's unit", ""),
+			newConfigKey("scale_down_below", MetricUnitValue,
+				"scale down below this value per consumer, in the metric's unit", ""),
 			newConfigKey("increment", IntValue, "number of consumers added per step (default: 1)", "1"),
 			newConfigKey("decrement", IntValue, "number of consumers removed per step (default: 1)", "1"),
-			newConfigKey("points", PositiveIntValue, "how many of the last of_points data points must cross the threshold (default: 1)", "1"),
+			newConfigKey("points", PositiveIntValue,
+				"how many of the last of_points data points must cross the threshold (default: 1)", "1"),
 			newConfigKey("of_points", PositiveIntValue, "number of recent data points to consider (default: 1)", "1"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)", "300 s"),
-			withOmitDefault(newConfigKey("cooldown_up", DurationValue, "minimum time between any scaling action and a scale-up (default: cooldown)", "")),
-			withOmitDefault(newConfigKey("cooldown_down", DurationValue, "minimum time between any scaling action and a scale-down (default: cooldown)", "")),
+			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+				"300 s"),
+			withOmitDefault(newConfigKey("cooldown_up", DurationValue,
+				"minimum time between any scaling action and a scale-up (default: cooldown)", "")),
+			withOmitDefault(newConfigKey("cooldown_down", DurationValue,
+				"minimum time between any scaling action and a scale-down (default: cooldown)", "")),
 		},
 		newScaler: newThresholdScaler,
 	}
@@ -30,23 +36,34 @@ type thresholdScaler struct {
 	scaleUpAbove, scaleDownBelow           float64
 	minMembers, maxMembers                 int
 	membersPerScaleUp, membersPerScaleDown int
-	requiredThresholdCrossings             int    // number of recent metric samples that must cross a threshold to trigger scaling
-	wasAboveThreshold, wasBelowThreshold   []bool // ring buffers: whether each recent metric sample crossed the scale-up or scale-down threshold
-	evaluationCount                        int
-	scaleUpCooldown, scaleDownCooldown     time.Duration // minimum time from the last scaling action, in either direction, to the next scale-up or scale-down
-	lastScaledAt                           time.Duration // time of the last scaling action
+	// number of recent metric samples that must cross a threshold to trigger scaling
+	requiredThresholdCrossings int
+	// ring buffers: whether each recent metric sample crossed the scale-up or scale-down threshold
+	wasAboveThreshold, wasBelowThreshold []bool
+	evaluationCount                      int
+	// minimum time from the last scaling action, in either direction, to the next scale-up or scale-down
+	scaleUpCooldown, scaleDownCooldown time.Duration
+	lastScaledAt                       time.Duration // time of the last scaling action
 }
 
 func newThresholdScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	windowSize := max(1, int(p["points"]), int(p["of_points"]))
 	return &thresholdScaler{
-		ticker: evaluationTicker, metric: newGauge(config), minMembers: config.Min, maxMembers: config.Max,
-		scaleUpAbove: p["scale_up_above"], scaleDownBelow: p["scale_down_below"],
-		membersPerScaleUp: int(p["increment"]), membersPerScaleDown: int(p["decrement"]),
-		requiredThresholdCrossings: int(p["points"]), wasAboveThreshold: make([]bool, windowSize), wasBelowThreshold: make([]bool, windowSize),
-		scaleUpCooldown: secondsToDuration(paramOrDefault(p, "cooldown_up", p["cooldown"])), scaleDownCooldown: secondsToDuration(paramOrDefault(p, "cooldown_down", p["cooldown"])),
-		lastScaledAt: distantPast,
+		ticker:                     evaluationTicker,
+		metric:                     newGauge(config),
+		minMembers:                 config.Min,
+		maxMembers:                 config.Max,
+		scaleUpAbove:               p["scale_up_above"],
+		scaleDownBelow:             p["scale_down_below"],
+		membersPerScaleUp:          int(p["increment"]),
+		membersPerScaleDown:        int(p["decrement"]),
+		requiredThresholdCrossings: int(p["points"]),
+		wasAboveThreshold:          make([]bool, windowSize),
+		wasBelowThreshold:          make([]bool, windowSize),
+		scaleUpCooldown:            secondsToDuration(paramOrDefault(p, "cooldown_up", p["cooldown"])),
+		scaleDownCooldown:          secondsToDuration(paramOrDefault(p, "cooldown_down", p["cooldown"])),
+		lastScaledAt:               distantPast,
 	}
 }
 

@@ -11,10 +11,11 @@ import (
 type Problem struct {
 	Kind         Kind // set only for warnings
 	File         string
-	Line, Column int      // position in the file, starting at 1
-	Message      string   // text that describes the problem and how to correct it
-	Planes       ModelSet // simulation models that do not support the feature that the problem names; set only in Spec.Unsupported
-	Doubt        bool     // true for a warning about ambiguous input; reports show such warnings first
+	Line, Column int    // position in the file, starting at 1
+	Message      string // text that describes the problem and how to correct it
+	// simulation models that do not support the feature that the problem names; set only in Spec.Unsupported
+	Planes ModelSet
+	Doubt  bool // true for a warning about ambiguous input; reports show such warnings first
 	// Workaround is the setting that turns off a feature that is rejected because it is not modelled.
 	Workaround Setting
 	// Key is the key that Message starts with, before a colon. It is set only for objectives and expectations.

@@ -21,7 +21,8 @@ const RedactedPlaceholder = "********"
 // credentials.
 func secretKeywords() []string {
 	return []string{
-		"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential", "user.info", "api.key", "api_key",
+		"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential",
+		"user.info", "api.key", "api_key",
 	}
 }
 
@@ -62,7 +63,8 @@ func RedactYAML(text string) (redacted string) {
 		return RedactLines(text)
 	}
 	defer func() {
-		if recover() != nil { // Fall back to line-based redaction, because the YAML library can panic on malformed input.
+		// Fall back to line-based redaction, because the YAML library can panic on malformed input.
+		if recover() != nil {
 			redacted = RedactLines(text)
 		}
 	}()
@@ -76,7 +78,8 @@ func RedactYAML(text string) (redacted string) {
 			r.advanceTo(tk.Position.Line-1, tk.Position.Column-1, true)
 			r.out.WriteString(RedactLines(string(r.restOfLine)))
 			r.advanceTo(tk.Position.Line-1, math.MaxInt, false)
-		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil && ContainsSecretSettingName(tk.Prev.Value):
+		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil &&
+			ContainsSecretSettingName(tk.Prev.Value):
 			r.redactValue(tk.Next)
 		}
 	}
@@ -129,10 +132,12 @@ func (r *redactor) redactValue(value *token.Token) {
 	}
 	next := value.Next
 	switch value.Type { //nolint:exhaustive // all other tokens are scalar values
-	case token.MappingStartType, token.SequenceStartType, token.SequenceEntryType, token.CollectEntryType, token.MappingEndType,
+	case token.MappingStartType, token.SequenceStartType, token.SequenceEntryType, token.CollectEntryType,
+		token.MappingEndType,
 		token.SequenceEndType, token.CommentType, token.DocumentHeaderType, token.DocumentEndType:
 		return
-	case token.LiteralType, token.FoldedType: // Skip one more token, because the lexer puts a block scalar's text in a separate token.
+	case token.LiteralType, token.FoldedType:
+		// Skip one more token, because the lexer puts a block scalar's text in a separate token.
 		for next != nil && next.Type == token.CommentType {
 			next = next.Next
 		}
@@ -151,7 +156,8 @@ func (r *redactor) redactValue(value *token.Token) {
 		r.advanceTo(len(r.lines), 0, false)
 	case next.Type != token.CommentType:
 		r.advanceTo(next.Position.Line-1, next.Position.Column-1, false)
-	case next.Position.Line == at.Line: // Remove the secret value together with the comment that follows it on the same line.
+	case next.Position.Line == at.Line:
+		// Remove the secret value together with the comment that follows it on the same line.
 		r.advanceTo(at.Line-1, math.MaxInt, false)
 	default:
 		r.advanceTo(next.Position.Line-1, 0, false)

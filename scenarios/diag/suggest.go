@@ -46,7 +46,8 @@ const maxEditDistanceInputBytes = 100
 func EditDistance(a, b string) int {
 	a = a[:min(len(a), maxEditDistanceInputBytes)]
 	b = b[:min(len(b), maxEditDistanceInputBytes)]
-	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // Strip the common prefix, because it does not affect the edit distance.
+	// Strip the common prefix, because it does not affect the edit distance.
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
 		a, b = a[1:], b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {

@@ -6,8 +6,8 @@ package failure
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Targets that do not depend on the names in a scenario.

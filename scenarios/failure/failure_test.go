@@ -33,7 +33,9 @@ faults: `
 			RollingRestart(EachBroker, Period{At: p.At}, Minutes(30*time.Second)),
 		},
 		`machine_loss, target: follower of t-0, duration: 60 s}, ` +
-			`{at: 1.5 h, kind: machine_loss, target: leader of t-0, duration: 60 s`: TwoReplicasDown(scenario.MachineLoss, "t", p),
+			`{at: 1.5 h, kind: machine_loss, target: leader of t-0, duration: 60 s`: TwoReplicasDown(
+			scenario.MachineLoss, "t", p,
+		),
 	} {
 		got := List(faults...)
 		want = "[{at: 1.5 h, kind: " + want + "}]"

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A Time is a start time or duration in scenario syntax, such as "10 min". It keeps its unit,

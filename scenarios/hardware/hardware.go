@@ -35,7 +35,9 @@ func Providers() []string { return []string{"aws", "msk", "msk-express", "gcp", 
 
 // ProvidersIn returns the providers that run in a cloud, such as "AWS".
 func ProvidersIn(cloud string) []string {
-	return slices.DeleteFunc(Providers(), func(p string) bool { return !strings.Contains(string(CatalogueYAML(p)), "\ncloud: "+cloud) })
+	return slices.DeleteFunc(Providers(), func(p string) bool {
+		return !strings.Contains(string(CatalogueYAML(p)), "\ncloud: "+cloud)
+	})
 }
 
 // CatalogueYAML returns the instance types, volumes and prices of one of the Providers, or the rules

@@ -57,16 +57,19 @@ func ExplainAlias(scope SettingScope, name string) string {
 		switch {
 		case a.name != name:
 		case a.kafkaName == "":
-			return fmt.Sprintf("%s's %s has no equivalent in the Java client, %s", a.clientLibrary, name, a.conversionNote)
+			return fmt.Sprintf("%s's %s has no equivalent in the Java client, %s",
+				a.clientLibrary, name, a.conversionNote)
 		case a.conversionNote == "":
 			return fmt.Sprintf("%s's %s is called %s in the Java client", a.clientLibrary, name, a.kafkaName)
 		default:
-			return fmt.Sprintf("%s's %s is called %s in the Java client, %s", a.clientLibrary, name, a.kafkaName, a.conversionNote)
+			return fmt.Sprintf("%s's %s is called %s in the Java client, %s",
+				a.clientLibrary, name, a.kafkaName, a.conversionNote)
 		}
 	}
 	if isField := name != strings.ToLower(name) && strings.Contains(name, "."); isField && scope >= ProducerScope {
 		if s := findByOwnName(Sarama.catalogOfNames(scope).spellings, name); s != nil {
-			return fmt.Sprintf("Sarama's %s is called %s in the Java client; to simulate Sarama, set client: sarama", name, s.kafkaName)
+			return fmt.Sprintf("Sarama's %s is called %s in the Java client; to simulate Sarama, set client: sarama",
+				name, s.kafkaName)
 		}
 	}
 	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.DefinesSetting(dotted) {
@@ -88,5 +91,11 @@ func LibrdkafkaNames(scope SettingScope) (pairs [][2]string) {
 // IsDurabilitySetting reports whether a Kafka setting or scenario key decides if acknowledged
 // records can be lost.
 func IsDurabilitySetting(name string) bool {
-	return slices.Contains([]string{"acks", "replication_factor", "default.replication.factor", "min.insync.replicas", "unclean.leader.election.enable"}, name)
+	return slices.Contains([]string{
+		"acks",
+		"replication_factor",
+		"default.replication.factor",
+		"min.insync.replicas",
+		"unclean.leader.election.enable",
+	}, name)
 }

@@ -17,11 +17,13 @@ type SettingStatus uint8
 
 // The statuses, in the order in which `kafkasim settings` lists them.
 const (
-	Modelled             SettingStatus = iota // the simulation uses the setting's value
-	InvalidValue                              // Kafka would reject the value; the report shows a warning
-	NotModelled                               // the simulation ignores a value that matters in real Kafka; the report shows a warning
-	ValueAssumedByModels                      // the simulation ignores the setting, but already behaves as its value specifies
-	NoEffectOnResults                         // the setting does not affect the results, whatever its value
+	Modelled     SettingStatus = iota // the simulation uses the setting's value
+	InvalidValue                      // Kafka would reject the value; the report shows a warning
+	// the simulation ignores a value that matters in real Kafka; the report shows a warning
+	NotModelled
+	// the simulation ignores the setting, but already behaves as its value specifies
+	ValueAssumedByModels
+	NoEffectOnResults // the setting does not affect the results, whatever its value
 )
 
 // String returns the name of the status in JSON.
@@ -43,12 +45,15 @@ func (s SettingStatus) String() string {
 // simulated behaviour, and 10+ means 10 or more. If there are no VALUEs, only the empty value
 // matches.
 type UnusedSettingGroup struct {
-	Explanation            string // why the settings do not affect results, or what they would change in real Kafka; has no final period
-	MattersOnlyIfCompacted bool   // true if the settings affect results only for compacted topics
+	// why the settings do not affect results, or what they would change in real Kafka; has no final period
+	Explanation            string
+	MattersOnlyIfCompacted bool // true if the settings affect results only for compacted topics
 
 	brokerSettings, topicSettings, producerSettings, consumerSettings string
-	clientSettings                                                    string // list of the setting names that apply to both producers and consumers
-	commonSettings                                                    string // list of the setting names that apply to brokers, producers and consumers
+	// list of the setting names that apply to both producers and consumers
+	clientSettings string
+	// list of the setting names that apply to brokers, producers and consumers
+	commonSettings string
 }
 
 // An UnusedSetting is a Kafka setting that the models do not use, with its type and the values that
@@ -81,7 +86,11 @@ func (g *UnusedSettingGroup) SettingsForScope(scope SettingScope) iter.Seq[Unuse
 
 // findUnusedSetting looks up a setting by scope and name. It returns the setting's entry and the
 // group that lists it, or a nil group if it is not listed.
-func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name string) (*UnusedSettingGroup, UnusedSetting) {
+func findUnusedSetting(
+	groups []UnusedSettingGroup,
+	scope SettingScope,
+	name string,
+) (*UnusedSettingGroup, UnusedSetting) {
 	for i := range groups {
 		for e := range groups[i].SettingsForScope(scope) {
 			prefix, isFamily := strings.CutSuffix(e.Name, "*")
@@ -113,7 +122,9 @@ func UnmetValueRequirement(valueType, value string) string {
 	case "anycase":
 		valid = slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, value) })
 	case "listof":
-		valid = !slices.ContainsFunc(splitListValue(value), func(item string) bool { return !slices.Contains(words, item) })
+		valid = !slices.ContainsFunc(splitListValue(value), func(item string) bool {
+			return !slices.Contains(words, item)
+		})
 		want = "a list of " + format.List(words)
 	case "short", "int", "long", "double":
 		return unmetNumberRequirement(kind, arguments, value)
@@ -166,7 +177,8 @@ func (e UnusedSetting) MatchesAssumedValue(value string) bool {
 	for assumed := range strings.SplitSeq(e.AssumedValues, "|") {
 		assumed, orMore := strings.CutSuffix(assumed, "+")
 		limit, err := strconv.ParseFloat(assumed, 64)
-		if strings.EqualFold(value, assumed) || (parseErr == nil && err == nil && (v == limit || (orMore && v > limit))) {
+		if strings.EqualFold(value, assumed) ||
+			(parseErr == nil && err == nil && (v == limit || (orMore && v > limit))) {
 			return true
 		}
 	}
@@ -197,7 +209,10 @@ type SettingClassification struct {
 // InvalidValueClassification returns the classification of a value that Kafka would reject. want describes the
 // valid values.
 func InvalidValueClassification(want string) SettingClassification {
-	return SettingClassification{Status: InvalidValue, Reason: "The value must be " + want + ". Kafka would reject it, and the simulation ignores it"}
+	return SettingClassification{
+		Status: InvalidValue,
+		Reason: "The value must be " + want + ". Kafka would reject it, and the simulation ignores it",
+	}
 }
 
 // ClassifyUnusedSetting returns the status of a setting that the parser accepts but the models do not use. An
@@ -213,7 +228,9 @@ func (s SettingScope) ClassifyUnusedSetting(name, value string) SettingClassific
 	if c, known := s.classifyNonKafkaSetting(name, value); known {
 		return c
 	}
-	return SettingClassification{Status: NotModelled, Reason: "Apache Kafka 4.3 has no such setting, so its effect is unknown"}
+	return SettingClassification{
+		Status: NotModelled, Reason: "Apache Kafka 4.3 has no such setting, so its effect is unknown",
+	}
 }
 
 // classifyDefinedSetting classifies a setting that Kafka defines for the scope but the models do
@@ -221,7 +238,9 @@ func (s SettingScope) ClassifyUnusedSetting(name, value string) SettingClassific
 func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClassification, listed bool) {
 	for _, u := range s.RejectedSettings() {
 		if u.Name == name { // The setting has its default value here, because the parser rejects any other value.
-			return SettingClassification{Status: ValueAssumedByModels, Reason: "With another value, " + u.EffectOfOtherValue}, true
+			return SettingClassification{
+				Status: ValueAssumedByModels, Reason: "With another value, " + u.EffectOfOtherValue,
+			}, true
 		}
 	}
 	c.Status = NoEffectOnResults

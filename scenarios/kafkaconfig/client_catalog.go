@@ -57,7 +57,9 @@ func (l ClientLibrary) Catalog(scope SettingScope, version LibraryVersion) *Clie
 func (l ClientLibrary) catalogOfNames(scope SettingScope) *ClientCatalog {
 	c := &ClientCatalog{Library: l, Scope: scope, dialect: l.dialect(scope)}
 	c.spellings = slices.Concat(l.definition().common[scope-ProducerScope], c.dialect.synonyms)
-	c.spellings = slices.DeleteFunc(c.spellings, func(s commonSetting) bool { return s.kafkaName == assignorSetting && scope == ProducerScope })
+	c.spellings = slices.DeleteFunc(c.spellings, func(s commonSetting) bool {
+		return s.kafkaName == assignorSetting && scope == ProducerScope
+	})
 	for i := range c.spellings {
 		if c.spellings[i].kafkaName == assignorSetting {
 			c.spellings[i].syntax = assignorList(c.dialect.assignors)
@@ -143,7 +145,8 @@ func (c *ClientCatalog) SelectsDefault(name, value string) bool {
 	}
 	isZero := strings.TrimRight(value, " ms") == "0"
 	zeroSelectsDefault := c.dialect.zeroSelectsDefault
-	return isZero && zeroSelectsDefault != nil && zeroSelectsDefault(name) && !c.Scope.DefinesSetting(name) && c.Has(name)
+	return isZero && zeroSelectsDefault != nil && zeroSelectsDefault(name) && !c.Scope.DefinesSetting(name) &&
+		c.Has(name)
 }
 
 // ModelledNames returns the canonical names of the settings under config that the simulation uses.
@@ -152,7 +155,8 @@ func (c *ClientCatalog) ModelledNames() []string { return c.Scope.modelledNames(
 // IsModelled reports whether the simulation uses the setting or client option with a canonical name.
 func (c *ClientCatalog) IsModelled(name string) bool {
 	_, hasRule := FindRule(c.Rules, name)
-	becomesKey := name == "enable.auto.commit" || name == "group.protocol" || (name == "processing.guarantee" && c.usesJavaNames())
+	becomesKey := name == "enable.auto.commit" || name == "group.protocol" ||
+		(name == "processing.guarantee" && c.usesJavaNames())
 	return hasRule || c.IsOption(name) || (becomesKey && c.Scope == ConsumerScope)
 }
 
@@ -234,7 +238,8 @@ func (c *ClientCatalog) CheckValue(name, value string) error {
 	rule, hasRule := FindRule(slices.Concat(c.Rules, c.options), canonicalName)
 	var err error
 	switch number, numberErr := strconv.ParseFloat(normalizeLiteral(value), 64); {
-	case numberErr == nil && number != 0 && !c.Scope.DefinesSetting(name) && c.TakesGoDuration(canonicalName): // Go would read it as nanoseconds.
+	case numberErr == nil && number != 0 && !c.Scope.DefinesSetting(name) && c.TakesGoDuration(canonicalName):
+		// Go would read it as nanoseconds.
 		return fmt.Errorf("%q has no unit; use %s", value, goDuration().description)
 	case canonicalName == "enable.auto.commit":
 		err = BindBool(new(bool)).Set(canonicalValue)
@@ -263,7 +268,8 @@ func (c *ClientCatalog) checkAssignors(value string) error {
 	}
 	for name := range strings.SplitSeq(toAssignorProtocolNames(value), ",") {
 		if c.dialect.assignors[name] == "" {
-			return errors.New("the simulation of " + c.String() + " has no assignor " + strings.TrimSpace(name) + "; use " + format.Alternatives(own))
+			return errors.New("the simulation of " + c.String() + " has no assignor " + strings.TrimSpace(name) +
+				"; use " + format.Alternatives(own))
 		}
 	}
 	return nil
@@ -277,17 +283,25 @@ func (c *ClientCatalog) ClassifyUnused(name, value string) (classification Setti
 		return c.Scope.classifyUnusedLibrdkafkaSetting(name, value)
 	case c.usesJavaNames():
 		isMissing := c.Library == FranzGo && c.Scope.FranzGoReplacementHint(name) != ""
-		return c.Scope.ClassifyUnusedSetting(name, value), !isMissing && (c.Scope.DefinesSetting(name) || IsPluginSetting(name))
+		return c.Scope.ClassifyUnusedSetting(name, value), !isMissing &&
+			(c.Scope.DefinesSetting(name) || IsPluginSetting(name))
 	case name == "enable.idempotence" && value == "false":
-		return SettingClassification{Status: NoEffectOnResults, Reason: c.String() + " never produces idempotently"}, true
+		return SettingClassification{
+			Status: NoEffectOnResults, Reason: c.String() + " never produces idempotently",
+		}, true
 	case c.IsInOtherVersionsOnly(name):
 		removed := c.lifetime(name).removed
-		reason := fmt.Sprintf("%s %s removed it, so the simulation ignores it; for an earlier release, set client_version", c.dialect.displayName, removed)
+		reason := fmt.Sprintf(
+			"%s %s removed it, so the simulation ignores it; for an earlier release, set client_version",
+			c.dialect.displayName, removed,
+		)
 		return SettingClassification{Status: InvalidValue, Reason: reason}, removed != LibraryVersion{}
 	}
-	for _, spelling := range []string{name, strings.ReplaceAll(name, ".", "_")} { // The second is Python's spelling of Kafka's name.
+	// The second is Python's spelling of Kafka's name.
+	for _, spelling := range []string{name, strings.ReplaceAll(name, ".", "_")} {
 		if group, e := findUnusedSetting(c.unmodelled, c.Scope, spelling); group != nil {
-			if millis := goDuration().toKafka; e.MatchesAssumedValue(value) || millis(value) == millis(e.AssumedValues) {
+			millis := goDuration().toKafka
+			if e.MatchesAssumedValue(value) || millis(value) == millis(e.AssumedValues) {
 				return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
 			}
 			return SettingClassification{Status: NotModelled, Reason: group.Explanation}, true
@@ -310,7 +324,8 @@ func (c *ClientCatalog) ExplainUnknown(name string) string {
 		return c.Scope.explainUnknownLibrdkafkaSetting(name)
 	}
 	if added := c.lifetime(name).added; c.Version.IsBefore(added) {
-		return fmt.Sprintf("%s has no setting %s, which was added in %s; remove it, or raise client_version", c, c.OwnName(name), added)
+		return fmt.Sprintf("%s has no setting %s, which was added in %s; remove it, or raise client_version",
+			c, c.OwnName(name), added)
 	}
 	return fmt.Sprintf("%s has no %s setting %s; %s", c.dialect.displayName, c.Scope, name, c.hintForUnknown(name))
 }

@@ -33,7 +33,8 @@ func (c *ClientCatalog) Convert(from *ClientCatalog, name, value string) Convers
 	case isKnown && (!from.IsModelled(name) || unused.Status == NotModelled):
 		return converted
 	case from.IsModelled(name):
-		return Conversion{IsLost: !isKnown || unused.Status == InvalidValue || name == "max.poll.records"} // librdkafka ignores it.
+		// librdkafka ignores it.
+		return Conversion{IsLost: !isKnown || unused.Status == InvalidValue || name == "max.poll.records"}
 	}
 	unused, _ = from.ClassifyUnused(name, value)
 	return Conversion{IsLost: unused.Status == NotModelled}
@@ -112,13 +113,16 @@ func (c *ClientCatalog) RequiredCompanions(settings []Setting, canReplace func(S
 		return nil
 	}
 	candidates := slices.DeleteFunc([]Setting{
-		{Name: "enable.idempotence", Value: "true"}, {Name: "acks", Value: "all"}, {Name: "max.in.flight.requests.per.connection", Value: "1"},
+		{Name: "enable.idempotence", Value: "true"},
+		{Name: "acks", Value: "all"},
+		{Name: "max.in.flight.requests.per.connection", Value: "1"},
 	}, func(candidate Setting) bool {
 		existing, isSet := FindSetting(settings, candidate.Name)
 		return (isSet && !canReplace(existing)) || !c.IsModelled(candidate.Name)
 	})
 	fewest := len(c.Conflicts(settings))
-	for subset := 1; subset < 1<<len(candidates) && fewest > 0; subset++ { // Every subset comes before those that contain it.
+	// Every subset comes before those that contain it.
+	for subset := 1; subset < 1<<len(candidates) && fewest > 0; subset++ {
 		var added []Setting
 		for i := range candidates {
 			if subset&(1<<i) != 0 {

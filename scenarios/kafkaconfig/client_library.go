@@ -19,15 +19,21 @@ func (l ClientLibrary) definition() clientDefinition {
 	switch l {
 	case FranzGo:
 		return clientDefinition{
-			producerRules: franzGoProducerRules, consumerRules: franzGoConsumerRules,
-			producerDefaults: (*ProducerConfig).applyFranzGoDefaults, consumerDefaults: (*ConsumerConfig).applyFranzGoDefaults,
-			finalizeProducer: finalizeFranzGoProducerConfig, finalizeConsumer: finalizeFranzGoConsumerConfig,
+			producerRules:    franzGoProducerRules,
+			consumerRules:    franzGoConsumerRules,
+			producerDefaults: (*ProducerConfig).applyFranzGoDefaults,
+			consumerDefaults: (*ConsumerConfig).applyFranzGoDefaults,
+			finalizeProducer: finalizeFranzGoProducerConfig,
+			finalizeConsumer: finalizeFranzGoConsumerConfig,
 		}
 	case Librdkafka:
 		return clientDefinition{
-			producerRules: librdkafkaProducerRules, consumerRules: librdkafkaConsumerRules,
-			producerDefaults: (*ProducerConfig).applyLibrdkafkaDefaults, consumerDefaults: (*ConsumerConfig).applyLibrdkafkaDefaults,
-			finalizeProducer: finalizeLibrdkafkaProducerConfig, finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
+			producerRules:    librdkafkaProducerRules,
+			consumerRules:    librdkafkaConsumerRules,
+			producerDefaults: (*ProducerConfig).applyLibrdkafkaDefaults,
+			consumerDefaults: (*ConsumerConfig).applyLibrdkafkaDefaults,
+			finalizeProducer: finalizeLibrdkafkaProducerConfig,
+			finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
 		}
 	case Sarama:
 		return definitionFromTables(l.Name(), saramaProducer(), saramaConsumer())

@@ -70,17 +70,43 @@ func (c *TopicConfig) applyCleanupPolicy() {
 
 // IsCompactionSetting reports whether a broker or topic setting applies only to compacted topics.
 func IsCompactionSetting(name string) bool {
-	return strings.HasPrefix(name, "log.cleaner.") || strings.HasSuffix(name, ".compaction.lag.ms") || name == "min.cleanable.dirty.ratio" || name == "delete.retention.ms"
+	return strings.HasPrefix(name, "log.cleaner.") || strings.HasSuffix(name, ".compaction.lag.ms") ||
+		name == "min.cleanable.dirty.ratio" || name == "delete.retention.ms"
 }
 
 // compactionSettingRules has the defaults and ranges of LogConfig in Kafka 4.3.
 func compactionSettingRules(c *CompactionConfig) []SettingRule {
 	return []SettingRule{
-		{"cleanup.policy", "delete", "delete applies retention, compact keeps the latest record of each key, and compact,delete does both", bindCleanupPolicy(&c.Policy)},
-		{"delete.retention.ms", "86400000", "how long the cleaner keeps a tombstone; a slower consumer can miss the delete (see tombstones.overrun)", bindMillis(longRangeAtLeast(0), &c.DeleteRetention)},
-		{"max.compaction.lag.ms", JavaLongMaxText, "age of a record at which its log is compacted regardless of the dirty ratio", bindMillis(longRangeAtLeast(1), &c.MaxLag)},
-		{"min.cleanable.dirty.ratio", "0.5", "uncompacted fraction of a log above which it is compacted", bindDouble(0, 1, &c.MinDirtyRatio)},
-		{"min.compaction.lag.ms", "0", "how long a record is protected from compaction", bindMillis(longRangeAtLeast(0), &c.MinLag)},
+		{
+			"cleanup.policy",
+			"delete",
+			"delete applies retention, compact keeps the latest record of each key, and compact,delete does both",
+			bindCleanupPolicy(&c.Policy),
+		},
+		{
+			"delete.retention.ms",
+			"86400000",
+			"how long the cleaner keeps a tombstone; a slower consumer can miss the delete (see tombstones.overrun)",
+			bindMillis(longRangeAtLeast(0), &c.DeleteRetention),
+		},
+		{
+			"max.compaction.lag.ms",
+			JavaLongMaxText,
+			"age of a record at which its log is compacted regardless of the dirty ratio",
+			bindMillis(longRangeAtLeast(1), &c.MaxLag),
+		},
+		{
+			"min.cleanable.dirty.ratio",
+			"0.5",
+			"uncompacted fraction of a log above which it is compacted",
+			bindDouble(0, 1, &c.MinDirtyRatio),
+		},
+		{
+			"min.compaction.lag.ms",
+			"0",
+			"how long a record is protected from compaction",
+			bindMillis(longRangeAtLeast(0), &c.MinLag),
+		},
 	}
 }
 
@@ -88,12 +114,37 @@ func compactionSettingRules(c *CompactionConfig) []SettingRule {
 // the thread count, the buffer size, the load factor or the throttle.
 func cleanerSettingRules(c *CleanerConfig) []SettingRule {
 	return []SettingRule{
-		{"log.cleaner.backoff.ms", "15000", "how long a cleaner thread sleeps when no log needs compaction", bindMillis(longRangeAtLeast(0), &c.Backoff)},
-		{"log.cleaner.dedupe.buffer.size", "134217728", "memory of all cleaner threads for the keys of a pass, at 24 bytes per key", BindInt(longRangeAtLeast(1), &c.DedupeBuffer)},
+		{
+			"log.cleaner.backoff.ms",
+			"15000",
+			"how long a cleaner thread sleeps when no log needs compaction",
+			bindMillis(longRangeAtLeast(0), &c.Backoff),
+		},
+		{
+			"log.cleaner.dedupe.buffer.size",
+			"134217728",
+			"memory of all cleaner threads for the keys of a pass, at 24 bytes per key",
+			BindInt(longRangeAtLeast(1), &c.DedupeBuffer),
+		},
 		{"log.cleaner.enable", "true", "whether brokers compact logs", BindBool(&c.Enabled)},
-		{"log.cleaner.io.buffer.load.factor", "0.9", "fraction of the dedupe buffer that a pass can fill", bindDouble(0, 1, &c.LoadFactor)},
-		{"log.cleaner.io.max.bytes.per.second", javaDoubleMaxText, "limit on the reads and writes of a broker's cleaner threads", bindDouble(1, math.MaxFloat64, &c.MaxBytesPerSecond)},
-		{"log.cleaner.threads", "1", "number of logs that a broker can compact at the same time", BindInt(IntRange{0, 1000}, &c.Threads)},
+		{
+			"log.cleaner.io.buffer.load.factor",
+			"0.9",
+			"fraction of the dedupe buffer that a pass can fill",
+			bindDouble(0, 1, &c.LoadFactor),
+		},
+		{
+			"log.cleaner.io.max.bytes.per.second",
+			javaDoubleMaxText,
+			"limit on the reads and writes of a broker's cleaner threads",
+			bindDouble(1, math.MaxFloat64, &c.MaxBytesPerSecond),
+		},
+		{
+			"log.cleaner.threads",
+			"1",
+			"number of logs that a broker can compact at the same time",
+			BindInt(IntRange{0, 1000}, &c.Threads),
+		},
 	}
 }
 
@@ -110,7 +161,8 @@ func bindCleanupPolicy(field *CleanupPolicy) Binding {
 			case "delete":
 				deletes = true
 			default:
-				return fmt.Errorf("%s is not a valid value; use delete, compact or compact,delete", quantity.Quote(text))
+				return fmt.Errorf("%s is not a valid value; use delete, compact or compact,delete",
+					quantity.Quote(text))
 			}
 		}
 		switch {

@@ -17,40 +17,46 @@ import (
 // ConsumerConfig holds the consumer settings that the models use. ConsumerSettingRules maps each setting
 // to its field.
 type ConsumerConfig struct {
-	SessionTimeout      time.Duration
-	TLS                 bool `json:",omitempty"` // whether security.protocol is SSL or SASL_SSL
-	HeartbeatInterval   time.Duration
-	MaxPollInterval     time.Duration // max.poll.interval.ms; Forever for franz-go, which has no such limit
-	RebalanceTimeout    time.Duration // rebalance timeout sent in JoinGroup: max.poll.interval.ms for Java, 60 s for franz-go
-	MaxPollRecords      int64         // max.poll.records or processing.batch; by default unlimited in franz-go and 1 in librdkafka
-	AutoCommitInterval  time.Duration
-	FetchMinBytes       unit.Bytes
-	FetchMaxWait        time.Duration
-	FetchMaxBytes       unit.Bytes
-	PartitionFetchMax   unit.Bytes
-	ResetEarliest       bool          // true if auto.offset.reset is earliest
-	ResetNone           bool          // true if auto.offset.reset is none
-	ResetDuration       time.Duration `json:",omitempty"` // the duration of auto.offset.reset=by_duration; 0 for other strategies
-	ResetRewind         time.Duration `json:",omitempty"` // how far back in time franz-go rewinds after data loss (RewindOffset); 0 uses auto.offset.reset
-	Assignor            Assignor
-	StaticMembership    bool // true if each member has a group.instance.id (static membership)
-	RequestTimeout      time.Duration
-	RetryBackoff        time.Duration
-	RetryBackoffMax     time.Duration
-	MetadataMinAge      time.Duration // minimum time between two metadata refreshes (franz-go's metadata_min_age)
-	MetadataMaxAge      time.Duration `json:",omitempty"`
-	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
-	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
-	ReadCommitted       bool          `json:",omitempty"`
-	StaysOnClose        bool          `json:",omitempty"`
-	TaskDelay           time.Duration `json:",omitempty"` // Kafka Connect's scheduled.rebalance.max.delay.ms; 0 if not set
+	SessionTimeout    time.Duration
+	TLS               bool `json:",omitempty"` // whether security.protocol is SSL or SASL_SSL
+	HeartbeatInterval time.Duration
+	MaxPollInterval   time.Duration // max.poll.interval.ms; Forever for franz-go, which has no such limit
+	// rebalance timeout sent in JoinGroup: max.poll.interval.ms for Java, 60 s for franz-go
+	RebalanceTimeout time.Duration
+	// max.poll.records or processing.batch; by default unlimited in franz-go and 1 in librdkafka
+	MaxPollRecords     int64
+	AutoCommitInterval time.Duration
+	FetchMinBytes      unit.Bytes
+	FetchMaxWait       time.Duration
+	FetchMaxBytes      unit.Bytes
+	PartitionFetchMax  unit.Bytes
+	ResetEarliest      bool // true if auto.offset.reset is earliest
+	ResetNone          bool // true if auto.offset.reset is none
+	// the duration of auto.offset.reset=by_duration; 0 for other strategies
+	ResetDuration time.Duration `json:",omitempty"`
+	// how far back in time franz-go rewinds after data loss (RewindOffset); 0 uses auto.offset.reset
+	ResetRewind       time.Duration `json:",omitempty"`
+	Assignor          Assignor
+	StaticMembership  bool // true if each member has a group.instance.id (static membership)
+	RequestTimeout    time.Duration
+	RetryBackoff      time.Duration
+	RetryBackoffMax   time.Duration
+	MetadataMinAge    time.Duration // minimum time between two metadata refreshes (franz-go's metadata_min_age)
+	MetadataMaxAge    time.Duration `json:",omitempty"`
+	ConnectTimeout    time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
+	ConnectTimeoutMax time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
+	ReadCommitted     bool          `json:",omitempty"`
+	StaysOnClose      bool          `json:",omitempty"`
+	// Kafka Connect's scheduled.rebalance.max.delay.ms; 0 if not set
+	TaskDelay           time.Duration `json:",omitempty"`
 	ReconnectBackoff    time.Duration `json:",omitempty"`
 	ReconnectBackoffMax time.Duration `json:",omitempty"`
 	ReceiveBuffer       SocketBuffer  `json:",omitempty"`
-	Rack                string        `json:",omitempty"` // client.rack; in a Spec, a rack of the cluster, OwnRack or empty
-	Quota               Quota         `json:",omitzero"`
-	Streams             StreamsConfig `json:",omitzero"`
-	Share               ShareConfig   `json:",omitzero"`
+	// client.rack; in a Spec, a rack of the cluster, OwnRack or empty
+	Rack    string        `json:",omitempty"`
+	Quota   Quota         `json:",omitzero"`
+	Streams StreamsConfig `json:",omitzero"`
+	Share   ShareConfig   `json:",omitzero"`
 
 	Librdkafka LibrdkafkaConsumerConfig `json:",omitzero"`
 	Library    LibraryConsumerConfig    `json:",omitzero"`
@@ -61,36 +67,158 @@ type ConsumerConfig struct {
 // the session timeout and the heartbeat interval.
 func ConsumerSettingRules(protocol RebalanceProtocol, c *ConsumerConfig) []SettingRule {
 	return append([]SettingRule{
-		{"auto.commit.interval.ms", "5000", "how often offsets are committed", bindMillis(intRangeAtLeast(0), &c.AutoCommitInterval)},
-		{"auto.offset.reset", "latest", "where a group starts if it has no committed offset", Binding{Set: func(text string) error { return setOffsetReset(c, text) }}},
-		{"fetch.max.bytes", "52428800", "maximum total bytes in a fetch", BindInt(intRangeAtLeast(0), &c.FetchMaxBytes)},
-		{"fetch.max.wait.ms", "500", "maximum time that a broker waits for fetch.min.bytes", bindMillis(intRangeAtLeast(0), &c.FetchMaxWait)},
-		{"fetch.min.bytes", "1", "minimum bytes that a broker collects before it responds to a fetch", BindInt(intRangeAtLeast(0), &c.FetchMinBytes)},
-		{"group.instance.id", "", "enables static membership: a consumer that returns within the session timeout causes no rebalance", bindNonEmptyStringToBool(&c.StaticMembership, "dynamic membership")},
-		{"group.remote.assignor", "", "consumer protocol: the server-side assignor, uniform or range", Binding{Set: func(text string) error {
-			return setRemoteAssignor(&c.Assignor, protocol, text)
-		}}},
-		{"heartbeat.interval.ms", "3000", "how often a consumer sends a heartbeat to the group coordinator", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
-		{"internal.leave.group.on.close", "true", "whether a closing consumer sends LeaveGroup; Kafka Streams does not, so the group waits for its session timeout", bindEnum([]string{"true", "false"}, func(i int) { c.StaysOnClose = i == 1 })},
-		{"isolation.level", "read_uncommitted", "whether the consumer reads records of open and aborted transactions", bindEnum([]string{"read_uncommitted", "read_committed"}, func(i int) { c.ReadCommitted = i == 1 })},
-		{"max.partition.fetch.bytes", "1048576", "maximum bytes per partition in a fetch", BindInt(intRangeAtLeast(0), &c.PartitionFetchMax)},
-		{"max.poll.interval.ms", "300000", "maximum time between two polls before the consumer leaves the group", bindMillis(intRangeAtLeast(1), &c.MaxPollInterval)},
-		{"max.poll.records", "500", "maximum number of records that a poll returns", BindInt(intRangeAtLeast(1), &c.MaxPollRecords)},
-		{"metadata.max.age.ms", "300000", "how often the client refreshes its metadata when there are no errors", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
-		{"partition.assignment.strategy", "", "the partition assignors, which also select the eager or cooperative protocol", Binding{Set: func(text string) error {
-			return setAssignor(&c.Assignor, protocol, text)
-		}}},
-		{"reconnect.backoff.max.ms", "1000", "maximum wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "initial wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
-		{"retry.backoff.max.ms", "1000", "maximum wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "initial wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{
+			"auto.commit.interval.ms",
+			"5000",
+			"how often offsets are committed",
+			bindMillis(intRangeAtLeast(0), &c.AutoCommitInterval),
+		},
+		{
+			"auto.offset.reset",
+			"latest",
+			"where a group starts if it has no committed offset",
+			Binding{Set: func(text string) error { return setOffsetReset(c, text) }},
+		},
+		{
+			"fetch.max.bytes",
+			"52428800",
+			"maximum total bytes in a fetch",
+			BindInt(intRangeAtLeast(0), &c.FetchMaxBytes),
+		},
+		{
+			"fetch.max.wait.ms",
+			"500",
+			"maximum time that a broker waits for fetch.min.bytes",
+			bindMillis(intRangeAtLeast(0), &c.FetchMaxWait),
+		},
+		{
+			"fetch.min.bytes",
+			"1",
+			"minimum bytes that a broker collects before it responds to a fetch",
+			BindInt(intRangeAtLeast(0), &c.FetchMinBytes),
+		},
+		{
+			"group.instance.id",
+			"",
+			"enables static membership: a consumer that returns within the session timeout causes no rebalance",
+			bindNonEmptyStringToBool(&c.StaticMembership, "dynamic membership"),
+		},
+		{
+			"group.remote.assignor",
+			"",
+			"consumer protocol: the server-side assignor, uniform or range",
+			Binding{Set: func(text string) error {
+				return setRemoteAssignor(&c.Assignor, protocol, text)
+			}},
+		},
+		{
+			"heartbeat.interval.ms",
+			"3000",
+			"how often a consumer sends a heartbeat to the group coordinator",
+			bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval),
+		},
+		{
+			"internal.leave.group.on.close",
+			"true",
+			"whether a closing consumer sends LeaveGroup; Kafka Streams does not, " +
+				"so the group waits for its session timeout",
+			bindEnum([]string{"true", "false"}, func(i int) { c.StaysOnClose = i == 1 }),
+		},
+		{
+			"isolation.level",
+			"read_uncommitted",
+			"whether the consumer reads records of open and aborted transactions",
+			bindEnum([]string{"read_uncommitted", "read_committed"}, func(i int) { c.ReadCommitted = i == 1 }),
+		},
+		{
+			"max.partition.fetch.bytes",
+			"1048576",
+			"maximum bytes per partition in a fetch",
+			BindInt(intRangeAtLeast(0), &c.PartitionFetchMax),
+		},
+		{
+			"max.poll.interval.ms",
+			"300000",
+			"maximum time between two polls before the consumer leaves the group",
+			bindMillis(intRangeAtLeast(1), &c.MaxPollInterval),
+		},
+		{
+			"max.poll.records",
+			"500",
+			"maximum number of records that a poll returns",
+			BindInt(intRangeAtLeast(1), &c.MaxPollRecords),
+		},
+		{
+			"metadata.max.age.ms",
+			"300000",
+			"how often the client refreshes its metadata when there are no errors",
+			bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge),
+		},
+		{
+			"partition.assignment.strategy",
+			"",
+			"the partition assignors, which also select the eager or cooperative protocol",
+			Binding{Set: func(text string) error {
+				return setAssignor(&c.Assignor, protocol, text)
+			}},
+		},
+		{
+			"reconnect.backoff.max.ms",
+			"1000",
+			"maximum wait before reconnecting to a broker",
+			bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax),
+		},
+		{
+			"reconnect.backoff.ms",
+			"50",
+			"initial wait before reconnecting to a broker",
+			bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff),
+		},
+		{
+			"request.timeout.ms",
+			"30000",
+			"how long the client waits for a response",
+			bindMillis(intRangeAtLeast(0), &c.RequestTimeout),
+		},
+		{
+			"retry.backoff.max.ms",
+			"1000",
+			"maximum wait before retrying a failed request",
+			bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax),
+		},
+		{
+			"retry.backoff.ms",
+			"100",
+			"initial wait before retrying a failed request",
+			bindMillis(longRangeAtLeast(0), &c.RetryBackoff),
+		},
 		securityProtocolRule("security.protocol", "fetch responses", &c.TLS),
-		{"scheduled.rebalance.max.delay.ms", "", "how long Kafka Connect waits before it reassigns the tasks of a lost worker", bindMillis(intRangeAtLeast(0), &c.TaskDelay)},
-		{"session.timeout.ms", "45000", "how long a consumer can miss heartbeats before its partitions are reassigned", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
-		{"socket.connection.setup.timeout.max.ms", "30000", "maximum timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "initial timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
-	}, slices.Concat(consumerNetworkRules(c), StreamsSettingRules(&c.Streams), shareSettingRules(c), QuotaSettingRules(&c.Quota))...)
+		{
+			"scheduled.rebalance.max.delay.ms",
+			"",
+			"how long Kafka Connect waits before it reassigns the tasks of a lost worker",
+			bindMillis(intRangeAtLeast(0), &c.TaskDelay),
+		},
+		{
+			"session.timeout.ms",
+			"45000",
+			"how long a consumer can miss heartbeats before its partitions are reassigned",
+			bindMillis(intRangeAtLeast(1), &c.SessionTimeout),
+		},
+		{
+			"socket.connection.setup.timeout.max.ms",
+			"30000",
+			"maximum timeout for establishing a connection",
+			bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax),
+		},
+		{
+			"socket.connection.setup.timeout.ms",
+			"10000",
+			"initial timeout for establishing a connection",
+			bindMillis(longRangeAtLeast(0), &c.ConnectTimeout),
+		},
+	}, slices.Concat(consumerNetworkRules(c), StreamsSettingRules(&c.Streams), shareSettingRules(c),
+		QuotaSettingRules(&c.Quota))...)
 }
 
 // DefaultConsumerConfig returns the config of a consumer without explicit settings. In the KIP-848
@@ -99,11 +227,13 @@ func ConsumerSettingRules(protocol RebalanceProtocol, c *ConsumerConfig) []Setti
 func DefaultConsumerConfig(client ClientLibrary, protocol RebalanceProtocol) ConsumerConfig {
 	config := defaultConfig(func(c *ConsumerConfig) []SettingRule { return ConsumerSettingRules(protocol, c) })
 	config.RebalanceTimeout = config.MaxPollInterval
-	config.MetadataMinAge = config.RetryBackoff // The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
+	// The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
+	config.MetadataMinAge = config.RetryBackoff
 	client.definition().consumerDefaults(&config)
 	config.Assignor = client.groupSupport().assignor
 	if protocol != Eager {
-		config.Assignor = StickyAssignor // KIP-848's uniform assignor is also balanced and sticky, so it is modelled as StickyAssignor
+		// KIP-848's uniform assignor is also balanced and sticky, so it is modelled as StickyAssignor
+		config.Assignor = StickyAssignor
 	}
 	if protocol.IsBrokerAssigned() {
 		config.HeartbeatInterval = 5 * time.Second
@@ -113,7 +243,11 @@ func DefaultConsumerConfig(client ClientLibrary, protocol RebalanceProtocol) Con
 
 // DecodeConsumerConfig decodes a group's config and, for franz-go, its client_options.
 // CheckSessionTimeout separately checks the cluster's limits on the session timeout.
-func DecodeConsumerConfig(client ClientLibrary, protocol RebalanceProtocol, settings, options []Setting) (ConsumerConfig, []diag.Problem) {
+func DecodeConsumerConfig(
+	client ClientLibrary,
+	protocol RebalanceProtocol,
+	settings, options []Setting,
+) (ConsumerConfig, []diag.Problem) {
 	config := DefaultConsumerConfig(client, protocol)
 	problems := applySettings(ConsumerScope, settings, client.ConsumerRules(protocol, &config))
 	problems = append(problems, applyClientOptions(client, options, FranzGoConsumerOptionRules(&config))...)
@@ -141,18 +275,24 @@ func setOffsetReset(c *ConsumerConfig, text string) error {
 		c.ResetDuration = d
 		return err
 	case slices.Contains([]string{"earliest", "latest", "none"}, strings.ToLower(text)):
-		return fmt.Errorf("%q is not a valid value, because Kafka requires lower case; write %s", text, strings.ToLower(text))
+		return fmt.Errorf("%q is not a valid value, because Kafka requires lower case; write %s",
+			text, strings.ToLower(text))
 	default:
-		return fmt.Errorf("%q is not a valid value; use earliest, latest, none, or a duration such as by_duration:PT1H", text)
+		return fmt.Errorf("%q is not a valid value; use earliest, latest, none, or a duration such as by_duration:PT1H",
+			text)
 	}
 }
 
 // ParseISODuration parses a duration like java.time.Duration.parse: days, hours, minutes and
 // seconds, as in P1DT2H30M5.5S.
 func ParseISODuration(text string) (time.Duration, error) {
-	parts := regex.Cached(`^(?i)P(?:(\d+)D)?(T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{0,9})?)S)?)?$`).FindStringSubmatch(text)
+	parts := regex.Cached(`^(?i)P(?:(\d+)D)?(T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{0,9})?)S)?)?$`).FindStringSubmatch(
+		text,
+	)
 	if parts == nil || strings.EqualFold(parts[2], "T") || len(text) < len("P1D") {
-		return 0, fmt.Errorf("%q is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D", text)
+		return 0, fmt.Errorf(
+			"%q is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D", text,
+		)
 	}
 	total := 0.0
 	for i, unit := range []time.Duration{24 * time.Hour, 0, time.Hour, time.Minute, time.Second} {
@@ -194,7 +334,8 @@ func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 			assignor = RoundRobinAssignor
 			eager = true
 		default:
-			return 0, false, fmt.Errorf("%q is not an assignor; use range, roundrobin, sticky or cooperative-sticky", word)
+			return 0, false,
+				fmt.Errorf("%q is not an assignor; use range, roundrobin, sticky or cooperative-sticky", word)
 		}
 		if first == 0 {
 			first = assignor
@@ -213,9 +354,11 @@ func setAssignor(field *Assignor, protocol RebalanceProtocol, text string) error
 	case err != nil:
 		return err
 	case eager && protocol == Cooperative:
-		return fmt.Errorf("%s selects eager rebalancing, but the group has protocol: cooperative; use only cooperative-sticky, or set protocol: eager", text)
+		return fmt.Errorf("%s selects eager rebalancing, but the group has protocol: cooperative; "+
+			"use only cooperative-sticky, or set protocol: eager", text)
 	case !eager && protocol == Eager:
-		return fmt.Errorf("%s selects cooperative rebalancing, but the group has protocol: eager; use range, roundrobin or sticky, or set protocol: cooperative", text)
+		return fmt.Errorf("%s selects cooperative rebalancing, but the group has protocol: eager; use range, "+
+			"roundrobin or sticky, or set protocol: cooperative", text)
 	}
 	*field = first
 	return nil
@@ -227,7 +370,9 @@ func setRemoteAssignor(field *Assignor, protocol RebalanceProtocol, text string)
 	switch {
 	case text == "":
 	case protocol != ConsumerProtocol:
-		return errors.New("it applies only to the consumer protocol; set protocol: consumer, or use partition.assignment.strategy")
+		return errors.New(
+			"it applies only to the consumer protocol; set protocol: consumer, or use partition.assignment.strategy",
+		)
 	case text == "uniform":
 		*field = StickyAssignor
 	case text == "range":
@@ -269,7 +414,8 @@ func CheckBrokerControlledSettings(settings []Setting) []diag.Problem {
 // finalizeJavaConsumerConfig applies the adjustments that the Java consumer makes on construction, and
 // returns the conflicts that it would reject.
 func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
-	c.RebalanceTimeout = c.MaxPollInterval // the Java consumer sends max.poll.interval.ms as its rebalance timeout (GroupRebalanceConfig.java)
+	// the Java consumer sends max.poll.interval.ms as its rebalance timeout (GroupRebalanceConfig.java)
+	c.RebalanceTimeout = c.MaxPollInterval
 	// Enforce a backoff of at least 1 ms: even without a backoff, a retry has to wait for one
 	// request and its response.
 	c.RetryBackoffMax = max(c.RetryBackoffMax, time.Millisecond)
@@ -280,7 +426,8 @@ func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, s
 	c.MetadataMinAge = c.RetryBackoff
 	if protocol != ConsumerProtocol && c.HeartbeatInterval >= c.SessionTimeout {
 		return []diag.Problem{conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
-			"heartbeat.interval.ms (%v) must be less than session.timeout.ms (%v)", // The Java client enforces this constraint in Heartbeat.java.
+			// The Java client enforces this constraint in Heartbeat.java.
+			"heartbeat.interval.ms (%v) must be less than session.timeout.ms (%v)",
 			c.HeartbeatInterval, c.SessionTimeout)}
 	}
 	return nil
@@ -289,14 +436,20 @@ func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, s
 // CheckSessionTimeout returns a problem if the session timeout is outside
 // group.min.session.timeout.ms … group.max.session.timeout.ms. The cluster would respond with
 // INVALID_SESSION_TIMEOUT (GroupMetadataManager.classicGroupJoin).
-func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config ConsumerConfig, settings []Setting) []diag.Problem {
+func CheckSessionTimeout(
+	broker BrokerConfig,
+	protocol RebalanceProtocol,
+	config ConsumerConfig,
+	settings []Setting,
+) []diag.Problem {
 	least := broker.GroupMinSessionTimeout
 	most := broker.GroupMaxSessionTimeout
 	s, ok := FindSetting(settings, "session.timeout.ms")
 	if protocol.IsBrokerAssigned() || (config.SessionTimeout >= least && config.SessionTimeout <= most) {
 		return nil
 	}
-	const bounds = "session.timeout.ms (%v) must be between the cluster's group.min.session.timeout.ms (%v) and group.max.session.timeout.ms (%v)"
+	const bounds = "session.timeout.ms (%v) must be between the cluster's group.min.session.timeout.ms (%v) and " +
+		"group.max.session.timeout.ms (%v)"
 	if !ok { // Report the problem without a file position, because session.timeout.ms is not set.
 		return []diag.Problem{{Message: fmt.Sprintf(bounds, config.SessionTimeout, least, most)}}
 	}

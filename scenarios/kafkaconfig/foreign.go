@@ -22,17 +22,20 @@ func pluginSettingGroups() []pluginSettingGroup {
 		{
 			`ssl. sasl. security. config.providers. authorizer. principal. basic.auth. bearer.auth. strimzi.authorization.
 			confluent.authorizer. confluent.security. confluent.metadata. confluent.license`,
-			NoEffectOnResults, "It configures authentication, authorization or a license, and simulated clients are always authorized",
+			NoEffectOnResults,
+			"It configures authentication, authorization or a license, and simulated clients are always authorized",
 		},
 		{
 			`cruise.control.metrics. strimzi.metrics. confluent.metrics. confluent.monitoring. confluent.support. confluent.telemetry.
 			confluent.reporters. confluent.http.`,
-			NoEffectOnResults, "It configures a monitoring or administration plugin",
+			NoEffectOnResults,
+			"It configures a monitoring or administration plugin",
 		},
 		{
 			`schema.registry. auto.register.schemas use.latest. use.schema. normalize.schemas latest.compatibility. key.subject.
 			value.subject. specific. avro. json. protobuf. apicurio. spring.json. spring.deserializer. confluent.schema.registry.`,
-			NoEffectOnResults, "It configures a serializer, and the scenario gives the serialized record size",
+			NoEffectOnResults,
+			"It configures a serializer, and the scenario gives the serialized record size",
 		},
 		{
 			"rsm.config. rlmm.config.",
@@ -40,12 +43,14 @@ func pluginSettingGroups() []pluginSettingGroup {
 		},
 		{
 			"confluent. cruise.control. strimzi.",
-			NotModelled, "The simulation covers Apache Kafka without vendor extensions. Features such as self-balancing, replica " +
+			NotModelled,
+			"The simulation covers Apache Kafka without vendor extensions. Features such as self-balancing, replica " +
 				"placement and tiering change load, disk usage and recovery",
 		},
 		{
 			"listener.name.",
-			NotModelled, "Each simulated broker has one listener, so settings for a single listener are ignored. They change " +
+			NotModelled,
+			"Each simulated broker has one listener, so settings for a single listener are ignored. They change " +
 				"which connections it accepts and how fast it serves them",
 		},
 	}
@@ -79,7 +84,10 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	}
 	switch {
 	case IsRemovedInKafka4(name):
-		return SettingClassification{Status: NoEffectOnResults, Reason: "Kafka 4.0 removed this setting, and it does not change the results for older releases"}, true
+		return SettingClassification{
+			Status: NoEffectOnResults,
+			Reason: "Kafka 4.0 removed this setting, and it does not change the results for older releases",
+		}, true
 	case s == ProducerScope && ConsumerScope.DefinesSetting(name):
 		return SettingClassification{Status: NoEffectOnResults, Reason: "Only consumers read this setting"}, true
 	case s == ConsumerScope && ProducerScope.DefinesSetting(name):
@@ -90,7 +98,10 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	group, e := findUnusedSetting(unmodelledLibrdkafkaSettings(), s, name)
 	switch {
 	case group == nil:
-		return SettingClassification{Status: NoEffectOnResults, Reason: "It configures logging, callbacks, addresses or version negotiation in librdkafka"}, true
+		return SettingClassification{
+			Status: NoEffectOnResults,
+			Reason: "It configures logging, callbacks, addresses or version negotiation in librdkafka",
+		}, true
 	case e.MatchesAssumedValue(value):
 		return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
 	}
@@ -113,7 +124,8 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 		}
 	}
 	c, known = BrokerScope.classifyDefinedSetting(setting, value)
-	return c, known && (c.Status == NoEffectOnResults || c.Status == InvalidValue || (c.Status == ValueAssumedByModels && BrokerScope.rejectionMessage(setting) == ""))
+	return c, known && (c.Status == NoEffectOnResults || c.Status == InvalidValue ||
+		(c.Status == ValueAssumedByModels && BrokerScope.rejectionMessage(setting) == ""))
 }
 
 // unmodelledLibrdkafkaSettings returns the librdkafka settings that can change the results and have no
@@ -121,11 +133,13 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 func unmodelledLibrdkafkaSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Explanation:    "Only librdkafka has this name for a socket buffer. Set client: librdkafka, or write send.buffer.bytes or receive.buffer.bytes",
+			Explanation: "Only librdkafka has this name for a socket buffer. Set client: librdkafka, " +
+				"or write send.buffer.bytes or receive.buffer.bytes",
 			clientSettings: "socket.receive.buffer.bytes=0 socket.send.buffer.bytes=0",
 		},
 		{
-			Explanation: "The simulated client is not librdkafka. These settings change its throughput, or how soon it notices " +
+			Explanation: "The simulated client is not librdkafka. These settings change its throughput, " +
+				"or how soon it notices " +
 				"a fault and recovers",
 			clientSettings: `compression.level=-1 receive.message.max.bytes=100000000+ socket.max.fails=1 socket.nagle.disable=true
 				topic.blacklist topic.metadata.propagation.max.ms=30000`,
@@ -158,6 +172,7 @@ func (s SettingScope) IsKnownSetting(name string) bool {
 	if s == BrokerScope || s == TopicScope {
 		return s.DefinesSetting(name) || IsPluginSetting(name) || IsRemovedInKafka4(name)
 	}
-	return ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) || IsPluginSetting(name) || IsLibrdkafkaSetting(name) ||
+	return ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) || IsPluginSetting(name) ||
+		IsLibrdkafkaSetting(name) ||
 		s.hadSettingInKafka3(name)
 }

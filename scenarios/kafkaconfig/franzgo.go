@@ -116,9 +116,11 @@ func franzGoSettingRanges() map[string]IntRange {
 func (s SettingScope) FranzGoReplacementHint(name string) string {
 	switch name {
 	case "buffer.memory":
-		return "franz-go limits its buffer mainly by record count; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"
+		return "franz-go limits its buffer mainly by record count; use client_options: {max_buffered_records: ..., " +
+			"max_buffered_bytes: ...}"
 	case "max.block.ms":
-		return "franz-go blocks indefinitely when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"
+		return "franz-go blocks indefinitely when its buffer is full; remove it, " +
+			"or use client_options: {record_delivery_timeout: ...}"
 	case "delivery.timeout.ms":
 		return "franz-go uses a different option; write client_options: {record_delivery_timeout: ...}"
 	case "request.timeout.ms":
@@ -131,7 +133,8 @@ func (s SettingScope) FranzGoReplacementHint(name string) string {
 	case "max.request.size":
 		return "franz-go limits batches with batch.size, and requests to 100 MiB; remove it"
 	case "socket.connection.setup.timeout.max.ms":
-		return "franz-go uses the same timeout for every connection attempt; set only socket.connection.setup.timeout.ms"
+		return "franz-go uses the same timeout for every connection attempt; " +
+			"set only socket.connection.setup.timeout.ms"
 	case "partitioner.availability.timeout.ms":
 		return "franz-go's partitioner has no such option; remove it"
 	case "group.remote.assignor":
@@ -149,7 +152,8 @@ func applyClientOptions(client ClientLibrary, options []Setting, rules []Setting
 	for i, s := range options {
 		if client != FranzGo {
 			problems = append(problems, ProblemAtName(s,
-				"client_options applies only to franz-go, but the client is %s; put Kafka settings in config instead", client.Name()))
+				"client_options applies only to franz-go, but the client is %s; put Kafka settings in config instead",
+				client.Name()))
 			return problems
 		}
 		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
@@ -193,16 +197,21 @@ func FranzGoProducerOptionRules(c *ProducerConfig) []SettingRule {
 		durationOptionRule("record_delivery_timeout", time.Second, &c.DeliveryTimeout),
 		durationOptionRule("retry_backoff", time.Millisecond, &c.RetryBackoff),
 		{Name: "max_buffered_records", Binding: BindInt(longRangeAtLeast(1), &c.BufferRecords)},
-		{Name: "max_buffered_bytes", Binding: Binding{Get: func() string { return strconv.FormatInt(c.BufferMemory, 10) }, Set: func(text string) error {
-			v, err := quantity.ParseSize(text)
-			if err == nil && v < 1 {
-				err = errors.New("it must be at least 1 B; omit it for no limit")
-			}
-			if err == nil {
-				c.BufferMemory = int64(v)
-			}
-			return err
-		}}},
+		{
+			Name: "max_buffered_bytes",
+			Binding: Binding{
+				Get: func() string { return strconv.FormatInt(c.BufferMemory, 10) }, Set: func(text string) error {
+					v, err := quantity.ParseSize(text)
+					if err == nil && v < 1 {
+						err = errors.New("it must be at least 1 B; omit it for no limit")
+					}
+					if err == nil {
+						c.BufferMemory = int64(v)
+					}
+					return err
+				},
+			},
+		},
 	}
 }
 
@@ -226,17 +235,20 @@ func formatOptionDuration(d time.Duration) string {
 }
 
 func durationOptionRule(name string, least time.Duration, field *time.Duration) SettingRule {
-	return SettingRule{Name: name, Binding: Binding{Get: func() string { return formatOptionDuration(*field) }, Set: func(text string) error {
-		v, err := quantity.ParseDuration(text)
-		if err != nil {
-			return err
-		}
-		if v < least || v > maxClientOptionDuration {
-			return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, maxClientOptionDuration)
-		}
-		*field = v
-		return nil
-	}}}
+	return SettingRule{
+		Name: name,
+		Binding: Binding{Get: func() string { return formatOptionDuration(*field) }, Set: func(text string) error {
+			v, err := quantity.ParseDuration(text)
+			if err != nil {
+				return err
+			}
+			if v < least || v > maxClientOptionDuration {
+				return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, maxClientOptionDuration)
+			}
+			*field = v
+			return nil
+		}},
+	}
 }
 
 // finalizeFranzGoProducerConfig derives the values that franz-go computes from a producer's settings, and
@@ -255,7 +267,8 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 	switch {
 	case c.Idempotence && c.MaxInFlight != 5:
 		problems = append(problems, conflictProblem(settings, []string{inFlight},
-			"%s is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false", inFlight))
+			"%s is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false",
+			inFlight))
 	case !c.Idempotence && !HasSetting(settings, inFlight):
 		c.MaxInFlight = 1
 	}
@@ -272,7 +285,8 @@ func finalizeFranzGoConsumerConfig(c *ConsumerConfig, _ RebalanceProtocol, setti
 	var problems []diag.Problem
 	if c.HeartbeatInterval > c.SessionTimeout {
 		problems = append(problems, conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
-			"heartbeat.interval.ms (%v) must be at most session.timeout.ms (%v)", c.HeartbeatInterval, c.SessionTimeout))
+			"heartbeat.interval.ms (%v) must be at most session.timeout.ms (%v)",
+			c.HeartbeatInterval, c.SessionTimeout))
 	}
 	c.PartitionFetchMax = min(c.PartitionFetchMax, c.FetchMaxBytes)
 	c.ConnectTimeout = max(c.ConnectTimeout, time.Millisecond)

@@ -6,14 +6,16 @@ import "slices"
 // values are still checked against the types and ranges in the ConfigDefs of Kafka 4.3.1.
 // UnusedSettingGroup explains the notation.
 func HarmlessSettingGroups() []UnusedSettingGroup {
-	return slices.Concat(harmlessSecuritySettings(), harmlessAddressAndAdminSettings(), harmlessOptionalFeatureSettings(), harmlessHousekeepingSettings())
+	return slices.Concat(harmlessSecuritySettings(), harmlessAddressAndAdminSettings(),
+		harmlessOptionalFeatureSettings(), harmlessHousekeepingSettings())
 }
 
 // harmlessSecuritySettings returns the harmless settings for authentication and authorization.
 func harmlessSecuritySettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Explanation: "Simulated clients are authenticated and authorized. Credentials and certificates matter only when a " +
+			Explanation: "Simulated clients are authenticated and authorized. " +
+				"Credentials and certificates matter only when a " +
 				"connection opens",
 			commonSettings: `sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.kinit.cmd
 				sasl.kerberos.min.time.before.relogin:long sasl.kerberos.service.name sasl.kerberos.ticket.renew.jitter:double
@@ -69,7 +71,8 @@ func harmlessAddressAndAdminSettings() []UnusedSettingGroup {
 			brokerSettings: `broker.rack controller.quorum.auto.join.enable:bool`,
 		},
 		{
-			Explanation:      "This socket buffer holds only small messages: a producer's acknowledgements or a consumer's requests",
+			Explanation: "This socket buffer holds only small messages: a producer's acknowledgements or a " +
+				"consumer's requests",
 			producerSettings: `receive.buffer.bytes:int(-1,)`,
 			consumerSettings: `send.buffer.bytes:int(-1,)`,
 		},
@@ -82,13 +85,15 @@ func harmlessAddressAndAdminSettings() []UnusedSettingGroup {
 			clientSettings: `enable.metrics.push:bool metrics.recording.level:oneof(INFO,DEBUG,TRACE) metrics.sample.window.ms:long(0,)`,
 		},
 		{
-			Explanation:      "The scenario gives the serialized record size and the processing time, which include this work",
+			Explanation: "The scenario gives the serialized record size and the processing time, " +
+				"which include this work",
 			clientSettings:   `interceptor.classes`,
 			producerSettings: `key.serializer value.serializer`,
 			consumerSettings: `check.crcs:bool key.deserializer value.deserializer`,
 		},
 		{
-			Explanation:      "The scenario lists all topics and subscriptions, so none is created, deleted or matched by a pattern",
+			Explanation: "The scenario lists all topics and subscriptions, so none is created, " +
+				"deleted or matched by a pattern",
 			brokerSettings:   `auto.create.topics.enable:bool delete.topic.enable:bool group.consumer.regex.refresh.interval.ms:int(10000,)`,
 			consumerSettings: `allow.auto.create.topics:bool exclude.internal.topics:bool`,
 		},
@@ -120,7 +125,8 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 				remote.log.storage.manager.class.name remote.log.storage.manager.class.path remote.log.storage.manager.impl.prefix`,
 		},
 		{
-			Explanation: "It tunes background work of tiered storage that does not limit the mean rate of uploads or reads",
+			Explanation: "It tunes background work of tiered storage that does not limit the mean rate of uploads " +
+				"or reads",
 			brokerSettings: `remote.list.offsets.request.timeout.ms:long(1,) remote.log.manager.expiration.thread.pool.size:int(1,)
 				remote.log.manager.fetch.quota.window.num:int(1,) remote.log.manager.fetch.quota.window.size.seconds:int(1,)
 				remote.log.manager.follower.thread.pool.size:int(1,) remote.log.manager.task.retry.backoff.max.ms:long(1,)
@@ -129,7 +135,8 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 			topicSettings: `remote.log.delete.on.disable:bool`,
 		},
 		{
-			Explanation: "It applies only when brokers recompress batches (compression.type), which is reported separately",
+			Explanation: "It applies only when brokers recompress batches (compression.type), " +
+				"which is reported separately",
 			brokerSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
 				compression.zstd.level:int(-131072,22)`,
 			topicSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
@@ -146,7 +153,8 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 				group.streams.session.timeout.ms:int(1,)`,
 		},
 		{
-			Explanation: "It tunes the internals of share groups; a scenario with a share group reports it as not modelled",
+			Explanation: "It tunes the internals of share groups; a scenario with a share group reports it as not " +
+				"modelled",
 			brokerSettings: `group.share.assignors group.share.initialize.retry.interval.ms:int(1,) group.share.max.share.sessions:int(1,)
 				group.share.persister.class.name share.coordinator.append.linger.ms:int(-1,)
 				share.coordinator.cached.buffer.max.bytes:int(524288,)
@@ -179,7 +187,8 @@ func harmlessHousekeepingSettings() []UnusedSettingGroup {
 				transaction.remove.expired.transaction.cleanup.interval.ms:int(1,)`,
 		},
 		{
-			Explanation: "Simulated clocks agree, so no timestamp lies in the future, and a record's two timestamps differ only by " +
+			Explanation: "Simulated clocks agree, so no timestamp lies in the future, " +
+				"and a record's two timestamps differ only by " +
 				"its produce latency",
 			brokerSettings: `log.message.timestamp.after.max.ms:long(0,) log.message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
 			topicSettings:  `message.timestamp.after.max.ms:long(0,) message.timestamp.type:oneof(CreateTime,LogAppendTime)`,

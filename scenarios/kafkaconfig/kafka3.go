@@ -21,7 +21,8 @@ const (
 // IsRemovedInKafka4 reports whether a name is a broker or topic setting that Kafka 4.0 removed and now
 // ignores (see the 4.0 upgrade notes).
 func IsRemovedInKafka4(name string) bool {
-	return strings.HasPrefix(name, "zookeeper.") || strings.HasPrefix(name, "password.encoder.") || slices.Contains(strings.Fields(`
+	return strings.HasPrefix(name, "zookeeper.") || strings.HasPrefix(name, "password.encoder.") ||
+		slices.Contains(strings.Fields(`
 		broker.id.generation.enable control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
 		delegation.token.master.key eligible.leader.replicas.enable group.coordinator.new.enable inter.broker.protocol.version
 		leader.imbalance.per.broker.percentage log.message.downconversion.enable log.message.format.version
@@ -64,7 +65,8 @@ func WithKafka3Defaults(settings, unused []Setting, source string) []Setting {
 func kafka3SettingGroups() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Explanation: "Simulated offset commits wait for all in-sync replicas. With fewer acknowledgements they are faster, and " +
+			Explanation: "Simulated offset commits wait for all in-sync replicas. " +
+				"With fewer acknowledgements they are faster, and " +
 				"a broker failure can lose them",
 			brokerSettings: "offsets.commit.required.acks:short=-1",
 		},
@@ -90,7 +92,9 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 	value = strings.TrimSpace(value)
 	switch {
 	case name == copierPoolSetting && value == "-1":
-		return SettingClassification{Status: ValueAssumedByModels, Reason: "-1 selects " + sharedTieredPoolSetting}, true
+		return SettingClassification{
+			Status: ValueAssumedByModels, Reason: "-1 selects " + sharedTieredPoolSetting,
+		}, true
 	case name == "group.coordinator.rebalance.protocols" && value == "classic":
 		return SettingClassification{Status: ValueAssumedByModels, Reason: "It is the default in Kafka 3.x"}, true
 	}

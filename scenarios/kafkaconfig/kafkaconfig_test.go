@@ -20,7 +20,9 @@ func makeSettings(lines ...string) []Setting {
 	settings := make([]Setting, len(lines))
 	for i, line := range lines {
 		name, value, _ := strings.Cut(line, ": ")
-		settings[i] = Setting{Name: name, Value: value, Line: i + 1, Column: 3, ValueLine: i + 1, ValueColumn: 5 + len(name)}
+		settings[i] = Setting{
+			Name: name, Value: value, Line: i + 1, Column: 3, ValueLine: i + 1, ValueColumn: 5 + len(name),
+		}
 	}
 	return settings
 }
@@ -75,8 +77,9 @@ func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
 		var problems []diag.Problem
 		switch scope {
 		case BrokerScope:
-			written = append(written, makeSettings("log.retention.hours: 168", "log.retention.bytes: -1", "log.segment.bytes: 1073741824",
-				"log.roll.hours: 168", "message.max.bytes: 1048588")...)
+			written = append(written,
+				makeSettings("log.retention.hours: 168", "log.retention.bytes: -1", "log.segment.bytes: 1073741824",
+					"log.roll.hours: 168", "message.max.bytes: 1048588")...)
 			got, problems = DecodeBrokerConfig(written)
 			want = DefaultBrokerConfig()
 			if topics := ClusterTopicDefaults(written); topics != DefaultTopicConfig() {
@@ -103,13 +106,31 @@ func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
 // decoded. The test exempts the fields whose default in Kafka really is zero.
 func TestEveryConfigFieldHasADefault(t *testing.T) {
 	zero := map[string]bool{
-		"BrokerConfig.OffsetsUncleanElection": true, "TopicConfig.UncleanElection": true, "ProducerConfig.RequestOverhead": true,
-		"ConsumerConfig.ResetEarliest": true, "ConsumerConfig.ResetNone": true, "ConsumerConfig.StaticMembership": true,
-		"ConsumerConfig.ResetDuration": true, "ConsumerConfig.ResetRewind": true, "ConsumerConfig.ReadCommitted": true, "ConsumerConfig.StaysOnClose": true, "ConsumerConfig.TaskDelay": true, "ProducerConfig.Transactional": true,
-		"BrokerConfig.RackAwareSelector": true, "ConsumerConfig.Rack": true,
-		"ProducerConfig.Quota": true, "ConsumerConfig.Quota": true, "ConsumerConfig.Streams": true, "ConsumerConfig.Share": true,
-		"ProducerConfig.Librdkafka": true, "ConsumerConfig.Librdkafka": true, "ProducerConfig.Library": true, "ConsumerConfig.Library": true,
-		"BrokerConfig.ReplicationTLS": true, "ProducerConfig.TLS": true, "ConsumerConfig.TLS": true,
+		"BrokerConfig.OffsetsUncleanElection": true,
+		"TopicConfig.UncleanElection":         true,
+		"ProducerConfig.RequestOverhead":      true,
+		"ConsumerConfig.ResetEarliest":        true,
+		"ConsumerConfig.ResetNone":            true,
+		"ConsumerConfig.StaticMembership":     true,
+		"ConsumerConfig.ResetDuration":        true,
+		"ConsumerConfig.ResetRewind":          true,
+		"ConsumerConfig.ReadCommitted":        true,
+		"ConsumerConfig.StaysOnClose":         true,
+		"ConsumerConfig.TaskDelay":            true,
+		"ProducerConfig.Transactional":        true,
+		"BrokerConfig.RackAwareSelector":      true,
+		"ConsumerConfig.Rack":                 true,
+		"ProducerConfig.Quota":                true,
+		"ConsumerConfig.Quota":                true,
+		"ConsumerConfig.Streams":              true,
+		"ConsumerConfig.Share":                true,
+		"ProducerConfig.Librdkafka":           true,
+		"ConsumerConfig.Librdkafka":           true,
+		"ProducerConfig.Library":              true,
+		"ConsumerConfig.Library":              true,
+		"BrokerConfig.ReplicationTLS":         true,
+		"ProducerConfig.TLS":                  true,
+		"ConsumerConfig.TLS":                  true,
 	}
 	for _, config := range []any{
 		DefaultBrokerConfig(), DefaultTopicConfig(), DefaultProducerConfig(Java), DefaultProducerConfig(FranzGo),
@@ -213,30 +234,41 @@ func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 }
 
 func TestSettingValuesAreDecodedIntoConfigFields(t *testing.T) {
-	broker, problems := DecodeBrokerConfig(makeSettings("min.insync.replicas: 2", "unclean.leader.election.enable: true", "log.flush.interval.messages: 7"))
+	broker, problems := DecodeBrokerConfig(makeSettings("min.insync.replicas: 2",
+		"unclean.leader.election.enable: true", "log.flush.interval.messages: 7"))
 	checkNoProblems(t, problems)
 	if broker.OffsetsMinInsyncReplicas != 2 || !broker.OffsetsUncleanElection || broker.OffsetsFlushMessages != 7 {
-		t.Error("__consumer_offsets does not take the cluster's min.insync.replicas, unclean election and flush interval")
+		t.Error(
+			"__consumer_offsets does not take the cluster's min.insync.replicas, unclean election and flush interval",
+		)
 	}
 	broker, problems = DecodeBrokerConfig(makeSettings("log.flush.scheduler.interval.ms: 1000"))
 	checkNoProblems(t, problems)
-	if c := ClusterTopicDefaults(makeSettings("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second || broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
-		t.Errorf("logs are not synced as often as the scheduler looks, where nothing else is said: %v, %v", c.FlushTime, broker.OffsetsFlushTime)
+	if c := ClusterTopicDefaults(makeSettings("log.flush.scheduler.interval.ms: 1000")); c.FlushTime != time.Second ||
+		broker.OffsetsFlushTime != time.Second || broker.FlushCheckInterval != time.Second {
+		t.Errorf("logs are not synced as often as the scheduler looks, where nothing else is said: %v, %v",
+			c.FlushTime, broker.OffsetsFlushTime)
 	}
-	consumer, problems := DecodeConsumerConfig(Java, Eager, makeSettings("auto.offset.reset: by_duration:P1DT1M0.25S"), nil)
+	consumer, problems := DecodeConsumerConfig(Java, Eager, makeSettings("auto.offset.reset: by_duration:P1DT1M0.25S"),
+		nil)
 	checkNoProblems(t, problems)
-	if want := 24*time.Hour + time.Minute + 250*time.Millisecond; consumer.ResetDuration != want || consumer.ResetEarliest {
+	if want := 24*time.Hour + time.Minute + 250*time.Millisecond; consumer.ResetDuration != want ||
+		consumer.ResetEarliest {
 		t.Errorf("by_duration:P1DT1M0.25S: %v, want %v", consumer.ResetDuration, want)
 	}
-	topic, problems := DecodeTopicConfig(DefaultTopicConfig(), makeSettings("retention.ms: -1", "retention.bytes: -1", "flush.messages: 1"))
+	topic, problems := DecodeTopicConfig(DefaultTopicConfig(),
+		makeSettings("retention.ms: -1", "retention.bytes: -1", "flush.messages: 1"))
 	checkNoProblems(t, problems)
-	if topic.RetentionTime != quantity.Forever || topic.RetentionBytes != quantity.Unbounded || topic.FlushMessages != 1 {
+	if topic.RetentionTime != quantity.Forever || topic.RetentionBytes != quantity.Unbounded ||
+		topic.FlushMessages != 1 {
 		t.Errorf("topic: %+v", topic)
 	}
-	producer, problems := DecodeProducerConfig(Java, makeSettings("batch.size: 0", "partitioner.availability.timeout.ms: 100",
-		"linger.ms: 9223372036854775807", "delivery.timeout.ms: 2147483647", "request.timeout.ms: 0"), nil)
+	producer, problems := DecodeProducerConfig(Java,
+		makeSettings("batch.size: 0", "partitioner.availability.timeout.ms: 100",
+			"linger.ms: 9223372036854775807", "delivery.timeout.ms: 2147483647", "request.timeout.ms: 0"), nil)
 	checkNoProblems(t, problems)
-	if producer.BatchSize != 1 || producer.AvailabilityTimeout != 100*time.Millisecond || producer.Linger != quantity.Forever {
+	if producer.BatchSize != 1 || producer.AvailabilityTimeout != 100*time.Millisecond ||
+		producer.Linger != quantity.Forever {
 		t.Errorf("producer: %+v", producer)
 	}
 	for _, c := range []struct {
@@ -260,10 +292,22 @@ func TestTopicDefaultsFollowSynonymPrecedence(t *testing.T) {
 	}{
 		{nil, func(*TopicConfig) {}},
 		{makeSettings("log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = day }},
-		{makeSettings("log.retention.minutes: 3", "log.retention.hours: 24"), func(c *TopicConfig) { c.RetentionTime = 3 * time.Minute }},
-		{makeSettings("log.retention.hours: 24", "log.retention.ms: 5"), func(c *TopicConfig) { c.RetentionTime = 5 * time.Millisecond }},
-		{makeSettings("log.retention.ms: -1", "log.retention.minutes: 3"), func(c *TopicConfig) { c.RetentionTime = quantity.Forever }},
-		{makeSettings("log.roll.ms: 7", "log.roll.hours: 1"), func(c *TopicConfig) { c.SegmentTime = 7 * time.Millisecond }},
+		{
+			makeSettings("log.retention.minutes: 3", "log.retention.hours: 24"),
+			func(c *TopicConfig) { c.RetentionTime = 3 * time.Minute },
+		},
+		{
+			makeSettings("log.retention.hours: 24", "log.retention.ms: 5"),
+			func(c *TopicConfig) { c.RetentionTime = 5 * time.Millisecond },
+		},
+		{
+			makeSettings("log.retention.ms: -1", "log.retention.minutes: 3"),
+			func(c *TopicConfig) { c.RetentionTime = quantity.Forever },
+		},
+		{
+			makeSettings("log.roll.ms: 7", "log.roll.hours: 1"),
+			func(c *TopicConfig) { c.SegmentTime = 7 * time.Millisecond },
+		},
 		{makeSettings("log.flush.interval.messages: 1", "min.insync.replicas: 2"), func(c *TopicConfig) {
 			c.FlushMessages = 1
 			c.MinInsyncReplicas = 2
@@ -292,7 +336,10 @@ func TestConflictingBrokerSettingsAreRejected(t *testing.T) {
 		{makeSettings("replica.lag.time.max.ms: 400"), rejected},
 		{makeSettings("replica.lag.time.max.ms: 400", "replica.fetch.wait.max.ms: 300"), accepted},
 		{makeSettings("group.consumer.session.timeout.ms: 10000"), rejected},
-		{makeSettings("group.consumer.min.session.timeout.ms: 4000", "group.consumer.session.timeout.ms: 5000"), rejected},
+		{
+			makeSettings("group.consumer.min.session.timeout.ms: 4000", "group.consumer.session.timeout.ms: 5000"),
+			rejected,
+		},
 		{makeSettings("group.min.session.timeout.ms: 2000000"), rejected},
 		{makeSettings("broker.session.timeout.ms: 1500"), rejected},
 		{makeSettings("broker.heartbeat.interval.ms: 10000"), rejected},
@@ -346,7 +393,12 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 		settings, options []Setting
 		isRejected        bool
 	}{
-		{makeSettings("acks: 1", "linger.ms: 1", "batch.size: 65536", "compression.type: none", "metadata.max.age.ms: 1000"), makeSettings("metadata_min_age: 100 ms"), accepted},
+		{
+			makeSettings("acks: 1", "linger.ms: 1", "batch.size: 65536", "compression.type: none",
+				"metadata.max.age.ms: 1000"),
+			makeSettings("metadata_min_age: 100 ms"),
+			accepted,
+		},
 		{makeSettings("acks: 1", "enable.idempotence: true"), nil, rejected},
 		{makeSettings("buffer.memory: 1"), nil, rejected},
 		{makeSettings("max.block.ms: 1"), nil, rejected},
@@ -368,7 +420,8 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 		checkProblems(t, messages, describeSettings(c.settings, c.options), problems, c.isRejected)
 	}
 	c, problems := DecodeProducerConfig(FranzGo, makeSettings("acks: 0"), makeSettings("produce_request_timeout: 30 s",
-		"record_delivery_timeout: 2 min", "retry_backoff: 10 s", "max_buffered_records: 7", "max_buffered_bytes: 1 MiB"))
+		"record_delivery_timeout: 2 min", "retry_backoff: 10 s", "max_buffered_records: 7",
+		"max_buffered_bytes: 1 MiB"))
 	checkNoProblems(t, problems)
 	want := DefaultProducerConfig(FranzGo)
 	want.Acks = AcksNone
@@ -415,17 +468,23 @@ func TestDecodeConsumerConfig(t *testing.T) {
 		_, problems := DecodeConsumerConfig(c.client, c.protocol, c.settings, c.options)
 		checkProblems(t, messages, describeSettings(c.settings, c.options), problems, c.isRejected)
 	}
-	c, problems := DecodeConsumerConfig(Java, Eager, makeSettings("max.poll.interval.ms: 60000", "auto.offset.reset: none",
-		"group.instance.id: a", "partition.assignment.strategy: org.apache.kafka.clients.consumer.StickyAssignor"), nil)
+	c, problems := DecodeConsumerConfig(Java, Eager,
+		makeSettings("max.poll.interval.ms: 60000", "auto.offset.reset: none",
+			"group.instance.id: a", "partition.assignment.strategy: org.apache.kafka.clients.consumer.StickyAssignor"),
+		nil)
 	checkNoProblems(t, problems)
-	if c.RebalanceTimeout != time.Minute || !c.ResetNone || c.ResetEarliest || !c.StaticMembership || c.Assignor != StickyAssignor {
+	if c.RebalanceTimeout != time.Minute || !c.ResetNone || c.ResetEarliest || !c.StaticMembership ||
+		c.Assignor != StickyAssignor {
 		t.Errorf("java: %+v", c)
 	}
-	c, problems = DecodeConsumerConfig(FranzGo, Cooperative, makeSettings("auto.offset.reset: latest", "max.poll.records: 9", "fetch.max.bytes: 1000"),
+	c, problems = DecodeConsumerConfig(FranzGo, Cooperative,
+		makeSettings("auto.offset.reset: latest", "max.poll.records: 9", "fetch.max.bytes: 1000"),
 		makeSettings("metadata_min_age: 100 ms", "retry_backoff: 100 ms"))
 	checkNoProblems(t, problems)
-	if c.ResetEarliest || c.MaxPollRecords != 9 || c.PartitionFetchMax != 1000 || c.MetadataMinAge != 100*time.Millisecond ||
-		c.RetryBackoff != 100*time.Millisecond || c.RetryBackoffMax != 5*time.Second || c.RebalanceTimeout != time.Minute {
+	if c.ResetEarliest || c.MaxPollRecords != 9 || c.PartitionFetchMax != 1000 ||
+		c.MetadataMinAge != 100*time.Millisecond ||
+		c.RetryBackoff != 100*time.Millisecond || c.RetryBackoffMax != 5*time.Second ||
+		c.RebalanceTimeout != time.Minute {
 		t.Errorf("franz-go: %+v", c)
 	}
 	got := DefaultConsumerConfig(Java, ConsumerProtocol)
@@ -448,7 +507,8 @@ func TestSessionTimeoutMustBeWithinBrokerLimits(t *testing.T) {
 		{Cooperative, 31 * time.Minute, nil, rejected},
 		{ConsumerProtocol, 5 * time.Second, nil, accepted},
 	} {
-		problems := CheckSessionTimeout(broker, c.protocol, ConsumerConfig{SessionTimeout: c.sessionTimeout}, c.settings)
+		problems := CheckSessionTimeout(broker, c.protocol, ConsumerConfig{SessionTimeout: c.sessionTimeout},
+			c.settings)
 		checkProblems(t, messages, c.sessionTimeout.String(), problems, c.isRejected)
 	}
 }
@@ -476,8 +536,14 @@ func TestApplyTopicSetting(t *testing.T) {
 // TestDecodingNeverPanics decodes random combinations of settings.
 func TestDecodingNeverPanics(t *testing.T) {
 	random := rng.New(1, "kafkaconfig", "combinations")
-	values := []string{"0", "1", "2", "100", "10000", "2147483647", "9223372036854775807", "-1", "true", "false", "all", "range", "none", ""}
-	options := []string{"metadata_min_age", "produce_request_timeout", "record_delivery_timeout", "retry_backoff", "max_buffered_records", "max_buffered_bytes", "x"}
+	values := []string{
+		"0", "1", "2", "100", "10000", "2147483647", "9223372036854775807", "-1", "true", "false", "all", "range",
+		"none", "",
+	}
+	options := []string{
+		"metadata_min_age", "produce_request_timeout", "record_delivery_timeout", "retry_backoff",
+		"max_buffered_records", "max_buffered_bytes", "x",
+	}
 	optionValues := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
 	for range effort.ByTestMode(400, 1000, 100_000) {

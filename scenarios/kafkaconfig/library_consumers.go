@@ -11,7 +11,8 @@ import (
 
 // LibraryConsumerConfig holds the consumer settings that the Java client lacks, for the libraries with their own names.
 type LibraryConsumerConfig struct {
-	RebalanceTimeout time.Duration `json:",omitempty"` // the library's own setting; 0 if it derives the timeout from another one
+	// the library's own setting; 0 if it derives the timeout from another one
+	RebalanceTimeout time.Duration `json:",omitempty"`
 	// JoinBackoff is the time from the loss of the coordinator to the next attempt to join the group.
 	JoinBackoff time.Duration `json:",omitempty"`
 	// FetchRetries is how often fetching may fail in one generation before the consumer restarts.
@@ -41,13 +42,29 @@ func (l ClientLibrary) groupSupport() groupSupport {
 	classic := []RebalanceProtocol{Eager, Cooperative}
 	switch l {
 	case FranzGo:
-		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor, extendsFetchTimeout: true}
+		return groupSupport{
+			protocols:           []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol},
+			assignor:            RangeAssignor,
+			extendsFetchTimeout: true,
+		}
 	case Librdkafka:
-		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, lacksMaxPollRecords: true, extendsFetchTimeout: true}
+		return groupSupport{
+			protocols:           append(classic, ConsumerProtocol),
+			assignor:            RangeAssignor,
+			lacksMaxPollRecords: true,
+			extendsFetchTimeout: true,
+		}
 	case Sarama:
-		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{1, 61}, lacksMaxPollRecords: true}
+		return groupSupport{
+			protocols:           classic,
+			assignor:            RangeAssignor,
+			cooperativeSince:    LibraryVersion{1, 61},
+			lacksMaxPollRecords: true,
+		}
 	case KafkaGo:
-		return groupSupport{protocols: eager, assignor: RangeAssignor, lacksMaxPollRecords: true, extendsFetchTimeout: true}
+		return groupSupport{
+			protocols: eager, assignor: RangeAssignor, lacksMaxPollRecords: true, extendsFetchTimeout: true,
+		}
 	case KafkaJS:
 		return groupSupport{protocols: eager, assignor: RoundRobinAssignor, lacksMaxPollRecords: true}
 	case KafkaPython:
@@ -100,7 +117,12 @@ func saramaConsumer() *libraryTable[ConsumerConfig] {
 			{"Consumer.MaxWaitTime", "fetch.max.wait.ms", "500ms", goDuration()},
 			{"Consumer.Offsets.AutoCommit.Enable", "enable.auto.commit", "true", sameSyntax()},
 			{"Consumer.Offsets.AutoCommit.Interval", "auto.commit.interval.ms", "1s", goDuration()},
-			{"Consumer.Offsets.Initial", "auto.offset.reset", "OffsetNewest", namedValues("OffsetNewest", "latest", "OffsetOldest", "earliest")},
+			{
+				"Consumer.Offsets.Initial",
+				"auto.offset.reset",
+				"OffsetNewest",
+				namedValues("OffsetNewest", "latest", "OffsetOldest", "earliest"),
+			},
 			{"Consumer.Retry.Backoff", "retry.backoff.ms", "2s", goDuration()},
 			{"Metadata.RefreshFrequency", "metadata.max.age.ms", "10m", goDuration()},
 			{"Net.DialTimeout", "socket.connection.setup.timeout.ms", "30s", goDuration()},
@@ -108,7 +130,14 @@ func saramaConsumer() *libraryTable[ConsumerConfig] {
 			{"RackID", "client.rack", "", sameSyntax()},
 		},
 		own: func(c *ConsumerConfig) []SettingRule {
-			return []SettingRule{{"Consumer.Group.Rebalance.Timeout", "1m", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)}}
+			return []SettingRule{
+				{
+					"Consumer.Group.Rebalance.Timeout",
+					"1m",
+					rebalanceTimeoutDescription,
+					bindGoDuration(&c.Library.RebalanceTimeout),
+				},
+			}
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
 			c.setFieldsWithoutPoll()
@@ -143,11 +172,21 @@ func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
 			{"ReadBackoffMax", "retry.backoff.max.ms", "1s", goDuration()},
 			{"ReadBackoffMin", "retry.backoff.ms", "100ms", goDuration()},
 			{"SessionTimeout", "session.timeout.ms", "30s", goDuration()},
-			{"StartOffset", "auto.offset.reset", "FirstOffset", namedValues("FirstOffset", "earliest", "LastOffset", "latest")},
+			{
+				"StartOffset",
+				"auto.offset.reset",
+				"FirstOffset",
+				namedValues("FirstOffset", "earliest", "LastOffset", "latest"),
+			},
 		},
 		own: func(c *ConsumerConfig) []SettingRule {
 			return []SettingRule{
-				{"JoinGroupBackoff", "5s", "wait before the next attempt to join the group after an error", bindGoDuration(&c.Library.JoinBackoff)},
+				{
+					"JoinGroupBackoff",
+					"5s",
+					"wait before the next attempt to join the group after an error",
+					bindGoDuration(&c.Library.JoinBackoff),
+				},
 				{"RebalanceTimeout", "30s", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)},
 			}
 		},
@@ -180,7 +219,12 @@ func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
 			{"metadataMaxAge", "metadata.max.age.ms", "300000", sameSyntax()},
 			{"minBytes", "fetch.min.bytes", "1", sameSyntax()},
 			{"rackId", "client.rack", "", sameSyntax()},
-			{"readUncommitted", "isolation.level", "false", namedValues("true", "read_uncommitted", "false", "read_committed")},
+			{
+				"readUncommitted",
+				"isolation.level",
+				"false",
+				namedValues("true", "read_uncommitted", "false", "read_committed"),
+			},
 			{"requestTimeout", "request.timeout.ms", "30000", sameSyntax()},
 			{"retry.initialRetryTime", "retry.backoff.ms", "300", sameSyntax()},
 			{"retry.maxRetryTime", "retry.backoff.max.ms", "30000", sameSyntax()},
@@ -188,15 +232,25 @@ func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
 		},
 		own: func(c *ConsumerConfig) []SettingRule {
 			return []SettingRule{
-				{"rebalanceTimeout", "60000", rebalanceTimeoutDescription, bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout)},
-				{"retry.retries", "5", "how often fetching is retried before the consumer restarts", BindInt(intRangeAtLeast(0), &c.Library.FetchRetries)},
+				{
+					"rebalanceTimeout",
+					"60000",
+					rebalanceTimeoutDescription,
+					bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout),
+				},
+				{
+					"retry.retries",
+					"5",
+					"how often fetching is retried before the consumer restarts",
+					BindInt(intRangeAtLeast(0), &c.Library.FetchRetries),
+				},
 			}
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
 			c.setFieldsWithoutPoll()
 			c.Library.CommitsEachCall = true
-			// The consumer looks up its coordinator only when it joins. It first uses up its retries on the old one, and
-			// restarts after one more backoff (runner.js, index.js).
+			// The consumer looks up its coordinator only when it joins. It first uses up its
+			// retries on the old one, and restarts after one more backoff (runner.js, index.js).
 			c.Library.JoinBackoff = 0
 			for n, backoff := int64(0), c.RetryBackoff; n <= min(c.Library.FetchRetries, maxCountedRetries); n++ {
 				c.Library.JoinBackoff += backoff
@@ -228,8 +282,8 @@ func pythonConsumerSettings() []commonSetting {
 	}
 }
 
-// kafkaPythonMaxReconnectBackoff is the default of reconnect_backoff_max_ms. Unlike the Java client's, it also applies if
-// reconnect_backoff_ms is set.
+// kafkaPythonMaxReconnectBackoff is the default of reconnect_backoff_max_ms. Unlike the Java
+// client's, it also applies if reconnect_backoff_ms is set.
 const kafkaPythonMaxReconnectBackoff = 30 * time.Second
 
 // kafkaPythonConsumer follows DEFAULT_CONFIG in kafka/consumer/group.py of kafka-python 3.0.13.
@@ -243,7 +297,8 @@ func kafkaPythonConsumer() *libraryTable[ConsumerConfig] {
 			{"session_timeout_ms", "session.timeout.ms", "45000", sameSyntax()},
 		}),
 		derive: func(c *ConsumerConfig, settings []Setting) {
-			setUnlessExplicit(settings, "reconnect.backoff.max.ms", &c.ReconnectBackoffMax, kafkaPythonMaxReconnectBackoff)
+			setUnlessExplicit(settings, "reconnect.backoff.max.ms", &c.ReconnectBackoffMax,
+				kafkaPythonMaxReconnectBackoff)
 			c.RetryBackoffMax = c.RetryBackoff
 			c.ReceiveBuffer = AutotunedBuffer
 		},
@@ -264,7 +319,12 @@ func aiokafkaConsumer() *libraryTable[ConsumerConfig] {
 		}),
 		own: func(c *ConsumerConfig) []SettingRule {
 			return []SettingRule{
-				{"rebalance_timeout_ms", "", rebalanceTimeoutDescription + "; session_timeout_ms unless it is set", bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout)},
+				{
+					"rebalance_timeout_ms",
+					"",
+					rebalanceTimeoutDescription + "; session_timeout_ms unless it is set",
+					bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout),
+				},
 			}
 		},
 		derive: func(c *ConsumerConfig, settings []Setting) {

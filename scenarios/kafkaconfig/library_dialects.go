@@ -73,7 +73,9 @@ func franzGoDialect() dialect {
 			}
 			return text
 		},
-		toOwn: mapInteger(func(millis int64) string { return formatOptionDuration(ScaleDuration(millis, time.Millisecond)) }),
+		toOwn: mapInteger(func(millis int64) string {
+			return formatOptionDuration(ScaleDuration(millis, time.Millisecond))
+		}),
 	}
 	size := valueSyntax{
 		toKafka: func(text string) string {
@@ -114,7 +116,8 @@ func librdkafkaDialect(scope SettingScope) dialect {
 	wholeMillis.toKafka = func(text string) string { return goDuration().toKafka(text + "ms") }
 	d := dialect{displayName: "librdkafka", newestMajor: 2, counterparts: []commonSetting{
 		{"auto.offset.reset", "auto.offset.reset", "", namedValues(
-			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning", "earliest", "largest", "latest", "end", "latest")},
+			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning",
+			"earliest", "largest", "latest", "end", "latest")},
 		{"batch.num.messages", BatchRecordsSetting, "", sameSyntax()},
 		{"linger.ms", "linger.ms", "", wholeMillis},
 		{"message.timeout.ms", "delivery.timeout.ms", "", namedValues("0", unlimited)},
@@ -149,26 +152,35 @@ func saramaDialect() dialect {
 			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration()},
 		},
 		assignors: map[string]string{
-			"range": "NewBalanceStrategyRange", "roundrobin": "NewBalanceStrategyRoundRobin", "sticky": "NewBalanceStrategySticky",
+			"range":           "NewBalanceStrategyRange",
+			"roundrobin":      "NewBalanceStrategyRoundRobin",
+			"sticky":          "NewBalanceStrategySticky",
 			cooperativeSticky: "NewBalanceStrategyCooperativeSticky",
 		},
-		hints:              map[string]string{"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead"},
+		hints: map[string]string{
+			"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead",
+		},
 		zeroSelectsDefault: func(name string) bool { return name == "Producer.Flush.Bytes" },
 	}
 }
 
 func saramaCaveats(c *ClientCatalog, settings []Setting) (all []diag.Warning) {
 	if c.Scope == ProducerScope && c.Version.IsBefore(LibraryVersion{1, 48}) { // CHANGELOG.md, "partition muting"
-		all = append(all, diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, as since version 1.48. "+
-			"The real one sends several, so its retries can also reorder records", c))
+		all = append(all,
+			diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, "+
+				"as since version 1.48. "+
+				"The real one sends several, so its retries can also reorder records", c))
 	}
 	isPositive := func(name string) bool {
 		n, _ := (&conflictList{settings: settings}).number(name)
 		return n > 0
 	}
-	if (isPositive("batch.size") || isPositive("Producer.Flush.Messages")) && !isPositive("linger.ms") { // readyToFlush in produce_set.go
-		all = append(all, diag.FlushWithoutTimer.Warning("Sarama holds records until Producer.Flush.Bytes or Producer.Flush.Messages is reached, "+
-			"however long that takes, but the simulation sends them at once; set Producer.Flush.Frequency"))
+	// readyToFlush in produce_set.go
+	if (isPositive("batch.size") || isPositive("Producer.Flush.Messages")) && !isPositive("linger.ms") {
+		all = append(all,
+			diag.FlushWithoutTimer.Warning("Sarama holds records until Producer.Flush.Bytes or "+
+				"Producer.Flush.Messages is reached, "+
+				"however long that takes, but the simulation sends them at once; set Producer.Flush.Frequency"))
 	}
 	return all
 }
@@ -215,7 +227,11 @@ func kafkaJSDialect() dialect {
 		displayName: "KafkaJS", newestMajor: 2,
 		synonyms: []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
 		valueAliases: map[string]string{
-			"compression=0": "none", "compression=1": "gzip", "compression=2": "snappy", "compression=3": "lz4", "compression=4": "zstd",
+			"compression=0": "none",
+			"compression=1": "gzip",
+			"compression=2": "snappy",
+			"compression=3": "lz4",
+			"compression=4": "zstd",
 		},
 		counterparts: []commonSetting{
 			{"rebalanceTimeout", RebalanceTimeoutSetting, "", sameSyntax()},
@@ -233,23 +249,33 @@ func kafkaJSDialect() dialect {
 }
 
 func pythonAssignors() map[string]string {
-	return map[string]string{"range": "RangePartitionAssignor", "roundrobin": "RoundRobinPartitionAssignor", "sticky": "StickyPartitionAssignor"}
+	return map[string]string{
+		"range":      "RangePartitionAssignor",
+		"roundrobin": "RoundRobinPartitionAssignor",
+		"sticky":     "StickyPartitionAssignor",
+	}
 }
 
 func kafkaPythonDialect() dialect {
 	assignors := pythonAssignors()
 	transactions := LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
-	return dialect{displayName: "kafka-python", newestMajor: 3, caveats: kafkaPythonCaveats, assignors: assignors, lifetimes: []settingLifetime{
-		{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},
-		{kafkaName: "client.rack", added: LibraryVersion{3}},
-		{kafkaName: "delivery.timeout.ms", added: transactions},
-		{kafkaName: "enable.idempotence", added: transactions},
-		{kafkaName: "group.instance.id", added: LibraryVersion{2, 3}},
-		{kafkaName: "isolation.level", added: transactions},
-		{kafkaName: "transaction.timeout.ms", added: transactions},
-		{kafkaName: "transactional.id", added: transactions},
-	}}
+	return dialect{
+		displayName: "kafka-python",
+		newestMajor: 3,
+		caveats:     kafkaPythonCaveats,
+		assignors:   assignors,
+		lifetimes: []settingLifetime{
+			{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},
+			{kafkaName: "client.rack", added: LibraryVersion{3}},
+			{kafkaName: "delivery.timeout.ms", added: transactions},
+			{kafkaName: "enable.idempotence", added: transactions},
+			{kafkaName: "group.instance.id", added: LibraryVersion{2, 3}},
+			{kafkaName: "isolation.level", added: transactions},
+			{kafkaName: "transaction.timeout.ms", added: transactions},
+			{kafkaName: "transactional.id", added: transactions},
+		},
+	}
 }
 
 // kafkaPythonCaveats warns about the defects of earlier versions. It also warns about a missing version, because the
@@ -258,22 +284,30 @@ func kafkaPythonCaveats(c *ClientCatalog, settings []Setting) []diag.Warning {
 	// KafkaClient.send in client_async.py does not schedule a write for a request whose future is already done.
 	skipsWrites := c.Version.IsBefore(LibraryVersion{3}) && !c.Version.IsBefore(LibraryVersion{2, 0, 4})
 	if skipsWrites && (&conflictList{settings: settings}).hasValue("acks", "0") {
-		return []diag.Warning{diag.ClientVersionDiffers.Warningf("with acks=0, %s reports records as sent but can keep them in memory "+
-			"indefinitely. The simulation delivers them; set acks=1", c)}
+		return []diag.Warning{
+			diag.ClientVersionDiffers.Warningf("with acks=0, %s reports records as sent but can keep them in memory "+
+				"indefinitely. The simulation delivers them; set acks=1", c),
+		}
 	}
 	if c.Version != (LibraryVersion{}) {
 		return nil
 	}
 	example := map[SettingScope]string{ProducerScope: "acks=1", ConsumerScope: "session_timeout_ms=10000"}[c.Scope]
-	return []diag.Warning{diag.ClientVersionAssumed.Warningf("kafka-python 3 is assumed; earlier versions default to %s. Set client_version", example)}
+	return []diag.Warning{
+		diag.ClientVersionAssumed.Warningf(
+			"kafka-python 3 is assumed; earlier versions default to %s. Set client_version", example,
+		),
+	}
 }
 
 func aiokafkaDialect() dialect {
 	const retryHint = "it retries a batch for request_timeout_ms, so set that instead"
 	return dialect{
-		displayName:      "aiokafka",
-		counterparts:     []commonSetting{{"rebalance_timeout_ms", RebalanceTimeoutSetting, "", sameSyntax()}},
-		substitutes:      map[string]string{"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms"},
+		displayName:  "aiokafka",
+		counterparts: []commonSetting{{"rebalance_timeout_ms", RebalanceTimeoutSetting, "", sameSyntax()}},
+		substitutes: map[string]string{
+			"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms",
+		},
 		manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
 		assignors:        pythonAssignors(),
 		lifetimes:        []settingLifetime{{kafkaName: "client.rack", added: LibraryVersion{0, 14}}},

@@ -16,7 +16,8 @@ func normalizeLiteral(text string) string {
 	switch strings.ToLower(strings.ReplaceAll(text, `"`, "'")) {
 	case "true", "false":
 		return strings.ToLower(text)
-	case "float('inf')", "math.inf", "inf", ".inf", "sys.maxsize", "infinity", "number.max_safe_integer", "math.maxint", "math.maxint32":
+	case "float('inf')", "math.inf", "inf", ".inf", "sys.maxsize", "infinity", "number.max_safe_integer", "math.maxint",
+		"math.maxint32":
 		return strconv.Itoa(math.MaxInt32)
 	}
 	if product, ok := evaluateProduct(text); ok {
@@ -29,7 +30,9 @@ func normalizeLiteral(text string) string {
 	if i := strings.IndexAny(name, "{("); i > 0 && name[0] != '[' {
 		name = name[:i]
 	}
-	for qualifier := range strings.FieldsSeq("sarama. kafka. compress. CompressionTypes. Partitioners. PartitionAssigners.") {
+	for qualifier := range strings.FieldsSeq(
+		"sarama. kafka. compress. CompressionTypes. Partitioners. PartitionAssigners.",
+	) {
 		name = strings.TrimPrefix(name, qualifier)
 	}
 	return name

@@ -11,11 +11,15 @@ import (
 
 // LibraryProducerConfig holds the producer settings that the Java client lacks, for the libraries with their own names.
 type LibraryProducerConfig struct {
-	BatchRecords    int           `json:",omitempty"` // number of records at which a batch is full; 0 if only bytes count
-	FlushRecords    int           `json:",omitempty"` // number of records at which a batch stops lingering; 0 if there is none
-	MetadataRetries int64         `json:",omitempty"` // how often a metadata request is repeated while a partition has no leader
+	// number of records at which a batch is full; 0 if only bytes count
+	BatchRecords int `json:",omitempty"`
+	// number of records at which a batch stops lingering; 0 if there is none
+	FlushRecords int `json:",omitempty"`
+	// how often a metadata request is repeated while a partition has no leader
+	MetadataRetries int64         `json:",omitempty"`
 	MetadataBackoff time.Duration `json:",omitempty"` // initial wait between those requests
-	ResponseTimeout time.Duration `json:",omitempty"` // how long the client waits for a response, if RequestTimeout is only the broker's limit
+	// how long the client waits for a response, if RequestTimeout is only the broker's limit
+	ResponseTimeout time.Duration `json:",omitempty"`
 	KeyHash         KeyHash       `json:",omitempty"`
 	IgnoresKeys     bool          `json:",omitempty"` // whether records with a key are spread like those without one
 }
@@ -47,12 +51,18 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 			{"Net.DialTimeout", "socket.connection.setup.timeout.ms", "30s", goDuration()},
 			{"Net.MaxOpenRequests", "max.in.flight.requests.per.connection", "5", sameSyntax()},
 			{"Producer.Compression", "compression.type", "CompressionNone", namedValues(
-				"CompressionNone", "none", "CompressionGZIP", "gzip", "CompressionSnappy", "snappy", "CompressionLZ4", "lz4", "CompressionZSTD", "zstd")},
+				"CompressionNone", "none", "CompressionGZIP", "gzip", "CompressionSnappy", "snappy", "CompressionLZ4",
+				"lz4", "CompressionZSTD", "zstd")},
 			{"Producer.Flush.Bytes", "batch.size", "1048576", sameSyntax()},
 			{"Producer.Flush.Frequency", "linger.ms", "0s", goDuration()},
 			{"Producer.Idempotent", "enable.idempotence", "false", sameSyntax()},
 			{"Producer.MaxMessageBytes", "max.request.size", "1048576", sameSyntax()},
-			{"Producer.RequiredAcks", "acks", "WaitForLocal", namedValues("NoResponse", "0", "WaitForLocal", "1", "WaitForAll", "all", "WaitForAll", "-1")},
+			{
+				"Producer.RequiredAcks",
+				"acks",
+				"WaitForLocal",
+				namedValues("NoResponse", "0", "WaitForLocal", "1", "WaitForAll", "all", "WaitForAll", "-1"),
+			},
 			{"Producer.Retry.Backoff", "retry.backoff.ms", "100ms", goDuration()},
 			{"Producer.Retry.Max", "retries", "3", sameSyntax()},
 			{"Producer.Timeout", "request.timeout.ms", "10s", goDuration()},
@@ -61,10 +71,30 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 		},
 		own: func(c *ProducerConfig) []SettingRule {
 			return []SettingRule{
-				{"Metadata.Retry.Backoff", "250ms", "wait between the metadata requests for a partition without a leader", bindGoDuration(&c.Library.MetadataBackoff)},
-				{"Metadata.Retry.Max", "3", "how many times such a request is repeated before the records fail", BindInt(intRangeAtLeast(0), &c.Library.MetadataRetries)},
-				{"Net.ReadTimeout", "30s", "how long the client waits for a response", bindGoDuration(&c.Library.ResponseTimeout)},
-				{"Producer.Flush.Messages", "0", "number of records at which a batch is sent; 0 means no limit", BindInt(intRangeAtLeast(0), &c.Library.FlushRecords)},
+				{
+					"Metadata.Retry.Backoff",
+					"250ms",
+					"wait between the metadata requests for a partition without a leader",
+					bindGoDuration(&c.Library.MetadataBackoff),
+				},
+				{
+					"Metadata.Retry.Max",
+					"3",
+					"how many times such a request is repeated before the records fail",
+					BindInt(intRangeAtLeast(0), &c.Library.MetadataRetries),
+				},
+				{
+					"Net.ReadTimeout",
+					"30s",
+					"how long the client waits for a response",
+					bindGoDuration(&c.Library.ResponseTimeout),
+				},
+				{
+					"Producer.Flush.Messages",
+					"0",
+					"number of records at which a batch is sent; 0 means no limit",
+					BindInt(intRangeAtLeast(0), &c.Library.FlushRecords),
+				},
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
@@ -78,7 +108,8 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 		},
 		check: func(c *ProducerConfig, l *conflictList) {
 			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.MaxInFlight > 1 || c.Retries == 0), "enable.idempotence",
-				"Producer.RequiredAcks: WaitForAll, Net.MaxOpenRequests: 1 and at least one retry in an idempotent producer")
+				"Producer.RequiredAcks: WaitForAll, Net.MaxOpenRequests: 1 and at least one retry in an idempotent "+
+					"producer")
 		},
 	}
 }
@@ -93,9 +124,19 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 		common: []commonSetting{
 			{"BatchBytes", "batch.size", "1048576", sameSyntax()},
 			{"BatchTimeout", "linger.ms", "1s", goDuration()},
-			{"Compression", "compression.type", "none", namedValues("Gzip", "gzip", "Snappy", "snappy", "Lz4", "lz4", "Zstd", "zstd")},
+			{
+				"Compression",
+				"compression.type",
+				"none",
+				namedValues("Gzip", "gzip", "Snappy", "snappy", "Lz4", "lz4", "Zstd", "zstd"),
+			},
 			{"MaxAttempts", "retries", "10", attemptCount()},
-			{"RequiredAcks", "acks", "RequireNone", namedValues("RequireNone", "0", "RequireOne", "1", "RequireAll", "all", "RequireAll", "-1")},
+			{
+				"RequiredAcks",
+				"acks",
+				"RequireNone",
+				namedValues("RequireNone", "0", "RequireOne", "1", "RequireAll", "all", "RequireAll", "-1"),
+			},
 			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "3s", goDuration()},
 			{"Transport.MetadataTTL", "metadata.max.age.ms", "6s", goDuration()},
 			{"WriteBackoffMax", "retry.backoff.max.ms", "1s", goDuration()},
@@ -103,17 +144,34 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 		},
 		own: func(c *ProducerConfig) []SettingRule {
 			return []SettingRule{
-				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
-					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin"},
-					func(i int) {
-						c.Library.KeyHash = KeyHash(i)
-						c.Library.IgnoresKeys = KeyHash(i) == NoKeyHash
-						if c.Library.IgnoresKeys {
-							c.Library.KeyHash = FNV1a // Scenario hashes include this value.
-						}
-					})},
-				{"BatchSize", "100", "maximum number of records in a batch", BindInt(intRangeAtLeast(1), &c.Library.BatchRecords)},
-				{"WriteTimeout", "10s", "how long the client waits for a response; the broker gets half of it", bindGoDuration(&c.Library.ResponseTimeout)},
+				{
+					"Balancer",
+					"RoundRobin",
+					"how records are assigned to partitions; RoundRobin ignores their keys",
+					bindEnum(
+						[]string{
+							Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin",
+						},
+						func(i int) {
+							c.Library.KeyHash = KeyHash(i)
+							c.Library.IgnoresKeys = KeyHash(i) == NoKeyHash
+							if c.Library.IgnoresKeys {
+								c.Library.KeyHash = FNV1a // Scenario hashes include this value.
+							}
+						}),
+				},
+				{
+					"BatchSize",
+					"100",
+					"maximum number of records in a batch",
+					BindInt(intRangeAtLeast(1), &c.Library.BatchRecords),
+				},
+				{
+					"WriteTimeout",
+					"10s",
+					"how long the client waits for a response; the broker gets half of it",
+					bindGoDuration(&c.Library.ResponseTimeout),
+				},
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
@@ -138,7 +196,12 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 	return &libraryTable[ProducerConfig]{
 		common: []commonSetting{
 			{"acks", "acks", "-1", namedValues("-1", "all")},
-			{"compression", "compression.type", "None", namedValues("None", "none", "GZIP", "gzip", "Snappy", "snappy", "LZ4", "lz4", "ZSTD", "zstd")},
+			{
+				"compression",
+				"compression.type",
+				"None",
+				namedValues("None", "none", "GZIP", "gzip", "Snappy", "snappy", "LZ4", "lz4", "ZSTD", "zstd"),
+			},
 			{"connectionTimeout", "socket.connection.setup.timeout.ms", "1000", sameSyntax()},
 			{"idempotent", "enable.idempotence", "false", sameSyntax()},
 			{"maxInFlightRequests", "max.in.flight.requests.per.connection", "1000000", sameSyntax()},
@@ -152,7 +215,12 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 		},
 		own: func(c *ProducerConfig) []SettingRule {
 			return []SettingRule{
-				{"requestTimeout", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(1), &c.Library.ResponseTimeout)},
+				{
+					"requestTimeout",
+					"30000",
+					"how long the client waits for a response",
+					bindMillis(intRangeAtLeast(1), &c.Library.ResponseTimeout),
+				},
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
@@ -165,14 +233,16 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 			c.DeliveryTimeout = quantity.Forever
 			c.MaxBlock = quantity.Forever
 			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
-			// Kafka.producer always passes a retry option, so the unlimited default of an idempotent producer never applies.
+			// Kafka.producer always passes a retry option, so the unlimited default of an
+			// idempotent producer never applies.
 			c.Idempotence = c.Idempotence || c.Transactional
 			if c.Idempotence {
 				c.MaxInFlight = 1 // acquireBrokerLock in eosManager
 			}
 		},
 		check: func(c *ProducerConfig, l *conflictList) {
-			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.Retries == 0), "enable.idempotence", "acks: -1 and at least one retry in an idempotent producer")
+			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.Retries == 0), "enable.idempotence",
+				"acks: -1 and at least one retry in an idempotent producer")
 		},
 	}
 }

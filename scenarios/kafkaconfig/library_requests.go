@@ -35,12 +35,24 @@ func incompatibilities() []Incompatibility {
 		// constructRequest in offset_manager.go of 1.40.1 and 1.41.0.
 		{
 			library: Sarama, FixedIn: version{1, 41}, IsForGroups: true,
-			Problem: "its groups commit with OffsetCommit v1, unless Consumer.Offsets.Retention or an instance ID is set",
+			Problem: "its groups commit with OffsetCommit v1, unless Consumer.Offsets.Retention or an instance " +
+				"ID is set",
 		},
 		// Issue 1378 of segmentio/kafka-go, and the release notes of 0.4.48.
-		{library: KafkaGo, FixedIn: version{0, 4, 48}, IsForGroups: true, IsOnlyIn400: true, Problem: "its groups join with JoinGroup v1"},
+		{
+			library:     KafkaGo,
+			FixedIn:     version{0, 4, 48},
+			IsForGroups: true,
+			IsOnlyIn400: true,
+			Problem:     "its groups join with JoinGroup v1",
+		},
 		// CHANGELOG.md, 1.4.0 and 1.5.0-beta.0.
-		{library: KafkaJS, FixedIn: version{1, 4}, IsAvoidable: true, Problem: "it uses the old record format unless allowExperimentalV011 is set"},
+		{
+			library:     KafkaJS,
+			FixedIn:     version{1, 4},
+			IsAvoidable: true,
+			Problem:     "it uses the old record format unless allowExperimentalV011 is set",
+		},
 		{library: KafkaJS, FixedIn: version{1, 5}, IsForGroups: true, Problem: "its consumers send ListOffsets v0"},
 		// kafka/producer/sender.py and kafka/consumer/fetcher.py of 1.3.5 and 1.4.0.
 		{library: KafkaPython, FixedIn: version{1, 4}, Problem: oldFormat},

@@ -147,7 +147,8 @@ func (t *libraryTable[C]) rules(c *C, java ruleTemplates) []SettingRule {
 	for _, rule := range java {
 		if i := slices.IndexFunc(t.common, func(s commonSetting) bool { return s.kafkaName == rule.Name }); i >= 0 {
 			rule.Default = t.common[i].syntax.toKafka(t.common[i].defaultValue)
-		} else if !isQuotaSetting(rule.Name) && rule.Name != "security.protocol" { // Every library can have quotas and TLS.
+		} else if !isQuotaSetting(rule.Name) && rule.Name != "security.protocol" {
+			// Every library can have quotas and TLS.
 			continue
 		}
 		rules = append(rules, rule)
@@ -169,7 +170,11 @@ func (t *libraryTable[C]) finalize(library string, c *C, settings []Setting) []d
 }
 
 // definitionFromTables returns the definition of a library from its two tables.
-func definitionFromTables(name string, producer *libraryTable[ProducerConfig], consumer *libraryTable[ConsumerConfig]) clientDefinition {
+func definitionFromTables(
+	name string,
+	producer *libraryTable[ProducerConfig],
+	consumer *libraryTable[ConsumerConfig],
+) clientDefinition {
 	d := clientDefinition{
 		common:        [2][]commonSetting{producer.common, consumer.common},
 		earlier:       [2][]earlierDefaults{producer.earlier, consumer.earlier},
@@ -181,8 +186,10 @@ func definitionFromTables(name string, producer *libraryTable[ProducerConfig], c
 			return append(producer.finalize(name, c, settings), checkTransactionalIsIdempotent(c, settings)...)
 		},
 		finalizeConsumer: func(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
-			consumer.derive(c, settings) // The Java client's adjustments read derived fields, such as the maximum backoff.
-			return append(finalizeJavaConsumerConfig(c, protocol, settings, nil), consumer.finalize(name, c, settings)...)
+			// The Java client's adjustments read derived fields, such as the maximum backoff.
+			consumer.derive(c, settings)
+			return append(finalizeJavaConsumerConfig(c, protocol, settings, nil),
+				consumer.finalize(name, c, settings)...)
 		},
 	}
 	d.producerDefaults = func(c *ProducerConfig) {
@@ -211,5 +218,10 @@ func ShortSettingName(name string) string {
 	if strings.EqualFold(strings.TrimPrefix(name, "Producer."), "timeout") { // The word alone is too general.
 		return "Producer.Timeout"
 	}
-	return regex.Cached(`^(?:Consumer\.Offsets\.(AutoCommit)|(?:Producer|Consumer(?:\.Group)?|Net|Transport)\.)`).ReplaceAllString(name, "$1")
+	return regex.Cached(
+		`^(?:Consumer\.Offsets\.(AutoCommit)|(?:Producer|Consumer(?:\.Group)?|Net|Transport)\.)`,
+	).ReplaceAllString(
+		name,
+		"$1",
+	)
 }

@@ -8,10 +8,12 @@ package kafkaconfig
 // Explanations that the libraries share.
 const (
 	plumbingExplanation   = "It configures names, addresses, credentials, serializers, callbacks, logging or metrics"
-	otherValueExplanation = "The simulation uses the library's default. Another value changes the client's throughput, or how soon it " +
+	otherValueExplanation = "The simulation uses the library's default. " +
+		"Another value changes the client's throughput, or how soon it " +
 		"notices a fault and recovers"
-	partitionerExplanation = "The simulation uses the library's default partitioner. Another one changes which partitions get the records"
-	arrivalsExplanation    = "The scenario's arrivals key determines whether the application waits for each send"
+	partitionerExplanation = "The simulation uses the library's default partitioner. " +
+		"Another one changes which partitions get the records"
+	arrivalsExplanation = "The scenario's arrivals key determines whether the application waits for each send"
 )
 
 // unusedSettings returns the library's settings that do not affect the results, and those that can
@@ -40,16 +42,21 @@ func unusedSaramaSettings() (harmless, unmodelled []UnusedSettingGroup) {
 			clientSettings: `Admin.* ApiVersionsRequest ClientID Metadata.AllowAutoTopicCreation Metadata.Full MetricRegistry Net.KeepAlive
 				Net.LocalAddr Net.Proxy.* Net.ResolveCanonicalBootstrapServers Net.SASL.* Net.TLS.Config Version`,
 			producerSettings: "Producer.Interceptors Producer.Return.Errors Producer.Return.Successes",
-			consumerSettings: "Consumer.Group.Member.UserData Consumer.Interceptors Consumer.Offsets.CommitInterval Consumer.Return.Errors",
+			consumerSettings: "Consumer.Group.Member.UserData Consumer.Interceptors Consumer.Offsets.CommitInterval " +
+				"Consumer.Return.Errors",
 		},
 		{
-			Explanation:      "Sarama's producers and consumers share one Config, and this client does not depend on the setting",
+			Explanation: "Sarama's producers and consumers share one Config, " +
+				"and this client does not depend on the setting",
 			producerSettings: "Consumer.* RackID",
 			consumerSettings: "Net.MaxOpenRequests Producer.*",
 		},
 	}
 	return harmless, []UnusedSettingGroup{
-		{Explanation: partitionerExplanation, producerSettings: "Producer.Partitioner=NewHashPartitioner|NewReferenceHashPartitioner"},
+		{
+			Explanation:      partitionerExplanation,
+			producerSettings: "Producer.Partitioner=NewHashPartitioner|NewReferenceHashPartitioner",
+		},
 		{
 			Explanation: otherValueExplanation,
 			clientSettings: `ChannelBufferSize=256 Metadata.Retry.Backoff=250ms Metadata.Retry.BackoffFunc Metadata.Retry.Max=3
@@ -82,9 +89,13 @@ func unusedKafkaGoSettings() (harmless, unmodelled []UnusedSettingGroup) {
 		},
 	}
 	return harmless, []UnusedSettingGroup{
-		{Explanation: "Simulated readers belong to a consumer group, which assigns their partitions", consumerSettings: "Partition=0"},
 		{
-			Explanation:      "A custom transport or dialer is not simulated. Write its fields instead, as in Transport.MetadataTTL or Dialer.TLS",
+			Explanation:      "Simulated readers belong to a consumer group, which assigns their partitions",
+			consumerSettings: "Partition=0",
+		},
+		{
+			Explanation: "A custom transport or dialer is not simulated. Write its fields instead, " +
+				"as in Transport.MetadataTTL or Dialer.TLS",
 			clientSettings:   "Dialer=DefaultDialer",
 			producerSettings: "Transport=DefaultTransport",
 		},
@@ -98,18 +109,25 @@ func unusedKafkaGoSettings() (harmless, unmodelled []UnusedSettingGroup) {
 }
 
 func unusedKafkaJSSettings() (harmless, unmodelled []UnusedSettingGroup) {
-	harmless = []UnusedSettingGroup{{
-		Explanation: plumbingExplanation,
-		clientSettings: `allowAutoTopicCreation authenticationTimeout brokers clientId logCreator logLevel reauthenticationThreshold sasl sasl.*
-			socketFactory topic`,
-		producerSettings: "retry.restartOnFailure",
-		consumerSettings: "eachMessage groupId maxInFlightRequests topics",
-	}}
-	return harmless, []UnusedSettingGroup{
-		{Explanation: partitionerExplanation, producerSettings: "createPartitioner=DefaultPartitioner|JavaCompatiblePartitioner"},
+	harmless = []UnusedSettingGroup{
 		{
-			Explanation:      "The scenario's processing and commit keys determine how records are processed and when offsets are committed",
-			consumerSettings: "autoCommitInterval autoCommitThreshold eachBatch eachBatchAutoResolve=true partitionsConsumedConcurrently=1",
+			Explanation: plumbingExplanation,
+			clientSettings: `allowAutoTopicCreation authenticationTimeout brokers clientId logCreator logLevel reauthenticationThreshold sasl sasl.*
+			socketFactory topic`,
+			producerSettings: "retry.restartOnFailure",
+			consumerSettings: "eachMessage groupId maxInFlightRequests topics",
+		},
+	}
+	return harmless, []UnusedSettingGroup{
+		{
+			Explanation:      partitionerExplanation,
+			producerSettings: "createPartitioner=DefaultPartitioner|JavaCompatiblePartitioner",
+		},
+		{
+			Explanation: "The scenario's processing and commit keys determine how records are processed and " +
+				"when offsets are committed",
+			consumerSettings: "autoCommitInterval autoCommitThreshold eachBatch eachBatchAutoResolve=true " +
+				"partitionsConsumedConcurrently=1",
 		},
 		{
 			Explanation:      otherValueExplanation,
@@ -125,7 +143,8 @@ func unusedPythonSettings() (harmless, unmodelled []UnusedSettingGroup) {
 		Explanation:      plumbingExplanation,
 		clientSettings:   "api_version bootstrap_servers client_id sasl_* ssl_*",
 		producerSettings: "key_serializer value_serializer",
-		consumerSettings: "check_crcs consumer_timeout_ms exclude_internal_topics group_id key_deserializer value_deserializer",
+		consumerSettings: "check_crcs consumer_timeout_ms exclude_internal_topics group_id key_deserializer " +
+			"value_deserializer",
 	}}
 	return harmless, []UnusedSettingGroup{
 		{Explanation: partitionerExplanation, producerSettings: "partitioner=DefaultPartitioner"},
@@ -138,8 +157,10 @@ func unusedKafkaPythonSettings() (harmless, unmodelled []UnusedSettingGroup) {
 	harmless[0].clientSettings += ` allow_auto_create_topics api_version_auto_timeout_ms bootstrap_timeout_ms client_dns_lookup kafka_client
 		metric_reporters metrics_* proxy_url selector sock_chunk_* socks5_proxy`
 	harmless[0].producerSettings += " bootstrap_topics_filter"
-	harmless[0].consumerSettings += " default_offset_commit_callback legacy_iterator max_in_flight_requests_per_connection metric_group_prefix"
-	unmodelled[1].clientSettings += " receive_buffer_bytes receive_message_max_bytes=1000000+ send_buffer_bytes socket_options"
+	harmless[0].consumerSettings += " default_offset_commit_callback legacy_iterator " +
+		"max_in_flight_requests_per_connection metric_group_prefix"
+	unmodelled[1].clientSettings += " receive_buffer_bytes receive_message_max_bytes=1000000+ send_buffer_bytes " +
+		"socket_options"
 	unmodelled[1].consumerSettings += " enable_incremental_fetch_sessions=true"
 	return harmless, unmodelled
 }

@@ -19,7 +19,9 @@ type LibraryVersion [3]int
 // A version of Confluent Platform, such as 7.5.0-ccs, becomes that of the Kafka release which it contains.
 func ParseLibraryVersion(text string) (LibraryVersion, error) {
 	var v LibraryVersion
-	parts := regex.Cached(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`).FindStringSubmatch(strings.TrimSpace(text))
+	parts := regex.Cached(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`).FindStringSubmatch(
+		strings.TrimSpace(text),
+	)
 	for i := 1; i < len(parts); i++ {
 		if len(parts[i]) > 1 && parts[i][0] == '0' { // 2.02 is more likely 2.0.2 than 2.2.
 			return LibraryVersion{}, errors.New(`has a number with a leading zero; write it as in "2.0.2"`)
@@ -57,7 +59,9 @@ func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVe
 	for _, e := range l.earlierDefaultsFor(scope, version, settings) {
 		for pair := range strings.FieldsSeq(e.settings) {
 			if name, value, _ := strings.Cut(pair, "="); !HasSetting(settings, name) {
-				settings = append(slices.Clip(settings), Setting{Name: name, Value: value, DefaultSource: l.DisplayName() + " " + version.String()})
+				settings = append(slices.Clip(settings), Setting{
+					Name: name, Value: value, DefaultSource: l.DisplayName() + " " + version.String(),
+				})
 			}
 		}
 	}
@@ -65,12 +69,17 @@ func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVe
 }
 
 // earlierDefaultsFor returns the earlier defaults that apply to a client with the given settings.
-func (l ClientLibrary) earlierDefaultsFor(scope SettingScope, version LibraryVersion, settings []Setting) []earlierDefaults {
+func (l ClientLibrary) earlierDefaultsFor(
+	scope SettingScope,
+	version LibraryVersion,
+	settings []Setting,
+) []earlierDefaults {
 	if version == (LibraryVersion{}) {
 		return nil
 	}
 	return slices.DeleteFunc(l.definition().earlier[scope-ProducerScope], func(e earlierDefaults) bool {
-		return !version.IsBefore(e.before) || (e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings))
+		return !version.IsBefore(e.before) ||
+			(e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings))
 	})
 }
 
@@ -80,7 +89,8 @@ func (c *ClientCatalog) VersionConflicts(settings []Setting) []diag.Problem {
 	for _, e := range c.Library.earlierDefaultsFor(c.Scope, c.Version, settings) {
 		for pair := range strings.FieldsSeq(e.settings) {
 			name, value, _ := strings.Cut(pair, "=")
-			l.addIf(e.only == withIdempotence && HasSetting(settings, name) && !l.hasValue(name, value), name, name+": "+value+" in an idempotent producer")
+			l.addIf(e.only == withIdempotence && HasSetting(settings, name) && !l.hasValue(name, value), name,
+				name+": "+value+" in an idempotent producer")
 		}
 	}
 	return l.problems
@@ -89,8 +99,11 @@ func (c *ClientCatalog) VersionConflicts(settings []Setting) []diag.Problem {
 // Caveats returns the ways in which a real client with these settings may differ from the simulated one.
 func (c *ClientCatalog) Caveats(settings []Setting) (all []diag.Warning) {
 	if c.Version[0] > c.dialect.newestMajor {
-		all = append(all, diag.ClientVersionUnknown.Warningf("%s is newer than any known release, so version %d is simulated; check client_version",
-			c, c.dialect.newestMajor))
+		all = append(all,
+			diag.ClientVersionUnknown.Warningf(
+				"%s is newer than any known release, so version %d is simulated; check client_version",
+				c, c.dialect.newestMajor,
+			))
 	}
 	if c.dialect.caveats != nil {
 		all = append(all, c.dialect.caveats(c, settings)...)

@@ -28,13 +28,15 @@ func CheckLibrdkafkaConsumer(c *ConsumerConfig, protocol RebalanceProtocol, sett
 	fetchBytes := int64(c.FetchMaxBytes)
 	if HasSetting(settings, fetchMax) {
 		l.addIf(isKnown && fetchBytes < messageMax, fetchMax,
-			fmt.Sprintf("%s to be at least the consumer's message.max.bytes (%d); raise it, or lower message.max.bytes", fetchMax, messageMax))
+			fmt.Sprintf("%s to be at least the consumer's message.max.bytes (%d); raise it, or lower message.max.bytes",
+				fetchMax, messageMax))
 	} else {
 		fetchBytes = max(fetchBytes, messageMax)
 	}
 	receiveBytes, isSet := l.number(receiveMax)
 	l.addIf(isSet && receiveBytes < fetchBytes+framingBytes, receiveMax,
-		fmt.Sprintf("%s to be at least %s + %d, which is %d", receiveMax, fetchMax, framingBytes, fetchBytes+framingBytes))
+		fmt.Sprintf("%s to be at least %s + %d, which is %d",
+			receiveMax, fetchMax, framingBytes, fetchBytes+framingBytes))
 	l.addIf(protocol == ConsumerProtocol && HasSetting(settings, "group.protocol.type"), "group.protocol.type",
 		"group.protocol.type to be unset with the consumer protocol")
 	return l.problems

@@ -50,13 +50,15 @@ func harmlessLibrdkafkaSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
 			Explanation: "It configures names, addresses, logging, callbacks or version negotiation",
-			clientSettings: librdkafkaPlumbingSettings + ` allow.auto.create.topics bootstrap.servers check.crcs client.dns.lookup client.id
+			clientSettings: librdkafkaPlumbingSettings +
+				` allow.auto.create.topics bootstrap.servers check.crcs client.dns.lookup client.id
 				dr_cb dr_msg_cb enable.metrics.push enable.sasl.oauthbearer.unsecure.jwt event_cb group.id group.protocol.type https.ca.location
 				https.ca.pem offset_commit_cb produce.offset.report rebalance_cb throttle_cb`,
 		},
 		{
-			Explanation:    "Only librdkafka's legacy consumer reads it",
-			clientSettings: "auto.commit.enable consume.callback.max.messages offset.store.method offset.store.path offset.store.sync.interval.ms",
+			Explanation: "Only librdkafka's legacy consumer reads it",
+			clientSettings: "auto.commit.enable consume.callback.max.messages offset.store.method offset.store.path " +
+				"offset.store.sync.interval.ms",
 		},
 	}
 }
@@ -66,12 +68,14 @@ func harmlessLibrdkafkaSettings() []UnusedSettingGroup {
 func ignoredLibrdkafkaSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Explanation: "The simulation hashes keys with CRC32 and spreads records without a key. The partitioner random ignores keys, and " +
+			Explanation: "The simulation hashes keys with CRC32 and spreads records without a key. " +
+				"The partitioner random ignores keys, and " +
 				"consistent, murmur2 and fnv1a send all records without a key to one partition",
 			clientSettings: "partitioner=consistent_random|murmur2_random|fnv1a_random",
 		},
 		{
-			Explanation: "The simulation uses librdkafka's default. Another value changes the client's throughput, or how soon it " +
+			Explanation: "The simulation uses librdkafka's default. Another value changes the client's throughput, " +
+				"or how soon it " +
 				"notices a fault and recovers",
 			clientSettings: `compression.level=-1 connections.max.idle.ms=0 coordinator.query.interval.ms=600000
 				enable.gapless.guarantee=false metadata.max.age.ms=900000+ metadata.recovery.rebootstrap.trigger.ms=300000
@@ -119,7 +123,9 @@ func (s SettingScope) classifyUnusedLibrdkafkaSetting(name, value string) (c Set
 		if want := UnmetValueRequirement(valueType, strings.TrimSpace(value)); want != "" {
 			return InvalidValueClassification(want), true
 		}
-		return SettingClassification{Status: NoEffectOnResults, Reason: "Only librdkafka's share consumer reads it"}, true
+		return SettingClassification{
+			Status: NoEffectOnResults, Reason: "Only librdkafka's share consumer reads it",
+		}, true
 	}
 	if IsPluginSetting(name) {
 		return s.ClassifyUnusedSetting(name, value), true
@@ -136,7 +142,8 @@ func (s SettingScope) explainUnknownLibrdkafkaSetting(name string) string {
 		"receive.buffer.bytes": "use socket.receive.buffer.bytes",
 		"send.buffer.bytes":    "use socket.send.buffer.bytes",
 	}[name]
-	switch own, nearest := Librdkafka.SettingName(s, name), suggestSettings(name, LibrdkafkaSettingNames(), s.modelledNames(Librdkafka.Rules(s))); {
+	switch own, nearest := Librdkafka.SettingName(s, name),
+		suggestSettings(name, LibrdkafkaSettingNames(), s.modelledNames(Librdkafka.Rules(s))); {
 	case hint != "":
 	case own != name:
 		hint = "use " + own
@@ -162,10 +169,12 @@ func WriteLibrdkafkaReference(out *strings.Builder) {
 					names = append(names, synonym)
 				}
 			}
-			fmt.Fprintf(out, "| `%s` | %s | %s |\n", strings.Join(names, "`, `"), strings.TrimPrefix("`"+rule.Default+"`", "``"), rule.Description)
+			fmt.Fprintf(out, "| `%s` | %s | %s |\n",
+				strings.Join(names, "`, `"), strings.TrimPrefix("`"+rule.Default+"`", "``"), rule.Description)
 		}
 		out.WriteString("\n")
 	}
-	out.WriteString("These settings are not modelled. A value other than the one in parentheses causes a warning before the result:\n\n| Settings | Effect |\n|---|---|\n")
+	out.WriteString("These settings are not modelled. A value other than the one in parentheses causes a warning " +
+		"before the result:\n\n| Settings | Effect |\n|---|---|\n")
 	writeSettingGroupRows(out, ProducerScope, ignoredLibrdkafkaSettings(), UnusedSetting.formatWithAssumedValues)
 }

@@ -32,13 +32,20 @@ func bindSocketBuffer(r IntRange, field *SocketBuffer) Binding {
 
 // socketBufferRule returns the rule for a socket buffer of a broker or a Java client.
 func socketBufferRule(name, defaultSize, description string, field *SocketBuffer) SettingRule {
-	return SettingRule{name, defaultSize, description + "; -1 lets the operating system tune it", bindSocketBuffer(intRangeAtLeast(-1), field)}
+	return SettingRule{
+		name,
+		defaultSize,
+		description + "; -1 lets the operating system tune it",
+		bindSocketBuffer(intRangeAtLeast(-1), field),
+	}
 }
 
 // librdkafkaBufferRule returns the rule for librdkafka's "send" or "receive" buffer.
 func librdkafkaBufferRule(direction string, field *SocketBuffer) SettingRule {
 	return SettingRule{
-		"socket." + direction + ".buffer.bytes", "0", "socket " + direction + " buffer; 0 lets the operating system tune it",
+		"socket." + direction + ".buffer.bytes",
+		"0",
+		"socket " + direction + " buffer; 0 lets the operating system tune it",
 		bindSocketBuffer(IntRange{0, 1e8}, field),
 	}
 }
@@ -56,19 +63,27 @@ const RackAwareReplicaSelector = "org.apache.kafka.common.replica.RackAwareRepli
 // (SocketServerConfigs and ReplicationConfigs of Kafka 4.3).
 func brokerNetworkRules(c *BrokerConfig) []SettingRule {
 	return []SettingRule{
-		{"replica.selector.class", "", RackAwareReplicaSelector + " lets consumers fetch from a follower in their client.rack", Binding{Set: func(text string) error {
-			if text != "" && text != RackAwareReplicaSelector {
-				return &unmodelledValueError{
-					reason:     "only " + RackAwareReplicaSelector + " is modelled",
-					workaround: diag.Setting{Name: "replica.selector.class", Value: `""`},
+		{
+			"replica.selector.class",
+			"",
+			RackAwareReplicaSelector + " lets consumers fetch from a follower in their client.rack",
+			Binding{Set: func(text string) error {
+				if text != "" && text != RackAwareReplicaSelector {
+					return &unmodelledValueError{
+						reason:     "only " + RackAwareReplicaSelector + " is modelled",
+						workaround: diag.Setting{Name: "replica.selector.class", Value: `""`},
+					}
 				}
-			}
-			c.RackAwareSelector = text != ""
-			return nil
-		}}},
-		socketBufferRule("replica.socket.receive.buffer.bytes", "65536", "a follower's socket buffer for fetched records", &c.ReplicaReceiveBuffer),
-		socketBufferRule("socket.receive.buffer.bytes", "102400", "socket buffer for requests from producers", &c.ReceiveBuffer),
-		socketBufferRule("socket.send.buffer.bytes", "102400", "socket buffer for responses to consumers and followers", &c.SendBuffer),
+				c.RackAwareSelector = text != ""
+				return nil
+			}},
+		},
+		socketBufferRule("replica.socket.receive.buffer.bytes", "65536",
+			"a follower's socket buffer for fetched records", &c.ReplicaReceiveBuffer),
+		socketBufferRule("socket.receive.buffer.bytes", "102400", "socket buffer for requests from producers",
+			&c.ReceiveBuffer),
+		socketBufferRule("socket.send.buffer.bytes", "102400", "socket buffer for responses to consumers and followers",
+			&c.SendBuffer),
 	}
 }
 
@@ -78,10 +93,15 @@ const OwnRack = "own"
 // consumerNetworkRules returns the rules for a Java consumer's rack and socket buffer.
 func consumerNetworkRules(c *ConsumerConfig) []SettingRule {
 	return []SettingRule{
-		{"client.rack", "", "the rack in which the group runs and from which it prefers to fetch; own spreads it over all racks", Binding{Set: func(text string) error {
-			c.Rack = text
-			return nil
-		}}},
+		{
+			"client.rack",
+			"",
+			"the rack in which the group runs and from which it prefers to fetch; own spreads it over all racks",
+			Binding{Set: func(text string) error {
+				c.Rack = text
+				return nil
+			}},
+		},
 		socketBufferRule("receive.buffer.bytes", "65536", "socket buffer for fetched records", &c.ReceiveBuffer),
 	}
 }

@@ -13,16 +13,19 @@ import (
 // ProducerConfig holds the producer settings that the models use. ProducerSettingRules maps each setting
 // to its field. The field comments name the franz-go equivalents.
 type ProducerConfig struct {
-	Acks                Acks
-	Idempotence         bool // enable.idempotence; in franz-go, true unless DisableIdempotentWrite is set
-	Linger              time.Duration
-	BatchSize           unit.Bytes    // batch.size, or ProducerBatchMaxBytes in franz-go
-	BufferMemory        int64         // buffer.memory in bytes, or franz-go's max_buffered_bytes; may be Unbounded
-	BufferRecords       int64         // maximum number of buffered records: franz-go's max_buffered_records, Unbounded for Java
-	MaxBlock            time.Duration // max.block.ms; Forever for franz-go, which blocks without a limit
-	DeliveryTimeout     time.Duration // delivery.timeout.ms, or franz-go's record_delivery_timeout; may be Forever
-	RequestTimeout      time.Duration // request.timeout.ms, or franz-go's produce_request_timeout
-	RequestOverhead     time.Duration // extra wait beyond RequestTimeout for an unresponsive broker: 0 for Java, 10 s for franz-go; may be negative for librdkafka
+	Acks         Acks
+	Idempotence  bool // enable.idempotence; in franz-go, true unless DisableIdempotentWrite is set
+	Linger       time.Duration
+	BatchSize    unit.Bytes // batch.size, or ProducerBatchMaxBytes in franz-go
+	BufferMemory int64      // buffer.memory in bytes, or franz-go's max_buffered_bytes; may be Unbounded
+	// maximum number of buffered records: franz-go's max_buffered_records, Unbounded for Java
+	BufferRecords   int64
+	MaxBlock        time.Duration // max.block.ms; Forever for franz-go, which blocks without a limit
+	DeliveryTimeout time.Duration // delivery.timeout.ms, or franz-go's record_delivery_timeout; may be Forever
+	RequestTimeout  time.Duration // request.timeout.ms, or franz-go's produce_request_timeout
+	// extra wait beyond RequestTimeout for an unresponsive broker: 0 for Java, 10 s for franz-go;
+	// may be negative for librdkafka
+	RequestOverhead     time.Duration
 	Retries             int64         // maximum number of retries; may be Unbounded
 	RetryBackoff        time.Duration // initial retry backoff: retry.backoff.ms, or franz-go's retry_backoff
 	RetryBackoffMax     time.Duration // maximum retry backoff: retry.backoff.max.ms, or 5 s for franz-go
@@ -38,10 +41,11 @@ type ProducerConfig struct {
 	TLS                 bool          `json:",omitempty"` // whether security.protocol is SSL or SASL_SSL
 	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
 	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
-	Transactional       bool          `json:",omitempty"` // true if the producer uses transactions; each instance has its own transactional.id
-	TransactionTimeout  time.Duration `json:",omitempty"`
-	SendBuffer          SocketBuffer  `json:",omitempty"`
-	Quota               Quota         `json:",omitzero"`
+	// true if the producer uses transactions; each instance has its own transactional.id
+	Transactional      bool          `json:",omitempty"`
+	TransactionTimeout time.Duration `json:",omitempty"`
+	SendBuffer         SocketBuffer  `json:",omitempty"`
+	Quota              Quota         `json:",omitzero"`
 
 	Librdkafka LibrdkafkaProducerConfig `json:",omitzero"`
 	Library    LibraryProducerConfig    `json:",omitzero"`
@@ -51,38 +55,130 @@ type ProducerConfig struct {
 // (ProducerConfig.java of 4.3; the defaults are unchanged since 4.0).
 func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 	return append([]SettingRule{
-		{"acks", "all", "which replicas must have a record before it is acknowledged: none (0), the leader (1) or the whole ISR (all)", bindAcks(&c.Acks)},
+		{
+			"acks",
+			"all",
+			"which replicas must have a record before it is acknowledged: none (0), " +
+				"the leader (1) or the whole ISR (all)",
+			bindAcks(&c.Acks),
+		},
 		{"batch.size", "16384", "maximum size of a batch for one partition", BindInt(intRangeAtLeast(0), &c.BatchSize)},
-		{"buffer.memory", "33554432", "maximum bytes that the producer buffers", BindInt(longRangeAtLeast(0), &c.BufferMemory)},
+		{
+			"buffer.memory",
+			"33554432",
+			"maximum bytes that the producer buffers",
+			BindInt(longRangeAtLeast(0), &c.BufferMemory),
+		},
 		{"compression.type", "none", "the compression codec for batches", bindEnum(compressionTypes(), func(i int) {
 			c.CompressionRatio = assumedCompressionRatio(compressionTypes()[i])
 		})},
-		{"delivery.timeout.ms", "120000", "how long the producer tries to deliver a record before it fails", bindMillis(intRangeAtLeast(0), &c.DeliveryTimeout)},
+		{
+			"delivery.timeout.ms",
+			"120000",
+			"how long the producer tries to deliver a record before it fails",
+			bindMillis(intRangeAtLeast(0), &c.DeliveryTimeout),
+		},
 		{"enable.idempotence", "true", "prevents duplicates when a batch is retried", BindBool(&c.Idempotence)},
 		{"linger.ms", "5", "how long the producer waits to fill a batch", bindMillis(longRangeAtLeast(0), &c.Linger)},
-		{"max.block.ms", "60000", "how long send blocks on a full buffer before the record is dropped", bindMillis(longRangeAtLeast(0), &c.MaxBlock)},
-		{"max.in.flight.requests.per.connection", "5", "maximum number of unacknowledged requests per broker", BindInt(intRangeAtLeast(1), &c.MaxInFlight)},
-		{"max.request.size", "1048576", "maximum size of a request, and therefore of a record", BindInt(intRangeAtLeast(0), &c.MaxRequestSize)},
-		{"metadata.max.age.ms", "300000", "how often the client refreshes its metadata when there are no errors", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
-		{"partitioner.adaptive.partitioning.enable", "true", "sends more records without a key to brokers that respond quickly", BindBool(&c.AdaptivePartitioner)},
-		{"partitioner.availability.timeout.ms", "0", "how long a broker can be unresponsive before records without a key avoid its partitions; 0 disables this", bindIntFunc(longRangeAtLeast(0), func(v int64) {
-			c.AvailabilityTimeout = quantity.Forever // A value of 0 disables the timeout, as in Kafka's BuiltInPartitioner.
-			if v > 0 {
-				c.AvailabilityTimeout = ScaleDuration(v, time.Millisecond)
-			}
-		})},
-		{"reconnect.backoff.max.ms", "1000", "maximum wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "initial wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
+		{
+			"max.block.ms",
+			"60000",
+			"how long send blocks on a full buffer before the record is dropped",
+			bindMillis(longRangeAtLeast(0), &c.MaxBlock),
+		},
+		{
+			"max.in.flight.requests.per.connection",
+			"5",
+			"maximum number of unacknowledged requests per broker",
+			BindInt(intRangeAtLeast(1), &c.MaxInFlight),
+		},
+		{
+			"max.request.size",
+			"1048576",
+			"maximum size of a request, and therefore of a record",
+			BindInt(intRangeAtLeast(0), &c.MaxRequestSize),
+		},
+		{
+			"metadata.max.age.ms",
+			"300000",
+			"how often the client refreshes its metadata when there are no errors",
+			bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge),
+		},
+		{
+			"partitioner.adaptive.partitioning.enable",
+			"true",
+			"sends more records without a key to brokers that respond quickly",
+			BindBool(&c.AdaptivePartitioner),
+		},
+		{
+			"partitioner.availability.timeout.ms",
+			"0",
+			"how long a broker can be unresponsive before records without a key avoid its partitions; 0 disables this",
+			bindIntFunc(longRangeAtLeast(0), func(v int64) {
+				// A value of 0 disables the timeout, as in Kafka's BuiltInPartitioner.
+				c.AvailabilityTimeout = quantity.Forever
+				if v > 0 {
+					c.AvailabilityTimeout = ScaleDuration(v, time.Millisecond)
+				}
+			}),
+		},
+		{
+			"reconnect.backoff.max.ms",
+			"1000",
+			"maximum wait before reconnecting to a broker",
+			bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax),
+		},
+		{
+			"reconnect.backoff.ms",
+			"50",
+			"initial wait before reconnecting to a broker",
+			bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff),
+		},
+		{
+			"request.timeout.ms",
+			"30000",
+			"how long the client waits for a response",
+			bindMillis(intRangeAtLeast(0), &c.RequestTimeout),
+		},
 		{"retries", "2147483647", "how many times a failed batch is retried", BindInt(intRangeAtLeast(0), &c.Retries)},
-		{"retry.backoff.max.ms", "1000", "maximum wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "initial wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{
+			"retry.backoff.max.ms",
+			"1000",
+			"maximum wait before retrying a failed request",
+			bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax),
+		},
+		{
+			"retry.backoff.ms",
+			"100",
+			"initial wait before retrying a failed request",
+			bindMillis(longRangeAtLeast(0), &c.RetryBackoff),
+		},
 		securityProtocolRule("security.protocol", "produce requests", &c.TLS),
 		socketBufferRule("send.buffer.bytes", "131072", "socket buffer for produce requests", &c.SendBuffer),
-		{"socket.connection.setup.timeout.max.ms", "30000", "maximum timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "initial timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
-		{"transaction.timeout.ms", "60000", "how long a transaction can stay open", bindMillis(intRangeAtLeast(0), &c.TransactionTimeout)},
-		{"transactional.id", "", "makes the producer transactional", bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions")},
+		{
+			"socket.connection.setup.timeout.max.ms",
+			"30000",
+			"maximum timeout for establishing a connection",
+			bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax),
+		},
+		{
+			"socket.connection.setup.timeout.ms",
+			"10000",
+			"initial timeout for establishing a connection",
+			bindMillis(longRangeAtLeast(0), &c.ConnectTimeout),
+		},
+		{
+			"transaction.timeout.ms",
+			"60000",
+			"how long a transaction can stay open",
+			bindMillis(intRangeAtLeast(0), &c.TransactionTimeout),
+		},
+		{
+			"transactional.id",
+			"",
+			"makes the producer transactional",
+			bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions"),
+		},
 	}, QuotaSettingRules(&c.Quota)...)
 }
 
@@ -96,9 +192,21 @@ func bindAcks(field *Acks) Binding {
 
 func rejectedProducerSettings() []RejectedSetting {
 	return []RejectedSetting{
-		{"partitioner.class", "", "a custom class chooses the partitions (the partitioner key lists the supported ones)"},
-		{"partitioner.ignore.keys", "false", "records with a key are distributed like records without one (use keys: none for the same effect)"},
-		{"transaction.two.phase.commit.enable", "false", "a transaction that its producer leaves open is never aborted"},
+		{
+			"partitioner.class",
+			"",
+			"a custom class chooses the partitions (the partitioner key lists the supported ones)",
+		},
+		{
+			"partitioner.ignore.keys",
+			"false",
+			"records with a key are distributed like records without one (use keys: none for the same effect)",
+		},
+		{
+			"transaction.two.phase.commit.enable",
+			"false",
+			"a transaction that its producer leaves open is never aborted",
+		},
 	}
 }
 
@@ -109,7 +217,8 @@ func DefaultJavaProducerConfig() ProducerConfig { return DefaultProducerConfig(J
 func DefaultProducerConfig(client ClientLibrary) ProducerConfig {
 	config := defaultConfig(ProducerSettingRules)
 	config.BufferRecords = quantity.Unbounded
-	config.MetadataMinAge = config.RetryBackoff // The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
+	// The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
+	config.MetadataMinAge = config.RetryBackoff
 	client.definition().producerDefaults(&config)
 	return config
 }
@@ -147,8 +256,10 @@ func assumedCompressionRatio(compressionType string) float64 {
 func finalizeJavaProducerConfig(c *ProducerConfig, settings, _ []Setting) []diag.Problem {
 	problems := resolveIdempotence(c, settings)
 	problems = append(problems, checkTransactionalIsIdempotent(c, settings)...)
-	c.BatchSize = max(1, c.BatchSize)                             // Treat batch.size=0 as one byte, as KafkaProducer does, which disables batching.
-	c.ConnectTimeout = min(c.ConnectTimeout, c.ConnectTimeoutMax) // Cap the initial timeout at the maximum, as Kafka's ExponentialBackoff does.
+	// Treat batch.size=0 as one byte, as KafkaProducer does, which disables batching.
+	c.BatchSize = max(1, c.BatchSize)
+	// Cap the initial timeout at the maximum, as Kafka's ExponentialBackoff does.
+	c.ConnectTimeout = min(c.ConnectTimeout, c.ConnectTimeoutMax)
 
 	// Raise the default delivery.timeout.ms to at least linger.ms + request.timeout.ms, as
 	// KafkaProducer.configureDeliveryTimeout does. An explicit value that is too short is an error.
@@ -193,8 +304,10 @@ func checkTransactionalIsIdempotent(c *ProducerConfig, settings []Setting) []dia
 	if !c.Transactional || c.Idempotence {
 		return nil
 	}
-	return []diag.Problem{conflictProblem(settings, []string{"enable.idempotence", "acks", "retries", "transactional.id"},
-		"a producer with a transactional.id must be idempotent; set acks to all and enable.idempotence to true")}
+	return []diag.Problem{
+		conflictProblem(settings, []string{"enable.idempotence", "acks", "retries", "transactional.id"},
+			"a producer with a transactional.id must be idempotent; set acks to all and enable.idempotence to true"),
+	}
 }
 
 // CheckTransactionTimeout returns a problem if the producer's cluster would reject its

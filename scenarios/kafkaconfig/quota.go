@@ -32,19 +32,37 @@ func (q *Quota) LimitsConsumers() bool { return q.Fetch > 0 || q.Request > 0 }
 // a scenario lists them in the client's config.
 func QuotaSettingRules(q *Quota) []SettingRule {
 	return []SettingRule{
-		{"consumer_byte_rate", "", "quota: bytes per second that all consumers together can fetch from each broker", bindByteRateQuota(&q.Fetch)},
-		{"producer_byte_rate", "", "quota: bytes per second that all instances together can send to each broker", bindByteRateQuota(&q.Produce)},
-		{"request_percentage", "", "quota: percentage of one thread's time that the requests can use on each broker", Binding{
-			Get: func() string { return formatQuotaLimit(q.Request) },
-			Set: func(text string) error {
-				v, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, "%")), 64)
-				if err != nil || !(v >= minRequestPercentage) || math.IsInf(v, 0) {
-					return fmt.Errorf("%q is not a percentage of at least %v; write 50 for half a thread, or 200 for two threads", text, minRequestPercentage)
-				}
-				q.Request = v
-				return nil
+		{
+			"consumer_byte_rate",
+			"",
+			"quota: bytes per second that all consumers together can fetch from each broker",
+			bindByteRateQuota(&q.Fetch),
+		},
+		{
+			"producer_byte_rate",
+			"",
+			"quota: bytes per second that all instances together can send to each broker",
+			bindByteRateQuota(&q.Produce),
+		},
+		{
+			"request_percentage",
+			"",
+			"quota: percentage of one thread's time that the requests can use on each broker",
+			Binding{
+				Get: func() string { return formatQuotaLimit(q.Request) },
+				Set: func(text string) error {
+					v, err := strconv.ParseFloat(strings.TrimSpace(strings.TrimSuffix(text, "%")), 64)
+					if err != nil || !(v >= minRequestPercentage) || math.IsInf(v, 0) {
+						return fmt.Errorf(
+							"%q is not a percentage of at least %v; write 50 for half a thread, or 200 for two threads",
+							text, minRequestPercentage,
+						)
+					}
+					q.Request = v
+					return nil
+				},
 			},
-		}},
+		},
 	}
 }
 
@@ -66,7 +84,8 @@ func bindByteRateQuota(field *unit.ByteRate) Binding {
 				v, err = quantity.DecodeByteRate(text)
 			}
 			if err != nil || !(v >= 1 && v <= math.MaxInt64) {
-				return fmt.Errorf("%q is not a rate of at least 1 byte per second; write a value such as 1048576 or 10 MB/s, or omit it for no quota", text)
+				return fmt.Errorf("%q is not a rate of at least 1 byte per second; "+
+					"write a value such as 1048576 or 10 MB/s, or omit it for no quota", text)
 			}
 			*field = unit.ByteRate(math.Round(v))
 			return nil

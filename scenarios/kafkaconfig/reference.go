@@ -25,8 +25,10 @@ func WriteSettingsReference(out *strings.Builder, scope SettingScope) {
 		fmt.Fprintf(out, "| `%s` | %s | %s |\n", rule.Name, value, rule.Description)
 	}
 	if scope == ConsumerScope { // The parser translates these settings to scenario keys, so they have no rule.
-		out.WriteString("| `group.protocol` | `classic` | `consumer` selects the KIP-848 rebalance protocol, like `protocol: consumer`; `classic` selects eager or cooperative rebalancing |\n" +
-			"| `enable.auto.commit` | `true` | `false` means that the application commits after each poll, like `commit: after_each_poll` |\n")
+		out.WriteString("| `group.protocol` | `classic` | `consumer` selects the KIP-848 rebalance protocol, " +
+			"like `protocol: consumer`; `classic` selects eager or cooperative rebalancing |\n" +
+			"| `enable.auto.commit` | `true` | `false` means that the application commits after each poll, " +
+			"like `commit: after_each_poll` |\n")
 	}
 	if defaults != nil {
 		fmt.Fprintf(out, "\nThese settings set the defaults for all topics: %s.\n", strings.Join(defaults, ", "))
@@ -38,19 +40,28 @@ func WriteSettingsReference(out *strings.Builder, scope SettingScope) {
 // reason.
 func writeUnusedSettings(out *strings.Builder, scope SettingScope) {
 	if rejected := scope.RejectedSettings(); len(rejected) > 0 {
-		out.WriteString("\nThese settings are not modelled, and any other value is an error:\n\n| Setting | Effect of another value |\n|---|---|\n")
+		out.WriteString("\nThese settings are not modelled, and any other value is an error:\n\n" +
+			"| Setting | Effect of another value |\n|---|---|\n")
 		for _, u := range rejected {
 			fmt.Fprintf(out, "| `%s=%s` | %s |\n", u.Name, u.Default, u.EffectOfOtherValue)
 		}
 	}
-	out.WriteString("\nThese settings are not modelled. A value other than the one in parentheses causes a warning before the result:\n\n| " +
+	out.WriteString("\nThese settings are not modelled. A value other than the one in parentheses causes a warning " +
+		"before the result:\n\n| " +
 		"Settings | Effect in Kafka |\n|---|---|\n")
 	writeSettingGroupRows(out, scope, UnmodelledSettingGroups(), UnusedSetting.formatWithAssumedValues)
 	out.WriteString("\nThese settings do not affect the results:\n\n| Settings | Reason |\n|---|---|\n")
-	writeSettingGroupRows(out, scope, HarmlessSettingGroups(), func(e UnusedSetting) string { return "`" + e.Name + "`" })
+	writeSettingGroupRows(out, scope, HarmlessSettingGroups(), func(e UnusedSetting) string {
+		return "`" + e.Name + "`"
+	})
 }
 
-func writeSettingGroupRows(out *strings.Builder, scope SettingScope, groups []UnusedSettingGroup, describe func(UnusedSetting) string) {
+func writeSettingGroupRows(
+	out *strings.Builder,
+	scope SettingScope,
+	groups []UnusedSettingGroup,
+	describe func(UnusedSetting) string,
+) {
 	for i := range groups {
 		var settings []string
 		for e := range groups[i].SettingsForScope(scope) {

@@ -43,7 +43,8 @@ func (s SettingScope) RejectedSettings() []RejectedSetting {
 
 // affectsResults reports whether the given value of the setting would change the results.
 func (r RejectedSetting) affectsResults(value string) bool {
-	if r.Name == "fetch.max.bytes" { // Accept a broker limit at or above the default, which already exceeds what consumers request.
+	// Accept a broker limit at or above the default, which already exceeds what consumers request.
+	if r.Name == "fetch.max.bytes" {
 		limit, err := strconv.ParseInt(value, 10, 64)
 		defaultValue, _ := strconv.ParseInt(r.Default, 10, 64)
 		return err != nil || limit < defaultValue
@@ -91,7 +92,8 @@ func invalidValueProblem(s Setting, err error) diag.Problem {
 func (s SettingScope) rejectionMessage(name string) string {
 	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
-			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to simulate without it", name, r.EffectOfOtherValue, name, r.workaround().Value)
+			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to simulate without it",
+				name, r.EffectOfOtherValue, name, r.workaround().Value)
 		}
 	}
 	return ""
@@ -110,7 +112,8 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	}
 	client := s == ProducerScope || s == ConsumerScope
 	switch {
-	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) || (client && IsLibrdkafkaSetting(name)):
+	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) ||
+		(client && IsLibrdkafkaSetting(name)):
 		return false
 	case !inFile || ExplainAlias(s, name) != "":
 		return true
@@ -123,6 +126,8 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 // isQuotaSetting reports whether a name is a user or client quota of kafka-configs
 // (QuotaConfig.java), or one of the broker-wide default quotas that existed before 3.0.
 func isQuotaSetting(name string) bool {
-	return slices.Contains(strings.Fields(`producer_byte_rate consumer_byte_rate request_percentage controller_mutation_rate
-		quota.producer.default quota.consumer.default`), name)
+	return slices.Contains(
+		strings.Fields(`producer_byte_rate consumer_byte_rate request_percentage controller_mutation_rate
+		quota.producer.default quota.consumer.default`), name,
+	)
 }

@@ -40,9 +40,15 @@ func (s SettingScope) NamesAndRules() ScopeSettings {
 		BrokerScope: {"broker", BrokerSettingNames, func() []SettingRule {
 			return append(BrokerSettingRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
 		}},
-		TopicScope:    {"topic", TopicSettingNames, func() []SettingRule { return TopicSettingRules(&TopicConfig{}) }},
-		ProducerScope: {"producer", ProducerSettingNames, func() []SettingRule { return ProducerSettingRules(&ProducerConfig{}) }},
-		ConsumerScope: {"consumer", ConsumerSettingNames, func() []SettingRule { return ConsumerSettingRules(Eager, &ConsumerConfig{}) }},
+		TopicScope: {"topic", TopicSettingNames, func() []SettingRule { return TopicSettingRules(&TopicConfig{}) }},
+		ProducerScope: {
+			"producer", ProducerSettingNames, func() []SettingRule { return ProducerSettingRules(&ProducerConfig{}) },
+		},
+		ConsumerScope: {
+			"consumer",
+			ConsumerSettingNames,
+			func() []SettingRule { return ConsumerSettingRules(Eager, &ConsumerConfig{}) },
+		},
 	}[s]
 }
 
@@ -99,8 +105,9 @@ type SettingRule struct {
 
 // A Binding connects a setting's text value to a config field.
 type Binding struct {
-	Set func(text string) error // parses the setting's text and stores it in the config field; an error describes the valid values
-	Get func() string           // returns the config field's value as Kafka would write it; may be nil
+	// parses the setting's text and stores it in the config field; an error describes the valid values
+	Set func(text string) error
+	Get func() string // returns the config field's value as Kafka would write it; may be nil
 }
 
 // JavaLongMaxText is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
@@ -160,9 +167,11 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	if instead := suggestReplacement(scope, name); instead != "" {
 		return fmt.Sprintf("%s is not valid here; %s", name, instead)
 	}
-	if (scope == ProducerScope || scope == ConsumerScope) && !scope.DefinesSetting(name) && slices.Contains(LibrdkafkaSettingNames(), name) {
+	if (scope == ProducerScope || scope == ConsumerScope) && !scope.DefinesSetting(name) &&
+		slices.Contains(LibrdkafkaSettingNames(), name) {
 		if explanation := ExplainAlias(scope, name); explanation != "" || ScopeOfSetting(name) == 0 {
-			return cmp.Or(explanation, name+" exists only in librdkafka") + "; to simulate librdkafka, set client: librdkafka"
+			return cmp.Or(explanation, name+" exists only in librdkafka") +
+				"; to simulate librdkafka, set client: librdkafka"
 		}
 	}
 	if explanation := ExplainAlias(scope, name); explanation != "" {
@@ -175,7 +184,8 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 		return fmt.Sprintf("%s is a Kafka setting that is not modelled; remove it", name)
 	}
 	if isQuotaSetting(name) {
-		return name + " is not modelled here; the supported quotas are producer_byte_rate, consumer_byte_rate and request_percentage, in the config of a producer, a consumer group or a user"
+		return name + " is not modelled here; the supported quotas are producer_byte_rate, " +
+			"consumer_byte_rate and request_percentage, in the config of a producer, a consumer group or a user"
 	}
 	if other := ScopeOfSetting(name); other != 0 {
 		return fmt.Sprintf("%s is a %s setting; move it to %s", name, other, other.ConfigSectionDescription())
@@ -260,7 +270,9 @@ func ProblemAtName(s Setting, format string, args ...any) diag.Problem {
 
 // ProblemAtValue returns a problem at the position of the setting's value.
 func ProblemAtValue(s Setting, format string, args ...any) diag.Problem {
-	return diag.Problem{Line: s.ValueLine, Column: s.ValueColumn, Message: s.locationPrefix() + fmt.Sprintf(format, args...)}
+	return diag.Problem{
+		Line: s.ValueLine, Column: s.ValueColumn, Message: s.locationPrefix() + fmt.Sprintf(format, args...),
+	}
 }
 
 // locationPrefix returns the prefix for a message about a setting from an imported file, or "" for

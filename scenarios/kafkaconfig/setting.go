@@ -12,7 +12,8 @@ type Setting struct {
 	// For an imported setting, Line and Column give the place where the scenario file names the
 	// imported file.
 	ImportLocation string `json:"-"`
-	DefaultSource  string `json:"-"` // name of the framework, such as Spring Boot, whose default this value is; "" if set explicitly
+	// name of the framework, such as Spring Boot, whose default this value is; "" if set explicitly
+	DefaultSource string `json:"-"`
 	// Status is what the simulation does with the setting. Reason explains any status other than Modelled.
 	Status SettingStatus `json:"-"`
 	Reason string        `json:"-"`

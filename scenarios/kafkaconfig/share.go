@@ -32,7 +32,8 @@ type BrokerShareConfig struct {
 	Defaults                          ShareConfig
 	HeartbeatInterval, SessionTimeout time.Duration
 	MaxSize                           int
-	Limits                            [boundedShareSettingCount][2]int64 // minimum and maximum of each of boundedShareSettings
+	// minimum and maximum of each of boundedShareSettings
+	Limits [boundedShareSettingCount][2]int64
 }
 
 // A boundedShareSetting exists as group.share.NAME on the broker and as share.NAME on the group.
@@ -48,16 +49,47 @@ const boundedShareSettingCount = 6
 
 // boundedShareSettings has the defaults and ranges of ShareGroupConfig and GroupCoordinatorConfig
 // in Kafka 4.3.
-func boundedShareSettings(c *ShareConfig, heartbeat, session *time.Duration) [boundedShareSettingCount]boundedShareSetting {
+func boundedShareSettings(
+	c *ShareConfig,
+	heartbeat, session *time.Duration,
+) [boundedShareSettingCount]boundedShareSetting {
 	positive := intRangeAtLeast(1)
 	nonNegative := intRangeAtLeast(0)
 	return [...]boundedShareSetting{
-		{"assignment.interval.ms", "1000", "0", "15000", "minimum time between two assignments", bindMillis(nonNegative, &c.AssignmentInterval), nonNegative, nonNegative},
-		{"delivery.count.limit", "5", "2", "10", "number of deliveries after which an unacknowledged record is archived", BindInt(IntRange{2, 25}, &c.DeliveryLimit), IntRange{2, 5}, IntRange{5, 25}},
-		{"heartbeat.interval.ms", "5000", "5000", "15000", "how often consumers send a heartbeat and receive their assignment", bindMillis(positive, heartbeat), positive, positive},
-		{"partition.max.record.locks", "2000", "100", "4000", "size of a partition's in-flight window, in offsets", BindInt(IntRange{100, 10_000}, &c.MaxRecordLocks), IntRange{100, 2000}, IntRange{2000, 10_000}},
-		{"record.lock.duration.ms", "30000", "15000", "60000", "how long a consumer can hold a record before it is delivered again", bindMillis(IntRange{1000, 3_600_000}, &c.LockDuration), IntRange{1000, 30_000}, IntRange{30_000, 3_600_000}},
-		{"session.timeout.ms", "45000", "45000", "60000", "how long a consumer can miss heartbeats before its partitions are reassigned", bindMillis(positive, session), positive, positive},
+		{
+			"assignment.interval.ms", "1000", "0", "15000", "minimum time between two assignments",
+			bindMillis(nonNegative, &c.AssignmentInterval), nonNegative, nonNegative,
+		},
+		{
+			"delivery.count.limit", "5", "2", "10",
+			"number of deliveries after which an unacknowledged record is archived",
+			BindInt(IntRange{2, 25}, &c.DeliveryLimit),
+			IntRange{2, 5},
+			IntRange{5, 25},
+		},
+		{
+			"heartbeat.interval.ms", "5000", "5000", "15000",
+			"how often consumers send a heartbeat and receive their assignment", bindMillis(positive, heartbeat),
+			positive, positive,
+		},
+		{
+			"partition.max.record.locks", "2000", "100", "4000", "size of a partition's in-flight window, in offsets",
+			BindInt(IntRange{100, 10_000}, &c.MaxRecordLocks),
+			IntRange{100, 2000},
+			IntRange{2000, 10_000},
+		},
+		{
+			"record.lock.duration.ms", "30000", "15000", "60000",
+			"how long a consumer can hold a record before it is delivered again",
+			bindMillis(IntRange{1000, 3_600_000}, &c.LockDuration),
+			IntRange{1000, 30_000},
+			IntRange{30_000, 3_600_000},
+		},
+		{
+			"session.timeout.ms", "45000", "45000", "60000",
+			"how long a consumer can miss heartbeats before its partitions are reassigned",
+			bindMillis(positive, session), positive, positive,
+		},
 	}
 }
 
@@ -78,15 +110,44 @@ func brokerShareSettingRules(c *BrokerShareConfig) []SettingRule {
 		}
 		rules = append(rules,
 			SettingRule{name, s.value, "share groups: " + s.description, s.binding},
-			SettingRule{"group.share.min." + s.name, s.least, "lower limit for " + name, BindInt(s.leastRange, &c.Limits[i][0])},
-			SettingRule{"group.share.max." + s.name, s.most, "upper limit for " + name, BindInt(s.mostRange, &c.Limits[i][1])})
+			SettingRule{
+				"group.share.min." + s.name, s.least, "lower limit for " + name, BindInt(s.leastRange, &c.Limits[i][0]),
+			},
+			SettingRule{
+				"group.share.max." + s.name, s.most, "upper limit for " + name, BindInt(s.mostRange, &c.Limits[i][1]),
+			})
 	}
 	return append(rules, []SettingRule{
-		{"group.share.max.size", "200", "maximum number of consumers in a share group", BindInt(IntRange{1, MaxShareGroupSize}, &c.MaxSize)},
-		{"share.coordinator.state.topic.min.isr", "2", "min.insync.replicas of __share_group_state", BindInt(IntRange{1, 32767}, &c.Defaults.StateMinISR)},
-		{"share.coordinator.state.topic.num.partitions", "50", "number of partitions of __share_group_state", BindInt(intRangeAtLeast(1), &c.Defaults.StatePartitions)},
-		{"share.coordinator.state.topic.replication.factor", "3", "replication factor of __share_group_state; with fewer brokers, no share group can start", BindInt(IntRange{1, 32767}, &c.Defaults.StateReplicationFactor)},
-		{"share.coordinator.write.timeout.ms", "5000", "how long an acknowledgement waits for the replicas of __share_group_state", bindMillis(intRangeAtLeast(1), &c.Defaults.StateWriteTimeout)},
+		{
+			"group.share.max.size",
+			"200",
+			"maximum number of consumers in a share group",
+			BindInt(IntRange{1, MaxShareGroupSize}, &c.MaxSize),
+		},
+		{
+			"share.coordinator.state.topic.min.isr",
+			"2",
+			"min.insync.replicas of __share_group_state",
+			BindInt(IntRange{1, 32767}, &c.Defaults.StateMinISR),
+		},
+		{
+			"share.coordinator.state.topic.num.partitions",
+			"50",
+			"number of partitions of __share_group_state",
+			BindInt(intRangeAtLeast(1), &c.Defaults.StatePartitions),
+		},
+		{
+			"share.coordinator.state.topic.replication.factor",
+			"3",
+			"replication factor of __share_group_state; with fewer brokers, no share group can start",
+			BindInt(IntRange{1, 32767}, &c.Defaults.StateReplicationFactor),
+		},
+		{
+			"share.coordinator.write.timeout.ms",
+			"5000",
+			"how long an acknowledgement waits for the replicas of __share_group_state",
+			bindMillis(intRangeAtLeast(1), &c.Defaults.StateWriteTimeout),
+		},
 	}...)
 }
 
@@ -100,18 +161,45 @@ const ShareAcknowledgementMode = "share.acknowledgement.mode"
 // and of its group (GroupConfig.java). A scenario has both in the group's config.
 func shareSettingRules(c *ConsumerConfig) []SettingRule {
 	rules := []SettingRule{
-		{ShareAcknowledgementMode, "", "share groups: implicit accepts all records of a poll, and explicit can release failed ones (default: explicit if processing can fail)", bindEitherWord("implicit", "explicit", &c.Share.Explicit)},
-		{"share.acquire.mode", "", "share groups: batch_optimized (the default) acquires whole batches, and record_limit at most max.poll.records", bindEitherWord("batch_optimized", "record_limit", &c.Share.RecordLimit)},
-		{"share.auto.offset.reset", "", "share groups: where the group starts in a partition that it has never read (default: latest)", Binding{Set: func(text string) error {
-			if text == "none" {
-				return bindEnum([]string{"earliest", "latest", "by_duration:PT1H"}, nil).Set(text)
-			}
-			return setOffsetReset(c, text)
-		}}},
-		{"share.isolation.level", "", "share groups: whether records of open and aborted transactions are delivered (default: read_uncommitted)", bindEitherWord("read_uncommitted", "read_committed", &c.ReadCommitted)},
+		{
+			ShareAcknowledgementMode,
+			"",
+			"share groups: implicit accepts all records of a poll, and explicit can release failed ones (default: " +
+				"explicit if processing can fail)",
+			bindEitherWord("implicit", "explicit", &c.Share.Explicit),
+		},
+		{
+			"share.acquire.mode",
+			"",
+			"share groups: batch_optimized (the default) acquires whole batches, " +
+				"and record_limit at most max.poll.records",
+			bindEitherWord("batch_optimized", "record_limit", &c.Share.RecordLimit),
+		},
+		{
+			"share.auto.offset.reset",
+			"",
+			"share groups: where the group starts in a partition that it has never read (default: latest)",
+			Binding{Set: func(text string) error {
+				if text == "none" {
+					return bindEnum([]string{"earliest", "latest", "by_duration:PT1H"}, nil).Set(text)
+				}
+				return setOffsetReset(c, text)
+			}},
+		},
+		{
+			"share.isolation.level",
+			"",
+			"share groups: whether records of open and aborted transactions are delivered (default: read_uncommitted)",
+			bindEitherWord("read_uncommitted", "read_committed", &c.ReadCommitted),
+		},
 	}
 	for _, s := range boundedShareSettings(&c.Share, &c.HeartbeatInterval, &c.SessionTimeout) {
-		rules = append(rules, SettingRule{"share." + s.name, "", "share groups: " + s.description + " (default: the cluster's group.share." + s.name + ")", s.binding})
+		rules = append(rules, SettingRule{
+			"share." + s.name,
+			"",
+			"share groups: " + s.description + " (default: the cluster's group.share." + s.name + ")",
+			s.binding,
+		})
 	}
 	return rules
 }
@@ -144,7 +232,9 @@ func IsShareGroupSetting(name string) bool {
 // IsRejectedByShareConsumer reports whether a share consumer fails to start with a modelled setting
 // (ShareConsumerConfig.SHARE_GROUP_UNSUPPORTED_CONFIGS).
 func IsRejectedByShareConsumer(name string) bool {
-	return IsBrokerControlledSetting(name) || slices.Contains([]string{"auto.offset.reset", "group.instance.id", "group.remote.assignor", "isolation.level"}, name)
+	return IsBrokerControlledSetting(name) ||
+		slices.Contains([]string{"auto.offset.reset", "group.instance.id", "group.remote.assignor", "isolation.level"},
+			name)
 }
 
 // DefaultShareConfig returns the config of a share group when neither it nor its cluster has settings.
@@ -161,12 +251,18 @@ func (c *ConsumerConfig) ApplyShareSettings(broker *BrokerShareConfig, settings 
 		least, most := broker.Limits[i][0], broker.Limits[i][1]
 		if value, err := strconv.ParseInt(s.binding.Get(), 10, 64); err == nil && (value < least || value > most) {
 			written, _ := FindSetting(settings, "share."+s.name)
-			problems = append(problems, ProblemAtValue(written, "share.%s is %d, but the cluster allows %d to %d; change it, or set group.share.min.%[1]s and group.share.max.%[1]s in the cluster's config",
-				s.name, value, least, most))
+			problems = append(problems,
+				ProblemAtValue(
+					written, "share.%s is %d, but the cluster allows %d to %d; change it, "+
+						"or set group.share.min.%[1]s and group.share.max.%[1]s in the cluster's config",
+					s.name, value, least, most,
+				))
 		}
 	}
 	if c.HeartbeatInterval >= c.SessionTimeout {
-		problems = append(problems, diag.Problem{Message: "share.heartbeat.interval.ms must be less than share.session.timeout.ms"})
+		problems = append(problems, diag.Problem{
+			Message: "share.heartbeat.interval.ms must be less than share.session.timeout.ms",
+		})
 	}
 	return problems
 }

@@ -33,10 +33,37 @@ func StreamsSettingRules(c *StreamsConfig) []SettingRule {
 		}}
 	}
 	return []SettingRule{
-		{"acceptable.recovery.lag", "", "Kafka Streams: how many changelog records an instance can be behind and still be assigned the task (default: 10000)", enabling(BindInt(longRangeAtLeast(0), &c.AcceptableLag))},
-		{"max.warmup.replicas", "", "Kafka Streams: how many tasks can warm up on other instances at once (default: 2)", enabling(BindInt(intRangeAtLeast(1), &c.MaxWarmups))},
-		{"num.standby.replicas", "", "Kafka Streams: number of standby replicas of each task's state (default: 0)", enabling(BindInt(intRangeAtLeast(0), &c.Standbys))},
-		{"probing.rebalance.interval.ms", "", "Kafka Streams: how often a rebalance checks whether warm-up replicas have caught up (default: 600000)", enabling(bindMillis(longRangeAtLeast(60_000), &c.ProbingInterval))},
-		{StreamsCacheSetting, "", "Kafka Streams: with 0, a commit flushes all tasks at once; with any other size, one after another (default: 10485760)", enabling(bindIntFunc(longRangeAtLeast(0), func(v int64) { c.IsUncached = v == 0 }))},
+		{
+			"acceptable.recovery.lag",
+			"",
+			"Kafka Streams: how many changelog records an instance can be behind and still be assigned the task " +
+				"(default: 10000)",
+			enabling(BindInt(longRangeAtLeast(0), &c.AcceptableLag)),
+		},
+		{
+			"max.warmup.replicas",
+			"",
+			"Kafka Streams: how many tasks can warm up on other instances at once (default: 2)",
+			enabling(BindInt(intRangeAtLeast(1), &c.MaxWarmups)),
+		},
+		{
+			"num.standby.replicas",
+			"",
+			"Kafka Streams: number of standby replicas of each task's state (default: 0)",
+			enabling(BindInt(intRangeAtLeast(0), &c.Standbys)),
+		},
+		{
+			"probing.rebalance.interval.ms",
+			"",
+			"Kafka Streams: how often a rebalance checks whether warm-up replicas have caught up (default: 600000)",
+			enabling(bindMillis(longRangeAtLeast(60_000), &c.ProbingInterval)),
+		},
+		{
+			StreamsCacheSetting,
+			"",
+			"Kafka Streams: with 0, a commit flushes all tasks at once; with any other size, " +
+				"one after another (default: 10485760)",
+			enabling(bindIntFunc(longRangeAtLeast(0), func(v int64) { c.IsUncached = v == 0 })),
+		},
 	}
 }

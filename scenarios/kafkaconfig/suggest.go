@@ -98,7 +98,9 @@ func splitSettingName(name string) []string {
 	name = strings.ToLower(regex.Cached(`([a-z])([A-Z])`).ReplaceAllString(name, "$1.$2"))
 	var words []string
 	for _, word := range strings.FieldsFunc(name, isSettingSeparator) {
-		expanded := map[string]string{"isr": "insync replicas", "inflight": "in flight", "rf": "replication factor"}[word]
+		expanded := map[string]string{
+			"isr": "insync replicas", "inflight": "in flight", "rf": "replication factor",
+		}[word]
 		words = append(words, strings.Fields(cmp.Or(expanded, word))...)
 	}
 	return words
@@ -117,6 +119,7 @@ func isTimeUnitWord(word string) bool {
 
 // isSimilarWord reports whether word is other, its beginning, or a misspelling of it.
 func isSimilarWord(word, other string) bool {
-	return (len(word) >= 4 && strings.HasPrefix(other, word)) || (word == "retry" && other == "retries") || (word == "assignor" && other == "assignment") ||
+	return (len(word) >= 4 && strings.HasPrefix(other, word)) || (word == "retry" && other == "retries") ||
+		(word == "assignor" && other == "assignment") ||
 		(min(len(word), len(other)) >= 5 && diag.EditDistance(word, other) <= 1+len(word)/10)
 }

@@ -3,7 +3,8 @@ package kafkaconfig
 import "strings"
 
 // tlsListenerReason explains why a listener with TLS does not change the simulation by itself.
-const tlsListenerReason = "Traffic is simulated without TLS unless a client sets security.protocol=SSL, or the brokers set " +
+const tlsListenerReason = "Traffic is simulated without TLS unless a client sets security.protocol=SSL, " +
+	"or the brokers set " +
 	"security.inter.broker.protocol=SSL"
 
 // securityProtocolRule returns the rule of a setting whose value is a SecurityProtocol. Authentication

@@ -26,10 +26,12 @@ type TopicConfig struct {
 	RetentionBytes    int64         // retention.bytes, the size limit of a partition; Unbounded if it is -1
 	SegmentBytes      unit.Bytes
 	SegmentTime       time.Duration
-	FlushMessages     int64         // number of records between log flushes (flush.messages); Unbounded by default
-	FlushTime         time.Duration `json:",omitempty"` // maximum time between log flushes (flush.ms); Forever by default
-	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // max.message.bytes, the limit on the compressed size of a record batch
-	FileDeleteDelay   time.Duration `json:",omitempty"`
+	FlushMessages     int64 // number of records between log flushes (flush.messages); Unbounded by default
+	// maximum time between log flushes (flush.ms); Forever by default
+	FlushTime time.Duration `json:",omitempty"`
+	// max.message.bytes, the limit on the compressed size of a record batch
+	MaxMessageBytes unit.Bytes    `json:",omitempty"`
+	FileDeleteDelay time.Duration `json:",omitempty"`
 
 	Compaction CompactionConfig  `json:",omitzero"` // hashed only for a compacted topic
 	Tiered     TopicTieredConfig `json:",omitzero"` // hashed only for a tiered topic
@@ -39,16 +41,66 @@ type TopicConfig struct {
 // ServerLogConfigs).
 func TopicSettingRules(c *TopicConfig) []SettingRule {
 	return slices.Concat([]SettingRule{
-		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", bindMillis(longRangeAtLeast(0), &c.FileDeleteDelay)},
-		{"flush.messages", JavaLongMaxText, "number of records after which the log is flushed to disk", BindInt(longRangeAtLeast(1), &c.FlushMessages)},
-		{"flush.ms", JavaLongMaxText, "time after which the log is flushed to disk", bindMillis(longRangeAtLeast(0), &c.FlushTime)},
-		{"max.message.bytes", "1048588", "maximum size of a batch after compression", BindInt(intRangeAtLeast(0), &c.MaxMessageBytes)},
-		{"min.insync.replicas", "1", "minimum ISR size at which writes with acks=all are accepted", BindInt(intRangeAtLeast(1), &c.MinInsyncReplicas)},
-		{"retention.bytes", "-1", "maximum size of a partition; -1 means no limit", bindOptionalLimit(&c.RetentionBytes, BindInt(longRangeAtLeast(-1), &c.RetentionBytes))},
-		{"retention.ms", "604800000", "how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longRangeAtLeast(-1), &c.RetentionTime))},
-		{"segment.bytes", "1073741824", "size of a log segment; retention deletes whole segments", BindInt(intRangeAtLeast(minSegmentBytes), &c.SegmentBytes)},
-		{"segment.ms", "604800000", "time after which a new segment is rolled", bindMillis(longRangeAtLeast(1), &c.SegmentTime)},
-		{"unclean.leader.election.enable", "false", "allows an out-of-sync replica to become leader if no other is available, which loses committed records", BindBool(&c.UncleanElection)},
+		{
+			"file.delete.delay.ms",
+			"60000",
+			"how long a deleted segment still occupies the disk",
+			bindMillis(longRangeAtLeast(0), &c.FileDeleteDelay),
+		},
+		{
+			"flush.messages",
+			JavaLongMaxText,
+			"number of records after which the log is flushed to disk",
+			BindInt(longRangeAtLeast(1), &c.FlushMessages),
+		},
+		{
+			"flush.ms",
+			JavaLongMaxText,
+			"time after which the log is flushed to disk",
+			bindMillis(longRangeAtLeast(0), &c.FlushTime),
+		},
+		{
+			"max.message.bytes",
+			"1048588",
+			"maximum size of a batch after compression",
+			BindInt(intRangeAtLeast(0), &c.MaxMessageBytes),
+		},
+		{
+			"min.insync.replicas",
+			"1",
+			"minimum ISR size at which writes with acks=all are accepted",
+			BindInt(intRangeAtLeast(1), &c.MinInsyncReplicas),
+		},
+		{
+			"retention.bytes",
+			"-1",
+			"maximum size of a partition; -1 means no limit",
+			bindOptionalLimit(&c.RetentionBytes, BindInt(longRangeAtLeast(-1), &c.RetentionBytes)),
+		},
+		{
+			"retention.ms",
+			"604800000",
+			"how long records are kept",
+			bindOptionalLimit(&c.RetentionTime, bindMillis(longRangeAtLeast(-1), &c.RetentionTime)),
+		},
+		{
+			"segment.bytes",
+			"1073741824",
+			"size of a log segment; retention deletes whole segments",
+			BindInt(intRangeAtLeast(minSegmentBytes), &c.SegmentBytes),
+		},
+		{
+			"segment.ms",
+			"604800000",
+			"time after which a new segment is rolled",
+			bindMillis(longRangeAtLeast(1), &c.SegmentTime),
+		},
+		{
+			"unclean.leader.election.enable",
+			"false",
+			"allows an out-of-sync replica to become leader if no other is available, which loses committed records",
+			BindBool(&c.UncleanElection),
+		},
 	}, compactionSettingRules(&c.Compaction), topicTieredSettingRules(&c.Tiered))
 }
 
@@ -75,7 +127,8 @@ func ClusterTopicDefaults(settings []Setting) TopicConfig {
 			continue
 		}
 		if rule, ok := FindRule(rules, s.Name); ok {
-			_ = rule.Set(strings.TrimSpace(s.Value)) // Ignore an invalid value here, because DecodeBrokerConfig reports it.
+			// Ignore an invalid value here, because DecodeBrokerConfig reports it.
+			_ = rule.Set(strings.TrimSpace(s.Value))
 		}
 	}
 	return config
@@ -87,7 +140,9 @@ func DecodeTopicConfig(defaults TopicConfig, settings []Setting) (TopicConfig, [
 	problems := applySettings(TopicScope, settings, TopicSettingRules(&config))
 	config.applyCleanupPolicy()
 	if c := &config.Compaction; config.IsCompacted() && c.MinLag > c.MaxLag { // LogConfig.validateValues
-		problems = append(problems, diag.Problem{Message: "min.compaction.lag.ms is greater than max.compaction.lag.ms, which Kafka rejects; lower it"})
+		problems = append(problems, diag.Problem{
+			Message: "min.compaction.lag.ms is greater than max.compaction.lag.ms, which Kafka rejects; lower it",
+		})
 	}
 	return config, problems
 }

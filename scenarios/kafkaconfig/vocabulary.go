@@ -36,7 +36,8 @@ func (v Vocabulary) IsModelled(name string) bool {
 	return c.IsModelled(name)
 }
 
-// equivalent returns the canonical name of the library's setting that does the job of the Java client's, and its syntax.
+// equivalent returns the canonical name of the library's setting that does the job of the Java
+// client's, and its syntax.
 func (v Vocabulary) equivalent(javaName string) (name string, syntax valueSyntax) {
 	d := v.Library.dialect(v.Scope)
 	javaName = cmp.Or(d.substitutes[javaName], javaName)

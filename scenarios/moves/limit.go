@@ -33,7 +33,9 @@ func (l *Limiter[B]) Start() (partitions []int) {
 		usedInRound := map[B]bool{}
 		l.waiting = slices.DeleteFunc(l.waiting, func(p int) bool {
 			brokers := l.brokersByPartition[p]
-			if slices.ContainsFunc(brokers, func(b B) bool { return l.usedSlotsByBroker[b] >= l.limit || usedInRound[b] }) {
+			if slices.ContainsFunc(brokers, func(b B) bool {
+				return l.usedSlotsByBroker[b] >= l.limit || usedInRound[b]
+			}) {
 				return false
 			}
 			for _, b := range brokers {

@@ -16,9 +16,11 @@ type BrokerID interface{ ~int | ~int32 }
 
 // A ReassignmentRequest specifies the brokers that should hold the replicas after a reassignment.
 type ReassignmentRequest struct {
-	RackByBroker  []string // rack of each broker, indexed by broker ID minus 1
-	TargetBrokers []int    // IDs of the brokers that may hold replicas; there must be at least as many as the replication factor
-	BrokersToFill []int    // IDs of the target brokers that receive replicas from other brokers until the replica counts are balanced
+	RackByBroker []string // rack of each broker, indexed by broker ID minus 1
+	// IDs of the brokers that may hold replicas; there must be at least as many as the replication factor
+	TargetBrokers []int
+	// IDs of the target brokers that receive replicas from other brokers until the replica counts are balanced
+	BrokersToFill []int
 }
 
 // PlanReassignment returns the new replicas of each partition, preferred leader first, or nil for a partition
@@ -26,7 +28,12 @@ type ReassignmentRequest struct {
 // must be adjacent. Partitions without replicas are skipped.
 func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request ReassignmentRequest) [][]B {
 	brokers := len(request.RackByBroker) + 1
-	p := planner[B]{ReassignmentRequest: request, replicaCountByBroker: make([]int, brokers), topicReplicaCountByBroker: make([]int, brokers), leaderCountByBroker: make([]int, brokers)}
+	p := planner[B]{
+		ReassignmentRequest:       request,
+		replicaCountByBroker:      make([]int, brokers),
+		topicReplicaCountByBroker: make([]int, brokers),
+		leaderCountByBroker:       make([]int, brokers),
+	}
 	next := make([][]B, len(assignments))
 	for i, replicas := range assignments {
 		next[i] = slices.Clone(replicas)
@@ -117,10 +124,12 @@ func (p *planner[B]) moveOneReplicaForBalance(replicas []B, mean float64) (moved
 	to := B(0)
 	for i, from := range replicas {
 		b := p.pickDestination(replicas, i, p.BrokersToFill)
-		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) || float64(p.topicReplicaCountByBroker[from]) <= mean || float64(p.topicReplicaCountByBroker[b]) >= mean {
+		if b == 0 || p.replicasInSameRack(replicas, i, b) > p.replicasInSameRack(replicas, i, from) ||
+			float64(p.topicReplicaCountByBroker[from]) <= mean || float64(p.topicReplicaCountByBroker[b]) >= mean {
 			continue
 		}
-		improvesBalance := p.topicReplicaCountByBroker[from]-p.topicReplicaCountByBroker[b] > 1 || p.replicaCountByBroker[from]-p.replicaCountByBroker[b] > 1
+		improvesBalance := p.topicReplicaCountByBroker[from]-p.topicReplicaCountByBroker[b] > 1 ||
+			p.replicaCountByBroker[from]-p.replicaCountByBroker[b] > 1
 		if improvesBalance && (at < 0 || p.hasMoreReplicas(from, replicas[at])) {
 			at = i
 			to = b
@@ -152,7 +161,9 @@ func (p *planner[B]) pickDestination(replicas []B, i int, candidates []int) (bes
 }
 
 func (p *planner[B]) hasMoreReplicas(a, b B) bool {
-	return p.topicReplicaCountByBroker[a] > p.topicReplicaCountByBroker[b] || (p.topicReplicaCountByBroker[a] == p.topicReplicaCountByBroker[b] && p.replicaCountByBroker[a] > p.replicaCountByBroker[b])
+	return p.topicReplicaCountByBroker[a] > p.topicReplicaCountByBroker[b] ||
+		(p.topicReplicaCountByBroker[a] == p.topicReplicaCountByBroker[b] &&
+			p.replicaCountByBroker[a] > p.replicaCountByBroker[b])
 }
 
 // replicasInSameRack returns how many replicas other than replica i are in the rack of broker b.

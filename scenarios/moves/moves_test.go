@@ -21,16 +21,23 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 	t.Parallel()
 	zones := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
 	for name, c := range map[string]struct {
-		request               ReassignmentRequest
-		initialBrokers, moved int // broker count before the reassignment, and how many of the 108 replicas may move at most
+		request ReassignmentRequest
+		// broker count before the reassignment, and how many of the 108 replicas may move at most
+		initialBrokers, moved int
 		oneTopicPerPartition  bool
 	}{
-		"to other brokers":   {ReassignmentRequest{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
-		"one more":           {ReassignmentRequest{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
-		"one more in a zone": {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false},
-		"of small topics":    {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true},
-		"one less":           {ReassignmentRequest{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
-		"where they are":     {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
+		"to other brokers": {ReassignmentRequest{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
+		"one more":         {ReassignmentRequest{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
+		"one more in a zone": {
+			ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false,
+		},
+		"of small topics": {
+			ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true,
+		},
+		"one less": {ReassignmentRequest{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
+		"where they are": {
+			ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false,
+		},
 	} {
 		assignments := placeRoundRobin(36, 3, c.initialBrokers)
 		topics := make([]int, 36)
@@ -53,7 +60,8 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 					moved++
 				}
 			}
-			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 || (c.request.RackByBroker[0] != "" && len(racks) != 3) {
+			if len(slices.Compact(slices.Sorted(slices.Values(to)))) != 3 ||
+				(c.request.RackByBroker[0] != "" && len(racks) != 3) {
 				t.Errorf("%s: partition %d is on %v", name, p, to)
 			}
 		}
@@ -61,7 +69,8 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 		// distribution.
 		for _, b := range c.request.TargetBrokers {
 			n := len(c.request.TargetBrokers)
-			if replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 || leaderCounts[b] > 36/n+2 {
+			if replicaCounts[b] < 108/n-1 || replicaCounts[b] > 108/n+1 || leaderCounts[b] < 36/n-2 ||
+				leaderCounts[b] > 36/n+2 {
 				t.Errorf("%s: brokers have %v and lead %v", name, replicaCounts[1:], leaderCounts[1:])
 				break
 			}
@@ -78,7 +87,9 @@ func TestAddedBrokersReceiveDifferentPartitions(t *testing.T) {
 	t.Parallel()
 	assignments := placeRoundRobin(72, 3, 9)
 	topics := slices.Concat(make([]int, 36), slices.Repeat([]int{1}, 36))
-	request := ReassignmentRequest{slices.Repeat([]string{"a", "b", "c"}, 4), []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, []int{10, 11, 12}}
+	request := ReassignmentRequest{
+		slices.Repeat([]string{"a", "b", "c"}, 4), []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, []int{10, 11, 12},
+	}
 	var leaderCounts [2][13]int
 	for p, to := range PlanReassignment(assignments, topics, request) {
 		if to == nil {

@@ -22,13 +22,16 @@ const leaderElectionRetryInterval = 5 * time.Second
 
 // Config is the configuration of an operator in a scenario.
 type Config struct {
-	InSync       bool          // whether a rolling restart waits for all brokers to serve and all replicas to be in sync before each stop
-	Strimzi      bool          `json:",omitempty"` // whether rolling restarts follow Strimzi's rules, which protect only min.insync.replicas
+	// whether a rolling restart waits for all brokers to serve and all replicas to be in sync before each stop
+	InSync bool
+	// whether rolling restarts follow Strimzi's rules, which protect only min.insync.replicas
+	Strimzi      bool          `json:",omitempty"`
 	Pause        time.Duration // minimum time between one broker's return and the next broker's shutdown
 	ReplaceAfter time.Duration // how long a broker must be down before the operator replaces it with an empty one
 	Throttle     unit.ByteRate // replication throttle for a replacement broker
 	LeadersBack  bool          // whether the operator elects preferred leaders once they are back in sync
-	MostBroken   int           // maximum number of unavailable brokers at which the operator still stops or replaces a broker
+	// maximum number of unavailable brokers at which the operator still stops or replaces a broker
+	MostBroken int
 }
 
 // A BrokerState is the state of a broker as observed from outside.
@@ -46,14 +49,16 @@ const (
 type ClusterState struct {
 	BrokerStates                                 []BrokerState // state of each broker, indexed by broker ID minus 1
 	UnderReplicatedPartitions, OfflinePartitions int
-	NonPreferredLeaderCount                      int  // number of partitions whose preferred leader is in sync but is not the current leader
-	IsReplacementCatchingUp                      bool // a replacement broker is running but has not caught up yet
+	// number of partitions whose preferred leader is in sync but is not the current leader
+	NonPreferredLeaderCount int
+	IsReplacementCatchingUp bool // a replacement broker is running but has not caught up yet
 
 	// The remaining fields of ClusterState are needed only for Strimzi's restart rules
 	// (Config.Strimzi).
-	RestartBlockedPerBroker []bool // per broker: whether one of its partitions blocks a restart; see PartitionBlocksRestart
-	ControllerVoterIDs      []int  // IDs of the brokers that are also controllers, starting at 1
-	ActiveControllerID      int    // ID of the quorum leader; 0 if there is none
+	// per broker: whether one of its partitions blocks a restart; see PartitionBlocksRestart
+	RestartBlockedPerBroker []bool
+	ControllerVoterIDs      []int // IDs of the brokers that are also controllers, starting at 1
+	ActiveControllerID      int   // ID of the quorum leader; 0 if there is none
 }
 
 // An ActionKind is a type of action that an operator can take.
@@ -148,9 +153,10 @@ const (
 type Operator struct {
 	Log []Entry // activity log, with one entry for each change of the operator's goal or current step
 
-	config                Config
-	rollingRestarts       []RollingRestart // queue of requested rolling restarts; the first one is in progress
-	restartingBrokerIndex int              // index into RollingRestart.BrokerIDs of the broker that is being restarted or is next
+	config          Config
+	rollingRestarts []RollingRestart // queue of requested rolling restarts; the first one is in progress
+	// index into RollingRestart.BrokerIDs of the broker that is being restarted or is next
+	restartingBrokerIndex int
 	restartPhase          restartPhase
 	waitUntil             time.Duration   // end of the current broker's downtime, or of the pause before its restart
 	lastServingAtByBroker []time.Duration // per broker, when it was last observed serving
@@ -206,7 +212,8 @@ func (o *Operator) decideNextAction(now time.Duration, s *ClusterState) (Action,
 	case overdue:
 		o.lastServingAtByBroker[longestDown-1] = now
 		return Action{ReplaceBroker, longestDown}, fmt.Sprintf("replace broker %d", longestDown)
-	case o.config.LeadersBack && s.NonPreferredLeaderCount > 0 && now >= o.nextLeaderElectionAt && (s.UnderReplicatedPartitions == 0 || unavailable > 0):
+	case o.config.LeadersBack && s.NonPreferredLeaderCount > 0 && now >= o.nextLeaderElectionAt &&
+		(s.UnderReplicatedPartitions == 0 || unavailable > 0):
 		o.nextLeaderElectionAt = now + leaderElectionRetryInterval
 		return Action{Kind: ElectLeaders}, "move leaders back"
 	case len(o.rollingRestarts) > 0:
@@ -230,7 +237,8 @@ func waitForBrokerMessage(broker int) string { return fmt.Sprintf("wait for brok
 // has been unavailable longest, or 0 if there is none.
 func (o *Operator) countUnavailableBrokers(now time.Duration, s *ClusterState) (count, longestDown int) {
 	for i, b := range s.BrokerStates {
-		if b == Serving || b == Removed || (o.restartPhase == phaseBrokerDown && o.rollingRestarts[0].BrokerIDs[o.restartingBrokerIndex] == i+1) {
+		if b == Serving || b == Removed ||
+			(o.restartPhase == phaseBrokerDown && o.rollingRestarts[0].BrokerIDs[o.restartingBrokerIndex] == i+1) {
 			o.lastServingAtByBroker[i] = now
 			continue
 		}
@@ -270,7 +278,8 @@ func (o *Operator) continueRestart(now time.Duration, s *ClusterState) (Action, 
 // stopNextBroker stops the next broker of the rolling restart as soon as that is allowed.
 func (o *Operator) stopNextBroker(now time.Duration, s *ClusterState, unavailableBroker int) (Action, string) {
 	r := &o.rollingRestarts[0]
-	for o.restartingBrokerIndex < len(r.BrokerIDs) && s.BrokerStates[r.BrokerIDs[o.restartingBrokerIndex]-1] == Removed {
+	for o.restartingBrokerIndex < len(r.BrokerIDs) &&
+		s.BrokerStates[r.BrokerIDs[o.restartingBrokerIndex]-1] == Removed {
 		o.restartingBrokerIndex++
 	}
 	allRestarted := o.restartingBrokerIndex == len(r.BrokerIDs)
@@ -307,7 +316,12 @@ func (s *ClusterState) describeProblems() string {
 	for _, x := range []struct {
 		n               int
 		noun, condition string
-	}{{unavailable, "broker", "gone"}, {s.OfflinePartitions, "partition", "offline"}, {s.UnderReplicatedPartitions, "partition", "under-replicated"}, {s.NonPreferredLeaderCount, "leader", "displaced"}} {
+	}{
+		{unavailable, "broker", "gone"},
+		{s.OfflinePartitions, "partition", "offline"},
+		{s.UnderReplicatedPartitions, "partition", "under-replicated"},
+		{s.NonPreferredLeaderCount, "leader", "displaced"},
+	} {
 		if x.n > 1 {
 			x.noun += "s"
 		}

@@ -14,7 +14,11 @@ import (
 // actions, and the last entry of its log.
 // A started broker is serving after 10 s and in sync after another 20 s. The brokers
 // listed in downBrokers are down from the start and do not recover by themselves.
-func runOperator(config Config, withRollingRestart, hasOfflinePartition bool, downBrokers ...int) (steps []string, last Entry) {
+func runOperator(
+	config Config,
+	withRollingRestart, hasOfflinePartition bool,
+	downBrokers ...int,
+) (steps []string, last Entry) {
 	const never = time.Duration(math.MaxInt64 / 2)
 	o := New(config, 3)
 	servingFrom := []time.Duration{-time.Hour, -time.Hour, -time.Hour}
@@ -71,13 +75,24 @@ func TestOperatorRestartAndReplacementSequences(t *testing.T) {
 		want                                    []string
 		wantLastStep                            StepKind
 	}{
-		"in sync":                 {waitForSync, true, false, nil, []string{"0s stop 1", "31s stop 2", "1m2s stop 3", "1m33s done"}, Idle},
-		"after a pause":           {fixedPause, true, false, nil, []string{"0s stop 1", "16s stop 2", "32s stop 3", "1m3s done"}, Idle},
-		"waits for who is gone":   {waitForSync, true, false, []int{3}, nil, OtherStep},
-		"a pause does not":        {fixedPause, true, false, []int{3}, []string{"0s stop 1", "16s stop 2"}, OtherStep},
-		"replaces, then restarts": {withReplacement, true, false, []int{3}, []string{"15s replace 3", "45s stop 1", "1m16s stop 2", "1m47s stop 3"}, OtherStep},
-		"too much is broken":      {withReplacement, false, false, []int{1, 2}, nil, OtherStep},
-		"the last copy":           {withReplacement, false, true, []int{2}, nil, OtherStep},
+		"in sync": {
+			waitForSync, true, false, nil, []string{"0s stop 1", "31s stop 2", "1m2s stop 3", "1m33s done"}, Idle,
+		},
+		"after a pause": {
+			fixedPause, true, false, nil, []string{"0s stop 1", "16s stop 2", "32s stop 3", "1m3s done"}, Idle,
+		},
+		"waits for who is gone": {waitForSync, true, false, []int{3}, nil, OtherStep},
+		"a pause does not":      {fixedPause, true, false, []int{3}, []string{"0s stop 1", "16s stop 2"}, OtherStep},
+		"replaces, then restarts": {
+			withReplacement,
+			true,
+			false,
+			[]int{3},
+			[]string{"15s replace 3", "45s stop 1", "1m16s stop 2", "1m47s stop 3"},
+			OtherStep,
+		},
+		"too much is broken": {withReplacement, false, false, []int{1, 2}, nil, OtherStep},
+		"the last copy":      {withReplacement, false, true, []int{2}, nil, OtherStep},
 	} {
 		got, last := runOperator(c.config, c.withRollingRestart, c.hasOfflinePartition, c.downBrokers...)
 		if !slices.Equal(got, c.want) || last.Facts.Step != c.wantLastStep {

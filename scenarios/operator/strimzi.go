@@ -10,10 +10,13 @@ import (
 // These constants are Strimzi's defaults for rolling restarts, from KafkaReconciler (new
 // BackOff(250, 2, 10)) and ClusterOperatorConfig.
 const (
-	initialRestartBackoff = 250 * time.Millisecond // delay before the first retry of a pod restart; doubles after each failed attempt
-	maxRestartAttempts    = 10                     // restart attempts per pod in one reconciliation
-	readinessTimeout      = 5 * time.Minute        // how long Strimzi waits for a pod to become ready (STRIMZI_OPERATION_TIMEOUT_MS)
-	reconcileInterval     = 2 * time.Minute        // time between periodic reconciliations (STRIMZI_FULL_RECONCILIATION_INTERVAL_MS)
+	// delay before the first retry of a pod restart; doubles after each failed attempt
+	initialRestartBackoff = 250 * time.Millisecond
+	maxRestartAttempts    = 10 // restart attempts per pod in one reconciliation
+	// how long Strimzi waits for a pod to become ready (STRIMZI_OPERATION_TIMEOUT_MS)
+	readinessTimeout = 5 * time.Minute
+	// time between periodic reconciliations (STRIMZI_FULL_RECONCILIATION_INTERVAL_MS)
+	reconcileInterval = 2 * time.Minute
 )
 
 // PartitionBlocksRestart reports whether a partition keeps Strimzi from restarting a broker that has one of
@@ -21,7 +24,8 @@ const (
 // assignment and of the ISR.
 func PartitionBlocksRestart(replicas, isr, minISR int, brokerInISR bool) bool {
 	if replicas <= minISR {
-		return false // Allow the restart, because waiting cannot help: any restart drops this ISR below min.insync.replicas.
+		// Allow the restart, because waiting cannot help: any restart drops this ISR below min.insync.replicas.
+		return false
 	}
 	return isr < minISR || (isr == minISR && brokerInISR)
 }
@@ -37,8 +41,9 @@ type queuedPod struct {
 // A kafkaRoller chooses the next broker to restart as Strimzi's KafkaRoller does. It works on one pod at
 // a time, and moves a pod that it cannot restart to the back of the queue.
 type kafkaRoller struct {
-	podQueue              []queuedPod   // pods in the order of their next attempt
-	deferredBrokerPods    []queuedPod   // broker-only pods, which are queued only after all controller pods have been processed
+	podQueue []queuedPod // pods in the order of their next attempt
+	// broker-only pods, which are queued only after all controller pods have been processed
+	deferredBrokerPods    []queuedPod
 	isReconciling         bool          // a reconciliation is in progress
 	reconciliationStartAt time.Duration // start of the current reconciliation, or of the next one
 	isAwaitingReadiness   bool          // whether the roller is waiting for the first pod in podQueue to become ready
@@ -67,7 +72,11 @@ func (r *kafkaRoller) startReconciliation(now time.Duration, s *ClusterState, br
 
 // nextBrokerToStop returns the broker to stop now, or 0 and the reason for waiting. brokers lists all
 // brokers of the rolling restart, and pending lists those that have not been restarted yet.
-func (r *kafkaRoller) nextBrokerToStop(now time.Duration, s *ClusterState, brokers, pending []int) (broker int, reason string) {
+func (r *kafkaRoller) nextBrokerToStop(
+	now time.Duration,
+	s *ClusterState,
+	brokers, pending []int,
+) (broker int, reason string) {
 	if len(r.podQueue)+len(r.deferredBrokerPods) == 0 {
 		r.startReconciliationIfDue(now, s, brokers)
 	}

@@ -13,10 +13,12 @@ import (
 func TestAfterAckProducerNeedsAcksAndBatchModel(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	source := scenarioWithCluster("{brokers: 3}") + "producers: [{name: p, topic: t, record_size: 1 KiB, arrivals: after_ack}]\n"
+	source := scenarioWithCluster("{brokers: 3}") +
+		"producers: [{name: p, topic: t, record_size: 1 KiB, arrivals: after_ack}]\n"
 	s := mustParse(t, source)
 	yearlyUnsupported := s.UnsupportedBy(scenario.YearlyModel)
-	if len(s.UnsupportedBy(scenario.BatchModel)) > 0 || len(yearlyUnsupported) != 1 || !strings.Contains(yearlyUnsupported[0].Message, "after_ack") {
+	if len(s.UnsupportedBy(scenario.BatchModel)) > 0 || len(yearlyUnsupported) != 1 ||
+		!strings.Contains(yearlyUnsupported[0].Message, "after_ack") {
 		t.Errorf("unsupported: %+v", s.Unsupported)
 	}
 	for _, set := range []string{

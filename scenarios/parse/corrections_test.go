@@ -34,12 +34,14 @@ func parseEdited(t *testing.T, edits []string, set ...string) (*scenario.Spec, [
 		"session.properties": "session.timeout.ms=10000\n",
 	}
 	source := strings.NewReplacer(edits...).Replace(editableScenario)
-	return Scenario("s.yaml", []byte(source), Options{Overrides: mustParseOverrides(t, set...), ReadFile: func(name string) ([]byte, error) {
-		if text, ok := files[name]; ok {
-			return []byte(text), nil
-		}
-		return nil, errors.New("no such file")
-	}})
+	return Scenario("s.yaml", []byte(source), Options{
+		Overrides: mustParseOverrides(t, set...), ReadFile: func(name string) ([]byte, error) {
+			if text, ok := files[name]; ok {
+				return []byte(text), nil
+			}
+			return nil, errors.New("no such file")
+		},
+	})
 }
 
 func mustParseEdited(t *testing.T, edits []string, set ...string) *scenario.Spec {
@@ -147,8 +149,11 @@ func TestCommasBetweenPlainNumbersSeparateListItems(t *testing.T) {
 func TestLibrdkafkaAdjustsDefaultsInsteadOfRejectingThem(t *testing.T) {
 	t.Parallel()
 	for _, config := range []string{
-		"message.max.bytes: 100000000", "fetch.max.bytes: 500000, message.max.bytes: 500000", "fetch.max.bytes: 200000000",
-		"queued.max.messages.kbytes: 100", "fetch.max.bytes: 1000000, receive.message.max.bytes: 1000512",
+		"message.max.bytes: 100000000",
+		"fetch.max.bytes: 500000, message.max.bytes: 500000",
+		"fetch.max.bytes: 200000000",
+		"queued.max.messages.kbytes: 100",
+		"fetch.max.bytes: 1000000, receive.message.max.bytes: 1000512",
 	} {
 		mustParseEdited(t, inGroup("client: librdkafka, config: {"+config+"}"))
 	}
@@ -205,10 +210,25 @@ func TestOverriddenProtocolIgnoresTheSettingsThatItRejects(t *testing.T) {
 	}{
 		{"config: {session.timeout.ms: 10000}", "protocol=consumer", importCaveat, scenario.ConsumerProtocol},
 		{"config: {file: session.properties}", "protocol=consumer", importCaveat, scenario.ConsumerProtocol},
-		{"config: {group.protocol: classic, heartbeat.interval.ms: 1000}", "protocol=consumer", importCaveat, scenario.ConsumerProtocol},
-		{"protocol: eager, config: {session.timeout.ms: 10000}", "config.group.protocol=consumer", importCaveat, scenario.ConsumerProtocol},
+		{
+			"config: {group.protocol: classic, heartbeat.interval.ms: 1000}",
+			"protocol=consumer",
+			importCaveat,
+			scenario.ConsumerProtocol,
+		},
+		{
+			"protocol: eager, config: {session.timeout.ms: 10000}",
+			"config.group.protocol=consumer",
+			importCaveat,
+			scenario.ConsumerProtocol,
+		},
 		{"config: {partition.assignment.strategy: range}", "protocol=cooperative", importCaveat, scenario.Cooperative},
-		{"config: {group.protocol: consumer, group.remote.assignor: range}", "protocol=eager", importCaveat, scenario.Eager},
+		{
+			"config: {group.protocol: consumer, group.remote.assignor: range}",
+			"protocol=eager",
+			importCaveat,
+			scenario.Eager,
+		},
 	} {
 		spec := mustParseEdited(t, inGroup(c.keys), "consumers.g."+c.set)
 		if spec.Groups[0].Protocol != c.want {
@@ -227,12 +247,16 @@ func TestTimeOfDayCountsFromTheStartOfTheTrace(t *testing.T) {
 	const text = `{name: q, topic: t, record_size: 1 KiB, rate: {shape: steps, steps: [{at: %0, rate: 1/s}, {at: %1, rate: 2/s}], bursts: [{at: %1, factor: 2, hold: 1 s}]}}, `
 	parse := func(start, later string) *scenario.Spec {
 		producer := strings.NewReplacer("%0", start, "%1", later).Replace(text)
-		return mustParseEdited(t, withTrace(append(withFault("at: "+later+", kind: broker_stop, target: broker 1"), "producers: [", "producers: ["+producer)...))
+		return mustParseEdited(
+			t, withTrace(append(withFault("at: "+later+", kind: broker_stop, target: broker 1"), "producers: [",
+				"producers: ["+producer)...),
+		)
 	}
 	want := parse("0 s", "65 min")
 	for _, later := range []string{`"14:05"`, "14:05", "14:05:00", "2:05 pm", "2026-12-28 14:05"} {
 		if got := parse("13:00", later); got.Faults[0].At != 65*time.Minute || got.SHA256 != want.SHA256 {
-			t.Errorf("%s: the fault is at %v and the rate is %+v, want 1h5m and %+v", later, got.Faults[0].At, got.Producers[0].Rate, want.Producers[0].Rate)
+			t.Errorf("%s: the fault is at %v and the rate is %+v, want 1h5m and %+v",
+				later, got.Faults[0].At, got.Producers[0].Rate, want.Producers[0].Rate)
 		}
 	}
 }
@@ -241,14 +265,21 @@ func TestScheduleStepsAreTimesOfDay(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	schedule := func(morning, evening string) []string {
-		return inGroup("autoscaler: {kind: schedule, steps: [{at: " + morning + ", members: 3}, {at: " + evening + ", members: 1}]}")
+		return inGroup("autoscaler: {kind: schedule, steps: [{at: " + morning + ", members: 3}, {at: " + evening +
+			", members: 1}]}")
 	}
 	for _, c := range []struct {
 		edits []string
 		want  []autoscale.ScheduleStep
 	}{
-		{schedule("06:00", "22:00"), []autoscale.ScheduleStep{{At: 6 * time.Hour, Members: 3}, {At: 22 * time.Hour, Members: 1}}},
-		{withTrace(schedule("06:00", "22:00")...), []autoscale.ScheduleStep{{At: 9 * time.Hour, Members: 1}, {At: 17 * time.Hour, Members: 3}}},
+		{
+			schedule("06:00", "22:00"),
+			[]autoscale.ScheduleStep{{At: 6 * time.Hour, Members: 3}, {At: 22 * time.Hour, Members: 1}},
+		},
+		{
+			withTrace(schedule("06:00", "22:00")...),
+			[]autoscale.ScheduleStep{{At: 9 * time.Hour, Members: 1}, {At: 17 * time.Hour, Members: 3}},
+		},
 	} {
 		if got := mustParseEdited(t, c.edits).Groups[0].Autoscaler.Steps; !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%q: got %v, want %v", c.edits, got, c.want)

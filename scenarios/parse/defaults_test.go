@@ -43,24 +43,36 @@ func TestExplicitDefaultsDoNotChangeSpec(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	checked := 0
-	for name, text := range map[string]string{"plentiful": allSectionsScenario, "two clusters": twoClustersScenario(t)} {
+	for name, text := range map[string]string{
+		"plentiful": allSectionsScenario, "two clusters": twoClustersScenario(t),
+	} {
 		before := hashAndMessages(mustParse(t, text))
 		defaults := documentedDefaults(text)
-		for _, scope := range []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
-			path := map[kafkaconfig.SettingScope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[scope]
+		for _, scope := range []kafkaconfig.SettingScope{
+			kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope,
+		} {
+			path := map[kafkaconfig.SettingScope]string{
+				kafkaconfig.BrokerScope:   "cluster",
+				kafkaconfig.TopicScope:    "topics.events",
+				kafkaconfig.ProducerScope: "producers.web",
+				kafkaconfig.ConsumerScope: "consumers.plain",
+			}[scope]
 			for _, rule := range scope.NamesAndRules().Rules() {
 				if rule.Default != "" { // Some rules, such as synonyms, have no default of their own.
 					defaults[path+".config."+rule.Name] = rule.Default
 				}
 			}
 		}
-		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // Add this synonym's default by hand, because its rule has none.
+		// Add this synonym's default by hand, because its rule has none.
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000"
 		// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
 		// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
 		delete(defaults, "producers.web.config.reconnect.backoff.ms")
 		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
 		for path, value := range defaults {
-			spec, problems := Scenario("test.yaml", []byte(text), Options{Overrides: []scenario.Override{{Path: path, Value: value}}})
+			spec, problems := Scenario("test.yaml", []byte(text), Options{
+				Overrides: []scenario.Override{{Path: path, Value: value}},
+			})
 			if len(problems) > 0 { // Skip a default that conflicts with other keys or is prose rather than a value.
 				continue
 			}
@@ -109,7 +121,8 @@ func documentedDefaults(text string) map[string]string {
 		if kind := n.Use("kind"); kind != nil {
 			kindInfo, _ := autoscale.FindKind(kind.Text)
 			for _, k := range kindInfo.ConfigKeys {
-				if n.Use(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
+				// Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
+				if n.Use(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() {
 					all[path+k.Name] = k.Default
 				}
 			}

@@ -34,7 +34,8 @@ func Reference(path string) (string, error) {
 				return "", fmt.Errorf("%s has no nested keys", strings.TrimSuffix(walked, "."))
 			}
 			hint := settingPathHint(settingAtEndOf(path), func(section string) string { return section })
-			return "", fmt.Errorf("unknown key %s%s; %s", walked, key, cmp.Or(hint, didYouMean(key, known, "known keys")))
+			return "", fmt.Errorf("unknown key %s%s; %s",
+				walked, key, cmp.Or(hint, didYouMean(key, known, "known keys")))
 		}
 		current = next
 		doc = next.Description
@@ -97,7 +98,8 @@ func (s *jsonSchema) writeKeyTables(out *strings.Builder, path string) {
 			if slices.Contains(f.Required, name) {
 				requiredMark = " **(required)**"
 			}
-			fmt.Fprintf(out, "| `%s` | %s | %s%s |\n", name, p.describeType(), strings.ReplaceAll(p.Description, "|", `\|`), requiredMark)
+			fmt.Fprintf(out, "| `%s` | %s | %s%s |\n",
+				name, p.describeType(), strings.ReplaceAll(p.Description, "|", `\|`), requiredMark)
 		}
 		for _, name := range names {
 			f.Properties[name].writeKeyTables(out, strings.TrimPrefix(path+"."+name, "."))
@@ -140,7 +142,12 @@ func (s *jsonSchema) describeType() string {
 		}
 		add(variant.describeType())
 	}
-	for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
+	for _, kind := range []quantity.Dimension{
+		quantity.DurationDimension(),
+		quantity.SizeDimension(),
+		quantity.EventRateDimension(),
+		quantity.ByteRateDimension(),
+	} {
 		if s.Pattern != "" && strings.Contains(s.Pattern, kind.SchemaRegexp) {
 			add(kind.DisplayName)
 		}
@@ -175,7 +182,12 @@ func referenceAppendix(path string) string {
 	}
 	if path == "" {
 		out.WriteString("\n### Units\n\n| Value | Units | Example |\n|---|---|---|\n")
-		for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
+		for _, kind := range []quantity.Dimension{
+			quantity.DurationDimension(),
+			quantity.SizeDimension(),
+			quantity.EventRateDimension(),
+			quantity.ByteRateDimension(),
+		} {
 			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.ExampleValue)
 		}
 	}
@@ -225,7 +237,8 @@ func writeFaultKindTable(out *strings.Builder) {
 		if rule.AllowsBetweenKey {
 			targets = append(targets, "or `between: [[…], […]]`")
 		}
-		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", traits.Name, traits.Description, strings.Join(targets, ", "), strings.Join(rule.RequiredKeys, ", "))
+		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n",
+			traits.Name, traits.Description, strings.Join(targets, ", "), strings.Join(rule.RequiredKeys, ", "))
 	}
 }
 
@@ -250,8 +263,14 @@ func writeHardwareTable(out *strings.Builder) {
 		first, _, _ = strings.Cut(strings.TrimPrefix(first, "# "), ". ")
 		fmt.Fprintf(out, "| `%s` | %s |\n", name, first)
 	}
-	fmt.Fprintf(out, "\nYou can also use any instance type that `kafkasim plan` offers. It has its local disks, or a 1 TiB volume (gp3 on AWS) with baseline throughput: `%s`.\n",
-		strings.Join(scenario.HardwareNames()[len(hardware.ProfileNames()):], "`, `"))
-	fmt.Fprintf(out, "\nA map overrides values of a profile, as in `{profile: m7g.xlarge, disk: 2 TB, disk_write: 500 MB/s, disk_read: 500 MB/s}`. Its keys are `%s`.\n",
-		strings.Join(scenario.HardwareKeys(), "`, `"))
+	fmt.Fprintf(
+		out, "\nYou can also use any instance type that `kafkasim plan` offers. It has its local disks, "+
+			"or a 1 TiB volume (gp3 on AWS) with baseline throughput: `%s`.\n",
+		strings.Join(scenario.HardwareNames()[len(hardware.ProfileNames()):], "`, `"),
+	)
+	fmt.Fprintf(
+		out, "\nA map overrides values of a profile, as in `{profile: m7g.xlarge, disk: 2 TB, disk_write: 500 MB/s, "+
+			"disk_read: 500 MB/s}`. Its keys are `%s`.\n",
+		strings.Join(scenario.HardwareKeys(), "`, `"),
+	)
 }

@@ -15,7 +15,8 @@ func TestReferenceDocIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := "# Scenario reference\n\nThis page lists every scenario key, fault kind, metric and Kafka setting.\n" +
-		"`kafkasim schema PATH` prints one part of it, such as `kafkasim schema faults.kind`.\nFor examples, see [scenarios.md](scenarios.md).\n" +
+		"`kafkasim schema PATH` prints one part of it, such as `kafkasim schema faults.kind`.\nFor examples, " +
+		"see [scenarios.md](scenarios.md).\n" +
 		"Autoscaler keys can also be written in camelCase, as in KEDA and Kubernetes.\n\n" +
 		"<!-- Generated from the parser's tables: GOLDEN=update go test ./scenarios/parse -run Reference -->\n\n" + text
 	golden.File(t, "../../docs/reference.md", want)
@@ -63,11 +64,13 @@ func TestReferenceDescribesOneSetting(t *testing.T) {
 		"topics.config.min.insync.replicas":      "| `min.insync.replicas` |",
 		"cluster.config.log.retention.hours":     "the defaults for all topics",
 	} {
-		if text, err := Reference(path); err != nil || !strings.Contains(text, want) || strings.Contains(text, "| `linger.ms` |") {
+		if text, err := Reference(path); err != nil || !strings.Contains(text, want) ||
+			strings.Contains(text, "| `linger.ms` |") {
 			t.Errorf("%s: got %v, want %q and no other setting in\n%s", path, err, want, text)
 		}
 	}
-	if _, err := Reference("producers.config.lingr.ms"); err == nil || !strings.Contains(err.Error(), "did you mean linger.ms?") {
+	if _, err := Reference("producers.config.lingr.ms"); err == nil ||
+		!strings.Contains(err.Error(), "did you mean linger.ms?") {
 		t.Errorf("a misspelled setting gives %v", err)
 	}
 }

@@ -11,24 +11,26 @@ const AliasDescriptionPrefix = "another name for "
 
 // A jsonSchema is the subset of JSON Schema that is needed to describe scenario files.
 type jsonSchema struct {
-	Dialect              string                 `json:"$schema,omitempty"`
-	ID                   string                 `json:"$id,omitempty"`
-	Title                string                 `json:"title,omitempty"`
-	Description          string                 `json:"description,omitempty"`
-	Type                 string                 `json:"-"`
-	Types                []string               `json:"-"`
-	EncodedType          any                    `json:"type,omitempty"` // the value of "type": MarshalJSON copies Type or Types here
-	Enum                 []string               `json:"enum,omitempty"`
-	Pattern              string                 `json:"pattern,omitempty"`
-	MinLength            int                    `json:"minLength,omitempty"`
-	Minimum              *float64               `json:"minimum,omitempty"`
-	Maximum              *float64               `json:"maximum,omitempty"`
-	Items                *jsonSchema            `json:"items,omitempty"`
-	Properties           map[string]*jsonSchema `json:"properties,omitempty"`
-	Required             []string               `json:"required,omitempty"`
-	MinProperties        int                    `json:"minProperties,omitempty"`
-	AdditionalProperties any                    `json:"additionalProperties,omitempty"` // a *jsonSchema for unlisted keys, or false to forbid them
-	OneOf                []*jsonSchema          `json:"anyOf,omitempty"`
+	Dialect     string   `json:"$schema,omitempty"`
+	ID          string   `json:"$id,omitempty"`
+	Title       string   `json:"title,omitempty"`
+	Description string   `json:"description,omitempty"`
+	Type        string   `json:"-"`
+	Types       []string `json:"-"`
+	// the value of "type": MarshalJSON copies Type or Types here
+	EncodedType   any                    `json:"type,omitempty"`
+	Enum          []string               `json:"enum,omitempty"`
+	Pattern       string                 `json:"pattern,omitempty"`
+	MinLength     int                    `json:"minLength,omitempty"`
+	Minimum       *float64               `json:"minimum,omitempty"`
+	Maximum       *float64               `json:"maximum,omitempty"`
+	Items         *jsonSchema            `json:"items,omitempty"`
+	Properties    map[string]*jsonSchema `json:"properties,omitempty"`
+	Required      []string               `json:"required,omitempty"`
+	MinProperties int                    `json:"minProperties,omitempty"`
+	// a *jsonSchema for unlisted keys, or false to forbid them
+	AdditionalProperties any           `json:"additionalProperties,omitempty"`
+	OneOf                []*jsonSchema `json:"anyOf,omitempty"`
 
 	// These fields are not part of JSON Schema. They serve error messages and the reference.
 	example       string   // a valid value, for keys whose description has none
@@ -51,7 +53,9 @@ func (s *jsonSchema) MarshalJSON() ([]byte, error) {
 
 // toJSONSchema returns the JSON Schema of a YAML map that has the keys listed in s.
 func (s mapSchema) toJSONSchema() *jsonSchema {
-	out := &jsonSchema{Type: "object", Properties: make(map[string]*jsonSchema, len(s.fields)), AdditionalProperties: false}
+	out := &jsonSchema{
+		Type: "object", Properties: make(map[string]*jsonSchema, len(s.fields)), AdditionalProperties: false,
+	}
 	for _, f := range s.fields {
 		property := f.decoder.schema()
 		property.Description = f.description

@@ -79,8 +79,11 @@ func TestShippedScenariosAreValid(t *testing.T) {
 	t.Parallel()
 	validate := newSchemaValidator(t)
 	shipped := shippedScenarios(t)
-	shipped = append(shipped, shippedScenario{Name: "starter", Source: readShippedFile(t, "starter.yaml")}, shippedScenario{Name: "example", Source: []byte(exampleScenario(t))},
-		shippedScenario{Name: "in few lines", Source: []byte(repeatedEntriesScenario(t))}, shippedScenario{Name: "two clusters", Source: []byte(twoClustersScenario(t))})
+	shipped = append(shipped, shippedScenario{Name: "starter", Source: readShippedFile(t, "starter.yaml")},
+		shippedScenario{Name: "example", Source: []byte(exampleScenario(t))},
+		shippedScenario{Name: "in few lines", Source: []byte(repeatedEntriesScenario(t))}, shippedScenario{
+			Name: "two clusters", Source: []byte(twoClustersScenario(t)),
+		})
 	for _, e := range shipped {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
@@ -147,7 +150,9 @@ func shippedScenarios(tb testing.TB) []shippedScenario {
 		folder := filepath.Base(filepath.Dir(file))
 		base := filepath.Base(file)
 		if folder != "hardware" {
-			all = append(all, shippedScenario{strings.TrimSuffix(base, ".yaml"), folder, readShippedFile(tb, filepath.Join(folder, base))})
+			all = append(all, shippedScenario{
+				strings.TrimSuffix(base, ".yaml"), folder, readShippedFile(tb, filepath.Join(folder, base)),
+			})
 		}
 	}
 	return all

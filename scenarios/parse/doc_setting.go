@@ -16,7 +16,8 @@ func describeSetting(tables, name string) (string, error) {
 	isListed := func(text string) bool {
 		isFound := false
 		for _, match := range regex.Cached("(?:^|[|,:] )`([^`=]+)").FindAllStringSubmatch(text, -1) {
-			isMatch, _ := path.Match(match[1], name) // A name such as ssl.* is a pattern. An invalid one matches nothing.
+			// A name such as ssl.* is a pattern. An invalid one matches nothing.
+			isMatch, _ := path.Match(match[1], name)
 			known = append(known, match[1])
 			isFound = isFound || isMatch
 		}

@@ -57,7 +57,10 @@ spec:
       bootstrap.servers: kafka:9092
 `,
 	}
-	s, problems := parseWithFiles(source, files, scenario.Override{Path: "consumers.billing.config.max.poll.records", Value: "9"}, scenario.Override{Path: "topics.copies-2.config.segment.ms", Value: "5000"})
+	s, problems := parseWithFiles(source, files,
+		scenario.Override{Path: "consumers.billing.config.max.poll.records", Value: "9"}, scenario.Override{
+			Path: "topics.copies-2.config.segment.ms", Value: "5000",
+		})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -66,23 +69,51 @@ spec:
 		want scenario.EffectiveSetting
 	}{
 		{"cluster", scenario.EffectiveSetting{Name: "num.io.threads", Value: "4", SourceLocation: "test.yaml:3"}},
-		{"cluster", scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", SourceLocation: "kafka.yaml:8"}},
+		{
+			"cluster",
+			scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", SourceLocation: "kafka.yaml:8"},
+		},
 		{"cluster", scenario.EffectiveSetting{Name: "num.network.threads", Value: "3", DefaultSource: "Kafka"}},
-		{"topics.orders", scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", SourceLocation: "kafka.yaml:8"}},
+		{
+			"topics.orders",
+			scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", SourceLocation: "kafka.yaml:8"},
+		},
 		{"topics.copies-1", scenario.EffectiveSetting{Name: "segment.ms", Value: "604800000", DefaultSource: "Kafka"}},
 		{"topics.copies-2", scenario.EffectiveSetting{Name: "segment.ms", Value: "5000", SourceLocation: "--set"}},
 		{"producers.shop", scenario.EffectiveSetting{Name: "acks", Value: "1", SourceLocation: "application.yml:4"}},
 		{"producers.shop", scenario.EffectiveSetting{Name: "linger.ms", Value: "7", SourceLocation: "test.yaml:6"}},
-		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}}, // Setting acks=1 turns idempotence off.
-		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", SourceLocation: "application.yml:7", Status: kafkaconfig.NoEffectOnResults}},
+		// Setting acks=1 turns idempotence off.
+		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}},
+		{
+			"producers.shop",
+			scenario.EffectiveSetting{
+				Name:           "bootstrap.servers",
+				Value:          "kafka:9092",
+				SourceLocation: "application.yml:7",
+				Status:         kafkaconfig.NoEffectOnResults,
+			},
+		},
 		{"producers.till", scenario.EffectiveSetting{Name: "linger.ms", Value: "10", DefaultSource: "franz-go"}},
-		{"producers.till", scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultSource: "franz-go"}},
-		{"producers.till", scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", SourceLocation: "test.yaml:7"}},
-		{"producers.till", scenario.EffectiveSetting{}}, // Expect no entry for buffer.memory, which franz-go does not have.
+		{
+			"producers.till",
+			scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultSource: "franz-go"},
+		},
+		{
+			"producers.till",
+			scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", SourceLocation: "test.yaml:7"},
+		},
+		// Expect no entry for buffer.memory, which franz-go does not have.
+		{"producers.till", scenario.EffectiveSetting{}},
 		{"producers.sums", scenario.EffectiveSetting{Name: "linger.ms", Value: "100", DefaultSource: "Kafka Streams"}},
 		{"consumers.billing", scenario.EffectiveSetting{Name: "max.poll.records", Value: "9", SourceLocation: "--set"}},
-		{"consumers.billing", scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultSource: "Spring Boot"}},
-		{"consumers.sums", scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultSource: "Kafka Streams"}},
+		{
+			"consumers.billing",
+			scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultSource: "Spring Boot"},
+		},
+		{
+			"consumers.sums",
+			scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultSource: "Kafka Streams"},
+		},
 	} {
 		name := c.want.Name
 		if name == "" {
@@ -119,8 +150,11 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 			if strings.Contains(e.Name, "_") {
 				path = fmt.Sprintf("%s.client_options.%s", owner.ComponentPaths[0], e.Name)
 			}
-			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value})})
-			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // Also skip reconnect.backoff.ms, because setting it changes reconnect.backoff.max.ms.
+			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{
+				Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value}),
+			})
+			// Also skip reconnect.backoff.ms, because setting it changes reconnect.backoff.max.ms.
+			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" {
 				continue
 			}
 			checked++

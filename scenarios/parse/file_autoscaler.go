@@ -18,14 +18,18 @@ type rawAutoscaler struct {
 	evaluationInterval, metricDelay, startupTime yamlValue[time.Duration]
 	metric                                       yamlValue[string]
 	kindInfo                                     autoscale.Kind
-	params                                       []yamlValue[autoscalerParam] // parameter values, in the order of kindInfo.ConfigKeys
-	manifestPath                                 yamlValue[string]            // manifest file that supplies the keys that the scenario omits
-	importWarnings                               []positionedMessage          // warnings about manifest keys that are not modelled
-	lagTopic                                     string                       // topic whose lag the manifest uses; "" for all topics of the group
-	behavior                                     yamlValue[rawHPABehavior]
-	scheduleSteps                                yamlValue[[]yamlValue[rawScheduleStep]]
-	extraMetrics                                 yamlValue[[]yamlValue[rawExtraMetric]]
-	yamlNode                                     *node
+	// parameter values, in the order of kindInfo.ConfigKeys
+	params []yamlValue[autoscalerParam]
+	// manifest file that supplies the keys that the scenario omits
+	manifestPath yamlValue[string]
+	// warnings about manifest keys that are not modelled
+	importWarnings []positionedMessage
+	// topic whose lag the manifest uses; "" for all topics of the group
+	lagTopic      string
+	behavior      yamlValue[rawHPABehavior]
+	scheduleSteps yamlValue[[]yamlValue[rawScheduleStep]]
+	extraMetrics  yamlValue[[]yamlValue[rawExtraMetric]]
+	yamlNode      *node
 }
 
 // implementedAutoscalerKinds returns the kinds that the schema, the reference and error messages list.
@@ -47,22 +51,63 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 	for _, name := range autoscalerKindNames() {
 		kinds = append(kinds, enumChoice[string]{name, name})
 	}
-	if name := f.kindInfo.Name; name != "" && !f.kindInfo.IsImplemented() { // Older files with such a kind must still parse.
+	// Older files with such a kind must still parse.
+	if name := f.kindInfo.Name; name != "" && !f.kindInfo.IsImplemented() {
 		kinds = append(kinds, enumChoice[string]{name, name})
 	}
 	return []mapField{
 		{
-			"from", "a file with a KEDA ScaledObject, a HorizontalPodAutoscaler or an AWS target tracking policy; keys next to from override the file", false,
+			"from",
+			"a file with a KEDA ScaledObject, a HorizontalPodAutoscaler or an AWS target tracking policy; " +
+				"keys next to from override the file",
+			false,
 			stringDecoder(&f.manifestPath),
 		},
-		{"kind", "the type of autoscaler, one of " + strings.Join(autoscalerKindNames(), ", "), !f.manifestPath.isSet(), enumDecoder(&f.kind, kinds...)},
-		{"min", "minimum number of consumers, or of pods if the group sets concurrency (default: 1, or 0 for keda)", false, intDecoder(&f.minMembers, 0, maxClients)},
-		{"max", "maximum number of consumers, or of pods if the group sets concurrency (default for keda: 100)", false, intDecoder(&f.maxMembers, 1, maxClients)},
-		{"interval", "time between two evaluations (default: 15 s)", false, durationDecoder(&f.evaluationInterval, time.Millisecond)},
-		{"metric", "the metric to scale on: lag (per consumer, or of the group for keda and hpa), total_lag (of the group), max_lag or " +
-			"average_lag (per partition), lag_time, or records_per_second or cpu (per consumer); keda defaults to lag", false, autoscalerMetricDecoder(&f.metric)},
-		{"metric_delay", "age of the metric when the autoscaler reads it (default: 0 s)", false, durationDecoder(&f.metricDelay, 0)},
-		{"startup", "time until a new consumer joins the group (default: 0 s)", false, durationDecoder(&f.startupTime, 0)},
+		{
+			"kind",
+			"the type of autoscaler, one of " + strings.Join(autoscalerKindNames(), ", "),
+			!f.manifestPath.isSet(),
+			enumDecoder(&f.kind, kinds...),
+		},
+		{
+			"min",
+			"minimum number of consumers, or of pods if the group sets concurrency (default: 1, or 0 for keda)",
+			false,
+			intDecoder(&f.minMembers, 0, maxClients),
+		},
+		{
+			"max",
+			"maximum number of consumers, or of pods if the group sets concurrency (default for keda: 100)",
+			false,
+			intDecoder(&f.maxMembers, 1, maxClients),
+		},
+		{
+			"interval",
+			"time between two evaluations (default: 15 s)",
+			false,
+			durationDecoder(&f.evaluationInterval, time.Millisecond),
+		},
+		{
+			"metric",
+			"the metric to scale on: lag (per consumer, or of the group for keda and hpa), " +
+				"total_lag (of the group), max_lag or " +
+				"average_lag (per partition), lag_time, or records_per_second or cpu (per consumer); " +
+				"keda defaults to lag",
+			false,
+			autoscalerMetricDecoder(&f.metric),
+		},
+		{
+			"metric_delay",
+			"age of the metric when the autoscaler reads it (default: 0 s)",
+			false,
+			durationDecoder(&f.metricDelay, 0),
+		},
+		{
+			"startup",
+			"time until a new consumer joins the group (default: 0 s)",
+			false,
+			durationDecoder(&f.startupTime, 0),
+		},
 	}
 }
 
@@ -99,7 +144,9 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 		}
 	}
 	for i, p := range f.kindInfo.ConfigKeys {
-		s.fields = append(s.fields, mapField{p.Name, p.Description, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.yamlNode)})
+		s.fields = append(s.fields, mapField{
+			p.Name, p.Description, p.IsRequired(), autoscalerParamDecoder(&f.params[i], &p, f.yamlNode),
+		})
 	}
 	return s
 }
@@ -109,17 +156,27 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (fields []mapField) {
 	if hasBehavior {
 		fields = append(fields, mapField{
-			"behavior", "the scaling policies, as in a HorizontalPodAutoscaler; as in Kubernetes, an empty block behaves differently from a missing one", false,
+			"behavior",
+			"the scaling policies, as in a HorizontalPodAutoscaler; as in Kubernetes, " +
+				"an empty block behaves differently from a missing one",
+			false,
 			mapDecoder(&f.behavior, hpaBehaviorSchema),
 		}, mapField{
-			"also", "additional metrics, such as [{metric: cpu, target: 70 %}]; the metric that requires the most consumers wins", false,
-			listDecoder(&f.extraMetrics, maxListEntries, func(m *yamlValue[rawExtraMetric]) decoder { return mapDecoder(m, extraMetricSchema) }),
+			"also",
+			"additional metrics, such as [{metric: cpu, target: 70 %}]; " +
+				"the metric that requires the most consumers wins",
+			false,
+			listDecoder(&f.extraMetrics, maxListEntries, func(m *yamlValue[rawExtraMetric]) decoder {
+				return mapDecoder(m, extraMetricSchema)
+			}),
 		})
 	}
 	if hasSteps {
 		fields = append(fields, mapField{
 			"steps", "the group size by time of day, such as [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
-			listDecoder(&f.scheduleSteps, maxListEntries, func(m *yamlValue[rawScheduleStep]) decoder { return mapDecoder(m, scheduleStepSchema) }),
+			listDecoder(&f.scheduleSteps, maxListEntries, func(m *yamlValue[rawScheduleStep]) decoder {
+				return mapDecoder(m, scheduleStepSchema)
+			}),
 		})
 	}
 	return fields
@@ -139,7 +196,9 @@ func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.Config
 
 func autoscalerJSONSchema() *jsonSchema {
 	var f rawAutoscaler
-	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...)}.toJSONSchema()
+	s := mapSchema{
+		"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...),
+	}.toJSONSchema()
 	for _, kind := range implementedAutoscalerKinds() {
 		for _, p := range kind.ConfigKeys {
 			doc := kind.Name + ": " + p.Description
@@ -182,7 +241,13 @@ func extraMetricSchema(f *rawExtraMetric) mapSchema {
 	return mapSchema{"an additional metric", []mapField{
 		{"metric", "the metric to scale on", true, autoscalerMetricDecoder(&f.metric)},
 		{"target", "the target value, in the metric's unit", true, stringDecoder(&f.target)},
-		{"metric_type", "same meaning as the autoscaler's own metric_type", false, enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"}, enumChoice[string]{"value", "value"})},
+		{
+			"metric_type",
+			"same meaning as the autoscaler's own metric_type",
+			false,
+			enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"},
+				enumChoice[string]{"value", "value"}),
+		},
 	}}
 }
 
@@ -242,7 +307,9 @@ func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscal
 	if err == nil && (v < 0 || v > 1e15) {
 		err = errors.New("is out of range; write a number from 0 to 10^15")
 	}
-	if err == nil && v == 0 && (k.Type == autoscale.PositiveMetricUnitValue || k.Type == autoscale.PositiveIntValue || k.Type == autoscale.KubernetesQuantityValue) {
+	if err == nil &&
+		v == 0 && (k.Type == autoscale.PositiveMetricUnitValue || k.Type == autoscale.PositiveIntValue ||
+		k.Type == autoscale.KubernetesQuantityValue) {
 		err = errors.New("is not allowed; write a number above 0")
 	}
 	return autoscalerParam{number: v}, err
@@ -271,7 +338,12 @@ type rawScheduleStep struct {
 
 func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 	return mapSchema{"a schedule step", []mapField{
-		{"at", "the time of day, such as 6 h; a duration counts from the start of the run", true, pointInTimeDecoder(&f.at, true)},
+		{
+			"at",
+			"the time of day, such as 6 h; a duration counts from the start of the run",
+			true,
+			pointInTimeDecoder(&f.at, true),
+		},
 		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
 }

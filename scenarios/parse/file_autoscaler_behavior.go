@@ -25,20 +25,48 @@ type rawScalingPolicy struct {
 
 func hpaBehaviorSchema(f *rawHPABehavior) mapSchema {
 	return mapSchema{"a behavior block", []mapField{
-		{"scaleUp", "rules for scaling up (default: add up to 4 pods or 100 % every 15 s)", false, mapDecoder(&f.scaleUp, scalingRulesSchema)},
-		{"scaleDown", "rules for scaling down (default: a stabilization window of 300 s)", false, mapDecoder(&f.scaleDown, scalingRulesSchema)},
+		{
+			"scaleUp",
+			"rules for scaling up (default: add up to 4 pods or 100 % every 15 s)",
+			false,
+			mapDecoder(&f.scaleUp, scalingRulesSchema),
+		},
+		{
+			"scaleDown",
+			"rules for scaling down (default: a stabilization window of 300 s)",
+			false,
+			mapDecoder(&f.scaleDown, scalingRulesSchema),
+		},
 	}}
 }
 
 func scalingRulesSchema(f *rawScalingRules) mapSchema {
 	return mapSchema{"scaling rules", []mapField{
-		{"stabilizationWindowSeconds", "how long earlier recommendations are taken into account, in seconds", false, intDecoder(&f.stabilizationWindowSeconds, 0, 3600)},
-		{"tolerance", "relative deviation from the target that causes no scaling", false, toleranceDecoder(&f.tolerance)},
+		{
+			"stabilizationWindowSeconds",
+			"how long earlier recommendations are taken into account, in seconds",
+			false,
+			intDecoder(&f.stabilizationWindowSeconds, 0, 3600),
+		},
+		{
+			"tolerance",
+			"relative deviation from the target that causes no scaling",
+			false,
+			toleranceDecoder(&f.tolerance),
+		},
 		{"selectPolicy", "which policy applies if there are several (default: Max)", false, enumDecoder(&f.selectPolicy,
-			enumChoice[autoscale.SelectPolicy]{"Max", autoscale.SelectMax}, enumChoice[autoscale.SelectPolicy]{"Min", autoscale.SelectMin}, enumChoice[autoscale.SelectPolicy]{"Disabled", autoscale.SelectDisabled})},
-		{"policies", "limits on the rate of scaling, such as [{type: Pods, value: 4, periodSeconds: 15}]", false, listDecoder(&f.policies, maxListEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
-			return mapDecoder(p, scalingPolicySchema)
-		})},
+			enumChoice[autoscale.SelectPolicy]{"Max", autoscale.SelectMax},
+			enumChoice[autoscale.SelectPolicy]{"Min", autoscale.SelectMin}, enumChoice[autoscale.SelectPolicy]{
+				"Disabled", autoscale.SelectDisabled,
+			})},
+		{
+			"policies",
+			"limits on the rate of scaling, such as [{type: Pods, value: 4, periodSeconds: 15}]",
+			false,
+			listDecoder(&f.policies, maxListEntries, func(p *yamlValue[rawScalingPolicy]) decoder {
+				return mapDecoder(p, scalingPolicySchema)
+			}),
+		},
 	}}
 }
 
@@ -62,9 +90,19 @@ func parseTolerance(text string) (float64, error) {
 
 func scalingPolicySchema(f *rawScalingPolicy) mapSchema {
 	return mapSchema{"a scaling policy", []mapField{
-		{"type", "Pods or Percent", true, enumDecoder(&f.policyType, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"})},
+		{
+			"type",
+			"Pods or Percent",
+			true,
+			enumDecoder(&f.policyType, enumChoice[string]{"Pods", "Pods"}, enumChoice[string]{"Percent", "Percent"}),
+		},
 		{"value", "the number of pods, or the percentage", true, intDecoder(&f.podsOrPercent, 1, maxClients)},
-		{"periodSeconds", "the period to which the limit applies, in seconds", true, intDecoder(&f.periodSeconds, 1, 1800)},
+		{
+			"periodSeconds",
+			"the period to which the limit applies, in seconds",
+			true,
+			intDecoder(&f.periodSeconds, 1, 1800),
+		},
 	}}
 }
 

@@ -36,7 +36,10 @@ func (f *rawLoad) rateDecoder() decoder {
 }
 
 func (f *rawLoad) recordSizeDecoder() decoder {
-	return unionDecoder{scalar: sizeDecoder(&f.recordSize, maxRecordSize), object: mapDecoder(&f.recordSizeDistribution, recordSizeSchema)}.toDecoder()
+	return unionDecoder{
+		scalar: sizeDecoder(&f.recordSize, maxRecordSize),
+		object: mapDecoder(&f.recordSizeDistribution, recordSizeSchema),
+	}.toDecoder()
 }
 
 type rawProducer struct {
@@ -70,38 +73,119 @@ func producerSchema(f *rawProducer) mapSchema {
 		{"name", "the producer's name, used in faults and --set", true, namePatternDecoder(&f.name)},
 		repeatCountField(&f.repeatInfo, "producers, each with the full rate"),
 		{"topic", "the topic to write to", f.needsTopic, referenceDecoder(&f.topic)},
-		{"topics", "several topics that share the rate evenly, such as [plays, searches] or [svc-*]; replaces topic", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
-		{"location", "the cluster in whose region the producer runs; it reaches other clusters across links (default: next to the cluster that it writes to)", false, nameDecoder(&f.location)},
-		{"standby", "a topic to fail over to while no records are acknowledged, such as {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standbyTarget, standbySchema)},
 		{
-			"source", "where records wait for their acknowledgement; an outbox, or the log of change data capture, outlasts crashes and failed sends (default: memory)", false,
+			"topics",
+			"several topics that share the rate evenly, such as [plays, searches] or [svc-*]; replaces topic",
+			false,
+			listDecoder(&f.topics, maxTopics, referenceDecoder),
+		},
+		{
+			"cluster",
+			"the topic's cluster, if several clusters have a topic with this name",
+			false,
+			nameDecoder(&f.cluster),
+		},
+		{
+			"location",
+			"the cluster in whose region the producer runs; it reaches other clusters across links (default: next " +
+				"to the cluster that it writes to)",
+			false,
+			nameDecoder(&f.location),
+		},
+		{
+			"standby",
+			"a topic to fail over to while no records are acknowledged, such as {topic: events, after: 30 s, " +
+				"back: 10 min}",
+			false,
+			mapDecoder(&f.standbyTarget, standbySchema),
+		},
+		{
+			"source",
+			"where records wait for their acknowledgement; an outbox, or the log of change data capture, " +
+				"outlasts crashes and failed sends (default: memory)",
+			false,
 			enumDecoder(&f.hasOutbox, enumChoice[bool]{"memory", false}, enumChoice[bool]{"outbox", true}),
 		},
 		{
-			"checkpoint_interval", "how often an outbox relay stores its position, such as 60 s; a crash repeats the records since then (default: with each acknowledgement)", false,
+			"checkpoint_interval",
+			"how often an outbox relay stores its position, such as 60 s; " +
+				"a crash repeats the records since then (default: with each acknowledgement)",
+			false,
 			durationDecoder(&f.checkpointInterval, 0),
 		},
-		{"instances", "number of identical producer instances that share the rate (default: 1)", false, intDecoder(&f.instanceCount, 1, maxClients)},
+		{
+			"instances",
+			"number of identical producer instances that share the rate (default: 1)",
+			false,
+			intDecoder(&f.instanceCount, 1, maxClients),
+		},
 		f.zones.field("instances"),
-		{"rate", "the total rate of all instances, such as 2000/s (records) or 60 MB/s (bytes), or a curve", f.needsRate, f.rateDecoder()},
-		{"record_size", "the size of a serialized record, such as 1 KiB or {mean: 1 KiB, p99: 8 KiB}; sizes and byte rates are before compression", f.needsRecordSize, f.recordSizeDecoder()},
+		{
+			"rate",
+			"the total rate of all instances, such as 2000/s (records) or 60 MB/s (bytes), or a curve",
+			f.needsRate,
+			f.rateDecoder(),
+		},
+		{
+			"record_size",
+			"the size of a serialized record, such as 1 KiB or {mean: 1 KiB, p99: 8 KiB}; " +
+				"sizes and byte rates are before compression",
+			f.needsRecordSize,
+			f.recordSizeDecoder(),
+		},
 		{"compression_ratio", compressionRatioDoc, false, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
-		{"arrivals", "how records are spaced in time; with after_ack, each instance waits for an acknowledgement before it sends the next record, and rate is an upper limit (default: poisson)", false, enumDecoder(&f.arrivalProcess,
-			enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}, enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck})},
+		{
+			"arrivals",
+			"how records are spaced in time; with after_ack, each instance waits for an acknowledgement before it " +
+				"sends the next record, and rate is an upper limit (default: poisson)",
+			false,
+			enumDecoder(&f.arrivalProcess,
+				enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals},
+				enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals},
+				enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck}),
+		},
 		{"keys", "the record keys, such as {count: 10000, skew: 0.9} (default: none)", false, unionDecoder{
-			scalar: enumDecoder(&f.hasNoRecordKeys, enumChoice[bool]{"none", true}), object: mapDecoder(&f.keys, recordKeysSchema),
+			scalar: enumDecoder(&f.hasNoRecordKeys, enumChoice[bool]{"none", true}),
+			object: mapDecoder(&f.keys, recordKeysSchema),
 		}.toDecoder()},
-		{"sessions", "makes the records events of user sessions, with the session ID as their key, such as {length: 40 min, every: 30 s, no_stop: 3 %} (default: none)", false, mapDecoder(&f.sessions, sessionsSchema)},
-		{"transactions", "makes the producer transactional, such as {every: 100 ms} (default: off, unless config sets transactional.id)", false, mapDecoder(&f.transactions, transactionsSchema)},
-		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		{
+			"sessions",
+			"makes the records events of user sessions, with the session ID as their key, such as {length: 40 min, " +
+				"every: 30 s, no_stop: 3 %} (default: none)",
+			false,
+			mapDecoder(&f.sessions, sessionsSchema),
+		},
+		{
+			"transactions",
+			"makes the producer transactional, such as {every: 100 ms} (default: off, " +
+				"unless config sets transactional.id)",
+			false,
+			mapDecoder(&f.transactions, transactionsSchema),
+		},
+		{
+			"client",
+			"the client library, which determines defaults and behaviour (default: java)",
+			false,
+			clientLibraryDecoder(&f.clientLibrary),
+		},
 		clientVersionField(&f.clientVersion),
-		{"partitioner", "how records without a key are assigned to partitions (default: default)", false, enumDecoder(&f.partitioner,
-			enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
-			enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
-			enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable})},
+		{
+			"partitioner",
+			"how records without a key are assigned to partitions (default: default)",
+			false,
+			enumDecoder(&f.partitioner,
+				enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
+				enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
+				enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable}),
+		},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
-		{"config", "producer settings under Kafka's or the client library's names, such as {acks: all, linger.ms: 5} or {file: producer.properties}", false, clientConfigDecoder(&f.config)},
+		{
+			"config",
+			"producer settings under Kafka's or the client library's names, such as {acks: all, " +
+				"linger.ms: 5} or {file: producer.properties}",
+			false,
+			clientConfigDecoder(&f.config),
+		},
 		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
 	}}
 }
@@ -116,7 +200,8 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 	f.decode = func(r *parser, label string, n *node) {
 		p := &dst.val
 		p.hasOnlySettings = n.Use("topic") == nil && n.Use("topics") == nil && n.Use("rate") == nil
-		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings, !p.hasOnlySettings && n.Use("topics") == nil, peekMeanRecordSize(n)
+		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings,
+			!p.hasOnlySettings && n.Use("topics") == nil, peekMeanRecordSize(n)
 		arrivals := n.Use("arrivals")
 		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.Text != "after_ack")
 		read(r, label, n)
@@ -126,7 +211,9 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 
 func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 	return mapField{
-		"client_version", `the version of the client library, such as "2.0.2", where its defaults depend on it (default: the cluster's version for Java, else the newest)`, false,
+		"client_version",
+		`the version of the client library, such as "2.0.2", where its defaults depend on it (default: the cluster's version for Java, else the newest)`,
+		false,
 		scalarDecoder(dst, kafkaconfig.ParseLibraryVersion, func() *jsonSchema {
 			return &jsonSchema{example: `"2.3.0"`, OneOf: []*jsonSchema{{Type: "string"}, {Type: "number"}}}
 		}),
@@ -142,7 +229,8 @@ func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
 		if library := kafkaconfig.SuggestClientLibrary(n.Text); library != 0 && library.Name() != n.Text {
 			dst.node = n
-			r.errorf(n.Position, "%s: %s is not a valid value; for that library, write %[1]s: %[3]s", label, n.Text, library.Name())
+			r.errorf(n.Position, "%s: %s is not a valid value; for that library, write %[1]s: %[3]s",
+				label, n.Text, library.Name())
 			return
 		}
 		known.decode(r, label, n)
@@ -166,7 +254,12 @@ type rawRecordKeys struct {
 func recordKeysSchema(f *rawRecordKeys) mapSchema {
 	return mapSchema{"keys", []mapField{
 		{"count", "the number of distinct keys", true, intDecoder(&f.count, 1, maxRecordKeys)},
-		{"skew", "the Zipf exponent of the key frequencies; 0 makes all keys equally frequent (default: 0)", false, floatDecoder(&f.zipfExponent, 0, 10)},
+		{
+			"skew",
+			"the Zipf exponent of the key frequencies; 0 makes all keys equally frequent (default: 0)",
+			false,
+			floatDecoder(&f.zipfExponent, 0, 10),
+		},
 	}}
 }
 
@@ -205,37 +298,135 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 	return mapSchema{"a consumer group", []mapField{
 		{"group", "the group's name", true, groupNameDecoder(&f.groupName)},
 		repeatCountField(&f.repeatInfo, "groups"),
-		{"cluster", "the topics' cluster, if several clusters have topics with these names", false, nameDecoder(&f.cluster)},
-		{"location", "the cluster in whose region the group runs (default: that of its topics, or with forward, that of its destination)", false, nameDecoder(&f.location)},
-		{"topics", "the topics to consume, such as [events] or [svc-*]", true, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"members", "number of consumers, or of pods if concurrency is set; with an autoscaler, the initial number", false, intDecoder(&f.memberCount, 1, maxClients)},
-		{"concurrency", "consumers per pod; if it is set, members, autoscaler and nodes count pods (default: 1)", false, intDecoder(&f.membersPerPod, 1, maxThreads)},
+		{
+			"cluster",
+			"the topics' cluster, if several clusters have topics with these names",
+			false,
+			nameDecoder(&f.cluster),
+		},
+		{
+			"location",
+			"the cluster in whose region the group runs (default: that of its topics, or with forward, " +
+				"that of its destination)",
+			false,
+			nameDecoder(&f.location),
+		},
+		{
+			"topics",
+			"the topics to consume, such as [events] or [svc-*]",
+			true,
+			listDecoder(&f.topics, maxTopics, referenceDecoder),
+		},
+		{
+			"members",
+			"number of consumers, or of pods if concurrency is set; with an autoscaler, the initial number",
+			false,
+			intDecoder(&f.memberCount, 1, maxClients),
+		},
+		{
+			"concurrency",
+			"consumers per pod; if it is set, members, autoscaler and nodes count pods (default: 1)",
+			false,
+			intDecoder(&f.membersPerPod, 1, maxThreads),
+		},
 		f.zones.field("pods"),
-		{"protocol", "the rebalance protocol, or share for a share group (default: eager for java, cooperative for franz-go)", false, enumDecoder(&f.protocol,
-			enumChoice[scenario.Protocol]{"eager", scenario.Eager}, enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative}, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol},
-			enumChoice[scenario.Protocol]{"share", scenario.ShareProtocol})},
-		{"processing", "the processing time per record, such as 12 ms or {time: 0.5 ms, distribution: exponential, threads: 1}", true, processingDecoder(&f.processing)},
+		{
+			"protocol",
+			"the rebalance protocol, or share for a share group (default: eager for java, cooperative for franz-go)",
+			false,
+			enumDecoder(&f.protocol,
+				enumChoice[scenario.Protocol]{"eager", scenario.Eager},
+				enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative},
+				enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol},
+				enumChoice[scenario.Protocol]{"share", scenario.ShareProtocol}),
+		},
+		{
+			"processing",
+			"the processing time per record, such as 12 ms or {time: 0.5 ms, distribution: exponential, threads: 1}",
+			true,
+			processingDecoder(&f.processing),
+		},
 		{"commit", "when offsets are committed (default: after_processing)", false, enumDecoder(&f.commitMode,
 			enumChoice[scenario.CommitMode]{"after_processing", scenario.CommitAfterProcessing},
 			enumChoice[scenario.CommitMode]{"after_each_poll", scenario.CommitAfterEachPoll},
 			enumChoice[scenario.CommitMode]{"before_processing", scenario.CommitBeforeProcessing})},
-		{"delivery", "the delivery guarantee; exactly_once requires forward (default: at_least_once, unless commit implies otherwise)", false, enumDecoder(&f.deliveryGuarantee,
-			enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce}, enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{"exactly_once", scenario.ExactlyOnce})},
-		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		{
+			"delivery",
+			"the delivery guarantee; exactly_once requires forward (default: at_least_once, " +
+				"unless commit implies otherwise)",
+			false,
+			enumDecoder(&f.deliveryGuarantee,
+				enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce},
+				enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{
+					"exactly_once", scenario.ExactlyOnce,
+				}),
+		},
+		{
+			"client",
+			"the client library, which determines defaults and behaviour (default: java)",
+			false,
+			clientLibraryDecoder(&f.clientLibrary),
+		},
 		clientVersionField(&f.clientVersion),
-		{"framework", "the application framework, which determines defaults and what happens when a consumer leaves (default: none)", false, enumDecoder(&f.hasFramework,
-			enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true})},
+		{
+			"framework",
+			"the application framework, which determines defaults and what happens when a consumer leaves " +
+				"(default: none)",
+			false,
+			enumDecoder(&f.hasFramework,
+				enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true}),
+		},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
-		{"config", "consumer settings under Kafka's or the client library's names, such as {session.timeout.ms: 10000} or {file: application.yml}", false, clientConfigDecoder(&f.config)},
+		{
+			"config",
+			"consumer settings under Kafka's or the client library's names, " +
+				"such as {session.timeout.ms: 10000} or {file: application.yml}",
+			false,
+			clientConfigDecoder(&f.config),
+		},
 		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
 		{"autoscaler", "an autoscaler that changes the number of consumers", false, autoscalerDecoder(&f.autoscaler)},
-		{"startup", "time from the start of a consumer's process until it joins the group, such as 20 s (default: 0 s)", false, durationDecoder(&f.startupTime, 0)},
-		{"nodes", "the node pool that the consumers run on, such as {members: 8, start: 3 min, spare: 1} (default: unlimited capacity)", false, mapDecoder(&f.nodePool, nodePoolSchema)},
-		{"forward", "a topic to which the group copies the records that it consumes; it may be in another cluster", false, forwardDecoder(&f.forwardTarget)},
-		{"state", "local state that a new owner must restore, such as {size: 20 GB, checkpoint: 1 min}", false, mapDecoder(&f.stateStore, consumerStateSchema)},
-		{"windows", "aggregates the events of each session in windows, such as {session: 30 min, grace: 1 min} or {size: 5 min, grace: 30 s} (default: none)", false, mapDecoder(&f.windows, windowsSchema)},
-		{"deduplicate", "whether the group ignores records whose ID it has already processed, even in a lost region; with forward or windows, " +
-			"it ignores only the copies that were written upstream, and still repeats what it reads again (default: false)", false, boolDecoder(&f.deduplicate)},
+		{
+			"startup",
+			"time from the start of a consumer's process until it joins the group, such as 20 s (default: 0 s)",
+			false,
+			durationDecoder(&f.startupTime, 0),
+		},
+		{
+			"nodes",
+			"the node pool that the consumers run on, such as {members: 8, start: 3 min, " +
+				"spare: 1} (default: unlimited capacity)",
+			false,
+			mapDecoder(&f.nodePool, nodePoolSchema),
+		},
+		{
+			"forward",
+			"a topic to which the group copies the records that it consumes; it may be in another cluster",
+			false,
+			forwardDecoder(&f.forwardTarget),
+		},
+		{
+			"state",
+			"local state that a new owner must restore, such as {size: 20 GB, checkpoint: 1 min}",
+			false,
+			mapDecoder(&f.stateStore, consumerStateSchema),
+		},
+		{
+			"windows",
+			"aggregates the events of each session in windows, such as {session: 30 min, " +
+				"grace: 1 min} or {size: 5 min, grace: 30 s} (default: none)",
+			false,
+			mapDecoder(&f.windows, windowsSchema),
+		},
+		{
+			"deduplicate",
+			"whether the group ignores records whose ID it has already processed, even in a lost region; " +
+				"with forward or windows, " +
+				"it ignores only the copies that were written upstream, " +
+				"and still repeats what it reads again (default: false)",
+			false,
+			boolDecoder(&f.deduplicate),
+		},
 	}}
 }
 
@@ -256,29 +447,72 @@ type rawProcessing struct {
 func processingDecoder(dst *yamlValue[rawProcessing]) decoder {
 	full := mapDecoder(dst, processingSchema)
 	shorthand := durationDecoder(&dst.val.meanTime, 0)
-	return decoder{schema: unionDecoder{scalar: shorthand, object: full}.toDecoder().schema, decode: func(r *parser, label string, n *node) {
-		if n.Kind != scalarNode {
-			full.decode(r, label, n)
-			return
-		}
-		dst.node = n
-		dst.valid = true
-		shorthand.decode(r, label, n)
-	}}
+	return decoder{
+		schema: unionDecoder{scalar: shorthand, object: full}.toDecoder().schema,
+		decode: func(r *parser, label string, n *node) {
+			if n.Kind != scalarNode {
+				full.decode(r, label, n)
+				return
+			}
+			dst.node = n
+			dst.valid = true
+			shorthand.decode(r, label, n)
+		},
+	}
 }
 
 func processingSchema(f *rawProcessing) mapSchema {
 	return mapSchema{"processing", []mapField{
-		{"time", "the mean time that one thread spends on a record, such as 0.5 ms", true, durationDecoder(&f.meanTime, 0)},
+		{
+			"time",
+			"the mean time that one thread spends on a record, such as 0.5 ms",
+			true,
+			durationDecoder(&f.meanTime, 0),
+		},
 		{"distribution", "the distribution of the processing time (default: fixed)", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution}, enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
+			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution},
+			enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution},
+			enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
 		{"p99", "the 99th percentile of a lognormal processing time", false, durationDecoder(&f.p99Time, 1)},
-		{"threads", "number of records that a consumer processes in parallel (default: 1)", false, intDecoder(&f.threads, 1, maxThreads)},
-		{"batch", "number of records that the application takes per call, as in consume(500) (default: 1 per thread for librdkafka, otherwise max.poll.records)", false, intDecoder(&f.batch, 1, maxRecordsPerCall)},
-		{"calls", "services that are called in sequence for each record, such as [cassandra, evcache] (default: none)", false, serviceCallsDecoder(&f.calledServices)},
-		{"failures", "records that fail to process, such as {share: 0.5 %, lasts: 20 s} (default: none)", false, mapDecoder(&f.failures, processingFailuresSchema)},
-		{"on_failure", "what happens when a record or its service call fails: block the partition and retry, skip the record, or send it to a dead letter or retry topic (default: block)", false, enumDecoder(&f.onFailure, onFailureChoices()...)},
-		{"retries", "the retry policy, such as {after: [10 s, 1 min], then: dead_letter} (default with block: retry immediately until the record succeeds)", false, mapDecoder(&f.retries, retriesSchema)},
+		{
+			"threads",
+			"number of records that a consumer processes in parallel (default: 1)",
+			false,
+			intDecoder(&f.threads, 1, maxThreads),
+		},
+		{
+			"batch",
+			"number of records that the application takes per call, as in consume(500) (default: 1 per thread for " +
+				"librdkafka, otherwise max.poll.records)",
+			false,
+			intDecoder(&f.batch, 1, maxRecordsPerCall),
+		},
+		{
+			"calls",
+			"services that are called in sequence for each record, such as [cassandra, evcache] (default: none)",
+			false,
+			serviceCallsDecoder(&f.calledServices),
+		},
+		{
+			"failures",
+			"records that fail to process, such as {share: 0.5 %, lasts: 20 s} (default: none)",
+			false,
+			mapDecoder(&f.failures, processingFailuresSchema),
+		},
+		{
+			"on_failure",
+			"what happens when a record or its service call fails: block the partition and retry, skip the record, " +
+				"or send it to a dead letter or retry topic (default: block)",
+			false,
+			enumDecoder(&f.onFailure, onFailureChoices()...),
+		},
+		{
+			"retries",
+			"the retry policy, such as {after: [10 s, 1 min], then: dead_letter} (default with block: retry " +
+				"immediately until the record succeeds)",
+			false,
+			mapDecoder(&f.retries, retriesSchema),
+		},
 	}}
 }
 
@@ -305,20 +539,67 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 	}
 	return mapSchema{"a rate", []mapField{
 		{"shape", "one of constant, diurnal, steps, trace", true, enumDecoder(&f.shape,
-			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate}, enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate}, enumChoice[scenario.RateShape]{"steps", scenario.StepRate}, enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
+			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate},
+			enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate},
+			enumChoice[scenario.RateShape]{"steps", scenario.StepRate},
+			enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
 		{"rate", "constant: the rate, such as 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
 		{"peak", "diurnal: the peak rate, such as 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
-		{"peak_to_trough", "diurnal: the peak rate divided by the lowest rate", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
-		{"period", "diurnal: the time between two peaks (default: 24 h)", false, durationDecoder(&f.period, time.Second)},
-		{"phase", "diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)", false, phaseDecoder(&f.phaseShift)},
-		{"weekend", "diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)", false, ratioDecoder(&f.weekendFactor, 0, 100)},
-		{"steps", "steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
-		{"points", "trace: points in the same form as steps, with linear interpolation between them", false, listDecoder(&f.tracePoints, maxTracePoints, point)},
-		{"file", "trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response", false, stringDecoder(&f.traceFile)},
-		{"column", "trace: the heading of the column to read (default: the only column with a rate)", false, stringDecoder(&f.traceColumn)},
 		{
-			"bursts", "short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]", false,
-			listDecoder(&f.bursts, maxListEntries, func(b *yamlValue[rawBurst]) decoder { return mapDecoder(b, burstSchema) }),
+			"peak_to_trough",
+			"diurnal: the peak rate divided by the lowest rate",
+			false,
+			floatDecoder(&f.peakToTroughRatio, 1, 1e6),
+		},
+		{
+			"period",
+			"diurnal: the time between two peaks (default: 24 h)",
+			false,
+			durationDecoder(&f.period, time.Second),
+		},
+		{
+			"phase",
+			"diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)",
+			false,
+			phaseDecoder(&f.phaseShift),
+		},
+		{
+			"weekend",
+			"diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)",
+			false,
+			ratioDecoder(&f.weekendFactor, 0, 100),
+		},
+		{
+			"steps",
+			"steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]",
+			false,
+			listDecoder(&f.rateSteps, maxTracePoints, point),
+		},
+		{
+			"points",
+			"trace: points in the same form as steps, with linear interpolation between them",
+			false,
+			listDecoder(&f.tracePoints, maxTracePoints, point),
+		},
+		{
+			"file",
+			"trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response",
+			false,
+			stringDecoder(&f.traceFile),
+		},
+		{
+			"column",
+			"trace: the heading of the column to read (default: the only column with a rate)",
+			false,
+			stringDecoder(&f.traceColumn),
+		},
+		{
+			"bursts",
+			"short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]",
+			false,
+			listDecoder(&f.bursts, maxListEntries, func(b *yamlValue[rawBurst]) decoder {
+				return mapDecoder(b, burstSchema)
+			}),
 		},
 	}}
 }
@@ -352,7 +633,8 @@ func burstSchema(f *rawBurst) mapSchema {
 
 const (
 	maxCompressionRatio = 1000
-	compressionRatioDoc = "uncompressed size divided by compressed size, such as 2.5; use 1 if rate and record_size were measured at the brokers, after " +
+	compressionRatioDoc = "uncompressed size divided by compressed size, such as 2.5; " +
+		"use 1 if rate and record_size were measured at the brokers, after " +
 		"compression (default: 2.5 for gzip and zstd, 1.67 for lz4 and snappy)"
 )
 
@@ -360,6 +642,11 @@ type rawTransactions struct{ commitInterval yamlValue[time.Duration] }
 
 func transactionsSchema(f *rawTransactions) mapSchema {
 	return mapSchema{"transactions", []mapField{
-		{"every", "time between two commits (default: 100 ms)", false, durationDecoder(&f.commitInterval, time.Millisecond)},
+		{
+			"every",
+			"time between two commits (default: 100 ms)",
+			false,
+			durationDecoder(&f.commitInterval, time.Millisecond),
+		},
 	}}
 }

@@ -20,7 +20,12 @@ type rawProcessingFailures struct {
 func processingFailuresSchema(f *rawProcessingFailures) mapSchema {
 	return mapSchema{"failures", []mapField{
 		{"share", "the fraction of records that fail, such as 0.5 %", true, ratioDecoder(&f.failingFraction, 0, 1)},
-		{"lasts", "how long a record keeps failing after its first attempt, such as 20 s, or forever for a poison record", true, durationOrForeverDecoder(&f.duration)},
+		{
+			"lasts",
+			"how long a record keeps failing after its first attempt, such as 20 s, or forever for a poison record",
+			true,
+			durationOrForeverDecoder(&f.duration),
+		},
 	}}
 }
 
@@ -52,8 +57,20 @@ const maxRetryBackoffs = 50
 
 func retriesSchema(f *rawRetries) mapSchema {
 	return mapSchema{"retries", []mapField{
-		{"after", "the backoff before each retry, such as [10 s, 1 min]", true, listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder { return durationDecoder(d, 0) })},
-		{"then", "what happens to a record after the last retry fails", true, enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...)},
+		{
+			"after",
+			"the backoff before each retry, such as [10 s, 1 min]",
+			true,
+			listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder {
+				return durationDecoder(d, 0)
+			}),
+		},
+		{
+			"then",
+			"what happens to a record after the last retry fails",
+			true,
+			enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...),
+		},
 	}}
 }
 
@@ -62,7 +79,12 @@ type rawForwardTarget struct{ topic, cluster yamlValue[string] }
 func forwardSchema(f *rawForwardTarget) mapSchema {
 	return mapSchema{"forward", []mapField{
 		{"topic", "the topic to copy the records to", true, referenceDecoder(&f.topic)},
-		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
+		{
+			"cluster",
+			"the topic's cluster, if several clusters have a topic with this name",
+			false,
+			nameDecoder(&f.cluster),
+		},
 	}}
 }
 
@@ -80,13 +102,44 @@ type rawNodePool struct {
 
 func nodePoolSchema(f *rawNodePool) mapSchema {
 	return mapSchema{"nodes", []mapField{
-		{"members", "number of consumers that fit on a node, or of pods if the group sets concurrency", true, intDecoder(&f.membersPerNode, 1, maxClients)},
+		{
+			"members",
+			"number of consumers that fit on a node, or of pods if the group sets concurrency",
+			true,
+			intDecoder(&f.membersPerNode, 1, maxClients),
+		},
 		{"start", "time until a new node is ready, such as 3 min", true, durationDecoder(&f.startupTime, 0)},
-		{"spare", "number of empty nodes kept ready; a replacement is requested as soon as one is used (default: 0)", false, intDecoder(&f.spareNodes, 0, maxSpareNodes)},
-		{"reserved", "whether the spare nodes are reserved for this group instead of shared by the pool (default: false)", false, boolDecoder(&f.isSpareReserved)},
-		{"pool", "groups with the same pool name share their nodes (default: groups of one cluster share nodes that have the same settings)", false, nameDecoder(&f.poolName)},
-		{"idle", "how long an unneeded empty node is kept (default: 10 min)", false, durationDecoder(&f.idleTimeout, 0)},
-		{"evict_after", "time from the loss of a node until its pods are rescheduled (default: 0 s)", false, durationDecoder(&f.podEvictionDelay, 0)},
+		{
+			"spare",
+			"number of empty nodes kept ready; a replacement is requested as soon as one is used (default: 0)",
+			false,
+			intDecoder(&f.spareNodes, 0, maxSpareNodes),
+		},
+		{
+			"reserved",
+			"whether the spare nodes are reserved for this group instead of shared by the pool (default: false)",
+			false,
+			boolDecoder(&f.isSpareReserved),
+		},
+		{
+			"pool",
+			"groups with the same pool name share their nodes (default: groups of one cluster share nodes that have " +
+				"the same settings)",
+			false,
+			nameDecoder(&f.poolName),
+		},
+		{
+			"idle",
+			"how long an unneeded empty node is kept (default: 10 min)",
+			false,
+			durationDecoder(&f.idleTimeout, 0),
+		},
+		{
+			"evict_after",
+			"time from the loss of a node until its pods are rescheduled (default: 0 s)",
+			false,
+			durationDecoder(&f.podEvictionDelay, 0),
+		},
 	}}
 }
 
@@ -105,9 +158,24 @@ type rawStandbyTarget struct {
 func standbySchema(f *rawStandbyTarget) mapSchema {
 	return mapSchema{"a standby", []mapField{
 		{"topic", "a topic in another cluster", true, referenceDecoder(&f.topic)},
-		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
-		{"after", "how long no record must be acknowledged before the producer fails over (default: 30 s)", false, durationDecoder(&f.failoverAfter, 0)},
-		{"back", "how long the primary cluster must be healthy before the producer fails back (default: 10 min)", false, durationDecoder(&f.failbackAfter, 0)},
+		{
+			"cluster",
+			"the topic's cluster, if several clusters have a topic with this name",
+			false,
+			nameDecoder(&f.cluster),
+		},
+		{
+			"after",
+			"how long no record must be acknowledged before the producer fails over (default: 30 s)",
+			false,
+			durationDecoder(&f.failoverAfter, 0),
+		},
+		{
+			"back",
+			"how long the primary cluster must be healthy before the producer fails back (default: 10 min)",
+			false,
+			durationDecoder(&f.failbackAfter, 0),
+		},
 	}}
 }
 
@@ -120,9 +188,31 @@ type rawConsumerState struct {
 
 func consumerStateSchema(f *rawConsumerState) mapSchema {
 	return mapSchema{"state", []mapField{
-		{"size", "the total state of all consumers, such as 20 GB; a new owner restores its share before it processes records", false, sizeDecoder(&f.size, quantity.MaxSizeBytes)},
-		{"changelog", "instead of size: the compacted topic that holds the state; a new owner reads its share of that topic's logs", false, stringDecoder(&f.changelog)},
-		{"checkpoint", "time between two checkpoints of the state and its offsets (default: 1 min)", false, durationDecoder(&f.checkpointInterval, time.Millisecond)},
-		{"restore", "how fast a consumer restores state, which depends on its disk and state store (default: 200 MB/s)", false, throughputDecoder(&f.restoreRate)},
+		{
+			"size",
+			"the total state of all consumers, such as 20 GB; " +
+				"a new owner restores its share before it processes records",
+			false,
+			sizeDecoder(&f.size, quantity.MaxSizeBytes),
+		},
+		{
+			"changelog",
+			"instead of size: the compacted topic that holds the state; " +
+				"a new owner reads its share of that topic's logs",
+			false,
+			stringDecoder(&f.changelog),
+		},
+		{
+			"checkpoint",
+			"time between two checkpoints of the state and its offsets (default: 1 min)",
+			false,
+			durationDecoder(&f.checkpointInterval, time.Millisecond),
+		},
+		{
+			"restore",
+			"how fast a consumer restores state, which depends on its disk and state store (default: 200 MB/s)",
+			false,
+			throughputDecoder(&f.restoreRate),
+		},
 	}}
 }

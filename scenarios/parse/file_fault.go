@@ -36,7 +36,8 @@ type rawFault struct {
 	correlatedFailures                                         yamlValue[scenario.CorrelatedFailure]
 	correlatedFailureWindow                                    yamlValue[time.Duration]
 	dataLossFraction                                           yamlValue[float64]
-	fleetFailures                                              yamlValue[rawFleetFailures] // value of a "fleet:" entry; if it is set, the other fields are unused
+	// value of a "fleet:" entry; if it is set, the other fields are unused
+	fleetFailures yamlValue[rawFleetFailures]
 }
 
 // faultDecoder decodes an entry of the faults list. The entry is either a single fault or a
@@ -59,48 +60,189 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 
 func faultSchema(f *rawFault) mapSchema {
 	return mapSchema{"a fault", []mapField{
-		{"at", "the start time, such as 30 s; a time of day needs a traffic file with timestamps", false, pointInTimeDecoder(&f.startTime, false)},
+		{
+			"at",
+			"the start time, such as 30 s; a time of day needs a traffic file with timestamps",
+			false,
+			pointInTimeDecoder(&f.startTime, false),
+		},
 		{"kind", "the type of fault, such as broker_crash", true, faultKindDecoder(&f.kind)},
-		{"target", "what the fault affects, such as broker 1, leader of events-0, member 1 of GROUP, or members of GROUP for the whole group", false, stringDecoder(&f.target)},
-		{"to", "evacuation: the destination of the producers, such as cluster standby; group_switch: the standby cluster (default: the first one that receives the records of all the group's topics); reassign: the destination brokers, such as [4, 5, 6]", false, unionDecoder{
-			scalar: stringDecoder(&f.destination), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
-		}.toDecoder()},
-		{"topics", "reassign: the topics to move (default: all)", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"offsets", "group_switch: where the group resumes: at the offsets translated by MirrorMaker 2, at latest or at earliest (default: translated)", false, enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...)},
-		{"every", "group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them (default: 60 s)", false, durationDecoder(&f.offsetSyncInterval, time.Second)},
+		{
+			"target",
+			"what the fault affects, such as broker 1, leader of events-0, member 1 of GROUP, " +
+				"or members of GROUP for the whole group",
+			false,
+			stringDecoder(&f.target),
+		},
+		{
+			"to",
+			"evacuation: the destination of the producers, such as cluster standby; " +
+				"group_switch: the standby cluster (default: the first one that receives the records of all the " +
+				"group's topics); reassign: the destination brokers, such as [4, 5, 6]",
+			false,
+			unionDecoder{
+				scalar: stringDecoder(&f.destination),
+				list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder {
+					return intDecoder(b, 1, maxBrokers)
+				}),
+			}.toDecoder(),
+		},
+		{
+			"topics",
+			"reassign: the topics to move (default: all)",
+			false,
+			listDecoder(&f.topics, maxTopics, referenceDecoder),
+		},
+		{
+			"offsets",
+			"group_switch: where the group resumes: at the offsets translated by MirrorMaker 2, " +
+				"at latest or at earliest (default: translated)",
+			false,
+			enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...),
+		},
+		{
+			"every",
+			"group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them (default: 60 s)",
+			false,
+			durationDecoder(&f.offsetSyncInterval, time.Second),
+		},
 		{"count", "add_brokers: the number of new brokers", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
-		{"throttle", "faults that move replicas: each broker's replication throttle in both directions, such as 50 MB/s (default: no limit)", false, throughputDecoder(&f.throttle)},
-		{"moves_per_broker", "reassign, add_brokers, remove_broker: concurrent partition moves to or from one broker, such as 5 with Cruise Control (default: no limit)", false, intDecoder(&f.movesPerBroker, 1, maxPartitions)},
+		{
+			"throttle",
+			"faults that move replicas: each broker's replication throttle in both directions, " +
+				"such as 50 MB/s (default: no limit)",
+			false,
+			throughputDecoder(&f.throttle),
+		},
+		{
+			"moves_per_broker",
+			"reassign, add_brokers, remove_broker: concurrent partition moves to or from one broker, " +
+				"such as 5 with Cruise Control (default: no limit)",
+			false,
+			intDecoder(&f.movesPerBroker, 1, maxPartitions),
+		},
 		{"topic", "config_change, add_partitions: the topic to change", false, referenceDecoder(&f.topic)},
-		{"partitions", "add_partitions: the new total number of partitions", false, intDecoder(&f.newPartitionCount, 2, maxPartitions)},
+		{
+			"partitions",
+			"add_partitions: the new total number of partitions",
+			false,
+			intDecoder(&f.newPartitionCount, 2, maxPartitions),
+		},
 		{"cluster", "the target's cluster, if there are several", false, nameDecoder(&f.cluster)},
 		{"duration", "how long the fault lasts, such as 20 s (default: until the end of the run)", false, unionDecoder{
 			scalar: durationDecoder(&f.duration, 1), object: mapDecoder(&f.randomDuration, randomDurationSchema),
 		}.toDecoder()},
 		{
-			"between", "partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]]; a rack includes its brokers and controllers", false,
+			"between",
+			"partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]]; " +
+				"a rack includes its brokers and controllers",
+			false,
 			listDecoder(&f.endpointsByNetworkSide, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
 				return listDecoder(side, maxBrokers, stringDecoder)
 			}),
 		},
 		{"delay", "network_delay: the delay added to each message", false, durationDecoder(&f.networkDelay, 1)},
-		{"jitter", "network_delay: the maximum random deviation from delay (default: 0 s)", false, durationDecoder(&f.networkJitter, 0)},
-		{"loss", "network_loss: the fraction of packets lost, such as 5 %", false, ratioDecoder(&f.packetLossFraction, 0, 1)},
-		{"factor", "slow_disk, slow_cpu, slow_downstream, service_slow: the slowdown factor, such as 10", false, floatDecoder(&f.slowdownFactor, 1, 1e6)},
-		{"share", "service_errors, service_wrong: the fraction of calls that fail or return a wrong result, such as 10 %", false, ratioDecoder(&f.errorFraction, 0, 1)},
+		{
+			"jitter",
+			"network_delay: the maximum random deviation from delay (default: 0 s)",
+			false,
+			durationDecoder(&f.networkJitter, 0),
+		},
+		{
+			"loss",
+			"network_loss: the fraction of packets lost, such as 5 %",
+			false,
+			ratioDecoder(&f.packetLossFraction, 0, 1),
+		},
+		{
+			"factor",
+			"slow_disk, slow_cpu, slow_downstream, service_slow: the slowdown factor, such as 10",
+			false,
+			floatDecoder(&f.slowdownFactor, 1, 1e6),
+		},
+		{
+			"share",
+			"service_errors, service_wrong: the fraction of calls that fail or return a wrong result, such as 10 %",
+			false,
+			ratioDecoder(&f.errorFraction, 0, 1),
+		},
 		{"config", "config_change: the topic's new settings", false, settingsDecoder(&f.config)},
-		{"pause", "rolling_restart: the wait between one broker's or consumer's return and the next stop (default: 0 s)", false, durationDecoder(&f.restartPause, 0)},
-		{"protocol", "rolling_restart of consumers: the rebalance protocol that they restart with", false, enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
-		{"process", "random faults: the distribution of the time between failures", false, enumDecoder(&f.failureDistribution, faultDistributionChoices()...)},
-		{"mtbf", "random faults (exponential, weibull): the mean time between failures of each component, such as 4000 h", false, durationDecoder(&f.mtbf, time.Millisecond)},
-		{"shape", "random faults (weibull): the shape parameter, such as 0.7; below 1, failures come in bursts; above 1, they become more likely with age", false, floatDecoder(&f.weibullShape, 0.2, 20)},
-		{"median", "random faults (lognormal): the median time between failures, such as 3000 h", false, durationDecoder(&f.medianFailureInterval, time.Millisecond)},
-		{"p99", "random faults (lognormal): the 99th percentile of the time between failures, such as 20000 h", false, durationDecoder(&f.p99FailureInterval, time.Millisecond)},
-		{"file", "random faults (trace): a CSV file with a time and a target on each line, such as 3 h, broker 2", false, stringDecoder(&f.traceFile)},
-		{"each", "random faults: the type of component that fails independently: " + failingComponentListText(), false, enumDecoder(&f.failingComponentKind, failingComponentChoices()...)},
-		{"together", "random faults: how many brokers fail at once, such as 2 or 50 %, or copies for all replicas of one partition", false, correlatedFailuresDecoder(&f.correlatedFailures)},
-		{"within", "random faults with together: the time between the first and the last failure, such as 120 s (default: 0 s)", false, durationDecoder(&f.correlatedFailureWindow, 0)},
-		{"emptied", "random machine_loss: the fraction of machines that come back without their data, such as 1 % (default: 0 %)", false, ratioDecoder(&f.dataLossFraction, 0, 1)},
+		{
+			"pause",
+			"rolling_restart: the wait between one broker's or consumer's return and the next stop (default: 0 s)",
+			false,
+			durationDecoder(&f.restartPause, 0),
+		},
+		{
+			"protocol",
+			"rolling_restart of consumers: the rebalance protocol that they restart with",
+			false,
+			enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol}),
+		},
+		{
+			"process",
+			"random faults: the distribution of the time between failures",
+			false,
+			enumDecoder(&f.failureDistribution, faultDistributionChoices()...),
+		},
+		{
+			"mtbf",
+			"random faults (exponential, weibull): the mean time between failures of each component, such as 4000 h",
+			false,
+			durationDecoder(&f.mtbf, time.Millisecond),
+		},
+		{
+			"shape",
+			"random faults (weibull): the shape parameter, such as 0.7; below 1, failures come in bursts; above 1, " +
+				"they become more likely with age",
+			false,
+			floatDecoder(&f.weibullShape, 0.2, 20),
+		},
+		{
+			"median",
+			"random faults (lognormal): the median time between failures, such as 3000 h",
+			false,
+			durationDecoder(&f.medianFailureInterval, time.Millisecond),
+		},
+		{
+			"p99",
+			"random faults (lognormal): the 99th percentile of the time between failures, such as 20000 h",
+			false,
+			durationDecoder(&f.p99FailureInterval, time.Millisecond),
+		},
+		{
+			"file",
+			"random faults (trace): a CSV file with a time and a target on each line, such as 3 h, broker 2",
+			false,
+			stringDecoder(&f.traceFile),
+		},
+		{
+			"each",
+			"random faults: the type of component that fails independently: " + failingComponentListText(),
+			false,
+			enumDecoder(&f.failingComponentKind, failingComponentChoices()...),
+		},
+		{
+			"together",
+			"random faults: how many brokers fail at once, such as 2 or 50 %, " +
+				"or copies for all replicas of one partition",
+			false,
+			correlatedFailuresDecoder(&f.correlatedFailures),
+		},
+		{
+			"within",
+			"random faults with together: the time between the first and the last failure, " +
+				"such as 120 s (default: 0 s)",
+			false,
+			durationDecoder(&f.correlatedFailureWindow, 0),
+		},
+		{
+			"emptied",
+			"random machine_loss: the fraction of machines that come back without their data, " +
+				"such as 1 % (default: 0 %)",
+			false,
+			ratioDecoder(&f.dataLossFraction, 0, 1),
+		},
 	}}
 }
 
@@ -116,7 +258,10 @@ func faultKindDecoder(dst *yamlValue[scenario.FaultKind]) decoder {
 			return
 		}
 		dst.node = n
-		r.errorf(n.Position, "%s: %s is not a valid value; to lose a whole region or cluster, write `kind: machine_loss` and `target: cluster NAME`", label, quantity.Quote(n.Text))
+		r.errorf(
+			n.Position, "%s: %s is not a valid value; to lose a whole region or cluster, "+
+				"write `kind: machine_loss` and `target: cluster NAME`", label, quantity.Quote(n.Text),
+		)
 	}
 	return d
 }
@@ -142,7 +287,9 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 		}
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 2 || n > maxBrokers {
-			return scenario.CorrelatedFailure{}, fmt.Errorf("is not a valid number of brokers; write 2 to %s, a percentage such as 50 %%, or copies", format.Int(maxBrokers))
+			return scenario.CorrelatedFailure{},
+				fmt.Errorf("is not a valid number of brokers; write 2 to %s, a percentage such as 50 %%, or copies",
+					format.Int(maxBrokers))
 		}
 		return scenario.CorrelatedFailure{Brokers: n}, nil
 	}, func() *jsonSchema {
@@ -163,8 +310,18 @@ type rawFleetFailures struct {
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
 	return mapSchema{"a fleet", []mapField{
-		{"fleet", "adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
-		{"rates", "which estimate of the failure rates to use (default: likely)", false, enumDecoder(&f.failureRateLevel, failureRateChoices()...)},
+		{
+			"fleet",
+			"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
+			true,
+			enumDecoder(&f.machineKind, machineKindChoices()...),
+		},
+		{
+			"rates",
+			"which estimate of the failure rates to use (default: likely)",
+			false,
+			enumDecoder(&f.failureRateLevel, failureRateChoices()...),
+		},
 		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
 	}}
 }
@@ -177,8 +334,18 @@ type rawRandomDuration struct {
 
 func randomDurationSchema(f *rawRandomDuration) mapSchema {
 	return mapSchema{"a random duration", []mapField{
-		{"exponential", "the mean of an exponential distribution, such as 10 min", false, durationDecoder(&f.exponentialMean, 1)},
-		{"lognormal", "a lognormal distribution, such as {median: 10 min, p99: 2 h}", false, mapDecoder(&f.lognormal, lognormalSchema)},
+		{
+			"exponential",
+			"the mean of an exponential distribution, such as 10 min",
+			false,
+			durationDecoder(&f.exponentialMean, 1),
+		},
+		{
+			"lognormal",
+			"a lognormal distribution, such as {median: 10 min, p99: 2 h}",
+			false,
+			mapDecoder(&f.lognormal, lognormalSchema),
+		},
 	}}
 }
 
@@ -217,13 +384,20 @@ func machineKindChoices() []enumChoice[scenario.MachineKind] {
 }
 
 func failureRateChoices() []enumChoice[scenario.FailureRateLevel] {
-	return []enumChoice[scenario.FailureRateLevel]{{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates}}
+	return []enumChoice[scenario.FailureRateLevel]{
+		{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates},
+	}
 }
 
 func faultDistributionChoices() []enumChoice[scenario.FaultDistribution] {
-	return enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults, scenario.TraceFileFaults)
+	return enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults,
+		scenario.TraceFileFaults)
 }
 
 func offsetModeChoices() []enumChoice[scenario.MirrorResumeOffsets] {
-	return []enumChoice[scenario.MirrorResumeOffsets]{{"translated", scenario.TranslatedOffsets}, {"latest", scenario.LatestOffsets}, {"earliest", scenario.EarliestOffsets}}
+	return []enumChoice[scenario.MirrorResumeOffsets]{
+		{"translated", scenario.TranslatedOffsets},
+		{"latest", scenario.LatestOffsets},
+		{"earliest", scenario.EarliestOffsets},
+	}
 }

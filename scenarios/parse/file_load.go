@@ -16,7 +16,8 @@ import (
 // errAlreadyReported, because the invalid record size gets its own error.
 func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 	if looksLikeFileName(text) {
-		return 0, fmt.Errorf("looks like a file name; to read the rate from a file, write {shape: trace, file: %s}", formatYAMLScalar(text, false))
+		return 0, fmt.Errorf("looks like a file name; to read the rate from a file, write {shape: trace, file: %s}",
+			formatYAMLScalar(text, false))
 	}
 	if !isByteRate(text) {
 		return quantity.DecodeRate(text)

@@ -17,7 +17,11 @@ func TestByteRatesEqualRecordRates(t *testing.T) {
 		"one rate":  {"1 KB", "60 MB/s", "60k/s"},
 		"lognormal": {"{mean: 2 KiB, p99: 8 KiB}", "1 MiB/s", "512/s"},
 		"constant":  {"1 KB", "{shape: constant, rate: 1 MB/s}", "1k/s"},
-		"diurnal":   {"1 KB", "{shape: diurnal, peak: 1 GB/s, peak_to_trough: 5}", "{shape: diurnal, peak: 1M/s, peak_to_trough: 5}"},
+		"diurnal": {
+			"1 KB",
+			"{shape: diurnal, peak: 1 GB/s, peak_to_trough: 5}",
+			"{shape: diurnal, peak: 1M/s, peak_to_trough: 5}",
+		},
 		"steps": {
 			"1 KB", "{shape: steps, steps: [{at: 0 s, rate: 5 MB/s}, {at: 1 s, rate: 7/s}]}",
 			"{shape: steps, steps: [{at: 0 s, rate: 5000/s}, {at: 1 s, rate: 7/s}]}",
@@ -39,7 +43,8 @@ func TestByteRatesEqualRecordRates(t *testing.T) {
 			}
 		})
 	}
-	got := mustParse(t, smallScenario, "producers.app.rate=3 MB/s", "producers.app.record_size=3 KB").Producers[0].Rate.Peak
+	got := mustParse(t, smallScenario, "producers.app.rate=3 MB/s",
+		"producers.app.record_size=3 KB").Producers[0].Rate.Peak
 	if got != 1000 {
 		t.Errorf("the size that --set gives is not the one that counts: %v/s", got)
 	}

@@ -15,23 +15,56 @@ type rawService struct {
 	timeout, backoff, networkDelay yamlValue[time.Duration]
 	retries                        yamlValue[int]
 	publishTopic                   yamlValue[string]
-	waitsForAck                    yamlValue[bool] // whether the service responds only after Kafka acknowledges its record
+	// whether the service responds only after Kafka acknowledges its record
+	waitsForAck yamlValue[bool]
 }
 
 func serviceSchema(f *rawService) mapSchema {
 	return mapSchema{"a service", []mapField{
 		{"instances", "number of identical instances (default: 1)", false, intDecoder(&f.instances, 1, maxClients)},
-		{"threads", "the number of calls that an instance handles at once; further calls are queued", true, intDecoder(&f.threads, 1, maxThreads)},
-		{"time", "the service's own time per call, excluding downstream calls, such as 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, unionDecoder{
-			scalar: durationDecoder(&f.serviceTime, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
-		}.toDecoder()},
-		{"calls", "downstream services that are called in sequence for each call, such as [cassandra, evcache]", false, serviceCallsDecoder(&f.calledServices)},
+		{
+			"threads",
+			"the number of calls that an instance handles at once; further calls are queued",
+			true,
+			intDecoder(&f.threads, 1, maxThreads),
+		},
+		{
+			"time",
+			"the service's own time per call, excluding downstream calls, such as 2 ms, {median: 2 ms, " +
+				"p99: 20 ms} or {mean: 2 ms, distribution: exponential}",
+			true,
+			unionDecoder{
+				scalar: durationDecoder(&f.serviceTime, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
+			}.toDecoder(),
+		},
+		{
+			"calls",
+			"downstream services that are called in sequence for each call, such as [cassandra, evcache]",
+			false,
+			serviceCallsDecoder(&f.calledServices),
+		},
 		{"timeout", "timeout for downstream calls (default: none)", false, durationDecoder(&f.timeout, 1)},
-		{"retries", "number of retries of a downstream call (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},
+		{
+			"retries",
+			"number of retries of a downstream call (default: 0)",
+			false,
+			intDecoder(&f.retries, 0, maxCallRetries),
+		},
 		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
 		{"network", "one-way network delay to this service (default: 0 s)", false, durationDecoder(&f.networkDelay, 0)},
-		{"publishes", "a topic to which the service writes one record per call, using the producer with the service's name", false, referenceDecoder(&f.publishTopic)},
-		{"answers", "when a publishing service responds: once the record is buffered by its producer, or once it is acknowledged (default: buffered)", false, enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true})},
+		{
+			"publishes",
+			"a topic to which the service writes one record per call, using the producer with the service's name",
+			false,
+			referenceDecoder(&f.publishTopic),
+		},
+		{
+			"answers",
+			"when a publishing service responds: once the record is buffered by its producer, " +
+				"or once it is acknowledged (default: buffered)",
+			false,
+			enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true}),
+		},
 	}}
 }
 
@@ -50,7 +83,9 @@ func serviceTimeSchema(f *rawServiceTime) mapSchema {
 		{"p99", "the 99th percentile, such as 20 ms", false, durationDecoder(&f.p99, 1)},
 		{"mean", "the mean, such as 2 ms", false, durationDecoder(&f.mean, 0)},
 		{"distribution", "the distribution around the mean (default: fixed)", false, enumDecoder(&f.distribution,
-			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution})},
+			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{
+				"exponential", scenario.ExponentialDistribution,
+			})},
 	}}
 }
 
@@ -80,12 +115,33 @@ func requestSourceSchema(f *rawRequestSource) mapSchema {
 		{"name", "a name for the callers, such as devices", true, nameDecoder(&f.name)},
 		{"to", "the service to call", true, referenceDecoder(&f.targetService)},
 		{"rate", "the request rate, such as 4000/s, or a curve as for a producer", true, f.rateDecoder()},
-		{"record_size", "size of the record that a service publishes per request, written as for a producer (default: 1 KiB)", false, f.recordSizeDecoder()},
-		{"arrivals", "how requests are spaced in time (default: poisson)", false, enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals})},
+		{
+			"record_size",
+			"size of the record that a service publishes per request, written as for a producer (default: 1 KiB)",
+			false,
+			f.recordSizeDecoder(),
+		},
+		{
+			"arrivals",
+			"how requests are spaced in time (default: poisson)",
+			false,
+			enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals},
+				enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}),
+		},
 		{"timeout", "timeout for each attempt (default: none)", false, durationDecoder(&f.timeout, 1)},
 		{"retries", "number of retries per request (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},
 		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
-		{"buffer", "total number of requests that can wait for a retry; further ones are dropped (default: no limit)", false, intDecoder(&f.retryBufferSize, 0, maxRecordKeys)},
-		{"rollout", "moves users to another service in steps, with shadow traffic and a validator", false, mapDecoder(&f.rollout, rolloutSchema)},
+		{
+			"buffer",
+			"total number of requests that can wait for a retry; further ones are dropped (default: no limit)",
+			false,
+			intDecoder(&f.retryBufferSize, 0, maxRecordKeys),
+		},
+		{
+			"rollout",
+			"moves users to another service in steps, with shadow traffic and a validator",
+			false,
+			mapDecoder(&f.rollout, rolloutSchema),
+		},
 	}}
 }

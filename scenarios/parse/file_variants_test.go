@@ -49,13 +49,18 @@ func TestEncodingAndWhitespaceVariantsParseEqually(t *testing.T) {
 		"a tab behind a colon":           replaced("duration: ", "duration:\t"),
 		"a no-break space in a value":    replaced("10 s", "10\u00a0s"),
 		"a no-break space for a space":   replaced("duration: ", "duration:\u00a0"),
-		"sections commented out":         replaced("faults: []", "faults:", "objectives: []", "objectives:\n#  - records.lost.acked == 0"),
-		"runs":                           replaced("replications", "runs"),
-		"zones":                          replaced("racks: [a", "zones: [a", "rack: a", "zone: a", "rack: b", "az: b", "rack: c", "zone: c"),
-		"JSON indented with tabs": "{\n\t\"scenario\": \"small\",\n\t\"description\": \"6 brokers and 2 racks\",\n\t\"duration\": \"10 s\",\n\t\"replications\": 2,\n" +
-			"\t\"cluster\": {\n\t\t\"brokers\": 3, \"racks\": [\"a\", \"b\", \"c\"], \"controllers\": [{\"rack\": \"a\"}, {\"rack\": \"b\"}, {\"rack\": \"c\"}]\n\t},\n" +
+		"sections commented out": replaced("faults: []", "faults:", "objectives: []",
+			"objectives:\n#  - records.lost.acked == 0"),
+		"runs": replaced("replications", "runs"),
+		"zones": replaced("racks: [a", "zones: [a", "rack: a", "zone: a", "rack: b", "az: b",
+			"rack: c", "zone: c"),
+		"JSON indented with tabs": "{\n\t\"scenario\": \"small\",\n\t\"description\": \"6 brokers and 2 racks\",\n" +
+			"\t\"duration\": \"10 s\",\n\t\"replications\": 2,\n" +
+			"\t\"cluster\": {\n\t\t\"brokers\": 3, \"racks\": [\"a\", \"b\", \"c\"], " +
+			"\"controllers\": [{\"rack\": \"a\"}, {\"rack\": \"b\"}, {\"rack\": \"c\"}]\n\t},\n" +
 			"\t\"topics\": [{\"name\": \"events\", \"partitions\": 3, \"replication_factor\": 3}],\n" +
-			"\t\"producers\": [{\"name\": \"app\", \"topic\": \"events\", \"rate\": \"1000/s\", \"record_size\": \"1 KiB\"}]\n}\n",
+			"\t\"producers\": [{\"name\": \"app\", \"topic\": \"events\", \"rate\": \"1000/s\", " +
+			"\"record_size\": \"1 KiB\"}]\n}\n",
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, problems := Scenario("small.yaml", []byte(source), Options{})

@@ -36,7 +36,10 @@ func parseVersion(text string) (scenario.Version, error) {
 	case major == "3" && n >= oldestKRaftMinor:
 		return scenario.V37, nil
 	case major < "4":
-		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "%s" for the nearest rules`, oldestKRaftMinor, scenario.V37)
+		return 0, fmt.Errorf(
+			`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "%s" for the nearest rules`,
+			oldestKRaftMinor, scenario.V37,
+		)
 	}
 	return 0, errors.New("is not a supported Kafka version; use one of " + strings.Join(names, ", "))
 }
@@ -50,7 +53,10 @@ func declaresKafka3(cluster *node) bool {
 func versionDecoder(dst *yamlValue[scenario.Version]) decoder {
 	return scalarDecoder(dst, parseVersion, func() *jsonSchema {
 		return &jsonSchema{example: `"4.3"`, OneOf: []*jsonSchema{
-			{Type: "string", Enum: []string{"3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"}},
+			{
+				Type: "string",
+				Enum: []string{"3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"},
+			},
 			{Type: "number", Minimum: floatPtr(3.3), Maximum: floatPtr(4.3)},
 		}}
 	})

@@ -26,8 +26,10 @@ consumers:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if today.Groups[1].Config.ResetRewind == 0 || !before.Groups[1].Config.ResetEarliest || before.Groups[1].Config.ResetRewind != 0 {
-		t.Errorf("after a loss it goes back %v today, and %v before", today.Groups[1].Config.ResetRewind, before.Groups[1].Config.ResetRewind)
+	if today.Groups[1].Config.ResetRewind == 0 || !before.Groups[1].Config.ResetEarliest ||
+		before.Groups[1].Config.ResetRewind != 0 {
+		t.Errorf("after a loss it goes back %v today, and %v before",
+			today.Groups[1].Config.ResetRewind, before.Groups[1].Config.ResetRewind)
 	}
 	if before.Groups[0].Config.ResetEarliest {
 		t.Error("a group that is told where to begin is told otherwise")

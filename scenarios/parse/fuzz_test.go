@@ -60,7 +60,8 @@ func FuzzParse(f *testing.F) {
 		if err := validate(source); err != nil {
 			t.Errorf("Parse accepts what the schema refuses: %v", err)
 		}
-		if spec.Text != string(source) { // If secrets were redacted, check that the redacted text still gives the same hash.
+		// If secrets were redacted, check that the redacted text still gives the same hash.
+		if spec.Text != string(source) {
 			reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{})
 			if len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is shown means something else: %v\n%s", problems, spec.Text)
@@ -72,7 +73,8 @@ func FuzzParse(f *testing.F) {
 // checkSpecInvariants checks the invariants of a Spec that all models rely on.
 func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 	t.Helper()
-	if s.Duration <= 0 || s.Duration > quantity.MaxDuration || s.Warmup >= s.Duration || s.Drain < 0 || s.Replications < 1 || len(s.SHA256) != 64 || len(s.Clusters) == 0 {
+	if s.Duration <= 0 || s.Duration > quantity.MaxDuration || s.Warmup >= s.Duration || s.Drain < 0 ||
+		s.Replications < 1 || len(s.SHA256) != 64 || len(s.Clusters) == 0 {
 		t.Errorf("head: %+v", s)
 	}
 	for _, c := range s.Clusters {
@@ -84,7 +86,8 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 	}
 	for _, topic := range s.Topics {
 		brokers := len(s.Clusters[topic.Cluster].Brokers)
-		if topic.Partitions < 1 || topic.ReplicationFactor < 1 || topic.ReplicationFactor > min(brokers, maxReplicas) || topic.Config.MinInsyncReplicas < 1 {
+		if topic.Partitions < 1 || topic.ReplicationFactor < 1 || topic.ReplicationFactor > min(brokers, maxReplicas) ||
+			topic.Config.MinInsyncReplicas < 1 {
 			t.Errorf("topic %+v", topic)
 		}
 		if topic.Assignment != nil && len(topic.Assignment) != topic.Partitions {
@@ -92,17 +95,21 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 		}
 	}
 	for _, p := range s.Producers {
-		if p.Topic >= len(s.Topics) || p.Instances < 1 || p.Rate.Shape == 0 || p.Rate.Weekend < 0 || p.RecordSize.Mean < 1 || p.RecordSize.P99 < p.RecordSize.Mean {
+		if p.Topic >= len(s.Topics) || p.Instances < 1 || p.Rate.Shape == 0 || p.Rate.Weekend < 0 ||
+			p.RecordSize.Mean < 1 || p.RecordSize.P99 < p.RecordSize.Mean {
 			t.Errorf("producer %+v", p)
 		}
 	}
 	for _, g := range s.Groups {
-		if len(g.Topics) == 0 || !slices.IsSorted(g.Topics) || g.Topics[len(g.Topics)-1] >= len(s.Topics) || g.Processing.Threads < 1 || (g.Members < 1 && g.Autoscaler == nil) {
+		if len(g.Topics) == 0 || !slices.IsSorted(g.Topics) || g.Topics[len(g.Topics)-1] >= len(s.Topics) ||
+			g.Processing.Threads < 1 || (g.Members < 1 && g.Autoscaler == nil) {
 			t.Errorf("group %+v", g)
 		}
 	}
 	for _, fault := range s.Faults {
-		if fault.At < 0 || fault.At >= s.Duration || fault.Kind == 0 || fault.Duration < 0 || !(fault.Loss >= 0 && fault.Loss <= 1) || fault.Jitter > fault.Delay || fault.At+min(fault.Duration, quantity.MaxDuration) < 0 {
+		if fault.At < 0 || fault.At >= s.Duration || fault.Kind == 0 || fault.Duration < 0 ||
+			!(fault.Loss >= 0 && fault.Loss <= 1) || fault.Jitter > fault.Delay ||
+			fault.At+min(fault.Duration, quantity.MaxDuration) < 0 {
 			t.Errorf("fault %+v", fault)
 		}
 	}
@@ -121,7 +128,8 @@ func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 	for _, p := range s.Producers {
 		cluster := s.Topics[p.Topic].Cluster
 		w := p.TopicIndexes()
-		if w[0] != p.Topic || !slices.IsSorted(w) || slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != cluster }) {
+		if w[0] != p.Topic || !slices.IsSorted(w) ||
+			slices.ContainsFunc(w, func(i int) bool { return s.Topics[i].Cluster != cluster }) {
 			t.Errorf("producer %s writes to %v", p.Name, w)
 		}
 		if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {
@@ -142,9 +150,12 @@ func checkRoutingInvariants(t *testing.T, s *scenario.Spec) {
 
 func FuzzOverride(f *testing.F) {
 	for _, text := range []string{
-		"replications=3", "producers.app.config.acks=all", "topics.my.log.config.min.insync.replicas=2", "cluster.brokers=[{rack: a}]",
-		"faults.0.at=10 s", "a..b=c", "cluster.hardware.cores=2", "=", "x=[", "cluster={brokers: 1}", "consumers.readers={}", "topics.0=~",
-		"topics.events-7.partitions=3", "topics.events-*.count=3", "producers.service-30.topic=events-1", "consumers.router-1={group: x-*}",
+		"replications=3", "producers.app.config.acks=all", "topics.my.log.config.min.insync.replicas=2",
+		"cluster.brokers=[{rack: a}]",
+		"faults.0.at=10 s", "a..b=c", "cluster.hardware.cores=2", "=", "x=[", "cluster={brokers: 1}",
+		"consumers.readers={}", "topics.0=~",
+		"topics.events-7.partitions=3", "topics.events-*.count=3", "producers.service-30.topic=events-1",
+		"consumers.router-1={group: x-*}",
 	} {
 		f.Add(text)
 	}
@@ -174,7 +185,8 @@ func FuzzOverride(f *testing.F) {
 
 func FuzzObjective(f *testing.F) {
 	for _, text := range []string{
-		"durability.acked.nines >= 5", "p99(produce.latency) < 50 ms", "max(lag.time{group=g}) < 5 min", "P(records.lost.acked > 0) <= 1e-6",
+		"durability.acked.nines >= 5", "p99(produce.latency) < 50 ms", "max(lag.time{group=g}) < 5 min",
+		"P(records.lost.acked > 0) <= 1e-6",
 		"p99.9(lag.time{group=g,group=h})==1 h 30 min", "((", "P(P(a > b) > c) > d", "{}{}{} < <= == 1",
 	} {
 		f.Add(text)

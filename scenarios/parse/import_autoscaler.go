@@ -20,15 +20,16 @@ import (
 
 // A manifestImport holds the state of translating one manifest into scenario keys.
 type manifestImport struct {
-	scenarioNode       *node // the scenario's map that contains the from: key
-	translatedEntries  []mapEntry
-	warnings           []positionedMessage // warnings about manifest keys that are not modelled
-	lagTopic           string              // topic whose lag the autoscaler watches; "" if the manifest names none
-	metrics            []importedMetric
-	skippedMetrics     []positionedMessage // warnings about manifest metrics that cannot be modelled
-	hasKafkaTrigger    bool                // whether a KEDA Kafka trigger supplies the autoscaler's main metric
-	overriddenMetric   *node               // name of the manifest metric whose meaning the scenario's metric: key overrides
-	importPodResources func(target *node)  // callback that imports the CPU requests of the scaled workload
+	scenarioNode      *node // the scenario's map that contains the from: key
+	translatedEntries []mapEntry
+	warnings          []positionedMessage // warnings about manifest keys that are not modelled
+	lagTopic          string              // topic whose lag the autoscaler watches; "" if the manifest names none
+	metrics           []importedMetric
+	skippedMetrics    []positionedMessage // warnings about manifest metrics that cannot be modelled
+	hasKafkaTrigger   bool                // whether a KEDA Kafka trigger supplies the autoscaler's main metric
+	// name of the manifest metric whose meaning the scenario's metric: key overrides
+	overriddenMetric   *node
+	importPodResources func(target *node) // callback that imports the CPU requests of the scaled workload
 }
 
 // A positionedMessage is a message about a position in a file.
@@ -71,7 +72,9 @@ func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]ke
 		handle, known := handlers[e.Key]
 		switch {
 		case !known:
-			w := positionedMessage{pos: e.Position, kind: manifestKeyIgnored, text: path + e.Key + " is not modelled and is ignored"}
+			w := positionedMessage{
+				pos: e.Position, kind: manifestKeyIgnored, text: path + e.Key + " is not modelled and is ignored",
+			}
 			if near := diag.Suggest(e.Key, slices.Sorted(maps.Keys(handlers))); near != "" {
 				w.text += "; did you mean " + near + "?"
 			} else {
@@ -97,7 +100,9 @@ func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 // from: key refers to.
 func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 	stringDecoder(&f.manifestPath).decode(r, "from", from)
-	fallback := &node{Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "from", Position: from.Position, Value: from}}}
+	fallback := &node{
+		Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "from", Position: from.Position, Value: from}},
+	}
 	if !f.manifestPath.valid || r.readFile == nil {
 		return fallback
 	}
@@ -107,7 +112,9 @@ func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 		return fallback
 	}
 	m := &manifestImport{scenarioNode: n}
-	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.manifestPath.val, from.Position, source, target) }
+	m.importPodResources = func(target *node) {
+		r.importWorkloadCPU(m, f.manifestPath.val, from.Position, source, target)
+	}
 	before := len(r.problems)
 	found := r.findAutoscalerManifest(f.manifestPath.val, from.Position, source, r.groupWithAutoscaler(n))
 	if found != nil {
@@ -182,7 +189,8 @@ func watchesGroup(n *node, group string) bool {
 // Otherwise it reports a problem and returns nil.
 func (r *parser) findAutoscalerManifest(name string, pos position, source []byte, group string) *node {
 	roots, otherKinds, ok := r.loadManifests(name, pos, source, func(document string, kinds []string) bool {
-		return strings.Contains(document, "TargetValue") || slices.Contains(kinds, "ScaledObject") || slices.Contains(kinds, "HorizontalPodAutoscaler")
+		return strings.Contains(document, "TargetValue") || slices.Contains(kinds, "ScaledObject") ||
+			slices.Contains(kinds, "HorizontalPodAutoscaler")
 	})
 	if !ok {
 		return nil
@@ -210,11 +218,17 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	case len(found) == 1:
 		return found[0]
 	case len(found) > 1:
-		r.errorf(found[1].Position, "from: the file contains %d autoscalers, but a group can have only one; save this group's autoscaler in its own file", len(found))
+		r.errorf(
+			found[1].Position,
+			"from: the file contains %d autoscalers, but a group can have only one; "+
+				"save this group's autoscaler in its own file", len(found),
+		)
 	case len(otherKinds) > 0:
-		r.errorf(pos, "from: %s contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only %s", name, strings.Join(otherKinds, ", "))
+		r.errorf(pos, "from: %s contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only %s",
+			name, strings.Join(otherKinds, ", "))
 	default:
-		r.errorf(pos, "from: %s contains no KEDA ScaledObject, HorizontalPodAutoscaler or AWS target tracking policy", name)
+		r.errorf(pos, "from: %s contains no KEDA ScaledObject, HorizontalPodAutoscaler or AWS target tracking policy",
+			name)
 	}
 	return nil
 }
@@ -222,7 +236,12 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 // loadManifests parses the YAML documents of a file for which wanted returns true, and reports any
 // errors. The remaining documents may use YAML that the parser rejects, so only their Kubernetes
 // kinds are returned.
-func (r *parser) loadManifests(name string, pos position, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, otherKinds []string, ok bool) {
+func (r *parser) loadManifests(
+	name string,
+	pos position,
+	source []byte,
+	wanted func(document string, kinds []string) bool,
+) (roots []*node, otherKinds []string, ok bool) {
 	find := regex.Cached(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
 	for i, document := range splitDocuments(textfile.Decode(source)) {
 		var kinds []string
@@ -238,7 +257,10 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 		if before, _, template := strings.Cut(document.text, "{{"); template {
 			line := document.lineOffset + strings.Count(before, "\n") + 1
 			kinds = append(kinds, "scaledobject")
-			r.errorf(pos, "from: %s:%d: this is a Helm template; use the output of `helm template` or `kubectl get %s NAME -o yaml` instead", name, line, strings.ToLower(kinds[0]))
+			r.errorf(
+				pos, "from: %s:%d: this is a Helm template; use the output of `helm template` or `kubectl get %s "+
+					"NAME -o yaml` instead", name, line, strings.ToLower(kinds[0]),
+			)
 			return nil, nil, false
 		}
 		inner := &parser{fileName: name}
@@ -286,7 +308,8 @@ func collectAutoscalers(n *node, found []*node) []*node {
 				found = append(found, properties)
 			}
 		}
-	case kind != nil && (kind.Text == "ScaledObject" || kind.Text == "HorizontalPodAutoscaler"), targetTrackingConfig(n) != nil:
+	case kind != nil && (kind.Text == "ScaledObject" || kind.Text == "HorizontalPodAutoscaler"),
+		targetTrackingConfig(n) != nil:
 		found = append(found, n)
 	}
 	return found

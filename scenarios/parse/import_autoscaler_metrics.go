@@ -13,8 +13,9 @@ import (
 
 // A monitoringMetric describes what a metric of an external monitoring system measures.
 type monitoringMetric struct {
-	name             string // metric name as the exporter publishes it
-	measuredQuantity string // what is measured: lag, lag_time, records_per_second, cpu, or "" if scaling has no effect on it
+	name string // metric name as the exporter publishes it
+	// what is measured: lag, lag_time, records_per_second, cpu, or "" if scaling has no effect on it
+	measuredQuantity string
 	timeUnit         string // unit of a lag_time metric: "s" or "ms"
 	granularity      metricGranularity
 }
@@ -92,10 +93,16 @@ func knownMonitoringMetrics() []monitoringMetric {
 	// prefixes of Micrometer, Strimzi's rules for Kafka Connect, the JMX exporter's default format
 	// and OpenTelemetry. A metric that exists both per client and per partition is exported per
 	// partition (KafkaMetrics.java; OpenTelemetry's README, Configuring JMX Metrics).
-	for _, prefix := range []string{"kafka_consumer_fetch_manager_", "kafka_consumer_consumer_fetch_manager_metrics_", "kafka_consumer_fetch_manager_metrics_", "kafka_consumer_"} {
+	for _, prefix := range []string{
+		"kafka_consumer_fetch_manager_",
+		"kafka_consumer_consumer_fetch_manager_metrics_",
+		"kafka_consumer_fetch_manager_metrics_",
+		"kafka_consumer_",
+	} {
 		all = append(
 			all,
-			monitoringMetric{prefix + "records_lag", "lag", "", perPartition}, monitoringMetric{prefix + "records_lag_max", "lag", "", perPartition},
+			monitoringMetric{prefix + "records_lag", "lag", "", perPartition},
+			monitoringMetric{prefix + "records_lag_max", "lag", "", perPartition},
 			monitoringMetric{prefix + "records_lag_avg", "lag", "", perPartition},
 			monitoringMetric{prefix + "records_consumed_rate", "records_per_second", "", perMember},
 			// prometheus-adapter exposes the rate of a counter with the suffix _per_second (its
@@ -109,14 +116,17 @@ func knownMonitoringMetrics() []monitoringMetric {
 // lookupMonitoringMetric finds a metric by name. It ignores case and separators, which differ
 // between monitoring systems.
 func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
-	if parts := strings.Split(name, "|"); len(parts) == 3 { // Extract NAME from Google Cloud's prometheus.googleapis.com|NAME|gauge.
+	// Extract NAME from Google Cloud's prometheus.googleapis.com|NAME|gauge.
+	if parts := strings.Split(name, "|"); len(parts) == 3 {
 		name = parts[1]
 	}
-	if regex.Cached(`^s\d+-(apache-)?kafka-`).MatchString(name) { // KEDA names its HPA's lag metric this way (GenerateMetricNameWithIndex).
+	// KEDA names its HPA's lag metric this way (GenerateMetricNameWithIndex).
+	if regex.Cached(`^s\d+-(apache-)?kafka-`).MatchString(name) {
 		return monitoringMetric{name, "lag", "", perGroup}, true
 	}
 	normalized := normalizeMetricName(name)
-	if cloud, ok := strings.CutPrefix(normalized, "awskafka"); ok { // Strip the prefix that Datadog and CloudWatch exporters add.
+	// Strip the prefix that Datadog and CloudWatch exporters add.
+	if cloud, ok := strings.CutPrefix(normalized, "awskafka"); ok {
 		normalized = cloud
 		for _, statistic := range []string{"average", "maximum", "minimum", "sum"} {
 			normalized = strings.TrimSuffix(normalized, statistic)
@@ -148,7 +158,9 @@ func guessMetricFromName(name string) (monitoringMetric, bool) {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(lower, w) })
 	}
-	words := strings.FieldsFunc(toSnakeCase(name), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
+	words := strings.FieldsFunc(toSnakeCase(name), func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c)
+	})
 	hasWord := func(candidates ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return slices.Contains(candidates, w) })
 	}

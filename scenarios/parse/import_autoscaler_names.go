@@ -23,7 +23,9 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 			continue
 		}
 		if name, unit := canonicalAutoscalerKey(e.Key, parameters); name != e.Key && e.Value.Kind == scalarNode {
-			if slices.ContainsFunc(n.Entries, func(o mapEntry) bool { return o.Key == name && !isAutoscalerKeyOverridden(o, n, parameters) }) {
+			if slices.ContainsFunc(n.Entries, func(o mapEntry) bool {
+				return o.Key == name && !isAutoscalerKeyOverridden(o, n, parameters)
+			}) {
 				r.errorf(e.Position, "%s and %s are two names for the same key; keep one", e.Key, name)
 				continue
 			}

@@ -30,7 +30,11 @@ type cachedClients struct {
 }
 
 // ApplicationClients is like the function of that name. The caller may change the result.
-func (c *ClientCache) ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application, profile string) []ApplicationClient {
+func (c *ClientCache) ApplicationClients(
+	scope kafkaconfig.SettingScope,
+	a *inventory.Application,
+	profile string,
+) []ApplicationClient {
 	if c == nil {
 		return ApplicationClients(scope, a, profile)
 	}
@@ -45,7 +49,11 @@ func (c *ClientCache) ApplicationClients(scope kafkaconfig.SettingScope, a *inve
 }
 
 // find returns a function that finds the clients of an application once.
-func (c *ClientCache) find(scope kafkaconfig.SettingScope, a inventory.Application, profile string) func() []ApplicationClient {
+func (c *ClientCache) find(
+	scope kafkaconfig.SettingScope,
+	a inventory.Application,
+	profile string,
+) func() []ApplicationClient {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.versions == nil {
@@ -59,7 +67,9 @@ func (c *ClientCache) find(scope kafkaconfig.SettingScope, a inventory.Applicati
 	if i < 0 {
 		i = len(c.versions[key])
 		a.Properties = slices.Clone(a.Properties)
-		c.versions[key] = append(c.versions[key], cachedClients{a, sync.OnceValue(func() []ApplicationClient { return ApplicationClients(scope, &a, profile) })})
+		c.versions[key] = append(c.versions[key], cachedClients{
+			a, sync.OnceValue(func() []ApplicationClient { return ApplicationClients(scope, &a, profile) }),
+		})
 	}
 	return c.versions[key][i].clients
 }

@@ -39,7 +39,8 @@ type clientDetection struct {
 }
 
 func isJavaApplication(all []property) bool {
-	return detectFramework(kafkaconfig.ProducerScope, all).name != "" || slices.ContainsFunc(all, func(p property) bool { return strings.Contains(p.value, "org.apache.kafka.") })
+	return detectFramework(kafkaconfig.ProducerScope, all).name != "" ||
+		slices.ContainsFunc(all, func(p property) bool { return strings.Contains(p.value, "org.apache.kafka.") })
 }
 
 // findLibrdkafkaEvidence returns a property that only librdkafka has, or that is spelled as in its
@@ -48,10 +49,14 @@ func findLibrdkafkaEvidence(all []property) (evidence property, found bool) {
 	if isJavaApplication(all) {
 		return property{}, false
 	}
-	dotNet := regex.Cached(`(^|[.:]|__)(BootstrapServers|Acks|AutoOffsetReset|EnableAutoCommit|EnableIdempotence|LingerMs)$|^Kafka([.:]|__).*GroupId$`)
-	ownName := regex.Cached(`queuebufferingmax|queued(minmessages|maxmessageskbytes)|batchnummessages|enableautooffsetstore|requestrequiredacks|` +
-		`messagesendmaxretries|stickypartitioninglinger|topicmetadatarefresh|fetch(queue|error)backoff|enablepartitioneof|metadatabrokerlist|rdkafka|` +
-		`(^|kafka|producer|consumer)(messagetimeoutms|fetchwaitmaxms|sockettimeoutms|sslcalocation|saslmechanisms)$`)
+	dotNet := regex.Cached(
+		`(^|[.:]|__)(BootstrapServers|Acks|AutoOffsetReset|EnableAutoCommit|EnableIdempotence|LingerMs)$|^Kafka([.:]|__).*GroupId$`,
+	)
+	ownName := regex.Cached(
+		`queuebufferingmax|queued(minmessages|maxmessageskbytes)|batchnummessages|enableautooffsetstore|requestrequiredacks|` +
+			`messagesendmaxretries|stickypartitioninglinger|topicmetadatarefresh|fetch(queue|error)backoff|enablepartitioneof|metadatabrokerlist|rdkafka|` +
+			`(^|kafka|producer|consumer)(messagetimeoutms|fetchwaitmaxms|sockettimeoutms|sslcalocation|saslmechanisms)$`,
+	)
 	i := slices.IndexFunc(all, func(p property) bool {
 		return dotNet.MatchString(p.name) || ownName.MatchString(stripSeparators(p.name))
 	})
@@ -76,7 +81,9 @@ func (r *parser) detectClient(f *importedFile) *clientDetection {
 		f.detection.stored = all
 		return f.detection
 	}
-	finder := dependency.NewFinder(nil, func(name string) string { return r.readOptionalFile(name, dependency.MaxBytes) })
+	finder := dependency.NewFinder(nil, func(name string) string {
+		return r.readOptionalFile(name, dependency.MaxBytes)
+	})
 	f.detection.LibraryChoice = chooseLibrary(all, finder.ClientsOfSettings(f.name))
 	return f.detection
 }
@@ -103,12 +110,14 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 		return client
 	case client != nil || d.stored != nil:
 	case r.detectedClientProblem != "":
-		r.addCaveat(from.Position, "%s configures %s, but the Java client is simulated, which loses records in different ways. "+
-			"To simulate %[2]s, correct this: %s", from.Text, library, r.detectedClientProblem)
+		r.addCaveat(from.Position,
+			"%s configures %s, but the Java client is simulated, which loses records in different ways. "+
+				"To simulate %[2]s, correct this: %s", from.Text, library, r.detectedClientProblem)
 		return nil
 	default:
 		r.hasDetectedClient = true
-		text := "client: " + strings.TrimSpace(library+" "+version) + " is simulated for " + name + ", because " + d.evidence
+		text := "client: " + strings.TrimSpace(library+" "+version) + " is simulated for " + name + ", because " +
+			d.evidence
 		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: from.Position, text: text})
 	}
 	file.hasFrameworkNames = true
@@ -148,16 +157,20 @@ func (s *settingsImporter) applyLibraryDefaults(owner *node, settings []settingM
 	}
 	c := &s.detectClient(s.file).LibraryChoice
 	isSet := func(name string) bool {
-		return owner.Use("config").Use(name) != nil || slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
+		return owner.Use("config").Use(name) != nil ||
+			slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
 	}
 	for _, d := range c.FrameworkDefaults(s.filter.scope) {
 		if !isSet(d.Name) {
-			settings = append(settings, settingMatch{property: property{value: d.Value}, scope: s.filter.scope, kafkaName: d.Name})
+			settings = append(settings, settingMatch{
+				property: property{value: d.Value}, scope: s.filter.scope, kafkaName: d.Name,
+			})
 		}
 	}
 	isDetected := func(key string) bool { return owner.Use(key) != nil && owner.Use(key).ImportedFrom != "" }
 	if _, isGuess := c.Version(); isGuess && isDetected(storedVersionKey) {
-		s.addCaveat(s.pos, "%s allows versions of %s with different defaults, and the newest is simulated; set client_version",
+		s.addCaveat(s.pos,
+			"%s allows versions of %s with different defaults, and the newest is simulated; set client_version",
 			c.VersionSource, c.Library.Name())
 	} else if c.Doubt != "" && isDetected(storedClientKey) {
 		s.addCaveat(s.pos, "%s, and %s is simulated; set client", c.Doubt, c.Library.Name())

@@ -15,7 +15,9 @@ import (
 
 func (c *ApplicationClient) ignore(p property, format string, args ...any) {
 	c.Ignored = append(c.Ignored, inventory.Note{
-		Location: p.exported("").Location, Text: p.name + " is ignored" + fmt.Sprintf(format, args...), NeedsAction: true,
+		Location:    p.exported("").Location,
+		Text:        p.name + " is ignored" + fmt.Sprintf(format, args...),
+		NeedsAction: true,
 	})
 }
 
@@ -49,12 +51,15 @@ func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
 	for _, p := range f.all {
 		name := normalizePropertyName(p.name)
 		section := name[:strings.LastIndex(name, ".")+1]
-		if strings.Contains(name, otherRole) || f.filter.isForOtherKafkaGoClient(name) || !isKafkaSection(f.all, section) {
+		if strings.Contains(name, otherRole) || f.filter.isForOtherKafkaGoClient(name) ||
+			!isKafkaSection(f.all, section) {
 			continue
 		}
 		_, setting := f.owner.kafkaSettings.cutSettingSuffix(name)
 		_, version := versions.cutSettingSuffix(name)
-		_, isOld := catalog.Library.FindOldRecordFormat([]kafkaconfig.Setting{{Name: version, Value: configfile.WithDefaults(p.value)}})
+		_, isOld := catalog.Library.FindOldRecordFormat([]kafkaconfig.Setting{
+			{Name: version, Value: configfile.WithDefaults(p.value)},
+		})
 		switch {
 		case version != "" && isOld:
 			c.Settings = append(c.Settings, ClientSetting{Property: p.exported(version)})

@@ -66,13 +66,15 @@ func (r *parser) adaptToOverriddenClient(scope kafkaconfig.SettingScope, owner *
 			s.fixed = append(s.fixed, settings.Entries...)
 		}
 	}
-	if target.Library == kafkaconfig.Java && slices.ContainsFunc(s.carried, func(e mapEntry) bool { return e.Key == "delivery.timeout.ms" }) {
+	if target.Library == kafkaconfig.Java &&
+		slices.ContainsFunc(s.carried, func(e mapEntry) bool { return e.Key == "delivery.timeout.ms" }) {
 		s.carried = append(s.carried, fittingRequestTimeout(slices.Concat(s.carried, s.fixed))...)
 	}
 	s.resolveConflicts()
 	s.storeCarriedSettings()
 	if len(s.dropped) > 0 {
-		r.addCaveat(position{}, "%s runs without %s, which the simulation of %s does not have", s.subject(), format.List(s.dropped), target)
+		r.addCaveat(position{}, "%s runs without %s, which the simulation of %s does not have",
+			s.subject(), format.List(s.dropped), target)
 	}
 }
 
@@ -113,7 +115,9 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 		}
 	}
 	hasTransactions := s.catalogOf(s.target.Library, kafkaconfig.ProducerScope, s.target.Version).SupportsTransactions()
-	protocol := map[string]scenario.Protocol{"cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol, "share": scenario.ShareProtocol}
+	protocol := map[string]scenario.Protocol{
+		"cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol, "share": scenario.ShareProtocol,
+	}
 	drop("transactions", !hasTransactions)
 	drop("delivery", !hasTransactions && s.owner.Use("delivery").HasText("exactly_once"))
 	drop("protocol", !s.target.SupportsProtocol(cmp.Or(protocol[textOrEmpty(s.owner.Use("protocol"))], scenario.Eager)))
@@ -123,7 +127,8 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 // sourceOf returns the catalog of the library for which a setting was written, or nil if none has it.
 // An imported file may have selected that library, and an override may precede the one of the client.
 func (s *clientSwitch) sourceOf(e mapEntry) *kafkaconfig.ClientCatalog {
-	for _, library := range append([]kafkaconfig.ClientLibrary{s.catalogWhenSet(e.Value).Library, s.target.Library}, kafkaconfig.ClientLibraries()...) {
+	for _, library := range append([]kafkaconfig.ClientLibrary{s.catalogWhenSet(e.Value).Library, s.target.Library},
+		kafkaconfig.ClientLibraries()...) {
 		if c := s.catalogOf(library, s.target.Scope, kafkaconfig.LibraryVersion{}); c.Has(e.Key) {
 			return c
 		}
@@ -143,13 +148,15 @@ func (s *clientSwitch) carryOver(e mapEntry) bool {
 	}
 	c := s.target.Convert(from, e.Key, e.Value.Text)
 	switch canonical, _ := from.Canonical(e.Key, e.Value.Text); {
-	case e.Key == "max.poll.records" && c.IsLost && s.target.Library == kafkaconfig.Librdkafka && setRecordsPerCall(s.owner, e):
+	case e.Key == "max.poll.records" && c.IsLost && s.target.Library == kafkaconfig.Librdkafka &&
+		setRecordsPerCall(s.owner, e):
 	case c.IsLost && s.target.Library == kafkaconfig.AIOKafka && canonical == "retries": // It retries until a timeout.
 		s.dropped = append(s.dropped, "a limit on the number of retries ("+e.Key+")")
 	case c.IsLost:
 		s.dropped = append(s.dropped, e.Key)
 	case c.Name == "":
-	case c.Name == "group.protocol" && strings.EqualFold(c.Value, "consumer") && !s.target.SupportsProtocol(scenario.ConsumerProtocol):
+	case c.Name == "group.protocol" && strings.EqualFold(c.Value, "consumer") &&
+		!s.target.SupportsProtocol(scenario.ConsumerProtocol):
 		s.dropped = append(s.dropped, e.Key+": "+e.Value.Text)
 	default:
 		s.addCarried(withText(e, c.Name, c.Value), c.IsRenamed)
@@ -202,14 +209,18 @@ func (s *clientSwitch) resolveConflicts() {
 		}
 	}
 	var added []string
-	for _, required := range s.target.RequiredCompanions(s.numberedSettings(), func(x scenario.Setting) bool { return x.Line > 0 }) {
+	for _, required := range s.target.RequiredCompanions(s.numberedSettings(), func(x scenario.Setting) bool {
+		return x.Line > 0
+	}) {
 		name, value := s.target.Own(required.Name, required.Value)
 		added = append(added, name+"="+value)
 		s.carried = slices.DeleteFunc(s.carried, func(e mapEntry) bool { return e.Key == required.Name })
-		s.carried = append(s.carried, withText(mapEntry{Position: s.owner.Position, Value: s.owner}, required.Name, required.Value))
+		s.carried = append(s.carried,
+			withText(mapEntry{Position: s.owner.Position, Value: s.owner}, required.Name, required.Value))
 	}
 	if len(added) > 0 {
-		s.addCaveat(position{}, "%s runs with %s, which %s requires for idempotence", s.subject(), format.List(added), s.target)
+		s.addCaveat(position{}, "%s runs with %s, which %s requires for idempotence",
+			s.subject(), format.List(added), s.target)
 	}
 	for len(s.carried) > 0 {
 		problems := s.target.Conflicts(s.numberedSettings())
@@ -230,7 +241,9 @@ func (s *clientSwitch) storeCarriedSettings() {
 			key = "client_options"
 		}
 		if s.owner.Use(key) == nil {
-			s.owner.Entries = append(s.owner.Entries, mapEntry{Key: key, Position: e.Position, Value: &node{Kind: mapNode, Position: e.Position}})
+			s.owner.Entries = append(s.owner.Entries, mapEntry{
+				Key: key, Position: e.Position, Value: &node{Kind: mapNode, Position: e.Position},
+			})
 		}
 		if settings := s.owner.Use(key); settings.Use(e.Key) == nil {
 			settings.Entries = append(settings.Entries, e)
@@ -245,7 +258,11 @@ func setRecordsPerCall(group *node, e mapEntry) bool {
 		return false
 	}
 	if time := *processing; time.Kind == scalarNode {
-		*processing = node{Kind: mapNode, Position: time.Position, Entries: []mapEntry{{Key: "time", Position: time.Position, Value: &time}}}
+		*processing = node{
+			Kind:     mapNode,
+			Position: time.Position,
+			Entries:  []mapEntry{{Key: "time", Position: time.Position, Value: &time}},
+		}
 	}
 	processing.Entries = append(processing.Entries, mapEntry{Key: "batch", Position: e.Position, Value: e.Value})
 	return true

@@ -46,11 +46,17 @@ type ClientSetting struct {
 
 // ApplicationClients returns the producers or the consumer groups of an application. profile selects
 // the Spring or Quarkus profile, and may be "".
-func ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application, profile string) (clients []ApplicationClient) {
+func ApplicationClients(
+	scope kafkaconfig.SettingScope,
+	a *inventory.Application,
+	profile string,
+) (clients []ApplicationClient) {
 	effective, skipped := configfile.SelectProfile(a.Properties, profile)
 	all := toProperties(effective)
 	// An empty value sets nothing. For acks, it may stand for a value that a deployment supplies.
-	set := slices.DeleteFunc(slices.Clone(all), func(p property) bool { return p.value == "" && !strings.HasSuffix(stripSeparators(p.name), "acks") })
+	set := slices.DeleteFunc(slices.Clone(all), func(p property) bool {
+		return p.value == "" && !strings.HasSuffix(stripSeparators(p.name), "acks")
+	})
 	library := chooseLibrary(set, a.Libraries)
 	library.doubtSharedName(set)
 	if i := slices.IndexFunc(all, isLibrdkafkaAssignor); i >= 0 && library.Library == 0 && !isJavaApplication(all) {
@@ -89,20 +95,27 @@ func isLibrdkafkaAssignor(p property) bool {
 // if their default depends on a guess.
 func (c *ApplicationClient) addLibraryDefaults(scope kafkaconfig.SettingScope) {
 	isSet := func(name, value string) bool {
-		return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name && (value == "" || s.Value == value) })
+		return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool {
+			return s.Name == name && (value == "" || s.Value == value)
+		})
 	}
 	for _, d := range c.Library.FrameworkDefaults(scope) {
 		if !isSet(d.Name, "") {
 			c.Framework = d.DefaultSource
-			c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: d.Name, Value: d.Value}, IsDefault: true})
+			c.Settings = append(c.Settings, ClientSetting{
+				Property: configfile.Property{Name: d.Name, Value: d.Value}, IsDefault: true,
+			})
 		}
 	}
-	if c.Library.Library == 0 && c.Framework != "" { // A framework uses the Java client, whose newest version is assumed.
+	// A framework uses the Java client, whose newest version is assumed.
+	if c.Library.Library == 0 && c.Framework != "" {
 		return
 	}
 	doubt := c.Library.acksDoubt()
 	if doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
-		c.Settings = append(c.Settings, ClientSetting{configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()}, true, doubt})
+		c.Settings = append(c.Settings, ClientSetting{
+			configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()}, true, doubt,
+		})
 	}
 }
 
@@ -119,7 +132,9 @@ type applicationFile struct {
 // only share consumers have, or SmallRye's share-group switch. It removes group.protocol=share, which
 // is no valid setting of a client.
 func (f *applicationFile) findShareGroupEvidence(c *ApplicationClient) (at configfile.Location) {
-	isShareProtocol := func(s ClientSetting) bool { return s.Name == "group.protocol" && strings.EqualFold(s.Value, "share") }
+	isShareProtocol := func(s ClientSetting) bool {
+		return s.Name == "group.protocol" && strings.EqualFold(s.Value, "share")
+	}
 	for _, s := range c.Settings {
 		if kafkaconfig.IsShareSetting(s.Name) || isShareProtocol(s) {
 			at = s.Location
@@ -143,8 +158,10 @@ func (f *applicationFile) channels() []string {
 	all, configured := f.owner.candidateChannels(f.classified.knownProperties, f.valueOf)
 	all = slices.DeleteFunc(all, func(channel string) bool {
 		_, scope := splitChannelName(channel)
-		isProducer := f.valueOf(channel, "group.id") == "" && regex.Cached(`(?i)out(put)?\b|produc`).MatchString(channel)
-		return scope == 0 && !slices.Contains(configured, channel) && isProducer != (f.owner.scope == kafkaconfig.ProducerScope)
+		isProducer := f.valueOf(channel, "group.id") == "" &&
+			regex.Cached(`(?i)out(put)?\b|produc`).MatchString(channel)
+		return scope == 0 && !slices.Contains(configured, channel) &&
+			isProducer != (f.owner.scope == kafkaconfig.ProducerScope)
 	})
 	if len(all) == 0 {
 		return []string{""}
@@ -171,12 +188,14 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
-	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || (len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic)
+	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName ||
+		(len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic)
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		written := h.property
 		f.expand(&h.property)
 		h.value = f.filter.toKafkaValue(h)
-		isOwn := h.line > 0 && h.kafkaName != membersKey && ((h.scope == f.owner.scope && h.precedence >= 0) || f.owner.scope.IsExclusiveSetting(h.kafkaName))
+		isOwn := h.line > 0 && h.kafkaName != membersKey &&
+			((h.scope == f.owner.scope && h.precedence >= 0) || f.owner.scope.IsExclusiveSetting(h.kafkaName))
 		exists = exists || isOwn
 		if isOwn && c.Line == 0 {
 			c.Location = h.exported("").Location
@@ -231,7 +250,9 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 	i := slices.IndexFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name })
 	if i < 0 {
 		i = len(c.Settings)
-		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()}})
+		c.Settings = append(c.Settings, ClientSetting{
+			Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()},
+		})
 	}
 	if s := &c.Settings[i]; (s.Value != "0" && s.Value != "1") || (s.File == "" && !s.IsDefault) {
 		s.Doubt = reason
@@ -255,7 +276,9 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	if c.Channel != "" && c.Framework != micronautName && c.Framework != mirrorMakerName {
 		h, found := f.channelProperty(c.Channel, channelTopicMarker)
 		if !found { // A channel's topic defaults to its name.
-			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool { return h.channelName == c.Channel })]
+			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool {
+				return h.channelName == c.Channel
+			})]
 			h.value = c.Channel
 		}
 		c.Topics = f.splitTopics(h.property, explicitTopic)
@@ -264,13 +287,16 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	own := regex.Cached(`default.?topic|produc|publish|out(put|bound|going)?\b|sink|target`)
 	other := regex.Cached(`consum|listen|subscri|in(put|bound|coming)\b|source|^(spec\.)?(config\.)?topics$`)
 	if f.filter.library == kafkaconfig.KafkaGo {
-		own, other = regex.Cached(own.String()+"|"+kafkaGoProducerName), regex.Cached(other.String()+"|"+kafkaGoConsumerName)
+		own, other = regex.Cached(own.String()+"|"+kafkaGoProducerName),
+			regex.Cached(other.String()+"|"+kafkaGoConsumerName)
 	}
 	if isConsumer {
 		own, other = other, own
 	}
 	isTopic := regex.Cached(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
-	isOtherKey := regex.Cached(`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`)
+	isOtherKey := regex.Cached(
+		`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`,
+	)
 	var likely []configfile.Property
 	for _, p := range f.all {
 		switch name := strings.ToLower(normalizePropertyName(p.name)); {
@@ -292,7 +318,8 @@ func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Prop
 	}
 	pattern := regex.Cached(`(groupid|consumergroup|consumergroupname|streamsapplicationid|^applicationid)$`)
 	for _, p := range slices.Backward(f.all) {
-		if group.Value == "" && c.Channel == "" && c.Framework != kafkaConnectName && !isBoolean(p.value) && pattern.MatchString(stripSeparators(p.name)) {
+		if group.Value == "" && c.Channel == "" && c.Framework != kafkaConnectName && !isBoolean(p.value) &&
+			pattern.MatchString(stripSeparators(p.name)) {
 			group = p.exported("group")
 		}
 	}

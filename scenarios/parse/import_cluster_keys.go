@@ -13,7 +13,13 @@ import (
 // quorumSettingNames returns the Kafka settings about controllers and ZooKeeper that a scenario
 // expresses as cluster keys.
 func quorumSettingNames() []string {
-	return []string{"process.roles", "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect", kafkaconfig.ZooKeeperSessionSetting}
+	return []string{
+		"process.roles",
+		"controller.quorum.voters",
+		"controller.quorum.bootstrap.servers",
+		"zookeeper.connect",
+		kafkaconfig.ZooKeeperSessionSetting,
+	}
 }
 
 // deriveClusterKeys converts a cluster's controller and ZooKeeper settings into scenario keys,
@@ -26,7 +32,8 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	defer config.Delete(quorumSettingNames()...)
 	if zookeeper := config.Use("zookeeper.connect"); zookeeper != nil {
 		version := cluster.Use("kafka")
-		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper), version != nil && version.Line < 0)
+		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper),
+			version != nil && version.Line < 0)
 		return
 	}
 	controllers := cluster.Use("controllers")
@@ -54,7 +61,11 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	case countCommaSeparatedItems(servers) >= 3:
 		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.Position)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
-		r.caveats = append(r.caveats, positionedMessage{pos: servers.Position, text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
+		r.caveats = append(r.caveats, positionedMessage{
+			pos: servers.Position,
+			text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; " +
+				"add the number next to config, such as `controllers: 3`",
+		})
 	}
 }
 
@@ -94,7 +105,9 @@ func countCommaSeparatedItems(n *node) int {
 // setDefault adds a key with a scalar value to a map, unless the key is already present.
 func setDefault(n *node, key, text string, pos position) {
 	if n.Use(key) == nil {
-		n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}})
+		n.Entries = append(n.Entries, mapEntry{
+			Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text},
+		})
 	}
 }
 
@@ -113,10 +126,14 @@ func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos positio
 	if isUpgrade && !declaresKafka3(cluster) {
 		return
 	}
-	text := "this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after " +
+	text := "this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, " +
+		"so a dead broker is detected after " +
 		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms"
 	if r.useZooKeeper(config, name, pos) && declaresKafka3(cluster) {
-		text = "this ZooKeeper cluster is simulated with dedicated KRaft controllers, which detect a dead broker after zookeeper.session.timeout.ms (%s ms)"
+		text = "this ZooKeeper cluster is simulated with dedicated KRaft controllers, " +
+			"which detect a dead broker after zookeeper.session.timeout.ms (%s ms)"
 	}
-	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text)})
+	r.caveats = append(r.caveats, positionedMessage{
+		pos: pos, text: fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text),
+	})
 }

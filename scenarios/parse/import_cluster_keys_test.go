@@ -18,14 +18,46 @@ func TestControllerSettingsBecomeClusterKeys(t *testing.T) {
 		{"brokers: 4, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 0"},
 		{"brokers: 4, config: {file: x}", "KAFKA_PROCESS_ROLES=controller, broker", "brokers: 4, controllers: 0"},
 		{"brokers: 4, config: {process.roles: 'broker,controller'}", "", "brokers: 4, controllers: 0"},
-		{"brokers: 5, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 5, controllers: 0, voters: 5"},
-		{"brokers: 5, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three, "brokers: 5, controllers: 0"},
-		{"brokers: 3, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 3, controllers: 0"},
-		{"brokers: 5, controllers: 0, config: {file: x}", "process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093", "brokers: 5, controllers: 0, voters: 5"},
-		{"brokers: 4, config: {file: x}", "process.roles=broker\ncontroller.quorum.voters=" + three, "brokers: 4, controllers: 3"},
-		{"brokers: 4, config: {file: x}", "process.roles=controller\ncontroller.quorum.bootstrap.servers=a:9093,b:9093,c:9093", "brokers: 4, controllers: 3"},
-		{"brokers: 4, controllers: 3, config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 3"},
-		{"brokers: 4, controllers: [{}, {}], config: {file: x}", "process.roles=broker,controller", "brokers: 4, controllers: 2"},
+		{
+			"brokers: 5, config: {file: x}",
+			"process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093",
+			"brokers: 5, controllers: 0, voters: 5",
+		},
+		{
+			"brokers: 5, config: {file: x}",
+			"process.roles=broker,controller\ncontroller.quorum.voters=" + three,
+			"brokers: 5, controllers: 0",
+		},
+		{
+			"brokers: 3, config: {file: x}",
+			"process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093",
+			"brokers: 3, controllers: 0",
+		},
+		{
+			"brokers: 5, controllers: 0, config: {file: x}",
+			"process.roles=broker,controller\ncontroller.quorum.voters=" + three + ",4@d:9093,5@e:9093",
+			"brokers: 5, controllers: 0, voters: 5",
+		},
+		{
+			"brokers: 4, config: {file: x}",
+			"process.roles=broker\ncontroller.quorum.voters=" + three,
+			"brokers: 4, controllers: 3",
+		},
+		{
+			"brokers: 4, config: {file: x}",
+			"process.roles=controller\ncontroller.quorum.bootstrap.servers=a:9093,b:9093,c:9093",
+			"brokers: 4, controllers: 3",
+		},
+		{
+			"brokers: 4, controllers: 3, config: {file: x}",
+			"process.roles=broker,controller",
+			"brokers: 4, controllers: 3",
+		},
+		{
+			"brokers: 4, controllers: [{}, {}], config: {file: x}",
+			"process.roles=broker,controller",
+			"brokers: 4, controllers: 2",
+		},
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster("{"+c.cluster+"}"), map[string]string{"x": c.file})
 		want := mustParse(t, scenarioWithCluster("{"+c.equivalent+"}"))
@@ -54,7 +86,8 @@ func TestFeatureFlagsDetermineELR(t *testing.T) {
 			t.Errorf("%s: %t", features, c.ELR)
 		}
 	}
-	if c := mustParse(t, scenarioWithCluster("{brokers: 3}"), "cluster.features.metadata.version=4.0-IV3").Clusters[0]; c.ELR {
+	c := mustParse(t, scenarioWithCluster("{brokers: 3}"), "cluster.features.metadata.version=4.0-IV3").Clusters[0]
+	if c.ELR {
 		t.Error("an override of the metadata.version is not heard")
 	}
 }
@@ -70,11 +103,26 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		session       time.Duration
 	}{
 		{
-			"{brokers: 3, config: {file: x}}", "process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
-			importCaveat, 1, 9 * time.Second,
+			"{brokers: 3, config: {file: x}}",
+			"process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
+			importCaveat,
+			1,
+			9 * time.Second,
 		},
-		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181,b:2181,c:2181/kafka", importCaveat, 3, 18 * time.Second},
-		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000", importCaveat, 1, 6 * time.Second},
+		{
+			"{brokers: 3, config: {file: x}}",
+			"zookeeper.connect=a:2181,b:2181,c:2181/kafka",
+			importCaveat,
+			3,
+			18 * time.Second,
+		},
+		{
+			"{brokers: 3, config: {file: x}}",
+			"zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000",
+			importCaveat,
+			1,
+			6 * time.Second,
+		},
 		{"{brokers: 3, kafka: 3.6}", "", "kafka_version_too_old", 1, 9 * time.Second},
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster(c.cluster), map[string]string{"x": c.file})
@@ -84,7 +132,8 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		}
 		checkWarning(t, messages, c.cluster+" "+c.file, caveatsOf(s), c.want)
 		cluster := &s.Clusters[0]
-		if cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || (cluster.ELR && cluster.Version.IsBefore(scenario.V41)) {
+		if cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session ||
+			(cluster.ELR && cluster.Version.IsBefore(scenario.V41)) {
 			t.Errorf("%q: %d controllers, a session of %v", c.file, cluster.Controllers, cluster.Config.SessionTimeout)
 		}
 	}
@@ -93,7 +142,16 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 func TestParseVersion(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for text, want := range map[string]scenario.Version{"3.3": scenario.V37, "3.8": scenario.V38, "3.9.1": scenario.V39, "4.0": scenario.V40, "4.1.2": scenario.V41, "4.2-IV0": scenario.V42, "4.1.x.kraft": scenario.V41, " 4.3 ": scenario.V43} {
+	for text, want := range map[string]scenario.Version{
+		"3.3":         scenario.V37,
+		"3.8":         scenario.V38,
+		"3.9.1":       scenario.V39,
+		"4.0":         scenario.V40,
+		"4.1.2":       scenario.V41,
+		"4.2-IV0":     scenario.V42,
+		"4.1.x.kraft": scenario.V41,
+		" 4.3 ":       scenario.V43,
+	} {
 		if got, err := parseVersion(text); got != want || err != nil {
 			t.Errorf("%q: %v, %v", text, got, err)
 		}

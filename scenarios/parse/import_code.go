@@ -32,7 +32,12 @@ type codeImporter struct {
 
 // CodeClient returns a producer or consumer group that a program creates. files is the client that the program's
 // settings files configure, or nil. It supplies what the code takes from places that cannot be followed.
-func CodeClient(code *inventory.CodeClient, p *inventory.Program, r *inventory.Resolver, files *ApplicationClient) ApplicationClient {
+func CodeClient(
+	code *inventory.CodeClient,
+	p *inventory.Program,
+	r *inventory.Resolver,
+	files *ApplicationClient,
+) ApplicationClient {
 	c := codeImporter{code: code, resolver: r, files: files}
 	c.Location = code.Location
 	c.Framework = code.Framework
@@ -52,7 +57,9 @@ func CodeClient(code *inventory.CodeClient, p *inventory.Program, r *inventory.R
 	}
 	for pair := range strings.FieldsSeq(code.Defaults) {
 		if name, value, _ := strings.Cut(pair, "="); c.catalog.IsModelled(name) && c.find(name) == nil {
-			c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: value}, IsDefault: true})
+			c.Settings = append(c.Settings, ClientSetting{
+				Property: configfile.Property{Name: name, Value: value}, IsDefault: true,
+			})
 		}
 	}
 	if code.Source == inventory.UnknownSource && files == nil {
@@ -60,7 +67,8 @@ func CodeClient(code *inventory.CodeClient, p *inventory.Program, r *inventory.R
 	}
 	c.addLibraryDefaults(code.Scope)
 	c.importEarlyCommit()
-	c.HasEarlyAutoCommit = c.commitsEarly() && !slices.ContainsFunc(c.Settings, func(s ClientSetting) bool { // It may come from a settings file.
+	// It may come from a settings file.
+	c.HasEarlyAutoCommit = c.commitsEarly() && !slices.ContainsFunc(c.Settings, func(s ClientSetting) bool {
 		return (s.Name == autoCommitSetting || s.Name == offsetStoreSetting) && s.Value == "false"
 	})
 	if len(c.unread) > 0 {
@@ -78,7 +86,9 @@ func (c *ApplicationClient) find(name string) *ClientSetting {
 }
 
 func (c *codeImporter) noteUnknownCommit(at configfile.Location, text string) {
-	c.Ignored = append(c.Ignored, inventory.Note{Location: at, Text: text, AffectsDurability: true, IsUnread: true, IsAboutCommits: true})
+	c.Ignored = append(c.Ignored, inventory.Note{
+		Location: at, Text: text, AffectsDurability: true, IsUnread: true, IsAboutCommits: true,
+	})
 }
 
 // importSetting adds a setting if all its values have the same effect. Otherwise the settings files decide.
@@ -108,7 +118,8 @@ func (c *codeImporter) valuesOf(s *inventory.CodeSetting, name string) (values [
 	for _, p := range s.Values {
 		p, ok := c.resolver.Resolve(p)
 		// kafka.NewWriter takes 0 for an unset value.
-		if p.Value == "" || c.catalog.SelectsDefault(s.Name, p.Value) || (c.code.Library == kafkaconfig.KafkaGo && c.Framework != "" && p.Value == "0") {
+		if p.Value == "" || c.catalog.SelectsDefault(s.Name, p.Value) ||
+			(c.code.Library == kafkaconfig.KafkaGo && c.Framework != "" && p.Value == "0") {
 			mayBeUnset = true
 			continue
 		}
@@ -128,7 +139,8 @@ func (c *codeImporter) valuesOf(s *inventory.CodeSetting, name string) (values [
 	if mayBeUnset && len(values) > 0 {
 		effects = append(effects, c.defaultOf(name))
 	}
-	areAllWeak := name == "acks" && !slices.ContainsFunc(effects, func(acks string) bool { return !clue.IsWeakAcks(acks) })
+	areAllWeak := name == "acks" &&
+		!slices.ContainsFunc(effects, func(acks string) bool { return !clue.IsWeakAcks(acks) })
 	return values, !s.IsUnknown && (len(slices.Compact(effects)) <= 1 || areAllWeak)
 }
 
@@ -168,7 +180,8 @@ func (c *codeImporter) defaultOf(name string) string {
 	return cmp.Or(rule.Default, map[string]string{autoCommitSetting: "true"}[name])
 }
 
-// commitsEarly reports whether the library's automatic commits can include unprocessed records, given the known settings.
+// commitsEarly reports whether the library's automatic commits can include unprocessed records,
+// given the known settings.
 func (c *codeImporter) commitsEarly() bool {
 	for i := range c.code.Settings {
 		name, _ := c.catalog.Canonical(c.code.Settings[i].Name, "")
@@ -181,31 +194,36 @@ func (c *codeImporter) commitsEarly() bool {
 		}
 	}
 	return c.defaultOf(autoCommitSetting) != "false" && c.defaultOf(offsetStoreSetting) != "false" &&
-		slices.Contains([]kafkaconfig.ClientLibrary{kafkaconfig.Librdkafka, kafkaconfig.AIOKafka, kafkaconfig.KafkaGo}, c.code.Library)
+		slices.Contains([]kafkaconfig.ClientLibrary{kafkaconfig.Librdkafka, kafkaconfig.AIOKafka, kafkaconfig.KafkaGo},
+			c.code.Library)
 }
 
 // importEarlyCommit adds a commit that gets ahead of the processing, or a note if that is only likely.
 func (c *codeImporter) importEarlyCommit() {
 	early := c.code.EarlyCommit
-	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() { // The library's own commits are reported first.
+	// The library's own commits are reported first.
+	if early.File == "" || c.code.Scope != kafkaconfig.ConsumerScope || c.commitsEarly() {
 		return
 	}
 	if early.NeedsAutoCommit {
 		setting := c.find(autoCommitSetting)
 		storesItself := c.defaultOf(offsetStoreSetting) != "false" && c.code.Library == kafkaconfig.Librdkafka
-		if (setting != nil && setting.Value == "false") || (c.defaultOf(autoCommitSetting) == "false" && setting == nil) || storesItself {
+		if (setting != nil && setting.Value == "false") ||
+			(c.defaultOf(autoCommitSetting) == "false" && setting == nil) || storesItself {
 			return
 		}
-		isUnknown := (c.code.Source == inventory.UnknownSource && c.files == nil) || slices.ContainsFunc(c.code.Settings, func(s inventory.CodeSetting) bool {
-			name, _ := c.catalog.Canonical(s.Name, "")
-			return name == autoCommitSetting
-		})
+		isUnknown := (c.code.Source == inventory.UnknownSource && c.files == nil) ||
+			slices.ContainsFunc(c.code.Settings, func(s inventory.CodeSetting) bool {
+				name, _ := c.catalog.Canonical(s.Name, "")
+				return name == autoCommitSetting
+			})
 		early.IsCertain = early.IsCertain && (setting != nil || !isUnknown)
 	}
 	if early.IsCertain {
 		c.EarlyCommit = early
 	} else {
-		c.noteUnknownCommit(early.Location, "this consumer may have "+early.Cause+", so check whether a crash can skip records")
+		c.noteUnknownCommit(early.Location,
+			"this consumer may have "+early.Cause+", so check whether a crash can skip records")
 	}
 }
 
@@ -219,8 +237,10 @@ func (f *applicationFile) findEarlyCommit(channel string) (early inventory.Early
 		}
 		if p.name == prefix+autoCommitSetting && p.value == "true" {
 			early = inventory.EarlyCommit{
-				Location: p.exported("").Location, IsCertain: true, Cause: "automatic commits of records that SmallRye has only buffered",
-				Fix: "Remove enable.auto.commit, and use commit-strategy=throttled.",
+				Location:  p.exported("").Location,
+				IsCertain: true,
+				Cause:     "automatic commits of records that SmallRye has only buffered",
+				Fix:       "Remove enable.auto.commit, and use commit-strategy=throttled.",
 			}
 		}
 	}
@@ -235,8 +255,10 @@ func (c *codeImporter) addUnknown(name string, at configfile.Location, reason st
 		guess = "all" // The guess leaves an audit undecided until --set replaces it.
 	case (name == autoCommitSetting || name == offsetStoreSetting) && c.commitsEarly():
 		guess = "false"
-		c.noteUnknownCommit(at, "it is unknown whether this consumer commits records before it has processed them, because "+reason)
-	case c.code.Library != kafkaconfig.Java && slices.Contains([]string{"retries", "enable.idempotence", "session.timeout.ms", "socket.timeout.ms"}, name):
+		c.noteUnknownCommit(at,
+			"it is unknown whether this consumer commits records before it has processed them, because "+reason)
+	case c.code.Library != kafkaconfig.Java &&
+		slices.Contains([]string{"retries", "enable.idempotence", "session.timeout.ms", "socket.timeout.ms"}, name):
 		guess = c.defaultOf(name)
 		if name == "enable.idempotence" { // The other value may conflict with acks.
 			guess = "false"
@@ -248,7 +270,9 @@ func (c *codeImporter) addUnknown(name string, at configfile.Location, reason st
 		}
 	}
 	if guess != "" {
-		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: guess, Location: at}, Doubt: reason})
+		c.Settings = append(c.Settings, ClientSetting{
+			Property: configfile.Property{Name: name, Value: guess, Location: at}, Doubt: reason,
+		})
 	}
 }
 
@@ -261,7 +285,8 @@ func (c *codeImporter) doubtDefaults() {
 		if c.find(autoCommitSetting) == nil && c.find(offsetStoreSetting) == nil {
 			c.addUnknown(autoCommitSetting, c.Location, reason)
 		}
-	case c.find("acks") != nil && !c.find("acks").IsDefault, c.find("enable.idempotence") != nil && c.find("enable.idempotence").Value == "true":
+	case c.find("acks") != nil && !c.find("acks").IsDefault,
+		c.find("enable.idempotence") != nil && c.find("enable.idempotence").Value == "true":
 	case !c.resolver.HasKafkaSettings() || c.defaultOf("acks") != "all":
 		c.Settings = slices.DeleteFunc(c.Settings, func(s ClientSetting) bool { return s.Name == "acks" })
 		c.addUnknown("acks", c.Location, reason)
@@ -297,7 +322,8 @@ func (c *codeImporter) importTopicsAndGroup() {
 	if len(c.Topics) == 0 && c.files != nil {
 		c.Topics = c.files.Topics
 	}
-	if ids := c.resolver.TopicNames(c.code.ID); len(ids) == 1 && len(c.code.ID) == 1 { // A valid name of a topic is also one of a client.
+	// A valid name of a topic is also one of a client.
+	if ids := c.resolver.TopicNames(c.code.ID); len(ids) == 1 && len(c.code.ID) == 1 {
 		c.ID = ids[0].Value
 	}
 	if len(c.code.Group) == 1 {

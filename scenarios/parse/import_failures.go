@@ -7,20 +7,22 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // importFailureTrace reads the recorded failures that a fault with "process: trace" replays. They
 // come from the CSV file named by the fault's file: key.
 func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cluster int) []scenario.TracedFailure {
-	if !f.traceFile.valid || f.failureDistribution.val != scenario.TraceFileFaults || len(rule.AllowedFailureUnits) == 0 {
+	if !f.traceFile.valid || f.failureDistribution.val != scenario.TraceFileFaults ||
+		len(rule.AllowedFailureUnits) == 0 {
 		return nil
 	}
 	if s.readFile == nil {
-		s.markUnsupported(f.traceFile.node, "a failure trace without access to files; list each failure as a fault with at")
+		s.markUnsupported(f.traceFile.node,
+			"a failure trace without access to files; list each failure as a fault with at")
 		return nil
 	}
 	source, err := s.readFile(f.traceFile.val)
@@ -34,7 +36,8 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 	}
 	if assumedStart != "" {
 		s.warnCaveat("trace_start_assumed", f.traceFile.node.Position,
-			"%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
+			"%s contains clock times, so the run is assumed to start at %s; for a different start, "+
+				"use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
 	}
 	return failures
 }
@@ -42,16 +45,23 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 // parseFailureTrace parses a CSV file of recorded failures, each with a time and a target, and
 // sorts them by time. Wall-clock times are converted to the time since the start of the run. If no
 // rate trace defines that start, it is midnight before the first failure.
-func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rule scenario.FaultSyntax, cluster int) (failures []scenario.TracedFailure, assumedStart string, err error) {
+func (s *resolver) parseFailureTrace(
+	source []byte,
+	kind scenario.FaultKind,
+	rule scenario.FaultSyntax,
+	cluster int,
+) (failures []scenario.TracedFailure, assumedStart string, err error) {
 	events, err := timeseries.ReadEvents(source)
 	if err != nil {
 		return nil, "", err
 	}
 	if len(events) > maxRandomFaults {
-		return nil, "", fmt.Errorf("line %d: more than %s failures; remove some", events[maxRandomFaults].LineNumber, format.Int(maxRandomFaults))
+		return nil, "", fmt.Errorf("line %d: more than %s failures; remove some",
+			events[maxRandomFaults].LineNumber, format.Int(maxRandomFaults))
 	}
 	if len(events) == 0 {
-		return nil, "", errors.New("it contains no failures; put a time and a target on each line, such as 3 h, broker 2")
+		return nil, "",
+			errors.New("it contains no failures; put a time and a target on each line, such as 3 h, broker 2")
 	}
 	start, assumedStart := s.traceStartTime(events)
 	for i := range events {
@@ -61,7 +71,9 @@ func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rul
 			at = elapsedBetween(start, *e.WallClock)
 		}
 		if at < 0 {
-			return nil, "", fmt.Errorf("line %d: the time %s is before the start of the run; write the time since the start, such as 3 h", e.LineNumber, quantity.Quote(e.TimeText))
+			return nil, "",
+				fmt.Errorf("line %d: the time %s is before the start of the run; write the time since the start, "+
+					"such as 3 h", e.LineNumber, quantity.Quote(e.TimeText))
 		}
 		target, err := s.failureTargetFromRow(e.OtherCells, kind, rule, cluster)
 		if err != nil {
@@ -79,7 +91,8 @@ func (s *resolver) traceStartTime(events []timeseries.Event) (start timeseries.C
 	if events[0].WallClock == nil {
 		return start, ""
 	}
-	if known, err := timeseries.ParseClockTime(s.spec.StartClockTime()); err == nil && (known.Date != 0 || events[0].WallClock.Date == 0) {
+	if known, err := timeseries.ParseClockTime(s.spec.StartClockTime()); err == nil &&
+		(known.Date != 0 || events[0].WallClock.Date == 0) {
 		return known, ""
 	}
 	start = *events[0].WallClock
@@ -107,12 +120,18 @@ func elapsedBetween(start, m timeseries.ClockTime) time.Duration {
 
 // failureTargetFromRow returns the first valid target among the cells of a row. Other cells, such as a
 // reason, are ignored.
-func (s *resolver) failureTargetFromRow(cells []string, kind scenario.FaultKind, rule scenario.FaultSyntax, cluster int) (scenario.Target, error) {
+func (s *resolver) failureTargetFromRow(
+	cells []string,
+	kind scenario.FaultKind,
+	rule scenario.FaultSyntax,
+	cluster int,
+) (scenario.Target, error) {
 	var firstErr error
 	for _, cell := range cells {
 		target, err := s.resolveTarget(cell, cluster)
 		if err == nil && !slices.Contains(rule.AllowedTargets, target.Kind) {
-			err = fmt.Errorf("is not valid for %s; use one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets))
+			err = fmt.Errorf("is not valid for %s; use one of %s",
+				faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets))
 		}
 		if err == nil {
 			return target, nil

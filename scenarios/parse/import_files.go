@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
@@ -41,14 +41,19 @@ func upgradeStoredSpringFile(text string) string {
 // An importedFile is a file that a scenario refers to, together with the parts of it that were
 // used.
 type importedFile struct {
-	name, text             string
-	views                  map[fileViewKey]*fileView
-	detection              *clientDetection  // nil until it is needed
-	detectedKeys           [][2]string       // the client and version of each producer and group, as a stored file has them
-	usedSettings           map[string]string // values of the settings that affect the results, keyed by their name in the file
-	usedSettingsByClient   map[string]string // values of the settings that affect the results, keyed by "<client>/<Kafka setting>"
-	hasFrameworkNames      bool              // whether the file uses application or framework names instead of Kafka's setting names
-	parsedManifestsByIndex map[int][]*node   // parsed YAML trees by document index, one tree for each time the document was parsed
+	name, text string
+	views      map[fileViewKey]*fileView
+	detection  *clientDetection // nil until it is needed
+	// the client and version of each producer and group, as a stored file has them
+	detectedKeys [][2]string
+	// values of the settings that affect the results, keyed by their name in the file
+	usedSettings map[string]string
+	// values of the settings that affect the results, keyed by "<client>/<Kafka setting>"
+	usedSettingsByClient map[string]string
+	// whether the file uses application or framework names instead of Kafka's setting names
+	hasFrameworkNames bool
+	// parsed YAML trees by document index, one tree for each time the document was parsed
+	parsedManifestsByIndex map[int][]*node
 }
 
 // A fileView holds the properties of a settings file that apply to one kind of owner in one profile.

@@ -38,7 +38,9 @@ consumers:
 		return os.ReadFile(filepath.Join("testdata", name))
 	}
 	spec := mustParseFiles(t, source, read, "topics.orders.config.min.insync.replicas=1")
-	reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides, ReadFile: ReadFiles(spec.Files)})
+	reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{
+		Overrides: spec.Overrides, ReadFile: ReadFiles(spec.Files),
+	})
 	if len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 		t.Fatalf("it means something else: %v", problems)
 	}
@@ -138,9 +140,11 @@ duration: 1 min
 cluster: {from: kafka.yaml}
 topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 `
-	s := mustParseFiles(t, source, readSettingsTestdata, "topics.orders.partitions=24", "cluster.config.min.insync.replicas=1")
+	s := mustParseFiles(t, source, readSettingsTestdata, "topics.orders.partitions=24",
+		"cluster.config.min.insync.replicas=1")
 	c := &s.Clusters[0]
-	if c.Version != scenario.V41 || len(c.Brokers) != 4 || c.Controllers != 3 || c.Brokers[1].Rack != "eu-1a" || c.Brokers[2].Rack != "eu-1b" {
+	if c.Version != scenario.V41 || len(c.Brokers) != 4 || c.Controllers != 3 || c.Brokers[1].Rack != "eu-1a" ||
+		c.Brokers[2].Rack != "eu-1b" {
 		t.Errorf("cluster %+v", c)
 	}
 	if len(s.Topics) != 2 {
@@ -148,10 +152,12 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 	}
 	orders := &s.Topics[0]
 	customers := &s.Topics[1]
-	if orders.Name != "orders" || orders.Partitions != 24 || orders.ReplicationFactor != 3 || orders.Config.MinInsyncReplicas != 1 || orders.Config.SegmentTime.Seconds() != 1 {
+	if orders.Name != "orders" || orders.Partitions != 24 || orders.ReplicationFactor != 3 ||
+		orders.Config.MinInsyncReplicas != 1 || orders.Config.SegmentTime.Seconds() != 1 {
 		t.Errorf("topic %+v", orders)
 	}
-	if customers.Name != "customers_by_id" || customers.Partitions != 1 || customers.ReplicationFactor != 3 || customers.Config.RetentionTime != scenario.Forever {
+	if customers.Name != "customers_by_id" || customers.Partitions != 1 || customers.ReplicationFactor != 3 ||
+		customers.Config.RetentionTime != scenario.Forever {
 		t.Errorf("topic %+v", customers)
 	}
 	checkProblems(t, messages, "warnings", s.Warnings)
@@ -161,9 +167,11 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const pool = "kind: KafkaNodePool\nspec: {replicas: 3, roles: [controller, broker]}\n"
-	const spread = "kind: Kafka\nspec: {kafka: {rack: {topologyKey: zone}}}\n---\nkind: KafkaNodePool\nspec: {replicas: 3, roles: [broker], " +
+	const spread = "kind: Kafka\nspec: {kafka: {rack: {topologyKey: zone}}}\n---\nkind: KafkaNodePool\n" +
+		"spec: {replicas: 3, roles: [broker], " +
 		"template: {pod: {topologySpreadConstraints: [{topologyKey: zone, minDomains: 3}]}}}\n"
-	s, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}", "{from: x.yaml}", 1), map[string]string{"x.yaml": spread})
+	s, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}",
+		"{from: x.yaml}", 1), map[string]string{"x.yaml": spread})
 	if len(problems) > 0 || len(s.Clusters[0].Racks()) != 3 {
 		t.Errorf("brokers that are spread over three zones: %v", problems)
 	}
@@ -177,14 +185,26 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: {{ .Values.kafka }}}}\n", true, "x.yaml:2:"},
 		{"{from: x.yaml}", "kind: Kafka\n---\nkind: Kafka\n", true, "x.yaml:3:1:"},
 		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, true, "x.yaml:2:25:"},
-		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {config: {min.insync.replicas: two}}}\n---\n" + pool, true, "x.yaml:2:25:"},
+		{
+			"{from: x.yaml}",
+			"kind: Kafka\nspec: {kafka: {config: {min.insync.replicas: two}}}\n---\n" + pool,
+			true,
+			"x.yaml:2:25:",
+		},
 		{"{from: x.yaml, kafka: 4.3}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, false, ""},
-		{"{from: x.yaml}", "kind: Kafka\nmetadata: {name: shop}\n---\nkind: KafkaNodePool\nmetadata: {labels: {strimzi.io/cluster: lab}}\nspec: {replicas: 3, roles: [broker]}\n", true, ""},
+		{
+			"{from: x.yaml}",
+			"kind: Kafka\nmetadata: {name: shop}\n---\nkind: KafkaNodePool\n" +
+				"metadata: {labels: {strimzi.io/cluster: lab}}\nspec: {replicas: 3, roles: [broker]}\n",
+			true,
+			"",
+		},
 		{"{from: x.yaml}", "kind: KafkaNodePool\nspec: {replicas: 3.0, roles: [broker]}\n", true, "x.yaml:2:18:"},
 		{"{from: x.yaml, brokers: 5}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", false, ""},
 		{"{from: y.yaml}", "", true, ""},
 	} {
-		_, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}", c.cluster, 1), map[string]string{"x.yaml": c.file})
+		_, problems := parseWithFiles(strings.Replace(smallScenario, "{brokers: 3, racks: [east, west, north]}",
+			c.cluster, 1), map[string]string{"x.yaml": c.file})
 		if c.isRejected {
 			checkSingleProblem(t, messages, c.cluster+" "+c.file, problems)
 			checkLocation(t, problems, c.location)
@@ -198,14 +218,18 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 // Spec must give the same scenario hash.
 func FuzzImportedFiles(f *testing.F) {
 	effort.SkipIfShort(f)
-	for _, name := range []string{"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml"} {
+	for _, name := range []string{
+		"server.properties", "producer.properties", "consumer.properties", "kafka.yaml", "topics.yaml",
+	} {
 		source, err := readSettingsTestdata(name)
 		if err != nil {
 			f.Fatal(err)
 		}
 		f.Add(source)
 	}
-	for _, framework := range []string{"spring-boot", "spring-cloud-stream", "quarkus", "connect", "applications", "containers"} {
+	for _, framework := range []string{
+		"spring-boot", "spring-cloud-stream", "quarkus", "connect", "applications", "containers",
+	} {
 		archive, err := txtar.ParseFile("testdata/frameworks/" + framework + ".txtar")
 		if err != nil {
 			f.Fatal(err)
@@ -214,7 +238,8 @@ func FuzzImportedFiles(f *testing.F) {
 			f.Add(file.Data)
 		}
 	}
-	f.Add([]byte("kind: List\nitems: [{kind: Kafka, spec: {kafka: {replicas: 3}}}, {kind: KafkaTopic}, {kind: KafkaNodePool, spec: []}]"))
+	f.Add([]byte("kind: List\nitems: [{kind: Kafka, spec: {kafka: {replicas: 3}}}, {kind: KafkaTopic}, " +
+		"{kind: KafkaNodePool, spec: []}]"))
 	f.Add([]byte("a\\\n\\u00\nacks=\\\\all\n\\"))
 	f.Fuzz(func(t *testing.T, source []byte) {
 		for _, text := range []string{
@@ -224,7 +249,9 @@ func FuzzImportedFiles(f *testing.F) {
 			strings.Replace(smallScenario, "{brokers: 3,", "{from: x,", 1),
 			strings.Replace(smallScenario, "topics:\n", "topics:\n  - {from: x}\n", 1),
 		} {
-			spec, problems := Scenario("fuzz.yaml", []byte(text), Options{ReadFile: func(string) ([]byte, error) { return source, nil }})
+			spec, problems := Scenario("fuzz.yaml", []byte(text), Options{
+				ReadFile: func(string) ([]byte, error) { return source, nil },
+			})
 			if (spec == nil) == (len(problems) == 0) {
 				t.Fatalf("spec %v with %d problems", spec != nil, len(problems))
 			}
@@ -232,7 +259,8 @@ func FuzzImportedFiles(f *testing.F) {
 				continue
 			}
 			checkSpecInvariants(t, spec)
-			if reparsed, problems := Scenario("again.yaml", []byte(text), Options{ReadFile: ReadFiles(spec.Files)}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
+			if reparsed, problems := Scenario("again.yaml", []byte(text),
+				Options{ReadFile: ReadFiles(spec.Files)}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is kept means something else: %v\n%s", problems, spec.Files[0].Text)
 			}
 		}

@@ -22,12 +22,15 @@ const (
 // A clientFramework describes how an application framework, such as Spring Boot, names the settings
 // of Kafka clients and which defaults it changes. The tables are in import_framework_tables.go.
 type clientFramework struct {
-	name                string
-	identifyingPatterns []settingMapping // property names that identify a file as this framework's, each with its client type
+	name string
+	// property names that identify a file as this framework's, each with its client type
+	identifyingPatterns []settingMapping
 	settingMappings     []settingMapping // mappings from property names to Kafka settings; later ones take precedence
-	defaultSettings     []settingMapping // the framework's client defaults that differ from Kafka's; each pattern field holds an optional warning
-	ignoredNamePrefixes string           // space-separated prefixes of the framework's own properties that do not affect the results
-	optionalPrefixes    []string         // prefixes that a name may lack in a config: map
+	// the framework's client defaults that differ from Kafka's; each pattern field holds an optional warning
+	defaultSettings []settingMapping
+	// space-separated prefixes of the framework's own properties that do not affect the results
+	ignoredNamePrefixes string
+	optionalPrefixes    []string // prefixes that a name may lack in a config: map
 }
 
 // A settingMapping maps a framework's property names to a Kafka setting. In the pattern, {} matches
@@ -45,12 +48,14 @@ type settingMapping struct {
 
 // Special values of settingMapping.kafkaName.
 const (
-	noEffectMarker         = "-"           // marks a property that does not affect the results
-	membersKey             = "members"     // marks a property that holds the number of members in a consumer group
-	concurrencyKey         = "concurrency" // marks a property that holds the number of consumers per process
-	channelTopicMarker     = "topic"       // marks a property that holds the topic of one of the application's named clients
-	channelTransportMarker = "via"         // marks a property that selects a client's messaging system, such as Kafka
-	notModelledPrefix      = "!"           // marks a property that is not modelled; a description of its effect follows the prefix
+	noEffectMarker = "-"           // marks a property that does not affect the results
+	membersKey     = "members"     // marks a property that holds the number of members in a consumer group
+	concurrencyKey = "concurrency" // marks a property that holds the number of consumers per process
+	// marks a property that holds the topic of one of the application's named clients
+	channelTopicMarker     = "topic"
+	channelTransportMarker = "via" // marks a property that selects a client's messaging system, such as Kafka
+	// marks a property that is not modelled; a description of its effect follows the prefix
+	notModelledPrefix = "!"
 	// unknownNamePrefix marks a name that the framework does not define and silently ignores. It is
 	// followed by the correct name, or by the prefix under which the framework accepts Kafka's
 	// names.
@@ -60,10 +65,11 @@ const (
 // A settingMatch is a property together with the result of matching it against a settingMapping.
 type settingMatch struct {
 	property
-	precedence   int // index of the settingMapping that matched; a higher index overrides a lower one
-	scope        kafkaconfig.SettingScope
-	channelName  string
-	kafkaName    string // name of the Kafka setting, or a marker such as noEffectMarker; "" if Kafka has no such setting
+	precedence  int // index of the settingMapping that matched; a higher index overrides a lower one
+	scope       kafkaconfig.SettingScope
+	channelName string
+	// name of the Kafka setting, or a marker such as noEffectMarker; "" if Kafka has no such setting
+	kafkaName    string
 	wildcardText string // the part of the property name that the pattern's ** or * matched
 	placeholder  string // the value as written, such as ${ACKS:1}, if a placeholder's default was used
 }
@@ -75,10 +81,11 @@ func (f *clientFramework) matchProperty(p property) (found settingMatch, ok bool
 	for i := range slices.Backward(f.settingMappings) {
 		for _, h := range f.settingMappings[i].findMatches(p, name) {
 			h.precedence = i
-			if h.kafkaName == "" && slices.ContainsFunc(strings.Fields(f.ignoredNamePrefixes), func(prefix string) bool {
-				_, matched := cutRelaxedPrefix(h.wildcardText, prefix, configfile.IsEnvVarName(p.name))
-				return matched
-			}) {
+			if h.kafkaName == "" &&
+				slices.ContainsFunc(strings.Fields(f.ignoredNamePrefixes), func(prefix string) bool {
+					_, matched := cutRelaxedPrefix(h.wildcardText, prefix, configfile.IsEnvVarName(p.name))
+					return matched
+				}) {
 				h.kafkaName = noEffectMarker
 			}
 			if h.kafkaName != "" && (!strings.HasPrefix(h.kafkaName, unknownNamePrefix) || h.wildcardText == "") {

@@ -16,10 +16,11 @@ import (
 // A settingsOwner is the broker, topic or client whose settings are being looked up in a file.
 type settingsOwner struct {
 	scope               kafkaconfig.SettingScope
-	storedSettingPrefix string           // prefix that marks this owner's settings in a file saved with the results
-	identifyingNames    []string         // names by which a file may refer to the client: its own name, then its topic names
-	modelledSettings    []string         // names of the Kafka settings that the simulation uses
-	kafkaSettings       settingNameIndex // index of all setting names that Kafka defines
+	storedSettingPrefix string // prefix that marks this owner's settings in a file saved with the results
+	// names by which a file may refer to the client: its own name, then its topic names
+	identifyingNames []string
+	modelledSettings []string         // names of the Kafka settings that the simulation uses
+	kafkaSettings    settingNameIndex // index of all setting names that Kafka defines
 }
 
 // clientSettings holds the settings that a file contains for one client.
@@ -28,7 +29,8 @@ type clientSettings struct {
 	unknownProperties     []settingMatch // properties with a Kafka prefix that neither Kafka nor the framework defines
 	ambiguousProperties   []settingMatch // application-specific names that may or may not apply to this client
 	conflictingProperties []settingMatch // settings that appear more than once with different values
-	ambiguousChannels     []string       // names of the file's differently configured clients that could be this client; the first is used
+	// names of the file's differently configured clients that could be this client; the first is used
+	ambiguousChannels []string
 }
 
 // extractSettings returns the settings in a file that apply to the client.
@@ -36,13 +38,15 @@ func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettin
 	var s clientSettings
 	chosen, channels := c.chooseChannel(file.knownProperties)
 	isIrrelevant := func(h settingMatch) bool {
-		return (h.channelName != "" && h.channelName != chosen) || h.kafkaName == channelTopicMarker || h.kafkaName == channelTransportMarker
+		return (h.channelName != "" && h.channelName != chosen) || h.kafkaName == channelTopicMarker ||
+			h.kafkaName == channelTransportMarker
 	}
 	custom, ambiguous := c.findSettingsInCustomProperties(file.customProperties)
 	if slices.Contains(c.modelledSettings, "acks") {
 		ambiguous = append(ambiguous, file.oddlyNamedAcks...)
 	}
-	s.ambiguousChannels, s.unknownProperties = channels, slices.DeleteFunc(slices.Clone(file.unknownProperties), isIrrelevant)
+	s.ambiguousChannels, s.unknownProperties = channels,
+		slices.DeleteFunc(slices.Clone(file.unknownProperties), isIrrelevant)
 	for _, h := range append(custom, file.knownProperties...) {
 		if isIrrelevant(h) {
 			continue
@@ -52,7 +56,9 @@ func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettin
 		}
 	}
 	s.ambiguousProperties = slices.DeleteFunc(ambiguous, func(h settingMatch) bool {
-		return slices.ContainsFunc(s.settings, func(existing settingMatch) bool { return existing.kafkaName == h.kafkaName })
+		return slices.ContainsFunc(s.settings, func(existing settingMatch) bool {
+			return existing.kafkaName == h.kafkaName
+		})
 	})
 	return s
 }
@@ -67,7 +73,9 @@ func (f *clientFramework) addDefaults(scope kafkaconfig.SettingScope, settings [
 		name, value, _ := strings.Cut(d.kafkaName, "=")
 		// A transactional producer cannot use an acks value other than all (ProducerConfig.java).
 		if d.scope == scope && !isSet(name) && (name != "acks" || !isSet("transactional.id")) {
-			settings = append(settings, settingMatch{property: property{name: d.pattern, value: value}, scope: scope, kafkaName: name})
+			settings = append(settings, settingMatch{
+				property: property{name: d.pattern, value: value}, scope: scope, kafkaName: name,
+			})
 		}
 	}
 	return settings
@@ -75,13 +83,14 @@ func (f *clientFramework) addDefaults(scope kafkaconfig.SettingScope, settings [
 
 // classifiedProperties holds the properties of a file, classified for one client type.
 type classifiedProperties struct {
-	framework            clientFramework
-	knownProperties      []settingMatch // properties that the framework or Kafka defines
-	unknownProperties    []settingMatch // properties that have a framework or Kafka prefix but an undefined name
-	customProperties     []property     // properties with application-specific names
-	oddlyNamedAcks       []settingMatch // properties that look like a weak acks setting under a name that Kafka does not have
-	knownPropertyCount   int            // number of properties that Kafka or the framework defines, for any client type
-	kafkaLikeCustomCount int            // number of custom properties that look like Kafka client settings
+	framework         clientFramework
+	knownProperties   []settingMatch // properties that the framework or Kafka defines
+	unknownProperties []settingMatch // properties that have a framework or Kafka prefix but an undefined name
+	customProperties  []property     // properties with application-specific names
+	// properties that look like a weak acks setting under a name that Kafka does not have
+	oddlyNamedAcks       []settingMatch
+	knownPropertyCount   int // number of properties that Kafka or the framework defines, for any client type
+	kafkaLikeCustomCount int // number of custom properties that look like Kafka client settings
 }
 
 func classifyProperties(filter settingFilter, all []property, names settingNameIndex) *classifiedProperties {
@@ -94,11 +103,15 @@ func classifyProperties(filter settingFilter, all []property, names settingNameI
 		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
 		inScope := h.scope == 0 || h.scope == scope
 		if setting == "" && h.kafkaName == "" && IsWeakAcksProperty(p.name, p.value) {
-			s.oddlyNamedAcks = append(s.oddlyNamedAcks, settingMatch{property: p, precedence: -1, scope: scope, kafkaName: "acks"})
+			s.oddlyNamedAcks = append(s.oddlyNamedAcks, settingMatch{
+				property: p, precedence: -1, scope: scope, kafkaName: "acks",
+			})
 		}
 		switch {
-		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // Skip a broker container's variables when importing client settings.
-		case !ok || (h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == ""):
+		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"):
+			// Skip a broker container's variables when importing client settings.
+		case !ok || (h.kafkaName == "" && s.framework.name == "" && before != "" &&
+			kafkaconfig.ExplainAlias(scope, p.name) == ""):
 			s.customProperties = append(s.customProperties, p)
 			if filter.isClientSetting(setting) && (clue.NamesKafka(before) || isKafkaSpecific(setting)) {
 				s.kafkaLikeCustomCount++
@@ -118,7 +131,8 @@ func classifyProperties(filter settingFilter, all []property, names settingNameI
 // isBrokerEnvVar reports whether p is an environment variable of a broker container.
 func isBrokerEnvVar(p property) bool {
 	name, ok := strings.CutPrefix(normalizePropertyName(p.name), "kafka.")
-	return ok && configfile.IsEnvVarName(p.name) && kafkaconfig.BrokerScope.DefinesSetting(name) && !kafkaconfig.SettingScope(0).IsKnownSetting(name)
+	return ok && configfile.IsEnvVarName(p.name) && kafkaconfig.BrokerScope.DefinesSetting(name) &&
+		!kafkaconfig.SettingScope(0).IsKnownSetting(name)
 }
 
 // addSetting adds a setting, replacing one of equal or lower precedence. It returns the previous
@@ -158,7 +172,8 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 	for _, name := range c.identifyingNames {
 		for _, channel := range all {
 			function, _ := splitChannelName(channel)
-			if rest, same := cutRelaxedPrefix(channel, name, true); (same && rest == "") || function == name || valueOf(channel, "group.id") == name ||
+			if rest, same := cutRelaxedPrefix(channel, name, true); (same && rest == "") || function == name ||
+				valueOf(channel, "group.id") == name ||
 				slices.Contains(strings.Split(valueOf(channel, channelTopicMarker), ","), name) {
 				return channel, nil
 			}
@@ -169,7 +184,9 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 	}
 	differ := func(channel string) bool {
 		return slices.ContainsFunc(matches, func(h settingMatch) bool {
-			return (h.channelName == channel || h.channelName == configured[0]) && slices.Contains(c.modelledSettings, h.kafkaName) && valueOf(channel, h.kafkaName) != valueOf(configured[0], h.kafkaName)
+			return (h.channelName == channel || h.channelName == configured[0]) &&
+				slices.Contains(c.modelledSettings, h.kafkaName) &&
+				valueOf(channel, h.kafkaName) != valueOf(configured[0], h.kafkaName)
 		})
 	}
 	if slices.ContainsFunc(configured, differ) {
@@ -180,11 +197,15 @@ func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, ot
 
 // candidateChannels returns the channels (the named clients in a framework's file) that use Kafka
 // and could belong to c. configured lists those that have settings for c's client type.
-func (c *settingsOwner) candidateChannels(matches []settingMatch, valueOf func(channel, kafkaName string) string) (all, configured []string) {
+func (c *settingsOwner) candidateChannels(
+	matches []settingMatch,
+	valueOf func(channel, kafkaName string) string,
+) (all, configured []string) {
 	for _, h := range matches {
 		transport := strings.ToLower(valueOf(h.channelName, channelTransportMarker))
 		_, scope := splitChannelName(h.channelName)
-		if h.channelName == "" || (transport != "" && !strings.Contains(transport, "kafka")) || (scope != 0 && scope != c.scope) {
+		if h.channelName == "" || (transport != "" && !strings.Contains(transport, "kafka")) ||
+			(scope != 0 && scope != c.scope) {
 			continue
 		}
 		if !slices.Contains(all, h.channelName) {
@@ -223,7 +244,14 @@ func convertToKafkaUnit(kafkaName, value string) string {
 			return strconv.FormatInt(d.Milliseconds(), 10)
 		}
 		if parts := regex.Cached(`^(?i)(\d+) ?(ms|s|min|m|h|d)$`).FindStringSubmatch(value); parts != nil {
-			unit := map[string]time.Duration{"ms": time.Millisecond, "s": time.Second, "m": time.Minute, "min": time.Minute, "h": time.Hour, "d": 24 * time.Hour}[strings.ToLower(parts[2])]
+			unit := map[string]time.Duration{
+				"ms":  time.Millisecond,
+				"s":   time.Second,
+				"m":   time.Minute,
+				"min": time.Minute,
+				"h":   time.Hour,
+				"d":   24 * time.Hour,
+			}[strings.ToLower(parts[2])]
 			number, _ := strconv.ParseInt(parts[1], 10, 64)
 			return strconv.FormatInt(int64(kafkaconfig.ScaleDuration(number, unit)/time.Millisecond), 10)
 		}
@@ -254,7 +282,9 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 		for i, evidence := range []bool{
 			isKafkaSpecific(name), role.MatchString(before),
 			clue.NamesKafka(before) || listsBrokers(all, before) || (isKafkaSpecific(name) && isOnlyRole(before)),
-			slices.ContainsFunc(c.identifyingNames, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),
+			slices.ContainsFunc(c.identifyingNames, func(clientName string) bool {
+				return strings.Contains("."+before+".", "."+clientName+".")
+			}),
 		} {
 			if evidence {
 				confidence += 1 << i
@@ -278,20 +308,26 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 		}
 	}
 	return slices.DeleteFunc(found, func(h settingMatch) bool {
-		return slices.ContainsFunc(ambiguous, func(other settingMatch) bool { return other.kafkaName == h.kafkaName && other.name == h.name })
+		return slices.ContainsFunc(ambiguous, func(other settingMatch) bool {
+			return other.kafkaName == h.kafkaName && other.name == h.name
+		})
 	}), ambiguous
 }
 
 // isOnlyRole reports whether a prefix names nothing but a kind of client, as ProducerSettings does.
 func isOnlyRole(prefix string) bool {
-	return regex.Cached(`^(producer|consumer)(settings|config|configuration|options)?$`).MatchString(stripSeparators(prefix))
+	return regex.Cached(`^(producer|consumer)(settings|config|configuration|options)?$`).MatchString(
+		stripSeparators(prefix),
+	)
 }
 
 // IsWeakAcksProperty reports whether a property looks like acks=0 or acks=1 under any name, such as
 // AcksSetting or required_acks.
 func IsWeakAcksProperty(name, value string) bool {
 	return strings.Contains(strings.ToLower(name), "ack") && clue.IsWeakAcks(configfile.WithDefaults(value)) &&
-		regex.Cached(`(?i:(^|[^a-z]|required|producer|kafka)(acks|acknowledge?ments?|ack$))|[a-z]Acks`).MatchString(name)
+		regex.Cached(`(?i:(^|[^a-z]|required|producer|kafka)(acks|acknowledge?ments?|ack$))|[a-z]Acks`).MatchString(
+			name,
+		)
 }
 
 // listsBrokers reports whether the properties under a prefix include the addresses of Kafka brokers.
@@ -314,7 +350,12 @@ type settingNameIndex map[string]string
 // kafkaSettingIndex returns the shared index of all settings that Kafka defines.
 var kafkaSettingIndex = sync.OnceValue(func() settingNameIndex {
 	index := make(settingNameIndex)
-	names := []string{kafkaconfig.TopicSettingNames, kafkaconfig.BrokerSettingNames, kafkaconfig.ProducerSettingNames, kafkaconfig.ConsumerSettingNames}
+	names := []string{
+		kafkaconfig.TopicSettingNames,
+		kafkaconfig.BrokerSettingNames,
+		kafkaconfig.ProducerSettingNames,
+		kafkaconfig.ConsumerSettingNames,
+	}
 	for name := range strings.FieldsSeq(strings.Join(names, " ")) {
 		index[stripSeparators(name)] = name
 	}

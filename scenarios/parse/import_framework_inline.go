@@ -36,7 +36,8 @@ func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node
 // isUndefinedInlineName reports whether an entry of a config: map would be rejected because Kafka's
 // consumer has no such setting.
 func (f settingFilter) isUndefinedInlineName(e mapEntry) bool {
-	return e.Value.Kind == scalarNode && e.Key != "file" && e.Key != "profile" && kafkaconfig.ScopeOfSetting(e.Key) == 0 &&
+	return e.Value.Kind == scalarNode && e.Key != "file" && e.Key != "profile" &&
+		kafkaconfig.ScopeOfSetting(e.Key) == 0 &&
 		!slices.Contains(f.modelledSettings, e.Key) && f.affectsResults(e.Key, e.Value.Text, false)
 }
 
@@ -45,7 +46,8 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 	for _, prefix := range append([]string{""}, f.optionalPrefixes...) {
 		p := property{name: prefix + e.Key, value: e.Value.Text}
 		h, ok := f.matchProperty(p)
-		isCatchAll := h.kafkaName == noEffectMarker && h.wildcardText != "" && f.settingMappings[h.precedence].pattern == "*"
+		isCatchAll := h.kafkaName == noEffectMarker && h.wildcardText != "" &&
+			f.settingMappings[h.precedence].pattern == "*"
 		if isCatchAll { // It would also accept a misspelled name.
 			ok = slices.ContainsFunc(f.identifyingPatterns, func(m settingMapping) bool { return m.pattern == p.name })
 		}
@@ -61,7 +63,8 @@ func (r *parser) suggestFramework(config *node, e mapEntry) {
 	for _, value := range frameworkKeyValues() {
 		f := frameworkByName(value)
 		h, ok := f.matchInlineName(e)
-		if ok && h.wildcardText == "" && h.kafkaName != noEffectMarker && !kafkaconfig.IsSameNameInAnotherStyle(e.Key, h.kafkaName) {
+		if ok && h.wildcardText == "" && h.kafkaName != noEffectMarker &&
+			!kafkaconfig.IsSameNameInAnotherStyle(e.Key, h.kafkaName) {
 			r.errorf(e.Position, "%s is a setting of %s; add framework: %s next to config", e.Key, f.name, value)
 			config.Delete(e.Key)
 			return
@@ -77,15 +80,23 @@ func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingM
 		r.addCaveat(e.Position, "%s is not modelled: %s", e.Key, effect)
 	case h.kafkaName == noEffectMarker:
 		r.recordIgnoredSetting(kafkaconfig.ConsumerScope, config, e,
-			kafkaconfig.SettingClassification{Status: kafkaconfig.NoEffectOnResults, Reason: "The simulation does not use this setting of " + framework})
+			kafkaconfig.SettingClassification{
+				Status: kafkaconfig.NoEffectOnResults,
+				Reason: "The simulation does not use this setting of " + framework,
+			})
 	case h.scope == kafkaconfig.ProducerScope:
-		r.errorf(e.Position, "%s configures the group's producer; move it to producers: [{name: %s, config: {%s: …}}]", e.Key, entryName(group), h.kafkaName)
+		r.errorf(e.Position, "%s configures the group's producer; move it to producers: [{name: %s, config: {%s: …}}]",
+			e.Key, entryName(group), h.kafkaName)
 	case h.kafkaName == membersKey || h.kafkaName == concurrencyKey:
 		r.applyInlineGroupSize(group, e, h.kafkaName)
 	case isOverriddenAfter(config.Use(h.kafkaName), e.Value): // A later --set uses Kafka's name.
 	default: // The framework's name takes precedence over Kafka's, as in its file.
 		config.Delete(h.kafkaName)
-		config.Entries = append(config.Entries, mapEntry{Key: h.kafkaName, Position: e.Position, Value: &node{Kind: scalarNode, Position: e.Value.Position, Text: h.value}})
+		config.Entries = append(config.Entries, mapEntry{
+			Key:      h.kafkaName,
+			Position: e.Position,
+			Value:    &node{Kind: scalarNode, Position: e.Value.Position, Text: h.value},
+		})
 	}
 }
 
@@ -98,7 +109,8 @@ func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
 		r.errorf(e.Value.Position, "%s must be a whole number of at least 1", e.Key)
 	case group.Use(key).HasText(e.Value.Text):
 	case group.Use(key) != nil || (hasAutoscaler && key == membersKey):
-		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size", e.Key, entryName(group))
+		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size",
+			e.Key, entryName(group))
 	case hasAutoscaler:
 		group.Entries = append(group.Entries, mapEntry{Key: concurrencyKey, Position: e.Position, Value: e.Value})
 	case group.Use(membersKey) == nil:

@@ -19,8 +19,11 @@ func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 // clientFrameworks returns the shared table of the frameworks for clients, in the order in which they are tried.
 var clientFrameworks = sync.OnceValue(func() []clientFramework {
 	return []clientFramework{
-		springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(), springCloudStreamFramework("*"),
-		springStreamsFramework(), springBootFramework(), smallRyeFramework(), quarkusStreamsFramework(), micronautFramework(), mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework(), kafkaStreamsFramework(),
+		springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(),
+		springCloudStreamFramework("*"),
+		springStreamsFramework(), springBootFramework(), smallRyeFramework(), quarkusStreamsFramework(),
+		micronautFramework(), mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework(),
+		kafkaStreamsFramework(),
 	}
 })
 
@@ -30,7 +33,11 @@ func plainKafkaFramework(scope kafkaconfig.SettingScope) clientFramework {
 	if scope == kafkaconfig.BrokerScope || scope == kafkaconfig.TopicScope {
 		return clientFramework{settingMappings: []settingMapping{{"**", scope, ""}}}
 	}
-	return clientFramework{settingMappings: append([]settingMapping{{"**", 0, ""}, {"properties.**", 0, ""}, {"admin.*", 0, noEffectMarker}}, clientPrefixMappings("")...)}
+	return clientFramework{
+		settingMappings: append([]settingMapping{
+			{"**", 0, ""}, {"properties.**", 0, ""}, {"admin.*", 0, noEffectMarker},
+		}, clientPrefixMappings("")...),
+	}
 }
 
 // clientPrefixMappings returns the mappings for producer.* and consumer.* settings under prefix.
@@ -52,7 +59,9 @@ func brokerEnvVarFramework() clientFramework {
 	return clientFramework{
 		name:                "Kafka",
 		identifyingPatterns: []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
-		settingMappings:     []settingMapping{{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""}},
+		settingMappings: []settingMapping{
+			{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""},
+		},
 		ignoredNamePrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
 			rest. connect. kraft.cluster.id cluster.id enable.kraft client.users client.passwords inter.broker.user inter.broker.password controller.user
 			controller.password tls certificate interbroker initscripts.dir skip.kraft.storage.init`,
@@ -77,13 +86,16 @@ func springBootFramework() clientFramework {
 }
 
 func springBootSettingMappings() []settingMapping {
-	const periodicCommit = notModelledPrefix + "Spring would commit by time or by record count, but a commit after each poll is simulated"
+	const periodicCommit = notModelledPrefix +
+		"Spring would commit by time or by record count, but a commit after each poll is simulated"
 	mappings := []settingMapping{{"spring.kafka.*", 0, unknownNamePrefix}}
-	for name := range strings.FieldsSeq(`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
+	for name := range strings.FieldsSeq(
+		`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
 		listener.ack-mode listener.ack-count listener.ack-time listener.async-acks listener.auth-exception-retry-interval listener.auto-startup
 		listener.change-consumer-thread-name listener.client-id listener.idle-event-interval listener.idle-partition-event-interval
 		listener.immediate-stop listener.log-container-config listener.missing-topics-fatal listener.monitor-interval
-		listener.no-poll-threshold listener.observation-enabled listener.poll-timeout`) {
+		listener.no-poll-threshold listener.observation-enabled listener.poll-timeout`,
+	) {
 		mappings = append(mappings, settingMapping{"spring.kafka." + name, 0, noEffectMarker})
 	}
 	return append(
@@ -91,11 +103,19 @@ func springBootSettingMappings() []settingMapping {
 		settingMapping{"spring.kafka.listener.ack-mode=time", kafkaconfig.ConsumerScope, periodicCommit},
 		settingMapping{"spring.kafka.listener.ack-mode=count", kafkaconfig.ConsumerScope, periodicCommit},
 		settingMapping{"spring.kafka.listener.ack-mode=count_time", kafkaconfig.ConsumerScope, periodicCommit},
-		settingMapping{"spring.kafka.listener.idle-between-polls", kafkaconfig.ConsumerScope, notModelledPrefix + "the listener would sleep between polls"},
+		settingMapping{
+			"spring.kafka.listener.idle-between-polls",
+			kafkaconfig.ConsumerScope,
+			notModelledPrefix + "the listener would sleep between polls",
+		},
 		settingMapping{"spring.kafka.listener.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 		settingMapping{"spring.kafka.security.protocol", 0, "security.protocol"},
 		settingMapping{"spring.kafka.properties.**", 0, ""},
-		settingMapping{"spring.kafka.producer.*", kafkaconfig.ProducerScope, unknownNamePrefix + "spring.kafka.producer.properties."},
+		settingMapping{
+			"spring.kafka.producer.*",
+			kafkaconfig.ProducerScope,
+			unknownNamePrefix + "spring.kafka.producer.properties.",
+		},
 		settingMapping{"spring.kafka.producer.ssl.*", kafkaconfig.ProducerScope, noEffectMarker},
 		settingMapping{"spring.kafka.producer.security.*", kafkaconfig.ProducerScope, noEffectMarker},
 		settingMapping{"spring.kafka.producer.security.protocol", kafkaconfig.ProducerScope, "security.protocol"},
@@ -110,7 +130,11 @@ func springBootSettingMappings() []settingMapping {
 		settingMapping{"spring.kafka.producer.retries", kafkaconfig.ProducerScope, "retries"},
 		settingMapping{"spring.kafka.producer.transaction-id-prefix", kafkaconfig.ProducerScope, "transactional.id"},
 		settingMapping{"spring.kafka.producer.properties.**", kafkaconfig.ProducerScope, ""},
-		settingMapping{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, unknownNamePrefix + "spring.kafka.consumer.properties."},
+		settingMapping{
+			"spring.kafka.consumer.*",
+			kafkaconfig.ConsumerScope,
+			unknownNamePrefix + "spring.kafka.consumer.properties.",
+		},
 		settingMapping{"spring.kafka.consumer.ssl.*", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.security.*", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.security.protocol", kafkaconfig.ConsumerScope, "security.protocol"},
@@ -119,7 +143,9 @@ func springBootSettingMappings() []settingMapping {
 		settingMapping{"spring.kafka.consumer.key-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.value-deserializer", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.kafka.consumer.group-id", kafkaconfig.ConsumerScope, noEffectMarker},
-		settingMapping{"spring.kafka.consumer.auto-commit-interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
+		settingMapping{
+			"spring.kafka.consumer.auto-commit-interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms",
+		},
 		settingMapping{"spring.kafka.consumer.auto-offset-reset", kafkaconfig.ConsumerScope, "auto.offset.reset"},
 		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, "enable.auto.commit"},
 		settingMapping{"spring.kafka.consumer.fetch-max-wait", kafkaconfig.ConsumerScope, "fetch.max.wait.ms"},
@@ -136,7 +162,9 @@ func springBootSettingMappings() []settingMapping {
 // order of the mappings follows BindingUtils.createProducerConfigs and createConsumerConfigs.
 func springCloudStreamFramework(markers ...string) clientFramework {
 	const binder, allBindings, oneBinding = "spring.cloud.stream.kafka.binder.", "spring.cloud.stream.kafka.default.", "spring.cloud.stream.kafka.bindings.{}."
-	mappings := []settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"}}
+	mappings := []settingMapping{
+		{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"},
+	}
 	for _, prefix := range []string{allBindings, oneBinding} {
 		mappings = append(
 			mappings,
@@ -146,7 +174,8 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 		)
 	}
 	mappings = append(append(mappings, springBootSettingMappings()...),
-		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker}, // Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
+		// Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
+		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{binder + "configuration.**", 0, ""},
 		settingMapping{binder + "producer-properties.**", kafkaconfig.ProducerScope, ""},
 		settingMapping{binder + "consumer-properties.**", kafkaconfig.ConsumerScope, ""},
@@ -155,7 +184,9 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 		settingMapping{binder + "configuration.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{binder + "consumer-properties.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 		settingMapping{"spring.cloud.stream.default.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-		settingMapping{"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
+		settingMapping{
+			"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey,
+		},
 		settingMapping{"spring.cloud.stream.bindings.{}.destination", 0, channelTopicMarker},
 		settingMapping{"spring.cloud.stream.bindings.{}.group", 0, "group.id"},
 		settingMapping{"spring.cloud.stream.bindings.{}.binder", 0, channelTransportMarker},
@@ -171,14 +202,22 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 	f := clientFramework{
 		name: "Spring Cloud Stream", settingMappings: mappings,
 		defaultSettings: []settingMapping{
-			{"Spring Cloud Stream defaults to 1 before version 5.0.2 and to all since then", kafkaconfig.ProducerScope, "acks=1"}, // This default comes from Spring's KafkaBinderConfigurationProperties.
+			// This default comes from Spring's KafkaBinderConfigurationProperties.
+			{
+				"Spring Cloud Stream defaults to 1 before version 5.0.2 and to all since then",
+				kafkaconfig.ProducerScope,
+				"acks=1",
+			},
 			{"", kafkaconfig.ProducerScope, "linger.ms=0"}, // This default comes from Spring's KafkaProducerProperties.
 			{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
 			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
 		},
 	}
 	for _, marker := range markers {
-		f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ProducerScope, ""}, settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ConsumerScope, ""})
+		f.identifyingPatterns = append(f.identifyingPatterns,
+			settingMapping{"spring.cloud.stream." + marker, kafkaconfig.ProducerScope, ""}, settingMapping{
+				"spring.cloud.stream." + marker, kafkaconfig.ConsumerScope, "",
+			})
 	}
 	return f
 }
@@ -187,13 +226,17 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 func springCloudKafkaStreamsFramework() clientFramework {
 	const binder = "spring.cloud.stream.kafka.streams.binder."
 	f := kafkaStreamsWithPrefix(binder + "configuration.")
-	f.identifyingPatterns = []settingMapping{{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""}, {"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""}}
-	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}}, springBootSettingMappings(), f.settingMappings, []settingMapping{
-		{binder + "functions.{}.configuration.**", 0, ""},
-		{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
-		{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", kafkaconfig.ProducerScope, ""},
-		{"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
-	})
+	f.identifyingPatterns = []settingMapping{
+		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""},
+		{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""},
+	}
+	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}},
+		springBootSettingMappings(), f.settingMappings, []settingMapping{
+			{binder + "functions.{}.configuration.**", 0, ""},
+			{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
+			{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", kafkaconfig.ProducerScope, ""},
+			{"spring.cloud.stream.bindings.{}.consumer.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
+		})
 	return f
 }
 
@@ -202,13 +245,25 @@ func springCloudKafkaStreamsFramework() clientFramework {
 // settings override those of the connector and kafka.* (default-configuration.md).
 func smallRyeFramework() clientFramework {
 	const out, in = "mp.messaging.outgoing.{}.", "mp.messaging.incoming.{}."
-	mappings := []settingMapping{{"kafka.**", 0, ""}, {"mp.messaging.connector.smallrye-kafka.**", 0, ""}, {out + "**", kafkaconfig.ProducerScope, ""}, {in + "**", kafkaconfig.ConsumerScope, ""}}
-	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} { // Ignore enable.auto.commit, because SmallRye commits periodically even if it is off.
-		mappings = append(mappings, settingMapping{prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker})
+	mappings := []settingMapping{
+		{"kafka.**", 0, ""},
+		{"mp.messaging.connector.smallrye-kafka.**", 0, ""},
+		{out + "**", kafkaconfig.ProducerScope, ""},
+		{in + "**", kafkaconfig.ConsumerScope, ""},
+	}
+	// Ignore enable.auto.commit, because SmallRye commits periodically even if it is off.
+	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} {
+		mappings = append(mappings, settingMapping{
+			prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker,
+		})
 	}
 	return clientFramework{
-		name:                SmallRyeName,
-		identifyingPatterns: []settingMapping{{"mp.messaging.outgoing.*", kafkaconfig.ProducerScope, ""}, {"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""}, {"mp.messaging.connector.smallrye-kafka.*", 0, ""}},
+		name: SmallRyeName,
+		identifyingPatterns: []settingMapping{
+			{"mp.messaging.outgoing.*", kafkaconfig.ProducerScope, ""},
+			{"mp.messaging.incoming.*", kafkaconfig.ConsumerScope, ""},
+			{"mp.messaging.connector.smallrye-kafka.*", 0, ""},
+		},
 		settingMappings: append(
 			mappings,
 			settingMapping{out + "topic", kafkaconfig.ProducerScope, channelTopicMarker},
@@ -220,12 +275,31 @@ func smallRyeFramework() clientFramework {
 			settingMapping{in + "partitions", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "commit-strategy=latest", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
-			settingMapping{in + "commit-strategy=ignore", kafkaconfig.ConsumerScope, notModelledPrefix + "no offsets would be committed unless enable.auto.commit is true"},
-			settingMapping{in + "commit-strategy=checkpoint", kafkaconfig.ConsumerScope, notModelledPrefix + "offsets would be kept in a separate state store"},
-			settingMapping{out + "kafka-configuration", kafkaconfig.ProducerScope, notModelledPrefix + "it refers to settings that are defined in code"},
-			settingMapping{in + "kafka-configuration", kafkaconfig.ConsumerScope, notModelledPrefix + "it refers to settings that are defined in code"},
+			settingMapping{
+				in + "commit-strategy=ignore",
+				kafkaconfig.ConsumerScope,
+				notModelledPrefix + "no offsets would be committed unless enable.auto.commit is true",
+			},
+			settingMapping{
+				in + "commit-strategy=checkpoint",
+				kafkaconfig.ConsumerScope,
+				notModelledPrefix + "offsets would be kept in a separate state store",
+			},
+			settingMapping{
+				out + "kafka-configuration",
+				kafkaconfig.ProducerScope,
+				notModelledPrefix + "it refers to settings that are defined in code",
+			},
+			settingMapping{
+				in + "kafka-configuration",
+				kafkaconfig.ConsumerScope,
+				notModelledPrefix + "it refers to settings that are defined in code",
+			},
 		),
-		defaultSettings: []settingMapping{{"", kafkaconfig.ProducerScope, "acks=1"}, {"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"}},
+		defaultSettings: []settingMapping{
+			{"", kafkaconfig.ProducerScope, "acks=1"},
+			{"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"},
+		},
 		ignoredNamePrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
 			consumer-rebalance-listener. dead-letter-queue. delayed-retry-topic. enabled fail-on-deserialization-failure failure-strategy
 			graceful-shutdown health- interceptor-bean key- lazy-client max-inflight-messages max-queue-size-factor merge ordered partition
@@ -239,10 +313,19 @@ func smallRyeFramework() clientFramework {
 // settings. A client without such settings uses the ones under "default".
 func micronautFramework() clientFramework {
 	return clientFramework{
-		name:                micronautName,
-		identifyingPatterns: []settingMapping{{"kafka.producers.*", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.*", kafkaconfig.ConsumerScope, ""}, {"micronaut.*", 0, ""}},
-		settingMappings:     []settingMapping{{"kafka.**", 0, ""}, {"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""}},
-		ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. health-timeout producers. consumers. schema.",
+		name: micronautName,
+		identifyingPatterns: []settingMapping{
+			{"kafka.producers.*", kafkaconfig.ProducerScope, ""},
+			{"kafka.consumers.*", kafkaconfig.ConsumerScope, ""},
+			{"micronaut.*", 0, ""},
+		},
+		settingMappings: []settingMapping{
+			{"kafka.**", 0, ""},
+			{"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""},
+			{"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""},
+		},
+		ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. " +
+			"health-timeout producers. consumers. schema.",
 	}
 }
 
@@ -262,17 +345,26 @@ func kafkaConnectFramework() clientFramework {
 			{"", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms=300000"},
 		},
 	}
-	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} { // Cover worker files, environment variables, connector JSON and Strimzi manifests.
-		for name := range strings.FieldsSeq(`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
-			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`) {
+	// Cover worker files, environment variables, connector JSON and Strimzi manifests.
+	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} {
+		for name := range strings.FieldsSeq(
+			`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
+			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`,
+		) {
 			f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{prefix + name, 0, ""})
 		}
 		f.settingMappings = append(f.settingMappings, settingMapping{prefix + "*", 0, noEffectMarker})
-		for name := range strings.FieldsSeq("acks batch.size buffer.memory compression.type delivery.timeout.ms enable.idempotence linger.ms max.in.flight.requests.per.connection retries") {
-			f.settingMappings = append(f.settingMappings, settingMapping{prefix + name, kafkaconfig.ProducerScope, unknownNamePrefix + prefix + "producer." + name})
+		for name := range strings.FieldsSeq("acks batch.size buffer.memory compression.type delivery.timeout.ms " +
+			"enable.idempotence linger.ms max.in.flight.requests.per.connection retries") {
+			f.settingMappings = append(f.settingMappings, settingMapping{
+				prefix + name, kafkaconfig.ProducerScope, unknownNamePrefix + prefix + "producer." + name,
+			})
 		}
-		for name := range strings.FieldsSeq("auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes max.partition.fetch.bytes max.poll.interval.ms max.poll.records") {
-			f.settingMappings = append(f.settingMappings, settingMapping{prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name})
+		for name := range strings.FieldsSeq("auto.offset.reset fetch.max.bytes fetch.max.wait.ms fetch.min.bytes " +
+			"max.partition.fetch.bytes max.poll.interval.ms max.poll.records") {
+			f.settingMappings = append(f.settingMappings, settingMapping{
+				prefix + name, kafkaconfig.ConsumerScope, unknownNamePrefix + prefix + "consumer." + name,
+			})
 		}
 		f.settingMappings = append(f.settingMappings, clientPrefixMappings(prefix)...)
 		f.settingMappings = append(
@@ -280,12 +372,23 @@ func kafkaConnectFramework() clientFramework {
 			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 			settingMapping{prefix + "tasks.max", kafkaconfig.ConsumerScope, membersKey},
 			settingMapping{prefix + "offset.flush.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
-			settingMapping{prefix + "scheduled.rebalance.max.delay.ms", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms"},
-			settingMapping{prefix + "exactly.once.source.support=enabled", kafkaconfig.ProducerScope, notModelledPrefix + "a source connector would write its records and offsets in one transaction"},
+			settingMapping{
+				prefix + "scheduled.rebalance.max.delay.ms",
+				kafkaconfig.ConsumerScope,
+				"scheduled.rebalance.max.delay.ms",
+			},
+			settingMapping{
+				prefix + "exactly.once.source.support=enabled",
+				kafkaconfig.ProducerScope,
+				notModelledPrefix + "a source connector would write its records and offsets in one transaction",
+			},
 		)
 	}
-	f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"CONNECT_*", 0, ""}, settingMapping{"spec.tasksMax", 0, ""}, settingMapping{"kind=KafkaConnect", 0, ""})
-	f.settingMappings = append(f.settingMappings, settingMapping{"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey})
+	f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"CONNECT_*", 0, ""},
+		settingMapping{"spec.tasksMax", 0, ""}, settingMapping{"kind=KafkaConnect", 0, ""})
+	f.settingMappings = append(f.settingMappings, settingMapping{
+		"spec.tasksMax", kafkaconfig.ConsumerScope, membersKey,
+	})
 	return f
 }
 
@@ -295,7 +398,8 @@ func mirrorMakerFramework() clientFramework {
 	f := kafkaConnectFramework()
 	f.name = mirrorMakerName
 	f.identifyingPatterns = []settingMapping{{"clusters", 0, ""}}
-	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
+	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""},
+		settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
 	return f
 }
 
@@ -307,7 +411,9 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 	f := clientFramework{
 		name: kafkaStreamsName,
 		settingMappings: append(
-			append([]settingMapping{{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker}}, clientPrefixMappings(prefix)...),
+			append([]settingMapping{
+				{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
+			}, clientPrefixMappings(prefix)...),
 			settingMapping{prefix + "main.consumer.**", kafkaconfig.ConsumerScope, ""},
 			settingMapping{prefix + "consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
 			settingMapping{prefix + "main.consumer.enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker},
@@ -316,10 +422,20 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 			settingMapping{prefix + "acceptable.recovery.lag", kafkaconfig.ConsumerScope, "acceptable.recovery.lag"},
 			settingMapping{prefix + "max.warmup.replicas", kafkaconfig.ConsumerScope, "max.warmup.replicas"},
 			settingMapping{prefix + "num.standby.replicas", kafkaconfig.ConsumerScope, "num.standby.replicas"},
-			settingMapping{prefix + "probing.rebalance.interval.ms", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms"},
-			settingMapping{prefix + kafkaconfig.StreamsCacheSetting, kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting},
-			settingMapping{prefix + "cache.max.bytes.buffering", kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting},
-			settingMapping{prefix + "task.assignor.class", kafkaconfig.ConsumerScope, notModelledPrefix + "the default task assignor is simulated instead"},
+			settingMapping{
+				prefix + "probing.rebalance.interval.ms", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms",
+			},
+			settingMapping{
+				prefix + kafkaconfig.StreamsCacheSetting, kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting,
+			},
+			settingMapping{
+				prefix + "cache.max.bytes.buffering", kafkaconfig.ConsumerScope, kafkaconfig.StreamsCacheSetting,
+			},
+			settingMapping{
+				prefix + "task.assignor.class",
+				kafkaconfig.ConsumerScope,
+				notModelledPrefix + "the default task assignor is simulated instead",
+			},
 			settingMapping{prefix + "processing.guarantee", kafkaconfig.ConsumerScope, "processing.guarantee"},
 		),
 		defaultSettings: []settingMapping{
@@ -347,7 +463,8 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 }
 
 func kafkaStreamsFramework() clientFramework {
-	return kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
+	return kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee",
+		"default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
 		"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
 }
 
@@ -359,7 +476,8 @@ func quarkusStreamsFramework() clientFramework {
 
 // springStreamsFramework describes a Spring Boot application whose only Kafka client is Kafka Streams.
 func springStreamsFramework() clientFramework {
-	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id", "spring.kafka.streams.properties.*")
+	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id",
+		"spring.kafka.streams.properties.*")
 	f.settingMappings = slices.Concat(springBootSettingMappings(), f.settingMappings)
 	return f
 }
@@ -369,8 +487,13 @@ func springStreamsFramework() clientFramework {
 // (KafkaSourceReader.notifyCheckpointComplete, KafkaConnectorOptions).
 func flinkFramework() clientFramework {
 	return clientFramework{
-		name:                "Flink",
-		identifyingPatterns: []settingMapping{{"execution.checkpointing.*", 0, ""}, {"jobmanager.*", 0, ""}, {"taskmanager.*", 0, ""}, {"sink.delivery-guarantee", 0, ""}},
+		name: "Flink",
+		identifyingPatterns: []settingMapping{
+			{"execution.checkpointing.*", 0, ""},
+			{"jobmanager.*", 0, ""},
+			{"taskmanager.*", 0, ""},
+			{"sink.delivery-guarantee", 0, ""},
+		},
 		settingMappings: []settingMapping{
 			{"*", 0, noEffectMarker},
 			{"properties.**", 0, ""},

@@ -26,8 +26,14 @@ func TestImportsFrameworkConfigFiles(t *testing.T) {
 		if strings.HasPrefix(file.Name, "broker/") {
 			return describeImport(t, "cluster: {brokers: 3, config: {file: "+file.Name+"}}\n", files)
 		}
-		return describeImport(t, "cluster: {brokers: 3}\nproducers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, config: {file: "+file.Name+"}}]\n", files) +
-			describeImport(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, config: {file: "+file.Name+"}}]\n", files)
+		return describeImport(
+			t, "cluster: {brokers: 3}\nproducers: [{name: shop, topic: orders, rate: 10/s, record_size: 1 KiB, "+
+				"config: {file: "+file.Name+"}}]\n", files,
+		) +
+			describeImport(
+				t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, "+
+					"config: {file: "+file.Name+"}}]\n", files,
+			)
 	})
 }
 
@@ -61,7 +67,8 @@ func checkGoldenArchives(t *testing.T, folder string, describe func(*testing.T, 
 // also checks that parsing again from the copy stored in the Spec gives the same scenario hash.
 func describeImport(t *testing.T, config string, files map[string]string) string {
 	t.Helper()
-	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, replication_factor: 3}]\n" + config
+	source := "scenario: frameworks\nduration: 1 min\ntopics: [{name: orders, partitions: 4, " +
+		"replication_factor: 3}]\n" + config
 	s, problems := parseWithFiles(source, files)
 	// A group needs members if its file does not determine them. If that does not help, keep the first problems.
 	withMembers := strings.Replace(source, "processing:", "members: 2, processing:", 1)
@@ -111,8 +118,9 @@ func TestConcurrencyFromAPlaceholderDefaultIsReported(t *testing.T) {
 	messages := golden.NewMessages(t)
 	files := map[string]string{"app.properties": "spring.kafka.listener.concurrency=${THREADS:2}\n"}
 	for keys, want := range map[string]bool{"": true, "concurrency: 2, ": false} {
-		got := describeImport(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, "+keys+
-			"autoscaler: {kind: keda, max: 2}, config: {file: app.properties}}]\n", files)
+		got := describeImport(t,
+			"cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, "+keys+
+				"autoscaler: {kind: keda, max: 2}, config: {file: app.properties}}]\n", files)
 		if strings.Contains(got, "${THREADS:2}") != want {
 			t.Errorf("with %q, want a warning: %v; got\n%s", keys, want, got)
 		}
@@ -122,7 +130,10 @@ func TestConcurrencyFromAPlaceholderDefaultIsReported(t *testing.T) {
 
 func TestZonesNextToFromReplaceTheWarningAboutRacks(t *testing.T) {
 	t.Parallel()
-	files := map[string]string{"kafka.yaml": "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: {replicas: 3, rack: {topologyKey: zone}}}\n"}
+	files := map[string]string{
+		"kafka.yaml": "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n" +
+			"spec: {kafka: {replicas: 3, rack: {topologyKey: zone}}}\n",
+	}
 	for keys, want := range map[string]bool{"": true, ", zones: 3": false} {
 		s, problems := parseWithFiles(scenarioWithCluster("{from: kafka.yaml"+keys+"}"), files)
 		if len(problems) > 0 {

@@ -11,14 +11,18 @@ import (
 // which is returned verbatim. The file either sets every parameter, or inherits the missing ones
 // from the shipped profile named by its profile key. If there are problems, they are returned in
 // file order and the profile is nil.
-func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
+func HardwareProfile(
+	name string,
+	source []byte,
+) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
 	r := &parser{fileName: name}
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, "", r.sortedProblems()
 	}
 	if root.Kind != mapNode {
-		r.errorf(root.Position, "the profile is %s; it must be a map of hardware parameters, such as cores: 4", describeNode(root))
+		r.errorf(root.Position, "the profile is %s; it must be a map of hardware parameters, such as cores: 4",
+			describeNode(root))
 		return nil, "", r.sortedProblems()
 	}
 	base := new(scenario.Hardware)
@@ -54,7 +58,8 @@ func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibrat
 func (r *parser) lookupBaseProfile(n *node) *scenario.Hardware {
 	h, found := scenario.HardwareByName(n.Text)
 	if !found {
-		r.errorf(n.Position, "profile: unknown profile %s; %s", quantity.Quote(n.Text), didYouMean(n.Text, scenario.HardwareNames(), "profiles"))
+		r.errorf(n.Position, "profile: unknown profile %s; %s",
+			quantity.Quote(n.Text), didYouMean(n.Text, scenario.HardwareNames(), "profiles"))
 		return new(scenario.Hardware)
 	}
 	return h
@@ -64,11 +69,17 @@ func (r *parser) lookupBaseProfile(n *node) *scenario.Hardware {
 // base profile.
 func (r *parser) checkProfileComplete(parameters *node) {
 	for _, name := range []string{
-		"cores", "speed", "network", "rtt_same_rack", "rtt_cross_rack", "disk_write", "disk_read", "disk_seek", "fsync", "cpu_per_mb",
-		"cpu_per_request", "cpu_idle", "wakeup", "client_delay", "replica_delay", "metadata_apply", "page_cache", "recovery_rate", "clean_load",
+		"cores", "speed", "network", "rtt_same_rack", "rtt_cross_rack", "disk_write", "disk_read", "disk_seek", "fsync",
+		"cpu_per_mb",
+		"cpu_per_request", "cpu_idle", "wakeup", "client_delay", "replica_delay", "metadata_apply", "page_cache",
+		"recovery_rate", "clean_load",
 	} {
 		if parameters.Use(name) == nil {
-			r.errorf(parameters.Position, "%s is missing in the profile; add it, or inherit it from a built-in profile, such as profile: container", name)
+			r.errorf(
+				parameters.Position,
+				"%s is missing in the profile; add it, or inherit it from a built-in profile, "+
+					"such as profile: container", name,
+			)
 		}
 	}
 }

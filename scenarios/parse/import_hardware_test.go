@@ -57,7 +57,8 @@ func TestCleanLogLoadTimeIsConstantWithoutP99(t *testing.T) {
 		}
 	}
 	h, _, problems := HardwareProfile("old.yaml", []byte(strings.Join(old, "")))
-	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 || h.CleanLoad != (scenario.Latency{Median: base.Median, P99: base.Median}) {
+	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 ||
+		h.CleanLoad != (scenario.Latency{Median: base.Median, P99: base.Median}) {
 		t.Errorf("%+v, %v", h, problems)
 	}
 	// The limit for clean_load is higher than for other latencies, so 2 min is valid.
@@ -84,7 +85,9 @@ func TestScenarioLoadsHardwareProfileFile(t *testing.T) {
 	withHardware := func(machine string) []byte {
 		return []byte(strings.Replace(smallScenario, "brokers: 3", "brokers: 3, hardware: "+machine, 1))
 	}
-	for machine, cores := range map[string]int{"mine.yaml": shippedProfile(t, "container").Cores, "{profile: mine.yaml, cores: 7}": 7} {
+	for machine, cores := range map[string]int{
+		"mine.yaml": shippedProfile(t, "container").Cores, "{profile: mine.yaml, cores: 7}": 7,
+	} {
 		spec, problems := Scenario("test.yaml", withHardware(machine), Options{ReadFile: read})
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", machine, problems)
@@ -142,7 +145,11 @@ func TestReportsErrorsInProfileFiles(t *testing.T) {
 		{"an invalid value", "profile: container\nspeed: fast\n", "p.yaml:2:8:"},
 		{"an unknown profile", "profile: containr\n", "p.yaml:1:10:"},
 		{"a list as a value", "cores: [1]\n", "p.yaml:1:8:"},
-		{"a missing key", strings.Replace(string(mustProfileSource(t, "m7g.xlarge")), "\nspeed:", "\n# speed:", 1), "p.yaml:2:1:"},
+		{
+			"a missing key",
+			strings.Replace(string(mustProfileSource(t, "m7g.xlarge")), "\nspeed:", "\n# speed:", 1),
+			"p.yaml:2:1:",
+		},
 		{"a list", "- cores\n", "p.yaml:1:1:"},
 	} {
 		h, _, problems := HardwareProfile("p.yaml", []byte(c.source))

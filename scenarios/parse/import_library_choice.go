@@ -24,7 +24,9 @@ type LibraryChoice struct {
 // it takes the one whose own setting names occur most often.
 func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoice {
 	only := func(library kafkaconfig.ClientLibrary) []dependency.Client {
-		return slices.DeleteFunc(slices.Clone(dependencies), func(c dependency.Client) bool { return c.Library != library })
+		return slices.DeleteFunc(slices.Clone(dependencies), func(c dependency.Client) bool {
+			return c.Library != library
+		})
 	}
 	switch p, found := findLibrdkafkaEvidence(all); {
 	case !found && len(dependencies) > 0 && isJavaApplication(all):
@@ -32,7 +34,9 @@ func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoi
 	case found && len(only(kafkaconfig.Librdkafka)) > 0:
 		dependencies = only(kafkaconfig.Librdkafka)
 		dependencies[0].Doubt = ""
-	case found && !slices.ContainsFunc(dependencies, func(c dependency.Client) bool { return c.Library != kafkaconfig.Java && c.Doubt == "" }):
+	case found && !slices.ContainsFunc(dependencies, func(c dependency.Client) bool {
+		return c.Library != kafkaconfig.Java && c.Doubt == ""
+	}):
 		return librdkafkaShownBy(p)
 	}
 	if len(dependencies) == 0 {
@@ -52,7 +56,9 @@ func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoi
 			names = append(names, dependencies[i].Package)
 		}
 	}
-	c := LibraryChoice{Client: likeliest[0], evidence: likeliest[0].File + " lists " + names[0], alternatives: likeliest[1:]}
+	c := LibraryChoice{
+		Client: likeliest[0], evidence: likeliest[0].File + " lists " + names[0], alternatives: likeliest[1:],
+	}
 	if c.Doubt != "" {
 		c.alternatives = append(c.alternatives, dependency.Client{Library: kafkaconfig.Java})
 	} else if len(names) > 1 {
@@ -62,7 +68,10 @@ func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoi
 }
 
 func librdkafkaShownBy(p property) LibraryChoice {
-	return LibraryChoice{Client: dependency.Client{Library: kafkaconfig.Librdkafka, Location: p.exported("").Location}, evidence: p.file + " sets " + p.name}
+	return LibraryChoice{
+		Client:   dependency.Client{Library: kafkaconfig.Librdkafka, Location: p.exported("").Location},
+		evidence: p.file + " sets " + p.name,
+	}
 }
 
 // doubtSharedName reconsiders a choice of librdkafka that rests only on a name which the Scala clients of Kafka 0.8 had
@@ -71,15 +80,20 @@ func (c *LibraryChoice) doubtSharedName(all []property) {
 	if c.Library != kafkaconfig.Librdkafka || c.Package != "" {
 		return
 	}
-	shared := regex.Cached(`(queuebufferingmax(ms|messages)|batchnummessages|requestrequiredacks|messagesendmaxretries|topicmetadatarefreshintervalms|` +
-		`metadatabrokerlist|fetchwaitmaxms|sockettimeoutms)$`)
-	others := slices.DeleteFunc(slices.Clone(all), func(p property) bool { return shared.MatchString(stripSeparators(p.name)) })
+	shared := regex.Cached(
+		`(queuebufferingmax(ms|messages)|batchnummessages|requestrequiredacks|messagesendmaxretries|topicmetadatarefreshintervalms|` +
+			`metadatabrokerlist|fetchwaitmaxms|sockettimeoutms)$`,
+	)
+	others := slices.DeleteFunc(slices.Clone(all), func(p property) bool {
+		return shared.MatchString(stripSeparators(p.name))
+	})
 	if _, isCertain := findLibrdkafkaEvidence(others); isCertain {
 		return
 	}
 	c.Doubt = "only the name of a setting in " + c.Location.String() + " suggests it, and no dependency file lists it"
 	if slices.ContainsFunc(all, func(p property) bool {
-		return strings.Contains(strings.ToLower(p.name), "zookeeper") || regex.Cached(`^([a-z]\w*\.){2,}[A-Z]\w+$`).MatchString(p.value)
+		return strings.Contains(strings.ToLower(p.name), "zookeeper") ||
+			regex.Cached(`^([a-z]\w*\.){2,}[A-Z]\w+$`).MatchString(p.value)
 	}) {
 		*c = LibraryChoice{}
 	}

@@ -61,7 +61,8 @@ func countOwnNames(all []property, library kafkaconfig.ClientLibrary) (n int) {
 
 // hasKafkaName reports whether the name of a property after its prefix is Kafka's name of a setting.
 func hasKafkaName(p property, prefix, setting string) bool {
-	return stripSeparators(normalizePropertyName(p.name)[len(prefix):]) == stripSeparators(setting) && kafkaconfig.SettingScope(0).IsKnownSetting(setting)
+	return stripSeparators(normalizePropertyName(p.name)[len(prefix):]) == stripSeparators(setting) &&
+		kafkaconfig.SettingScope(0).IsKnownSetting(setting)
 }
 
 // isKafkaSection reports whether the properties under a prefix configure a Kafka client.
@@ -79,7 +80,8 @@ func (f settingFilter) adaptOwnNames(all []property, names settingNameIndex) (ad
 		if setting != "" && setting != "acks" && !hasKafkaName(p, before, setting) && !isKafkaSection(all, before) {
 			continue
 		}
-		if setting != "" && (f.isForOtherKafkaGoClient(before) || f.fileNames.SelectsDefault(f.fileNames.OwnName(setting), configfile.WithDefaults(p.value))) {
+		if setting != "" && (f.isForOtherKafkaGoClient(before) ||
+			f.fileNames.SelectsDefault(f.fileNames.OwnName(setting), configfile.WithDefaults(p.value))) {
 			continue
 		}
 		if n, isUnclear := f.hasUnclearUnit(p, setting); isUnclear {
@@ -95,7 +97,8 @@ func (f settingFilter) adaptOwnNames(all []property, names settingNameIndex) (ad
 func (f settingFilter) hasUnclearUnit(p property, setting string) (n int, isUnclear bool) {
 	const smallestMillis, nanosPerMilli = 1000, 1_000_000
 	n, _ = strconv.Atoi(configfile.WithDefaults(p.value))
-	return n, n > 0 && (n < smallestMillis || n >= nanosPerMilli) && f.fileNames.TakesGoDuration(setting) && !strings.HasSuffix(stripSeparators(p.name), "ms")
+	return n, n > 0 && (n < smallestMillis || n >= nanosPerMilli) && f.fileNames.TakesGoDuration(setting) &&
+		!strings.HasSuffix(stripSeparators(p.name), "ms")
 }
 
 // kafka-go's names for a producer and a consumer, which applications use for the sections of their settings.

@@ -12,7 +12,11 @@ import (
 // built on it, to those of the Java client. A name keeps its prefix, as in Kafka.Producer. Java
 // frameworks do not accept these names, so their properties are returned unchanged. It applies
 // only when such a file is simulated with another client.
-func (f *clientFramework) translateLibrdkafka(scope kafkaconfig.SettingScope, all []property, known settingNameIndex) []property {
+func (f *clientFramework) translateLibrdkafka(
+	scope kafkaconfig.SettingScope,
+	all []property,
+	known settingNameIndex,
+) []property {
 	javaNames := kafkaconfig.LibrdkafkaNames(scope)
 	if f.name != "" || len(javaNames) == 0 {
 		return all
@@ -52,7 +56,8 @@ func fitRequestTimeout(delivery property, all []property) []property {
 	prefix := strings.TrimSuffix(delivery.name, "delivery.timeout.ms")
 	number := func(setting string, fallback int) int {
 		for _, p := range all {
-			if n, err := strconv.Atoi(p.value); err == nil && stripSeparators(p.name) == stripSeparators(prefix+setting) {
+			if n, err := strconv.Atoi(p.value); err == nil &&
+				stripSeparators(p.name) == stripSeparators(prefix+setting) {
 				return n
 			}
 		}
@@ -60,7 +65,8 @@ func fitRequestTimeout(delivery property, all []property) []property {
 	}
 	defaults := kafkaconfig.DefaultJavaProducerConfig()
 	available := number("delivery.timeout.ms", 0) - number("linger.ms", int(defaults.Linger.Milliseconds()))
-	if available <= 0 || available >= int(defaults.RequestTimeout.Milliseconds()) || number("request.timeout.ms", 0) > 0 {
+	if available <= 0 || available >= int(defaults.RequestTimeout.Milliseconds()) ||
+		number("request.timeout.ms", 0) > 0 {
 		return nil
 	}
 	delivery.name = prefix + "request.timeout.ms"
@@ -73,15 +79,25 @@ func fitRequestTimeout(delivery property, all []property) []property {
 func translateLibrdkafkaValue(setting, value string) string {
 	lower := strings.ToLower(value)
 	translated := map[string]string{
-		"acks=none": "0", "acks=leader": "1", "acks=all": "all", "acks=waitforall": "all", "acks=waitforlocal": "1", "acks=noresponse": "0",
-		"auto.offset.reset=smallest": "earliest", "auto.offset.reset=beginning": "earliest", "auto.offset.reset=largest": "latest", "auto.offset.reset=error": "none",
-		"isolation.level=readcommitted": "read_committed", "isolation.level=readuncommitted": "read_uncommitted",
+		"acks=none":                                       "0",
+		"acks=leader":                                     "1",
+		"acks=all":                                        "all",
+		"acks=waitforall":                                 "all",
+		"acks=waitforlocal":                               "1",
+		"acks=noresponse":                                 "0",
+		"auto.offset.reset=smallest":                      "earliest",
+		"auto.offset.reset=beginning":                     "earliest",
+		"auto.offset.reset=largest":                       "latest",
+		"auto.offset.reset=error":                         "none",
+		"isolation.level=readcommitted":                   "read_committed",
+		"isolation.level=readuncommitted":                 "read_uncommitted",
 		"partition.assignment.strategy=cooperativesticky": "cooperative-sticky",
 	}[setting+"="+lower]
 	switch {
 	case translated != "":
 		return translated
-	case slices.Contains([]string{"auto.offset.reset", "compression.type", "enable.idempotence", "enable.auto.commit"}, setting) && !strings.Contains(value, "$"):
+	case slices.Contains([]string{"auto.offset.reset", "compression.type", "enable.idempotence", "enable.auto.commit"},
+		setting) && !strings.Contains(value, "$"):
 		return lower
 	}
 	return value

@@ -27,10 +27,14 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	m.setScalarKey("kind", "target_tracking", n.Position)
 	config := targetTrackingConfig(n)
 	if config != n {
-		handlers := map[string]keyHandler{"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil}
+		handlers := map[string]keyHandler{
+			"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil,
+		}
 		for _, key := range []string{
-			"PolicyName", "PolicyARN", "PolicyType", "ServiceNamespace", "ResourceId", "ScalableDimension", "AutoScalingGroupName",
-			"CreationTime", "Alarms", "Enabled", "ScalingTargetId", "Name", "AutoscalingGroupName", "EstimatedInstanceWarmup",
+			"PolicyName", "PolicyARN", "PolicyType", "ServiceNamespace", "ResourceId", "ScalableDimension",
+			"AutoScalingGroupName",
+			"CreationTime", "Alarms", "Enabled", "ScalingTargetId", "Name", "AutoscalingGroupName",
+			"EstimatedInstanceWarmup",
 		} {
 			handlers[key] = nil
 		}
@@ -50,7 +54,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		"ScaleInCooldown":  m.copySecondsToKeyHandler("scale_in_cooldown"),
 		"DisableScaleIn": func(n *node) {
 			if n.Text == "true" {
-				m.setScalarKey("low_points", "1000000000", n.Position) // Disable scale-in by requiring more low readings than any run has.
+				// Disable scale-in by requiring more low readings than any run has.
+				m.setScalarKey("low_points", "1000000000", n.Position)
 			}
 		},
 		"PredefinedMetricSpecification": func(metric *node) {
@@ -60,8 +65,12 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		},
 		"CustomizedMetricSpecification": func(metric *node) {
 			m.handleKeys(metric, "CustomizedMetricSpecification.", map[string]keyHandler{
-				"MetricName": func(n *node) { name = n }, "Namespace": nil, "Dimensions": nil, "Unit": nil, "Statistic": func(n *node) { statistic = n },
-				"Metrics": func(n *node) { name, isPerMember = parseAWSMetricMath(n) },
+				"MetricName": func(n *node) { name = n },
+				"Namespace":  nil,
+				"Dimensions": nil,
+				"Unit":       nil,
+				"Statistic":  func(n *node) { statistic = n },
+				"Metrics":    func(n *node) { name, isPerMember = parseAWSMetricMath(n) },
 			})
 		},
 	})
@@ -69,7 +78,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	case value == nil:
 		r.errorf(config.Position, "the policy has no TargetValue")
 	case name == nil:
-		r.errorf(config.Position, "the policy has no metric; add PredefinedMetricSpecification or CustomizedMetricSpecification")
+		r.errorf(config.Position,
+			"the policy has no metric; add PredefinedMetricSpecification or CustomizedMetricSpecification")
 	default:
 		m.selectOverriddenMetric([]*node{name})
 		s, known := r.identifyMetric(m, name)
@@ -81,7 +91,11 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		case s.measuredQuantity == "cpu":
 			m.addMetric("cpu", value.Text+" %", "", name.Position, value.Position)
 			if statistic != nil && statistic.Text != "Average" {
-				m.warnings = append(m.warnings, positionedMessage{pos: statistic.Position, text: "the statistic " + quantity.Quote(statistic.Text) + " is not modelled; the average over all consumers is used"})
+				m.warnings = append(m.warnings, positionedMessage{
+					pos: statistic.Position,
+					text: "the statistic " + quantity.Quote(statistic.Text) +
+						" is not modelled; the average over all consumers is used",
+				})
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)
@@ -119,7 +133,9 @@ func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
 	if parts == nil || metrics[parts[1]] == nil || metrics[parts[2]] == nil {
 		return expression, false
 	}
-	memberCountMetrics := []string{"RunningTaskCount", "DesiredTaskCount", "GroupInServiceInstances", "GroupDesiredCapacity"}
+	memberCountMetrics := []string{
+		"RunningTaskCount", "DesiredTaskCount", "GroupInServiceInstances", "GroupDesiredCapacity",
+	}
 	if !slices.Contains(memberCountMetrics, metrics[parts[2]].Text) {
 		return expression, false
 	}

@@ -30,7 +30,11 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 	}
 	modelled := slices.DeleteFunc(slices.Clone(found), usesUnmodelledMetric)
 	if len(modelled) == 1 && len(found) > 1 {
-		r.caveats = append(r.caveats, positionedMessage{pos: found[0].Position, text: "another policy in the file is ignored because its metric is not modelled; Application Auto Scaling scales in only if all policies agree"})
+		r.caveats = append(r.caveats, positionedMessage{
+			pos: found[0].Position,
+			text: "another policy in the file is ignored because its metric is not modelled; " +
+				"Application Auto Scaling scales in only if all policies agree",
+		})
 		found = modelled
 	}
 	parameters := make(map[string]*node)
@@ -49,7 +53,9 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 		merged := *found[0]
 		for _, key := range []string{"MinCapacity", "MaxCapacity"} {
 			if value := bounds[0].Use(key); value != nil {
-				merged.Entries = append(slices.Clone(merged.Entries), mapEntry{Key: key, Position: value.Position, Value: value})
+				merged.Entries = append(slices.Clone(merged.Entries), mapEntry{
+					Key: key, Position: value.Position, Value: value,
+				})
 			}
 		}
 		found = []*node{&merged}
@@ -73,7 +79,8 @@ func templateEntries(n *node) []mapEntry {
 			}
 		}
 	}
-	if targets := n.Use("ScalableTargets"); targets != nil { // The file is the output of the AWS command describe-scalable-targets.
+	// The file is the output of the AWS command describe-scalable-targets.
+	if targets := n.Use("ScalableTargets"); targets != nil {
 		for _, target := range targets.Items {
 			all = append(all, mapEntry{Key: "", Position: target.Position, Value: target})
 		}

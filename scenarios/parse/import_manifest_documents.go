@@ -49,7 +49,8 @@ func splitYAMLItems(lines []string, lineOffset int) []manifestDocument {
 	var all []manifestDocument
 	start := first
 	for i := first + 1; i <= len(lines); i++ {
-		ends := i == len(lines) || (lines[i] != "" && lines[i][0] != '#' && !strings.HasPrefix(lines[i], indent+" ") && !strings.HasPrefix(lines[i], indent+"\t"))
+		ends := i == len(lines) || (lines[i] != "" && lines[i][0] != '#' && !strings.HasPrefix(lines[i], indent+" ") &&
+			!strings.HasPrefix(lines[i], indent+"\t"))
 		if !ends {
 			continue
 		}

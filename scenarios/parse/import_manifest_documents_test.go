@@ -19,8 +19,11 @@ func kubectlTopicList(n int) string {
 	var list strings.Builder
 	list.WriteString("apiVersion: v1\nitems:\n")
 	for i := range n {
-		fmt.Fprintf(&list, "- apiVersion: kafka.strimzi.io/v1\n  kind: KafkaTopic\n  metadata:\n    labels:\n      strimzi.io/cluster: shop\n    name: events-%d\n    annotations: %s\n"+
-			"  spec:\n    partitions: 3\n    replicas: 3\n  status:\n    conditions:\n    - status: \"True\"\n", i, paddingText())
+		fmt.Fprintf(&list,
+			"- apiVersion: kafka.strimzi.io/v1\n  kind: KafkaTopic\n  metadata:\n    labels:\n"+
+				"      strimzi.io/cluster: shop\n    name: events-%d\n    annotations: %s\n"+
+				"  spec:\n    partitions: 3\n    replicas: 3\n  status:\n    conditions:\n    - status: \"True\"\n", i,
+			paddingText())
 	}
 	return list.String() + "kind: List\nmetadata:\n  resourceVersion: \"\"\n"
 }
@@ -44,7 +47,9 @@ func TestImportsManifestListsAboveSizeLimit(t *testing.T) {
 		Items []topic `json:"items"`
 	}{Kind: "List"}
 	for i := range n {
-		list.Items = append(list.Items, topic{"KafkaTopic", meta{fmt.Sprint("events-", i), paddingText()}, map[string]int{"partitions": 3, "replicas": 3}})
+		list.Items = append(list.Items, topic{
+			"KafkaTopic", meta{fmt.Sprint("events-", i), paddingText()}, map[string]int{"partitions": 3, "replicas": 3},
+		})
 	}
 	inJSON, err := json.MarshalIndent(list, "", "\t")
 	if err != nil {
@@ -67,13 +72,16 @@ func TestManifestErrorsHaveFilePositions(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	source := strings.Replace(smallScenario, "topics:\n", "topics:\n  - {from: x}\n", 1)
-	yaml := strings.Replace(kubectlTopicList(3), "events-2\n    annotations: "+paddingText()+"\n  spec:\n    partitions: 3", "events-2\n  spec:\n    partitions: many", 1)
+	yaml := strings.Replace(kubectlTopicList(3),
+		"events-2\n    annotations: "+paddingText()+"\n  spec:\n    partitions: 3",
+		"events-2\n  spec:\n    partitions: many", 1)
 	for file, want := range map[string]string{
 		yaml:                   "x:36:17: partitions:",
 		"# ours\n---\n" + yaml: "x:38:17: partitions:",
-		strings.ReplaceAll("items:\n\n  # the first\n  - kind: KafkaTopic\n    spec: {partitions: many}\n", "\n", "\r\n"): "x:5:24: partitions:",
-		"{\"items\": [{\"kind\": \"A\"},\n\t{\"kind\": \"KafkaTopic\",\n\t\t\"spec\": {\"partitions\": \"many\"}}]}":      "x:3:26: partitions:",
-		"items:\n- kind: KafkaUser\n- kind: KafkaTopic\n  spec: [\n":                                                      "x:4:9:",
+		strings.ReplaceAll("items:\n\n  # the first\n  - kind: KafkaTopic\n    spec: {partitions: many}\n", "\n",
+			"\r\n"): "x:5:24: partitions:",
+		"{\"items\": [{\"kind\": \"A\"},\n\t{\"kind\": \"KafkaTopic\",\n\t\t\"spec\": {\"partitions\": \"many\"}}]}": "x:3:26: partitions:",
+		"items:\n- kind: KafkaUser\n- kind: KafkaTopic\n  spec: [\n":                                                 "x:4:9:",
 	} {
 		_, problems := parseWithFiles(source, map[string]string{"x": file})
 		checkLocation(t, problems, want)

@@ -19,7 +19,10 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 	var all []hpaMetric
 	var cpuPercent *node // Target CPU utilization in percent; only autoscaling/v1 has this field.
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
-		"scaleTargetRef": nil, "minReplicas": m.copyToKeyHandler("min"), "maxReplicas": m.copyToKeyHandler("max"), "behavior": m.copyToKeyHandler("behavior"),
+		"scaleTargetRef":                 nil,
+		"minReplicas":                    m.copyToKeyHandler("min"),
+		"maxReplicas":                    m.copyToKeyHandler("max"),
+		"behavior":                       m.copyToKeyHandler("behavior"),
 		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
 		"metrics": func(metrics *node) {
 			for _, metric := range metrics.Items {
@@ -32,7 +35,8 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 		names = append(names, x.name)
 	}
 	m.selectOverriddenMetric(names)
-	if cpuPercent != nil || len(all) == 0 || slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.Text == "cpu" }) {
+	if cpuPercent != nil || len(all) == 0 ||
+		slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.Text == "cpu" }) {
 		m.importPodResources(spec.Use("scaleTargetRef"))
 	}
 	for _, x := range all {
@@ -73,7 +77,9 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 	}
 	switch {
 	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.Text):
-		r.errorf(kind.Position, "type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External", describeNode(kind))
+		r.errorf(kind.Position,
+			"type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External",
+			describeNode(kind))
 	case x.target == nil:
 		r.errorf(n.Position, "the metric of type %s has no target", kind.Text)
 	case x.name == nil:
@@ -87,7 +93,11 @@ func hpaMetricTarget(n *node) (hpaTargetType, *node) {
 	for _, k := range []struct {
 		name, v2beta1Name string // field names in autoscaling/v2 and v2beta1
 		targetType        hpaTargetType
-	}{{"averageUtilization", "targetAverageUtilization", targetUtilization}, {"averageValue", "targetAverageValue", targetAverageValue}, {"value", "targetValue", targetValue}} {
+	}{
+		{"averageUtilization", "targetAverageUtilization", targetUtilization},
+		{"averageValue", "targetAverageValue", targetAverageValue},
+		{"value", "targetValue", targetValue},
+	} {
 		if target := n.Use("target"); target != nil && target.Use(k.name) != nil {
 			return k.targetType, target.Use(k.name)
 		}
@@ -108,11 +118,18 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 	case x.sourceType == "Resource" || x.sourceType == "ContainerResource":
 		r.addCPUCoresTarget(m, x.target)
 	default:
-		aggregation := aggregateSum // Sum by default, as the HPA does for external metrics and prometheus-adapter for the rest.
+		// Sum by default, as the HPA does for external metrics and prometheus-adapter for the rest.
+		aggregation := aggregateSum
 		if x.sourceType == "External" && strings.HasPrefix(x.name.Text, "kafka.") {
 			aggregation = aggregateAverage
-			if s.granularity == perPartition && m.overriddenMetric == nil { // Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
-				m.warnings = append(m.warnings, positionedMessage{pos: x.name.Position, text: quantity.Quote(x.name.Text) + " is averaged over the partitions, as the Datadog Cluster Agent does by default; if yours sums them, add `metric: lag` next to from"})
+			// Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
+			if s.granularity == perPartition && m.overriddenMetric == nil {
+				m.warnings = append(m.warnings, positionedMessage{
+					pos: x.name.Position,
+					text: quantity.Quote(x.name.Text) + " is averaged over the partitions, " +
+						"as the Datadog Cluster Agent does by default; if yours sums them, " +
+						"add `metric: lag` next to from",
+				})
 			}
 		}
 		if x.sourceType == "Pods" {
@@ -126,8 +143,14 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
 	m.addMetric("cpu", percent+" %", "", pos, pos)
 	if !m.hasKey("requests") {
-		r.caveats = append(r.caveats, positionedMessage{pos: pos, text: "cpu: " + percent + " % is relative to the pod's CPU request, which the file does not give, so it is treated as the fraction of time that a " +
-			"consumer is busy. Add the request next to from, such as `requests: 500m`, or put the Deployment in the same file"})
+		r.caveats = append(r.caveats, positionedMessage{
+			pos: pos,
+			text: "cpu: " +
+				percent + " % is relative to the pod's CPU request, which the file does not give, " +
+				"so it is treated as the fraction of time that a " +
+				"consumer is busy. Add the request next to from, such as `requests: 500m`, " +
+				"or put the Deployment in the same file",
+		})
 	}
 }
 

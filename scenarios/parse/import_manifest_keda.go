@@ -22,17 +22,27 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 	}
 	triggers := spec.Use("triggers")
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
-		"scaleTargetRef": nil, "triggers": nil,
-		"pollingInterval": m.copyToKeyHandler("pollingInterval"), "cooldownPeriod": m.copyToKeyHandler("cooldownPeriod"),
-		"idleReplicaCount": m.copyToKeyHandler("idleReplicaCount"), "minReplicaCount": m.copyToKeyHandler("min"), "maxReplicaCount": m.copyToKeyHandler("max"),
+		"scaleTargetRef":   nil,
+		"triggers":         nil,
+		"pollingInterval":  m.copyToKeyHandler("pollingInterval"),
+		"cooldownPeriod":   m.copyToKeyHandler("cooldownPeriod"),
+		"idleReplicaCount": m.copyToKeyHandler("idleReplicaCount"),
+		"minReplicaCount":  m.copyToKeyHandler("min"),
+		"maxReplicaCount":  m.copyToKeyHandler("max"),
 		"advanced": func(advanced *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
-				"restoreToOriginalReplicaCount": nil, // Ignored, because it applies only when the ScaledObject is deleted.
+				// Ignored, because it applies only when the ScaledObject is deleted.
+				"restoreToOriginalReplicaCount": nil,
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, positionedMessage{pos: n.Position, text: "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
+					r.caveats = append(r.caveats, positionedMessage{
+						pos:  n.Position,
+						text: "a formula that combines triggers is not modelled; each trigger is evaluated separately",
+					})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
-					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyToKeyHandler("behavior")})
+					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{
+						"name": nil, "behavior": m.copyToKeyHandler("behavior"),
+					})
 				},
 			})
 		},
@@ -61,7 +71,11 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind == nil:
 			r.errorf(t.Position, "a trigger has no type")
 		case keda.IsKafkaTrigger(t):
-			r.caveats = append(r.caveats, positionedMessage{pos: t.Position, text: "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: t.Position,
+				text: "a second kafka trigger is not modelled and is ignored; " +
+					"KEDA would use the trigger that requires the most replicas",
+			})
 		case kind.Text == "cpu":
 			m.importPodResources(target)
 			value := triggerMetadata(t, "value")
@@ -77,12 +91,17 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 	if m.hasKafkaTrigger || len(m.metrics) == 0 {
 		return
 	}
-	if i := slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.entries[0].Value.Text != "cpu" }); i >= 0 {
+	i := slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.entries[0].Value.Text != "cpu" })
+	if i >= 0 {
 		m.metrics[i].definedByScenario = true
 		m.metrics[i].convertToKEDATrigger()
 		return
 	}
-	r.errorf(all[0].Position, "KEDA with only a cpu trigger is a plain HorizontalPodAutoscaler; replace from with kind: hpa, metric: cpu, target, min and max")
+	r.errorf(
+		all[0].Position,
+		"KEDA with only a cpu trigger is a plain HorizontalPodAutoscaler; replace from with kind: hpa, metric: cpu, "+
+			"target, min and max",
+	)
 }
 
 // triggerMetadata returns the value of a key in a trigger's metadata, or nil.
@@ -106,13 +125,18 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		if kind == "cron" {
 			advice = "to simulate fixed times, use autoscaler: {kind: schedule}"
 		}
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " is not modelled; " + advice})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
+			pos: t.Position, text: "the trigger of type " + kind + " is not modelled; " + advice,
+		})
 		return
 	}
 	query := triggerMetadata(t, keys.query)
 	threshold := triggerMetadata(t, keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
+			pos:  t.Position,
+			text: "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold,
+		})
 		return
 	}
 	name := *query
@@ -126,7 +150,11 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if _, found := lookupMonitoringMetric(name.Text); !found && m.overriddenMetric != &name {
 		scaler, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: query.Position, text: "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(scaler.SupportedMetrics, ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
+			pos: query.Position,
+			text: "the metric in this query is not recognized; add what it measures next to from, " +
+				"such as `metric: total_lag` (one of " + strings.Join(scaler.SupportedMetrics, ", ") + ")",
+		})
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -153,16 +181,20 @@ func (f *importedMetric) convertToKEDATrigger() {
 	for i := range f.entries {
 		switch e := &f.entries[i]; e.Key {
 		case "metric":
-			if e.Value.Text == "lag" { // Use total_lag, because KEDA caps only a kafka trigger's lag by the partition count.
+			// Use total_lag, because KEDA caps only a kafka trigger's lag by the partition count.
+			if e.Value.Text == "lag" {
 				e.Value.Text = "total_lag"
 			}
 		case "target":
 			e.Key = "lag_threshold"
 		}
 	}
-	if f.targetType == targetValue && len(f.entries) == 2 { // Set the metric type Value explicitly, because KEDA defaults to AverageValue.
+	// Set the metric type Value explicitly, because KEDA defaults to AverageValue.
+	if f.targetType == targetValue && len(f.entries) == 2 {
 		at := f.entries[0].Position
-		f.entries = append(f.entries, mapEntry{Key: "metric_type", Position: at, Value: &node{Kind: scalarNode, Position: at, Text: "value"}})
+		f.entries = append(f.entries, mapEntry{
+			Key: "metric_type", Position: at, Value: &node{Kind: scalarNode, Position: at, Text: "value"},
+		})
 	}
 }
 
@@ -176,7 +208,8 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 				handlers[key] = m.copyToKeyHandler(key)
 			}
 			for _, connection := range []string{
-				"bootstrapServers", "bootstrapServersFromEnv", "consumerGroup", "consumerGroupFromEnv", "topicFromEnv", "version",
+				"bootstrapServers", "bootstrapServersFromEnv", "consumerGroup", "consumerGroupFromEnv", "topicFromEnv",
+				"version",
 				"sasl", "tls", "saslTokenProvider", "awsRegion", "unsafeSsl",
 			} {
 				handlers[connection] = nil
@@ -193,7 +226,10 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	}
 	for _, e := range annotations.Entries {
 		if name, isKEDA := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); isKEDA && e.Value.Text != "false" {
-			r.caveats = append(r.caveats, positionedMessage{pos: e.Position, text: "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos:  e.Position,
+				text: "the annotation " + name + " is not modelled, so the group is scaled as if it were not set",
+			})
 		}
 	}
 }

@@ -56,10 +56,17 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	s, known = lookupMonitoringMetric(name.Text)
 	if name == m.overriddenMetric {
 		guess, _ := guessMetricFromName(name.Text)
-		return monitoringMetric{name: name.Text, measuredQuantity: m.scenarioNode.Use("metric").Text, timeUnit: cmp.Or(s.timeUnit, guess.timeUnit), granularity: perMember}, true
+		return monitoringMetric{
+			name:             name.Text,
+			measuredQuantity: m.scenarioNode.Use("metric").Text,
+			timeUnit:         cmp.Or(s.timeUnit, guess.timeUnit),
+			granularity:      perMember,
+		}, true
 	}
 	if known && s.measuredQuantity == "" {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: name.Position, text: quantity.Quote(name.Text) + " is not modelled"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
+			pos: name.Position, text: quantity.Quote(name.Text) + " is not modelled",
+		})
 		return s, false
 	}
 	if known {
@@ -67,20 +74,36 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	}
 	guess, guessed := guessMetricFromName(name.Text)
 	if !guessed {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: name.Position, text: quantity.Quote(name.Text) + " is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{
+			pos: name.Position,
+			text: quantity.Quote(name.Text) +
+				" is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " +
+				strings.Join(autoscale.SupportedMetricNames(), ", ") + ")",
+		})
 		return s, false
 	}
 	for _, candidate := range autoscale.SupportedMetrics() {
 		if candidate.Name == guess.measuredQuantity {
-			r.caveats = append(r.caveats, positionedMessage{pos: name.Position, text: quantity.Quote(name.Text) + " is not a recognized metric and is assumed to mean: " + candidate.Doc +
-				". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: name.Position,
+				text: quantity.Quote(name.Text) + " is not a recognized metric and is assumed to mean: " +
+					candidate.Doc +
+					". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " +
+					strings.Join(autoscale.SupportedMetricNames(), ", ") + ")",
+			})
 		}
 	}
 	return guess, true
 }
 
 // addMonitoringMetric translates a monitoring metric and its target, and adds them to m.
-func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name, target *node, aggregation partitionAggregation, valueType hpaTargetType) {
+func (r *parser) addMonitoringMetric(
+	m *manifestImport,
+	s monitoringMetric,
+	name, target *node,
+	aggregation partitionAggregation,
+	valueType hpaTargetType,
+) {
 	amount, err := quantity.DecodeKubernetes(target.Text)
 	if err != nil {
 		r.errorf(target.Position, "the target of %s: %s %v", name.Text, quantity.Quote(target.Text), err)
@@ -92,14 +115,24 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
 		if s.granularity == perPartition && aggregation != aggregateMax {
-			r.caveats = append(r.caveats, positionedMessage{pos: name.Position, text: quantity.Quote(name.Text) + " is a time per partition, so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
-				"reported by metrics such as kafka_consumergroup_group_max_lag_seconds"})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: name.Position,
+				text: quantity.Quote(name.Text) + " is a time per partition, " +
+					"so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
+					"reported by metrics such as kafka_consumergroup_group_max_lag_seconds",
+			})
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
-		if strings.HasSuffix(normalizeMetricName(name.Text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
-			m.warnings = append(m.warnings, positionedMessage{pos: name.Position, text: quantity.Quote(name.Text) + " is treated as the total lag, because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, add `metric: max_lag` next to from"})
+		if strings.HasSuffix(normalizeMetricName(name.Text), "lagmax") && aggregation == aggregateSum &&
+			!m.hasKey("metric") {
+			m.warnings = append(m.warnings, positionedMessage{
+				pos: name.Position,
+				text: quantity.Quote(name.Text) + " is treated as the total lag, " +
+					"because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, " +
+					"add `metric: max_lag` next to from",
+			})
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
@@ -137,7 +170,9 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.caveats = append(r.caveats, positionedMessage{pos: n.pos, text: n.text + ". It is ignored, so the real group may have more pods than the simulated one"})
+		r.caveats = append(r.caveats, positionedMessage{
+			pos: n.pos, text: n.text + ". It is ignored, so the real group may have more pods than the simulated one",
+		})
 	}
 	if len(m.metrics) == 0 {
 		return

@@ -20,7 +20,12 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 		function, isCall := strings.CutSuffix(word, "(")
 		function = strings.TrimSpace(function)
 		if isCall {
-			open = append(open, map[string]partitionAggregation{"sum": aggregateSum, "avg": aggregateAverage, "max": aggregateMax}[function])
+			open = append(
+				open,
+				map[string]partitionAggregation{
+					"sum": aggregateSum, "avg": aggregateAverage, "max": aggregateMax,
+				}[function],
+			)
 		}
 		switch {
 		case word == ")" && len(open) > 0:
@@ -31,7 +36,8 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 		case isCall && slices.Contains([]string{"rate", "irate"}, function):
 			isRate = true
 		case isCall && slices.Contains([]string{
-			"ceil", "floor", "round", "scalar", "vector", "clamp_min", "max_over_time", "avg_over_time", "last_over_time", "default_zero",
+			"ceil", "floor", "round", "scalar", "vector", "clamp_min", "max_over_time", "avg_over_time",
+			"last_over_time", "default_zero",
 		}, function):
 		case !isCall && name == "" && regex.Cached(`^[A-Za-z_:]`).MatchString(word):
 			name = function
@@ -66,8 +72,9 @@ func simplifyQuery(query string) string {
 		{`\b(sum|avg|max)\s*` + keepsPartitionsMark, ` `},      // Remove aggregations such as "max by (partition)".
 		{`\b(by|on|ignoring)\s*\([^()]*\)`, ` `},               // Remove other grouping clauses such as "by (topic)".
 		{`\bor(\s+on\s*\(\s*\))?\s+vector\s*\(\s*0\s*\)`, ` `}, // Remove the "or vector(0)" fallback for missing data.
-		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},            // Remove comparisons that filter out partitions without a committed offset.
-		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `},    // Remove Datadog modifiers such as .rollup().
+		// Remove comparisons that filter out partitions without a committed offset.
+		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},
+		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `}, // Remove Datadog modifiers such as .rollup().
 		{`\b(sum|avg|max):([\w.]+)`, `$1($2)`},
 	} {
 		text = regexp.MustCompile(rewrite[0]).ReplaceAllString(text, rewrite[1])

@@ -28,7 +28,11 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	}
 	kafka, duplicate := selectKafkaResource(found, name)
 	if duplicate != nil {
-		r.errorf(duplicate.Position, "from: the file contains more than one Kafka resource; save each in its own file, or select them by name: clusters: {%s: {from: …}}", resourceName(duplicate))
+		r.errorf(
+			duplicate.Position,
+			"from: the file contains more than one Kafka resource; save each in its own file, "+
+				"or select them by name: clusters: {%s: {from: …}}", resourceName(duplicate),
+		)
 		r.importFailed = true
 		return
 	}
@@ -37,7 +41,11 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
 	case cluster.Use("kafka") == nil && cluster.Use("config") == nil:
-		m.warnings = append(m.warnings, positionedMessage{pos: found[0].Position, text: "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
+		m.warnings = append(m.warnings, positionedMessage{
+			pos: found[0].Position,
+			text: "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults " +
+				"are simulated",
+		})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
 	for _, pool := range pools {
@@ -52,7 +60,8 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	r.reportUnmodelledKeys(m, from)
 	merged := withDefaults(cluster, m.translatedEntries)
 	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
-		servers, _ := strconv.Atoi(zookeeper.Text) // An invalid replica count parses as 0, which later becomes one server.
+		// An invalid replica count parses as 0, which later becomes one server.
+		servers, _ := strconv.Atoi(zookeeper.Text)
 		r.convertZooKeeperToKRaft(merged, name, zookeeper.Position, servers, true)
 	} else {
 		r.kraftClusters = append(r.kraftClusters, name)
@@ -60,10 +69,16 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	switch {
 	case merged.Use("brokers") != nil:
 	case len(otherClusters) > 0:
-		r.errorf(kafka.Position, "from: no KafkaNodePool has the label strimzi.io/cluster: %s; the pools belong to %s", resourceName(kafka), strings.Join(otherClusters, ", "))
+		r.errorf(kafka.Position, "from: no KafkaNodePool has the label strimzi.io/cluster: %s; the pools belong to %s",
+			resourceName(kafka), strings.Join(otherClusters, ", "))
 		r.importFailed = true
 	default:
-		r.errorf(from.Position, "from: the file does not give the number of brokers; add its KafkaNodePools (`kubectl get kafka,kafkanodepools -o yaml`), or add the number next to from, such as `brokers: 3`")
+		r.errorf(
+			from.Position,
+			"from: the file does not give the number of brokers; "+
+				"add its KafkaNodePools (`kubectl get kafka,kafkanodepools -o yaml`), "+
+				"or add the number next to from, such as `brokers: 3`",
+		)
 		r.importFailed = true
 	}
 	applyVolumeSize(merged, kafka, pools)
@@ -121,14 +136,20 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		return nil, false
 	}
 	wanted := func(kind string) bool { return slices.Contains(kinds, kind) }
-	roots, others, ok := r.loadManifests(name, from.Position, source, func(_ string, documentKinds []string) bool { return slices.ContainsFunc(documentKinds, wanted) })
+	roots, others, ok := r.loadManifests(name, from.Position, source, func(_ string, documentKinds []string) bool {
+		return slices.ContainsFunc(documentKinds, wanted)
+	})
 	for _, root := range roots {
 		found = appendManifestsOfKind(root, found, wanted)
 	}
 	if slices.ContainsFunc(found, func(n *node) bool {
 		return strings.HasPrefix(textOrEmpty(n.Get("apiVersion")), "platform.confluent.io/")
 	}) {
-		r.errorf(from.Position, "from: %s has resources of Confluent for Kubernetes, not of Strimzi; import it with `kafkasim init --from %[1]s`", name)
+		r.errorf(
+			from.Position,
+			"from: %s has resources of Confluent for Kubernetes, not of Strimzi; "+
+				"import it with `kafkasim init --from %[1]s`", name,
+		)
 		found = nil
 		ok = false
 	}
@@ -142,7 +163,11 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	for _, other := range others {
 		i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) })
 		if i >= 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos: from.Position, text: fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: from.Position,
+				text: fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?",
+					name, other, kinds[i]),
+			})
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
@@ -244,14 +269,19 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 				"version":         func(n *node) { version = n },
 				"metadataVersion": func(n *node) { metadata = n },
 				"listeners":       m.warnAboutTLSListener,
-			}, "config tieredStorage replicas storage rack template authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+ignoredHardwareKeys))
+			}, "config tieredStorage replicas storage rack template authorization logging jmxOptions metricsConfig "+
+				"metrics image livenessProbe readinessProbe brokerRackInitImage"+ignoredHardwareKeys))
 		},
 	}, `clusterCa clientsCa entityOperator kafkaExporter maintenanceTimeWindows zookeeper cruiseControl jmxTrans`))
 	if version != nil {
 		m.setScalarKey("kafka", version.Text, version.Position)
 	}
 	if metadata != nil {
-		m.setKey("features", &node{Kind: mapNode, Position: metadata.Position, Entries: []mapEntry{{Key: "metadata.version", Position: metadata.Position, Value: metadata}}})
+		m.setKey("features", &node{
+			Kind:     mapNode,
+			Position: metadata.Position,
+			Entries:  []mapEntry{{Key: "metadata.version", Position: metadata.Position, Value: metadata}},
+		})
 	}
 }
 
@@ -259,7 +289,8 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 // a KRaft cluster, even if the manifest still contains a number (KafkaMetadataStateManager.java in
 // Strimzi 0.45).
 func zooKeeperReplicas(n *node) *node {
-	if n == nil || n.Use("metadata", "annotations", "strimzi.io/kraft").HasText("enabled") || textOrEmpty(n.Use("spec", "kafka", "version")) >= "4" {
+	if n == nil || n.Use("metadata", "annotations", "strimzi.io/kraft").HasText("enabled") ||
+		textOrEmpty(n.Use("spec", "kafka", "version")) >= "4" {
 		return nil
 	}
 	return n.Use("spec", "zookeeper", "replicas")
@@ -268,8 +299,10 @@ func zooKeeperReplicas(n *node) *node {
 // warnAboutEphemeralStorage warns, at most once, that a simulated broker keeps its logs across a
 // restart even if the manifest gives it ephemeral storage.
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
-	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; use a disk_loss fault to simulate the loss"
-	if n != nil && isEphemeralStorage(n) && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
+	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; " +
+		"use a disk_loss fault to simulate the loss"
+	if n != nil && isEphemeralStorage(n) &&
+		!slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
 		m.warnings = append(m.warnings, positionedMessage{pos: n.Position, text: lost})
 	}
 }
@@ -280,7 +313,8 @@ func (m *manifestImport) warnAboutTLSListener(listeners *node) {
 		if tls := listener.Use("tls"); tls.HasText("true") {
 			m.warnings = append(m.warnings, positionedMessage{
 				pos: tls.Position, isAboutTLS: true,
-				text: "this listener uses TLS, but its CPU cost is simulated only for clients with security.protocol=SSL or SASL_SSL",
+				text: "this listener uses TLS, but its CPU cost is simulated only for clients with " +
+					"security.protocol=SSL or SASL_SSL",
 			})
 			return
 		}
@@ -344,7 +378,8 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 		m.warnAboutEphemeralStorage(kafka.Use("spec", "kafka", "storage"))
 		pools = append(pools, implicit)
 	}
-	if m.scenarioNode.Use("racks") != nil || !slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
+	if m.scenarioNode.Use("racks") != nil ||
+		!slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
 		m.setRackCount(pools, kafka.Use("spec", "kafka", "rack"))
 	}
 	if len(pools) == 0 {
@@ -357,10 +392,15 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 			combinedCount += p.nodeCount
 		}
 	}
-	switch dedicated := slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsController && !p.IsBroker }); {
+	switch dedicated := slices.ContainsFunc(pools, func(p placedNodePool) bool {
+		return p.IsController && !p.IsBroker
+	}); {
 	case dedicated:
 		if combinedCount > 0 {
-			m.warnings = append(m.warnings, positionedMessage{pos: pools[0].pos, text: "only some controllers are also brokers; all of them are simulated as dedicated controllers"})
+			m.warnings = append(m.warnings, positionedMessage{
+				pos:  pools[0].pos,
+				text: "only some controllers are also brokers; all of them are simulated as dedicated controllers",
+			})
 		}
 		m.setNodesOfRole("controllers", pools, func(p placedNodePool) bool { return p.IsController })
 	case combinedCount > 0:
@@ -380,7 +420,8 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
 	case rack != nil && m.scenarioNode.Use("racks") == nil:
 		m.warnings = append(m.warnings, positionedMessage{
 			pos: rack.Position, kind: diag.ZonesNotListed,
-			text: "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`",
+			text: "the manifest is rack-aware but does not list its zones; add their number next to from, " +
+				"such as `racks: 3`",
 		})
 	}
 	for i := range pools {
@@ -410,7 +451,13 @@ func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasR
 		for i := range p.nodeCount {
 			item := &node{Kind: mapNode, Position: p.pos}
 			if hasRole(p) && len(p.racks) > 0 {
-				item.Entries = []mapEntry{{Key: "rack", Position: p.pos, Value: &node{Kind: scalarNode, Position: p.pos, Text: p.racks[i%len(p.racks)]}}}
+				item.Entries = []mapEntry{
+					{
+						Key:      "rack",
+						Position: p.pos,
+						Value:    &node{Kind: scalarNode, Position: p.pos, Text: p.racks[i%len(p.racks)]},
+					},
+				}
 			}
 			if hasRole(p) {
 				list.Items = append(list.Items, item)
@@ -434,7 +481,9 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	pos := from.Position
 	pos.ImportedFrom = append(slices.Clone(from.Items), from)[0].Text
 	for _, name := range unknown {
-		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && n.kind == manifestKeysIgnored })
+		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool {
+			return n.pos == pos && n.kind == manifestKeysIgnored
+		})
 		if i < 0 {
 			i = len(r.caveats)
 			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored})

@@ -13,11 +13,15 @@ import (
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
 // resource and its node pools. kafka may be nil.
 func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNames {
-	names := &scenario.StrimziNames{Cluster: resourceName(kafka), Namespace: textOrEmpty(kafka.Use("metadata", "namespace"))}
+	names := &scenario.StrimziNames{
+		Cluster: resourceName(kafka), Namespace: textOrEmpty(kafka.Use("metadata", "namespace")),
+	}
 	if len(pools) == 0 {
 		spec := kafka.Use("spec", "kafka")
 		for id := range replicaCount(spec) {
-			names.Brokers = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)})
+			names.Brokers = append(names.Brokers, scenario.StrimziPod{
+				Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec),
+			})
 			names.NextNodeID = id + 1
 		}
 		return names
@@ -31,7 +35,11 @@ func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNa
 			role = &names.Brokers
 		}
 		for _, id := range ids[i] {
-			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(resourceName(pool.Resource), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.Spec)})
+			*role = append(*role, scenario.StrimziPod{
+				Pool:   cmp.Or(resourceName(pool.Resource), scenario.DefaultNodePool),
+				NodeID: id,
+				Volume: firstVolumeID(pool.Spec),
+			})
 			names.NextNodeID = max(names.NextNodeID, id+1)
 		}
 	}
@@ -77,7 +85,9 @@ func assignNodeIDs(pools []strimzi.NodePool) [][]int {
 	})
 	lowest := 0
 	for _, i := range order {
-		for _, id := range parseNodeIDs(textOrEmpty(pools[i].Resource.Use("metadata", "annotations", "strimzi.io/next-node-ids"))) {
+		for _, id := range parseNodeIDs(
+			textOrEmpty(pools[i].Resource.Use("metadata", "annotations", "strimzi.io/next-node-ids")),
+		) {
 			take(i, id)
 		}
 		for ; len(ids[i]) < replicaCount(pools[i].Spec) && len(used) < 2*maxBrokers; lowest++ {

@@ -10,17 +10,45 @@ import (
 func TestNodePoolsGetStrimziNodeIDs(t *testing.T) {
 	t.Parallel()
 	pool := func(name, role string, replicas int, metadata, status string) string {
-		return fmt.Sprintf("---\nkind: KafkaNodePool\nmetadata: {name: %s, labels: {strimzi.io/cluster: prod}%s}\nspec: {replicas: %d, roles: [%s]}\n%s\n",
+		return fmt.Sprintf("---\nkind: KafkaNodePool\nmetadata: {name: %s, labels: {strimzi.io/cluster: prod}%s}\n"+
+			"spec: {replicas: %d, roles: [%s]}\n%s\n",
 			name, metadata, replicas, role, status)
 	}
 	for _, c := range []struct{ name, keys, manifests, want string }{
-		{"IDs follow the names of the pools", "", pool("quorum", "controller", 1, "", "") + pool("brokers", "broker", 2, "", ""), " brokers-0 brokers-1 quorum-2"},
-		{"a status keeps its IDs", "", pool("a", "broker", 2, "", "status: {nodeIds: [7]}") + pool("b", "controller", 1, "", "status: {nodeIds: [0]}"), " a-1 a-7 b-0"},
-		{"an annotation chooses IDs", "", pool("a", "broker, controller", 3, `, annotations: {strimzi.io/next-node-ids: "[5, 10-19]"}`, ""), " a-5 a-10 a-11"},
-		{"added nodes join the last pool", ", brokers: 2, controllers: 2", pool("a", "broker", 1, "", "") + pool("b", "controller", 1, "", ""), " a-0 a-2 b-1 b-3"},
-		{"no pools", "", "kind: Kafka\nmetadata: {name: prod}\nspec: {kafka: {replicas: 2}}\n", " kafka-0 kafka-1 controller-2"},
+		{
+			"IDs follow the names of the pools",
+			"",
+			pool("quorum", "controller", 1, "", "") + pool("brokers", "broker", 2, "", ""),
+			" brokers-0 brokers-1 quorum-2",
+		},
+		{
+			"a status keeps its IDs",
+			"",
+			pool("a", "broker", 2, "", "status: {nodeIds: [7]}") +
+				pool("b", "controller", 1, "", "status: {nodeIds: [0]}"),
+			" a-1 a-7 b-0",
+		},
+		{
+			"an annotation chooses IDs",
+			"",
+			pool("a", "broker, controller", 3, `, annotations: {strimzi.io/next-node-ids: "[5, 10-19]"}`, ""),
+			" a-5 a-10 a-11",
+		},
+		{
+			"added nodes join the last pool",
+			", brokers: 2, controllers: 2",
+			pool("a", "broker", 1, "", "") + pool("b", "controller", 1, "", ""),
+			" a-0 a-2 b-1 b-3",
+		},
+		{
+			"no pools",
+			"",
+			"kind: Kafka\nmetadata: {name: prod}\nspec: {kafka: {replicas: 2}}\n",
+			" kafka-0 kafka-1 controller-2",
+		},
 	} {
-		source := "scenario: s\nduration: 1 min\ncluster: {from: x" + c.keys + "}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n"
+		source := "scenario: s\nduration: 1 min\ncluster: {from: x" + c.keys +
+			"}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n"
 		files := []scenario.File{{Name: "x", Text: c.manifests}}
 		for _, origin := range []string{"the manifests", "the files that a baseline keeps"} {
 			spec, problems := Scenario("s", []byte(source), Options{ReadFile: ReadFiles(files)})

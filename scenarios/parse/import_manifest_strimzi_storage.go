@@ -33,7 +33,11 @@ func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 		cluster.Entries = append(cluster.Entries, mapEntry{Key: "hardware", Position: pos, Value: hardware})
 	case hardware.Kind == scalarNode:
 		profile := *hardware
-		*hardware = node{Kind: mapNode, Position: profile.Position, Entries: []mapEntry{{Key: "profile", Position: profile.Position, Value: &profile}}}
+		*hardware = node{
+			Kind:     mapNode,
+			Position: profile.Position,
+			Entries:  []mapEntry{{Key: "profile", Position: profile.Position, Value: &profile}},
+		}
 	}
 	setDefault(hardware, "disk", strconv.Itoa(smallest)+" MiB", pos)
 }

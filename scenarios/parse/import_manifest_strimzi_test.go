@@ -32,12 +32,14 @@ func TestStrimziManifestsMatchGolden(t *testing.T) {
 			return out.String()
 		}
 		c := &s.Clusters[0]
-		fmt.Fprintf(&out, "  %v, eligible leaders %t\n  brokers%s\n", c.Version, c.ELR, formatNodeRacks(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
+		fmt.Fprintf(&out, "  %v, eligible leaders %t\n  brokers%s\n",
+			c.Version, c.ELR, formatNodeRacks(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
 		label := "controllers"
 		if c.Controllers == 0 {
 			label = "of them controllers too"
 		}
-		fmt.Fprintf(&out, "  %s%s\n ", label, formatNodeRacks(c, func(i int) string { return c.VoterRacks()[i] }, c.VoterCount()))
+		fmt.Fprintf(&out, "  %s%s\n ",
+			label, formatNodeRacks(c, func(i int) string { return c.VoterRacks()[i] }, c.VoterCount()))
 		for _, setting := range c.Settings {
 			out.WriteString(" " + setting.Name + "=" + setting.Value)
 		}
@@ -49,7 +51,8 @@ func TestStrimziManifestsMatchGolden(t *testing.T) {
 		for _, w := range s.Warnings {
 			fmt.Fprintf(&out, "  %s%s\n", map[bool]string{true: "first: "}[w.Doubt], w.Message)
 		}
-		if reparsed, problems := Scenario("again.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
+		if reparsed, problems := Scenario("again.yaml", []byte(source),
+			Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
 			t.Errorf("%s: what is kept means something else: %v\n%+v", file.Name, problems, s.Files)
 		}
 		return out.String()
@@ -76,15 +79,21 @@ func TestImportsSeveralKafkaResourcesFromOneFile(t *testing.T) {
 	messages := golden.NewMessages(t)
 	var file strings.Builder
 	for i, name := range []string{"shop", "lab"} {
-		fmt.Fprintf(&file, "---\nkind: Kafka\nmetadata: {name: %[1]s}\n---\nkind: KafkaNodePool\nmetadata: {labels: {strimzi.io/cluster: %[1]s}}\nspec: {replicas: %[2]d, roles: [broker, controller]}\n"+
-			"---\nkind: KafkaTopic\nmetadata: {name: orders-%[1]s, labels: {strimzi.io/cluster: %[1]s}}\nspec: {partitions: 1, replicas: 1}\n", name, 3+i)
+		fmt.Fprintf(&file,
+			"---\nkind: Kafka\nmetadata: {name: %[1]s}\n---\nkind: KafkaNodePool\n"+
+				"metadata: {labels: {strimzi.io/cluster: %[1]s}}\nspec: {replicas: %[2]d, roles: [broker, "+
+				"controller]}\n"+
+				"---\nkind: KafkaTopic\nmetadata: {name: orders-%[1]s, labels: {strimzi.io/cluster: %[1]s}}\n"+
+				"spec: {partitions: 1, replicas: 1}\n", name, 3+i)
 	}
 	files := map[string]string{"x": file.String()}
-	s, problems := parseWithFiles("scenario: s\nduration: 1 min\nclusters: {lab: {from: x}, shop: {from: x}}\ntopics: [{from: x, cluster: shop}, {from: x, cluster: lab}]\n", files)
+	s, problems := parseWithFiles("scenario: s\nduration: 1 min\nclusters: {lab: {from: x}, shop: {from: x}}\n"+
+		"topics: [{from: x, cluster: shop}, {from: x, cluster: lab}]\n", files)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	if len(s.Clusters[0].Brokers) != 4 || len(s.Clusters[1].Brokers) != 3 || len(s.Topics) != 2 || s.Topics[0].Name != "orders-shop" || s.Topics[1].Name != "orders-lab" {
+	if len(s.Clusters[0].Brokers) != 4 || len(s.Clusters[1].Brokers) != 3 || len(s.Topics) != 2 ||
+		s.Topics[0].Name != "orders-shop" || s.Topics[1].Name != "orders-lab" {
 		t.Errorf("%+v", s)
 	}
 	_, problems = parseWithFiles(scenarioWithCluster("{from: x}"), files)

@@ -68,7 +68,9 @@ func (c terraformConverter) addBody(parent *node, body *hclsyntax.Body) {
 	for _, b := range body.Blocks {
 		members = append(members, b)
 	}
-	slices.SortFunc(members, func(a, b hclsyntax.Node) int { return cmp.Compare(a.Range().Start.Byte, b.Range().Start.Byte) })
+	slices.SortFunc(members, func(a, b hclsyntax.Node) int {
+		return cmp.Compare(a.Range().Start.Byte, b.Range().Start.Byte)
+	})
 	for _, member := range members {
 		switch member := member.(type) {
 		case *hclsyntax.Attribute:

@@ -37,7 +37,8 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
 			name := (&node{Entries: m.translatedEntries}).Use("name")
-			if name == nil || !strings.HasPrefix(name.Text, "__") { // Skip Kafka's internal topics, whose names start with __.
+			// Skip Kafka's internal topics, whose names start with __.
+			if name == nil || !strings.HasPrefix(name.Text, "__") {
 				merged := withDefaults(cloneNode(item), m.translatedEntries)
 				merged.Position = resource.Position
 				merged.Delete("from")
@@ -94,7 +95,12 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	pos.ImportedFrom = from.Text
 	if kafka == nil || resourceName(kafka) == "" {
 		if len(clusters) > 1 {
-			r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; keep only one cluster's resources, or import its Kafka resource with cluster: {from: …}", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: pos,
+				text: fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; "+
+					"keep only one cluster's resources, or import its Kafka resource with cluster: {from: …}", noun,
+					strings.Join(clusters[:min(len(clusters), 5)], ", ")),
+			})
 		}
 		return topics
 	}
@@ -111,13 +117,20 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), resourceName(kafka))})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: pos,
+				text: fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s",
+					noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), resourceName(kafka)),
+			})
 		}
 		return topics
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: pos, text: fmt.Sprintf("ignored %s outside the cluster %s", format.Count(others, noun), resourceName(kafka))})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{
+			pos:  pos,
+			text: fmt.Sprintf("ignored %s outside the cluster %s", format.Count(others, noun), resourceName(kafka)),
+		})
 	}
 	return selected
 }

@@ -60,7 +60,11 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 			request = limit
 		}
 		if request == 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos: c.Position, text: "this container has no CPU request, so Kubernetes cannot scale it on CPU; the simulation scales it anyway"})
+			r.caveats = append(r.caveats, positionedMessage{
+				pos: c.Position,
+				text: "this container has no CPU request, so Kubernetes cannot scale it on CPU; " +
+					"the simulation scales it anyway",
+			})
 			return
 		}
 		requests += request

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // readOptionalFile returns the text of a file that the scenario does not name, or "" if it cannot be
@@ -23,7 +23,8 @@ func (r *parser) readOptionalFile(name string, maxBytes int) string {
 
 // isStoredFile reports whether a text is the reduced form in which a result stores an application's file.
 func isStoredFile(text string) bool {
-	return text == formatProperties(nil) || regex.Cached(`^(broker|topic|producer|consumer)\b[^/=\n]*/`).MatchString(text)
+	return text == formatProperties(nil) ||
+		regex.Cached(`^(broker|topic|producer|consumer)\b[^/=\n]*/`).MatchString(text)
 }
 
 // readWithProfileFiles returns the properties of a file together with those that its application
@@ -72,7 +73,10 @@ func (r *parser) readProfileFile(f *importedFile, profile string) ([]configfile.
 // warnAboutMissingProfile adds a caveat if the selected profile has no effect on any property.
 func (r *parser) warnAboutMissingProfile(f *importedFile, all []configfile.Property, profile string, pos position) {
 	own, _ := configfile.ProfileOfFile(f.name)
-	if profile != "" && own == "" && !isStoredFile(f.text) && !slices.ContainsFunc(all, func(p configfile.Property) bool { return p.Profile != "" }) {
-		r.addCaveat(pos, "the profile %s is neither in %s nor in a file next to it, so only the base settings are simulated", profile, f.name)
+	if profile != "" && own == "" && !isStoredFile(f.text) &&
+		!slices.ContainsFunc(all, func(p configfile.Property) bool { return p.Profile != "" }) {
+		r.addCaveat(pos,
+			"the profile %s is neither in %s nor in a file next to it, so only the base settings are simulated",
+			profile, f.name)
 	}
 }

@@ -7,10 +7,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A property is a named value of a configuration file. line is 0 for a framework's default.
@@ -36,7 +36,12 @@ func toProperties(from []configfile.Property) []property {
 
 // loadProperties returns the properties of a configuration file that apply to one kind of owner in
 // the given profile. On failure it reports a problem and returns false.
-func (r *parser) loadProperties(f *importedFile, scope kafkaconfig.SettingScope, profile string, pos position) (all []property, ok bool) {
+func (r *parser) loadProperties(
+	f *importedFile,
+	scope kafkaconfig.SettingScope,
+	profile string,
+	pos position,
+) (all []property, ok bool) {
 	if len(f.text) > configfile.MaxBytes {
 		r.errorf(pos, "file: %s has %d bytes; the maximum for a settings file is 1 MiB", f.name, len(f.text))
 		return nil, false
@@ -55,10 +60,15 @@ func (r *parser) loadProperties(f *importedFile, scope kafkaconfig.SettingScope,
 	effective, skipped := configfile.SelectProfile(found, profile)
 	if names := kafkaProfileNames(skipped); len(names) > 0 && profile == "" {
 		pos.ImportedFrom = f.name
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: pos, text: "these profiles are ignored: " + strings.Join(names, ", ") + "; to select one, add profile: NAME next to file"})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{
+			pos: pos,
+			text: "these profiles are ignored: " + strings.Join(names, ", ") +
+				"; to select one, add profile: NAME next to file",
+		})
 	}
 	if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
-		r.addUnreadSetting("acks", p.Location.String()+" sets it in the profile "+p.Profile+", which may be the one in production")
+		r.addUnreadSetting("acks",
+			p.Location.String()+" sets it in the profile "+p.Profile+", which may be the one in production")
 	}
 	return toProperties(effective), true
 }
@@ -73,10 +83,12 @@ func (r *parser) loadBrokerProperties(f *importedFile, pos position) (all []prop
 		}
 	}
 	switch { // The variables of a Compose file are read like any others, so that misspelled ones are reported.
-	case len(found.Clusters) == 0 || found.Clusters[0].Format == inventory.ServerProperties || found.Clusters[0].Format == inventory.Compose:
+	case len(found.Clusters) == 0 || found.Clusters[0].Format == inventory.ServerProperties ||
+		found.Clusters[0].Format == inventory.Compose:
 		return nil, false
 	case len(found.Clusters) > 1:
-		r.errorf(pos, "file: %s defines the clusters %s; choose one with `kafkasim init --from %[1]s --cluster NAME`", f.name, strings.Join(found.ClusterNames(), ", "))
+		r.errorf(pos, "file: %s defines the clusters %s; choose one with `kafkasim init --from %[1]s --cluster NAME`",
+			f.name, strings.Join(found.ClusterNames(), ", "))
 		return nil, true
 	}
 	c := found.Clusters[0]
@@ -85,7 +97,9 @@ func (r *parser) loadBrokerProperties(f *importedFile, pos position) (all []prop
 		r.addCaveat(pos, "%s: %s has no effect, because %s", s.Location, s.Name, s.Reason)
 	}
 	// The scenario takes only what the file says, and keeps its own defaults for the rest.
-	all = toProperties(slices.DeleteFunc(slices.Clone(c.Settings), func(p configfile.Property) bool { return slices.Contains(c.ChartDefaults, p.Name) }))
+	all = toProperties(slices.DeleteFunc(slices.Clone(c.Settings), func(p configfile.Property) bool {
+		return slices.Contains(c.ChartDefaults, p.Name)
+	}))
 	if _, hasRoles := configfile.Find(c.Settings, "process.roles"); c.Controllers.Value == "0" && !hasRoles {
 		all = append(all, property{"process.roles", "broker,controller", c.Controllers.Line, f.name})
 	}
@@ -105,7 +119,8 @@ func kafkaProfileNames(all []configfile.Property) (names []string) {
 // findAcksOfUnknownProfile returns a weak acks setting in a skipped profile that may be for production.
 func findAcksOfUnknownProfile(skipped []configfile.Property) (configfile.Property, bool) {
 	for _, p := range skipped {
-		if IsWeakAcksProperty(p.Name, p.Value) && !configfile.IsNonProductionProfile(p.Profile) && p.Profile != "default" {
+		if IsWeakAcksProperty(p.Name, p.Value) && !configfile.IsNonProductionProfile(p.Profile) &&
+			p.Profile != "default" {
 			return p, true
 		}
 	}

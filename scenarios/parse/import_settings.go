@@ -24,7 +24,9 @@ func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	f.decode = func(r *parser, label string, n *node) {
 		if n.Kind == scalarNode && isSettingsFileName(n.Text) {
 			dst.node = n
-			r.errorf(n.Position, "%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}", label, quantity.Quote(n.Text), label, formatYAMLScalar(n.Text, false))
+			r.errorf(n.Position,
+				"%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}",
+				label, quantity.Quote(n.Text), label, formatYAMLScalar(n.Text, false))
 			return
 		}
 		decode(r, label, n)
@@ -77,7 +79,9 @@ func (r *parser) preprocessSettings(root *node) {
 	forEachListEntry(root.Use("topics"), func(topic *node, name string) {
 		renameReplicasKey(topic)
 		r.preprocessConfig(topics, topic, name)
-		i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.Key == "" || topic.Use("cluster").HasText(c.Key) })
+		i := slices.IndexFunc(clusters, func(c mapEntry) bool {
+			return c.Key == "" || topic.Use("cluster").HasText(c.Key)
+		})
 		if i >= 0 {
 			r.noteIfCompacted(topic.Use("config"), clusters[i].Value.Use("config"))
 			applyPartitionAndReplicaDefaults(topic, clusters[i].Value.Use("config"))
@@ -151,7 +155,9 @@ func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string
 	for _, layer := range [][]mapEntry{inline, file, manifest} {
 		higherLayers := maps.Clone(seen)
 		for _, e := range layer {
-			if seen[e.Key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.Key), func(name string) bool { return higherLayers[name] }) {
+			if seen[e.Key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.Key), func(name string) bool {
+				return higherLayers[name]
+			}) {
 				continue
 			}
 			seen[e.Key] = true
@@ -225,7 +231,9 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 		if h.kafkaName == "partition.assignment.strategy" && group.Use("protocol") != nil {
 			continue
 		}
-		config.Entries = append(config.Entries, mapEntry{Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value}})
+		config.Entries = append(config.Entries, mapEntry{
+			Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value},
+		})
 	}
 }
 
@@ -249,7 +257,9 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 	case !fileName.valid:
 		return "", nil, false
 	case r.readFile == nil:
-		r.errorf(from.Position, "%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario", key, quantity.Quote(fileName.val))
+		r.errorf(from.Position,
+			"%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario",
+			key, quantity.Quote(fileName.val))
 		return "", nil, false
 	}
 	source, err := r.readFile(fileName.val)
@@ -274,7 +284,9 @@ func applyPartitionAndReplicaDefaults(n, config *node) {
 	if n.Kind != mapNode || n.Use("assignment") != nil {
 		return
 	}
-	for _, pair := range [][2]string{{"partitions", "num.partitions"}, {"replication_factor", "default.replication.factor"}} {
+	for _, pair := range [][2]string{
+		{"partitions", "num.partitions"}, {"replication_factor", "default.replication.factor"},
+	} {
 		number := &node{Position: n.Position, Text: "1"}
 		if config != nil && config.Use(pair[1]) != nil {
 			number = config.Use(pair[1])
@@ -282,7 +294,11 @@ func applyPartitionAndReplicaDefaults(n, config *node) {
 			continue
 		}
 		if n.Use(pair[0]) == nil {
-			n.Entries = append(n.Entries, mapEntry{Key: pair[0], Position: number.Position, Value: &node{Kind: scalarNode, Position: number.Position, Text: strings.TrimSpace(number.Text)}})
+			n.Entries = append(n.Entries, mapEntry{
+				Key:      pair[0],
+				Position: number.Position,
+				Value:    &node{Kind: scalarNode, Position: number.Position, Text: strings.TrimSpace(number.Text)},
+			})
 		}
 	}
 }
@@ -297,14 +313,21 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	protocol := group.Use("protocol")
 	commit := group.Use("commit")
 	add := func(key, text string, pos position) {
-		group.Entries = append(group.Entries, mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}})
+		group.Entries = append(group.Entries, mapEntry{
+			Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text},
+		})
 	}
 	switch groupProtocol := config.Use("group.protocol"); {
-	case groupProtocol == nil, protocol.HasText("share"), groupProtocol.ImportedFrom != "" && protocol != nil: // Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
+	case groupProtocol == nil, protocol.HasText("share"), groupProtocol.ImportedFrom != "" && protocol != nil:
+		// Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
 	case strings.EqualFold(groupProtocol.Text, "consumer") && protocol == nil:
 		add("protocol", "consumer", groupProtocol.Position)
 	case strings.EqualFold(groupProtocol.Text, "consumer") != protocol.HasText("consumer"):
-		r.errorf(groupProtocol.Position, "group.protocol is %s, but protocol is %s; use group.protocol: classic with eager and cooperative, or remove one of the two", quantity.Quote(groupProtocol.Text), quantity.Quote(protocol.Text))
+		r.errorf(
+			groupProtocol.Position,
+			"group.protocol is %s, but protocol is %s; use group.protocol: classic with eager and cooperative, "+
+				"or remove one of the two", quantity.Quote(groupProtocol.Text), quantity.Quote(protocol.Text),
+		)
 	}
 	if strategy := config.Use("partition.assignment.strategy"); strategy != nil && group.Use("protocol") == nil {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.Text); {
@@ -318,18 +341,28 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	switch guarantee := config.Use("processing.guarantee"); {
 	case guarantee == nil || group.Use("delivery") != nil || strings.EqualFold(guarantee.Text, "at_least_once"):
 	case group.Use("forward") == nil:
-		r.addCaveat(guarantee.Position, "processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; add forward: TOPIC")
+		r.addCaveat(
+			guarantee.Position,
+			"processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; "+
+				"add forward: TOPIC",
+		)
 	default:
 		add("delivery", "exactly_once", guarantee.Position)
 	}
 	delivery := group.Use("delivery")
 	switch autoCommit := config.Use("enable.auto.commit"); {
-	case delivery != nil && !delivery.HasText("at_least_once"): // Leave commit unset, because the delivery guarantee determines when to commit.
+	case delivery != nil && !delivery.HasText("at_least_once"):
+		// Leave commit unset, because the delivery guarantee determines when to commit.
 	case autoCommit == nil || !strings.EqualFold(autoCommit.Text, "false") || group.Use("state") != nil:
 	case commit == nil:
 		add("commit", "after_each_poll", autoCommit.Position)
-	case commit.HasText("after_processing") && autoCommit.ImportedFrom == "": // Report the conflict only if enable.auto.commit is not from an imported file.
-		r.errorf(autoCommit.Position, "enable.auto.commit is false, but commit: after_processing means auto-commit; use commit: after_each_poll, or remove one of the two")
+	case commit.HasText("after_processing") && autoCommit.ImportedFrom == "":
+		// Report the conflict only if enable.auto.commit is not from an imported file.
+		r.errorf(
+			autoCommit.Position,
+			"enable.auto.commit is false, but commit: after_processing means auto-commit; "+
+				"use commit: after_each_poll, or remove one of the two",
+		)
 	}
 	config.Delete("group.protocol", "enable.auto.commit", "processing.guarantee")
 }

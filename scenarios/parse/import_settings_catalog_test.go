@@ -13,7 +13,9 @@ import (
 )
 
 func allSettingScopes() []kafkaconfig.SettingScope {
-	return []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope}
+	return []kafkaconfig.SettingScope{
+		kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope,
+	}
 }
 
 // classificationsBySetting returns, for each Kafka setting of a scope, the categories that list it:
@@ -22,7 +24,8 @@ func classificationsBySetting(scope kafkaconfig.SettingScope) map[string][]strin
 	tables := make(map[string][]string)
 	used := newSettingFilter(scope).modelledSettings
 	slices.Sort(used)
-	for _, name := range slices.Compact(used) { // Remove duplicates, because log.flush.scheduler.interval.ms has two rules.
+	// Remove duplicates, because log.flush.scheduler.interval.ms has two rules.
+	for _, name := range slices.Compact(used) {
 		tables[name] = append(tables[name], "modelled")
 	}
 	for _, u := range scope.RejectedSettings() {
@@ -64,7 +67,8 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 			}
 		}
 		for name, in := range tables {
-			if !scope.DefinesSetting(name) && in[0] != "modelled" { // Exempt modelled settings, which include quotas and ZooKeeper settings that Kafka 4.3 does not list.
+			// Exempt modelled settings, which include quotas and ZooKeeper settings that Kafka 4.3 does not list.
+			if !scope.DefinesSetting(name) && in[0] != "modelled" {
 				t.Errorf("%s is listed as %s, but Kafka has no such %s setting", name, in[0], scope)
 			}
 		}
@@ -77,7 +81,12 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 // parseWithConfig parses smallScenario with the given settings in the config: map of a scope.
 func parseWithConfig(t *testing.T, scope kafkaconfig.SettingScope, config string) *scenario.Spec {
 	t.Helper()
-	anchor := [...]string{kafkaconfig.BrokerScope: "brokers: 3,", kafkaconfig.TopicScope: "partitions:", kafkaconfig.ProducerScope: "rate: 10/s,", kafkaconfig.ConsumerScope: "members: 2,"}[scope]
+	anchor := [...]string{
+		kafkaconfig.BrokerScope:   "brokers: 3,",
+		kafkaconfig.TopicScope:    "partitions:",
+		kafkaconfig.ProducerScope: "rate: 10/s,",
+		kafkaconfig.ConsumerScope: "members: 2,",
+	}[scope]
 	return mustParse(t, strings.Replace(smallScenario, anchor, "config: {"+config+"}, "+anchor, 1))
 }
 
@@ -149,7 +158,8 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 	}{
 		{kafkaconfig.BrokerScope, "socket.send.buffer.bytes: 8388608, replica.socket.receive.buffer.bytes: -1", ""},
 		{kafkaconfig.ConsumerScope, "receive.buffer.bytes: '${SIZE}'", "setting_ignored"},
-		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "setting_ignored"}, // This case uses librdkafka's name for the setting.
+		// This case uses librdkafka's name for the setting.
+		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "setting_ignored"},
 		{kafkaconfig.ConsumerScope, "client.rack: eu-1a", "client_rack_unknown"},
 		{kafkaconfig.ConsumerScope, "group.protocol: share", "setting_ignored"},
 		{kafkaconfig.ConsumerScope, "group.protocol: banana", "setting_ignored"},
@@ -163,15 +173,31 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 		{kafkaconfig.TopicScope, "file.delete.delay.ms: soon", "setting_ignored"},
 		{kafkaconfig.TopicScope, "message.timestamp.type: createtime", "setting_ignored"},
 		{kafkaconfig.TopicScope, "min.cleanable.dirty.ratio: 0.1", ""},
-		{kafkaconfig.BrokerScope, "log.dirs: /data, socket.request.max.bytes: 209715200, connections.max.idle.ms: -1", ""},
-		{kafkaconfig.BrokerScope, `listeners: "PLAINTEXT://:9092,SSL://:9093", inter.broker.listener.name: SSL`, "setting_ignored"},
+		{
+			kafkaconfig.BrokerScope,
+			"log.dirs: /data, socket.request.max.bytes: 209715200, connections.max.idle.ms: -1",
+			"",
+		},
+		{
+			kafkaconfig.BrokerScope,
+			`listeners: "PLAINTEXT://:9092,SSL://:9093", inter.broker.listener.name: SSL`,
+			"setting_ignored",
+		},
 		{kafkaconfig.BrokerScope, `listener.security.protocol.map: "INTERNAL:SASL_SSL"`, "setting_ignored"},
-		{kafkaconfig.BrokerScope, `listeners: "PLAINTEXT://:9092", listener.security.protocol.map: "PLAINTEXT:PLAINTEXT,SSL:SSL"`, ""},
+		{
+			kafkaconfig.BrokerScope,
+			`listeners: "PLAINTEXT://:9092", listener.security.protocol.map: "PLAINTEXT:PLAINTEXT,SSL:SSL"`,
+			"",
+		},
 		{kafkaconfig.BrokerScope, "num.partitions: many", importCaveat},
 		{kafkaconfig.BrokerScope, "process.roles: banana", importCaveat},
 		{kafkaconfig.BrokerScope, "listener.name.external.max.connections: 10", "setting_ignored"},
 		{kafkaconfig.BrokerScope, "listener.name.external.num.network.threads: 10", "setting_ignored"},
-		{kafkaconfig.BrokerScope, "listener.name.external.plain.sasl.jaas.config: x, confluent.metrics.enable: true", ""},
+		{
+			kafkaconfig.BrokerScope,
+			"listener.name.external.plain.sasl.jaas.config: x, confluent.metrics.enable: true",
+			"",
+		},
 		{kafkaconfig.BrokerScope, "confluent.tier.enable: true", "setting_ignored"},
 	} {
 		checkSingleWarning(t, messages, c.config, caveatsOf(parseWithConfig(t, c.scope, c.config)), c.want)
@@ -189,13 +215,21 @@ func TestSettingWarningsDoNotDependOnSource(t *testing.T) {
 			"quarkus.properties": "mp.messaging.incoming.in." + setting,
 			"streams.properties": "application.id=a\n" + setting,
 		}
-		configs := []string{strings.Replace(setting, "=", ": ", 1), "file: plain.properties", "file: spring.properties", "file: quarkus.properties", "file: streams.properties", ""}
+		configs := []string{
+			strings.Replace(setting, "=", ": ", 1),
+			"file: plain.properties",
+			"file: spring.properties",
+			"file: quarkus.properties",
+			"file: streams.properties",
+			"",
+		}
 		for _, keys := range []string{"", "protocol: cooperative,", "protocol: consumer,", "client: franz-go,"} {
 			for _, config := range configs {
 				source := strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+" config: {"+config+"},", 1)
 				var set []scenario.Override
 				if config == "" {
-					set = mustParseOverrides(t, "consumers."+mustParse(t, smallScenario).Groups[0].Name+".config."+setting)
+					set = mustParseOverrides(t,
+						"consumers."+mustParse(t, smallScenario).Groups[0].Name+".config."+setting)
 				}
 				s, problems := parseWithFiles(source, files, set...)
 				if len(problems) > 0 || !strings.Contains(strings.Join(s.AmbiguityWarnings(), "\n"), setting) {
@@ -231,7 +265,8 @@ producers: [{name: load, topic: bench, rate: 50 MB/s, record_size: 10 KB}]
 			t.Errorf("%s: only the default delay may leave the hash unchanged", set)
 		}
 	}
-	if parseWithConfig(t, kafkaconfig.TopicScope, "file.delete.delay.ms: 1").SHA256 != mustParse(t, smallScenario).SHA256 {
+	if parseWithConfig(t, kafkaconfig.TopicScope,
+		"file.delete.delay.ms: 1").SHA256 != mustParse(t, smallScenario).SHA256 {
 		t.Error("the delay changes the hash although no disk has a size")
 	}
 }

@@ -27,7 +27,9 @@ func (s *settingsImporter) applyGroupSize(group *node, found []settingMatch, sto
 			s.applyConcurrency(group, h, stored)
 		}
 	}
-	return slices.DeleteFunc(found, func(h settingMatch) bool { return h.kafkaName == membersKey || h.kafkaName == concurrencyKey })
+	return slices.DeleteFunc(found, func(h settingMatch) bool {
+		return h.kafkaName == membersKey || h.kafkaName == concurrencyKey
+	})
 }
 
 // applyMemberCount sets the number of consumers from the file, unless the scenario sets it.
@@ -48,7 +50,11 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	name := s.owner.identifyingNames[0]
 	switch replicas := s.workloadReplicas(); {
 	case hasAutoscaler && !valid:
-		s.addCaveat(s.positionOf(h.property), "%s is %s, which is not a number of consumers, so each pod is simulated with 1; add concurrency: N to group %s", h.name, quantity.Quote(h.value), name)
+		s.addCaveat(
+			s.positionOf(h.property),
+			"%s is %s, which is not a number of consumers, so each pod is simulated with 1; "+
+				"add concurrency: N to group %s", h.name, quantity.Quote(h.value), name,
+		)
 	case hasAutoscaler || stored:
 		s.addConsumerGroupKey(group, h)
 	case group.Use(membersKey) != nil:
@@ -64,7 +70,8 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	default:
 		s.applyMemberCount(group, h)
 		s.minorWarnings = append(s.minorWarnings, positionedMessage{pos: s.positionOf(h.property), text: fmt.Sprintf(
-			"group %s is simulated with %s, which is one process according to this file; set members if you run several processes", name, format.Count(perPod, "member"))})
+			"group %s is simulated with %s, which is one process according to this file; "+
+				"set members if you run several processes", name, format.Count(perPod, "member"))})
 	}
 }
 
@@ -74,7 +81,8 @@ func (s *settingsImporter) workloadReplicas() int {
 	if i < 0 {
 		return 0
 	}
-	n, _ := strconv.Atoi(strings.TrimSpace(s.view.properties[i].value)) // A non-numeric value, such as a template placeholder, parses as 0.
+	// A non-numeric value, such as a template placeholder, parses as 0.
+	n, _ := strconv.Atoi(strings.TrimSpace(s.view.properties[i].value))
 	return n
 }
 

@@ -16,7 +16,11 @@ import (
 // importConfigFile returns the settings in the file that a config: map refers to, as map entries.
 // The caller must mark the entries that it uses and then call recordUsed, which stores them with
 // the Spec.
-func (r *parser) importConfigFile(filter settingFilter, owner *node, name string) (entries []mapEntry, recordUsed func()) {
+func (r *parser) importConfigFile(
+	filter settingFilter,
+	owner *node,
+	name string,
+) (entries []mapEntry, recordUsed func()) {
 	recordUsed = func() {}
 	from := owner.Use("config").Use("file")
 	if from == nil {
@@ -46,7 +50,11 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 		}
 		s.file.views[key] = s.view
 	}
-	s.owner = settingsOwner{scope: filter.scope, storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, listTopicNames(owner)...)}
+	s.owner = settingsOwner{
+		scope:               filter.scope,
+		storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."),
+		identifyingNames:    append([]string{name}, listTopicNames(owner)...),
+	}
 	found, stored := s.storedSettings()
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored
 	if !stored {
@@ -148,13 +156,15 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 	}
 	s.owner.modelledSettings = slices.DeleteFunc(names, func(name string) bool { return inline.Use(name) != nil })
 	extracted := s.owner.extractSettings(file)
-	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" || slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
+	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" ||
+		slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
 	for _, h := range extracted.settings {
 		if inline.Use(h.kafkaName) == nil && s.validateSetting(&h) {
 			settings = append(settings, h)
 		}
 	}
-	if s.filter.library <= kafkaconfig.Java { // Add framework defaults only for the Java client, which all frameworks use.
+	// Add framework defaults only for the Java client, which all frameworks use.
+	if s.filter.library <= kafkaconfig.Java {
 		settings = file.framework.addDefaults(s.owner.scope, settings)
 	}
 	settings = slices.DeleteFunc(s.applyLibraryDefaults(owner, settings), func(h settingMatch) bool {
@@ -186,38 +196,51 @@ func (s *settingsImporter) classifiedFileProperties() *classifiedProperties {
 func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecognized []string, hasOtherFindings bool) {
 	framework := file.framework.name
 	// Applications often keep their topic next to Kafka's settings, where init finds it.
-	unrecognized = slices.DeleteFunc(slices.Clone(unrecognized), func(name string) bool { return name == "topic" || name == "topics" })
+	unrecognized = slices.DeleteFunc(slices.Clone(unrecognized), func(name string) bool {
+		return name == "topic" || name == "topics"
+	})
 	switch {
 	case strings.TrimSpace(s.file.text) == "":
 		s.addCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
-	case framework == "" && len(s.view.properties) > 0 && file.knownPropertyCount+file.kafkaLikeCustomCount == 0 && !hasOtherFindings:
+	case framework == "" && len(s.view.properties) > 0 && file.knownPropertyCount+file.kafkaLikeCustomCount == 0 &&
+		!hasOtherFindings:
 		if slices.ContainsFunc(unrecognized, clue.NamesKafka) {
-			s.addCaveat(s.positionOf(property{}), "the file contains no %s settings; Kafka's defaults are simulated", s.owner.scope)
+			s.addCaveat(s.positionOf(property{}), "the file contains no %s settings; Kafka's defaults are simulated",
+				s.owner.scope)
 			return
 		}
 		known := "the names used by Spring, Quarkus, Micronaut, Connect or Streams"
 		if s.owner.scope == kafkaconfig.BrokerScope {
 			known = "the environment variables of a broker container"
 		}
-		s.errorf(s.pos, "file: %s contains no %s settings; use Kafka's setting names or %s", s.file.name, s.owner.scope, known)
-	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)): // Report unknown names only if the file is mostly about Kafka or uses a framework.
-		s.addCaveat(s.positionOf(property{}), "ignored settings that %s does not recognize: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
+		s.errorf(s.pos, "file: %s contains no %s settings; use Kafka's setting names or %s",
+			s.file.name, s.owner.scope, known)
+	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)):
+		// Report unknown names only if the file is mostly about Kafka or uses a framework.
+		s.addCaveat(s.positionOf(property{}), "ignored settings that %s does not recognize: %s",
+			cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
 
 // reportUnknownNames reports properties that neither Kafka nor the framework defines. It returns
 // the misspelled Kafka settings, which are reported when the config is decoded, and the names for
 // which there is no suggestion.
-func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknown []settingMatch) (misspelled []settingMatch, unrecognized []string) {
+func (s *settingsImporter) reportUnknownNames(
+	file *classifiedProperties,
+	unknown []settingMatch,
+) (misspelled []settingMatch, unrecognized []string) {
 	for _, h := range unknown {
 		suggestion, misplaced := file.framework.suggestName(&s.owner, h)
 		_, setting := s.owner.kafkaSettings.cutSettingSuffix(suggestion)
 		isModelled := slices.Contains(s.owner.modelledSettings, setting) || setting == ""
-		isError := !s.shouldDowngradeErrorToWarning(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
+		isError := !s.shouldDowngradeErrorToWarning(h) && (h.kafkaName == "" || h.scope != 0) &&
+			s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
 		switch {
-		case misplaced && !isModelled: // Do not warn, because the setting would have no effect even under its correct name.
+		case misplaced && !isModelled:
+			// Do not warn, because the setting would have no effect even under its correct name.
 		case misplaced && h.kafkaName != "":
-			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; use %s instead", h.name, file.framework.name, suggestion)
+			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; use %s instead",
+				h.name, file.framework.name, suggestion)
 		case isError && h.kafkaName == "" && (isModelled || file.knownPropertyCount >= len(unknown)):
 			h.kafkaName = h.wildcardText
 			misspelled = append(misspelled, h)
@@ -238,7 +261,9 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 func (s *settingsImporter) shouldDowngradeErrorToWarning(h settingMatch) bool {
 	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
 	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||
-		(strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text)) // A KAFKA_ variable is checked strictly only if it starts its line (no "export").
+		// A KAFKA_ variable is checked strictly only if it starts its line (no "export").
+		(strings.HasPrefix(h.name, "KAFKA_") &&
+			regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text))
 	return !isStrict || h.precedence < 0
 }
 
@@ -280,7 +305,8 @@ func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
 		if protocol.HasText("consumer") {
-			s.addCaveat(s.positionOf(h.property), "%s is ignored, because the broker controls it in the consumer protocol", h.kafkaName)
+			s.addCaveat(s.positionOf(h.property),
+				"%s is ignored, because the broker controls it in the consumer protocol", h.kafkaName)
 			return true
 		}
 	}
@@ -306,7 +332,9 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 // correction is the scenario text that sets another value.
 func (s *settingsImporter) warnAboutPlaceholder(h settingMatch, name, correction string) {
 	if h.placeholder != "" {
-		s.addCaveat(s.positionOf(h.property), "%s is %s, so the default %s is simulated. If production uses another value, write %s", name, h.placeholder, h.value, correction)
+		s.addCaveat(s.positionOf(h.property),
+			"%s is %s, so the default %s is simulated. If production uses another value, write %s",
+			name, h.placeholder, h.value, correction)
 	}
 }
 
@@ -321,19 +349,30 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 	kind := s.owner.scope.String()
 	for _, h := range settings {
 		if h.line == 0 && h.name != "" {
-			s.addCaveat(s.positionOf(h.property), "the file does not set %s. %s; %s is simulated. To override it, write %s", h.kafkaName, h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
+			s.addCaveat(s.positionOf(h.property),
+				"the file does not set %s. %s; %s is simulated. To override it, write %s",
+				h.kafkaName, h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 		}
 	}
 	if len(extracted.ambiguousChannels) > 0 {
-		s.addCaveat(s.positionOf(property{}), "the file configures several %ss differently: %s. The settings of %s are simulated; to choose another, name the %s in the scenario after it or its topic",
-			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind)
+		s.addCaveat(
+			s.positionOf(property{}),
+			"the file configures several %ss differently: %s. The settings of %s are simulated; to choose another, "+
+				"name the %s in the scenario after it or its topic",
+			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind,
+		)
 	}
 	for _, h := range extracted.conflictingProperties {
-		s.addCaveat(s.positionOf(h.property), "%s has several values in the file, and %s is simulated. To choose another, write %s", h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
+		s.addCaveat(s.positionOf(h.property),
+			"%s has several values in the file, and %s is simulated. To choose another, write %s",
+			h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 	}
 	for i, h := range extracted.ambiguousProperties {
-		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
-			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s", h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
+		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool {
+			return before.kafkaName == h.kafkaName
+		}) {
+			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s",
+				h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
 			s.addUnreadSetting(h.kafkaName, s.positionOf(h.property).ImportedFrom+" may set it")
 		}
 	}

@@ -29,7 +29,8 @@ func newSettingFilter(scope kafkaconfig.SettingScope) settingFilter {
 	}
 	switch scope {
 	case kafkaconfig.BrokerScope:
-		f.modelledSettings = append(append(f.modelledSettings, "num.partitions", "default.replication.factor"), quorumSettingNames()...)
+		f.modelledSettings = append(append(f.modelledSettings, "num.partitions", "default.replication.factor"),
+			quorumSettingNames()...)
 	case kafkaconfig.ConsumerScope:
 		f.modelledSettings = append(f.modelledSettings, "enable.auto.commit", "group.protocol", "processing.guarantee")
 	case kafkaconfig.TopicScope, kafkaconfig.ProducerScope:
@@ -62,7 +63,8 @@ func (f settingFilter) affectsResults(name, value string, inFile bool) bool {
 func (f settingFilter) validationError(name, value string) string {
 	rule, modelled := kafkaconfig.FindRule(f.rules, name)
 	switch {
-	case name == "partition.assignment.strategy": // Parse the assignors directly, because this setting's rule depends on the group protocol.
+	case name == "partition.assignment.strategy":
+		// Parse the assignors directly, because this setting's rule depends on the group protocol.
 		if _, _, err := kafkaconfig.ParseAssignors(value); err != nil {
 			return name + ": " + err.Error()
 		}

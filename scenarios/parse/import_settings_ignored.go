@@ -24,13 +24,22 @@ type ignoredSetting struct {
 }
 
 // recordIgnoredSetting records a setting that the simulation does not use.
-func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *node, e mapEntry, c kafkaconfig.SettingClassification) {
+func (r *parser) recordIgnoredSetting(
+	scope kafkaconfig.SettingScope,
+	config *node,
+	e mapEntry,
+	c kafkaconfig.SettingClassification,
+) {
 	s := settingOf(e)
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
-	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes" // librdkafka's consumer checks it against fetch.max.bytes.
-	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool { return l.BrokerVersionSetting() == s.Name })
-	if (!isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name))) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
+	// librdkafka's consumer checks it against fetch.max.bytes.
+	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes"
+	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool {
+		return l.BrokerVersionSetting() == s.Name
+	})
+	if (!isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name))) ||
+		diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
 	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.Position, s})
@@ -75,7 +84,10 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 		return f.classifyUnusableFeatureValue(name, value)
 	}
 	if strings.Contains(value, "${") {
-		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The placeholder's value is unknown, so the simulation ignores the setting"}, true
+		return kafkaconfig.SettingClassification{
+			Status: kafkaconfig.NotModelled,
+			Reason: "The placeholder's value is unknown, so the simulation ignores the setting",
+		}, true
 	}
 	want := kafkaconfig.UnmetValueRequirement(valueType, value)
 	c = kafkaconfig.InvalidValueClassification(want)
@@ -87,7 +99,8 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 // tiered storage. It is not an error, because most files that have such a setting do not use the feature.
 func (f settingFilter) classifyUnusableFeatureValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
 	isTieredOption := kafkaconfig.IsTieredSetting(name) && name != kafkaconfig.TieredTopicSetting
-	if (!isTieredOption && !kafkaconfig.IsShareSetting(name) && !kafkaconfig.IsCompactionSetting(name)) || (f.scope == kafkaconfig.ConsumerScope && kafkaconfig.IsShareGroupSetting(name)) {
+	if (!isTieredOption && !kafkaconfig.IsShareSetting(name) && !kafkaconfig.IsCompactionSetting(name)) ||
+		(f.scope == kafkaconfig.ConsumerScope && kafkaconfig.IsShareGroupSetting(name)) {
 		return c, false
 	}
 	return f.classifyInvalidValue(name, value)
@@ -96,7 +109,9 @@ func (f settingFilter) classifyUnusableFeatureValue(name, value string) (c kafka
 // classifyInvalidValue classifies a value that the setting's rule rejects. ok is false for a valid value.
 func (f settingFilter) classifyInvalidValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
 	problem := f.validationError(name, value)
-	return kafkaconfig.SettingClassification{Status: kafkaconfig.InvalidValue, Reason: "The simulation uses the default" + strings.TrimPrefix(problem, name)}, problem != ""
+	return kafkaconfig.SettingClassification{
+		Status: kafkaconfig.InvalidValue, Reason: "The simulation uses the default" + strings.TrimPrefix(problem, name),
+	}, problem != ""
 }
 
 // unmodelledGroupTypeReason explains the effect of a group.protocol that selects a group type that
@@ -104,9 +119,11 @@ func (f settingFilter) classifyInvalidValue(name, value string) (c kafkaconfig.S
 func unmodelledGroupTypeReason(protocol string) string {
 	switch strings.ToLower(protocol) {
 	case "share":
-		return "Kafka clients do not accept this value, so it is ignored. To simulate a share group, write protocol: share next to config"
+		return "Kafka clients do not accept this value, so it is ignored. To simulate a share group, " +
+			"write protocol: share next to config"
 	case "streams":
-		return "A consumer group is simulated instead. With the Streams rebalance protocol the broker assigns tasks, which " +
+		return "A consumer group is simulated instead. With the Streams rebalance protocol the broker assigns " +
+			"tasks, which " +
 			"changes how long rebalances pause processing"
 	}
 	return ""
@@ -118,10 +135,13 @@ func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 	if config == nil {
 		return
 	}
-	types := map[string]string{"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)"}
+	types := map[string]string{
+		"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)",
+	}
 	for _, e := range config.Entries {
 		if want := kafkaconfig.UnmetValueRequirement(types[e.Key], strings.TrimSpace(e.Value.Text)); want != "" {
-			r.addCaveat(e.Position, "%s=%s is invalid. The value must be %s", e.Key, formatSettingValue(e.Value.Text), want)
+			r.addCaveat(e.Position, "%s=%s is invalid. The value must be %s",
+				e.Key, formatSettingValue(e.Value.Text), want)
 		}
 	}
 }
@@ -197,7 +217,9 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		}
 	}
 	for _, chunk := range splitNamesToFitMessage(names, group) {
-		part := slices.DeleteFunc(slices.Clone(group), func(i *ignoredSetting) bool { return !slices.Contains(chunk, i.setting.Name) })
+		part := slices.DeleteFunc(slices.Clone(group), func(i *ignoredSetting) bool {
+			return !slices.Contains(chunk, i.setting.Name)
+		})
 		words := make([]string, len(chunk))
 		for i, name := range chunk {
 			words[i] = formatIgnoredSetting(name, part)
@@ -239,7 +261,9 @@ func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][
 // between the settings.
 func formatIgnoredSetting(name string, settings []*ignoredSetting) string {
 	value := diag.RedactedPlaceholder
-	for i, s := range slices.DeleteFunc(slices.Clone(settings), func(s *ignoredSetting) bool { return s.setting.Name != name }) {
+	for i, s := range slices.DeleteFunc(slices.Clone(settings), func(s *ignoredSetting) bool {
+		return s.setting.Name != name
+	}) {
 		if i > 0 && s.setting.Value != value {
 			return name
 		}
@@ -286,7 +310,8 @@ func (s *resolver) warnAboutHarmlessSettings() {
 	var harmless, names []string
 	matters := make(map[string]bool) // Record for each setting name whether any of its uses can affect the results.
 	for i := range s.ignoredSettings {
-		matters[s.ignoredSettings[i].setting.Name] = matters[s.ignoredSettings[i].setting.Name] || s.ignoredSettings[i].Status != kafkaconfig.NoEffectOnResults
+		matters[s.ignoredSettings[i].setting.Name] = matters[s.ignoredSettings[i].setting.Name] ||
+			s.ignoredSettings[i].Status != kafkaconfig.NoEffectOnResults
 	}
 	for i := range s.ignoredSettings {
 		name := s.ignoredSettings[i].setting.Name

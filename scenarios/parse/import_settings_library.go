@@ -17,7 +17,11 @@ type catalogKey struct {
 }
 
 // catalogOf returns the catalog of a library's settings, which all its clients share.
-func (r *parser) catalogOf(library kafkaconfig.ClientLibrary, scope kafkaconfig.SettingScope, version kafkaconfig.LibraryVersion) *kafkaconfig.ClientCatalog {
+func (r *parser) catalogOf(
+	library kafkaconfig.ClientLibrary,
+	scope kafkaconfig.SettingScope,
+	version kafkaconfig.LibraryVersion,
+) *kafkaconfig.ClientCatalog {
 	key := catalogKey{library, scope, version}
 	if r.catalogs == nil {
 		r.catalogs = make(map[catalogKey]*kafkaconfig.ClientCatalog)
@@ -38,7 +42,8 @@ func (r *parser) catalogFor(scope kafkaconfig.SettingScope, client clientKeys) *
 	if client.version != nil {
 		version, _ = kafkaconfig.ParseLibraryVersion(client.version.Text)
 	}
-	return r.catalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(textOrEmpty(client.library))), scope, version)
+	return r.catalogOf(max(kafkaconfig.Java, kafkaconfig.ClientLibraryNamed(textOrEmpty(client.library))), scope,
+		version)
 }
 
 // clientOfGroup returns the client keys of a group.
@@ -97,7 +102,9 @@ func (r *parser) preprocessClientConfig(filter settingFilter, owner *node, clien
 
 // withText returns a copy of an entry with another key and a scalar value.
 func withText(e mapEntry, key, text string) mapEntry {
-	return mapEntry{Key: key, Position: e.Position, Value: &node{Kind: scalarNode, Position: e.Value.Position, Text: text}}
+	return mapEntry{
+		Key: key, Position: e.Position, Value: &node{Kind: scalarNode, Position: e.Value.Position, Text: text},
+	}
 }
 
 // flattenSettings gives nested settings dotted names, and writes lists and objects as one value. This
@@ -150,7 +157,8 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 			written = append(written, e)
 		case !isOverriddenAfter(canonical[i].Value, e.Value):
 			if c.Library.HasOwnNames() && e.Line > 0 && canonical[i].Value.Text != converted.Value.Text {
-				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one", written[i].Key, e.Key)
+				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one",
+					written[i].Key, e.Key)
 			}
 			canonical[i], written[i] = converted, e
 		}
@@ -172,7 +180,8 @@ func (r *parser) checkWrittenValue(c *kafkaconfig.ClientCatalog, e mapEntry) boo
 	}
 	if c.SelectsDefault(e.Key, e.Value.Text) {
 		if e.Key == "BatchTimeout" { // Users who write 0 expect no wait, and get the longest one.
-			r.addCaveat(e.Position, "BatchTimeout: %s selects kafka-go's default of 1s; to send at once, write 1ms", e.Value.Text)
+			r.addCaveat(e.Position, "BatchTimeout: %s selects kafka-go's default of 1s; to send at once, write 1ms",
+				e.Value.Text)
 		}
 		return false
 	}
@@ -189,8 +198,11 @@ func (r *parser) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config
 	switch classification, known := c.ClassifyUnused(e.Key, e.Value.Text); {
 	case known:
 		if e.Key == "max.poll.records" && c.Scope == kafkaconfig.ConsumerScope && c.Library == kafkaconfig.Librdkafka {
-			r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: e.Position, text: "max.poll.records has no effect, because librdkafka applies it only to " +
-				"share consumers; if the application takes several records per call, write processing: {batch: 500}"})
+			r.minorWarnings = append(r.minorWarnings, positionedMessage{
+				pos: e.Position, text: "max.poll.records has no effect, because librdkafka applies it only to " +
+					"share consumers; if the application takes several records per call, " +
+					"write processing: {batch: 500}",
+			})
 		}
 		name, value := c.Own(e.Key, e.Value.Text)
 		r.recordIgnoredSetting(c.Scope, config, withText(e, name, value), classification)

@@ -40,7 +40,8 @@ func normalizeLibrdkafkaValues(all []property, names settingNameIndex) []propert
 		switch _, setting := names.cutSettingSuffix(normalizePropertyName(p.name)); {
 		case strings.Contains(p.value, "$"):
 		case setting == "partitioner" || setting == "auto.offset.reset" || setting == "partition.assignment.strategy":
-			p.value = strings.NewReplacer("trandom", "t_random", "2random", "2_random", "esticky", "e-sticky").Replace(strings.ToLower(p.value))
+			p.value = strings.NewReplacer("trandom", "t_random", "2random", "2_random", "esticky",
+				"e-sticky").Replace(strings.ToLower(p.value))
 		default:
 			p.value = translateLibrdkafkaValue(setting, p.value)
 		}
@@ -60,7 +61,11 @@ func (f settingFilter) settingsToImport() []string {
 
 // adaptToClient rewrites a file's properties for the filter's client library, and returns the
 // function that finds the setting of a property.
-func (f *clientFramework) adaptToClient(filter settingFilter, all []property, names settingNameIndex) ([]property, func(property) (settingMatch, bool)) {
+func (f *clientFramework) adaptToClient(
+	filter settingFilter,
+	all []property,
+	names settingNameIndex,
+) ([]property, func(property) (settingMatch, bool)) {
 	match := func(p property) (settingMatch, bool) { return f.matchWithSynonyms(p, names) }
 	switch {
 	case filter.fileNames != nil:

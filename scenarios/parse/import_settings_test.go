@@ -35,7 +35,11 @@ func readSettingsTestdata(name string) ([]byte, error) {
 }
 
 // parseWithFiles parses a scenario that can read the given in-memory files.
-func parseWithFiles(source string, files map[string]string, set ...scenario.Override) (*scenario.Spec, []scenario.Problem) {
+func parseWithFiles(
+	source string,
+	files map[string]string,
+	set ...scenario.Override,
+) (*scenario.Spec, []scenario.Problem) {
 	return Scenario("test.yaml", []byte(source), Options{Overrides: set, ReadFile: func(name string) ([]byte, error) {
 		if text, ok := files[name]; ok {
 			return []byte(text), nil
@@ -46,7 +50,9 @@ func parseWithFiles(source string, files map[string]string, set ...scenario.Over
 
 func mustParseFiles(t *testing.T, source string, read ReadFile, set ...string) *scenario.Spec {
 	t.Helper()
-	spec, problems := Scenario("test.yaml", []byte(source), Options{Overrides: mustParseOverrides(t, set...), ReadFile: read})
+	spec, problems := Scenario("test.yaml", []byte(source), Options{
+		Overrides: mustParseOverrides(t, set...), ReadFile: read,
+	})
 	if len(problems) > 0 {
 		t.Fatalf("Scenario finds problems:\n%s", RenderProblems([]byte(source), problems))
 	}
@@ -60,7 +66,8 @@ func TestImportsSettingsFromPropertiesFiles(t *testing.T) {
 	messages := golden.NewMessages(t)
 	s := mustParseFiles(t, configFilesScenario, readSettingsTestdata)
 	topic := &s.Topics[0]
-	if topic.Partitions != 4 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 || topic.Config.FlushTime != time.Second {
+	if topic.Partitions != 4 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 ||
+		topic.Config.FlushTime != time.Second {
 		t.Errorf("the topic does not have the cluster's defaults: %+v", topic)
 	}
 	if topic.Config.RetentionTime != 48*time.Hour {
@@ -70,7 +77,8 @@ func TestImportsSettingsFromPropertiesFiles(t *testing.T) {
 		t.Errorf("producer %+v", p)
 	}
 	g := &s.Groups[0]
-	if g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second || g.Commit != scenario.CommitAfterProcessing {
+	if g.Protocol != scenario.Cooperative || g.Config.SessionTimeout != 30*time.Second ||
+		g.Commit != scenario.CommitAfterProcessing {
 		t.Errorf("group %+v", g)
 	}
 	checkWarning(t, messages, "harmless settings", s.Warnings, "setting_harmless")
@@ -152,9 +160,12 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 
 `
 	const env = "KAFKA_LOG_RETENTION_HOURS=24\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://a:9092\n"
 	for name, app := range map[string]string{
-		"clients of one application": "request.timeout.ms=20000\nproducer.acks=1\nproducer.batch.size=32768\nconsumer.heartbeat.interval.ms=2000\nadmin.retries=1",
-		"Spring Boot": "spring.application.name=shop\nspring.kafka.bootstrap-servers=a:9092\nspring.kafka.properties.request.timeout.ms=20000\nspring.kafka.producer.acks=1\n" +
-			"spring.kafka.producer.batch-size=32KB\nspring.kafka.consumer.heartbeat-interval=2s\nspring.kafka.consumer.properties.fetch.min.bytes=1\nserver.port=8080",
+		"clients of one application": "request.timeout.ms=20000\nproducer.acks=1\nproducer.batch.size=32768\n" +
+			"consumer.heartbeat.interval.ms=2000\nadmin.retries=1",
+		"Spring Boot": "spring.application.name=shop\nspring.kafka.bootstrap-servers=a:9092\n" +
+			"spring.kafka.properties.request.timeout.ms=20000\nspring.kafka.producer.acks=1\n" +
+			"spring.kafka.producer.batch-size=32KB\nspring.kafka.consumer.heartbeat-interval=2s\n" +
+			"spring.kafka.consumer.properties.fetch.min.bytes=1\nserver.port=8080",
 	} {
 		files := map[string]string{"broker.env": env, "app.properties": app}
 		s, problems := parseWithFiles(clients, files)
@@ -164,13 +175,15 @@ consumers: [{group: billing, topics: [orders], members: 2, processing: {time: 1 
 		}
 		p := &s.Producers[0].Config
 		g := &s.Groups[0].Config
-		if p.Acks != scenario.AcksLeader || p.BatchSize != 32*unit.KiB || p.RequestTimeout != 20*time.Second || g.HeartbeatInterval != 2*time.Second || g.RequestTimeout != 20*time.Second {
+		if p.Acks != scenario.AcksLeader || p.BatchSize != 32*unit.KiB || p.RequestTimeout != 20*time.Second ||
+			g.HeartbeatInterval != 2*time.Second || g.RequestTimeout != 20*time.Second {
 			t.Errorf("%s: producer %+v, group %+v", name, p, g)
 		}
 		if s.Topics[0].Config.RetentionTime != 24*time.Hour {
 			t.Errorf("the environment of a broker is not read: %v", s.Topics[0].Config.RetentionTime)
 		}
-		if reparsed, problems := Scenario("again.yaml", []byte(clients), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
+		if reparsed, problems := Scenario("again.yaml", []byte(clients),
+			Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || reparsed.SHA256 != s.SHA256 {
 			t.Errorf("%s: what is kept means something else: %v, %+v", name, problems, s.Files)
 		}
 	}
@@ -181,18 +194,24 @@ func TestScenarioKeysOverrideFrameworkDefaults(t *testing.T) {
 	for file, app := range map[string]string{
 		"spring.properties":  "spring.kafka.consumer.max-poll-records=20\nspring.kafka.listener.concurrency=7",
 		"streams.properties": "application.id=billing\nnum.stream.threads=7\nmax.poll.records=20",
-		"quarkus.properties": "mp.messaging.incoming.in.max.poll.records=20\nmp.messaging.incoming.in.session.timeout.ms=20000\nmp.messaging.incoming.in.partitions=7",
+		"quarkus.properties": "mp.messaging.incoming.in.max.poll.records=20\n" +
+			"mp.messaging.incoming.in.session.timeout.ms=20000\nmp.messaging.incoming.in.partitions=7",
 	} {
-		for protocol, want := range map[string]scenario.Protocol{"eager": scenario.Eager, "cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol} {
+		for protocol, want := range map[string]scenario.Protocol{
+			"eager": scenario.Eager, "cooperative": scenario.Cooperative, "consumer": scenario.ConsumerProtocol,
+		} {
 			keys := "members: 2, protocol: " + protocol + ", commit: after_processing, config: {file: " + file + "},"
-			s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", keys, 1), map[string]string{file: app})
+			s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", keys, 1),
+				map[string]string{file: app})
 			if len(problems) > 0 {
 				t.Errorf("%s: %v", file, problems)
-			} else if g := &s.Groups[0]; g.Members != 2 || g.Protocol != want || g.Commit != scenario.CommitAfterProcessing || g.Config.MaxPollRecords != 20 {
+			} else if g := &s.Groups[0]; g.Members != 2 || g.Protocol != want ||
+				g.Commit != scenario.CommitAfterProcessing || g.Config.MaxPollRecords != 20 {
 				t.Errorf("%s: the group is %+v", file, g)
 			}
 		}
-		goClient := strings.Replace(smallScenario, "members: 2,", "members: 2, client: franz-go, config: {file: "+file+"},", 1)
+		goClient := strings.Replace(smallScenario, "members: 2,",
+			"members: 2, client: franz-go, config: {file: "+file+"},", 1)
 		if _, problems := parseWithFiles(goClient, map[string]string{file: app}); len(problems) > 0 {
 			t.Errorf("%s for franz-go: %v", file, problems)
 		}
@@ -217,14 +236,17 @@ func TestReportsErrorsInSettingsFiles(t *testing.T) {
 		"compression.type=zstd":       "server.properties:1:",
 		repeatLine(40_000, "a%d=1\n"): "2001",
 	} {
-		_, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties"), map[string]string{"server.properties": file})
+		_, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties"),
+			map[string]string{"server.properties": file})
 		checkSingleProblem(t, messages, fmt.Sprintf("%.40s", file), problems)
 		checkLocation(t, problems, location)
 	}
-	if _, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties, compression.type: producer"), map[string]string{"server.properties": "compression.type=zstd"}); len(problems) > 0 {
+	if _, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties, compression.type: producer"),
+		map[string]string{"server.properties": "compression.type=zstd"}); len(problems) > 0 {
 		t.Errorf("a setting beside file does not come first: %v", problems)
 	}
-	if _, problems := Scenario("test.yaml", []byte(scenarioWithClusterConfig("fetch.max.bytes: 104857600")), Options{}); len(problems) > 0 {
+	if _, problems := Scenario("test.yaml", []byte(scenarioWithClusterConfig("fetch.max.bytes: 104857600")),
+		Options{}); len(problems) > 0 {
 		t.Errorf("a limit that nothing reaches is refused: %v", problems)
 	}
 	_, problems := parseWithFiles(scenarioWithClusterConfig("file: other.properties"), nil)
@@ -240,12 +262,36 @@ func TestInlineSettingsOverrideSynonymsInFile(t *testing.T) {
 		file, inline string
 		want         func(*scenario.TopicConfig) time.Duration
 	}{
-		{"log.retention.ms=604800000", "log.retention.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
-		{"log.retention.ms=604800000", "log.retention.minutes: 60", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
-		{"log.retention.minutes=30\nlog.retention.hours=5", "log.retention.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
-		{"log.retention.hours=5", "log.retention.ms: 3600000", func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }},
-		{"log.roll.ms=60000", "log.roll.hours: 1", func(c *scenario.TopicConfig) time.Duration { return c.SegmentTime }},
-		{"log.flush.interval.ms=60000", "log.flush.scheduler.interval.ms: 3600000", func(c *scenario.TopicConfig) time.Duration { return c.FlushTime }},
+		{
+			"log.retention.ms=604800000",
+			"log.retention.hours: 1",
+			func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime },
+		},
+		{
+			"log.retention.ms=604800000",
+			"log.retention.minutes: 60",
+			func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime },
+		},
+		{
+			"log.retention.minutes=30\nlog.retention.hours=5",
+			"log.retention.hours: 1",
+			func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime },
+		},
+		{
+			"log.retention.hours=5",
+			"log.retention.ms: 3600000",
+			func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime },
+		},
+		{
+			"log.roll.ms=60000",
+			"log.roll.hours: 1",
+			func(c *scenario.TopicConfig) time.Duration { return c.SegmentTime },
+		},
+		{
+			"log.flush.interval.ms=60000",
+			"log.flush.scheduler.interval.ms: 3600000",
+			func(c *scenario.TopicConfig) time.Duration { return c.FlushTime },
+		},
 	} {
 		s, problems := parseWithFiles(scenarioWithClusterConfig("file: x, "+c.inline), map[string]string{"x": c.file})
 		if len(problems) > 0 {
@@ -254,7 +300,9 @@ func TestInlineSettingsOverrideSynonymsInFile(t *testing.T) {
 			t.Errorf("%s beside %q means %v", c.inline, c.file, got)
 		}
 	}
-	s, problems := parseWithFiles(scenarioWithClusterConfig("file: x"), map[string]string{"x": "log.retention.hours=1\nlog.retention.minutes=30"})
+	s, problems := parseWithFiles(scenarioWithClusterConfig("file: x"), map[string]string{
+		"x": "log.retention.hours=1\nlog.retention.minutes=30",
+	})
 	if len(problems) > 0 || s.Topics[0].Config.RetentionTime != 30*time.Minute {
 		t.Errorf("within a file the finest unit counts: %v", problems)
 	}
@@ -264,7 +312,8 @@ func TestLibrdkafkaSettingSuggestsKafkaName(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const pasted = "request.required.acks: all, socket.keepalive.enable: true, log.connection.close: false"
-	_, problems := Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
+	_, problems := Scenario("test.yaml",
+		[]byte(strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
 	checkSingleProblem(t, messages, pasted, problems)
 }
 
@@ -278,10 +327,14 @@ func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 		commit   scenario.CommitMode
 	}{
 		"": {scenario.Eager, scenario.CommitAfterProcessing},
-		"partition.assignment.strategy: cooperative-sticky":         {scenario.Cooperative, scenario.CommitAfterProcessing},
+		"partition.assignment.strategy: cooperative-sticky": {
+			scenario.Cooperative, scenario.CommitAfterProcessing,
+		},
 		"partition.assignment.strategy: 'range,cooperative-sticky'": {scenario.Eager, scenario.CommitAfterProcessing},
 		"group.protocol: classic, enable.auto.commit: true":         {scenario.Eager, scenario.CommitAfterProcessing},
-		"group.protocol: consumer, enable.auto.commit: false":       {scenario.ConsumerProtocol, scenario.CommitAfterEachPoll},
+		"group.protocol: consumer, enable.auto.commit: false": {
+			scenario.ConsumerProtocol, scenario.CommitAfterEachPoll,
+		},
 	} {
 		s := mustParse(t, strings.Replace(smallScenario, "members: 2,", "members: 2, config: {"+config+"},", 1))
 		if g := &s.Groups[0]; g.Protocol != want.protocol || g.Commit != want.commit {
@@ -289,7 +342,8 @@ func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 		}
 	}
 	inFile := strings.Replace(smallScenario, "members: 2,", "members: 2, protocol: cooperative, config: {file: x},", 1)
-	if s, problems := parseWithFiles(inFile, map[string]string{"x": "group.protocol=consumer"}); len(problems) > 0 || s.Groups[0].Protocol != scenario.Cooperative {
+	s, problems := parseWithFiles(inFile, map[string]string{"x": "group.protocol=consumer"})
+	if len(problems) > 0 || s.Groups[0].Protocol != scenario.Cooperative {
 		t.Errorf("a group's own protocol does not come before that of a file: %v", problems)
 	}
 	for _, keys := range []string{
@@ -297,7 +351,8 @@ func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 		"protocol: eager, config: {group.protocol: consumer}",
 		"commit: after_processing, config: {enable.auto.commit: false}",
 	} {
-		checkSingleProblem(t, messages, keys, mustReject(t, strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+",", 1)))
+		checkSingleProblem(t, messages, keys,
+			mustReject(t, strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+",", 1)))
 	}
 }
 
@@ -306,7 +361,11 @@ func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 func TestSettingWithValueZeroChangesScenarioHash(t *testing.T) {
 	t.Parallel()
 	baseHash := mustParse(t, smallScenario).SHA256
-	for _, set := range []string{"topics.0.config.flush.ms=0", "producers.0.config.socket.connection.setup.timeout.ms=0", "topics.0.config.max.message.bytes=0"} {
+	for _, set := range []string{
+		"topics.0.config.flush.ms=0",
+		"producers.0.config.socket.connection.setup.timeout.ms=0",
+		"topics.0.config.max.message.bytes=0",
+	} {
 		if mustParse(t, smallScenario, set).SHA256 == baseHash {
 			t.Errorf("%s means what a scenario without it means", set)
 		}
@@ -334,7 +393,10 @@ topics: [{name: events, partitions: 1, replication_factor: 1, config: {min.insyn
 		t.Fatal(problems)
 	}
 	positions := cmpopts.IgnoreFields(scenario.Setting{}, "Line", "Column", "ValueLine", "ValueColumn")
-	want := []scenario.Setting{{Name: "broker.session.timeout.ms", Value: "9000"}, {Name: "log.flush.interval.messages", Value: "9223372036854775807"}}
+	want := []scenario.Setting{
+		{Name: "broker.session.timeout.ms", Value: "9000"},
+		{Name: "log.flush.interval.messages", Value: "9223372036854775807"},
+	}
 	if diff := cmp.Diff(want, with.Clusters[0].Settings, positions); diff != "" {
 		t.Errorf("the cluster's settings (-want +got):\n%s", diff)
 	}
@@ -348,6 +410,8 @@ topics: [{name: events, partitions: 1, replication_factor: 1, config: {min.insyn
 }
 
 func readPropertiesFile(source []byte) (all []property, err error) {
-	err = EachProperty(source, func(name, value string, line int) { all = append(all, property{name: name, value: value, line: line}) })
+	err = EachProperty(source, func(name, value string, line int) {
+		all = append(all, property{name: name, value: value, line: line})
+	})
 	return all, err
 }

@@ -38,7 +38,10 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 	}
 	times := t.Times()
 	if times.At[0] != 0 {
-		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that the rate is defined from the start", t.LocationInFile(0), format.ExactDuration(times.At[0]))
+		return nil, fmt.Errorf(
+			"%s: the first point is at %s; it must be at 0, so that the rate is defined from the start",
+			t.LocationInFile(0), format.ExactDuration(times.At[0]),
+		)
 	}
 	m, rates, err := t.SumMatchingColumns(column)
 	if err != nil {
@@ -66,7 +69,8 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 		f.points = append(f.points, scenario.RatePoint{At: times.At[i], Rate: unit.Rate(rate)})
 	}
 	if len(f.points) == 0 {
-		return nil, errors.New("it contains no rates; put a time and a rate on each line, such as 60,100 for 100 records per second after one minute")
+		return nil, errors.New("it contains no rates; put a time and a rate on each line, " +
+			"such as 60,100 for 100 records per second after one minute")
 	}
 	f.fillGaps(times.At)
 	return f, nil
@@ -87,7 +91,8 @@ func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, m
 		}
 	}
 	if m.Quantity > timeseries.EgressTraffic {
-		f.caveats = append(f.caveats, "the heading of its only column does not look like traffic, but the values are read as records per second")
+		f.caveats = append(f.caveats,
+			"the heading of its only column does not look like traffic, but the values are read as records per second")
 	}
 	if m.Note != "" {
 		f.notes = append(f.notes, m.Note)
@@ -110,7 +115,8 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 		f.medianInterval = steps[(len(steps)-1)/2]
 	}
 	if first := f.points[0]; first.At > 0 {
-		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then", format.ExactDuration(first.At), float64(first.Rate)))
+		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then",
+			format.ExactDuration(first.At), float64(first.Rate)))
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
@@ -120,7 +126,8 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
 		if gap := to - from; gap > minGapRows*f.medianInterval && gap > times[len(times)-1]/20 {
-			f.notes = append(f.notes, fmt.Sprintf("no data from %s to %s; the gap is interpolated linearly", format.ExactDuration(from), format.ExactDuration(to)))
+			f.notes = append(f.notes, fmt.Sprintf("no data from %s to %s; the gap is interpolated linearly",
+				format.ExactDuration(from), format.ExactDuration(to)))
 		}
 	}
 }
@@ -136,7 +143,8 @@ func (f *rateTrace) caveatsIfTraceEndsEarly(run time.Duration) []string {
 	if len(f.points) == 1 || last.At+2*f.medianInterval >= run || last.At > run*9/10 {
 		return nil
 	}
-	text := fmt.Sprintf("the data ends after %s, but the run lasts %s; the last rate, %.4g/s, is used for the rest", format.ExactDuration(last.At), format.ExactDuration(run), float64(last.Rate))
+	text := fmt.Sprintf("the data ends after %s, but the run lasts %s; the last rate, %.4g/s, is used for the rest",
+		format.ExactDuration(last.At), format.ExactDuration(run), float64(last.Rate))
 	if f.startTime == "" {
 		text += `. If the times are not in seconds, put their unit in the column heading, such as "minutes"`
 	}

@@ -40,7 +40,9 @@ func TestLargeFilesParse(t *testing.T) {
 	t.Parallel()
 	cases := map[string]string{
 		"brokers": largeScenario("cluster", 9_000, func(int) string { return "{hardware: i3en.2xlarge, rack: a}" }),
-		"inline":  largeScenario("cluster", 9_000, func(int) string { return "{hardware: {profile: container, cores: 4}}" }),
+		"inline": largeScenario("cluster", 9_000, func(int) string {
+			return "{hardware: {profile: container, cores: 4}}"
+		}),
 		"topics": largeScenario("topics", 9_000, func(i int) string {
 			if i == 0 {
 				return "{name: t, partitions: 1, replication_factor: 1}"

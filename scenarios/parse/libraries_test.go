@@ -25,34 +25,50 @@ func TestLibrarySpellingsEqualKafkasNames(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ client, producer, group, kafkaProducer, kafkaGroup string }{
 		{
-			"sarama", "Producer: {RequiredAcks: sarama.WaitForAll, Retry: {Max: 7}, Return: {Successes: true}, Flush.Frequency: 2 * time.Second}, Net.TLS.Enable: true",
+			"sarama",
+			"Producer: {RequiredAcks: sarama.WaitForAll, Retry: {Max: 7}, Return: {Successes: true}, " +
+				"Flush.Frequency: 2 * time.Second}, Net.TLS.Enable: true",
 			`Consumer.Group.Rebalance.GroupStrategies: ["sarama.NewBalanceStrategySticky()"], Consumer.Offsets.Initial: -2, Producer.Retry.Max: 1`,
-			"acks: all, retries: 7, linger.ms: 2000, security.protocol: SSL", "partition.assignment.strategy: sticky, auto.offset.reset: earliest",
+			"acks: all, retries: 7, linger.ms: 2000, security.protocol: SSL",
+			"partition.assignment.strategy: sticky, auto.offset.reset: earliest",
 		},
 		{
-			"kafka-go", `MaxAttempts: 3, Balancer: "&kafka.Hash{}", BatchTimeout: time.Nanosecond, BatchBytes: 1 << 16, BatchSize: 0, Async: true, Compression: kafka.Snappy`,
+			"kafka-go",
+			`MaxAttempts: 3, Balancer: "&kafka.Hash{}", BatchTimeout: time.Nanosecond, BatchBytes: 1 << 16, BatchSize: 0, Async: true, Compression: kafka.Snappy`,
 			`MinBytes: 10e3, Brokers: [a, b], GroupBalancers: "[]kafka.GroupBalancer{kafka.RoundRobinGroupBalancer{}}"`,
-			"retries: 2, linger.ms: 0, Balancer: Hash, batch.size: 65536, compression.type: snappy, enable.idempotence: false",
+			"retries: 2, linger.ms: 0, Balancer: Hash, batch.size: 65536, compression.type: snappy, " +
+				"enable.idempotence: false",
 			"fetch.min.bytes: 10000, partition.assignment.strategy: roundrobin",
 		},
 		{
-			"kafkajs", "retry: {retries: 3}, compression: CompressionTypes.GZIP, ssl: {rejectUnauthorized: false}, maxInFlightRequests: null",
-			"fromBeginning: true, sasl: {mechanism: plain}", "retries: 3, compression.type: gzip, security.protocol: SSL", "auto.offset.reset: earliest",
+			"kafkajs",
+			"retry: {retries: 3}, compression: CompressionTypes.GZIP, ssl: {rejectUnauthorized: false}, " +
+				"maxInFlightRequests: null",
+			"fromBeginning: true, sasl: {mechanism: plain}",
+			"retries: 3, compression.type: gzip, security.protocol: SSL",
+			"auto.offset.reset: earliest",
 		},
 		{
-			"kafka-python", "acks: 'all', retries: float('inf'), enable_idempotence: False, transactional_id: None, ssl_cafile: ca.pem",
-			"enable_auto_commit: False, session_timeout_ms: 20_000", "enable.idempotence: false, client.id: a", "enable.auto.commit: false, session.timeout.ms: 20000",
+			"kafka-python",
+			"acks: 'all', retries: float('inf'), enable_idempotence: False, transactional_id: None, ssl_cafile: ca.pem",
+			"enable_auto_commit: False, session_timeout_ms: 20_000",
+			"enable.idempotence: false, client.id: a",
+			"enable.auto.commit: false, session.timeout.ms: 20000",
 		},
 		{
-			"aiokafka", "max_batch_size: 32 * 1024, compression_type: None", "max_poll_records: None, partition_assignment_strategy: [StickyPartitionAssignor]",
-			"batch.size: 32768", "partition.assignment.strategy: sticky",
+			"aiokafka",
+			"max_batch_size: 32 * 1024, compression_type: None",
+			"max_poll_records: None, partition_assignment_strategy: [StickyPartitionAssignor]",
+			"batch.size: 32768",
+			"partition.assignment.strategy: sticky",
 		},
 	} {
 		keys := func(config string) string { return "client: " + c.client + ", config: {" + config + "}" }
 		own := mustParseClients(t, keys(c.producer), keys(c.group))
 		kafka := mustParseClients(t, keys(c.kafkaProducer), keys(c.kafkaGroup))
 		if own.SHA256 != kafka.SHA256 || hasWarningOfKind(own, "setting_ignored") {
-			t.Errorf("%s: %v and %v, with the warnings %v", c.client, own.Producers[0].Settings, own.Groups[0].Settings, own.Warnings)
+			t.Errorf("%s: %v and %v, with the warnings %v",
+				c.client, own.Producers[0].Settings, own.Groups[0].Settings, own.Warnings)
 		}
 	}
 }
@@ -74,16 +90,20 @@ func TestLibraryProblemsShowTheCorrection(t *testing.T) {
 	for _, keys := range []string{
 		"p KafkaJS", "p segmentio/kafka-go", "p confluent-kafka", "p kafka-python", "g kafka-python",
 		"p java, config: {MaxAttempts: 3}",
-		"p sarama, config: {Producer.RequiredAck: 1, RequiredAcks: 1, Producer.Timeout: soon, Producer.Compression: Zip, linger.ms: 5s}",
+		"p sarama, config: {Producer.RequiredAck: 1, RequiredAcks: 1, Producer.Timeout: soon, " +
+			"Producer.Compression: Zip, linger.ms: 5s}",
 		"p sarama, config: {delivery.timeout.ms: 5, buffer.memory: 1, linger_ms: 5}",
-		"p sarama, config: {Producer.Partitioner: sarama.NewManualPartitioner, Metadata.Retry.Backoff: 250 * time.Millisecond, ClientID: a}",
+		"p sarama, config: {Producer.Partitioner: sarama.NewManualPartitioner, " +
+			"Metadata.Retry.Backoff: 250 * time.Millisecond, ClientID: a}",
 		"p sarama, config: {acks: 1, Producer.RequiredAcks: WaitForAll}",
-		"p kafka-go, config: {request.timeout.ms: 5, enable.idempotence: true, MaxAttempts: -1, WriteTimeout: x, MinBytes: 1, transactional.id: a}",
+		"p kafka-go, config: {request.timeout.ms: 5, enable.idempotence: true, MaxAttempts: -1, WriteTimeout: x, " +
+			"MinBytes: 1, transactional.id: a}",
 		"p kafka-go, config: {BatchTimeout: 0}",
 		"p kafka-go, config: {BatchTimeout: 10, WriteTimeout: 10, retry.backoff.ms: 10}",
 		"p sarama, client_version: 1.47, config: {Producer.Flush.Messages: 10}",
 		"p kafka-python, client_version: 3, config: {enable_idempotence: True, acks: 1}",
-		"p kafka-python, client_version: 2.3, config: {enable_idempotence: True, max_in_flight_requests_per_connection: 5}",
+		"p kafka-python, client_version: 2.3, config: {enable_idempotence: True, " +
+			"max_in_flight_requests_per_connection: 5}",
 		"p java, client_version: 7.5.0",
 		"g sarama, client_version: 1.60, protocol: cooperative",
 		"p kafka-go, config: {BatchBytes: 500}",
@@ -112,7 +132,9 @@ func TestLibraryProblemsShowTheCorrection(t *testing.T) {
 
 func TestTransactionsImplyTheSettingsThatALibraryRequires(t *testing.T) {
 	t.Parallel()
-	for _, client := range []string{"sarama", "kafkajs", "kafka-python", "kafka-python, client_version: 2.3", "aiokafka"} {
+	for _, client := range []string{
+		"sarama", "kafkajs", "kafka-python", "kafka-python, client_version: 2.3", "aiokafka",
+	} {
 		c := mustParseClients(t, "transactions: {every: 1 s}, client: "+client, "").Producers[0].Config
 		if !c.Transactional || !c.Idempotence || c.Acks != scenario.AcksAll {
 			t.Errorf("%s: %+v", client, c)
@@ -141,13 +163,16 @@ consumers: [{group: g, topics: [t], members: 1, processing: 1 ms, forward: out, 
 // Every listed value, written back under the library's name, must be valid and leave the scenario unchanged.
 func TestListedLibrarySettingsCanBeWrittenBack(t *testing.T) {
 	t.Parallel()
-	for _, client := range []string{"sarama", "kafka-go", "kafkajs", "kafka-python", "kafka-python, client_version: 2.0.2", "aiokafka"} {
+	for _, client := range []string{
+		"sarama", "kafka-go", "kafkajs", "kafka-python", "kafka-python, client_version: 2.0.2", "aiokafka",
+	} {
 		before := mustParseClients(t, "client: "+client, "client: "+client)
 		var overrides []string
 		for _, owner := range before.EffectiveSettings()[2:] {
 			for _, e := range owner.Settings {
 				if !e.IsSize && e.Value != kafkaconfig.JavaLongMaxText {
-					overrides = append(overrides, fmt.Sprintf("%s.config.%s=%s", owner.ComponentPaths[0], e.OwnName, e.OwnValue))
+					overrides = append(overrides,
+						fmt.Sprintf("%s.config.%s=%s", owner.ComponentPaths[0], e.OwnName, e.OwnValue))
 				}
 			}
 		}
@@ -180,7 +205,8 @@ func TestListedLibrarySettingsAreTheSimulatedOnes(t *testing.T) {
 func TestOldKafkaPythonExpiresBatchesAfterTheRequestTimeout(t *testing.T) {
 	t.Parallel()
 	for version, want := range map[string]time.Duration{"2.0.2": time.Minute, "2.2": 2 * time.Minute} {
-		s := mustParseClients(t, "client: kafka-python, config: {request_timeout_ms: 60000}, client_version: "+version, "")
+		s := mustParseClients(t, "client: kafka-python, config: {request_timeout_ms: 60000}, client_version: "+version,
+			"")
 		if got := s.Producers[0].Config.DeliveryTimeout; got != want {
 			t.Errorf("%s: %v, want %v", version, got, want)
 		}
@@ -189,10 +215,11 @@ func TestOldKafkaPythonExpiresBatchesAfterTheRequestTimeout(t *testing.T) {
 
 func TestImportNamesASettingThatTheLibraryLacks(t *testing.T) {
 	t.Parallel()
-	s := mustParseFiles(t, strings.Replace(kafka3Scenario, "1 KB", "1 KB, config: {file: app.yml}", 1), ReadFiles([]scenario.File{
-		{Name: "app.yml", Text: "kafka: {producer: {enable.idempotence: true, write_timeout_ms: 5000}}"},
-		{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
-	}))
+	s := mustParseFiles(t, strings.Replace(kafka3Scenario, "1 KB", "1 KB, config: {file: app.yml}", 1),
+		ReadFiles([]scenario.File{
+			{Name: "app.yml", Text: "kafka: {producer: {enable.idempotence: true, write_timeout_ms: 5000}}"},
+			{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
+		}))
 	timeout, _ := kafkaconfig.FindSetting(s.Producers[0].Settings, "WriteTimeout")
 	if !hasWarningOfKind(s, importCaveat) || timeout.Value != "5000ms" {
 		t.Errorf("%v with the warnings %v", s.Producers[0].Settings, s.Warnings)
@@ -204,28 +231,44 @@ func TestImportNamesASettingThatTheLibraryLacks(t *testing.T) {
 func switchSources() [][2]string {
 	return [][2]string{
 		{
-			"client: java, transactions: {every: 1 s}, config: {enable.idempotence: true, max.in.flight.requests.per.connection: 5, request.timeout.ms: 7000, retry.backoff.ms: 250, max.block.ms: 5}",
-			"client: java, framework: spring, config: {session.timeout.ms: 20000, partition.assignment.strategy: org.apache.kafka.clients.consumer.CooperativeStickyAssignor}",
+			"client: java, transactions: {every: 1 s}, config: {enable.idempotence: true, " +
+				"max.in.flight.requests.per.connection: 5, request.timeout.ms: 7000, retry.backoff.ms: 250, " +
+				"max.block.ms: 5}",
+			"client: java, framework: spring, config: {session.timeout.ms: 20000, " +
+				"partition.assignment.strategy: org.apache.kafka.clients.consumer.CooperativeStickyAssignor}",
 		},
 		{
-			"client: franz-go, client_options: {produce_request_timeout: 7 s, retry_backoff: 250 ms, max_buffered_records: 10}",
+			"client: franz-go, client_options: {produce_request_timeout: 7 s, retry_backoff: 250 ms, " +
+				"max_buffered_records: 10}",
 			"client: franz-go, protocol: cooperative, config: {session.timeout.ms: 20000}",
 		},
 		{
 			"client: librdkafka, config: {request.timeout.ms: 7000, retry.backoff.ms: 250, linger.ms: 0.5, debug: all}",
-			"client: librdkafka, config: {session.timeout.ms: 20000, auto.offset.reset: smallest, queued.min.messages: 5}",
+			"client: librdkafka, config: {session.timeout.ms: 20000, auto.offset.reset: smallest, " +
+				"queued.min.messages: 5}",
 		},
 		{
-			"client: sarama, client_version: 1.40, config: {Producer: {Timeout: 7s, Retry: {Backoff: 250ms}, Return: {Successes: true}}}",
+			"client: sarama, client_version: 1.40, config: {Producer: {Timeout: 7s, Retry: {Backoff: 250ms}, " +
+				"Return: {Successes: true}}}",
 			"client: sarama, config: {Consumer.Group.Session.Timeout: 20s, Consumer.Group.Rebalance.Timeout: 15s}",
 		},
-		{"client: kafka-go, config: {WriteTimeout: 7s, WriteBackoffMin: 250ms, Balancer: Hash}", "client: kafka-go, config: {SessionTimeout: 20s, MaxWait: 1ms}"},
-		{"client: kafkajs, config: {timeout: 7000, retry: {initialRetryTime: 250}, idempotent: true}", "client: kafkajs, config: {sessionTimeout: 20000, autoCommit: false}"},
 		{
-			"client: kafka-python, client_version: 2.0.2, config: {request_timeout_ms: 7000, retry_backoff_ms: 250, buffer_memory: 100000}",
+			"client: kafka-go, config: {WriteTimeout: 7s, WriteBackoffMin: 250ms, Balancer: Hash}",
+			"client: kafka-go, config: {SessionTimeout: 20s, MaxWait: 1ms}",
+		},
+		{
+			"client: kafkajs, config: {timeout: 7000, retry: {initialRetryTime: 250}, idempotent: true}",
+			"client: kafkajs, config: {sessionTimeout: 20000, autoCommit: false}",
+		},
+		{
+			"client: kafka-python, client_version: 2.0.2, config: {request_timeout_ms: 7000, retry_backoff_ms: 250, " +
+				"buffer_memory: 100000}",
 			"client: kafka-python, config: {session_timeout_ms: 20000, max_poll_records: 10}",
 		},
-		{"client: aiokafka, config: {request_timeout_ms: 7000, retry_backoff_ms: 250, acks: 0}", "client: aiokafka, config: {session_timeout_ms: 20000}"},
+		{
+			"client: aiokafka, config: {request_timeout_ms: 7000, retry_backoff_ms: 250, acks: 0}",
+			"client: aiokafka, config: {session_timeout_ms: 20000}",
+		},
 	}
 }
 
@@ -236,10 +279,12 @@ func TestSwitchCarriesSettingsBetweenAllLibraries(t *testing.T) {
 		original := mustParseClients(t, source[0], source[1])
 		timeouts := ""
 		for _, library := range kafkaconfig.ClientLibraries() {
-			s := mustParseClients(t, source[0], source[1], "producers.p.client="+library.Name(), "consumers.g.client="+library.Name())
+			s := mustParseClients(t, source[0], source[1], "producers.p.client="+library.Name(),
+				"consumers.g.client="+library.Name())
 			p := &s.Producers[0]
 			g := &s.Groups[0]
-			timeouts += fmt.Sprintf("%s: broker %v, client %v\n", library.Name(), p.Config.RequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
+			timeouts += fmt.Sprintf("%s: broker %v, client %v\n",
+				library.Name(), p.Config.RequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
 			if p.Config.RetryBackoff != 250*time.Millisecond || g.Config.SessionTimeout != 20*time.Second {
 				t.Errorf("%s to %s: %v and %v", source[0], library.Name(), p.Settings, g.Settings)
 			}
@@ -268,14 +313,19 @@ func TestSwitchNamesWhatItChanges(t *testing.T) {
 		{4, "client=franz-go"},
 		{6, "client_version=3.0"},
 	} {
-		s := mustParseClients(t, sources[c.source][0], sources[c.source][1], "producers.p."+c.override, "consumers.g."+c.override)
-		checkProblems(t, messages, fmt.Sprint(kafkaconfig.ClientLibraries()[c.source].Name(), " to ", c.override), caveatsOf(s))
+		s := mustParseClients(t, sources[c.source][0], sources[c.source][1], "producers.p."+c.override,
+			"consumers.g."+c.override)
+		checkProblems(t, messages, fmt.Sprint(kafkaconfig.ClientLibraries()[c.source].Name(), " to ", c.override),
+			caveatsOf(s))
 	}
-	if c := mustParseClients(t, "config: {enable.idempotence: true}", "", "producers.p.client=sarama").Producers[0].Config; !c.Idempotence || c.MaxInFlight != 1 {
+	if c := mustParseClients(t, "config: {enable.idempotence: true}", "",
+		"producers.p.client=sarama").Producers[0].Config; !c.Idempotence || c.MaxInFlight != 1 {
 		t.Errorf("Sarama: %+v", c)
 	}
-	s := mustParseClients(t, "client: kafka-python, config: {enable_idempotence: True, linger_ms: 9}", "", "producers.p.client_version=2.0.2")
-	if c := s.Producers[0].Config; c.Idempotence || c.Linger != 9*time.Millisecond || !hasWarningOfKind(s, importCaveat) {
+	s := mustParseClients(t, "client: kafka-python, config: {enable_idempotence: True, linger_ms: 9}", "",
+		"producers.p.client_version=2.0.2")
+	c := s.Producers[0].Config
+	if c.Idempotence || c.Linger != 9*time.Millisecond || !hasWarningOfKind(s, importCaveat) {
 		t.Errorf("kafka-python 2.0.2: %+v", c)
 	}
 	_, problems := parseClients("config: {acks: many}", "", "", mustParseOverrides(t, "producers.p.client=sarama")...)

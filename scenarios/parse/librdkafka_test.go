@@ -20,21 +20,29 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB, %s}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}, %s}]
 `, producer, group)
-	return Scenario("s.yaml", []byte(text), Options{Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "app", Text: file}})})
+	return Scenario("s.yaml", []byte(text), Options{
+		Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "app", Text: file}}),
+	})
 }
 
 func TestLibrdkafkaSynonymsAndDerivedDefaults(t *testing.T) {
-	s, problems := parseClients("client: librdkafka, config: {request.required.acks: 1, queue.buffering.max.ms: 7.5, delivery.timeout.ms: 0}",
-		"client: librdkafka, delivery: at_least_once, config: {auto.offset.reset: smallest}", "", scenario.Override{Path: "producers.p.config.acks", Value: "all"})
+	s, problems := parseClients(
+		"client: librdkafka, config: {request.required.acks: 1, queue.buffering.max.ms: 7.5, delivery.timeout.ms: 0}",
+		"client: librdkafka, delivery: at_least_once, config: {auto.offset.reset: smallest}", "", scenario.Override{
+			Path: "producers.p.config.acks", Value: "all",
+		},
+	)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
 	c := &s.Producers[0].Config
-	if c.Acks != scenario.AcksAll || c.Idempotence || c.Librdkafka.StickyLinger != 15*time.Millisecond || c.DeliveryTimeout != scenario.Forever {
+	if c.Acks != scenario.AcksAll || c.Idempotence || c.Librdkafka.StickyLinger != 15*time.Millisecond ||
+		c.DeliveryTimeout != scenario.Forever {
 		t.Errorf("producer: %+v", c)
 	}
 	g := &s.Groups[0]
-	if g.StoresOffsetsBeforeProcessing() || !g.Config.ResetEarliest || !g.Config.ReadCommitted || g.Config.MaxPollRecords != 1 {
+	if g.StoresOffsetsBeforeProcessing() || !g.Config.ResetEarliest || !g.Config.ReadCommitted ||
+		g.Config.MaxPollRecords != 1 {
 		t.Errorf("group: %+v", g.Config)
 	}
 }
@@ -53,7 +61,8 @@ func TestLibrdkafkaProblemsShowTheCorrection(t *testing.T) {
 		{"", "max.poll.interval.ms: 10000"},
 		{"", "partition.assignment.strategy: sticky"},
 	} {
-		s, problems := parseClients("client: librdkafka, config: {"+c[0]+"}", "client: librdkafka, config: {"+c[1]+"}", "")
+		s, problems := parseClients("client: librdkafka, config: {"+c[0]+"}", "client: librdkafka, config: {"+c[1]+"}",
+			"")
 		if s != nil {
 			problems = s.Warnings
 		}
@@ -73,7 +82,8 @@ func TestImportedFileSelectsLibrdkafka(t *testing.T) {
 			t.Fatal(file, problems)
 		}
 		c := &s.Producers[0].Config
-		if s.UsesClient(scenario.Java) || c.Acks != scenario.AcksLeader || c.DeliveryTimeout != 4*time.Second || s.Groups[0].StoresOffsetsBeforeProcessing() {
+		if s.UsesClient(scenario.Java) || c.Acks != scenario.AcksLeader || c.DeliveryTimeout != 4*time.Second ||
+			s.Groups[0].StoresOffsetsBeforeProcessing() {
 			t.Errorf("%s: got %v and %v", file, s.Producers[0].Settings, s.Groups[0].Settings)
 		}
 		if stored, err := WithOverrides(s, nil, ReadFiles(s.Files)); err != nil || stored.SHA256 != s.SHA256 {
@@ -97,7 +107,8 @@ func TestScenarioWithJavaSettingsAndLibrdkafkaFileStillRuns(t *testing.T) {
 // Each of the 3 connections carries one partition, and therefore at most 1,000 / linger.ms requests per second.
 func TestWarnsAboutQueuingLibrdkafkaRequests(t *testing.T) {
 	for linger, want := range map[string]bool{"1": true, "5": false} {
-		s, _ := parseClients("client: librdkafka, keys: {count: 100}, config: {linger.ms: "+linger+"}", "", "", scenario.Override{Path: "producers.p.rate", Value: "9000/s"})
+		s, _ := parseClients("client: librdkafka, keys: {count: 100}, config: {linger.ms: "+linger+"}", "", "",
+			scenario.Override{Path: "producers.p.rate", Value: "9000/s"})
 		if got := hasWarningOfKind(s, "requests_may_queue"); got != want {
 			t.Errorf("linger.ms=%s: %v", linger, s.Warnings)
 		}
@@ -107,11 +118,13 @@ func TestWarnsAboutQueuingLibrdkafkaRequests(t *testing.T) {
 func parseProducerConfig(t *testing.T, producerConfig string, files []scenario.File) *scenario.Spec {
 	t.Helper()
 	base, _ := parseClients("", "", "")
-	s, err := WithOverrides(base, []scenario.Override{{Path: "producers.p.config", Value: producerConfig}}, ReadFiles(files))
+	s, err := WithOverrides(base, []scenario.Override{{Path: "producers.p.config", Value: producerConfig}},
+		ReadFiles(files))
 	if err != nil {
 		t.Fatal(producerConfig, err)
 	}
-	if stored, err := WithOverrides(s, nil, ReadFiles(s.Files)); err != nil || stored.SHA256 != s.SHA256 || strings.Contains(fmt.Sprint(s.Files), "hunter2") {
+	if stored, err := WithOverrides(s, nil, ReadFiles(s.Files)); err != nil || stored.SHA256 != s.SHA256 ||
+		strings.Contains(fmt.Sprint(s.Files), "hunter2") {
 		t.Errorf("%s: the stored files %v have another meaning or a secret: %v", producerConfig, s.Files, err)
 	}
 	return s
@@ -126,7 +139,10 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 		{Name: "application-eu.yml", Text: "spring: {kafka: {producer: {acks: 1}}}\n"},
 		{Name: "js/config/default.json", Text: `{"kafka": {"linger.ms": 7}}`},
 		{Name: "js/config/production.json", Text: `{"kafka": {"request.required.acks": 1}}`},
-		{Name: "py/config.ini", Text: "[default]\nacks=all\nlinger.ms=7 ; tuned\n[producer]\nacks=1\n[consumer]\nacks=all\n"},
+		{
+			Name: "py/config.ini",
+			Text: "[default]\nacks=all\nlinger.ms=7 ; tuned\n[producer]\nacks=1\n[consumer]\nacks=all\n",
+		},
 		{Name: "py/requirements.txt", Text: "confluent-kafka==2.6.0\n"},
 		{Name: "go/config.yaml", Text: "kafka:\n  producer: {required_acks: WaitForLocal, flush_frequency: 7ms}\n"},
 		{Name: "go/go.mod", Text: "require github.com/IBM/sarama v1.43.0\n"},
@@ -163,13 +179,15 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 func TestOverriddenClientConvertsSettings(t *testing.T) {
 	messages := golden.NewMessages(t)
 	switchTo := func(client, producer, group string) *scenario.Spec {
-		s, problems := parseClients(producer, group, "", scenario.Override{Path: "producers.p.client", Value: client}, scenario.Override{Path: "consumers.g.client", Value: client})
+		s, problems := parseClients(producer, group, "", scenario.Override{Path: "producers.p.client", Value: client},
+			scenario.Override{Path: "consumers.g.client", Value: client})
 		if len(problems) > 0 {
 			t.Fatal(client, problems)
 		}
 		return s
 	}
-	const producer, group = "client: librdkafka, config: {request.required.acks: 1, message.timeout.ms: 4000, queue.buffering.max.kbytes: 2048}", "client: librdkafka, config: {enable.auto.offset.store: false}"
+	const producer, group = "client: librdkafka, config: {request.required.acks: 1, message.timeout.ms: 4000, " +
+		"queue.buffering.max.kbytes: 2048}", "client: librdkafka, config: {enable.auto.offset.store: false}"
 	s := switchTo("java", producer, group)
 	if c := &s.Producers[0].Config; c.DeliveryTimeout != 4*time.Second || c.BufferMemory != 2<<20 {
 		t.Errorf("java: %+v", c)
@@ -186,7 +204,8 @@ func TestOverriddenClientConvertsSettings(t *testing.T) {
 }
 
 func TestOverriddenAutoscalerRangeMovesMembers(t *testing.T) {
-	s, problems := parseClients("", "autoscaler: {kind: hpa, metric: cpu, target: 70 %, min: 1, max: 3}", "", scenario.Override{Path: "consumers.g.autoscaler.min", Value: "2"})
+	s, problems := parseClients("", "autoscaler: {kind: hpa, metric: cpu, target: 70 %, min: 1, max: 3}",
+		"", scenario.Override{Path: "consumers.g.autoscaler.min", Value: "2"})
 	if len(problems) > 0 || s.Groups[0].Members != 2 {
 		t.Errorf("the group does not start with 2 members: %v", problems)
 	}

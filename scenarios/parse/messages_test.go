@@ -69,7 +69,13 @@ func checkWarning(t *testing.T, messages *golden.Messages, name string, warnings
 }
 
 // checkSingleWarning is like checkWarning, but allows no other warning.
-func checkSingleWarning(t *testing.T, messages *golden.Messages, name string, warnings []scenario.Problem, kind diag.Kind) {
+func checkSingleWarning(
+	t *testing.T,
+	messages *golden.Messages,
+	name string,
+	warnings []scenario.Problem,
+	kind diag.Kind,
+) {
 	t.Helper()
 	if len(warnings) > 1 {
 		t.Errorf("%s: got %q, want at most one warning", name, warnings)

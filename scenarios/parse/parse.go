@@ -30,8 +30,9 @@ type Options struct {
 	// ReadFile reads the files that the scenario refers to. If it is nil, no other file is read,
 	// and a trace's file: key is listed as unsupported.
 	ReadFile ReadFile
-	// KeepsAllRuns gives a large scenario the default number of runs instead of Spec.AffordableRuns. Parts and baselines
-	// need it, because they are combined or compared with the files of other releases.
+	// KeepsAllRuns gives a large scenario the default number of runs instead of
+	// Spec.AffordableRuns. Parts and baselines need it, because they are combined or compared with
+	// the files of other releases.
 	KeepsAllRuns bool
 }
 
@@ -63,10 +64,15 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	}
 	if root.Kind != mapNode {
 		if root.Kind == emptyNode {
-			r.errorf(root.Position, "the file is empty; a scenario needs at least the keys scenario, duration, cluster and topics. Run `kafkasim init` to create one")
+			r.errorf(
+				root.Position,
+				"the file is empty; a scenario needs at least the keys scenario, duration, cluster and topics. "+
+					"Run `kafkasim init` to create one",
+			)
 			return nil, r.sortedProblems()
 		}
-		r.errorf(root.Position, "the scenario is %s; it must be a map with the keys %s", describeNode(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
+		r.errorf(root.Position, "the scenario is %s; it must be a map with the keys %s",
+			describeNode(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
 		return nil, r.sortedProblems()
 	}
 	r.applyOverrides(root)
@@ -79,8 +85,13 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	}
 	r.root = root
 	s := &resolver{
-		parser: r, file: &rawScenario{}, spec: &scenario.Spec{Source: r.fileName, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides)},
-		hardwareProfilesByName: make(map[string]*scenario.Hardware), evacuationsByClusterPair: make(map[[2]int]evacuationResult),
+		parser: r,
+		file:   &rawScenario{},
+		spec: &scenario.Spec{
+			Source: r.fileName, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides),
+		},
+		hardwareProfilesByName:   make(map[string]*scenario.Hardware),
+		evacuationsByClusterPair: make(map[[2]int]evacuationResult),
 	}
 	s.file.needsTopics = root.Use("services") == nil
 	scenarioSchema(s.file).decode(r, "scenario", root)
@@ -104,7 +115,9 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 
 // WithOverrides parses a scenario again with further overrides. The error is its first problem.
 func WithOverrides(spec *scenario.Spec, overrides []scenario.Override, read ReadFile) (*scenario.Spec, error) {
-	changed, problems := Scenario(spec.Source, []byte(spec.Text), Options{Overrides: slices.Concat(spec.Overrides, overrides), ReadFile: read})
+	changed, problems := Scenario(spec.Source, []byte(spec.Text), Options{
+		Overrides: slices.Concat(spec.Overrides, overrides), ReadFile: read,
+	})
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}

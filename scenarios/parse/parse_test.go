@@ -58,26 +58,32 @@ func mustReject(t *testing.T, source string, set ...string) []scenario.Problem {
 func TestParsesExampleScenario(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, exampleScenario(t))
-	if s.Name != "leader-crash-acks-1" || s.Duration != 2*time.Minute || s.Drain != time.Minute || s.Warmup != 10*time.Second || s.Replications != 200 || s.Seed != 1 {
+	if s.Name != "leader-crash-acks-1" || s.Duration != 2*time.Minute || s.Drain != time.Minute ||
+		s.Warmup != 10*time.Second || s.Replications != 200 || s.Seed != 1 {
 		t.Errorf("head: %+v", s)
 	}
 	c := s.Clusters[0]
-	if c.Version != scenario.V43 || len(c.Brokers) != 3 || c.Controllers != 1 || !c.ELR || c.Config.ReplicaFetchers != 1 {
+	if c.Version != scenario.V43 || len(c.Brokers) != 3 || c.Controllers != 1 || !c.ELR ||
+		c.Config.ReplicaFetchers != 1 {
 		t.Errorf("cluster: %+v", c)
 	}
 	if c.Brokers[2].ID != 3 || c.Brokers[2].Rack != "3" || c.Brokers[2].Hardware == nil {
 		t.Errorf("third broker: %+v", c.Brokers[2])
 	}
 	topic := s.Topics[0]
-	if topic.Partitions != 12 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 || topic.Assignment != nil {
+	if topic.Partitions != 12 || topic.ReplicationFactor != 3 || topic.Config.MinInsyncReplicas != 2 ||
+		topic.Assignment != nil {
 		t.Errorf("topic: %+v", topic)
 	}
 	p := s.Producers[0]
-	if p.Rate.Shape != scenario.ConstantRate || p.Rate.Peak != 2000 || p.Instances != 4 || p.RecordSize.Mean != 1024 || !p.RecordSize.Fixed || p.Config.Acks != scenario.AcksLeader || p.Config.Linger != 5*time.Millisecond {
+	if p.Rate.Shape != scenario.ConstantRate || p.Rate.Peak != 2000 || p.Instances != 4 || p.RecordSize.Mean != 1024 ||
+		!p.RecordSize.Fixed || p.Config.Acks != scenario.AcksLeader || p.Config.Linger != 5*time.Millisecond {
 		t.Errorf("producer: %+v", p)
 	}
 	g := s.Groups[0]
-	if g.Protocol != scenario.Cooperative || g.Client != scenario.FranzGo || g.Members != 6 || g.Processing.Time != 500*time.Microsecond || g.Processing.Distribution != scenario.ExponentialDistribution || g.Config.SessionTimeout != 10*time.Second {
+	if g.Protocol != scenario.Cooperative || g.Client != scenario.FranzGo || g.Members != 6 ||
+		g.Processing.Time != 500*time.Microsecond || g.Processing.Distribution != scenario.ExponentialDistribution ||
+		g.Config.SessionTimeout != 10*time.Second {
 		t.Errorf("group: %+v", g)
 	}
 	a := g.Autoscaler
@@ -85,14 +91,17 @@ func TestParsesExampleScenario(t *testing.T) {
 		t.Errorf("autoscaler: %+v", g.Autoscaler)
 	}
 	f := s.Faults[0]
-	if f.At != 30*time.Second || f.Kind != scenario.BrokerCrash || f.Target.Kind != scenario.TargetLeaderOf || f.Target.Partition != 0 || f.Duration != 20*time.Second || f.Process != nil {
+	if f.At != 30*time.Second || f.Kind != scenario.BrokerCrash || f.Target.Kind != scenario.TargetLeaderOf ||
+		f.Target.Partition != 0 || f.Duration != 20*time.Second || f.Process != nil {
 		t.Errorf("first fault: %+v", f)
 	}
 	r := s.Faults[1].Process
-	if r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" || r.Duration.Distribution != scenario.ExponentialDistribution || r.Duration.Mean != 10*time.Minute {
+	if r == nil || r.MTBF != 4000*time.Hour || r.Each != "broker" ||
+		r.Duration.Distribution != scenario.ExponentialDistribution || r.Duration.Mean != 10*time.Minute {
 		t.Errorf("random fault: %+v", s.Faults[1])
 	}
-	if len(s.Objectives) != 4 || s.Objectives[3].Aggregate != scenario.AggregateProbability || s.Objectives[3].Value != 1e-6 {
+	if len(s.Objectives) != 4 || s.Objectives[3].Aggregate != scenario.AggregateProbability ||
+		s.Objectives[3].Value != 1e-6 {
 		t.Errorf("objectives: %+v", s.Objectives)
 	}
 	if len(s.Unsupported) > 0 {
@@ -119,11 +128,14 @@ func TestScenarioAppliesDefaultsForOmittedKeys(t *testing.T) {
 		t.Errorf("head: %+v", s)
 	}
 	p := s.Producers[0]
-	if p.Client != scenario.Java || p.Instances != 1 || p.Arrivals != scenario.PoissonArrivals || p.Partitioner != scenario.DefaultPartitioner || p.Keys.Count != 0 || p.Config.Acks != scenario.AcksAll || p.Rate.Weekend != 1 {
+	if p.Client != scenario.Java || p.Instances != 1 || p.Arrivals != scenario.PoissonArrivals ||
+		p.Partitioner != scenario.DefaultPartitioner || p.Keys.Count != 0 || p.Config.Acks != scenario.AcksAll ||
+		p.Rate.Weekend != 1 {
 		t.Errorf("producer: %+v", p)
 	}
 	g := s.Groups[0]
-	if g.Client != scenario.Java || g.Protocol != scenario.Eager || g.Commit != scenario.CommitAfterProcessing || g.Processing.Threads != 1 || g.Processing.Distribution != scenario.FixedDistribution {
+	if g.Client != scenario.Java || g.Protocol != scenario.Eager || g.Commit != scenario.CommitAfterProcessing ||
+		g.Processing.Threads != 1 || g.Processing.Distribution != scenario.FixedDistribution {
 		t.Errorf("group: %+v", g)
 	}
 	if len(g.Topics) != 2 || g.Topics[0] != 0 || g.Topics[1] != 1 {
@@ -143,19 +155,31 @@ func TestResolvesFaultTargets(t *testing.T) {
 		fault string
 		want  scenario.Target
 	}{
-		"broker":            {"broker_crash, target: broker 2", scenario.Target{Kind: scenario.TargetBroker, Node: 2}},
-		"hyphens":           {"broker_crash, target: leader of my-events-3", scenario.Target{Kind: scenario.TargetLeaderOf, Partition: 3}},
-		"dots":              {"broker_crash, target: follower of my.log-0", scenario.Target{Kind: scenario.TargetFollowerOf, Topic: 1}},
-		"random":            {"broker_stop, target: random", scenario.Target{Kind: scenario.TargetRandomBroker}},
-		"each":              {"broker_pause, target: each", scenario.Target{Kind: scenario.TargetEachBroker}},
-		"controller":        {"controller_crash, target: controller 101", scenario.Target{Kind: scenario.TargetController, Node: 101}},
-		"active controller": {"controller_crash, target: active controller", scenario.Target{Kind: scenario.TargetActiveController}},
-		"rack":              {"rack_loss, target: rack west", scenario.Target{Kind: scenario.TargetRack, Rack: "west"}},
-		"member":            {"consumer_crash, target: member 2 of readers", scenario.Target{Kind: scenario.TargetGroupMember, Node: 2}},
-		"producer":          {"producer_crash, target: producer app", scenario.Target{Kind: scenario.TargetProducer}},
-		"a producer alone":  {"producer_crash, target: app", scenario.Target{Kind: scenario.TargetProducer}},
-		"clients":           {"slow_downstream, factor: 3, target: clients", scenario.Target{Kind: scenario.TargetClients}},
-		"no target":         {"rolling_restart", scenario.Target{Kind: scenario.TargetEachBroker}},
+		"broker": {"broker_crash, target: broker 2", scenario.Target{Kind: scenario.TargetBroker, Node: 2}},
+		"hyphens": {
+			"broker_crash, target: leader of my-events-3", scenario.Target{Kind: scenario.TargetLeaderOf, Partition: 3},
+		},
+		"dots": {
+			"broker_crash, target: follower of my.log-0", scenario.Target{Kind: scenario.TargetFollowerOf, Topic: 1},
+		},
+		"random": {"broker_stop, target: random", scenario.Target{Kind: scenario.TargetRandomBroker}},
+		"each":   {"broker_pause, target: each", scenario.Target{Kind: scenario.TargetEachBroker}},
+		"controller": {
+			"controller_crash, target: controller 101", scenario.Target{Kind: scenario.TargetController, Node: 101},
+		},
+		"active controller": {
+			"controller_crash, target: active controller", scenario.Target{Kind: scenario.TargetActiveController},
+		},
+		"rack": {"rack_loss, target: rack west", scenario.Target{Kind: scenario.TargetRack, Rack: "west"}},
+		"member": {
+			"consumer_crash, target: member 2 of readers", scenario.Target{Kind: scenario.TargetGroupMember, Node: 2},
+		},
+		"producer":         {"producer_crash, target: producer app", scenario.Target{Kind: scenario.TargetProducer}},
+		"a producer alone": {"producer_crash, target: app", scenario.Target{Kind: scenario.TargetProducer}},
+		"clients": {
+			"slow_downstream, factor: 3, target: clients", scenario.Target{Kind: scenario.TargetClients},
+		},
+		"no target": {"rolling_restart", scenario.Target{Kind: scenario.TargetEachBroker}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -180,13 +204,15 @@ func TestParsesKindSpecificFaultKeys(t *testing.T) {
   - {at: 1 s, kind: broker_crash, target: broker 1}
 `)
 	f := s.Faults
-	if len(f[0].Between[0]) != 1 || len(f[0].Between[1]) != 3 || f[0].Between[1][2].Kind != scenario.TargetClients || f[0].Target.Kind != scenario.NoTarget {
+	if len(f[0].Between[0]) != 1 || len(f[0].Between[1]) != 3 || f[0].Between[1][2].Kind != scenario.TargetClients ||
+		f[0].Target.Kind != scenario.NoTarget {
 		t.Errorf("partition: %+v", f[0])
 	}
 	if f[1].Delay != 50*time.Millisecond || f[1].Jitter != 5*time.Millisecond || f[2].Loss != 0.05 {
 		t.Errorf("network: %+v %+v", f[1], f[2])
 	}
-	if f[3].Topic != 1 || f[3].Change[0] != (scenario.ConfigChangeValue{Name: "min.insync.replicas", Value: "1"}) || f[4].Topic != 0 || f[0].Topic != -1 {
+	if f[3].Topic != 1 || f[3].Change[0] != (scenario.ConfigChangeValue{Name: "min.insync.replicas", Value: "1"}) ||
+		f[4].Topic != 0 || f[0].Topic != -1 {
 		t.Errorf("config_change: %+v %+v", f[3], f[4])
 	}
 	if f[5].Pause != 10*time.Second || f[5].Duration != 0 || f[6].Duration != scenario.Forever {
@@ -198,12 +224,17 @@ func TestParsesDiurnalStepAndTraceRates(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	rate := func(text string) string { return strings.Replace(smallScenario, "rate: 10/s", "rate: "+text, 1) }
-	c := mustParse(t, rate("{shape: diurnal, peak: 1M/s, peak_to_trough: 5, weekend: 80 %, bursts: [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]}")).Producers[0].Rate
-	if c.Shape != scenario.DiurnalRate || c.Peak != 1e6 || c.Trough != 2e5 || c.Period != scenario.Day || c.Weekend != 0.8 || len(c.Bursts) != 1 || c.Bursts[0].Decay != 5*time.Minute {
+	c := mustParse(
+		t, rate("{shape: diurnal, peak: 1M/s, peak_to_trough: 5, weekend: 80 %, bursts: [{at: 3 h, factor: 3, "+
+			"rise: 1 min, hold: 10 min, decay: 5 min}]}"),
+	).Producers[0].Rate
+	if c.Shape != scenario.DiurnalRate || c.Peak != 1e6 || c.Trough != 2e5 || c.Period != scenario.Day ||
+		c.Weekend != 0.8 || len(c.Bursts) != 1 || c.Bursts[0].Decay != 5*time.Minute {
 		t.Errorf("diurnal: %+v", c)
 	}
 	c = mustParse(t, rate("{shape: steps, steps: [{at: 0 s, rate: 1/s}, {at: 5 s, rate: 2/s}]}")).Producers[0].Rate
-	if c.Shape != scenario.StepRate || len(c.Points) != 2 || c.Points[1] != (scenario.RatePoint{At: 5 * time.Second, Rate: 2}) {
+	if c.Shape != scenario.StepRate || len(c.Points) != 2 ||
+		c.Points[1] != (scenario.RatePoint{At: 5 * time.Second, Rate: 2}) {
 		t.Errorf("steps: %+v", c)
 	}
 	traced := rate("{shape: trace, file: day.csv}")
@@ -215,7 +246,8 @@ func TestParsesDiurnalStepAndTraceRates(t *testing.T) {
 		return []byte("time,rate\n# a comment\n0,100\n1 min, 2k/s\n"), nil
 	}
 	s, problems := Scenario("test.yaml", []byte(traced), Options{ReadFile: read})
-	if len(problems) > 0 || len(s.Unsupported) > 0 || len(s.Producers[0].Rate.Points) != 2 || s.Producers[0].Rate.Points[1] != (scenario.RatePoint{At: time.Minute, Rate: 2000}) {
+	if len(problems) > 0 || len(s.Unsupported) > 0 || len(s.Producers[0].Rate.Points) != 2 ||
+		s.Producers[0].Rate.Points[1] != (scenario.RatePoint{At: time.Minute, Rate: 2000}) {
 		t.Errorf("a trace: %v %+v", problems, s)
 	}
 	_, problems = Scenario("test.yaml", []byte(rate("{shape: trace, file: night.csv}")), Options{ReadFile: read})
@@ -227,7 +259,8 @@ func TestParsesDiurnalStepAndTraceRates(t *testing.T) {
 func TestProblemColumnsCountRunes(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	source := "scenario: größe-ok\ndescription: ä ö ü\nduration: 1 min\ncluster: {brokers: 3, controllerz: 1}\r\ntopics:\n  - {name: é, partitions: x, replication_factor: 1}\n"
+	source := "scenario: größe-ok\ndescription: ä ö ü\nduration: 1 min\ncluster: {brokers: 3, controllerz: 1}\r\n" +
+		"topics:\n  - {name: é, partitions: x, replication_factor: 1}\n"
 	text := RenderProblems([]byte(source), mustReject(t, source))
 	messages.Check(t, "problems", text)
 	for _, want := range []string{
@@ -260,14 +293,16 @@ func TestHashIgnoresFormattingButNotValues(t *testing.T) {
 		t.Fatalf("hash %q", base)
 	}
 	same := map[string]string{
-		"comments":      "# hello\n" + smallScenario,
-		"description":   strings.Replace(smallScenario, "duration:", "description: words\nduration:", 1),
-		"unit":          strings.Replace(smallScenario, "1 min", "60 s", 1),
-		"default":       strings.Replace(smallScenario, "brokers: 3,", "brokers: 3, controllers: 1, kafka: \"4.3\",", 1),
+		"comments":    "# hello\n" + smallScenario,
+		"description": strings.Replace(smallScenario, "duration:", "description: words\nduration:", 1),
+		"unit":        strings.Replace(smallScenario, "1 min", "60 s", 1),
+		"default": strings.Replace(smallScenario, "brokers: 3,", "brokers: 3, controllers: 1, kafka: \"4.3\",",
+			1),
 		"a broker list": strings.Replace(smallScenario, "brokers: 3,", "brokers: [{}, {}, {hardware: container}],", 1),
 		"kafka default": strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {acks: all},", 1),
 		"topic order":   strings.Replace(smallScenario, "[my.log, my-events]", "[my-events, my.log]", 1),
-		"layout":        strings.Replace(smallScenario, "cluster: {brokers: 3, racks: [east, west, north]}", "cluster:\n  racks:\n    - east\n    - west\n    - north\n  brokers: 3", 1),
+		"layout": strings.Replace(smallScenario, "cluster: {brokers: 3, racks: [east, west, north]}",
+			"cluster:\n  racks:\n    - east\n    - west\n    - north\n  brokers: 3", 1),
 	}
 	for name, source := range same {
 		if got := mustParse(t, source).SHA256; got != base {
@@ -282,8 +317,10 @@ func TestHashIgnoresFormattingButNotValues(t *testing.T) {
 			t.Errorf("--set %s leaves the hash as it is", set)
 		}
 	}
-	withFault := smallScenario + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\nobjectives:\n  - max(lag.time)<5 min\n"
-	moved := strings.ReplaceAll(smallScenario+"\n\nfaults:\n\n  - {at: 1000 ms, kind: broker_crash, target:   broker   1}\nobjectives: [max( lag.time ) < 300 s]\n", "\n\n", "\n\n\n")
+	withFault := smallScenario +
+		"faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\nobjectives:\n  - max(lag.time)<5 min\n"
+	moved := strings.ReplaceAll(smallScenario+"\n\nfaults:\n\n  - {at: 1000 ms, kind: broker_crash, "+
+		"target:   broker   1}\nobjectives: [max( lag.time ) < 300 s]\n", "\n\n", "\n\n\n")
 	if mustParse(t, withFault).SHA256 != mustParse(t, moved).SHA256 {
 		t.Error("where a fault stands, or how an objective is laid out, changes the hash")
 	}

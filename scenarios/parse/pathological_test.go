@@ -122,7 +122,8 @@ func pathologicalInputs() map[string]string {
 		"without an end":    repeatLine(mib, "password%d: |\n"),
 		"many problems":     "topics:\n" + repeatLine(mib/2, "  - {nam: x}\n"),
 		"many faults":       "faults:\n" + repeatLine(mib/2, "  - {at: 1 s, kind: broker_crush}\n"),
-		"many names":        "topics:\n" + repeatLine(mib/2, "  - {name: topic-name-that-is-long-%d}\n") + "consumers:\n" + repeatLine(mib/3, "  - {group: g, topics: [topic-name-that-is-lung]}\n"),
+		"many names": "topics:\n" + repeatLine(mib/2, "  - {name: topic-name-that-is-long-%d}\n") +
+			"consumers:\n" + repeatLine(mib/3, "  - {group: g, topics: [topic-name-that-is-lung]}\n"),
 	}
 }
 

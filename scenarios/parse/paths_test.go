@@ -21,10 +21,12 @@ consumers:
 `
 	const (
 		direct = "  - {group: audit, cluster: east, topics: [in], members: 1, processing: 1 ms}\n"
-		settle = "  - {group: settle, cluster: east, topics: [in], members: 1, processing: 1 ms, forward: {topic: out, cluster: east}}\n"
-		mirror = "  - {group: mm2, cluster: east, topics: [out], members: 1, processing: 1 ms, forward: {topic: out, cluster: west}}\n"
-		sink   = "  - {group: sink, cluster: east, topics: [out], members: 1, processing: 1 ms}\n"
-		moves  = "faults: [{at: 30 s, kind: group_switch, target: members of sink}]\n"
+		settle = "  - {group: settle, cluster: east, topics: [in], members: 1, processing: 1 ms, " +
+			"forward: {topic: out, cluster: east}}\n"
+		mirror = "  - {group: mm2, cluster: east, topics: [out], members: 1, processing: 1 ms, " +
+			"forward: {topic: out, cluster: west}}\n"
+		sink  = "  - {group: sink, cluster: east, topics: [out], members: 1, processing: 1 ms}\n"
+		moves = "faults: [{at: 30 s, kind: group_switch, target: members of sink}]\n"
 	)
 	for name, c := range map[string]struct {
 		rest string

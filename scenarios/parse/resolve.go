@@ -21,20 +21,24 @@ type resolver struct {
 	// topicIndexesByName maps a topic name to its indexes in Spec.Topics. The maps for producers,
 	// groups and services hold one index per name; if a producer or group name is duplicated, the
 	// first entry wins.
-	topicIndexesByName       map[string][]int
-	topicRangesByPattern     map[string][]topicRange // topics repeated with count:, keyed by their name pattern, such as events-*
-	producerIndexByName      map[string]int
-	groupIndexByName         map[string]int
-	serviceIndexByName       map[string]int
-	invalidNames             map[string]bool               // set of topic, producer and group names already reported as invalid
-	hardwareProfilesByName   map[string]*scenario.Hardware // cache of hardware profiles by name
-	evacuationsByClusterPair map[[2]int]evacuationResult   // cached results of resolving an evacuation, keyed by source and destination cluster
-	settingsOnlyProducers    []*yamlValue[rawProducer]     // producer entries without a rate that only configure a group's or service's producer
-	addedBrokerIDsByFault    map[*rawFault][]int           // IDs of the brokers that each add_brokers fault adds
-	userQuotas               map[string]scenario.Quota     // quotas by user name
-	userNames                []string
-	nodePools                []nodePool // node pools that consumer groups run on
-	topicReferenceCount      int        // total number of topic references by producers and groups
+	topicIndexesByName map[string][]int
+	// topics repeated with count:, keyed by their name pattern, such as events-*
+	topicRangesByPattern map[string][]topicRange
+	producerIndexByName  map[string]int
+	groupIndexByName     map[string]int
+	serviceIndexByName   map[string]int
+	// set of topic, producer and group names already reported as invalid
+	invalidNames           map[string]bool
+	hardwareProfilesByName map[string]*scenario.Hardware // cache of hardware profiles by name
+	// cached results of resolving an evacuation, keyed by source and destination cluster
+	evacuationsByClusterPair map[[2]int]evacuationResult
+	// producer entries without a rate that only configure a group's or service's producer
+	settingsOnlyProducers []*yamlValue[rawProducer]
+	addedBrokerIDsByFault map[*rawFault][]int       // IDs of the brokers that each add_brokers fault adds
+	userQuotas            map[string]scenario.Quota // quotas by user name
+	userNames             []string
+	nodePools             []nodePool // node pools that consumer groups run on
+	topicReferenceCount   int        // total number of topic references by producers and groups
 }
 
 func (s *resolver) resolve() {
@@ -49,7 +53,8 @@ func (s *resolver) resolve() {
 	spec.Seed = f.seed.orDefault(1)
 	s.resolveTraffic()
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
-		s.errorf(f.warmup.node.Position, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
+		s.errorf(f.warmup.node.Position,
+			"warmup: %s must be shorter than the duration of %s, or there is nothing to report",
 			format.ExactDuration(spec.Warmup), format.ExactDuration(spec.Duration))
 	}
 	s.resolveClockValues()
@@ -90,7 +95,9 @@ func (s *resolver) resolvePrecision() {
 	if !f.valid {
 		return
 	}
-	p := &scenario.PrecisionTarget{RelativeError: f.val.relativeError.val, MaxTime: f.val.maxWallClockTime.orDefault(time.Minute)}
+	p := &scenario.PrecisionTarget{
+		RelativeError: f.val.relativeError.val, MaxTime: f.val.maxWallClockTime.orDefault(time.Minute),
+	}
 	if f.val.metric.valid {
 		ref, err := s.parseMetricRef(f.val.metric.val)
 		if err != nil {
@@ -121,7 +128,8 @@ func (s *resolver) checkUniqueNames(noun string, names []*yamlValue[string]) {
 			continue
 		}
 		if previous, duplicate := first[n.val]; duplicate {
-			s.errorf(n.node.Position, "the %s %s is defined twice, first %s; names must be unique", noun, n.val, describePosition(previous.Position))
+			s.errorf(n.node.Position, "the %s %s is defined twice, first %s; names must be unique",
+				noun, n.val, describePosition(previous.Position))
 			continue
 		}
 		first[n.val] = n.node
@@ -149,12 +157,17 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 	}
 	names := s.clusterNames()
 	if len(names) == 0 {
-		s.errorf(name.node.Position, "cluster: the scenario has a single unnamed cluster; remove this key, or name the cluster with clusters: {%s: {...}}", name.val)
+		s.errorf(
+			name.node.Position,
+			"cluster: the scenario has a single unnamed cluster; remove this key, "+
+				"or name the cluster with clusters: {%s: {...}}", name.val,
+		)
 		return -1, false
 	}
 	i := slices.Index(names, name.val)
 	if i < 0 {
-		s.errorf(name.node.Position, "cluster: unknown cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
+		s.errorf(name.node.Position, "cluster: unknown cluster %s; %s",
+			name.val, didYouMean(name.val, names, "clusters"))
 		return -1, false
 	}
 	return i, true

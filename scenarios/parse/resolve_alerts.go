@@ -26,18 +26,30 @@ func (s *resolver) resolveAlerts() {
 	f := &s.file.scrapeConfig.val
 	s.spec.Scrape.Interval = f.interval.val
 	if f.interval.val%time.Second != 0 {
-		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it", format.ExactDuration(f.interval.val))
+		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it",
+			format.ExactDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
-		if !regex.Cached(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) || slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
-			s.errorf(position{Line: l.Line, Column: l.Column}, "labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs", quantity.Quote(l.Name))
+		if !regex.Cached(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) ||
+			slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
+			s.errorf(position{Line: l.Line, Column: l.Column},
+				"labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs",
+				quantity.Quote(l.Name))
 		}
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
 	for _, l := range f.jobNames.val {
-		jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}
+		jobs := []string{
+			scenario.JobKafka,
+			scenario.JobKafkaExporter,
+			scenario.JobBurrow,
+			scenario.JobKMinion,
+			scenario.JobKubelet,
+			scenario.JobClients,
+		}
 		if !slices.Contains(jobs, l.Name) {
-			s.errorf(position{Line: l.Line, Column: l.Column}, "jobs: unknown job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
+			s.errorf(position{Line: l.Line, Column: l.Column}, "jobs: unknown job %s; %s",
+				quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
 	}

@@ -20,7 +20,8 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 		Parameters: make(map[string]float64), Flags: make(map[string]bool), Words: make(map[string]string),
 	}
 	if f.manifestPath.valid && s.readFile == nil {
-		s.markUnsupported(f.manifestPath.node, "an autoscaler manifest without access to files; put its settings in the scenario")
+		s.markUnsupported(f.manifestPath.node,
+			"an autoscaler manifest without access to files; put its settings in the scenario")
 		a.Kind = "fixed"
 		a.Min = 1
 		a.Max = maxClients
@@ -44,10 +45,15 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 	return a
 }
 
-func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.ConfigKey, given *yamlValue[autoscalerParam]) {
+func (s *resolver) resolveAutoscalerParam(
+	a *autoscale.Config,
+	k *autoscale.ConfigKey,
+	given *yamlValue[autoscalerParam],
+) {
 	var defaultValue autoscalerParam
 	if k.Default != "" {
-		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric) // Ignore the error, because a test checks that all defaults parse.
+		// Ignore the error, because a test checks that all defaults parse.
+		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric)
 	}
 	v := given.orDefault(defaultValue)
 	switch {
@@ -72,12 +78,14 @@ func (s *resolver) checkAutoscalerConflicts(a *autoscale.Config, f *rawAutoscale
 	if a.Flags["limit_to_partitions_with_lag"] {
 		for _, other := range []string{"allow_idle_consumers", "ensure_even_distribution_of_partitions"} {
 			if a.Flags[other] {
-				s.errorf(f.keyPosition(other), "%s: KEDA rejects it in combination with limit_to_partitions_with_lag; keep one", other)
+				s.errorf(f.keyPosition(other),
+					"%s: KEDA rejects it in combination with limit_to_partitions_with_lag; keep one", other)
 			}
 		}
 	}
 	if idle, given := a.Parameters["idle_replica_count"]; given && int(idle) >= a.Min {
-		s.errorf(f.keyPosition("idle_replica_count"), "idle_replica_count: %v must be less than min (%d); raise min, or remove idle_replica_count", idle, a.Min)
+		s.errorf(f.keyPosition("idle_replica_count"),
+			"idle_replica_count: %v must be less than min (%d); raise min, or remove idle_replica_count", idle, a.Min)
 	}
 }
 
@@ -92,7 +100,8 @@ func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler
 		a.Max = f.maxMembers.orDefault(a.Min)
 	}
 	if !f.maxMembers.isSet() && a.Max == 0 {
-		s.errorf(f.yamlNode.Position, "max is missing in an autoscaler of kind %s; add the maximum number of consumers, such as max: 12", a.Kind)
+		s.errorf(f.yamlNode.Position,
+			"max is missing in an autoscaler of kind %s; add the maximum number of consumers, such as max: 12", a.Kind)
 		return
 	}
 	if f.minMembers.valid && a.Max > 0 && a.Min > a.Max {
@@ -111,13 +120,15 @@ func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler
 		s.errorf(f.metric.node.Position, "metric: an autoscaler of kind %s uses no metric; remove it", a.Kind)
 	case f.metric.valid:
 		if !slices.Contains(metrics, a.Metric) {
-			s.errorf(f.metric.node.Position, "metric: an autoscaler of kind %s supports only %s", a.Kind, strings.Join(metrics, ", "))
+			s.errorf(f.metric.node.Position, "metric: an autoscaler of kind %s supports only %s",
+				a.Kind, strings.Join(metrics, ", "))
 		}
 	case f.metric.isSet():
 	case f.kindInfo.DefaultMetric != "":
 		a.Metric = f.kindInfo.DefaultMetric
 	case metrics != nil:
-		s.errorf(f.yamlNode.Position, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
+		s.errorf(f.yamlNode.Position, "metric is missing in an autoscaler of kind %s; add one of %s",
+			a.Kind, strings.Join(metrics, ", "))
 	}
 }
 
@@ -213,7 +224,9 @@ func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autosc
 }
 
 func selectPolicyByName(name string) autoscale.SelectPolicy {
-	return map[string]autoscale.SelectPolicy{"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled}[name]
+	return map[string]autoscale.SelectPolicy{
+		"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled,
+	}[name]
 }
 
 // overrideScalingRules applies the given parameters that start with prefix to the rules of a
@@ -236,7 +249,9 @@ func (f *rawAutoscaler) overrideScalingRules(r *autoscale.ScalingRules, a *autos
 		}
 		r.Policies = given.Policies
 	} else {
-		r.Policies = slices.DeleteFunc(r.Policies, func(p autoscale.ScalingPolicy) bool { return (hasPods && p.Share == 0) || (hasPercent && p.Share > 0) })
+		r.Policies = slices.DeleteFunc(r.Policies, func(p autoscale.ScalingPolicy) bool {
+			return (hasPods && p.Share == 0) || (hasPercent && p.Share > 0)
+		})
 	}
 	if f.hasParam(prefix + "period") {
 		for i := range r.Policies {
@@ -262,14 +277,20 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 		}
 	}
 	if len(f.scheduleSteps.val) == 0 {
-		s.errorf(f.yamlNode.Position, "steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
+		s.errorf(
+			f.yamlNode.Position,
+			"steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, "+
+				"members: 200}, {at: 22 h, members: 50}]",
+		)
 		return
 	}
 	if steps := f.scheduleSteps.val; !slices.ContainsFunc(steps, func(step yamlValue[rawScheduleStep]) bool {
 		return !step.val.at.valid || !isClockTime(step.val.at.node)
 	}) {
 		// Times of day are now times since the start of the run, which may be in the middle of the list.
-		slices.SortStableFunc(steps, func(a, b yamlValue[rawScheduleStep]) int { return cmp.Compare(a.val.at.val, b.val.at.val) })
+		slices.SortStableFunc(steps, func(a, b yamlValue[rawScheduleStep]) int {
+			return cmp.Compare(a.val.at.val, b.val.at.val)
+		})
 	} else if steps[0].val.at.valid {
 		s.warnAboutScheduleOffset(&steps[0].val.at)
 	}
@@ -279,10 +300,13 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 			continue
 		}
 		if step.at.val >= scenario.Day {
-			s.errorf(step.at.node.Position, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", format.ExactDuration(step.at.val))
+			s.errorf(step.at.node.Position,
+				"at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily",
+				format.ExactDuration(step.at.val))
 		}
 		if n := len(a.Steps); n > 0 && step.at.val <= a.Steps[n-1].At {
-			s.errorf(step.at.node.Position, "at: %s is not later than the previous step at %s; sort the steps by time", format.ExactDuration(step.at.val), format.ExactDuration(a.Steps[n-1].At))
+			s.errorf(step.at.node.Position, "at: %s is not later than the previous step at %s; sort the steps by time",
+				format.ExactDuration(step.at.val), format.ExactDuration(a.Steps[n-1].At))
 		}
 		a.Steps = append(a.Steps, autoscale.ScheduleStep{At: step.at.val, Members: step.members.val})
 		if a.Min == 0 || step.members.val < a.Min {

@@ -20,12 +20,19 @@ func mustParseAutoscaler(t *testing.T, autoscaler string) *autoscale.Config {
 // Keys pasted from a ScaledObject are equivalent to the scenario's own key names.
 func TestKEDAKeyNamesAreAliases(t *testing.T) {
 	t.Parallel()
-	kedaStyle := mustParseAutoscaler(t, `{kind: keda, lagThreshold: "1000", pollingInterval: 20, cooldownPeriod: 60, minReplicaCount: 1, maxReplicaCount: 7, metricType: Value, excludePersistentLag: "true"}`)
-	native := mustParseAutoscaler(t, `{kind: keda, lag_threshold: 1000, polling_interval: 20 s, cooldown_period: 1 min, min: 1, max: 7, metric_type: value, exclude_persistent_lag: true}`)
+	kedaStyle := mustParseAutoscaler(
+		t,
+		`{kind: keda, lagThreshold: "1000", pollingInterval: 20, cooldownPeriod: 60, minReplicaCount: 1, maxReplicaCount: 7, metricType: Value, excludePersistentLag: "true"}`,
+	)
+	native := mustParseAutoscaler(
+		t,
+		`{kind: keda, lag_threshold: 1000, polling_interval: 20 s, cooldown_period: 1 min, min: 1, max: 7, metric_type: value, exclude_persistent_lag: true}`,
+	)
 	if !reflect.DeepEqual(kedaStyle, native) {
 		t.Errorf("%+v, want %+v", kedaStyle, native)
 	}
-	if native.Max != 7 || native.Parameters["polling_interval"] != 20 || native.Words["metric_type"] != "value" || !native.Flags["exclude_persistent_lag"] {
+	if native.Max != 7 || native.Parameters["polling_interval"] != 20 || native.Words["metric_type"] != "value" ||
+		!native.Flags["exclude_persistent_lag"] {
 		t.Errorf("%+v", native)
 	}
 }
@@ -33,7 +40,9 @@ func TestKEDAKeyNamesAreAliases(t *testing.T) {
 func TestSetOverridesAnAutoscalerKeyUnderEitherName(t *testing.T) {
 	t.Parallel()
 	for written, set := range map[string]string{"maxReplicaCount": "max", "max": "maxReplicaCount"} {
-		spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: keda, lag_threshold: 10, "+written+": 4}", "consumers.readers.autoscaler."+set+"=7")
+		spec := mustParse(t, smallScenario,
+			"consumers.readers.autoscaler={kind: keda, lag_threshold: 10, "+written+": 4}",
+			"consumers.readers.autoscaler."+set+"=7")
 		if got := spec.Groups[0].Autoscaler.Max; got != 7 {
 			t.Errorf("%s: 4 with --set %s=7 gives a maximum of %d", written, set, got)
 		}
@@ -43,8 +52,17 @@ func TestSetOverridesAnAutoscalerKeyUnderEitherName(t *testing.T) {
 func TestAnyScalingRuleKeyCreatesHPABehavior(t *testing.T) {
 	t.Parallel()
 	const sync = 15 * time.Second
-	defaultUp := autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Members: 4, Period: sync}, {Share: 1, Period: sync}}}
-	defaultDown := autoscale.ScalingRules{Window: 300 * time.Second, Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 1, Period: sync}}}
+	defaultUp := autoscale.ScalingRules{
+		Tolerance: 0.1,
+		Select:    autoscale.SelectMax,
+		Policies:  []autoscale.ScalingPolicy{{Members: 4, Period: sync}, {Share: 1, Period: sync}},
+	}
+	defaultDown := autoscale.ScalingRules{
+		Window:    300 * time.Second,
+		Tolerance: 0.1,
+		Select:    autoscale.SelectMax,
+		Policies:  []autoscale.ScalingPolicy{{Share: 1, Period: sync}},
+	}
 	slow := defaultDown
 	slow.Policies = []autoscale.ScalingPolicy{{Members: 1, Period: 20 * time.Minute}}
 	never := defaultDown
@@ -53,13 +71,42 @@ func TestAnyScalingRuleKeyCreatesHPABehavior(t *testing.T) {
 		"":                                   nil,
 		", tolerance: 0.2, lag_threshold: 5": nil, // A top-level tolerance key must not create an HPA behavior block.
 		", behavior: {}":                     {defaultUp, defaultDown},
-		", scale_down_stabilization_window: 300 s":                                                            {defaultUp, defaultDown},
-		", scale_down_pods: 1, scale_down_period: 20 min":                                                     {defaultUp, slow},
-		", behavior: {scaleDown: {policies: [{type: Pods, value: 1, periodSeconds: 1200}]}}":                  {defaultUp, slow},
-		", behavior: {scaleDown: {selectPolicy: Disabled}}":                                                   {defaultUp, never},
-		", scale_up_percent: 25 %, scale_up_pods: 2, scale_up_period: 30 s":                                   {autoscale.ScalingRules{Tolerance: 0.1, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Members: 2, Period: 2 * sync}, {Share: 0.25, Period: 2 * sync}}}, defaultDown},
-		", behavior: {scaleUp: {tolerance: 50m, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}":  {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, defaultDown},
-		", behavior: {scaleUp: {tolerance: 0.05, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}": {autoscale.ScalingRules{Tolerance: 0.05, Select: autoscale.SelectMax, Policies: []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}}}, defaultDown},
+		", scale_down_stabilization_window: 300 s": {
+			defaultUp, defaultDown,
+		},
+		", scale_down_pods: 1, scale_down_period: 20 min": {
+			defaultUp, slow,
+		},
+		", behavior: {scaleDown: {policies: [{type: Pods, value: 1, periodSeconds: 1200}]}}": {
+			defaultUp, slow,
+		},
+		", behavior: {scaleDown: {selectPolicy: Disabled}}": {
+			defaultUp, never,
+		},
+		", scale_up_percent: 25 %, scale_up_pods: 2, scale_up_period: 30 s": {
+			autoscale.ScalingRules{
+				Tolerance: 0.1,
+				Select:    autoscale.SelectMax,
+				Policies:  []autoscale.ScalingPolicy{{Members: 2, Period: 2 * sync}, {Share: 0.25, Period: 2 * sync}},
+			},
+			defaultDown,
+		},
+		", behavior: {scaleUp: {tolerance: 50m, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}": {
+			autoscale.ScalingRules{
+				Tolerance: 0.05,
+				Select:    autoscale.SelectMax,
+				Policies:  []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}},
+			},
+			defaultDown,
+		},
+		", behavior: {scaleUp: {tolerance: 0.05, policies: [{type: Percent, value: 50, periodSeconds: 60}]}}": {
+			autoscale.ScalingRules{
+				Tolerance: 0.05,
+				Select:    autoscale.SelectMax,
+				Policies:  []autoscale.ScalingPolicy{{Share: 0.5, Period: time.Minute}},
+			},
+			defaultDown,
+		},
 	} {
 		var got []autoscale.ScalingRules
 		if b := mustParseAutoscaler(t, "{kind: keda"+text+"}").Behavior; b != nil {
@@ -74,7 +121,8 @@ func TestAnyScalingRuleKeyCreatesHPABehavior(t *testing.T) {
 func TestScheduleAutoscalerStepsSetMinAndMaxMembers(t *testing.T) {
 	t.Parallel()
 	source := strings.Replace(smallScenario, "members: 2, ", "", 1)
-	s := mustParse(t, source, "consumers.readers.autoscaler={kind: schedule, steps: [{at: 6 h, members: 4}, {at: 22 h, members: 3}]}")
+	s := mustParse(t, source,
+		"consumers.readers.autoscaler={kind: schedule, steps: [{at: 6 h, members: 4}, {at: 22 h, members: 3}]}")
 	g := s.Groups[0]
 	if g.Members != 3 || g.Autoscaler.Min != 3 || g.Autoscaler.Max != 4 || len(g.Autoscaler.Steps) != 2 {
 		t.Errorf("%+v %+v", g, g.Autoscaler)
@@ -87,7 +135,10 @@ func TestNewerAutoscalerParametersAreOmittedAtDefaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{
 		{"{kind: keda}", "{kind: keda, version: 2.20, metric_type: average_value, use_cached_metrics: false}"},
-		{"{kind: target_tracking, metric: cpu, target: 60 %, max: 4}", "{kind: target_tracking, metric: cpu, target: 60 %, max: 4, point: 60 s}"},
+		{
+			"{kind: target_tracking, metric: cpu, target: 60 %, max: 4}",
+			"{kind: target_tracking, metric: cpu, target: 60 %, max: 4, point: 60 s}",
+		},
 	} {
 		without := mustParseAutoscaler(t, c[0])
 		with := mustParseAutoscaler(t, c[1])

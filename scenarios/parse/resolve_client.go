@@ -33,8 +33,11 @@ func (s *resolver) resolveProducers() {
 func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer {
 	f := &v.val
 	p := scenario.Producer{
-		Name: f.name.val, Instances: f.instanceCount.orDefault(1),
-		Arrivals: f.arrivalProcess.orDefault(scenario.PoissonArrivals), Client: f.clientLibrary.orDefault(scenario.Java), Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
+		Name:        f.name.val,
+		Instances:   f.instanceCount.orDefault(1),
+		Arrivals:    f.arrivalProcess.orDefault(scenario.PoissonArrivals),
+		Client:      f.clientLibrary.orDefault(scenario.Java),
+		Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
 	}
 	s.resolveProducerTopics(&p, f)
 	if p.Topic < len(s.spec.Topics) && !f.location.valid { // locateProducer resolves the zones of another region.
@@ -44,23 +47,33 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 	p.Rate = s.resolveRateCurve(&f.rawLoad)
 	p.RecordSize = s.resolveRecordSize(&f.rawLoad)
 	if p.Arrivals == scenario.SendAfterAck && !f.rate.isSet() && !f.rateCurve.isSet() {
-		p.Rate.Peak = quantity.MaxRatePerSecond // Use the maximum rate, so that only acknowledgements limit the producer.
+		// Use the maximum rate, so that only acknowledgements limit the producer.
+		p.Rate.Peak = quantity.MaxRatePerSecond
 		if s.spec.Traffic != nil {
 			s.warnCaveat(diag.TrafficNotApplied, f.arrivalProcess.node.Position,
-				"the traffic factor does not change producer %s, which has no rate and sends as fast as it is acknowledged; give it a rate or more instances", p.Name)
+				"the traffic factor does not change producer %s, which has no rate and sends as fast as it is "+
+					"acknowledged; give it a rate or more instances", p.Name)
 		}
 	}
 	if f.keys.valid {
 		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.zipfExponent.val}
 		if f.partitioner.valid && f.partitioner.val != scenario.DefaultPartitioner {
-			s.errorf(f.partitioner.node.Position, "partitioner applies only to records without a key, but this producer has keys; remove it, or set keys: none")
+			s.errorf(
+				f.partitioner.node.Position,
+				"partitioner applies only to records without a key, but this producer has keys; remove it, "+
+					"or set keys: none",
+			)
 		}
 	}
 	s.resolveSessions(&p, f)
 	if s.resolveProducerConfig(&p, v) {
 		s.checkRecordSizeLimit(&f.rawLoad, &p)
 		if p.Arrivals == scenario.SendAfterAck && p.Config.Acks == scenario.AcksNone {
-			s.errorf(f.arrivalProcess.node.Position, "arrivals: after_ack does not work with acks=0, because nothing is acknowledged; set acks to 1 or all, or change arrivals")
+			s.errorf(
+				f.arrivalProcess.node.Position,
+				"arrivals: after_ack does not work with acks=0, because nothing is acknowledged; "+
+					"set acks to 1 or all, or change arrivals",
+			)
 		}
 	}
 	s.resolveOutbox(&p, f)
@@ -70,13 +83,15 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 // resolveProducerConfig decodes the settings of a producer and reports whether they are valid.
 func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawProducer]) bool {
 	f := &v.val
-	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || s.hasTooManyProblems() { // Skip decoding if the client library is invalid or there are too many errors.
+	// Skip decoding if the client library is invalid or there are too many errors.
+	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || s.hasTooManyProblems() {
 		return false
 	}
 	var problems []scenario.Problem
 	p.ClientVersion = s.clientVersion(p.Client, f.clientVersion.orDefault(p.ClientVersion), s.clusterOfTopic(p.Topic))
 	catalog := s.producerCatalog(p)
-	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(catalog, f))
+	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion,
+		s.settingsWithTransactionalID(catalog, f))
 	p.Settings = settings
 	p.Options = f.clientOptions.val
 	p.OtherSettings = unmodelledSettingsOf(f.config.node)
@@ -93,12 +108,14 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	if p.Config.Transactional {
 		if p.Client == scenario.Librdkafka {
 			s.warnCaveat("java_transactions_assumed", v.node.Position,
-				"the transactions of %s follow the Java client's rules. librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
+				"the transactions of %s follow the Java client's rules. "+
+					"librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
 		}
 		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultTransactionCommitInterval)
 	}
 	if len(problems) == 0 && p.Topic < len(s.spec.Topics) {
-		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config, &p.Config, settings)
+		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config,
+			&p.Config, settings)
 	}
 	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), inOwnNames(catalog, problems))
 	return len(problems) == 0
@@ -115,7 +132,10 @@ func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 			n = f.recordSizeDistribution.val.mean.node
 		}
 		if n != nil {
-			s.errorf(n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", format.ExactBytes(size), name, format.ExactBytes(limit))
+			s.errorf(
+				n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; "+
+					"lower record_size or raise the limit", format.ExactBytes(size), name, format.ExactBytes(limit),
+			)
 		}
 	}
 }
@@ -146,9 +166,15 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 		const maxRatio = 14.9
 		switch ratio := float64(p99.val) / float64(mean.val); {
 		case ratio <= 1:
-			s.errorf(p99.node.Position, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", format.ExactBytes(p99.val), format.ExactBytes(mean.val), format.ExactBytes(mean.val))
+			s.errorf(p99.node.Position,
+				"p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s",
+				format.ExactBytes(p99.val), format.ExactBytes(mean.val), format.ExactBytes(mean.val))
 		case ratio > maxRatio:
-			s.errorf(p99.node.Position, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", format.ExactBytes(p99.val), maxRatio, format.ExactBytes(mean.val))
+			s.errorf(
+				p99.node.Position,
+				"p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; "+
+					"lower p99", format.ExactBytes(p99.val), maxRatio, format.ExactBytes(mean.val),
+			)
 		}
 	}
 	return size
@@ -172,8 +198,11 @@ func (s *resolver) resolveConsumerGroups() {
 func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
 	f := &v.val
 	g := scenario.Group{
-		Name: f.groupName.val, Members: f.memberCount.val, ClientVersion: f.clientVersion.val,
-		Client: f.clientLibrary.orDefault(scenario.Java), Commit: f.commitMode.orDefault(scenario.CommitAfterProcessing),
+		Name:          f.groupName.val,
+		Members:       f.memberCount.val,
+		ClientVersion: f.clientVersion.val,
+		Client:        f.clientLibrary.orDefault(scenario.Java),
+		Commit:        f.commitMode.orDefault(scenario.CommitAfterProcessing),
 	}
 	s.resolveGroupProtocol(&g, f)
 	s.resolveGroupTopics(&g, f)
@@ -190,7 +219,8 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.Deduplicate = f.deduplicate.val && g.Windows == nil
 	s.resolveDeliveryGuarantee(&g, f)
 	s.resolveGroupProducer(&g, f)
-	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || (f.protocol.isSet() && !f.protocol.valid) || s.hasTooManyProblems() {
+	if (f.clientLibrary.isSet() && !f.clientLibrary.valid) || (f.protocol.isSet() && !f.protocol.valid) ||
+		s.hasTooManyProblems() {
 		return g
 	}
 	var problems []scenario.Problem
@@ -202,10 +232,12 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	shareSettings := s.separateShareSettings(&g, v.node.Position)
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)
 	if len(problems) == 0 {
-		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.val)
+		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config,
+			f.config.val)
 	}
 	if g.Client == scenario.Librdkafka && len(problems) == 0 {
-		problems = kafkaconfig.CheckLibrdkafkaConsumer(&g.Config, g.Protocol, slices.Concat(g.Settings, g.OtherSettings))
+		problems = kafkaconfig.CheckLibrdkafkaConsumer(&g.Config, g.Protocol,
+			slices.Concat(g.Settings, g.OtherSettings))
 	}
 	s.resolveQuota(&g.Config.Quota, "group "+g.Name, &f.user)
 	applyGroupQuotaToProducer(&g)
@@ -215,12 +247,13 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.WorkerSession = s.resolveWorkerSession(&g)
 	s.applyExactlyOnceDefaults(&g)
 	problems = append(problems, s.resolveShareGroup(&g, f, shareSettings)...)
-	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), inOwnNames(s.groupCatalog(&g), problems))
+	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node),
+		inOwnNames(s.groupCatalog(&g), problems))
 	return g
 }
 
-// resolveGroupProtocol sets a group's protocol, and reports one that its client library lacks. resolveShareGroup does so
-// for share groups.
+// resolveGroupProtocol sets a group's protocol, and reports one that its client library lacks.
+// resolveShareGroup does so for share groups.
 func (s *resolver) resolveGroupProtocol(g *scenario.Group, f *rawConsumerGroup) {
 	supported := g.Client.Protocols(f.clientVersion.val)
 	g.Protocol = f.protocol.orDefault(supported[0])
@@ -235,14 +268,19 @@ func (s *resolver) resolveGroupProtocol(g *scenario.Group, f *rawConsumerGroup) 
 	if f.clientVersion.valid {
 		library += " " + f.clientVersion.val.String()
 	}
-	s.errorf(f.protocol.node.Position, "%s does not support %s; use protocol: eager, or another client", library, missing)
+	s.errorf(f.protocol.node.Position, "%s does not support %s; use protocol: eager, or another client",
+		library, missing)
 }
 
 func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	p := &f.processing.val
 	g.Processing = scenario.Processing{
-		Time: p.meanTime.val, P99: p.p99Time.val,
-		Distribution: p.distribution.orDefault(scenario.FixedDistribution), Threads: p.threads.orDefault(1), Calls: s.resolveCalledServices(&p.calledServices), Failing: s.resolveProcessingFailures(p),
+		Time:         p.meanTime.val,
+		P99:          p.p99Time.val,
+		Distribution: p.distribution.orDefault(scenario.FixedDistribution),
+		Threads:      p.threads.orDefault(1),
+		Calls:        s.resolveCalledServices(&p.calledServices),
+		Failing:      s.resolveProcessingFailures(p),
 	}
 	g.Processing.ServiceWait = meanCallTime(s.spec, g.Processing.Calls)
 	lognormal := g.Processing.Distribution == scenario.LognormalDistribution
@@ -251,11 +289,17 @@ func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	case lognormal && !p.p99Time.isSet():
 		s.errorf(p.distribution.node.Position, "distribution: lognormal needs a p99; add one, such as p99: 5 ms")
 	case !lognormal && p.p99Time.isSet():
-		s.errorf(p.p99Time.node.Position, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
+		s.errorf(p.p99Time.node.Position,
+			"p99 applies only to distribution: lognormal; remove p99, or set that distribution")
 	case lognormal && p.p99Time.valid && p.meanTime.valid:
 		ratio := float64(p.p99Time.val) / float64(p.meanTime.val)
 		if p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99Time.node.Position, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", format.ExactDuration(p.p99Time.val), format.ExactDuration(p.meanTime.val))
+			s.errorf(
+				p.p99Time.node.Position,
+				"p99: %s is impossible with a mean of %s; for a lognormal distribution, "+
+					"it must be between 1 and 14.9 times the mean", format.ExactDuration(p.p99Time.val),
+				format.ExactDuration(p.meanTime.val),
+			)
 		}
 	}
 }
@@ -288,11 +332,19 @@ func (s *resolver) resolveWrittenRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Phase = c.phaseShift.val
 		out.Weekend = c.weekendFactor.orDefault(1)
 		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {
-			s.errorf(c.phaseShift.node.Position, "phase: must be at least 0 and less than the period of %s; write %s, which puts the peak at the same time",
-				format.ExactDuration(period), format.ExactDuration((out.Phase%period+period)%period))
+			s.errorf(
+				c.phaseShift.node.Position,
+				"phase: must be at least 0 and less than the period of %s; write %s, "+
+					"which puts the peak at the same time",
+				format.ExactDuration(period), format.ExactDuration((out.Phase%period+period)%period),
+			)
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
-			s.errorf(c.weekendFactor.node.Position, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", format.ExactDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
+			s.errorf(
+				c.weekendFactor.node.Position,
+				"weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, "+
+					"or remove weekend", format.ExactDuration(out.Period), weeks, maxWeeksWithWeekendFactor,
+			)
 		}
 	case scenario.StepRate:
 		out.Points = s.resolveRatePoints(&c.rateSteps, "steps")
@@ -301,7 +353,13 @@ func (s *resolver) resolveWrittenRateCurve(f *rawLoad) scenario.RateCurve {
 	}
 	for i := range c.bursts.val {
 		b := &c.bursts.val[i].val
-		out.Bursts = append(out.Bursts, scenario.Burst{At: b.startTime.val, Rise: b.riseTime.val, Hold: b.holdTime.val, Decay: b.decayTime.val, Factor: b.rateMultiplier.val})
+		out.Bursts = append(out.Bursts, scenario.Burst{
+			At:     b.startTime.val,
+			Rise:   b.riseTime.val,
+			Hold:   b.holdTime.val,
+			Decay:  b.decayTime.val,
+			Factor: b.rateMultiplier.val,
+		})
 	}
 	return out
 }

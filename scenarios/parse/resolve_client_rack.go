@@ -23,7 +23,8 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	if strings.ContainsAny(g.Config.Rack, "${") {
 		g.Config.Rack = kafkaconfig.OwnRack
 		s.unreadSettings = append(s.unreadSettings, scenario.Guess{
-			Path: "consumers." + g.Name + ".config.client.rack", Reason: "the placeholder is assumed to be the rack in which each consumer runs",
+			Path:   "consumers." + g.Name + ".config.client.rack",
+			Reason: "the placeholder is assumed to be the rack in which each consumer runs",
 		})
 	}
 	name := s.groupCatalog(g).OwnName("client.rack")
@@ -40,7 +41,8 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	if correction != "" {
 		g.Config.Rack = ""
 		s.warnCaveat("client_rack_unknown", pos,
-			"%s=%s matches no rack of the cluster, so group %s fetches from leaders. %s", name, written, g.Name, correction)
+			"%s=%s matches no rack of the cluster, so group %s fetches from leaders. %s",
+			name, written, g.Name, correction)
 		return
 	}
 	if len(g.Zones) == 0 && !isRemote {
@@ -61,16 +63,20 @@ func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCoun
 		return
 	case !s.spec.FetchesFromFollowers(g):
 		s.warn("client_rack_unused", pos,
-			"group %s sets %s, but fetches from leaders; add replica.selector.class: %s to the cluster's config", g.Name, name, kafkaconfig.RackAwareReplicaSelector)
-	case g.Location == nil && slices.ContainsFunc(g.Zones, func(zone string) bool { return g.ReportedRack(zone) != zone }):
+			"group %s sets %s, but fetches from leaders; add replica.selector.class: %s to the cluster's config",
+			g.Name, name, kafkaconfig.RackAwareReplicaSelector)
+	case g.Location == nil &&
+		slices.ContainsFunc(g.Zones, func(zone string) bool { return g.ReportedRack(zone) != zone }):
 		s.warn("client_rack_shared", pos,
-			"all consumers of group %s fetch from rack %s, although some run in other zones; write %s: own", g.Name, g.Config.Rack, name)
+			"all consumers of group %s fetch from rack %s, although some run in other zones; write %s: own",
+			g.Name, g.Config.Rack, name)
 	}
 	// Assignors consider racks only if some partition has no replica in some rack (KIP-881).
 	i := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].ReplicationFactor < rackCount })
 	if i >= 0 && g.Config.Rack == kafkaconfig.OwnRack {
 		s.warnCaveat("rack_assignment_ignored", pos,
-			"rack-aware partition assignment is not modelled. Topic %s has fewer replicas than there are racks, so the traffic of group %s between zones may be overestimated",
+			"rack-aware partition assignment is not modelled. Topic %s has fewer replicas than there are racks, "+
+				"so the traffic of group %s between zones may be overestimated",
 			s.spec.Topics[g.Topics[i]].Name, g.Name)
 	}
 }
@@ -79,7 +85,10 @@ func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCoun
 // simulation then uses the default and shows a warning.
 func (f settingFilter) classifyUnusableBufferSize(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
 	if strings.Contains(value, "${") {
-		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The placeholder's value is unknown, so the simulation uses the default"}, true
+		return kafkaconfig.SettingClassification{
+			Status: kafkaconfig.NotModelled,
+			Reason: "The placeholder's value is unknown, so the simulation uses the default",
+		}, true
 	}
 	return f.classifyInvalidValue(name, value)
 }

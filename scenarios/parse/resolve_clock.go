@@ -29,7 +29,9 @@ func pointInTimeDecoder(dst *yamlValue[time.Duration], isDaily bool) decoder {
 	elapsed := durationDecoder(dst, 0)
 	return decoder{
 		schema: func() *jsonSchema {
-			clock := &jsonSchema{Type: "string", Pattern: clockTimePattern, typeName: "a time of day", example: `"14:05"`}
+			clock := &jsonSchema{
+				Type: "string", Pattern: clockTimePattern, typeName: "a time of day", example: `"14:05"`,
+			}
 			return &jsonSchema{OneOf: []*jsonSchema{elapsed.schema(), clock}}
 		},
 		decode: func(r *parser, label string, n *node) {
@@ -73,11 +75,15 @@ func (s *resolver) resolveClockValues() {
 		case v.isDaily:
 			v.dst.set(n, at)
 		case err != nil:
-			s.errorf(n.Position, "%s: %s is a time of day, but only a traffic file with timestamps defines when the run starts; "+
-				"write the time since the start, such as %s if the run starts at midnight", v.label, quantity.Quote(n.Text), format.ExactDuration(at))
+			s.errorf(n.Position,
+				"%s: %s is a time of day, but only a traffic file with timestamps defines when the run starts; "+
+					"write the time since the start, such as %s if the run starts at midnight", v.label,
+				quantity.Quote(n.Text), format.ExactDuration(at))
 		case at < 0 || (s.file.duration.valid && at >= s.file.duration.val):
-			s.errorf(n.Position, "%s: %s is outside the run, which starts at %s and lasts %s; use a time within the run",
-				v.label, quantity.Quote(n.Text), formatRunStart(start, v.clock.Date != 0), format.ExactDuration(s.file.duration.val))
+			s.errorf(n.Position,
+				"%s: %s is outside the run, which starts at %s and lasts %s; use a time within the run",
+				v.label, quantity.Quote(n.Text), formatRunStart(start, v.clock.Date != 0),
+				format.ExactDuration(s.file.duration.val))
 		default:
 			v.dst.set(n, at)
 		}

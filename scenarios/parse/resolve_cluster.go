@@ -13,7 +13,8 @@ import (
 
 func (s *resolver) resolveClusters() {
 	f := s.file
-	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // Give a scenario that has only services a default cluster with one broker.
+	// Give a scenario that has only services a default cluster with one broker.
+	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() {
 		f.cluster.node = s.root
 		f.cluster.valid = true
 		f.cluster.val.brokerCount.set(s.root, 1)
@@ -26,7 +27,8 @@ func (s *resolver) resolveClusters() {
 			s.errorf(s.root.Position, "cluster is missing in the scenario; add one, such as cluster: {brokers: 3}")
 		}
 	case f.clusters.valid && len(f.clusters.val) == 0:
-		s.errorf(f.clusters.node.Position, "clusters is empty; add a cluster, such as clusters: {primary: {brokers: 3}}")
+		s.errorf(f.clusters.node.Position,
+			"clusters is empty; add a cluster, such as clusters: {primary: {brokers: 3}}")
 	}
 	if f.cluster.isSet() {
 		s.spec.Clusters = append(s.spec.Clusters, s.resolveCluster("", &f.cluster))
@@ -40,7 +42,8 @@ func (s *resolver) resolveClusters() {
 		brokers += len(s.spec.Clusters[i].Brokers)
 	}
 	if brokers > maxBrokers {
-		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s", format.Int(int64(brokers)), format.Int(maxBrokers))
+		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s",
+			format.Int(int64(brokers)), format.Int(maxBrokers))
 	}
 	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
@@ -106,7 +109,8 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		n = f.rackNames.node
 	}
 	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
-		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), format.Count(brokers, "broker"))
+		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker",
+			len(names), format.Count(brokers, "broker"))
 	}
 	return names
 }
@@ -159,8 +163,10 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 			return nil
 		}
 	case !ok:
-		s.errorf(pos, "hardware: unknown profile %s; %s", quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames(), "profiles"),
-			"Valid forms: "+hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{Kind: emptyNode})))
+		s.errorf(pos, "hardware: unknown profile %s; %s",
+			quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames(), "profiles"),
+				"Valid forms: "+
+					hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{Kind: emptyNode})))
 		return nil
 	}
 	s.hardwareProfilesByName[name] = hw
@@ -171,7 +177,9 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 // nil.
 func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware {
 	if s.readFile == nil {
-		s.errorf(pos, "hardware: cannot read %s, because the scenario was not loaded from a file; write the parameters as a map", quantity.Quote(name))
+		s.errorf(pos,
+			"hardware: cannot read %s, because the scenario was not loaded from a file; write the parameters as a map",
+			quantity.Quote(name))
 		return nil
 	}
 	source, err := s.readFile(name)
@@ -199,7 +207,8 @@ func (s *resolver) valuePosition(setting scenario.Setting) position {
 func (s *resolver) resolveTopics() {
 	f := s.file
 	if f.topics.valid && len(f.topics.val) == 0 {
-		s.errorf(f.topics.node.Position, "topics is empty; add a topic, such as topics: [{name: events, partitions: 12, replication_factor: 3}]")
+		s.errorf(f.topics.node.Position,
+			"topics is empty; add a topic, such as topics: [{name: events, partitions: 12, replication_factor: 3}]")
 	}
 	first := make(map[string]position)
 	total := 0
@@ -209,7 +218,8 @@ func (s *resolver) resolveTopics() {
 		if v.val.name.valid {
 			key := strconv.Itoa(t.Cluster) + " " + t.Name
 			if before, duplicate := first[key]; duplicate {
-				s.errorf(v.val.name.node.Position, "the topic %s is defined twice, first %s; names must be unique", t.Name, describePosition(before))
+				s.errorf(v.val.name.node.Position, "the topic %s is defined twice, first %s; names must be unique",
+					t.Name, describePosition(before))
 			} else {
 				first[key] = v.val.name.node.Position
 			}
@@ -219,7 +229,8 @@ func (s *resolver) resolveTopics() {
 		before := total
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
-			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s", format.Int(int64(total)), format.Int(maxPartitions))
+			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s",
+				format.Int(int64(total)), format.Int(maxPartitions))
 		}
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
@@ -234,7 +245,9 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	f := &v.val
 	cluster, ok := s.lookupCluster(&f.cluster)
 	if ok && cluster < 0 && len(s.spec.Clusters) > 1 {
-		s.errorf(v.node.Position, "cluster is missing in %s; with several clusters, each topic needs one, such as cluster: %s", describeTopic(f), s.clusterNames()[0])
+		s.errorf(v.node.Position,
+			"cluster is missing in %s; with several clusters, each topic needs one, such as cluster: %s",
+			describeTopic(f), s.clusterNames()[0])
 	}
 	t := scenario.Topic{
 		Name: f.name.val, Cluster: max(0, cluster),
@@ -243,21 +256,27 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	s.resolveAssignment(&t, v)
 	if v.valid && !f.assignment.isSet() {
 		if !f.partitions.isSet() {
-			s.errorf(v.node.Position, "partitions is missing in %s; add a value such as partitions: 12, or an assignment", describeTopic(f))
+			s.errorf(v.node.Position,
+				"partitions is missing in %s; add a value such as partitions: 12, or an assignment", describeTopic(f))
 		}
 		if !f.replicationFactor.isSet() {
-			s.errorf(v.node.Position, "replication_factor is missing in %s; add a value such as replication_factor: 3, or an assignment", describeTopic(f))
+			s.errorf(v.node.Position,
+				"replication_factor is missing in %s; add a value such as replication_factor: 3, or an assignment",
+				describeTopic(f))
 		}
 	}
 	c := &s.spec.Clusters[t.Cluster]
 	if f.replicationFactor.valid && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
-		s.errorf(f.replicationFactor.node.Position, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, format.Count(len(c.Brokers), "broker"))
+		s.errorf(f.replicationFactor.node.Position,
+			"replication_factor: %d is more than the cluster's %s; lower it, or add brokers",
+			t.ReplicationFactor, format.Count(len(c.Brokers), "broker"))
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
 		t.Settings = f.config.val
 		t.OtherSettings = unmodelledSettingsOf(f.config.node)
-		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
+		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)),
+			f.config.val)
 		s.addProblems(cmp.Or(f.config.node, v.node), problems)
 	}
 	return t
@@ -292,7 +311,8 @@ func (s *resolver) resolveAssignment(t *scenario.Topic, v *yamlValue[rawTopic]) 
 		return
 	}
 	if f.partitions.valid && f.partitions.val != len(lists) {
-		s.errorf(pos, "assignment has %s for %s; write one list of brokers per partition", format.Count(len(lists), "list"), format.Count(f.partitions.val, "partition"))
+		s.errorf(pos, "assignment has %s for %s; write one list of brokers per partition",
+			format.Count(len(lists), "list"), format.Count(f.partitions.val, "partition"))
 	}
 	t.Partitions = len(lists)
 	if !f.replicationFactor.isSet() {
@@ -317,13 +337,15 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		case brokers > 0 && id.val > brokers:
 			s.errorf(id.node.Position, "assignment: there is no broker %d; %s", id.val, describeBrokerRange(brokers))
 		case seen[id.val]:
-			s.errorf(id.node.Position, "assignment: broker %d appears twice; a broker can hold only one replica of a partition", id.val)
+			s.errorf(id.node.Position,
+				"assignment: broker %d appears twice; a broker can hold only one replica of a partition", id.val)
 		}
 		seen[id.val] = true
 		ids = append(ids, id.val)
 	}
 	if (len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0) || len(ids) == 0 {
-		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", format.Count(len(ids), "replica"), format.Count(max(1, t.ReplicationFactor), "replica"))
+		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s",
+			format.Count(len(ids), "replica"), format.Count(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
 }

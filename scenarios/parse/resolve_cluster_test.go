@@ -30,7 +30,8 @@ func TestResolvesTopicsAcrossClusters(t *testing.T) {
 	s := mustParse(t, twoClustersScenario(t))
 	for i := range 4 {
 		p := &s.Producers[i]
-		if p.Topic != i || p.Standby == nil || *p.Standby != (scenario.Standby{Topic: 4 + i, After: 30 * time.Second, Back: 10 * time.Minute}) {
+		if p.Topic != i || p.Standby == nil ||
+			*p.Standby != (scenario.Standby{Topic: 4 + i, After: 30 * time.Second, Back: 10 * time.Minute}) {
 			t.Errorf("producer %+v with the standby %+v", p, p.Standby)
 		}
 		if to, back := s.EvacuationTopic(p, p.Topic, 1), s.EvacuationTopic(p, p.Topic, 2); to != 4+i || back != -1 {
@@ -42,7 +43,8 @@ func TestResolvesTopicsAcrossClusters(t *testing.T) {
 	if router.Forward == nil || *router.Forward != 8 || router.Startup != 20*time.Second || indexer.Forward != nil {
 		t.Errorf("router %+v, indexer %+v", router, indexer)
 	}
-	if indexer.State == nil || *indexer.State != (scenario.GroupState{Size: 20e9, Checkpoint: time.Minute, Restore: 200e6}) {
+	if indexer.State == nil ||
+		*indexer.State != (scenario.GroupState{Size: 20e9, Checkpoint: time.Minute, Restore: 200e6}) {
 		t.Errorf("state %+v", indexer.State)
 	}
 	if f := &s.Faults[2]; f.Target.Cluster != 0 || f.To != 1 || f.Duration != 2*time.Hour {
@@ -86,7 +88,8 @@ func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 	}
 	// Only one topic has a counterpart in the destination cluster; traffic to the other topics
 	// stays in the evacuated cluster.
-	partly := mustParse(t, twoClustersScenario(t), "producers.app-2.standby={topic: queries, cluster: search}", "faults.2.to=search").Warnings
+	partly := mustParse(t, twoClustersScenario(t), "producers.app-2.standby={topic: queries, cluster: search}",
+		"faults.2.to=search").Warnings
 	checkSingleWarning(t, messages, "faults.2.to=search", partly, "evacuation_incomplete")
 }
 
@@ -94,8 +97,10 @@ func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 func TestStartupOnGroupEqualsStartupOnAutoscaler(t *testing.T) {
 	t.Parallel()
 	onAutoscaler := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: fixed, min: 2, startup: 5 s}")
-	onGroup := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: fixed, min: 2}", "consumers.readers.startup=5 s")
-	if onAutoscaler.SHA256 != onGroup.SHA256 || onAutoscaler.Groups[0].Startup != 5*time.Second || onGroup.Groups[0].Autoscaler.Startup != 5*time.Second {
+	onGroup := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: fixed, min: 2}",
+		"consumers.readers.startup=5 s")
+	if onAutoscaler.SHA256 != onGroup.SHA256 || onAutoscaler.Groups[0].Startup != 5*time.Second ||
+		onGroup.Groups[0].Autoscaler.Startup != 5*time.Second {
 		t.Errorf("%+v, %+v", onAutoscaler.Groups[0], onGroup.Groups[0])
 	}
 }
@@ -109,19 +114,22 @@ func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 	with := func(producer string) string {
 		return scenarioWithCluster("{brokers: 3}") + "  - {name: copy, partitions: 3, replication_factor: 3}\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}" + producer + "]\n" +
-			"consumers: [{group: g, topics: [t], members: 2, processing: {time: 1 ms}, forward: copy}, {group: h, topics: [t, copy], members: 1, processing: {time: 1 ms}}]\n"
+			"consumers: [{group: g, topics: [t], members: 2, processing: {time: 1 ms}, forward: copy}, {group: h, " +
+			"topics: [t, copy], members: 1, processing: {time: 1 ms}}]\n"
 	}
 	plain := mustParse(t, with(""))
 	named := mustParse(t, with(", {name: g}"))
 	configured := mustParse(t, with(", {name: g, config: {max.block.ms: 1000}}"))
 	if plain.SHA256 != named.SHA256 || plain.SHA256 == configured.SHA256 || len(configured.Producers) != 1 {
-		t.Errorf("hashes %s, %s and %s, producers %+v", plain.SHA256, named.SHA256, configured.SHA256, configured.Producers)
+		t.Errorf("hashes %s, %s and %s, producers %+v",
+			plain.SHA256, named.SHA256, configured.SHA256, configured.Producers)
 	}
 	w := configured.Groups[0].Writer
 	if w.Topic != 1 || w.Instances != 2 || w.Config.MaxBlock != time.Second || configured.Groups[1].Writer != nil {
 		t.Errorf("%+v, %+v", w, configured.Groups[1].Writer)
 	}
-	connect := mustParse(t, with(", {name: g, config: {acks: 1}}"), "consumers.g.framework=connect").Groups[0].Writer.Config
+	connect := mustParse(t, with(", {name: g, config: {acks: 1}}"),
+		"consumers.g.framework=connect").Groups[0].Writer.Config
 	if connect.MaxBlock != scenario.Forever || connect.MaxInFlight != 1 || connect.Acks != scenario.AcksLeader {
 		t.Errorf("a mirror of Kafka Connect writes with %+v", connect)
 	}

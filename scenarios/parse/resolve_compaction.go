@@ -14,19 +14,24 @@ func (s *resolver) warnAboutCompaction() {
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
 		if t.Config.IsCompacted() && !slices.Contains(withoutKeys, t.Name) &&
-			slices.ContainsFunc(s.spec.PossibleInflows(i), func(in scenario.TopicInflow) bool { return !in.Producer.HasFixedKeySet() }) {
+			slices.ContainsFunc(s.spec.PossibleInflows(i), func(in scenario.TopicInflow) bool {
+				return !in.Producer.HasFixedKeySet()
+			}) {
 			withoutKeys = append(withoutKeys, t.Name)
 		}
 	}
 	if len(withoutKeys) > 0 {
 		s.warnCaveat("compaction_ignored", position{},
-			"compaction of %s is not simulated, because the number of keys is unknown, so disk usage, re-replication time and backlogs are too high; "+
-				"give each producer a key count, such as keys: {count: 1000000}", format.List(abbreviateList(withoutKeys)))
+			"compaction of %s is not simulated, because the number of keys is unknown, so disk usage, "+
+				"re-replication time and backlogs are too high; "+
+				"give each producer a key count, such as keys: {count: 1000000}",
+			format.List(abbreviateList(withoutKeys)))
 	}
 	for i := range s.spec.Clusters {
 		if !s.spec.Clusters[i].Config.Cleaner.IsRunning() {
 			s.warnCaveat("cleaner_off", s.rawClusterAt(i).node.Position,
-				"the log cleaner is off, so nothing is compacted; __consumer_offsets then grows without limit, which is not simulated; "+
+				"the log cleaner is off, so nothing is compacted; __consumer_offsets then grows without limit, "+
+					"which is not simulated; "+
 					"set log.cleaner.enable=true and log.cleaner.threads to at least 1")
 		}
 	}
@@ -59,10 +64,12 @@ func (s *resolver) warnAboutChangelogs() {
 		case g.State == nil || g.State.Changelog == nil:
 		case len(s.spec.TopicInflows(*g.State.Changelog)) == 0:
 			s.warnCaveat("changelog_empty", position{},
-				"nothing writes to the changelog of group %s, so its state is empty; add a producer for topic %s, or forward to it", g.Name, s.spec.Topics[*g.State.Changelog].Name)
+				"nothing writes to the changelog of group %s, so its state is empty; add a producer for topic %s, "+
+					"or forward to it", g.Name, s.spec.Topics[*g.State.Changelog].Name)
 		case !s.rawClusterAt(g.Cluster).val.hasFullLogs.isSet() && !s.spec.NeedsYearlyModel():
 			s.warnCaveat("changelog_empty", position{},
-				"the changelog of group %s starts empty, so restores finish too soon; add logs: full to the cluster, or logs: empty if it is new", g.Name)
+				"the changelog of group %s starts empty, so restores finish too soon; "+
+					"add logs: full to the cluster, or logs: empty if it is new", g.Name)
 		}
 	}
 }

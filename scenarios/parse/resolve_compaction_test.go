@@ -51,7 +51,9 @@ func TestCompactionSettingsAreHashedOnlyIfUsed(t *testing.T) {
 	t.Parallel()
 	hash := func(config string) string { return parseWithConfig(t, kafkaconfig.BrokerScope, config).SHA256 }
 	const policy = "log.cleanup.policy: compact, "
-	for _, setting := range []string{"log.cleaner.threads: 2", "log.cleaner.min.cleanable.ratio: 0", "log.cleaner.delete.retention.ms: 0"} {
+	for _, setting := range []string{
+		"log.cleaner.threads: 2", "log.cleaner.min.cleanable.ratio: 0", "log.cleaner.delete.retention.ms: 0",
+	} {
 		if hash(setting) != hash("") || hash(policy+setting) == hash(policy) {
 			t.Errorf("%s must change the hash if and only if a topic is compacted", setting)
 		}

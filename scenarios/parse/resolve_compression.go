@@ -11,7 +11,8 @@ import (
 // resolveCompression records the producer's codec and applies its compression_ratio.
 func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 	if p.Config.CompressionRatio != 1 {
-		p.Compression.Codec = kafkaconfig.FranzGoDefault("compression.type") // Start from franz-go's codec, as no other client compresses by default.
+		// Start from franz-go's codec, as no other client compresses by default.
+		p.Compression.Codec = kafkaconfig.FranzGoDefault("compression.type")
 		for _, setting := range p.Settings {
 			if setting.Name == "compression.type" {
 				p.Compression.Codec = setting.Value
@@ -25,7 +26,8 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 		p.Compression.RatioSourceLine = ratio.node.Line
 	case ratio.val != 1:
 		s.warn("compression_ratio_unused", ratio.node.Position,
-			"compression_ratio has no effect because producer %s does not compress; set %s in its config, or remove compression_ratio",
+			"compression_ratio has no effect because producer %s does not compress; set %s in its config, "+
+				"or remove compression_ratio",
 			p.Name, s.producerCatalog(p).OwnName("compression.type"))
 	}
 	if p.Compression.Codec != "" {
@@ -49,7 +51,9 @@ func adjustTraceForCompression(p *scenario.Producer, c *rawRateCurve) {
 
 // compressionSetting returns the producer's compression ratio as `kafkasim settings` lists it.
 func compressionSetting(p *scenario.Producer) scenario.Setting {
-	setting := scenario.Setting{Name: "compression_ratio", Value: p.FormatCompressionRatio(), Line: p.Compression.RatioSourceLine}
+	setting := scenario.Setting{
+		Name: "compression_ratio", Value: p.FormatCompressionRatio(), Line: p.Compression.RatioSourceLine,
+	}
 	if setting.Line == 0 {
 		setting.DefaultSource = "kafkasim, assumed for " + p.Compression.Codec
 	}

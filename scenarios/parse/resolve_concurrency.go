@@ -48,7 +48,8 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	case f.membersPerPod.isSet():
 		pods = 1
 	case v.valid && !f.autoscaler.isSet():
-		s.errorf(v.node.Position, "members is missing in a consumer group; add a value such as members: 3, or an autoscaler")
+		s.errorf(v.node.Position,
+			"members is missing in a consumer group; add a value such as members: 3, or an autoscaler")
 	}
 	if a := g.Autoscaler; a != nil {
 		deriveBusyPodCPUUtilization(g)
@@ -60,7 +61,8 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	g.Members = pods * g.ConsumersPerPod()
 	if g.MembersAreConsumers && f.memberCount.valid && g.Members != f.memberCount.val {
 		s.warn("group_size_rounded", f.memberCount.node.Position,
-			"members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
+			"members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, "+
+				"add concurrency: %d next to it",
 			g.Concurrency, g.FormatPodCount(pods), g.Concurrency)
 	}
 }
@@ -75,7 +77,9 @@ func (s *resolver) fitPodsToAutoscaler(g *scenario.Group, f *rawConsumerGroup, p
 	case pods > a.Max && isOverriddenAfter(f.autoscaler.node.Use("max"), members):
 		return a.Max
 	case pods < a.Min || pods > a.Max:
-		s.errorf(members.Position, "members: %d is outside the autoscaler's range of %d to %d; change members, min or max", f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
+		s.errorf(members.Position,
+			"members: %d is outside the autoscaler's range of %d to %d; change members, min or max",
+			f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
 	}
 	return pods
 }
@@ -101,7 +105,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 		g.MembersAreConsumers = imported
 	case imported:
 		s.warnCaveat("concurrency_ignored", pos,
-			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, format.Int(maxClients))
+			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size,
+			format.Int(maxClients))
 	default:
 		s.errorf(pos, "concurrency: "+tooMany+"; lower it, or the number of pods", size, format.Int(maxClients))
 	}

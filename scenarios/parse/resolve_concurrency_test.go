@@ -45,7 +45,8 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 		{"config: {file: deployment.yaml}", 6, 6, 3, ""},
 		{"concurrency: 3, autoscaler: {kind: keda, min: 1, max: 16}", 3, 48, 3, "autoscaler_max_too_high"},
 	} {
-		source := "scenario: pods\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
+		source := "scenario: pods\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 12, " +
+			"replication_factor: 3}]\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]\n" +
 			"consumers: [{group: g, topics: [t], processing: {time: 1 ms}, " + c.keys + "}]\n"
 		s, problems := parseWithFiles(source, files)
@@ -55,16 +56,20 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 		}
 		g := &s.Groups[0]
 		if g.Members != c.members || g.MaxMembers() != c.maxMembers || g.ConsumersPerPod() != c.perPod {
-			t.Errorf("%s: %d to %d consumers, %d per pod; want %d to %d, and %d", c.keys, g.Members, g.MaxMembers(), g.ConsumersPerPod(), c.members, c.maxMembers, c.perPod)
+			t.Errorf("%s: %d to %d consumers, %d per pod; want %d to %d, and %d",
+				c.keys, g.Members, g.MaxMembers(), g.ConsumersPerPod(), c.members, c.maxMembers, c.perPod)
 		}
 		checkWarning(t, messages, c.keys, s.Warnings, c.warning)
 		listed := slices.ContainsFunc(s.EffectiveSettings(), func(owner scenario.ComponentSettings) bool {
-			return slices.ContainsFunc(owner.Settings, func(e scenario.EffectiveSetting) bool { return e.Name == "concurrency" })
+			return slices.ContainsFunc(owner.Settings, func(e scenario.EffectiveSetting) bool {
+				return e.Name == "concurrency"
+			})
 		})
 		if listed != (c.perPod > 1) {
 			t.Errorf("%s: concurrency is listed among the settings: %v", c.keys, listed)
 		}
-		if stored, problems := Scenario("stored.yaml", []byte(source), Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || stored.SHA256 != s.SHA256 {
+		if stored, problems := Scenario("stored.yaml", []byte(source),
+			Options{ReadFile: ReadFiles(s.Files)}); len(problems) > 0 || stored.SHA256 != s.SHA256 {
 			t.Errorf("%s: the stored files mean something else: %v %+v", c.keys, problems, s.Files)
 		}
 	}
@@ -83,7 +88,8 @@ func TestResolvesKafkaStreamsSettings(t *testing.T) {
 		"config: {file: app.properties},":      changed,
 		"config: {max.warmup.replicas: 5, acceptable.recovery.lag: 0},": changed,
 	} {
-		s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,", "members: 2, state: {size: 1 GB}, "+keys, 1), files)
+		s, problems := parseWithFiles(strings.Replace(smallScenario, "members: 2,",
+			"members: 2, state: {size: 1 GB}, "+keys, 1), files)
 		if len(problems) > 0 {
 			t.Errorf("%s: %v", keys, problems)
 		} else if g := &s.Groups[0]; g.Config.Streams != want || g.UsesWarmupReplicas() != (keys != "") {

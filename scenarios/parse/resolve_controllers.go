@@ -18,7 +18,8 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 		c.Controllers = len(f.controllerList.val)
 	}
 	if f.controllerList.valid && c.Controllers == 0 {
-		s.errorf(f.controllerList.node.Position, "controllers is empty; for brokers that are also controllers, write controllers: 0")
+		s.errorf(f.controllerList.node.Position,
+			"controllers is empty; for brokers that are also controllers, write controllers: 0")
 	}
 	s.resolveCombinedVoters(c, &f.voterCount)
 	racks := c.Racks()
@@ -57,9 +58,11 @@ func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[
 	switch {
 	case !voters.valid || brokers == 0:
 	case inline && c.Controllers > 0:
-		s.errorf(voters.node.Position, "voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
+		s.errorf(voters.node.Position,
+			"voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
 	case inline && voters.val > brokers:
-		s.errorf(voters.node.Position, "voters: %d is more than the cluster's %s; lower it", voters.val, format.Count(brokers, "broker"))
+		s.errorf(voters.node.Position, "voters: %d is more than the cluster's %s; lower it",
+			voters.val, format.Count(brokers, "broker"))
 	case c.Controllers == 0 && min(voters.val, brokers) != c.VoterCount():
 		c.Combined = min(voters.val, brokers)
 	}
@@ -77,5 +80,6 @@ func isLikelyTypo(known, name string) bool {
 			mismatches++
 		}
 	}
-	return known == name || (len(name) >= 4 && diag.EditDistance(known, name) == 1 && (mismatches != 1 || len(known) != len(name)))
+	return known == name ||
+		(len(name) >= 4 && diag.EditDistance(known, name) == 1 && (mismatches != 1 || len(known) != len(name)))
 }

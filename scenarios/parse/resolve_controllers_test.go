@@ -10,7 +10,8 @@ import (
 
 // scenarioWithCluster returns a minimal scenario with the given cluster and one topic.
 func scenarioWithCluster(cluster string) string {
-	return "scenario: s\nduration: 1 min\ncluster: " + cluster + "\ntopics:\n  - {name: t, partitions: 1, replication_factor: 1}\n"
+	return "scenario: s\nduration: 1 min\ncluster: " + cluster +
+		"\ntopics:\n  - {name: t, partitions: 1, replication_factor: 1}\n"
 }
 
 // Controllers are spread over the racks regardless of the order of the broker list, unless the file
@@ -19,10 +20,11 @@ func TestControllersAreSpreadOverRacks(t *testing.T) {
 	t.Parallel()
 	const byZone = "{brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], controllers: "
 	for cluster, want := range map[string]string{
-		byZone + "3}":                          "a b c",
-		byZone + "5}":                          "a b c a b",
-		byZone + "0}":                          "a b c", // Without dedicated controllers, brokers 1, 3 and 5 are the KRaft voters.
-		byZone + "[{rack: b}, {}, {rack: b}]}": "b b b",
+		byZone + "3}": "a b c",
+		byZone + "5}": "a b c a b",
+		// Without dedicated controllers, brokers 1, 3 and 5 are the KRaft voters.
+		byZone + "0}":                                                  "a b c",
+		byZone + "[{rack: b}, {}, {rack: b}]}":                         "b b b",
 		"{brokers: 6, racks: [c, a, b], controllers: 3}":               "c a b",
 		"{brokers: 2, controllers: 3}":                                 "  ",
 		"{brokers: 4, controllers: 0}":                                 "  ",
@@ -106,7 +108,8 @@ func TestWarnsWhenRackLossBreaksQuorum(t *testing.T) {
 			continue
 		}
 		checkWarning(t, messages, c.cluster, warnings, "quorum_in_one_rack")
-		if len(warnings) != 1 || warnings[0].Line != 3 || !strings.Contains(warnings[0].Message, "controllers: "+c.controllers) {
+		if len(warnings) != 1 || warnings[0].Line != 3 ||
+			!strings.Contains(warnings[0].Message, "controllers: "+c.controllers) {
 			t.Errorf("%s: got %q, want one warning on line 3 that suggests %s", c.cluster, warnings, c.controllers)
 		}
 		if remaining := mustParse(t, source, "cluster.controllers="+c.controllers).Warnings; len(remaining) > 0 {
@@ -128,7 +131,8 @@ func TestRackFaultsAffectControllersInRack(t *testing.T) {
 		"network_loss, loss: 5 %, between: [[broker 1], [rack b]]":          nil,
 		"broker_crash, target: rack a":                                      nil,
 	} {
-		spec := mustParse(t, scenarioWithCluster("{brokers: 3, racks: [a, b, c], controllers: 4}")+"faults: [{at: 1 s, kind: "+fault+"}]\n")
+		spec := mustParse(t, scenarioWithCluster("{brokers: 3, racks: [a, b, c], controllers: 4}")+
+			"faults: [{at: 1 s, kind: "+fault+"}]\n")
 		f := &spec.Faults[0]
 		target := &f.Target
 		if len(f.Between[0]) > 0 {

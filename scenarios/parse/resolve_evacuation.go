@@ -32,12 +32,18 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	}
 	switch x := s.evacuationsByClusterPair[route]; {
 	case len(x.topicsWithoutDestination) == 0 && !x.movesTraffic:
-		s.errorf(f.target.node.Position, "target: no producer writes to cluster %s, so there is nothing to evacuate; choose another cluster", from)
+		s.errorf(f.target.node.Position,
+			"target: no producer writes to cluster %s, so there is nothing to evacuate; choose another cluster", from)
 	case !x.movesTraffic:
-		s.errorf(f.destination.node.Position, "to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a standby topic; add the topics there", from, to)
+		s.errorf(
+			f.destination.node.Position,
+			"to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a "+
+				"standby topic; add the topics there", from, to,
+		)
 	case len(x.topicsWithoutDestination) > 0:
 		s.warn("evacuation_incomplete", f.destination.node.Position,
-			"traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
+			"traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the "+
+				"producers' standby topic; add the topics there",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }
@@ -91,7 +97,8 @@ func (s *resolver) analyzeEvacuation(f *scenario.Fault) (x evacuationResult) {
 // resolveDestinationCluster resolves the key to: cluster NAME of a fault. ok is false if it is absent or invalid.
 func (s *resolver) resolveDestinationCluster(f *rawFault) (cluster int, ok bool) {
 	if f.targetBrokers.isSet() {
-		s.errorf(f.targetBrokers.node.Position, "to: %s needs one destination cluster, not a list; write to: cluster NAME",
+		s.errorf(f.targetBrokers.node.Position,
+			"to: %s needs one destination cluster, not a list; write to: cluster NAME",
 			faultKindWithArticle(f.kind.val))
 	}
 	if !f.destination.valid {
@@ -99,7 +106,8 @@ func (s *resolver) resolveDestinationCluster(f *rawFault) (cluster int, ok bool)
 	}
 	words := s.qualifyClusterTarget(f.destination.val)
 	if w, err := parseTarget(words); err != nil || w.kind != scenario.TargetCluster {
-		s.errorf(f.destination.node.Position, "to: %s is not a cluster; write to: cluster NAME", quantity.Quote(f.destination.val))
+		s.errorf(f.destination.node.Position, "to: %s is not a cluster; write to: cluster NAME",
+			quantity.Quote(f.destination.val))
 		return 0, false
 	}
 	target, err := s.resolveTarget(words, -1)

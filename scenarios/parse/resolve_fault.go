@@ -27,8 +27,17 @@ func (s *resolver) resolveFaults() {
 func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	f := &v.val
 	out := scenario.Fault{
-		At: f.startTime.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.Line),
-		Delay: f.networkDelay.val, Jitter: f.networkJitter.val, Loss: f.packetLossFraction.val, Factor: f.slowdownFactor.val, Share: f.errorFraction.val, Pause: f.restartPause.val, Topic: -1,
+		At:       f.startTime.val,
+		Kind:     f.kind.val,
+		Duration: f.duration.orDefault(scenario.Forever),
+		Line:     max(0, v.node.Line),
+		Delay:    f.networkDelay.val,
+		Jitter:   f.networkJitter.val,
+		Loss:     f.packetLossFraction.val,
+		Factor:   f.slowdownFactor.val,
+		Share:    f.errorFraction.val,
+		Pause:    f.restartPause.val,
+		Topic:    -1,
 	}
 	s.checkFaultTime(f, v.node)
 	cluster, ok := s.lookupCluster(&f.cluster)
@@ -41,7 +50,9 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	rule := f.kind.val.Traits().YAMLSyntax
 	s.checkFaultKeys(f, v.node, rule)
 	if f.networkDelay.valid && f.networkJitter.valid && f.networkJitter.val > f.networkDelay.val {
-		s.errorf(f.networkJitter.node.Position, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", format.ExactDuration(f.networkJitter.val), format.ExactDuration(f.networkDelay.val))
+		s.errorf(f.networkJitter.node.Position,
+			"jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter",
+			format.ExactDuration(f.networkJitter.val), format.ExactDuration(f.networkDelay.val))
 	}
 	if f.isRandom() {
 		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
@@ -82,14 +93,25 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	random := f.isRandom()
 	switch {
 	case !f.startTime.isSet() && !random:
-		s.errorf(n.Position, "at is missing in a fault; add the start time, such as at: 30 s, or a process for a random fault")
+		s.errorf(n.Position,
+			"at is missing in a fault; add the start time, such as at: 30 s, or a process for a random fault")
 	case f.startTime.isSet() && random:
-		s.errorf(f.startTime.node.Position, "at cannot be combined with process, mtbf or each; use either a start time or a random process")
+		s.errorf(f.startTime.node.Position,
+			"at cannot be combined with process, mtbf or each; use either a start time or a random process")
 	case f.startTime.valid && s.file.duration.valid && f.startTime.val >= s.spec.Duration:
-		s.errorf(f.startTime.node.Position, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", format.ExactDuration(f.startTime.val), format.ExactDuration(s.spec.Duration))
+		s.errorf(
+			f.startTime.node.Position,
+			"at: %s is not within the scenario's duration of %s, so the fault would never happen; "+
+				"use an earlier time or a longer duration", format.ExactDuration(f.startTime.val),
+			format.ExactDuration(s.spec.Duration),
+		)
 	}
 	if f.randomDuration.isSet() && !random {
-		s.errorf(f.randomDuration.node.Position, "duration: a random duration requires a random fault (process: exponential); write a fixed duration, such as 20 s")
+		s.errorf(
+			f.randomDuration.node.Position,
+			"duration: a random duration requires a random fault (process: exponential); write a fixed duration, "+
+				"such as 20 s",
+		)
 	}
 }
 
@@ -107,7 +129,8 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 	for _, key := range kindSpecificFaultKeys() {
 		given := n.Use(key)
 		switch {
-		case given == nil && key == "between" && f.target.isSet(): // Leave it to resolveFaultTarget to report target: used in place of between:.
+		case given == nil && key == "between" && f.target.isSet():
+			// Leave it to resolveFaultTarget to report target: used in place of between:.
 		case given == nil && key == "to" && kind == scenario.Reassign:
 			s.errorf(n.Position, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
@@ -115,7 +138,8 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
 		case key == "between" && rule.AllowsBetweenKey:
 		default:
-			s.errorf(given.Position, "%s does not apply to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
+			s.errorf(given.Position, "%s does not apply to %s; remove it (%s)",
+				key, faultKindWithArticle(kind), describeKindsWithKey(key))
 		}
 	}
 }
@@ -150,7 +174,8 @@ func describeKindsWithKey(key string) string {
 	var kinds []string
 	for _, w := range faultKindChoices() {
 		rule := w.val.Traits().YAMLSyntax
-		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || (key == "between" && rule.AllowsBetweenKey) {
+		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) ||
+			(key == "between" && rule.AllowsBetweenKey) {
 			kinds = append(kinds, w.text)
 		}
 	}
@@ -163,7 +188,8 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	kind := f.kind.val
 	switch {
 	case kind == scenario.NetworkPartition && f.target.isSet():
-		s.errorf(f.target.node.Position, "target: a network partition has two sides instead of a target; write %s", faultKeyExample("between"))
+		s.errorf(f.target.node.Position, "target: a network partition has two sides instead of a target; write %s",
+			faultKeyExample("between"))
 	case f.endpointsByNetworkSide.isSet() && f.target.isSet():
 		s.errorf(f.target.node.Position, "target and between are both set; keep one")
 	case f.target.valid:
@@ -171,7 +197,8 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	case f.target.isSet() || f.endpointsByNetworkSide.isSet() || kind == scenario.NetworkPartition:
 	case rule.IsTargetOptional:
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
-			s.errorf(v.node.Position, "target is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(kind))
+			s.errorf(v.node.Position, "target is missing in %s; with several clusters, add cluster: NAME",
+				faultKindWithArticle(kind))
 		}
 		return scenario.Target{Kind: scenario.TargetEachBroker, Cluster: max(0, cluster)}
 	default:
@@ -179,7 +206,8 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 		if rule.AllowsBetweenKey {
 			sides = ", or two sides such as " + faultKeyExample("between")
 		}
-		s.errorf(v.node.Position, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
+		s.errorf(v.node.Position, "target is missing in %s; add one of %s%s",
+			faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
 	}
 	return scenario.Target{}
 }
@@ -210,9 +238,11 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
 		return scenario.Target{} // Discard the target, whose indexes are invalid after an error.
 	case !slices.Contains(rule.AllowedTargets, target.Kind):
-		s.errorf(pos, "target: %s cannot target %s; use one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
+		s.errorf(pos, "target: %s cannot target %s; use one of %s",
+			faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
 	case cluster >= 0 && target.Kind != scenario.TargetClients && target.Cluster != cluster:
-		s.errorf(pos, "target: %s is not in the fault's cluster; change target or cluster", quantity.Quote(f.target.val))
+		s.errorf(pos, "target: %s is not in the fault's cluster; change target or cluster",
+			quantity.Quote(f.target.val))
 	}
 	return target
 }
@@ -237,13 +267,16 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		return sides
 	}
 	if len(f.endpointsByNetworkSide.val) != 2 {
-		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s", format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
+		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s",
+			format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
 		return sides
 	}
 	for i := range f.endpointsByNetworkSide.val {
 		side := &f.endpointsByNetworkSide.val[i]
 		if side.valid && len(side.val) == 0 {
-			s.errorf(side.node.Position, "between: one side is empty; list at least one target on each side, such as %s", faultKeyExample("between"))
+			s.errorf(side.node.Position,
+				"between: one side is empty; list at least one target on each side, such as %s",
+				faultKeyExample("between"))
 		}
 		for j := range side.val {
 			text := &side.val[j]
@@ -255,7 +288,8 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 			case err != nil:
 				s.errorf(text.node.Position, "between: %s %v", quantity.Quote(text.val), err)
 			case target.Kind == scenario.TargetEachBroker || target.Kind == scenario.TargetRandomBroker:
-				s.errorf(text.node.Position, "between: %s is ambiguous; list specific brokers", quantity.Quote(text.val))
+				s.errorf(text.node.Position, "between: %s is ambiguous; list specific brokers",
+					quantity.Quote(text.val))
 			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
 				s.errorf(text.node.Position, "between: %s appears twice; it can be on only one side", text.val)
 			default:
@@ -290,7 +324,8 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	case f.target.valid:
 		words := strings.Fields(f.target.val)
 		if len(words) != 2 || words[0] != "topic" {
-			s.errorf(f.target.node.Position, "target: a config_change cannot target %s; write topic: NAME", quantity.Quote(f.target.val))
+			s.errorf(f.target.node.Position, "target: a config_change cannot target %s; write topic: NAME",
+				quantity.Quote(f.target.val))
 			return
 		}
 		name = words[1]
@@ -314,12 +349,17 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	}
 	for _, setting := range f.config.val {
 		if setting.Name == "cleanup.policy" {
-			s.errorf(f.config.node.Position, "a change of cleanup.policy during a run is not modelled; set it in the topic's config, and compare two scenarios")
+			s.errorf(
+				f.config.node.Position,
+				"a change of cleanup.policy during a run is not modelled; set it in the topic's config, "+
+					"and compare two scenarios",
+			)
 		}
 		out.Change = append(out.Change, scenario.ConfigChangeValue{Name: setting.Name, Value: setting.Value})
 	}
 	if f.config.valid && len(f.config.val) == 0 {
-		s.errorf(f.config.node.Position, "config is empty; add the settings to change, such as %s", faultKeyExample("config"))
+		s.errorf(f.config.node.Position, "config is empty; add the settings to change, such as %s",
+			faultKeyExample("config"))
 	}
 }
 
@@ -331,7 +371,8 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		s.errorf(f.target.node.Position, "target does not apply to add_partitions; write topic: NAME")
 	}
 	if duration := v.node.Use("duration"); duration != nil {
-		s.errorf(duration.Position, "duration does not apply to add_partitions, because partitions cannot be removed; remove it")
+		s.errorf(duration.Position,
+			"duration does not apply to add_partitions, because partitions cannot be removed; remove it")
 	}
 	if !f.topic.valid {
 		return
@@ -352,7 +393,9 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		}
 	}
 	if f.newPartitionCount.valid && f.newPartitionCount.val <= current {
-		s.errorf(f.newPartitionCount.node.Position, "partitions: %s already has %d partitions at that time; write the new total, which must be larger", f.topic.val, current)
+		s.errorf(f.newPartitionCount.node.Position,
+			"partitions: %s already has %d partitions at that time; write the new total, which must be larger",
+			f.topic.val, current)
 	}
 }
 

@@ -43,10 +43,16 @@ func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
 			s.errorf(v.node.Position, "this cluster already has a fleet on line %d; keep one", c.Fleet.SourceLine)
 			return
 		}
-		c.Fleet = scenario.FailurePreset{MachineKind: f.machineKind.val, FailureRateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates), SourceLine: max(0, v.node.Line)}
+		c.Fleet = scenario.FailurePreset{
+			MachineKind:      f.machineKind.val,
+			FailureRateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates),
+			SourceLine:       max(0, v.node.Line),
+		}
 		for _, fault := range s.spec.FailurePresetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
-			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{node: v.node, val: rawFault{failureDistribution: yamlValue[scenario.FaultDistribution]{node: v.node}}})
+			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{
+				node: v.node, val: rawFault{failureDistribution: yamlValue[scenario.FaultDistribution]{node: v.node}},
+			})
 		}
 	}
 }

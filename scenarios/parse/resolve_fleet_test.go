@@ -24,11 +24,13 @@ func TestDefaultFailurePresetAddsTypicalHardwareFailures(t *testing.T) {
 		"m5.large": "aws_ebs", "m5.large-gp2": "aws_ebs", "m7g.xlarge": "aws_ebs",
 		"container": "own_hdd", "ci-runner": "own_hdd",
 	} {
-		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) + "  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
+		text := strings.Replace(fleetScenarioTemplate, "HARDWARE", hardware, 1) +
+			"  - {at: 1 min, kind: broker_crash, target: broker 1}\n"
 		implicit := mustParse(t, text)
 		explicit := mustParse(t, text+"  - {fleet: "+fleet+"}\n")
 		if implicit.HasFailurePreset() || !explicit.HasFailurePreset() {
-			t.Errorf("%s: a fleet is there %v without one, %v with one", hardware, implicit.HasFailurePreset(), explicit.HasFailurePreset())
+			t.Errorf("%s: a fleet is there %v without one, %v with one",
+				hardware, implicit.HasFailurePreset(), explicit.HasFailurePreset())
 		}
 		if got := implicit.WithDefaultFailurePreset(); got.SHA256 != explicit.SHA256 || len(got.Faults) < 10 {
 			t.Errorf("%s: %d faults, want the %d of %s", hardware, len(got.Faults), len(explicit.Faults), fleet)

@@ -22,13 +22,15 @@ func (s *resolver) resolveForwardTopic(g *scenario.Group, f *rawConsumerGroup) *
 	return &topic
 }
 
-// resolveWorkerSession returns Group.WorkerSession. The default of Kafka Connect applies, unless the group sets a timeout
-// or a heartbeat interval that needs a longer one.
+// resolveWorkerSession returns Group.WorkerSession. The default of Kafka Connect applies, unless
+// the group sets a timeout or a heartbeat interval that needs a longer one.
 func (s *resolver) resolveWorkerSession(g *scenario.Group) time.Duration {
 	switch {
-	case !s.spec.IsMirror(g) || g.IsShareGroup() || !kafkaconfig.HasSetting(g.Settings, "scheduled.rebalance.max.delay.ms"):
+	case !s.spec.IsMirror(g) || g.IsShareGroup() ||
+		!kafkaconfig.HasSetting(g.Settings, "scheduled.rebalance.max.delay.ms"):
 		return 0
-	case kafkaconfig.HasSetting(g.Settings, "session.timeout.ms") || g.Config.HeartbeatInterval >= scenario.ConnectSessionTimeout:
+	case kafkaconfig.HasSetting(g.Settings, "session.timeout.ms") ||
+		g.Config.HeartbeatInterval >= scenario.ConnectSessionTimeout:
 		return g.Config.SessionTimeout
 	}
 	return scenario.ConnectSessionTimeout
@@ -48,8 +50,16 @@ func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) 
 // producer entry with the group's name, and otherwise from the defaults of the group's framework
 // and client.
 func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topic int) *scenario.Producer {
-	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.PoissonArrivals, Partitioner: scenario.DefaultPartitioner}
-	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" forwards the records that it consumes, so its producer can set only a client, settings and transactions",
+	p := &scenario.Producer{
+		Name:        g.Name,
+		Topic:       topic,
+		Instances:   g.Members,
+		Client:      g.Client,
+		Arrivals:    scenario.PoissonArrivals,
+		Partitioner: scenario.DefaultPartitioner,
+	}
+	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+
+		" forwards the records that it consumes, so its producer can set only a client, settings and transactions",
 		"client", "client_version", "config", "client_options", "transactions", "user", "compression_ratio")
 	p.Client = entry.val.clientLibrary.orDefault(g.Client)
 	if p.Client == g.Client {
@@ -65,10 +75,15 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 		framework := frameworkByName(f.hasFramework.node.Text)
 		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
 			if h.kafkaName == "enable.idempotence" && merged.val.transactions.valid {
-				continue // Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
+				// Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
+				continue
 			}
-			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool { return x.Name == h.kafkaName }) {
-				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultSource: framework.name})
+			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool {
+				return x.Name == h.kafkaName
+			}) {
+				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{
+					Name: h.kafkaName, Value: h.value, DefaultSource: framework.name,
+				})
 			}
 		}
 	}
@@ -106,8 +121,12 @@ func (s *resolver) reportUnusedProducerSettings() {
 		if !v.val.name.valid {
 			continue
 		}
-		s.errorf(v.node.Position, "producer %s has no topic and no rate; add both, or add forward: TOPIC to a group or publishes: TOPIC to a service with the same name",
-			v.val.name.val)
+		s.errorf(
+			v.node.Position,
+			"producer %s has no topic and no rate; add both, or add forward: TOPIC to a group or publishes: TOPIC "+
+				"to a service with the same name",
+			v.val.name.val,
+		)
 	}
 }
 
@@ -123,10 +142,16 @@ func (s *resolver) checkForwardingCycles() {
 			forwarders[t] = append(forwarders[t], g)
 		}
 	}
-	l := forwardCycleFinder{groups: s.spec.Groups, forwardingGroupsByTopic: forwarders, visitStateByGroup: make([]visitState, len(s.spec.Groups))}
+	l := forwardCycleFinder{
+		groups:                  s.spec.Groups,
+		forwardingGroupsByTopic: forwarders,
+		visitStateByGroup:       make([]visitState, len(s.spec.Groups)),
+	}
 	for g := range s.spec.Groups {
 		if cycle := l.findCycle(g); cycle != nil {
-			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.Position, "forward: records would loop forever through %s; forward to a different topic in one of these groups", strings.Join(l.groupNames(cycle), ", "))
+			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.Position,
+				"forward: records would loop forever through %s; forward to a different topic in one of these groups",
+				strings.Join(l.groupNames(cycle), ", "))
 			return
 		}
 	}

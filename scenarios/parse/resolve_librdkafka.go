@@ -33,17 +33,23 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 	}
 	if !g.Config.Librdkafka.AutoOffsetStore {
 		s.warnCaveat("offset_store_assumed", delivery.node.Position,
-			"delivery: at_least_once is not %s's default. The simulation assumes that group %s commits its offsets itself, after processing",
+			"delivery: at_least_once is not %s's default. The simulation assumes that group %s commits its offsets "+
+				"itself, after processing",
 			g.Client.Name(), g.Name)
 		g.Commit = scenario.CommitAfterEachPoll
 		return
 	}
 	if kafkaconfig.HasSetting(g.Settings, name) {
-		s.errorf(delivery.node.Position, "%s: true can skip records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them", name)
+		s.errorf(
+			delivery.node.Position,
+			"%s: true can skip records when a consumer crashes, which conflicts with delivery: at_least_once; "+
+				"remove one of them", name,
+		)
 		return
 	}
 	s.warnCaveat("offset_store_assumed", delivery.node.Position,
-		"delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false and stores each offset after processing", g.Name, name)
+		"delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false "+
+			"and stores each offset after processing", g.Name, name)
 	g.Config.Librdkafka.AutoOffsetStore = false
 	g.Settings = append(slices.Clip(g.Settings), scenario.Setting{Name: name, Value: "false", Line: delivery.node.Line})
 }

@@ -20,7 +20,12 @@ type rawLink struct {
 func linkDecoder(dst *yamlValue[rawLink]) decoder {
 	return mapDecoder(dst, func(f *rawLink) mapSchema {
 		return mapSchema{"a link", []mapField{
-			{"between", "the two clusters whose regions the link connects, such as [us, eu]", true, listDecoder(&f.between, maxClusters, nameDecoder)},
+			{
+				"between",
+				"the two clusters whose regions the link connects, such as [us, eu]",
+				true,
+				listDecoder(&f.between, maxClusters, nameDecoder),
+			},
 			{"rtt", "the round-trip time, such as 80 ms", true, durationDecoder(&f.rtt, time.Microsecond)},
 		}}
 	})
@@ -51,7 +56,8 @@ func (s *resolver) resolveLink(f *rawLink) {
 		return
 	}
 	if len(f.between.val) != 2 {
-		s.errorf(f.between.node.Position, "between has %s; a link connects two clusters, such as between: [us, eu]", format.Count(len(f.between.val), "name"))
+		s.errorf(f.between.node.Position, "between has %s; a link connects two clusters, such as between: [us, eu]",
+			format.Count(len(f.between.val), "name"))
 		return
 	}
 	a := s.lookupRegion("between", &f.between.val[0])
@@ -59,17 +65,24 @@ func (s *resolver) resolveLink(f *rawLink) {
 	switch {
 	case a < 0 || b < 0 || !f.rtt.valid:
 	case a == b:
-		s.errorf(f.between.node.Position, "between: both ends are %s; name two different clusters", f.between.val[0].val)
+		s.errorf(f.between.node.Position, "between: both ends are %s; name two different clusters",
+			f.between.val[0].val)
 	case s.spec.LinkBetween(a, b) != nil:
-		s.errorf(f.between.node.Position, "between: %s and %s already have a link; remove one of the two", f.between.val[0].val, f.between.val[1].val)
+		s.errorf(f.between.node.Position, "between: %s and %s already have a link; remove one of the two",
+			f.between.val[0].val, f.between.val[1].val)
 	case f.rtt.val > maxLinkRTT:
-		s.errorf(f.rtt.node.Position, "rtt: %s is more than the maximum of %s; a round trip between continents takes about 80 ms to 300 ms", format.ExactDuration(f.rtt.val), format.ExactDuration(maxLinkRTT))
+		s.errorf(f.rtt.node.Position,
+			"rtt: %s is more than the maximum of %s; a round trip between continents takes about 80 ms to 300 ms",
+			format.ExactDuration(f.rtt.val), format.ExactDuration(maxLinkRTT))
 	default:
 		s.spec.Links = append(s.spec.Links, scenario.Link{Between: [2]int{min(a, b), max(a, b)}, RTT: f.rtt.val})
 		for _, i := range []int{a, b} {
 			c := &s.spec.Clusters[i]
 			if len(s.problems) == 0 { // An invalid cluster may have no brokers.
-				c.SocketBuffers = scenario.SocketBuffers{Send: c.DistantWindows().Send(c.Config.SendBuffer), Receive: c.DistantWindows().Receive(c.Config.ReceiveBuffer)}
+				c.SocketBuffers = scenario.SocketBuffers{
+					Send:    c.DistantWindows().Send(c.Config.SendBuffer),
+					Receive: c.DistantWindows().Receive(c.Config.ReceiveBuffer),
+				}
 			}
 		}
 	}
@@ -85,9 +98,14 @@ func (s *resolver) lookupRegion(key string, name *yamlValue[string]) int {
 	i := slices.Index(names, name.val)
 	switch {
 	case len(names) == 0:
-		s.errorf(name.node.Position, "%s: a region is named after its cluster, but the scenario has a single unnamed cluster; write clusters: {%s: {...}, OTHER: {...}}", key, name.val)
+		s.errorf(
+			name.node.Position,
+			"%s: a region is named after its cluster, but the scenario has a single unnamed cluster; "+
+				"write clusters: {%s: {...}, OTHER: {...}}", key, name.val,
+		)
 	case i < 0:
-		s.errorf(name.node.Position, "%s: unknown cluster %s; %s", key, name.val, didYouMean(name.val, names, "clusters"))
+		s.errorf(name.node.Position, "%s: unknown cluster %s; %s",
+			key, name.val, didYouMean(name.val, names, "clusters"))
 	}
 	return i
 }
@@ -145,7 +163,11 @@ func (s *resolver) requireLinks(location *yamlValue[string], region int, cluster
 	for _, c := range clusters {
 		if c != region && s.spec.LinkBetween(region, c) == nil {
 			from, to := s.spec.Clusters[region].Name, s.spec.Clusters[c].Name
-			s.errorf(location.node.Position, "location: the client runs in %s and uses cluster %s, but no link connects them; add links: [{between: [%s, %s], rtt: 80 ms}]", from, to, from, to)
+			s.errorf(
+				location.node.Position,
+				"location: the client runs in %s and uses cluster %s, but no link connects them; "+
+					"add links: [{between: [%s, %s], rtt: 80 ms}]", from, to, from, to,
+			)
 			return false
 		}
 		isRemote = isRemote || c != region
@@ -161,7 +183,12 @@ type rawRegionChange struct {
 func regionChangeSchema(f *rawRegionChange) mapSchema {
 	return mapSchema{"change_region", []mapField{
 		{"share", "the fraction of sessions that move, such as 2 %", true, ratioDecoder(&f.share, 0, 1)},
-		{"to", "the producer in the other region that sends their remaining events; its rate includes them", true, nameDecoder(&f.to)},
+		{
+			"to",
+			"the producer in the other region that sends their remaining events; its rate includes them",
+			true,
+			nameDecoder(&f.to),
+		},
 	}}
 }
 
@@ -173,11 +200,17 @@ func (s *resolver) resolveRegionChange(p *scenario.Producer, f *yamlValue[rawReg
 	}
 	switch i, found := s.producerIndexByName[to.val]; {
 	case len(s.spec.Clusters) < 2:
-		s.errorf(f.node.Position, "change_region: the scenario has only one cluster; add a cluster for each region, as in clusters: {us: {...}, eu: {...}}")
+		s.errorf(
+			f.node.Position,
+			"change_region: the scenario has only one cluster; add a cluster for each region, "+
+				"as in clusters: {us: {...}, eu: {...}}",
+		)
 	case !found:
-		s.errorf(to.node.Position, "to: unknown producer %s; %s", to.val, s.suggestName(to.val, candidateNames(s.spec.Producers, producerName), "producers"))
+		s.errorf(to.node.Position, "to: unknown producer %s; %s",
+			to.val, s.suggestName(to.val, candidateNames(s.spec.Producers, producerName), "producers"))
 	case &s.spec.Producers[i] == p:
-		s.errorf(to.node.Position, "to: the sessions already belong to %s; name the producer in the other region", to.val)
+		s.errorf(to.node.Position, "to: the sessions already belong to %s; name the producer in the other region",
+			to.val)
 	default:
 		p.Sessions.RegionChange = &scenario.RegionChange{Share: f.val.share.val, To: i}
 	}

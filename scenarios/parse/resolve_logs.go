@@ -69,7 +69,9 @@ func mayDeleteUnreadRecords(s *scenario.Spec, cluster int) bool {
 	rates := s.PartitionWriteRatesByTopic(0)
 	for i, isConsumed := range consumedTopics(s) {
 		t := &s.Topics[i]
-		if isConsumed && t.Cluster == cluster && (t.Config.RetentionTime < s.Duration+s.Drain || float64(t.Config.RetentionBytes) < rates[i]*s.Duration.Seconds()) {
+		if isConsumed &&
+			t.Cluster == cluster && (t.Config.RetentionTime < s.Duration+s.Drain ||
+			float64(t.Config.RetentionBytes) < rates[i]*s.Duration.Seconds()) {
 			return true
 		}
 	}
@@ -95,7 +97,8 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 		t := &s.spec.Topics[i]
 		if t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
 			s.warnCaveat(diag.LogsStartEmpty, f.node.Position,
-				"the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
+				"the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; "+
+					"add logs: full to the "+
 					"cluster to start with the retained data, or logs: empty if the cluster is new", cause)
 			return
 		}
@@ -108,14 +111,18 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 			continue
 		}
 		s.warnCaveat("log_size_assumed", pos,
-			"topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
+			"topic %s has unlimited retention, so logs: full assumes that it holds %s of records; "+
+				"set retention.ms to the age of its oldest record",
 			s.spec.Topics[i].Name, format.ExactDuration(scenario.UnlimitedLogAge))
 		break
 	}
 	s.warnIfLogsExceedLocalDisk(cluster, pos)
-	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets }) {
+	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
+		return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets
+	}) {
 		s.warnCaveat("reread_shortened", pos,
-			"in the batch model, a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; use --plane flow to include the older ones")
+			"in the batch model, a group_switch with offsets: earliest rereads only the records of this run, "+
+				"although the logs start full; use --plane flow to include the older ones")
 	}
 }
 
@@ -128,7 +135,9 @@ func (s *resolver) warnIfLogsExceedLocalDisk(cluster int, pos position) {
 	b := &s.spec.Clusters[cluster].Brokers[slices.Index(usage, used)]
 	if size := b.Hardware.LocalDiskSize(); b.Hardware.Disk == 0 && size > 0 && used > float64(size) {
 		s.warnCaveat("logs_exceed_disk", pos,
-			"the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, and the simulation assumes that they fit; "+
-				"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12, b.ID, float64(size)/1e12)
+			"the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, "+
+				"and the simulation assumes that they fit; "+
+				"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12,
+			b.ID, float64(size)/1e12)
 	}
 }

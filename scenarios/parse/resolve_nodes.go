@@ -28,7 +28,12 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	if !v.valid || !f.membersPerNode.valid || !f.startupTime.valid {
 		return nil
 	}
-	n := scenario.NodePool{Members: f.membersPerNode.val, Start: f.startupTime.val, Idle: f.idleTimeout.orDefault(defaultNodeIdleTimeout), EvictAfter: f.podEvictionDelay.val}
+	n := scenario.NodePool{
+		Members:    f.membersPerNode.val,
+		Start:      f.startupTime.val,
+		Idle:       f.idleTimeout.orDefault(defaultNodeIdleTimeout),
+		EvictAfter: f.podEvictionDelay.val,
+	}
 	pool := slices.IndexFunc(s.nodePools, func(p nodePool) bool {
 		return p.name == f.poolName.val && (p.name != "" || (p.clusterIndex == g.Cluster && p.sharedSettings == n))
 	})
@@ -37,17 +42,23 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 		pool = len(s.nodePools)
 		s.nodePools = append(s.nodePools, nodePool{f.poolName.val, g.Cluster, n, g.Name})
 	case s.nodePools[pool].sharedSettings != n:
-		s.errorf(f.poolName.node.Position, "pool: group %s has different settings for the pool %s; use the same members, start, idle and evict_after in both, or another pool name",
-			s.nodePools[pool].firstGroupName, f.poolName.val)
+		s.errorf(
+			f.poolName.node.Position,
+			"pool: group %s has different settings for the pool %s; use the same members, start, "+
+				"idle and evict_after in both, or another pool name",
+			s.nodePools[pool].firstGroupName, f.poolName.val,
+		)
 	}
 	n.Pool = pool
 	n.Spare = f.spareNodes.val
 	n.Reserved = f.isSpareReserved.val
 	switch {
 	case n.Reserved && n.Spare == 0 && f.spareNodes.isSet() == f.spareNodes.valid:
-		s.errorf(f.isSpareReserved.node.Position, "reserved: there are no spare nodes to reserve; set spare to 1 or more")
+		s.errorf(f.isSpareReserved.node.Position,
+			"reserved: there are no spare nodes to reserve; set spare to 1 or more")
 	case n.Spare*n.Members > maxSpareMembers:
-		s.errorf(f.spareNodes.node.Position, "spare: these nodes would hold more than %s consumers; lower spare", format.Int(maxSpareMembers))
+		s.errorf(f.spareNodes.node.Position, "spare: these nodes would hold more than %s consumers; lower spare",
+			format.Int(maxSpareMembers))
 	}
 	return &n
 }
@@ -57,7 +68,9 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 func (s *resolver) resolveGroupNodeTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	t, err := s.resolveMemberTarget(t, w)
 	if err == nil && !s.file.consumers.val[t.Group].val.nodePool.isSet() {
-		err = errors.New("refers to a group without nodes; add them to the group, such as nodes: {members: 8, start: 3 min}")
+		err = errors.New(
+			"refers to a group without nodes; add them to the group, such as nodes: {members: 8, start: 3 min}",
+		)
 	}
 	return t, err
 }

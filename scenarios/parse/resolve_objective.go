@@ -18,7 +18,10 @@ func (s *resolver) resolveObjectives() {
 }
 
 // parseObjectiveList parses a list of objectives. Error messages start with key.
-func (s *resolver) parseObjectiveList(list *yamlValue[[]yamlValue[string]], key string) (objectives []scenario.Objective) {
+func (s *resolver) parseObjectiveList(
+	list *yamlValue[[]yamlValue[string]],
+	key string,
+) (objectives []scenario.Objective) {
 	for i := range list.val {
 		v := &list.val[i]
 		if !v.valid {
@@ -36,7 +39,8 @@ func (s *resolver) parseObjectiveList(list *yamlValue[[]yamlValue[string]], key 
 
 // comparisonOperators returns the operators, longest first, so that <= is not parsed as <.
 func comparisonOperators() []enumChoice[scenario.ComparisonOp] {
-	return enumChoices(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual, scenario.OpLess, scenario.OpGreater)
+	return enumChoices(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual,
+		scenario.OpLess, scenario.OpGreater)
 }
 
 // splitAtComparison splits text at its first comparison operator outside braces.
@@ -61,7 +65,9 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 	if strings.Contains(text, "=") && braces == 0 {
 		return text, 0, "", fmt.Errorf("%s has a single =; write == to compare for equality", quantity.Quote(text))
 	}
-	return text, 0, "", fmt.Errorf("%s has no comparison; use one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5", quantity.Quote(text))
+	return text, 0,
+		"", fmt.Errorf("%s has no comparison; use one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5",
+			quantity.Quote(text))
 }
 
 // parseObjective parses an objective in one of these forms:
@@ -91,10 +97,12 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if isCall {
 		left, op, right, err = splitAtComparison(rest)
 		if m, insideOp, value, inside := splitAtComparison(inner); inside == nil && err != nil {
-			return o, fmt.Errorf("the comparison must come after the closing parenthesis; write %s(%s) %v %s", function, m, insideOp, value)
+			return o, fmt.Errorf("the comparison must come after the closing parenthesis; write %s(%s) %v %s",
+				function, m, insideOp, value)
 		}
 		if err == nil && left != "" {
-			err = fmt.Errorf("unexpected %s between the aggregate and the comparison; write %s(%s) %v %s", quantity.Quote(left), function, inner, op, right)
+			err = fmt.Errorf("unexpected %s between the aggregate and the comparison; write %s(%s) %v %s",
+				quantity.Quote(left), function, inner, op, right)
 		}
 		left = inner
 	}
@@ -148,12 +156,14 @@ func splitFunctionCall(text string) (function, inner, rest string, isCall bool, 
 	}
 	end := strings.IndexByte(text, ')')
 	if end < open {
-		return "", "", "", false, errors.New("a closing parenthesis is missing; write an objective such as p99(produce.latency) < 50 ms")
+		return "", "", "", false,
+			errors.New("a closing parenthesis is missing; write an objective such as p99(produce.latency) < 50 ms")
 	}
 	function = strings.TrimSpace(text[:open])
 	inner = strings.TrimSpace(text[open+1 : end])
 	if strings.ContainsRune(inner, '(') {
-		return "", "", "", false, errors.New("aggregates cannot be nested; use only one, as in p99(produce.latency) < 50 ms")
+		return "", "", "", false,
+			errors.New("aggregates cannot be nested; use only one, as in p99(produce.latency) < 50 ms")
 	}
 	return function, inner, strings.TrimSpace(text[end+1:]), true, nil
 }
@@ -183,7 +193,8 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	}
 	o.Value, err = quantity.DecodeRatio(right)
 	if err != nil || o.Value < 0 || o.Value > 1 {
-		return o, fmt.Errorf("%s is not a probability; write a number from 0 to 1, as in P(%s) <= 1e-6", quantity.Quote(right), inner)
+		return o, fmt.Errorf("%s is not a probability; write a number from 0 to 1, as in P(%s) <= 1e-6",
+			quantity.Quote(right), inner)
 	}
 	return o, nil
 }
@@ -209,7 +220,8 @@ func parseAggregate(name string) (scenario.Aggregate, float64, error) {
 	if name == "avg" || name == "average" {
 		return 0, 0, errors.New("unknown aggregate avg; write mean")
 	}
-	return 0, 0, fmt.Errorf("unknown aggregate %s; write mean, min, max, median, a percentile such as p99, or P(...)", quantity.Quote(name))
+	return 0, 0, fmt.Errorf("unknown aggregate %s; write mean, min, max, median, a percentile such as p99, or P(...)",
+		quantity.Quote(name))
 }
 
 // checkAggregate returns an error if the aggregate cannot be applied to the metric.
@@ -219,10 +231,13 @@ func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
 	}
 	switch a {
 	case scenario.AggregateNone:
-		return fmt.Errorf("%s is a distribution, so it needs an aggregate; write mean, min, max, median or a percentile, as in p99(%s)", m.Name, m.Name)
+		return fmt.Errorf("%s is a distribution, so it needs an aggregate; write mean, min, max, "+
+			"median or a percentile, as in p99(%s)", m.Name, m.Name)
 	case scenario.AggregateProbability:
-		return fmt.Errorf("%s is a distribution, but P(...) needs one value per run; write mean, min, max, median or a percentile, as in p99(%s)", m.Name, m.Name)
-	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateMedian, scenario.AggregateQuantile:
+		return fmt.Errorf("%s is a distribution, but P(...) needs one value per run; write mean, min, max, "+
+			"median or a percentile, as in p99(%s)", m.Name, m.Name)
+	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateMedian,
+		scenario.AggregateQuantile:
 	}
 	return nil
 }
@@ -249,7 +264,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	case "ratio":
 		v, err = quantity.DecodeRatio(text)
 		if err == nil && v > 1 {
-			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
+			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write %s",
+				m.Name, quantity.Quote(text), exampleMetricValue(m))
 		}
 	case "member-seconds", "node-seconds":
 		d, parseErr := quantity.DecodeDuration(text)
@@ -266,7 +282,8 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	}
 	switch {
 	case err != nil && digits != text:
-		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
+		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write %s",
+			m.Name, quantity.Quote(text), exampleMetricValue(m))
 	case err != nil:
 		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, metricValueError{text, err, m})
 	}
@@ -310,8 +327,9 @@ func exampleMetricValue(m scenario.Metric) string {
 
 // A metricRef is a metric with its labels.
 type metricRef struct {
-	metric        scenario.Metric
-	canonicalText string // the metric and its labels without spaces, with the labels in the order of Metric.AllowedLabels
+	metric scenario.Metric
+	// the metric and its labels without spaces, with the labels in the order of Metric.AllowedLabels
+	canonicalText string
 }
 
 // parseMetricRef parses a metric name with optional labels, and checks that the label values exist
@@ -326,10 +344,12 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 			names = append(names, other.Name)
 		}
 		if name == "" {
-			return metricRef{}, errors.New("the metric is missing; write an objective such as durability.acked.nines >= 5")
+			return metricRef{},
+				errors.New("the metric is missing; write an objective such as durability.acked.nines >= 5")
 		}
 		if metric, column, spaced := strings.Cut(name, " "); spaced && slices.Contains(names, metric) {
-			return metricRef{}, fmt.Errorf("%s is not a metric; put the aggregate first: %s(%s)", quantity.Quote(name), strings.TrimSpace(column), metric)
+			return metricRef{}, fmt.Errorf("%s is not a metric; put the aggregate first: %s(%s)",
+				quantity.Quote(name), strings.TrimSpace(column), metric)
 		}
 		return metricRef{}, fmt.Errorf("unknown metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
@@ -360,7 +380,9 @@ func suggestMetrics(name string, names []string) string {
 	if hint := closeMatchHint(name, names); hint != "" {
 		return hint
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return diag.EditDistance(name, a) - diag.EditDistance(name, b) })
+	slices.SortStableFunc(names, func(a, b string) int {
+		return diag.EditDistance(name, a) - diag.EditDistance(name, b)
+	})
 	return "the closest matches are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists them all"
 }
 
@@ -372,9 +394,11 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		name = strings.TrimSpace(name)
 		switch {
 		case !ok || name == "":
-			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
+			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}",
+				quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
 		case !slices.Contains(ref.metric.AllowedLabels, label):
-			return ref, fmt.Errorf("%s has no label %s; %s", ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "labels"))
+			return ref, fmt.Errorf("%s has no label %s; %s",
+				ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "labels"))
 		case values[label] != "":
 			return ref, fmt.Errorf("the label %s appears twice; keep one", label)
 		}
@@ -382,7 +406,8 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 			return ref, errAlreadyReported
 		}
 		if !s.hasLabelValue(label, name) {
-			return ref, fmt.Errorf("unknown %s %s; %s", label, quantity.Quote(name), s.suggestName(name, s.labelValues(label), label+"s"))
+			return ref, fmt.Errorf("unknown %s %s; %s",
+				label, quantity.Quote(name), s.suggestName(name, s.labelValues(label), label+"s"))
 		}
 		values[label] = name
 	}
@@ -392,9 +417,12 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 			parts = append(parts, label+"="+v)
 		}
 	}
-	nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") })
+	nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool {
+		return strings.HasPrefix(p, "cluster=")
+	})
 	if len(nonCluster) > 1 {
-		return ref, fmt.Errorf("%s accepts only one label besides cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
+		return ref, fmt.Errorf("%s accepts only one label besides cluster; keep one of %s",
+			ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
 	ref.canonicalText = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
 	return ref, nil
@@ -425,7 +453,8 @@ func (s *resolver) hasLabelValue(label, name string) bool {
 		found = slices.Contains(resourceLabelValues(), name)
 	case "broker":
 		id, err := strconv.Atoi(name)
-		found = err == nil && id >= 1 && slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool { return id <= len(c.Brokers) })
+		found = err == nil && id >= 1 &&
+			slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool { return id <= len(c.Brokers) })
 	}
 	return found
 }
@@ -468,9 +497,12 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 		for pair := range strings.SplitSeq(strings.TrimSuffix(labels, "}"), ",") {
 			label, value, ok := strings.Cut(pair, "=")
 			if !ok || strings.HasPrefix(value, "~") || strings.HasSuffix(label, "!") {
-				return o, fmt.Errorf("%s is not a valid label; write a label as in alert(%s{consumergroup=billing})", quantity.Quote(strings.TrimSpace(pair)), a.Rule)
+				return o, fmt.Errorf("%s is not a valid label; write a label as in alert(%s{consumergroup=billing})",
+					quantity.Quote(strings.TrimSpace(pair)), a.Rule)
 			}
-			a.Labels = append(a.Labels, scenario.Label{Name: strings.TrimSpace(label), Value: strings.Trim(value, ` "'`)})
+			a.Labels = append(a.Labels, scenario.Label{
+				Name: strings.TrimSpace(label), Value: strings.Trim(value, ` "'`),
+			})
 		}
 	}
 	left, op, right, err := splitAtComparison(rest)

@@ -12,25 +12,65 @@ import (
 func TestParsesObjectives(t *testing.T) {
 	t.Parallel()
 	cases := map[string]scenario.Objective{
-		"durability.acked.nines >= 5":    {Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
-		"records.lost.acked == 0":        {Metric: "records.lost.acked", Op: scenario.OpEqual},
-		"records.lost.acked<10 records":  {Metric: "records.lost.acked", Op: scenario.OpLess, Value: 10},
-		"elections.unclean != 1":         {Metric: "elections.unclean", Op: scenario.OpNotEqual, Value: 1},
-		"produce.availability > 99.9 %":  {Metric: "produce.availability", Op: scenario.OpGreater, Value: 0.9990000000000001},
-		"produce.stall <= 20 s":          {Metric: "produce.stall", Op: scenario.OpLessEqual, Value: 20},
-		"p99(produce.latency) < 50 ms":   {Metric: "produce.latency", Aggregate: scenario.AggregateQuantile, Quantile: 0.99, Op: scenario.OpLess, Value: 0.05},
-		"p99.9(produce.latency) < 1 s":   {Metric: "produce.latency", Aggregate: scenario.AggregateQuantile, Quantile: 0.9990000000000001, Op: scenario.OpLess, Value: 1},
-		"median( lag.records ) < 1000":   {Metric: "lag.records", Aggregate: scenario.AggregateMedian, Op: scenario.OpLess, Value: 1000},
-		"max(lag.time{group=g}) < 5 min": {Metric: "lag.time{group=g}", Aggregate: scenario.AggregateMax, Op: scenario.OpLess, Value: 300},
-		"mean(network.in { broker = 2 , cluster=main }) < 40 MB/s": {
-			Metric: "network.in{cluster=main,broker=2}", Aggregate: scenario.AggregateMean, Op: scenario.OpLess, Value: 40e6,
+		"durability.acked.nines >= 5":   {Metric: "durability.acked.nines", Op: scenario.OpGreaterEqual, Value: 5},
+		"records.lost.acked == 0":       {Metric: "records.lost.acked", Op: scenario.OpEqual},
+		"records.lost.acked<10 records": {Metric: "records.lost.acked", Op: scenario.OpLess, Value: 10},
+		"elections.unclean != 1":        {Metric: "elections.unclean", Op: scenario.OpNotEqual, Value: 1},
+		"produce.availability > 99.9 %": {
+			Metric: "produce.availability", Op: scenario.OpGreater, Value: 0.9990000000000001,
 		},
-		"consumers.time <= 2 h":              {Metric: "consumers.time", Op: scenario.OpLessEqual, Value: 7200},
-		"min(leader.failover) > 0":           {Metric: "leader.failover", Aggregate: scenario.AggregateMin, Op: scenario.OpGreater},
-		"P(records.lost.acked > 0) <= 1e-6":  {Metric: "records.lost.acked", Aggregate: scenario.AggregateProbability, InnerOp: scenario.OpGreater, Op: scenario.OpLessEqual, Value: 1e-6},
-		"P(produce.stall>=20 s)<5 %":         {Metric: "produce.stall", Aggregate: scenario.AggregateProbability, InnerOp: scenario.OpGreaterEqual, InnerValue: 20, Op: scenario.OpLess, Value: 0.05},
-		"records.generated{topic=t} > 1e6":   {Metric: "records.generated{topic=t}", Op: scenario.OpGreater, Value: 1e6},
-		"records.acked{producer=p} >= 10000": {Metric: "records.acked{producer=p}", Op: scenario.OpGreaterEqual, Value: 1e4},
+		"produce.stall <= 20 s": {Metric: "produce.stall", Op: scenario.OpLessEqual, Value: 20},
+		"p99(produce.latency) < 50 ms": {
+			Metric:    "produce.latency",
+			Aggregate: scenario.AggregateQuantile,
+			Quantile:  0.99,
+			Op:        scenario.OpLess,
+			Value:     0.05,
+		},
+		"p99.9(produce.latency) < 1 s": {
+			Metric:    "produce.latency",
+			Aggregate: scenario.AggregateQuantile,
+			Quantile:  0.9990000000000001,
+			Op:        scenario.OpLess,
+			Value:     1,
+		},
+		"median( lag.records ) < 1000": {
+			Metric: "lag.records", Aggregate: scenario.AggregateMedian, Op: scenario.OpLess, Value: 1000,
+		},
+		"max(lag.time{group=g}) < 5 min": {
+			Metric: "lag.time{group=g}", Aggregate: scenario.AggregateMax, Op: scenario.OpLess, Value: 300,
+		},
+		"mean(network.in { broker = 2 , cluster=main }) < 40 MB/s": {
+			Metric:    "network.in{cluster=main,broker=2}",
+			Aggregate: scenario.AggregateMean,
+			Op:        scenario.OpLess,
+			Value:     40e6,
+		},
+		"consumers.time <= 2 h": {Metric: "consumers.time", Op: scenario.OpLessEqual, Value: 7200},
+		"min(leader.failover) > 0": {
+			Metric: "leader.failover", Aggregate: scenario.AggregateMin, Op: scenario.OpGreater,
+		},
+		"P(records.lost.acked > 0) <= 1e-6": {
+			Metric:    "records.lost.acked",
+			Aggregate: scenario.AggregateProbability,
+			InnerOp:   scenario.OpGreater,
+			Op:        scenario.OpLessEqual,
+			Value:     1e-6,
+		},
+		"P(produce.stall>=20 s)<5 %": {
+			Metric:     "produce.stall",
+			Aggregate:  scenario.AggregateProbability,
+			InnerOp:    scenario.OpGreaterEqual,
+			InnerValue: 20,
+			Op:         scenario.OpLess,
+			Value:      0.05,
+		},
+		"records.generated{topic=t} > 1e6": {
+			Metric: "records.generated{topic=t}", Op: scenario.OpGreater, Value: 1e6,
+		},
+		"records.acked{producer=p} >= 10000": {
+			Metric: "records.acked{producer=p}", Op: scenario.OpGreaterEqual, Value: 1e4,
+		},
 	}
 	s := newObjectiveResolver(t)
 	for text, want := range cases {
@@ -52,8 +92,12 @@ func newObjectiveResolver(t *testing.T) *resolver {
 		Groups:    []scenario.Group{{Name: "g"}},
 	}
 	return &resolver{
-		parser: &parser{}, spec: spec, file: &rawScenario{},
-		topicIndexesByName: map[string][]int{"t": {0}}, producerIndexByName: map[string]int{"p": 0}, groupIndexByName: map[string]int{"g": 0},
+		parser:              &parser{},
+		spec:                spec,
+		file:                &rawScenario{},
+		topicIndexesByName:  map[string][]int{"t": {0}},
+		producerIndexByName: map[string]int{"p": 0},
+		groupIndexByName:    map[string]int{"g": 0},
 	}
 }
 
@@ -106,14 +150,16 @@ func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 		}
 	}
 	// Users' scripts depend on these metric names, so they must not be removed.
-	for name := range strings.FieldsSeq(`records.generated records.acked records.delivered records.lost.acked records.lost.buffer
+	for name := range strings.FieldsSeq(
+		`records.generated records.acked records.delivered records.lost.acked records.lost.buffer
 		records.lost.expired records.lost.unconfirmed records.lost.client_crash records.lost.retention records.lost.skipped
 		records.in_flight_at_end records.truncated records.phantom records.duplicated.produced records.duplicated.consumed
 		records.out_of_order durability.acked durability.acked.nines durability.end_to_end durability.end_to_end.nines
 		loss.probability loss.bound.acked produce.latency delivery.latency produce.stall produce.availability leaderless.time
 		under_replicated.time under_min_isr.time elections.clean elections.unclean isr.shrinks isr.expands fencings
 		leader.failover lag.records lag.time lag.committed lag.drain rebalances rebalance.pause consumers.members
-		consumers.time network.in network.out disk.write broker.utilization broker.utilization.peak`) {
+		consumers.time network.in network.out disk.write broker.utilization broker.utilization.peak`,
+	) {
 		if !seen[name] {
 			t.Errorf("%s is not in the catalogue", name)
 		}

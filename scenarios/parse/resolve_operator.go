@@ -21,17 +21,26 @@ func (s *resolver) resolveOperators() {
 			}
 		}
 		if f.replicationThrottle.isSet() && !f.brokerReplacementDelay.isSet() {
-			s.errorf(f.replicationThrottle.node.Position, "throttle applies only to brokers that the operator replaces; add a value such as replace_after: 10 min, or remove throttle")
+			s.errorf(
+				f.replicationThrottle.node.Position,
+				"throttle applies only to brokers that the operator replaces; "+
+					"add a value such as replace_after: 10 min, or remove throttle",
+			)
 		}
 		strimzi := f.usesStrimziRestart.val
 		maxDown := maxReplicationFactor - 1
 		if strimzi && !f.brokerReplacementDelay.isSet() {
-			maxDown = maxBrokers // Set no limit, because Strimzi checks only the partitions of the broker that it restarts.
+			// Set no limit, because Strimzi checks only the partitions of the broker that it restarts.
+			maxDown = maxBrokers
 		}
 		s.spec.Clusters[i].Operator = &operator.Config{
-			InSync: !f.restartPause.valid && !strimzi, Strimzi: strimzi, Pause: f.restartPause.val.pause.val,
-			ReplaceAfter: f.brokerReplacementDelay.orDefault(scenario.Forever), Throttle: f.replicationThrottle.orDefault(scenario.Unthrottled),
-			LeadersBack: f.restoresPreferredLeaders.orDefault(!strimzi), MostBroken: f.maxBrokersDown.orDefault(maxDown),
+			InSync:       !f.restartPause.valid && !strimzi,
+			Strimzi:      strimzi,
+			Pause:        f.restartPause.val.pause.val,
+			ReplaceAfter: f.brokerReplacementDelay.orDefault(scenario.Forever),
+			Throttle:     f.replicationThrottle.orDefault(scenario.Unthrottled),
+			LeadersBack:  f.restoresPreferredLeaders.orDefault(!strimzi),
+			MostBroken:   f.maxBrokersDown.orDefault(maxDown),
 		}
 	}
 }

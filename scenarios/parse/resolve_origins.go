@@ -36,7 +36,8 @@ func (s *resolver) collectOrigins() {
 		f := &s.rawClusterAt(i).val
 		add(c.OverridePath(), "brokers", len(c.Brokers), f.brokerCount.node, f.brokerList.node)
 		add(c.OverridePath(), "controllers", c.Controllers, f.controllerCount.node, f.controllerList.node)
-		add(c.OverridePath(), "racks", len(slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })), f.rackCount.node, f.rackNames.node, f.brokerList.node)
+		add(c.OverridePath(), "racks", len(slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })),
+			f.rackCount.node, f.rackNames.node, f.brokerList.node)
 	}
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
@@ -45,7 +46,8 @@ func (s *resolver) collectOrigins() {
 		add("topics."+t.Name, "replication_factor", t.ReplicationFactor, f.replicationFactor.node, f.assignment.node)
 	}
 	for i := range s.spec.Groups {
-		add("consumers."+s.spec.Groups[i].Name, "members", s.spec.Groups[i].Members, s.file.consumers.val[i].val.memberCount.node)
+		add("consumers."+s.spec.Groups[i].Name, "members", s.spec.Groups[i].Members,
+			s.file.consumers.val[i].val.memberCount.node)
 	}
 }
 
@@ -61,7 +63,8 @@ func (s *resolver) collectGuesses(lines []string, path string, n *node) {
 	for _, e := range n.Entries {
 		child := strings.TrimPrefix(path+"."+e.Key, ".")
 		pos := e.Value.Position
-		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 && pos.Line <= len(lines) {
+		if e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 &&
+			pos.Line <= len(lines) {
 			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
 				s.spec.Guesses = append(s.spec.Guesses, scenario.Guess{Path: child, Reason: strings.TrimSpace(reason)})
 			}

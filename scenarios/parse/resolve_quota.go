@@ -23,7 +23,12 @@ func (s *resolver) resolveUsers() {
 		rules := kafkaconfig.QuotaSettingRules(&q)
 		for _, x := range f.config.val {
 			if rule, known := kafkaconfig.FindRule(rules, x.Name); !known {
-				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ProblemAtName(x, "%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{rules[0].Name, rules[1].Name, rules[2].Name}))})
+				s.addProblems(f.config.node, []scenario.Problem{
+					kafkaconfig.ProblemAtName(x,
+						"%s", kafkaconfig.UnknownKeyMessage("quota "+quantity.Quote(x.Name), x.Name, []string{
+							rules[0].Name, rules[1].Name, rules[2].Name,
+						})),
+				})
 			} else if err := rule.Set(strings.TrimSpace(x.Value)); err != nil {
 				s.addProblems(f.config.node, []scenario.Problem{kafkaconfig.ProblemAtValue(x, "%s: %v", x.Name, err)})
 			}
@@ -47,12 +52,19 @@ func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValu
 	switch {
 	case !user.valid || s.invalidNames[user.val]:
 	case !known && len(s.userNames) == 0:
-		s.errorf(user.node.Position, "user: the scenario defines no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], or import KafkaUser resources with users: [{from: FILE}]", user.val)
+		s.errorf(
+			user.node.Position,
+			"user: the scenario defines no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], "+
+				"or import KafkaUser resources with users: [{from: FILE}]", user.val,
+		)
 	case !known:
-		s.errorf(user.node.Position, "user: %s does not exist; %s", quantity.QuoteName(user.val), s.suggestName(user.val, s.userNames[:min(len(s.userNames), maxSuggestionCandidates)], "users"))
+		s.errorf(user.node.Position, "user: %s does not exist; %s",
+			quantity.QuoteName(user.val),
+			s.suggestName(user.val, s.userNames[:min(len(s.userNames), maxSuggestionCandidates)], "users"))
 	case !shared.LimitsProducers() && !shared.LimitsConsumers():
 	case q.Of != "":
-		s.errorf(user.node.Position, "user: both %s and the config of %s set quotas; set them in only one place", user.val, client)
+		s.errorf(user.node.Position, "user: both %s and the config of %s set quotas; set them in only one place",
+			user.val, client)
 	default:
 		*q = shared
 	}

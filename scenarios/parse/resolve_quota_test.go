@@ -47,7 +47,9 @@ func parseMultiTenant(t *testing.T, sets ...string) (*scenario.Spec, []scenario.
 		}
 		overrides = append(overrides, o)
 	}
-	return Scenario("test.yaml", []byte(multiTenantScenario), Options{Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "users.yaml", Text: kafkaUserManifests}})})
+	return Scenario("test.yaml", []byte(multiTenantScenario), Options{
+		Overrides: overrides, ReadFile: ReadFiles([]scenario.File{{Name: "users.yaml", Text: kafkaUserManifests}}),
+	})
 }
 
 func TestResolvesUserAndClientQuotas(t *testing.T) {
@@ -56,11 +58,19 @@ func TestResolvesUserAndClientQuotas(t *testing.T) {
 		t.Fatal(problems, spec)
 	}
 	shop := scenario.Quota{Of: "user shop", Produce: 1 << 20, Fetch: 2 << 20, Request: 200}
-	got := []scenario.Quota{spec.Producers[0].Config.Quota, spec.Producers[1].Config.Quota, spec.Producers[2].Config.Quota, spec.Groups[0].Config.Quota}
+	got := []scenario.Quota{
+		spec.Producers[0].Config.Quota,
+		spec.Producers[1].Config.Quota,
+		spec.Producers[2].Config.Quota,
+		spec.Groups[0].Config.Quota,
+	}
 	if want := []scenario.Quota{shop, {Of: "producer q", Produce: 1e6}, {}, shop}; !slices.Equal(got, want) {
 		t.Errorf("quotas are %v, want %v", got, want)
 	}
-	want := []scenario.Tenant{{Name: "a", TopicIndexes: []int{0, 2}, ProducerIndexes: []int{0, 2}, GroupIndexes: []int{0}}, {Name: "b", TopicIndexes: []int{1}, ProducerIndexes: []int{1}, GroupIndexes: []int{1}}}
+	want := []scenario.Tenant{
+		{Name: "a", TopicIndexes: []int{0, 2}, ProducerIndexes: []int{0, 2}, GroupIndexes: []int{0}},
+		{Name: "b", TopicIndexes: []int{1}, ProducerIndexes: []int{1}, GroupIndexes: []int{1}},
+	}
 	if !reflect.DeepEqual(spec.Tenants(), want) {
 		t.Errorf("tenants are %v, want %v", spec.Tenants(), want)
 	}
@@ -70,7 +80,9 @@ func TestResolvesUserAndClientQuotas(t *testing.T) {
 }
 
 func TestConsumerGroupsWithEqualNodeSettingsShareNodePool(t *testing.T) {
-	for set, shares := range map[string]bool{"seed=1": true, "consumers.g.nodes.start=1 min": false, "consumers.g.nodes.pool=own": false} {
+	for set, shares := range map[string]bool{
+		"seed=1": true, "consumers.g.nodes.start=1 min": false, "consumers.g.nodes.pool=own": false,
+	} {
 		if spec, problems := parseMultiTenant(t, set); len(problems) > 0 || spec.SharesNodePool(0) != shares {
 			t.Errorf("with %s they do not share as they should (%v): %v", set, shares, problems)
 		}
@@ -89,7 +101,8 @@ func TestReportsQuotaAndNodePoolMistakes(t *testing.T) {
 		"producers.p.user=admin; consumers.g.user=admin",
 		"consumers.g.nodes.reserved=true",
 		"consumers.g.nodes={members: 4, start: 3 min, pool: x}; consumers.h.nodes.pool=x",
-		"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, kind: node_loss, target: node of g}]",
+		"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, " +
+			"kind: node_loss, target: node of g}]",
 		"consumers.g.forward=a",
 	} {
 		spec, problems := parseMultiTenant(t, strings.Split(sets, "; ")...)

@@ -11,7 +11,8 @@ import (
 
 // isRandom reports whether the fault has a key that only random faults accept.
 func (f *rawFault) isRandom() bool {
-	return f.failureDistribution.isSet() || f.mtbf.isSet() || f.failingComponentKind.isSet() || f.weibullShape.isSet() || f.medianFailureInterval.isSet() || f.p99FailureInterval.isSet() || f.traceFile.isSet()
+	return f.failureDistribution.isSet() || f.mtbf.isSet() || f.failingComponentKind.isSet() ||
+		f.weibullShape.isSet() || f.medianFailureInterval.isSet() || f.p99FailureInterval.isSet() || f.traceFile.isSet()
 }
 
 // rejectCorrelatedFailureKeys reports an error if a fault with a fixed start time uses the keys
@@ -56,45 +57,70 @@ func randomFaultExample(distribution scenario.FaultDistribution) string {
 
 // resolveFaultProcess resolves the random process, such as exponential or Weibull, that generates
 // the failure times of a random fault.
-func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.FaultSyntax, cluster int) *scenario.FaultProcess {
+func (s *resolver) resolveFaultProcess(
+	f *rawFault,
+	n *node,
+	rule scenario.FaultSyntax,
+	cluster int,
+) *scenario.FaultProcess {
 	distribution := f.failureDistribution.val
 	if !f.failureDistribution.isSet() {
-		s.errorf(n.Position, "process is missing in a random fault; write a fault such as %s", randomFaultExample(distribution))
+		s.errorf(n.Position, "process is missing in a random fault; write a fault such as %s",
+			randomFaultExample(distribution))
 	}
 	if f.failureDistribution.valid || !f.failureDistribution.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
 			given := n.Use(key)
 			wanted := slices.Contains(randomFaultKeys(distribution), key)
 			if given == nil && wanted {
-				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s", key, randomFaultExample(distribution))
+				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s",
+					key, randomFaultExample(distribution))
 			}
 			if given != nil && !wanted {
-				s.errorf(given.Position, "%s does not apply to process: %s; write a fault such as %s", key, distribution, randomFaultExample(distribution))
+				s.errorf(given.Position, "%s does not apply to process: %s; write a fault such as %s",
+					key, distribution, randomFaultExample(distribution))
 			}
 		}
 	}
 	for _, key := range []string{"target", "between"} {
 		if given := n.Use(key); given != nil {
-			s.errorf(given.Position, "%s does not apply to a random fault; select what fails with each: %s", key, failingComponentListText())
+			s.errorf(given.Position, "%s does not apply to a random fault; select what fails with each: %s",
+				key, failingComponentListText())
 		}
 	}
 	switch {
 	case len(rule.AllowedFailureUnits) == 0:
-		s.errorf(f.kind.node.Position, "kind: %s cannot be random; give it a start time, such as at: 30 s", faultKindWithArticle(f.kind.val))
+		s.errorf(f.kind.node.Position, "kind: %s cannot be random; give it a start time, such as at: 30 s",
+			faultKindWithArticle(f.kind.val))
 	case f.failingComponentKind.valid && !slices.Contains(rule.AllowedFailureUnits, f.failingComponentKind.val):
-		s.errorf(f.failingComponentKind.node.Position, "each: %s cannot affect a %s; use one of %s", faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
+		s.errorf(f.failingComponentKind.node.Position, "each: %s cannot affect a %s; use one of %s",
+			faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
-	if f.medianFailureInterval.valid && f.p99FailureInterval.valid && f.p99FailureInterval.val <= f.medianFailureInterval.val {
-		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s", format.ExactDuration(f.p99FailureInterval.val), format.ExactDuration(f.medianFailureInterval.val))
+	if f.medianFailureInterval.valid && f.p99FailureInterval.valid &&
+		f.p99FailureInterval.val <= f.medianFailureInterval.val {
+		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s",
+			format.ExactDuration(f.p99FailureInterval.val), format.ExactDuration(f.medianFailureInterval.val))
 	}
 	return &scenario.FaultProcess{
-		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failingComponentKind.val,
-		Failures: s.importFailureTrace(f, rule, cluster), Duration: s.resolveRandomDuration(f), Together: s.resolveCorrelatedFailures(f, n, rule), Emptied: f.dataLossFraction.val,
+		Law:      distribution,
+		MTBF:     f.mtbf.val,
+		Shape:    f.weibullShape.val,
+		Median:   f.medianFailureInterval.val,
+		P99:      f.p99FailureInterval.val,
+		Each:     f.failingComponentKind.val,
+		Failures: s.importFailureTrace(f, rule, cluster),
+		Duration: s.resolveRandomDuration(f),
+		Together: s.resolveCorrelatedFailures(f, n, rule),
+		Emptied:  f.dataLossFraction.val,
 	}
 }
 
 // resolveCorrelatedFailures resolves which brokers fail together in one random failure.
-func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario.FaultSyntax) scenario.CorrelatedFailure {
+func (s *resolver) resolveCorrelatedFailures(
+	f *rawFault,
+	n *node,
+	rule scenario.FaultSyntax,
+) scenario.CorrelatedFailure {
 	failureUnit := f.failingComponentKind.val
 	isBrokerSet := failureUnit == "rack" || failureUnit == "cluster"
 	for _, key := range []string{"together", "within", "emptied"} {
@@ -103,10 +129,13 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 		case given == nil:
 		case f.failureDistribution.val == scenario.TraceFileFaults:
 			s.errorf(given.Position, "%s does not apply to process: trace; add a line to the file for each broker", key)
-		case !slices.Contains(rule.AllowedFailureUnits, "cluster") || (key == "emptied" && f.kind.val != scenario.MachineLoss):
-			s.errorf(given.Position, "%s does not apply to %s; it applies to %s", key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
+		case !slices.Contains(rule.AllowedFailureUnits, "cluster") ||
+			(key == "emptied" && f.kind.val != scenario.MachineLoss):
+			s.errorf(given.Position, "%s does not apply to %s; it applies to %s",
+				key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
 		case key == "within" && !f.correlatedFailures.isSet():
-			s.errorf(given.Position, "within requires together; add the number of brokers that fail in that time, such as together: 2")
+			s.errorf(given.Position,
+				"within requires together; add the number of brokers that fail in that time, such as together: 2")
 		}
 	}
 	out := f.correlatedFailures.val
@@ -114,9 +143,14 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	case !f.failingComponentKind.valid || !slices.Contains(rule.AllowedFailureUnits, "cluster"):
 		return scenario.CorrelatedFailure{}
 	case out.Copies && failureUnit != "cluster":
-		s.errorf(f.correlatedFailures.node.Position, "together: copies requires each: cluster, from which one partition is chosen at random")
+		s.errorf(f.correlatedFailures.node.Position,
+			"together: copies requires each: cluster, from which one partition is chosen at random")
 	case out.Share > 0 && !isBrokerSet:
-		s.errorf(f.correlatedFailures.node.Position, "together: %s is a percentage, which requires each: rack or each: cluster; with each: %s, write a number, such as together: 2", f.correlatedFailures.node.Text, failureUnit)
+		s.errorf(
+			f.correlatedFailures.node.Position,
+			"together: %s is a percentage, which requires each: rack or each: cluster; with each: %s, "+
+				"write a number, such as together: 2", f.correlatedFailures.node.Text, failureUnit,
+		)
 	case isBrokerSet && !f.correlatedFailures.isSet():
 		out.Share = 1
 	}
@@ -141,11 +175,14 @@ func faultKindsWithCorrelationKey(key string) string {
 
 func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	if !f.randomDuration.valid {
-		return scenario.RandomDuration{Distribution: scenario.FixedDistribution, Mean: f.duration.orDefault(scenario.Forever)}
+		return scenario.RandomDuration{
+			Distribution: scenario.FixedDistribution, Mean: f.duration.orDefault(scenario.Forever),
+		}
 	}
 	r := &f.randomDuration.val
 	if r.exponentialMean.isSet() == r.lognormal.isSet() {
-		s.errorf(f.randomDuration.node.Position, "duration: write either {exponential: 10 min} or {lognormal: {median: 10 min, p99: 2 h}}")
+		s.errorf(f.randomDuration.node.Position,
+			"duration: write either {exponential: 10 min} or {lognormal: {median: 10 min, p99: 2 h}}")
 	}
 	if r.exponentialMean.isSet() {
 		return scenario.RandomDuration{Distribution: scenario.ExponentialDistribution, Mean: r.exponentialMean.val}
@@ -153,7 +190,8 @@ func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	median := &r.lognormal.val.median
 	p99 := &r.lognormal.val.p99
 	if median.valid && p99.valid && p99.val <= median.val {
-		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s", format.ExactDuration(p99.val), format.ExactDuration(median.val))
+		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s",
+			format.ExactDuration(p99.val), format.ExactDuration(median.val))
 	}
 	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
 }

@@ -46,16 +46,18 @@ func TestWarnsAboutRareRandomFaults(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for keys, figures := range map[string][]string{
-		"process: exponential, mtbf: 4000 h":                  {"670 hours"},
-		"process: weibull, mtbf: 400 h, shape: 0.7":           {"3 of 200", " 67 hours"},
-		"process: lognormal, median: 100000 h, p99: 800000 h": {"2.8 years"}, // This lognormal's mean is exp(σ²/2) = 1.49 times its median.
+		"process: exponential, mtbf: 4000 h":        {"670 hours"},
+		"process: weibull, mtbf: 400 h, shape: 0.7": {"3 of 200", " 67 hours"},
+		// This lognormal's mean is exp(σ²/2) = 1.49 times its median.
+		"process: lognormal, median: 100000 h, p99: 800000 h": {"2.8 years"},
 		"process: exponential, mtbf: 1 h":                     nil,
 	} {
 		var want diag.Kind
 		if figures != nil {
 			want = diag.RareRandomFault
 		}
-		spec := mustParse(t, randomFaultsScenario+"  - {"+keys+", each: broker, kind: broker_crash, duration: 10 min}\n")
+		spec := mustParse(t,
+			randomFaultsScenario+"  - {"+keys+", each: broker, kind: broker_crash, duration: 10 min}\n")
 		checkSingleWarning(t, messages, keys, spec.Warnings, want)
 		for _, figure := range figures {
 			if len(spec.Warnings) > 0 && !strings.Contains(spec.Warnings[0].Message, figure) {
@@ -71,7 +73,8 @@ func TestWarnsAboutRareRandomFaults(t *testing.T) {
 func TestTooManyRandomFaultsAreUnsupported(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	spec := mustParse(t, randomFaultsScenario+"  - {process: exponential, mtbf: 1 ms, each: broker, kind: broker_pause, duration: 1 ms}\n")
+	spec := mustParse(t, randomFaultsScenario+
+		"  - {process: exponential, mtbf: 1 ms, each: broker, kind: broker_pause, duration: 1 ms}\n")
 	checkSingleProblem(t, messages, "mtbf: 1 ms", spec.Unsupported)
 }
 
@@ -79,7 +82,8 @@ func TestTooManyRandomFaultsAreUnsupported(t *testing.T) {
 func TestImportsFailureTrace(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	const text = randomFaultsScenario + "  - {process: trace, file: failures.csv, kind: broker_crash, duration: 10 min}\n"
+	const text = randomFaultsScenario +
+		"  - {process: trace, file: failures.csv, kind: broker_crash, duration: 10 min}\n"
 	parse := func(file string) (*scenario.Spec, []scenario.Problem) {
 		return Scenario("test.yaml", []byte(text), Options{ReadFile: func(name string) ([]byte, error) {
 			if name != "failures.csv" {
@@ -93,17 +97,19 @@ func TestImportsFailureTrace(t *testing.T) {
 		t.Fatal(problems)
 	}
 	got := spec.Faults[0].Process.Failures
-	if len(got) != 3 || got[0].At != 5*time.Minute || got[0].Target.Node != 2 || got[1].Target.Kind != scenario.TargetLeaderOf || got[2].At != 2*time.Hour {
+	if len(got) != 3 || got[0].At != 5*time.Minute || got[0].Target.Node != 2 ||
+		got[1].Target.Kind != scenario.TargetLeaderOf || got[2].At != 2*time.Hour {
 		t.Errorf("failures: %+v", got)
 	}
 	// Each file has the same failures: broker 2 after 3.5 hours and broker 1 after 4 hours.
 	for name, file := range map[string]string{
-		"quotes and reasons": "\"Time\",\"Target\",\"Reason\"\n\"3.5 h\",\"broker 2\",\"disk\"\n\"4 h\",\"broker 1\",\"\"\n",
-		"German":             "Zeit;Ziel;\n3,5 h;broker 2;\n4 h;broker 1;\n",
-		"plain seconds":      "14400,broker 1\n12600,broker 2\n",
-		"hours":              "reason,hour,target\ndisk,3.5,broker 2\ndisk,4,broker 1\n",
-		"dates":              "time,target\n2026-03-31 03:30,broker 2\n2026-03-31 04:00,broker 1\n",
-		"a date and a time":  "Date,Time,Target\n2026-03-31,03:30,broker 2\n2026-03-31,04:00,broker 1\n",
+		"quotes and reasons": "\"Time\",\"Target\",\"Reason\"\n\"3.5 h\",\"broker 2\",\"disk\"\n" +
+			"\"4 h\",\"broker 1\",\"\"\n",
+		"German":            "Zeit;Ziel;\n3,5 h;broker 2;\n4 h;broker 1;\n",
+		"plain seconds":     "14400,broker 1\n12600,broker 2\n",
+		"hours":             "reason,hour,target\ndisk,3.5,broker 2\ndisk,4,broker 1\n",
+		"dates":             "time,target\n2026-03-31 03:30,broker 2\n2026-03-31 04:00,broker 1\n",
+		"a date and a time": "Date,Time,Target\n2026-03-31,03:30,broker 2\n2026-03-31,04:00,broker 1\n",
 	} {
 		spec, problems := parse(file)
 		if len(problems) > 0 {
@@ -111,12 +117,14 @@ func TestImportsFailureTrace(t *testing.T) {
 			continue
 		}
 		got := spec.Faults[0].Process.Failures
-		if len(got) != 2 || got[0].At != 3*time.Hour+30*time.Minute || got[0].Target.Node != 2 || got[1].At != 4*time.Hour || got[1].Target.Node != 1 {
+		if len(got) != 2 || got[0].At != 3*time.Hour+30*time.Minute || got[0].Target.Node != 2 ||
+			got[1].At != 4*time.Hour || got[1].Target.Node != 1 {
 			t.Errorf("%s: %+v", name, got)
 		}
-		if clock := strings.Contains(file, ":"); clock != slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool {
-			return w.Doubt && w.Kind == "trace_start_assumed" && strings.Contains(w.Message, "2026-03-31T00:00")
-		}) {
+		if clock := strings.Contains(file, ":"); clock != slices.ContainsFunc(spec.Warnings,
+			func(w scenario.Problem) bool {
+				return w.Doubt && w.Kind == "trace_start_assumed" && strings.Contains(w.Message, "2026-03-31T00:00")
+			}) {
 			t.Errorf("%s: warnings %v", name, spec.Warnings)
 		}
 	}

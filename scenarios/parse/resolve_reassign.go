@@ -23,7 +23,8 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	for _, f := range adding {
 		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
 		if len(c.Brokers)+f.addedBrokerCount.val > maxBrokers {
-			s.errorf(f.addedBrokerCount.node.Position, "count: the cluster would exceed the maximum of %s brokers", format.Int(maxBrokers))
+			s.errorf(f.addedBrokerCount.node.Position, "count: the cluster would exceed the maximum of %s brokers",
+				format.Int(maxBrokers))
 			continue
 		}
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
@@ -41,9 +42,16 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 
 // resolveReassignment resolves the keys of a fault that moves replicas between brokers. It ignores
 // the effect of earlier faults on the cluster; assignReassignmentBrokers handles that.
-func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultSyntax, cluster int) {
+func (s *resolver) resolveReassignment(
+	out *scenario.Fault,
+	v *yamlValue[rawFault],
+	rule scenario.FaultSyntax,
+	cluster int,
+) {
 	f := &v.val
-	out.Move = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f]}
+	out.Move = &scenario.ReplicaMove{
+		Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f],
+	}
 	out.Duration = scenario.Forever
 	if f.movesPerBroker.valid {
 		out.Move.MovesPerBroker = new(f.movesPerBroker.val)
@@ -52,7 +60,9 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	if out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {
-		s.errorf(duration.Position, "duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it", faultKindWithArticle(out.Kind))
+		s.errorf(duration.Position,
+			"duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it",
+			faultKindWithArticle(out.Kind))
 	}
 	if len(rule.AllowedTargets) > 0 {
 		out.Target = s.resolveFaultTarget(v, rule, cluster)
@@ -77,13 +87,16 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	out.Move.Topics = slices.Compact(out.Move.Topics)
 	switch {
 	case f.topics.valid && len(f.topics.val) == 0:
-		s.errorf(f.topics.node.Position, "topics is empty; list the topics to move, or remove the key to move all of them")
+		s.errorf(f.topics.node.Position,
+			"topics is empty; list the topics to move, or remove the key to move all of them")
 	case cluster < 0 && len(s.spec.Clusters) > 1 && !f.topics.isSet():
-		s.errorf(v.node.Position, "cluster is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(out.Kind))
+		s.errorf(v.node.Position, "cluster is missing in %s; with several clusters, add cluster: NAME",
+			faultKindWithArticle(out.Kind))
 	}
 	out.Target.Cluster = max(0, cluster)
 	if f.destination.valid && out.Kind == scenario.Reassign {
-		s.errorf(f.destination.node.Position, "to: %s is not a list of brokers; write a list such as to: [4, 5, 6]", quantity.Quote(f.destination.val))
+		s.errorf(f.destination.node.Position, "to: %s is not a list of brokers; write a list such as to: [4, 5, 6]",
+			quantity.Quote(f.destination.val))
 	}
 }
 
@@ -108,7 +121,8 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present []int) []int {
 	pos := raw.kind.node.Position
 	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(present, f.Target.Node) {
-		s.errorf(raw.target.node.Position, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, format.ExactDuration(f.At))
+		s.errorf(raw.target.node.Position, "target: broker %d is not in the cluster at %s; choose another broker",
+			f.Target.Node, format.ExactDuration(f.At))
 		return present
 	}
 	switch f.Kind { //nolint:exhaustive // a replaced broker keeps its replicas
@@ -129,9 +143,11 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 		return present
 	}
 	name, replicas := s.mostReplicatedAffectedTopic(f)
-	if replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || (len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign)) {
+	if replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker ||
+		(len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign)) {
 		s.errorf(pos, "%s has %s per partition, but %s leaves only %s for them; each replica needs its own broker",
-			name, format.Count(replicas, "replica"), faultKindWithArticle(f.Kind), format.Count(len(f.Move.Onto), "broker"))
+			name, format.Count(replicas, "replica"), faultKindWithArticle(f.Kind),
+			format.Count(len(f.Move.Onto), "broker"))
 	}
 	return present
 }
@@ -142,7 +158,9 @@ func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, p
 		switch {
 		case !id.valid:
 		case !slices.Contains(present, id.val):
-			s.errorf(id.node.Position, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, format.ExactDuration(f.At))
+			s.errorf(id.node.Position,
+				"to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault",
+				id.val, format.ExactDuration(f.At))
 		case slices.Contains(brokers, id.val):
 			s.errorf(id.node.Position, "to: broker %d appears twice; list each broker once", id.val)
 		default:
@@ -159,7 +177,8 @@ func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, 
 	c := &s.spec.Clusters[f.Target.Cluster]
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
-		if t.Cluster == f.Target.Cluster && t.ReplicationFactor > replicas && (f.Move.Topics == nil || slices.Contains(f.Move.Topics, i)) {
+		if t.Cluster == f.Target.Cluster && t.ReplicationFactor > replicas &&
+			(f.Move.Topics == nil || slices.Contains(f.Move.Topics, i)) {
 			name = t.Name
 			replicas = t.ReplicationFactor
 		}
@@ -168,7 +187,8 @@ func (s *resolver) mostReplicatedAffectedTopic(f *scenario.Fault) (name string, 
 		return name, replicas
 	}
 	n := c.Config.OffsetsReplicationFactor
-	if n > replicas && c.CanCreateOffsetsTopic() && slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
+	if n > replicas && c.CanCreateOffsetsTopic() &&
+		slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == f.Target.Cluster }) {
 		name = "__consumer_offsets"
 		replicas = n
 	}

@@ -62,7 +62,8 @@ func TestWarnsAboutDisksThatWillFill(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for hours, full := range map[string]bool{"24": true, "8": false} {
-		spec := mustParse(t, reassignScenario, "cluster.hardware={disk: 108 GB}", "cluster.config.log.retention.hours="+hours)
+		spec := mustParse(t, reassignScenario, "cluster.hardware={disk: 108 GB}",
+			"cluster.config.log.retention.hours="+hours)
 		if hasWarningOfKind(spec, diag.DisksTooSmall) != full {
 			t.Errorf("%s h: %v", hours, spec.Warnings)
 		} else if full {

@@ -12,28 +12,43 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 	if !f.failures.isSet() && !(f.calledServices.isSet() && (f.onFailure.isSet() || f.retries.isSet())) {
 		for _, key := range []*node{f.onFailure.node, f.retries.node} {
 			if key != nil {
-				s.errorf(key.Position, "this key applies only if processing can fail; add failures: {share: 0.5 %%, lasts: 20 s}, or remove it")
+				s.errorf(
+					key.Position,
+					"this key applies only if processing can fail; add failures: {share: 0.5 %%, lasts: 20 s}, "+
+						"or remove it",
+				)
 			}
 		}
 		return nil
 	}
-	out := &scenario.ProcessingFailures{Share: f.failures.val.failingFraction.val, Lasts: f.failures.val.duration.val, Then: f.onFailure.orDefault(scenario.BlockAndRetry)}
+	out := &scenario.ProcessingFailures{
+		Share: f.failures.val.failingFraction.val,
+		Lasts: f.failures.val.duration.val,
+		Then:  f.onFailure.orDefault(scenario.BlockAndRetry),
+	}
 	retries := out.Then == scenario.BlockAndRetry || out.Then == scenario.RetryTopic
 	switch r := &f.retries; {
 	case r.isSet() && !retries:
-		s.errorf(r.node.Position, "retries: records are not retried with on_failure: %s; remove retries, or set on_failure to block or retry_topic", out.Then)
+		s.errorf(
+			r.node.Position,
+			"retries: records are not retried with on_failure: %s; remove retries, "+
+				"or set on_failure to block or retry_topic", out.Then,
+		)
 	case out.Then == scenario.RetryTopic && !r.isSet():
-		s.errorf(f.onFailure.node.Position, "on_failure: retry_topic needs a retry policy; add retries: {after: [10 s, 1 min], then: dead_letter}")
+		s.errorf(f.onFailure.node.Position,
+			"on_failure: retry_topic needs a retry policy; add retries: {after: [10 s, 1 min], then: dead_letter}")
 	case r.valid:
 		for _, pause := range r.val.backoffs.val {
 			out.Pauses = append(out.Pauses, pause.val)
 		}
 		out.Last = r.val.onExhausted.val
 		if len(out.Pauses) == 0 && r.val.backoffs.valid {
-			s.errorf(r.val.backoffs.node.Position, "after is empty; list the backoff before each retry, such as [10 s, 1 min]")
+			s.errorf(r.val.backoffs.node.Position,
+				"after is empty; list the backoff before each retry, such as [10 s, 1 min]")
 		}
 	}
-	if out.Then == scenario.BlockAndRetry && out.Last == scenario.BlockAndRetry && len(out.Pauses) > 0 && slices.Max(out.Pauses) == 0 {
+	if out.Then == scenario.BlockAndRetry && out.Last == scenario.BlockAndRetry && len(out.Pauses) > 0 &&
+		slices.Max(out.Pauses) == 0 {
 		// Drop the retry settings, because endless retries without a backoff are the default.
 		out.Pauses = nil
 		out.Last = 0
@@ -56,7 +71,9 @@ func (s *resolver) resolveBackoffModes() {
 			if key.valid {
 				return frameworkByName(key.node.Text).name == candidate.name
 			}
-			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool { return x.DefaultSource == candidate.name })
+			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool {
+				return x.DefaultSource == candidate.name
+			})
 		}
 		switch {
 		case uses(springBootFramework()):

@@ -19,7 +19,8 @@ func serviceName(v *scenario.Service) string { return v.Name }
 func (s *resolver) resolveServices() {
 	all := s.file.services.val
 	if s.file.services.valid && len(all) == 0 {
-		s.errorf(s.file.services.node.Position, "services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
+		s.errorf(s.file.services.node.Position,
+			"services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
 	}
 	names := make([]string, len(all))
 	for i := range all {
@@ -36,18 +37,27 @@ func (s *resolver) resolveServices() {
 	for i := range all {
 		f := &all[i].value.val
 		v := scenario.Service{
-			Name: names[i], Instances: f.instances.orDefault(1), Threads: f.threads.val, Time: s.resolveServiceTime(f),
-			Timeout: f.timeout.orDefault(scenario.Forever), Retries: f.retries.val, Backoff: f.backoff.val, Network: f.networkDelay.val,
+			Name:      names[i],
+			Instances: f.instances.orDefault(1),
+			Threads:   f.threads.val,
+			Time:      s.resolveServiceTime(f),
+			Timeout:   f.timeout.orDefault(scenario.Forever),
+			Retries:   f.retries.val,
+			Backoff:   f.backoff.val,
+			Network:   f.networkDelay.val,
 		}
-		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalledServices(&f.calledServices), s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
+		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalledServices(&f.calledServices),
+			s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
 		for _, key := range []string{"timeout", "retries", "backoff"} {
 			if n := all[i].value.node.Use(key); n != nil && !f.calledServices.isSet() {
-				s.errorf(n.Position, "%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
+				s.errorf(n.Position,
+					"%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
 			}
 		}
 		instances += v.Instances
 		if instances > maxClients && instances-v.Instances <= maxClients {
-			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total", format.Int(maxClients))
+			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total",
+				format.Int(maxClients))
 		}
 		s.spec.Services = append(s.spec.Services, v)
 	}
@@ -73,22 +83,31 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 	topic := &raw.val.publishTopic
 	if !topic.valid {
 		if raw.val.waitsForAck.isSet() && !topic.isSet() {
-			s.errorf(raw.val.waitsForAck.node.Position, "answers applies only to a service that publishes; remove it, or add publishes: TOPIC")
+			s.errorf(raw.val.waitsForAck.node.Position,
+				"answers applies only to a service that publishes; remove it, or add publishes: TOPIC")
 		}
 		return nil
 	}
 	if _, taken := s.producerIndexByName[v.Name]; taken {
-		s.errorf(topic.node.Position, "publishes: producer %s sends the service's records, so it cannot have its own topic and rate; remove them from the producer", v.Name)
+		s.errorf(
+			topic.node.Position,
+			"publishes: producer %s sends the service's records, so it cannot have its own topic and rate; "+
+				"remove them from the producer", v.Name,
+		)
 		return nil
 	}
-	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" supplies this producer's records, so the producer can set only a client, settings, transactions, keys, sessions and a partitioner",
-		"client", "client_version", "cluster", "config", "client_options", "transactions", "keys", "sessions", "partitioner", "user", "compression_ratio")
+	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+
+		v.Name+" supplies this producer's records, so the producer can set only a client, settings, transactions, "+
+		"keys, sessions and a partitioner",
+		"client", "client_version", "cluster", "config", "client_options", "transactions", "keys", "sessions",
+		"partitioner", "user", "compression_ratio")
 	cluster, ok := s.lookupCluster(&entry.val.cluster)
 	if !ok {
 		return nil
 	}
 	if cluster < 0 && len(s.clustersWithTopic(topic.val)) > 1 {
-		s.errorf(topic.node.Position, "publishes: %s exists in several clusters; select one under producers, such as {name: %s, cluster: %s}",
+		s.errorf(topic.node.Position,
+			"publishes: %s exists in several clusters; select one under producers, such as {name: %s, cluster: %s}",
 			quantity.QuoteName(topic.val), v.Name, s.exampleClusterName(s.clustersWithTopic(topic.val)))
 		return nil
 	}
@@ -98,8 +117,17 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		return nil
 	}
 	p := scenario.Producer{
-		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: scenario.SendPerServiceCall, Client: entry.val.clientLibrary.orDefault(scenario.Java), Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
-		Rate: scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}, RecordSize: fixedRecordSize(defaultRequestSize), Keys: scenario.KeyDistribution{Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.zipfExponent.val},
+		Name:        v.Name,
+		Topic:       to,
+		Instances:   v.Instances,
+		Arrivals:    scenario.SendPerServiceCall,
+		Client:      entry.val.clientLibrary.orDefault(scenario.Java),
+		Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
+		Rate:        scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1},
+		RecordSize:  fixedRecordSize(defaultRequestSize),
+		Keys: scenario.KeyDistribution{
+			Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.zipfExponent.val,
+		},
 	}
 	entry.val.name.val = v.Name
 	entry.node = raw.node
@@ -129,7 +157,10 @@ func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
 func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool) {
 	i, found := s.serviceIndexByName[name.val]
 	if !found {
-		s.errorf(name.node.Position, "%s: unknown service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
+		s.errorf(name.node.Position, "%s: unknown service %s; %s",
+			key, quantity.QuoteName(name.val), s.suggestName(name.val,
+				candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }),
+				"services"))
 	}
 	return i, found
 }
@@ -144,9 +175,11 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	byMean := l.mean.isSet() || l.distribution.isSet()
 	switch {
 	case byMedian == byMean || (byMedian && !(l.median.isSet() && l.p99.isSet())) || (byMean && !l.mean.isSet()):
-		s.errorf(f.timeDistribution.node.Position, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
+		s.errorf(f.timeDistribution.node.Position,
+			"time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
-		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", format.ExactDuration(l.p99.val), format.ExactDuration(l.median.val), format.ExactDuration(l.median.val))
+		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s",
+			format.ExactDuration(l.p99.val), format.ExactDuration(l.median.val), format.ExactDuration(l.median.val))
 	case byMedian:
 		return scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: l.median.val, P99: l.p99.val}
 	}
@@ -182,7 +215,8 @@ func (s *resolver) checkServiceCycles() {
 			for _, k := range path {
 				names = append(names, all[k].Name)
 			}
-			s.errorf(s.file.services.val[path[0]].pos, "the services %s call each other in a cycle; remove one of these calls", strings.Join(names, ", "))
+			s.errorf(s.file.services.val[path[0]].pos,
+				"the services %s call each other in a cycle; remove one of these calls", strings.Join(names, ", "))
 			return
 		}
 	}
@@ -202,9 +236,15 @@ func (s *resolver) resolveRequestSources() {
 		v := &f.val[i].val
 		names[i] = &v.name
 		q := scenario.RequestSource{
-			Name: v.name.val, Rate: s.resolveRateCurve(&v.rawLoad), Arrivals: v.arrivalProcess.orDefault(scenario.PoissonArrivals), RecordSize: s.resolveRecordSize(&v.rawLoad),
-			Timeout: v.timeout.orDefault(scenario.Forever), Retries: v.retries.val, Backoff: v.backoff.val, Buffer: v.retryBufferSize.orDefault(scenario.Unbounded),
-			Rollout: s.resolveRollout(v),
+			Name:       v.name.val,
+			Rate:       s.resolveRateCurve(&v.rawLoad),
+			Arrivals:   v.arrivalProcess.orDefault(scenario.PoissonArrivals),
+			RecordSize: s.resolveRecordSize(&v.rawLoad),
+			Timeout:    v.timeout.orDefault(scenario.Forever),
+			Retries:    v.retries.val,
+			Backoff:    v.backoff.val,
+			Buffer:     v.retryBufferSize.orDefault(scenario.Unbounded),
+			Rollout:    s.resolveRollout(v),
 		}
 		if !v.recordSize.isSet() && !v.recordSizeDistribution.isSet() {
 			q.RecordSize = fixedRecordSize(defaultRequestSize)
@@ -223,7 +263,8 @@ func (s *resolver) resolveRequestSources() {
 func (s *resolver) resolveServiceTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	i, ok := s.serviceIndexByName[w.name]
 	if !ok {
-		return t, fmt.Errorf("refers to a service that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Services, serviceName), "services"))
+		return t, fmt.Errorf("refers to a service that does not exist; %s",
+			s.suggestName(w.name, candidateNames(s.spec.Services, serviceName), "services"))
 	}
 	if instances := s.spec.Services[i].Instances; w.idOrIndex > instances {
 		return t, fmt.Errorf("does not exist; the instances of %s are 1 to %d", w.name, instances)
@@ -240,7 +281,8 @@ func meanCallTime(s *scenario.Spec, called []int) time.Duration {
 	for i, calls := range s.CallFanOut(called...) {
 		v := &s.Services[i]
 		mean := float64(v.Time.Time)
-		if v.Time.Distribution == scenario.LognormalDistribution { // Convert the median to the mean: mean = median · e^(σ²/2).
+		// Convert the median to the mean: mean = median · e^(σ²/2).
+		if v.Time.Distribution == scenario.LognormalDistribution {
 			sigma := math.Log(float64(v.Time.P99)/mean) / rng.StdNormalP99
 			mean *= math.Exp(sigma * sigma / 2)
 		}

@@ -28,14 +28,16 @@ faults: [{at: 1 s, kind: service_slow, target: store, factor: 50}]
 func TestServicesDoNotRequireCluster(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	const servicesOnly = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\nservices: "
+	const servicesOnly = "scenario: alone\nduration: 1 min\nrequests: [{name: browsers, to: shop, rate: 1/s}]\n" +
+		"services: "
 	s := mustParse(t, servicesOnly+"{shop: {threads: 5, time: 1 ms}}\n")
 	if len(s.Topics) > 0 || len(s.Clusters[0].Brokers) != 1 || len(s.BlockingProblems()) > 0 {
 		t.Errorf("%+v", s)
 	}
 	for _, text := range []string{
 		"{}\n",
-		"{shop: {threads: 5, time: 1 ms, publishes: orders}}\ntopics: [{name: orders, partitions: 1, replication_factor: 1}]\n",
+		"{shop: {threads: 5, time: 1 ms, publishes: orders}}\ntopics: [{name: orders, partitions: 1, " +
+			"replication_factor: 1}]\n",
 	} {
 		checkProblems(t, messages, text, mustReject(t, servicesOnly+text))
 	}
@@ -48,12 +50,15 @@ func TestPublishingServiceGetsProducer(t *testing.T) {
 	messages := golden.NewMessages(t)
 	s := mustParse(t, servicesScenario)
 	p := &s.Producers[0]
-	if api := &s.Services[1]; len(s.Producers) != 1 || *api.Publishes != 0 || api.Timeout != scenario.Forever || p.Name != "api" || p.Client != scenario.FranzGo ||
+	if api := &s.Services[1]; len(s.Producers) != 1 || *api.Publishes != 0 || api.Timeout != scenario.Forever ||
+		p.Name != "api" || p.Client != scenario.FranzGo ||
 		p.Arrivals != scenario.SendPerServiceCall || p.Rate.Peak != 100 || p.RecordSize.Mean != 2<<10 {
 		t.Errorf("%+v has the producer %+v", api, p)
 	}
 	got := s.Services[0].Time
-	if got != (scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}) {
+	if got != (scenario.ServiceTime{
+		Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond,
+	}) {
 		t.Errorf("the store takes %+v", got)
 	}
 	if calls := s.Groups[0].Processing.Calls; len(calls) != 2 || calls[0] != 0 {

@@ -47,14 +47,22 @@ func (s *resolver) resolveShareRetries(g *scenario.Group, f *rawProcessing) {
 		return
 	}
 	if x.Then == scenario.RetryTopic || slices.Max(x.Pauses) > 0 {
-		s.addCaveat(f.retries.node.Position, "group %s is simulated without retry backoffs and retry topics, because a share group delivers a released record again at once", g.Name)
+		s.addCaveat(
+			f.retries.node.Position,
+			"group %s is simulated without retry backoffs and retry topics, "+
+				"because a share group delivers a released record again at once", g.Name,
+		)
 	}
 	x.Then = scenario.BlockAndRetry
 	clear(x.Pauses)
 }
 
 // resolveShareGroup applies the settings of a share group and checks that it can run.
-func (s *resolver) resolveShareGroup(g *scenario.Group, f *rawConsumerGroup, settings []scenario.Setting) []scenario.Problem {
+func (s *resolver) resolveShareGroup(
+	g *scenario.Group,
+	f *rawConsumerGroup,
+	settings []scenario.Setting,
+) []scenario.Problem {
 	if !g.IsShareGroup() {
 		return nil
 	}
@@ -77,7 +85,10 @@ func (s *resolver) resolveShareGroup(g *scenario.Group, f *rawConsumerGroup, set
 	case !kafkaconfig.HasSetting(settings, kafkaconfig.ShareAcknowledgementMode):
 		g.Config.Share.Explicit = true
 	case !g.Config.Share.Explicit && x.Then == scenario.BlockAndRetry:
-		s.addCaveat(pos, "group %s skips failed records, because implicit acknowledgement accepts every record of a poll; set %s: explicit to retry them", g.Name, kafkaconfig.ShareAcknowledgementMode)
+		s.addCaveat(
+			pos, "group %s skips failed records, because implicit acknowledgement accepts every record of a poll; "+
+				"set %s: explicit to retry them", g.Name, kafkaconfig.ShareAcknowledgementMode,
+		)
 		x.Then = scenario.SkipRecord
 		x.Pauses = nil
 		x.Last = 0
@@ -98,7 +109,8 @@ func shareGroupConflict(g *scenario.Group, f *rawConsumerGroup) string {
 	case g.Delivery == scenario.AtMostOnce || g.Commit == scenario.CommitBeforeProcessing:
 		return "is simulated only with acknowledgement after processing; remove delivery and commit"
 	case cmp.Or(f.stateStore.node, f.windows.node) != nil:
-		return "spreads the records of a key over several consumers, so they cannot keep state or windows; use another protocol"
+		return "spreads the records of a key over several consumers, so they cannot keep state or windows; " +
+			"use another protocol"
 	}
 	return ""
 }
@@ -109,13 +121,21 @@ func (s *resolver) checkShareGroupFitsCluster(g *scenario.Group, c *scenario.Clu
 	case c.Version.IsBefore(scenario.V42):
 		s.errorf(pos, "protocol: share needs Kafka 4.2 or later; set the cluster's kafka: 4.3")
 	case brokers < share.Defaults.StateReplicationFactor:
-		s.errorf(pos, "share group %s cannot start: __share_group_state needs %d brokers; set share.coordinator.state.topic.replication.factor: %d in the cluster's config",
-			g.Name, share.Defaults.StateReplicationFactor, brokers)
+		s.errorf(
+			pos, "share group %s cannot start: __share_group_state needs %d brokers; "+
+				"set share.coordinator.state.topic.replication.factor: %d in the cluster's config",
+			g.Name, share.Defaults.StateReplicationFactor, brokers,
+		)
 	case g.MaxMembers() > share.MaxSize:
-		s.errorf(pos, "share group %s has up to %d consumers, but the cluster allows %d; use fewer, or raise group.share.max.size (at most %d)",
-			g.Name, g.MaxMembers(), share.MaxSize, kafkaconfig.MaxShareGroupSize)
+		s.errorf(
+			pos, "share group %s has up to %d consumers, but the cluster allows %d; use fewer, "+
+				"or raise group.share.max.size (at most %d)",
+			g.Name, g.MaxMembers(), share.MaxSize, kafkaconfig.MaxShareGroupSize,
+		)
 	case c.Version.IsBefore(scenario.V43):
-		for _, name := range []string{"share.assignment.interval.ms", "share.delivery.count.limit", "share.partition.max.record.locks"} {
+		for _, name := range []string{
+			"share.assignment.interval.ms", "share.delivery.count.limit", "share.partition.max.record.locks",
+		} {
 			if kafkaconfig.HasSetting(g.Settings, name) {
 				s.errorf(pos, "%s needs Kafka 4.3; set group.%[1]s in the cluster's config instead", name)
 			}
@@ -130,7 +150,10 @@ func (s *resolver) checkShareGroupFault(f *scenario.Fault, pos position) {
 	case f.Protocol != 0:
 		s.errorf(pos, "a share group cannot change its protocol in a rolling restart; remove the fault's protocol")
 	case f.Kind == scenario.GroupSwitchToMirror:
-		s.errorf(pos, "group_switch is not simulated for share groups, which have no committed offsets to translate; use another protocol")
+		s.errorf(
+			pos, "group_switch is not simulated for share groups, which have no committed offsets to translate; "+
+				"use another protocol",
+		)
 	}
 }
 
@@ -142,20 +165,25 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	}
 	lock := g.Config.Share.LockDuration
 	partitions, _ := s.partitionCounts(g)
-	fullPoll := min(int(g.Config.MaxPollRecords), partitions*g.Config.Share.MaxRecordLocks) // The in-flight windows also limit a poll.
+	// The in-flight windows also limit a poll.
+	fullPoll := min(int(g.Config.MaxPollRecords), partitions*g.Config.Share.MaxRecordLocks)
 	fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds()
 	if fits <= float64(fullPoll) {
 		s.warnCaveat("share_locks_expire", pos,
-			"group %s may never recover from a backlog, even a random one, because a full poll outlasts its locks (%s) and is then delivered again; lower max.poll.records or raise share.record.lock.duration.ms",
+			"group %s may never recover from a backlog, even a random one, "+
+				"because a full poll outlasts its locks (%s) and is then delivered again; "+
+				"lower max.poll.records or raise share.record.lock.duration.ms",
 			g.Name, format.ExactDuration(lock))
 	}
 	a := g.Autoscaler
 	if a != nil && isCappedByPartitions(a) && a.Max > partitions {
 		s.warn("share_autoscaler_capped", pos,
-			"the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true", g.Name, g.FormatPodCount(partitions))
+			"the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true",
+			g.Name, g.FormatPodCount(partitions))
 	}
 	if len(s.spec.Alerts) > 0 || (a != nil && a.Kind == "keda") {
 		s.warnCaveat("share_lag_assumed", pos,
-			"autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, because a share group has no committed offsets", g.Name)
+			"autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, "+
+				"because a share group has no committed offsets", g.Name)
 	}
 }

@@ -10,14 +10,18 @@ import (
 )
 
 func shareScenario(clusterKeys, groupKeys string) string {
-	return "scenario: s\nduration: 1 min\ncluster: {brokers: 3, " + clusterKeys + "}\ntopics: [{name: t, partitions: 2, replication_factor: 3}]\n" +
+	return "scenario: s\nduration: 1 min\ncluster: {brokers: 3, " + clusterKeys +
+		"}\ntopics: [{name: t, partitions: 2, replication_factor: 3}]\n" +
 		"consumers: [{group: g, topics: [t], members: 4, processing: {time: 1 ms}, " + groupKeys + "}]\n"
 }
 
 func TestShareGroupSettingsOverrideTheClusters(t *testing.T) {
-	const cluster, group = "config: {group.share.record.lock.duration.ms: 20000, group.share.delivery.count.limit: 3}", "config: {share.delivery.count.limit: 7, share.session.timeout.ms: 50000}"
+	const cluster, group = "config: {group.share.record.lock.duration.ms: 20000, " +
+		"group.share.delivery.count.limit: 3}", "config: {share.delivery.count.limit: 7, " +
+		"share.session.timeout.ms: 50000}"
 	c := mustParse(t, shareScenario(cluster, "protocol: share, "+group)).Groups[0].Config
-	if c.Share.LockDuration != 20*time.Second || c.Share.DeliveryLimit != 7 || c.Share.MaxRecordLocks != 2000 || c.SessionTimeout != 50*time.Second {
+	if c.Share.LockDuration != 20*time.Second || c.Share.DeliveryLimit != 7 || c.Share.MaxRecordLocks != 2000 ||
+		c.SessionTimeout != 50*time.Second {
 		t.Errorf("the group has %+v", c)
 	}
 	for protocol, differs := range map[string]bool{"protocol: share, ": true, "protocol: eager, ": false} {
@@ -54,7 +58,8 @@ func TestShareGroupProblems(t *testing.T) {
 		{[]string{fails, "consumers.g.config.share.acknowledgement.mode=implicit"}, importCaveat},
 		{[]string{fails, "consumers.g.processing.retries={after: [1 s], then: skip}"}, importCaveat},
 	} {
-		spec, problems := parseWithFiles(shareScenario("", "protocol: share"), nil, mustParseOverrides(t, c.flags...)...)
+		spec, problems := parseWithFiles(shareScenario("", "protocol: share"), nil,
+			mustParseOverrides(t, c.flags...)...)
 		switch name := strings.Join(c.flags, " "); {
 		case c.caveat == "":
 			checkProblems(t, messages, name, problems)

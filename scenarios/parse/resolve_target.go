@@ -13,11 +13,13 @@ import (
 )
 
 func hasRack(c *scenario.Cluster, name string) bool {
-	return name != "" && (slices.ContainsFunc(c.Brokers, func(b scenario.Broker) bool { return b.Rack == name }) || slices.Contains(c.ControllerRacks, name))
+	return name != "" && (slices.ContainsFunc(c.Brokers, func(b scenario.Broker) bool { return b.Rack == name }) ||
+		slices.Contains(c.ControllerRacks, name))
 }
 
 // errNotATarget is returned for a text that has none of the forms of a fault target.
-var errNotATarget = errors.New("is not a valid target; use one of broker 2, controller 101, leader of TOPIC-P, follower of TOPIC-P, " +
+var errNotATarget = errors.New("is not a valid target; use one of broker 2, controller 101, leader of TOPIC-P, " +
+	"follower of TOPIC-P, " +
 	"active controller, member 1 of GROUP, members of GROUP, node of GROUP, producer NAME, instance 1 of SERVICE, " +
 	"rack NAME, zone NAME, cluster NAME, clients, random or each")
 
@@ -28,12 +30,17 @@ func (s *resolver) suggestTarget(text string, cluster int, allowed []scenario.Ta
 	if prefersZone {
 		rack = "zone %s"
 	}
-	candidates := []string{regex.Cached(`^([a-z]+)[-_:=]? *`).ReplaceAllString(strings.ToLower(text), "$1 ")} // As in broker-1.
-	for _, format := range []string{rack, "broker %s", "controller %s", "cluster %s", "members of %s", "node of %s", "producer %s", "service %s", "leader of %s", "leader of %s-0"} {
+	// As in broker-1.
+	candidates := []string{regex.Cached(`^([a-z]+)[-_:=]? *`).ReplaceAllString(strings.ToLower(text), "$1 ")}
+	for _, format := range []string{
+		rack, "broker %s", "controller %s", "cluster %s", "members of %s", "node of %s", "producer %s", "service %s",
+		"leader of %s", "leader of %s-0",
+	} {
 		candidates = append(candidates, fmt.Sprintf(format, text))
 	}
 	for _, candidate := range candidates {
-		if t, err := s.resolveTarget(candidate, cluster); err == nil && (allowed == nil || slices.Contains(allowed, t.Kind)) {
+		if t, err := s.resolveTarget(candidate, cluster); err == nil &&
+			(allowed == nil || slices.Contains(allowed, t.Kind)) {
 			return strings.TrimSpace(candidate)
 		}
 	}
@@ -69,13 +76,17 @@ func parseTarget(text string) (parsedTarget, error) {
 	case len(words) >= 4 && words[0] == "member" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
-			return parsedTarget{}, fmt.Errorf("has no valid member number; members are numbered from 1, as in member 1 of GROUP")
+			return parsedTarget{},
+				fmt.Errorf("has no valid member number; members are numbered from 1, as in member 1 of GROUP")
 		}
-		return parsedTarget{kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(words[3:], " ")}, nil
+		return parsedTarget{
+			kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(words[3:], " "),
+		}, nil
 	case len(words) == 4 && words[0] == "instance" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
-			return parsedTarget{}, fmt.Errorf("has no valid instance number; instances are numbered from 1, as in instance 1 of SERVICE")
+			return parsedTarget{},
+				fmt.Errorf("has no valid instance number; instances are numbered from 1, as in instance 1 of SERVICE")
 		}
 		return parsedTarget{kind: scenario.TargetService, idOrIndex: number, name: words[3]}, nil
 	case len(words) >= 2:
@@ -94,7 +105,10 @@ func parseNamedTarget(kind, name string) (parsedTarget, error) {
 		return parsedTarget{kind: scenario.TargetBroker, idOrIndex: number}, nil
 	case "controller":
 		if err != nil {
-			return parsedTarget{}, fmt.Errorf("has no valid controller ID; dedicated controllers are numbered from 101, as in controller 101")
+			return parsedTarget{},
+				fmt.Errorf(
+					"has no valid controller ID; dedicated controllers are numbered from 101, as in controller 101",
+				)
 		}
 		return parsedTarget{kind: scenario.TargetController, idOrIndex: number}, nil
 	case "producer":
@@ -154,7 +168,8 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 	case scenario.NoTarget, scenario.TargetClients:
 		t.OneCluster = cluster >= 0 && len(s.spec.Clusters) > 1
 		return t, nil
-	case scenario.TargetBroker, scenario.TargetController, scenario.TargetActiveController, scenario.TargetRack, scenario.TargetRandomBroker, scenario.TargetEachBroker:
+	case scenario.TargetBroker, scenario.TargetController, scenario.TargetActiveController, scenario.TargetRack,
+		scenario.TargetRandomBroker, scenario.TargetEachBroker:
 	}
 	if cluster < 0 && len(s.spec.Clusters) > 1 {
 		return t, fmt.Errorf("is ambiguous because there are several clusters; add cluster: NAME to the fault")
@@ -226,7 +241,8 @@ func (s *resolver) resolveMemberTarget(t scenario.Target, w parsedTarget) (scena
 		return t, errAlreadyReported
 	}
 	if !ok {
-		return t, fmt.Errorf("refers to a group that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Groups, groupName), "groups"))
+		return t, fmt.Errorf("refers to a group that does not exist; %s",
+			s.suggestName(w.name, candidateNames(s.spec.Groups, groupName), "groups"))
 	}
 	g := &s.spec.Groups[i]
 	maxMembers := g.Members
@@ -248,7 +264,8 @@ func (s *resolver) resolveProducerTarget(t scenario.Target, w parsedTarget) (sce
 		return t, errAlreadyReported
 	}
 	if !ok {
-		return t, fmt.Errorf("does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Producers, producerName), "producers"))
+		return t, fmt.Errorf("does not exist; %s",
+			s.suggestName(w.name, candidateNames(s.spec.Producers, producerName), "producers"))
 	}
 	t.Producer = i
 	if topic := s.spec.Producers[i].Topic; topic < len(s.spec.Topics) {

@@ -17,14 +17,21 @@ type rawObjectStore struct {
 
 func objectStoreSchema(f *rawObjectStore) mapSchema {
 	return mapSchema{"an object store", []mapField{
-		{"latency", "time to the first byte of an upload or read (default: 100 ms)", false, durationDecoder(&f.latency, 0)},
+		{
+			"latency",
+			"time to the first byte of an upload or read (default: 100 ms)",
+			false,
+			durationDecoder(&f.latency, 0),
+		},
 		{"throughput", "throughput of one connection (default: 80 MB/s)", false, throughputDecoder(&f.throughput)},
 	}}
 }
 
 func (f *rawObjectStore) resolve() scenario.ObjectStore {
 	d := scenario.DefaultObjectStore()
-	return scenario.ObjectStore{Latency: f.latency.orDefault(d.Latency), Throughput: f.throughput.orDefault(d.Throughput)}
+	return scenario.ObjectStore{
+		Latency: f.latency.orDefault(d.Latency), Throughput: f.throughput.orDefault(d.Throughput),
+	}
 }
 
 // checkTieredTopics rejects the settings that Kafka rejects, at the start and after each config change.
@@ -72,7 +79,8 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 			isUsed = isUsed || s.spec.IsEverTiered(i)
 			if t.IsTieredWithoutLocalRetention() {
 				s.warn("tiering_saves_nothing", s.file.topics.val[i].node.Position,
-					"tiered storage saves no disk space for this topic, because its local retention equals its total retention; set local.retention.ms")
+					"tiered storage saves no disk space for this topic, "+
+						"because its local retention equals its total retention; set local.retention.ms")
 			}
 		}
 	}
@@ -102,6 +110,16 @@ func withTieredStorage(config, tieredStorage *node) *node {
 		return config
 	}
 	pos := tieredStorage.Position
-	enabled := &node{Kind: mapNode, Position: pos, Entries: []mapEntry{{Key: kafkaconfig.TieredClusterSetting, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: "true"}}}}
+	enabled := &node{
+		Kind:     mapNode,
+		Position: pos,
+		Entries: []mapEntry{
+			{
+				Key:      kafkaconfig.TieredClusterSetting,
+				Position: pos,
+				Value:    &node{Kind: scalarNode, Position: pos, Text: "true"},
+			},
+		},
+	}
 	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

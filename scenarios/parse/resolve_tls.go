@@ -23,6 +23,10 @@ func (s *resolver) setsAllSecurityProtocols() bool {
 	return !slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool {
 		return !kafkaconfig.HasSetting(c.Settings, "security.inter.broker.protocol")
 	}) &&
-		!slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return !kafkaconfig.HasSetting(p.Settings, "security.protocol") }) &&
-		!slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return !kafkaconfig.HasSetting(g.Settings, "security.protocol") })
+		!slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
+			return !kafkaconfig.HasSetting(p.Settings, "security.protocol")
+		}) &&
+		!slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool {
+			return !kafkaconfig.HasSetting(g.Settings, "security.protocol")
+		})
 }

@@ -4,7 +4,9 @@ import "testing"
 
 func TestStrimziEncryptsReplicationAndWarnsUntilClientsChooseAProtocol(t *testing.T) {
 	t.Parallel()
-	files := map[string]string{"x": "kind: Kafka\nmetadata: {name: k}\nspec: {kafka: {replicas: 3, listeners: [{name: tls, tls: true}]}}\n"}
+	files := map[string]string{
+		"x": "kind: Kafka\nmetadata: {name: k}\nspec: {kafka: {replicas: 3, listeners: [{name: tls, tls: true}]}}\n",
+	}
 	countWarnings := func(config string) int {
 		s, problems := parseWithFiles(`
 scenario: s

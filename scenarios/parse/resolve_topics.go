@@ -16,7 +16,9 @@ import (
 // short pattern can expand to many topics.
 const maxTopicReferences = 2_000_000
 
-var errTooManyTopicReferences = errors.New("exceeds the limit of 2,000,000 topic references for all producers and groups together; list fewer topics")
+var errTooManyTopicReferences = errors.New(
+	"exceeds the limit of 2,000,000 topic references for all producers and groups together; list fewer topics",
+)
 
 // A topicRange is a range of consecutive topics in Spec.Topics.
 type topicRange struct{ firstTopicIndex, topicCount, clusterIndex int }
@@ -38,7 +40,8 @@ func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
 	if s.topicRangesByPattern == nil {
 		s.topicRangesByPattern = make(map[string][]topicRange)
 	}
-	s.topicRangesByPattern[a.namePattern] = append(s.topicRangesByPattern[a.namePattern], topicRange{topic, a.copyCount, cluster})
+	s.topicRangesByPattern[a.namePattern] = append(s.topicRangesByPattern[a.namePattern],
+		topicRange{topic, a.copyCount, cluster})
 }
 
 // lookupTopics returns the indexes of the topics that a name refers to: one topic, or all topics of
@@ -60,7 +63,8 @@ func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([
 		}
 	}
 	switch {
-	case len(found) == 0 && (len(s.topicIndexesByName[name]) > 0 || s.invalidNames[name] || s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
+	case len(found) == 0 && (len(s.topicIndexesByName[name]) > 0 || s.invalidNames[name] ||
+		s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
 		return nil, errAlreadyReported
 	case len(found) == 0:
 		return s.matchTopics(name, cluster)
@@ -69,7 +73,8 @@ func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([
 	case repeat.copyNumber == 0:
 		return found[0].indexes(), nil
 	case repeat.copyCount != found[0].topicCount:
-		return nil, fmt.Errorf("matches %s, but %s has a count of %d; use the same count, so that each copy gets the topic with its number",
+		return nil, fmt.Errorf("matches %s, but %s has a count of %d; use the same count, "+
+			"so that each copy gets the topic with its number",
 			format.Count(found[0].topicCount, "topic"), repeat.namePattern, repeat.copyCount)
 	}
 	return []int{found[0].firstTopicIndex + repeat.copyNumber - 1}, nil
@@ -85,7 +90,8 @@ func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
 	var matches []int
 	for i := range s.spec.Topics {
 		t := &s.spec.Topics[i]
-		if isMatch, _ := path.Match(pattern, t.Name); !isMatch || (cluster >= 0 && t.Cluster != cluster) { // A malformed pattern matches nothing.
+		// A malformed pattern matches nothing.
+		if isMatch, _ := path.Match(pattern, t.Name); !isMatch || (cluster >= 0 && t.Cluster != cluster) {
 			continue
 		}
 		if len(matches) > 0 && s.spec.Topics[matches[0]].Cluster != t.Cluster {
@@ -94,7 +100,9 @@ func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
 		matches = append(matches, i)
 	}
 	if len(matches) == 0 {
-		names := append(s.topicPatterns(), candidateNames(s.spec.Topics, func(t *scenario.Topic) string { return t.Name })...)
+		names := append(s.topicPatterns(), candidateNames(s.spec.Topics, func(t *scenario.Topic) string {
+			return t.Name
+		})...)
 		return nil, fmt.Errorf("matches no topic; %s", s.suggestName(pattern, names, "topics"))
 	}
 	return matches, nil
@@ -122,7 +130,8 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 	case f.topic.valid:
 		topics, err := s.lookupTopics(f.topic.val, cluster, &f.repeatInfo)
 		if err == nil && len(topics) > 1 {
-			err = fmt.Errorf("matches %d topics; write topics: [%s] to spread the rate over them, or count: %d for one producer per topic", len(topics), f.topic.val, len(topics))
+			err = fmt.Errorf("matches %d topics; write topics: [%s] to spread the rate over them, "+
+				"or count: %d for one producer per topic", len(topics), f.topic.val, len(topics))
 		}
 		if err != nil {
 			s.errorf(f.topic.node.Position, "topic: %s %v", quotePattern(f.topic.val), err)
@@ -144,7 +153,8 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 // quotePattern formats a name or a pattern with a * for a message, quoting it only if it is
 // invalid.
 func quotePattern(text string) string {
-	if quantity.QuoteName(strings.Replace(text, numberWildcard, "1", 1)) == strings.Replace(text, numberWildcard, "1", 1) {
+	if quantity.QuoteName(strings.Replace(text, numberWildcard, "1", 1)) ==
+		strings.Replace(text, numberWildcard, "1", 1) {
 		return text
 	}
 	return quantity.Quote(text)
@@ -164,7 +174,12 @@ func (s *resolver) resolveGroupTopics(g *scenario.Group, f *rawConsumerGroup) {
 
 // resolveTopicList returns the sorted indexes of the topics in a list, which must all be in one
 // cluster. subject is a phrase for error messages, such as "a group reads from".
-func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluster int, repeat *repeatInfo, subject string) []int {
+func (s *resolver) resolveTopicList(
+	list *yamlValue[[]yamlValue[string]],
+	cluster int,
+	repeat *repeatInfo,
+	subject string,
+) []int {
 	if len(list.val) == 0 {
 		s.errorf(list.node.Position, "topics is empty; list at least one, such as topics: [events]")
 	}
@@ -185,7 +200,8 @@ func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluste
 			continue
 		}
 		if len(found) > 0 && s.spec.Topics[topics[0]].Cluster != s.spec.Topics[found[0]].Cluster {
-			s.errorf(name.node.Position, "topics: %s is in a different cluster from the previous topics; %s one cluster", name.val, subject)
+			s.errorf(name.node.Position,
+				"topics: %s is in a different cluster from the previous topics; %s one cluster", name.val, subject)
 		}
 		for _, t := range topics {
 			if seen[t] {

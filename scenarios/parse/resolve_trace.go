@@ -20,7 +20,8 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 	case c.tracePoints.isSet() && c.traceFile.isSet():
 		s.errorf(c.traceFile.node.Position, "file and points are both set; keep one")
 	case !c.tracePoints.isSet() && !c.traceFile.isSet():
-		s.errorf(n.Position, "a rate of shape trace needs a file, or points such as points: [{at: 0 s, rate: 100/s}, ...]")
+		s.errorf(n.Position,
+			"a rate of shape trace needs a file, or points such as points: [{at: 0 s, rate: 100/s}, ...]")
 	case c.tracePoints.valid:
 		return s.resolveRatePoints(&c.tracePoints, "points"), ""
 	case c.traceFile.valid && s.readFile == nil:
@@ -62,10 +63,13 @@ func (s *resolver) resolveRatePoints(list *yamlValue[[]yamlValue[rawRatePoint]],
 			continue
 		}
 		if last := len(points) - 1; last >= 0 && f.at.val <= points[last].At {
-			s.errorf(f.at.node.Position, "at: %s is not later than the previous entry at %s; sort the entries by time", format.ExactDuration(f.at.val), format.ExactDuration(points[last].At))
+			s.errorf(f.at.node.Position, "at: %s is not later than the previous entry at %s; sort the entries by time",
+				format.ExactDuration(f.at.val), format.ExactDuration(points[last].At))
 		}
 		if len(points) == 0 && f.at.val != 0 {
-			s.errorf(f.at.node.Position, "at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start", key, format.ExactDuration(f.at.val))
+			s.errorf(f.at.node.Position,
+				"at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start",
+				key, format.ExactDuration(f.at.val))
 		}
 		points = append(points, scenario.RatePoint{At: f.at.val, Rate: f.rate.val})
 	}

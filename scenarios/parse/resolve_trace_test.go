@@ -58,7 +58,8 @@ func TestColumnKeySelectsTraceColumn(t *testing.T) {
 	messages := golden.NewMessages(t)
 	read := func(string) ([]byte, error) { return []byte("time,EU,US\n0:00,100,200\n1:00,300,400\n"), nil }
 	parse := func(rate string) (*scenario.Spec, []scenario.Problem) {
-		return Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s", "rate: "+rate, 1)), Options{ReadFile: read})
+		return Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s", "rate: "+rate, 1)),
+			Options{ReadFile: read})
 	}
 	for column, want := range map[string]float64{"EU": 100, "us": 200} {
 		s, problems := parse("{shape: trace, file: day.csv, column: " + column + "}")

@@ -16,10 +16,18 @@ type rawTraffic struct {
 
 func trafficSchema(f *rawTraffic) mapSchema {
 	return mapSchema{"traffic", []mapField{
-		{"factor", "the factor for the rates of all producers and requests, such as 3", true, floatDecoder(&f.factor, quantity.MinFactor, quantity.MaxFactor)},
 		{
-			"for", "how long the factor applies, such as 4 d, around the busiest time; it extends a shorter run, and the logs start full at the unchanged rates (default: permanently)",
-			false, durationDecoder(&f.duration, time.Second),
+			"factor",
+			"the factor for the rates of all producers and requests, such as 3",
+			true,
+			floatDecoder(&f.factor, quantity.MinFactor, quantity.MaxFactor),
+		},
+		{
+			"for",
+			"how long the factor applies, such as 4 d, around the busiest time; it extends a shorter run, " +
+				"and the logs start full at the unchanged rates (default: permanently)",
+			false,
+			durationDecoder(&f.duration, time.Second),
 		},
 	}}
 }
@@ -40,7 +48,8 @@ func (s *resolver) fillLogsBeforePeak(f *rawCluster) {
 	}
 }
 
-// applyTraffic multiplies a rate curve by the scenario's traffic factor. placeTemporaryTraffic completes a temporary change.
+// applyTraffic multiplies a rate curve by the scenario's traffic factor. placeTemporaryTraffic
+// completes a temporary change.
 func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 	t := s.spec.Traffic
 	if t == nil {
@@ -51,7 +60,9 @@ func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 		return
 	}
 	// A burst after the written end is not part of today's traffic, so extending the run must not add it to the peak.
-	c.Bursts = slices.DeleteFunc(c.Bursts, func(b scenario.Burst) bool { return s.file.duration.valid && b.At >= s.file.duration.val })
+	c.Bursts = slices.DeleteFunc(c.Bursts, func(b scenario.Burst) bool {
+		return s.file.duration.valid && b.At >= s.file.duration.val
+	})
 	repeatPoints(c, s.file.duration.val, s.spec.Duration)
 	if t.Factor > 1 { // The curve holds the higher level, because the models size their samples by its peak.
 		c.Scale(t.Factor)
@@ -68,7 +79,9 @@ func (s *resolver) placeTemporaryTraffic() {
 	lower := []scenario.Burst{{At: start, Hold: t.For, Factor: t.Factor}}
 	end := start + t.For
 	if t.Factor > 1 {
-		lower = []scenario.Burst{{Hold: start, Factor: 1 / t.Factor}, {At: end, Hold: s.spec.Duration - end, Factor: 1 / t.Factor}}
+		lower = []scenario.Burst{
+			{Hold: start, Factor: 1 / t.Factor}, {At: end, Hold: s.spec.Duration - end, Factor: 1 / t.Factor},
+		}
 	}
 	lower = slices.DeleteFunc(lower, func(b scenario.Burst) bool { return b.Hold <= 0 })
 	for _, l := range offeredLoadsOf(s.spec) {
@@ -89,7 +102,9 @@ func repeatPoints(c *scenario.RateCurve, written, end time.Duration) {
 	}
 	cycle := slices.Clone(c.Points)
 	if period < minPeriod || float64(len(cycle))*float64(end)/float64(period) > maxTracePoints {
-		c.Points = append(c.Points, scenario.RatePoint{At: period + time.Millisecond, Rate: unit.Rate(c.PeakWithoutBursts())})
+		c.Points = append(c.Points, scenario.RatePoint{
+			At: period + time.Millisecond, Rate: unit.Rate(c.PeakWithoutBursts()),
+		})
 		return
 	}
 	if c.Shape == scenario.StepRate && cycle[0].At > 0 { // Steps have no traffic before the first one.
@@ -97,7 +112,8 @@ func repeatPoints(c *scenario.RateCurve, written, end time.Duration) {
 	}
 	for start := period; start < end; start += period {
 		for _, p := range cycle {
-			p.At = max(p.At+start, c.Points[len(c.Points)-1].At+time.Millisecond) // Two points cannot have the same time.
+			// Two points cannot have the same time.
+			p.At = max(p.At+start, c.Points[len(c.Points)-1].At+time.Millisecond)
 			c.Points = append(c.Points, p)
 		}
 	}

@@ -28,7 +28,9 @@ func offeredLoadsOf(spec *scenario.Spec) (all offeredLoads) {
 		all = append(all, offeredLoad{&spec.Requests[i].Rate, float64(spec.Requests[i].RecordSize.Mean)})
 	}
 	// The highest rate stands for a producer without a rate, which only its acknowledgements limit.
-	return slices.DeleteFunc(all, func(l offeredLoad) bool { return isZeroRate(l.curve) || l.curve.Peak == quantity.MaxRatePerSecond })
+	return slices.DeleteFunc(all, func(l offeredLoad) bool {
+		return isZeroRate(l.curve) || l.curve.Peak == quantity.MaxRatePerSecond
+	})
 }
 
 func (all offeredLoads) byteRateAt(t time.Duration) (sum float64) {
@@ -44,7 +46,8 @@ func baseRateAt(c *scenario.RateCurve, t time.Duration) float64 {
 	next := sort.Search(len(c.Points), func(i int) bool { return c.Points[i].At > t })
 	switch {
 	case c.Shape == scenario.DiurnalRate && c.Period > 0:
-		rate := float64(c.Peak+c.Trough) - float64(float64(c.Peak-c.Trough)*math.Cos(2*math.Pi*float64(t-c.Phase)/float64(c.Period)))
+		rate := float64(c.Peak+c.Trough) -
+			float64(float64(c.Peak-c.Trough)*math.Cos(2*math.Pi*float64(t-c.Phase)/float64(c.Period)))
 		if t/c.Period%daysPerWeek >= workdays {
 			rate *= c.Weekend
 		}
@@ -87,11 +90,15 @@ func BusiestTime(spec *scenario.Spec) time.Duration {
 			times = append(times, b.At+b.Rise)
 		}
 		if len(l.curve.Points) > 0 {
-			times = append(times, slices.MaxFunc(l.curve.Points, func(a, b scenario.RatePoint) int { return cmp.Compare(a.Rate, b.Rate) }).At)
+			times = append(times, slices.MaxFunc(l.curve.Points, func(a, b scenario.RatePoint) int {
+				return cmp.Compare(a.Rate, b.Rate)
+			}).At)
 		}
 	}
 	slices.Sort(times)
-	times = slices.DeleteFunc(slices.Compact(times), func(t time.Duration) bool { return t < spec.Warmup || t > max(spec.Warmup, spec.Duration) })
+	times = slices.DeleteFunc(slices.Compact(times), func(t time.Duration) bool {
+		return t < spec.Warmup || t > max(spec.Warmup, spec.Duration)
+	})
 	rates := make([]float64, len(times))
 	for i, t := range times {
 		rates[i] = all.byteRateAt(t)

@@ -21,7 +21,9 @@ func (s *resolver) settingsWithTransactionalID(c *kafkaconfig.ClientCatalog, f *
 		s.errorf(pos, "%s does not support transactions; remove this key, or use another client", c)
 		return settings
 	}
-	implied := scenario.Setting{Name: id, Value: f.name.val, Line: pos.Line, Column: pos.Column, ValueLine: pos.Line, ValueColumn: pos.Column}
+	implied := scenario.Setting{
+		Name: id, Value: f.name.val, Line: pos.Line, Column: pos.Column, ValueLine: pos.Line, ValueColumn: pos.Column,
+	}
 	return withTransactionCompanions(c, append(slices.Clip(settings), implied))
 }
 
@@ -32,20 +34,30 @@ func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGro
 	switch f.deliveryGuarantee.val {
 	case scenario.AtMostOnce:
 		if f.commitMode.valid && !commitsFirst {
-			s.errorf(f.commitMode.node.Position, "commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
+			s.errorf(f.commitMode.node.Position,
+				"commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
 		}
 		g.Commit = scenario.CommitBeforeProcessing
 		g.Delivery = scenario.AtMostOnce
 	case scenario.AtLeastOnce:
 		if commitsFirst {
-			s.errorf(f.commitMode.node.Position, "commit: before_processing skips records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them")
+			s.errorf(
+				f.commitMode.node.Position,
+				"commit: before_processing skips records when a consumer crashes, "+
+					"which conflicts with delivery: at_least_once; remove one of them",
+			)
 		}
 	case scenario.ExactlyOnce:
 		if f.commitMode.isSet() {
-			s.errorf(f.commitMode.node.Position, "commit conflicts with delivery: exactly_once, which commits offsets in the group's transactions; remove commit")
+			s.errorf(
+				f.commitMode.node.Position,
+				"commit conflicts with delivery: exactly_once, which commits offsets in the group's transactions; "+
+					"remove commit",
+			)
 		}
 		if !f.forwardTarget.val.topic.isSet() {
-			s.errorf(f.deliveryGuarantee.node.Position, "delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
+			s.errorf(f.deliveryGuarantee.node.Position,
+				"delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
 		}
 		g.Commit = scenario.CommitAfterEachPoll
 		g.Delivery = scenario.ExactlyOnce

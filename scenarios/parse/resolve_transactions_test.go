@@ -14,7 +14,8 @@ import (
 // scenarioWithGroupKeys returns a scenario with topics t and u, and a group that consumes t and has
 // the given extra keys.
 func scenarioWithGroupKeys(keys string) string {
-	return scenarioWithCluster("{brokers: 3}") + "  - {name: u, partitions: 1, replication_factor: 1}\nproducers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
+	return scenarioWithCluster("{brokers: 3}") + "  - {name: u, partitions: 1, replication_factor: 1}\n" +
+		"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\n" +
 		"consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}, " + keys + "}]\n"
 }
 
@@ -31,9 +32,14 @@ func TestResolvesDeliveryGuarantee(t *testing.T) {
 		"forward: u, delivery: at_most_once":                          {scenario.AtMostOnce, 0},
 		"forward: u, delivery: exactly_once":                          {scenario.ExactlyOnce, 100 * time.Millisecond},
 		"forward: u, config: {processing.guarantee: exactly_once_v2}": {scenario.ExactlyOnce, 100 * time.Millisecond},
-		"forward: u, config: {processing.guarantee: exactly_once_v2, auto.commit.interval.ms: 2000}": {scenario.ExactlyOnce, 2 * time.Second},
-		"forward: u, framework: spring, delivery: exactly_once":                                      {scenario.ExactlyOnce, 100 * time.Millisecond},
-		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // The guarantee is ignored, because the group forwards no records.
+		"forward: u, config: {processing.guarantee: exactly_once_v2, auto.commit.interval.ms: 2000}": {
+			scenario.ExactlyOnce, 2 * time.Second,
+		},
+		"forward: u, framework: spring, delivery: exactly_once": {
+			scenario.ExactlyOnce, 100 * time.Millisecond,
+		},
+		// The guarantee is ignored, because the group forwards no records.
+		"config: {processing.guarantee: exactly_once_v2}": {},
 	} {
 		g := &mustParse(t, scenarioWithGroupKeys(keys)).Groups[0]
 		if g.Delivery != want.delivery || (g.Writer != nil && g.Writer.CommitEvery != want.commitInterval) {
@@ -53,9 +59,10 @@ func TestWarnsAboutIgnoredProcessingGuarantee(t *testing.T) {
 		"forward: u, config: {processing.guarantee: exactly_once_v2}":       "",
 		"forward: u, config: {processing.guarantee: at_least_once}":         "",
 	} {
-		warnings := slices.DeleteFunc(mustParse(t, scenarioWithGroupKeys(keys)).Warnings, func(w scenario.Problem) bool {
-			return !strings.Contains(w.Message, "processing.guarantee")
-		})
+		warnings := slices.DeleteFunc(mustParse(t, scenarioWithGroupKeys(keys)).Warnings,
+			func(w scenario.Problem) bool {
+				return !strings.Contains(w.Message, "processing.guarantee")
+			})
 		checkWarning(t, messages, keys, warnings, want)
 	}
 }

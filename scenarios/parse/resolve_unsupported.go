@@ -30,7 +30,8 @@ func (s *resolver) excludeYearlyModel(n *node, feature string) {
 
 // YearlyModelRejection returns the message for a feature or fault that the yearly model rejects.
 func YearlyModelRejection(feature string) string {
-	return "the yearly model adds up independent incidents, so it cannot simulate " + feature + "; change the scenario, or simulate less than 30 days"
+	return "the yearly model adds up independent incidents, so it cannot simulate " + feature +
+		"; change the scenario, or simulate less than 30 days"
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
@@ -51,7 +52,8 @@ func (s *resolver) collectUnsupported() {
 	f := s.file
 	for _, x := range s.spec.Failovers() {
 		if s.spec.Groups[x.Group].Windows != nil {
-			s.requireFlowModel(f.faults.val[x.Fault].val.kind.node, "a group with windows that fails over to another cluster")
+			s.requireFlowModel(f.faults.val[x.Fault].val.kind.node,
+				"a group with windows that fails over to another cluster")
 		}
 	}
 	for i := range f.producers.val {
@@ -63,7 +65,8 @@ func (s *resolver) collectUnsupported() {
 	for i := range f.consumers.val {
 		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
 		if s.spec.Groups[i].Forward != nil && s.spec.SharesNodePool(i) {
-			s.excludeYearlyModel(f.consumers.val[i].val.nodePool.node, "a forwarding group that shares its nodes (pool: NAME gives it a separate pool)")
+			s.excludeYearlyModel(f.consumers.val[i].val.nodePool.node,
+				"a forwarding group that shares its nodes (pool: NAME gives it a separate pool)")
 		}
 	}
 	for i := range s.spec.Clusters {
@@ -85,7 +88,8 @@ func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 	}
 	if p.Arrivals == scenario.SendAfterAck {
 		if canMove {
-			s.requireFlowModel(f.arrivalProcess.node, "a producer that waits for each acknowledgement (after_ack) and moves to another cluster")
+			s.requireFlowModel(f.arrivalProcess.node,
+				"a producer that waits for each acknowledgement (after_ack) and moves to another cluster")
 		}
 		s.excludeYearlyModel(f.arrivalProcess.node, "producers that wait for each acknowledgement (after_ack)")
 	}
@@ -99,9 +103,11 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 		s.requireFlowModel(f.stateStore.node, "a group with state")
 	}
 	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
-		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "processing failures (the keys failures, on_failure and retries of group "+g.Name+")")
+		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node),
+			"processing failures (the keys failures, on_failure and retries of group "+g.Name+")")
 	}
-	if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && g.Forward != nil { // The batch model's producers write to one topic each.
+	// The batch model's producers write to one topic each.
+	if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && g.Forward != nil {
 		s.requireFlowModel(f.forwardTarget.val.topic.node, "a group that both forwards records and uses a retry topic")
 	}
 }
@@ -109,8 +115,10 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	if f.Process != nil {
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
-			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that occurs about %s times in a run; the limit is %s, so increase the time between failures",
-				format.Int(int64(min(n, math.MaxInt32))), format.Int(maxRandomFaults)))
+			s.markUnsupported(raw.failureDistribution.node,
+				fmt.Sprintf("a random fault that occurs about %s times in a run; the limit is %s, "+
+					"so increase the time between failures",
+					format.Int(int64(min(n, math.MaxInt32))), format.Int(maxRandomFaults)))
 		}
 	}
 }

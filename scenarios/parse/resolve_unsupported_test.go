@@ -24,7 +24,8 @@ func TestUnsupportedFeaturesAreTrackedPerModel(t *testing.T) {
 	if s.BlockingProblems() != nil {
 		t.Errorf("no model runs it: %v", s.BlockingProblems())
 	}
-	neither := mustParse(t, multiTopicScenario, "duration=1 h", "faults=[{kind: broker_pause, each: broker, process: exponential, mtbf: 1 ms, duration: 1 ms}]")
+	neither := mustParse(t, multiTopicScenario, "duration=1 h",
+		"faults=[{kind: broker_pause, each: broker, process: exponential, mtbf: 1 ms, duration: 1 ms}]")
 	if lacking := neither.UnsupportedBy(scenario.BatchModel); len(lacking) != 2 {
 		t.Errorf("the batch model lacks %+v, want two features", lacking)
 	}

@@ -29,7 +29,8 @@ func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if c.ELR && c.Version.IsKafka3() {
 		c.ELR = false
-		s.warnCaveat(needsNewerKafka, f.features.node.Position, "eligible leader replicas need Kafka 4.0 or later, so they are off")
+		s.warnCaveat(needsNewerKafka, f.features.node.Position,
+			"eligible leader replicas need Kafka 4.0 or later, so they are off")
 	}
 }
 
@@ -42,12 +43,17 @@ func (f *rawFeatureFlags) isELREnabled(v scenario.Version) bool {
 }
 
 // clientVersion returns the version of a client of the given cluster. given is zero if the scenario has none.
-func (s *resolver) clientVersion(client scenario.Client, given kafkaconfig.LibraryVersion, cluster int) kafkaconfig.LibraryVersion {
+func (s *resolver) clientVersion(
+	client scenario.Client,
+	given kafkaconfig.LibraryVersion,
+	cluster int,
+) kafkaconfig.LibraryVersion {
 	if client != scenario.Java {
 		return given
 	}
 	version := s.spec.Clusters[cluster].Version
-	if major, _ := version.Numbers(); !version.IsKafka3() && given[0] == major { // All 4.x clients have the same defaults and hash.
+	// All 4.x clients have the same defaults and hash.
+	if major, _ := version.Numbers(); !version.IsKafka3() && given[0] == major {
 		return kafkaconfig.LibraryVersion{}
 	}
 	return cmp.Or(given, version.JavaClientVersion())
@@ -73,10 +79,12 @@ func (s *resolver) applyVersionLimits() {
 			s.limitUncleanElections(i, s.rawClusterAt(i).val.kafkaVersion.node)
 		}
 		if s.usesConsumerProtocol(i) {
-			s.warnCaveat(needsNewerKafka, pos, "protocol: consumer is not ready for production before Kafka 4.0, and is simulated as in 4.0")
+			s.warnCaveat(needsNewerKafka, pos,
+				"protocol: consumer is not ready for production before Kafka 4.0, and is simulated as in 4.0")
 		}
 		if c.Version.IsBefore(scenario.V39) && c.Config.Tiered.Enabled {
-			s.warnCaveat(needsNewerKafka, pos, "tiered storage is in early access before Kafka 3.9, and is simulated as in 3.9")
+			s.warnCaveat(needsNewerKafka, pos,
+				"tiered storage is in early access before Kafka 3.9, and is simulated as in 3.9")
 		}
 	}
 }
@@ -89,7 +97,8 @@ const uncleanElectionSetting = "unclean.leader.election.enable"
 func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	const reason = "has no effect with KRaft before Kafka 3.9"
 	c := &s.spec.Clusters[cluster]
-	usesKRaft := c.Controllers == 0 || slices.Contains(s.kraftClusters, c.Name) || strings.Contains(version.Text, "kraft")
+	usesKRaft := c.Controllers == 0 || slices.Contains(s.kraftClusters, c.Name) ||
+		strings.Contains(version.Text, "kraft")
 	wasEnabled := false
 	limit := func(isEnabled *bool, settings []scenario.Setting) {
 		wasEnabled, *isEnabled = wasEnabled || *isEnabled, *isEnabled && !usesKRaft
@@ -108,7 +117,8 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
 		for k, change := range f.Change {
-			if f.Target.Cluster == cluster && change.Name == uncleanElectionSetting && strings.EqualFold(strings.TrimSpace(change.Value), "true") {
+			if f.Target.Cluster == cluster && change.Name == uncleanElectionSetting &&
+				strings.EqualFold(strings.TrimSpace(change.Value), "true") {
 				wasEnabled = true
 				f.Change[k].Value = strconv.FormatBool(!usesKRaft)
 			}
@@ -118,14 +128,19 @@ func (s *resolver) limitUncleanElections(cluster int, version *node) {
 	case wasEnabled && usesKRaft:
 		s.warnCaveat(needsNewerKafka, version.Position, "%s %s, so it is off", uncleanElectionSetting, reason)
 	case wasEnabled:
-		s.warnCaveat(needsNewerKafka, version.Position, "%s is simulated as with ZooKeeper, but it %s. Add process.roles: broker to the cluster's config "+
-			"for KRaft, or %s: %s for ZooKeeper", uncleanElectionSetting, reason, kafkaconfig.ZooKeeperSessionSetting, kafkaconfig.DefaultZooKeeperSessionMillis)
+		s.warnCaveat(needsNewerKafka, version.Position,
+			"%s is simulated as with ZooKeeper, but it %s. Add process.roles: broker to the cluster's config "+
+				"for KRaft, or %s: %s for ZooKeeper", uncleanElectionSetting, reason,
+			kafkaconfig.ZooKeeperSessionSetting,
+			kafkaconfig.DefaultZooKeeperSessionMillis)
 	}
 }
 
 // usesConsumerProtocol reports whether a group of the cluster ever uses the protocol of KIP-848.
 func (s *resolver) usesConsumerProtocol(cluster int) bool {
-	return slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster && g.Protocol == scenario.ConsumerProtocol }) ||
+	return slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool {
+		return g.Cluster == cluster && g.Protocol == scenario.ConsumerProtocol
+	}) ||
 		slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
 			return f.Protocol == scenario.ConsumerProtocol && s.spec.Groups[f.Target.Group].Cluster == cluster
 		})

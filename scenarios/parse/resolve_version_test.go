@@ -23,8 +23,10 @@ func TestKafka3HasItsOwnDefaultsAndNoCaveat(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"3.7", "3.8.1", "3.9"} {
 		s := mustParse(t, kafka3Scenario, "cluster.kafka="+version, "cluster.config.inter.broker.protocol.version=3.7",
-			"cluster.config.group.coordinator.rebalance.protocols=classic", "cluster.config.remote.log.manager.thread.pool.size=4",
-			"cluster.config.remote.log.manager.copier.thread.pool.size=-1", "topics.t.config.message.format.version=3.0",
+			"cluster.config.group.coordinator.rebalance.protocols=classic",
+			"cluster.config.remote.log.manager.thread.pool.size=4",
+			"cluster.config.remote.log.manager.copier.thread.pool.size=-1",
+			"topics.t.config.message.format.version=3.0",
 			"producers.p.config.auto.include.jmx.reporter=true")
 		c := &s.Clusters[0]
 		if len(caveatsOf(s)) > 0 || c.ELR || c.Config.RecoveryThreads != 1 || c.Config.Tiered.CopierThreads != 4 {
@@ -80,7 +82,8 @@ func TestZooKeeperSessionTimeoutAppliesOnlyToKafka3(t *testing.T) {
 			"topics.t.config.unclean.leader.election.enable=true")
 		got := s.Clusters[0].Config.SessionTimeout
 		if got != want || !s.Topics[0].Config.UncleanElection || len(caveatsOf(s)) > 0 {
-			t.Errorf("%s: a session of %v, unclean elections %t, caveats %v", version, got, s.Topics[0].Config.UncleanElection, caveatsOf(s))
+			t.Errorf("%s: a session of %v, unclean elections %t, caveats %v",
+				version, got, s.Topics[0].Config.UncleanElection, caveatsOf(s))
 		}
 	}
 }
@@ -89,9 +92,12 @@ func TestZooKeeperSessionTimeoutAppliesOnlyToKafka3(t *testing.T) {
 func TestUncleanElectionsStayOnUnlessTheScenarioShowsKRaft(t *testing.T) {
 	t.Parallel()
 	for evidence, want := range map[string]bool{
-		"cluster.config.broker.session.timeout.ms=18000": true, "cluster.controllers=0": false, "cluster.kafka=3.7.x.kraft": false,
+		"cluster.config.broker.session.timeout.ms=18000": true,
+		"cluster.controllers=0":                          false,
+		"cluster.kafka=3.7.x.kraft":                      false,
 	} {
-		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.7", "cluster.config.unclean.leader.election.enable=true", evidence)
+		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.7", "cluster.config.unclean.leader.election.enable=true",
+			evidence)
 		if s.Topics[0].Config.UncleanElection != want || !hasWarningOfKind(s, needsNewerKafka) {
 			t.Errorf("%s: unclean elections are %t, with the warnings %v", evidence, !want, s.Warnings)
 		}
@@ -111,7 +117,10 @@ func TestJava4DependencyKeepsItsDefaultsAndTheHash(t *testing.T) {
 	text := strings.Replace(kafka3Scenario, "1 KB", "1 KB, config: {file: app.properties}", 1)
 	read := ReadFiles([]scenario.File{
 		{Name: "app.properties", Text: "retries=5"},
-		{Name: "pom.xml", Text: "<dependency><artifactId>kafka-clients</artifactId><version>4.1.0</version></dependency>"},
+		{
+			Name: "pom.xml",
+			Text: "<dependency><artifactId>kafka-clients</artifactId><version>4.1.0</version></dependency>",
+		},
 	})
 	if linger := mustParseFiles(t, text, read).Producers[0].Config.Linger; linger != 5*time.Millisecond {
 		t.Errorf("linger is %v on Kafka 3.9", linger)
@@ -129,7 +138,11 @@ func TestUpgradeOfImportedZooKeeperClusterIncludesTheMigration(t *testing.T) {
 		session           time.Duration
 	}{
 		{"cluster.kafka=3.8", kafkaconfig.ZooKeeperSessionSetting, 18 * time.Second},
-		{"cluster.config.zookeeper.session.timeout.ms=4500", kafkaconfig.ZooKeeperSessionSetting, 4500 * time.Millisecond},
+		{
+			"cluster.config.zookeeper.session.timeout.ms=4500",
+			kafkaconfig.ZooKeeperSessionSetting,
+			4500 * time.Millisecond,
+		},
 		{"cluster.config.broker.session.timeout.ms=6000", kafkaconfig.BrokerSessionSetting, 6 * time.Second},
 		{"cluster.kafka=4.3", kafkaconfig.BrokerSessionSetting, 9 * time.Second},
 	} {
@@ -168,7 +181,8 @@ func TestWarnsAboutKafkaPythonVersionsThatDoNotSendWithoutAcks(t *testing.T) {
 		version, acks string
 		want          bool
 	}{{"2.0.3", "0", false}, {"2.0.4", "0", true}, {"2.3.3", "0", true}, {"2.3.3", "1", false}, {"3.0.0", "0", false}} {
-		s := mustParse(t, kafka3Scenario, "producers.p.client=kafka-python", "producers.p.client_version="+c.version, "producers.p.config.acks="+c.acks)
+		s := mustParse(t, kafka3Scenario, "producers.p.client=kafka-python", "producers.p.client_version="+c.version,
+			"producers.p.config.acks="+c.acks)
 		if got := diag.Index(s.Caveats(), diag.ClientVersionDiffers) >= 0; got != c.want {
 			t.Errorf("%+v: the caveats are %v", c, s.Caveats())
 		}

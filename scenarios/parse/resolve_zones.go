@@ -16,8 +16,15 @@ type rawZones struct {
 // field returns the zones key. processes names what is spread over the zones, such as "pods".
 func (f *rawZones) field(processes string) mapField {
 	return mapField{
-		"zones", "the racks that the " + processes + " are spread over evenly and fail with: all, or a list such as [a, b] (default: none, so they survive every rack_loss)", false,
-		unionDecoder{scalar: enumDecoder(&f.isAll, enumChoice[bool]{"all", true}), list: listDecoder(&f.names, maxBrokers, nameDecoder)}.toDecoder(),
+		"zones",
+		"the racks that the " +
+			processes + " are spread over evenly and fail with: all, or a list such as [a, b] (default: none, " +
+			"so they survive every rack_loss)",
+		false,
+		unionDecoder{
+			scalar: enumDecoder(&f.isAll, enumChoice[bool]{"all", true}),
+			list:   listDecoder(&f.names, maxBrokers, nameDecoder),
+		}.toDecoder(),
 	}
 }
 
@@ -47,7 +54,8 @@ func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
 		switch {
 		case !name.valid:
 		case !hasRack(c, name.val):
-			s.errorf(name.node.Position, "zones: unknown rack %s; %s", quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
+			s.errorf(name.node.Position, "zones: unknown rack %s; %s",
+				quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
 		case slices.Contains(zones, name.val):
 			s.errorf(name.node.Position, "zones: %s appears twice; keep one", name.val)
 		default:

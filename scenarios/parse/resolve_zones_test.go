@@ -9,14 +9,16 @@ import (
 )
 
 func scenarioWithZones(cluster, zones string) string {
-	return scenarioWithCluster(cluster) + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, zones: " + zones + "}]\n" +
+	return scenarioWithCluster(cluster) + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, zones: " +
+		zones + "}]\n" +
 		"consumers: [{group: g, topics: [t], members: 3, processing: {time: 1 ms}, zones: " + zones + "}]\n"
 }
 
 func TestZoneIsAnotherNameForRack(t *testing.T) {
 	t.Parallel()
 	source := scenarioWithCluster("{brokers: 3, racks: 3, controllers: 3}") +
-		"faults: [{at: 1 s, kind: rack_loss, target: rack 2}, {process: exponential, mtbf: 1 h, each: rack, kind: rack_loss, duration: 1 s}]\n"
+		"faults: [{at: 1 s, kind: rack_loss, target: rack 2}, {process: exponential, mtbf: 1 h, each: rack, " +
+		"kind: rack_loss, duration: 1 s}]\n"
 	renamed := strings.NewReplacer("rack_loss", "zone_loss", ": rack", ": zone").Replace(source)
 	if mustParse(t, source).ComputeHash() != mustParse(t, renamed).ComputeHash() {
 		t.Errorf("the hash changes in:\n%s", renamed)

@@ -16,19 +16,22 @@ func TestPasswordsAreRedacted(t *testing.T) {
 	t.Parallel()
 	const jaas = `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="swordfish";`
 	for name, config := range map[string]string{
-		"in a map":         `{ssl.key.password: swordfish, acks: all}`,
-		"in quotes":        `{ssl.key.password: "sword\"fish, swordfish", acks: all, ssl.keystore.password: 'it''s swordfish'}`,
-		"the last":         `{acks: all, ssl.key.password: swordfish}`,
-		"as JSON":          `{"ssl.key.password": "swordfish", "acks": "all"}`,
-		"in a block":       "\n      ssl.key.password: swordfish, {swordfish # swordfish\n      acks: all",
-		"over lines":       "\n      sasl.jaas.config: |\n        one\n        password=\"swordfish\";\n\n      acks: all",
-		"folded":           "\n      sasl.jaas.config: >-\n        one\n        password=\"swordfish\";\n      acks: all",
-		"quoted lines":     "\n      sasl.jaas.config: \"one\n        swordfish\"\n      acks: all",
-		"lines of words":   "\n      sasl.jaas.config: one\n        swordfish\n      acks: all",
-		"of JAAS":          "\n      sasl.jaas.config: '" + jaas + "'\n      acks: all",
-		"behind a comment": "\n      sasl.jaas.config: # of the shop\n        swordfish\n      acks: all # not ssl.key.password: swordfish",
-		"in a comment":     "\n      # ssl.key.password: swordfish\n      acks: all",
-		"in a properties":  "{file: x}",
+		"in a map":   `{ssl.key.password: swordfish, acks: all}`,
+		"in quotes":  `{ssl.key.password: "sword\"fish, swordfish", acks: all, ssl.keystore.password: 'it''s swordfish'}`,
+		"the last":   `{acks: all, ssl.key.password: swordfish}`,
+		"as JSON":    `{"ssl.key.password": "swordfish", "acks": "all"}`,
+		"in a block": "\n      ssl.key.password: swordfish, {swordfish # swordfish\n      acks: all",
+		"over lines": "\n      sasl.jaas.config: |\n        one\n        password=\"swordfish\";\n\n" +
+			"      acks: all",
+		"folded": "\n      sasl.jaas.config: >-\n        one\n        password=\"swordfish\";\n" +
+			"      acks: all",
+		"quoted lines":   "\n      sasl.jaas.config: \"one\n        swordfish\"\n      acks: all",
+		"lines of words": "\n      sasl.jaas.config: one\n        swordfish\n      acks: all",
+		"of JAAS":        "\n      sasl.jaas.config: '" + jaas + "'\n      acks: all",
+		"behind a comment": "\n      sasl.jaas.config: # of the shop\n        swordfish\n" +
+			"      acks: all # not ssl.key.password: swordfish",
+		"in a comment":    "\n      # ssl.key.password: swordfish\n      acks: all",
+		"in a properties": "{file: x}",
 	} {
 		source := strings.Replace(smallScenario, "topic: my-events,", "topic: my-events, config: "+config+",", 1)
 		if strings.HasPrefix(config, "\n") {
@@ -65,9 +68,12 @@ func TestErrorsInFilesNamedSecretAreNotRedacted(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for _, name := range []string{"secrets.properties", "conf/credentials.properties", "kafka-secrets"} {
 		source := scenarioWithClusterConfig("file: " + name)
-		_, problems := parseWithFiles(source, map[string]string{name: "ssl.key.password=swordfish\nmin.insync.replicas=two"})
+		_, problems := parseWithFiles(source, map[string]string{
+			name: "ssl.key.password=swordfish\nmin.insync.replicas=two",
+		})
 		text := RenderProblems([]byte(source), problems)
-		if !strings.Contains(text, name+":2:") || !strings.Contains(text, `"two"`) || strings.Contains(text, "swordfish") {
+		if !strings.Contains(text, name+":2:") || !strings.Contains(text, `"two"`) ||
+			strings.Contains(text, "swordfish") {
 			t.Errorf("the message is\n%s", text)
 		}
 		checkProblems(t, messages, name, problems)
@@ -92,12 +98,15 @@ func TestPasswordsInOverridesAreRedacted(t *testing.T) {
 	if dump := fmt.Sprintf("%+v", *spec); strings.Contains(dump, "swordfish") {
 		t.Errorf("the Spec has the password: %+v", spec.Overrides)
 	}
-	if reparsed, problems := Scenario("test.yaml", []byte(spec.Text), Options{Overrides: spec.Overrides}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
+	if reparsed, problems := Scenario("test.yaml", []byte(spec.Text),
+		Options{Overrides: spec.Overrides}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 		t.Errorf("what is shown means something else: %v", problems)
 	}
 	for _, source := range []string{
-		strings.Replace(smallScenario, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1), // In this case, config is a string instead of a map.
-		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // In this case, a missing brace makes the YAML invalid.
+		// In this case, config is a string instead of a map.
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1),
+		// In this case, a missing brace makes the YAML invalid.
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),
 	} {
 		_, problems := Scenario("test.yaml", []byte(source), Options{})
 		text := RenderProblems([]byte(source), problems)
@@ -117,7 +126,9 @@ func TestPasswordsInInvalidProfilesAreRedacted(t *testing.T) {
 		"cores: 4\nssl.key.password: trout: 3\n",
 		"cores: 4\nssl.key.password: [trout\n",
 	} {
-		for _, source := range []string{broken, encodeUTF16(broken, binary.LittleEndian), encodeUTF16(broken, binary.BigEndian)} {
+		for _, source := range []string{
+			broken, encodeUTF16(broken, binary.LittleEndian), encodeUTF16(broken, binary.BigEndian),
+		} {
 			_, _, problems := HardwareProfile("machine.yaml", []byte(source))
 			checkProblems(t, messages, broken, problems)
 			text := RenderProblems([]byte(source), problems)

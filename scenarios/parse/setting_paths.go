@@ -15,7 +15,10 @@ type configSection struct {
 
 func configSections() []configSection {
 	return []configSection{
-		{"cluster", kafkaconfig.BrokerScope}, {"topics", kafkaconfig.TopicScope}, {"producers", kafkaconfig.ProducerScope}, {"consumers", kafkaconfig.ConsumerScope},
+		{"cluster", kafkaconfig.BrokerScope},
+		{"topics", kafkaconfig.TopicScope},
+		{"producers", kafkaconfig.ProducerScope},
+		{"consumers", kafkaconfig.ConsumerScope},
 	}
 }
 

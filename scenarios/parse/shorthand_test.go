@@ -13,10 +13,18 @@ func TestShorthandsEqualTheirLongForms(t *testing.T) {
 	for _, c := range []struct{ short, long []string }{
 		{[]string{"duration=1h30m"}, []string{"duration=90 min"}},
 		{[]string{"consumers.readers.processing=12ms"}, []string{"consumers.readers.processing.time=12 ms"}},
-		{[]string{"consumers.readers.processing=1ms", "consumers.readers.processing.threads=4"}, []string{"consumers.readers.processing.threads=4"}},
+		{
+			[]string{"consumers.readers.processing=1ms", "consumers.readers.processing.threads=4"},
+			[]string{"consumers.readers.processing.threads=4"},
+		},
 		{[]string{"consumers.readers.topics=[my*]"}, nil},
 		{[]string{"consumers.readers.topics=[my-*]"}, []string{"consumers.readers.topics=[my-events]"}},
-		{[]string{"topics.1={name: my.log, partitions: 1, replicas: 1}", "cluster.config.default.replication.factor=3"}, nil},
+		{
+			[]string{
+				"topics.1={name: my.log, partitions: 1, replicas: 1}", "cluster.config.default.replication.factor=3",
+			},
+			nil,
+		},
 		{[]string{"topics.0.replicas=2"}, []string{"topics.0.replication_factor=2"}},
 		{[]string{fault + "consumer_stuck}]"}, []string{fault + "consumer_hang}]"}},
 	} {

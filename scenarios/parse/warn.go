@@ -98,7 +98,8 @@ func (s *resolver) warnCaveat(kind diag.Kind, pos position, format string, args 
 func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[rawCluster]) {
 	racks := c.AllRacks()
 	voters := c.VoterCount()
-	if len(racks) < 2 || (voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss })) {
+	if len(racks) < 2 || (voters == 1 &&
+		!slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss })) {
 		return
 	}
 	pos := f.node.Position
@@ -114,7 +115,8 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 				gone = fmt.Sprintf("%d of %d controllers go down", lost, voters)
 			}
 			s.warn("quorum_in_one_rack", pos,
-				"if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s", rack, gone, suggestQuorumFix(c, racks))
+				"if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s",
+				rack, gone, suggestQuorumFix(c, racks))
 			return
 		}
 	}
@@ -128,5 +130,6 @@ func suggestQuorumFix(c *scenario.Cluster, racks []string) string {
 	if len(racks) < 3 {
 		racks = append(racks, "third")
 	}
-	return fmt.Sprintf("put a controller in a third rack, such as controllers: [{rack: %s}]", strings.Join(racks[:3], "}, {rack: "))
+	return fmt.Sprintf("put a controller in a third rack, such as controllers: [{rack: %s}]",
+		strings.Join(racks[:3], "}, {rack: "))
 }

@@ -26,11 +26,13 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 			report = s.warnCaveat
 		}
 		report("autoscaler_topics_differ", f.manifestPath.node.Position,
-			"the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
+			"the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics",
+			topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
 		s.warn("autoscaler_never_starts", f.keyPosition(name),
-			"%s: the group never starts, because it has no consumers and no committed offsets, which counts as no lag; set members: 1 in the group, or remove this key", name)
+			"%s: the group never starts, because it has no consumers and no committed offsets, "+
+				"which counts as no lag; set members: 1 in the group, or remove this key", name)
 	}
 	s.warnAboutPartitionLimit(g, f)
 	s.warnAboutSteadyStateLagAboveThreshold(g, f)
@@ -43,16 +45,22 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 // they have caught up. The autoscaler therefore overshoots, and the group size oscillates.
 func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAutoscaler) {
 	description := map[string]string{
-		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
-		"average_lag": "the mean lag per partition", "lag_time": "the age of the oldest record",
+		"lag":         "the lag of the whole group",
+		"total_lag":   "the lag of the whole group",
+		"max_lag":     "the lag of the worst partition",
+		"average_lag": "the mean lag per partition",
+		"lag_time":    "the age of the oldest record",
 	}[a.Metric]
-	multiplied := (a.Kind == "target_tracking" && a.Metric != "lag") || (a.Kind == "hpa" && (a.Words["metric_type"] == "value" || (!a.DefaultsToAverageValue() && a.Words["metric_type"] == "")))
+	multiplied := (a.Kind == "target_tracking" && a.Metric != "lag") || (a.Kind == "hpa" &&
+		(a.Words["metric_type"] == "value" || (!a.DefaultsToAverageValue() && a.Words["metric_type"] == "")))
 	if description == "" || !multiplied {
 		return
 	}
 	s.warn("autoscaler_oscillates", f.keyPosition("target"),
-		"the autoscaler will oscillate: %s is not divided by the number of consumers, so consumers keep being added while it is above "+
-			"the target and are removed once it clears; scale on a per-consumer metric, such as lag, records_per_second or cpu", description)
+		"the autoscaler will oscillate: %s is not divided by the number of consumers, "+
+			"so consumers keep being added while it is above "+
+			"the target and are removed once it clears; scale on a per-consumer metric, such as lag, "+
+			"records_per_second or cpu", description)
 }
 
 // warnAboutPartitionLimit warns if the autoscaler can add members that get no partition, or if it
@@ -63,7 +71,8 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	usable := all
 	maxMembers := a.Max
 	if g.Config.Assignor == scenario.RangeAssignor {
-		usable = largest // The range assignor starts each topic at the first member, so the largest topic sets the limit.
+		// The range assignor starts each topic at the first member, so the largest topic sets the limit.
+		usable = largest
 	}
 	if isCappedByPartitions(a) {
 		maxMembers = min(maxMembers, all)
@@ -71,7 +80,8 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	if useful := g.PodCountForConsumers(usable); maxMembers > useful && !g.IsShareGroup() {
 		s.warn("autoscaler_max_too_high", f.keyPosition("max"),
 			"the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
-			g.FormatPodCount(maxMembers), format.Count(usable, "partition"), g.FormatPodCount(maxMembers-useful), useful)
+			g.FormatPodCount(maxMembers), format.Count(usable, "partition"), g.FormatPodCount(maxMembers-useful),
+			useful)
 	}
 	if !isCappedByPartitions(a) || a.Behavior == nil {
 		return
@@ -82,8 +92,10 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	stallSize := int(math.Ceil(float64(all) / (1 + tolerance)))
 	if stallSize < min(g.PodCountForConsumers(all), a.Max) {
 		s.warn("autoscaler_may_stick", f.keyPosition("behavior"),
-			"the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
-			g.FormatPodCount(stallSize), format.Count(all, "partition"), format.ExactNumber(tolerance*100), math.Floor(100/float64(all))/100)
+			"the group may stop growing at %s for %s, however large the lag: with a behavior block, "+
+				"a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
+			g.FormatPodCount(stallSize), format.Count(all, "partition"), format.ExactNumber(tolerance*100),
+			math.Floor(100/float64(all))/100)
 	}
 }
 
@@ -113,7 +125,8 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	if g.State != nil {
 		commitInterval = g.State.Checkpoint
 	}
-	if (a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking")) || threshold == 0 || g.CommitTiming() != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
+	if (a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking")) || threshold == 0 ||
+		g.CommitTiming() != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
 		return
 	}
 	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTimePerRecord().Seconds()
@@ -129,8 +142,10 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	}
 	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
 	s.warn("autoscaler_target_too_low", f.keyPosition(name),
-		"%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
-		name, format.ExactDuration(commitInterval), format.Int(int64(uncommitted)), format.Int(int64(capacity)), format.Int(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
+		"%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, "+
+			"so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
+		name, format.ExactDuration(commitInterval), format.Int(int64(uncommitted)), format.Int(int64(capacity)),
+		format.Int(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
 
 // minGroupInputRate returns the lowest rate, in records per second, at which a group receives
@@ -186,7 +201,8 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 		capacity *= a.CPUUsage(1, float64(p.Time)/float64(p.TotalTimePerRecord()))
 	}
 	if a.Metric == "records_per_second" && g.Processing.TotalTimePerRecord() > 0 {
-		capacity = float64(g.Processing.Threads*g.ConsumersPerPod()) * float64(time.Second) / float64(g.Processing.TotalTimePerRecord())
+		capacity = float64(g.Processing.Threads*g.ConsumersPerPod()) * float64(time.Second) /
+			float64(g.Processing.TotalTimePerRecord())
 		unit = "/s"
 	} else if a.Metric != "cpu" {
 		return
@@ -219,10 +235,12 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	case target == 0:
 	case capacity <= trigger:
 		s.warn("autoscaler_target_too_high", f.keyPosition(name),
-			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, withUnit(capacity), withUnit(recommendedLoad*capacity))
+			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, "+
+				"or scale on lag", name, withUnit(capacity), withUnit(recommendedLoad*capacity))
 	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
 		s.warn("autoscaler_target_too_high", f.keyPosition(name),
-			"%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, however large the lag, so each "+
+			"%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, "+
+				"however large the lag, so each "+
 				"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",
 			name, withUnit(capacity), (capacity/target-1)*100, withUnit(recommendedLoad*capacity))
 	}

@@ -36,12 +36,17 @@ func (s *resolver) warnAboutIncompatibleClients() {
 
 // describeIncompatibility returns why a version of Kafka rejects a client, or "". Only the audit checks the
 // libraries that use Kafka's setting names.
-func describeIncompatibility(c *kafkaconfig.ClientCatalog, otherSettings []scenario.Setting, kafka scenario.Version) string {
+func describeIncompatibility(
+	c *kafkaconfig.ClientCatalog,
+	otherSettings []scenario.Setting,
+	kafka scenario.Version,
+) string {
 	if kafka.IsKafka3() || !c.Library.HasOwnNames() {
 		return ""
 	}
 	if old, found := c.Library.FindOldRecordFormat(otherSettings); found {
-		return fmt.Sprintf("%s does not work with Kafka %s, although the simulation runs: %s=%s selects the old record format (KIP-896). "+
+		return fmt.Sprintf("%s does not work with Kafka %s, although the simulation runs: %s=%s selects the old "+
+			"record format (KIP-896). "+
 			"Set %[3]s to the cluster's version", c, kafka, old.Name, old.Value)
 	}
 	isGroup := c.Scope == kafkaconfig.ConsumerScope
@@ -58,6 +63,8 @@ func describeIncompatibility(c *kafkaconfig.ClientCatalog, otherSettings []scena
 	} else if row.IsOnlyIn400 {
 		release += ".0"
 	}
-	return fmt.Sprintf("%s %s work with Kafka %s, although the simulation runs: %s (KIP-896). Upgrade it to %s or later",
-		c, verb, release, row.Problem, row.FixedIn)
+	return fmt.Sprintf(
+		"%s %s work with Kafka %s, although the simulation runs: %s (KIP-896). Upgrade it to %s or later",
+		c, verb, release, row.Problem, row.FixedIn,
+	)
 }

@@ -19,10 +19,12 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	switch c := &g.Config; {
 	case c.ResetNone:
 		s.warn("group_cannot_start", f.node.Position,
-			"group %s cannot consume: it starts without committed offsets, and %s is none; use earliest or latest", g.Name, s.groupCatalog(g).OwnName("auto.offset.reset"))
+			"group %s cannot consume: it starts without committed offsets, and %s is none; use earliest or latest",
+			g.Name, s.groupCatalog(g).OwnName("auto.offset.reset"))
 	case g.Client.HasFixedFetchTimeout() && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout:
 		s.warn("fetch_times_out", f.node.Position,
-			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
+			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), "+
+				"because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, format.ExactDuration(c.RequestTimeout), format.ExactDuration(c.FetchMaxWait))
 	default:
 		return
@@ -51,11 +53,13 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	switch {
 	case f.Backoff == scenario.SleepBetweenPolls && longest >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
-			"a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without polling, and max.poll.interval.ms is %s; %s",
+			"a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without "+
+				"polling, and max.poll.interval.ms is %s; %s",
 			g.Name, format.ExactDuration(longest), format.ExactDuration(limit), fix)
 	case f.Backoff != scenario.SleepBetweenPolls && (calls || f.BackoffBlocksConsumer()) && total >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
-			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and %s is %s; %s",
+			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a "+
+				"poll, and %s is %s; %s",
 			g.Name, format.ExactDuration(total), name, format.ExactDuration(limit), fix)
 	case longest >= limit:
 		alternative := ""
@@ -85,8 +89,10 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	perPod := f.Duration + g.Startup + f.Pause
 	if float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
 		s.warn("restart_too_slow", pos,
-			"the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
-			g.FormatPodCount(g.InitialPodCount()), format.ExactDuration(perPod.Round(time.Millisecond)), format.ExactDuration(remaining))
+			"the rolling restart does not finish: %s restart one at a time and take %s each, "+
+				"but only %s of the scenario remain; start it earlier, or shorten pause or startup",
+			g.FormatPodCount(g.InitialPodCount()), format.ExactDuration(perPod.Round(time.Millisecond)),
+			format.ExactDuration(remaining))
 	}
 }
 
@@ -94,8 +100,10 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 func (s *resolver) warnAboutFetchWait(g *scenario.Group, pos position) {
 	if s.spec.EstimateFetchWait(g, g.Members).LimitsThroughput {
 		s.warnCaveat("fetch_wait_too_long", pos, s.groupCatalog(g).InOwnNames(
-			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
-				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes"),
+			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, "+
+				"so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
+				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; "+
+				"lower fetch.min.bytes or raise max.partition.fetch.bytes"),
 			g.Name, format.ExactDuration(g.Config.FetchMaxWait))
 	}
 }
@@ -109,7 +117,8 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
 		s.warn("forwarded_record_too_large", f.node.Position,
 			"group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
-			g.Name, format.ExactBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
+			g.Name, format.ExactBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "),
+			record+scenario.BatchOverheadBytes)
 	}
 }
 
@@ -117,7 +126,8 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 // __consumer_offsets.
 func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) {
 	c := &s.spec.Clusters[cluster]
-	if c.CanCreateOffsetsTopic() || !slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster }) {
+	if c.CanCreateOffsetsTopic() ||
+		!slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster }) {
 		return
 	}
 	pos := f.node.Position
@@ -127,7 +137,8 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 		}
 	}
 	s.warn("offsets_topic_unavailable", pos,
-		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
+		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; "+
+			"set offsets.topic.replication.factor: %d in the cluster's config",
 		format.Count(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
 }
 
@@ -135,7 +146,8 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 // committed offsets (OffsetMetadataManager.cleanupExpiredOffsets). The simulation never deletes
 // them.
 func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
-	if (f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash) || f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
+	if (f.Kind != scenario.ConsumerStop && f.Kind != scenario.ConsumerCrash) ||
+		f.Target.Kind != scenario.TargetGroupMember || f.Duration == scenario.Forever {
 		return
 	}
 	g := &s.spec.Groups[f.Target.Group]
@@ -144,7 +156,8 @@ func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
 		return
 	}
 	s.warn("offsets_expire", pos,
-		"group %s has no consumers for %s, so Kafka would delete its committed offsets after %s (offsets.retention.minutes) and apply "+
+		"group %s has no consumers for %s, so Kafka would delete its committed offsets after %s "+
+			"(offsets.retention.minutes) and apply "+
 			"auto.offset.reset; the simulation resumes from the committed offsets instead",
 		g.Name, format.ExactDuration(f.Duration), format.ExactDuration(retention))
 }
@@ -158,12 +171,14 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	pos := f.standbyTarget.node.Position
 	if p.Standby.After > p.Config.DeliveryTimeout && !p.HasOutbox {
 		s.warn("standby_too_late", pos,
-			"producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
+			"producer %s expires records after %s but fails over to its standby only after %s, "+
+				"so records are lost in between; lower standby.after",
 			p.Name, format.ExactDuration(p.Config.DeliveryTimeout), format.ExactDuration(p.Standby.After))
 	}
 	if consumed[p.Topic] && !consumed[p.Standby.Topic] {
 		s.warn("standby_not_consumed", pos,
-			"no group consumes %s in cluster %s, so records that fail over to it are never processed; add a group for that topic, or move one there with a group_switch",
+			"no group consumes %s in cluster %s, so records that fail over to it are never processed; "+
+				"add a group for that topic, or move one there with a group_switch",
 			s.spec.Topics[p.Standby.Topic].Name, s.spec.Clusters[s.spec.Topics[p.Standby.Topic].Cluster].Name)
 	}
 }
@@ -180,9 +195,11 @@ func (s *resolver) warnAboutStreamsSettings(g *scenario.Group, pos position) {
 	case i < 0 || g.UsesWarmupReplicas():
 	case g.State == nil:
 		s.warn("streams_setting_unused", pos,
-			"%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
+			"%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, "+
+				"as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
 	default:
 		s.warnCaveat("streams_setting_unused", pos,
-			"%s has no effect with protocol: consumer, where tasks move before their state is restored; use protocol: cooperative", g.Settings[i].Name)
+			"%s has no effect with protocol: consumer, where tasks move before their state is restored; "+
+				"use protocol: cooperative", g.Settings[i].Name)
 	}
 }

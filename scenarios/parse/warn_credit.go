@@ -34,7 +34,9 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 			}
 			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.requiredRate - float64(r.sustained))
 			s.warn("burst_credits_run_out", pos,
-				"the load depends on burst credits: it needs %.0f MB/s of each broker's %s, whose baseline is %.0f MB/s, so the credits run out after about %.0f min; add brokers, or use larger instances",
+				"the load depends on burst credits: it needs %.0f MB/s of each broker's %s, "+
+					"whose baseline is %.0f MB/s, so the credits run out after about %.0f min; add brokers, "+
+					"or use larger instances",
 				r.requiredRate/1e6, r.name, float64(r.sustained)/1e6, math.Round(minutes))
 			return
 		}
@@ -59,7 +61,8 @@ func (s *resolver) brokerThroughputAtLowestLoad(cluster int) brokerThroughput {
 	brokers := float64(len(s.spec.Clusters[cluster].Brokers))
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		bytes := minProducerRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(p.TopicIndexes())) / brokers
+		bytes := minProducerRate(p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio /
+			float64(len(p.TopicIndexes())) / brokers
 		for _, t := range p.TopicIndexes() {
 			if topic := &s.spec.Topics[t]; topic.Cluster == cluster {
 				l.inBytesPerSecond += bytes * float64(topic.ReplicationFactor)

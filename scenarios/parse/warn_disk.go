@@ -16,7 +16,12 @@ func peakDiskUsage(s *scenario.Spec, topic int, rate float64, elapsed time.Durat
 
 // peakDiskUsageByBroker returns the most bytes that the replicas of each broker occupy at the given
 // time. inflow is the write rate of one partition of each topic.
-func (l *replicaLayout) peakDiskUsageByBroker(s *scenario.Spec, cluster int, inflow []float64, at time.Duration) []float64 {
+func (l *replicaLayout) peakDiskUsageByBroker(
+	s *scenario.Spec,
+	cluster int,
+	inflow []float64,
+	at time.Duration,
+) []float64 {
 	used := make([]float64, len(s.Clusters[cluster].Brokers))
 	for p, replicas := range l.replicasByPartition {
 		bytes := peakDiskUsage(s, l.topicIndexByPartition[p], inflow[l.topicIndexByPartition[p]], at)
@@ -41,7 +46,8 @@ func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 	}
 	if sharers > 1 {
 		s.warnCaveat("shared_disk", pos,
-			"the slow disk affects %d brokers, because they share one disk on this hardware (%s); if each has its own disk, set "+
+			"the slow disk affects %d brokers, because they share one disk on this hardware (%s); "+
+				"if each has its own disk, set "+
 				"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
 			sharers, s.spec.Clusters[f.Target.Cluster].Brokers[0].Hardware.Name)
 	}

@@ -23,7 +23,8 @@ func (s *resolver) warnAboutGroupSwitch(fault int, pos position) {
 			g.Name, s.spec.Clusters[x.Cluster].Name)
 	case s.spec.ClusterLostAt(g.Cluster) != scenario.Forever:
 		s.warn("switch_without_standby", pos,
-			"group %s cannot leave cluster %s, which is lost, because no other cluster receives the records of all its topics; "+
+			"group %s cannot leave cluster %s, which is lost, because no other cluster receives the records of all "+
+				"its topics; "+
 				"add a standby cluster with these topics, and a group that mirrors them", g.Name, home)
 	case len(s.spec.Clusters) > 1:
 		s.warn("switch_stays_in_cluster", pos,
@@ -39,8 +40,10 @@ func (s *resolver) warnAboutFailover(x *scenario.Failover, pos position) {
 	unmirrored := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.MirrorOf(t, x.Cluster) < 0 })
 	if unmirrored >= 0 && s.spec.Faults[x.Fault].Switch.Offsets == scenario.TranslatedOffsets {
 		s.warn("switch_without_checkpoints", pos,
-			"no group mirrors %s directly to cluster %s, so group %s finds no translated offsets and follows auto.offset.reset; "+
-				"add a mirror, or write offsets: earliest or latest", s.spec.Topics[g.Topics[unmirrored]].Name, standby, g.Name)
+			"no group mirrors %s directly to cluster %s, so group %s finds no translated offsets and follows "+
+				"auto.offset.reset; "+
+				"add a mirror, or write offsets: earliest or latest", s.spec.Topics[g.Topics[unmirrored]].Name, standby,
+			g.Name)
 	}
 	s.warnAboutAmbiguousMirror(x, pos)
 	if x.Forward != nil && s.spec.Topics[*x.Forward].Cluster == g.Cluster {
@@ -53,7 +56,8 @@ func (s *resolver) warnAboutFailover(x *scenario.Failover, pos position) {
 	}
 	if _, receivesRecords := s.spec.Counterpart(*g.State.Changelog, x.Cluster); !receivesRecords {
 		s.warn("switch_without_state", pos,
-			"cluster %s has no copy of the changelog %s, so group %s starts there without its state; add a group that mirrors the changelog",
+			"cluster %s has no copy of the changelog %s, so group %s starts there without its state; "+
+				"add a group that mirrors the changelog",
 			standby, s.spec.Topics[*g.State.Changelog].Name, g.Name)
 	}
 }

@@ -34,15 +34,22 @@ func TestWarnsAboutGroupSwitchesThatCannotWork(t *testing.T) {
 		settings []string
 	}{
 		{"switch_stays_in_cluster", []string{noMirror}},
-		{"switch_without_standby", []string{noMirror, "faults.1={at: 30 min, kind: machine_loss, target: cluster east}"}},
+		{
+			"switch_without_standby",
+			[]string{noMirror, "faults.1={at: 30 min, kind: machine_loss, target: cluster east}"},
+		},
 		{"switch_without_checkpoints", []string{noMirror, "faults.0.to=cluster west"}},
 		{"switch_without_output", []string{"consumers.ledger.forward={topic: u, cluster: east}"}},
 		{"switch_without_state", []string{
-			"topics.2.config={cleanup.policy: compact}", "consumers.ledger.state={changelog: u, checkpoint: 1 min}", "clusters.east.logs=empty",
-			"producers=[{name: relay, topics: [t, u], cluster: east, rate: 800/s, record_size: 1 KB, keys: {count: 1000}}]",
+			"topics.2.config={cleanup.policy: compact}",
+			"consumers.ledger.state={changelog: u, checkpoint: 1 min}",
+			"clusters.east.logs=empty",
+			"producers=[{name: relay, topics: [t, u], cluster: east, rate: 800/s, record_size: 1 KB, " +
+				"keys: {count: 1000}}]",
 		}},
 	} {
-		checkSingleWarning(t, messages, string(c.want), mustParse(t, standbyGroupScenario, c.settings...).Warnings, c.want)
+		checkSingleWarning(t, messages, string(c.want), mustParse(t, standbyGroupScenario, c.settings...).Warnings,
+			c.want)
 	}
 	second := mustParse(t, standbyGroupScenario, "faults.1={at: 40 min, kind: group_switch, target: members of ledger}")
 	checkSingleWarning(t, messages, "second switch", second.Warnings, "switch_stays_in_cluster")
@@ -75,7 +82,8 @@ func TestRejectsInvalidStandbyOfGroupSwitch(t *testing.T) {
 func withSecondForwarder(keys, keysOfMirror string) string {
 	return strings.NewReplacer(
 		"producers:", "  - {name: invoices, cluster: west, partitions: 6, replication_factor: 3}\nproducers:",
-		"  - {group: mm2,", "  - {group: enrich, cluster: east, topics: [t], members: 3, processing: 1 ms, forward: invoices"+keys+"}\n"+
+		"  - {group: mm2,",
+		"  - {group: enrich, cluster: east, topics: [t], members: 3, processing: 1 ms, forward: invoices"+keys+"}\n"+
 			"  - {group: mm2,"+keysOfMirror,
 	).Replace(standbyGroupScenario)
 }
@@ -83,9 +91,13 @@ func withSecondForwarder(keys, keysOfMirror string) string {
 func TestGroupFailsOverToTheMirrorAmongSeveralForwarders(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ keys, keysOfMirror, copyName string }{
-		{"", "", "t"}, {"", "", "east.t"}, {"", " framework: connect,", "copy"}, {", framework: connect", " framework: connect,", "t"},
+		{"", "", "t"},
+		{"", "", "east.t"},
+		{"", " framework: connect,", "copy"},
+		{", framework: connect", " framework: connect,", "t"},
 	} {
-		s := mustParse(t, withSecondForwarder(c.keys, c.keysOfMirror), "topics.1.name="+c.copyName, "consumers.mm2.forward.topic="+c.copyName)
+		s := mustParse(t, withSecondForwarder(c.keys, c.keysOfMirror), "topics.1.name="+c.copyName,
+			"consumers.mm2.forward.topic="+c.copyName)
 		x, _ := s.FailoverOf(0)
 		if s.Topics[x.Topics[0]].Name != c.copyName || hasWarningOfKind(s, "switch_with_several_mirrors") {
 			t.Errorf("%+v: ledger resumes in %s, with the warnings %v", c, s.Topics[x.Topics[0]].Name, s.Warnings)
@@ -104,9 +116,11 @@ func TestWorkerSessionOfMirrorMakerKeepsTheHash(t *testing.T) {
 		{"{heartbeat.interval.ms: 15000}", "77529e622f6bb634", 45 * time.Second},
 		{"{session.timeout.ms: 20000}", "725b115628a04a51", 20 * time.Second},
 	} {
-		s := mustParse(t, standbyGroupScenario, "runs=1", "consumers.mm2.framework=connect", "consumers.mm2.members=1", "consumers.mm2.config="+c.config)
+		s := mustParse(t, standbyGroupScenario, "runs=1", "consumers.mm2.framework=connect", "consumers.mm2.members=1",
+			"consumers.mm2.config="+c.config)
 		if got := s.Groups[1].SessionTimeout(); got != c.session || !strings.HasPrefix(s.SHA256, c.hash) {
-			t.Errorf("with %s, the session is %v and the hash %s; want %v and %s", c.config, got, s.SHA256, c.session, c.hash)
+			t.Errorf("with %s, the session is %v and the hash %s; want %v and %s",
+				c.config, got, s.SHA256, c.session, c.hash)
 		}
 	}
 }

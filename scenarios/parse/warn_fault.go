@@ -19,7 +19,8 @@ func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position)
 		i := slices.IndexFunc(f.Between[side], func(t scenario.Target) bool { return t.Kind == scenario.TargetService })
 		if i >= 0 && slices.ContainsFunc(f.Between[1-side], isClient) {
 			s.warnCaveat("fault_spares_services", pos,
-				"this %s does not affect calls to or from %s, because network faults apply only to connections to Kafka; use service_slow or service_errors for calls",
+				"this %s does not affect calls to or from %s, because network faults apply only to connections to "+
+					"Kafka; use service_slow or service_errors for calls",
 				f.Kind, s.spec.DescribeTarget(&f.Between[side][i]))
 			return
 		}
@@ -33,12 +34,18 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 	isClient := func(t scenario.Target) bool { return t.IsSpecificClient() || t.Kind == scenario.TargetClients }
 	hasClients := func(t scenario.Target) bool {
 		return t.Kind == scenario.TargetRack &&
-			(slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return slices.Contains(p.Zones, t.Rack) }) ||
-				slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Zones, t.Rack) }))
+			(slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool {
+				return slices.Contains(p.Zones, t.Rack)
+			}) ||
+				slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool {
+					return slices.Contains(g.Zones, t.Rack)
+				}))
 	}
-	if f.Kind == scenario.NetworkPartition && slices.ContainsFunc(targets, hasClients) && !slices.ContainsFunc(targets, isClient) {
+	if f.Kind == scenario.NetworkPartition && slices.ContainsFunc(targets, hasClients) &&
+		!slices.ContainsFunc(targets, isClient) {
 		s.warn("fault_spares_clients", pos,
-			"this partition cuts off only brokers and controllers, and the clients in its zones still reach both sides; "+
+			"this partition cuts off only brokers and controllers, "+
+				"and the clients in its zones still reach both sides; "+
 				"add clients to a side, as in `member 1 of GROUP`, or use zone_loss")
 	}
 }
@@ -47,7 +54,8 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position) {
 	if f.Kind == scenario.ConfigChange && f.Duration != scenario.Forever {
 		s.warnCaveat("fault_duration_ignored", pos,
-			"the duration of this config_change is ignored, and the settings stay until the end; add a second config_change that restores them")
+			"the duration of this config_change is ignored, and the settings stay until the end; "+
+				"add a second config_change that restores them")
 	}
 }
 
@@ -111,7 +119,8 @@ func (s *resolver) warnAboutRareFaults() {
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
 			s.warn("fault_never_occurs", pos,
-				"no failure in the trace occurs within the scenario's duration of %s", format.ExactDuration(s.spec.Duration))
+				"no failure in the trace occurs within the scenario's duration of %s",
+				format.ExactDuration(s.spec.Duration))
 		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
 			s.warn("fault_never_occurs", pos,
 				"this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
@@ -119,7 +128,8 @@ func (s *resolver) warnAboutRareFaults() {
 		if f.Process.Law == scenario.TraceFileFaults {
 			expected += expectedFaultCount(s.spec, f)
 		} else { // Ignore downtime, because every component is up at the start of a run.
-			expected += float64(len(s.spec.IndependentFailureTargets(f))) * float64(s.spec.Duration) / f.Process.MeanUptimeNanos()
+			expected += float64(len(s.spec.IndependentFailureTargets(f))) * float64(s.spec.Duration) /
+				f.Process.MeanUptimeNanos()
 		}
 	}
 	share := -math.Expm1(-expected) // Compute the probability that a run has at least one failure.
@@ -131,7 +141,8 @@ func (s *resolver) warnAboutRareFaults() {
 		runs = fmt.Sprintf("about %.0f", n)
 	}
 	s.warn(diag.RareRandomFault, s.file.faults.val[first].node.Position,
-		"%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+
+		"%s of %s will see a random fault, because one occurs every %s on average; to see its effect, "+
+			"give it a start time with at; "+
 			"use --years to estimate its long-term impact",
 		runs, format.Count(s.spec.Replications, "run"), format.NanosecondsInWords(float64(s.spec.Duration)/expected))
 }

@@ -51,7 +51,11 @@ faults: [{at: 1 s, kind: partition, between: [[zone 1], [%s]]}]
 	for _, c := range []struct {
 		zones, side string
 		want        bool
-	}{{"zones: all,", "zone 2, zone 3", true}, {"", "zone 2, zone 3", false}, {"zones: all,", "zone 2, producer app", false}} {
+	}{
+		{"zones: all,", "zone 2, zone 3", true},
+		{"", "zone 2, zone 3", false},
+		{"zones: all,", "zone 2, producer app", false},
+	} {
 		spec, problems := Scenario("zones.yaml", fmt.Appendf(nil, source, c.zones, c.side), Options{})
 		if len(problems) > 0 {
 			t.Fatal(problems)

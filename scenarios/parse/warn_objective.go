@@ -33,11 +33,13 @@ func (s *resolver) warnAboutVacuousObjectives() {
 func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	f := &s.spec.Faults[fault]
 	warmup := s.spec.Warmup
-	if f.Process != nil || f.At >= warmup || ((f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup)) {
+	if f.Process != nil || f.At >= warmup ||
+		((f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup)) {
 		return
 	}
 	s.warn("fault_in_warmup", s.file.faults.val[fault].node.Position,
-		"fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, lag and stall figures; start it later, or shorten warmup",
+		"fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, "+
+			"lag and stall figures; start it later, or shorten warmup",
 		fault+1, s.spec.DescribeFault(f), format.ExactDuration(f.At), format.ExactDuration(warmup))
 }
 
@@ -71,14 +73,16 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 	for i := range s.spec.Objectives {
 		name, labels, _ := strings.Cut(s.spec.Objectives[i].Metric, "{")
 		switch name {
-		case metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
+		case metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+			metricname.LossProbability, metricname.LossBoundAcked:
 		default:
 			continue
 		}
 		for _, p := range acksZero {
 			if metricCountsProducer(s.spec, strings.TrimSuffix(labels, "}"), p) {
 				s.warn("objective_misses_losses", s.file.objectives.val[i].node.Position,
-					"%s does not count the losses of producer %s, which uses acks=0; add an objective for records.lost.unconfirmed",
+					"%s does not count the losses of producer %s, which uses acks=0; "+
+						"add an objective for records.lost.unconfirmed",
 					name, p.Name)
 				return
 			}
@@ -94,7 +98,8 @@ func metricCountsProducer(s *scenario.Spec, labels string, p *scenario.Producer)
 		matches := key == "" || (key == "producer" && value == p.Name)
 		for _, t := range p.TopicIndexes() {
 			topic := &s.Topics[t]
-			matches = matches || (key == "topic" && value == topic.Name) || (key == "cluster" && value == s.Clusters[topic.Cluster].Name)
+			matches = matches || (key == "topic" && value == topic.Name) ||
+				(key == "cluster" && value == s.Clusters[topic.Cluster].Name)
 		}
 		if !matches {
 			return false

@@ -40,8 +40,10 @@ func TestWarnsAboutObjectivesThatPassTrivially(t *testing.T) {
 		{"faults.0.at=9 s", "fault_in_warmup"},
 		{"faults.0.at=10 s", ""},
 		{"faults.0.at=0 s", "fault_in_warmup"},
-		{"faults.0={at: 0 s, kind: broker_stop, target: broker 1, duration: 30 s}", ""}, // No warning, because the broker is still down when the warm-up ends.
-		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2}", ""},        // No warning, because the disk is still slow when the warm-up ends.
+		// No warning, because the broker is still down when the warm-up ends.
+		{"faults.0={at: 0 s, kind: broker_stop, target: broker 1, duration: 30 s}", ""},
+		// No warning, because the disk is still slow when the warm-up ends.
+		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2}", ""},
 		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2, duration: 5 s}", "fault_in_warmup"},
 		{"producers.checkout.rate=0/s", "producer_idle"},
 		{"producers.checkout.rate={shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: 30 s, rate: 5/s}]}", ""},
@@ -53,7 +55,8 @@ func TestWarnsAboutObjectivesThatPassTrivially(t *testing.T) {
 		// 131.07 MB/s, so the credit lasts 49.82 · 30 / (123.9 − 81.25) = 35 min.
 		{"producers.checkout.rate=120k/s", "burst_credits_run_out"},
 		{"producers.checkout.rate=75k/s", ""},
-		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""}, // No warning, because the load exceeds the disk's sustained rate only around its peak.
+		// No warning, because the load exceeds the disk's sustained rate only around its peak.
+		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""},
 	} {
 		checkSingleWarning(t, messages, c.set, mustParse(t, objectivesScenario, c.set).Warnings, c.want)
 	}
@@ -68,8 +71,10 @@ func TestExpectKeyDoesNotChangeObjectivesOrHash(t *testing.T) {
 	if with.SHA256 != without.SHA256 || len(with.Objectives) != 1 || len(without.Expectations) != 0 {
 		t.Errorf("hash %s and %s, %d objectives", with.SHA256, without.SHA256, len(with.Objectives))
 	}
-	if len(with.Expectations) != 1 || with.Expectations[0].Aggregate != scenario.AggregateMax || with.Expectations[0].Value != 16 {
+	if len(with.Expectations) != 1 || with.Expectations[0].Aggregate != scenario.AggregateMax ||
+		with.Expectations[0].Value != 16 {
 		t.Errorf("expect: %+v", with.Expectations)
 	}
-	checkProblems(t, messages, "produce.stal", mustReject(t, objectivesScenario+"expect:\n  - max(produce.stal) < 16 s\n"))
+	checkProblems(t, messages, "produce.stal",
+		mustReject(t, objectivesScenario+"expect:\n  - max(produce.stal) < 16 s\n"))
 }

@@ -18,7 +18,8 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		topic := &s.spec.Topics[t]
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
 			s.warn("record_too_large", f.node.Position,
-				"the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
+				"the brokers reject records of %s, because topic %s accepts batches of at most %s; "+
+					"set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				format.ExactBytes(p.RecordSize.Mean), topic.Name, format.ExactBytes(limit), size)
 			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
@@ -28,7 +29,8 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
 			s.warn("transaction_interval_assumed", f.node.Position,
-				"producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
+				"producer %s is assumed to commit a transaction every 100 ms; "+
+					"longer transactions delay read_committed consumers more and "+
 					"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
 				p.Name)
 		}
@@ -37,8 +39,10 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]
 		if c.Config.TransactionsReplicated > len(c.Brokers) {
 			s.warn("transaction_topic_unavailable", f.node.Position,
-				"producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
-					"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
+				"producer %s could not write to a real cluster: __transaction_state needs %s, "+
+					"but the cluster has %d; set "+
+					"transaction.state.log.replication.factor: %d in the cluster's config, "+
+					"which the simulation assumes",
 				p.Name, format.Count(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
 	}
@@ -47,12 +51,16 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 // warnAboutSingleInstance warns if a zone is lost and producers list several zones but have only one
 // instance. It warns once, at the first such producer.
 func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
-	i := slices.IndexFunc(s.spec.Producers, func(x scenario.Producer) bool { return x.Instances == 1 && len(x.Zones) > 1 })
-	if i < 0 || s.spec.Producers[i].Name != p.Name || !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
+	i := slices.IndexFunc(s.spec.Producers, func(x scenario.Producer) bool {
+		return x.Instances == 1 && len(x.Zones) > 1
+	})
+	if i < 0 || s.spec.Producers[i].Name != p.Name ||
+		!slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		return
 	}
 	s.warnCaveat("single_instance_in_zones", pos,
-		"producer %s lists %d zones but has one instance, which runs in zone %s; add instances: %d to every producer that runs in all of them",
+		"producer %s lists %d zones but has one instance, which runs in zone %s; "+
+			"add instances: %d to every producer that runs in all of them",
 		p.Name, len(p.Zones), p.Zones[0], len(p.Zones))
 }
 
@@ -74,7 +82,8 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	if offered > bandwidth {
 		i := strings.IndexAny(n.Text, "MG")
 		s.warn("rate_unit_suspect", n.Position,
-			"%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
+			"%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth "+
+				"of %.3g GB/s; if you mean bytes, write %s %cB/s",
 			n.Text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.Text[:i]), n.Text[i])
 	}
 }
@@ -83,7 +92,8 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 // trace is aligned with the start of the run, so the morning of one trace could coincide with the
 // afternoon of another.
 func (s *resolver) warnAboutTraceStartTimes() {
-	const tolerance = 15 * time.Minute // Smaller differences in start time may come from the traces' sampling intervals.
+	// Smaller differences in start time may come from the traces' sampling intervals.
+	const tolerance = 15 * time.Minute
 	var first timeseries.ClockTime
 	name := ""
 	for i := range s.spec.Producers {
@@ -103,7 +113,9 @@ func (s *resolver) warnAboutTraceStartTimes() {
 		offset := m.TimeOfDaySince(first)
 		if m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
 			s.warnCaveat("trace_starts_differ", file.node.Position,
-				"%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
+				"%s starts at %s and %s at %s, but both are aligned with the start of the run; "+
+					"export both from the same time of day", name, first.FormatTimeOfDay(), file.val,
+				m.FormatTimeOfDay())
 		}
 	}
 }
@@ -120,7 +132,9 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 		which = "all of its transactions"
 	}
 	s.warn("transaction_too_long", n.Position,
-		"%s commits every %s, but %s is %s, so the brokers abort %s and read_committed consumers never get those records; "+
+		"%s commits every %s, but %s is %s, so the brokers abort %s and read_committed consumers never get those "+
+			"records; "+
 			"commit more often with transactions.every, or raise %[3]s",
-		subject, format.ExactDuration(p.CommitEvery), s.producerCatalog(p).OwnName("transaction.timeout.ms"), format.ExactDuration(timeout), which)
+		subject, format.ExactDuration(p.CommitEvery), s.producerCatalog(p).OwnName("transaction.timeout.ms"),
+		format.ExactDuration(timeout), which)
 }

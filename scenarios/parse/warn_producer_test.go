@@ -21,7 +21,8 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java, config: {max.request.size: 4000000}}]
 `
 	oversized := mustParse(t, source)
-	if len(oversized.UnsupportedBy(scenario.YearlyModel)) != 1 || len(oversized.UnsupportedBy(scenario.BatchModel)) > 0 {
+	if len(oversized.UnsupportedBy(scenario.YearlyModel)) != 1 ||
+		len(oversized.UnsupportedBy(scenario.BatchModel)) > 0 {
 		t.Errorf("only the yearly model must reject the records: %+v", oversized.Unsupported)
 	}
 	warnings := oversized.Warnings
@@ -30,7 +31,9 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java,
 		t.Errorf("warnings %+v", warnings)
 	}
 	for _, fix := range []string{
-		"topics.t.config.max.message.bytes=2000061", "cluster.config.message.max.bytes=2000061", "producers.p.config.compression.type=zstd",
+		"topics.t.config.max.message.bytes=2000061",
+		"cluster.config.message.max.bytes=2000061",
+		"producers.p.config.compression.type=zstd",
 	} {
 		if s := mustParse(t, source, fix); len(s.Warnings)+len(s.Unsupported) > 0 {
 			t.Errorf("with %s: %+v %+v", fix, s.Warnings, s.Unsupported)
@@ -45,13 +48,15 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java,
 func TestWarnsAboutTooFewBrokersForTransactionLog(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	source := scenarioWithCluster("{brokers: 2}") + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {transactional.id: a}}]\n"
+	source := scenarioWithCluster("{brokers: 2}") +
+		"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, config: {transactional.id: a}}]\n"
 	const fix = "transaction.state.log.replication.factor"
 	const kind = "transaction_topic_unavailable"
 	checkWarning(t, messages, "two brokers", mustParse(t, source).Warnings, kind)
 	warned := func(sets ...string) bool { return hasWarningOfKind(mustParse(t, source, sets...), kind) }
 	if !warned() || warned("cluster.config."+fix+"=2") || warned("cluster.brokers=3") {
-		t.Errorf("warned of two brokers: %v, cured: %v, of three: %v", warned(), warned("cluster.config."+fix+"=2"), warned("cluster.brokers=3"))
+		t.Errorf("warned of two brokers: %v, cured: %v, of three: %v",
+			warned(), warned("cluster.config."+fix+"=2"), warned("cluster.brokers=3"))
 	}
 }
 

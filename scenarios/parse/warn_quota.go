@@ -28,12 +28,17 @@ func (s *resolver) warnAboutUnusedQuotas() {
 			used = true
 		} else if q.Produce > 0 && g.Writer == nil && g.Processing.Failing == nil {
 			s.warnCaveat("quota_unused", s.file.consumers.val[i].node.Position,
-				"producer_byte_rate has no effect on group %s, which writes nothing; move it to the config of a producer", g.Name)
+				"producer_byte_rate has no effect on group %s, which writes nothing; "+
+					"move it to the config of a producer", g.Name)
 		}
 	}
-	limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.userQuotas[name]; return q.LimitsProducers() || q.LimitsConsumers() })
+	limited := slices.IndexFunc(s.userNames, func(name string) bool {
+		q := s.userQuotas[name]
+		return q.LimitsProducers() || q.LimitsConsumers()
+	})
 	if !used && limited >= 0 {
 		s.warnCaveat("quota_unused", s.file.users.node.Position,
-			"these quotas have no effect, because no producer or group refers to a user that has one; add user: %s to the clients of that user", s.userNames[limited])
+			"these quotas have no effect, because no producer or group refers to a user that has one; "+
+				"add user: %s to the clients of that user", s.userNames[limited])
 	}
 }

@@ -63,7 +63,8 @@ func (t *throttledTraffic) addPartition(rate float64, current, adding []int) {
 func (t *throttledTraffic) addReplacedBroker(l *replicaLayout, inflow []float64, broker int) {
 	for p, replicas := range l.replicasByPartition {
 		if slices.Contains(replicas, broker) {
-			t.addPartition(inflow[l.topicIndexByPartition[p]], slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return b == broker }), []int{broker})
+			t.addPartition(inflow[l.topicIndexByPartition[p]],
+				slices.DeleteFunc(slices.Clone(replicas), func(b int) bool { return b == broker }), []int{broker})
 		}
 	}
 }
@@ -88,7 +89,8 @@ func (t *throttledTraffic) addReassignment(s *scenario.Spec, f *scenario.Fault, 
 		moving = limiter.Start()
 	}
 	for _, p := range moving {
-		t.addPartition(inflow[l.topicIndexByPartition[p]], before[p], slices.DeleteFunc(slices.Clone(after[p]), func(b int) bool { return slices.Contains(before[p], b) }))
+		t.addPartition(inflow[l.topicIndexByPartition[p]], before[p],
+			slices.DeleteFunc(slices.Clone(after[p]), func(b int) bool { return slices.Contains(before[p], b) }))
 	}
 }
 
@@ -106,7 +108,8 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 	if c.HasAutomaticBrokerReplacement() && c.Operator.Throttle != scenario.Unthrottled {
 		t := newTraffic()
 		t.addReplacedBroker(&l, s.spec.PriorWriteRatesByTopic(), 1)
-		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.replicationThrottle.node.Position, float64(c.Operator.Throttle))
+		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.replicationThrottle.node.Position,
+			float64(c.Operator.Throttle))
 	}
 	for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
 		f, t := &s.spec.Faults[i], newTraffic()
@@ -127,12 +130,14 @@ func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, thro
 	reason := "a broker receives %s of new records for the replicas that it must copy"
 	if sends := slices.Max(t.sendRateByBroker); sends > needs {
 		needs = sends
-		reason = "a leader sends %s of new records for the moving partitions, and traffic to in-sync replicas counts against the throttle too"
+		reason = "a leader sends %s of new records for the moving partitions, " +
+			"and traffic to in-sync replicas counts against the throttle too"
 	}
 	if throttle <= needs {
 		s.warnCaveat(diag.ThrottleTooLow, *pos,
 			"the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
-			format.ByteRateInKBOrMB(throttle), fmt.Sprintf(reason, format.ByteRateInKBOrMB(needs)), format.ByteRateInKBOrMB(2*needs))
+			format.ByteRateInKBOrMB(throttle), fmt.Sprintf(reason, format.ByteRateInKBOrMB(needs)),
+			format.ByteRateInKBOrMB(2*needs))
 	}
 }
 
@@ -149,7 +154,8 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 	}
 	s.warnCaveat(diag.DisksTooSmall, pos,
 		"the disks are too small for the retained data: broker %d (%s) is full %s%s. A broker with a full disk stops. "+
-			"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID, format.ExactBytes(b.Hardware.Disk), when, moved)
+			"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID,
+		format.ExactBytes(b.Hardware.Disk), when, moved)
 }
 
 // TimeUntilDiskIsFull estimates when the retained data fills the first disk of a cluster, which can be after the
@@ -180,7 +186,8 @@ func predictFullDisk(spec *scenario.Spec, cluster int) (full *scenario.Broker, a
 		if i < 0 || spec.Faults[i].Kind == scenario.ReplaceBroker {
 			continue
 		}
-		for p, to := range scenario.PlanReassignment(spec, &spec.Faults[i], l.replicasByPartition, l.topicIndexByPartition) {
+		for p, to := range scenario.PlanReassignment(spec, &spec.Faults[i], l.replicasByPartition,
+			l.topicIndexByPartition) {
 			if to != nil {
 				l.replicasByPartition[p] = to
 			}
@@ -192,7 +199,13 @@ func predictFullDisk(spec *scenario.Spec, cluster int) (full *scenario.Broker, a
 
 // firstFullDisk returns the broker whose disk fills first, and when. The broker is nil if no disk
 // fills by until.
-func firstFullDisk(s *scenario.Spec, cluster int, l *replicaLayout, inflow []float64, until time.Duration) (full *scenario.Broker, at time.Duration) {
+func firstFullDisk(
+	s *scenario.Spec,
+	cluster int,
+	l *replicaLayout,
+	inflow []float64,
+	until time.Duration,
+) (full *scenario.Broker, at time.Duration) {
 	brokers := s.Clusters[cluster].Brokers
 	fullAt := func(at time.Duration) *scenario.Broker {
 		for i, used := range l.peakDiskUsageByBroker(s, cluster, inflow, at) {

@@ -15,7 +15,8 @@ func (s *resolver) warnAboutServices() {
 		}
 		if f := &s.file.requestSources.val[i].val; f.retryBufferSize.isSet() && (q.Retries == 0 || q.Backoff == 0) {
 			s.warn("retry_buffer_unused", f.retryBufferSize.node.Position,
-				"the buffer of %s has no effect: it holds requests that wait for a retry, which requires both retries and backoff", q.Name)
+				"the buffer of %s has no effect: it holds requests that wait for a retry, "+
+					"which requires both retries and backoff", q.Name)
 		}
 	}
 	s.warnAboutUnseenWrongResults(called)
@@ -25,7 +26,8 @@ func (s *resolver) warnAboutServices() {
 	for i, calls := range s.spec.CallFanOut(called...) {
 		if calls == 0 {
 			s.warn("service_never_called", s.file.services.val[i].pos,
-				"the service %s is never called; add it to the calls of a service or group, or send requests to it", s.spec.Services[i].Name)
+				"the service %s is never called; add it to the calls of a service or group, or send requests to it",
+				s.spec.Services[i].Name)
 		}
 	}
 }

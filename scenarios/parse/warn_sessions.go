@@ -16,8 +16,10 @@ func (s *resolver) warnAboutSessionGap(g *scenario.Group, f *rawWindows) {
 	for _, i := range s.spec.ProducersReaching(g) {
 		if p := &s.spec.Producers[i]; p.Sessions != nil && g.Windows.Gap <= p.Sessions.Every {
 			s.warn("session_gap_too_short", f.gap.node.Position,
-				"the session gap of %s is not longer than the %s between two events of %s, so sessions fall apart into single events, which count as correct results; "+
-					"use a gap of several times that interval", format.ExactDuration(g.Windows.Gap), format.ExactDuration(p.Sessions.Every), p.Name)
+				"the session gap of %s is not longer than the %s between two events of %s, "+
+					"so sessions fall apart into single events, which count as correct results; "+
+					"use a gap of several times that interval", format.ExactDuration(g.Windows.Gap),
+				format.ExactDuration(p.Sessions.Every), p.Name)
 			return
 		}
 	}
@@ -36,10 +38,13 @@ func (s *resolver) warnAboutWindowBoundary(f *scenario.Fault, pos position) {
 		switch delay := s.writeDelayOf(f, g); {
 		case w.Grace < delay && delay < w.Size:
 			s.warn("fault_misses_window", pos,
-				prefix+"no window closes while records are delayed; to see late records, use at: %s", g.Name, format.ExactDuration(f.At-((delay-w.Grace)/2).Round(100*time.Millisecond)))
-		case f.Kind == scenario.ConsumerCrash && f.Target.Group == i && w.Deduplicate && w.Retention() == 0 && w.Size > time.Second:
+				prefix+"no window closes while records are delayed; to see late records, use at: %s", g.Name,
+				format.ExactDuration(f.At-((delay-w.Grace)/2).Round(100*time.Millisecond)))
+		case f.Kind == scenario.ConsumerCrash && f.Target.Group == i && w.Deduplicate && w.Retention() == 0 &&
+			w.Size > time.Second:
 			s.warn("fault_misses_window", pos,
-				prefix+"the records that are processed again belong to a window that is still open; to see a replay into a closed window, use at: %s", g.Name, format.ExactDuration(f.At+time.Second))
+				prefix+"the records that are processed again belong to a window that is still open; "+
+					"to see a replay into a closed window, use at: %s", g.Name, format.ExactDuration(f.At+time.Second))
 		}
 	}
 }
@@ -47,7 +52,9 @@ func (s *resolver) warnAboutWindowBoundary(f *scenario.Fault, pos position) {
 // writeDelayOf returns roughly how long a fault holds up the records of a group, or 0 if it does not
 // stall writes. A failed broker stalls writes until it is fenced after broker.session.timeout.ms.
 func (s *resolver) writeDelayOf(f *scenario.Fault, g *scenario.Group) time.Duration {
-	if !slices.Contains([]scenario.FaultKind{scenario.BrokerCrash, scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition}, f.Kind) {
+	if !slices.Contains([]scenario.FaultKind{
+		scenario.BrokerCrash, scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition,
+	}, f.Kind) {
 		return 0
 	}
 	return s.spec.Clusters[s.spec.Topics[g.Topics[0]].Cluster].Config.SessionTimeout

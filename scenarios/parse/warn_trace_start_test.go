@@ -29,7 +29,8 @@ producers:
 		{"14:30,1\n", "14:31,1\n", "14:30:00", ""},
 		{"14:30,1\n", "0:00,1\n", "14:30:00", "trace_starts_differ"},
 		{"1774967400,1\n", "2026-03-31T16:30:00+02:00,1\n", "2026-03-31T14:30:00Z", ""},
-		{"1774967400,1\n", "16:30,1\n", "2026-03-31T14:30:00Z", ""}, // No warning, because 16:30 without a time zone could be 14:30 UTC.
+		// No warning, because 16:30 without a time zone could be 14:30 UTC.
+		{"1774967400,1\n", "16:30,1\n", "2026-03-31T14:30:00Z", ""},
 	} {
 		read := func(name string) ([]byte, error) {
 			return []byte(map[string]string{"a.csv": c.a, "b.csv": c.b}[name]), nil

@@ -26,8 +26,11 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 	for _, e := range extra.Entries {
 		switch existing := root.Use(e.Key); {
 		case !slices.Contains(addableListKeys(), e.Key):
-			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool { return f.key == e.Key }) {
-				r.errorf(e.Position, "%s", kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys()))
+			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool {
+				return f.key == e.Key
+			}) {
+				r.errorf(e.Position, "%s",
+					kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys()))
 			}
 		case e.Value.Kind != listNode:
 			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, describeNode(e.Value))
@@ -41,7 +44,8 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 		}
 	}
 	if !addedAny && len(r.problems) == 0 {
-		r.errorf(extra.Position, "the file contains nothing to add; list topics, producers or consumers as in a scenario")
+		r.errorf(extra.Position,
+			"the file contains nothing to add; list topics, producers or consumers as in a scenario")
 	}
 }
 

@@ -93,13 +93,18 @@ func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error),
 
 // unquotedScalarDecoder is like scalarDecoder, but rejects quoted text. It is used for numbers and
 // booleans.
-func unquotedScalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
+func unquotedScalarDecoder[T any](
+	dst *yamlValue[T],
+	parse func(text string) (T, error),
+	schema func() *jsonSchema,
+) decoder {
 	f := scalarDecoder(dst, parse, schema)
 	decode := f.decode
 	f.decode = func(r *parser, label string, n *node) {
 		if n.Kind == scalarNode && n.Quoted {
 			dst.node = n
-			r.errorf(n.Position, "%s: %s is quoted, so YAML treats it as text; remove the quotes", label, strconv.Quote(n.Text))
+			r.errorf(n.Position, "%s: %s is quoted, so YAML treats it as text; remove the quotes",
+				label, strconv.Quote(n.Text))
 			return
 		}
 		decode(r, label, n)
@@ -146,7 +151,8 @@ func floatDecoder(dst *yamlValue[float64], low, high float64) decoder {
 	return unquotedScalarDecoder(dst, func(text string) (float64, error) {
 		v, err := quantity.DecodeNumber(text)
 		if err == nil && (v < low || v > high) {
-			err = fmt.Errorf("is out of range; write a number from %s to %s", format.ExactNumber(low), format.ExactNumber(high))
+			err = fmt.Errorf("is out of range; write a number from %s to %s",
+				format.ExactNumber(low), format.ExactNumber(high))
 		}
 		return v, err
 	}, func() *jsonSchema {
@@ -160,7 +166,8 @@ func ratioDecoder(dst *yamlValue[float64], low, high float64) decoder {
 		v, err := quantity.DecodeRatio(text)
 		if err == nil && (v < low || v > high) {
 			err = fmt.Errorf("is out of range; write a ratio from %s to %s (%s %% to %s %%)",
-				format.ExactNumber(low), format.ExactNumber(high), format.ExactNumber(low*100), format.ExactNumber(high*100))
+				format.ExactNumber(low), format.ExactNumber(high), format.ExactNumber(low*100),
+				format.ExactNumber(high*100))
 		}
 		return v, err
 	}, func() *jsonSchema {
@@ -191,7 +198,8 @@ func phaseDecoder(dst *yamlValue[time.Duration]) decoder {
 	return scalarDecoder(dst, func(text string) (time.Duration, error) {
 		if clock, err := time.Parse("15:04", text); err == nil {
 			peak := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
-			return 0, fmt.Errorf("is a time of day, but the phase shifts the peak from the middle of the period; for a peak at %s in a day "+
+			return 0, fmt.Errorf("is a time of day, but the phase shifts the peak from the middle of the period; "+
+				"for a peak at %s in a day "+
 				"that starts at midnight, write %s", text, format.ExactDuration((peak+scenario.Day/2)%scenario.Day))
 		}
 		text, isNegative := strings.CutPrefix(text, "-")
@@ -332,7 +340,11 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 	parts := regex.Cached(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.Text)
 	if parts != nil && n.Kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: n.Position, text: quantity.Quote(n.Text) + " is read as " + number + strings.TrimSpace(parts[3]) + ", because the period is a decimal point; if you mean thousands, write " +
-			parts[1] + parts[2] + parts[3]})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{
+			pos: n.Position,
+			text: quantity.Quote(n.Text) + " is read as " + number + strings.TrimSpace(parts[3]) +
+				", because the period is a decimal point; if you mean thousands, write " +
+				parts[1] + parts[2] + parts[3],
+		})
 	}
 }

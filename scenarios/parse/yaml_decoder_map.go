@@ -22,7 +22,8 @@ func mapDecoder[T any](dst *yamlValue[T], schemaOf func(*T) mapSchema) decoder {
 			dst.node = n
 			s := schemaOf(&dst.val)
 			if n.Kind != mapNode {
-				r.errorf(n.Position, "%s is %s; it must be a map with the keys %s", label, describeNode(n), s.joinedKeyNames())
+				r.errorf(n.Position, "%s is %s; it must be a map with the keys %s",
+					label, describeNode(n), s.joinedKeyNames())
 				return
 			}
 			dst.valid = true
@@ -49,12 +50,14 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	for _, e := range n.Entries {
 		f, ok := s.lookupField(e.Key)
 		if before, duplicate := seen[f.key]; ok && duplicate && e.OverridePath == "" {
-			r.errorf(e.Position, "%s and %s are two names for the same key in %s; keep one", before.Key, e.Key, s.displayName)
+			r.errorf(e.Position, "%s and %s are two names for the same key in %s; keep one",
+				before.Key, e.Key, s.displayName)
 			continue
 		}
 		seen[f.key] = e
 		if !ok {
-			hint := cmp.Or(s.keyAsSettingHint(r.root, n, e), s.misplacedSettingHint(e.Key), s.shortenedSettingHint(e.Key), s.misspelledAliasHint(e.Key),
+			hint := cmp.Or(s.keyAsSettingHint(r.root, n, e), s.misplacedSettingHint(e.Key),
+				s.shortenedSettingHint(e.Key), s.misspelledAliasHint(e.Key),
 				didYouMean(s.translateKubernetesKey(e.Key), known, "known keys"))
 			suggested[closestName(s.translateKubernetesKey(e.Key), known)] = true
 			r.errorf(e.Position, "unknown key %s in %s; %s", quantity.Quote(e.Key), s.displayName, hint)
@@ -69,7 +72,8 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	}
 	for _, f := range s.fields {
 		if f.required && n.Use(f.key) == nil && !suggested[f.key] {
-			r.errorf(n.Position, "%s is missing in %s; add %s: %s", f.key, describeMap(s.displayName, label), f.key, f.description)
+			r.errorf(n.Position, "%s is missing in %s; add %s: %s",
+				f.key, describeMap(s.displayName, label), f.key, f.description)
 		}
 	}
 }
@@ -80,13 +84,21 @@ func (s mapSchema) translateKubernetesKey(key string) string {
 	if key != "replicas" {
 		return key
 	}
-	return cmp.Or(map[string]string{"a cluster": "brokers", "a producer": "instances", "a consumer group": "members", "a service": "instances"}[s.displayName], key)
+	return cmp.Or(
+		map[string]string{
+			"a cluster": "brokers", "a producer": "instances", "a consumer group": "members", "a service": "instances",
+		}[s.displayName], key,
+	)
 }
 
 // settingScope returns the scope of the Kafka settings in this map's config key, or 0 if it has none.
 func (s mapSchema) settingScope() kafkaconfig.SettingScope {
 	return map[string]kafkaconfig.SettingScope{
-		"a cluster": kafkaconfig.BrokerScope, "a topic": kafkaconfig.TopicScope, "a fault": kafkaconfig.TopicScope, "a producer": kafkaconfig.ProducerScope, "a consumer group": kafkaconfig.ConsumerScope,
+		"a cluster":        kafkaconfig.BrokerScope,
+		"a topic":          kafkaconfig.TopicScope,
+		"a fault":          kafkaconfig.TopicScope,
+		"a producer":       kafkaconfig.ProducerScope,
+		"a consumer group": kafkaconfig.ConsumerScope,
 	}[s.displayName]
 }
 
@@ -94,7 +106,8 @@ func (s mapSchema) settingScope() kafkaconfig.SettingScope {
 // setting, as compression is.
 func (s mapSchema) shortenedSettingHint(key string) string {
 	nearest := closestName(s.translateKubernetesKey(key), s.keyNames())
-	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 || (nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2) {
+	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 ||
+		(nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2) {
 		return ""
 	}
 	names := s.settingScope().CompleteSettingName(key)
@@ -227,12 +240,15 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 	return decoder{
 		schema: func() *jsonSchema {
 			var example T
-			return &jsonSchema{Type: "object", MinProperties: 1, AdditionalProperties: schemaOf(&example).toJSONSchema()}
+			return &jsonSchema{
+				Type: "object", MinProperties: 1, AdditionalProperties: schemaOf(&example).toJSONSchema(),
+			}
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
 			if n.Kind != mapNode {
-				r.errorf(n.Position, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}", label, describeNode(n), label)
+				r.errorf(n.Position, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}",
+					label, describeNode(n), label)
 				return
 			}
 			if len(n.Entries) > maxLen {
@@ -288,12 +304,15 @@ const maxSettings = 500
 func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	return decoder{
 		schema: func() *jsonSchema {
-			return &jsonSchema{Type: "object", AdditionalProperties: &jsonSchema{Types: []string{"string", "number", "boolean"}}}
+			return &jsonSchema{
+				Type: "object", AdditionalProperties: &jsonSchema{Types: []string{"string", "number", "boolean"}},
+			}
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
 			if n.Kind != mapNode {
-				r.errorf(n.Position, "%s is %s; it must be a map of settings, such as %s: {name: value}", label, describeNode(n), label)
+				r.errorf(n.Position, "%s is %s; it must be a map of settings, such as %s: {name: value}",
+					label, describeNode(n), label)
 				return
 			}
 			if len(n.Entries) > maxSettings {
@@ -303,11 +322,13 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 			var settings []scenario.Setting
 			for _, e := range n.Entries {
 				if name, _, isProperty := strings.Cut(e.Key, "="); isProperty && e.Value.Kind == emptyNode {
-					r.errorf(e.Value.Position, "the setting has no value; write %[1]s: VALUE instead of %[1]s=VALUE", strings.TrimSpace(name))
+					r.errorf(e.Value.Position, "the setting has no value; write %[1]s: VALUE instead of %[1]s=VALUE",
+						strings.TrimSpace(name))
 					continue
 				}
 				if e.Value.Kind != scalarNode {
-					r.errorf(e.Value.Position, "%s is %s; a setting must have a single value", e.Key, describeSettingValue(e.Value))
+					r.errorf(e.Value.Position, "%s is %s; a setting must have a single value",
+						e.Key, describeSettingValue(e.Value))
 					continue
 				}
 				settings = append(settings, settingOf(e))
@@ -320,9 +341,14 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 // settingOf converts a map entry with a scalar value to a Setting.
 func settingOf(e mapEntry) scenario.Setting {
 	return scenario.Setting{
-		Name: e.Key, Value: e.Value.Text,
-		Line: e.Line, Column: e.Column,
-		ValueLine: e.Value.Line, ValueColumn: e.Value.Column, ImportLocation: e.ImportedFrom, DefaultSource: e.DefaultOfFramework,
+		Name:           e.Key,
+		Value:          e.Value.Text,
+		Line:           e.Line,
+		Column:         e.Column,
+		ValueLine:      e.Value.Line,
+		ValueColumn:    e.Value.Column,
+		ImportLocation: e.ImportedFrom,
+		DefaultSource:  e.DefaultOfFramework,
 	}
 }
 

@@ -34,7 +34,9 @@ func exportTree(n *node) *yamltree.Node {
 		out.Items = append(out.Items, exportTree(item))
 	}
 	for _, e := range n.Entries {
-		alias := slices.IndexFunc(out.Entries, func(other yamltree.Entry) bool { return e.OverridePath != "" && areAliases(e.Key, other.Key) })
+		alias := slices.IndexFunc(out.Entries, func(other yamltree.Entry) bool {
+			return e.OverridePath != "" && areAliases(e.Key, other.Key)
+		})
 		if alias >= 0 {
 			out.Entries[alias].Value = exportTree(e.Value)
 			continue
@@ -45,7 +47,9 @@ func exportTree(n *node) *yamltree.Node {
 }
 
 func areAliases(a, b string) bool {
-	return slices.ContainsFunc(keyAliases(), func(k [3]string) bool { return (k[1] == a && k[2] == b) || (k[1] == b && k[2] == a) })
+	return slices.ContainsFunc(keyAliases(), func(k [3]string) bool {
+		return (k[1] == a && k[2] == b) || (k[1] == b && k[2] == a)
+	})
 }
 
 // expandOverriddenCopies replaces each list entry whose copies differ with one entry per copy. A repeated
@@ -69,7 +73,9 @@ func expandOverriddenCopies(root *node) {
 			for k := 1; k <= min(count, maxRepeatCount); k++ {
 				entry := cloneNode(cmp.Or(findOverriddenCopy(item, k), item))
 				entry.Delete("count")
-				numberPatterns(entry, k, func(text string) bool { return topicPatterns[text] || text == entryName(item) })
+				numberPatterns(entry, k, func(text string) bool {
+					return topicPatterns[text] || text == entryName(item)
+				})
 				items = append(items, entry)
 			}
 		}

@@ -29,13 +29,16 @@ func (f *mapField) decodeValue(r *parser, label string, n *node) {
 	sameKind := slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool { return form.nodeKind() != n.Kind })
 	switch first := &r.problems[before]; {
 	case len(forms) == 1:
-		if len(sameKind) == 0 && (s.Type == "array" || len(s.essentialKeys) > 0) { // Other decoders have their own examples.
+		// Other decoders have their own examples.
+		if len(sameKind) == 0 && (s.Type == "array" || len(s.essentialKeys) > 0) {
 			first.Message = appendSentence(first.Message, "For example: "+s.describeForms(label, n))
 		}
 	case len(sameKind) == 0 || (len(sameKind) == 1 && len(sameKind[0].Enum) > 0):
-		r.replaceProblems(before, n.Position, "%s: %s is not a valid value; write %s", label, describeNode(n), s.describeForms(label, n))
+		r.replaceProblems(before, n.Position, "%s: %s is not a valid value; write %s",
+			label, describeNode(n), s.describeForms(label, n))
 	case n.Kind == listNode && !slices.ContainsFunc(n.Items, sameKind[0].Items.hasFormFor):
-		r.replaceProblems(before, n.Position, "%s: the list cannot contain %s; write %s", label, describeFirstItem(n), s.describeForms(label, n))
+		r.replaceProblems(before, n.Position, "%s: the list cannot contain %s; write %s",
+			label, describeFirstItem(n), s.describeForms(label, n))
 	case n.Kind == scalarNode || (n.Kind == mapNode && !sameKind[0].hasAnyKeyOf(n)):
 		first.Message = appendSentence(first.Message, "Valid forms: "+s.describeForms(label, &node{Kind: emptyNode}))
 	}
@@ -98,7 +101,8 @@ func (s *jsonSchema) hasFormFor(n *node) bool {
 }
 
 func (s *jsonSchema) hasAnyKeyOf(n *node) bool {
-	return s.Properties == nil || slices.ContainsFunc(n.Entries, func(e mapEntry) bool { return s.Properties[e.Key] != nil })
+	return s.Properties == nil ||
+		slices.ContainsFunc(n.Entries, func(e mapEntry) bool { return s.Properties[e.Key] != nil })
 }
 
 // acceptsScalar reports whether text is valid according to the schema.
@@ -107,7 +111,9 @@ func (s *jsonSchema) acceptsScalar(text string) bool {
 	case s.nodeKind() != scalarNode:
 		return false
 	case len(s.OneOf) > 0:
-		return slices.ContainsFunc(s.OneOf, func(alternative *jsonSchema) bool { return alternative.acceptsScalar(text) })
+		return slices.ContainsFunc(s.OneOf, func(alternative *jsonSchema) bool {
+			return alternative.acceptsScalar(text)
+		})
 	case len(s.Enum) > 0:
 		return slices.Contains(s.Enum, text)
 	case s.Type == "boolean":
@@ -126,7 +132,8 @@ func (s *jsonSchema) formExamples(given *node) (all []string) {
 	for _, form := range s.forms() {
 		if len(form.Enum) > 0 {
 			all = append(all, form.Enum...)
-		} else if example := cmp.Or(form.convert(given), form.exampleValue(s.Description)); example != "" && !slices.Contains(all, example) {
+		} else if example := cmp.Or(form.convert(given), form.exampleValue(s.Description)); example != "" &&
+			!slices.Contains(all, example) {
 			all = append(all, example)
 		}
 	}
@@ -138,10 +145,12 @@ func (s *jsonSchema) convert(given *node) string {
 	switch {
 	case s.Type == "integer" && given.Kind == listNode && s.acceptsScalar(strconv.Itoa(len(given.Items))):
 		return strconv.Itoa(len(given.Items))
-	case len(given.Entries) == 1 && given.Entries[0].Value.Kind == scalarNode && s.Types == nil && s.acceptsScalar(given.Entries[0].Value.Text):
+	case len(given.Entries) == 1 && given.Entries[0].Value.Kind == scalarNode && s.Types == nil &&
+		s.acceptsScalar(given.Entries[0].Value.Text):
 		return given.Entries[0].Value.Text
 	case given.Kind != scalarNode:
-	case s.Type == "array" && s.Items.acceptsScalar(given.Text) && (s.Items.Types == nil || !quantity.IsNumber(given.Text)):
+	case s.Type == "array" && s.Items.acceptsScalar(given.Text) &&
+		(s.Items.Types == nil || !quantity.IsNumber(given.Text)):
 		return "[" + formatYAMLScalar(given.Text, false) + "]"
 	case s.Type == "object" && len(s.essentialKeys) == 1 && s.Properties[s.essentialKeys[0]].acceptsScalar(given.Text):
 		return "{" + s.essentialKeys[0] + ": " + formatYAMLScalar(given.Text, false) + "}"
@@ -153,7 +162,8 @@ func (s *jsonSchema) convert(given *node) string {
 // description, and returns "" for a map without fixed keys that has no example.
 func (s *jsonSchema) exampleValue(description string) string {
 	for _, example := range examplesInDescription(description) {
-		if opener := map[yamltree.Kind]string{listNode: "[", mapNode: "{"}[s.nodeKind()]; (opener != "" && strings.HasPrefix(example, opener)) ||
+		if opener := map[yamltree.Kind]string{listNode: "[", mapNode: "{"}[s.nodeKind()]; (opener != "" &&
+			strings.HasPrefix(example, opener)) ||
 			(!strings.ContainsAny(example, "[{") && s.acceptsScalar(example)) {
 			return example
 		}
@@ -187,7 +197,8 @@ func (s *jsonSchema) exampleValue(description string) string {
 // examplesInDescription returns the values that a key's description offers: the text after each
 // "such as", and every list and map.
 func examplesInDescription(description string) (examples []string) {
-	for _, match := range regex.Cached(`such as ([^,;(\[{]+?)(?:[,;]| or | \(|$)`).FindAllStringSubmatch(description, -1) {
+	for _, match := range regex.Cached(`such as ([^,;(\[{]+?)(?:[,;]| or | \(|$)`).FindAllStringSubmatch(description,
+		-1) {
 		examples = append(examples, match[1])
 	}
 	depth := 0

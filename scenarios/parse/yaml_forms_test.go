@@ -25,10 +25,13 @@ func collectSchemaKeys(s *jsonSchema, template string) (all []schemaKey) {
 		}
 		for _, key := range slices.Sorted(maps.Keys(form.Properties)) {
 			inner := nest("{" + key + ": VALUE}")
-			if strings.HasSuffix(strings.TrimRight(template, "]}"), "autoscaler: VALUE") && key != "kind" { // Its keys depend on its kind.
-				inner = nest("{kind: " + map[bool]string{true: "schedule", false: "hpa"}[key == "steps"] + ", " + key + ": VALUE}")
+			// Its keys depend on its kind.
+			if strings.HasSuffix(strings.TrimRight(template, "]}"), "autoscaler: VALUE") && key != "kind" {
+				inner = nest("{kind: " + map[bool]string{true: "schedule", false: "hpa"}[key == "steps"] + ", " + key +
+					": VALUE}")
 			}
-			all = append(append(all, schemaKey{key, inner, form.Properties[key]}), collectSchemaKeys(form.Properties[key], inner)...)
+			all = append(append(all, schemaKey{key, inner, form.Properties[key]}),
+				collectSchemaKeys(form.Properties[key], inner)...)
 		}
 	}
 	return all
@@ -38,7 +41,8 @@ func collectSchemaKeys(s *jsonSchema, template string) (all []schemaKey) {
 // are reported earlier in the line.
 func (k schemaKey) decodeErrors(value string) (messages []string) {
 	r := &parser{}
-	scenarioSchema(&rawScenario{}).decode(r, "scenario", loadYAML(r, []byte(strings.Replace(k.template, "VALUE", value, 1)), position{}))
+	scenarioSchema(&rawScenario{}).decode(r, "scenario",
+		loadYAML(r, []byte(strings.Replace(k.template, "VALUE", value, 1)), position{}))
 	for _, p := range r.problems {
 		if p.Column > strings.Index(k.template, "VALUE") {
 			messages = append(messages, p.Message)
@@ -62,21 +66,25 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 				continue // Names, and the keys of hardware, are checked after decoding.
 			}
 			var kinds []*jsonSchema
-			for _, match := range regexp.MustCompile("`"+k.name+": ([^`]+)`").FindAllStringSubmatch(strings.Join(messages, "\n"), -1) {
+			for _, match := range regexp.MustCompile("`"+k.name+
+				": ([^`]+)`").FindAllStringSubmatch(strings.Join(messages, "\n"), -1) {
 				if errs := k.decodeErrors(match[1]); len(errs) > 0 {
 					t.Errorf("%s: the example %s is invalid: %s", k.template, match[0], errs)
 				}
 				example := loadYAML(&parser{}, []byte(match[1]), position{})
 				kinds = append(kinds, slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool {
-					return form.nodeKind() != example.Kind || (example.Kind == scalarNode && !form.acceptsScalar(example.Text))
+					return form.nodeKind() != example.Kind ||
+						(example.Kind == scalarNode && !form.acceptsScalar(example.Text))
 				})...)
 			}
 			if slices.ContainsFunc(forms, func(form *jsonSchema) bool { return !slices.Contains(kinds, form) }) {
-				t.Errorf("%s with %s: want an example of each of the %d forms, got %q", k.template, mistake, len(forms), messages)
+				t.Errorf("%s with %s: want an example of each of the %d forms, got %q",
+					k.template, mistake, len(forms), messages)
 			}
 		}
 	}
-	for key := range strings.FieldsSeq("at brokers controllers duration forward from hardware keys lasts processing racks rate record_size restart time to zones") {
+	for key := range strings.FieldsSeq("at brokers controllers duration forward from hardware keys lasts processing " +
+		"racks rate record_size restart time to zones") {
 		if !slices.Contains(tested, key) {
 			t.Errorf("%s was not tested", key)
 		}

@@ -3,11 +3,11 @@ package parse
 import (
 	"strconv"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
-	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // Short names for the types of the YAML tree, which almost every function of this package uses.

@@ -25,11 +25,14 @@ func OverrideFlag(text string) (scenario.Override, error) {
 	v = strings.TrimSpace(v)
 	switch {
 	case !ok:
-		return scenario.Override{}, errors.New("the = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{},
+			errors.New("the = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	case path == "":
-		return scenario.Override{}, errors.New("the path before = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{},
+			errors.New("the path before = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	case v == "":
-		return scenario.Override{}, errors.New("the value after = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
+		return scenario.Override{},
+			errors.New("the value after = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	}
 	return scenario.Override{Path: path, Value: v}, nil
 }
@@ -79,7 +82,8 @@ func (w *overrideWalker) apply(i int) *node {
 	if replacement == nil {
 		return nil
 	}
-	if o.Path == "" || strings.HasPrefix(o.Path, ".") || strings.HasSuffix(o.Path, ".") || strings.Contains(o.Path, "..") {
+	if o.Path == "" || strings.HasPrefix(o.Path, ".") || strings.HasSuffix(o.Path, ".") ||
+		strings.Contains(o.Path, "..") {
 		r.errorf(w.pos, "the path has an empty segment; write a path such as producers.playback.config.acks")
 		return nil
 	}
@@ -135,11 +139,16 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 	case scalarNode:
 		if key := shorthandKey(w.visitedPath); key != "" && !w.expandsNothing {
 			value := *n
-			*n = node{Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: key, Position: n.Position, Value: &value}}}
+			*n = node{
+				Kind:     mapNode,
+				Position: n.Position,
+				Entries:  []mapEntry{{Key: key, Position: n.Position, Value: &value}},
+			}
 			w.setInMap(n, path, v)
 			return
 		}
-		w.parser.errorf(w.pos, "%s is %s and has no nested keys; set %s itself", w.visitedPath, quantity.Quote(n.Text), w.visitedPath)
+		w.parser.errorf(w.pos, "%s is %s and has no nested keys; set %s itself",
+			w.visitedPath, quantity.Quote(n.Text), w.visitedPath)
 	}
 }
 
@@ -175,12 +184,14 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
 	last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]
-	if (last == "config" && !n.Get(key).IsMap()) || last == "client_options" || last == "hardware" || last == "features" {
+	if (last == "config" && !n.Get(key).IsMap()) || last == "client_options" || last == "hardware" ||
+		last == "features" {
 		key = path
 		rest = ""
 		deeper = false
 	}
-	for _, e := range n.Entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
+	// Prefer the longest matching key, because keys such as cluster names may contain dots.
+	for _, e := range n.Entries {
 		if len(e.Key) > len(key) && strings.HasPrefix(path, e.Key) {
 			if after, dotted := strings.CutPrefix(path[len(e.Key):], "."); dotted || after == "" {
 				key = e.Key
@@ -246,11 +257,13 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 		}
 		if err != nil {
 			hint := settingPathHint(strings.TrimPrefix(path, "config."), examplePaths(w.root))
-			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), cmp.Or(hint, listEntryHint(number, f.entryNames, len(n.Items))))
+			w.parser.errorf(w.pos, "%s has no entry %s; %s",
+				w.visitedPath, quantity.Quote(number), cmp.Or(hint, listEntryHint(number, f.entryNames, len(n.Items))))
 			return
 		}
 		if index < 0 || index >= len(n.Items) {
-			w.parser.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, listEntryHint("", f.entryNames, len(n.Items)))
+			w.parser.errorf(w.pos, "%s has no entry %d; %s",
+				w.visitedPath, index, listEntryHint("", f.entryNames, len(n.Items)))
 			return
 		}
 		f.index = index
@@ -264,7 +277,8 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 			return
 		}
 		if count, err := strconv.Atoi(item.Use("count").Text); err != nil || f.copyNumber > count {
-			w.parser.errorf(w.pos, "%s has no entry %s, because its count is %s", w.visitedPath, name, item.Use("count").Text)
+			w.parser.errorf(w.pos, "%s has no entry %s, because its count is %s",
+				w.visitedPath, name, item.Use("count").Text)
 			return
 		}
 		item = cloneCopyForOverride(item, f.copyNumber)

@@ -13,24 +13,52 @@ func TestOverridesReplaceValuesAndAddKeys(t *testing.T) {
 	t.Parallel()
 	source := smallScenario + "faults:\n  - {at: 1 s, kind: broker_crash, target: broker 1}\n"
 	cases := map[string]func(s *scenario.Spec) bool{
-		"replications=3":                             func(s *scenario.Spec) bool { return s.Replications == 3 },
-		"seed=18446744073709551615":                  func(s *scenario.Spec) bool { return s.Seed == 1<<64-1 },
-		"description=a: text, with # signs":          func(s *scenario.Spec) bool { return s.Description == "a: text, with # signs" },
-		"cluster.brokers=5":                          func(s *scenario.Spec) bool { return len(s.Clusters[0].Brokers) == 5 },
-		"cluster.racks=[a, b]":                       func(s *scenario.Spec) bool { return s.Clusters[0].Brokers[1].Rack == "b" },
-		"cluster.config.num.replica.fetchers=4":      func(s *scenario.Spec) bool { return s.Clusters[0].Config.ReplicaFetchers == 4 },
-		"cluster.hardware={profile: m7g.xlarge}":     func(s *scenario.Spec) bool { return s.Clusters[0].Brokers[0].Hardware.Name == "m7g.xlarge" },
-		"cluster.hardware.cores=2":                   func(s *scenario.Spec) bool { return s.Clusters[0].Brokers[0].Hardware.Cores == 2 },
-		"producers.app.config.acks=1":                func(s *scenario.Spec) bool { return s.Producers[0].Config.Acks == scenario.AcksLeader },
-		"producers.app.rate=500/s":                   func(s *scenario.Spec) bool { return s.Producers[0].Rate.Peak == 500 },
-		"producers.0.instances=2":                    func(s *scenario.Spec) bool { return s.Producers[0].Instances == 2 },
-		"topics.my.log.partitions=7":                 func(s *scenario.Spec) bool { return s.Topics[1].Partitions == 7 },
-		"topics.my-events.config.retention.ms=1":     func(s *scenario.Spec) bool { return s.Topics[0].Config.RetentionTime == time.Millisecond },
-		"consumers.readers.processing.time=9 ms":     func(s *scenario.Spec) bool { return s.Groups[0].Processing.Time == 9*time.Millisecond },
-		"consumers.readers.commit=before_processing": func(s *scenario.Spec) bool { return s.Groups[0].Commit == scenario.CommitBeforeProcessing },
-		"faults.0.at=10 s":                           func(s *scenario.Spec) bool { return s.Faults[0].At == 10*time.Second },
-		"faults=[]":                                  func(s *scenario.Spec) bool { return len(s.Faults) == 0 },
-		"objectives=[max(lag.time) < 5 min]":         func(s *scenario.Spec) bool { return len(s.Objectives) == 1 },
+		"replications=3":            func(s *scenario.Spec) bool { return s.Replications == 3 },
+		"seed=18446744073709551615": func(s *scenario.Spec) bool { return s.Seed == 1<<64-1 },
+		"description=a: text, with # signs": func(s *scenario.Spec) bool {
+			return s.Description == "a: text, with # signs"
+		},
+		"cluster.brokers=5": func(s *scenario.Spec) bool {
+			return len(s.Clusters[0].Brokers) == 5
+		},
+		"cluster.racks=[a, b]": func(s *scenario.Spec) bool {
+			return s.Clusters[0].Brokers[1].Rack == "b"
+		},
+		"cluster.config.num.replica.fetchers=4": func(s *scenario.Spec) bool {
+			return s.Clusters[0].Config.ReplicaFetchers == 4
+		},
+		"cluster.hardware={profile: m7g.xlarge}": func(s *scenario.Spec) bool {
+			return s.Clusters[0].Brokers[0].Hardware.Name == "m7g.xlarge"
+		},
+		"cluster.hardware.cores=2": func(s *scenario.Spec) bool {
+			return s.Clusters[0].Brokers[0].Hardware.Cores == 2
+		},
+		"producers.app.config.acks=1": func(s *scenario.Spec) bool {
+			return s.Producers[0].Config.Acks == scenario.AcksLeader
+		},
+		"producers.app.rate=500/s": func(s *scenario.Spec) bool {
+			return s.Producers[0].Rate.Peak == 500
+		},
+		"producers.0.instances=2": func(s *scenario.Spec) bool {
+			return s.Producers[0].Instances == 2
+		},
+		"topics.my.log.partitions=7": func(s *scenario.Spec) bool {
+			return s.Topics[1].Partitions == 7
+		},
+		"topics.my-events.config.retention.ms=1": func(s *scenario.Spec) bool {
+			return s.Topics[0].Config.RetentionTime == time.Millisecond
+		},
+		"consumers.readers.processing.time=9 ms": func(s *scenario.Spec) bool {
+			return s.Groups[0].Processing.Time == 9*time.Millisecond
+		},
+		"consumers.readers.commit=before_processing": func(s *scenario.Spec) bool {
+			return s.Groups[0].Commit == scenario.CommitBeforeProcessing
+		},
+		"faults.0.at=10 s": func(s *scenario.Spec) bool {
+			return s.Faults[0].At == 10*time.Second
+		},
+		"faults=[]":                          func(s *scenario.Spec) bool { return len(s.Faults) == 0 },
+		"objectives=[max(lag.time) < 5 min]": func(s *scenario.Spec) bool { return len(s.Objectives) == 1 },
 	}
 	for set, check := range cases {
 		t.Run(set, func(t *testing.T) {
@@ -44,7 +72,8 @@ func TestOverridesReplaceValuesAndAddKeys(t *testing.T) {
 
 func TestOverrideAddsAFault(t *testing.T) {
 	t.Parallel()
-	const source = "{scenario: s, duration: 1 min, cluster: {brokers: 3}, topics: [{name: a, partitions: 1, replication_factor: 3}], " +
+	const source = "{scenario: s, duration: 1 min, cluster: {brokers: 3}, topics: [{name: a, partitions: 1, " +
+		"replication_factor: 3}], " +
 		"faults: [{at: 10 s, kind: broker_crash, target: broker 1}]}"
 	faults := mustParse(t, source, "faults.1={at: 20 s, kind: broker_stop, target: broker 2}").Faults
 	if len(faults) != 2 || faults[0].Kind != scenario.BrokerCrash || faults[1].Kind != scenario.BrokerStop {
@@ -54,7 +83,8 @@ func TestOverrideAddsAFault(t *testing.T) {
 
 func TestOverrideChangesOneFigureOfANamedProfile(t *testing.T) {
 	t.Parallel()
-	h := mustParse(t, smallScenario, "cluster.hardware=m7g.xlarge", "cluster.hardware.disk=2 MiB").Clusters[0].Brokers[0].Hardware
+	h := mustParse(t, smallScenario, "cluster.hardware=m7g.xlarge",
+		"cluster.hardware.disk=2 MiB").Clusters[0].Brokers[0].Hardware
 	if h.InstanceType() != "m7g.xlarge" || h.Disk != 2<<20 {
 		t.Errorf("the hardware is %s with a disk of %d bytes", h.Name, h.Disk)
 	}
@@ -62,7 +92,8 @@ func TestOverrideChangesOneFigureOfANamedProfile(t *testing.T) {
 
 func TestOverrideAddsTheProducerOfAForwardingGroup(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, smallScenario, "consumers.readers.topics=[my-events]", "consumers.readers.forward=my.log", "producers.readers.config.linger.ms=7")
+	s := mustParse(t, smallScenario, "consumers.readers.topics=[my-events]", "consumers.readers.forward=my.log",
+		"producers.readers.config.linger.ms=7")
 	if linger := s.Groups[0].Writer.Config.Linger; linger != 7*time.Millisecond {
 		t.Errorf("linger.ms is %v", linger)
 	}
@@ -70,7 +101,8 @@ func TestOverrideAddsTheProducerOfAForwardingGroup(t *testing.T) {
 
 func TestLaterOverridesBuildOnEarlierOnes(t *testing.T) {
 	t.Parallel()
-	s := mustParse(t, smallScenario, "producers.app.config={acks: 1}", "producers.app.config.linger.ms=7", "replications=3", "replications=4")
+	s := mustParse(t, smallScenario, "producers.app.config={acks: 1}", "producers.app.config.linger.ms=7",
+		"replications=3", "replications=4")
 	c := s.Producers[0].Config
 	if c.Acks != scenario.AcksLeader || c.Linger != 7*time.Millisecond || s.Replications != 4 {
 		t.Errorf("config %+v, replications %d", c, s.Replications)

@@ -37,9 +37,11 @@ func RenderProblems(source []byte, problems []scenario.Problem) string {
 		if p.Line < 1 || p.Line > len(lines) {
 			continue
 		}
-		line, column := excerptLine(adjustColumnForRedaction(strings.TrimSuffix(lines[p.Line-1], "\r"), strings.TrimSuffix(redacted[p.Line-1], "\r"), p.Column))
+		line, column := excerptLine(adjustColumnForRedaction(strings.TrimSuffix(lines[p.Line-1], "\r"),
+			strings.TrimSuffix(redacted[p.Line-1], "\r"), p.Column))
 		gutter := fmt.Sprintf("%5d | ", p.Line)
-		fmt.Fprintf(&out, "%s%s\n%s| %s^\n", gutter, line, strings.Repeat(" ", len(gutter)-2), strings.Repeat(" ", column-1))
+		fmt.Fprintf(&out, "%s%s\n%s| %s^\n",
+			gutter, line, strings.Repeat(" ", len(gutter)-2), strings.Repeat(" ", column-1))
 	}
 	return out.String()
 }
@@ -80,24 +82,28 @@ func excerptLine(line string, column int) (string, int) {
 
 // A parser holds the state of parsing one file, and collects its problems.
 type parser struct {
-	root                *node // the scenario document; nil until it is decoded
-	fileName            string
-	overrides           []scenario.Override
-	readFile            ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
-	readUnrecordedFile  ReadFile // reads a file without storing it with the Spec
-	problems            []scenario.Problem
-	reportedProblems    map[problemKey]bool // set of errors already reported, so that the copies of a repeated list entry share one
-	droppedProblemCount int                 // number of problems discarded after maxStoredProblems was reached
-	importedFileNames   []string            // base names of the imported files
-	importedFiles       []*importedFile     // files that the scenario refers to, in the order in which they were read
-	kafkaSettings       settingNameIndex    // index of all Kafka setting names; nil until a config file is imported
-	acceptedSettings    map[string]bool     // set of Kafka setting names in the scenario that were kept for decoding
-	minorWarnings       []positionedMessage // warnings that are less important than caveats, such as skipped Spring profiles
-	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
-	zooKeeperClusters   []string            // names of the clusters that use ZooKeeper
-	zooKeeperSessions   []string            // names of the clusters whose session timeout is that of ZooKeeper
-	kraftClusters       []string            // names of the clusters whose settings or manifests show KRaft
-	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
+	root               *node // the scenario document; nil until it is decoded
+	fileName           string
+	overrides          []scenario.Override
+	readFile           ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
+	readUnrecordedFile ReadFile // reads a file without storing it with the Spec
+	problems           []scenario.Problem
+	// set of errors already reported, so that the copies of a repeated list entry share one
+	reportedProblems    map[problemKey]bool
+	droppedProblemCount int              // number of problems discarded after maxStoredProblems was reached
+	importedFileNames   []string         // base names of the imported files
+	importedFiles       []*importedFile  // files that the scenario refers to, in the order in which they were read
+	kafkaSettings       settingNameIndex // index of all Kafka setting names; nil until a config file is imported
+	acceptedSettings    map[string]bool  // set of Kafka setting names in the scenario that were kept for decoding
+	// warnings that are less important than caveats, such as skipped Spring profiles
+	minorWarnings []positionedMessage
+	// warnings that the simulation may differ from what the files specify (Problem.Doubt)
+	caveats           []positionedMessage
+	zooKeeperClusters []string // names of the clusters that use ZooKeeper
+	zooKeeperSessions []string // names of the clusters whose session timeout is that of ZooKeeper
+	kraftClusters     []string // names of the clusters whose settings or manifests show KRaft
+	// whether a referenced file could not be imported, which stops validation early
+	importFailed bool
 
 	catalogs map[catalogKey]*kafkaconfig.ClientCatalog
 
@@ -109,9 +115,10 @@ type parser struct {
 	hasDetectedClient     bool   // whether an imported file selected a client library
 	detectedClientProblem string // why imported files must not select one; "" if they may
 
-	ignoredSettings       []ignoredSetting
-	compactedConfigs      []*node
-	strimziNamesByCluster map[string]*scenario.StrimziNames // pod and cluster names from Strimzi manifests, by the scenario's cluster name
+	ignoredSettings  []ignoredSetting
+	compactedConfigs []*node
+	// pod and cluster names from Strimzi manifests, by the scenario's cluster name
+	strimziNamesByCluster map[string]*scenario.StrimziNames
 }
 
 // A problemKey identifies a problem by its position and its format string, so that messages that
@@ -214,7 +221,10 @@ func (r *parser) sortedProblems() []scenario.Problem {
 	slices.SortStableFunc(r.problems, compareByPosition)
 	all := slices.Compact(r.problems)
 	if len(all) > maxProblems {
-		rest := scenario.Problem{File: r.fileName, Message: fmt.Sprintf("%d more problems are not listed", len(all)-maxProblems+r.droppedProblemCount)}
+		rest := scenario.Problem{
+			File:    r.fileName,
+			Message: fmt.Sprintf("%d more problems are not listed", len(all)-maxProblems+r.droppedProblemCount),
+		}
 		all = append(all[:maxProblems:maxProblems], rest)
 	}
 	return all
@@ -274,7 +284,8 @@ func (r *parser) redactSecrets(message string) string {
 	const colon = "\x00"
 	for _, name := range r.importedFileNames {
 		if diag.ContainsSecretSettingName(name) {
-			message = regexp.MustCompile(`(^|[\s/\\])`+regexp.QuoteMeta(name)+`:(\d| )`).ReplaceAllString(message, "${1}"+name+colon+"$2")
+			message = regexp.MustCompile(`(^|[\s/\\])`+regexp.QuoteMeta(name)+`:(\d| )`).ReplaceAllString(message,
+				"${1}"+name+colon+"$2")
 		}
 	}
 	return strings.ReplaceAll(diag.RedactLines(message), colon, ":")

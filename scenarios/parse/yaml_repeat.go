@@ -32,7 +32,10 @@ const maxRepeatCount = 10_000
 // repeatCountField returns the count key, which expands one list entry into several.
 func repeatCountField(a *repeatInfo, nouns string) mapField {
 	return mapField{
-		"count", "repeats this entry to create several " + nouns + "; with count: 30, the name events-* becomes events-1 to events-30", false,
+		"count",
+		"repeats this entry to create several " + nouns +
+			"; with count: 30, the name events-* becomes events-1 to events-30",
+		false,
 		intDecoder(&a.count, 1, maxRepeatCount),
 	}
 }
@@ -69,7 +72,8 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 			}
 			total += c.count.val
 			if total > maxRepeatCount {
-				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s", label, format.Int(int64(total)), format.Int(maxRepeatCount))
+				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s",
+					label, format.Int(int64(total)), format.Int(maxRepeatCount))
 				break
 			}
 			for k := range c.count.val {
@@ -82,7 +86,13 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 }
 
 // expandCopy returns the k-th copy (1-based) of a list entry that has a count: key.
-func (s repeatableList[T]) expandCopy(r *parser, label string, template *yamlValue[T], templateNode *node, k int) yamlValue[T] {
+func (s repeatableList[T]) expandCopy(
+	r *parser,
+	label string,
+	template *yamlValue[T],
+	templateNode *node,
+	k int,
+) yamlValue[T] {
 	result := *template
 	shared, pattern := s.repeatInfoAndNameOf(&template.val)
 	overridden := findOverriddenCopy(templateNode, k)
@@ -114,9 +124,12 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	}
 	switch hasWildcard := strings.Contains(name.val, numberWildcard); {
 	case c.count.valid && !hasWildcard:
-		r.errorf(name.node.Position, "%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
+		r.errorf(name.node.Position,
+			"%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d",
+			name.val, name.val, name.val, name.val, c.count.val)
 	case !c.count.isSet() && hasWildcard:
-		r.errorf(name.node.Position, "%s contains a *, but the entry has no count; add a count such as count: 30, or remove the *", name.val)
+		r.errorf(name.node.Position,
+			"%s contains a *, but the entry has no count; add a count such as count: 30, or remove the *", name.val)
 	default:
 		return
 	}
@@ -143,7 +156,8 @@ func namePatternDecoder(dst *yamlValue[string]) decoder {
 func groupNameDecoder(dst *yamlValue[string]) decoder {
 	const maxLength = 255
 	return scalarDecoder(dst, func(text string) (string, error) {
-		if text == "" || len(text) > maxLength || strings.ContainsFunc(text, func(c rune) bool { return !unicode.IsPrint(c) }) {
+		if text == "" || len(text) > maxLength ||
+			strings.ContainsFunc(text, func(c rune) bool { return !unicode.IsPrint(c) }) {
 			return "", fmt.Errorf("is not a valid group name; use 1 to %d printable characters", maxLength)
 		}
 		return text, nil

@@ -35,7 +35,8 @@ func TestCountKeyExpandsToNumberedEntries(t *testing.T) {
 		if topic.Name != fmt.Sprintf("events-%d", i+1) || topic.Partitions != 24 {
 			t.Errorf("topic %d is %+v", i, topic)
 		}
-		if producer.Name != fmt.Sprintf("service-%d", i+1) || !slices.Equal(producer.TopicIndexes(), []int{i}) || producer.Rate.Peak != 60_000 {
+		if producer.Name != fmt.Sprintf("service-%d", i+1) || !slices.Equal(producer.TopicIndexes(), []int{i}) ||
+			producer.Rate.Peak != 60_000 {
 			t.Errorf("producer %d is %+v", i, producer)
 		}
 		if group.Name != fmt.Sprintf("router-%d", i+1) || !slices.Equal(group.Topics, []int{i, 30}) {
@@ -48,8 +49,11 @@ func TestCountKeyExpandsToNumberedEntries(t *testing.T) {
 	if s.Faults[0].Target.Topic != 6 || s.Faults[1].Target.Group != 2 {
 		t.Errorf("targets %+v, %+v", s.Faults[0].Target, s.Faults[1].Target)
 	}
-	changed := mustParse(t, strings.Replace(repeatedEntriesScenario(t), "topic: events-*", "topics: [events-*, errors]", 1), "producers.service-*.config.transactional.id=x")
-	if len(changed.Warnings) != 2 || len(changed.UnsupportedBy(scenario.BatchModel)) != 2 { // Each message about the 30 repeated producers must appear once, plus the unrelated messages.
+	changed := mustParse(t,
+		strings.Replace(repeatedEntriesScenario(t), "topic: events-*", "topics: [events-*, errors]", 1),
+		"producers.service-*.config.transactional.id=x")
+	// Each message about the 30 repeated producers must appear once, plus the unrelated messages.
+	if len(changed.Warnings) != 2 || len(changed.UnsupportedBy(scenario.BatchModel)) != 2 {
 		t.Errorf("what is alike is not said once: %v, %v", changed.Warnings, changed.Unsupported)
 	}
 }
@@ -60,7 +64,9 @@ func TestCountKeyIsEquivalentToExplicitEntries(t *testing.T) {
 	short := mustParse(t, head+`topics: [{name: t*-x, count: 2, partitions: 1, replication_factor: 1}]
 producers: [{name: p-*, count: 2, topic: t*-x, rate: 1/s, record_size: 1 KiB}]
 `)
-	long := mustParse(t, head+`topics: [{name: t1-x, partitions: 1, replication_factor: 1}, {name: t2-x, partitions: 1, replication_factor: 1}]
+	long := mustParse(t,
+		head+
+			`topics: [{name: t1-x, partitions: 1, replication_factor: 1}, {name: t2-x, partitions: 1, replication_factor: 1}]
 producers: [{name: p-1, topic: t1-x, rate: 1/s, record_size: 1 KiB}, {name: p-2, topic: t2-x, rate: 1/s, record_size: 1 KiB}]
 `)
 	if short.SHA256 != long.SHA256 {
@@ -74,17 +80,21 @@ func TestOverridesOfRepeatedEntries(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	source := repeatedEntriesScenario(t)
-	s := mustParse(t, source, "topics.events-7.partitions=48", "topics.events-7.config.min.insync.replicas=2", "topics.events-*.partitions=12",
+	s := mustParse(t, source, "topics.events-7.partitions=48", "topics.events-7.config.min.insync.replicas=2",
+		"topics.events-*.partitions=12",
 		"topics.events-*.count=31", "producers.service-*.count=31", "consumers.router-*.count=31",
-		"producers.service-31.rate={shape: diurnal, peak: 1 MB/s, peak_to_trough: 5}", "consumers.archive.topics=[events-30]")
-	if a, b, c := s.Topics[5].Partitions, s.Topics[6].Partitions, s.Topics[30].Partitions; a != 12 || b != 48 || c != 12 {
+		"producers.service-31.rate={shape: diurnal, peak: 1 MB/s, peak_to_trough: 5}",
+		"consumers.archive.topics=[events-30]")
+	if a, b, c := s.Topics[5].Partitions, s.Topics[6].Partitions,
+		s.Topics[30].Partitions; a != 12 || b != 48 || c != 12 {
 		t.Errorf("partitions %d, %d, %d; want 12, 48, 12", a, b, c)
 	}
 	if a, b := s.Topics[5].Config.MinInsyncReplicas, s.Topics[6].Config.MinInsyncReplicas; a != 1 || b != 2 {
 		t.Errorf("min.insync.replicas %d, %d; want 1, 2", a, b)
 	}
 	p := &s.Producers[30]
-	if p.Topic != 30 || p.Rate.Shape != scenario.DiurnalRate || p.Rate.Peak != 1000 || s.Producers[29].Rate.Shape != scenario.ConstantRate {
+	if p.Topic != 30 || p.Rate.Shape != scenario.DiurnalRate || p.Rate.Peak != 1000 ||
+		s.Producers[29].Rate.Shape != scenario.ConstantRate {
 		t.Errorf("the last producer is %+v", p)
 	}
 	for _, set := range []string{

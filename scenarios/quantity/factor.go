@@ -15,7 +15,8 @@ const (
 func ParseFactor(text string) (float64, error) {
 	number, rest := CutLeadingNumber(strings.TrimSpace(text))
 	factor, err := DecodeNumber(number)
-	if suffix := strings.ToLower(strings.TrimSpace(rest)); err != nil || (suffix != "" && suffix != "x" && suffix != "×") {
+	if suffix := strings.ToLower(strings.TrimSpace(rest)); err != nil ||
+		(suffix != "" && suffix != "x" && suffix != "×") {
 		return 0, errors.New("is not a multiple")
 	}
 	if factor < MinFactor || factor > MaxFactor {

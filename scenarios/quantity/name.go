@@ -26,5 +26,6 @@ func DecodeName(text string) (string, error) {
 
 // IsNameRune reports whether Kafka allows c in a topic name.
 func IsNameRune(c rune) bool {
-	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-'
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '_' ||
+		c == '-'
 }

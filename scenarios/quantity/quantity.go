@@ -79,7 +79,9 @@ func DurationDimension() Dimension {
 // SizeDimension describes amounts of data and their units.
 func SizeDimension() Dimension {
 	return Dimension{
-		DisplayName: "a size", ExampleValue: "1 KiB", UnitListText: "B, KB, MB, GB, TB (powers of 1,000); KiB, MiB, GiB, TiB (powers of 1,024)",
+		DisplayName:  "a size",
+		ExampleValue: "1 KiB",
+		UnitListText: "B, KB, MB, GB, TB (powers of 1,000); KiB, MiB, GiB, TiB (powers of 1,024)",
 		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B`,
 		units: []Unit{
 			{"B", 1},
@@ -98,8 +100,11 @@ func SizeDimension() Dimension {
 // ByteRateDimension describes throughputs and their units.
 func ByteRateDimension() Dimension {
 	dimension := Dimension{
-		DisplayName: "a throughput", ExampleValue: "40 MB/s", UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
-		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B */ *s`, units: SizeDimension().units,
+		DisplayName:  "a throughput",
+		ExampleValue: "40 MB/s",
+		UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
+		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B */ *s`,
+		units:        SizeDimension().units,
 	}
 	for i := range dimension.units {
 		dimension.units[i].Name += "/s"
@@ -110,12 +115,16 @@ func ByteRateDimension() Dimension {
 // EventRateDimension describes frequencies and their units.
 func EventRateDimension() Dimension {
 	dimension := Dimension{
-		DisplayName: "a rate", ExampleValue: "2000/s", UnitListText: "/s, /min, /h, /d, optionally prefixed with k, M or G",
+		DisplayName:  "a rate",
+		ExampleValue: "2000/s",
+		UnitListText: "/s, /min, /h, /d, optionally prefixed with k, M or G",
 		SchemaRegexp: numberPattern + ` *[kMG]? */ *(s|min|h|d)`,
 	}
 	for _, prefix := range []Unit{{"", 1}, {"k", 1e3}, {"M", 1e6}, {"G", 1e9}} {
 		for _, per := range []Unit{{"/s", 1}, {"/min", 60}, {"/h", 3600}, {"/d", 86400}} {
-			dimension.units = append(dimension.units, Unit{prefix.Name + per.Name, prefix.BaseUnitMultiplier / per.BaseUnitMultiplier})
+			dimension.units = append(dimension.units, Unit{
+				prefix.Name + per.Name, prefix.BaseUnitMultiplier / per.BaseUnitMultiplier,
+			})
 		}
 	}
 	return dimension
@@ -224,7 +233,8 @@ func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 	}
 	for _, u := range d.units {
 		if u.Name == suggestion {
-			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
+			return 0, fmt.Errorf("has the unknown unit %s; write %s",
+				Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
 		}
 	}
 	return 0, d.syntaxError("has the unknown unit " + Quote(name))
@@ -285,7 +295,8 @@ func CheckSeparators(text string) error {
 	}
 	whole, rest, found := strings.Cut(text, ",")
 	fraction, _ := CutLeadingNumber(rest)
-	if found && whole != "" && strings.Trim(whole, "0123456789") == "" && fraction != "" && !strings.Contains(rest, ",") {
+	if found && whole != "" && strings.Trim(whole, "0123456789") == "" && fraction != "" &&
+		!strings.Contains(rest, ",") {
 		if len(fraction) == 3 && whole != "0" {
 			return fmt.Errorf("has thousands separators; write %s", whole+rest)
 		}
@@ -305,7 +316,8 @@ func DecodeDuration(text string) (time.Duration, error) {
 		return 0, err
 	}
 	if rate := peekRate(text); rate > 0 {
-		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s", format.RoundedDecimalSeconds(1/rate))
+		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s",
+			format.RoundedDecimalSeconds(1/rate))
 	}
 	dimension := DurationDimension()
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
@@ -399,7 +411,8 @@ func DecodeRate(text string) (float64, error) {
 	if err != nil {
 		interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text))
 		if durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
-			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s", text, format.RoundedDecimal(1e9/interval))
+			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s",
+				text, format.RoundedDecimal(1e9/interval))
 		}
 	}
 	return value, err

@@ -12,11 +12,27 @@ func TestDecodeDuration(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	good := map[string]time.Duration{
-		"0": 0, "0 s": 0, "1 ns": 1, "1 us": time.Microsecond, "1 µs": time.Microsecond, "1 μs": time.Microsecond,
-		"500 ms": 500 * time.Millisecond, "500ms": 500 * time.Millisecond, "0.5 ms": 500 * time.Microsecond,
-		".5 s": 500 * time.Millisecond, "2 min": 2 * time.Minute, "1.5 h": 90 * time.Minute, "24 h": 24 * time.Hour,
-		"10 d": 240 * time.Hour, "1 h 30 min": 90 * time.Minute, "1h30min": 90 * time.Minute, "10m": 10 * time.Minute,
-		"1 d 1 h 1 min 1 s": 25*time.Hour + 61*time.Second, "36500 d": MaxDuration, "1w 1d": 192 * time.Hour, " 5 s ": 5 * time.Second,
+		"0":                 0,
+		"0 s":               0,
+		"1 ns":              1,
+		"1 us":              time.Microsecond,
+		"1 µs":              time.Microsecond,
+		"1 μs":              time.Microsecond,
+		"500 ms":            500 * time.Millisecond,
+		"500ms":             500 * time.Millisecond,
+		"0.5 ms":            500 * time.Microsecond,
+		".5 s":              500 * time.Millisecond,
+		"2 min":             2 * time.Minute,
+		"1.5 h":             90 * time.Minute,
+		"24 h":              24 * time.Hour,
+		"10 d":              240 * time.Hour,
+		"1 h 30 min":        90 * time.Minute,
+		"1h30min":           90 * time.Minute,
+		"10m":               10 * time.Minute,
+		"1 d 1 h 1 min 1 s": 25*time.Hour + 61*time.Second,
+		"36500 d":           MaxDuration,
+		"1w 1d":             192 * time.Hour,
+		" 5 s ":             5 * time.Second,
 	}
 	for text, want := range good {
 		if got, err := DecodeDuration(text); err != nil || got != want {

@@ -15,17 +15,23 @@ type Cluster struct {
 	Version     Version
 	Brokers     []Broker // the cluster's brokers, ordered by broker ID, which starts at 1
 	Controllers int      // number of dedicated controllers (IDs from 101); 0 means combined mode
-	Combined    int      `json:",omitempty"` // number of brokers that are also controllers; 0 selects the default in VoterCount
+	// number of brokers that are also controllers; 0 selects the default in VoterCount
+	Combined int `json:",omitempty"`
 	// ControllerRacks holds the rack of each dedicated controller.
-	ControllerRacks []string      `json:",omitempty"`
-	Fleet           FailurePreset `json:"-"` // failure preset (YAML key fleet) that adds random faults to Spec.Faults; zero if there is none
-	ELR             bool          // whether the feature eligible.leader.replicas.version is 1
-	Config          BrokerConfig
-	Settings        []Setting        `json:",omitempty"` // broker settings as written, for real brokers; not hashed
-	OtherSettings   []Setting        `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
-	Added           int              `json:",omitempty"` // number of entries at the end of Brokers that join during the run (add_brokers)
-	Operator        *operator.Config `json:",omitempty"` // Kubernetes operator that manages the cluster; nil if there is none
-	Strimzi         *StrimziNames    `json:"-"`          // Kubernetes names from the imported Strimzi manifests; nil if none were imported
+	ControllerRacks []string `json:",omitempty"`
+	// failure preset (YAML key fleet) that adds random faults to Spec.Faults; zero if there is none
+	Fleet    FailurePreset `json:"-"`
+	ELR      bool          // whether the feature eligible.leader.replicas.version is 1
+	Config   BrokerConfig
+	Settings []Setting `json:",omitempty"` // broker settings as written, for real brokers; not hashed
+	// Kafka settings that were converted to scenario keys or are not simulated
+	OtherSettings []Setting `json:"-"`
+	// number of entries at the end of Brokers that join during the run (add_brokers)
+	Added int `json:",omitempty"`
+	// Kubernetes operator that manages the cluster; nil if there is none
+	Operator *operator.Config `json:",omitempty"`
+	// Kubernetes names from the imported Strimzi manifests; nil if none were imported
+	Strimzi *StrimziNames `json:"-"`
 	// UsesZooKeeper is true if the real cluster does. It is simulated with KRaft controllers, and the
 	// parser has already applied the differences to Config and to the topics.
 	UsesZooKeeper bool `json:"-"`
@@ -128,15 +134,18 @@ func (c *Cluster) AllRacks() []string {
 // fault. A controller that is listed there explicitly is omitted, because it stays on the listed
 // side regardless of its rack. activeID is the ID of the active controller, or 0 if it is unknown.
 func (f *Fault) AffectedControllerIDs(c *Cluster, t *Target, activeID int) []int {
-	if t.Kind != TargetRack || (f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss) {
+	if t.Kind != TargetRack ||
+		(f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss) {
 		return nil
 	}
 	var ids []int
 	for i, rack := range c.ControllerRacks {
 		namesController := func(o Target) bool {
-			return (o.Kind == TargetController && o.Node == FirstControllerID+i) || (o.Kind == TargetActiveController && activeID == FirstControllerID+i)
+			return (o.Kind == TargetController && o.Node == FirstControllerID+i) ||
+				(o.Kind == TargetActiveController && activeID == FirstControllerID+i)
 		}
-		if rack == t.Rack && !slices.ContainsFunc(f.Between[0], namesController) && !slices.ContainsFunc(f.Between[1], namesController) {
+		if rack == t.Rack && !slices.ContainsFunc(f.Between[0], namesController) &&
+			!slices.ContainsFunc(f.Between[1], namesController) {
 			ids = append(ids, FirstControllerID+i)
 		}
 	}
@@ -145,7 +154,9 @@ func (f *Fault) AffectedControllerIDs(c *Cluster, t *Target, activeID int) []int
 
 // NamesActiveController reports whether a side of a network fault lists the active controller.
 func (f *Fault) NamesActiveController() bool {
-	return slices.ContainsFunc(slices.Concat(f.Between[:]...), func(t Target) bool { return t.Kind == TargetActiveController })
+	return slices.ContainsFunc(slices.Concat(f.Between[:]...), func(t Target) bool {
+		return t.Kind == TargetActiveController
+	})
 }
 
 // VoterRacks returns the rack of each controller.
@@ -208,7 +219,8 @@ func (c *Cluster) HasAutomaticBrokerReplacement() bool {
 // IsOperatorRestart reports whether a fault is a rolling restart of brokers that the cluster's
 // operator performs.
 func (s *Spec) IsOperatorRestart(f *Fault) bool {
-	return f.Kind == RollingRestart && f.Target.Kind != TargetGroupMember && s.Clusters[f.Target.Cluster].Operator != nil
+	return f.Kind == RollingRestart && f.Target.Kind != TargetGroupMember &&
+		s.Clusters[f.Target.Cluster].Operator != nil
 }
 
 // ClusterLabel returns the name of a cluster, or "" if it is the only one.

@@ -19,7 +19,8 @@ const MinDurationForYearlyModel = 30 * 24 * time.Hour
 // NeedsYearlyModel reports whether the scenario is long and has random faults, so that the yearly
 // model runs it unless the user selects another model.
 func (s *Spec) NeedsYearlyModel() bool {
-	return s.Duration >= MinDurationForYearlyModel && slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil })
+	return s.Duration >= MinDurationForYearlyModel &&
+		slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil })
 }
 
 // HasUnlimitedRetention reports whether the topic has no retention limit, by time or by size.

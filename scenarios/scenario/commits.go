@@ -6,8 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// CommitTiming returns when the group's offsets are committed. Group.Commit is what the application does, and its default
-// leaves the commits to the client library. CommitAfterProcessing stands for periodic commits here.
+// CommitTiming returns when the group's offsets are committed. Group.Commit is what the application
+// does, and its default leaves the commits to the client library. CommitAfterProcessing stands for
+// periodic commits here.
 func (g *Group) CommitTiming() CommitMode {
 	switch c := &g.Config.Library; {
 	case c.DefersCommits && g.Delivery == 0:
@@ -30,13 +31,16 @@ func (g *Group) FlushesTasks() bool {
 // StoresOffsetsBeforeProcessing reports whether the group's periodic commits include records that the application has
 // received but not yet processed, as librdkafka's do by default. A stateful group commits at its checkpoints instead.
 func (g *Group) StoresOffsetsBeforeProcessing() bool {
-	return (g.SkipsRecordsByDefault() || (g.Commit == CommitBeforeProcessing && g.State == nil)) && g.CommitTiming() == CommitAfterProcessing
+	return (g.SkipsRecordsByDefault() || (g.Commit == CommitBeforeProcessing && g.State == nil)) &&
+		g.CommitTiming() == CommitAfterProcessing
 }
 
-// SkipsRecordsByDefault reports whether the automatic commits of the group's client library get ahead of its processing,
-// periodically or in each call. A crash can then skip records, although the application commits nothing early.
+// SkipsRecordsByDefault reports whether the automatic commits of the group's client library get
+// ahead of its processing, periodically or in each call. A crash can then skip records, although
+// the application commits nothing early.
 func (g *Group) SkipsRecordsByDefault() bool {
-	return (g.Config.Librdkafka.AutoOffsetStore || g.Config.Library.AutoOffsetStore) && g.Commit == CommitAfterProcessing && g.State == nil
+	return (g.Config.Librdkafka.AutoOffsetStore || g.Config.Library.AutoOffsetStore) &&
+		g.Commit == CommitAfterProcessing && g.State == nil
 }
 
 // missingCrashWarnings returns a caveat for the first group that can skip records in a crash, if no
@@ -49,9 +53,15 @@ func (s *Spec) missingCrashWarnings() []Problem {
 			if g.Config.Librdkafka.AutoOffsetStore {
 				mechanism = "automatic offset store"
 			}
-			return []Problem{{Kind: diag.SkippedRecordsNotCounted, Doubt: true, Message: "skipped records are not counted for group " + g.Name +
-				", because its consumers never crash in this simulation. With " + g.Client.Name() +
-				"'s " + mechanism + ", each crash can skip records; add a random consumer_crash fault"}}
+			return []Problem{
+				{
+					Kind:  diag.SkippedRecordsNotCounted,
+					Doubt: true,
+					Message: "skipped records are not counted for group " + g.Name +
+						", because its consumers never crash in this simulation. With " + g.Client.Name() +
+						"'s " + mechanism + ", each crash can skip records; add a random consumer_crash fault",
+				},
+			}
 		}
 	}
 	return nil

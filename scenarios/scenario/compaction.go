@@ -30,7 +30,8 @@ func (s *Spec) IsCleaned(topic int) bool {
 		return false
 	}
 	inflows := s.PossibleInflows(topic)
-	return len(inflows) > 0 && !slices.ContainsFunc(inflows, func(in TopicInflow) bool { return !in.Producer.HasFixedKeySet() })
+	return len(inflows) > 0 &&
+		!slices.ContainsFunc(inflows, func(in TopicInflow) bool { return !in.Producer.HasFixedKeySet() })
 }
 
 // PossibleInflows returns TopicInflows, followed by the flows that reach the topic only after a
@@ -39,7 +40,8 @@ func (s *Spec) PossibleInflows(topic int) []TopicInflow {
 	inflows := s.TopicInflows(topic)
 	for i := range s.Producers {
 		p := &s.Producers[i]
-		if (p.Standby != nil || len(s.Clusters) > 1) && s.TopicsReceivingRecords(func(k int) bool { return k == i })[topic] {
+		if (p.Standby != nil || len(s.Clusters) > 1) &&
+			s.TopicsReceivingRecords(func(k int) bool { return k == i })[topic] {
 			inflows = append(inflows, TopicInflow{p, 0, float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
 		}
 	}
@@ -67,7 +69,8 @@ func (s *Spec) compactedBytes(topic int, rate float64, elapsed time.Duration, ph
 	segment := min(float64(t.Config.SegmentBytes), rate*t.Config.MaxSegmentTime().Seconds())
 	dirty := min(live*c.MinDirtyRatio/(1-c.MinDirtyRatio), rate*c.MaxLag.Seconds())
 	cycle := segment * max(1, math.Ceil(dirty/segment))
-	return min(s.uncompactedBytes(topic, rate, elapsed, phase), live+float64(rate*c.MinLag.Seconds())+float64(phase*cycle))
+	return min(s.uncompactedBytes(topic, rate, elapsed, phase),
+		live+float64(rate*c.MinLag.Seconds())+float64(phase*cycle))
 }
 
 // TombstoneRetention returns the lowest delete.retention.ms and min.compaction.lag.ms that a topic has
@@ -95,14 +98,47 @@ func compactionMetrics() []Metric {
 	topic := []string{"cluster", "topic"}
 	cluster := []string{"cluster"}
 	return []Metric{
-		{metricname.RecordsSuperseded, "records", CountMetric, []string{"cluster", "topic", "group"}, LessIsBetter, RoleDecidesVerdict, "records that compaction removed before a group read them; they also count as delivered", nil},
-		{metricname.TombstonesOverrun, "s", GaugeMetric, []string{"cluster", "group"}, LessIsBetter, RoleDecidesVerdict, "time by which a group's lag or state restore exceeded the retention of tombstones; above 0, the group can miss deletes", nil},
-		{metricname.CompactionSize, "bytes", GaugeMetric, topic, LessIsBetter, RoleDecidesVerdict, "size of all replicas of compacted topics when the load ends", nil},
-		{metricname.CompactionBacklog, "bytes", GaugeMetric, topic, LessIsBetter, RoleNotCompared, "part of compaction.size that is due for compaction and waits for the log cleaner", nil},
-		{metricname.CleanerPasses, "", CountMetric, topic, NoDirection, RoleInformational, "number of times that a replica was compacted during the load", nil},
-		{metricname.CleanerRead, "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners read, from disk or the page cache", nil},
-		{metricname.CleanerWritten, "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners wrote", nil},
-		{metricname.CleanerUtilization, "ratio", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "used fraction of the busiest log cleaner's threads, throttle or spare disk bandwidth, whichever is highest", nil},
+		{
+			metricname.RecordsSuperseded, "records", CountMetric,
+			[]string{"cluster", "topic", "group"},
+			LessIsBetter,
+			RoleDecidesVerdict,
+			"records that compaction removed before a group read them; they also count as delivered", nil,
+		},
+		{
+			metricname.TombstonesOverrun, "s", GaugeMetric,
+			[]string{"cluster", "group"},
+			LessIsBetter,
+			RoleDecidesVerdict,
+			"time by which a group's lag or state restore exceeded the retention of tombstones; above 0, " +
+				"the group can miss deletes", nil,
+		},
+		{
+			metricname.CompactionSize, "bytes", GaugeMetric, topic, LessIsBetter, RoleDecidesVerdict,
+			"size of all replicas of compacted topics when the load ends", nil,
+		},
+		{
+			metricname.CompactionBacklog, "bytes", GaugeMetric, topic, LessIsBetter, RoleNotCompared,
+			"part of compaction.size that is due for compaction and waits for the log cleaner", nil,
+		},
+		{
+			metricname.CleanerPasses, "", CountMetric, topic, NoDirection, RoleInformational,
+			"number of times that a replica was compacted during the load", nil,
+		},
+		{
+			metricname.CleanerRead, "bytes", GaugeMetric, topic, NoDirection, RoleInformational,
+			"bytes that log cleaners read, from disk or the page cache", nil,
+		},
+		{
+			metricname.CleanerWritten, "bytes", GaugeMetric, topic, NoDirection, RoleInformational,
+			"bytes that log cleaners wrote", nil,
+		},
+		{
+			metricname.CleanerUtilization, "ratio", GaugeMetric, cluster, LessIsBetter,
+			RoleNotCompared,
+			"used fraction of the busiest log cleaner's threads, throttle or spare disk bandwidth, " +
+				"whichever is highest", nil,
+		},
 	}
 }
 

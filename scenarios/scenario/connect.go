@@ -21,8 +21,8 @@ func (g *Group) CanReassignConnectTasks() bool { return g.Config.TaskDelay > 0 &
 // (handleLostAssignments in IncrementalCooperativeAssignor.java). previousRestart is the restart
 // time of tasks that were lost earlier.
 //
-// Only a surviving leader knows that tasks are missing. If a fault hits all workers of MirrorMaker 2, the tasks therefore
-// restart when the workers have returned and their old sessions have ended.
+// Only a surviving leader knows that tasks are missing. If a fault hits all workers of MirrorMaker
+// 2, the tasks therefore restart when the workers have returned and their old sessions have ended.
 func (g *Group) ConnectTaskRestartTime(f *Fault, lostAt, previousRestart time.Duration) time.Duration {
 	noticedAt := lostAt
 	if f.Kind == ConsumerCrash {
@@ -38,9 +38,10 @@ func (g *Group) ConnectTaskRestartTime(f *Fault, lostAt, previousRestart time.Du
 	return previousRestart
 }
 
-// waitsForLostWorker reports whether the partitions of a task are not read until Connect restarts that task. That holds for
-// MirrorMaker 2, whose tasks assign their partitions to themselves (MirrorSourceTask.start). The tasks of a sink connector
-// form a consumer group, which gives the partitions to the other tasks meanwhile.
+// waitsForLostWorker reports whether the partitions of a task are not read until Connect restarts
+// that task. That holds for MirrorMaker 2, whose tasks assign their partitions to themselves
+// (MirrorSourceTask.start). The tasks of a sink connector form a consumer group, which gives the
+// partitions to the other tasks meanwhile.
 func (g *Group) waitsForLostWorker() bool { return g.WorkerSession > 0 && g.CanReassignConnectTasks() }
 
 // HasStaticMembers reports whether a member keeps its partitions while it restarts.

@@ -144,7 +144,9 @@ func (s *Spec) ConnectionLoads() (loads []ConnectionLoad) {
 		if !s.PublishesRemotely(p) {
 			c := &s.Clusters[cluster]
 			connections := max(1, p.Instances*min(partitions, len(c.InitialBrokers())))
-			loads = append(loads, ConnectionLoad{cluster, p, nil, bytes / float64(connections), c.Windows().Produce(&p.Config), c.MedianRTT()})
+			loads = append(loads, ConnectionLoad{
+				cluster, p, nil, bytes / float64(connections), c.Windows().Produce(&p.Config), c.MedianRTT(),
+			})
 		}
 	}
 	for i := range s.Clusters {
@@ -176,7 +178,9 @@ func (s *Spec) peakSendRate(p *Producer) float64 {
 // ReplicationLoad returns the entry of ConnectionLoads for the replica fetchers of a cluster.
 func (s *Spec) ReplicationLoad(cluster int) ConnectionLoad {
 	loads := s.ConnectionLoads()
-	return loads[slices.IndexFunc(loads, func(l ConnectionLoad) bool { return l.IsReplication() && l.Cluster == cluster })]
+	return loads[slices.IndexFunc(loads, func(l ConnectionLoad) bool {
+		return l.IsReplication() && l.Cluster == cluster
+	})]
 }
 
 // IsStretched reports whether the cluster's racks are further apart than the zones of a region.
@@ -225,7 +229,9 @@ func (s *Spec) busiestFetcher(cluster int, peaks []float64) ConnectionLoad {
 	// This is Blom's (1958) approximation of the expected maximum of standard normal variables.
 	deviations := math.Sqrt2 * math.Erfinv((fetchers-1)/(fetchers+0.25))
 	busiest := max(busiestPartition, min(perLeader, mean+float64(deviations*math.Sqrt(variance))))
-	return ConnectionLoad{Cluster: cluster, BytesPerSecond: busiest, Window: c.Windows().Replication(), RTT: c.MedianRTT()}
+	return ConnectionLoad{
+		Cluster: cluster, BytesPerSecond: busiest, Window: c.Windows().Replication(), RTT: c.MedianRTT(),
+	}
 }
 
 // fetchLoad returns the load of a connection between a broker and a member of a group at its largest size.

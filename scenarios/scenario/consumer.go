@@ -44,21 +44,23 @@ const (
 
 // A Group is a consumer group.
 type Group struct {
-	Name          string
-	Cluster       int
-	Location      *Location `json:",omitempty"` // nil if the group uses no link and has no location key
-	Topics        []int     // indexes into Spec.Topics, ascending and unique
-	Members       int       // initial number of consumers; constant without an autoscaler
-	Protocol      Protocol
-	Processing    Processing
-	Commit        CommitMode
-	Delivery      Delivery `json:",omitempty"` // delivery guarantee, AtMostOnce or ExactlyOnce; if 0, it follows from the commit mode
+	Name       string
+	Cluster    int
+	Location   *Location `json:",omitempty"` // nil if the group uses no link and has no location key
+	Topics     []int     // indexes into Spec.Topics, ascending and unique
+	Members    int       // initial number of consumers; constant without an autoscaler
+	Protocol   Protocol
+	Processing Processing
+	Commit     CommitMode
+	// delivery guarantee, AtMostOnce or ExactlyOnce; if 0, it follows from the commit mode
+	Delivery      Delivery `json:",omitempty"`
 	Client        Client
 	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
 	Config        ConsumerConfig
-	Settings      []Setting         `json:",omitempty"` // consumer settings as written, for real clients; not hashed
-	ClientOptions []Setting         `json:"-"`          // the client_options key as written in the scenario file
-	OtherSettings []Setting         `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
+	Settings      []Setting `json:",omitempty"` // consumer settings as written, for real clients; not hashed
+	ClientOptions []Setting `json:"-"`          // the client_options key as written in the scenario file
+	// Kafka settings that were converted to scenario keys or are not simulated
+	OtherSettings []Setting         `json:"-"`
 	Autoscaler    *autoscale.Config // autoscaler of the group's pods; nil if the number of members is fixed
 	// Startup is the time from the start of a member's process until it joins the group. The
 	// initial members have already started when the run begins.
@@ -66,9 +68,10 @@ type Group struct {
 	Forward *int          `json:",omitempty"` // index of the topic to which the group forwards records; nil if none
 	// Writer is the producer with which each member writes to the Forward topic. It sends the
 	// records that the group consumes and has no rate or record size of its own.
-	Writer *Producer   `json:",omitempty"`
-	State  *GroupState `json:",omitempty"` // size and checkpointing of the group's processing state; nil if it is stateless
-	Nodes  *NodePool   `json:",omitempty"` // Kubernetes node pool of the group's pods; nil means unlimited capacity
+	Writer *Producer `json:",omitempty"`
+	// size and checkpointing of the group's processing state; nil if it is stateless
+	State *GroupState `json:",omitempty"`
+	Nodes *NodePool   `json:",omitempty"` // Kubernetes node pool of the group's pods; nil means unlimited capacity
 	// Concurrency is the number of consumers in each pod; 0 means 1. Members is a multiple of it.
 	// The Autoscaler's limits and the capacity of Nodes count pods.
 	Concurrency int `json:",omitempty"`
@@ -92,8 +95,9 @@ type Group struct {
 	Windows *Windows `json:",omitempty"`
 	// Deduplicate is true if a group without windows ignores records whose ID it has already processed.
 	Deduplicate bool `json:",omitempty"`
-	// WorkerSession is the session timeout of the workers if the group is MirrorMaker 2, and otherwise 0. It is derived from
-	// the settings and is not hashed, so that scenarios keep the hash that they had before it was modelled.
+	// WorkerSession is the session timeout of the workers if the group is MirrorMaker 2, and
+	// otherwise 0. It is derived from the settings and is not hashed, so that scenarios keep the
+	// hash that they had before it was modelled.
 	WorkerSession time.Duration `json:"-"`
 }
 
@@ -137,9 +141,12 @@ type Processing struct {
 	Distribution Distribution
 	P99          time.Duration // 99th percentile of a lognormal processing time; otherwise 0
 	Threads      int
-	Calls        []int               `json:",omitempty"` // indexes into Spec.Services of the services called, in call order
-	ServiceWait  time.Duration       `json:"-"`          // mean time spent in service calls, assuming no queueing in the services
-	Failing      *ProcessingFailures `json:",omitempty"` // failure rate and retry policy of record processing; nil if it never fails
+	// indexes into Spec.Services of the services called, in call order
+	Calls []int `json:",omitempty"`
+	// mean time spent in service calls, assuming no queueing in the services
+	ServiceWait time.Duration `json:"-"`
+	// failure rate and retry policy of record processing; nil if it never fails
+	Failing *ProcessingFailures `json:",omitempty"`
 }
 
 // ProtocolMigrationTime returns the time from which a group's members start with the KIP-848
@@ -196,13 +203,19 @@ func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWaitEstimate {
 		totalBytesPerSecond += n * inflow[t]
 		maxPartitionBytesPerSecond = max(maxPartitionBytesPerSecond, inflow[t])
 	}
-	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // estimated number of fetch requests that the group has in flight at once
+	// estimated number of fetch requests that the group has in flight at once
+	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers)))
 	limit := float64(c.PartitionFetchMax)
 	maxWaitSeconds := c.FetchMaxWait.Seconds()
 	if math.Ceil(partitions/fetches)*limit < float64(c.FetchMinBytes) {
-		return FetchWaitEstimate{BrokerWaitTime: c.FetchMaxWait, LimitsThroughput: maxPartitionBytesPerSecond*maxWaitSeconds > limit}
+		return FetchWaitEstimate{
+			BrokerWaitTime: c.FetchMaxWait, LimitsThroughput: maxPartitionBytesPerSecond*maxWaitSeconds > limit,
+		}
 	}
-	return FetchWaitEstimate{BrokerWaitTime: time.Duration(min(maxWaitSeconds, float64(c.FetchMinBytes)*fetches/totalBytesPerSecond) * float64(time.Second))}
+	return FetchWaitEstimate{
+		BrokerWaitTime: time.Duration(min(maxWaitSeconds, float64(c.FetchMinBytes)*fetches/totalBytesPerSecond) *
+			float64(time.Second)),
+	}
 }
 
 // A Standby is a topic in another cluster to which a producer fails over while its primary topics
@@ -218,7 +231,8 @@ type Standby struct {
 type GroupState struct {
 	Size       unit.Bytes // total state size of all members
 	Checkpoint time.Duration
-	Restore    unit.ByteRate `json:",omitempty"` // rate at which a consumer restores the state of newly assigned partitions
+	// rate at which a consumer restores the state of newly assigned partitions
+	Restore unit.ByteRate `json:",omitempty"`
 	// Changelog is the index of the topic from which the state is restored, or nil. If it is set,
 	// Size is 0, and a restore reads what the topic holds at that time.
 	Changelog *int `json:",omitempty"`

@@ -35,7 +35,9 @@ func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []
 // record, because every attempt to write the record to the output or retry topic is rejected.
 func (s *Spec) RejectedRecordMessage(g *Group) string {
 	if g.Forward == nil {
-		return "a consumer of group " + g.Name + " stopped at a record that was rejected by its retry topic or its own producer"
+		return "a consumer of group " + g.Name +
+			" stopped at a record that was rejected by its retry topic or its own producer"
 	}
-	return "a consumer of group " + g.Name + " stopped at a record that was rejected by topic " + s.Topics[*g.Forward].Name + " or its own producer"
+	return "a consumer of group " + g.Name + " stopped at a record that was rejected by topic " +
+		s.Topics[*g.Forward].Name + " or its own producer"
 }

@@ -42,7 +42,13 @@ func (s *Spec) FailoverOf(group int) (Failover, bool) {
 		if c == g.Cluster || (named != nil && c != *named) {
 			continue
 		}
-		x := Failover{Fault: fault, Group: group, Cluster: c, Topics: s.standbyTopics(g.Topics, c, named != nil), Forward: g.Forward}
+		x := Failover{
+			Fault:   fault,
+			Group:   group,
+			Cluster: c,
+			Topics:  s.standbyTopics(g.Topics, c, named != nil),
+			Forward: g.Forward,
+		}
 		if len(x.Topics) < len(g.Topics) {
 			continue
 		}
@@ -97,7 +103,9 @@ func (s *Spec) Counterpart(topic, cluster int) (counterpart int, receivesRecords
 			}
 		}
 	}
-	return slices.IndexFunc(s.Topics, func(t Topic) bool { return t.Cluster == cluster && t.Name == s.Topics[topic].Name }), false
+	return slices.IndexFunc(s.Topics, func(t Topic) bool {
+		return t.Cluster == cluster && t.Name == s.Topics[topic].Name
+	}), false
 }
 
 // MirrorOf returns the first of MirrorCandidates, or -1.
@@ -108,8 +116,9 @@ func (s *Spec) MirrorOf(topic, cluster int) int {
 	return -1
 }
 
-// MirrorCandidates returns those of the groups that forward a topic directly to another cluster that are most likely its
-// mirror. MirrorMaker 2 is preferred, and then a group whose output is named TOPIC or CLUSTER.TOPIC.
+// MirrorCandidates returns those of the groups that forward a topic directly to another cluster
+// that are most likely its mirror. MirrorMaker 2 is preferred, and then a group whose output is
+// named TOPIC or CLUSTER.TOPIC.
 func (s *Spec) MirrorCandidates(topic, cluster int) (groups []int) {
 	source := &s.Topics[topic]
 	best := 0
@@ -144,7 +153,8 @@ func (s *Spec) DestinationTopic(p *Producer, topic int, at time.Duration) int {
 		next := -1
 		for i := range s.Faults {
 			f := &s.Faults[i]
-			if f.Kind == ClusterEvacuation && f.Target.Cluster == s.Topics[topic].Cluster && f.At <= at && at-f.At < f.Duration {
+			if f.Kind == ClusterEvacuation && f.Target.Cluster == s.Topics[topic].Cluster && f.At <= at &&
+				at-f.At < f.Duration {
 				next = s.EvacuationTopic(p, topic, f.To)
 			}
 		}
@@ -156,7 +166,8 @@ func (s *Spec) DestinationTopic(p *Producer, topic int, at time.Duration) int {
 	return topic
 }
 
-// AlternativeTopics returns the other topics to which a producer can move the records of one of its topics, in ascending
+// AlternativeTopics returns the other topics to which a producer can move the records of one of its
+// topics, in ascending
 // order: its standby and the destinations of evacuations.
 func (s *Spec) AlternativeTopics(p *Producer, topic int) (topics []int) {
 	if len(s.Clusters) == 1 {
@@ -167,7 +178,8 @@ func (s *Spec) AlternativeTopics(p *Producer, topic int) (topics []int) {
 	}
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Kind == ClusterEvacuation {
-			topics = append(topics, s.DestinationTopic(p, topic, f.At), s.DestinationTopic(p, topic, f.At+min(f.Duration, s.Duration)))
+			topics = append(topics, s.DestinationTopic(p, topic, f.At),
+				s.DestinationTopic(p, topic, f.At+min(f.Duration, s.Duration)))
 		}
 	}
 	slices.Sort(topics)

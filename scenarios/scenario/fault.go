@@ -19,10 +19,12 @@ type Fault struct {
 	Jitter  time.Duration // for NetworkDelay faults, the maximum uniform deviation from Delay in either direction
 	Loss    float64       // for NetworkLoss faults, the fraction of packets lost, 0..1
 	Factor  float64       // slowdown factor of slow_disk, slow_cpu and similar faults; at least 1
-	Share   float64       `json:",omitempty"` // for ServiceErrors and ServiceWrong faults, the fraction of service calls that are affected, 0..1
-	Pause   time.Duration // for RollingRestart faults, the wait between one node's return and the next node's stop
-	Topic   int           // index into Spec.Topics of the topic that ConfigChange or AddPartitions changes; otherwise -1
-	Change  []ConfigChangeValue
+	// for ServiceErrors and ServiceWrong faults, the fraction of service calls that are affected, 0..1
+	Share float64       `json:",omitempty"`
+	Pause time.Duration // for RollingRestart faults, the wait between one node's return and the next node's stop
+	// index into Spec.Topics of the topic that ConfigChange or AddPartitions changes; otherwise -1
+	Topic  int
+	Change []ConfigChangeValue
 	// Partitions is the topic's partition count after an AddPartitions fault.
 	Partitions int `json:",omitempty"`
 	To         int `json:",omitempty"` // for ClusterEvacuation faults, the index of the cluster that producers move to
@@ -52,7 +54,9 @@ func (s *Spec) EvacuationTopic(p *Producer, topic, cluster int) int {
 	if p.Standby != nil && s.Topics[p.Standby.Topic].Cluster == cluster {
 		return p.Standby.Topic
 	}
-	return slices.IndexFunc(s.Topics, func(t Topic) bool { return t.Cluster == cluster && t.Name == s.Topics[topic].Name })
+	return slices.IndexFunc(s.Topics, func(t Topic) bool {
+		return t.Cluster == cluster && t.Name == s.Topics[topic].Name
+	})
 }
 
 // Reference identifies a fault in a message, as in "the reassign on line 12". A fault from --set has no line.

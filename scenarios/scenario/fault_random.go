@@ -11,7 +11,8 @@ type FaultDistribution uint8
 
 // Distributions of random faults.
 const (
-	ExponentialFaults FaultDistribution = iota // exponential times between failures: the failure rate does not depend on age
+	// exponential times between failures: the failure rate does not depend on age
+	ExponentialFaults FaultDistribution = iota
 	WeibullFaults
 	LognormalFaults
 	TraceFileFaults // failure times come from a trace file
@@ -37,14 +38,17 @@ func (l FaultDistribution) String() string {
 // rack, fails independently. FaultProcess holds the distribution of the time between a unit's
 // failures, and a fixed or random downtime.
 type FaultProcess struct {
-	Law         FaultDistribution `json:",omitempty"`
-	MTBF        time.Duration     // mean time between failures, for exponential and Weibull faults
-	PerYear     float64           `json:",omitempty"` // failures per unit per year; used if the MTBF would overflow time.Duration (292 years)
-	Shape       float64           `json:",omitempty"` // shape parameter of the Weibull distribution
-	Median, P99 time.Duration     `json:",omitempty"` // median and 99th percentile of the time between failures, for lognormal faults
-	Failures    []TracedFailure   `json:",omitempty"` // the failures read from a trace file
-	Each        string            // type of component that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
-	Duration    RandomDuration
+	Law  FaultDistribution `json:",omitempty"`
+	MTBF time.Duration     // mean time between failures, for exponential and Weibull faults
+	// failures per unit per year; used if the MTBF would overflow time.Duration (292 years)
+	PerYear float64 `json:",omitempty"`
+	Shape   float64 `json:",omitempty"` // shape parameter of the Weibull distribution
+	// median and 99th percentile of the time between failures, for lognormal faults
+	Median, P99 time.Duration   `json:",omitempty"`
+	Failures    []TracedFailure `json:",omitempty"` // the failures read from a trace file
+	// type of component that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
+	Each     string
+	Duration RandomDuration
 
 	// Together selects which brokers go down in one correlated failure. With the zero value, only
 	// the failing unit (such as one broker or one rack) goes down.
@@ -90,7 +94,8 @@ type RandomDuration struct {
 
 // SkippedRandomFaultsWarning is the warning for a run in which some random faults had no available
 // target.
-const SkippedRandomFaultsWarning = "some random faults were skipped, because their target was already down or did not exist"
+const SkippedRandomFaultsWarning = "some random faults were skipped, because their target was already down or did " +
+	"not exist"
 
 // normalP99ZScore is the 99th percentile of the standard normal distribution.
 const normalP99ZScore = 2.3263478740408408

@@ -21,10 +21,11 @@ type ReplicaMove struct {
 	// Throttle is leader.replication.throttled.rate and follower.replication.throttled.rate on each
 	// participating broker.
 	Throttle unit.ByteRate
-	Topics   []int         // indexes of the topics to move, ascending; nil means all (for RemoveBroker, internal topics too)
-	Onto     []int         // IDs of the brokers that host the topics after the move, ascending; nil for ReplaceBroker
-	Fill     []int         // IDs of the brokers, a subset of Onto, that take over replicas from other brokers
-	Away     time.Duration // for ReplaceBroker faults, the downtime until the new machine starts
+	// indexes of the topics to move, ascending; nil means all (for RemoveBroker, internal topics too)
+	Topics []int
+	Onto   []int         // IDs of the brokers that host the topics after the move, ascending; nil for ReplaceBroker
+	Fill   []int         // IDs of the brokers, a subset of Onto, that take over replicas from other brokers
+	Away   time.Duration // for ReplaceBroker faults, the downtime until the new machine starts
 	// MovesPerBroker is the most partitions that move to or from one broker at once (moves.Limiter).
 	// It is nil if all partitions move at once.
 	MovesPerBroker *int `json:",omitempty"`
@@ -91,7 +92,8 @@ func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, top
 	selected := make([][]B, len(assignment))
 	for p, t := range topics {
 		_, listed := slices.BinarySearch(f.Move.Topics, t)
-		if (t >= len(s.Topics) && f.Kind == RemoveBroker) || (t < len(s.Topics) && s.Topics[t].Cluster == f.Target.Cluster && (listed || f.Move.Topics == nil)) {
+		if (t >= len(s.Topics) && f.Kind == RemoveBroker) ||
+			(t < len(s.Topics) && s.Topics[t].Cluster == f.Target.Cluster && (listed || f.Move.Topics == nil)) {
 			selected[p] = assignment[p]
 		}
 	}

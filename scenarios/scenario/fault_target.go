@@ -31,8 +31,9 @@ type Target struct {
 	Partition int
 	Group     int
 	Producer  int // index into Spec.Producers of the targeted producer; Node selects its instance (0 for all)
-	Service   int `json:",omitempty"` // index into Spec.Services of the targeted service; Node selects its instance (0 for all)
-	Rack      string
+	// index into Spec.Services of the targeted service; Node selects its instance (0 for all)
+	Service int `json:",omitempty"`
+	Rack    string
 	// OneCluster is true if a TargetClients target covers only the clients of Cluster instead of
 	// all clients. It is excluded from the scenario hash so that the hashes of stored scenarios do
 	// not change.
@@ -79,7 +80,8 @@ func (k TargetKind) String() string {
 // IsSpecificClient reports whether the target is a particular producer, consumer, service or
 // consumer node. It returns false for brokers, controllers and the target that covers all clients.
 func (t *Target) IsSpecificClient() bool {
-	return t.Kind == TargetGroupMember || t.Kind == TargetProducer || t.Kind == TargetService || t.Kind == TargetConsumerNode
+	return t.Kind == TargetGroupMember || t.Kind == TargetProducer || t.Kind == TargetService ||
+		t.Kind == TargetConsumerNode
 }
 
 // IncludesAllClientsOf reports whether the target includes all clients of a cluster.

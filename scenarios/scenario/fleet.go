@@ -89,7 +89,9 @@ func (s *Spec) WithDefaultFailurePreset() *Spec {
 func (s *Spec) withFailurePresets(presetOf func(*Cluster) FailurePreset) *Spec {
 	changed := *s
 	changed.Clusters = slices.Clone(s.Clusters)
-	changed.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process != nil && f.Process.Cause != "" })
+	changed.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool {
+		return f.Process != nil && f.Process.Cause != ""
+	})
 	for i := range changed.Clusters {
 		changed.Clusters[i].Fleet = presetOf(&s.Clusters[i])
 		changed.Faults = append(changed.Faults, changed.FailurePresetFaults(i)...)
@@ -165,8 +167,13 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 func (m *failureMode) randomFaults(c *Cluster) []Fault {
 	level := c.Fleet.FailureRateLevel - LowFailureRates
 	typical := FaultProcess{
-		PerYear: m.failuresPerYear[level], Each: m.failingComponentType, Duration: RandomDuration{Distribution: LognormalDistribution, Median: m.downtime.median, P99: m.downtime.p99},
-		Together: m.correlatedFailure, Emptied: m.dataLossBrokerFraction[level], Cause: m.causeDescription, Human: m.isHumanError,
+		PerYear:  m.failuresPerYear[level],
+		Each:     m.failingComponentType,
+		Duration: RandomDuration{Distribution: LognormalDistribution, Median: m.downtime.median, P99: m.downtime.p99},
+		Together: m.correlatedFailure,
+		Emptied:  m.dataLossBrokerFraction[level],
+		Cause:    m.causeDescription,
+		Human:    m.isHumanError,
 	}
 	typical.Together.Share = m.affectedBrokerFraction[level]
 	kind := m.faultKind
@@ -181,7 +188,8 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 	switch {
 	case m.hasCorrelatedBursts && len(c.Racks()) < len(c.Brokers):
 		typical.PerYear *= 1 - correlatedFailureFraction
-		severe.PerYear *= correlatedFailureFraction / 2 // Halve the rate, because each correlated burst contains two failures.
+		// Halve the rate, because each correlated burst contains two failures.
+		severe.PerYear *= correlatedFailureFraction / 2
 		severe.Together = CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow}
 		return []Fault{{Kind: kind, Process: &typical}, {Kind: kind, Process: &severe}}
 	case m.totalDataLossProbability > 0:

@@ -24,7 +24,9 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := string(text)
-	for name, table := range map[string]string{"faults": failureModeMarkdownTable(), "copying": reReplicationRateMarkdownTable()} {
+	for name, table := range map[string]string{
+		"faults": failureModeMarkdownTable(), "copying": reReplicationRateMarkdownTable(),
+	} {
 		begin := "<!-- " + name + ": written by a test -->\n"
 		end := "<!-- end -->"
 		before, rest, found := strings.Cut(page, begin)
@@ -57,14 +59,18 @@ func failureModeMarkdownTable() string {
 			where = strings.Join(names, ", ")
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s per %s | %s | typically %s, rarely %s | %s: %s |\n",
-			FailureCauseTitle(r.causeDescription), where, formatEstimates(r.failuresPerYear, ""), r.failingComponentType, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.rateEvidenceLevel, r.citations)
+			FailureCauseTitle(r.causeDescription), where, formatEstimates(r.failuresPerYear, ""),
+			r.failingComponentType, r.describeEffect(), formatRoughDuration(r.downtime.median),
+			formatRoughDuration(r.downtime.p99), r.rateEvidenceLevel, r.citations)
 	}
 	b.WriteString("\nOutages can also destroy the data of the brokers that go down:\n\n")
-	b.WriteString("| Failure | Fleet | Affected brokers that lose their data in a typical outage | Share of outages in which every affected broker loses its data |\n|---|---|---|---|\n")
+	b.WriteString("| Failure | Fleet | Affected brokers that lose their data in a typical outage | Share of outages " +
+		"in which every affected broker loses its data |\n|---|---|---|---|\n")
 	for _, r := range failureModes() {
 		if r.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
 			fmt.Fprintf(&b, "| %s | `%s` | %s | %g %% |\n",
-				FailureCauseTitle(r.causeDescription), r.machineKinds[0].Name(), formatEstimates(toPercent(r.dataLossBrokerFraction), " %"), 100*r.totalDataLossProbability)
+				FailureCauseTitle(r.causeDescription), r.machineKinds[0].Name(),
+				formatEstimates(toPercent(r.dataLossBrokerFraction), " %"), 100*r.totalDataLossProbability)
 		}
 	}
 	return b.String()
@@ -73,7 +79,8 @@ func failureModeMarkdownTable() string {
 // describeEffect describes the fault of a failure mode and how many brokers it affects.
 func (m *failureMode) describeEffect() string {
 	effect := "`" + m.faultKind.String() + "`"
-	if m.affectedBrokerFraction != (lowLikelyHighEstimates{}) && m.affectedBrokerFraction != (lowLikelyHighEstimates{1, 1, 1}) {
+	if m.affectedBrokerFraction != (lowLikelyHighEstimates{}) &&
+		m.affectedBrokerFraction != (lowLikelyHighEstimates{1, 1, 1}) {
 		effect += " of " + formatEstimates(toPercent(m.affectedBrokerFraction), " %") + " of its brokers"
 	}
 	if m.correlatedFailure.Brokers > 0 {

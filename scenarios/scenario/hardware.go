@@ -9,12 +9,13 @@ import (
 // Hardware is a machine profile. The profile's file cites a source for each figure. All rates are
 // per machine.
 type Hardware struct {
-	Name          string
-	Cores         int           // number of vCPUs
-	Speed         float64       // core speed relative to an AWS m5 instance
-	NetworkBase   unit.ByteRate // sustained bandwidth in each direction
-	NetworkBurst  unit.ByteRate // burst bandwidth in each direction; equals NetworkBase if the machine cannot burst
-	NetworkCredit time.Duration // how long a full bucket of burst credits sustains NetworkBurst; 0 if the machine cannot burst
+	Name         string
+	Cores        int           // number of vCPUs
+	Speed        float64       // core speed relative to an AWS m5 instance
+	NetworkBase  unit.ByteRate // sustained bandwidth in each direction
+	NetworkBurst unit.ByteRate // burst bandwidth in each direction; equals NetworkBase if the machine cannot burst
+	// how long a full bucket of burst credits sustains NetworkBurst; 0 if the machine cannot burst
+	NetworkCredit time.Duration
 	RTTSameRack   Latency
 	RTTCrossRack  Latency
 
@@ -36,28 +37,37 @@ type Hardware struct {
 	CPUPerMB      time.Duration // vCPU time per 10^6 bytes transferred, at this machine's speed
 	CPUPerRequest time.Duration // vCPU time per request
 	CPUIdle       float64       // vCPUs that each broker uses when idle
-	CPUOther      float64       `json:",omitzero"` // vCPUs used by the kernel and by processes other than brokers and clients
-	Wakeup        Latency       // scheduling delay from work becoming ready until a waiting thread starts it
-	ClientDelay   Latency       // delay inside a client to send a request, or to hand a response to the caller
-	ClientCPU     time.Duration // vCPU time per request of a client that shares the brokers' machine; 0 if clients run elsewhere
-	JavaClientCPU time.Duration `json:",omitzero"` // vCPU time per request of a Java client on the brokers' machine; 0 means ClientCPU applies
+	// vCPUs used by the kernel and by processes other than brokers and clients
+	CPUOther    float64 `json:",omitzero"`
+	Wakeup      Latency // scheduling delay from work becoming ready until a waiting thread starts it
+	ClientDelay Latency // delay inside a client to send a request, or to hand a response to the caller
+	// vCPU time per request of a client that shares the brokers' machine; 0 if clients run elsewhere
+	ClientCPU time.Duration
+	// vCPU time per request of a Java client on the brokers' machine; 0 means ClientCPU applies
+	JavaClientCPU time.Duration `json:",omitzero"`
 	ReplicaDelay  Latency       // a replica fetcher's delay from a response to its next fetch, excluding CPU time
 	MetadataApply Latency       // time from a metadata record's arrival until the broker applies it
-	GCEvery       Latency       `json:",omitzero"` // vCPU time that a broker uses between garbage collections; 0 means no GC
-	GCPause       Latency       `json:",omitzero"` // length of a broker's stop-the-world GC pause
-	PageCache     unit.Bytes    // page cache size per broker
-	RecoveryRate  unit.ByteRate // log recovery rate per thread
-	CleanLoad     Latency       // broker startup time after a clean shutdown, until it can be unfenced; sampled at each start
-	PricePerHour  float64       // machine price in USD per hour
-	Disk          unit.Bytes    `json:",omitempty"` // capacity of a broker's log directory; 0 means unknown, and the disk never fills up
+	// vCPU time that a broker uses between garbage collections; 0 means no GC
+	GCEvery      Latency       `json:",omitzero"`
+	GCPause      Latency       `json:",omitzero"` // length of a broker's stop-the-world GC pause
+	PageCache    unit.Bytes    // page cache size per broker
+	RecoveryRate unit.ByteRate // log recovery rate per thread
+	// broker startup time after a clean shutdown, until it can be unfenced; sampled at each start
+	CleanLoad    Latency
+	PricePerHour float64 // machine price in USD per hour
+	// capacity of a broker's log directory; 0 means unknown, and the disk never fills up
+	Disk unit.Bytes `json:",omitempty"`
 
 	// A profile without the following figures does not have their costs.
-	CPUPerMBInline  time.Duration `json:",omitzero"` // see InlineCPUPerMB
-	CPUPerPartition time.Duration `json:",omitzero"` // vCPU time for each partition of a produce request or fetch session, per request
+	CPUPerMBInline time.Duration `json:",omitzero"` // see InlineCPUPerMB
+	// vCPU time for each partition of a produce request or fetch session, per request
+	CPUPerPartition time.Duration `json:",omitzero"`
 	SegmentRoll     time.Duration `json:",omitzero"` // how long an append waits for a new log segment
-	WriteStall      Latency       `json:",omitzero"` // how long the file system blocks appends, once per WriteStallPeriod
-	BacklogStall    time.Duration `json:",omitzero"` // additional stall per WriteStallPeriod while consumers read from disk at a high rate
-	IsCalibrated    bool          `json:",omitzero"` // the latencies were fitted to a measurement of the user's cluster
+	// how long the file system blocks appends, once per WriteStallPeriod
+	WriteStall Latency `json:",omitzero"`
+	// additional stall per WriteStallPeriod while consumers read from disk at a high rate
+	BacklogStall time.Duration `json:",omitzero"`
+	IsCalibrated bool          `json:",omitzero"` // the latencies were fitted to a measurement of the user's cluster
 }
 
 // Latency is a lognormal delay given by its median and 99th percentile.

@@ -140,11 +140,15 @@ func hardwareFromCatalog(name string) (*Hardware, bool) {
 		{Name: "page_cache", Value: m.PageCache},
 	}
 	if m.NetworkBurst != "" {
-		settings = append(settings, Setting{Name: "network_burst", Value: m.NetworkBurst}, Setting{Name: "network_credit", Value: "15 min"})
+		settings = append(settings, Setting{Name: "network_burst", Value: m.NetworkBurst}, Setting{
+			Name: "network_credit", Value: "15 min",
+		})
 	}
 	h.PricePerHour = m.PricePerHour
 	if m.EBSBandwidth == "" {
-		settings = append(settings, Setting{Name: "disk_write", Value: m.DiskWrite}, Setting{Name: "disk_read", Value: m.DiskRead})
+		settings = append(settings, Setting{Name: "disk_write", Value: m.DiskWrite}, Setting{
+			Name: "disk_read", Value: m.DiskRead,
+		})
 	} else {
 		throughput, price := m.defaultVolume()
 		settings = append(settings, m.ebsVolumeDiskSettings(throughput)...)
@@ -161,9 +165,12 @@ func hardwareFromCatalog(name string) (*Hardware, bool) {
 func (m *catalogMachine) ebsVolumeDiskSettings(volumeThroughput unit.ByteRate) []Setting {
 	rate := func(text string) unit.ByteRate { return min(mustParseCatalogRate(text), volumeThroughput) }
 	base := rate(m.EBSBandwidth)
-	settings := []Setting{{Name: "disk_write", Value: format.ExactByteRate(base)}, {Name: "disk_read", Value: format.ExactByteRate(base)}}
+	settings := []Setting{
+		{Name: "disk_write", Value: format.ExactByteRate(base)}, {Name: "disk_read", Value: format.ExactByteRate(base)},
+	}
 	if m.EBSBurstBandwidth != "" && rate(m.EBSBurstBandwidth) > base {
-		settings = append(settings, Setting{Name: "disk_burst", Value: format.ExactByteRate(rate(m.EBSBurstBandwidth))}, Setting{Name: "disk_credit", Value: "30 min"})
+		settings = append(settings, Setting{Name: "disk_burst", Value: format.ExactByteRate(rate(m.EBSBurstBandwidth))},
+			Setting{Name: "disk_credit", Value: "30 min"})
 	}
 	return settings
 }

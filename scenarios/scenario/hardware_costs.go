@@ -78,7 +78,8 @@ func (s *Spec) TLSShare(cluster int) float64 {
 	for i := range s.Producers {
 		p := &s.Producers[i]
 		topics := p.TopicIndexes()
-		bytes := max(1, p.Rate.MeanRate(0, s.Duration)) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio / float64(len(topics))
+		bytes := max(1, p.Rate.MeanRate(0, s.Duration)) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio /
+			float64(len(topics))
 		for _, t := range topics {
 			bytesByTopic[t] += bytes
 			add(t, bytes, p.Config.TLS)
@@ -86,7 +87,8 @@ func (s *Spec) TLSShare(cluster int) float64 {
 	}
 	for t := range s.Topics {
 		bytesByTopic[t] = max(1, bytesByTopic[t]) // Topics that only groups write to decide if there are no others.
-		add(t, float64(bytesByTopic[t]*float64(2*(s.Topics[t].ReplicationFactor-1))), s.Clusters[cluster].Config.ReplicationTLS)
+		add(t, float64(bytesByTopic[t]*float64(2*(s.Topics[t].ReplicationFactor-1))),
+			s.Clusters[cluster].Config.ReplicationTLS)
 	}
 	for i := range s.Groups {
 		for _, t := range s.Groups[i].Topics {

@@ -19,7 +19,8 @@ func (o OmittedHardware) Has(resource string) bool {
 func (o OmittedHardware) Without(settings []Setting) OmittedHardware {
 	lacks := func(prefixes ...string) bool {
 		return !slices.ContainsFunc(settings, func(s Setting) bool {
-			return s.Name == "profile" || slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s.Name, p) })
+			return s.Name == "profile" ||
+				slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s.Name, p) })
 		})
 	}
 	return OmittedHardware{

@@ -170,8 +170,11 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 			addConflict(names, "%s_burst (%.4g MB/s) is below %s (%.4g MB/s); raise it, or omit it for no burst",
 				burst.name, float64(burst.high)/1e6, burst.base, float64(burst.low)/1e6)
 		case burst.high > burst.low != burst.credit:
-			addConflict(names, "%s_burst (above %s) and %s_credit (how long the burst can last) depend on each other; set both or neither",
-				burst.name, burst.base, burst.name)
+			addConflict(
+				names, "%s_burst (above %s) and %s_credit (how long the burst can last) depend on each other; "+
+					"set both or neither",
+				burst.name, burst.base, burst.name,
+			)
 		}
 	}
 	for _, latency := range []struct {
@@ -191,19 +194,22 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 		{"clean_load", h.CleanLoad},
 	} {
 		if latency.P99 < latency.Median {
-			addConflict([]string{latency.name + "_p99", latency.name}, "%s_p99 (%v) must be at least the median, %s (%v)",
+			addConflict([]string{latency.name + "_p99", latency.name},
+				"%s_p99 (%v) must be at least the median, %s (%v)",
 				latency.name, latency.P99, latency.name, latency.Median)
 		}
 	}
 	noGC := (h.GCEvery == Latency{} && h.GCPause == Latency{})
 	if !noGC && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
-		addConflict([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) depend on each other; set both, or neither for a broker without GC pauses",
+		addConflict([]string{"gc_pause", "gc_every"},
+			"gc_every (%v) and gc_pause (%v) depend on each other; set both, or neither for a broker without GC pauses",
 			h.GCEvery.Median, h.GCPause.Median)
 	}
 	if h.CPUIdle >= float64(h.Cores) {
 		addConflict([]string{"cpu_idle", "cores"}, "cpu_idle (%g) must be less than cores (%d)", h.CPUIdle, h.Cores)
 	} else if h.CPUIdle+h.CPUOther >= float64(h.Cores) {
-		addConflict([]string{"cpu_other", "cpu_idle", "cores"}, "the sum of cpu_other (%g) and cpu_idle (%g) must be less than cores (%d)",
+		addConflict([]string{"cpu_other", "cpu_idle", "cores"},
+			"the sum of cpu_other (%g) and cpu_idle (%g) must be less than cores (%d)",
 			h.CPUOther, h.CPUIdle, h.Cores)
 	}
 	return problems

@@ -28,7 +28,9 @@ func TestValidateRejectsInvalidHardwareProfiles(t *testing.T) {
 }
 
 func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
-	want := []string{"ci-runner", "container", "d2.xlarge-2016", "i3en.2xlarge", "m5.large-gp2", "m5.large-gp3", "m7g.xlarge"}
+	want := []string{
+		"ci-runner", "container", "d2.xlarge-2016", "i3en.2xlarge", "m5.large-gp2", "m5.large-gp3", "m7g.xlarge",
+	}
 	if got := hardware.ProfileNames(); !slices.Equal(got, want) {
 		t.Fatalf("profiles %v, want %v", got, want)
 	}
@@ -40,9 +42,12 @@ func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
 		}
 		// Every field of the hardware profile must be set, except those for which zero is a valid
 		// value.
-		if h.Cores < 1 || h.Speed == 0 || h.NetworkBase == 0 || h.NetworkBurst == 0 || h.RTTSameRack.Median == 0 || h.RTTCrossRack.Median == 0 ||
-			h.DiskWrite == 0 || h.DiskRead == 0 || h.DiskBurst == 0 || h.Fsync.Median == 0 || h.DiskSeek == 0 || h.CPUPerMB == 0 ||
-			h.CPUPerRequest == 0 || h.CPUIdle == 0 || h.Wakeup.Median == 0 || h.MetadataApply.Median == 0 || h.PageCache == 0 || h.RecoveryRate == 0 || h.CleanLoad.Median == 0 {
+		if h.Cores < 1 || h.Speed == 0 || h.NetworkBase == 0 || h.NetworkBurst == 0 || h.RTTSameRack.Median == 0 ||
+			h.RTTCrossRack.Median == 0 ||
+			h.DiskWrite == 0 || h.DiskRead == 0 || h.DiskBurst == 0 || h.Fsync.Median == 0 || h.DiskSeek == 0 ||
+			h.CPUPerMB == 0 ||
+			h.CPUPerRequest == 0 || h.CPUIdle == 0 || h.Wakeup.Median == 0 || h.MetadataApply.Median == 0 ||
+			h.PageCache == 0 || h.RecoveryRate == 0 || h.CleanLoad.Median == 0 {
 			t.Errorf("%s lacks a figure: %+v", name, *h)
 		}
 	}
@@ -53,7 +58,8 @@ func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
 		t.Error("a profile that nobody ships was found")
 	}
 	h, _ := HardwareByName("m5.large-gp2")
-	if h.NetworkBase != 93.75e6 || h.DiskBurst != 262.144e6 || h.DiskCredit != 30*time.Minute || h.PageCache != 9*unit.GiB/2 ||
+	if h.NetworkBase != 93.75e6 || h.DiskBurst != 262.144e6 || h.DiskCredit != 30*time.Minute ||
+		h.PageCache != 9*unit.GiB/2 ||
 		h.Fsync != (Latency{1400 * time.Microsecond, 2700 * time.Microsecond}) {
 		t.Errorf("m5.large-gp2 was not read as written: %+v", *h)
 	}
@@ -67,8 +73,9 @@ func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
 
 func TestInlineHardwareOverridesBaseProfile(t *testing.T) {
 	base, _ := HardwareByName("i3en.2xlarge")
-	h, problems := DecodeHardware(base, makeSettings("profile: i3en.2xlarge", "cores: 4", "disk_write: 400 MB/s", "network: 125 MB/s",
-		"fsync: 0.2 ms", "rtt_same_rack: 1 ms", "rtt_same_rack_p99: 1.5 ms", "disk_shared: true"))
+	h, problems := DecodeHardware(base,
+		makeSettings("profile: i3en.2xlarge", "cores: 4", "disk_write: 400 MB/s", "network: 125 MB/s",
+			"fsync: 0.2 ms", "rtt_same_rack: 1 ms", "rtt_same_rack_p99: 1.5 ms", "disk_shared: true"))
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -81,7 +88,8 @@ func TestInlineHardwareOverridesBaseProfile(t *testing.T) {
 	want.NetworkBase = 125e6
 	want.NetworkBurst = 125e6
 	want.NetworkCredit = 0
-	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // The p99 is scaled with the median, keeping the base profile's ratio of 5.
+	// The p99 is scaled with the median, keeping the base profile's ratio of 5.
+	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond}
 	want.RTTSameRack = Latency{time.Millisecond, 1500 * time.Microsecond}
 	if *h != want {
 		t.Errorf("%+v\nwant %+v", *h, want)
@@ -122,7 +130,9 @@ func makeSettings(lines ...string) []Setting {
 	settings := make([]Setting, len(lines))
 	for i, line := range lines {
 		name, value, _ := strings.Cut(line, ": ")
-		settings[i] = Setting{Name: name, Value: value, Line: i + 1, Column: 3, ValueLine: i + 1, ValueColumn: 5 + len(name)}
+		settings[i] = Setting{
+			Name: name, Value: value, Line: i + 1, Column: 3, ValueLine: i + 1, ValueColumn: 5 + len(name),
+		}
 	}
 	return settings
 }

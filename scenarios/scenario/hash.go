@@ -38,14 +38,17 @@ func (s *Spec) ComputeHash() string {
 	canonical.Groups = slices.Clone(s.Groups)
 	for i := range canonical.Groups {
 		canonical.Groups[i].Settings = nil
-		omitDefaults(&canonical.Groups[i].Config, kafkaconfig.DefaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
-		canonical.Groups[i].Config.ResetRewind = 0 // Exclude ResetRewind from the hash, because a scenario cannot set it directly.
+		omitDefaults(&canonical.Groups[i].Config,
+			kafkaconfig.DefaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
+		// Exclude ResetRewind from the hash, because a scenario cannot set it directly.
+		canonical.Groups[i].Config.ResetRewind = 0
 		zeroIfDefault(&canonical.Groups[i].Config.Streams, kafkaconfig.DefaultStreamsConfig())
 		if s.Groups[i].IsShareGroup() {
 			omitDefaults(&canonical.Groups[i].Config.Share, kafkaconfig.DefaultShareConfig())
 		}
 		if a := s.Groups[i].Autoscaler; a != nil {
-			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // Exclude Startup from the hash if it only repeats the autoscaler's startup time.
+			// Exclude Startup from the hash if it only repeats the autoscaler's startup time.
+			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup)
 		}
 		canonical.Groups[i].Writer = s.Groups[i].canonicalForwardProducer()
 		if state := s.Groups[i].State; state != nil {
@@ -70,8 +73,10 @@ func (s *Spec) ComputeHash() string {
 
 // canonicalClustersAndTopics returns copies of the clusters and topics in the form that is hashed.
 func (s *Spec) canonicalClustersAndTopics() (clusters []Cluster, topics []Topic) {
-	hasDiskLimit := s.HasDiskCapacityLimit() // File deletion delays affect results, and are hashed, only if a disk can fill up.
-	clusters = slices.Clone(s.Clusters)      // Hash copies without the raw Settings, because Config holds their parsed values.
+	// File deletion delays affect results, and are hashed, only if a disk can fill up.
+	hasDiskLimit := s.HasDiskCapacityLimit()
+	// Hash copies without the raw Settings, because Config holds their parsed values.
+	clusters = slices.Clone(s.Clusters)
 	for i := range clusters {
 		clusters[i].Settings = nil
 		if !s.HasCompactedTopic() {
@@ -82,7 +87,8 @@ func (s *Spec) canonicalClustersAndTopics() (clusters []Cluster, topics []Topic)
 		}
 		omitDefaults(&clusters[i].Config, kafkaconfig.DefaultBrokerConfig())
 		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].defaultControllerRacks()) {
-			clusters[i].ControllerRacks = nil // Omit default controller racks, so that listing them explicitly does not change the hash.
+			// Omit default controller racks, so that listing them explicitly does not change the hash.
+			clusters[i].ControllerRacks = nil
 		}
 	}
 	topics = slices.Clone(s.Topics)

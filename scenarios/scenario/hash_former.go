@@ -12,7 +12,9 @@ import (
 func (s *Spec) FormerHashes() []string {
 	former := s.withoutThreadsPerCore()
 	estimated := former.withHardware(withEstimatedDelays)
-	return []string{estimated.ComputeHash(), estimated.hashWithoutCosts(), former.hashWithoutCosts(), former.ComputeHash()}
+	return []string{
+		estimated.ComputeHash(), estimated.hashWithoutCosts(), former.hashWithoutCosts(), former.ComputeHash(),
+	}
 }
 
 func (s *Spec) withoutThreadsPerCore() *Spec {

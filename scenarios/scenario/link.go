@@ -59,7 +59,8 @@ func (s *Spec) PublishesRemotely(p *Producer) bool {
 
 // CrossesLink reports whether a group reads or forwards its records across a link.
 func (s *Spec) CrossesLink(g *Group) bool {
-	return s.RoundTripTime(g.Location, g.Cluster) > 0 || (g.Forward != nil && s.RoundTripTime(g.Location, s.Topics[*g.Forward].Cluster) > 0)
+	return s.RoundTripTime(g.Location, g.Cluster) > 0 ||
+		(g.Forward != nil && s.RoundTripTime(g.Location, s.Topics[*g.Forward].Cluster) > 0)
 }
 
 // IsMirror reports whether a group forwards its records to another cluster, as a mirror or a router does.
@@ -67,8 +68,9 @@ func (s *Spec) IsMirror(g *Group) bool {
 	return g.Forward != nil && s.Topics[*g.Forward].Cluster != g.Cluster
 }
 
-// IsMirrorMaker reports whether a group is a mirror that runs on Kafka Connect, which only MirrorMaker 2 does. Its tasks
-// join no consumer group. Their workers coordinate and store their positions in the target cluster (MirrorMaker.addHerder).
+// IsMirrorMaker reports whether a group is a mirror that runs on Kafka Connect, which only
+// MirrorMaker 2 does. Its tasks join no consumer group. Their workers coordinate and store their
+// positions in the target cluster (MirrorMaker.addHerder).
 func (s *Spec) IsMirrorMaker(g *Group) bool { return g.WorkerSession > 0 && s.IsMirror(g) }
 
 // CoordinatorCluster returns the cluster that coordinates a group's members and stores their positions.
@@ -83,7 +85,9 @@ func (s *Spec) CoordinatorCluster(g *Group) int {
 // through an evacuation across a link.
 func (s *Spec) HasStandby() bool {
 	return slices.ContainsFunc(s.Producers, func(p Producer) bool { return p.Standby != nil }) ||
-		slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Kind == ClusterEvacuation && s.LinkBetween(f.Target.Cluster, f.To) != nil })
+		slices.ContainsFunc(s.Faults, func(f Fault) bool {
+			return f.Kind == ClusterEvacuation && s.LinkBetween(f.Target.Cluster, f.To) != nil
+		})
 }
 
 // TopicsReachedFrom returns the given topics, followed by all topics to which groups forward their
@@ -103,7 +107,9 @@ func (s *Spec) TopicsReachedFrom(topics ...int) []int {
 
 // LocalTopicsAfter returns the other topics in a topic's cluster to which groups forward its records.
 func (s *Spec) LocalTopicsAfter(topic int) []int {
-	return slices.DeleteFunc(s.TopicsReachedFrom(topic)[1:], func(t int) bool { return s.Topics[t].Cluster != s.Topics[topic].Cluster })
+	return slices.DeleteFunc(s.TopicsReachedFrom(topic)[1:], func(t int) bool {
+		return s.Topics[t].Cluster != s.Topics[topic].Cluster
+	})
 }
 
 // ProducerConnectionThroughput returns the most bytes per second that one producer instance can send
@@ -113,7 +119,11 @@ func (s *Spec) LocalTopicsAfter(topic int) []int {
 // smaller of the two socket buffers. The client also waits once max.in.flight.requests.per.connection
 // requests are unanswered. Each holds at most one batch per partition
 // (RecordAccumulator.drainBatchesForOneNode). With acks=0, no request is answered.
-func (s *Spec) ProducerConnectionThroughput(p *Producer, from *Location, cluster, partitions int) (bytesPerSecond float64, limitedBy string) {
+func (s *Spec) ProducerConnectionThroughput(
+	p *Producer,
+	from *Location,
+	cluster, partitions int,
+) (bytesPerSecond float64, limitedBy string) {
 	window := float64(min(from.Buffers.Send, s.Clusters[cluster].SocketBuffers.Receive))
 	if p.Client == Librdkafka { // A request holds one partition.
 		partitions = 1
@@ -133,7 +143,11 @@ func (s *Spec) ProducerConnectionThroughput(p *Producer, from *Location, cluster
 
 // ProducerThroughputPerLeader is like ProducerConnectionThroughput for a topic whose leaders are spread
 // evenly over the brokers. It also returns the number of brokers that lead a partition.
-func (s *Spec) ProducerThroughputPerLeader(p *Producer, from *Location, t *Topic) (bytesPerSecond float64, leaders int, limitedBy string) {
+func (s *Spec) ProducerThroughputPerLeader(
+	p *Producer,
+	from *Location,
+	t *Topic,
+) (bytesPerSecond float64, leaders int, limitedBy string) {
 	leaders = min(t.Partitions, len(s.Clusters[t.Cluster].InitialBrokers()))
 	bytesPerSecond, limitedBy = s.ProducerConnectionThroughput(p, from, t.Cluster, t.Partitions/leaders)
 	return bytesPerSecond, leaders, limitedBy
@@ -144,7 +158,8 @@ func (s *Spec) ProducerThroughputPerLeader(p *Producer, from *Location, t *Topic
 // flight per broker (AbstractFetch.prepareFetchRequests).
 func (s *Spec) consumerConnectionThroughput(g *Group, partitions float64) (bytesPerSecond float64) {
 	window := float64(min(g.Location.Buffers.Receive, s.Clusters[g.Cluster].SocketBuffers.Send))
-	return min(window, float64(g.Config.FetchMaxBytes), partitions*float64(g.Config.PartitionFetchMax)) / s.RoundTripTime(g.Location, g.Cluster).Seconds()
+	return min(window, float64(g.Config.FetchMaxBytes), partitions*float64(g.Config.PartitionFetchMax)) /
+		s.RoundTripTime(g.Location, g.Cluster).Seconds()
 }
 
 // regionMetrics returns the metrics of scenarios with links or a standby cluster.
@@ -152,17 +167,54 @@ func regionMetrics() []Metric {
 	const records = "records"
 	cluster := []string{"cluster"}
 	return []Metric{
-		{metricname.RegionsLost, records, CountMetric, cluster, LessIsBetter, RoleDecidesVerdict, "records that had to cross a link and were lost, for any reason", nil},
-		{metricname.RegionsLate, records, CountMetric, cluster, LessIsBetter, RoleInformational, "records that crossed a link more than 10 s after their creation", nil},
-		{metricname.RegionsDelay, "s", DistributionMetric, cluster, LessIsBetter, RoleDecidesVerdict, "time from a record's creation until it has crossed a link, by remote publishing or through a router", nil},
-		{metricname.SessionsMoved, "sessions", CountMetric, cluster, NoDirection, RoleNotCompared, "sessions that change region, or that are open when their producer moves to another cluster", nil},
-		{metricname.SessionsSplit, "sessions", CountMetric, cluster, LessIsBetter, RoleNotCompared, "moved sessions for which no cluster receives the events of both regions", nil},
-		{metricname.RPORecords, records, GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "recovery point: records that the standby lacks when it takes over; they are lost unless the primary cluster returns", nil},
-		{metricname.RPOAcked, records, GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "the part of rpo.records that the primary cluster had acknowledged", nil},
-		{metricname.RPONoMirror, records, GaugeMetric, cluster, LessIsBetter, RoleInformational, "the part of rpo.acked in topics that no mirror copies to the standby", nil},
-		{metricname.RPOTime, "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "recovery point: the period in which the records of rpo.records were created", nil},
-		{metricname.RTOProducers, "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "recovery time: from the failure of the primary cluster until new records are acknowledged again", nil},
-		{metricname.RTOConsumers, "s", GaugeMetric, []string{"cluster", "group"}, LessIsBetter, RoleDecidesVerdict, "recovery time: from the failure of the primary cluster until consumers can read new records again", nil},
+		{
+			metricname.RegionsLost, records, CountMetric, cluster, LessIsBetter, RoleDecidesVerdict,
+			"records that had to cross a link and were lost, for any reason", nil,
+		},
+		{
+			metricname.RegionsLate, records, CountMetric, cluster, LessIsBetter, RoleInformational,
+			"records that crossed a link more than 10 s after their creation", nil,
+		},
+		{
+			metricname.RegionsDelay, "s", DistributionMetric, cluster, LessIsBetter, RoleDecidesVerdict,
+			"time from a record's creation until it has crossed a link, by remote publishing or through a router", nil,
+		},
+		{
+			metricname.SessionsMoved, "sessions", CountMetric, cluster, NoDirection, RoleNotCompared,
+			"sessions that change region, or that are open when their producer moves to another cluster", nil,
+		},
+		{
+			metricname.SessionsSplit, "sessions", CountMetric, cluster, LessIsBetter, RoleNotCompared,
+			"moved sessions for which no cluster receives the events of both regions", nil,
+		},
+		{
+			metricname.RPORecords, records, GaugeMetric, cluster, LessIsBetter,
+			RoleDecidesVerdict,
+			"recovery point: records that the standby lacks when it takes over; " +
+				"they are lost unless the primary cluster returns", nil,
+		},
+		{
+			metricname.RPOAcked, records, GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict,
+			"the part of rpo.records that the primary cluster had acknowledged", nil,
+		},
+		{
+			metricname.RPONoMirror, records, GaugeMetric, cluster, LessIsBetter, RoleInformational,
+			"the part of rpo.acked in topics that no mirror copies to the standby", nil,
+		},
+		{
+			metricname.RPOTime, "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict,
+			"recovery point: the period in which the records of rpo.records were created", nil,
+		},
+		{
+			metricname.RTOProducers, "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict,
+			"recovery time: from the failure of the primary cluster until new records are acknowledged again", nil,
+		},
+		{
+			metricname.RTOConsumers, "s", GaugeMetric,
+			[]string{"cluster", "group"},
+			LessIsBetter, RoleDecidesVerdict,
+			"recovery time: from the failure of the primary cluster until consumers can read new records again", nil,
+		},
 	}
 }
 
@@ -195,6 +247,8 @@ func (s *Spec) FetchThroughputAcrossLink(g *Group) (bytesPerSecond float64, conn
 	for _, t := range g.Topics {
 		partitions += s.Topics[t].Partitions
 	}
-	connections = min(max(partitions, g.ActiveMembers(g.MaxMembers(), partitions)), g.MaxMembers()*len(s.Clusters[g.Cluster].InitialBrokers()))
-	return float64(connections) * s.consumerConnectionThroughput(g, float64(partitions)/float64(connections)), connections
+	connections = min(max(partitions, g.ActiveMembers(g.MaxMembers(), partitions)),
+		g.MaxMembers()*len(s.Clusters[g.Cluster].InitialBrokers()))
+	return float64(connections) *
+		s.consumerConnectionThroughput(g, float64(partitions)/float64(connections)), connections
 }

@@ -25,8 +25,8 @@ func (t *Target) alwaysIncludes(b *Broker) bool {
 		(t.Kind == TargetBroker && t.Node == b.ID)
 }
 
-// ClusterLostAt returns when scheduled faults take down the last broker of a cluster for the rest of the run, or Forever.
-// Faults with a random target or a role as their target do not count.
+// ClusterLostAt returns when scheduled faults take down the last broker of a cluster for the rest
+// of the run, or Forever. Faults with a random target or a role as their target do not count.
 func (s *Spec) ClusterLostAt(cluster int) (at time.Duration) {
 	brokers := s.Clusters[cluster].Brokers
 	if len(brokers) == 0 {
@@ -50,7 +50,8 @@ type StrandedGroup struct {
 	Name    string
 	Cluster string // the name of the lost cluster; it may be empty if the scenario has only one
 	At      time.Duration
-	// IsReplaced is true if the group is on a path, and each such path isReplaced. Only objectives that name it then cover it.
+	// IsReplaced is true if the group is on a path, and each such path isReplaced. Only objectives
+	// that name it then cover it.
 	IsReplaced bool
 }
 
@@ -71,19 +72,22 @@ func (s *Spec) StrandedGroups() (all []StrandedGroup) {
 	return all
 }
 
-// isReplaced reports whether a scenario can do without the stranded groups on a path. That is the case if the path still
-// works, or if no group on it was meant to move and another path of its producer works, as with active-active regions.
+// isReplaced reports whether a scenario can do without the stranded groups on a path. That is the
+// case if the path still works, or if no group on it was meant to move and another path of its
+// producer works, as with active-active regions.
 func (s *Spec) isReplaced(path *Path, all []Path) bool {
 	return s.stillWorks(path) ||
-		(!path.hasFailover() && slices.ContainsFunc(all, func(p Path) bool { return p.Producer == path.Producer && s.stillWorks(&p) }))
+		(!path.hasFailover() &&
+			slices.ContainsFunc(all, func(p Path) bool { return p.Producer == path.Producer && s.stillWorks(&p) }))
 }
 
 // stillWorks reports whether a path leads to a working final group when the load ends. Unless a group on it fails over,
 // the producer must also have a topic on it in a cluster that is not lost.
 func (s *Spec) stillWorks(path *Path) bool {
-	isFed := path.hasFailover() || slices.ContainsFunc(s.TopicsWrittenBy(&s.Producers[path.Producer]), func(t int) bool {
-		return path.StepIndex(TopicStep, t) >= 0 && s.ClusterLostAt(s.Topics[t].Cluster) >= s.Duration
-	})
+	isFed := path.hasFailover() ||
+		slices.ContainsFunc(s.TopicsWrittenBy(&s.Producers[path.Producer]), func(t int) bool {
+			return path.StepIndex(TopicStep, t) >= 0 && s.ClusterLostAt(s.Topics[t].Cluster) >= s.Duration
+		})
 	return isFed && !s.IsMirror(&s.Groups[path.Group]) && s.pathBrokenAt(path) >= s.Duration
 }
 
@@ -109,9 +113,11 @@ func (s *Spec) strandedAt(group int) (at time.Duration, cluster int) {
 type PipelineEnd struct {
 	Group  int
 	Groups []int // all groups on the paths that lead to it, including itself
-	// BrokenAt is when every route from one of its producers has a StrandedGroup, or Forever. It precedes the end of the load.
+	// BrokenAt is when every route from one of its producers has a StrandedGroup, or Forever. It
+	// precedes the end of the load.
 	BrokenAt time.Duration
-	// IsReplaced is true if the end is broken, and each of its broken paths isReplaced. Only its own RTO then has no value.
+	// IsReplaced is true if the end is broken, and each of its broken paths isReplaced. Only its
+	// own RTO then has no value.
 	IsReplaced bool
 }
 

@@ -14,7 +14,8 @@ type Objective struct {
 	// 0.
 	InnerOp    ComparisonOp
 	InnerValue float64
-	Alert      *AlertObjective `json:",omitempty"` // alert that the objective tests; nil if the objective tests a metric
+	// alert that the objective tests; nil if the objective tests a metric
+	Alert *AlertObjective `json:",omitempty"`
 }
 
 // Aggregate selects the statistic of a metric that an objective evaluates.

@@ -94,16 +94,23 @@ func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
 func (s *Spec) markGuesses(o *settingsOwner, settings []EffectiveSetting) {
 	var candidates []string // A scenario may have thousands of guesses.
 	for _, g := range s.Guesses {
-		if strings.HasPrefix(g.Path, o.overridePath) || (o.clusterPath != "" && strings.HasPrefix(g.Path, o.clusterPath)) {
+		if strings.HasPrefix(g.Path, o.overridePath) ||
+			(o.clusterPath != "" && strings.HasPrefix(g.Path, o.clusterPath)) {
 			candidates = append(candidates, g.Path)
 		}
 	}
 	for i := range settings {
 		e := &settings[i]
-		if !slices.ContainsFunc(candidates, func(path string) bool { return strings.HasSuffix(path, e.Name) || strings.HasSuffix(path, e.OwnName) }) {
+		if !slices.ContainsFunc(candidates, func(path string) bool {
+			return strings.HasSuffix(path, e.Name) || strings.HasSuffix(path, e.OwnName)
+		}) {
 			continue
 		}
-		paths := []string{o.overridePath + "." + e.Name, o.overridePath + ".config." + e.Name, o.overridePath + ".config." + e.OwnName}
+		paths := []string{
+			o.overridePath + "." + e.Name,
+			o.overridePath + ".config." + e.Name,
+			o.overridePath + ".config." + e.OwnName,
+		}
 		if o.clusterPath != "" && !kafkaconfig.HasSetting(o.explicitSettingLists[0], e.Name) {
 			paths = append(paths, o.clusterPath+".config."+e.Name)
 		}

@@ -72,7 +72,9 @@ func (s *Spec) allPaths() (paths []Path) {
 		sources, finalGroups := graph.walkFrom(Step{ProducerStep, p}, s.TopicsWrittenBy(&s.Producers[p]))
 		for _, g := range finalGroups {
 			last := Step{GroupStep, g}
-			paths = append(paths, Path{Producer: p, Group: g, Steps: slices.Concat(stepsUpTo(last, sources), graph[last])})
+			paths = append(paths, Path{
+				Producer: p, Group: g, Steps: slices.Concat(stepsUpTo(last, sources), graph[last]),
+			})
 		}
 	}
 	return paths
@@ -130,7 +132,8 @@ func (graph stepGraph) walkFrom(producer Step, topics []int) (sources stepGraph,
 		if len(sources[step]) > 1 {
 			return
 		}
-		if step.Kind == GroupStep && !slices.ContainsFunc(graph[step], func(topic Step) bool { return len(graph[topic]) > 0 }) {
+		if step.Kind == GroupStep &&
+			!slices.ContainsFunc(graph[step], func(topic Step) bool { return len(graph[topic]) > 0 }) {
 			finalGroups = append(finalGroups, step.Index)
 		}
 		for _, next := range graph[step] {

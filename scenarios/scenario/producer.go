@@ -66,11 +66,14 @@ type Producer struct {
 	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
 	Partitioner   Partitioner
 	Config        ProducerConfig
-	Compression   Compression   `json:"-"`          // compression codec and origin of the ratio, for reports only
-	CommitEvery   time.Duration `json:",omitempty"` // interval at which a transactional producer commits its transaction
-	Settings      []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
-	Options       []Setting     `json:",omitempty"` // the client_options key as written in the scenario file; not hashed
-	OtherSettings []Setting     `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
+	Compression   Compression `json:"-"` // compression codec and origin of the ratio, for reports only
+	// interval at which a transactional producer commits its transaction
+	CommitEvery time.Duration `json:",omitempty"`
+	Settings    []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
+	// the client_options key as written in the scenario file; not hashed
+	Options []Setting `json:",omitempty"`
+	// Kafka settings that were converted to scenario keys or are not simulated
+	OtherSettings []Setting `json:"-"`
 	// Zones lists the racks of the producer's cluster over which its instances are spread in
 	// round-robin order. If it is empty, no rack loss affects the instances.
 	Zones []string `json:",omitempty"`
@@ -79,8 +82,9 @@ type Producer struct {
 	// HasOutbox is true if the records stay in a durable store until they are acknowledged. The store outlives
 	// the producer's instances and their region.
 	HasOutbox bool `json:",omitempty"`
-	// CheckpointInterval is how often the relay of an outbox stores which records were acknowledged, or 0 if it stores each
-	// acknowledgement at once. In Kafka Connect, and thus Debezium, it is offset.flush.interval.ms (WorkerConfig, default 60 s).
+	// CheckpointInterval is how often the relay of an outbox stores which records were
+	// acknowledged, or 0 if it stores each acknowledgement at once. In Kafka Connect, and thus
+	// Debezium, it is offset.flush.interval.ms (WorkerConfig, default 60 s).
 	CheckpointInterval time.Duration `json:",omitempty"`
 }
 
@@ -134,7 +138,8 @@ func (p *Producer) SendSizeLimit() (name string, limit unit.Bytes) {
 	return p.Vocabulary().Name("max.request.size"), p.Config.MaxRequestSize
 }
 
-// DefaultTransactionCommitInterval is how often Kafka Streams commits with exactly_once_v2 (StreamsConfig.EOS_DEFAULT_COMMIT_INTERVAL_MS).
+// DefaultTransactionCommitInterval is how often Kafka Streams commits with exactly_once_v2
+// (StreamsConfig.EOS_DEFAULT_COMMIT_INTERVAL_MS).
 const DefaultTransactionCommitInterval = 100 * time.Millisecond
 
 // AbortedRecordFraction returns the long-run fraction of a producer's records that are aborted
@@ -148,7 +153,8 @@ const DefaultTransactionCommitInterval = 100 * time.Millisecond
 func (p *Producer) AbortedRecordFraction(broker *BrokerConfig) float64 {
 	const (
 		transactions = 1000
-		gap          = time.Millisecond // pause between transactions, so that none starts exactly when the coordinator checks for timeouts
+		// pause between transactions, so that none starts exactly when the coordinator checks for timeouts
+		gap = time.Millisecond
 	)
 	timeout := p.Config.TransactionTimeout
 	interval := max(broker.TransactionCheckInterval, 1)

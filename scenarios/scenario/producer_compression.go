@@ -80,7 +80,8 @@ func (s *Spec) DescribeCompressionRatios() string {
 		note += " Bytes in trace files count as already compressed."
 	}
 	if anyAssumed {
-		note += " Set compression_ratio to your own figure, or to 1 if rate and record_size were measured after compression."
+		note += " Set compression_ratio to your own figure, or to 1 if rate and record_size were measured after " +
+			"compression."
 	}
 	return note
 }
@@ -103,7 +104,9 @@ func (s *Spec) TopicInflows(topic int) []TopicInflow {
 	for i := range s.Producers {
 		p := &s.Producers[i]
 		if topics := p.TopicIndexes(); slices.Contains(topics, topic) {
-			all = append(all, TopicInflow{p, 1 / float64(len(topics)), float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+			all = append(all, TopicInflow{
+				p, 1 / float64(len(topics)), float64(p.RecordSize.Mean) * p.Config.CompressionRatio,
+			})
 		}
 	}
 	for i := range s.Groups {
@@ -111,7 +114,8 @@ func (s *Spec) TopicInflows(topic int) []TopicInflow {
 		if g.Forward == nil || *g.Forward != topic {
 			continue
 		}
-		for _, source := range g.Topics { // The recursion ends, because the parser rejects topics that forward records in a cycle.
+		// The recursion ends, because the parser rejects topics that forward records in a cycle.
+		for _, source := range g.Topics {
 			for _, in := range s.TopicInflows(source) {
 				in.MeanRecordBytes = float64(in.Producer.RecordSize.Mean) * g.Writer.Config.CompressionRatio
 				all = append(all, in)

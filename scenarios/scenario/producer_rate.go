@@ -26,9 +26,10 @@ type RateCurve struct {
 	Phase  time.Duration // time shift of a diurnal (daily) curve, whose peak occurs at Period/2 + Phase
 	// Weekend multiplies the rate on days 6 and 7 of each week, where a day is one Period. It
 	// defaults to 1.
-	Weekend        float64
-	Points         []RatePoint // points of a step or trace curve, in time order
-	StartClockTime string      `json:"-"` // wall-clock time of a trace's first point, formatted by timeseries.ClockTime; "" if unknown
+	Weekend float64
+	Points  []RatePoint // points of a step or trace curve, in time order
+	// wall-clock time of a trace's first point, formatted by timeseries.ClockTime; "" if unknown
+	StartClockTime string `json:"-"`
 	Bursts         []Burst
 }
 

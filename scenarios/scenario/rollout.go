@@ -14,8 +14,9 @@ type Rollout struct {
 	Steps []RolloutStep `json:",omitempty"` // in time order; before the first, the share is 0
 	// Users is the number of equally active users behind the requests. If it is Unbounded, each
 	// request counts as a different user.
-	Users         int
-	Shadow        float64       `json:",omitempty"` // fraction of the old path's requests that are also sent to the new path
+	Users int
+	// fraction of the old path's requests that are also sent to the new path
+	Shadow        float64       `json:",omitempty"`
 	Validator     *Validator    `json:",omitempty"`
 	RollbackAfter time.Duration `json:",omitempty"` // time from the validator's alarm to the rollback
 }
@@ -121,12 +122,35 @@ func rolloutMetrics() []Metric {
 	caller := []string{"caller"}
 	step := []string{"caller", "step"}
 	return []Metric{
-		{metricname.RequestsWrong, "requests", CountMetric, step, LessIsBetter, RoleNotCompared, "answered requests whose wrong result reached a user; with a step, those of the new path during that step", nil},
-		{metricname.RolloutDetectionTime, "s", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "time from the start of the fault (without one, of the current step) to the validator's alarm", nil},
-		{metricname.RolloutAlarms, "", CountMetric, caller, NoDirection, RoleNotCompared, "rollouts whose validator raised its alarm", nil},
-		{metricname.RolloutShare, "ratio", GaugeMetric, step, NoDirection, RoleNotCompared, "highest share of users that the new path served before any rollback", nil},
-		{metricname.RolloutUsersAffected, "", CountMetric, step, LessIsBetter, RoleNotCompared, "users who got a wrong result or no response from the new path", nil},
-		{metricname.RolloutShadowRequests, "requests", CountMetric, caller, NoDirection, RoleNotCompared, "copies of requests that were sent to the new path and whose results were discarded", nil},
-		{metricname.RolloutShadowOverhead, "ratio", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "thread time that shadowing adds while it runs, relative to the thread time of the old path", nil},
+		{
+			metricname.RequestsWrong, "requests", CountMetric, step, LessIsBetter,
+			RoleNotCompared,
+			"answered requests whose wrong result reached a user; with a step, those of the new path during that step",
+			nil,
+		},
+		{
+			metricname.RolloutDetectionTime, "s", GaugeMetric, caller, LessIsBetter, RoleNotCompared,
+			"time from the start of the fault (without one, of the current step) to the validator's alarm", nil,
+		},
+		{
+			metricname.RolloutAlarms, "", CountMetric, caller, NoDirection, RoleNotCompared,
+			"rollouts whose validator raised its alarm", nil,
+		},
+		{
+			metricname.RolloutShare, "ratio", GaugeMetric, step, NoDirection, RoleNotCompared,
+			"highest share of users that the new path served before any rollback", nil,
+		},
+		{
+			metricname.RolloutUsersAffected, "", CountMetric, step, LessIsBetter, RoleNotCompared,
+			"users who got a wrong result or no response from the new path", nil,
+		},
+		{
+			metricname.RolloutShadowRequests, "requests", CountMetric, caller, NoDirection, RoleNotCompared,
+			"copies of requests that were sent to the new path and whose results were discarded", nil,
+		},
+		{
+			metricname.RolloutShadowOverhead, "ratio", GaugeMetric, caller, LessIsBetter, RoleNotCompared,
+			"thread time that shadowing adds while it runs, relative to the thread time of the old path", nil,
+		},
 	}
 }

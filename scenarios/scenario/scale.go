@@ -25,8 +25,9 @@ func (s *Spec) AffordableRuns() int {
 		partitionsPerEntry = 10     // this many partitions cost about as much as a topic, a producer or a group
 		entriesInAllRuns   = 40_000 // an entry takes about 0.5 ms per run with one incident
 
-		recountedPartitionsPerEntry = 500 // each further incident recomputes the load of every partition, in about 1 µs,
-		failedReplicasPerEntry      = 25  // and is applied to each replica of one broker, in about 20 µs
+		// each further incident recomputes the load of every partition, in about 1 µs,
+		recountedPartitionsPerEntry = 500
+		failedReplicasPerEntry      = 25 // and is applied to each replica of one broker, in about 20 µs
 	)
 	if !s.IsLarge() || s.NeedsYearlyModel() {
 		return DefaultRuns
@@ -45,7 +46,8 @@ func (s *Spec) AffordableRuns() int {
 		incidents += s.expectedIncidents(&s.Faults[i])
 	}
 	entries := float64(len(s.Topics) + len(s.Producers) + len(s.Groups) + partitions/partitionsPerEntry)
-	entriesPerIncident := float64(partitions)/recountedPartitionsPerEntry + float64(replicas)/float64(brokers*failedReplicasPerEntry)
+	entriesPerIncident := float64(partitions)/recountedPartitionsPerEntry +
+		float64(replicas)/float64(brokers*failedReplicasPerEntry)
 	entries += float64(max(0, incidents-1) * entriesPerIncident)
 	return min(DefaultRuns, max(minRuns, int(entriesInAllRuns/entries)))
 }

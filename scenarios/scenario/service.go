@@ -23,8 +23,9 @@ type Service struct {
 	Network   time.Duration `json:",omitempty"` // network delay of a call to this service and of its response
 	// Publishes is the index into Spec.Producers of the producer that sends a record for each call,
 	// or nil if there is none.
-	Publishes    *int `json:",omitempty"`
-	Acknowledged bool `json:",omitempty"` // true if the service responds only after Kafka acknowledges its record, rather than after buffering it
+	Publishes *int `json:",omitempty"`
+	// true if the service responds only after Kafka acknowledges its record, rather than after buffering it
+	Acknowledged bool `json:",omitempty"`
 }
 
 // ServiceOwningProducer returns the index of the service that supplies a producer's records, or -1 if there
@@ -83,7 +84,8 @@ func (p *Processing) TotalTimePerRecord() time.Duration { return p.Time + p.Serv
 type ServiceTime struct {
 	Distribution Distribution
 	Time         time.Duration // mean service time per call, or the median if the distribution is lognormal
-	P99          time.Duration `json:",omitempty"` // 99th percentile of the service time, for the lognormal distribution
+	// 99th percentile of the service time, for the lognormal distribution
+	P99 time.Duration `json:",omitempty"`
 }
 
 // A RequestSource is a stream of external requests to a service, such as those of all user devices.

@@ -58,7 +58,9 @@ func (s *Spec) TopicsReaching(group *Group) []int {
 	for next := 0; next < len(topics); next++ {
 		for i := range s.Groups {
 			if g := &s.Groups[i]; g.Forward != nil && *g.Forward == topics[next] {
-				topics = append(topics, slices.DeleteFunc(slices.Clone(g.Topics), func(t int) bool { return slices.Contains(topics, t) })...)
+				topics = append(topics, slices.DeleteFunc(slices.Clone(g.Topics), func(t int) bool {
+					return slices.Contains(topics, t)
+				})...)
 			}
 		}
 	}
@@ -85,18 +87,59 @@ func windowMetrics() []Metric {
 	const results = "results"
 	group := []string{"group"}
 	return []Metric{
-		{metricname.WindowsTotal, results, CountMetric, group, NoDirection, RoleDecidesVerdict, "window results that a group emits, including those of windows that are open when the run ends", nil},
-		{metricname.WindowsWrong, results, CountMetric, group, LessIsBetter, RoleDecidesVerdict, "window results that differ from the result of seeing each generated record exactly once", nil},
-		{metricname.WindowsWrongLost, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was lost", nil},
-		{metricname.WindowsWrongLate, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was dropped as late", nil},
-		{metricname.WindowsWrongDuplicated, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was counted twice", nil},
-		{metricname.WindowsWrongTimeout, results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions that are wrong because their stop event was lost or late, so the timeout closed them", nil},
-		{metricname.WindowsWrongSplit, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are parts of a session that missing records split", nil},
-		{metricname.WindowsMissing, results, CountMetric, group, LessIsBetter, RoleInformational, "window results that were never emitted, because all their records were lost or late", nil},
-		{metricname.WindowsNoStop, results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions closed by the timeout because the client sent no stop event; this alone does not make them wrong", nil},
-		{metricname.RecordsLate, "records", CountMetric, group, LessIsBetter, RoleDecidesVerdict, "records dropped because their window's grace period had ended", nil},
-		{metricname.WindowsState, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "peak size of the keys and values of open windows, including the record IDs for deduplication", nil},
-		{metricname.WindowsStateDeduplication, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "part of windows.state that holds record IDs for deduplication", nil},
-		{metricname.WindowsDelay, "s", DistributionMetric, group, LessIsBetter, RoleNotCompared, "time from the end of a window, or the last event of a session, until its result is final", nil},
+		{
+			metricname.WindowsTotal, results, CountMetric, group, NoDirection, RoleDecidesVerdict,
+			"window results that a group emits, including those of windows that are open when the run ends", nil,
+		},
+		{
+			metricname.WindowsWrong, results, CountMetric, group, LessIsBetter, RoleDecidesVerdict,
+			"window results that differ from the result of seeing each generated record exactly once", nil,
+		},
+		{
+			metricname.WindowsWrongLost, results, CountMetric, group, LessIsBetter, RoleNotCompared,
+			"window results that are wrong because a record was lost", nil,
+		},
+		{
+			metricname.WindowsWrongLate, results, CountMetric, group, LessIsBetter, RoleNotCompared,
+			"window results that are wrong because a record was dropped as late", nil,
+		},
+		{
+			metricname.WindowsWrongDuplicated, results, CountMetric, group, LessIsBetter, RoleNotCompared,
+			"window results that are wrong because a record was counted twice", nil,
+		},
+		{
+			metricname.WindowsWrongTimeout, results, CountMetric, group, LessIsBetter, RoleNotCompared,
+			"sessions that are wrong because their stop event was lost or late, so the timeout closed them", nil,
+		},
+		{
+			metricname.WindowsWrongSplit, results, CountMetric, group, LessIsBetter, RoleNotCompared,
+			"window results that are parts of a session that missing records split", nil,
+		},
+		{
+			metricname.WindowsMissing, results, CountMetric, group, LessIsBetter, RoleInformational,
+			"window results that were never emitted, because all their records were lost or late", nil,
+		},
+		{
+			metricname.WindowsNoStop, results, CountMetric, group, LessIsBetter,
+			RoleNotCompared,
+			"sessions closed by the timeout because the client sent no stop event; this alone does not make them wrong",
+			nil,
+		},
+		{
+			metricname.RecordsLate, "records", CountMetric, group, LessIsBetter, RoleDecidesVerdict,
+			"records dropped because their window's grace period had ended", nil,
+		},
+		{
+			metricname.WindowsState, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared,
+			"peak size of the keys and values of open windows, including the record IDs for deduplication", nil,
+		},
+		{
+			metricname.WindowsStateDeduplication, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared,
+			"part of windows.state that holds record IDs for deduplication", nil,
+		},
+		{
+			metricname.WindowsDelay, "s", DistributionMetric, group, LessIsBetter, RoleNotCompared,
+			"time from the end of a window, or the last event of a session, until its result is final", nil,
+		},
 	}
 }

@@ -30,8 +30,9 @@ type EffectiveSetting struct {
 // Components with identical settings share one ComponentSettings. Explicit settings are listed
 // first.
 type ComponentSettings struct {
-	ComponentPaths []string // the clusters, topics or clients with these settings, as --set paths such as producers.playback
-	DefaultsSource string   // software whose defaults apply to unset settings, such as "Kafka" or "franz-go"
+	// the clusters, topics or clients with these settings, as --set paths such as producers.playback
+	ComponentPaths []string
+	DefaultsSource string // software whose defaults apply to unset settings, such as "Kafka" or "franz-go"
 	Settings       []EffectiveSetting
 }
 
@@ -70,12 +71,13 @@ func (s *Spec) EffectiveSettings() []ComponentSettings {
 
 // A settingsOwner is a cluster, topic, producer or consumer group whose settings are listed.
 type settingsOwner struct {
-	scope                kafkaconfig.SettingScope
-	overridePath         string
-	explicitSettingLists [][]Setting // settings that the scenario sets explicitly, in lists such as config and client_options
-	clusterSettings      []Setting   // for a topic, the cluster settings that supply its defaults
-	clusterPath          string      // for a topic, the path of its cluster
-	defaultsSource       string      // software whose defaults apply, such as "Kafka" or "franz-go"
+	scope        kafkaconfig.SettingScope
+	overridePath string
+	// settings that the scenario sets explicitly, in lists such as config and client_options
+	explicitSettingLists [][]Setting
+	clusterSettings      []Setting // for a topic, the cluster settings that supply its defaults
+	clusterPath          string    // for a topic, the path of its cluster
+	defaultsSource       string    // software whose defaults apply, such as "Kafka" or "franz-go"
 	// actualAndDefaultRules returns two lists of setting rules. The first reads values from the simulated config,
 	// and the second from a config that has only defaults.
 	actualAndDefaultRules func() (simulated, usual []kafkaconfig.SettingRule)
@@ -106,21 +108,36 @@ func (o *settingsOwner) withOwnNames(settings []EffectiveSetting) []EffectiveSet
 func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 	for i := range s.Clusters {
 		c := &s.Clusters[i]
-		visit(&settingsOwner{kafkaconfig.BrokerScope, c.OverridePath(), [][]Setting{c.Settings, c.OtherSettings}, nil, "", kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
-			defaults := kafkaconfig.DefaultBrokerConfig()
-			simulated := c.withoutUnusedTieredRules(kafkaconfig.BrokerSettingRules(&c.Config))
-			if !s.HasShareGroup() {
-				simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool { return kafkaconfig.IsShareSetting(r.Name) })
-			}
-			return simulated, kafkaconfig.BrokerSettingRules(&defaults)
-		}, 0, kafkaconfig.LibraryVersion{}})
+		visit(&settingsOwner{
+			kafkaconfig.BrokerScope, c.OverridePath(),
+			[][]Setting{c.Settings, c.OtherSettings},
+			nil, "",
+			kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
+				defaults := kafkaconfig.DefaultBrokerConfig()
+				simulated := c.withoutUnusedTieredRules(kafkaconfig.BrokerSettingRules(&c.Config))
+				if !s.HasShareGroup() {
+					simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool {
+						return kafkaconfig.IsShareSetting(r.Name)
+					})
+				}
+				return simulated, kafkaconfig.BrokerSettingRules(&defaults)
+			}, 0,
+			kafkaconfig.LibraryVersion{},
+		})
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
-		visit(&settingsOwner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.OtherSettings}, s.Clusters[t.Cluster].Settings, s.Clusters[t.Cluster].OverridePath(), kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
-			defaults := kafkaconfig.DefaultTopicConfig()
-			return s.Clusters[t.Cluster].withoutUnusedTieredRules(kafkaconfig.TopicSettingRules(&t.Config)), kafkaconfig.TopicSettingRules(&defaults)
-		}, 0, kafkaconfig.LibraryVersion{}})
+		visit(&settingsOwner{
+			kafkaconfig.TopicScope, "topics." + t.Name,
+			[][]Setting{t.Settings, t.OtherSettings},
+			s.Clusters[t.Cluster].Settings, s.Clusters[t.Cluster].OverridePath(), kafkaDefaultsName,
+			func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
+				defaults := kafkaconfig.DefaultTopicConfig()
+				return s.Clusters[t.Cluster].withoutUnusedTieredRules(kafkaconfig.TopicSettingRules(&t.Config)),
+					kafkaconfig.TopicSettingRules(&defaults)
+			}, 0,
+			kafkaconfig.LibraryVersion{},
+		})
 	}
 	for i := range s.Producers {
 		visit(s.Producers[i].settingsOwner())
@@ -162,12 +179,15 @@ func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.SettingRule
 	if p.Client != FranzGo {
 		return simulated, defaults
 	}
-	return append(kafkaconfig.ProducerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoProducerOptionRules(&p.Config)...), append(defaults, kafkaconfig.FranzGoProducerOptionRules(&defaultConfig)...)
+	return append(kafkaconfig.ProducerScope.FilterFranzGoRules(simulated),
+			kafkaconfig.FranzGoProducerOptionRules(&p.Config)...),
+		append(defaults, kafkaconfig.FranzGoProducerOptionRules(&defaultConfig)...)
 }
 
 func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	defaultConfig := kafkaconfig.DefaultConsumerConfig(g.Client, g.Protocol)
-	simulated, defaults = g.Client.ConsumerRules(g.Protocol, &g.Config), g.Client.ConsumerRules(g.Protocol, &defaultConfig)
+	simulated, defaults = g.Client.ConsumerRules(g.Protocol, &g.Config),
+		g.Client.ConsumerRules(g.Protocol, &defaultConfig)
 	simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool {
 		if g.IsShareGroup() {
 			return kafkaconfig.IsRejectedByShareConsumer(r.Name)
@@ -182,7 +202,9 @@ func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	if g.Client != FranzGo {
 		return simulated, defaults
 	}
-	return append(kafkaconfig.ConsumerScope.FilterFranzGoRules(simulated), kafkaconfig.FranzGoConsumerOptionRules(&g.Config)...), append(defaults, kafkaconfig.FranzGoConsumerOptionRules(&defaultConfig)...)
+	return append(kafkaconfig.ConsumerScope.FilterFranzGoRules(simulated),
+			kafkaconfig.FranzGoConsumerOptionRules(&g.Config)...),
+		append(defaults, kafkaconfig.FranzGoConsumerOptionRules(&defaultConfig)...)
 }
 
 // effectiveSettings returns the explicit settings of a cluster, topic or client, followed by the
@@ -218,7 +240,8 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 			e.DefaultSource = inherited.DefaultSource
 		case e.Value != o.settingValue(defaultRule):
 			e.DefaultSource = ""
-		case e.Value == "" || (rule.Default == "" && o.scope.DefinesSetting(rule.Name)): // Omit a setting that has no default and is not set.
+		case e.Value == "" || (rule.Default == "" && o.scope.DefinesSetting(rule.Name)):
+			// Omit a setting that has no default and is not set.
 			continue
 		}
 		all = append(all, e)

@@ -38,8 +38,9 @@ type Spec struct {
 	Precision   *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
 	Traffic     *Traffic         `json:",omitempty"` // the factor that the rates already include; nil if there is none
 
-	Clusters     []Cluster // the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
-	Links        []Link    `json:",omitempty"`
+	// the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
+	Clusters     []Cluster
+	Links        []Link `json:",omitempty"`
 	Topics       []Topic
 	Producers    []Producer
 	Groups       []Group
@@ -83,13 +84,16 @@ func (s *Spec) LegacyDefaultOverrides() []Override {
 	for i := range s.Producers {
 		if p := &s.Producers[i]; p.Client == FranzGo && !kafkaconfig.HasSetting(p.Options, "max_buffered_records") {
 			changes = append(changes, Override{
-				Path: "producers." + strconv.Itoa(i) + ".client_options.max_buffered_records", Value: strconv.Itoa(legacyMaxBufferedRecords),
+				Path:  "producers." + strconv.Itoa(i) + ".client_options.max_buffered_records",
+				Value: strconv.Itoa(legacyMaxBufferedRecords),
 			})
 		}
 	}
 	for i := range s.Groups { // Set auto.offset.reset=earliest, which consumers used in measurements of file format 1.
 		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.HasSetting(g.Settings, "auto.offset.reset") {
-			changes = append(changes, Override{Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest"})
+			changes = append(changes, Override{
+				Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest",
+			})
 		}
 	}
 	return changes
@@ -168,7 +172,8 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly.Replications = max(s.Replications, minYearlyModelRuns)
 	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
 	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool {
-		return p.Kind == diag.RareRandomFault || p.Kind == diag.LogsStartEmpty // The yearly model always fills the logs.
+		// The yearly model always fills the logs.
+		return p.Kind == diag.RareRandomFault || p.Kind == diag.LogsStartEmpty
 	})
 	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
 		yearly.Warnings = append(yearly.Warnings, Problem{

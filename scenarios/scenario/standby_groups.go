@@ -49,9 +49,13 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 // Its input is local, but its output may have stayed behind a link.
 func (s *Spec) groupOnStandby(x *Failover) Group {
 	g := s.Groups[x.Group]
-	g.Cluster, g.Topics, g.Forward, g.Nodes = x.Cluster, slices.Compact(slices.Sorted(slices.Values(x.Topics))), x.Forward, nil
+	g.Cluster, g.Topics, g.Forward, g.Nodes = x.Cluster, slices.Compact(slices.Sorted(slices.Values(x.Topics))),
+		x.Forward, nil
 	if g.Forward != nil && s.LinkBetween(x.Cluster, s.Topics[*g.Forward].Cluster) != nil {
-		g.Location = &Location{Cluster: x.Cluster, Buffers: SocketBuffers{Send: s.Clusters[x.Cluster].DistantWindows().Send(g.Writer.Config.SendBuffer)}}
+		g.Location = &Location{
+			Cluster: x.Cluster,
+			Buffers: SocketBuffers{Send: s.Clusters[x.Cluster].DistantWindows().Send(g.Writer.Config.SendBuffer)},
+		}
 	} else if g.Location != nil {
 		g.Location = &Location{Cluster: x.Cluster}
 	}

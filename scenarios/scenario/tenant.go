@@ -11,7 +11,8 @@ type Tenant struct {
 
 // Tenants returns the scenario's tenants that have at least one producer, in topic order.
 func (s *Spec) Tenants() []Tenant {
-	parent := make([]int, len(s.Topics)) // union-find forest: each topic points to itself or an earlier topic of its tenant
+	// union-find forest: each topic points to itself or an earlier topic of its tenant
+	parent := make([]int, len(s.Topics))
 	for t := range parent {
 		parent[t] = t
 	}

@@ -65,7 +65,8 @@ func (f *Fault) ApplyConfigChange(config *TopicConfig) {
 func (s *Spec) IsObjectStoreDown(cluster int, at time.Duration) bool {
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		if f.Kind == ObjectStoreOutage && f.Process == nil && f.Target.Cluster == cluster && at >= f.At && at-f.At < f.Duration {
+		if f.Kind == ObjectStoreOutage && f.Process == nil && f.Target.Cluster == cluster && at >= f.At &&
+			at-f.At < f.Duration {
 			return true
 		}
 	}
@@ -88,7 +89,8 @@ func (t *Topic) ClosedSegmentBytes(rate float64) float64 {
 // uploads keep up: half a task interval plus the transfer.
 func (s *Spec) UploadDelaySeconds(topic int, rate float64) float64 {
 	c := &s.Clusters[s.Topics[topic].Cluster]
-	return c.Config.Tiered.TaskInterval.Seconds()/2 + c.ObjectStore.RequestSeconds(s.Topics[topic].ClosedSegmentBytes(rate))
+	return c.Config.Tiered.TaskInterval.Seconds()/2 +
+		c.ObjectStore.RequestSeconds(s.Topics[topic].ClosedSegmentBytes(rate))
 }
 
 // LocalBytes is like RetainedBytes, but returns only the part of the log that is on a broker's disk.
@@ -107,7 +109,8 @@ func (s *Spec) TieredLocalBytes(topic int, rate, backlog, overshoot float64) flo
 	t := &s.Topics[topic]
 	age, bytes := t.Config.LocalRetention()
 	kept := max(min(rate*age.Seconds(), float64(bytes)), backlog+float64(rate*s.UploadDelaySeconds(topic, rate)))
-	return kept + float64(overshoot*(t.ClosedSegmentBytes(rate)+float64(rate*s.Clusters[t.Cluster].Config.RetentionCheckInterval.Seconds())))
+	return kept + float64(overshoot*
+		(t.ClosedSegmentBytes(rate)+float64(rate*s.Clusters[t.Cluster].Config.RetentionCheckInterval.Seconds())))
 }
 
 // omitUnusedTieredSettings clears the settings of tiered storage in the hashed copies of the clusters
@@ -140,10 +143,27 @@ func (c *Cluster) withoutUnusedTieredRules(rules []kafkaconfig.SettingRule) []ka
 func tieredStorageMetrics() []Metric {
 	cluster := []string{"cluster"}
 	return []Metric{
-		{metricname.TieredLocalSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of all replicas of tiered topics on the brokers' disks when the load ends", nil},
-		{metricname.TieredRemoteSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of the segments in the object store when the load ends", nil},
-		{metricname.TieredUploaded, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "bytes uploaded to the object store until the load ends", nil},
-		{metricname.TieredUploadLag, "bytes", GaugeMetric, cluster, LessIsBetter, RoleInformational, "peak size of the closed segments that were waiting for their upload", nil},
-		{metricname.TieredRead, "bytes", GaugeMetric, []string{"group"}, NoDirection, RoleDecidesVerdict, "bytes that consumers received from the object store", nil},
+		{
+			metricname.TieredLocalSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict,
+			"size of all replicas of tiered topics on the brokers' disks when the load ends", nil,
+		},
+		{
+			metricname.TieredRemoteSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict,
+			"size of the segments in the object store when the load ends", nil,
+		},
+		{
+			metricname.TieredUploaded, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict,
+			"bytes uploaded to the object store until the load ends", nil,
+		},
+		{
+			metricname.TieredUploadLag, "bytes", GaugeMetric, cluster, LessIsBetter, RoleInformational,
+			"peak size of the closed segments that were waiting for their upload", nil,
+		},
+		{
+			metricname.TieredRead, "bytes", GaugeMetric,
+			[]string{"group"},
+			NoDirection, RoleDecidesVerdict,
+			"bytes that consumers received from the object store", nil,
+		},
 	}
 }

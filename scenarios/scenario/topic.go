@@ -16,7 +16,8 @@ type Topic struct {
 	Assignment        [][]int // broker IDs per partition, preferred leader first; nil means Kafka's placement
 	Config            TopicConfig
 	Settings          []Setting `json:",omitempty"` // topic settings as written, for real brokers; not hashed
-	OtherSettings     []Setting `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
+	// Kafka settings that were converted to scenario keys or are not simulated
+	OtherSettings []Setting `json:"-"`
 }
 
 // EffectiveMinISR returns how many replicas must be in sync for acks=all: min.insync.replicas,
@@ -29,8 +30,8 @@ func (t *Topic) EffectiveMinISR() int {
 	return EffectiveMinISR(t.Config.MinInsyncReplicas, t.ReplicationFactor)
 }
 
-// NeedsAllReplicasForMinISR reports whether a replicated topic falls below min.insync.replicas when any one replica is down.
-// It is false for a nil topic.
+// NeedsAllReplicasForMinISR reports whether a replicated topic falls below min.insync.replicas when
+// any one replica is down. It is false for a nil topic.
 func (t *Topic) NeedsAllReplicasForMinISR() bool {
 	return t != nil && t.ReplicationFactor > 1 && t.EffectiveMinISR() == t.ReplicationFactor
 }
@@ -51,7 +52,8 @@ func (s *Spec) PartitionWriteRatesByTopic(from time.Duration) []float64 {
 	for i := range s.Producers {
 		if p := &s.Producers[i]; p.Arrivals != SendAfterAck {
 			for _, t := range p.TopicIndexes() {
-				add(t, p.Rate.MeanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.TopicIndexes())), 0)
+				add(t, p.Rate.MeanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/
+					float64(len(p.TopicIndexes())), 0)
 			}
 		}
 	}
@@ -72,8 +74,10 @@ func (s *Spec) RetainedBytes(topic int, rate float64, elapsed time.Duration, ove
 // uncompactedBytes is RetainedBytes without the effect of compaction.
 func (s *Spec) uncompactedBytes(topic int, rate float64, elapsed time.Duration, overshoot float64) float64 {
 	c := &s.Topics[topic].Config
-	maxExcess := min(float64(c.SegmentBytes), rate*c.MaxSegmentTime().Seconds()) + rate*s.Clusters[s.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds()
-	return min(rate*(elapsed.Seconds()+s.InitialLogAge(topic).Seconds()), min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+overshoot*maxExcess)
+	maxExcess := min(float64(c.SegmentBytes), rate*c.MaxSegmentTime().Seconds()) +
+		rate*s.Clusters[s.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds()
+	return min(rate*(elapsed.Seconds()+s.InitialLogAge(topic).Seconds()),
+		min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+overshoot*maxExcess)
 }
 
 // HasDiskCapacityLimit reports whether any broker's disk has a known size and can therefore fill
@@ -87,7 +91,8 @@ func (s *Spec) HasDiskCapacityLimit() bool {
 // IsRecordTooLarge reports whether a producer's record exceeds the topic's max.message.bytes even in a
 // batch of its own.
 func (t *Topic) IsRecordTooLarge(p *Producer, record unit.Bytes) bool {
-	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // Cap the size at max.request.size, because the client rejects larger batches before the broker sees them.
+	// Cap the size at max.request.size, because the client rejects larger batches before the broker sees them.
+	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize))
 	return size > int64(t.Config.MaxMessageBytes)
 }
 
@@ -104,7 +109,8 @@ func (s *Spec) TopicsReceivingRecords(hasRecords func(producer int) bool) []bool
 			}
 		}
 	}
-	for s.markForwardedTopics(written) { // Repeat until no topic is added, because a group may forward records that another group forwarded.
+	// Repeat until no topic is added, because a group may forward records that another group forwarded.
+	for s.markForwardedTopics(written) {
 	}
 	return written
 }
@@ -114,7 +120,8 @@ func (s *Spec) TopicsReceivingRecords(hasRecords func(producer int) bool) []bool
 func (s *Spec) markForwardedTopics(written []bool) (changed bool) {
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		if g.Forward != nil && !written[*g.Forward] && slices.ContainsFunc(g.Topics, func(t int) bool { return written[t] }) {
+		if g.Forward != nil && !written[*g.Forward] &&
+			slices.ContainsFunc(g.Topics, func(t int) bool { return written[t] }) {
 			written[*g.Forward] = true
 			changed = true
 		}

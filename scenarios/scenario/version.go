@@ -80,7 +80,8 @@ func (s *Spec) LegacySessionOverrides() (changes []Override) {
 	for i := range s.Clusters {
 		if c := &s.Clusters[i]; c.HasZooKeeperSession {
 			changes = append(changes, Override{
-				Path: c.OverridePath() + ".config." + kafkaconfig.BrokerSessionSetting, Value: strconv.FormatInt(c.Config.SessionTimeout.Milliseconds(), 10),
+				Path:  c.OverridePath() + ".config." + kafkaconfig.BrokerSessionSetting,
+				Value: strconv.FormatInt(c.Config.SessionTimeout.Milliseconds(), 10),
 			})
 		}
 	}

@@ -13,7 +13,9 @@ type report struct {
 
 func observed(ctx context.Context) (context.Context, *[]report) {
 	reports := new([]report)
-	return Observe(ctx, func(phase Phase, fraction float64) { *reports = append(*reports, report{phase.Name, fraction}) }), reports
+	return Observe(ctx, func(phase Phase, fraction float64) {
+		*reports = append(*reports, report{phase.Name, fraction})
+	}), reports
 }
 
 func TestPartsAddUpToTheirPhase(t *testing.T) {
@@ -32,7 +34,9 @@ func TestPartsAddUpToTheirPhase(t *testing.T) {
 	late := Part(second, 1)
 	Report(BeginPhase(ctx, "third"), 0.25)
 	Finish(late)
-	want := []report{{"first", 0}, {"first", 0.125}, {"first", 0.5}, {"first", 1}, {"second", 0}, {"third", 0}, {"third", 0.25}}
+	want := []report{
+		{"first", 0}, {"first", 0.125}, {"first", 0.5}, {"first", 1}, {"second", 0}, {"third", 0}, {"third", 0.25},
+	}
 	if !slices.Equal(*got, want) {
 		t.Errorf("got %v, want %v", *got, want)
 	}

@@ -30,8 +30,11 @@ func TestDurationQuantilesMatchDistribution(t *testing.T) {
 			map[float64]time.Duration{0.25: -500 * time.Millisecond, 0.5: 0, 0.9: 800 * time.Millisecond},
 		},
 		{
-			"lognormal", func(s *Stream) time.Duration { return s.LognormalDuration(10*time.Millisecond, 50*time.Millisecond) },
-			map[float64]time.Duration{0.01: 2 * time.Millisecond, 0.5: 10 * time.Millisecond, 0.99: 50 * time.Millisecond},
+			"lognormal",
+			func(s *Stream) time.Duration { return s.LognormalDuration(10*time.Millisecond, 50*time.Millisecond) },
+			map[float64]time.Duration{
+				0.01: 2 * time.Millisecond, 0.5: 10 * time.Millisecond, 0.99: 50 * time.Millisecond,
+			},
 		},
 	} {
 		s := New(1, "durations", c.name)
@@ -83,7 +86,10 @@ func BenchmarkRandomDraws(b *testing.B) {
 		{"Exp", func(s *Stream) uint64 { return uint64(s.Exp()) }},
 		{"Norm", func(s *Stream) uint64 { return uint64(int64(s.Norm())) }},
 		{"ExpDuration", func(s *Stream) uint64 { return uint64(s.ExpDuration(time.Second)) }},
-		{"LognormalDuration", func(s *Stream) uint64 { return uint64(s.LognormalDuration(time.Second, 2*time.Second)) }},
+		{
+			"LognormalDuration",
+			func(s *Stream) uint64 { return uint64(s.LognormalDuration(time.Second, 2*time.Second)) },
+		},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()

@@ -25,11 +25,26 @@ func TestGammaAndBetaMatchTheirDistributionFunctions(t *testing.T) {
 		cdf  func(float64) float64
 		at   []float64
 	}{
-		{"gamma 1/2", func(s *Stream) float64 { return s.Gamma(0.5) }, func(x float64) float64 { return math.Erf(math.Sqrt(x)) }, []float64{0.001, 0.2, 3}},
+		{
+			"gamma 1/2",
+			func(s *Stream) float64 { return s.Gamma(0.5) },
+			func(x float64) float64 { return math.Erf(math.Sqrt(x)) },
+			[]float64{0.001, 0.2, 3},
+		},
 		{"gamma 2", func(s *Stream) float64 { return s.Gamma(2) }, erlang(2), []float64{0.1, 1, 2, 7}},
 		{"gamma 1000", func(s *Stream) float64 { return s.Gamma(1000) }, erlang(1000), []float64{930, 1000, 1070}},
-		{"beta 1 9", func(s *Stream) float64 { return s.Beta(1, 9) }, func(x float64) float64 { return 1 - math.Pow(1-x, 9) }, []float64{0.01, 0.1, 0.4}},
-		{"beta 2 2", func(s *Stream) float64 { return s.Beta(2, 2) }, func(x float64) float64 { return x * x * (3 - 2*x) }, []float64{0.05, 0.3, 0.9}},
+		{
+			"beta 1 9",
+			func(s *Stream) float64 { return s.Beta(1, 9) },
+			func(x float64) float64 { return 1 - math.Pow(1-x, 9) },
+			[]float64{0.01, 0.1, 0.4},
+		},
+		{
+			"beta 2 2",
+			func(s *Stream) float64 { return s.Beta(2, 2) },
+			func(x float64) float64 { return x * x * (3 - 2*x) },
+			[]float64{0.05, 0.3, 0.9},
+		},
 	} {
 		s := New(1, "gamma", c.name)
 		below := make([]float64, len(c.at))

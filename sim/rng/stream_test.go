@@ -41,7 +41,9 @@ func TestDifferentNamesYieldDifferentStreams(t *testing.T) {
 		}
 		seen[word] = name
 	}
-	for _, names := range [][2]string{{"", ""}, {"a", ""}, {"", "a"}, {"ab", "c"}, {"a", "bc"}, {"abc", ""}, {"\x00", ""}, {"", "\x00"}} {
+	for _, names := range [][2]string{
+		{"", ""}, {"a", ""}, {"", "a"}, {"ab", "c"}, {"a", "bc"}, {"abc", ""}, {"\x00", ""}, {"", "\x00"},
+	} {
 		for seed := range uint64(2) {
 			add(fmt.Sprintf("%d %q", seed, names), New(seed, names[0], names[1]))
 		}
@@ -225,7 +227,11 @@ func TestSampleMomentsMatchTheoreticalMoments(t *testing.T) {
 		moments [6]float64 // theoretical raw moments of the distribution, of order 1 to 6
 	}{
 		{"Float64", (*Stream).Float64, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
-		{"Float64InOpenInterval", (*Stream).Float64InOpenInterval, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
+		{
+			"Float64InOpenInterval",
+			(*Stream).Float64InOpenInterval,
+			[6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7},
+		},
 		{"Exp", (*Stream).Exp, [6]float64{1, 2, 6, 24, 120, 720}},
 		{"Norm", (*Stream).Norm, [6]float64{0, 1, 0, 3, 0, 15}},
 	} {

@@ -33,7 +33,13 @@ func (s *Sketch) UnmarshalBinary(data []byte) error {
 		header[i] = v
 		data = data[n:]
 	}
-	decoded := Sketch{totalWeight: header[0], sumHighWord: header[1], sumLowWord: header[2], min: int64(header[3]), max: int64(header[4])}
+	decoded := Sketch{
+		totalWeight: header[0],
+		sumHighWord: header[1],
+		sumLowWord:  header[2],
+		min:         int64(header[3]),
+		max:         int64(header[4]),
+	}
 	if !decoded.isConsistentWithPackedBuckets(data) {
 		return errCorruptSketch
 	}

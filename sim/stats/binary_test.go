@@ -15,7 +15,12 @@ func TestSketchBinaryRoundTrip(t *testing.T) {
 	last.Add(math.MaxInt64, math.MaxUint64)
 	reset.Reset()
 	for name, s := range map[string]*Sketch{
-		"full": full, "compact": full.CompactCopy(), "empty": {}, "reset": reset, "0": one, "the greatest value and weight": last,
+		"full":                          full,
+		"compact":                       full.CompactCopy(),
+		"empty":                         {},
+		"reset":                         reset,
+		"0":                             one,
+		"the greatest value and weight": last,
 	} {
 		data, err := s.MarshalBinary()
 		if err != nil {
@@ -49,7 +54,8 @@ func TestUnmarshalHandlesCorruptData(t *testing.T) {
 			corrupted := append([]byte(nil), data...)
 			corrupted[n] ^= flip
 			if decoded.UnmarshalBinary(corrupted) == nil {
-				decoded.Merge(s) // Merge to check that the decoded sketch is usable; this panics if a bucket index is out of range.
+				// Merge to check that the decoded sketch is usable; this panics if a bucket index is out of range.
+				decoded.Merge(s)
 			}
 		}
 	}

@@ -17,7 +17,8 @@ func (s *Sketch) CompactCopy() *Sketch {
 		c.bucketRows = nil // Packed buckets never change, so the copy can share them.
 		return &c
 	}
-	var scratch [16 << 10]byte // This stack buffer usually holds all packed buckets, so only the final copy is allocated.
+	// This stack buffer usually holds all packed buckets, so only the final copy is allocated.
+	var scratch [16 << 10]byte
 	packed := scratch[:0]
 	next := 0
 	for b := range s.nonEmptyBuckets() {

@@ -106,7 +106,8 @@ func RatioInterval(numerators, denominators []float64, confidence float64) Inter
 // RatioInterval is like the package-level RatioInterval, but reuses cached critical values.
 func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, confidence float64) Interval {
 	if len(numerators) != len(denominators) {
-		panic(fmt.Sprintf("stats: RatioInterval of %d numerators and %d denominators", len(numerators), len(denominators)))
+		panic(fmt.Sprintf("stats: RatioInterval of %d numerators and %d denominators",
+			len(numerators), len(denominators)))
 	}
 	p := tailProbability(confidence)
 	n := float64(len(numerators))

@@ -40,7 +40,8 @@ func TestClopperPearsonMatchesPublishedValues(t *testing.T) {
 	}
 	assertNear(t, "mirror image", all.Low, 1-none.High, 1e-12)
 	// With no successes, the upper bound has the closed form 1 − (α/2)^(1/n).
-	assertNear(t, "Clopper-Pearson of 0 of 20", ClopperPearsonInterval(0, 20, 0.95).High, 1-math.Pow(0.025, 1./20), 1e-12)
+	assertNear(t, "Clopper-Pearson of 0 of 20", ClopperPearsonInterval(0, 20, 0.95).High, 1-math.Pow(0.025, 1./20),
+		1e-12)
 }
 
 // The test sums the binomial probabilities of all outcomes whose interval contains p. Nothing is
@@ -69,7 +70,8 @@ func TestClopperPearsonCoverage(t *testing.T) {
 func TestZeroEventUpperBound(t *testing.T) {
 	assertNear(t, "bound at 1 trial", ZeroEventUpperBound(1, 0.95), 0.95, 1e-15)
 	assertNear(t, "bound at 2 trials", ZeroEventUpperBound(2, 0.95), 1-math.Sqrt(0.05), 1e-15)
-	assertNear(t, "bound at 1e9 trials, rule of three", ZeroEventUpperBound(1_000_000_000, 0.95)*1e9, -math.Log(0.05), 1e-8)
+	assertNear(t, "bound at 1e9 trials, rule of three", ZeroEventUpperBound(1_000_000_000, 0.95)*1e9, -math.Log(0.05),
+		1e-8)
 	if got := ZeroEventUpperBound(0, 0.95); got != 1 {
 		t.Errorf("bound without trials = %g", got)
 	}

@@ -39,7 +39,8 @@ func Median(values []float64) float64 {
 	switch {
 	case n == 0:
 		return math.NaN()
-	case sorted[(n-1)/2] == sorted[n/2]: // Return the middle value without averaging if both middle values are equal, even if they are infinite.
+	case sorted[(n-1)/2] == sorted[n/2]:
+		// Return the middle value without averaging if both middle values are equal, even if they are infinite.
 		return sorted[n/2]
 	}
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
@@ -114,7 +115,13 @@ func binomialCDF(k, n int, q float64) float64 {
 //
 // Empty sketches are ignored, and the intervals are unbounded if fewer than two remain. The result
 // depends on the state of stream, which the call advances.
-func BootstrapQuantiles(sketches []*Sketch, qs []float64, confidence float64, resamples int, stream *rng.Stream) []Interval {
+func BootstrapQuantiles(
+	sketches []*Sketch,
+	qs []float64,
+	confidence float64,
+	resamples int,
+	stream *rng.Stream,
+) []Interval {
 	p := tailProbability(confidence)
 	if resamples < 1 {
 		panic(fmt.Sprintf("stats: a bootstrap needs at least one resample, got %d", resamples))

@@ -33,14 +33,18 @@ func TestQuantileIntervalRanks(t *testing.T) {
 		q    float64
 		want Interval // expected confidence interval for a sample of the values 1 to n
 	}{
-		{5, 0.5, UnboundedInterval()}, // The interval is unbounded, because even the full range of 5 values covers the median with probability only 1 − 2/2⁵ = 0.9375.
+		// The interval is unbounded, because even the full range of 5 values covers the median with
+		// probability only 1 − 2/2⁵ = 0.9375.
+		{5, 0.5, UnboundedInterval()},
 		{6, 0.5, Interval{1, 6}},
 		{8, 0.5, Interval{1, 8}},
 		{9, 0.5, Interval{2, 8}},
 		{10, 0.5, Interval{2, 9}},
 		{20, 0.5, Interval{6, 15}},
 		{30, 0.5, Interval{10, 21}},
-		{20, 0.99, Interval{19, infinite}}, // The lower bound is the 19th value, because fewer than 19 of 20 values lie below the 0.99-quantile with probability 0.017.
+		// The lower bound is the 19th value, because fewer than 19 of 20 values lie below the
+		// 0.99-quantile with probability 0.017.
+		{20, 0.99, Interval{19, infinite}},
 		{20, 0, Interval{math.Inf(-1), 1}},
 		{20, 1, Interval{20, infinite}},
 		{0, 0.5, UnboundedInterval()},
@@ -91,7 +95,8 @@ func TestBootstrapCoverage(t *testing.T) {
 		}
 	}
 	for i, q := range qs {
-		assertNear(t, "coverage of a pooled quantile", hits[i]/float64(samples), 0.95, 4*math.Sqrt(0.05*0.95/float64(samples)))
+		assertNear(t, "coverage of a pooled quantile", hits[i]/float64(samples), 0.95,
+			4*math.Sqrt(0.05*0.95/float64(samples)))
 		if int(hits[i]) == samples {
 			t.Errorf("the interval of quantile %g is never wrong: too wide", q)
 		}
@@ -100,7 +105,8 @@ func TestBootstrapCoverage(t *testing.T) {
 
 func TestBootstrapDeterminismAndEdgeCases(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
-	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch)) // Append a nil and an empty sketch, which the bootstrap must ignore.
+	// Append a nil and an empty sketch, which the bootstrap must ignore.
+	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch))
 	qs := []float64{0, 0.5, 0.99, 1}
 	a := rng.New(1, "bootstrap", "resamples")
 	b := rng.New(1, "bootstrap", "resamples")

@@ -34,7 +34,8 @@ func WilcoxonSignedRank(differences []float64) TestResult {
 	for _, r := range ranks {
 		rankTotal += r
 	}
-	deviation := max(2*sum-rankTotal, rankTotal-2*sum) // distance of the statistic from its mean, multiplied by 4 so that it is an integer
+	// distance of the statistic from its mean, multiplied by 4 so that it is an integer
+	deviation := max(2*sum-rankTotal, rankTotal-2*sum)
 	result := TestResult{Statistic: float64(sum) / 2}
 	if len(ranks) <= maxDifferencesForExactTest {
 		result.P = exactSignedRankP(ranks, rankTotal, deviation)

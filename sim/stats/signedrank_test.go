@@ -59,7 +59,8 @@ func TestSignedRankEqualsEnumeration(t *testing.T) {
 	for _, n := range []int{1, 2, 5, 8, 11} {
 		for _, shift := range []float64{0, 0.8, 3} {
 			d := normalSample(&s, n, shift)
-			assertNear(t, fmt.Sprintf("p of %d differences around %g", n, shift), WilcoxonSignedRank(d).P, bruteForceSignedRankP(d), 1e-12)
+			assertNear(t, fmt.Sprintf("p of %d differences around %g", n, shift), WilcoxonSignedRank(d).P,
+				bruteForceSignedRankP(d), 1e-12)
 			for i := range d { // Round the differences to create ties and zeros.
 				d[i] = math.Round(2 * d[i])
 			}
@@ -95,7 +96,22 @@ func TestSignedRankMatchesPublishedExample(t *testing.T) {
 // 1964).
 func TestSignedRankMatchesCriticalValueTable(t *testing.T) {
 	for n, critical := range map[int]int{
-		6: 0, 7: 2, 8: 3, 9: 5, 10: 8, 11: 10, 12: 13, 13: 17, 14: 21, 15: 25, 16: 29, 17: 34, 18: 40, 19: 46, 20: 52, 25: 89,
+		6:  0,
+		7:  2,
+		8:  3,
+		9:  5,
+		10: 8,
+		11: 10,
+		12: 13,
+		13: 17,
+		14: 21,
+		15: 25,
+		16: 29,
+		17: 34,
+		18: 40,
+		19: 46,
+		20: 52,
+		25: 89,
 	} {
 		if p := WilcoxonSignedRank(differencesWithRankSum(n, critical)).P; p > 0.05 {
 			t.Errorf("%d differences with a rank sum of %d: p = %.4f, want at most 0.05", n, critical, p)
@@ -131,7 +147,8 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 			s := rng.New(8, "signed rank", fmt.Sprint(shift, resolution))
 			d := normalSample(&s, maxDifferencesForExactTest, shift)
 			for i := range d {
-				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution // Round to the middle of each step, so that no difference is zero.
+				// Round to the middle of each step, so that no difference is zero.
+				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution
 			}
 			ranks, sum := doubledRanks(d)
 			rankTotal := 0
@@ -150,7 +167,8 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 				t.Fatalf("p = %g is too small to say anything", got.P)
 			}
 			if ratio := normal / got.P; !(ratio >= 0.98 && ratio <= 1.15) {
-				t.Errorf("shift %g, grain %g: the normal law's p is %g, the exact one %g", shift, resolution, normal, got.P)
+				t.Errorf("shift %g, grain %g: the normal law's p is %g, the exact one %g",
+					shift, resolution, normal, got.P)
 			}
 		}
 	}
@@ -164,7 +182,8 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 		}
 	}
 	got := WilcoxonSignedRank(many)
-	if got.Exact || !(got.P > 0 && got.P <= 1e-20) { // With equal absolute values this is a sign test, whose exact p-value is 2 P(X <= 100) = 4.5e-24.
+	// With equal absolute values this is a sign test, whose exact p-value is 2 P(X <= 100) = 4.5e-24.
+	if got.Exact || !(got.P > 0 && got.P <= 1e-20) {
 		t.Errorf("100 of 400 signs: %v", got)
 	}
 }
@@ -182,7 +201,8 @@ func TestSignedRankEdgeCases(t *testing.T) {
 	assertNear(t, "p of equal sizes", WilcoxonSignedRank([]float64{1, 1, -1, 1, 1, 1}).P, 14./64, 1e-15)
 	assertNear(t, "the least p of 5", MinSignedRankP(5), 0.0625, 0)
 	assertNear(t, "the least p of 0", MinSignedRankP(0), 1, 0)
-	assertNear(t, "the least p of 5 and 5", MinMannWhitneyP(5, 5), MannWhitney([]float64{1, 2, 3, 4, 5}, []float64{6, 7, 8, 9, 10}).P, 1e-12)
+	assertNear(t, "the least p of 5 and 5", MinMannWhitneyP(5, 5),
+		MannWhitney([]float64{1, 2, 3, 4, 5}, []float64{6, 7, 8, 9, 10}).P, 1e-12)
 	assertNear(t, "the least p of nothing", MinMannWhitneyP(0, 5), 1, 0)
 }
 
@@ -204,7 +224,8 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 			a, b := normalSample(&s, n, 0), normalSample(&s, n, shift)
 			for i := range a {
 				common := sharedStdDev * s.Norm()
-				a[i], b[i] = math.Round((a[i]+common)/resolution)*resolution, math.Round((b[i]+common)/resolution)*resolution
+				a[i], b[i] = math.Round((a[i]+common)/resolution)*resolution,
+					math.Round((b[i]+common)/resolution)*resolution
 			}
 			if test(a, b) <= 0.05 {
 				k++
@@ -228,15 +249,18 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	// The expected false positive rate of the signed-rank test is 4.84% rather than 5%, because its
 	// statistic is discrete. That is the probability that the smaller rank sum of 20 differences is
 	// at most 52.
-	assertNear(t, "the size of the signed-rank test", rejectionRate(pairedRuns, 0, 3, fine, paired), 0.0484, tolerance(pairedRuns))
-	assertNear(t, "the size of Mann-Whitney's", rejectionRate(unpairedRuns, 0, 0, fine, unpaired), 0.05, tolerance(unpairedRuns))
+	assertNear(t, "the size of the signed-rank test", rejectionRate(pairedRuns, 0, 3, fine, paired), 0.0484,
+		tolerance(pairedRuns))
+	assertNear(t, "the size of Mann-Whitney's", rejectionRate(unpairedRuns, 0, 0, fine, unpaired), 0.05,
+		tolerance(unpairedRuns))
 	if got := rejectionRate(pairedRuns, 0, 3, coarse, paired); got > 0.05+tolerance(pairedRuns) {
 		t.Errorf("the signed-rank test with many ties rejects %.4f of equal laws", got)
 	}
 	if got := rejectionRate(unpairedRuns, 0, 0, coarse, unpaired); got > 0.05+tolerance(unpairedRuns) {
 		t.Errorf("Mann-Whitney's test with many ties rejects %.4f of equal laws", got)
 	}
-	const oneStdDevShift = math.Sqrt2 // standard deviation of the difference between two values with independent unit noise
+	// standard deviation of the difference between two values with independent unit noise
+	const oneStdDevShift = math.Sqrt2
 	if got := rejectionRate(pairedRuns, oneStdDevShift, 3, fine, paired); got < 0.95-tolerance(pairedRuns) {
 		t.Errorf("the signed-rank test sees a shift of one deviation in %.3f, want at least 0.95", got)
 	}

@@ -25,7 +25,8 @@ const (
 // shares its memory, so use Merge or CompactCopy to copy one.
 type Sketch struct {
 	totalWeight uint64
-	sumHighWord uint64 // upper 64 bits of the 128-bit sum of value × weight; it cannot overflow, as the total weight is below 2⁶⁴
+	// upper 64 bits of the 128-bit sum of value × weight; it cannot overflow, as the total weight is below 2⁶⁴
+	sumHighWord uint64
 	sumLowWord  uint64
 	min         int64 // smallest value added; undefined while the sketch is empty
 	max         int64
@@ -314,6 +315,7 @@ func (s *Sketch) Equal(other *Sketch) bool {
 	if s.Count() != other.Count() || s.Count() == 0 {
 		return s.Count() == other.Count()
 	}
-	return s.sumHighWord == other.sumHighWord && s.sumLowWord == other.sumLowWord && s.min == other.min && s.max == other.max &&
+	return s.sumHighWord == other.sumHighWord && s.sumLowWord == other.sumLowWord && s.min == other.min &&
+		s.max == other.max &&
 		slices.Equal(slices.Collect(s.nonEmptyBuckets()), slices.Collect(other.nonEmptyBuckets()))
 }

@@ -82,7 +82,9 @@ func TestSketchMatchesSortedValues(t *testing.T) {
 		sum.Add(sum, big.NewInt(v))
 	}
 	exact, _ := new(big.Float).SetInt(sum).Float64()
-	for name, s := range map[string]*Sketch{"sketch": sketchOf(values, weights), "compact": sketchOf(values, weights).CompactCopy()} {
+	for name, s := range map[string]*Sketch{
+		"sketch": sketchOf(values, weights), "compact": sketchOf(values, weights).CompactCopy(),
+	} {
 		if s.Count() != uint64(len(expanded)) || s.Min() != expanded[0] || s.Max() != expanded[len(expanded)-1] {
 			t.Errorf("%s: count %d, min %d, max %d; the twin has %d, %d, %d",
 				name, s.Count(), s.Min(), s.Max(), len(expanded), expanded[0], expanded[len(expanded)-1])
@@ -156,7 +158,9 @@ func TestMergeIsOrderIndependent(t *testing.T) {
 		into.Merge(tree[1])
 		tree = append(tree[2:], into.CompactCopy())
 	}
-	for name, got := range map[string]*Sketch{"forwards": &forwards, "backwards": &backwards, "tree": tree[0], "compact": want.CompactCopy()} {
+	for name, got := range map[string]*Sketch{
+		"forwards": &forwards, "backwards": &backwards, "tree": tree[0], "compact": want.CompactCopy(),
+	} {
 		if !got.Equal(want) || !want.Equal(got) {
 			t.Errorf("%s: not what one sketch saw", name)
 		}
@@ -338,7 +342,8 @@ func TestMergeScaledSetsWeightAndPreservesShape(t *testing.T) {
 		if to.Count() != 1e9 {
 			t.Errorf("the weight is %d, not 1e9", to.Count())
 		}
-		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // Allow a relative error of 1/256, because each of the two sketches may be off by half a bucket (1/512).
+		// Allow a relative error of 1/256, because each of the two sketches may be off by half a bucket (1/512).
+		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} {
 			if a, b := scale*from.Quantile(q), to.Quantile(q); !(math.Abs(a-b) <= a/256) {
 				t.Errorf("quantile %v times %v: %v became %v", q, scale, a, b)
 			}

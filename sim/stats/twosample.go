@@ -23,7 +23,8 @@ func noDataResult() TestResult { return TestResult{Statistic: math.NaN(), P: mat
 func sortedCopy(values []float64) []float64 {
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
-	if len(sorted) > 0 && math.IsNaN(sorted[0]) { // Check only the first element for NaN, because slices.Sort puts NaNs first.
+	// Check only the first element for NaN, because slices.Sort puts NaNs first.
+	if len(sorted) > 0 && math.IsNaN(sorted[0]) {
 		panic("stats: NaN in a sample; leave out what was not observed")
 	}
 	return sorted
@@ -123,7 +124,8 @@ func exactMannWhitneyP(a, b []float64, deviation float64) float64 {
 	}
 	extreme := 0.0
 	total := 0.0
-	middle := float64(size) * float64(len(pooled)+1) // expected sum of the smaller sample's doubled ranks under the null hypothesis
+	// expected sum of the smaller sample's doubled ranks under the null hypothesis
+	middle := float64(size) * float64(len(pooled)+1)
 	for sum, count := range counts[size] {
 		if math.Abs(float64(sum)-middle) >= 2*deviation {
 			extreme += count

@@ -109,8 +109,14 @@ func TestMannWhitneyHoldsSignificanceLevel(t *testing.T) {
 		name string
 		test func(shift float64) TestResult
 	}{
-		{"Mann-Whitney, exact", func(d float64) TestResult { return MannWhitney(normalSample(&s, 20, 0), normalSample(&s, 15, d)) }},
-		{"Mann-Whitney", func(d float64) TestResult { return MannWhitney(normalSample(&s, 40, 0), normalSample(&s, 30, d)) }},
+		{
+			"Mann-Whitney, exact",
+			func(d float64) TestResult { return MannWhitney(normalSample(&s, 20, 0), normalSample(&s, 15, d)) },
+		},
+		{
+			"Mann-Whitney",
+			func(d float64) TestResult { return MannWhitney(normalSample(&s, 40, 0), normalSample(&s, 30, d)) },
+		},
 	} {
 		rejected := 0
 		detected := 0

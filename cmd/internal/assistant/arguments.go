@@ -46,10 +46,12 @@ func (s *server) explainRejections(next mcp.MethodHandler) mcp.MethodHandler {
 		}
 		arguments, isKnown := s.argumentsByTool[call.Params.Name]
 		if !isKnown && err != nil {
-			return nil, fmt.Errorf("%w; the tools are %s", err, strings.Join(slices.Sorted(maps.Keys(s.argumentsByTool)), ", "))
+			return nil, fmt.Errorf("%w; the tools are %s",
+				err, strings.Join(slices.Sorted(maps.Keys(s.argumentsByTool)), ", "))
 		}
 		if r, _ := result.(*mcp.CallToolResult); r != nil && r.GetError() != nil { // See addTool.
-			return textResult(describeRejection(call.Params, arguments), true), nil //nolint:nilerr // the result reports the error
+			//nolint:nilerr // the result reports the error
+			return textResult(describeRejection(call.Params, arguments), true), nil
 		}
 		return result, err
 	}
@@ -73,8 +75,10 @@ func describeRejection(call *mcp.CallToolParamsRaw, arguments []argument) string
 		delete(given, a.name)
 	}
 	if len(given) > 0 {
-		problems = append(problems, fmt.Sprintf("Unknown arguments: %.200s. Flags without an argument are available only on the command line.",
-			strings.Join(slices.Sorted(maps.Keys(given)), ", ")))
+		problems = append(problems,
+			fmt.Sprintf("Unknown arguments: %.200s. Flags without an argument are available only on the command line.",
+				strings.Join(slices.Sorted(maps.Keys(given)), ", ")))
 	}
-	return joinParagraphs(strings.Join(problems, "\n"), "The arguments of "+call.Name+" are "+strings.Join(accepted, ", ")+".")
+	return joinParagraphs(strings.Join(problems, "\n"),
+		"The arguments of "+call.Name+" are "+strings.Join(accepted, ", ")+".")
 }

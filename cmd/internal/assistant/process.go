@@ -52,7 +52,11 @@ var errTimeLimit = errors.New("the time limit has passed")
 
 // simulate is like execute, but first waits until few enough simulations are running. The wait counts against the time
 // limit, so newCall receives the time that remains.
-func (s *server) simulate(ctx context.Context, adviceIfSlow string, newCall func(remaining time.Duration) Call) (string, error) {
+func (s *server) simulate(
+	ctx context.Context,
+	adviceIfSlow string,
+	newCall func(remaining time.Duration) Call,
+) (string, error) {
 	const adviceIfBusy = "repeat the call when the others have ended"
 	select {
 	case s.slots <- struct{}{}:
@@ -61,7 +65,8 @@ func (s *server) simulate(ctx context.Context, adviceIfSlow string, newCall func
 		case s.slots <- struct{}{}:
 			adviceIfSlow = "this call had to wait for others, so " + adviceIfBusy + ", " + adviceIfSlow
 		case <-ctx.Done(): // A client that has canceled the call ignores the result.
-			return "", fmt.Errorf("the server was busy with other calls until the time limit of %v; %s", s.TimeLimit, adviceIfBusy)
+			return "", fmt.Errorf("the server was busy with other calls until the time limit of %v; %s",
+				s.TimeLimit, adviceIfBusy)
 		}
 	}
 	defer func() { <-s.slots }()
@@ -84,7 +89,8 @@ func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (s
 	case err == nil && s.IsResult(code):
 		return joinParagraphs(output, messages), nil
 	case ctx.Err() != nil:
-		notice := fmt.Sprintf("stopped at the time limit of %v; %s, or restart `kafkasim mcp` with a larger --max-time", s.TimeLimit, adviceIfSlow)
+		notice := fmt.Sprintf("stopped at the time limit of %v; %s, or restart `kafkasim mcp` with a larger --max-time",
+			s.TimeLimit, adviceIfSlow)
 		if output == "" {
 			return "", errors.New(notice)
 		}
@@ -151,7 +157,8 @@ func (t *limitedText) String() string {
 		if end := strings.LastIndexByte(text, '\n'); end > 0 {
 			text = text[:end]
 		}
-		text += fmt.Sprintf("\n[Truncated after %d of %d bytes. Narrow the request, or use the command line.]", len(text), t.totalBytes)
+		text += fmt.Sprintf("\n[Truncated after %d of %d bytes. Narrow the request, or use the command line.]",
+			len(text), t.totalBytes)
 	}
 	return strings.ToValidUTF8(text, "")
 }

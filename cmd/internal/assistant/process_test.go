@@ -58,8 +58,10 @@ func TestWaitForASlotCountsAgainstTheTimeLimit(t *testing.T) {
 				return Call{}
 			})
 			took := time.Since(start)
-			if took != s.TimeLimit || remaining != want.remaining || err == nil || !strings.Contains(err.Error(), want.message) {
-				t.Errorf("busy for %v: got %v after %v, with %v to run; want %v at the limit", busyFor, err, took, remaining, want)
+			if took != s.TimeLimit || remaining != want.remaining || err == nil ||
+				!strings.Contains(err.Error(), want.message) {
+				t.Errorf("busy for %v: got %v after %v, with %v to run; want %v at the limit",
+					busyFor, err, took, remaining, want)
 			}
 		})
 	}

@@ -19,10 +19,14 @@ import (
 //go:embed SKILL.md
 var Skill string
 
-const instructions = "kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and lags, and what it costs. " +
-	"Use it instead of answering such questions from memory. Before you write a scenario, call lookup with the topic guide. " +
-	"Results mention command-line flags: pass --set PATH=VALUE as an item of set, and other flags as the argument of the same name. " +
-	"The commands list, show, schema and metrics correspond to lookup. Other commands and flags are available only on the command line."
+const instructions = "kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and lags, " +
+	"and what it costs. " +
+	"Use it instead of answering such questions from memory. Before you write a scenario, " +
+	"call lookup with the topic guide. " +
+	"Results mention command-line flags: pass --set PATH=VALUE as an item of set, " +
+	"and other flags as the argument of the same name. " +
+	"The commands list, show, schema and metrics correspond to lookup. " +
+	"Other commands and flags are available only on the command line."
 
 // maxConcurrentSimulations limits memory use. A single command already uses all cores.
 const maxConcurrentSimulations = 2
@@ -45,8 +49,11 @@ type server struct {
 
 // Serve answers the requests on stdin until stdin ends or ctx is canceled.
 func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer) error {
-	s := &server{Config: config, slots: make(chan struct{}, maxConcurrentSimulations), argumentsByTool: map[string][]argument{}}
-	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version}, &mcp.ServerOptions{Instructions: instructions})
+	s := &server{
+		Config: config, slots: make(chan struct{}, maxConcurrentSimulations), argumentsByTool: map[string][]argument{},
+	}
+	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version},
+		&mcp.ServerOptions{Instructions: instructions})
 	m.AddReceivingMiddleware(s.explainRejections, func(next mcp.MethodHandler) mcp.MethodHandler {
 		return func(callCtx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 			callCtx, cancel := context.WithTimeoutCause(callCtx, config.TimeLimit, errTimeLimit)
@@ -73,7 +80,12 @@ func (nopCloser) Close() error { return nil }
 
 // addTool adds a read-only tool that returns text. The SDK derives the input schema from Input. An error of handle
 // becomes text, so a result has a Go error only if the SDK has rejected the arguments.
-func addTool[Input any](s *server, m *mcp.Server, name, description string, handle func(context.Context, Input) (string, error)) {
+func addTool[Input any](
+	s *server,
+	m *mcp.Server,
+	name, description string,
+	handle func(context.Context, Input) (string, error),
+) {
 	s.argumentsByTool[name] = argumentsOf(reflect.TypeFor[Input]())
 	annotations := &mcp.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
 	mcp.AddTool(m, &mcp.Tool{Name: name, Description: description, Annotations: annotations},

@@ -68,7 +68,9 @@ func (in scenarioInput) start(command string) (c commandLine, operand string, er
 	return c, in.File, nil
 }
 
-var errNoScenario = errors.New("give the YAML text of a scenario as scenario, or its path as file; lookup with the topic guide shows an example")
+var errNoScenario = errors.New(
+	"give the YAML text of a scenario as scenario, or its path as file; lookup with the topic guide shows an example",
+)
 
 const runDescription = "Simulate a Kafka scenario: a cluster, its clients, their traffic, faults and objectives. " +
 	"Returns the verdict, the cause and a tested fix, then lost records, write stalls and consumer lag. " +
@@ -97,7 +99,8 @@ func (s *server) run(ctx context.Context, in runInput) (string, error) {
 	})
 }
 
-const auditDescription = "Find the Kafka settings in a repository that can lose records or stop writes. Needs no scenario. " +
+const auditDescription = "Find the Kafka settings in a repository that can lose records or stop writes. " +
+	"Needs no scenario. " +
 	"Reads broker and client settings, source code, Compose, Strimzi, Helm, Kustomize and Terraform. " +
 	"Returns the findings, worst first, each with its file and line, its simulated consequence and a tested fix."
 
@@ -122,10 +125,13 @@ func (s *server) audit(ctx context.Context, in auditInput) (string, error) {
 	if len(in.Paths) == 0 {
 		in.Paths = []string{"."}
 	}
-	return s.simulate(ctx, "give fewer paths or one environment", func(time.Duration) Call { return Call{Args: c.withOperands(in.Paths...)} })
+	return s.simulate(ctx, "give fewer paths or one environment", func(time.Duration) Call {
+		return Call{Args: c.withOperands(in.Paths...)}
+	})
 }
 
-const planDescription = "Size and price a Kafka cluster. With in, or with a scenario as the workload, returns the cheapest cluster. " +
+const planDescription = "Size and price a Kafka cluster. With in, or with a scenario as the workload, " +
+	"returns the cheapest cluster. " +
 	"With cluster and a scenario, returns the capacity and cost of that scenario's cluster. " +
 	"Add traffic to learn whether it holds at more traffic, what breaks first and which changes make it hold."
 
@@ -170,12 +176,16 @@ func (s *server) plan(ctx context.Context, in planInput) (string, error) {
 		c = c.withOperands(operand)
 	}
 	return s.simulate(ctx, "set no-proof", func(remaining time.Duration) Call {
-		limit := max(remaining*4/5, time.Millisecond) // The rest is for reading the scenario and reporting what was simulated.
-		return Call{Args: slices.Insert(c, 1, "--max-time="+limit.Round(time.Millisecond).String()), Scenario: in.Scenario}
+		// The rest is for reading the scenario and reporting what was simulated.
+		limit := max(remaining*4/5, time.Millisecond)
+		return Call{
+			Args: slices.Insert(c, 1, "--max-time="+limit.Round(time.Millisecond).String()), Scenario: in.Scenario,
+		}
 	})
 }
 
-const lookupDescription = "Look up how to write a kafkasim scenario: a short guide, the keys and their values, built-in examples, " +
+const lookupDescription = "Look up how to write a kafkasim scenario: a short guide, the keys and their values, " +
+	"built-in examples, " +
 	"and the metrics for objectives."
 
 type lookupInput struct {
@@ -189,7 +199,8 @@ func (s *server) lookup(ctx context.Context, in lookupInput) (string, error) {
 	case in.Topic == "guide":
 		return Skill, nil
 	case in.Topic == "key" && in.Name == "":
-		return "", errors.New("give the path of a key as name, such as cluster, topics, producers.rate, consumers, faults.kind or objectives")
+		return "", errors.New("give the path of a key as name, such as cluster, topics, producers.rate, consumers, " +
+			"faults.kind or objectives")
 	case in.Topic == "key":
 		args = []string{"schema", "--", in.Name}
 	case in.Topic == "example" && in.Name == "":

@@ -82,7 +82,10 @@ func (u user) checkLayout(view string) {
 			u.Eval("sidebar.open = true", nil)
 		}
 		var overflowing []string
-		u.Eval(`scrollTo(0, 0), [...document.querySelectorAll("html, dialog, #side, #lesson")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName)`, &overflowing)
+		u.Eval(
+			`scrollTo(0, 0), [...document.querySelectorAll("html, dialog, #side, #lesson")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName)`,
+			&overflowing,
+		)
 		if len(overflowing) > 0 {
 			u.t.Errorf("%s at %d px: %v overflow", view, width, overflowing)
 		}

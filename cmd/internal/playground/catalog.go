@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"path/filepath"
 
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A catalog lists the scenarios and lessons that the page can open.
@@ -30,7 +30,9 @@ type lesson struct {
 
 func newCatalog(config *Config) (c catalog) {
 	if config.Name != "" {
-		c.Served = &listing{filepath.Base(config.Name), "Your scenario", diag.RedactYAML(string(textfile.Normalize(config.Source)))}
+		c.Served = &listing{
+			filepath.Base(config.Name), "Your scenario", diag.RedactYAML(string(textfile.Normalize(config.Source))),
+		}
 	}
 	embedded := scenarios.Embedded()
 	for _, question := range scenarios.Questions() {

@@ -48,11 +48,13 @@ func (p *panel) addProducer(producer *scenario.Producer) {
 	p.addTraffic()
 	p.addIfWritten("Record size", "record_size")
 	if producer.Client.HasOwnNames() {
-		p.addSettings(catalog, producer.Client.ProducerRules(&producer.Config), "retries", catalog.ResponseTimeoutName(), "delivery.timeout.ms")
+		p.addSettings(catalog, producer.Client.ProducerRules(&producer.Config), "retries",
+			catalog.ResponseTimeoutName(), "delivery.timeout.ms")
 		return
 	}
 	if producer.Client == scenario.FranzGo {
-		p.addText("Request timeout", "client_options.produce_request_timeout", fmt.Sprintf("%g s", producer.Config.RequestTimeout.Seconds()))
+		p.addText("Request timeout", "client_options.produce_request_timeout",
+			fmt.Sprintf("%g s", producer.Config.RequestTimeout.Seconds()))
 		p.addIfWritten("Delivery timeout", "client_options.record_delivery_timeout")
 		return
 	}
@@ -76,7 +78,8 @@ func (p *panel) addTopic(t *scenario.Topic) {
 		p.addNumber("Replication factor", "replication_factor", t.ReplicationFactor)
 	}
 	p.addNumber("min.insync.replicas", "config.min.insync.replicas", t.Config.MinInsyncReplicas)
-	p.addEnum("Unclean leader election", "config.unclean.leader.election.enable", strconv.FormatBool(t.Config.UncleanElection), "false", "true")
+	p.addEnum("Unclean leader election", "config.unclean.leader.election.enable",
+		strconv.FormatBool(t.Config.UncleanElection), "false", "true")
 }
 
 func (p *panel) addCluster(c *scenario.Cluster) {
@@ -102,7 +105,8 @@ func (p *panel) addGroup(spec *scenario.Spec, g *scenario.Group) {
 	p.addIfWritten("Time per record", "processing")
 	p.addIfWritten("Time per record", "processing.time")
 	if !g.Protocol.IsBrokerAssigned() {
-		p.addSettings(g.Client.Catalog(kafkaconfig.ConsumerScope, g.ClientVersion), g.Client.ConsumerRules(g.Protocol, &g.Config), "session.timeout.ms")
+		p.addSettings(g.Client.Catalog(kafkaconfig.ConsumerScope, g.ClientVersion),
+			g.Client.ConsumerRules(g.Protocol, &g.Config), "session.timeout.ms")
 	}
 	p.addAutoscaler(spec, g)
 }
@@ -122,7 +126,8 @@ func (p *panel) addAutoscaler(spec *scenario.Spec, g *scenario.Group) {
 		high = a.Max
 	}
 	path := p.prefix + "autoscaler"
-	withoutAutoscaler := setEdit(p.prefix+"members", strconv.Itoa(g.MembersKeyValueForPods(max(1, g.InitialPodCount()))))
+	withoutAutoscaler := setEdit(p.prefix+"members",
+		strconv.Itoa(g.MembersKeyValueForPods(max(1, g.InitialPodCount()))))
 	withoutAutoscaler.Remove = path
 	selected := kind
 	if scalarAt(p.written, "autoscaler.from") != "" { // It is not the starting point of the same kind.

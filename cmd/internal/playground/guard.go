@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // contentSecurityPolicy allows only the server's own scripts. Charts need style attributes.
-const contentSecurityPolicy = "default-src 'self'; style-src 'self' 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+const contentSecurityPolicy = "default-src 'self'; style-src 'self' 'unsafe-inline'; base-uri 'none'; " +
+	"form-action 'none'; frame-ancestors 'none'"
 
 // ServeHTTP checks the host, origin and token of every request before it routes it.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -29,7 +30,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case origin != "" && origin != "http://"+r.Host:
 		http.Error(w, "The playground does not accept requests from other sites.", http.StatusForbidden)
 	case subtle.ConstantTimeCompare([]byte(requestToken(r)), []byte(s.token)) != 1:
-		http.Error(w, "The token is missing or out of date. Open the full address that kafkasim serve printed.", http.StatusForbidden)
+		http.Error(w, "The token is missing or out of date. Open the full address that kafkasim serve printed.",
+			http.StatusForbidden)
 	default:
 		s.routes.ServeHTTP(w, r)
 	}
@@ -63,8 +65,13 @@ func restrictFiles(config *Config) parse.ReadFile {
 	}
 	return func(name string) ([]byte, error) {
 		if !isNamed[name] {
-			return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("the playground reads only opened manifests and the files that the served scenario names; " +
-				"open the manifest again, or save this scenario and run kafkasim serve FILE")}
+			return nil, &fs.PathError{
+				Op:   "open",
+				Path: name,
+				Err: errors.New("the playground reads only opened manifests and the files that the served " +
+					"scenario names; " +
+					"open the manifest again, or save this scenario and run kafkasim serve FILE"),
+			}
 		}
 		text, err := config.ReadFile(name)
 		if dependency.IsFile(name) {

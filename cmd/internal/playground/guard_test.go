@@ -30,7 +30,9 @@ func TestTokenHostAndOriginAreChecked(t *testing.T) {
 		{s.token, "127.0.0.1:8080", "http://127.0.0.1:8081", http.StatusForbidden},
 		{s.token, "127.0.0.1:8080", "null", http.StatusForbidden},
 	} {
-		for _, route := range []string{"GET /?token=*", "GET /*/main.js", "GET /*/player/player.js", "GET /*/catalog", "POST /*/run"} {
+		for _, route := range []string{
+			"GET /?token=*", "GET /*/main.js", "GET /*/player/player.js", "GET /*/catalog", "POST /*/run",
+		} {
 			method, path, _ := strings.Cut(strings.Replace(route, "*", c.token, 1), " ")
 			w := httptest.NewRecorder()
 			r := httptest.NewRequest(method, "http://"+c.host+path, strings.NewReader("{}"))
@@ -68,7 +70,9 @@ func TestOnlyTheServedScenariosFilesAreRead(t *testing.T) {
 		} else {
 			messages.Check(t, name, p[0].Message)
 		}
-		_, view := s.prepare(t.Context(), &request{Text: text, Edits: []edit{setEdit("producers.app.config.file", name)}})
+		_, view := s.prepare(t.Context(), &request{
+			Text: text, Edits: []edit{setEdit("producers.app.config.file", name)},
+		})
 		if view.Rejection == "" || view.Panels[0].Controls[0].Value != "0" {
 			t.Errorf("%s: want a rejected edit and acks=0 from the named file, got %+v", name, view)
 		}
@@ -92,7 +96,10 @@ func TestSecretsAreNotSent(t *testing.T) {
 }
 
 func TestBadRequestsAreRejected(t *testing.T) {
-	for want, body := range map[int]any{http.StatusBadRequest: "text", http.StatusRequestEntityTooLarge: request{Text: strings.Repeat("#", maxRequestBytes)}} {
+	for want, body := range map[int]any{
+		http.StatusBadRequest:            "text",
+		http.StatusRequestEntityTooLarge: request{Text: strings.Repeat("#", maxRequestBytes)},
+	} {
 		if got := call(t.Context(), New(testConfig()), http.MethodPost, "/run", body).Code; got != want {
 			t.Errorf("status %d, want %d", got, want)
 		}

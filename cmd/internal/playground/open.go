@@ -45,7 +45,8 @@ func (o *openedFiles) add(f openedFile) {
 	o.hashes[f.Name] = sha256.Sum256([]byte(f.Text))
 }
 
-// uniqueName returns a file's name, with a hash of its content if another file has that name. The caller holds the mutex.
+// uniqueName returns a file's name, with a hash of its content if another file has that name. The
+// caller holds the mutex.
 func (s *Server) uniqueName(f openedFile) string {
 	hash := sha256.Sum256([]byte(f.Text))
 	earlier, isOpened := s.opened.hashes[f.Name]
@@ -95,7 +96,8 @@ func (s *Server) importManifest(file openedFile) (openedView, error) {
 	}
 	found := inventory.Read([]inventory.File{{Path: file.Name, Text: file.Text, IsNamed: true}})
 	if len(found.Clusters) > 1 {
-		return openedView{}, errors.New("it defines several clusters; choose one with kafkasim init --from FILE --cluster NAME")
+		return openedView{},
+			errors.New("it defines several clusters; choose one with kafkasim init --from FILE --cluster NAME")
 	}
 	read := func(name string) ([]byte, error) {
 		if name == file.Name {
@@ -108,7 +110,9 @@ func (s *Server) importManifest(file openedFile) (openedView, error) {
 		return openedView{}, err
 	}
 	s.opened.add(file)
-	notes := []string{"Imported " + imported + ". The values that it does not give are guesses; check their comments in the YAML."}
+	notes := []string{
+		"Imported " + imported + ". The values that it does not give are guesses; check their comments in the YAML.",
+	}
 	for _, n := range d.Notes {
 		notes = append(notes, n.String())
 	}

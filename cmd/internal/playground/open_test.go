@@ -27,7 +27,8 @@ func TestOpenedManifestIsImported(t *testing.T) {
 	}
 	s := New(config)
 	var opened openedView
-	if err := json.NewDecoder(call(t.Context(), s, http.MethodPost, "/open", openedFile{"kafka.yaml", manifest}).Body).Decode(&opened); err != nil {
+	if err := json.NewDecoder(call(t.Context(), s, http.MethodPost, "/open",
+		openedFile{"kafka.yaml", manifest}).Body).Decode(&opened); err != nil {
 		t.Fatal(err)
 	}
 	// The served scenario has a manifest with the same name, and keeps it.
@@ -40,7 +41,9 @@ func TestOpenedManifestIsImported(t *testing.T) {
 }
 
 func TestManifestWithoutOneClusterIsRejected(t *testing.T) {
-	for _, text := range []string{"apiVersion: v1\nkind: Namespace\n", manifest + "---\n" + strings.ReplaceAll(manifest, "shop", "other")} {
+	for _, text := range []string{
+		"apiVersion: v1\nkind: Namespace\n", manifest + "---\n" + strings.ReplaceAll(manifest, "shop", "other"),
+	} {
 		got := call(t.Context(), New(testConfig()), http.MethodPost, "/open", openedFile{"a.yaml", text})
 		if got.Code != http.StatusUnprocessableEntity {
 			t.Errorf("status %d: %s", got.Code, got.Body)
@@ -53,7 +56,8 @@ func TestScenarioKeepsItsOwnManifest(t *testing.T) {
 	open := func(name string, brokers int) string {
 		var opened openedView
 		file := openedFile{name, strings.Replace(manifest, "replicas: 5", fmt.Sprint("replicas: ", brokers), 1)}
-		if err := json.NewDecoder(call(t.Context(), s, http.MethodPost, "/open", file).Body).Decode(&opened); err != nil {
+		if err := json.NewDecoder(call(t.Context(), s, http.MethodPost, "/open", file).Body).Decode(&opened); err !=
+			nil {
 			t.Fatal(err)
 		}
 		return opened.Text

@@ -40,7 +40,12 @@ type choice struct {
 func buildPanels(spec *scenario.Spec) (panels []panel) {
 	root, _ := yamltree.Read([]byte(spec.Text), true) // The text has been parsed before.
 	for i, fault := range listItems(root, "faults") {
-		p := panel{Kind: "Fault", Name: strings.ReplaceAll(scalarAt(fault, "kind"), "_", " "), prefix: fmt.Sprintf("faults.%d.", i), written: fault}
+		p := panel{
+			Kind:    "Fault",
+			Name:    strings.ReplaceAll(scalarAt(fault, "kind"), "_", " "),
+			prefix:  fmt.Sprintf("faults.%d.", i),
+			written: fault,
+		}
 		if target := scalarAt(fault, "target"); target != "" {
 			p.Name += ": " + target
 		}
@@ -67,14 +72,22 @@ func buildPanels(spec *scenario.Spec) (panels []panel) {
 		add("Producer", "producers", spec.Producers[i].Name, "", func(p *panel) { p.addProducer(&spec.Producers[i]) })
 	}
 	for i := range spec.Topics {
-		add("Topic", "topics", spec.Topics[i].Name, spec.Clusters[spec.Topics[i].Cluster].Name, func(p *panel) { p.addTopic(&spec.Topics[i]) })
+		add("Topic", "topics", spec.Topics[i].Name, spec.Clusters[spec.Topics[i].Cluster].Name, func(p *panel) {
+			p.addTopic(&spec.Topics[i])
+		})
 	}
 	for i := range spec.Groups {
-		add("Consumer group", "consumers", spec.Groups[i].Name, spec.Clusters[spec.Groups[i].Cluster].Name, func(p *panel) { p.addGroup(spec, &spec.Groups[i]) })
+		add("Consumer group", "consumers", spec.Groups[i].Name, spec.Clusters[spec.Groups[i].Cluster].Name,
+			func(p *panel) { p.addGroup(spec, &spec.Groups[i]) })
 	}
 	for i := 0; i < len(spec.Clusters) && len(spec.Topics) > 0; i++ {
 		c := &spec.Clusters[i]
-		p := panel{Kind: "Cluster", Name: c.Name, prefix: c.OverridePath() + ".", written: cmp.Or(root.Get("cluster"), root.Get("clusters").Get(c.Name))}
+		p := panel{
+			Kind:    "Cluster",
+			Name:    c.Name,
+			prefix:  c.OverridePath() + ".",
+			written: cmp.Or(root.Get("cluster"), root.Get("clusters").Get(c.Name)),
+		}
 		p.addCluster(c)
 		panels = append(panels, p)
 	}
@@ -126,7 +139,9 @@ func (p *panel) addIfWritten(label, key string) {
 }
 
 func (p *panel) addNumber(label, key string, value int) {
-	p.Controls = append(p.Controls, control{Label: label, Path: p.prefix + key, Value: strconv.Itoa(value), IsNumber: true})
+	p.Controls = append(p.Controls, control{
+		Label: label, Path: p.prefix + key, Value: strconv.Itoa(value), IsNumber: true,
+	})
 }
 
 // addChoice adds the current value to the choices if it is not among them.

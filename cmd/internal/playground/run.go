@@ -34,7 +34,10 @@ func (s *Server) handleRun(w http.ResponseWriter, r *http.Request) {
 	out := &stream{writer: w}
 	switch err := bug.Catch(func() error { return s.runWhenFree(ctx, &req, out) }); {
 	case errors.Is(err, context.DeadlineExceeded):
-		out.send(event{Error: fmt.Sprintf("Stopped at the time limit of %s. Use fewer runs, or restart kafkasim serve with a larger --max-time.", format.RoundedDuration(s.config.TimeLimit))})
+		out.send(event{
+			Error: fmt.Sprintf("Stopped at the time limit of %s. Use fewer runs, "+
+				"or restart kafkasim serve with a larger --max-time.", format.RoundedDuration(s.config.TimeLimit)),
+		})
 	case err != nil:
 		out.send(event{Error: err.Error()})
 	}
@@ -44,7 +47,8 @@ func (s *Server) handleRun(w http.ResponseWriter, r *http.Request) {
 func decodeRequest(w http.ResponseWriter, r *http.Request, value any) bool {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
-		http.Error(w, fmt.Sprintf("The scenario is larger than %d MiB.", maxRequestBytes>>20), http.StatusRequestEntityTooLarge)
+		http.Error(w, fmt.Sprintf("The scenario is larger than %d MiB.", maxRequestBytes>>20),
+			http.StatusRequestEntityTooLarge)
 		return false
 	}
 	if err != nil || json.Unmarshal(body, value) != nil {
@@ -81,7 +85,8 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 		if err := s.simulate(ctx, spec, &replayer, out); err != nil {
 			return err
 		}
-		stored = storedResult{id: id, set: new(*replayer.Results)} // A copy, because FindRootCause changes the original.
+		// A copy, because FindRootCause changes the original.
+		stored = storedResult{id: id, set: new(*replayer.Results)}
 	}
 	comparison, earlier := s.compareWithPrevious(stored.set, previous)
 	s.cache.add(stored)
@@ -108,7 +113,9 @@ func (s *Server) simulate(ctx context.Context, spec *scenario.Spec, replayer *re
 		SkipCause: true, Replayer: replayer, Alerts: s.config.Alerts, Cache: s.cache.incidentsForRun(),
 		Progress: func(done, total int) { out.sendProgress("Simulating runs", done, total) },
 		Simulator: func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-			o.SamplingProgress = func(_ string, done, total int) { out.sendProgress("Simulating incidents", done, total) }
+			o.SamplingProgress = func(_ string, done, total int) {
+				out.sendProgress("Simulating incidents", done, total)
+			}
 			return s.config.Simulate(ctx, spec, o)
 		},
 	})
@@ -141,7 +148,9 @@ func suggestedFix(set *result.Set) *fixView {
 	}
 	view := &fixView{}
 	for i := range steps {
-		view.Steps = append(view.Steps, fixStep{format.Capitalize(steps[i].Headline()), format.Capitalize(steps[i].Improvement)})
+		view.Steps = append(view.Steps, fixStep{
+			format.Capitalize(steps[i].Headline()), format.Capitalize(steps[i].Improvement),
+		})
 	}
 	for _, assignment := range steps[len(steps)-1].Overrides {
 		path, value, _ := strings.Cut(assignment, "=")

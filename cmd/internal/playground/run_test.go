@@ -69,7 +69,9 @@ func lessonRequests(tb testing.TB, l lesson) []request {
 	requests := []request{{Text: l.Text}}
 	for _, step := range steps {
 		if step.Edit != nil {
-			requests = append(requests, request{Text: l.Text, Edits: append(requests[len(requests)-1].Edits, *step.Edit)})
+			requests = append(requests, request{
+				Text: l.Text, Edits: append(requests[len(requests)-1].Edits, *step.Edit),
+			})
 		}
 	}
 	return requests
@@ -139,7 +141,8 @@ func TestControlsShowTheEffectiveValues(t *testing.T) {
 		}
 		after, view := s.prepare(t.Context(), &request{Text: listing.Text, Edits: []edit{all}})
 		if before == nil || view.Rejection != "" || after.SHA256 != before.SHA256 {
-			t.Errorf("%s changes when its controls are written back: %s %v", listing.Name, view.Rejection, view.Problems)
+			t.Errorf("%s changes when its controls are written back: %s %v",
+				listing.Name, view.Rejection, view.Problems)
 		}
 	}
 }
@@ -165,7 +168,9 @@ func TestEveryChoiceCanBeSelected(t *testing.T) {
 	for i, p := range view.Panels {
 		for j, c := range p.Controls {
 			for _, choice := range c.Choices {
-				_, after := s.prepare(t.Context(), &request{Text: healthyScenario, Edits: []edit{c.Choices[1].Edit, choice.Edit}})
+				_, after := s.prepare(t.Context(), &request{
+					Text: healthyScenario, Edits: []edit{c.Choices[1].Edit, choice.Edit},
+				})
 				if got := after.Panels[i].Controls[j].Value; got != choice.Label || after.Rejection != "" {
 					t.Errorf("%s is %s after selecting %s: %s", c.Path, got, choice.Label, after.Rejection)
 				}

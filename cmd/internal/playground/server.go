@@ -61,7 +61,12 @@ type Server struct {
 
 // New returns a server with a new random token.
 func New(config Config) *Server {
-	s := &Server{config: config, token: rand.Text(), served: restrictFiles(&config), slots: make(chan struct{}, maxConcurrentRuns)}
+	s := &Server{
+		config: config,
+		token:  rand.Text(),
+		served: restrictFiles(&config),
+		slots:  make(chan struct{}, maxConcurrentRuns),
+	}
 	s.opened.hashes = map[string][sha256.Size]byte{}
 	s.routes.HandleFunc("GET /{$}", serveText("text/html", strings.ReplaceAll(indexHTML, "TOKEN", s.token)))
 	s.routes.HandleFunc("GET /{token}/report.css", serveText("text/css", render.Stylesheet()))
@@ -88,7 +93,12 @@ func (s *Server) URL(address net.Addr) string {
 
 // Serve handles requests until ctx is done, and then returns nil.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
-	server := &http.Server{Handler: s, ReadHeaderTimeout: 10 * time.Second, WriteTimeout: s.config.TimeLimit + time.Minute, IdleTimeout: time.Minute}
+	server := &http.Server{
+		Handler:           s,
+		ReadHeaderTimeout: 10 * time.Second,
+		WriteTimeout:      s.config.TimeLimit + time.Minute,
+		IdleTimeout:       time.Minute,
+	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
@@ -107,7 +117,8 @@ func serveText(mediaType, text string) http.HandlerFunc {
 func (s *Server) handleDownload(w http.ResponseWriter, r *http.Request) {
 	stored := s.cache.find(r.PathValue("id"))
 	if !stored.isComplete {
-		http.Error(w, "This result is no longer available. Reload the page to run the scenario again.", http.StatusNotFound)
+		http.Error(w, "This result is no longer available. Reload the page to run the scenario again.",
+			http.StatusNotFound)
 		return
 	}
 	w.Header().Set("Content-Disposition", "attachment")

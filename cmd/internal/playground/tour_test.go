@@ -17,12 +17,30 @@ func keyEvents(lessonName string) []string {
 			`value("buffered") === 0 && value("lag") === 1 && value("replicas") === 0`,
 			`value("buffered") === 0 && value("lag") === 0 && time < 1.5`,
 		},
-		"acks":             {`value("lost") > 0 && !count("[data-target='broker 1'] [data-role=leader]") && time < 19`, resumedWithoutLoss},
-		"unclean-election": {`value("lost") > 0 && count("[data-target='broker 2'] [data-role=leader]") && time < 45`, resumedWithoutLoss + " && time > 45"},
-		"zone-outage":      {`value("replicas") === 2 && player.innerText.includes("waits for min ISR")`, resumedWithoutLoss + " && time < 55"},
-		"consumer-crash":   {takenOver + " && time > 48 && time < 58", takenOver + " && time > 13 && time < 23"}, // The last heartbeat is up to 3 s early.
-		"idle-consumers":   {`value("lag") > 100`, `value("lag") > 100 && player.innerText.match(/idle/g).length === 4`, `value("lag") === 0`},
-		"scaling-on-lag":   {`value("consumers") < 4 && time < 600`, `time > 3000 && time < 3600`, `count(".replay-consumer[data-state=up]") === 6 && time === 3600`},
+		"acks": {
+			`value("lost") > 0 && !count("[data-target='broker 1'] [data-role=leader]") && time < 19`,
+			resumedWithoutLoss,
+		},
+		"unclean-election": {
+			`value("lost") > 0 && count("[data-target='broker 2'] [data-role=leader]") && time < 45`,
+			resumedWithoutLoss + " && time > 45",
+		},
+		"zone-outage": {
+			`value("replicas") === 2 && player.innerText.includes("waits for min ISR")`,
+			resumedWithoutLoss + " && time < 55",
+		},
+		// The last heartbeat is up to 3 s early.
+		"consumer-crash": {takenOver + " && time > 48 && time < 58", takenOver + " && time > 13 && time < 23"},
+		"idle-consumers": {
+			`value("lag") > 100`,
+			`value("lag") > 100 && player.innerText.match(/idle/g).length === 4`,
+			`value("lag") === 0`,
+		},
+		"scaling-on-lag": {
+			`value("consumers") < 4 && time < 600`,
+			`time > 3000 && time < 3600`,
+			`count(".replay-consumer[data-state=up]") === 6 && time === 3600`,
+		},
 	}[lessonName]
 }
 
@@ -62,7 +80,9 @@ func (u user) takeTour(lessons []lesson) {
 		for i, step := range steps {
 			u.Resize([]int{1280, 400}[n%2], 800)
 			u.WaitFor(fmt.Sprintf("[data-lesson=%s][data-phase=ask] #result:not(.stale) .replay", l.Name))
-			u.expect(`!count(".verdict, #fix, #time-bars, #report, #lesson-verdict, .replay-list, [data-future], [data-playing=true]")`)
+			u.expect(
+				`!count(".verdict, #fix, #time-bars, #report, #lesson-verdict, .replay-list, [data-future], [data-playing=true]")`,
+			)
 			if strings.Contains(u.Text("#lesson"), step.Explanation) {
 				u.t.Fatalf("%s explains before it asks", l.Name)
 			}
@@ -75,7 +95,12 @@ func (u user) takeTour(lessons []lesson) {
 			u.WaitFor("#lesson .correct")
 			u.expectText("#lesson", step.Explanation)
 			u.expect(keyEvents(l.Name)[i])
-			u.expect(fmt.Sprintf(`count("[data-playing=false]") && count(%[1]q) && isSeen(%[1]q) && isSeen("#lesson-question, #lesson-next")`, step.Show))
+			u.expect(
+				fmt.Sprintf(
+					`count("[data-playing=false]") && count(%[1]q) && isSeen(%[1]q) && isSeen("#lesson-question, #lesson-next")`,
+					step.Show,
+				),
+			)
 			u.Screenshot(fmt.Sprintf("playground-%s-%d", l.Name, i+1))
 			if i == len(steps)-1 {
 				u.expect(`count(".verdict") && count("#lesson-verdict")`)

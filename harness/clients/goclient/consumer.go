@@ -51,7 +51,14 @@ func (m *member) process(p topicPartition, offset int64, value []byte) {
 	defer m.worker.Unlock()
 	topic := m.topicIndex(p)
 	if position, found := m.positions.Swap(p, offset+1); found && position.(int64) > offset {
-		m.journal.append(entry{Kind: kindReset, Code: codeDataLoss, Topic: topic, Partition: p.partition, Offset: offset, Count: int32(position.(int64) - offset)})
+		m.journal.append(entry{
+			Kind:      kindReset,
+			Code:      codeDataLoss,
+			Topic:     topic,
+			Partition: p.partition,
+			Offset:    offset,
+			Count:     int32(position.(int64) - offset),
+		})
 	}
 	m.journal.append(entry{Kind: kindPolled, Topic: topic, Partition: p.partition, Offset: offset, Count: 1})
 	if time.Since(m.busyUntil) > maxOversleep {

@@ -79,7 +79,14 @@ func (j *journal) appendOutcome(sent *entry, partition int32, offset int64, code
 
 // withKind returns an entry of another kind about the same record.
 func (e *entry) withKind(kind uint8) entry {
-	return entry{Kind: kind, Producer: e.Producer, Instance: e.Instance, Topic: e.Topic, Sequence: e.Sequence, ScheduledAt: e.ScheduledAt}
+	return entry{
+		Kind:        kind,
+		Producer:    e.Producer,
+		Instance:    e.Instance,
+		Topic:       e.Topic,
+		Sequence:    e.Sequence,
+		ScheduledAt: e.ScheduledAt,
+	}
 }
 
 // errorCode converts an error of a library whose type for Kafka's error codes is K. It returns 0 for nil.

@@ -11,11 +11,22 @@ import (
 
 func kafkaGoConstants() map[string]any {
 	return map[string]any{
-		"RequireNone": kafka.RequireNone, "RequireOne": kafka.RequireOne, "RequireAll": kafka.RequireAll,
-		"none": 0, "Gzip": kafka.Gzip, "Snappy": kafka.Snappy, "Lz4": kafka.Lz4, "Zstd": kafka.Zstd,
-		"RoundRobin": &kafka.RoundRobin{}, "Hash": &kafka.Hash{}, "CRC32Balancer": kafka.CRC32Balancer{}, "Murmur2Balancer": kafka.Murmur2Balancer{},
-		"FirstOffset": kafka.FirstOffset, "LastOffset": kafka.LastOffset,
-		"ReadUncommitted": kafka.ReadUncommitted, "ReadCommitted": kafka.ReadCommitted,
+		"RequireNone":     kafka.RequireNone,
+		"RequireOne":      kafka.RequireOne,
+		"RequireAll":      kafka.RequireAll,
+		"none":            0,
+		"Gzip":            kafka.Gzip,
+		"Snappy":          kafka.Snappy,
+		"Lz4":             kafka.Lz4,
+		"Zstd":            kafka.Zstd,
+		"RoundRobin":      &kafka.RoundRobin{},
+		"Hash":            &kafka.Hash{},
+		"CRC32Balancer":   kafka.CRC32Balancer{},
+		"Murmur2Balancer": kafka.Murmur2Balancer{},
+		"FirstOffset":     kafka.FirstOffset,
+		"LastOffset":      kafka.LastOffset,
+		"ReadUncommitted": kafka.ReadUncommitted,
+		"ReadCommitted":   kafka.ReadCommitted,
 	}
 }
 
@@ -23,7 +34,9 @@ func kafkaGoConstants() map[string]any {
 // that the instances of a producer share neither connections nor metadata.
 func newKafkaGoProducer(ctx context.Context, s settings, topic string, j *journal) (sendFunc, error) {
 	transport := &kafka.Transport{Dial: kafka.DefaultTransport.(*kafka.Transport).Dial, ClientID: s[clientIDKey]}
-	w := &kafka.Writer{Addr: kafka.TCP(s.brokers()...), Topic: topic, Transport: transport, Balancer: &kafka.RoundRobin{}, Async: true}
+	w := &kafka.Writer{
+		Addr: kafka.TCP(s.brokers()...), Topic: topic, Transport: transport, Balancer: &kafka.RoundRobin{}, Async: true,
+	}
 	if err := s.applyTo(w, kafkaGoConstants()); err != nil {
 		return nil, err
 	}
@@ -36,7 +49,8 @@ func newKafkaGoProducer(ctx context.Context, s settings, topic string, j *journa
 	})
 	w.Completion = func(batch []kafka.Message, err error) {
 		for i := range batch { // The writer sets Partition and Offset only if it got a response.
-			j.appendOutcome(batch[i].WriterData.(*entry), int32(batch[i].Partition), batch[i].Offset, errorCode[kafka.Error](err))
+			j.appendOutcome(batch[i].WriterData.(*entry), int32(batch[i].Partition), batch[i].Offset,
+				errorCode[kafka.Error](err))
 		}
 	}
 	for client := (&kafka.Client{Addr: w.Addr, Transport: transport}); ctx.Err() == nil; {
@@ -47,7 +61,9 @@ func newKafkaGoProducer(ctx context.Context, s settings, topic string, j *journa
 		}
 	}
 	return func(ctx context.Context, record *entry, key, value []byte) {
-		if err := w.WriteMessages(ctx, kafka.Message{Key: key, Value: value, WriterData: record, Partition: unknown, Offset: unknown}); err != nil {
+		if err := w.WriteMessages(ctx, kafka.Message{
+			Key: key, Value: value, WriterData: record, Partition: unknown, Offset: unknown,
+		}); err != nil {
 			j.appendOutcome(record, unknown, unknown, errorCode[kafka.Error](err))
 		}
 	}, nil
@@ -61,7 +77,9 @@ func consumeWithKafkaGo(ctx context.Context, s settings, m *member) error {
 	config := kafka.ReaderConfig{
 		Brokers: s.brokers(), GroupID: s[groupIDKey], GroupTopics: m.Reads, Dialer: &dialer,
 		Logger: &assignmentTracker{member: m}, ErrorLogger: log.Default(),
-		GroupBalancers: map[string][]kafka.GroupBalancer{"range": {kafka.RangeGroupBalancer{}}, "roundrobin": {kafka.RoundRobinGroupBalancer{}}}[m.Assignor],
+		GroupBalancers: map[string][]kafka.GroupBalancer{
+			"range": {kafka.RangeGroupBalancer{}}, "roundrobin": {kafka.RoundRobinGroupBalancer{}},
+		}[m.Assignor],
 	}
 	if err := s.applyTo(&config, kafkaGoConstants()); err != nil {
 		return err

@@ -73,7 +73,9 @@ func run(planPath string) error {
 	if err := json.Unmarshal(text, &a.plan); err != nil {
 		return err
 	}
-	l, found := map[string]library{"sarama": {newSaramaProducer, consumeWithSarama}, "kafka-go": {newKafkaGoProducer, consumeWithKafkaGo}}[a.Library]
+	l, found := map[string]library{
+		"sarama": {newSaramaProducer, consumeWithSarama}, "kafka-go": {newKafkaGoProducer, consumeWithKafkaGo},
+	}[a.Library]
 	if !found {
 		return fmt.Errorf("unknown library %q", a.Library)
 	}

@@ -10,11 +10,18 @@ func newSaramaConfig(s settings) (*sarama.Config, error) {
 	config := sarama.NewConfig()
 	config.ClientID = s[clientIDKey]
 	return config, s.applyTo(config, map[string]any{
-		"NoResponse": sarama.NoResponse, "WaitForLocal": sarama.WaitForLocal, "WaitForAll": sarama.WaitForAll,
-		"CompressionNone": sarama.CompressionNone, "CompressionGZIP": sarama.CompressionGZIP, "CompressionSnappy": sarama.CompressionSnappy,
-		"CompressionLZ4": sarama.CompressionLZ4, "CompressionZSTD": sarama.CompressionZSTD,
-		"OffsetNewest": sarama.OffsetNewest, "OffsetOldest": sarama.OffsetOldest,
-		"ReadUncommitted": sarama.ReadUncommitted, "ReadCommitted": sarama.ReadCommitted,
+		"NoResponse":        sarama.NoResponse,
+		"WaitForLocal":      sarama.WaitForLocal,
+		"WaitForAll":        sarama.WaitForAll,
+		"CompressionNone":   sarama.CompressionNone,
+		"CompressionGZIP":   sarama.CompressionGZIP,
+		"CompressionSnappy": sarama.CompressionSnappy,
+		"CompressionLZ4":    sarama.CompressionLZ4,
+		"CompressionZSTD":   sarama.CompressionZSTD,
+		"OffsetNewest":      sarama.OffsetNewest,
+		"OffsetOldest":      sarama.OffsetOldest,
+		"ReadUncommitted":   sarama.ReadUncommitted,
+		"ReadCommitted":     sarama.ReadCommitted,
 	})
 }
 
@@ -58,7 +65,9 @@ func newSaramaProducer(ctx context.Context, s settings, topic string, j *journal
 		}
 	}()
 	return func(ctx context.Context, record *entry, key, value []byte) {
-		m := &sarama.ProducerMessage{Topic: topic, Value: sarama.ByteEncoder(value), Metadata: record, Partition: unknown, Offset: unknown}
+		m := &sarama.ProducerMessage{
+			Topic: topic, Value: sarama.ByteEncoder(value), Metadata: record, Partition: unknown, Offset: unknown,
+		}
 		if key != nil {
 			m.Key = sarama.ByteEncoder(key)
 		}
@@ -78,10 +87,11 @@ func consumeWithSarama(ctx context.Context, s settings, m *member) error {
 	if m.Commits != commitAutomatically {
 		config.Consumer.Offsets.AutoCommit.Enable = false
 	}
-	if strategy, found := map[string]sarama.BalanceStrategy{
+	strategy, found := map[string]sarama.BalanceStrategy{
 		"range": sarama.NewBalanceStrategyRange(), "roundrobin": sarama.NewBalanceStrategyRoundRobin(),
 		"sticky": sarama.NewBalanceStrategySticky(), "cooperative-sticky": sarama.NewBalanceStrategyCooperativeSticky(),
-	}[m.Assignor]; found {
+	}[m.Assignor]
+	if found {
 		config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{strategy}
 	}
 	client, err := connectSarama(ctx, s, config)

@@ -16,7 +16,9 @@ type valueHeader struct {
 // scheduled record, Count is the length of the value, and the random bytes end at Generation.
 func buildValue(record *entry) []byte {
 	value := make([]byte, record.Count)
-	header := valueHeader{[4]byte([]byte("ksim")), record.Producer, record.Instance, record.Sequence, record.ScheduledAt}
+	header := valueHeader{
+		[4]byte([]byte("ksim")), record.Producer, record.Instance, record.Sequence, record.ScheduledAt,
+	}
 	n, err := binary.Encode(value, binary.BigEndian, header)
 	exitOnError(err)
 	_, _ = rand.Read(value[n:record.Generation]) // Read never returns an error.

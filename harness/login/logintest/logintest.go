@@ -36,7 +36,12 @@ type KeyPair struct {
 func NewCertificateAuthority(t *testing.T) *CertificateAuthority {
 	t.Helper()
 	a := &CertificateAuthority{t: t}
-	a.KeyPair = a.issue(&x509.Certificate{Subject: pkix.Name{CommonName: "authority"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign})
+	a.KeyPair = a.issue(&x509.Certificate{
+		Subject:               pkix.Name{CommonName: "authority"},
+		IsCA:                  true,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageCertSign,
+	})
 	return a
 }
 
@@ -44,7 +49,10 @@ func NewCertificateAuthority(t *testing.T) *CertificateAuthority {
 // IP addresses.
 func (a *CertificateAuthority) Issue(name string, hosts ...string) KeyPair {
 	a.t.Helper()
-	c := &x509.Certificate{Subject: pkix.Name{CommonName: name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
+	c := &x509.Certificate{
+		Subject:     pkix.Name{CommonName: name},
+		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
+	}
 	for _, host := range hosts {
 		if ip := net.ParseIP(host); ip != nil {
 			c.IPAddresses = append(c.IPAddresses, ip)
@@ -119,10 +127,12 @@ func (a *CertificateAuthority) BrokerSettings(password string) map[string]string
 		listener + "ssl.truststore.type":            "PEM",
 		listener + "ssl.truststore.certificates":    singleLinePEM(a.CertificatePEM()),
 		listener + "sasl.enabled.mechanisms":        "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER",
-		listener + "plain.sasl.jaas.config":         modules + `plain.PlainLoginModule required user_admin="` + password + `";`,
+		listener + "plain.sasl.jaas.config": modules + `plain.PlainLoginModule required user_admin="` +
+			password + `";`,
 		listener + "scram-sha-256.sasl.jaas.config": modules + "scram.ScramLoginModule required;",
 		listener + "scram-sha-512.sasl.jaas.config": modules + "scram.ScramLoginModule required;",
-		listener + "oauthbearer.sasl.jaas.config":   modules + `oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";`,
+		listener + "oauthbearer.sasl.jaas.config": modules +
+			`oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";`,
 	}
 }
 
@@ -135,13 +145,17 @@ func (a *CertificateAuthority) ClientTLSProperties() string {
 		a.t.Fatal(err)
 	}
 	clientCert := a.Issue("client")
-	return "security.protocol=SASL_SSL\nssl.truststore.password=changeit\nssl.truststore.location=" + WriteTempFile(a.t, "trust.jks", trusted) +
-		"\nssl.keystore.type=PEM\nssl.keystore.location=" + WriteTempFile(a.t, "client.pem", []byte(clientCert.KeyPEM(a.t)+clientCert.CertificatePEM())) + "\n"
+	return "security.protocol=SASL_SSL\nssl.truststore.password=changeit\nssl.truststore.location=" +
+		WriteTempFile(a.t, "trust.jks", trusted) +
+		"\nssl.keystore.type=PEM\nssl.keystore.location=" +
+		WriteTempFile(a.t, "client.pem", []byte(clientCert.KeyPEM(a.t)+clientCert.CertificatePEM())) + "\n"
 }
 
 // SASLProperties returns the SASL section of a client.properties file for a user.
 func SASLProperties(mechanism, name, password string) string {
-	return "sasl.mechanism=" + mechanism + "\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=" + name + ` password="` + password + "\";\n"
+	return "sasl.mechanism=" + mechanism +
+		"\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username=" + name +
+		` password="` + password + "\";\n"
 }
 
 // singleLinePEM joins PEM text into one line, as a .properties file requires.

@@ -23,13 +23,15 @@ func ConcernsKafka(text string) bool {
 	return ContainsAny(lower, "kafka", "insync", "connector.class") || hasAny(lower, []phrase{
 		{"bootstrap", `bootstrap[._-]?servers`},
 		{"msk", `(?:^|[^a-z0-9+/]|aws|/)msk[^a-z0-9+]`},
-	}) || (strings.Contains(lower, "acks") && slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks }))
+	}) || (strings.Contains(lower, "acks") &&
+		slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks }))
 }
 
 // DefinesResource reports whether a text seems to define a Kafka cluster or a topic.
 func DefinesResource(text string) bool {
 	const notComment = `(?m)^[^#\n]*`
-	const resource = notComment + `(?:kind"?: *"?kafka(?:topic|nodepool)?"?,?\s*$|kafka\.nais\.io|kafka_topic"\s*[:"]|` +
+	const resource = notComment +
+		`(?:kind"?: *"?kafka(?:topic|nodepool)?"?,?\s*$|kafka\.nais\.io|kafka_topic"\s*[:"]|` +
 		`image"?: *"?[\w./-]*kafka[:@"\s]|kafka-topics.* --(?:create|alter))`
 	lower := strings.ToLower(text)
 	// A dashboard has "kafka" on thousands of lines, but none of these words, one of which the pattern needs.

@@ -10,16 +10,23 @@ func TestWeakValuesAreFoundInAnySyntax(t *testing.T) {
 	t.Parallel()
 	for want, texts := range map[bool][]string{
 		true: {
-			"acks=0", "ENV KAFKA_ACKS 1", "ENV A=b KAFKA_ACKS=1 C=d", `export SPRING_KAFKA_PRODUCER_ACKS="${ACKS:-1}"`, "KAFKA_ACKS ?= 1",
-			`<entry key="acks" value="0"/>`, "<acks>1</acks>", `<prop key="acks">1</prop>`, "- name: KAFKA_ACKS\n  value: '0'",
-			`{"name": "KAFKA_ACKS", "value": "1"}`, `{ name = "KAFKA_ACKS", value = "1" }`, `p.put(ProducerConfig.ACKS_CONFIG, "1");`,
-			`conf["acks"] = 0`, `"acks" -> "1"`, "c.Producer.RequiredAcks = sarama.WaitForLocal", "kgo.RequiredAcks(kgo.LeaderAck())",
-			"required_acks: :none", `val acks: String = "1"`, "create --replication-factor 1 --topic a", `"{\"replication.factor\": 1}"`,
+			"acks=0", "ENV KAFKA_ACKS 1", "ENV A=b KAFKA_ACKS=1 C=d", `export SPRING_KAFKA_PRODUCER_ACKS="${ACKS:-1}"`,
+			"KAFKA_ACKS ?= 1",
+			`<entry key="acks" value="0"/>`, "<acks>1</acks>", `<prop key="acks">1</prop>`,
+			"- name: KAFKA_ACKS\n  value: '0'",
+			`{"name": "KAFKA_ACKS", "value": "1"}`, `{ name = "KAFKA_ACKS", value = "1" }`,
+			`p.put(ProducerConfig.ACKS_CONFIG, "1");`,
+			`conf["acks"] = 0`, `"acks" -> "1"`, "c.Producer.RequiredAcks = sarama.WaitForLocal",
+			"kgo.RequiredAcks(kgo.LeaderAck())",
+			"required_acks: :none", `val acks: String = "1"`, "create --replication-factor 1 --topic a",
+			`"{\"replication.factor\": 1}"`,
 			"ls dir/*\nreplicationFactor: 1", "sql = \"\"\"\nacks=1\n\"\"\"", "/*\n*/\nacks=1 # fast",
 		},
 		false: {
-			"acks=all", "acks = -1", "replicationFactor: 12", "stacks: 1", "callbacks = 0", "if acks == 0 {", "acks != 1", "# acks=0", "x() // acks=0",
-			"/*\nacks=0\n*/", "<!--\n<acks>1</acks>\n-->", "\"\"\"Usage:\nacks=0\n\"\"\"", `log("sending with acks=1")`, "help: acks=0 does not wait",
+			"acks=all", "acks = -1", "replicationFactor: 12", "stacks: 1", "callbacks = 0", "if acks == 0 {",
+			"acks != 1", "# acks=0", "x() // acks=0",
+			"/*\nacks=0\n*/", "<!--\n<acks>1</acks>\n-->", "\"\"\"Usage:\nacks=0\n\"\"\"", `log("sending with acks=1")`,
+			"help: acks=0 does not wait",
 			"acks: ${ACKS}", "f(acks, 1)", "min.insync.replicas=1",
 		},
 	} {

@@ -51,7 +51,9 @@ func IsWeakAcks(value string) bool { return AcksOf(value) == "0" || AcksOf(value
 
 // AcksOf converts a value of acks from any library's spelling to 0, 1 or all. It returns "" for any other text.
 func AcksOf(value string) string {
-	parts := regex.Cached(`^(?:waitfor|require)?(?:(0|none|zero|noresponse|noack)|(1|one|local|leader|leaderack)|(-1|all|allisracks))$`).
+	parts := regex.Cached(
+		`^(?:waitfor|require)?(?:(0|none|zero|noresponse|noack)|(1|one|local|leader|leaderack)|(-1|all|allisracks))$`,
+	).
 		FindStringSubmatch(strings.ReplaceAll(strings.ToLower(value), "_", ""))
 	if parts == nil {
 		return ""
@@ -90,7 +92,8 @@ func appendSettings(all []Setting, text string, length, line int) []Setting {
 		before := text[max(0, from-margin):from]
 		name := cmp.Or(SettingNamed(key), settingSuggestedBy(key))
 		// In acks=${ACKS:1}, the placeholder is the value of the setting before it.
-		if name == "" || (strings.HasSuffix(before, "${") && len(all) > 0 && all[len(all)-1].ValueLine == line && all[len(all)-1].Name == name) {
+		if name == "" || (strings.HasSuffix(before, "${") && len(all) > 0 && all[len(all)-1].ValueLine == line &&
+			all[len(all)-1].Name == name) {
 			continue
 		}
 		if value, lines, ok := valueOf(before, key, text[to:min(len(text), to+2*margin)]); ok {
@@ -111,7 +114,8 @@ func hasSettingWord(text string) bool {
 }
 
 func isKeyByte(c byte) bool {
-	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '_' || c == '.' || c == '-'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9') || c == '_' || c == '.' ||
+		c == '-'
 }
 
 // SettingNamed returns the setting that a key ends with, or "".
@@ -168,10 +172,15 @@ func valueOf(before, key, after string) (value string, lines int, ok bool) {
 	rest, _, _ := strings.Cut(after[end:], "\n")
 	lines = strings.Count(after[:end], "\n")
 	// A literal may have a cast, quotes, a placeholder whose default it is, and the package of its constant.
-	parts := regex.Cached(`^(?:\(short\) *)?[\\"'\[:]*(?:\$\{[\w.-]+:[-=]?)?(?:\w+(?:\.|::))*(-?\w+)(.*)`).FindStringSubmatch(rest)
+	parts := regex.Cached(
+		`^(?:\(short\) *)?[\\"'\[:]*(?:\$\{[\w.-]+:[-=]?)?(?:\w+(?:\.|::))*(-?\w+)(.*)`,
+	).FindStringSubmatch(
+		rest,
+	)
 	switch {
 	case parts == nil:
-		return "", lines, strings.Contains(after[:end], "From") || regex.Cached(`^[\\"']*(?:[$%<@]|\{\{)`).MatchString(rest)
+		return "", lines, strings.Contains(after[:end], "From") ||
+			regex.Cached(`^[\\"']*(?:[$%<@]|\{\{)`).MatchString(rest)
 	case regex.Cached(`^ +[a-z]+(?:[ ,.]+[A-Za-z]+){2}`).MatchString(parts[2]): // A sentence continues.
 		return "", 0, false
 	}
@@ -189,7 +198,9 @@ func (c *commentState) strip(line string) string {
 	const quotes = `"""`
 	trimmed := strings.TrimLeft(line, " \t")
 	if c.closer == "" {
-		for _, block := range [][2]string{{"/*", "*/"}, {"{{/*", "*/"}, {"{{- /*", "*/"}, {"<!--", "-->"}, {quotes, quotes}} {
+		for _, block := range [][2]string{
+			{"/*", "*/"}, {"{{/*", "*/"}, {"{{- /*", "*/"}, {"<!--", "-->"}, {quotes, quotes},
+		} {
 			if rest, isStart := strings.CutPrefix(trimmed, block[0]); isStart && !strings.Contains(rest, block[1]) {
 				c.closer = block[1]
 				c.isComment = true
@@ -206,8 +217,9 @@ func (c *commentState) strip(line string) string {
 			return ""
 		}
 	}
-	if (c.closer != "" && c.isComment) || slices.ContainsFunc([]string{"#", "//", "/*", "* ", ";", "!", "-- ", "<!--", "{#", "{{/*", quotes},
-		func(marker string) bool { return strings.HasPrefix(trimmed, marker) }) {
+	if (c.closer != "" && c.isComment) ||
+		slices.ContainsFunc([]string{"#", "//", "/*", "* ", ";", "!", "-- ", "<!--", "{#", "{{/*", quotes},
+			func(marker string) bool { return strings.HasPrefix(trimmed, marker) }) {
 		return ""
 	}
 	for _, marker := range []string{" # ", " // "} {

@@ -22,7 +22,9 @@ func TwoReplicaSettings(name, text string) []Setting {
 	if slices.ContainsFunc(all, func(s Setting) bool { return s.Name == MinISR && s.Value == "1" }) {
 		return nil
 	}
-	return withoutUnrelated(name, text, slices.DeleteFunc(all, func(s Setting) bool { return s.Name != ReplicationFactor || s.Value != "2" }))
+	return withoutUnrelated(name, text, slices.DeleteFunc(all, func(s Setting) bool {
+		return s.Name != ReplicationFactor || s.Value != "2"
+	}))
 }
 
 func withoutUnrelated(name, text string, all []Setting) []Setting {
@@ -39,18 +41,24 @@ func withoutUnrelated(name, text string, all []Setting) []Setting {
 	isForKafka := ConcernsKafka(name) || ConcernsKafka(text)
 	for i, s := range all {
 		if i == 0 || s.Line != all[i-1].Line {
-			isManual[s.Line] = ContainsAny(around(s, commandLines, 0), "perf-test", "console-producer", "verifiable-producer", "kcat ", "kafkacat ")
+			isManual[s.Line] = ContainsAny(around(s, commandLines, 0), "perf-test", "console-producer",
+				"verifiable-producer", "kcat ", "kafkacat ")
 			near := around(s, linesBefore, linesAfter)
 			isNear[s.Line] = !ContainsAny(near, "keyspace", "kvstore", "simplestrategy") &&
-				((isForKafka && ContainsAny(strings.ToLower(name)+near, "kafka", "topic", "partition")) || (strings.Contains(near, "topic") && strings.Contains(near, "partition")))
+				((isForKafka && ContainsAny(strings.ToLower(name)+near, "kafka", "topic", "partition")) ||
+					(strings.Contains(near, "topic") && strings.Contains(near, "partition")))
 		}
 	}
-	internal := regex.Cached(`(?i)offset|transaction|storage|share.?coord|confluent|license|metric|checkpoint|heartbeat|sync|dead.?letter`)
+	internal := regex.Cached(
+		`(?i)offset|transaction|storage|share.?coord|confluent|license|metric|checkpoint|heartbeat|sync|dead.?letter`,
+	)
 	return slices.DeleteFunc(all, func(s Setting) bool {
-		if s.Name == ReplicationFactor && SettingNamed(s.Key) == "" && !ContainsAny(around(s, linesAfter, linesAfter), "topic", "partition") {
+		if s.Name == ReplicationFactor && SettingNamed(s.Key) == "" &&
+			!ContainsAny(around(s, linesAfter, linesAfter), "topic", "partition") {
 			return true // The replicas may be pods.
 		}
-		return (s.Name == Acks && isManual[s.Line]) || (s.Name == ReplicationFactor && (!isNear[s.Line] || internal.MatchString(s.Key)))
+		return (s.Name == Acks && isManual[s.Line]) ||
+			(s.Name == ReplicationFactor && (!isNear[s.Line] || internal.MatchString(s.Key)))
 	})
 }
 
@@ -62,19 +70,23 @@ func (s Setting) UnreadText() string {
 	} else if s.Value == "2" {
 		what = "a replication factor of 2, with which one failed broker stops writes if min.insync.replicas is 2"
 	}
-	return "this line sets " + what + ", but it is unclear what uses it; correct it, or exclude the file in .kafkasim.yaml"
+	return "this line sets " + what +
+		", but it is unclear what uses it; correct it, or exclude the file in .kafkasim.yaml"
 }
 
 // IsProse reports whether the name of a file shows that it is written for people, is recorded output, or is not text.
 func IsProse(name string) bool {
 	const extensions = `md|mdx|markdown|rst|adoc|asciidoc|txt|org|tex|html?|feature|ipynb|puml|drawio|po|csv|tsv|jsonl|log|out|snap|golden|` +
 		`diff|patch|sarif|lock|sum|map|css|scss|svg|png|jpe?g|gif|ico|webp|pdf|woff2?|ttf|eot|mp[34]|jar|class|zip|t?gz|dll|so|exe|pyc`
-	return regex.Cached(`(?i)\.(?:`+extensions+`)$|^(?:readme|change(?:log|s)|licen[sc]e|notice|news|todo)$`).MatchString(path.Base(name)) ||
+	return regex.Cached(`(?i)\.(?:`+extensions+
+		`)$|^(?:readme|change(?:log|s)|licen[sc]e|notice|news|todo)$`).MatchString(path.Base(name)) ||
 		isTranslation(name)
 }
 
 // isTranslation reports whether a path is like locales/de.json or i18n/messages-pt_BR.json.
 func isTranslation(name string) bool {
 	return path.Ext(name) == ".json" &&
-		regex.Cached(`(^|/)(locales?|i18n|l10n|translations)/([^/]*[._-])?[a-z]{2}([_-][A-Z]{2})?\.json$`).MatchString(name)
+		regex.Cached(`(^|/)(locales?|i18n|l10n|translations)/([^/]*[._-])?[a-z]{2}([_-][A-Z]{2})?\.json$`).MatchString(
+			name,
+		)
 }

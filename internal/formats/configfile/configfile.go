@@ -136,11 +136,14 @@ func IsYAML(name, text string) bool {
 	case isNested(name, text):
 		return false
 	case strings.HasPrefix(first, "{"), strings.HasPrefix(first, "/*"), strings.HasPrefix(first, "//"):
-		return !strings.HasSuffix(lower, ".properties") || (strings.HasPrefix(first, "{") && !strings.HasPrefix(first, "{{"))
+		return !strings.HasSuffix(lower, ".properties") ||
+			(strings.HasPrefix(first, "{") && !strings.HasPrefix(first, "{{"))
 	case isAssignment && !strings.ContainsAny(strings.TrimSpace(key), " \t:{"):
 		return false
 	case strings.HasSuffix(lower, ".yaml"), strings.HasSuffix(lower, ".yml"), strings.HasSuffix(lower, ".json"):
 		return strings.Contains(text, ":")
 	}
-	return regex.Cached(`(?m)^( *)[\w"'%][^\s:=]*:[ \t]*(#.*)?\n(\s*(#.*)?\n)*( *- |( +)[\w"'%][^\s=]*:)`).MatchString(text)
+	return regex.Cached(`(?m)^( *)[\w"'%][^\s:=]*:[ \t]*(#.*)?\n(\s*(#.*)?\n)*( *- |( +)[\w"'%][^\s=]*:)`).MatchString(
+		text,
+	)
 }

@@ -10,7 +10,8 @@ import (
 // An Expander replaces the placeholders of one syntax in a single pass.
 type Expander struct {
 	Pattern string // a fixed regular expression that matches a placeholder
-	// Lookup returns the value of a placeholder, given the submatches of Pattern. If ok is false, the placeholder stays.
+	// Lookup returns the value of a placeholder, given the submatches of Pattern. If ok is false,
+	// the placeholder stays.
 	Lookup func(match []string) (value Property, ok bool)
 	// Budget is the number of bytes that may still be inserted, so that a long value which is used many times cannot
 	// exhaust the memory. Once it is used up, a placeholder becomes ${NAME}, with the name of its value.

@@ -63,7 +63,8 @@ func (f *flattener) visit(name, key string, n *yamltree.Node) {
 		f.visit(n.Get("name").TrimmedText(), n.Get("name").TrimmedText(), n.Get("value"))
 	default:
 		for _, e := range n.Entries {
-			if (IsEnvVarName(e.Key) && strings.Contains(e.Key, "_")) || key == "environment" || strings.Contains(e.Key, "__") {
+			if (IsEnvVarName(e.Key) && strings.Contains(e.Key, "_")) || key == "environment" ||
+				strings.Contains(e.Key, "__") {
 				f.visit(e.Key, e.Key, e.Value)
 			} else {
 				f.visit(strings.TrimPrefix(name+"."+e.Key, "."), e.Key, e.Value)
@@ -84,7 +85,9 @@ func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 		switch {
 		case item == nil:
 		case isAssignment && isVariableName(variable, key):
-			f.properties = append(f.properties, Property{Name: variable, Value: unquoteEnvValue(value), Location: LocationOf(item)})
+			f.properties = append(f.properties, Property{
+				Name: variable, Value: unquoteEnvValue(value), Location: LocationOf(item),
+			})
 			f.addArguments(item)
 		case item.Kind == yamltree.Scalar:
 			words = append(words, item.Text)
@@ -94,7 +97,9 @@ func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 		}
 	}
 	if len(words) > 0 {
-		f.properties = append(f.properties, Property{Name: name, Value: strings.Join(words, ","), Location: LocationOf(n)})
+		f.properties = append(f.properties, Property{
+			Name: name, Value: strings.Join(words, ","), Location: LocationOf(n),
+		})
 	}
 }
 
@@ -124,7 +129,9 @@ func (f *flattener) addArguments(n *yamltree.Node) {
 			at.Line += i + 1
 		}
 		for _, parts := range argument.FindAllStringSubmatch(line, -1) {
-			f.properties = append(f.properties, Property{Name: parts[1], Value: parts[2], Location: at, IsArgument: true})
+			f.properties = append(f.properties, Property{
+				Name: parts[1], Value: parts[2], Location: at, IsArgument: true,
+			})
 		}
 	}
 }
@@ -137,7 +144,9 @@ func isEmbeddedFile(key string, n *yamltree.Node) bool {
 	if !n.IsBlock && !strings.ContainsAny(n.Text, "\n=") {
 		return false
 	}
-	return regex.Cached(`(?i)\.(properties|ya?ml|json|conf|toml|cfg|config|env)(\.(template|tpl|tmpl))?$`).MatchString(key) ||
+	return regex.Cached(`(?i)\.(properties|ya?ml|json|conf|toml|cfg|config|env)(\.(template|tpl|tmpl))?$`).MatchString(
+		key,
+	) ||
 		(n.IsBlock && regex.Cached(`(?i)(config|configuration|properties|settings)$`).MatchString(key))
 }
 
@@ -170,13 +179,18 @@ func Interpolate(text string, variables []Property) string {
 	if !strings.Contains(text, "$") {
 		return text
 	}
-	expander := Expander{Pattern: `\$(\w+)|\$\{(\w+)(:?[-?])?([^{}]*)\}`, Budget: MaxSubstitutedBytes, Lookup: func(match []string) (Property, bool) {
-		variable, found := Find(variables, match[1]+match[2])
-		if found && variable.Value != "" && !diag.ContainsSecretSettingName(variable.Name) {
-			return variable, true
-		}
-		return Property{Name: match[2], Value: "${" + match[2] + ":" + match[4] + "}"}, strings.HasSuffix(match[3], "-")
-	}}
+	expander := Expander{
+		Pattern: `\$(\w+)|\$\{(\w+)(:?[-?])?([^{}]*)\}`,
+		Budget:  MaxSubstitutedBytes,
+		Lookup: func(match []string) (Property, bool) {
+			variable, found := Find(variables, match[1]+match[2])
+			if found && variable.Value != "" && !diag.ContainsSecretSettingName(variable.Name) {
+				return variable, true
+			}
+			return Property{Name: match[2], Value: "${" + match[2] + ":" + match[4] + "}"},
+				strings.HasSuffix(match[3], "-")
+		},
+	}
 	return expander.ExpandText(text)
 }
 

@@ -24,7 +24,8 @@ func readSections(name, text string, start Location) (all []Property, err error)
 			return nil, err
 		}
 		for _, p := range found {
-			if i > 0 && !IsEnvVarName(p.Name) && !strings.EqualFold(headers[i-1][1], "default") && !strings.EqualFold(headers[i-1][1], "kafka") {
+			if i > 0 && !IsEnvVarName(p.Name) && !strings.EqualFold(headers[i-1][1], "default") &&
+				!strings.EqualFold(headers[i-1][1], "kafka") {
 				p.Name = strings.ToLower(headers[i-1][1]) + "." + p.Name
 			}
 			all = append(all, p)

@@ -42,17 +42,27 @@ func TestVariablesThatInsertTooMuchStayUnresolved(t *testing.T) {
 	if got := Interpolate("$A${A:-1}", []Property{{Name: "A", Value: value}}); got != value+"${A}" {
 		t.Errorf("Interpolate returned %d bytes", len(got))
 	}
-	if got, _ := ExpandPlaceholders("${a}${a}", func(string) (string, bool) { return value, true }); got != value+"${a}" {
+	got, _ := ExpandPlaceholders("${a}${a}", func(string) (string, bool) { return value, true })
+	if got != value+"${a}" {
 		t.Errorf("ExpandPlaceholders returned %d bytes", len(got))
 	}
 }
 
 // FuzzRead checks that no file crashes a reader, and that selecting a profile invents no property.
 func FuzzRead(f *testing.F) {
-	f.Add("application.yml", "a: &a {b: [1, {c: '${X:1}'}]}\nd: {<<: *a}\n---\nspring.config.activate.on-profile: prod & !(eu|us)\na.b: @v@\n")
-	f.Add("compose.yml", "services:\n  a:\n    environment: [KAFKA_ACKS=${A:-1}, 'JAVA=-Dkafka.acks=0']\n    a.properties: |\n      acks=1\n")
+	f.Add(
+		"application.yml",
+		"a: &a {b: [1, {c: '${X:1}'}]}\nd: {<<: *a}\n---\nspring.config.activate.on-profile: prod & !(eu|us)\n"+
+			"a.b: @v@\n",
+	)
+	f.Add(
+		"compose.yml",
+		"services:\n  a:\n    environment: [KAFKA_ACKS=${A:-1}, 'JAVA=-Dkafka.acks=0']\n    a.properties: |\n"+
+			"      acks=1\n",
+	)
 	f.Add("appsettings.json", "{ // comment\n\t\"Kafka\": {\"Acks\": \"a\\/b\" /* c */}}")
-	f.Add("a.properties", "export A='1' # c\n%prod.a\\ b=\\u0041\\\n  c\n#---\nspring.profiles.include=x\nspring.profiles.group.x=y\n")
+	f.Add("a.properties",
+		"export A='1' # c\n%prod.a\\ b=\\u0041\\\n  c\n#---\nspring.profiles.include=x\nspring.profiles.group.x=y\n")
 	f.Add("a.ini", "[producer]\nacks = 1 ; c\n[kafka]\nb: 2\n")
 	f.Add("main.tf", "a = [for x in b : \"${x}%{if !x}y%{endif}\"]\nc \"d\" {\n e = <<E\n${f[0]}\nE\n}\n")
 	f.Fuzz(func(t *testing.T, name, text string) {
@@ -66,7 +76,9 @@ func FuzzRead(f *testing.F) {
 		effective, _ := SelectProfile(WithProfileOfFile(all, name), "")
 		for _, p := range effective {
 			WithDefaults(Interpolate(p.Value, all))
-			if !slices.ContainsFunc(all, func(read Property) bool { return read.Name == p.Name && read.Value == p.Value }) {
+			if !slices.ContainsFunc(all, func(read Property) bool {
+				return read.Name == p.Name && read.Value == p.Value
+			}) {
 				t.Errorf("%v was not read", p)
 			}
 		}

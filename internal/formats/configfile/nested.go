@@ -10,9 +10,12 @@ import (
 // isNested reports whether a file is TOML or HOCON. Files in other syntaxes end with .conf too, but have no blocks.
 func isNested(name, text string) bool {
 	extension := strings.ToLower(path.Ext(name))
-	return extension == ".toml" || extension == ".hocon" || (extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
-		regex.Cached(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`).MatchString(text) &&
-		!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text))
+	return extension == ".toml" || extension == ".hocon" ||
+		(extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
+			regex.Cached(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`).MatchString(
+				text,
+			) &&
+			!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text))
 }
 
 // A nestedReader reads what TOML and HOCON have in common: tables, blocks, dotted keys, strings and lists of scalars.
@@ -75,7 +78,11 @@ func (r *nestedReader) read(token string) {
 
 // finish adds the current value. In HOCON, ${?NAME} keeps the previous value of a key unless the variable is set.
 func (r *nestedReader) finish() {
-	p := Property{Name: r.prefixes[len(r.prefixes)-1] + r.key, Value: strings.TrimSuffix(strings.Join(r.words, ""), ","), Location: Location{r.at.File, r.keyLine}}
+	p := Property{
+		Name:     r.prefixes[len(r.prefixes)-1] + r.key,
+		Value:    strings.TrimSuffix(strings.Join(r.words, ""), ","),
+		Location: Location{r.at.File, r.keyLine},
+	}
 	hasValue := r.key != "" && len(r.words) > 0
 	r.key = ""
 	r.words = nil

@@ -39,7 +39,8 @@ func ProfileOfFile(name string) (profile string, ok bool) {
 	base := path.Base(name)
 	stem := strings.TrimSuffix(base, path.Ext(base))
 	extension := path.Ext(base)
-	if path.Base(path.Dir(name)) == "config" && extension == ".json" && slices.Contains([]string{"default", "production", "staging", "development", "test"}, stem) {
+	if path.Base(path.Dir(name)) == "config" && extension == ".json" &&
+		slices.Contains([]string{"default", "production", "staging", "development", "test"}, stem) {
 		return strings.TrimPrefix(stem, "default"), true
 	}
 	for _, prefix := range []string{"application-", "bootstrap-", "appsettings."} {
@@ -62,7 +63,11 @@ func ProfileFileNames(name, profile string) []string {
 		return []string{dir + "appsettings.json"}
 	case strings.HasPrefix(base, "appsettings"):
 		stem := dir + "appsettings."
-		return []string{stem + strings.ToUpper(profile[:1]) + profile[1:] + ".json", stem + profile + ".json", stem + strings.ToUpper(profile) + ".json"}
+		return []string{
+			stem + strings.ToUpper(profile[:1]) + profile[1:] + ".json",
+			stem + profile + ".json",
+			stem + strings.ToUpper(profile) + ".json",
+		}
 	case !strings.HasPrefix(base, "application") && !strings.HasPrefix(base, "bootstrap"):
 		return []string{dir + cmp.Or(profile, "default") + ".json"}
 	}
@@ -73,7 +78,8 @@ func ProfileFileNames(name, profile string) []string {
 // CandidateProfiles returns the profiles that SelectProfile may select once their files are read.
 func CandidateProfiles(all []Property, wanted string) []string {
 	var names []string
-	for _, name := range slices.Concat(activeProfiles(nil, wanted), activeProfiles(all, wanted), withIncludedProfiles(all, activeProfiles(all, wanted))) {
+	for _, name := range slices.Concat(activeProfiles(nil, wanted), activeProfiles(all, wanted),
+		withIncludedProfiles(all, activeProfiles(all, wanted))) {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -116,7 +122,9 @@ func SelectProfile(all []Property, wanted string) (effective, skipped []Property
 		return effective, skipped
 	}
 	// Arguments and environment variables override every profile, so they stay last.
-	variables := slices.DeleteFunc(slices.Clone(effective), func(p Property) bool { return !IsEnvVarName(p.Name) && !p.IsArgument })
+	variables := slices.DeleteFunc(slices.Clone(effective), func(p Property) bool {
+		return !IsEnvVarName(p.Name) && !p.IsArgument
+	})
 	return overrideInOrder(slices.Concat([][]Property{effective}, matching, [][]Property{variables})...), skipped
 }
 
@@ -128,9 +136,12 @@ func withIncludedProfiles(all []Property, active []string) []string {
 		count = len(active)
 		for _, p := range all {
 			group, isGroup := strings.CutPrefix(strings.ToLower(p.Name), "spring.profiles.group.")
-			isIncluded := (isGroup && slices.Contains(active, group)) || p.Name == "spring.profiles.include" || p.Name == "SPRING_PROFILES_INCLUDE"
+			isIncluded := (isGroup && slices.Contains(active, group)) || p.Name == "spring.profiles.include" ||
+				p.Name == "SPRING_PROFILES_INCLUDE"
 			if isIncluded && len(active) < maxProfiles && (p.Profile == "" || matchesProfiles(p.Profile, active)) {
-				active = slices.Compact(slices.Sorted(slices.Values(append(active, profileTokens(WithDefaults(p.Value))...))))
+				active = slices.Compact(
+					slices.Sorted(slices.Values(append(active, profileTokens(WithDefaults(p.Value))...))),
+				)
 			}
 		}
 	}
@@ -143,12 +154,15 @@ func activeProfiles(all []Property, wanted string) []string {
 	}
 	production := []string{"prod", "production", "prd", "live"}
 	hasProduction := slices.ContainsFunc(all, func(p Property) bool {
-		return p.HasProfile(strings.Join(production, ",")) || slices.Contains(production, strings.TrimPrefix(p.Name, "spring.profiles.group."))
+		return p.HasProfile(strings.Join(production, ",")) ||
+			slices.Contains(production, strings.TrimPrefix(p.Name, "spring.profiles.group."))
 	})
 	shared := slices.DeleteFunc(slices.Clone(all), func(p Property) bool { return p.Profile != "" })
-	setting, found := Find(shared, "spring.profiles.active", "SPRING_PROFILES_ACTIVE", "quarkus.profile", "QUARKUS_PROFILE", "ASPNETCORE_ENVIRONMENT", "DOTNET_ENVIRONMENT")
+	setting, found := Find(shared, "spring.profiles.active", "SPRING_PROFILES_ACTIVE", "quarkus.profile",
+		"QUARKUS_PROFILE", "ASPNETCORE_ENVIRONMENT", "DOTNET_ENVIRONMENT")
 	switch value := WithDefaults(setting.Value); {
-	case found && value != "" && !strings.ContainsAny(value, "$@") && (!hasProduction || !IsNonProductionProfile(value)):
+	case found && value != "" && !strings.ContainsAny(value, "$@") &&
+		(!hasProduction || !IsNonProductionProfile(value)):
 		return profileTokens(value)
 	case hasProduction:
 		return production
@@ -158,7 +172,9 @@ func activeProfiles(all []Property, wanted string) []string {
 
 // HasProfile reports whether a property belongs to one of the profiles in a comma-separated list.
 func (p Property) HasProfile(list string) bool {
-	return slices.ContainsFunc(profileTokens(p.Profile), func(name string) bool { return name != "|" && slices.Contains(profileTokens(list), name) })
+	return slices.ContainsFunc(profileTokens(p.Profile), func(name string) bool {
+		return name != "|" && slices.Contains(profileTokens(list), name)
+	})
 }
 
 // IsNonProductionProfile reports whether the name of a profile, or an expression, shows that it is not for production.
@@ -166,7 +182,9 @@ func IsNonProductionProfile(name string) bool {
 	if s, ok := stage.OfName(name); ok {
 		return s.Kind != stage.Production || regex.Cached(`(?i)!\s*(prod|prd|live)`).MatchString(name)
 	}
-	return slices.ContainsFunc(stage.Words(name), func(word string) bool { return word == "docker" || word == "compose" })
+	return slices.ContainsFunc(stage.Words(name), func(word string) bool {
+		return word == "docker" || word == "compose"
+	})
 }
 
 // profileTokens splits a profile expression into names and operators.
@@ -174,7 +192,8 @@ func profileTokens(expression string) []string {
 	if !strings.ContainsAny(expression, "!&|()") {
 		return strings.Fields(strings.ReplaceAll(strings.ToLower(expression), ",", " | "))
 	}
-	spaced := strings.NewReplacer("!", " ! ", "&", " & ", "|", " | ", ",", " | ", "(", " ( ", ")", " ) ").Replace(strings.ToLower(expression))
+	spaced := strings.NewReplacer("!", " ! ", "&", " & ", "|", " | ", ",", " | ", "(", " ( ", ")",
+		" ) ").Replace(strings.ToLower(expression))
 	return strings.Fields(spaced)
 }
 

@@ -91,7 +91,8 @@ func unescapeProperty(text string) string {
 				c = rune("\t\n\r\f"[at])
 			} else if c == 'u' && i+4 < len(runes) {
 				if code, err := strconv.ParseUint(string(runes[i+1:i+5]), 16, 16); err == nil {
-					out = append(out, uint16(code)) // Append a UTF-16 code unit, so that surrogate pairs are combined at the end.
+					// Append a UTF-16 code unit, so that surrogate pairs are combined at the end.
+					out = append(out, uint16(code))
 					i += 4
 					continue
 				}
@@ -104,7 +105,9 @@ func unescapeProperty(text string) string {
 
 // IsEnvVarName reports whether name looks like an environment variable, such as KAFKA_ACKS.
 func IsEnvVarName(name string) bool {
-	return name != "" && !strings.ContainsFunc(name, func(c rune) bool { return c != '_' && (c < 'A' || c > 'Z') && (c < '0' || c > '9') })
+	return name != "" && !strings.ContainsFunc(name, func(c rune) bool {
+		return c != '_' && (c < 'A' || c > 'Z') && (c < '0' || c > '9')
+	})
 }
 
 // unquoteEnvValue returns the value of an environment variable as a shell would: without

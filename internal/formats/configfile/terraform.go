@@ -69,8 +69,11 @@ func findExcessiveNesting(text string) (at hcl.Pos, found bool) {
 		isLoop bool // a line break does not end an expression in {for …}
 	}
 	closers := map[hclsyntax.TokenType]hclsyntax.TokenType{
-		hclsyntax.TokenOBrace: hclsyntax.TokenCBrace, hclsyntax.TokenOBrack: hclsyntax.TokenCBrack, hclsyntax.TokenOParen: hclsyntax.TokenCParen,
-		hclsyntax.TokenTemplateInterp: hclsyntax.TokenTemplateSeqEnd, hclsyntax.TokenTemplateControl: hclsyntax.TokenTemplateSeqEnd,
+		hclsyntax.TokenOBrace:          hclsyntax.TokenCBrace,
+		hclsyntax.TokenOBrack:          hclsyntax.TokenCBrack,
+		hclsyntax.TokenOParen:          hclsyntax.TokenCParen,
+		hclsyntax.TokenTemplateInterp:  hclsyntax.TokenTemplateSeqEnd,
+		hclsyntax.TokenTemplateControl: hclsyntax.TokenTemplateSeqEnd,
 	}
 	tokens, _ := hclsyntax.LexConfig([]byte(text), "", hcl.InitialPos) // The parser reports invalid tokens.
 	open := []bracket{{closer: hclsyntax.TokenCBrace}}
@@ -107,7 +110,8 @@ func findExcessiveNesting(text string) (at hcl.Pos, found bool) {
 
 func isTerraformOperator(token hclsyntax.Token) bool {
 	return slices.Contains([]hclsyntax.TokenType{
-		hclsyntax.TokenBang, hclsyntax.TokenQuestion, hclsyntax.TokenAnd, hclsyntax.TokenOr, hclsyntax.TokenEqualOp, hclsyntax.TokenNotEqual,
+		hclsyntax.TokenBang, hclsyntax.TokenQuestion, hclsyntax.TokenAnd, hclsyntax.TokenOr, hclsyntax.TokenEqualOp,
+		hclsyntax.TokenNotEqual,
 		hclsyntax.TokenPlus, hclsyntax.TokenMinus, hclsyntax.TokenStar, hclsyntax.TokenSlash, hclsyntax.TokenPercent,
 		hclsyntax.TokenLessThan, hclsyntax.TokenLessThanEq, hclsyntax.TokenGreaterThan, hclsyntax.TokenGreaterThanEq,
 	}, token.Type)

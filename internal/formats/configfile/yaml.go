@@ -37,7 +37,9 @@ func PropertyOf(n *yamltree.Node, name string) Property {
 }
 
 // ErrTemplate is returned for YAML that is valid only after a template engine has rendered it.
-var ErrTemplate = errors.New("the file is an unrendered template; render it first, for example with `helm template`, and pass the output")
+var ErrTemplate = errors.New(
+	"the file is an unrendered template; render it first, for example with `helm template`, and pass the output",
+)
 
 // ReadYAML parses all documents of a YAML or JSON file and expands their aliases. JSON may have
 // comments, as .NET allows. A null value is a nil node, because these files use it to unset a key.
@@ -88,7 +90,8 @@ func describeSyntaxError(err error, start Location) error {
 		return errors.New("invalid YAML; check its anchors, brackets and characters")
 	}
 	line, _ := strconv.Atoi(parts[1]) // The pattern matches only digits.
-	return fmt.Errorf("invalid YAML near line %d: %s; check the brackets and quotes, and indent with spaces", start.Line+line-1, parts[2])
+	return fmt.Errorf("invalid YAML near line %d: %s; check the brackets and quotes, and indent with spaces",
+		start.Line+line-1, parts[2])
 }
 
 // stripJSONComments blanks comments and replaces tabs. It keeps strings and line numbers.
@@ -96,12 +99,13 @@ func stripJSONComments(text string) string {
 	if !strings.ContainsAny(text, "/\t") {
 		return text
 	}
-	return regex.Cached(`"(?:[^"\\\n]|\\.)*"|//[^\n]*|/\*(?s:.*?)\*/|\t`).ReplaceAllStringFunc(text, func(match string) string {
-		if match[0] == '"' {
-			return strings.ReplaceAll(match, `\/`, "/")
-		}
-		return " " + strings.Repeat("\n", strings.Count(match, "\n"))
-	})
+	return regex.Cached(`"(?:[^"\\\n]|\\.)*"|//[^\n]*|/\*(?s:.*?)\*/|\t`).ReplaceAllStringFunc(text,
+		func(match string) string {
+			if match[0] == '"' {
+				return strings.ReplaceAll(match, `\/`, "/")
+			}
+			return " " + strings.Repeat("\n", strings.Count(match, "\n"))
+		})
 }
 
 // A nesting describes where a value is in its document.

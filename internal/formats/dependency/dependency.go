@@ -50,7 +50,8 @@ func (c *Client) Version() (v kafkaconfig.LibraryVersion, isGuess bool) {
 // DefaultAcks returns the acks of a producer that does not set them.
 func (c *Client) DefaultAcks() kafkaconfig.Acks {
 	version, _ := c.Version()
-	settings := c.Library.WithVersionDefaults(kafkaconfig.ProducerScope, version, c.FrameworkDefaults(kafkaconfig.ProducerScope))
+	settings := c.Library.WithVersionDefaults(kafkaconfig.ProducerScope, version,
+		c.FrameworkDefaults(kafkaconfig.ProducerScope))
 	config, _ := kafkaconfig.DecodeProducerConfig(c.Library, settings, nil) // Defaults do not conflict.
 	return config.Acks
 }
@@ -58,7 +59,13 @@ func (c *Client) DefaultAcks() kafkaconfig.Acks {
 // AsImported returns the client for source code that imports the library. The code shows that the library is used,
 // and whether a framework changes its defaults.
 func (c *Client) AsImported() Client {
-	return Client{Library: c.Library, Package: c.Package, Location: c.Location, Versions: c.Versions, VersionSource: c.VersionSource}
+	return Client{
+		Library:       c.Library,
+		Package:       c.Package,
+		Location:      c.Location,
+		Versions:      c.Versions,
+		VersionSource: c.VersionSource,
+	}
 }
 
 // HasFramework reports whether a declared package changes the library's defaults.
@@ -152,7 +159,9 @@ func withParents(folder string) []string {
 
 // newClient resolves the version of a declared package. folders starts with the application's root.
 func (f *Finder) newClient(declared *entry, folders []string) Client {
-	c := Client{Library: declared.pkg.library, Package: declared.pkg.name, Location: declared.at, VersionSource: declared.at}
+	c := Client{
+		Library: declared.pkg.library, Package: declared.pkg.name, Location: declared.at, VersionSource: declared.at,
+	}
 	if declared.isIndirect {
 		c.Doubt = declared.at.String() + " lists " + c.Package + " only as an indirect dependency"
 	}
@@ -258,7 +267,9 @@ func (f *Finder) project(folder string) *project {
 				texts[name] = f.read(path.Join(folder, name))
 			}
 			if texts[name] != "" {
-				p.files = append(p.files, &file{format: form, name: path.Join(folder, name), text: texts[name], cache: f.Cache})
+				p.files = append(p.files, &file{
+					format: form, name: path.Join(folder, name), text: texts[name], cache: f.Cache,
+				})
 				p.hasManifest = p.hasManifest || form.kind == manifest
 			}
 		}

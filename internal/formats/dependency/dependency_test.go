@@ -60,11 +60,27 @@ func TestClientsOfFolders(t *testing.T) {
 func TestParseRange(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"==2.0.2": "2.0.2 2.0.3", ">=2.0,<3": "2.0.0 3.0.0", "~=2.0.2": "2.0.2 2.1.0", "~=2.0": "2.0.0 3.0.0", "==2.2.*": "2.2.0 2.3.0",
-		"^2.2": "2.2.0 3.0.0", "^0.10.1": "0.10.1 0.11.0", "~1.15.0": "1.15.0 1.16.0", "1.x || ^2.1": "1.0.0 3.0.0", "1.2 - 1.4": "1.2.0 1.5.0",
-		"[1.1,2.0)": "1.1.0 2.0.0", "[3.1,)": "3.1.0 0.0.0", "3.+": "3.0.0 4.0.0", "2.2.14.RELEASE": "2.2.14 2.2.15", "(>=2.1, !=2.1.3)": "2.1.0 0.0.0",
-		"v1.38.2-0.20230327141928-9127f1c": "1.38.2 1.38.3", "<=2.0.2": "0.0.0 2.0.3", "*": "0.0.0 0.0.0", "@ git+https://host/x@2.0": "0.0.0 0.0.0",
-		"7.5.1-ccs": "3.5.0 3.5.1", "6.2.0-ce": "2.8.0 2.8.1",
+		"==2.0.2":                          "2.0.2 2.0.3",
+		">=2.0,<3":                         "2.0.0 3.0.0",
+		"~=2.0.2":                          "2.0.2 2.1.0",
+		"~=2.0":                            "2.0.0 3.0.0",
+		"==2.2.*":                          "2.2.0 2.3.0",
+		"^2.2":                             "2.2.0 3.0.0",
+		"^0.10.1":                          "0.10.1 0.11.0",
+		"~1.15.0":                          "1.15.0 1.16.0",
+		"1.x || ^2.1":                      "1.0.0 3.0.0",
+		"1.2 - 1.4":                        "1.2.0 1.5.0",
+		"[1.1,2.0)":                        "1.1.0 2.0.0",
+		"[3.1,)":                           "3.1.0 0.0.0",
+		"3.+":                              "3.0.0 4.0.0",
+		"2.2.14.RELEASE":                   "2.2.14 2.2.15",
+		"(>=2.1, !=2.1.3)":                 "2.1.0 0.0.0",
+		"v1.38.2-0.20230327141928-9127f1c": "1.38.2 1.38.3",
+		"<=2.0.2":                          "0.0.0 2.0.3",
+		"*":                                "0.0.0 0.0.0",
+		"@ git+https://host/x@2.0":         "0.0.0 0.0.0",
+		"7.5.1-ccs":                        "3.5.0 3.5.1",
+		"6.2.0-ce":                         "2.8.0 2.8.1",
 	} {
 		if r := ParseRange(text); fmt.Sprint(r.Min, " ", r.Below) != want {
 			t.Errorf("%s: got %v %v, want %s", text, r.Min, r.Below, want)
@@ -78,7 +94,8 @@ func FuzzFinder(f *testing.F) {
 	f.Add("requirements.txt", "kafka-python<0,^0,~=0\n")
 	f.Add("package-lock.json", `{"node_modules/kafkajs": {"version": "2.2.4"}}`)
 	f.Add("go.mod", "require github.com/IBM/sarama v1.43.0 // indirect\n")
-	f.Add("build.gradle", "ext.kafkaVersion = '3.1.0'\nimplementation \"org.apache.kafka:kafka-clients:$kafkaVersion\"\n")
+	f.Add("build.gradle",
+		"ext.kafkaVersion = '3.1.0'\nimplementation \"org.apache.kafka:kafka-clients:$kafkaVersion\"\n")
 	f.Add("pyproject.toml", "dependencies = [\"aiokafka[lz4]>=0.8\"]\n")
 	f.Fuzz(func(t *testing.T, name, text string) {
 		texts := map[string]string{"package.json": `{"kafkajs": "^2"}`, name: text}

@@ -81,7 +81,9 @@ func (f *format) namesIn(folderName string, listed []string) []string {
 }
 
 func isForDevelopment(name string) bool {
-	return slices.ContainsFunc([]string{"dev", "test", "lint", "doc"}, func(word string) bool { return strings.Contains(name, word) })
+	return slices.ContainsFunc([]string{"dev", "test", "lint", "doc"}, func(word string) bool {
+		return strings.Contains(name, word)
+	})
 }
 
 // effectiveText returns the text without the parts that the format ignores. Lines keep their numbers.
@@ -151,13 +153,17 @@ func (f *file) parse() (found []entry) {
 // mentionsPackage is a quick test that spares most files the regular expressions.
 func mentionsPackage(text string) bool {
 	lower := strings.ToLower(text)
-	return slices.ContainsFunc([]string{"kafka", "sarama", "franz-go", "faust", "spring"}, func(word string) bool { return strings.Contains(lower, word) })
+	return slices.ContainsFunc([]string{"kafka", "sarama", "franz-go", "faust", "spring"}, func(word string) bool {
+		return strings.Contains(lower, word)
+	})
 }
 
 // variablePattern matches the definition of a variable that may hold the version of a known package,
 // as an XML element or as an assignment.
 func variablePattern() *regexp.Regexp {
-	return regex.Cached(`(?i)([\w.-]*(?:kafka|boot)(?:[._-]?clients?)?(?:[._-]?version)?)(?:>\s*|["']?\]?[ \t]*[=,][ \t]*["']?)(\d+\.[\w.+-]*)\W?`)
+	return regex.Cached(
+		`(?i)([\w.-]*(?:kafka|boot)(?:[._-]?clients?)?(?:[._-]?version)?)(?:>\s*|["']?\]?[ \t]*[=,][ \t]*["']?)(\d+\.[\w.+-]*)\W?`,
+	)
 }
 
 // variable returns the value of a variable that the file defines, or "".

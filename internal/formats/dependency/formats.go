@@ -70,7 +70,13 @@ func formats() []format {
 		}},
 		{golang, lock, "go.mod", `^[ \t]*//.*`, []string{`=>[ \t]*PACKAGE(?:/v\d+)?[ \t]+(V:v\S+)`}},
 
-		{node, manifest, "package.json", `"(devDependencies|scripts|overrides|resolutions)"\s*:\s*\{[^}]*\}`, []string{`"PACKAGE"\s*:\s*"(V:[^"]*)"`}},
+		{
+			node,
+			manifest,
+			"package.json",
+			`"(devDependencies|scripts|overrides|resolutions)"\s*:\s*\{[^}]*\}`,
+			[]string{`"PACKAGE"\s*:\s*"(V:[^"]*)"`},
+		},
 		{node, lock, "package-lock.json npm-shrinkwrap.json", "", []string{jsonLockEntry}},
 		{node, lock, "yarn.lock", "", []string{`^"?PACKAGE@.*\n +version:? "?(V:[^\s"]+)`}},
 		{node, lock, "pnpm-lock.yaml", "", []string{`^ +['"]?/?PACKAGE[@/](V:\d[\w.-]*)`}},
@@ -81,24 +87,54 @@ func formats() []format {
 			hashComment,
 			[]string{requirementLine},
 		},
-		{python, manifest, "pyproject.toml Pipfile setup.py", pythonTools + `|` + pythonKeys + `|` + hashComment, []string{
-			`^"?PACKAGE"?[ \t]*=[ \t]*(?:\{[^}\n]*?version *= *)?(?:["'](V:[^"']*)["'])?`, requirementString,
-		}},
+		{
+			python,
+			manifest,
+			"pyproject.toml Pipfile setup.py",
+			pythonTools + `|` + pythonKeys + `|` + hashComment,
+			[]string{
+				`^"?PACKAGE"?[ \t]*=[ \t]*(?:\{[^}\n]*?version *= *)?(?:["'](V:[^"']*)["'])?`, requirementString,
+			},
+		},
 		{python, lock, "constraints.txt", hashComment, []string{requirementLine}},
 		{python, lock, "poetry.lock uv.lock pdm.lock", "", []string{`^name = "PACKAGE"\r?\nversion = "(V:[^"]+)"`}},
 		{python, lock, "Pipfile.lock", "", []string{jsonLockEntry}},
 
-		{jvm, manifest, "pom.xml", xmlComment + `|(?s:<exclusions>.*?</exclusions>)`, []string{
-			`<artifactId>PACKAGE</artifactId>(?:\s*<version>(V:[^<]*)</version>)?(?:\s*<classifier>\w*</classifier>)?(?P<test>\s*<scope>test)?`,
-			`<PACKAGE>(V:[^<]*)<`,
-		}},
-		{jvm, manifest, "build.gradle build.gradle.kts", `^[ \t]*(\w*[tT]est\w*[ (].*|exclude.*|(?s:/\*.*?\*/))|(^|[ \t])//.*`, []string{
-			gradleCoordinates, `\blibs\.PACKAGE(?:[^\w.]|$)`,
-		}},
-		{jvm, manifest, "build.sbt", `(^|[ \t])//.*`, []string{`"PACKAGE"\s*%\s*"?(V:[\w.-]+)"?(?P<test>\s*%\s*"?test)?`}},
-		{jvm, manifest, "MODULE.bazel WORKSPACE WORKSPACE.bazel repositories.bzl deps.bzl maven.bzl", hashComment, []string{
-			`"[\w.]+:PACKAGE:(V:\d[^":]*)"`,
-		}},
+		{
+			jvm,
+			manifest,
+			"pom.xml",
+			xmlComment + `|(?s:<exclusions>.*?</exclusions>)`,
+			[]string{
+				`<artifactId>PACKAGE</artifactId>(?:\s*<version>(V:[^<]*)</version>)?(?:\s*<classifier>\w*</classifier>)?(?P<test>\s*<scope>test)?`,
+				`<PACKAGE>(V:[^<]*)<`,
+			},
+		},
+		{
+			jvm,
+			manifest,
+			"build.gradle build.gradle.kts",
+			`^[ \t]*(\w*[tT]est\w*[ (].*|exclude.*|(?s:/\*.*?\*/))|(^|[ \t])//.*`,
+			[]string{
+				gradleCoordinates, `\blibs\.PACKAGE(?:[^\w.]|$)`,
+			},
+		},
+		{
+			jvm,
+			manifest,
+			"build.sbt",
+			`(^|[ \t])//.*`,
+			[]string{`"PACKAGE"\s*%\s*"?(V:[\w.-]+)"?(?P<test>\s*%\s*"?test)?`},
+		},
+		{
+			jvm,
+			manifest,
+			"MODULE.bazel WORKSPACE WORKSPACE.bazel repositories.bzl deps.bzl maven.bzl",
+			hashComment,
+			[]string{
+				`"[\w.]+:PACKAGE:(V:\d[^":]*)"`,
+			},
+		},
 		{jvm, lock, "gradle/libs.versions.toml gradle.properties", hashComment, []string{gradleCoordinates}},
 		{jvm, lock, "gradle.lockfile", "", []string{`:PACKAGE:(V:[^=\n]+)=`}},
 

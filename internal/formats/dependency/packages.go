@@ -29,10 +29,12 @@ func packagesOf(system ecosystem) []clientPackage {
 	unknown := func(Range) Range { return Range{} }
 	// Faust's producer_acks is -1, and it commits the offsets of processed events itself.
 	const faust = "acks=all enable.auto.commit=false"
-	// The promise API, which Confluent recommends, stores an offset after its handler returns (lib/kafkajs/_consumer.js).
+	// The promise API, which Confluent recommends, stores an offset after its handler returns
+	// (lib/kafkajs/_consumer.js).
 	const promiseAPI = "enable.auto.offset.store=false"
 	// The line of kafka-clients that each line of Spring Boot and spring-kafka started with, as their POMs give it.
-	boot := bundledVersions("1.0=0.10 2.0=1.0 2.1=2.0 2.2=2.3 2.3=2.5 2.4=2.6 2.5=2.7 2.6=3.0 2.7=3.1 3.0=3.3 3.1=3.4 3.2=3.6 3.3=3.7 3.4=3.8 3.5=3.9 4.0=4.1")
+	boot := bundledVersions("1.0=0.10 2.0=1.0 2.1=2.0 2.2=2.3 2.3=2.5 2.4=2.6 2.5=2.7 2.6=3.0 2.7=3.1 3.0=3.3 " +
+		"3.1=3.4 3.2=3.6 3.3=3.7 3.4=3.8 3.5=3.9 4.0=4.1")
 	spring := bundledVersions("1.0=0.10 1.3=0.11 2.1=1.0 2.2=2.0 2.3=2.3 2.4=2.4 2.5=2.5 2.6=2.6 2.7=2.7 " +
 		"2.8=3.0 2.9=3.2 3.0=3.3 3.1=3.6 3.2=3.7 3.3=3.8 4.0=4.1")
 	all := []clientPackage{
@@ -43,7 +45,13 @@ func packagesOf(system ecosystem) []clientPackage {
 		{ecosystem: golang, name: "github.com/twmb/franz-go", library: kafkaconfig.FranzGo},
 
 		{ecosystem: node, name: "kafkajs", library: kafkaconfig.KafkaJS},
-		{ecosystem: node, name: "@confluentinc/kafka-javascript", library: librdkafka, toLibrary: unknown, defaults: promiseAPI},
+		{
+			ecosystem: node,
+			name:      "@confluentinc/kafka-javascript",
+			library:   librdkafka,
+			toLibrary: unknown,
+			defaults:  promiseAPI,
+		},
 		{ecosystem: node, name: "node-rdkafka", library: librdkafka, toLibrary: unknown},
 
 		{ecosystem: python, name: "confluent-kafka", library: librdkafka},

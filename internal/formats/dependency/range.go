@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
 // A Range holds the versions from Min up to, but not including, Below. A limit that is the zero
@@ -97,7 +97,8 @@ func toComparisons(text string) string {
 func parseConstraints(text string) (r Range) {
 	constraint := regex.Cached(`([<>=~^!]*) *v?(\d{1,6}(?:\.\d{1,6}){0,2})(-ccs|-ce)?[\w.*+-]*`)
 	for _, parts := range constraint.FindAllStringSubmatch(text, -1) {
-		v, _ := kafkaconfig.ParseLibraryVersion(parts[2] + parts[3]) // It fails only for version 0, which sets no limit.
+		// It fails only for version 0, which sets no limit.
+		v, _ := kafkaconfig.ParseLibraryVersion(parts[2] + parts[3])
 		n := strings.Count(parts[2], ".") + 1
 		c := Range{v, next(v, n)}
 		switch parts[1] {

@@ -33,7 +33,8 @@ func IsKafkaTrigger(trigger *yamltree.Node) bool {
 // TriggerSettings returns the keys in the metadata of a Kafka trigger that are also keys of a scenario's autoscaler.
 func TriggerSettings() []string {
 	return []string{
-		"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers", "scaleToZeroOnInvalidOffset",
+		"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers",
+		"scaleToZeroOnInvalidOffset",
 		"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
 	}
 }
@@ -44,7 +45,10 @@ func Settings(spec *yamltree.Node) (all []yamltree.Entry) {
 	add := func(n *yamltree.Node, keys ...string) {
 		for _, key := range keys {
 			if value := n.Get(key); value != nil {
-				all = append(all, yamltree.Entry{Key: strings.NewReplacer("minReplicaCount", "min", "maxReplicaCount", "max").Replace(key), Value: value})
+				all = append(all, yamltree.Entry{
+					Key:   strings.NewReplacer("minReplicaCount", "min", "maxReplicaCount", "max").Replace(key),
+					Value: value,
+				})
 			}
 		}
 	}

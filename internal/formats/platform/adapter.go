@@ -65,7 +65,8 @@ func isUnknown(s scenario.Setting) bool {
 
 // mayBePrivate reports whether a setting may hold an address, a path or a secret of the existing cluster.
 func mayBePrivate(s scenario.Setting) bool {
-	return regex.Cached(`password|secret`).MatchString(s.Name) || !regex.Cached(`^(-?[\d.]+|true|false)$`).MatchString(s.Value)
+	return regex.Cached(`password|secret`).MatchString(s.Name) ||
+		!regex.Cached(`^(-?[\d.]+|true|false)$`).MatchString(s.Value)
 }
 
 // TopicSettings returns the accepted settings of a topic. The topic's Config must match them.
@@ -86,7 +87,8 @@ func (a *Adapter) TopicSettings(t *scenario.Topic) (kept []scenario.Setting) {
 	}
 	if c := t.Config; RaiseTieredRetention(&c, a.Platform.MinTieredRetention()) {
 		a.prolongedTopics = append(a.prolongedTopics, t.Name)
-		kept = WithMillis(WithMillis(kept, "retention.ms", c.RetentionTime), "local.retention.ms", c.Tiered.LocalRetentionTime)
+		kept = WithMillis(WithMillis(kept, "retention.ms", c.RetentionTime), "local.retention.ms",
+			c.Tiered.LocalRetentionTime)
 	}
 	return kept
 }
@@ -136,7 +138,8 @@ func (a *Adapter) clamp(rules *Rules, s scenario.Setting) scenario.Setting {
 		value = r.Max
 	}
 	s.Value = strconv.FormatInt(value, 10)
-	a.adjustments = append(a.adjustments, fmt.Sprintf("%s requires %s to be at %s %s, so the plan uses that value.", a.Platform.Name, s.Name, bound, s.Value))
+	a.adjustments = append(a.adjustments, fmt.Sprintf("%s requires %s to be at %s %s, so the plan uses that value.",
+		a.Platform.Name, s.Name, bound, s.Value))
 	return s
 }
 
@@ -147,15 +150,23 @@ func (a *Adapter) Notes() (notes []string) {
 		names []string
 	}{{"broker", a.rejectedOfBrokers}, {"topic", a.rejectedOfTopics}} {
 		if len(x.names) > 0 {
-			notes = append(notes, fmt.Sprintf("The plan leaves out the %s %s, which %s does not accept.%s", x.owner, describeNames("setting", x.names), a.Platform.Name, a.describeFixed(x.names)))
+			notes = append(notes, fmt.Sprintf("The plan leaves out the %s %s, which %s does not accept.%s",
+				x.owner, describeNames("setting", x.names), a.Platform.Name, a.describeFixed(x.names)))
 		}
 	}
 	if len(a.withheld) > 0 {
-		notes = append(notes, fmt.Sprintf("The plan does not copy the %s, because such values may be placeholders, addresses or secrets.", describeNames("setting", a.withheld)))
+		notes = append(
+			notes, fmt.Sprintf(
+				"The plan does not copy the %s, because such values may be placeholders, addresses or secrets.",
+				describeNames("setting", a.withheld),
+			),
+		)
 	}
 	if len(a.prolongedTopics) > 0 {
-		notes = append(notes, fmt.Sprintf("The plan raises the retention of the %s to %s, which is the minimum for tiered storage on %s.",
-			describeNames("topic", a.prolongedTopics), format.RoundedDuration(a.Platform.MinTieredRetention()), a.Platform.Name))
+		notes = append(notes,
+			fmt.Sprintf("The plan raises the retention of the %s to %s, which is the minimum for tiered storage on %s.",
+				describeNames("topic", a.prolongedTopics), format.RoundedDuration(a.Platform.MinTieredRetention()),
+				a.Platform.Name))
 	}
 	return append(notes, sortedSet(a.adjustments)...)
 }

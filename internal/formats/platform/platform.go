@@ -32,10 +32,11 @@ type Platform struct {
 // Rules lists the settings that can be changed. Names are separated by white space. Empty Rules allow
 // every setting.
 type Rules struct {
-	Allowed   string           `yaml:"allowed"`
-	Forbidden string           `yaml:"forbidden"` // prefixes; if there are any, Allowed lists only their exceptions
-	Fields    string           `yaml:"fields"`    // settings that have their own field instead of a line in the configuration
-	Ranges    map[string]Range `yaml:"ranges"`
+	Allowed   string `yaml:"allowed"`
+	Forbidden string `yaml:"forbidden"` // prefixes; if there are any, Allowed lists only their exceptions
+	// settings that have their own field instead of a line in the configuration
+	Fields string           `yaml:"fields"`
+	Ranges map[string]Range `yaml:"ranges"`
 }
 
 // A Range bounds an integer setting. Max is 0 if there is no upper bound.
@@ -69,7 +70,9 @@ func BuiltIn(name string) *Platform {
 // Validate returns an error if the platform has no name, or no version that can be simulated.
 func (p *Platform) Validate() error {
 	if p.Name == "" || len(p.offeredVersions()) == 0 {
-		return errors.New(`platform needs a name and a version that kafkasim models, as in versions: {"4.1": 4.1.x.kraft}`)
+		return errors.New(
+			`platform needs a name and a version that kafkasim models, as in versions: {"4.1": 4.1.x.kraft}`,
+		)
 	}
 	return nil
 }
@@ -90,7 +93,8 @@ func (p *Platform) NearestVersion(v scenario.Version) scenario.Version {
 // ShareGroupConflict returns a sentence on why the platform cannot run share groups, or "" if it can.
 func (p *Platform) ShareGroupConflict() string {
 	if v := p.NearestVersion(scenario.V42); v.IsBefore(scenario.V42) {
-		return fmt.Sprintf("%s cannot run share groups, which need Kafka %s, because its newest version is %s.", p.Name, scenario.V42, v)
+		return fmt.Sprintf("%s cannot run share groups, which need Kafka %s, because its newest version is %s.",
+			p.Name, scenario.V42, v)
 	}
 	if p.LacksShareGroups {
 		return p.Name + " does not support share groups."
@@ -127,7 +131,9 @@ func (r *Rules) IsConfigurable(name string) bool {
 	case hasName(r.Allowed, name):
 		return true
 	case r.Forbidden != "":
-		return !slices.ContainsFunc(strings.Fields(r.Forbidden), func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		return !slices.ContainsFunc(strings.Fields(r.Forbidden), func(prefix string) bool {
+			return strings.HasPrefix(name, prefix)
+		})
 	}
 	return r.Allowed == ""
 }

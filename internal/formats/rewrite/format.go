@@ -41,7 +41,9 @@ func replaceChangedKeys(text string, old *yaml.Node, want *yamltree.Node) (strin
 		for end > start && (strings.TrimSpace(lines[end-1]) == "" || lines[end-1][0] == '#') {
 			end--
 		}
-		section := merge(decode(strings.Join(lines[start:end], "")), &yamltree.Node{Kind: yamltree.Map, Entries: []yamltree.Entry{entry}})
+		section := merge(decode(strings.Join(lines[start:end], "")), &yamltree.Node{
+			Kind: yamltree.Map, Entries: []yamltree.Entry{entry},
+		})
 		section.Style = 0
 		replacement, err := encode(section)
 		if err != nil {
@@ -57,7 +59,9 @@ func merge(old *yaml.Node, want *yamltree.Node) *yaml.Node {
 	if isEqual(old, want) {
 		return old
 	}
-	n := &yaml.Node{Kind: yaml.ScalarNode, HeadComment: old.HeadComment, LineComment: old.LineComment, FootComment: old.FootComment}
+	n := &yaml.Node{
+		Kind: yaml.ScalarNode, HeadComment: old.HeadComment, LineComment: old.LineComment, FootComment: old.FootComment,
+	}
 	switch want.Kind {
 	case yamltree.Empty:
 		n.Value = "null"
@@ -79,7 +83,8 @@ func merge(old *yaml.Node, want *yamltree.Node) *yaml.Node {
 			n.Content = append(n.Content, key, merge(value, e.Value))
 		}
 	}
-	isGrowingList := want.Kind == yamltree.List && len(n.Content) > len(old.Content) && old.LineComment == "" // gets a line per map
+	// gets a line per map
+	isGrowingList := want.Kind == yamltree.List && len(n.Content) > len(old.Content) && old.LineComment == ""
 	if old.Kind == n.Kind && !isGrowingList && len(old.Content) > 0 && len(n.Content) > 0 {
 		n.Style = old.Style
 	}
@@ -118,10 +123,11 @@ func isEqual(n *yaml.Node, want *yamltree.Node) bool {
 	case yamltree.List:
 		return n.Kind == yaml.SequenceNode && slices.EqualFunc(n.Content, want.Items, isEqual)
 	case yamltree.Map:
-		return n.Kind == yaml.MappingNode && len(n.Content) == 2*len(want.Entries) && !slices.ContainsFunc(want.Entries, func(e yamltree.Entry) bool {
-			_, value := findEntry(n, e.Key)
-			return !isEqual(value, e.Value)
-		})
+		return n.Kind == yaml.MappingNode && len(n.Content) == 2*len(want.Entries) &&
+			!slices.ContainsFunc(want.Entries, func(e yamltree.Entry) bool {
+				_, value := findEntry(n, e.Key)
+				return !isEqual(value, e.Value)
+			})
 	case yamltree.Empty:
 	}
 	return n.Tag == "!!null"

@@ -55,7 +55,8 @@ func ReplaceFilePaths(text string, files []scenario.File, name func(string) stri
 	var edits []ScalarEdit
 	var visit func(n *yamltree.Node)
 	visit = func(n *yamltree.Node) {
-		isFile := n.Kind == yamltree.Scalar && slices.ContainsFunc(files, func(f scenario.File) bool { return f.Name == n.Text })
+		isFile := n.Kind == yamltree.Scalar &&
+			slices.ContainsFunc(files, func(f scenario.File) bool { return f.Name == n.Text })
 		if moved := name(n.Text); isFile && moved != n.Text {
 			if n.Quoted || !simple.MatchString(moved) {
 				moved = QuoteJSON(moved)
@@ -111,7 +112,8 @@ func SetSection(text, section string) string {
 	}
 	i := slices.IndexFunc(root.Entries, func(e yamltree.Entry) bool { return e.Key == part.Entries[0].Key })
 	lines := strings.SplitAfter(strings.TrimRight(text, "\n")+"\n", "\n")
-	if strings.HasPrefix(strings.TrimLeft(lines[root.Line-1], " "), "{") { // The document is JSON or flow-style YAML, so edit its tree and write it back as JSON.
+	// The document is JSON or flow-style YAML, so edit its tree and write it back as JSON.
+	if strings.HasPrefix(strings.TrimLeft(lines[root.Line-1], " "), "{") {
 		if i < 0 {
 			root.Entries = append(root.Entries, part.Entries[0])
 		} else {

@@ -30,7 +30,8 @@ func Set(text string, overrides []scenario.Override, read parse.ReadFile) (strin
 	}
 	got, _ := parse.Scenario("", []byte(text), parse.Options{ReadFile: read})
 	if got == nil || got.SHA256 != want.SHA256 {
-		return "", errors.New("this change cannot be written into the file automatically; edit the YAML, or pass it to kafkasim run with --set")
+		return "", errors.New("this change cannot be written into the file automatically; edit the YAML, " +
+			"or pass it to kafkasim run with --set")
 	}
 	return text, nil
 }
@@ -45,9 +46,13 @@ func AddFault(text string, f Fault) (string, error) {
 		return "", err
 	}
 	item := &yamltree.Node{Kind: yamltree.Map}
-	for _, pair := range [][2]string{{"at", f.At}, {"kind", f.Kind}, {"target", f.Target}, {"cluster", f.Cluster}, {"duration", f.Duration}} {
+	for _, pair := range [][2]string{
+		{"at", f.At}, {"kind", f.Kind}, {"target", f.Target}, {"cluster", f.Cluster}, {"duration", f.Duration},
+	} {
 		if pair[1] != "" {
-			item.Entries = append(item.Entries, yamltree.Entry{Key: pair[0], Value: &yamltree.Node{Kind: yamltree.Scalar, Text: pair[1]}})
+			item.Entries = append(item.Entries, yamltree.Entry{
+				Key: pair[0], Value: &yamltree.Node{Kind: yamltree.Scalar, Text: pair[1]},
+			})
 		}
 	}
 	faults := root.Get("faults")

@@ -48,8 +48,15 @@ func TestSetChangesOnlyTheValue(t *testing.T) {
 
 // Set fails unless its text is equivalent to --set, so success is what these cases check.
 func TestSetHandlesCopiesImportsAndJSON(t *testing.T) {
-	repeated := strings.NewReplacer("name: orders", "name: t-*\n    count: 2", "name: app, topic: orders", "name: p-*, count: 2, topic: t-*").Replace(original)
-	read := parse.ReadFiles([]scenario.File{{Name: "t.yaml", Text: "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: t}\nspec: {partitions: 2, replicas: 3}\n"}})
+	repeated := strings.NewReplacer("name: orders", "name: t-*\n    count: 2", "name: app, topic: orders",
+		"name: p-*, count: 2, topic: t-*").Replace(original)
+	read := parse.ReadFiles([]scenario.File{
+		{
+			Name: "t.yaml",
+			Text: "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: t}\n" +
+				"spec: {partitions: 2, replicas: 3}\n",
+		},
+	})
 	for set, text := range map[string]string{
 		"topics.t-2.partitions=7": repeated,
 		"producers.p-1.rate=7/s":  repeated,

@@ -27,9 +27,10 @@ type Strength int
 // The strengths, in increasing order.
 const (
 	Contextual Strength = iota // counts only among other environments, as in envs/int
-	Weak                       // may also name a service or a country, so it needs a sibling stage or a conventional place
-	Moderate                   // counts if the rest of the name is generic, as in test-cluster but not in test-results
-	Strong                     // also counts at the end of any name, as in orders-staging, and overrules prod
+	// may also name a service or a country, so it needs a sibling stage or a conventional place
+	Weak
+	Moderate // counts if the rest of the name is generic, as in test-cluster but not in test-results
+	Strong   // also counts at the end of any name, as in orders-staging, and overrules prod
 )
 
 // A Stage is the meaning of a word such as prod or staging.
@@ -67,7 +68,8 @@ func Of(word string) (s Stage, ok bool) {
 		return Stage{word, Staging, Contextual}, true
 	case "dev", "development", "devel", "develop":
 		return Stage{Dev, Development, Strong}, true
-	case "tests", "e2e", "testdata", "molecule", "testcontainers", "loadtest", "integrationtest", "unittest", "itest", "devtest", "localtest",
+	case "tests", "e2e", "testdata", "molecule", "testcontainers", "loadtest", "integrationtest", "unittest", "itest",
+		"devtest", "localtest",
 		"testutil", "testutils", "testhelper", "testhelpers", "testkit":
 		return Stage{Test, Development, Strong}, true
 	case "test", "testing", "tst", "mock", "mocks", "fixtures", "bench", "benchmark", "benchmarks":
@@ -152,7 +154,9 @@ func OfTestFile(file string) (s Stage, ok bool) {
 	case strings.Contains("/"+file, "/src/main/"):
 	case regex.Cached(`_test\.go$|_test\.exs$|_spec\.rb$|[.-](test|spec)\.[cm]?[jt]sx?$|^(conftest|tests)\.py$`).MatchString(name):
 		return Stage{Test, Development, Strong}, true
-	case regex.Cached(`([._-](tests?|spec)|[a-z0-9](Tests?|Spec|IT))\.\w+$|^([Tt]ests?[._-]|[Tt]est[A-Z])`).MatchString(name):
+	case regex.Cached(`([._-](tests?|spec)|[a-z0-9](Tests?|Spec|IT))\.\w+$|^([Tt]ests?[._-]|[Tt]est[A-Z])`).MatchString(
+		name,
+	):
 		return Stage{Test, Development, Weak}, true
 	}
 	return Stage{}, false
@@ -161,7 +165,8 @@ func OfTestFile(file string) (s Stage, ok bool) {
 // IsRegion reports whether a word tells several environments of one stage apart, as in prod-eu-1.
 func IsRegion(word string) bool {
 	switch word {
-	case "eu", "us", "uk", "ap", "emea", "apac", "europe", "asia", "east", "west", "north", "south", "central", "northeast", "southeast",
+	case "eu", "us", "uk", "ap", "emea", "apac", "europe", "asia", "east", "west", "north", "south", "central",
+		"northeast", "southeast",
 		"aws", "gcp", "azure", "onprem", "dc", "dr":
 		return true
 	}
@@ -173,7 +178,9 @@ func Words(name string) (words []string) {
 	if strings.Contains(name, "Test") || strings.Contains(name, "Fixtures") {
 		name = regex.Cached(`([a-z0-9])(Tests?|Fixtures)\b`).ReplaceAllString(name, "$1-$2")
 	}
-	for _, word := range strings.FieldsFunc(strings.ToLower(name), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }) {
+	for _, word := range strings.FieldsFunc(strings.ToLower(name), func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c)
+	}) {
 		stem := strings.TrimRight(word, "0123456789")
 		last := len(words) - 1
 		switch s, isStage := Of(stem); {

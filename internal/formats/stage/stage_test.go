@@ -33,7 +33,9 @@ func TestNamesOfTests(t *testing.T) {
 			}
 		}
 	}
-	for name, want := range map[string]bool{"__mocks__": true, "Shop.UnitTests": true, "docs": true, "test-results": false, "latest": false} {
+	for name, want := range map[string]bool{
+		"__mocks__": true, "Shop.UnitTests": true, "docs": true, "test-results": false, "latest": false,
+	} {
 		if IsTestOrExampleFolder(name) != want {
 			t.Errorf("%s: want %t", name, want)
 		}

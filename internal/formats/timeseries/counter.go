@@ -21,17 +21,24 @@ func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, 
 	isIncreasing, lowest, highest := looksLikeCounter(values)
 	switch {
 	case h.IsCumulativeCounter && len(values) == 1:
-		return nil, fmt.Errorf("%q is a counter, and a single value gives no rate; export several points in time, or query rate(%s[5m])", heading, heading)
+		return nil, fmt.Errorf(
+			"%q is a counter, and a single value gives no rate; export several points in time, or query rate(%s[5m])",
+			heading, heading,
+		)
 	case (h.IsCumulativeCounter && isIncreasing) || (lowest < highest && isIncreasing && highest > maxPlausibleRate):
 		h.RatePeriod = time.Second
-		h.Note = fmt.Sprintf("%q is a counter, so its increase is used as the rate; a decrease counts as a restart", heading)
+		h.Note = fmt.Sprintf("%q is a counter, so its increase is used as the rate; a decrease counts as a restart",
+			heading)
 		return counterRatesPerSecond(at, values), nil
 	case h.IsCumulativeCounter && !isIncreasing:
-		h.Warning = fmt.Sprintf("%q is named like a counter but decreases, so it is read as records per second; put the unit in the heading, such as records/s", heading)
+		h.Warning = fmt.Sprintf("%q is named like a counter but decreases, so it is read as records per second; "+
+			"put the unit in the heading, such as records/s", heading)
 	case isIncreasing && lowest < highest && lowest > suspiciousRate:
-		h.Warning = fmt.Sprintf("%q only increases, from %.3g to %.3g, but is read as a rate; if it is a counter, end its heading with _total", heading, lowest, highest)
+		h.Warning = fmt.Sprintf("%q only increases, from %.3g to %.3g, but is read as a rate; if it is a counter, "+
+			"end its heading with _total", heading, lowest, highest)
 	case h.MayBePerRowCount && h.Warning == "":
-		h.Warning = fmt.Sprintf("%q may be a count per row, but is read as records per second; put the unit in the heading, such as records/min", heading)
+		h.Warning = fmt.Sprintf("%q may be a count per row, but is read as records per second; "+
+			"put the unit in the heading, such as records/min", heading)
 	}
 	return values, nil
 }

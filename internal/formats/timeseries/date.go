@@ -23,9 +23,11 @@ func newTimeFormats() timeFormats {
 	)
 	return timeFormats{
 		// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
-		timeOfDayPattern: regex.Cached(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + secondsPattern + `)?` + meridiemAndZonePattern),
+		timeOfDayPattern: regex.Cached(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + secondsPattern + `)?` +
+			meridiemAndZonePattern),
 		// Matches 14.30.15, which Italian spreadsheets write after a date.
-		timeWithDotsPattern: regex.Cached(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + secondsPattern + `)?` + meridiemAndZonePattern),
+		timeWithDotsPattern: regex.Cached(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + secondsPattern + `)?` +
+			meridiemAndZonePattern),
 		// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
 		datePattern: regex.Cached(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
 		// Matches Mar 31, 2026.
@@ -121,7 +123,8 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 	case "p":
 		hour = hour%12 + 12
 	}
-	ts.wallClock.TimeOfDay = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second +
+	ts.wallClock.TimeOfDay = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute +
+		time.Duration(second)*time.Second +
 		time.Duration(parseDigits((parts[4] + "000000000")[:9]))
 	ts.wallClock.HasZone = parts[7] != "" || slices.Contains([]string{"z", "utc", "gmt"}, strings.ToLower(parts[6]))
 	ts.wallClock.UTCOffset = parseUTCOffset(parts[7])
@@ -169,7 +172,8 @@ func parseMonth(text string) time.Month {
 		return time.July
 	}
 	for i, names := range []string{
-		"jan ene gen sty", "feb fev lut", "mar mrz maa mrt", "apr avr abr kwi", "may mai mei mag maj", "jun jui giu cze",
+		"jan ene gen sty", "feb fev lut", "mar mrz maa mrt", "apr avr abr kwi", "may mai mei mag maj",
+		"jun jui giu cze",
 		"jul lug lip", "aug aou ago sie", "sep set wrz", "oct okt ott out paz", "nov lis", "dec dez dic gru",
 	} {
 		if slices.Contains(strings.Fields(names), name[:min(3, len(name))]) {

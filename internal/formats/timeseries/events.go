@@ -12,8 +12,9 @@ import (
 // time and its other cells.
 type Event struct {
 	LineNumber int
-	TimeText   string        // the time cell as written in the file
-	At         time.Duration // time of the event: elapsed time or, if WallClock is set, time since 1970 or since midnight
+	TimeText   string // the time cell as written in the file
+	// time of the event: elapsed time or, if WallClock is set, time since 1970 or since midnight
+	At         time.Duration
 	WallClock  *ClockTime
 	OtherCells []string // non-empty cells other than the time
 }
@@ -30,8 +31,10 @@ func ReadEvents(source []byte) ([]Event, error) {
 		return nil, err
 	}
 	for _, heading := range s.headings {
-		if strings.ContainsAny(heading, "0123456789") { // Reject a heading with digits, because it is a data row whose time was not recognized.
-			return nil, fmt.Errorf("expected a time but found %q, next to %q; write a time such as 3 h", s.headings[s.timeColumnIndex], heading)
+		// Reject a heading with digits, because it is a data row whose time was not recognized.
+		if strings.ContainsAny(heading, "0123456789") {
+			return nil, fmt.Errorf("expected a time but found %q, next to %q; write a time such as 3 h",
+				s.headings[s.timeColumnIndex], heading)
 		}
 	}
 	if len(s.rows) == 0 {

@@ -36,11 +36,12 @@ const (
 // A HeadingInfo describes how to interpret the numbers under a column heading. All code that reads
 // tables relies on it, so that headings are interpreted in one place.
 type HeadingInfo struct {
-	Quantity         MeasuredQuantity
-	Unit             Unit
-	UnitMultiplier   float64       // factor that converts the column's values to base units, such as 1000 for "k/s"
-	RatePeriod       time.Duration // time base of a rate, such as a minute for "messages/min"; 0 if none
-	MayBePerRowCount bool          // the heading has a word such as "count", so each value may be a total for its row's period rather than a rate
+	Quantity       MeasuredQuantity
+	Unit           Unit
+	UnitMultiplier float64       // factor that converts the column's values to base units, such as 1000 for "k/s"
+	RatePeriod     time.Duration // time base of a rate, such as a minute for "messages/min"; 0 if none
+	// the heading has a word such as "count", so each value may be a total for its row's period rather than a rate
+	MayBePerRowCount bool
 	// IsCumulativeCounter is true for a counter that grows from the start of a process, such as "…_total".
 	IsCumulativeCounter bool
 	// Note explains a non-obvious interpretation of the numbers, and Warning points out that they
@@ -67,7 +68,10 @@ func ParseHeading(heading string) HeadingInfo {
 	words := splitWords(name)
 	h := HeadingInfo{Quantity: quantityNamedBy(words), UnitMultiplier: 1}
 	if unrecognized := h.parseRatePeriod(words); unrecognized != "" {
-		h.Warning = fmt.Sprintf("%q has the unknown time unit %q and is read as records per second; use a unit such as records/min", heading, unrecognized)
+		h.Warning = fmt.Sprintf(
+			"%q has the unknown time unit %q and is read as records per second; use a unit such as records/min",
+			heading, unrecognized,
+		)
 	}
 	h.parseUnit(words)
 	switch {
@@ -79,7 +83,8 @@ func ParseHeading(heading string) HeadingInfo {
 		h.RatePeriod = 0
 		h.Warning = ""
 	}
-	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records && slices.ContainsFunc(words, func(w headingWord) bool { return isCountWord(w.normalized) })
+	h.MayBePerRowCount = h.RatePeriod == 0 && !h.IsCumulativeCounter && h.Unit == Records &&
+		slices.ContainsFunc(words, func(w headingWord) bool { return isCountWord(w.normalized) })
 	if h.Quantity == UnknownQuantity && h.RatePeriod > 0 {
 		h.Quantity = IngressTraffic
 	}
@@ -89,7 +94,8 @@ func ParseHeading(heading string) HeadingInfo {
 // A promQLRateFunction describes a PromQL function applied to a counter: the increase over a period,
 // scaled by a factor.
 type promQLRateFunction struct {
-	period      time.Duration // period over which the counter's increase is measured; 0 if the query has no rate function
+	// period over which the counter's increase is measured; 0 if the query has no rate function
+	period      time.Duration
 	scaleFactor float64
 }
 
@@ -113,7 +119,8 @@ func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 		fn.period = time.Duration(parseDigits(window[1])) * unit
 	}
 	fn.scaleFactor = 1
-	for _, operation := range regex.Cached(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) { // Undo constant factors in the query, such as "* 60", which turns a per-second rate into a per-minute rate.
+	// Undo constant factors in the query, such as "* 60", which turns a per-second rate into a per-minute rate.
+	for _, operation := range regex.Cached(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) {
 		n := float64(max(1, parseDigits(operation[2])))
 		if operation[1] == "*" {
 			fn.scaleFactor /= n
@@ -140,7 +147,8 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			continue
 		}
 		n, unit := parsePeriodWords(words[i+1:])
-		if d, ok := parseTimeUnit(unit); ok && d >= time.Millisecond { // Ignore units below a millisecond, because "us" in a heading is more likely a region than microseconds.
+		// Ignore units below a millisecond, because "us" in a heading is more likely a region than microseconds.
+		if d, ok := parseTimeUnit(unit); ok && d >= time.Millisecond {
 			h.RatePeriod = time.Duration(n) * d
 			return ""
 		}
@@ -148,11 +156,13 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			h.Err = errors.New("has the ambiguous unit /m; write /min for minutes")
 			return ""
 		}
-		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) && (w.normalized != "/" || (i > 0 && isRecordNoun(words[i-1].normalized))) {
+		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) &&
+			(w.normalized != "/" || (i > 0 && isRecordNoun(words[i-1].normalized))) {
 			unrecognized = strings.TrimSpace(w.original + " " + unit)
 		}
 	}
-	if unrecognized == "" && h.Quantity == IngressTraffic && !slices.ContainsFunc(words, func(w headingWord) bool { return isAggregationWord(w.normalized) }) {
+	if unrecognized == "" && h.Quantity == IngressTraffic &&
+		!slices.ContainsFunc(words, func(w headingWord) bool { return isAggregationWord(w.normalized) }) {
 		return h.parseCountPeriod(words)
 	}
 	return unrecognized
@@ -183,7 +193,8 @@ func (h *HeadingInfo) parseCountPeriod(words []headingWord) (unrecognized string
 // isAggregationWord reports whether a word denotes an aggregate such as a mean or a maximum. A
 // duration in a heading with such a word is the aggregation window, not the period of a rate.
 func isAggregationWord(normalized string) bool {
-	return slices.Contains(strings.Fields("rate rates avg average averages mean median max peak ewma mittel mittelwert durchschnitt moyenne media promedio gemiddelde srednia"), normalized)
+	return slices.Contains(strings.Fields("rate rates avg average averages mean median max peak ewma mittel "+
+		"mittelwert durchschnitt moyenne media promedio gemiddelde srednia"), normalized)
 }
 
 // parsePeriodWords parses a period such as "5 min", "the minute" or "sec" into a count and a unit.
@@ -191,7 +202,8 @@ func parsePeriodWords(words []headingWord) (n int, unit string) {
 	n = 1
 	for _, w := range words {
 		switch {
-		case slices.Contains([]string{"the", "la", "le", "l", "el", "il", "der", "die", "de", "last", "einer"}, w.normalized):
+		case slices.Contains([]string{"the", "la", "le", "l", "el", "il", "der", "die", "de", "last", "einer"},
+			w.normalized):
 		case isDigit(w.normalized[0]):
 			n = max(1, parseDigits(w.normalized))
 		default:
@@ -207,7 +219,8 @@ func likelihoodOfMeaningPer(normalized string) int {
 	switch normalized {
 	case "/", "per", "pro", "par", "por":
 		return 2
-	case "a", "an", "al", "all", "alla", "ao", "je", "na", "every", "each", "alle", "jede", "chaque", "cada", "ogni", "elke", "co", "za", "в", "за":
+	case "a", "an", "al", "all", "alla", "ao", "je", "na", "every", "each", "alle", "jede", "chaque", "cada", "ogni",
+		"elke", "co", "za", "в", "за":
 		return 1
 	}
 	return 0
@@ -227,7 +240,8 @@ func wordContextAt(words []headingWord, i int) wordContext {
 	if i+1 < len(words) {
 		neighbors.nextWord = words[i+1].normalized
 	}
-	neighbors.inBrackets = (neighbors.previousWord == "(" || neighbors.previousWord == "[") && (neighbors.nextWord == ")" || neighbors.nextWord == "]")
+	neighbors.inBrackets = (neighbors.previousWord == "(" || neighbors.previousWord == "[") &&
+		(neighbors.nextWord == ")" || neighbors.nextWord == "]")
 	return neighbors
 }
 
@@ -242,9 +256,11 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 			h.UnitMultiplier = h.UnitMultiplier * bytes
 			if isAmbiguous {
 				prefix := strings.ToUpper(w.original[:1])
-				h.Err = fmt.Errorf("has the unit %s, which could mean bits or bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
+				h.Err = fmt.Errorf("has the unit %s, which could mean bits or bytes; write %sB/s or %sbit/s",
+					w.original, prefix, prefix)
 			}
-		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.nextWord == ""):
+		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 &&
+			(neighbors.inBrackets || neighbors.nextWord == ""):
 			h.Unit = Seconds
 			h.UnitMultiplier = d.Seconds()
 		default:
@@ -258,9 +274,12 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 	factor := valueOfMagnitudeWord(w.normalized)
 	// A single letter is a prefix before a word for records, or at the start of a rate's unit, as in "(K c/s)".
-	isPrefix := isRecordNoun(neighbors.nextWord) || (isRate && (neighbors.previousWord == "(" || neighbors.previousWord == "["))
+	isPrefix := isRecordNoun(neighbors.nextWord) ||
+		(isRate && (neighbors.previousWord == "(" || neighbors.previousWord == "["))
 	switch {
-	case factor > 0 && likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isPrefix || neighbors.nextWord == "hz"):
+	case factor > 0 &&
+		likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets ||
+		likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isPrefix || neighbors.nextWord == "hz"):
 		return factor
 	case strings.HasPrefix(w.normalized, "k") && isRecordNoun(w.normalized[1:]):
 		return 1e3
@@ -268,7 +287,8 @@ func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 		return 1e9
 	case w.original == "T" && isPrefix:
 		return 1e12
-	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previousWord)):
+	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") &&
+		(neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previousWord)):
 		return float64(max(1000, parseDigits(w.normalized)))
 	}
 	return 1
@@ -279,11 +299,13 @@ func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
 	isInUnitPosition := neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1
 	switch {
-	case w.normalized == "bytes" && (neighbors.nextWord == "in" || neighbors.nextWord == "out"): // A number before Kafka's metric is a broker ID.
+	case w.normalized == "bytes" && (neighbors.nextWord == "in" || neighbors.nextWord == "out"):
+		// A number before Kafka's metric is a broker ID.
 		return true
 	case neighbors.previousWord != "" && isDigit(neighbors.previousWord[0]):
 		return false
-	case len(w.original) > 3: // Accept long unit names, such as "bytes" or "kbit", in any position, because they have no other meaning.
+	case len(w.original) > 3:
+		// Accept long unit names, such as "bytes" or "kbit", in any position, because they have no other meaning.
 		return true
 	case len(w.original) == 1 || strings.HasSuffix(w.original, "o"):
 		return isInUnitPosition
@@ -296,12 +318,14 @@ func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
 // MeterMBean).
 func isCounterName(name string, words []headingWord) bool {
 	normalized := strings.ToLower(strings.TrimRight(name, " )"))
-	if strings.HasSuffix(normalized, "_total") || regex.Cached(`per_?sec.*count$|water[ _]?mark`).MatchString(normalized) {
+	if strings.HasSuffix(normalized, "_total") ||
+		regex.Cached(`per_?sec.*count$|water[ _]?mark`).MatchString(normalized) {
 		return true
 	}
 	return slices.ContainsFunc(words, func(w headingWord) bool {
 		switch w.normalized {
-		case "counter", "zahler", "zahlerstand", "compteur", "contador", "contatore", "licznik", "cumulative", "kumuliert", "cumule", "acumulado", "offset", "offsets":
+		case "counter", "zahler", "zahlerstand", "compteur", "contador", "contatore", "licznik", "cumulative",
+			"kumuliert", "cumule", "acumulado", "offset", "offsets":
 			return true
 		}
 		return false
@@ -311,8 +335,12 @@ func isCounterName(name string, words []headingWord) bool {
 // quantityNamedBy returns the quantity that the words of a heading name. If they name several, it
 // returns the one with the highest priority.
 func quantityNamedBy(words []headingWord) MeasuredQuantity {
-	for _, quantity := range []MeasuredQuantity{ConsumerLag, OtherQuantity, EgressTraffic, ConsumerGroupSize, IngressTraffic} {
-		if slices.ContainsFunc(words, func(w headingWord) bool { return slices.Contains(keywordsForQuantity(quantity), w.normalized) }) {
+	for _, quantity := range []MeasuredQuantity{
+		ConsumerLag, OtherQuantity, EgressTraffic, ConsumerGroupSize, IngressTraffic,
+	} {
+		if slices.ContainsFunc(words, func(w headingWord) bool {
+			return slices.Contains(keywordsForQuantity(quantity), w.normalized)
+		}) {
 			return quantity
 		}
 	}
@@ -324,19 +352,28 @@ func quantityNamedBy(words []headingWord) MeasuredQuantity {
 func keywordsForQuantity(quantity MeasuredQuantity) []string {
 	switch quantity {
 	case ConsumerLag:
-		return strings.Fields("lag lags backlog behind delay ruckstand verzug retard retraso atraso ritardo achterstand opoznienie")
+		return strings.Fields(
+			"lag lags backlog behind delay ruckstand verzug retard retraso atraso ritardo achterstand opoznienie",
+		)
 	case OtherQuantity:
-		return strings.Fields("% cpu memory heap disk latency error errors failed failures fehler erreurs errores errori flag deploy deploys temperature percent commits polls rebalances")
+		return strings.Fields("% cpu memory heap disk latency error errors failed failures fehler erreurs errores " +
+			"errori flag deploy deploys temperature percent commits polls rebalances")
 	case EgressTraffic:
-		return strings.Fields("out outgoing read reads consumed fetched sent delivered gelesen ausgehend ausgehende lus sortant salida leidos uscita letti saida lidos uit gelezen wyjscie odczytane")
+		return strings.Fields("out outgoing read reads consumed fetched sent delivered gelesen ausgehend ausgehende " +
+			"lus sortant salida leidos uscita letti saida lidos uit gelezen wyjscie odczytane")
 	case ConsumerGroupSize:
-		return strings.Fields("member members consumers pods replicas instances mitglieder konsumenten consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie")
+		return strings.Fields("member members consumers pods replicas instances mitglieder konsumenten " +
+			"consommateurs membres miembros consumidores membri consumatori membros leden czlonkowie")
 	case IngressTraffic:
-		return strings.Fields("in incoming produced written ingested traffic throughput load rate rates eingehend eingehende verkehr durchsatz last " +
-			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " + //nolint:misspell // these words are French
+		return strings.Fields("in incoming produced written ingested traffic throughput load rate rates eingehend " +
+			"eingehende verkehr durchsatz last " +
+			//nolint:misspell // these words are French
+			"entrant entrants debit trafic entrantes trafico traffico verkeer ruch " +
 
-			"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops rows nachricht nachrichten datensatze ereignisse " +
-			"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten gebeurtenissen wiadomosci komunikaty rekordy zdarzenia")
+			"message messages msg msgs record records rec recs event events evt evts request requests req reqs ops " +
+			"rows nachricht nachrichten datensatze ereignisse " +
+			"enregistrements evenements mensajes registros eventos messaggi eventi mensagens berichten " +
+			"gebeurtenissen wiadomosci komunikaty rekordy zdarzenia")
 	case UnknownQuantity:
 	}
 	return nil
@@ -344,14 +381,16 @@ func keywordsForQuantity(quantity MeasuredQuantity) []string {
 
 // isRecordNoun reports whether a word denotes records.
 func isRecordNoun(normalized string) bool {
-	return valueOfMagnitudeWord(normalized) > 0 || (normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized))
+	return valueOfMagnitudeWord(normalized) > 0 ||
+		(normalized != "in" && slices.Contains(keywordsForQuantity(IngressTraffic), normalized))
 }
 
 // isTopicOrBrokerLikeNoun reports whether a word names something by which a metric can be broken
 // down, such as a topic, partition or broker. In "messages per topic", such a word follows "per"
 // but is not a time unit.
 func isTopicOrBrokerLikeNoun(normalized string) bool {
-	return slices.Contains(strings.Fields("topic topics partition partitions broker brokers node host server client consumer producer member group cluster region instance "+
+	return slices.Contains(strings.Fields("topic topics partition partitions broker brokers node host server client "+
+		"consumer producer member group cluster region instance "+
 		"thema knoten noeud nodo wezel in out"), normalized)
 }
 

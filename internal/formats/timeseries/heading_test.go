@@ -46,8 +46,12 @@ func TestParseHeading(t *testing.T) {
 		"MB in/s":             {Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 1e6, RatePeriod: time.Second},
 		"KiB/s":               {Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 1024, RatePeriod: time.Second},
 		"Mo/s":                {Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 1e6, RatePeriod: time.Second},
-		"Mbit/s":              {Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 125_000, RatePeriod: time.Second},
-		"Mbps":                {Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 125_000, RatePeriod: time.Second},
+		"Mbit/s": {
+			Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 125_000, RatePeriod: time.Second,
+		},
+		"Mbps": {
+			Quantity: IngressTraffic, Unit: Bytes, UnitMultiplier: 125_000, RatePeriod: time.Second,
+		},
 		// Headings that are not rates.
 		"Consumer lag":       {Quantity: ConsumerLag, UnitMultiplier: 1},
 		"Consumer lag (min)": {Quantity: ConsumerLag, Unit: Seconds, UnitMultiplier: 60},

@@ -9,7 +9,8 @@ import (
 // joinDateAndTimeColumns merges a column of dates with a separate column of times of day or hours.
 func (s *csvSheet) joinDateAndTimeColumns() {
 	for other, heading := range s.headings {
-		if other == s.timeColumnIndex || (heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0) {
+		if other == s.timeColumnIndex ||
+			(heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0) {
 			continue
 		}
 		dateColumn := s.timeColumnIndex
@@ -64,7 +65,8 @@ func (s *csvSheet) hasOnlyDates(column int) bool {
 // rate.
 func (s *csvSheet) holdsIntegersInTimeUnit(column int, unit time.Duration) bool {
 	info := ParseHeading(s.headings[column])
-	return headingTimeUnit(s.headings[column]) == unit && info.Quantity == UnknownQuantity && info.RatePeriod == 0 && strings.Trim(s.firstValue(column), "0123456789") == ""
+	return headingTimeUnit(s.headings[column]) == unit && info.Quantity == UnknownQuantity && info.RatePeriod == 0 &&
+		strings.Trim(s.firstValue(column), "0123456789") == ""
 }
 
 func twoDigitMinutes(r row, column int) string {

@@ -55,7 +55,10 @@ func (s *csvSheet) labelColumns(times []timestamp) []int {
 // "partition".
 func isLabelHeading(heading string) bool {
 	info := ParseHeading(heading)
-	return info.Quantity == UnknownQuantity && info.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w headingWord) bool { return isTopicOrBrokerLikeNoun(w.normalized) })
+	return info.Quantity == UnknownQuantity &&
+		info.RatePeriod == 0 && slices.ContainsFunc(splitWords(heading), func(w headingWord) bool {
+		return isTopicOrBrokerLikeNoun(w.normalized)
+	})
 }
 
 // areRowsUnique reports whether no two rows have the same time and the same labels.
@@ -112,5 +115,8 @@ func (s *csvSheet) groupRowsByLabels(labels []int) []labeledRowGroup {
 // R. Rows with different metric names cannot be summed.
 func isMetricNameHeading(heading string) bool {
 	name := strings.Trim(foldCaseAndAccents(heading), "_ ")
-	return slices.Contains([]string{"metric", "variable", "measure", "measurement", "field", "kpi", "series", "metrik", "messwert", "metrique", "metrica"}, name)
+	return slices.Contains([]string{
+		"metric", "variable", "measure", "measurement", "field", "kpi", "series", "metrik", "messwert", "metrique",
+		"metrica",
+	}, name)
 }

@@ -19,7 +19,8 @@ import (
 //   - thousands separators in the other columns, which come last because such cells may be IP
 //     addresses.
 func detectDecimalSeparator(selected, others []column, separator rune) (byte, error) {
-	if separator == 0 { // Use a decimal point for a Prometheus response, which is the only input without a column separator.
+	// Use a decimal point for a Prometheus response, which is the only input without a column separator.
+	if separator == 0 {
 		return '.', nil
 	}
 	var found byte
@@ -30,7 +31,9 @@ func detectDecimalSeparator(selected, others []column, separator rune) (byte, er
 				continue
 			}
 			if found != 0 {
-				return 0, fmt.Errorf("%s: %q has a different decimal separator from an earlier number; use one format, preferably without thousands separators", "line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
+				return 0, fmt.Errorf("%s: %q has a different decimal separator from an earlier number; "+
+					"use one format, preferably without thousands separators",
+					"line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
 			}
 			found = sep
 		}
@@ -98,7 +101,8 @@ func decimalSeparatorOf(cell string) (sep byte, grouped bool) {
 // isIPv4Address reports whether grouped digits are an IP address such as 192.168.100.200.
 func isIPv4Address(digits string) bool {
 	parts := strings.Split(digits, ".")
-	return len(parts) == 4 && !slices.ContainsFunc(parts, func(part string) bool { return part == "" || parseDigits(part) > 255 })
+	return len(parts) == 4 &&
+		!slices.ContainsFunc(parts, func(part string) bool { return part == "" || parseDigits(part) > 255 })
 }
 
 // cutLeadingNumber splits a cell into its leading number and the rest. digits is "" if the cell
@@ -114,7 +118,8 @@ func cutLeadingNumber(cell string) (digits, unit string) {
 			end += n
 			break
 		}
-		if !strings.ContainsRune(".,'’\u0092 \u00a0\u2009\u202f", r) && (i > 0 || !strings.ContainsRune("+-\u2212", r)) {
+		if !strings.ContainsRune(".,'’\u0092 \u00a0\u2009\u202f", r) &&
+			(i > 0 || !strings.ContainsRune("+-\u2212", r)) {
 			break
 		}
 	}
@@ -138,7 +143,8 @@ func exponentLength(text string) int {
 // hasNumber reports whether a cell is a number with an optional unit, rather than a date or a name.
 func hasNumber(cell string) bool {
 	digits, unit := cutLeadingNumber(cell)
-	if digits == "" || isIPv4Address(digits) || strings.ContainsAny(unit, "0123456789:") || strings.HasPrefix(unit, "-") {
+	if digits == "" || isIPv4Address(digits) || strings.ContainsAny(unit, "0123456789:") ||
+		strings.HasPrefix(unit, "-") {
 		return false
 	}
 	_, validWithPoint := parseNumber(digits, '.')
@@ -180,7 +186,8 @@ func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) 
 		return plain, true
 	}
 	for i, group := range groups {
-		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2 // Allow groups of two digits for Indian number formatting, as in 12,34,567.
+		// Allow groups of two digits for Indian number formatting, as in 12,34,567.
+		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2
 		if (i == 0 && (len(group) > 3 || group[0] == '0')) || (i > 0 && len(group) != 3 && !isIndianGrouping) {
 			return "", false
 		}
@@ -191,7 +198,8 @@ func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) 
 // isMissingValue reports whether a cell is empty or a placeholder for a missing value.
 func isMissingValue(cell string) bool {
 	switch strings.ToLower(cell) {
-	case "", "-", "–", "—", "nan", "na", "null", "(null)", "\\n", "none", "n/a", "#n/a", "#nv", "#n/v", "#n/d", "undefined", "no data":
+	case "", "-", "–", "—", "nan", "na", "null", "(null)", "\\n", "none", "n/a", "#n/a", "#nv", "#n/v", "#n/d",
+		"undefined", "no data":
 		return true
 	}
 	return false
@@ -204,7 +212,8 @@ func parseUnambiguousNumber(digits string, decimal byte) (float64, error) {
 		decimal = '.'
 		other, _ := parseNumber(digits, ',')
 		if value, ok := parseNumber(digits, '.'); ok && value != other {
-			return 0, fmt.Errorf("could mean %s or %s; write it without thousands separators", format.Decimal(value), format.Decimal(other))
+			return 0, fmt.Errorf("could mean %s or %s; write it without thousands separators",
+				format.Decimal(value), format.Decimal(other))
 		}
 	}
 	if value, ok := parseNumber(digits, decimal); ok {
@@ -228,7 +237,8 @@ func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, Hea
 	if info.RatePeriod == 0 {
 		info.RatePeriod = heading.RatePeriod
 	}
-	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity { // Take the byte unit from the heading if the cell has only a magnitude, such as 14.9K under "bytes/s".
+	// Take the byte unit from the heading if the cell has only a magnitude, such as 14.9K under "bytes/s".
+	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity {
 		info.Unit = Bytes
 		info.UnitMultiplier = info.UnitMultiplier * heading.UnitMultiplier
 	}
@@ -255,7 +265,8 @@ func parseUnitSuffix(unit string) (HeadingInfo, error) {
 		unit += "in"
 	}
 	info := ParseHeading("(" + unit + ")")
-	if info.Err == nil && (info == HeadingInfo{UnitMultiplier: 1} || info.Quantity == OtherQuantity || info.Warning != "") {
+	if info.Err == nil &&
+		(info == HeadingInfo{UnitMultiplier: 1} || info.Quantity == OtherQuantity || info.Warning != "") {
 		info.Err = fmt.Errorf("has the unknown unit %q; use a unit such as records/min or MB/s", unit)
 	}
 	return info, info.Err
@@ -267,7 +278,8 @@ func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, e
 	for rest := cell; rest != ""; {
 		digits, suffix := cutLeadingNumber(rest)
 		if digits == "" {
-			return 0, false, errors.New("is not a recognized time; use seconds, hh:mm, or a date and time such as 2026-03-31 14:30")
+			return 0, false,
+				errors.New("is not a recognized time; use seconds, hh:mm, or a date and time such as 2026-03-31 14:30")
 		}
 		term, err := parseUnambiguousNumber(digits, decimal)
 		if err != nil || (suffix == "" && !hasUnit) {

@@ -18,7 +18,11 @@ func (s *csvSheet) toTable() (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{separator: s.separator, times: Times{IsWallClock: isWallClock}, periodCountedPerRow: ParseHeading(s.headings[s.timeColumnIndex]).RatePeriod}
+	t := &Table{
+		separator:           s.separator,
+		times:               Times{IsWallClock: isWallClock},
+		periodCountedPerRow: ParseHeading(s.headings[s.timeColumnIndex]).RatePeriod,
+	}
 	labels := s.labelColumns(times)
 	groups := s.groupRowsByLabels(labels)
 	var first time.Duration
@@ -44,14 +48,22 @@ func (s *csvSheet) toTable() (*Table, error) {
 	if len(t.columns) == 0 {
 		return nil, errNoValues()
 	}
-	t.HasLabeledSeries = !slices.ContainsFunc(t.ValueColumnIndexes(), func(i int) bool { return !strings.Contains(t.Headings[i], `="`) })
+	t.HasLabeledSeries = !slices.ContainsFunc(t.ValueColumnIndexes(), func(i int) bool {
+		return !strings.Contains(t.Headings[i], `="`)
+	})
 	t.alignTimes()
 	return t, nil
 }
 
 // addRowGroupColumns appends one table column for each value column of the sheet, using only the
 // rows in g, which all have the same labels. The times of the new columns are relative to first.
-func (t *Table) addRowGroupColumns(s *csvSheet, g labeledRowGroup, labels []int, times []timestamp, first time.Duration) {
+func (t *Table) addRowGroupColumns(
+	s *csvSheet,
+	g labeledRowGroup,
+	labels []int,
+	times []timestamp,
+	first time.Duration,
+) {
 	at := make([]time.Duration, len(g.rowIndexes))
 	for k, i := range g.rowIndexes {
 		at[k] = times[i].at - first
@@ -60,7 +72,9 @@ func (t *Table) addRowGroupColumns(s *csvSheet, g labeledRowGroup, labels []int,
 		if i == s.timeColumnIndex || slices.Contains(labels, i) {
 			continue
 		}
-		c := column{positionInFile: i + 1, timestamps: at, cells: make([]string, len(at)), lineNumbers: make([]int, len(at))}
+		c := column{
+			positionInFile: i + 1, timestamps: at, cells: make([]string, len(at)), lineNumbers: make([]int, len(at)),
+		}
 		for k, row := range g.rowIndexes {
 			c.cells[k] = s.rows[row].cell(i)
 			c.lineNumbers[k] = s.rows[row].lineNumber
@@ -87,21 +101,26 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 		previous := times[rows[k-1]]
 		next := &times[rows[k]]
 		next.at += totalShift
-		for isWallClock && !next.hasDate && next.at <= previous.at-day/2 { // Add a day when a time without a date jumps back by 12 hours or more, because it has wrapped at midnight.
+		// Add a day when a time without a date jumps back by 12 hours or more, because it has wrapped at midnight.
+		for isWallClock && !next.hasDate && next.at <= previous.at-day/2 {
 			next.at += day
 		}
 		if shift := daylightSavingShift(previous, *next, typicalStep); shift != 0 {
 			totalShift += shift
 			next.at += shift
-			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours", format.Date(next.wallClock.Date), 24+int(shift/time.Hour))
+			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours",
+				format.Date(next.wallClock.Date), 24+int(shift/time.Hour))
 		}
 		r := s.rows[rows[k]]
 		previousRow := s.rows[rows[k-1]]
 		switch {
 		case next.at == previous.at:
-			return "", fmt.Errorf("%s: the time %s appears twice, first on %s; keep one row per time, or add a column with each row's topic", r.location(), r.cell(s.timeColumnIndex), previousRow.location())
+			return "", fmt.Errorf("%s: the time %s appears twice, first on %s; keep one row per time, "+
+				"or add a column with each row's topic", r.location(), r.cell(s.timeColumnIndex),
+				previousRow.location())
 		case next.at < previous.at:
-			return "", fmt.Errorf("%s: the time %s is earlier than the previous row's %s; sort the rows by time", r.location(), r.cell(s.timeColumnIndex), previousRow.cell(s.timeColumnIndex))
+			return "", fmt.Errorf("%s: the time %s is earlier than the previous row's %s; sort the rows by time",
+				r.location(), r.cell(s.timeColumnIndex), previousRow.cell(s.timeColumnIndex))
 		}
 	}
 	return note, nil
@@ -138,13 +157,15 @@ func medianDuration(durations []time.Duration) time.Duration {
 // only times without a zone on a Sunday up to 04:00, when most countries change their clocks.
 func daylightSavingShift(previous, next timestamp, typicalStep time.Duration) time.Duration {
 	date := time.Unix(int64(next.wallClock.Date/time.Second), 0).UTC()
-	if !next.hasDate || next.wallClock.HasZone || date.Weekday() != time.Sunday || next.wallClock.TimeOfDay > 4*time.Hour || typicalStep <= 0 || typicalStep > time.Hour {
+	if !next.hasDate || next.wallClock.HasZone || date.Weekday() != time.Sunday ||
+		next.wallClock.TimeOfDay > 4*time.Hour || typicalStep <= 0 || typicalStep > time.Hour {
 		return 0
 	}
 	switch deviation := (next.at - previous.at - typicalStep).Round(time.Second); {
 	case deviation == -time.Hour:
 		return time.Hour
-	case deviation == time.Hour && next.wallClock.TimeOfDay%time.Hour == 0 && slices.Contains([]time.Month{time.March, time.September, time.October}, date.Month()):
+	case deviation == time.Hour && next.wallClock.TimeOfDay%time.Hour == 0 &&
+		slices.Contains([]time.Month{time.March, time.September, time.October}, date.Month()):
 		return -time.Hour
 	}
 	return 0

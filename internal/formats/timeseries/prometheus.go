@@ -82,11 +82,13 @@ func ReadSeries(text string) (series []Series, warnings []string, err error) {
 		err := json.Unmarshal(result, &response)
 		switch {
 		case err != nil:
-			return nil, nil, fmt.Errorf("line %d: not a Prometheus response: %w%s", jsonErrorLineNumber(text, err), err, hint)
+			return nil, nil,
+				fmt.Errorf("line %d: not a Prometheus response: %w%s", jsonErrorLineNumber(text, err), err, hint)
 		case response.Error != "":
 			return nil, nil, fmt.Errorf("the Prometheus server rejected the query: %s", response.Error)
 		case response.Data.ResultType != "matrix":
-			return nil, nil, fmt.Errorf("the response has the type %q, which contains no time series%s", response.Data.ResultType, hint)
+			return nil, nil, fmt.Errorf("the response has the type %q, which contains no time series%s",
+				response.Data.ResultType, hint)
 		}
 		result = response.Data.Result
 		warnings = response.warningMessages()

@@ -62,7 +62,11 @@ func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err 
 			info, sum = columnInfo, t.resample(&t.columns[i], values)
 			continue
 		case columnInfo.Unit != info.Unit:
-			return info, nil, fmt.Errorf("%s cannot be summed, because only some are in bytes; select the columns, such as column: %q", t.formatColumnNames(columns), t.Headings[i])
+			return info, nil,
+				fmt.Errorf(
+					"%s cannot be summed, because only some are in bytes; select the columns, such as column: %q",
+					t.formatColumnNames(columns), t.Headings[i],
+				)
 		}
 		for at, value := range t.resample(&t.columns[i], values) {
 			switch {
@@ -90,7 +94,8 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 	}
 	values := make([]float64, len(c.cells))
 	hasRateCells := false
-	isUnitKnown := false // whether a nonzero cell has established the column's unit; cells may carry their own unit suffix
+	// whether a nonzero cell has established the column's unit; cells may carry their own unit suffix
+	isUnitKnown := false
 	for i, cell := range c.cells {
 		values[i] = math.NaN()
 		if isMissingValue(cell) {
@@ -101,7 +106,8 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		case err != nil:
 			return info, nil, fmt.Errorf("%s: %q %w", t.cellLocation(c, i), cell, err)
 		case isUnitKnown && value != 0 && cellInfo.Unit != info.Unit:
-			return info, nil, fmt.Errorf("%s: %q has a different unit from the rows above it", t.cellLocation(c, i), cell)
+			return info, nil,
+				fmt.Errorf("%s: %q has a different unit from the rows above it", t.cellLocation(c, i), cell)
 		}
 		values[i] = value * cellInfo.baseUnitFactor()
 		if value != 0 {
@@ -154,7 +160,8 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 			}
 		}
 		if len(exactMatches) > 1 {
-			warning = fmt.Sprintf("%d columns are named %q, and the first one is used; give each a unique heading", len(exactMatches), choice)
+			warning = fmt.Sprintf("%d columns are named %q, and the first one is used; give each a unique heading",
+				len(exactMatches), choice)
 		}
 		if len(exactMatches) > 0 {
 			return exactMatches[:1], warning, nil
@@ -173,7 +180,8 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 		columns = t.defaultMetricColumns(metrics, t.DescribeColumn)
 	}
 	if columns == nil {
-		return nil, "", fmt.Errorf("there are %d value columns: %s; select one, such as column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
+		return nil, "", fmt.Errorf("there are %d value columns: %s; select one, such as column: %s",
+			len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
 	}
 	return columns, "", nil
 }
@@ -195,9 +203,11 @@ func (t *Table) rejectSeriesThatMayBeTotal(series []int) error {
 	for _, i := range series {
 		switch heading := t.Headings[i]; {
 		case strings.Count(heading, `="`) < labels:
-			return fmt.Errorf("the series %s lacks a label that the others have and may be their total; query sum(...) of the series that you need", heading)
+			return fmt.Errorf("the series %s lacks a label that the others have and may be their total; "+
+				"query sum(...) of the series that you need", heading)
 		case len(series) > 1 && totalPattern.MatchString(heading):
-			return fmt.Errorf("the series %s may be the total of the others; remove its rows, or select the series, such as column: %s", heading, t.formatColumnNames(series[:1]))
+			return fmt.Errorf("the series %s may be the total of the others; remove its rows, or select the series, "+
+				"such as column: %s", heading, t.formatColumnNames(series[:1]))
 		}
 	}
 	return nil
@@ -219,7 +229,8 @@ func (t *Table) groupByMetric(columns []int) [][]int {
 		}
 		metrics[k] = append(metrics[k], i)
 	}
-	if t.separator == 0 && !slices.ContainsFunc(names, func(name string) bool { return ParseHeading(name) != ParseHeading(names[0]) }) {
+	if t.separator == 0 &&
+		!slices.ContainsFunc(names, func(name string) bool { return ParseHeading(name) != ParseHeading(names[0]) }) {
 		return [][]int{columns}
 	}
 	return metrics
@@ -259,7 +270,8 @@ func (t *Table) defaultMetricColumns(metrics [][]int, describe func(column int) 
 // label the rows.
 func isValueHeading(heading string) bool {
 	name, _, _ := strings.Cut(heading, "{")
-	return slices.Contains([]string{"value", "values", "wert", "valeur", "valor", "valore", "waarde", "wartosc"}, strings.Trim(foldCaseAndAccents(name), "_ "))
+	return slices.Contains([]string{"value", "values", "wert", "valeur", "valor", "valore", "waarde", "wartosc"},
+		strings.Trim(foldCaseAndAccents(name), "_ "))
 }
 
 // formatColumnNames lists the names of columns for use in a message.

@@ -68,7 +68,8 @@ func (t *Table) resample(c *column, values []float64) []float64 {
 		switch {
 		case next > 0 && at-c.timestamps[next-1] <= maxAge:
 			out[i] = values[next-1]
-		case next < len(c.timestamps) && 3*(c.timestamps[next]-at) < 2*maxAge: // Without a recent sample, use the next one if it is less than one sampling interval away.
+		case next < len(c.timestamps) && 3*(c.timestamps[next]-at) < 2*maxAge:
+			// Without a recent sample, use the next one if it is less than one sampling interval away.
 			out[i] = values[next]
 		default:
 			out[i] = math.NaN()

@@ -39,7 +39,8 @@ func readSheet(text string, separator rune) (*csvSheet, error) {
 		separator = '\t'
 	}
 	if at := regex.Cached(`(?m)^"?#([\pL/0-9]+[!?]|N/[ADV]|NV|#+)"?[\t;,|]`).FindStringIndex(text); at != nil {
-		return nil, fmt.Errorf("line %d: the row starts with a spreadsheet error; replace it with the time", 1+strings.Count(text[:at[0]], "\n"))
+		return nil, fmt.Errorf("line %d: the row starts with a spreadsheet error; replace it with the time",
+			1+strings.Count(text[:at[0]], "\n"))
 	}
 	var err error
 	if s.rows, err = splitRows(text, separator); err != nil {
@@ -67,14 +68,18 @@ func splitRows(text string, separator rune) ([]row, error) {
 	r.Comma = separator
 	r.Comment = '#'
 	r.FieldsPerRecord = -1
-	r.TrimLeadingSpace = separator != '\t' // Do not trim leading white space in tab-separated files, because that would drop empty cells.
+	// Do not trim leading white space in tab-separated files, because that would drop empty cells.
+	r.TrimLeadingSpace = separator != '\t'
 	var rows []row
 	for {
 		cells, err := r.Read()
 		var parseErr *csv.ParseError
 		switch {
 		case errors.As(err, &parseErr):
-			return nil, fmt.Errorf("line %d: a quotation mark is unclosed or inside a cell; close it, or double it inside a cell", parseErr.Line)
+			return nil, fmt.Errorf(
+				"line %d: a quotation mark is unclosed or inside a cell; close it, or double it inside a cell",
+				parseErr.Line,
+			)
 		case err != nil:
 			return rows, nil //nolint:nilerr // the error is io.EOF, because all other errors are ParseErrors
 		}
@@ -134,9 +139,10 @@ func (r row) location() string { return "line " + strconv.Itoa(r.lineNumber) }
 // its cells may start with a digit.
 func (r row) isHeading(isFirstRow bool) bool {
 	firstCell := strings.TrimLeft(r.cells[0], "+-.")
-	return (firstCell == "" || !isDigit(firstCell[0])) && (isFirstRow || !slices.ContainsFunc(r.cells, func(cell string) bool {
-		return cell != "" && isDigit(cell[0])
-	}))
+	return (firstCell == "" || !isDigit(firstCell[0])) &&
+		(isFirstRow || !slices.ContainsFunc(r.cells, func(cell string) bool {
+			return cell != "" && isDigit(cell[0])
+		}))
 }
 
 // hasNumbersInSameColumns reports whether two rows have numbers and text in the same columns, which suggests

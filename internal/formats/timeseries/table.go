@@ -16,14 +16,18 @@ import (
 
 // A Table holds columns of values over time.
 type Table struct {
-	Headings            []string // heading of each column; "" if a column has none
-	HasLabeledSeries    bool     // whether the columns are series with Prometheus-style labels, such as one per broker, which may be summed
-	Notes               []string // notes for the user on how the file was read, such as a daylight saving change that was detected
-	times               Times
-	columns             []column
-	periodCountedPerRow time.Duration // period that each row's record count covers, from a time heading such as "@timestamp per 15 minutes"; 0 if none
-	isResampled         bool          // whether the columns had different timestamps and are resampled to a common time grid
-	separator           rune          // column separator of the file; 0 for a Prometheus response
+	Headings []string // heading of each column; "" if a column has none
+	// whether the columns are series with Prometheus-style labels, such as one per broker, which may be summed
+	HasLabeledSeries bool
+	// notes for the user on how the file was read, such as a daylight saving change that was detected
+	Notes   []string
+	times   Times
+	columns []column
+	// period that each row's record count covers, from a time heading such as "@timestamp per 15 minutes"; 0 if none
+	periodCountedPerRow time.Duration
+	// whether the columns had different timestamps and are resampled to a common time grid
+	isResampled bool
+	separator   rune // column separator of the file; 0 for a Prometheus response
 }
 
 // A column holds unparsed cells and their timestamps.
@@ -68,7 +72,8 @@ func (t *Table) cellLocation(c *column, i int) string {
 		return "line " + strconv.Itoa(c.lineNumbers[i])
 	}
 	first := t.times.Date + t.times.TimeOfDay - t.times.UTCOffset
-	return "at " + time.Unix(0, int64(first+c.timestamps[i])).UTC().Format("2006-01-02 15:04:05 UTC") // Identify the cell by its timestamp, because a Prometheus response has no line numbers.
+	// Identify the cell by its timestamp, because a Prometheus response has no line numbers.
+	return "at " + time.Unix(0, int64(first+c.timestamps[i])).UTC().Format("2006-01-02 15:04:05 UTC")
 }
 
 // ValueColumnIndexes returns the indexes of the columns that contain a number. If no column does,

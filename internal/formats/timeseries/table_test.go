@@ -42,19 +42,26 @@ func TestReadLocalesAndEncodings(t *testing.T) {
 		"a title and empty rows":        joinLines("Traffic of a day;", ";", "") + german + ";\n;\n",
 		"comments, quotes, no headings": joinLines("# 31 March", `"14:30","1200"`, `"14:45",""`, `"15:00","1234.5"`),
 		"the times in another column":   joinLines(",rate,time", "0,1200,14:30", "1,,14:45", "2,1234.5,15:00"),
-		"a column of words":             joinLines("time;note;records/s", "14:30;calm;1200", "14:45;;", "15:00;a deploy;1234,5"),
-		"units below the headings":      joinLines("Time;Rate", ";k/s", "14:30;1,2", "14:45;", "15:00;1,2345"),
-		"headings in two rows":          joinLines("a day,values", "time,rate", "14:30,1200", "14:45,", "15:00,1234.5"),
-		"hours of a half day":           joinLines("time,rate", "2:30 PM,1200", "2:45 p.m.,NaN", "3:00 pm,1234.5"),
-		"RFC 3339":                      joinLines("time,rate", "2026-03-31T14:30:00+02:00,1200", "2026-03-31T14:45:00+02:00,null", "2026-03-31T15:00:00+02:00,1234.5"),
-		"a German date":                 joinLines("Zeit;Rate", "31.03.2026 14:30;1200", "31.03.2026 14:45;", "31.03.2026 15:00;1234,5"),
-		"an American date":              joinLines("time,rate", "3/4/26 2:30 PM,1200", "3/4/26 2:45 PM,", "3/4/26 3:00 PM,1234.5"),
-		"a date with a month's name":    joinLines("time,rate", "31-Mar-2026 14:30,1200", "31-Mar-2026 14:45,", "31-Mar-2026 15:00,1234.5"),
-		"days since 1900":               joinLines("time,rate", "46112.6041666667,1200", "46112.6145833333,", "46112.625,1234.5"),
-		"milliseconds since 1970":       joinLines("time,rate", "1774967400000,1200", "1774968300000,", "1774969200000,1234.5"),
-		"records a minute":              joinLines("time,records per minute", "14:30,72000", "14:45,", "15:00,74070"),
-		"thousands a second":            joinLines("time,k msgs/s", "14:30,1.2", "14:45,", "15:00,1.2345"),
-		"thousands a second, together":  joinLines("time,in (k/s),lag", "14:30,1.2,5", "14:45,,5", "15:00,1.2345,5"),
+		"a column of words": joinLines("time;note;records/s", "14:30;calm;1200", "14:45;;",
+			"15:00;a deploy;1234,5"),
+		"units below the headings": joinLines("Time;Rate", ";k/s", "14:30;1,2", "14:45;", "15:00;1,2345"),
+		"headings in two rows":     joinLines("a day,values", "time,rate", "14:30,1200", "14:45,", "15:00,1234.5"),
+		"hours of a half day":      joinLines("time,rate", "2:30 PM,1200", "2:45 p.m.,NaN", "3:00 pm,1234.5"),
+		"RFC 3339": joinLines("time,rate", "2026-03-31T14:30:00+02:00,1200",
+			"2026-03-31T14:45:00+02:00,null", "2026-03-31T15:00:00+02:00,1234.5"),
+		"a German date": joinLines("Zeit;Rate", "31.03.2026 14:30;1200", "31.03.2026 14:45;",
+			"31.03.2026 15:00;1234,5"),
+		"an American date": joinLines("time,rate", "3/4/26 2:30 PM,1200", "3/4/26 2:45 PM,",
+			"3/4/26 3:00 PM,1234.5"),
+		"a date with a month's name": joinLines("time,rate", "31-Mar-2026 14:30,1200", "31-Mar-2026 14:45,",
+			"31-Mar-2026 15:00,1234.5"),
+		"days since 1900": joinLines("time,rate", "46112.6041666667,1200", "46112.6145833333,",
+			"46112.625,1234.5"),
+		"milliseconds since 1970": joinLines("time,rate", "1774967400000,1200", "1774968300000,",
+			"1774969200000,1234.5"),
+		"records a minute":             joinLines("time,records per minute", "14:30,72000", "14:45,", "15:00,74070"),
+		"thousands a second":           joinLines("time,k msgs/s", "14:30,1.2", "14:45,", "15:00,1.2345"),
+		"thousands a second, together": joinLines("time,in (k/s),lag", "14:30,1.2,5", "14:45,,5", "15:00,1.2345,5"),
 		"an answer of Prometheus": `{"status":"success","data":{"resultType":"matrix","result":[
 			{"metric":{"instance":"b1"},"values":[[1774967400,"1000"],[1774969200,"1000"]]},
 			{"metric":{"instance":"b2"},"values":[[1774967400,"200"],[1774968300,"NaN"],[1774969200,"234.5"]]}]}}`,
@@ -79,7 +86,9 @@ func TestReadLocalesAndEncodings(t *testing.T) {
 				values = append(values, rate)
 			}
 		}
-		if !times.IsWallClock || times.TimeOfDay != 14*time.Hour+30*time.Minute || !slices.Equal(timesWithValue, []time.Duration{0, 30 * time.Minute}) || !slices.Equal(values, []float64{1200, 1234.5}) {
+		if !times.IsWallClock || times.TimeOfDay != 14*time.Hour+30*time.Minute ||
+			!slices.Equal(timesWithValue, []time.Duration{0, 30 * time.Minute}) ||
+			!slices.Equal(values, []float64{1200, 1234.5}) {
 			t.Errorf("%s: from %v on %v are %v", name, times.TimeOfDay, timesWithValue, values)
 		}
 	}
@@ -99,7 +108,11 @@ func TestAmbiguousTimesAreResolvedFromAllRows(t *testing.T) {
 		{"the first of two is the day", []string{"1/2/2026 23:00,1", "2/2/2026 0:00,1"}, time.Hour},
 		{"a thirteenth", []string{"1/12/2026,1", "1/13/2026,1"}, 24 * time.Hour},
 		{"a spreadsheet's days", []string{"46112,1", "46112.0104166667,1"}, 15 * time.Minute},
-		{"clocks that are set back", []string{"2026-10-25T02:45+02:00,1", "2026-10-25T02:00+01:00,1"}, 15 * time.Minute},
+		{
+			"clocks that are set back",
+			[]string{"2026-10-25T02:45+02:00,1", "2026-10-25T02:00+01:00,1"},
+			15 * time.Minute,
+		},
 	} {
 		table, err := Read([]byte(joinLines(c.rows...)))
 		if err != nil {
@@ -193,7 +206,11 @@ func TestColumnsAreChosenByTheirHeading(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add([]byte("time;in (k/s);lag\n14:30;1,2;5\n"))
 	f.Add([]byte("1/2/2026 2:30 PM,\"1,200\"\n"))
-	f.Add([]byte(`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"a":"b"},"values":[[1774967400.5,"1"]]}]}}`))
+	f.Add(
+		[]byte(
+			`{"status":"success","data":{"resultType":"matrix","result":[{"metric":{"a":"b"},"values":[[1774967400.5,"1"]]}]}}`,
+		),
+	)
 	f.Add([]byte("time,topic,messages/s\n14:00,a,1\n14:00,b,2K msg/s\n"))
 	f.Add([]byte("Datum;Stunde;Rate\n31.3.2026;1;1.200,5\n31.3.2026;2;\n"))
 	f.Fuzz(func(t *testing.T, source []byte) {
@@ -208,7 +225,8 @@ func FuzzRead(f *testing.F) {
 				t.Fatalf("row %d is at %v, after %v", i, times.At[i], times.At[i-1])
 			}
 		}
-		if _, rates, err := table.SumMatchingColumns(""); err == nil && (len(rates) != len(times.At) || len(rates) == 0 || table.LocationInFile(0) == "") {
+		if _, rates, err := table.SumMatchingColumns(""); err == nil &&
+			(len(rates) != len(times.At) || len(rates) == 0 || table.LocationInFile(0) == "") {
 			t.Fatalf("%d rates at %d times", len(rates), len(times.At))
 		}
 	})

@@ -12,7 +12,8 @@ import (
 // the spreadsheet convention, sets the separator and is removed.
 func detectSeparator(text string) (separator rune, rest string) {
 	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
-		return rune(hint[4]), "#\n" + after // Replace the "sep=" line with a comment, so that line numbers do not change.
+		// Replace the "sep=" line with a comment, so that line numbers do not change.
+		return rune(hint[4]), "#\n" + after
 	}
 	separator = ' '
 	maxLines := 0

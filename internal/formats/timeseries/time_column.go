@@ -17,9 +17,10 @@ const (
 
 // Times holds the timestamps of a table's values, in ascending order.
 type Times struct {
-	At          []time.Duration // the timestamps; relative to the first one if IsWallClock is true, otherwise as written in the file
-	IsWallClock bool            // the file has dates or times of day, not elapsed times
-	ClockTime                   // wall-clock time of the first timestamp
+	// the timestamps; relative to the first one if IsWallClock is true, otherwise as written in the file
+	At          []time.Duration
+	IsWallClock bool // the file has dates or times of day, not elapsed times
+	ClockTime        // wall-clock time of the first timestamp
 }
 
 // findTimeColumn selects the time column: one whose cells are dates or times of day, or whose
@@ -39,7 +40,8 @@ func (s *csvSheet) findTimeColumn() {
 			score += 3
 		case isTimeHeading(name):
 			score += 2
-		case s.mayHoldElapsedTime(column) && ParseHeading(heading).RatePeriod == 0 && ParseHeading(heading).Quantity != ConsumerLag && headingTimeUnit(heading) > 0:
+		case s.mayHoldElapsedTime(column) && ParseHeading(heading).RatePeriod == 0 &&
+			ParseHeading(heading).Quantity != ConsumerLag && headingTimeUnit(heading) > 0:
 			score++
 		}
 		if score > bestScore {
@@ -61,7 +63,8 @@ func (s *csvSheet) findTimeColumn() {
 // minimum and "US" a country.
 func (s *csvSheet) mayHoldElapsedTime(column int) bool {
 	first := s.headings[0]
-	return column == 0 || !hasNumber(s.firstValue(0)) || ((first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min"))
+	return column == 0 || !hasNumber(s.firstValue(0)) ||
+		((first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min"))
 }
 
 // isUnixTimestamp reports whether a cell looks like a Unix time in seconds or milliseconds.
@@ -72,7 +75,9 @@ func isUnixTimestamp(cell string) bool {
 
 // isTimeHeading reports whether a heading names a time column.
 func isTimeHeading(name string) bool {
-	for _, word := range []string{"time", "date", "zeit", "datum", "uhr", "heure", "horodat", "hora", "fecha", "tijd", "czas"} {
+	for _, word := range []string{
+		"time", "date", "zeit", "datum", "uhr", "heure", "horodat", "hora", "fecha", "tijd", "czas",
+	} {
 		if strings.HasPrefix(name, word) {
 			return true
 		}
@@ -101,7 +106,10 @@ func headingTimeUnit(heading string) time.Duration {
 // durations such as 30 min, hh:mm, and dates with a time in RFC 3339 or spreadsheet formats.
 func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 	if len(s.rows) == 0 {
-		return nil, false, errors.New("it contains no rows; put a time and a value on each line, such as 60,100 for 100 after one minute")
+		return nil, false,
+			errors.New(
+				"it contains no rows; put a time and a value on each line, such as 60,100 for 100 after one minute",
+			)
 	}
 	for _, r := range s.rows {
 		if r.cell(s.timeColumnIndex) == "" {
@@ -129,7 +137,8 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 	monthFirstScore := countOutOfOrderTimestamps(monthFirst)
 	if dayFirstScore == monthFirstScore {
 		if cell := lastRow.cell(s.timeColumnIndex); !strings.Contains(cell, ":") {
-			return nil, true, fmt.Errorf("%s: %q could be day/month or month/day; use a format such as 2026-03-31", lastRow.location(), cell)
+			return nil, true, fmt.Errorf("%s: %q could be day/month or month/day; use a format such as 2026-03-31",
+				lastRow.location(), cell)
 		}
 		// If rows have a time of day, they are minutes or hours apart rather than months, so choose
 		// the order of day and month that gives the shorter time range.
@@ -179,7 +188,8 @@ func (s *csvSheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 
 // parseNumericTimes parses times that are plain numbers or durations with a unit.
 func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
-	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumnIndex)}, s.otherColumns(s.timeColumnIndex), s.separator)
+	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumnIndex)}, s.otherColumns(s.timeColumnIndex),
+		s.separator)
 	if err != nil {
 		return nil, false, err
 	}
@@ -193,7 +203,8 @@ func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err
 	unit, toWallClock := inferTimeUnit(values, s.headings[s.timeColumnIndex])
 	first := 0.0
 	if toWallClock != nil {
-		first = values[0] // Work with offsets from the first value, because nanoseconds since 1970 exceed the precision of a float64.
+		// Work with offsets from the first value, because nanoseconds since 1970 exceed the precision of a float64.
+		first = values[0]
 	}
 	for i, value := range values {
 		seconds := (value - first) * unit
@@ -201,11 +212,13 @@ func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err
 			seconds = value
 		}
 		if !(math.Abs(seconds) <= maxDuration.Seconds()) {
-			return nil, false, fmt.Errorf("%s: the time %s is out of range (more than 100 years)", s.rows[i].location(), s.rows[i].cell(s.timeColumnIndex))
+			return nil, false, fmt.Errorf("%s: the time %s is out of range (more than 100 years)",
+				s.rows[i].location(), s.rows[i].cell(s.timeColumnIndex))
 		}
 		next := timestamp{at: time.Duration(math.Round(seconds * 1e9))}
 		if unit == day.Seconds() {
-			next.at = next.at.Round(time.Millisecond) // Round to milliseconds, because spreadsheets store the time as a fraction of a day with only ten digits.
+			// Round to milliseconds, because spreadsheets store the time as a fraction of a day with only ten digits.
+			next.at = next.at.Round(time.Millisecond)
 		}
 		if toWallClock != nil {
 			next.wallClock = toWallClock(value)
@@ -224,7 +237,8 @@ func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClo
 	}
 	first := values[0]
 	switch {
-	case first >= 1e17: // Infer the unit of a Unix time from its magnitude. Each threshold corresponds to the year 1973.
+	case first >= 1e17:
+		// Infer the unit of a Unix time from its magnitude. Each threshold corresponds to the year 1973.
 		return epochUnit(1e-9)
 	case first >= 1e14:
 		return epochUnit(1e-6)
@@ -245,7 +259,8 @@ func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClo
 	} else if areDayFractions(values) {
 		seconds = day.Seconds()
 	}
-	if (seconds == day.Seconds() && areDayFractions(values)) || isTimeOfDayHeading(heading, seconds, slices.Max(values)) {
+	if (seconds == day.Seconds() && areDayFractions(values)) ||
+		isTimeOfDayHeading(heading, seconds, slices.Max(values)) {
 		toWallClock = func(value float64) ClockTime {
 			return ClockTime{TimeOfDay: time.Duration(math.Round(value*seconds*1e3)) * time.Millisecond % day}
 		}
@@ -277,7 +292,8 @@ func isTimeOfDayHeading(heading string, seconds, highest float64) bool {
 	}
 	return slices.ContainsFunc(splitWords(heading), func(w headingWord) bool {
 		switch w.normalized {
-		case "midnight", "mitternacht", "minuit", "medianoche", "mezzanotte", "middernacht", "polnocy", "utc", "gmt", "uhrzeit",
+		case "midnight", "mitternacht", "minuit", "medianoche", "mezzanotte", "middernacht", "polnocy", "utc", "gmt",
+			"uhrzeit",
 			"hour", "stunde", "tagesstunde", "heure", "hora", "ora", "uur", "godzina":
 			return true
 		}

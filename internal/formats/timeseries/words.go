@@ -111,19 +111,26 @@ func parseTimeUnit(normalized string) (time.Duration, bool) {
 	case "us", "microsecond", "microseconds", "micros":
 		return time.Microsecond, true
 	case "ms", "msec", "msecs", "millis", "millisecond", "milliseconds", "millisekunde", "millisekunden",
-		"milliseconde", "millisecondes", "milisegundo", "milisegundos", "milissegundos", "millisecondi", "milliseconden", "milisekundy":
+		"milliseconde", "millisecondes", "milisegundo", "milisegundos", "milissegundos", "millisecondi",
+		"milliseconden", "milisekundy":
 		return time.Millisecond, true
 	case "s", "sec", "secs", "second", "seconds", "sek", "sekunde", "sekunden", "seconde", "secondes", "seconden",
-		"seg", "segs", "segundo", "segundos", "secondo", "secondi", "sekunda", "sekundy", "sekund", "sekundu", "секунду", "сек", "с", "秒":
+		"seg", "segs", "segundo", "segundos", "secondo", "secondi", "sekunda", "sekundy", "sekund", "sekundu",
+		"секунду", "сек", "с", "秒":
 		return time.Second, true
-	case "min", "mins", "minute", "minutes", "minuten", "minuto", "minutos", "minuti", "minuut", "minuta", "minuty", "minut", "minutu", "минуту", "мин", "分", "分钟":
+	case "min", "mins", "minute", "minutes", "minuten", "minuto", "minutos", "minuti", "minuut", "minuta", "minuty",
+		"minut", "minutu", "минуту", "мин", "分", "分钟":
 		return time.Minute, true
-	case "h", "hr", "hrs", "hour", "hours", "std", "stunde", "stunden", "tagesstunde", "heure", "heures", "hora", "horas", "ora", "ore",
-		"uur", "uren", "godz", "godzina", "godziny", "godzine", "godzin", "timme", "hodinu", "час", "ч", "時", "時間", "小时":
+	case "h", "hr", "hrs", "hour", "hours", "std", "stunde", "stunden", "tagesstunde", "heure", "heures", "hora",
+		"horas", "ora", "ore",
+		"uur", "uren", "godz", "godzina", "godziny", "godzine", "godzin", "timme", "hodinu", "час", "ч", "時", "時間",
+		"小时":
 		return time.Hour, true
-	case "d", "day", "days", "tag", "tage", "tagen", "jour", "jours", "dia", "dias", "giorno", "giorni", "dag", "dagen", "dzien", "dni", "doba", "dobe", "день", "сутки", "日", "天":
+	case "d", "day", "days", "tag", "tage", "tagen", "jour", "jours", "dia", "dias", "giorno", "giorni", "dag", "dagen",
+		"dzien", "dni", "doba", "dobe", "день", "сутки", "日", "天":
 		return day, true
-	case "week", "weeks", "woche", "wochen", "semaine", "semaines", "semana", "semanas", "settimana", "settimane", "weken", "tydzien", "tygodnie":
+	case "week", "weeks", "woche", "wochen", "semaine", "semaines", "semana", "semanas", "settimana", "settimane",
+		"weken", "tydzien", "tygodnie":
 		return 7 * day, true
 	}
 	return 0, false
@@ -149,9 +156,11 @@ func parseRateAbbreviation(w headingWord) (time.Duration, bool) {
 // valueOfMagnitudeWord returns the value of a word such as "thousand" or "k", or 0 for any other word.
 func valueOfMagnitudeWord(normalized string) float64 {
 	switch normalized {
-	case "k", "tsd", "tausend", "thousand", "thousands", "milliers", "miles", "milhares", "migliaia", "duizend", "duizenden", "tys", "tysiecy", "tysiace":
+	case "k", "tsd", "tausend", "thousand", "thousands", "milliers", "miles", "milhares", "migliaia", "duizend",
+		"duizenden", "tys", "tysiecy", "tysiace":
 		return 1e3
-	case "m", "mio", "mln", "million", "millions", "millionen", "milioni", "millones", "milhoes", "miljoen", "miliony", "milionow":
+	case "m", "mio", "mln", "million", "millions", "millionen", "milioni", "millones", "milhoes", "miljoen", "miliony",
+		"milionow":
 		return 1e6
 	case "g", "bn", "mrd", "billion", "billions", "milliarden", "milliards", "miliardi", "miljard":
 		return 1e9
@@ -176,7 +185,8 @@ func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 		factor = math.Pow(base, float64(power))
 	}
 	switch unit := strings.ToLower(rest); {
-	case rest == "B" || unit == "byte" || unit == "bytes" || unit == "octet" || unit == "octets" || unit == "bajty" || unit == "bajtow":
+	case rest == "B" || unit == "byte" || unit == "bytes" || unit == "octet" || unit == "octets" || unit == "bajty" ||
+		unit == "bajtow":
 		return factor, false, true
 	case unit == "bit" || unit == "bits" || (rest == "b" && perSecond):
 		return factor / 8, false, true

@@ -13,7 +13,8 @@ import (
 // isContinuedBy reports whether the scalar n ends with a digit, and only a comma separates it from the
 // digit at the start of text.
 func (n *Node) isContinuedBy(text string, at Position) bool {
-	return n.Kind == Scalar && !n.Quoted && n.Text != "" && text != "" && isDigit(n.Text[len(n.Text)-1]) && isDigit(text[0]) &&
+	return n.Kind == Scalar && !n.Quoted && n.Text != "" && text != "" && isDigit(n.Text[len(n.Text)-1]) &&
+		isDigit(text[0]) &&
 		at.Line == n.Line && at.Column == n.Column+utf8.RuneCountInString(n.Text)+1
 }
 
@@ -42,7 +43,8 @@ func (n *Node) joinSplitItem(item *Node) bool {
 		return false
 	}
 	isBareNumber := strings.Trim(previous.Text, "0123456789,") == ""
-	if !strings.Contains(previous.Text, " ") && (!isBareNumber || (item.Text != "000" && !strings.ContainsAny(item.Text, " /"))) {
+	if !strings.Contains(previous.Text, " ") &&
+		(!isBareNumber || (item.Text != "000" && !strings.ContainsAny(item.Text, " /"))) {
 		return false
 	}
 	previous.Text += "," + item.Text

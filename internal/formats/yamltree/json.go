@@ -11,7 +11,8 @@ import (
 
 // LooksLikeJSON reports whether text starts like a JSON object.
 func LooksLikeJSON(text string) bool {
-	return strings.HasPrefix(strings.TrimSpace(text), "{") && strings.HasPrefix(strings.TrimSpace(strings.TrimSpace(text)[1:]), `"`)
+	return strings.HasPrefix(strings.TrimSpace(text), "{") &&
+		strings.HasPrefix(strings.TrimSpace(strings.TrimSpace(text)[1:]), `"`)
 }
 
 // FindJSONError returns the first syntax error of a JSON text. It allows a comma before a closing
@@ -36,7 +37,10 @@ func FindJSONError(text string) (p Problem, found bool) {
 		{"after object key:value pair", "a comma or } is missing before this point"},
 		{"after array element", "a comma or ] is missing before this point"},
 		{"after object key", "a colon is missing after the key"},
-		{"beginning of object key", "a key is expected here; put it in double quotes, or remove the extra comma or bracket"},
+		{
+			"beginning of object key",
+			"a key is expected here; put it in double quotes, or remove the extra comma or bracket",
+		},
 		{"after top-level value", "the outermost value has already ended; add the missing {, or remove the extra }"},
 		{"in string literal", "a string is not closed; add the closing \""},
 		{"escape", "a string has an invalid escape; write a backslash as \\\\"},

@@ -65,7 +65,8 @@ func CheckSourceText(source []byte) []Problem {
 		}
 	}
 	if indicators > maxYAMLIndicatorChars {
-		found.add(startOfFile(), "the file has %d brackets, commas and other YAML indicators; the maximum is %d", indicators, maxYAMLIndicatorChars)
+		found.add(startOfFile(), "the file has %d brackets, commas and other YAML indicators; the maximum is %d",
+			indicators, maxYAMLIndicatorChars)
 	}
 	return found
 }
@@ -163,7 +164,8 @@ func (l *treeLoader) reportSyntaxError(err error, source string) {
 	message := yamlErr.GetMessage()
 	if l.hasSecrets {
 		message, _, _ = strings.Cut(message, `"`)
-		message, _, _ = strings.Cut(message, " character '") // Cut off the character that an "unknown escape" error quotes, because it may be part of a password.
+		// Cut off the character that an "unknown escape" error quotes, because it may be part of a password.
+		message, _, _ = strings.Cut(message, " character '")
 		message = strings.TrimRight(message, ": ")
 	}
 	l.add(at, "invalid YAML: %s; %s", message, syntaxHint(message))
@@ -234,7 +236,10 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 	}
 	switch tk.Type { //nolint:exhaustive // other tokens need no check
 	case token.AnchorType, token.AliasType:
-		c.reject(tk, "YAML anchors and aliases (& and *) are not supported; repeat the value, or quote text that starts with & or *")
+		c.reject(
+			tk, "YAML anchors and aliases (& and *) are not supported; repeat the value, "+
+				"or quote text that starts with & or *",
+		)
 	case token.TagType:
 		c.reject(tk, "YAML tags (!) are not supported; quote text that starts with !")
 	case token.MergeKeyType:
@@ -265,7 +270,8 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 		c.checkKey(tk)
 		c.checkForEmptyValue(tk)
 	}
-	c.sawContent = c.sawContent || (tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine)
+	c.sawContent = c.sawContent ||
+		(tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine)
 	if len(c.openBrackets)+len(c.openBlocks) > maxNestingDepth && !c.aborted {
 		c.reject(tk, "the file has more than %d levels of nesting; a scenario needs fewer than ten", maxNestingDepth)
 		c.aborted = true
@@ -349,8 +355,10 @@ func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	switch next.Type { //nolint:exhaustive // the listed tokens cannot start a value at the same level
 	case token.CollectEntryType, token.MappingEndType, token.SequenceEndType, token.MappingValueType:
 	default:
-		isNestedList := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType && next.Position.Column == column
-		if len(c.openBrackets) > 0 || isNestedList || next.Position.Line == tk.Position.Line || next.Position.Column > column {
+		isNestedList := next.Type == token.SequenceEntryType && tk.Type == token.MappingValueType &&
+			next.Position.Column == column
+		if len(c.openBrackets) > 0 || isNestedList || next.Position.Line == tk.Position.Line ||
+			next.Position.Column > column {
 			return
 		}
 	}
@@ -420,7 +428,8 @@ func (l *treeLoader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 		tk := v.Key.GetToken()
 		e := Entry{Key: tk.Value, Position: tokenPosition(tk), Value: l.convertNode(v.Value)}
 		if e.Value.Kind == Empty {
-			e.Value.Position = e.Position // Give an empty value the position of its key, because it has no text of its own.
+			// Give an empty value the position of its key, because it has no text of its own.
+			e.Value.Position = e.Position
 		}
 		if n.joinSplitEntry(e) {
 			continue

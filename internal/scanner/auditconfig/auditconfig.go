@@ -160,11 +160,16 @@ func (r *reader) environments(n *yamltree.Node) (all []Environment) {
 func (r *reader) acceptance(n *yamltree.Node) Acceptance {
 	r.checkKeys(n, "rule", "reason", "file", "subject", "environment")
 	a := Acceptance{
-		Rule: r.text(n.Get("rule")), Reason: r.text(n.Get("reason")), Files: r.pattern(n.Get("file")),
-		Subject: r.text(n.Get("subject")), Environment: r.text(n.Get("environment")), Location: configfile.LocationOf(n),
+		Rule:        r.text(n.Get("rule")),
+		Reason:      r.text(n.Get("reason")),
+		Files:       r.pattern(n.Get("file")),
+		Subject:     r.text(n.Get("subject")),
+		Environment: r.text(n.Get("environment")),
+		Location:    configfile.LocationOf(n),
 	}
 	if n.IsMap() && (a.Rule == "" || a.Reason == "") {
-		r.errorf(n.Position, "an accepted finding needs a rule and a reason, as in `{rule: acks, reason: metrics may be lost}`")
+		r.errorf(n.Position,
+			"an accepted finding needs a rule and a reason, as in `{rule: acks, reason: metrics may be lost}`")
 	}
 	return a
 }

@@ -30,7 +30,8 @@ func TestMistakesAreReportedWithTheirLine(t *testing.T) {
 		"accept: [{rule: acks, reason: r, files: a}]", "accept: [{rule: acks, reason: r, subject: [a, b]}]",
 		"environments: [a]", "environments: {a: }", "environments: {a: {production: maybe}}",
 	} {
-		if err := new(Config).Add(FileName, "# comment\n"+text); err == nil || !strings.HasPrefix(err.Error(), FileName+":2: ") {
+		if err := new(Config).Add(FileName, "# comment\n"+text); err == nil ||
+			!strings.HasPrefix(err.Error(), FileName+":2: ") {
 			t.Errorf("%s: %v", text, err)
 		}
 	}

@@ -54,7 +54,9 @@ func (b *builder) collectClients() {
 	}
 	for _, a := range b.found.Autoscalers {
 		if !slices.ContainsFunc(b.groups, func(g client) bool { return g.isScaledBy(a) }) {
-			b.groups = b.addClient(b.groups, "consumers.", client{name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location}})
+			b.groups = b.addClient(b.groups, "consumers.", client{
+				name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location},
+			})
 		}
 	}
 }
@@ -70,7 +72,8 @@ func (s *source) newGroup(g *parse.ApplicationClient) client {
 			c.spelling = ""
 		}
 	}
-	if inventory.IsSourceFile(g.File) && strings.TrimRight(c.name, "-_.") != c.name { // It is only the prefix of a computed name.
+	// It is only the prefix of a computed name.
+	if inventory.IsSourceFile(g.File) && strings.TrimRight(c.name, "-_.") != c.name {
 		c.spelling = path.Base(g.File)
 	}
 	return c
@@ -134,7 +137,9 @@ func (b *builder) checkAcksWasRead(a *inventory.Application, producers []parse.A
 			continue
 		}
 		if !slices.ContainsFunc(producers, func(c parse.ApplicationClient) bool {
-			return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault })
+			return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
+				return s.Name == "acks" && !s.IsDefault
+			})
 		}) {
 			b.note(p.Location, true, "%s is not applied, because it is unclear which producer reads it", p.Name)
 		}
@@ -151,7 +156,8 @@ func (b *builder) linkClients() {
 	if len(b.topics) == 0 {
 		b.topics = []topic{{Topic: inventory.Topic{Name: "events"}}}
 		b.inventedPaths = append(b.inventedPaths, b.topics[0].path())
-		b.Assumptions = append(b.Assumptions, "The files name no topic, so one with the brokers' defaults is simulated.")
+		b.Assumptions = append(b.Assumptions,
+			"The files name no topic, so one with the brokers' defaults is simulated.")
 	}
 	for _, c := range all {
 		if len(c.topics) == 0 {
@@ -171,7 +177,11 @@ func (b *builder) linkClients() {
 	}
 	if len(other.topics) > 0 {
 		if len(b.producers) > 0 {
-			b.Assumptions = append(b.Assumptions, fmt.Sprintf("The files have no producer for %d of the %d topics. The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics)))
+			b.Assumptions = append(
+				b.Assumptions,
+				fmt.Sprintf("The files have no producer for %d of the %d topics. "+
+					"The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics)),
+			)
 		}
 		traffic := b.chooseTraffic()
 		for _, p := range traffic.splitByRate(other) {
@@ -271,7 +281,9 @@ func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
 	if b.Cluster.TLSOnly.File == "" || slices.ContainsFunc(all, func(s setting) bool { return s.Name == name }) {
 		return all
 	}
-	return append(all, setting{Property: inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly}, library: c.Library.Library})
+	return append(all, setting{
+		Property: inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly}, library: c.Library.Library,
+	})
 }
 
 // writeProducers writes the producers. A topic's producers get equal shares of its traffic.
@@ -299,7 +311,9 @@ func (b *builder) writeProducers() {
 		settings := p.settings()
 		if (len(b.producers) == 1 || b.definedProducers == 0) && p.application == nil {
 			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
-			settings = []setting{{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library}}
+			settings = []setting{
+				{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library},
+			}
 		}
 		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
 	}

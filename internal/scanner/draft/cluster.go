@@ -73,9 +73,11 @@ func (b *builder) writeVersion() {
 	version.Value = number
 	switch zooKeeper, hasZooKeeper := b.Cluster.FindZooKeeper(); {
 	case number == "" && hasZooKeeper:
-		b.cite(fmt.Sprintf("  kafka: %q", scenario.V39), "the last version with ZooKeeper, which "+zooKeeper.String()+" uses")
+		b.cite(fmt.Sprintf("  kafka: %q", scenario.V39),
+			"the last version with ZooKeeper, which "+zooKeeper.String()+" uses")
 	case number != "" && (number < "3.3" || !b.value("  kafka", version)) && number < "4":
-		b.guess("  kafka", scenario.V37, "the oldest version that is modelled; "+version.Location.String()+" has "+number)
+		b.guess("  kafka", scenario.V37,
+			"the oldest version that is modelled; "+version.Location.String()+" has "+number)
 	}
 }
 
@@ -89,7 +91,8 @@ func (b *builder) writeBrokers() {
 		b.cite("  brokers: "+brokers, c.BrokerRacks[0].Location.String())
 		return
 	}
-	const maxPlausibleReplicas = 9 // three in each of three zones; a higher value is a mistake, and no evidence of brokers
+	// three in each of three zones; a higher value is a mistake, and no evidence of brokers
+	const maxPlausibleReplicas = 9
 	atLeast, _ := inventory.Count(b.brokerDefault(DefaultReplicationSetting))
 	for i := range b.topics {
 		if replicas, _ := inventory.Count(b.topics[i].ReplicationFactor); replicas <= maxPlausibleReplicas {
@@ -97,7 +100,8 @@ func (b *builder) writeBrokers() {
 		}
 	}
 	racks, _ := inventory.Count(c.RackCount)
-	b.brokerCount = b.count("  brokers", c.Brokers, max(cmp.Or(c.MinBrokers, racks, usualNodeCount), atLeast), "the files do not give the number of brokers")
+	b.brokerCount = b.count("  brokers", c.Brokers, max(cmp.Or(c.MinBrokers, racks, usualNodeCount), atLeast),
+		"the files do not give the number of brokers")
 	b.StandIns[brokersPath] = c.Brokers.Value == ""
 	if c.RackAwareness.Value != "" || c.RackCount.Value != "" {
 		b.count("  racks", c.RackCount, min(usualNodeCount, b.brokerCount), rackGuessReason)
@@ -150,14 +154,21 @@ func (b *builder) brokerSettings() []setting {
 	c := b.Cluster
 	if c.Format == "" && slices.ContainsFunc(b.topics, func(t topic) bool { return minISROf(&t.Topic) == "" }) {
 		b.StandIns[minISRPath] = true
-		return []setting{{Property: inventory.Property{Name: "min.insync.replicas", Value: "2"}, doubt: "the files define no cluster"}}
+		return []setting{
+			{
+				Property: inventory.Property{Name: "min.insync.replicas", Value: "2"},
+				doubt:    "the files define no cluster",
+			},
+		}
 	}
 	all := settingsOf(c.Settings)
 	if _, isSet := configfile.Find(c.Settings, "min.insync.replicas"); c.HasUnknownDefaults && !isSet {
 		b.StandIns[minISRPath] = true
 		all = append(all, setting{
-			Property: inventory.Property{Name: "min.insync.replicas", Value: usualValue("min.insync.replicas", b.brokerCount)},
-			doubt:    "the default of " + c.Format + " is not known",
+			Property: inventory.Property{
+				Name: "min.insync.replicas", Value: usualValue("min.insync.replicas", b.brokerCount),
+			},
+			doubt: "the default of " + c.Format + " is not known",
 		})
 	}
 	for _, p := range c.Conflicts {
@@ -166,7 +177,9 @@ func (b *builder) brokerSettings() []setting {
 		}
 		all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == p.Name })
 		if p.Name != DefaultReplicationSetting { // Each topic that needs it gets a guess.
-			all = append(all, setting{Property: p, doubt: "the brokers have different values, such as " + p.Location.String()})
+			all = append(all, setting{
+				Property: p, doubt: "the brokers have different values, such as " + p.Location.String(),
+			})
 		}
 	}
 	return b.withZooKeeperSession(all)
@@ -182,10 +195,15 @@ func (b *builder) withZooKeeperSession(all []setting) []setting {
 	}
 	session, _ := configfile.Find(b.Cluster.Settings, kafkaconfig.ZooKeeperSessionSetting)
 	if millis, _ := inventory.Count(session); millis <= 0 {
-		session = inventory.Property{Name: kafkaconfig.ZooKeeperSessionSetting, Value: kafkaconfig.DefaultZooKeeperSessionMillis, Location: at}
+		session = inventory.Property{
+			Name: kafkaconfig.ZooKeeperSessionSetting, Value: kafkaconfig.DefaultZooKeeperSessionMillis, Location: at,
+		}
 	}
-	b.note(at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its session timeout of %s ms",
-		configfile.WithDefaults(session.Value))
+	b.note(
+		at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its "+
+			"session timeout of %s ms",
+		configfile.WithDefaults(session.Value),
+	)
 	return append(all, setting{Property: session})
 }
 

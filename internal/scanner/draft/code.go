@@ -30,7 +30,9 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 		return s.nameInFiles(c)
 	}
 	hasOther := func(isSimilar func(other *parse.ApplicationClient) bool) bool {
-		return slices.ContainsFunc(s.clients, func(other parse.ApplicationClient) bool { return other.Location != c.Location && isSimilar(&other) })
+		return slices.ContainsFunc(s.clients, func(other parse.ApplicationClient) bool {
+			return other.Location != c.Location && isSimilar(&other)
+		})
 	}
 	file := path.Base(c.File)
 	stem := strings.TrimSuffix(file, path.Ext(file))
@@ -48,15 +50,19 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 		file = fmt.Sprintf("%s:%d", file, c.Line)
 	case service != "" && (isMain || !hasOther(func(*parse.ApplicationClient) bool { return true })):
 		return service, service
-	case service == "" && folder != "" && !hasOther(func(other *parse.ApplicationClient) bool { return folderName(other.File) == folder }):
+	case service == "" && folder != "" &&
+		!hasOther(func(other *parse.ApplicationClient) bool { return folderName(other.File) == folder }):
 		return folder, folder
 	}
 	return strings.TrimPrefix(service+"-"+stem, "-"), path.Join(service, file)
 }
 
-// folderName returns the nearest folder with a specific name if a file has a generic one, such as writer.go, and otherwise "".
+// folderName returns the nearest folder with a specific name if a file has a generic one, such as
+// writer.go, and otherwise "".
 func folderName(file string) string {
-	generic := regex.Cached(`(?i)^(kafka)?[_-]?((writer|reader|produce|producer|consume|consumer|publisher|client|util|helper)s?|src|lib|pkg|internal|cmd)?$`)
+	generic := regex.Cached(
+		`(?i)^(kafka)?[_-]?((writer|reader|produce|producer|consume|consumer|publisher|client|util|helper)s?|src|lib|pkg|internal|cmd)?$`,
+	)
 	if !generic.MatchString(strings.TrimSuffix(path.Base(file), path.Ext(file))) {
 		return ""
 	}
@@ -94,8 +100,10 @@ func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
 	for i, p := range b.found.Programs {
 		for k, s := range inFiles {
 			inFiles[k].clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
-				return isReadBy(inCode[i].clients, &c) || (p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application)) ||
-					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) && isReplaced(&c, s.application, p, scope, inCode[i].clients))
+				return isReadBy(inCode[i].clients, &c) ||
+					(p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application)) ||
+					((p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) &&
+						isReplaced(&c, s.application, p, scope, inCode[i].clients))
 			})
 			if p.IsConfiguredBy(s.application) {
 				markEarlyChannels(inFiles[k].clients, p)
@@ -111,7 +119,10 @@ func markEarlyChannels(clients []parse.ApplicationClient, p *inventory.Program) 
 		i := slices.IndexFunc(clients, func(c parse.ApplicationClient) bool { return c.Channel == channel.Value })
 		if i >= 0 && channel.Value != "" {
 			clients[i].EarlyCommit = inventory.EarlyCommit{
-				Location: channel.Location, IsCertain: true, Cause: "an acknowledgment before the processing", Fix: "Use Strategy.POST_PROCESSING.",
+				Location:  channel.Location,
+				IsCertain: true,
+				Cause:     "an acknowledgment before the processing",
+				Fix:       "Use Strategy.POST_PROCESSING.",
 			}
 		}
 	}
@@ -125,9 +136,12 @@ func isReadBy(inCode []parse.ApplicationClient, c *parse.ApplicationClient) bool
 		if acks != nil {
 			return s.Name == "acks" && !s.IsDefault && s.Location == acks.Location
 		}
-		return isGeneral(c) && !s.IsDefault && s.Line > 0 && slices.ContainsFunc(c.Settings, func(own parse.ClientSetting) bool { return own.Location == s.Location })
+		return isGeneral(c) && !s.IsDefault && s.Line > 0 &&
+			slices.ContainsFunc(c.Settings, func(own parse.ClientSetting) bool { return own.Location == s.Location })
 	}
-	return c.Channel == "" && slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool { return slices.ContainsFunc(other.Settings, isShared) })
+	return c.Channel == "" && slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool {
+		return slices.ContainsFunc(other.Settings, isShared)
+	})
 }
 
 // isOverruled reports whether a container's weak acks has no effect, because each producer of its programs has a
@@ -157,7 +171,8 @@ func (b *builder) isOverruled(c *parse.ApplicationClient, a *inventory.Applicati
 func constantAcks(code *inventory.CodeClient) (constant inventory.Property) {
 	for i := range code.Settings {
 		if s := &code.Settings[i]; strings.HasSuffix(strings.ToLower(s.Name), "acks") {
-			if s.IsUnknown || s.MayBeUnset || s.IsOverridable || len(s.Values) != 1 || strings.Contains(s.Values[0].Value, "${") {
+			if s.IsUnknown || s.MayBeUnset || s.IsOverridable || len(s.Values) != 1 ||
+				strings.Contains(s.Values[0].Value, "${") {
 				return inventory.Property{}
 			}
 			constant = s.Values[0]
@@ -170,8 +185,12 @@ func constantAcks(code *inventory.CodeClient) (constant inventory.Property) {
 // clients in code. It is probably one of those, so the defaults of the library do not apply to it.
 func mayRun(a *inventory.Application, c *parse.ApplicationClient, inCode []parse.ApplicationClient) bool {
 	return a.Line > 0 && c.Framework == "" &&
-		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" || strings.HasPrefix(s.Name, "enable.auto.") }) &&
-		slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool { return other.Library.Library == c.Library.Library })
+		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
+			return s.Name == "acks" || strings.HasPrefix(s.Name, "enable.auto.")
+		}) &&
+		slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool {
+			return other.Library.Library == c.Library.Library
+		})
 }
 
 // isGeneral reports whether the settings of a client may be for any that the application's code creates.
@@ -182,11 +201,14 @@ func isGeneral(c *parse.ApplicationClient) bool {
 // settingsOfProgram returns the client that a program's files configure, or nil. The last one with acks wins,
 // because containers come after files.
 func settingsOfProgram(p *inventory.Program, all []source) (found *parse.ApplicationClient) {
-	isForFramework := slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool { return code.Source == inventory.SettingsFiles })
+	isForFramework := slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
+		return code.Source == inventory.SettingsFiles
+	})
 	for _, s := range all {
 		for k := range s.clients {
 			c := &s.clients[k]
-			if p.IsConfiguredBy(s.application) && (isGeneral(c) || (c.Channel == "" && isForFramework)) && (found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
+			if p.IsConfiguredBy(s.application) && (isGeneral(c) || (c.Channel == "" && isForFramework)) &&
+				(found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
 				found = c
 			}
 		}
@@ -205,16 +227,23 @@ func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
 
 // isReplaced reports whether a client of a program's files is one of those in its code, or does not exist.
 func isReplaced(
-	c *parse.ApplicationClient, a *inventory.Application, p *inventory.Program, scope kafkaconfig.SettingScope, inCode []parse.ApplicationClient,
+	c *parse.ApplicationClient,
+	a *inventory.Application,
+	p *inventory.Program,
+	scope kafkaconfig.SettingScope,
+	inCode []parse.ApplicationClient,
 ) bool {
 	acks := ownAcks(c)
 	if !isGeneral(c) || (acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0)) {
-		return false // The container may run another program, or the code may read the value in a way that was not found.
+		// The container may run another program, or the code may read the value in a way that was not found.
+		return false
 	}
-	hasOnlyDefaults := scope == kafkaconfig.ProducerScope && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
+	hasOnlyDefaults := scope == kafkaconfig.ProducerScope &&
+		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
 	return slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
 		if c.Framework == parse.SpringBootName {
-			isEqual := hasOnlyDefaults && code.Defaults == "" && cmp.Or(code.Library, kafkaconfig.Java) == cmp.Or(c.Library.Library, kafkaconfig.Java)
+			isEqual := hasOnlyDefaults && code.Defaults == "" &&
+				cmp.Or(code.Library, kafkaconfig.Java) == cmp.Or(c.Library.Library, kafkaconfig.Java)
 			return code.Scope == scope && (code.Source == inventory.SettingsFiles || len(code.Settings) > 0 || isEqual)
 		}
 		return code.Scope == scope
@@ -222,7 +251,11 @@ func isReplaced(
 }
 
 // clientsOfProgram returns the clients in a program's code. Those with the same settings are one client.
-func (b *builder) clientsOfProgram(scope kafkaconfig.SettingScope, p *inventory.Program, inFiles []source) (all []parse.ApplicationClient) {
+func (b *builder) clientsOfProgram(
+	scope kafkaconfig.SettingScope,
+	p *inventory.Program,
+	inFiles []source,
+) (all []parse.ApplicationClient) {
 	for i := range p.Clients {
 		code := &p.Clients[i]
 		if code.Scope != scope {
@@ -256,7 +289,11 @@ func (b *builder) clientsOfProgram(scope kafkaconfig.SettingScope, p *inventory.
 
 // clientInContainers returns a client with the variables of all containers that may run it. The files do not show
 // which of them create a client of a shared package, so it gets a note if it is safe only with another's variables.
-func (b *builder) clientInContainers(code *inventory.CodeClient, p *inventory.Program, inFiles []source) parse.ApplicationClient {
+func (b *builder) clientInContainers(
+	code *inventory.CodeClient,
+	p *inventory.Program,
+	inFiles []source,
+) parse.ApplicationClient {
 	resolver := b.resolvers[p]
 	isForeign := func(a *inventory.Application) bool {
 		return !p.IsConfiguredBy(a) || resolver.RunsOtherCommand(a, code.File)
@@ -274,20 +311,25 @@ func (b *builder) clientInContainers(code *inventory.CodeClient, p *inventory.Pr
 	for _, s := range containers {
 		alone := without(func(a *inventory.Application) bool { return a != s.application && a.IsContainer() })
 		if mayLoseRecords(&alone, code.Scope) {
-			text := fmt.Sprintf("this %s can lose records if %s (%s) runs it, because only other containers have safe settings for it",
+			text := fmt.Sprintf("this %s can lose records if %s (%s) runs it, "+
+				"because only other containers have safe settings for it",
 				code.Scope, s.application.Name, s.application.Location)
-			c.Ignored = append(c.Ignored, inventory.Note{Location: code.Location, Text: text, AffectsDurability: true, IsUnread: true})
+			c.Ignored = append(c.Ignored, inventory.Note{
+				Location: code.Location, Text: text, AffectsDurability: true, IsUnread: true,
+			})
 			break
 		}
 	}
 	return c
 }
 
-// mayRunClient reports whether an application is a container that certainly runs its program, or has settings for Kafka.
+// mayRunClient reports whether an application is a container that certainly runs its program, or
+// has settings for Kafka.
 func mayRunClient(a *inventory.Application) bool {
-	return a.IsContainer() && ((a.Owners.IsCertain && a.Image != "") || slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
-		return clue.ContainsAny(strings.ToLower(p.Name), "kafka", "broker", "bootstrap", "topic", "acks")
-	}))
+	return a.IsContainer() &&
+		((a.Owners.IsCertain && a.Image != "") || slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+			return clue.ContainsAny(strings.ToLower(p.Name), "kafka", "broker", "bootstrap", "topic", "acks")
+		}))
 }
 
 // mayLoseRecords reports whether a client has a weak acks, or commits records that it has not processed.
@@ -304,14 +346,17 @@ func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) 
 	return clue.IsWeakAcks(acks)
 }
 
-// isSameClient reports whether a client has the group and the settings of an earlier one. Each line that sets a weak acks or
-// commits early stays a client of its own, because each needs an edit.
+// isSameClient reports whether a client has the group and the settings of an earlier one. Each line
+// that sets a weak acks or commits early stays a client of its own, because each needs an edit.
 func isSameClient(a, b *parse.ApplicationClient) bool {
-	haveSameCommits := a.EarlyCommit == b.EarlyCommit || (b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group)
-	return haveSameCommits && a.Library.Library == b.Library.Library && (a.Group.Value == b.Group.Value || a.Group.Value == "" || b.Group.Value == "") &&
+	haveSameCommits := a.EarlyCommit == b.EarlyCommit ||
+		(b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group)
+	return haveSameCommits && a.Library.Library == b.Library.Library &&
+		(a.Group.Value == b.Group.Value || a.Group.Value == "" || b.Group.Value == "") &&
 		slices.EqualFunc(a.Settings, b.Settings, func(x, y parse.ClientSetting) bool {
 			isWeak := x.Name == "acks" && clue.IsWeakAcks(x.Value)
-			return x.Name == y.Name && strings.EqualFold(x.Value, y.Value) && x.Doubt == y.Doubt && (!isWeak || x.Location == y.Location)
+			return x.Name == y.Name && strings.EqualFold(x.Value, y.Value) && x.Doubt == y.Doubt &&
+				(!isWeak || x.Location == y.Location)
 		})
 }
 
@@ -323,7 +368,9 @@ func (b *builder) checkAllAcksWereRead(producers []source) {
 			inCode := producers[len(b.found.Applications)+i].clients
 			if p.IsConfiguredBy(s.application) || slices.ContainsFunc(inCode, func(c parse.ApplicationClient) bool {
 				acks := ownAcks(&c)
-				return acks != nil && slices.ContainsFunc(s.application.Properties, func(p inventory.Property) bool { return p.Location == acks.Location })
+				return acks != nil && slices.ContainsFunc(s.application.Properties, func(p inventory.Property) bool {
+					return p.Location == acks.Location
+				})
 			}) {
 				clients = slices.Concat(clients, inCode)
 			}
@@ -335,7 +382,10 @@ func (b *builder) checkAllAcksWereRead(producers []source) {
 // isUsedInCode reports whether the source code that was read creates a client with a library.
 func (b *builder) isUsedInCode(library *dependency.Client) bool {
 	return slices.ContainsFunc(b.found.Programs, func(p *inventory.Program) bool {
-		return ((strings.HasPrefix(p.Root+"/", path.Dir(library.File)+"/") || path.Dir(library.File) == ".") && len(p.Clients) > 0) ||
-			slices.ContainsFunc(p.Clients, func(c inventory.CodeClient) bool { return strings.HasPrefix(c.File, path.Dir(library.File)+"/") })
+		return ((strings.HasPrefix(p.Root+"/", path.Dir(library.File)+"/") || path.Dir(library.File) == ".") &&
+			len(p.Clients) > 0) ||
+			slices.ContainsFunc(p.Clients, func(c inventory.CodeClient) bool {
+				return strings.HasPrefix(c.File, path.Dir(library.File)+"/")
+			})
 	})
 }

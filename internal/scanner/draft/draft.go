@@ -110,7 +110,8 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	b.checkReplicationWasRead()
 	b.collectClients()
 	b.UncheckedGroups = b.uncheckedGroups()
-	if b.Cluster.Format == "" && len(b.topics)+len(b.producers)+len(b.groups)+len(found.Libraries)+len(found.Programs) == 0 &&
+	if b.Cluster.Format == "" &&
+		len(b.topics)+len(b.producers)+len(b.groups)+len(found.Libraries)+len(found.Programs) == 0 &&
 		!slices.ContainsFunc(found.Applications, connectsToKafka) {
 		return &b.Draft, ErrNothingFound
 	}
@@ -139,7 +140,8 @@ func (b *builder) generate() error {
 		case len(problems) > 0 && !b.reject(problems) && !b.simplify(problems):
 			return fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
 		case len(problems) > 0:
-		case !b.needsRackGuess && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }):
+		case !b.needsRackGuess &&
+			slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }):
 			b.needsRackGuess = true
 		default:
 			b.Spec = spec
@@ -152,7 +154,8 @@ func (b *builder) generate() error {
 
 func connectsToKafka(a inventory.Application) bool {
 	return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
-		return (strings.Contains(strings.ToLower(p.Name), "bootstrap") && strings.HasSuffix(strings.ToLower(p.Name), "servers")) || strings.HasSuffix(p.Name, "metadata.broker.list")
+		return (strings.Contains(strings.ToLower(p.Name), "bootstrap") &&
+			strings.HasSuffix(strings.ToLower(p.Name), "servers")) || strings.HasSuffix(p.Name, "metadata.broker.list")
 	})
 }
 
@@ -162,7 +165,8 @@ func (b *builder) collectWarnings() {
 	for _, p := range b.Spec.Warnings {
 		if p.Doubt && (!b.traffic.isAssumed || p.Kind != diag.DisksTooSmall) {
 			n := inventory.Note{Text: p.Warning().Text, Kind: p.Kind}
-			if o := b.origins[p.Line]; o.rejection == "" && o.source.Line > 0 { // The line has a Kafka setting from the files.
+			// The line has a Kafka setting from the files.
+			if o := b.origins[p.Line]; o.rejection == "" && o.source.Line > 0 {
 				n.Location = o.source
 			}
 			b.Notes = inventory.AppendNote(b.Notes, n)
@@ -171,7 +175,9 @@ func (b *builder) collectWarnings() {
 }
 
 func (b *builder) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
-	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability})
+	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
+		Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability,
+	})
 }
 
 // write formats the whole scenario.

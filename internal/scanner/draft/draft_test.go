@@ -8,8 +8,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // Each archive in testdata/repositories starts with the settings that its files must produce. A line
@@ -83,7 +83,10 @@ func TestAliasBombIsRejected(t *testing.T) {
 
 // FuzzGenerate checks that no file crashes an importer.
 func FuzzGenerate(f *testing.F) {
-	for _, name := range []string{"01-msk.tf", "06-bitnami-values.yaml", "07-confluent.yaml", "08-appsettings.json", "11-compose-anchors.yml", "14-topics-describe.txt", "20-deployment.yaml"} {
+	for _, name := range []string{
+		"01-msk.tf", "06-bitnami-values.yaml", "07-confluent.yaml", "08-appsettings.json", "11-compose-anchors.yml",
+		"14-topics-describe.txt", "20-deployment.yaml",
+	} {
 		text, err := readTestdata(name)
 		if err != nil {
 			f.Fatal(err)
@@ -91,7 +94,8 @@ func FuzzGenerate(f *testing.F) {
 		f.Add(name, string(text))
 	}
 	f.Fuzz(func(t *testing.T, name, text string) {
-		if d, err := generateFromFiles([]inventory.File{{Path: name, Text: text}}, Options{}); err == nil && len(d.Spec.Producers) == 0 {
+		if d, err := generateFromFiles([]inventory.File{{Path: name, Text: text}}, Options{}); err == nil &&
+			len(d.Spec.Producers) == 0 {
 			t.Error("the scenario has no producer")
 		}
 	})

@@ -24,7 +24,8 @@ func (b *builder) collectDependencies() {
 		namesOfUsers := func(all []client) (names []string) {
 			for k := range all {
 				c := &all[k].Library
-				if c.Library == library.Library && (c.Location == library.Location || c.VersionSource == library.Location) {
+				if c.Library == library.Library &&
+					(c.Location == library.Location || c.VersionSource == library.Location) {
 					names = append(names, all[k].name)
 				}
 			}
@@ -34,20 +35,25 @@ func (b *builder) collectDependencies() {
 		b.Dependencies = append(b.Dependencies, d)
 		hasSameFile := func(c client) bool { return c.Library.File == library.File }
 		if len(d.Producers)+len(d.Groups) == 0 && library.Doubt == "" &&
-			!slices.ContainsFunc(b.producers, hasSameFile) && !slices.ContainsFunc(b.groups, hasSameFile) && !b.isUsedInCode(library) {
+			!slices.ContainsFunc(b.producers, hasSameFile) && !slices.ContainsFunc(b.groups, hasSameFile) &&
+			!b.isUsedInCode(library) {
 			unused = append(unused, library)
 		}
 	}
 	if len(unused) == 1 && b.definedProducers == 0 {
 		b.producers[0].Library.Client = *unused[0]
-		b.producers[0].Library.Doubt = unused[0].Location.String() + " lists it, but the files have no producer settings"
+		b.producers[0].Library.Doubt = unused[0].Location.String() +
+			" lists it, but the files have no producer settings"
 		return
 	}
 	for _, library := range unused {
 		if acks := library.DefaultAcks(); acks != kafkaconfig.AcksAll {
 			name, value := library.Library.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
-			b.note(library.Location, true, "no client of this application was found in its settings or its source code. "+
-				"A producer in it can lose records unless it changes %s's default, %s=%s", library.Library.Name(), name, value)
+			b.note(library.Location, true,
+				"no client of this application was found in its settings or its source code. "+
+					"A producer in it can lose records unless it changes %s's default, %s=%s", library.Library.Name(),
+				name,
+				value)
 		}
 	}
 }
@@ -66,7 +72,8 @@ func (b *builder) writeClientLibrary(c *client) {
 	switch _, isGuess := library.Version(); {
 	case version == "":
 	case isGuess:
-		b.guess("    client_version", strconv.Quote(version), library.VersionSource.String()+" also allows older versions with other defaults")
+		b.guess("    client_version", strconv.Quote(version),
+			library.VersionSource.String()+" also allows older versions with other defaults")
 	default:
 		b.cite("    client_version: "+strconv.Quote(version), library.VersionSource.String())
 	}

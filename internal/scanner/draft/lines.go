@@ -21,8 +21,8 @@ import (
 type origin struct {
 	id     string
 	source configfile.Location
-	// rejection is the note for a rejected line. It is "" if the parser's message applies to the user's file too, as for
-	// a Kafka setting, and does not refer to the keys of a scenario.
+	// rejection is the note for a rejected line. It is "" if the parser's message applies to the
+	// user's file too, as for a Kafka setting, and does not refer to the keys of a scenario.
 	rejection string
 }
 
@@ -49,7 +49,8 @@ func (b *builder) value(key string, p inventory.Property) bool {
 	name := strings.TrimSpace(key)
 	terms := map[string]string{"profile": "the instance type", "kafka": "the Kafka version", "disk": "the disk size"}
 	name = cmp.Or(terms[name], strings.ReplaceAll(name, "_", " "))
-	o.rejection = name + " cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value)) + ", so a usual one is assumed"
+	o.rejection = name + " cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value)) +
+		", so a usual one is assumed"
 	b.origins[b.out.Len()] = o
 	return true
 }
@@ -137,7 +138,8 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 	case !isValid && isDurability:
 		b.guess(key, usual, explainUnusable(s.Property))
 	case s.Name == "client.rack" && s.Value != "" && (isUnresolved(s.Value) || configfile.WithDefaults(s.Value) == ""):
-		b.guess(key, kafkaconfig.OwnRack, "the placeholder in "+s.Location.String()+" is assumed to be each consumer's zone")
+		b.guess(key, kafkaconfig.OwnRack,
+			"the placeholder in "+s.Location.String()+" is assumed to be each consumer's zone")
 	case isUnresolved(s.Value) && !isValid:
 		b.note(s.Location, false, "%s is ignored, because its value cannot be determined from the files", name)
 	case !isValid:
@@ -154,7 +156,9 @@ func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s 
 // usualValue returns the most common value of a durability setting, which serves as its guess.
 func usualValue(name string, brokers int) string {
 	return map[string]string{
-		"acks": "all", "unclean.leader.election.enable": "false", "min.insync.replicas": strconv.Itoa(max(1, min(3, brokers)-1)),
+		"acks":                           "all",
+		"unclean.leader.election.enable": "false",
+		"min.insync.replicas":            strconv.Itoa(max(1, min(3, brokers)-1)),
 	}[name]
 }
 
@@ -174,5 +178,6 @@ func (b *builder) isRelevant(scope kafkaconfig.SettingScope, p inventory.Propert
 		return true
 	}
 	return slices.Contains([]string{DefaultReplicationSetting, "num.partitions"}, p.Name) ||
-		(scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) || scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled))
+		(scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) ||
+			scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled))
 }

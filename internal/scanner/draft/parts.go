@@ -45,9 +45,12 @@ func (b *builder) generateParts(count int) (*Draft, error) {
 			return nil, err
 		}
 		if k == 0 {
-			part.note(configfile.Location{}, false, "the files define too much for one scenario, so it has only %s, %s and %s; "+
-				"an audit still checks the settings of all, but simulates ordinary failures and disk usage only for these",
-				format.Count(len(part.topics), "topic"), format.Count(len(part.producers), "producer"), format.Count(len(part.groups), "consumer group"))
+			part.note(configfile.Location{}, false,
+				"the files define too much for one scenario, so it has only %s, %s and %s; "+
+					"an audit still checks the settings of all, but simulates ordinary failures and disk usage only "+
+					"for these",
+				format.Count(len(part.topics), "topic"), format.Count(len(part.producers), "producer"),
+				format.Count(len(part.groups), "consumer group"))
 			first = &part.Draft
 			first.Notes = append(first.Notes, b.Notes...)
 			continue
@@ -82,8 +85,11 @@ func (b *builder) newPart(k, count int) *builder {
 		isUsed[t.Name] = true
 	}
 	for _, c := range slices.Concat(pointers(part.producers), pointers(part.groups)) {
-		if !b.hasClient("producers."+c.name) && !b.hasClient("consumers."+c.name) { // The stand-in for the unknown producers may have all topics.
-			c.topics = slices.DeleteFunc(slices.Clone(c.topics), func(name string) bool { return !isOwn[name] && name != c.topics[0] })
+		// The stand-in for the unknown producers may have all topics.
+		if !b.hasClient("producers."+c.name) && !b.hasClient("consumers."+c.name) {
+			c.topics = slices.DeleteFunc(slices.Clone(c.topics), func(name string) bool {
+				return !isOwn[name] && name != c.topics[0]
+			})
 		}
 		for _, name := range c.topics {
 			isUsed[name] = true

@@ -55,7 +55,8 @@ const (
 func (b *builder) markClientStandIns() {
 	for i := range b.producers {
 		p := &b.producers[i]
-		b.StandIns["producers."+p.name] = !b.hasClient("producers."+p.name) && p.Library.DefaultAcks() == kafkaconfig.AcksAll
+		b.StandIns["producers."+p.name] = !b.hasClient("producers."+p.name) &&
+			p.Library.DefaultAcks() == kafkaconfig.AcksAll
 		if p.hasNoCode() {
 			b.StandIns["producers."+p.name+".config.acks"] = true
 		}
@@ -89,9 +90,11 @@ func (b *builder) describeStandIns() {
 	zones := format.Count(min(usualNodeCount, b.brokerCount), "zone")
 	switch {
 	case b.Cluster.Format == "":
-		assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.", brokers, zones)
+		assume("The files define no cluster. It is assumed to have %s in %s, with min.insync.replicas=2.",
+			brokers, zones)
 	case b.StandIns[brokersPath] && b.StandIns[racksPath]:
-		assume("The files give neither the number of brokers nor their zones. The cluster is assumed to have %s in %s.", brokers, zones)
+		assume("The files give neither the number of brokers nor their zones. The cluster is assumed to have %s in %s.",
+			brokers, zones)
 	case b.StandIns[brokersPath]:
 		assume("The files do not give the number of brokers. The cluster is assumed to have %s.", brokers)
 	case b.StandIns[racksPath]:
@@ -117,9 +120,11 @@ func (b *builder) describeStandIns() {
 		}
 	}
 	if len(names) > 0 {
-		assume("The files do not give the replication factor of %s. It is assumed to be %d.", format.Names("topic", names), min(usualNodeCount, b.brokerCount))
+		assume("The files do not give the replication factor of %s. It is assumed to be %d.",
+			format.Names("topic", names), min(usualNodeCount, b.brokerCount))
 	}
-	if b.definedProducers == 0 && slices.ContainsFunc(b.producers, func(p client) bool { return b.StandIns["producers."+p.name] }) {
+	if b.definedProducers == 0 &&
+		slices.ContainsFunc(b.producers, func(p client) bool { return b.StandIns["producers."+p.name] }) {
 		assume("The files have no producer settings. The producers are assumed to use acks=all.")
 	}
 }

@@ -22,7 +22,8 @@ func TestOnlyWhatTheFilesLackIsAssumed(t *testing.T) {
 	t.Parallel()
 	const acks, minISR, replicas = "producers.shop.config.acks", "topics.t.config.min.insync.replicas", "topics.t.replication_factor"
 	container := func(variable string) string {
-		return "{apiVersion: v1, kind: Pod, metadata: {name: shop}, spec: {containers: [{env: [{name: KAFKA_PRODUCER_LINGER_MS, value: 5}, " + variable + "]}]}}"
+		return "{apiVersion: v1, kind: Pod, metadata: {name: shop}, " +
+			"spec: {containers: [{env: [{name: KAFKA_PRODUCER_LINGER_MS, value: 5}, " + variable + "]}]}}"
 	}
 	topic := func(spec string) string {
 		return "{apiVersion: kafka.strimzi.io/v1, kind: KafkaTopic, metadata: {name: t}, spec: " + spec + "}"
@@ -56,12 +57,17 @@ func TestNameOfOldScalaClientsDoesNotProveLibrdkafka(t *testing.T) {
 		{shared, true, true},
 		{shared + "kafka.enable.partition.eof=true\n", true, false},
 		{shared + "zookeeper.sync.time.ms=200\n", false, false},
-		{"kafka.group.id=g\nkafka.queued.min.messages=\nkafka.rebalance.max.retries=\nstats.byConsumerGroup=true\n", false, false},
+		{
+			"kafka.group.id=g\nkafka.queued.min.messages=\nkafka.rebalance.max.retries=\nstats.byConsumerGroup=true\n",
+			false,
+			false,
+		},
 	} {
 		d := generateFromText(t, "backup.properties", c.text)
 		_, isGuess := d.Spec.FindGuess("consumers.g.client")
 		g := &d.Spec.Groups[0]
-		if g.Name != "g" || g.Client == scenario.Librdkafka != c.isLibrdkafka || isGuess != c.isGuess || d.definedProducers > 0 {
+		if g.Name != "g" || g.Client == scenario.Librdkafka != c.isLibrdkafka || isGuess != c.isGuess ||
+			d.definedProducers > 0 {
 			t.Errorf("%q gives\n%s", c.text, d.Text)
 		}
 	}
@@ -71,10 +77,14 @@ func TestSetPathHasNoInventedName(t *testing.T) {
 	t.Parallel()
 	d := generateFromText(t, "server.properties", "broker.id=1\ndefault.replication.factor=${COPIES}\n")
 	for path, want := range map[string]string{
-		"topics.events.replication_factor": "topics.*.replication_factor", "producers.app.config.acks": "producers.*.config.acks",
+		"topics.events.replication_factor": "topics.*.replication_factor",
+		"producers.app.config.acks":        "producers.*.config.acks",
 	} {
-		spec, problems := parse.Scenario("s", d.Text, parse.Options{Overrides: []scenario.Override{{Path: d.SetPath(path), Value: "1"}}})
-		if d.SetPath(path) != want || len(problems) > 0 || slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Path == path }) {
+		spec, problems := parse.Scenario("s", d.Text, parse.Options{
+			Overrides: []scenario.Override{{Path: d.SetPath(path), Value: "1"}},
+		})
+		if d.SetPath(path) != want || len(problems) > 0 ||
+			slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Path == path }) {
 			t.Errorf("%s does not replace the guess: %v", d.SetPath(path), problems)
 		}
 	}
@@ -89,7 +99,8 @@ func TestSettingsThatConflictAreRemovedFromTheirEntryOnly(t *testing.T) {
 		b.out.Lines("name", "setting")
 	}
 	b.startEntry(nil)
-	if !b.simplify([]scenario.Problem{{Line: 3}, {Line: 5}}) || len(first.Settings) > 0 || len(second.Settings) == 0 || !b.Notes[0].AffectsDurability {
+	if !b.simplify([]scenario.Problem{{Line: 3}, {Line: 5}}) || len(first.Settings) > 0 || len(second.Settings) == 0 ||
+		!b.Notes[0].AffectsDurability {
 		t.Errorf("got %v, %v and the notes %v", first, second, b.Notes)
 	}
 }

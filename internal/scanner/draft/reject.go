@@ -60,7 +60,10 @@ func (b *builder) simplify(problems []scenario.Problem) (changed bool) {
 		b.rejected[id] = true
 		changed = true
 		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
-			Location: b.entries[i].removeSettings(), Text: "these settings cannot be simulated: " + p.Message, AffectsDurability: true, IsUnread: true,
+			Location:          b.entries[i].removeSettings(),
+			Text:              "these settings cannot be simulated: " + p.Message,
+			AffectsDurability: true,
+			IsUnread:          true,
 		})
 	}
 	return changed
@@ -73,13 +76,16 @@ func (b *builder) removeClusterSettings() configfile.Location {
 		Brokers: c.Brokers, EphemeralStorage: c.EphemeralStorage, Ineffective: c.Ineffective,
 	}
 	for _, name := range []string{DefaultReplicationSetting, "min.insync.replicas"} {
-		b.Cluster.Settings = append(b.Cluster.Settings, inventory.Property{Name: name, Value: "${}", Location: c.Location})
+		b.Cluster.Settings = append(b.Cluster.Settings, inventory.Property{
+			Name: name, Value: "${}", Location: c.Location,
+		})
 	}
 	return c.Location
 }
 
 func (t *topic) removeSettings() configfile.Location {
-	t.Partitions, t.Settings = inventory.Property{}, []inventory.Property{{Name: "min.insync.replicas", Location: t.Location}}
+	t.Partitions, t.Settings = inventory.Property{},
+		[]inventory.Property{{Name: "min.insync.replicas", Location: t.Location}}
 	return t.Location
 }
 

@@ -20,9 +20,10 @@ func (d *Draft) SummaryWith(spec *scenario.Spec) string {
 		cluster = DescribeCluster(spec, hasZooKeeper)
 	}
 	topics := format.Count(d.definedTopics, "topic")
-	if named := len(slices.DeleteFunc(slices.Clone(spec.Topics), func(t scenario.Topic) bool {
+	named := len(slices.DeleteFunc(slices.Clone(spec.Topics), func(t scenario.Topic) bool {
 		return d.StandIns["topics."+t.Name]
-	})); d.definedTopics == 0 && named > 0 {
+	}))
+	if d.definedTopics == 0 && named > 0 {
 		topics = format.Count(named, "topic") + " (named by clients)"
 	}
 	return strings.Join([]string{
@@ -54,7 +55,8 @@ func DescribeCluster(spec *scenario.Spec, hasZooKeeper bool) string {
 		}
 		if e.Guess.Path != "" {
 			phrase += " (guessed)"
-		} else if e.SourceLocation != "" && !strings.HasPrefix(e.SourceLocation, spec.Source+":") && (n > 0 || e.Name != "racks") {
+		} else if e.SourceLocation != "" && !strings.HasPrefix(e.SourceLocation, spec.Source+":") &&
+			(n > 0 || e.Name != "racks") {
 			phrase += " (" + e.SourceLocation + ")"
 		}
 		phrases = append(phrases, phrase)

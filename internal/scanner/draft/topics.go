@@ -47,8 +47,11 @@ func (b *builder) collectTopics() {
 		switch i, isKnown := indexBySpelling[t.Name]; {
 		case !isKnown:
 			add(t)
-		case b.topics[i].ReplicationFactor.Value != t.ReplicationFactor.Value || minISROf(&b.topics[i].Topic) != minISROf(&t):
-			b.note(t.Location, true, "topic %s is also defined in %s, with other settings; the first definition is audited", t.Name, b.topics[i].Location)
+		case b.topics[i].ReplicationFactor.Value != t.ReplicationFactor.Value ||
+			minISROf(&b.topics[i].Topic) != minISROf(&t):
+			b.note(t.Location, true,
+				"topic %s is also defined in %s, with other settings; the first definition is audited",
+				t.Name, b.topics[i].Location)
 		}
 	}
 	for _, t := range b.topicsOfApplications() { // An application does not change a topic that already exists.
@@ -105,7 +108,8 @@ func (b *builder) writeTopics() {
 			partitions = b.brokerDefault("num.partitions")
 		}
 		if t.isDefined && t.File != "" && b.Cluster.Format == inventory.Strimzi {
-			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location}) // Kafka's default applies.
+			// Kafka's default applies.
+			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location})
 		}
 		b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
 		b.writeReplicationFactor(t)
@@ -124,7 +128,8 @@ func (b *builder) writeReplicationFactor(t *topic) {
 	}
 	switch n, _ := inventory.Count(replicas); {
 	case n > b.brokerCount:
-		b.guess(key, b.brokerCount, fmt.Sprintf("%s has %d, but the cluster has only %s", replicas.Location, n, format.Count(b.brokerCount, "broker")))
+		b.guess(key, b.brokerCount, fmt.Sprintf("%s has %d, but the cluster has only %s",
+			replicas.Location, n, format.Count(b.brokerCount, "broker")))
 	case n == 1 && replicas.File == "":
 		b.cite(key+": 1", "default of Kafka")
 	default:
@@ -138,7 +143,8 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 	c, brokerDefault := b.Cluster, b.brokerDefault(DefaultReplicationSetting)
 	_, differs := configfile.Find(c.Conflicts, DefaultReplicationSetting)
 	brokers, _ := inventory.Count(c.Brokers)
-	isCreatedElsewhere := !t.isDefined && strings.EqualFold(configfile.WithDefaults(b.brokerDefault("auto.create.topics.enable").Value), "false")
+	isCreatedElsewhere := !t.isDefined &&
+		strings.EqualFold(configfile.WithDefaults(b.brokerDefault("auto.create.topics.enable").Value), "false")
 	switch {
 	case isSet(t.ReplicationFactor):
 		return inventory.Property{Value: t.ReplicationFactor.Value, Location: t.ReplicationFactor.Location}, false
@@ -167,5 +173,7 @@ func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent
 
 // hasUnreadBrokerSettings reports whether an unread part of the cluster's files may decide durability.
 func (b *builder) hasUnreadBrokerSettings() bool {
-	return slices.ContainsFunc(b.found.Notes, func(n inventory.Note) bool { return n.AffectsDurability && slices.Contains(b.Cluster.Files, n.File) })
+	return slices.ContainsFunc(b.found.Notes, func(n inventory.Note) bool {
+		return n.AffectsDurability && slices.Contains(b.Cluster.Files, n.File)
+	})
 }

@@ -65,11 +65,13 @@ func (b *builder) chooseTraffic() traffic {
 		origin += ", summed over " + format.Count(x.columns, "column")
 	}
 	if len(missing) > 0 {
-		b.note(configfile.Location{File: b.traffic.file}, false, "there is no column for %s, so little or no traffic is assumed there", format.Names("topic", missing))
+		b.note(configfile.Location{File: b.traffic.file}, false,
+			"there is no column for %s, so little or no traffic is assumed there", format.Names("topic", missing))
 	}
 	b.IsTrafficAssumed = isAssumed
 	b.traffic = traffic{rate, peakToTroughOf(&x.total), isAssumed, source, b.traffic.file, shares}
-	b.Assumptions = append(b.Assumptions, fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), %s.", format.Int(int64(rate+0.5)), origin, division))
+	b.Assumptions = append(b.Assumptions,
+		fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), %s.", format.Int(int64(rate+0.5)), origin, division))
 	return b.traffic
 }
 
@@ -113,12 +115,15 @@ func readExport(text string, isTopic func(string) bool) (export, error) {
 		return x, err
 	}
 	var problem string
-	x.total, problem = parseRateCurve("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) { return []byte(text), nil })
+	x.total, problem = parseRateCurve("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) {
+		return []byte(text), nil
+	})
 	if x.total.PeakWithoutBursts() > 0 {
 		return x, nil
 	}
 	if err == nil && table != nil && len(table.ValueColumnIndexes()) > 1 {
-		problem = "it is unclear which columns are incoming traffic; give each a heading such as \"orders (MB/s)\" or \"Broker 1 BytesInPerSec\""
+		problem = "it is unclear which columns are incoming traffic; give each a heading such as \"orders (MB/s)\" " +
+			"or \"Broker 1 BytesInPerSec\""
 	}
 	return x, cmp.Or(err, errors.New(cmp.Or(problem, "all its rates are 0")))
 }
@@ -128,7 +133,8 @@ func readExport(text string, isTopic func(string) bool) (export, error) {
 func isMeantAsTraffic(f inventory.File) bool {
 	const headingBytes = 256
 	headings, _, _ := strings.Cut(f.Text[:min(len(f.Text), headingBytes)], "\n")
-	return f.IsNamed || regex.Cached(`(?i)traffic|throughput|(bytes|messages)_?in|/s\b`).MatchString(filepath.Base(f.Path)+" "+headings)
+	return f.IsNamed ||
+		regex.Cached(`(?i)traffic|throughput|(bytes|messages)_?in|/s\b`).MatchString(filepath.Base(f.Path)+" "+headings)
 }
 
 // rateOf returns the records per second of a topic, which is one of count.
@@ -154,8 +160,8 @@ func peakToTroughOf(trace *scenario.RateCurve) float64 {
 	return 0
 }
 
-// formatRate returns the rate: key for a peak in records per second. A daily curve starts at its peak, so that a short run
-// has the peak load.
+// formatRate returns the rate: key for a peak in records per second. A daily curve starts at its
+// peak, so that a short run has the peak load.
 func (t *traffic) formatRate(rate float64) string {
 	peak := format.RateInHundredths(rate)
 	if t.peakToTrough == 0 {
@@ -176,7 +182,8 @@ func ParseRate(text string) (float64, error) {
 
 // parseRateCurve parses a producer's rate: key. If that is invalid, it returns the zero value and the reason.
 func parseRateCurve(rate string, read parse.ReadFile) (curve scenario.RateCurve, problem string) {
-	text := "{scenario: s, duration: 1 s, cluster: {brokers: 1}, topics: [{name: t, partitions: 1, replication_factor: 1}], producers: [{name: p, topic: t, record_size: 1 KiB, rate: " + rate + "}]}"
+	text := "{scenario: s, duration: 1 s, cluster: {brokers: 1}, topics: [{name: t, partitions: 1, " +
+		"replication_factor: 1}], producers: [{name: p, topic: t, record_size: 1 KiB, rate: " + rate + "}]}"
 	spec, problems := parse.Scenario("rate", []byte(text), parse.Options{ReadFile: read})
 	if spec == nil {
 		return curve, problems[0].MessageWithoutKey()

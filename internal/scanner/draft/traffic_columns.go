@@ -82,10 +82,12 @@ func readRateColumns(text string, isTopic func(string) bool) (export, error) {
 		}
 	}
 	if len(unknown) > 0 {
-		x.warnings = append(x.warnings, "no file defines "+format.Names("topic", unknown)+", so that traffic is divided among the other topics")
+		x.warnings = append(x.warnings,
+			"no file defines "+format.Names("topic", unknown)+", so that traffic is divided among the other topics")
 	}
 	if len(unused) > 0 {
-		x.warnings = append(x.warnings, "the traffic leaves out "+format.Names("column", unused)+", because of a different metric or unit")
+		x.warnings = append(x.warnings,
+			"the traffic leaves out "+format.Names("column", unused)+", because of a different metric or unit")
 	}
 	return x, nil
 }
@@ -123,7 +125,8 @@ func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (column
 			}
 			return word
 		})
-		if timeseries.ParseHeading(anonymous).RatePeriod == timeseries.ParseHeading(table.Headings[i]).RatePeriod { // The number is not that of "per 5 min".
+		// The number is not that of "per 5 min".
+		if timeseries.ParseHeading(anonymous).RatePeriod == timeseries.ParseHeading(table.Headings[i]).RatePeriod {
 			c.broker = anonymous != table.Headings[i]
 			table.Headings[i] = anonymous
 		}
@@ -156,7 +159,9 @@ func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (column
 func sharedWords(headings []string, columns []int) func(word string) bool {
 	counts := map[string]int{}
 	for _, i := range columns {
-		for _, word := range slices.Compact(slices.Sorted(slices.Values(regex.Cached(headingWordPattern).FindAllString(headings[i], -1)))) {
+		for _, word := range slices.Compact(
+			slices.Sorted(slices.Values(regex.Cached(headingWordPattern).FindAllString(headings[i], -1))),
+		) {
 			counts[word]++
 		}
 	}
@@ -169,9 +174,11 @@ func checkDisjoint(columns []rateColumn) error {
 	seen := map[string]bool{}
 	for _, c := range columns {
 		isPart := len(c.others) == 0 && (c.topic != "" || (c.broker && first.topic == ""))
-		isOtherTopic := first.topic != "" && c.topic == "" && len(c.others) == 1 && !regex.Cached(aggregateWordPattern).MatchString(c.others[0])
+		isOtherTopic := first.topic != "" && c.topic == "" && len(c.others) == 1 &&
+			!regex.Cached(aggregateWordPattern).MatchString(c.others[0])
 		if (!isPart && !isOtherTopic) || (c.broker != first.broker && first.topic != "") || seen[c.heading] {
-			return fmt.Errorf("the column %q may overlap with the others; keep one column for each topic or for each broker, or only the total", c.heading)
+			return fmt.Errorf("the column %q may overlap with the others; "+
+				"keep one column for each topic or for each broker, or only the total", c.heading)
 		}
 		seen[c.heading] = true
 	}
@@ -213,7 +220,9 @@ func (t *traffic) splitByRate(all client) (producers []client) {
 	if t.shares == nil {
 		return []client{all}
 	}
-	topics := slices.SortedStableFunc(slices.Values(all.topics), func(a, b string) int { return cmp.Compare(t.shares[b], t.shares[a]) })
+	topics := slices.SortedStableFunc(slices.Values(all.topics), func(a, b string) int {
+		return cmp.Compare(t.shares[b], t.shares[a])
+	})
 	highest := math.Inf(1)
 	for _, name := range topics {
 		if share := max(t.shares[name], minorShare); share*1.1 < highest {

@@ -15,7 +15,9 @@ func generateForMSK(t *testing.T, attributes string, more ...inventory.File) *Dr
 	t.Helper()
 	text := "resource \"aws_msk_cluster\" \"c\" {\n  number_of_broker_nodes = 3\n  " + attributes + "\n}\n"
 	for _, name := range []string{"orders", "email-sent", "audit"} {
-		text += fmt.Sprintf("resource \"kafka_topic\" %[1]q {\n  name = %[1]q\n  partitions = 3\n  replication_factor = 3\n}\n", name)
+		text += fmt.Sprintf(
+			"resource \"kafka_topic\" %[1]q {\n  name = %[1]q\n  partitions = 3\n  replication_factor = 3\n}\n", name,
+		)
 	}
 	d, err := generateFromFiles(append(more, inventory.File{Path: "main.tf", Text: text}), Options{})
 	if err != nil {
@@ -45,14 +47,17 @@ func TestTrafficExportWithSeveralColumnsIsReadOrReported(t *testing.T) {
 		{"max KiB/s,avg KiB/s,min KiB/s", assumed, assumed, "may overlap"},
 		{"orders,email-sent,audit", assumed, assumed, "unclear which columns"},
 	} {
-		d := generateForMSK(t, "", inventory.File{Path: "traffic.csv", Text: "Time," + c.headings + "\n0,3000,1000,500\n60,6000,2000,1000\n"})
+		d := generateForMSK(t, "", inventory.File{
+			Path: "traffic.csv", Text: "Time," + c.headings + "\n0,3000,1000,500\n60,6000,2000,1000\n",
+		})
 		rates := map[string]float64{}
 		for i := range d.Spec.Topics {
 			for _, in := range d.Spec.TopicInflows(i) {
 				rates[d.Spec.Topics[i].Name] += in.Producer.Rate.PeakWithoutBursts() * in.RecordFraction
 			}
 		}
-		if math.Abs(rates["orders"]-c.orders) > 0.1 || math.Abs(rates["audit"]-c.audit) > 0.1 { // Rates are written in hundredths.
+		// Rates are written in hundredths.
+		if math.Abs(rates["orders"]-c.orders) > 0.1 || math.Abs(rates["audit"]-c.audit) > 0.1 {
 			t.Errorf("%s: the rates are %v, want %g for orders and %g for audit", c.headings, rates, c.orders, c.audit)
 		}
 		notes := fmt.Sprint(slices.DeleteFunc(d.Notes, func(n inventory.Note) bool { return n.File != "traffic.csv" }))
@@ -73,8 +78,10 @@ func TestClientsUseTLSIfTheClusterAcceptsNothingElse(t *testing.T) {
 		check(attribute, generateForMSK(t, attribute), !strings.Contains(attribute, "PLAINTEXT"))
 	}
 	for _, isTLS := range []bool{true, false} {
-		text := fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n  kafka:\n    replicas: 3\n"+
-			"    listeners: [{name: a, port: 9093, type: internal, tls: true}, {name: b, port: 9094, type: internal, tls: %t}]\n", isTLS)
+		text := fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n"+
+			"  kafka:\n    replicas: 3\n"+
+			"    listeners: [{name: a, port: 9093, type: internal, tls: true}, {name: b, port: 9094, "+
+			"type: internal, tls: %t}]\n", isTLS)
 		d, err := generateFromFiles([]inventory.File{{Path: "kafka.yaml", Text: text}}, Options{})
 		if err != nil {
 			t.Fatal(err)

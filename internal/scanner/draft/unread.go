@@ -33,8 +33,10 @@ func (b *builder) noteUnreadReplication(replicas int, find func(name, text strin
 	for i := range b.found.Applications {
 		effective, _ := configfile.SelectProfile(b.found.Applications[i].Properties, b.Profile)
 		for k, p := range effective {
-			if clue.SettingNamed(p.Name) != clue.ReplicationFactor || isRead[p.Location] || isOverridden(p, effective[k+1:]) ||
-				(configfile.IsEnvVarName(p.Name) && isRead[configfile.Location{File: path.Dir(p.File)}]) || isBesideTopic(p, effective, isWeakTopic) {
+			if clue.SettingNamed(p.Name) != clue.ReplicationFactor || isRead[p.Location] ||
+				isOverridden(p, effective[k+1:]) ||
+				(configfile.IsEnvVarName(p.Name) && isRead[configfile.Location{File: path.Dir(p.File)}]) ||
+				isBesideTopic(p, effective, isWeakTopic) {
 				continue
 			}
 			value, _ := configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {
@@ -42,7 +44,9 @@ func (b *builder) noteUnreadReplication(replicas int, find func(name, text strin
 				return other.Value, found
 			})
 			for _, s := range find("", p.Name+"="+value) {
-				b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: p.Location, Text: s.UnreadText(), AffectsDurability: true, IsUnread: true})
+				b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
+					Location: p.Location, Text: s.UnreadText(), AffectsDurability: true, IsUnread: true,
+				})
 			}
 		}
 	}
@@ -53,7 +57,9 @@ func isBesideTopic(p inventory.Property, all []inventory.Property, isTopic map[s
 	section := p.Name[:strings.LastIndex(p.Name, ".")+1]
 	return section != "" && slices.ContainsFunc(all, func(other inventory.Property) bool {
 		key, isInside := strings.CutPrefix(other.Name, section)
-		return isInside && slices.Contains([]string{"topic", "topicname", "topic_name", "topic-name", "name"}, strings.ToLower(key)) && isTopic[other.Value]
+		return isInside &&
+			slices.Contains([]string{"topic", "topicname", "topic_name", "topic-name", "name"}, strings.ToLower(key)) &&
+			isTopic[other.Value]
 	})
 }
 

@@ -11,7 +11,8 @@ import (
 func TestDraftKeepsVersionAndZooKeeperSession(t *testing.T) {
 	const zooKeeper, kraft = 18 * time.Second, 9 * time.Second
 	msk := func(version string) string {
-		return "resource \"aws_msk_cluster\" \"a\" {\n  kafka_version = \"" + version + "\"\n  number_of_broker_nodes = 3\n}\n"
+		return "resource \"aws_msk_cluster\" \"a\" {\n  kafka_version = \"" + version +
+			"\"\n  number_of_broker_nodes = 3\n}\n"
 	}
 	for _, c := range []struct {
 		path, text string
@@ -19,9 +20,25 @@ func TestDraftKeepsVersionAndZooKeeperSession(t *testing.T) {
 		session    time.Duration
 	}{
 		{"server.properties", "broker.id=1\nzookeeper.connect=a:2181\n", scenario.V39, zooKeeper},
-		{"server.properties", "broker.id=1\nzookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000\n", scenario.V39, 6 * time.Second},
-		{"compose.yml", "services:\n  k:\n    image: confluentinc/cp-kafka:7.8.0\n    environment: {KAFKA_ZOOKEEPER_CONNECT: \"z:2181\"}\n", scenario.V38, zooKeeper},
-		{"kafka-values.yaml", "replicaCount: 3\nkraft: {enabled: false}\nimage: {tag: 3.7.1}\n", scenario.V37, zooKeeper},
+		{
+			"server.properties",
+			"broker.id=1\nzookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000\n",
+			scenario.V39,
+			6 * time.Second,
+		},
+		{
+			"compose.yml",
+			"services:\n  k:\n    image: confluentinc/cp-kafka:7.8.0\n" +
+				"    environment: {KAFKA_ZOOKEEPER_CONNECT: \"z:2181\"}\n",
+			scenario.V38,
+			zooKeeper,
+		},
+		{
+			"kafka-values.yaml",
+			"replicaCount: 3\nkraft: {enabled: false}\nimage: {tag: 3.7.1}\n",
+			scenario.V37,
+			zooKeeper,
+		},
 		{"kafka-values.yaml", "replicaCount: 3\nkraft: {enabled: true}\nimage: {tag: 3.7.1}\n", scenario.V37, kraft},
 		{"main.tf", msk("3.8.x"), scenario.V38, zooKeeper},
 		{"main.tf", msk("3.8.x.kraft"), scenario.V38, kraft},
@@ -31,7 +48,8 @@ func TestDraftKeepsVersionAndZooKeeperSession(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := &d.Spec.Clusters[0]; got.Version != c.version || got.Config.SessionTimeout != c.session {
-			t.Errorf("%q: Kafka %v with a session of %v, want %v and %v", c.text, got.Version, got.Config.SessionTimeout, c.version, c.session)
+			t.Errorf("%q: Kafka %v with a session of %v, want %v and %v",
+				c.text, got.Version, got.Config.SessionTimeout, c.version, c.session)
 		}
 	}
 }

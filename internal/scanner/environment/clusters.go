@@ -21,17 +21,21 @@ func (g *group) environments(files []inventory.File, found *inventory.Inventory)
 		part := *v
 		part.Clusters = clusters
 		part.Topics = topics
-		all = append(all, &Environment{Name: g.name, Path: g.path, Kind: g.kind, Files: files, Inventory: &part, group: g, cluster: cluster})
+		all = append(all, &Environment{
+			Name: g.name, Path: g.path, Kind: g.kind, Files: files, Inventory: &part, group: g, cluster: cluster,
+		})
 	}
 	for i, name := range v.ClusterNames() {
 		add(name, v.Clusters[i:i+1], v.TopicsOf(v.Clusters[i]))
 	}
 	isForeign := func(t inventory.Topic) bool {
-		return t.ClusterName != "" && !slices.ContainsFunc(found.Clusters, func(c *inventory.Cluster) bool { return c.Name == t.ClusterName })
+		return t.ClusterName != "" &&
+			!slices.ContainsFunc(found.Clusters, func(c *inventory.Cluster) bool { return c.Name == t.ClusterName })
 	}
 	if len(all) == 0 {
 		add("", nil, v.Topics)
-	} else if foreign := slices.DeleteFunc(v.TopicsOf(nil), func(t inventory.Topic) bool { return !isForeign(t) }); len(foreign) > 0 {
+	} else if foreign := slices.DeleteFunc(v.TopicsOf(nil),
+		func(t inventory.Topic) bool { return !isForeign(t) }); len(foreign) > 0 {
 		add(foreign[0].ClusterName, nil, foreign)
 	}
 	if len(all) > 1 {
@@ -71,7 +75,8 @@ func folderName(file string) string {
 	for folder := path.Dir(file); folder != path.Dir(folder); folder = path.Dir(folder) {
 		name := path.Base(folder)
 		isListed := isEnvironmentsFolder(path.Base(path.Dir(folder)))
-		if !isCommonName(name) && (isListed || (!isGeneric(name) && !isEnvironmentsFolder(name) && name != "files" && name != "roles")) {
+		if !isCommonName(name) &&
+			(isListed || (!isGeneric(name) && !isEnvironmentsFolder(name) && name != "files" && name != "roles")) {
 			return name
 		}
 	}
@@ -128,7 +133,8 @@ func (g *group) assignClients(v *inventory.Inventory, all []*Environment) {
 
 // mayConfigure reports whether an application must stay with a program, because each is misread without the other.
 func mayConfigure(a *inventory.Application, p *inventory.Program) bool {
-	return p.IsConfiguredBy(a) || (len(a.Libraries) > 0 && len(p.Libraries) > 0 && a.Libraries[0].File == p.Libraries[0].File)
+	return p.IsConfiguredBy(a) ||
+		(len(a.Libraries) > 0 && len(p.Libraries) > 0 && a.Libraries[0].File == p.Libraries[0].File)
 }
 
 // keepClients removes the other applications and programs from an inventory, with the libraries that only they use.
@@ -140,8 +146,12 @@ func keepClients(v *inventory.Inventory, isKept func(*inventory.Application) boo
 		}
 		return !isKept(a)
 	}
-	v.Applications = slices.DeleteFunc(slices.Clone(v.Applications), func(a inventory.Application) bool { return isRemoved(&a) })
-	v.Programs = slices.DeleteFunc(slices.Clone(v.Programs), func(p *inventory.Program) bool { return isRemoved(&p.Application) })
+	v.Applications = slices.DeleteFunc(slices.Clone(v.Applications), func(a inventory.Application) bool {
+		return isRemoved(&a)
+	})
+	v.Programs = slices.DeleteFunc(slices.Clone(v.Programs), func(p *inventory.Program) bool {
+		return isRemoved(&p.Application)
+	})
 	v.Libraries = slices.DeleteFunc(slices.Clone(v.Libraries), func(c dependency.Client) bool {
 		used, hasOwner := isUsed[c.File]
 		return hasOwner && !used
@@ -160,7 +170,9 @@ func hostsOf(a *inventory.Application) (hosts []string) {
 
 // findHomes returns the environments whose cluster has one of the hosts, or else comes from the same chart as a file.
 func (g *group) findHomes(all []*Environment, hosts []string, file string) []*Environment {
-	addressed := slices.DeleteFunc(slices.Clone(all), func(e *Environment) bool { return !slices.ContainsFunc(hosts, e.hasHost) })
+	addressed := slices.DeleteFunc(slices.Clone(all), func(e *Environment) bool {
+		return !slices.ContainsFunc(hosts, e.hasHost)
+	})
 	candidates := addressed
 	if len(addressed) == 0 {
 		candidates = all

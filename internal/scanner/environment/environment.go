@@ -89,7 +89,9 @@ func (e *Environment) Uses(file string) bool { return e.group.labels[file] != ni
 // IsIncidental reports whether the environment has its name only from files that mention Kafka in passing: they define
 // no cluster, topic or variable, nothing that was not read, and none of the clients in the given files.
 func (e *Environment) IsIncidental(clientFiles []string) bool {
-	return !slices.ContainsFunc(slices.Concat(clientFiles, e.definingFiles()), func(file string) bool { return e.group.labelOf(file).key() == e.group.key() })
+	return !slices.ContainsFunc(slices.Concat(clientFiles, e.definingFiles()), func(file string) bool {
+		return e.group.labelOf(file).key() == e.group.key()
+	})
 }
 
 // definingFiles returns the files that define a cluster, a topic or a variable, or that may hide a finding.
@@ -164,7 +166,8 @@ func (e *SelectionError) Error() string {
 	if len(e.Choices) == 0 {
 		return problem
 	}
-	return strings.Join(append([]string{fmt.Sprintf("%s; choose one with --%s NAME:", problem, e.Noun)}, e.Choices...), "\n  ")
+	return strings.Join(append([]string{fmt.Sprintf("%s; choose one with --%s NAME:", problem, e.Noun)}, e.Choices...),
+		"\n  ")
 }
 
 // Discover returns the environments of a repository, production first. There is at least one, although it may have
@@ -230,7 +233,11 @@ func (d *discovery) reader(g *group) func() *inventory.Inventory {
 	return d.readings[i].read
 }
 
-func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File, isDeployed map[string]bool) ([]*Environment, error) {
+func (d *discovery) findEnvironments(
+	ctx context.Context,
+	files []inventory.File,
+	isDeployed map[string]bool,
+) ([]*Environment, error) {
 	d.members = d.labelFiles(files, isDeployed)
 	d.readings = nil
 	for _, m := range d.members {
@@ -245,7 +252,9 @@ func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File
 	for i, g := range groups {
 		readers[i] = d.reader(g)
 	}
-	if err := parallel.ForUntilDone(ctx, len(groups), func(i int) { found[i] = groups[i].environments(groups[i].files(), readers[i]()) }); err != nil {
+	if err := parallel.ForUntilDone(ctx, len(groups), func(i int) {
+		found[i] = groups[i].environments(groups[i].files(), readers[i]())
+	}); err != nil {
 		return nil, err
 	}
 	return slices.Concat(found...), nil
@@ -303,11 +312,14 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 		isKnown[l.key()] = true
 		if l.isLooseDevelopment() {
 			l.name = developmentName
-			if slices.ContainsFunc(labels, func(other label) bool { return other.name == l.name && !other.isLooseDevelopment() }) {
+			if slices.ContainsFunc(labels, func(other label) bool {
+				return other.name == l.name && !other.isLooseDevelopment()
+			}) {
 				l.name += "-files"
 			}
 		}
-		l.name = cmp.Or(l.name, strings.TrimPrefix(strings.TrimSuffix(path.Base(l.path), path.Ext(l.path)), "values-")) // as for values-base.yaml
+		// as for values-base.yaml
+		l.name = cmp.Or(l.name, strings.TrimPrefix(strings.TrimSuffix(path.Base(l.path), path.Ext(l.path)), "values-"))
 		g := newGroup(l, d.members)
 		g.hasProfile = d.Profile != ""
 		d.addNotes(g)
@@ -320,7 +332,8 @@ func (d *discovery) addGroups(groups []*group, labels []label) []*group {
 // environment, so all of production gets its note.
 func (d *discovery) addNotes(g *group) {
 	for _, n := range d.notes {
-		if own := d.label(n.File, roleOf(n.File)); g.includes(&own) || (g.kind == Production && own.kind == Production) {
+		own := d.label(n.File, roleOf(n.File))
+		if g.includes(&own) || (g.kind == Production && own.kind == Production) {
 			g.notes = append(g.notes, n)
 			if own.doubt != "" {
 				g.labels[n.File] = &own
@@ -393,7 +406,8 @@ func (d *discovery) selectEnvironments(all []*Environment) ([]*Environment, erro
 		if c != nil {
 			clusters = append(clusters, fmt.Sprintf("%s  (%s, %s)", e.cluster, c.Format, c.Location))
 		}
-		if d.Cluster == "" || (c != nil && slices.Contains([]string{e.cluster, c.Name, c.File, c.Location.String()}, d.Cluster)) {
+		if d.Cluster == "" ||
+			(c != nil && slices.Contains([]string{e.cluster, c.Name, c.File, c.Location.String()}, d.Cluster)) {
 			selected = append(selected, e)
 		}
 	}

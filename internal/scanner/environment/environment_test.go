@@ -115,5 +115,6 @@ func formatEnvironment(e *Environment, profile string) string {
 			}
 		}
 	}
-	return strings.TrimSpace(fmt.Sprintf("%s (%s%s): %s", e.Name, formatKind(e.Kind), formatDoubt(e.Doubt(e.Path)), strings.Join(parts, ", ")))
+	return strings.TrimSpace(fmt.Sprintf("%s (%s%s): %s",
+		e.Name, formatKind(e.Kind), formatDoubt(e.Doubt(e.Path)), strings.Join(parts, ", ")))
 }

@@ -48,7 +48,8 @@ func (b *labeller) findStage(e *element, r role) (found mention) {
 			continue
 		}
 		m := mention{s, word, b.weigh(e, i, r)}
-		if m.evidence > noEvidence && (found.word == "" || s.Overrules(found.Stage) || (s.Kind == found.Kind && m.evidence > found.evidence)) {
+		if m.evidence > noEvidence &&
+			(found.word == "" || s.Overrules(found.Stage) || (s.Kind == found.Kind && m.evidence > found.evidence)) {
 			found = m
 		}
 	}
@@ -77,7 +78,8 @@ func findTestName(e *element) mention {
 		return mention{}
 	case s.Strength == stage.Strong:
 		return mention{s, stage.Test, decisive}
-	case !slices.ContainsFunc(e.words, isSpecific) || clue.ContainsAny(strings.ToLower(e.name), "kafka", "produc", "consum", "integration"):
+	case !slices.ContainsFunc(e.words, isSpecific) ||
+		clue.ContainsAny(strings.ToLower(e.name), "kafka", "produc", "consum", "integration"):
 		return mention{s, stage.Test, sufficient}
 	default:
 		return mention{s, stage.Test, doubtful}
@@ -92,7 +94,8 @@ func (b *labeller) weigh(e *element, index int, r role) evidence {
 	switch {
 	case e.words[index] == "tests" && isLast && b.mayNameService(e, index, r):
 		return doubtful
-	case s.Strength == stage.Strong && (isLast || s.Kind == Production || e.isListed || (e.isFile && r == variantFile) || b.deployedSlots[e.slot()]),
+	case s.Strength == stage.Strong &&
+		(isLast || s.Kind == Production || e.isListed || (e.isFile && r == variantFile) || b.deployedSlots[e.slot()]),
 		isLast && b.deployedSlots[e.nameSlot()]:
 		return decisive
 	case e.isListed:
@@ -116,16 +119,19 @@ func (b *labeller) mayNameService(e *element, index int, r role) bool {
 		return false
 	}
 	before := e.words[index-1]
-	isKindOfTest := (!isSpecific(before) && before != "lab") || slices.Contains([]string{"api", "ui", "contract", "component", "regression", "stress"}, before)
+	isKindOfTest := (!isSpecific(before) && before != "lab") ||
+		slices.Contains([]string{"api", "ui", "contract", "component", "regression", "stress"}, before)
 	return !isKindOfTest && !b.hasSuffix(e, "tests", r) && !b.deployedSlots[e.nameSlot()]
 }
 
 // weighListed weighs a word that is not strong in a child of a folder such as envs.
 func (b *labeller) weighListed(e *element, s stage.Stage, isAlone, isLast bool) evidence {
 	switch {
-	case s.Strength == stage.Moderate && (isLast || b.deployedSlots[e.slot()]), s.Strength == stage.Weak && isAlone && !s.IsTestOrExample():
+	case s.Strength == stage.Moderate && (isLast || b.deployedSlots[e.slot()]),
+		s.Strength == stage.Weak && isAlone && !s.IsTestOrExample():
 		return sufficient
-	case s.Strength == stage.Weak && s.Kind == Staging && isLast && b.deployedSlots[e.slot()]: // As for cloud-stage beside production.
+	case s.Strength == stage.Weak && s.Kind == Staging && isLast && b.deployedSlots[e.slot()]:
+		// As for cloud-stage beside production.
 		return sufficient
 	case s.Strength == stage.Contextual && !isLast:
 		return noEvidence

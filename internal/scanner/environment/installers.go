@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // labelByInstallers takes the files out of production that only a developer's tools install, and the overlays that
@@ -64,7 +64,8 @@ func (m *member) isUsedWithNarrower(other *member) bool {
 
 // skipsEnvironment reports whether an installer passes over a child of a folder such as overlays.
 func skipsEnvironment(i inventory.Installer) bool {
-	return i.Skipped != "" && isEnvironmentsFolder(path.Base(path.Dir(i.Skipped))) && !isCommonName(path.Base(i.Skipped))
+	return i.Skipped != "" && isEnvironmentsFolder(path.Base(path.Dir(i.Skipped))) &&
+		!isCommonName(path.Base(i.Skipped))
 }
 
 // findTool returns a developer's tool that names the file, or "". A file in src is built into its program anyway.
@@ -80,5 +81,13 @@ func (m *member) findTool(isTool func(inventory.Installer) bool) string {
 func (m *member) demote(name, doubt string) {
 	words := slices.Concat(m.words, stage.Words(name), []string{stage.Prod, "?"})
 	slices.Sort(words)
-	m.label = label{words: slices.Compact(words), name: name, kind: Development, path: m.entry(), slot: m.slot, doubt: doubt, isDemoted: true}
+	m.label = label{
+		words:     slices.Compact(words),
+		name:      name,
+		kind:      Development,
+		path:      m.entry(),
+		slot:      m.slot,
+		doubt:     doubt,
+		isDemoted: true,
+	}
 }

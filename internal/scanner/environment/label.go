@@ -88,7 +88,13 @@ func (l *label) add(words ...string) {
 
 // laptopLabel returns the label of a file whose content shows that it is for a developer's machine.
 func laptopLabel(file string) label {
-	return label{words: []string{developmentName + " files"}, name: developmentName, kind: Development, path: file, hasStage: true}
+	return label{
+		words:    []string{developmentName + " files"},
+		name:     developmentName,
+		kind:     Development,
+		path:     file,
+		hasStage: true,
+	}
 }
 
 // A role is what a path leads to, which decides how its words are read.
@@ -133,14 +139,20 @@ type labeller struct {
 	suffixedFolders           map[string]bool // the name of some file in them ends with a stage, as in orders-dev.yaml
 	projects                  map[string]bool // the folders that have a dependency file or a chart
 	childCounts               map[string]int  // of each folder that lists environments
-	siteFolders               map[string]bool // some folder in them is named after production and a region, as prod-aws is
-	productionStems           map[string]bool // FOLDER/east for each listed environment such as FOLDER/eastprod
+	// some folder in them is named after production and a region, as prod-aws is
+	siteFolders     map[string]bool
+	productionStems map[string]bool // FOLDER/east for each listed environment such as FOLDER/eastprod
 }
 
 func newLabeller(roots, paths []string) *labeller {
 	b := &labeller{
-		deployedSlots: map[string]bool{}, plainSlots: map[string]bool{}, suffixedFolders: map[string]bool{}, projects: map[string]bool{},
-		childCounts: map[string]int{}, siteFolders: map[string]bool{}, productionStems: map[string]bool{},
+		deployedSlots:   map[string]bool{},
+		plainSlots:      map[string]bool{},
+		suffixedFolders: map[string]bool{},
+		projects:        map[string]bool{},
+		childCounts:     map[string]int{},
+		siteFolders:     map[string]bool{},
+		productionStems: map[string]bool{},
 	}
 	for _, root := range roots {
 		b.roots = append(b.roots, path.Clean(root))
@@ -251,7 +263,8 @@ func (b *labeller) label(name string, r role) (l label) {
 		if l.isShared() || (l.name == "live" && m.word != "") { // Terragrunt's folder live holds all stages.
 			l = label{path: e.path, slot: e.slot()}
 		}
-		l.isVariant = m.word == "" || e.isListed || (m.Name != stage.Example && ((e.isFile && r == variantFile) || b.deployedSlots[e.slot()]))
+		l.isVariant = m.word == "" || e.isListed ||
+			(m.Name != stage.Example && ((e.isFile && r == variantFile) || b.deployedSlots[e.slot()]))
 		e.isListed = e.isListed || b.isSite(&e, m)
 		l.apply(&e, m)
 		isDecided = isDecided || m.Strength == stage.Strong

@@ -35,7 +35,9 @@ func labelLaptopFiles(members []*member) {
 	if len(composeFiles) > 0 {
 		markComposeProjects(members, composeFiles, findLaptopFiles(members, composeFiles))
 	}
-	hasLaptop := slices.ContainsFunc(composeFiles, func(m *member) bool { return m.isAboutKafka && m.kind == Development })
+	hasLaptop := slices.ContainsFunc(composeFiles, func(m *member) bool {
+		return m.isAboutKafka && m.kind == Development
+	})
 	for _, m := range scripts {
 		m.labelScript(hasLaptop)
 	}
@@ -50,11 +52,15 @@ func labelLocalVariables(members, composeFiles []*member) {
 		return
 	}
 	for _, m := range members {
-		if path.Base(m.Path) != ".env" || !m.isShared() || m.IsNamed || !regex.Cached(localBrokers).MatchString(m.Text) {
+		if path.Base(m.Path) != ".env" || !m.isShared() || m.IsNamed ||
+			!regex.Cached(localBrokers).MatchString(m.Text) {
 			continue
 		}
-		isForCompose := slices.ContainsFunc(composeFiles, func(c *member) bool { return c.kind == Production && path.Dir(c.Path) == path.Dir(m.Path) })
-		if !isForCompose && !regex.Cached(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`).MatchString(m.Text) {
+		isForCompose := slices.ContainsFunc(composeFiles, func(c *member) bool {
+			return c.kind == Production && path.Dir(c.Path) == path.Dir(m.Path)
+		})
+		if !isForCompose &&
+			!regex.Cached(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`).MatchString(m.Text) {
 			m.markAsDoubtful("env-files", "localhost is the address in "+m.Path)
 		}
 	}
@@ -63,7 +69,8 @@ func labelLocalVariables(members, composeFiles []*member) {
 // labelScript marks a script that addresses localhost. The default of a variable counts only if the files have a
 // broker for laptops, because a pipeline may set the variable.
 func (m *member) labelScript(hasLaptop bool) {
-	isLocal := regex.Cached(`(?m)^[^#\n]*(` + localAddress + `:\d*(909\d|2181)\b|docker[ -]compose |docker (exec|run) )`).MatchString
+	isLocal := regex.Cached(`(?m)^[^#\n]*(` + localAddress +
+		`:\d*(909\d|2181)\b|docker[ -]compose |docker (exec|run) )`).MatchString
 	if isLocal(regex.Cached(`\$\{\w+:?[-=][^}]*\}`).ReplaceAllString(m.Text, "")) {
 		m.markAsLaptop()
 	} else if hasLaptop && isLocal(m.Text) {
@@ -75,11 +82,13 @@ func (m *member) labelScript(hasLaptop bool) {
 // isLocalTool reports whether source code is a script or a tool, and has no other address than localhost. The address
 // alone shows nothing, because many services have it as a constant that their settings replace.
 func (m *member) isLocalTool() bool {
-	if m.Code == nil || len(m.Code.Hosts) == 0 || slices.ContainsFunc(m.Code.Hosts, func(host string) bool { return !isLocalHost(host) }) {
+	if m.Code == nil || len(m.Code.Hosts) == 0 ||
+		slices.ContainsFunc(m.Code.Hosts, func(host string) bool { return !isLocalHost(host) }) {
 		return false
 	}
 	return m.doubt != "" || slices.ContainsFunc(stage.Words(m.Path), func(word string) bool {
-		return slices.Contains([]string{"script", "scripts", "tools", "hack", "seed", "loadgen", "debug", "local"}, word)
+		return slices.Contains([]string{"script", "scripts", "tools", "hack", "seed", "loadgen", "debug", "local"},
+			word)
 	})
 }
 
@@ -87,14 +96,17 @@ func isLocalHost(host string) bool { return regex.Cached(`^` + localAddress + `$
 
 func (m *member) isCompose() bool {
 	extension := path.Ext(m.Path)
-	return m.Rendering == nil && (extension == ".yml" || extension == ".yaml") && (strings.Contains(path.Base(m.Path), "compose") ||
-		(strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") && regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text)))
+	return m.Rendering == nil && (extension == ".yml" || extension == ".yaml") &&
+		(strings.Contains(path.Base(m.Path), "compose") ||
+			(strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") &&
+				regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text)))
 }
 
 // canBeLaptop reports whether the content may decide the label. It may not if the user has named the
 // file, or if its path shows that it is for production or staging.
 func (m *member) canBeLaptop() bool {
-	return !m.IsNamed && !m.isDeployed && (m.isShared() || m.doubt != "" || m.kind == Development || slices.Contains(m.words, stage.Dev))
+	return !m.IsNamed && !m.isDeployed &&
+		(m.isShared() || m.doubt != "" || m.kind == Development || slices.Contains(m.words, stage.Dev))
 }
 
 func (m *member) markAsLaptop() {
@@ -111,7 +123,8 @@ func markServers(members, composeFiles []*member, clusters []*inventory.Cluster)
 		return m.kind == Production && m.isAboutKafka && (m.Code != nil || isSettings || dependency.IsFile(m.Path))
 	})
 	for _, m := range composeFiles {
-		m.isServer = !hasApplication && m.isShared() && slices.ContainsFunc(clusters, func(c *inventory.Cluster) bool { return c.IsLasting && c.File == m.Path })
+		m.isServer = !hasApplication && m.isShared() &&
+			slices.ContainsFunc(clusters, func(c *inventory.Cluster) bool { return c.IsLasting && c.File == m.Path })
 	}
 }
 
@@ -160,7 +173,8 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 
 // isHelper reports whether a file is one that a Compose file runs or takes variables from.
 func isHelper(name string) bool {
-	return strings.HasPrefix(name, ".env") || path.Ext(name) == ".env" || inventory.IsScript(name) || strings.HasSuffix(name, "server.properties")
+	return strings.HasPrefix(name, ".env") || path.Ext(name) == ".env" || inventory.IsScript(name) ||
+		strings.HasSuffix(name, "server.properties")
 }
 
 // markComposeProjects marks the given files, the scripts and variables that they use, and the Compose
@@ -172,7 +186,8 @@ func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bo
 		folder := path.Dir(m.Path)
 		if isLaptop[m.Path] && m.canBeLaptop() && !m.isOverriddenInProduction(composeFiles) {
 			texts[folder] += m.Text + " .env"
-		} else if isLaptop[m.Path] || m.IsNamed || !m.isShared() || strings.Contains(strings.ToLower(m.Text), "listeners") {
+		} else if isLaptop[m.Path] || m.IsNamed || !m.isShared() ||
+			strings.Contains(strings.ToLower(m.Text), "listeners") {
 			isUsedElsewhere[m.Path] = true
 			isUsedElsewhere[path.Join(folder, ".env")] = true
 			for _, extended := range namesIn(m.Text, `\bfile: *["']?([\w./-]+)`) {
@@ -201,7 +216,8 @@ func (m *member) isOverriddenInProduction(composeFiles []*member) bool {
 		if other.isShared() || other.kind != Production || path.Dir(other.Path) != path.Dir(m.Path) {
 			return false
 		}
-		documents, _ := configfile.ReadYAML(other.Text, configfile.Location{}) // Reading its environment reports the error.
+		// Reading its environment reports the error.
+		documents, _ := configfile.ReadYAML(other.Text, configfile.Location{})
 		return len(documents) > 0 && documents[0].Get("services") != nil &&
 			slices.ContainsFunc(documents[0].Get("services").Entries, func(e yamltree.Entry) bool {
 				isBroker := strings.Contains(e.Key, "kafka") || strings.Contains(e.Key, "broker")
@@ -221,7 +237,9 @@ func markSecondaryCompose(members []*member, clusters []*inventory.Cluster) {
 			isLaptop[file] = isLaptop[file] || (c.Format == inventory.Compose && path.Ext(file) != ".properties")
 		}
 	}
-	composeFiles := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !isLaptop[m.Path] || !m.canBeLaptop() })
+	composeFiles := slices.DeleteFunc(slices.Clone(members), func(m *member) bool {
+		return !isLaptop[m.Path] || !m.canBeLaptop()
+	})
 	if !hasOther {
 		return
 	}

@@ -103,7 +103,9 @@ func (m *member) installsKafkaChart() bool {
 // subscription or a namespace called kafka does not.
 func (m *member) configuresKafka() bool {
 	return m.isAboutKafka && (m.Rendering == nil || m.installsKafkaChart() || clue.MayDecideDurability(m.Text) ||
-		regex.Cached(`KAFKA_|(?i:bootstrap|brokers|kafka[._-]\w+ *[=:])|kafka"?: *[\n{]|kind: Kafka`).MatchString(m.Text))
+		regex.Cached(`KAFKA_|(?i:bootstrap|brokers|kafka[._-]\w+ *[=:])|kafka"?: *[\n{]|kind: Kafka`).MatchString(
+			m.Text,
+		))
 }
 
 // labelOfOwnName returns the label that the name of the file gives, without its folders.
@@ -132,7 +134,8 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 	}
 	for _, name := range slices.Backward(r.Inputs) {
 		base := path.Base(name)
-		if (strings.Contains(base, "values") || strings.HasPrefix(base, "kustomization.")) && !isInSubchart(name, r.Inputs) {
+		if (strings.Contains(base, "values") || strings.HasPrefix(base, "kustomization.")) &&
+			!isInSubchart(name, r.Inputs) {
 			others = append(others, b.label(name, variantFile))
 		}
 	}
@@ -250,8 +253,11 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 // needsOwnEnvironment is false for a values file directly in the folder of a chart that has only clients without a weak
 // setting. Several of those can be audited together, because none hides a finding of another.
 func (m *member) needsOwnEnvironment() bool {
-	return !m.isLocalChart() || path.Dir(m.entry()) != m.base() || m.installsKafkaChart() || len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
-		regex.Cached(`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`).MatchString(m.Text)
+	return !m.isLocalChart() || path.Dir(m.entry()) != m.base() || m.installsKafkaChart() ||
+		len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
+		regex.Cached(`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`).MatchString(
+			m.Text,
+		)
 }
 
 // definedNames returns the names of a variant's resources or variables.
@@ -340,7 +346,8 @@ func withoutUnusedTools(members []*member) []*member {
 		switch extension := path.Ext(m.Path); {
 		case extension == ".tf" || extension == ".tfvars":
 			return "Terraform"
-		case m.Rendering != nil || ((extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:")):
+		case m.Rendering != nil ||
+			((extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:")):
 			return "Kubernetes"
 		}
 		return ""

@@ -39,13 +39,15 @@ func (e *Environment) reconsider(m *member) bool {
 	}
 	advertised, _ := configfile.Find(e.Cluster().Settings, "advertised.listeners", "advertised.host.name")
 	address := configfile.WithDefaults(advertised.Value)
-	if !m.mayBeServer || e.Cluster().Format != inventory.Compose || e.Cluster().File != m.Path || regex.Cached(localAddress).MatchString(address) {
+	if !m.mayBeServer || e.Cluster().Format != inventory.Compose || e.Cluster().File != m.Path ||
+		regex.Cached(localAddress).MatchString(address) {
 		return false
 	}
 	isPublic := regex.Cached(`\w\.(com|net|org|cloud|gov|edu|[a-z]{2})(:|,|$)`).MatchString(address) &&
 		!regex.Cached(`\b(example\.\w+|nip\.io|localtest\.me|lvh\.me)\b`).MatchString(address)
 	// A name without a dot is known only inside Docker's network. A variable or an IP address may be anything.
-	isExternal := regex.Cached(`\$|\b\d+\.\d+\.\d+\.\d+\b`).MatchString(address) && !regex.Cached(`\b(192\.168|0\.0)\.`).MatchString(address)
+	isExternal := regex.Cached(`\$|\b\d+\.\d+\.\d+\.\d+\b`).MatchString(address) &&
+		!regex.Cached(`\b(192\.168|0\.0)\.`).MatchString(address)
 	if m.isRestarted() && (isPublic || m.hasDevelopmentSibling(e.group.members)) {
 		return true
 	}
@@ -57,8 +59,10 @@ func (e *Environment) reconsider(m *member) bool {
 
 // hasDevelopmentSibling reports whether the file is compose.yml beside a compose.dev.yml that concerns Kafka.
 func (m *member) hasDevelopmentSibling(members []*member) bool {
-	return regex.Cached(`^(docker-)?compose\.ya?ml$`).MatchString(path.Base(m.Path)) && slices.ContainsFunc(members, func(other *member) bool {
-		s, _ := stage.OfName(path.Base(other.Path))
-		return s.Name == stage.Dev && path.Dir(other.Path) == path.Dir(m.Path) && other.isAboutKafka && other.isCompose()
-	})
+	return regex.Cached(`^(docker-)?compose\.ya?ml$`).MatchString(path.Base(m.Path)) &&
+		slices.ContainsFunc(members, func(other *member) bool {
+			s, _ := stage.OfName(path.Base(other.Path))
+			return s.Name == stage.Dev && path.Dir(other.Path) == path.Dir(m.Path) && other.isAboutKafka &&
+				other.isCompose()
+		})
 }

@@ -15,7 +15,9 @@ func profilesOf(expression string) []string {
 	if strings.ContainsAny(expression, "!&(") {
 		return nil
 	}
-	return strings.FieldsFunc(strings.ToLower(expression), func(c rune) bool { return c == ',' || c == '|' || c == ' ' })
+	return strings.FieldsFunc(strings.ToLower(expression), func(c rune) bool {
+		return c == ',' || c == '|' || c == ' '
+	})
 }
 
 // labelProfile returns the label of a profile. One whose name shows nothing is a variant of production.
@@ -89,8 +91,12 @@ func applyProfiles(environment *label, a *inventory.Application) {
 	if len(isForeign) == 1 && !isForeign[a.Properties[0].Profile] {
 		return
 	}
-	own := slices.DeleteFunc(slices.Clone(a.Properties), func(p inventory.Property) bool { return isForeign[p.Profile] })
+	own := slices.DeleteFunc(slices.Clone(a.Properties), func(p inventory.Property) bool {
+		return isForeign[p.Profile]
+	})
 	effective, skipped := configfile.SelectProfile(own, "")
 	// A profile with a simple name is another environment. The others stay, so that their settings can be reported.
-	a.Properties = append(effective, slices.DeleteFunc(skipped, func(p inventory.Property) bool { return len(profilesOf(p.Profile)) > 0 })...)
+	a.Properties = append(effective, slices.DeleteFunc(skipped, func(p inventory.Property) bool {
+		return len(profilesOf(p.Profile)) > 0
+	})...)
 }

@@ -96,7 +96,9 @@ func FailureNote(file string, err error) inventory.Note {
 	if failure, isBug := errors.AsType[*bug.Error](err); isBug {
 		text = "internal error: " + failure.Summary
 	}
-	return inventory.Note{Location: configfile.Location{File: file}, Text: "not read: " + text, AffectsDurability: true, IsUnread: true}
+	return inventory.Note{
+		Location: configfile.Location{File: file}, Text: "not read: " + text, AffectsDurability: true, IsUnread: true,
+	}
 }
 
 // withoutReplaced returns a copy of an inventory with the group's profiles and notes, and without the resources
@@ -104,7 +106,9 @@ func FailureNote(file string, err error) inventory.Note {
 func (g *group) withoutReplaced(found *inventory.Inventory) *inventory.Inventory {
 	v := *found
 	v.Notes = slices.Concat(g.notes, v.Notes)
-	v.Topics = keepNarrowest(g, v.Topics, func(t inventory.Topic) (string, string) { return slotOf(t.File) + " " + t.Name, t.File })
+	v.Topics = keepNarrowest(g, v.Topics, func(t inventory.Topic) (string, string) {
+		return slotOf(t.File) + " " + t.Name, t.File
+	})
 	topics := keepNarrowest(g, v.Topics, func(t inventory.Topic) (string, string) {
 		return t.ClusterName + "/" + t.Namespace + "/" + t.Name, t.File
 	})
@@ -116,7 +120,9 @@ func (g *group) withoutReplaced(found *inventory.Inventory) *inventory.Inventory
 	v.Applications = keepNarrowest(g, v.Applications, func(a inventory.Application) (string, string) {
 		return a.Namespace + "/" + identityOf(&a), a.File
 	})
-	v.Clusters = keepNarrowest(g, v.Clusters, func(c *inventory.Cluster) (string, string) { return c.Namespace + "/" + c.Name, g.narrowestFile(c) })
+	v.Clusters = keepNarrowest(g, v.Clusters, func(c *inventory.Cluster) (string, string) {
+		return c.Namespace + "/" + c.Name, g.narrowestFile(c)
+	})
 	v.Clusters = keepNarrowest(g, v.Clusters, func(c *inventory.Cluster) (string, string) {
 		file := g.narrowestFile(c)
 		if g.kind != Production { // Its own clusters replace all shared ones, which belong to production.
@@ -125,7 +131,9 @@ func (g *group) withoutReplaced(found *inventory.Inventory) *inventory.Inventory
 		return slotOf(file), file
 	})
 	if g.isLooseDevelopment() {
-		v.Clusters = slices.DeleteFunc(v.Clusters, func(c *inventory.Cluster) bool { return g.labelOf(g.narrowestFile(c)).isShared() })
+		v.Clusters = slices.DeleteFunc(v.Clusters, func(c *inventory.Cluster) bool {
+			return g.labelOf(g.narrowestFile(c)).isShared()
+		})
 	}
 	for i := range v.Applications {
 		if !g.hasProfile {
@@ -159,7 +167,8 @@ func noteReplacedTopics(before, after []inventory.Topic) (notes []inventory.Note
 	}
 	for i := range before {
 		if t := &before[i]; !isKept[t.Location] && !isNoted[t.File] {
-			text := fmt.Sprintf("topic %s is not audited as defined here, because %s defines it again", t.Name, replacements[t.Name])
+			text := fmt.Sprintf("topic %s is not audited as defined here, because %s defines it again",
+				t.Name, replacements[t.Name])
 			notes = append(notes, inventory.Note{Location: t.Location, Text: text})
 			isNoted[t.File] = true
 		}

@@ -22,7 +22,9 @@ type definition struct {
 func (d *discovery) findSpareClusters(all []*Environment) map[string]label {
 	definitions := findDefinitions(all)
 	labels := map[string]label{}
-	hasDeployment := slices.ContainsFunc(definitions, func(c definition) bool { return path.Ext(c.clusterFile) != ".properties" && !c.IsInImage })
+	hasDeployment := slices.ContainsFunc(definitions, func(c definition) bool {
+		return path.Ext(c.clusterFile) != ".properties" && !c.IsInImage
+	})
 	hasRelease := slices.ContainsFunc(definitions, d.isInstalledChart)
 	for _, c := range definitions {
 		switch {
@@ -32,7 +34,8 @@ func (d *discovery) findSpareClusters(all []*Environment) map[string]label {
 		case hasDeployment && c.IsInImage:
 			labels[c.Path] = doubtfulLabel("image-defaults", c.Path, c.Path+" only holds the defaults of an image")
 		case hasRelease && d.isUnreferencedChart(c.member):
-			labels[c.Path] = doubtfulLabel("unused-charts", c.entry(), "nothing in the files references the chart "+c.base())
+			labels[c.Path] = doubtfulLabel("unused-charts", c.entry(),
+				"nothing in the files references the chart "+c.base())
 		}
 	}
 	return labels
@@ -40,7 +43,8 @@ func (d *discovery) findSpareClusters(all []*Environment) map[string]label {
 
 // setsRiskyDefault reports whether an image has a weak value, which a deployment may leave as it is.
 func setsRiskyDefault(m *member) bool {
-	return len(clue.WeakSettings(m.Path, m.Text)) > 0 || len(namesIn(m.Text, `(?m)^\s*(unclean\.leader\.election\.enable\s*=\s*true)`)) > 0
+	return len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
+		len(namesIn(m.Text, `(?m)^\s*(unclean\.leader\.election\.enable\s*=\s*true)`)) > 0
 }
 
 // findDefinitions returns what defines the clusters of production.
@@ -67,10 +71,13 @@ func (m *member) isLocalChart() bool {
 // application's chart.
 func (d *discovery) isInstalledChart(c definition) bool {
 	if !c.isLocalChart() {
-		return slices.ContainsFunc(c.RemoteCharts, func(chart inventory.RemoteChart) bool { return clue.NamesKafka(chart.Name) })
+		return slices.ContainsFunc(c.RemoteCharts, func(chart inventory.RemoteChart) bool {
+			return clue.NamesKafka(chart.Name)
+		})
 	}
 	isDependency := c.installsKafkaChart() || isInSubchart(c.clusterFile, c.Rendering.Inputs)
-	return (c.base() != "." && !strings.HasPrefix(c.entry(), c.base()+"/")) || (isDependency && !d.isKafkaFolder(c.base()))
+	return (c.base() != "." && !strings.HasPrefix(c.entry(), c.base()+"/")) ||
+		(isDependency && !d.isKafkaFolder(c.base()))
 }
 
 func (b *labeller) isKafkaFolder(folder string) bool {

@@ -45,7 +45,9 @@ func (m *member) isQuickstart() bool {
 // isInDistribution reports whether a file comes with an unpacked release of Kafka, Confluent Platform or a connector.
 // The brokers' files do not count, because an installation edits them in place.
 func (m *member) isInDistribution() bool {
-	return regex.Cached(`(^|/)(kafka_2\.\d+|confluent|[\w-]*kafka-connect[\w-]*)-\d+\.\d+\.[\w.-]+/(etc|config)/.*\.(properties|json)$`).MatchString(m.Path) &&
+	return regex.Cached(
+		`(^|/)(kafka_2\.\d+|confluent|[\w-]*kafka-connect[\w-]*)-\d+\.\d+\.[\w.-]+/(etc|config)/.*\.(properties|json)$`,
+	).MatchString(m.Path) &&
 		!clue.ContainsAny(path.Base(m.Path), "server", "broker", "controller", "zookeeper")
 }
 
@@ -57,8 +59,11 @@ func (m *member) isStockExample() bool {
 
 // isStockClient reports whether a client's file from Kafka's config folder still addresses localhost.
 func (m *member) isStockClient() bool {
-	return regex.Cached(`^(producer|consumer|connect-standalone|connect-distributed)\.properties$`).MatchString(path.Base(m.Path)) &&
-		regex.Cached(`(?m)^(bootstrap\.servers|metadata\.broker\.list|zookeeper\.connect) *= *`+localAddress).MatchString(m.Text)
+	return regex.Cached(`^(producer|consumer|connect-standalone|connect-distributed)\.properties$`).MatchString(
+		path.Base(m.Path),
+	) &&
+		regex.Cached(`(?m)^(bootstrap\.servers|metadata\.broker\.list|zookeeper\.connect) *= *`+
+			localAddress).MatchString(m.Text)
 }
 
 func isIncidentalCode(f inventory.File) bool { return f.Code != nil && f.Code.IsIncidental }

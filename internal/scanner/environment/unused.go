@@ -35,13 +35,21 @@ func labelUnusedFiles(members []*member) {
 }
 
 func unusedLabel(at string) label {
-	return label{words: []string{unusedName + " files"}, name: unusedName, kind: Development, path: at, hasStage: true, isVariant: true}
+	return label{
+		words:     []string{unusedName + " files"},
+		name:      unusedName,
+		kind:      Development,
+		path:      at,
+		hasStage:  true,
+		isVariant: true,
+	}
 }
 
 // isOmitted reports whether the kustomization in a manifest's folder was built, and no build has used the manifest.
 func (m *member) isOmitted(isInput map[string]bool) bool {
 	folder := path.Dir(m.Path)
-	return m.Rendering == nil && !isInput[m.Path] && strings.Contains(m.Text, "apiVersion:") && strings.Contains(m.Text, "\nkind: Kafka") &&
+	return m.Rendering == nil && !isInput[m.Path] && strings.Contains(m.Text, "apiVersion:") &&
+		strings.Contains(m.Text, "\nkind: Kafka") &&
 		(isInput[path.Join(folder, "kustomization.yaml")] || isInput[path.Join(folder, "kustomization.yml")])
 }
 
@@ -54,7 +62,8 @@ func (m *member) hasPersistentVariant(byPath map[string]*member) bool {
 
 // workloadKinds tells an alternative from a file that only adds volumes.
 func workloadKinds(text string) []string {
-	return slices.Compact(namesIn(strings.ReplaceAll(strings.ReplaceAll(text, "DeploymentConfig", "StatefulSet"), "Deployment", "StatefulSet"),
+	return slices.Compact(namesIn(strings.ReplaceAll(strings.ReplaceAll(text, "DeploymentConfig", "StatefulSet"),
+		"Deployment", "StatefulSet"),
 		`kind: *"?(Kafka|StatefulSet)\b`))
 }
 

@@ -16,7 +16,8 @@ func findWorkspaces(members []*member) (found []*member) {
 		files[i], byPath[m.Path] = m.File, m
 	}
 	var all []inventory.File
-	_ = bug.Catch(func() error { all = inventory.Workspaces(files); return nil }) // Reading the module reports the failure.
+	// Reading the module reports the failure.
+	_ = bug.Catch(func() error { all = inventory.Workspaces(files); return nil })
 	isTaken := map[string]bool{}
 	for _, f := range all {
 		module := byPath[f.Workspace.Source]

@@ -31,14 +31,16 @@ type noProjectError struct{}
 
 // Error returns the problem and its correction.
 func (noProjectError) Error() string {
-	return "the server reads no files, because it was started in your home folder or above it; start `kafkasim mcp` in a project folder"
+	return "the server reads no files, because it was started in your home folder or above it; " +
+		"start `kafkasim mcp` in a project folder"
 }
 
 // Unwrap returns ErrOutside.
 func (noProjectError) Unwrap() error { return ErrOutside }
 
-// OpenWorkingDirectory returns a Root for the working directory. Some clients start their servers in the root of the file
-// system or in the user's home folder. There, and in the folders between them, the Root reads nothing. home may be "".
+// OpenWorkingDirectory returns a Root for the working directory. Some clients start their servers
+// in the root of the file system or in the user's home folder. There, and in the folders between
+// them, the Root reads nothing. home may be "".
 func OpenWorkingDirectory(home string) (*Root, error) {
 	path, err := os.Getwd()
 	if err != nil {

@@ -73,7 +73,8 @@ func (r *reader) shareAnsibleProject(c, other *Cluster) bool {
 	usesRole := func(inventory, role *Cluster) bool {
 		return r.roleProject != "" && len(inventory.hosts) > 0 && strings.HasPrefix(role.File, r.roleProject)
 	}
-	return c.Format == ansibleFormat && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a) || usesRole(c, other) || usesRole(other, c))
+	return c.Format == ansibleFormat &&
+		(strings.HasPrefix(a, b) || strings.HasPrefix(b, a) || usesRole(c, other) || usesRole(other, c))
 }
 
 // findRoleProject returns the only project with a role for Kafka, if its inventories are kept elsewhere, or else "".
@@ -85,7 +86,9 @@ func (r *reader) findRoleProject() string {
 		}
 	}
 	project := commonValue(projects).Value
-	if project == "" || slices.ContainsFunc(r.files, func(f File) bool { return strings.HasPrefix(f.Path, project) && IsAnsibleInventory(f) }) {
+	if project == "" || slices.ContainsFunc(r.files, func(f File) bool {
+		return strings.HasPrefix(f.Path, project) && IsAnsibleInventory(f)
+	}) {
 		return ""
 	}
 	return project
@@ -123,8 +126,10 @@ func (r *reader) addAnsibleCluster(c *Cluster) {
 	isTemplate := func(file string) bool { return path.Ext(file) == ".j2" }
 	isMerged := false
 	for _, other := range r.Clusters {
-		hasOwnSettings := len(c.Settings) > 0 && len(other.Settings) > 0 && (!isTemplate(c.File) || slices.ContainsFunc(other.Files, isTemplate))
-		if !r.shareAnsibleProject(other, c) || hasOwnSettings || (c.Brokers.Value != "" && other.Brokers.Value != "" && !slices.Equal(c.hosts, other.hosts)) {
+		hasOwnSettings := len(c.Settings) > 0 && len(other.Settings) > 0 &&
+			(!isTemplate(c.File) || slices.ContainsFunc(other.Files, isTemplate))
+		if !r.shareAnsibleProject(other, c) || hasOwnSettings ||
+			(c.Brokers.Value != "" && other.Brokers.Value != "" && !slices.Equal(c.hosts, other.hosts)) {
 			continue
 		}
 		r.completeAnsibleCluster(other, c)
@@ -156,7 +161,8 @@ func ansibleProjectOf(file string) (project string) {
 func ansibleSettings(key string, value *yamltree.Node) []Property {
 	name, isKafka := strings.CutPrefix(strings.TrimPrefix(key, "apache_"), "kafka_")
 	switch {
-	case !isKafka || value == nil || strings.HasPrefix(name, "connect") || strings.HasPrefix(name, "controller_custom") || strings.HasPrefix(name, "rest"):
+	case !isKafka || value == nil || strings.HasPrefix(name, "connect") ||
+		strings.HasPrefix(name, "controller_custom") || strings.HasPrefix(name, "rest"):
 		return nil
 	case value.IsMap():
 		all := configfile.Flatten(value)
@@ -165,7 +171,13 @@ func ansibleSettings(key string, value *yamltree.Node) []Property {
 		}
 		return all
 	}
-	names := []string{cmp.Or(map[string]string{"min_isr": "min_insync_replicas", "replication_factor": "default_replication_factor"}[name], name)}
+	names := []string{
+		cmp.Or(
+			map[string]string{
+				"min_isr": "min_insync_replicas", "replication_factor": "default_replication_factor",
+			}[name], name,
+		),
+	}
 	for _, prefix := range []string{"broker_", "server_", "config_", "conf_"} {
 		if rest, found := strings.CutPrefix(name, prefix); found {
 			names = append(names, rest)

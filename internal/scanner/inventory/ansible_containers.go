@@ -31,7 +31,8 @@ func findContainerTasks(list *yamltree.Node, group string) (found []containerTas
 			switch module, value := key[strings.LastIndex(key, ".")+1:], task.Get(key); {
 			case strings.HasSuffix(module, "tasks") || module == "block":
 				found = append(found, findContainerTasks(value, cmp.Or(task.Get("hosts").TrimmedText(), group))...)
-			case (module == "docker_container" || module == "podman_container") && value.Get("image") != nil && !value.Get("state").HasText("absent"):
+			case (module == "docker_container" || module == "podman_container") && value.Get("image") != nil &&
+				!value.Get("state").HasText("absent"):
 				found = append(found, containerTask{task, value, group})
 			}
 		}
@@ -42,7 +43,8 @@ func findContainerTasks(list *yamltree.Node, group string) (found []containerTas
 // readContainerTask returns the container of a task, and whether the task shows all of its settings.
 func (r *reader) readContainerTask(t containerTask) (s composeService, isComplete bool) {
 	s.name = r.resolveVariables(configfile.ValueAt(t.arguments, "name"), nil).Value
-	s.Location, s.image = configfile.LocationOf(t.arguments), r.resolveVariables(configfile.ValueAt(t.arguments, "image"), nil)
+	s.Location, s.image = configfile.LocationOf(t.arguments),
+		r.resolveVariables(configfile.ValueAt(t.arguments, "image"), nil)
 	environment := t.arguments.Get("env")
 	environment = cmp.Or(r.evaluateJinja(environment.TrimmedText(), s.File, nil), environment)
 	for _, key := range environment.Keys() {
@@ -65,12 +67,16 @@ func (r *reader) importContainerTasks(list *yamltree.Node) (found bool) {
 		s, isComplete := r.readContainerTask(t)
 		if !s.isBroker() {
 			if slices.ContainsFunc(s.variables, func(p Property) bool { return clue.ConcernsKafka(p.Name) }) {
-				r.addApplication(Application{Name: s.name, Location: s.Location, Properties: s.variables, Image: imageName(s.image.Value)})
+				r.addApplication(Application{
+					Name: s.name, Location: s.Location, Properties: s.variables, Image: imageName(s.image.Value),
+				})
 				found = true
 			}
 		} else if n := s.node(); n.isBroker() {
-			c.Version, c.hasContainer, c.Brokers = versionOfImage(s.image), c.hasContainer && isComplete, r.countHosts(t.group)
-			brokers, isPerHost = append(brokers, n), len(brokers) == 0 && nodeAt(t.task, loopKeys+" with_sequence") == nil
+			c.Version, c.hasContainer, c.Brokers = versionOfImage(s.image), c.hasContainer && isComplete,
+				r.countHosts(t.group)
+			brokers, isPerHost = append(brokers, n),
+				len(brokers) == 0 && nodeAt(t.task, loopKeys+" with_sequence") == nil
 		}
 	}
 	if len(brokers) == 0 {
@@ -97,7 +103,9 @@ func (r *reader) countHosts(group string) Property {
 func (r *reader) applyBrokerTasks() {
 	for _, tasks := range r.brokerTasks {
 		own := tasks.cluster
-		clusters := slices.DeleteFunc(slices.Clone(r.Clusters), func(c *Cluster) bool { return c.hasContainer || !r.shareAnsibleProject(c, own) })
+		clusters := slices.DeleteFunc(slices.Clone(r.Clusters), func(c *Cluster) bool {
+			return c.hasContainer || !r.shareAnsibleProject(c, own)
+		})
 		for _, c := range clusters {
 			r.completeAnsibleCluster(c, own)
 			c.completeWithTemplate(own, own.hasContainer)

@@ -34,7 +34,8 @@ type hostGroup struct {
 
 // count returns the number of hosts. It is missing if there are none, or if a name is a template.
 func (g hostGroup) count() Property {
-	if len(g.hosts) == 0 || slices.ContainsFunc(g.hosts, func(host string) bool { return strings.ContainsAny(host, "[{$%<") }) {
+	if len(g.hosts) == 0 ||
+		slices.ContainsFunc(g.hosts, func(host string) bool { return strings.ContainsAny(host, "[{$%<") }) {
 		return Property{Location: g.at}
 	}
 	return countAt(len(g.hosts), g.at)
@@ -59,13 +60,15 @@ func IsAnsibleInventory(f File) bool { return findGroup(groupsOf(f), brokerGroup
 
 // groupsOf returns the groups of a file if it is an inventory that mentions Kafka.
 func groupsOf(f File) []hostGroup {
-	if len(f.Text) > configfile.MaxBytes || !strings.Contains(f.Text, "kafka") || (!isInventoryPath(f.Path) && !strings.Contains(f.Text, "ansible_")) {
+	if len(f.Text) > configfile.MaxBytes || !strings.Contains(f.Text, "kafka") ||
+		(!isInventoryPath(f.Path) && !strings.Contains(f.Text, "ansible_")) {
 		return nil
 	}
 	if groups, _ := readINIInventory(f); len(groups) > 0 || !strings.Contains(f.Text, "hosts:") {
 		return groups
 	}
-	if documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}); len(documents) > 0 { // Importing the file reports errors.
+	// Importing the file reports errors.
+	if documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}); len(documents) > 0 {
 		return yamlGroups(documents[0], isInventoryPath(f.Path))
 	}
 	return nil
@@ -109,7 +112,9 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 			groups[len(groups)-1].children = append(groups[len(groups)-1].children, strings.Fields(line)[0])
 		case section[2] == "vars" && regex.Cached(`^(?:all|`+brokerGroupPattern+`)$`).MatchString(section[1]):
 			name, value, _ := strings.Cut(line, "=")
-			variables = append(variables, Property{Name: strings.TrimSpace(name), Value: strings.Trim(value, ` "'`), Location: at})
+			variables = append(variables, Property{
+				Name: strings.TrimSpace(name), Value: strings.Trim(value, ` "'`), Location: at,
+			})
 		}
 	}
 	return withChildren(groups), variables
@@ -172,7 +177,9 @@ func withChildren(groups []hostGroup) []hostGroup {
 	}
 	own := map[string]hostGroup{}
 	for _, g := range groups {
-		own[g.name] = hostGroup{hosts: append(own[g.name].hosts, g.hosts...), children: append(own[g.name].children, g.children...)}
+		own[g.name] = hostGroup{
+			hosts: append(own[g.name].hosts, g.hosts...), children: append(own[g.name].children, g.children...),
+		}
 	}
 	for i := range groups {
 		var hosts []string
@@ -202,7 +209,8 @@ func findGroup(groups []hostGroup, pattern string) (found hostGroup) {
 		return []int{min(1, len(g.hosts)), strings.Count(g.name, "broker"), len(g.hosts)}
 	}
 	for _, g := range groups {
-		if clue.ContainsAny(g.name, "kafka", "kraft", "zookeeper", "zk") && regex.Cached("^(?:"+pattern+")$").MatchString(g.name) &&
+		if clue.ContainsAny(g.name, "kafka", "kraft", "zookeeper", "zk") &&
+			regex.Cached("^(?:"+pattern+")$").MatchString(g.name) &&
 			(found.name == "" || slices.Compare(rank(g), rank(found)) > 0) {
 			found = g
 		}

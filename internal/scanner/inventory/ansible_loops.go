@@ -14,7 +14,8 @@ import (
 // loopKeys are the keys of a task that repeat it.
 const loopKeys = "loop with_items with_list with_dict"
 
-// loopItems returns the items of a task's loop. It returns one nil item if the task has no loop, and none if they are unknown.
+// loopItems returns the items of a task's loop. It returns one nil item if the task has no loop,
+// and none if they are unknown.
 func (r *reader) loopItems(task *yamltree.Node) []*yamltree.Node {
 	loop := nodeAt(task, loopKeys)
 	if loop == nil {
@@ -62,11 +63,13 @@ func (r *reader) importLoopedCommand(command Property, tasks []*yamltree.Node, v
 		}
 	}
 	items := r.loopItems(task)
-	if !strings.Contains(command.Value, "--create") || len(items) == 0 || items[0] == nil || len(items) > maxLoopWords || len(r.Topics) > maxLoopTopics {
+	if !strings.Contains(command.Value, "--create") || len(items) == 0 || items[0] == nil ||
+		len(items) > maxLoopWords || len(r.Topics) > maxLoopTopics {
 		return false
 	}
 	if name := task.Get("loop_control", "loop_var").TrimmedText(); name != "" {
-		command.Value = regexp.MustCompile(`(\{\{-?\s*)`+regexp.QuoteMeta(name)+`\b`).ReplaceAllString(command.Value, "${1}item")
+		command.Value = regexp.MustCompile(`(\{\{-?\s*)`+regexp.QuoteMeta(name)+`\b`).ReplaceAllString(command.Value,
+			"${1}item")
 	}
 	for _, item := range items {
 		for _, t := range createdTopics(r.readOptions(command, variables, item)) {

@@ -20,7 +20,8 @@ func (r *reader) importAnsibleTemplate(f File) bool {
 		return false
 	}
 	if generatesSettings(f.Text) {
-		r.note(configfile.Location{File: f.Path}, false, "the template generates settings from a variable; they are read only if its name starts with kafka_")
+		r.note(configfile.Location{File: f.Path}, false,
+			"the template generates settings from a variable; they are read only if its name starts with kafka_")
 	}
 	r.addServerProperties(f, r.resolveAll(all))
 	return true
@@ -72,7 +73,9 @@ func (c *Cluster) completeWithTemplate(template *Cluster, showsAllSettings bool)
 		_, isUsed := configfile.Find(template.Settings, p.Name)
 		if !isUsed && kafkaconfig.IsDurabilitySetting(p.Name) {
 			c.Settings = slices.DeleteFunc(c.Settings, func(other Property) bool { return other == p })
-			c.addIneffective(IneffectiveSetting{Property: p, KafkaName: p.Name, Reason: "the template " + template.File + " does not have this setting"})
+			c.addIneffective(IneffectiveSetting{
+				Property: p, KafkaName: p.Name, Reason: "the template " + template.File + " does not have this setting",
+			})
 		}
 	}
 }

@@ -14,7 +14,9 @@ import (
 // settings have no standard names. A topic is recognized by a number of partitions next to a
 // replication factor, as in app.topics.orders.partitions and app.topics.orders.replicas.
 func (a *Application) Topics(profile string) (topics []Topic) {
-	if !slices.ContainsFunc(a.Properties, func(p Property) bool { return clue.ContainsAny(p.Name, "artition", "ARTITION") }) {
+	if !slices.ContainsFunc(a.Properties, func(p Property) bool {
+		return clue.ContainsAny(p.Name, "artition", "ARTITION")
+	}) {
 		return nil
 	}
 	effective, _ := configfile.SelectProfile(a.Properties, profile)
@@ -34,7 +36,9 @@ func (a *Application) Topics(profile string) (topics []Topic) {
 			}
 			return found
 		}
-		t := Topic{Location: p.Location, Partitions: p, ReplicationFactor: sibling(`replication([._-]?factor)?|replicas`)}
+		t := Topic{
+			Location: p.Location, Partitions: p, ReplicationFactor: sibling(`replication([._-]?factor)?|replicas`),
+		}
 		t.Name = configfile.WithDefaults(sibling(`(topic[._-]?)?name|topic`).Value)
 		if t.Name == "" {
 			t.Name = topicNameInPrefix(prefix)

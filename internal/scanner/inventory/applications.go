@@ -18,11 +18,19 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 	if len(r.files) > 1 && !mayConfigureClient(f, all) {
 		return
 	}
-	a := Application{Name: strings.TrimSuffix(path.Base(f.Path), path.Ext(f.Path)), Location: configfile.Location{File: f.Path}, Properties: all}
+	a := Application{
+		Name:       strings.TrimSuffix(path.Base(f.Path), path.Ext(f.Path)),
+		Location:   configfile.Location{File: f.Path},
+		Properties: all,
+	}
 	a.Libraries = r.dependencies.ClientsOfSettings(f.Path)
 	folder := strings.Trim(path.Base(configfile.ApplicationDir(f.Path)), "./")
-	isGenericName := slices.Contains([]string{"config", "configuration", "settings", "default", "development", "prod", "production", "staging", "test"}, a.Name)
-	isUnnamed := a.Name == "" && slices.ContainsFunc(a.Libraries, func(c dependency.Client) bool { return c.Library.HasOwnNames() }) // .env
+	isGenericName := slices.Contains([]string{
+		"config", "configuration", "settings", "default", "development", "prod", "production", "staging", "test",
+	}, a.Name)
+	// .env
+	isUnnamed := a.Name == "" &&
+		slices.ContainsFunc(a.Libraries, func(c dependency.Client) bool { return c.Library.HasOwnNames() })
 	if (isGenericName || isUnnamed) && len(r.files) > 1 {
 		a.Name = cmp.Or(folder, a.Name)
 	}
@@ -56,7 +64,8 @@ func mayConfigureClient(f File, all []Property) bool {
 	concernsClient := func(name string) bool {
 		name = strings.ToLower(name)
 		return slices.ContainsFunc([]string{
-			"kafka", "acks", "bootstrap", "broker", "topic", "produc", "consum", "connector", "messaging", "stream", "sarama", "group", "offset", "idempot", "linger",
+			"kafka", "acks", "bootstrap", "broker", "topic", "produc", "consum", "connector", "messaging", "stream",
+			"sarama", "group", "offset", "idempot", "linger",
 		}, func(word string) bool { return strings.Contains(name, word) })
 	}
 	_, isApplication := configfile.ProfileOfFile(f.Path)
@@ -145,7 +154,9 @@ func (a *Application) overridesChannelOf(source *Application) bool {
 			return false
 		}
 		prefix := strings.ToUpper(strings.ReplaceAll(strings.ReplaceAll(channel, ".", "_"), "-", "_"))
-		return slices.ContainsFunc(a.Properties, func(variable Property) bool { return strings.HasPrefix(variable.Name, prefix) })
+		return slices.ContainsFunc(a.Properties, func(variable Property) bool {
+			return strings.HasPrefix(variable.Name, prefix)
+		})
 	})
 }
 

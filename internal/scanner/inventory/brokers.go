@@ -43,7 +43,8 @@ func (n node) isBroker() bool {
 
 // quorumList returns the setting that lists the node's ZooKeeper servers or controllers.
 func (n node) quorumList() Property {
-	return firstPresent(n.get("zookeeper.connect"), n.get("controller.quorum.voters"), n.get("controller.quorum.bootstrap.servers"))
+	return firstPresent(n.get("zookeeper.connect"), n.get("controller.quorum.voters"),
+		n.get("controller.quorum.bootstrap.servers"))
 }
 
 // quorumSize returns the number of controllers or ZooKeeper servers that the node lists. It is
@@ -51,7 +52,8 @@ func (n node) quorumList() Property {
 func (n node) quorumSize() Property {
 	list := n.quorumList()
 	count := len(splitList(list.Value))
-	if count == 0 || strings.ContainsAny(list.Value, "${") || (count == 1 && list.Name == "controller.quorum.bootstrap.servers") {
+	if count == 0 || strings.ContainsAny(list.Value, "${") ||
+		(count == 1 && list.Name == "controller.quorum.bootstrap.servers") {
 		return Property{}
 	}
 	return countAt(count, list.Location)
@@ -80,8 +82,10 @@ func brokerSettings(all []Property) []Property {
 
 // isBrokerConfig reports whether properties configure a broker and not a client.
 func isBrokerConfig(all []Property) bool {
-	if _, isClient := configfile.Find(all, "bootstrap.servers", "metadata.broker.list", "group.id", "clusters", "KAFKA_BOOTSTRAP_SERVERS",
-		"kafkastore.bootstrap.servers", "kafkastore.connection.url"); isClient {
+	_, isClient := configfile.Find(all, "bootstrap.servers", "metadata.broker.list", "group.id", "clusters",
+		"KAFKA_BOOTSTRAP_SERVERS",
+		"kafkastore.bootstrap.servers", "kafkastore.connection.url")
+	if isClient {
 		return false
 	}
 	return slices.ContainsFunc(all, func(p Property) bool {
@@ -95,14 +99,17 @@ func isBrokerConfig(all []Property) bool {
 // isTypicalOfBrokers reports whether a broker setting is one that other programs rarely have.
 func isTypicalOfBrokers(name string) bool {
 	switch name {
-	case "process.roles", "node.id", "broker.id", "broker.rack", "listeners", "advertised.listeners", "log.dir", "log.dirs", "num.partitions",
+	case "process.roles", "node.id", "broker.id", "broker.rack", "listeners", "advertised.listeners", "log.dir",
+		"log.dirs", "num.partitions",
 		minISRSetting, "auto.create.topics.enable":
 		return true
 	}
-	return strings.HasSuffix(name, "replication.factor") || (strings.HasPrefix(name, "num.") && strings.HasSuffix(name, ".threads")) ||
-		slices.ContainsFunc([]string{"log.retention.", "unclean.", "replica.", "controller.quorum."}, func(prefix string) bool {
-			return strings.HasPrefix(name, prefix)
-		})
+	return strings.HasSuffix(name, "replication.factor") ||
+		(strings.HasPrefix(name, "num.") && strings.HasSuffix(name, ".threads")) ||
+		slices.ContainsFunc([]string{"log.retention.", "unclean.", "replica.", "controller.quorum."},
+			func(prefix string) bool {
+				return strings.HasPrefix(name, prefix)
+			})
 }
 
 // describeNodes fills in a cluster from all of its brokers and controllers.
@@ -115,7 +122,8 @@ func (c *Cluster) describeNodes(nodes []node) {
 	c.describeSettings(brokers)
 	controllers := slices.DeleteFunc(slices.Clone(nodes), func(n node) bool { return !n.isController() })
 	if len(controllers) > 0 {
-		c.setControllers(countAt(len(controllers), firstPresent(controllers[0].get("process.roles"), c.Controllers).Location),
+		c.setControllers(countAt(len(controllers),
+			firstPresent(controllers[0].get("process.roles"), c.Controllers).Location),
 			!slices.ContainsFunc(controllers, func(n node) bool { return !n.isBroker() }))
 	}
 	for _, b := range brokers {
@@ -165,7 +173,9 @@ type brokerSet struct {
 }
 
 func (r *reader) addServerProperties(f File, all []Property) {
-	n := node{Location: configfile.Location{File: f.Path}, settings: brokerSettings(all), ineffective: findMisnamed(all)}
+	n := node{
+		Location: configfile.Location{File: f.Path}, settings: brokerSettings(all), ineffective: findMisnamed(all),
+	}
 	r.imported[f.Path] = true
 	if strings.HasPrefix(path.Base(f.Path), "meta.properties") { // It has a broker's ID, but no settings.
 		return
@@ -182,7 +192,8 @@ func (r *reader) addServerProperties(f File, all []Property) {
 // canJoin reports whether a node lists the same quorum as other nodes, and has an ID of its own.
 func (n node) canJoin(others []node) bool {
 	quorum := func(n node) string {
-		return firstPresent(n.get("controller.quorum.voters"), n.get("zookeeper.connect"), n.get("controller.quorum.bootstrap.servers")).Value
+		return firstPresent(n.get("controller.quorum.voters"), n.get("zookeeper.connect"),
+			n.get("controller.quorum.bootstrap.servers")).Value
 	}
 	id := n.get("node.id", "broker.id").Value
 	return quorum(n) != "" && id != "" && quorum(n) == quorum(others[0]) &&
@@ -197,7 +208,10 @@ func (r *reader) importServerProperties() {
 		if len(brokers) == 0 && len(r.files) == 1 {
 			brokers = nodes
 		}
-		if len(brokers) == 0 || slices.ContainsFunc(r.Clusters, func(c *Cluster) bool { return slices.Contains(c.Files, brokers[0].File) }) {
+		if len(brokers) == 0 ||
+			slices.ContainsFunc(r.Clusters, func(c *Cluster) bool {
+				return slices.Contains(c.Files, brokers[0].File)
+			}) {
 			continue
 		}
 		c := &Cluster{Name: path.Base(brokers[0].File), Format: ServerProperties, Location: brokers[0].Location}

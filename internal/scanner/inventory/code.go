@@ -74,9 +74,11 @@ type CodeSetting struct {
 	Values              []Property // all that it may have
 	IsUnknown           bool       // it may also have another value
 	MayBeUnset          bool
-	IsOverridable       bool        // settings that cannot be followed are applied after it
-	Fix                 Replacement // the edit of the line that sets acks=all; the zero value if none certainly compiles
-	// Variable is a placeholder on which the code branches. The first of its Cases is for any value that the others do not have.
+	IsOverridable       bool // settings that cannot be followed are applied after it
+	// the edit of the line that sets acks=all; the zero value if none certainly compiles
+	Fix Replacement
+	// Variable is a placeholder on which the code branches. The first of its Cases is for any value
+	// that the others do not have.
 	Variable Property
 	Cases    []CodeCase
 }
@@ -145,7 +147,11 @@ func (r *reader) addCode(f File) {
 	}
 	i := slices.IndexFunc(r.Programs, func(p *Program) bool { return p.Root == root })
 	if i < 0 {
-		a := Application{Name: strings.Trim(path.Base(root), "./"), Location: configfile.Location{File: f.Path}, Libraries: libraries}
+		a := Application{
+			Name:      strings.Trim(path.Base(root), "./"),
+			Location:  configfile.Location{File: f.Path},
+			Libraries: libraries,
+		}
 		i = len(r.Programs)
 		r.Programs = append(r.Programs, &Program{Application: a, Root: root})
 	}
@@ -173,7 +179,8 @@ func (r *reader) addLibraryOf(c *CodeClient, p *Program) {
 		}
 	}
 	declared := slices.DeleteFunc(slices.Clone(r.Libraries), func(d dependency.Client) bool { return !isLibrary(d) })
-	if len(declared) == 1 && !slices.ContainsFunc(p.Libraries, isLibrary) { // A dependency file may be anywhere, as next to a Dockerfile.
+	// A dependency file may be anywhere, as next to a Dockerfile.
+	if len(declared) == 1 && !slices.ContainsFunc(p.Libraries, isLibrary) {
 		p.Libraries = append(p.Libraries, declared[0])
 	}
 }

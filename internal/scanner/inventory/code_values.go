@@ -84,7 +84,9 @@ func (r *Resolver) RunsOtherCommand(a *Application, file string) bool {
 	if command == "" || !a.IsContainer() || a.runsCommand(command) {
 		return false
 	}
-	return slices.ContainsFunc(r.program.Clients, func(c CodeClient) bool { return a.runsCommand(r.program.commandOf(c.File)) }) ||
+	return slices.ContainsFunc(r.program.Clients, func(c CodeClient) bool {
+		return a.runsCommand(r.program.commandOf(c.File))
+	}) ||
 		slices.ContainsFunc(r.sources, func(s resolverSource) bool { return s.application.runsCommand(command) })
 }
 
@@ -102,7 +104,8 @@ func simplifyName(name string) string {
 	}, strings.ToLower(name))
 }
 
-// Resolve returns a value without placeholders, at the line that supplies it. ok is false if a placeholder has no value.
+// Resolve returns a value without placeholders, at the line that supplies it. ok is false if a
+// placeholder has no value.
 func (r *Resolver) Resolve(p Property) (resolved Property, ok bool) {
 	hasWeakDefault := clue.IsWeakAcks(configfile.WithDefaults(p.Value))
 	p.Value, _ = configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {
@@ -136,7 +139,8 @@ func (r *Resolver) SelectCase(s *CodeSetting) *CodeSetting {
 	selected := s.Cases[max(0, i)].Setting
 	acks := clue.AcksOf(variable.Value)
 	if isDeployed && acks != "" && len(selected.Values) == 1 && acks == clue.AcksOf(selected.Values[0].Value) {
-		selected.Values = []Property{{Value: selected.Values[0].Value, Location: variable.Location}} // The variable is the line to edit.
+		// The variable is the line to edit.
+		selected.Values = []Property{{Value: selected.Values[0].Value, Location: variable.Location}}
 	}
 	return &selected
 }
@@ -153,7 +157,9 @@ func (r *Resolver) lookUp(name string, hasWeakDefault bool) (Property, bool) {
 		found = r.withSuffix(simplifyName(rest), false)
 		_, rest, hasMore = strings.Cut(rest, ".")
 	}
-	variables := slices.DeleteFunc(slices.Clone(found), func(p Property) bool { return !configfile.IsEnvVarName(p.Name) })
+	variables := slices.DeleteFunc(slices.Clone(found), func(p Property) bool {
+		return !configfile.IsEnvVarName(p.Name)
+	})
 	if len(variables) > 0 {
 		found = variables
 	}
@@ -178,7 +184,8 @@ func chooseProperty(found []Property, areOwn bool) Property {
 		switch {
 		case (p.Name != last.Name || !areOwn) && p.Value != last.Value:
 			return Property{Value: ambiguousValue, Location: p.Location}
-		case strings.HasSuffix(simplifyName(p.Name), "acks") && clue.IsWeakAcks(p.Value): // One deployment with this value is enough.
+		case strings.HasSuffix(simplifyName(p.Name), "acks") && clue.IsWeakAcks(p.Value):
+			// One deployment with this value is enough.
 			last = p
 		}
 	}
@@ -188,7 +195,8 @@ func chooseProperty(found []Property, areOwn bool) Property {
 // withSuffix returns the properties that have a simplified name, or else that concern Kafka and end with it.
 func (r *Resolver) withSuffix(suffix string, isExact bool) (found []Property) {
 	for i, name := range r.names {
-		if name == suffix || (!isExact && strings.HasSuffix(name, suffix) && regex.Cached(`kafka|produc|consum|topic|broker`).MatchString(name)) {
+		if name == suffix || (!isExact && strings.HasSuffix(name, suffix) &&
+			regex.Cached(`kafka|produc|consum|topic|broker`).MatchString(name)) {
 			found = append(found, r.properties[i])
 		}
 	}
@@ -201,7 +209,8 @@ func (r *Resolver) TopicNames(values []Property) (names []Property) {
 		p, ok := r.Resolve(p)
 		for name := range strings.SplitSeq(p.Value, ",") {
 			p.Value = strings.TrimSpace(name)
-			if ok && regex.Cached(`^[A-Za-z][\w.-]{1,200}$`).MatchString(p.Value) && p.Value != "true" && p.Value != "false" &&
+			if ok && regex.Cached(`^[A-Za-z][\w.-]{1,200}$`).MatchString(p.Value) && p.Value != "true" &&
+				p.Value != "false" &&
 				!slices.ContainsFunc(names, func(known Property) bool { return known.Value == p.Value }) {
 				names = append(names, p)
 			}
@@ -219,7 +228,8 @@ func (p *Program) CreatedTopics(r *Resolver) (topics []Topic, notes []Note) {
 			s := &created.Settings[i]
 			value, ok := r.single(s)
 			if !ok && s.Name != CodePartitions {
-				text := "the " + strings.Replace(s.Name, CodeReplicas, "replication factor", 1) + " of this topic cannot be determined from the code"
+				text := "the " + strings.Replace(s.Name, CodeReplicas, "replication factor", 1) +
+					" of this topic cannot be determined from the code"
 				notes = append(notes, Note{Location: s.Location, Text: text, AffectsDurability: true, IsUnread: true})
 			}
 			value.Name = s.Name

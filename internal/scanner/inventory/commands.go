@@ -74,7 +74,9 @@ func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []
 				break
 			}
 			line = line[len(parts[0]):]
-			p := Property{Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables), Location: at}
+			p := Property{
+				Name: parts[1], Value: interpolateCommand(strings.Trim(parts[2], `"'`), variables), Location: at,
+			}
 			before, isRepeated := exported[p.Name]
 			exported[p.Name] = p.Value
 			if isRepeated && before != p.Value { // The script chooses between the values.

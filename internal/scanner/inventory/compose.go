@@ -15,7 +15,8 @@ import (
 // importCompose imports the brokers and applications of a Compose file, and reports whether n is one.
 func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	services := n.Get("services")
-	if services == nil && n.Get("kafka", "image").TrimmedText() != "" && n.Get("kafka", "environment") != nil { // The first file format had no services key.
+	// The first file format had no services key.
+	if services == nil && n.Get("kafka", "image").TrimmedText() != "" && n.Get("kafka", "environment") != nil {
 		services = n
 	}
 	if !services.IsMap() || !slices.ContainsFunc(services.Values(), func(s *yamltree.Node) bool {
@@ -29,7 +30,13 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	for _, s := range r.composeServices(f, services, variables) {
 		replicas := firstPresent(s.valueAt("deploy", "replicas"), s.valueAt("scale"))
 		if !s.isBroker() {
-			r.addApplication(Application{Name: s.name, Location: s.Location, Properties: s.properties, Replicas: replicas, Image: imageName(s.image.Value)})
+			r.addApplication(Application{
+				Name:       s.name,
+				Location:   s.Location,
+				Properties: s.properties,
+				Replicas:   replicas,
+				Image:      imageName(s.image.Value),
+			})
 			continue
 		}
 		r.importCreateTopics(s.variables)
@@ -76,7 +83,8 @@ func (s *composeService) valueAt(keys ...string) Property { return configfile.Va
 // isLasting reports whether Compose restarts a broker and keeps its data on a volume.
 func (s *composeService) isLasting() bool {
 	policy := s.get("deploy", "restart_policy")
-	isRestarted := clue.ContainsAny(s.get("restart").TrimmedText(), "always", "unless-stopped") || (policy != nil && !policy.Get("condition").HasText("none"))
+	isRestarted := clue.ContainsAny(s.get("restart").TrimmedText(), "always", "unless-stopped") ||
+		(policy != nil && !policy.Get("condition").HasText("none"))
 	return isRestarted && slices.ContainsFunc(s.get("volumes").ItemsOrNil(), func(volume *yamltree.Node) bool {
 		mount := cmp.Or(volume.TrimmedText(), "source:"+volume.Get("target").TrimmedText())
 		return regex.Cached(`.:/(var/lib/kafka|bitnami/kafka|kafka)(/data|:|/?$)`).MatchString(mount)
@@ -121,7 +129,8 @@ const maxExtendsDepth = 5
 // composeLayers returns the services that a service extends, followed by the service itself.
 func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Node {
 	layers := []*yamltree.Node{service}
-	for extends := service.Get("extends"); extends != nil && len(layers) < maxExtendsDepth; extends = layers[0].Get("extends") {
+	for extends := service.Get("extends"); extends != nil &&
+		len(layers) < maxExtendsDepth; extends = layers[0].Get("extends") {
 		name := cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText())
 		file := extends.Get("file").TrimmedText()
 		if file != "" {
@@ -130,7 +139,8 @@ func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Nod
 		base := services.Get(name)
 		if base == nil {
 			if strings.Contains(name, "kafka") { // A file that does not mention Kafka is not among the files.
-				r.note(configfile.LocationOf(extends), true, "the service extends %s, which is not among the files", name)
+				r.note(configfile.LocationOf(extends), true, "the service extends %s, which is not among the files",
+					name)
 			}
 			break
 		}
@@ -142,7 +152,9 @@ func (r *reader) composeLayers(services, service *yamltree.Node) []*yamltree.Nod
 
 // removeBaseServices removes the clusters that exist only to be extended by other files.
 func (r *reader) removeBaseServices() {
-	r.Clusters = slices.DeleteFunc(r.Clusters, func(c *Cluster) bool { return c.Format == Compose && r.baseServices[c.Location] })
+	r.Clusters = slices.DeleteFunc(r.Clusters, func(c *Cluster) bool {
+		return c.Format == Compose && r.baseServices[c.Location]
+	})
 }
 
 func (r *reader) readComposeService(name string, layers []*yamltree.Node, variables []Property) composeService {
@@ -158,7 +170,8 @@ func (r *reader) readComposeService(name string, layers []*yamltree.Node, variab
 	}
 	command := []*yamltree.Node{s.get("entrypoint"), s.get("command")}
 	s.script, s.overrides = wordsOf(command...), r.overrideArguments(command...)
-	s.properties = configfile.Override(s.variables, slices.Concat(configfile.Flatten(command[0]), configfile.Flatten(command[1])))
+	s.properties = configfile.Override(s.variables,
+		slices.Concat(configfile.Flatten(command[0]), configfile.Flatten(command[1])))
 	for _, list := range [][]Property{s.variables, s.properties} {
 		for i := range list {
 			list[i].Value = configfile.Interpolate(list[i].Value, variables)
@@ -172,7 +185,8 @@ func (r *reader) readComposeService(name string, layers []*yamltree.Node, variab
 // that lists the same quorum and has other node IDs.
 func (r *reader) addComposeCluster(c *Cluster, nodes []node) {
 	i := slices.IndexFunc(r.Clusters, func(other *Cluster) bool {
-		return other.Format == Compose && !slices.ContainsFunc(nodes, func(n node) bool { return !n.canJoin(r.composeNodes[other]) })
+		return other.Format == Compose &&
+			!slices.ContainsFunc(nodes, func(n node) bool { return !n.canJoin(r.composeNodes[other]) })
 	})
 	if i >= 0 {
 		file := c.File
@@ -203,21 +217,26 @@ const maxComposeReplicas = 1000
 // used for jobs that create topics, so the image alone is not enough.
 func (s *composeService) isBroker() bool {
 	image := path.Base(repositoryOf(s.image.Value))
-	if (clue.ContainsAny(image, "zookeeper", "connect", "rest", "registry", "ksql", "manager", "exporter") || strings.HasSuffix(image, "ui")) && !isBrokerImage(image) {
+	if (clue.ContainsAny(image, "zookeeper", "connect", "rest", "registry", "ksql", "manager", "exporter") ||
+		strings.HasSuffix(image, "ui")) && !isBrokerImage(image) {
 		return false
 	}
 	id, _ := configfile.Find(s.variables, "KAFKA_BROKER_ID")
 	if strings.EqualFold(id.Value, "ignored") || strings.Contains(s.script, "zookeeper-server-start") {
 		return false
 	}
-	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") || (isBrokerImage(image) && s.script == "")
+	return s.hasSetting("node.id", "broker.id", "process.roles", "listeners", "advertised.listeners") ||
+		(isBrokerImage(image) && s.script == "")
 }
 
 // addToQuorum adds a node to the cluster whose controllers or ZooKeeper servers it lists.
 func addToQuorum(clusters []brokerSet, n node) []brokerSet {
 	servers := splitList(n.quorumList().Value)
 	for i := range clusters {
-		if clusters[i].key == "" || len(servers) == 0 || slices.ContainsFunc(splitList(clusters[i].key), func(s string) bool { return slices.Contains(servers, s) }) {
+		if clusters[i].key == "" || len(servers) == 0 ||
+			slices.ContainsFunc(splitList(clusters[i].key), func(s string) bool {
+				return slices.Contains(servers, s)
+			}) {
 			clusters[i].nodes = append(clusters[i].nodes, n)
 			return clusters
 		}
@@ -268,8 +287,10 @@ func (r *reader) importCreateTopics(environment []Property) {
 	for _, entry := range splitList(configfile.WithDefaults(list.Value)) {
 		if parts := strings.Split(entry, ":"); len(parts) >= 3 {
 			r.addTopic(Topic{
-				Name: parts[0], Location: list.Location,
-				Partitions: Property{Value: parts[1], Location: list.Location}, ReplicationFactor: Property{Value: parts[2], Location: list.Location},
+				Name:              parts[0],
+				Location:          list.Location,
+				Partitions:        Property{Value: parts[1], Location: list.Location},
+				ReplicationFactor: Property{Value: parts[2], Location: list.Location},
 			})
 		}
 	}

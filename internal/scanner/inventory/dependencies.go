@@ -58,7 +58,9 @@ func declaredName(f File) string {
 // librariesOfContainer returns the libraries of the project whose folder has the container's name. Without
 // one, it returns those of the project that contains the container's definition, which may not be its source.
 func (r *reader) librariesOfContainer(a *Application) []dependency.Client {
-	if i := slices.IndexFunc(r.projectRoots, func(root string) bool { return a.runs(path.Base(root)) || a.runs(r.projectNames[root]) }); i >= 0 {
+	if i := slices.IndexFunc(r.projectRoots, func(root string) bool {
+		return a.runs(path.Base(root)) || a.runs(r.projectNames[root])
+	}); i >= 0 {
 		clients, _ := r.dependencies.ClientsOf(r.projectRoots[i])
 		return clients
 	}

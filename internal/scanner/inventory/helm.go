@@ -33,7 +33,9 @@ func (r *reader) importRemoteChart(remote *RemoteChart) {
 			v.chooseVersion(dependency.ParseRange(remote.Version))
 			r.importChartValues(v)
 		}
-	case IsOperatorChart(remote.Name) && !slices.ContainsFunc(configfile.Flatten(remote.Values), func(p Property) bool { return clue.SettingNamed(p.Name) != "" }):
+	case IsOperatorChart(remote.Name) && !slices.ContainsFunc(configfile.Flatten(remote.Values), func(p Property) bool {
+		return clue.SettingNamed(p.Name) != ""
+	}):
 	case remote.Name == "" && r.importLooseValues(remote.File, remote.Values, !remote.IsIncomplete):
 	case IsNamedAfterBrokers(remote.Name) && !strings.Contains(remote.Name, "strimzi"):
 		r.noteUnknownChart(remote, remote.Location)
@@ -58,8 +60,13 @@ func newChartValues(remote *RemoteChart) *chartValues {
 		return p, p.Value != ""
 	}
 	return &chartValues{
-		knownChart: chartNamed(remote), values: expander.ExpandTree(remote.Values), name: cmp.Or(remote.ReleaseName, remote.Name),
-		prefix: remote.Prefix, pin: remote.Location, isNamed: true, hasDefaults: !remote.IsIncomplete,
+		knownChart:  chartNamed(remote),
+		values:      expander.ExpandTree(remote.Values),
+		name:        cmp.Or(remote.ReleaseName, remote.Name),
+		prefix:      remote.Prefix,
+		pin:         remote.Location,
+		isNamed:     true,
+		hasDefaults: !remote.IsIncomplete,
 	}
 }
 
@@ -85,7 +92,8 @@ func (r *reader) checkVendoredCharts() {
 func (r *reader) noteUnknownChart(remote *RemoteChart, at configfile.Location) {
 	r.Notes = AppendNote(r.Notes, Note{
 		Location: at, AffectsDurability: true, IsUnread: true,
-		Text: "not read: the templates and defaults of the chart " + remote.Name + " are not among the files; vendor it, or pass the output of `helm template`",
+		Text: "not read: the templates and defaults of the chart " + remote.Name +
+			" are not among the files; vendor it, or pass the output of `helm template`",
 	})
 }
 
@@ -101,7 +109,12 @@ func (r *reader) importChartAsApplication(remote *RemoteChart, name string) {
 	}) {
 		return
 	}
-	a := Application{Name: name, Location: remote.Location, Properties: all, Replicas: configfile.ValueAt(remote.Values, "replicaCount")}
+	a := Application{
+		Name:       name,
+		Location:   remote.Location,
+		Properties: all,
+		Replicas:   configfile.ValueAt(remote.Values, "replicaCount"),
+	}
 	topicCount := len(r.Topics)
 	r.importTopics(remote.Values)
 	r.addApplication(a)
@@ -111,7 +124,8 @@ func (r *reader) importChartAsApplication(remote *RemoteChart, name string) {
 	for _, p := range all {
 		letters := lettersOf(p.Name)
 		isDurability := clue.ContainsAny(letters, "replicationfactor", "insyncreplicas", "uncleanleader")
-		isOwn := !strings.HasPrefix(p.Name, "global.") && !strings.Contains(letters, "storage") // Connect has storage topics.
+		// Connect has storage topics.
+		isOwn := !strings.HasPrefix(p.Name, "global.") && !strings.Contains(letters, "storage")
 		if isDurability && isOwn && clue.NamesKafka(remote.Name+name+p.Name) {
 			r.noteUnknownChart(&RemoteChart{Name: cmp.Or(remote.Name, name)}, p.Location)
 			return
@@ -138,7 +152,8 @@ func chartNamed(remote *RemoteChart) *knownChart {
 // importLooseValues imports values whose chart is not given, and reports whether they are for Kafka brokers.
 // isComplete is false if further values are known to be missing.
 func (r *reader) importLooseValues(file string, n *yamltree.Node, isComplete bool) bool {
-	if n.Get("watchNamespaces") != nil || n.Get("watchAnyNamespace") != nil { // An operator's values name the images of the brokers.
+	// An operator's values name the images of the brokers.
+	if n.Get("watchNamespaces") != nil || n.Get("watchAnyNamespace") != nil {
 		return false
 	}
 	n = cmp.Or(n.Get(confluentUmbrella), n)
@@ -185,10 +200,17 @@ func (r *reader) splitUmbrella(n *yamltree.Node, key string) *yamltree.Node {
 		switch chart := n.Get(other); {
 		case other == key || chart == nil || isFalse(configfile.ValueAt(chart, "enabled")):
 		case other == "cp-zookeeper":
-			values = (&yamltree.Node{Kind: yamltree.Map, Position: cmp.Or(values, n).Position, Entries: []yamltree.Entry{{Key: other, Value: chart}}}).MergedOver(values)
+			values = (&yamltree.Node{
+				Kind:     yamltree.Map,
+				Position: cmp.Or(values, n).Position,
+				Entries:  []yamltree.Entry{{Key: other, Value: chart}},
+			}).MergedOver(values)
 		default:
 			r.addApplication(Application{
-				Name: other, Location: configfile.LocationOf(chart), Properties: configfile.Flatten(chart), Replicas: configfile.ValueAt(chart, "replicaCount"),
+				Name:       other,
+				Location:   configfile.LocationOf(chart),
+				Properties: configfile.Flatten(chart),
+				Replicas:   configfile.ValueAt(chart, "replicaCount"),
 			})
 		}
 	}
@@ -216,7 +238,8 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 		v.knownChart = unknownChart(settingKeysOf(n))
 	case i >= 0:
 		v.knownChart = charts[i]
-		v.hasDefaults = v.hasDefaults || v.countWeakMarks(v.knownChart) > 1 || (v.at("replicas") != nil && v.hasKey("replicas"))
+		v.hasDefaults = v.hasDefaults || v.countWeakMarks(v.knownChart) > 1 ||
+			(v.at("replicas") != nil && v.hasKey("replicas"))
 		v.chooseVersion(dependency.Range{})
 	case has("image.repository") || (isNamedKafka && hasPlainCount && (has("zookeeper") || has("persistence"))):
 		v.knownChart = unknownChart(settingKeysOf(n))
@@ -229,7 +252,8 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 // findMarked returns the index of the chart that a key or the image identifies, or -1. Bitnami's is the first.
 func (v *chartValues) findMarked(charts []*knownChart) int {
 	has := func(path string) bool { return v.at(path) != nil }
-	if (has("controller.replicaCount") && has("broker.replicaCount")) || strings.Contains(v.at("image.repository").TrimmedText(), "bitnami") {
+	if (has("controller.replicaCount") && has("broker.replicaCount")) ||
+		strings.Contains(v.at("image.repository").TrimmedText(), "bitnami") {
 		return 0
 	}
 	return slices.IndexFunc(charts, func(c *knownChart) bool { return slices.ContainsFunc(c.marks, has) })
@@ -314,12 +338,14 @@ func (v *chartValues) rankVersion() []int {
 
 func isBefore(a, b chartVersion) bool { return slices.Compare(a[:], b[:]) < 0 }
 
-// settingKeysOf returns the keys at the top of the values, or in their config, that spell a broker setting in camel case.
+// settingKeysOf returns the keys at the top of the values, or in their config, that spell a broker
+// setting in camel case.
 func settingKeysOf(n *yamltree.Node) (keys []chartKey) {
 	add := func(prefix string, names []string) {
 		for _, key := range names {
 			name := dottedFromCamelCase(key)
-			if !strings.Contains(key, ".") && strings.Contains(name, ".") && kafkaconfig.BrokerScope.DefinesSetting(name) {
+			if !strings.Contains(key, ".") && strings.Contains(name, ".") &&
+				kafkaconfig.BrokerScope.DefinesSetting(name) {
 				keys = append(keys, chartKey{path: prefix + key, role: roleSetting, setting: name})
 			}
 		}
@@ -344,15 +370,22 @@ func dottedFromCamelCase(key string) string {
 
 // IsNamedAfterBrokers reports whether a name mentions Kafka, and none of the tools and clients around it.
 func IsNamedAfterBrokers(name string) bool {
-	tools := strings.Fields(`connect connector connectors rest ui exporter registry schema ksql mirror mirrormaker manager monitor lag proxy
-		consumer producer client streams topic topics operator bridge console adapter minion sink source user users acl acls setup job`)
+	tools := strings.Fields(
+		`connect connector connectors rest ui exporter registry schema ksql mirror mirrormaker manager monitor lag proxy
+		consumer producer client streams topic topics operator bridge console adapter minion sink source user users acl acls setup job`,
+	)
 	words := strings.FieldsFunc(strings.ToLower(name), func(c rune) bool { return !unicode.IsLetter(c) })
-	return slices.Contains(words, "kafka") && !slices.ContainsFunc(words, func(word string) bool { return slices.Contains(tools, word) })
+	return slices.Contains(words, "kafka") &&
+		!slices.ContainsFunc(words, func(word string) bool { return slices.Contains(tools, word) })
 }
 
 // IsOperatorChart reports whether a chart's name is that of an operator or its CRDs, which install no cluster.
 func IsOperatorChart(name string) bool {
-	return regex.Cached(`(?:kafka|strimzi|confluent).*-(?:operator|crds?)\b|^koperator$|confluent-for-kubernetes`).MatchString(name)
+	return regex.Cached(
+		`(?:kafka|strimzi|confluent).*-(?:operator|crds?)\b|^koperator$|confluent-for-kubernetes`,
+	).MatchString(
+		name,
+	)
 }
 
 // lastElementWithKafka returns the last element of a path that mentions Kafka, and the name of the file.
@@ -378,7 +411,9 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 		return
 	}
 	remote := &RemoteChart{
-		Name: nodeAt(n, "spec/chart/spec/chart spec/source/chart").TrimmedText(), ReleaseName: nameOf(n), Location: configfile.LocationOf(n),
+		Name:         nodeAt(n, "spec/chart/spec/chart spec/source/chart").TrimmedText(),
+		ReleaseName:  nameOf(n),
+		Location:     configfile.LocationOf(n),
 		Repository:   nodeAt(n, "spec/chart/spec/sourceRef/name spec/source/repoURL").TrimmedText(),
 		Version:      nodeAt(n, "spec/chart/spec/version spec/source/targetRevision").TrimmedText(),
 		Values:       nodeAt(n, "spec/values spec/source/helm/valuesObject spec/source/helm/values"),
@@ -391,7 +426,10 @@ func (r *reader) importHelmRelease(n *yamltree.Node) {
 	}
 	if remote.IsIncomplete && IsNamedAfterBrokers(remote.Name) {
 		r.Notes = AppendNote(r.Notes, Note{
-			Location: remote.Location, AffectsDurability: true, IsUnread: true, Text: "not read: the values that this release takes from other files or parameters",
+			Location:          remote.Location,
+			AffectsDurability: true,
+			IsUnread:          true,
+			Text:              "not read: the values that this release takes from other files or parameters",
 		})
 	}
 	r.importRemoteChart(remote)

@@ -75,24 +75,36 @@ func bitnamiChart() *knownChart {
 	v24 := chartVersion{24}
 	v32 := chartVersion{32}
 	one := func(path, setting string, since chartVersion, fallback string) chartKey {
-		return chartKey{path: path, role: roleSetting, setting: setting, since: since, until: v24, fallback: fallback, isGenerated: true}
+		return chartKey{
+			path:        path,
+			role:        roleSetting,
+			setting:     setting,
+			since:       since,
+			until:       v24,
+			fallback:    fallback,
+			isGenerated: true,
+		}
 	}
 	always := chartVersion{}
 	return &knownChart{
 		title: "Bitnami's Kafka chart", image: "bitnami/kafka",
 		marks: []string{
-			"controller.controllerOnly", "kraft.enabled", "kraft.clusterId", "provisioning.topics", "defaultReplicationFactor",
+			"controller.controllerOnly", "kraft.enabled", "kraft.clusterId", "provisioning.topics",
+			"defaultReplicationFactor",
 			"offsetsTopicReplicationFactor", "listeners.client.protocol",
 		},
 		weakMarks: []string{
-			"controller.replicaCount", "broker.replicaCount", "extraConfig", "extraConfigYaml", "overrideConfiguration", "externalAccess.enabled",
-			"deleteTopicEnable", "autoCreateTopicsEnable", "metrics.jmx.enabled", "externalZookeeper", "logRetentionHours", "numPartitions",
+			"controller.replicaCount", "broker.replicaCount", "extraConfig", "extraConfigYaml", "overrideConfiguration",
+			"externalAccess.enabled",
+			"deleteTopicEnable", "autoCreateTopicsEnable", "metrics.jmx.enabled", "externalZookeeper",
+			"logRetentionHours", "numPartitions",
 		},
 		kafkaVersions: bitnamiKafkaVersions(),
 		keys: slices.Concat(bitnamiLayoutKeys(v22, v24, v32), []chartKey{
 			one("defaultReplicationFactor", "default.replication.factor", chartVersion{1, 4}, "1"),
 			one("offsetsTopicReplicationFactor", "offsets.topic.replication.factor", chartVersion{1, 9}, "1"),
-			one("transactionStateLogReplicationFactor", "transaction.state.log.replication.factor", chartVersion{1, 9}, "1"),
+			one("transactionStateLogReplicationFactor", "transaction.state.log.replication.factor", chartVersion{1, 9},
+				"1"),
 			one("transactionStateLogMinIsr", "transaction.state.log.min.isr", chartVersion{1, 9}, "1"),
 			one("autoCreateTopicsEnable", "auto.create.topics.enable", chartVersion{10, 1}, ""),
 			one("deleteTopicEnable", "delete.topic.enable", chartVersion{1, 3, 1}, ""),
@@ -163,8 +175,11 @@ func bitnamiLayoutKeys(v22, v24, v32 chartVersion) []chartKey {
 // which installs Confluent Platform 6.1.
 func confluentChart() *knownChart {
 	return &knownChart{
-		title: "Confluent's cp-kafka chart", image: "confluentinc/cp-server", kafkaVersions: []kafkaOfChart{{kafka: "2.7"}},
-		marks: []string{"persistence.disksPerBroker", "nodeport.firstListenerPort"}, weakMarks: []string{"brokers", "customEnv", "cp-zookeeper.servers"},
+		title:         "Confluent's cp-kafka chart",
+		image:         "confluentinc/cp-server",
+		kafkaVersions: []kafkaOfChart{{kafka: "2.7"}},
+		marks:         []string{"persistence.disksPerBroker", "nodeport.firstListenerPort"},
+		weakMarks:     []string{"brokers", "customEnv", "cp-zookeeper.servers"},
 		keys: []chartKey{
 			{path: "brokers", role: roleNodes, fallback: "3"},
 			{role: roleKRaft, fallback: "false"},
@@ -182,8 +197,11 @@ func confluentChart() *knownChart {
 // incubatorChart follows incubator/kafka in the archived github.com/helm/charts at commit 0032f75be3.
 func incubatorChart() *knownChart {
 	return &knownChart{
-		title: "the chart incubator/kafka", image: "confluentinc/cp-kafka", kafkaVersions: []kafkaOfChart{{kafka: "2.0"}},
-		marks: []string{"kafkaHeapOptions", "external.firstListenerPort"}, weakMarks: []string{"envOverrides", "configurationOverrides"},
+		title:         "the chart incubator/kafka",
+		image:         "confluentinc/cp-kafka",
+		kafkaVersions: []kafkaOfChart{{kafka: "2.0"}},
+		marks:         []string{"kafkaHeapOptions", "external.firstListenerPort"},
+		weakMarks:     []string{"envOverrides", "configurationOverrides"},
 		keys: []chartKey{
 			{path: "replicas", role: roleNodes, fallback: "3"},
 			{role: roleKRaft, fallback: "false"},

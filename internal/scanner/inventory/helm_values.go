@@ -80,7 +80,8 @@ func (v *chartValues) written(role keyRole) (p Property) {
 func (v *chartValues) get(role keyRole) Property {
 	p := v.written(role)
 	for _, k := range v.keysWith(role) {
-		isSmallCount := (role == roleNodes || role == roleZooKeepers) && k.fallback == "1" // A wrong 1 would be a false alarm.
+		// A wrong 1 would be a false alarm.
+		isSmallCount := (role == roleNodes || role == roleZooKeepers) && k.fallback == "1"
 		if v.hasDefaults || !isSmallCount {
 			p = firstPresent(p, Property{Value: k.fallback, Location: v.locate(k.path)})
 		}
@@ -257,7 +258,8 @@ func (v *chartValues) settingsAt(k chartKey) (all []Property, ok bool) {
 		all = configfile.Flatten(n)
 		for _, variable := range n.Items {
 			if variable.Get("valueFrom") != nil {
-				all = append(all, unresolvedSettings(configfile.LocationOf(variable), variable.Get("name").TrimmedText())...)
+				all = append(all,
+					unresolvedSettings(configfile.LocationOf(variable), variable.Get("name").TrimmedText())...)
 			}
 		}
 	}
@@ -291,7 +293,8 @@ func (r *reader) describeChartSettings(v *chartValues, c *Cluster) {
 			v.hasDefaults = false
 			r.Notes = AppendNote(r.Notes, Note{
 				Location: configfile.LocationOf(n), AffectsDurability: true, IsUnread: true,
-				Text: "not read: the broker settings in " + v.spell(k.path) + " come from a template or another resource; " +
+				Text: "not read: the broker settings in " + v.spell(k.path) +
+					" come from a template or another resource; " +
 					"pass the output of `helm template` with that resource",
 			})
 		}
@@ -327,7 +330,8 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 	keys := v.keys
 	seen := map[string]bool{}
 	if v.isNamed || v.hasDefaults {
-		keys = slices.Concat(keys, bitnamiChart().keys, confluentChart().keys, incubatorChart().keys, settingKeysOf(v.values))
+		keys = slices.Concat(keys, bitnamiChart().keys, confluentChart().keys, incubatorChart().keys,
+			settingKeysOf(v.values))
 	}
 	for _, k := range keys {
 		if seen[k.path] || v.at(k.path) == nil || v.isUsedByTemplates(k) {
@@ -343,7 +347,9 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 		count := scalarValue(v.at(k.path), v.spell(k.path))
 		if n, _ := Count(count); k.role == roleNodes && n > 0 && !v.hasKey(k.path) && c.Brokers.Value != count.Value {
 			replacement := slices.Concat(v.keysWith(roleControllers), v.keysWith(roleNodes))[0].path
-			found = append(found, IneffectiveSetting{Property: count, Reason: v.lacksKey(count.Name), Replacement: replacement})
+			found = append(found, IneffectiveSetting{
+				Property: count, Reason: v.lacksKey(count.Name), Replacement: replacement,
+			})
 		}
 	}
 	return found
@@ -351,7 +357,8 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 
 // isUsedByTemplates reports whether a vendored chart uses a key. Its output then shows the effect of the settings.
 func (v *chartValues) isUsedByTemplates(k chartKey) bool {
-	return v.vendored != nil && (v.appliesKey(k.path) || (!v.hasKey(k.path) && slices.Contains(v.vendored.UsedKeys, ".Values."+v.spell(k.path))))
+	return v.vendored != nil && (v.appliesKey(k.path) ||
+		(!v.hasKey(k.path) && slices.Contains(v.vendored.UsedKeys, ".Values."+v.spell(k.path))))
 }
 
 func (v *chartValues) appliesKey(path string) bool {
@@ -451,16 +458,24 @@ func (v *chartValues) topicDefault(role keyRole) Property {
 }
 
 func (v *chartValues) topicOf(n *yamltree.Node) Topic {
-	t := Topic{Name: n.Get("name").TrimmedText(), ClusterName: v.name, Location: configfile.LocationOf(n), Settings: configfile.Flatten(n.Get("config"))}
+	t := Topic{
+		Name:        n.Get("name").TrimmedText(),
+		ClusterName: v.name,
+		Location:    configfile.LocationOf(n),
+		Settings:    configfile.Flatten(n.Get("config")),
+	}
 	value := func(key string, role keyRole) Property {
 		return firstPresent(scalarValue(n.Get(key), ""), v.topicDefault(role))
 	}
-	t.Partitions, t.ReplicationFactor = value("partitions", roleTopicPartitions), value("replicationFactor", roleTopicReplicas)
+	t.Partitions, t.ReplicationFactor = value("partitions", roleTopicPartitions),
+		value("replicationFactor", roleTopicReplicas)
 	if list := n.Get("config"); list.TrimmedText() != "" { // The incubator chart has NAME=VALUE,NAME=VALUE.
 		t.Settings = nil
 		for _, pair := range splitList(list.Text) {
 			if name, text, found := strings.Cut(pair, "="); found {
-				t.Settings = append(t.Settings, Property{Name: name, Value: text, Location: configfile.LocationOf(list)})
+				t.Settings = append(t.Settings, Property{
+					Name: name, Value: text, Location: configfile.LocationOf(list),
+				})
 			}
 		}
 	}

@@ -33,10 +33,17 @@ func brokerImages() []brokerImage {
 		// KafkaDockerWrapper.scala, prepareServerConfigs: any variable replaces the whole sample file.
 		{names: "apache/kafka apache/kafka-native", prefix: kafkaPrefix, logDir: "/tmp/kafka-logs"},
 		// "Docker Image Configuration Reference for Confluent Platform".
-		{names: "confluentinc/cp-kafka confluentinc/cp-server confluentinc/cp-enterprise-kafka", prefix: kafkaPrefix, logDir: "/var/lib/kafka/data"},
+		{
+			names:  "confluentinc/cp-kafka confluentinc/cp-server confluentinc/cp-enterprise-kafka",
+			prefix: kafkaPrefix,
+			logDir: "/var/lib/kafka/data",
+		},
 		// libkafka.sh in bitnami/containers: kafka_create_alias_environment_variables and kafka_initialize.
 		{
-			names: "bitnami/kafka bitnamilegacy/kafka bitnamisecure/kafka", prefix: bitnamiPrefix, hasSampleConfig: true, logDir: "/bitnami/kafka/data",
+			names:           "bitnami/kafka bitnamilegacy/kafka bitnamisecure/kafka",
+			prefix:          bitnamiPrefix,
+			hasSampleConfig: true,
+			logDir:          "/bitnami/kafka/data",
 			aliases: `ADVERTISED_LISTENERS AUTO_CREATE_TOPICS_ENABLE BROKER_ID CONTROLLER_QUORUM_VOTERS DEFAULT_REPLICATION_FACTOR
 				DELETE_TOPIC_ENABLE INTER_BROKER_LISTENER_NAME LISTENERS LISTENER_SECURITY_PROTOCOL_MAP LOG_DIRS LOGS_DIRS=LOG_DIRS
 				LOG_FLUSH_INTERVAL_MESSAGES LOG_FLUSH_INTERVAL_MS LOG_MESSAGE_FORMAT_VERSION LOG_RETENTION_BYTES LOG_RETENTION_HOURS
@@ -81,7 +88,9 @@ func isBrokerImage(image string) bool {
 	name := path.Base(repositoryOf(image))
 	before, after, hasKafka := strings.Cut(name, "kafka")
 	return name == "cp-server" || name == "confluent-local" || (hasKafka &&
-		slices.Contains([]string{"", "cp-", "cp-enterprise-", "apache-", "bitnami-", "docker-", "kubernetes-", "k8s", "k8s-"}, before) &&
+		slices.Contains([]string{
+			"", "cp-", "cp-enterprise-", "apache-", "bitnami-", "docker-", "kubernetes-", "k8s", "k8s-",
+		}, before) &&
 		slices.Contains([]string{"", "-native", "-docker", "-kraft", "-broker"}, after))
 }
 
@@ -112,7 +121,8 @@ func (i brokerImage) settingOf(variable string) (name string, isRead bool) {
 		}
 	}
 	hasPrefix := i.prefix != "" && strings.HasPrefix(variable, i.prefix)
-	return settingOfVariable(variable), hasPrefix && (i.prefix == bitnamiPrefix || !strings.HasPrefix(variable, bitnamiPrefix))
+	return settingOfVariable(variable), hasPrefix &&
+		(i.prefix == bitnamiPrefix || !strings.HasPrefix(variable, bitnamiPrefix))
 }
 
 // variableFor returns the variable from which the image takes a setting, or "".
@@ -127,10 +137,13 @@ func (i brokerImage) variableFor(setting string) string {
 // variable has an effect, or may serve another purpose.
 func (i brokerImage) explainIgnored(variable Property) (s IneffectiveSetting, ok bool) {
 	name, isRead := i.settingOf(variable.Name)
-	isKafkaVariable := strings.HasPrefix(variable.Name, kafkaPrefix) && variable.Name != "KAFKA_LOG_DIR" // That folder is for log4j.
+	// That folder is for log4j.
+	isKafkaVariable := strings.HasPrefix(variable.Name, kafkaPrefix) && variable.Name != "KAFKA_LOG_DIR"
 	s, ok = explainMisnamed(name)
 	if !ok && !isRead && kafkaconfig.BrokerScope.DefinesSetting(name) {
-		s = IneffectiveSetting{KafkaName: name, Replacement: name, Reason: "the image " + i.names + " does not read this variable"}
+		s = IneffectiveSetting{
+			KafkaName: name, Replacement: name, Reason: "the image " + i.names + " does not read this variable",
+		}
 		ok = true
 	}
 	s.Property = variable
@@ -162,16 +175,19 @@ func (c *brokerContainer) knownImage() (image brokerImage, isKnown bool) {
 // hasSetting reports whether one of the settings is written anywhere, even if the image ignores it.
 func (c *brokerContainer) hasSetting(names ...string) bool {
 	return slices.ContainsFunc(slices.Concat(c.files, c.variables, c.overrides), func(p Property) bool {
-		return slices.Contains(names, p.Name) || (strings.HasPrefix(p.Name, kafkaPrefix) && slices.Contains(names, settingOfVariable(p.Name)))
+		return slices.Contains(names, p.Name) ||
+			(strings.HasPrefix(p.Name, kafkaPrefix) && slices.Contains(names, settingOfVariable(p.Name)))
 	})
 }
 
 // isReferenced reports whether the command or another variable uses a variable.
 func (c *brokerContainer) isReferenced(variable string) bool {
 	uses := func(text string) bool {
-		return strings.Contains(text, "$"+variable) || strings.Contains(text, "${"+variable) || strings.Contains(text, "$("+variable)
+		return strings.Contains(text, "$"+variable) || strings.Contains(text, "${"+variable) ||
+			strings.Contains(text, "$("+variable)
 	}
-	return uses(c.script) || slices.ContainsFunc(c.variables, func(p Property) bool { return p.Name != variable && uses(p.Value) })
+	return uses(c.script) ||
+		slices.ContainsFunc(c.variables, func(p Property) bool { return p.Name != variable && uses(p.Value) })
 }
 
 // guessSetting returns the setting that a script or an unknown image probably takes from a variable. usualName is
@@ -190,7 +206,11 @@ func (c *brokerContainer) node() node {
 	var defaults, variables, aliases []Property
 	var ignored []IneffectiveSetting
 	if image.hasSampleConfig && !c.mayHaveOwnConfig && len(c.files) == 0 {
-		defaults = settingsAt(c.image.Location, "offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 transaction.state.log.min.isr=1")
+		defaults = settingsAt(
+			c.image.Location,
+			"offsets.topic.replication.factor=1 transaction.state.log.replication.factor=1 "+
+				"transaction.state.log.min.isr=1",
+		)
 	}
 	for _, p := range c.variables {
 		name, isRead := image.settingOf(p.Name)

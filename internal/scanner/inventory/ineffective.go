@@ -30,9 +30,13 @@ func explainMisnamed(name string) (s IneffectiveSetting, ok bool) {
 	if name == "acks" {
 		return IneffectiveSetting{KafkaName: name, Reason: "acks is a setting of producers, which brokers ignore"}, true
 	}
-	s = IneffectiveSetting{KafkaName: intendedDurabilitySetting(name), Reason: "Kafka has no broker setting with this name"}
+	s = IneffectiveSetting{
+		KafkaName: intendedDurabilitySetting(name), Reason: "Kafka has no broker setting with this name",
+	}
 	if synonyms := kafkaconfig.BrokerSynonyms(name); len(synonyms) > 0 {
-		s = IneffectiveSetting{KafkaName: synonyms[0], Reason: name + " is the name of the setting for a topic, which brokers ignore"}
+		s = IneffectiveSetting{
+			KafkaName: synonyms[0], Reason: name + " is the name of the setting for a topic, which brokers ignore",
+		}
 	}
 	s.Replacement = s.KafkaName
 	return s, s.KafkaName != "" && !kafkaconfig.BrokerScope.DefinesSetting(name)
@@ -50,7 +54,8 @@ func intendedDurabilitySetting(name string) string {
 		{"transaction.state.log.min.isr"},
 	} {
 		wanted := lettersOf(forms[0])
-		isClose := max(len(letters)-len(wanted), len(wanted)-len(letters)) <= maxTypos && diag.EditDistance(letters, wanted) <= maxTypos
+		isClose := max(len(letters)-len(wanted), len(wanted)-len(letters)) <= maxTypos &&
+			diag.EditDistance(letters, wanted) <= maxTypos
 		if isClose || slices.ContainsFunc(forms[1:], func(form string) bool { return lettersOf(form) == letters }) {
 			return forms[0]
 		}

@@ -18,7 +18,8 @@ func definesBrokerInstances(b *hclsyntax.Block) bool {
 	return slices.Contains([]string{
 		"aws_instance", "aws_launch_template", "aws_eks_node_group",
 		"google_compute_instance", "google_compute_instance_template", "google_container_node_pool",
-		"azurerm_linux_virtual_machine", "azurerm_linux_virtual_machine_scale_set", "azurerm_kubernetes_cluster_node_pool",
+		"azurerm_linux_virtual_machine", "azurerm_linux_virtual_machine_scale_set",
+		"azurerm_kubernetes_cluster_node_pool",
 	}, resourceType(b)) && isNameForBrokers(b.Labels[1])
 }
 
@@ -35,7 +36,8 @@ func (m *terraformModule) instanceType(b *hclsyntax.Block) Property {
 	if resourceType(b) == "google_container_node_pool" {
 		return m.attribute(b.Body, "machine_type") // It is in the node_config block.
 	}
-	return m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "instance_type", "machine_type", "vm_size", "size", "sku")
+	return m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "instance_type", "machine_type", "vm_size",
+		"size", "sku")
 }
 
 // applyBrokerInstanceType gives the instance type from Terraform to the cluster, if both are unambiguous.
@@ -51,7 +53,8 @@ func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
 	var types, throughputs []Property
 	for _, pool := range pools {
 		if pool.IsBroker {
-			allowed := strimzi.AllowedNodeLabelValues(pool.Spec.Get("template", "pod"), "node.kubernetes.io/instance-type")
+			allowed := strimzi.AllowedNodeLabelValues(pool.Spec.Get("template", "pod"),
+				"node.kubernetes.io/instance-type")
 			types = append(types, commonValue(valuesOf(allowed)))
 			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.Get("storage", "class").TrimmedText()))
 		}
@@ -64,7 +67,8 @@ func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
 func (r *reader) storageClassThroughput(name string) Property {
 	class := r.nearestResource("StorageClass", cmp.Or(name, "?"), "")
 	parameter := func(key, unit string) Property { return withUnit(configfile.ValueAt(class, "parameters", key), unit) }
-	return firstPresent(parameter("throughput", "MiB/s"), parameter("provisioned-throughput-on-create", "MiB/s"), parameter("DiskMBpsReadWrite", "MB/s"))
+	return firstPresent(parameter("throughput", "MiB/s"), parameter("provisioned-throughput-on-create", "MiB/s"),
+		parameter("DiskMBpsReadWrite", "MB/s"))
 }
 
 // withUnit appends a unit to the number that a value starts with. The result is missing if there is no number.

@@ -46,15 +46,18 @@ type RemoteChart struct {
 	Version             string // a version or a range; "" for the latest
 	configfile.Location        // the line that pins the version, or else names the chart
 	ReleaseName         string
-	Values              *yamltree.Node // merged from all sources, with positions in files on disk; nil if there are none
-	IsIncomplete        bool           // whether some values could not be read, so that a missing key may not have its default
-	Prefix              string         // what precedes the keys of a subchart in the user's values, such as "kafka."
+	// merged from all sources, with positions in files on disk; nil if there are none
+	Values *yamltree.Node
+	// whether some values could not be read, so that a missing key may not have its default
+	IsIncomplete bool
+	Prefix       string // what precedes the keys of a subchart in the user's values, such as "kafka."
 }
 
 // A VendoredChart is a copy of a chart that may be well known. Its Values are only those that the user gives it.
 type VendoredChart struct {
 	RemoteChart
-	UsedKeys []string // the references in its templates, such as .Values.replicaCount, because a copy may have been changed
+	// the references in its templates, such as .Values.replicaCount, because a copy may have been changed
+	UsedKeys []string
 }
 
 // A Rendering describes a File that holds the manifests which a deployment tool produces. Its Path is not
@@ -102,7 +105,8 @@ type Cluster struct {
 	DeployedName string // the cluster's name on its platform, if Name is only the label of a resource
 	configfile.Location
 	Files []string // all files that define the cluster
-	// IsRendered reports that a Strimzi cluster is in the output of a deployment tool, to which a scenario cannot refer.
+	// IsRendered reports that a Strimzi cluster is in the output of a deployment tool, to which a
+	// scenario cannot refer.
 	IsRendered bool
 
 	Version, Brokers Property
@@ -242,7 +246,8 @@ func firstPresent(all ...Property) Property {
 func (v *Inventory) ClusterNames() (names []string) {
 	for _, c := range v.Clusters {
 		name := c.Name
-		if slices.ContainsFunc(v.Clusters, func(other *Cluster) bool { return other != c && other.Name == c.Name }) || name == "" {
+		if slices.ContainsFunc(v.Clusters, func(other *Cluster) bool { return other != c && other.Name == c.Name }) ||
+			name == "" {
 			name = c.File
 		}
 		if slices.Contains(names, name) {
@@ -256,7 +261,8 @@ func (v *Inventory) ClusterNames() (names []string) {
 // TopicsOf returns the topics that belong to a cluster.
 func (v *Inventory) TopicsOf(c *Cluster) []Topic {
 	return slices.DeleteFunc(slices.Clone(v.Topics), func(t Topic) bool {
-		return strings.HasPrefix(t.Name, "__") || (c != nil && !slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c))
+		return strings.HasPrefix(t.Name, "__") ||
+			(c != nil && !slices.Contains(nearestClusters(v.Clusters, t.ClusterName, t.File), c))
 	})
 }
 

@@ -117,7 +117,8 @@ func (p *printer) printCluster(c *Cluster) {
 	p.printSettings("differs between brokers: ", c.Conflicts)
 	p.printValues("ephemeral storage", c.EphemeralStorage)
 	for _, s := range c.Ineffective {
-		fmt.Fprintf(&p.Builder, "  no effect: %s=%s %s for %s: %s; replacement %q\n", s.Name, s.Value, p.locate(s.Property), s.KafkaName, s.Reason, s.Replacement)
+		fmt.Fprintf(&p.Builder, "  no effect: %s=%s %s for %s: %s; replacement %q\n",
+			s.Name, s.Value, p.locate(s.Property), s.KafkaName, s.Reason, s.Replacement)
 	}
 }
 
@@ -177,7 +178,8 @@ module "msk" {
 	if v := Read([]File{call}); len(v.Topics) != 1 {
 		t.Errorf("got the topics %v, want that of the module", v.Topics)
 	}
-	if v := Read([]File{module, {Path: "prod.tfvars", Module: ".", Text: "with_kafka = false\n"}}); len(v.Clusters) != 0 {
+	v := Read([]File{module, {Path: "prod.tfvars", Module: ".", Text: "with_kafka = false\n"}})
+	if len(v.Clusters) != 0 {
 		t.Errorf("got the clusters %v, want none", v.Clusters)
 	}
 }

@@ -12,8 +12,9 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-// A jinjaScope evaluates the simple expressions of Ansible: literals, variables, lists and groups of hosts, with filters
-// that convert, count or supply a default. The value of anything else is nil.
+// A jinjaScope evaluates the simple expressions of Ansible: literals, variables, lists and groups
+// of hosts, with filters that convert, count or supply a default. The value of anything else is
+// nil.
 type jinjaScope struct {
 	*reader
 	file  string
@@ -93,7 +94,9 @@ func (s *jinjaScope) isUndefined(reference string) bool {
 	}
 	name := keys[len(keys)-1]
 	if _, isCached := s.isAssigned[name]; !isCached {
-		s.isAssigned[name] = slices.ContainsFunc(s.files, func(f File) bool { return clue.ContainsAny(f.Text, name+":", name+`":`, " "+name+"=", "\n"+name+"=") })
+		s.isAssigned[name] = slices.ContainsFunc(s.files, func(f File) bool {
+			return clue.ContainsAny(f.Text, name+":", name+`":`, " "+name+"=", "\n"+name+"=")
+		})
 	}
 	return !s.isAssigned[name]
 }
@@ -101,7 +104,9 @@ func (s *jinjaScope) isUndefined(reference string) bool {
 // hostsOf returns the hosts of a group as a list, or nil unless all inventories agree on them.
 func (s *jinjaScope) hostsOf(name string) *yamltree.Node {
 	all := s.hostGroups[name]
-	if len(all) == 0 || slices.ContainsFunc(all, func(g hostGroup) bool { return g.count().Value == "" || len(g.hosts) != len(all[0].hosts) }) {
+	if len(all) == 0 || slices.ContainsFunc(all, func(g hostGroup) bool {
+		return g.count().Value == "" || len(g.hosts) != len(all[0].hosts)
+	}) {
 		return nil
 	}
 	list := &yamltree.Node{Kind: yamltree.List}
@@ -114,12 +119,15 @@ func (s *jinjaScope) hostsOf(name string) *yamltree.Node {
 // applyFilter returns the result of a filter without arguments. A computed value has no location.
 func applyFilter(name string, value *yamltree.Node) *yamltree.Node {
 	switch items := value.ItemsOrNil(); {
-	case value == nil || slices.Contains([]string{"int", "lower", "string", "bool", "quote", "trim", "mandatory", "list"}, name):
+	case value == nil ||
+		slices.Contains([]string{"int", "lower", "string", "bool", "quote", "trim", "mandatory", "list"}, name):
 		return value
 	case name == "dict2items" && value.IsMap():
 		list := &yamltree.Node{Kind: yamltree.List}
 		for _, e := range value.Entries {
-			pair := []yamltree.Entry{{Key: "key", Value: scalarAt(e.Key, configfile.LocationOf(e.Value))}, {Key: "value", Value: e.Value}}
+			pair := []yamltree.Entry{
+				{Key: "key", Value: scalarAt(e.Key, configfile.LocationOf(e.Value))}, {Key: "value", Value: e.Value},
+			}
 			list.Items = append(list.Items, &yamltree.Node{Kind: yamltree.Map, Entries: pair})
 		}
 		return list

@@ -20,7 +20,8 @@ func kindOf(resource *yamltree.Node) string {
 		return "confluent/" + kind
 	case strings.HasPrefix(version, "aiven.io/"):
 		return "aiven/" + kind
-	case kind == "Kafka" && strings.Contains(version, ".") && !clue.ContainsAny(version, "strimzi", "eventstreams.ibm.com"):
+	case kind == "Kafka" && strings.Contains(version, ".") &&
+		!clue.ContainsAny(version, "strimzi", "eventstreams.ibm.com"):
 		return "other/" + kind
 	}
 	return kind
@@ -81,9 +82,17 @@ func (r *reader) importResource(n *yamltree.Node) {
 		r.addAivenCluster(&Cluster{Name: nameOf(n), Location: at, Version: configfile.ValueAt(config, "kafka_version")},
 			configfile.ValueAt(n, "spec", "plan"), configfile.Flatten(config.Get("kafka")))
 	case "KafkaCluster", "other/Kafka":
-		r.note(at, true, "this kind of Kafka cluster is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
+		r.note(
+			at, true, "this kind of Kafka cluster is not supported; pass the output of `kafka-topics --describe`, "+
+				"or use --from-cluster",
+		)
 	case "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaBridge":
-		r.addApplication(Application{Name: nameOf(n), Location: at, Properties: configfile.Flatten(n), Replicas: configfile.ValueAt(n, "spec", "replicas")})
+		r.addApplication(Application{
+			Name:       nameOf(n),
+			Location:   at,
+			Properties: configfile.Flatten(n),
+			Replicas:   configfile.ValueAt(n, "spec", "replicas"),
+		})
 	case "ScaledObject":
 		r.importScaledObject(n)
 	case "PrometheusRule":
@@ -121,7 +130,9 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 
 func (r *reader) importScaledObject(n *yamltree.Node) {
 	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
-		r.Autoscalers = append(r.Autoscalers, Autoscaler{targets[0].Group, targets[0].Topic, configfile.LocationOf(n), r.renderedAutoscalerSettings(n)})
+		r.Autoscalers = append(r.Autoscalers, Autoscaler{
+			targets[0].Group, targets[0].Topic, configfile.LocationOf(n), r.renderedAutoscalerSettings(n),
+		})
 	}
 }
 

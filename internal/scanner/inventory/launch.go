@@ -54,11 +54,14 @@ func variablesAfter(f File, keyword string) (all []Property) {
 	lines := strings.Split(f.Text, "\n")
 	isInStatement := make([]bool, len(lines))
 	for i, line := range lines {
-		isInStatement[i] = regex.Cached(keyword).MatchString(line) || (i > 0 && isInStatement[i-1] && strings.HasSuffix(strings.TrimSpace(lines[i-1]), `\`))
+		isInStatement[i] = regex.Cached(keyword).MatchString(line) ||
+			(i > 0 && isInStatement[i-1] && strings.HasSuffix(strings.TrimSpace(lines[i-1]), `\`))
 	}
 	for _, s := range settings {
 		if isLaunchVariable(s) && s.Value != "" && isInStatement[s.Line-1] {
-			all = append(all, Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line}})
+			all = append(all, Property{
+				Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line},
+			})
 		}
 	}
 	return all
@@ -71,7 +74,11 @@ func (r *reader) addDefaultVariables(f File, variables []Property) {
 		return
 	}
 	r.ledger.record(&Inventory{Applications: []Application{{Properties: variables}}})
-	a := Application{Name: r.applicationAround(f.Path), Location: variables[0].Location, Properties: configfile.Override(nil, variables)}
+	a := Application{
+		Name:       r.applicationAround(f.Path),
+		Location:   variables[0].Location,
+		Properties: configfile.Override(nil, variables),
+	}
 	isDeployed := false
 	for i := range r.Applications {
 		switch c := &r.Applications[i]; {
@@ -93,7 +100,9 @@ func (r *reader) addDefaultVariables(f File, variables []Property) {
 
 // isProject reports whether a name is that of a folder with a dependency on a Kafka client.
 func (r *reader) isProject(name string) bool {
-	return slices.ContainsFunc(r.projectRoots, func(root string) bool { return (&Application{Name: path.Base(root)}).isCalled(name) })
+	return slices.ContainsFunc(r.projectRoots, func(root string) bool {
+		return (&Application{Name: path.Base(root)}).isCalled(name)
+	})
 }
 
 // applicationAround returns the name of the application in whose project a file lies.
@@ -125,7 +134,11 @@ func (r *reader) importTerraformVariables(f File) {
 	lines := strings.Split(f.Text, "\n")
 	var a Application
 	for i, line := range lines {
-		parts := regex.Cached(`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`).FindStringSubmatch(line)
+		parts := regex.Cached(
+			`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`,
+		).FindStringSubmatch(
+			line,
+		)
 		if parts != nil {
 			r.addApplication(a)
 			a = Application{Name: parts[1] + parts[2], Location: configfile.Location{File: f.Path, Line: i + 1}}
@@ -133,7 +146,9 @@ func (r *reader) importTerraformVariables(f File) {
 		for ; len(settings) > 0 && settings[0].ValueLine <= i+1; settings = settings[1:] {
 			s := settings[0]
 			p := Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: i + 1}}
-			e := m.definitions[regex.Cached(`\b(?:var|local)\.[\w-]+`).FindString(line[max(0, strings.Index(line, s.Key)):])]
+			e := m.definitions[regex.Cached(`\b(?:var|local)\.[\w-]+`).FindString(
+				line[max(0, strings.Index(line, s.Key)):],
+			)]
 			if e != nil {
 				p.Value, p.Location = textOf(m.evaluate(e)), locationOf(m.definitionOf(e).Range())
 			}

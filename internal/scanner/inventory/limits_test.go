@@ -36,7 +36,8 @@ func TestTerraformExpressionBeyondALimitIsUnread(t *testing.T) {
 		"huge operand":    `"1e600000000" % 7`,
 	} {
 		found := readTopicWith(expression)
-		if len(found.Topics) != 2 || found.Topics[0].ReplicationFactor.Value != unresolvedValue || found.Topics[1].ReplicationFactor.Value != "1" ||
+		if len(found.Topics) != 2 || found.Topics[0].ReplicationFactor.Value != unresolvedValue ||
+			found.Topics[1].ReplicationFactor.Value != "1" ||
 			len(found.Notes) != 1 || !found.Notes[0].IsUnread || found.Notes[0].Line != 2 {
 			t.Errorf("%s: got %.300s", name, fmt.Sprint(found.Topics, found.Notes))
 		}
@@ -50,7 +51,10 @@ func TestTemplateFileHasTheLimitsOfItsExpression(t *testing.T) {
 		`%{for a in range(1000)}%{for b in range(1000)}%{for c in range(1000)}x%{endfor}%{endfor}%{endfor}`,
 		"${" + strings.Repeat("(", 2000) + "1" + strings.Repeat(")", 2000) + "}",
 	} {
-		found := Read([]File{{Path: "main.tf", Text: `resource "kafka_topic" "a" { replicas = templatefile("t.tftpl", {}) }`}, {Path: "t.tftpl", Text: template}})
+		found := Read([]File{
+			{Path: "main.tf", Text: `resource "kafka_topic" "a" { replicas = templatefile("t.tftpl", {}) }`},
+			{Path: "t.tftpl", Text: template},
+		})
 		if len(found.Topics) != 1 || found.Topics[0].ReplicationFactor.Value != unresolvedValue {
 			t.Errorf("%.40s: got %.300s", template, fmt.Sprint(found.Topics))
 		}
@@ -80,7 +84,8 @@ resource "kafka_topic" "all" {
   replication_factor = try(local.topics[each.key].copies, 1)
   config             = each.value.config
 }`}})
-	if len(found.Topics) != 1000 || len(found.Notes) > 0 || found.Topics[0].Name != "t0.v01" || found.Topics[999].ReplicationFactor.Value != "3" {
+	if len(found.Topics) != 1000 || len(found.Notes) > 0 || found.Topics[0].Name != "t0.v01" ||
+		found.Topics[999].ReplicationFactor.Value != "3" {
 		t.Errorf("got %d topics and the notes %v", len(found.Topics), found.Notes)
 	}
 }
@@ -91,7 +96,8 @@ func TestTerraformModuleWithTooManyInstancesIsUnread(t *testing.T) {
 		{Path: "main.tf", Text: "module \"kafka\" {\n source = \"./topics\"\n count = 1000\n}"},
 		{Path: "topics/main.tf", Text: "resource \"kafka_topic\" \"t\" {\n count = 1000\n}"},
 	})
-	if len(found.Topics) > maxModuleSteps/stepsPerInstance || !slices.ContainsFunc(found.Notes, func(n Note) bool { return n.IsUnread && n.AffectsDurability }) {
+	if len(found.Topics) > maxModuleSteps/stepsPerInstance ||
+		!slices.ContainsFunc(found.Notes, func(n Note) bool { return n.IsUnread && n.AffectsDurability }) {
 		t.Errorf("got %d topics and the notes %v", len(found.Topics), found.Notes)
 	}
 }

@@ -28,7 +28,8 @@ type virtualMachines struct {
 
 const machinesFormat = "Kafka on virtual machines"
 
-// The inputs with which modules commonly take the number of their machines, and the attributes that fix a machine's zone.
+// The inputs with which modules commonly take the number of their machines, and the attributes that
+// fix a machine's zone.
 const (
 	machineCountKeys = "instance_count num_instances node_count broker_count server_count vm_count cluster_size servers"
 	machineZoneKeys  = "zone availability_zone subnet_id"
@@ -36,7 +37,8 @@ const (
 
 func isVirtualMachine(b *hclsyntax.Block) bool {
 	return slices.Contains([]string{
-		"aws_instance", "google_compute_instance", "azurerm_linux_virtual_machine", "azurerm_virtual_machine", "openstack_compute_instance_v2",
+		"aws_instance", "google_compute_instance", "azurerm_linux_virtual_machine", "azurerm_virtual_machine",
+		"openstack_compute_instance_v2",
 		"digitalocean_droplet", "hcloud_server", "vsphere_virtual_machine",
 	}, resourceType(b))
 }
@@ -44,15 +46,23 @@ func isVirtualMachine(b *hclsyntax.Block) bool {
 // callsMachineModule reports whether the inputs of a module call show that it creates virtual machines.
 func (m *terraformModule) callsMachineModule(b *hclsyntax.Block) bool {
 	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
-	return len(b.Labels) == 1 && findAttribute(own, "instance_type", "machine_type", "vm_size", "ami", "zone", "availability_zone") != nil &&
-		!clue.ContainsAny(m.attribute(own, "source").Value, "msk", "eks", "gke", "aks", "pool", "group", "disk", "volume", "subnet")
+	return len(b.Labels) == 1 &&
+		findAttribute(own, "instance_type", "machine_type", "vm_size", "ami", "zone", "availability_zone") != nil &&
+		!clue.ContainsAny(m.attribute(own, "source").Value, "msk", "eks", "gke", "aks", "pool", "group", "disk",
+			"volume", "subnet")
 }
 
 // importVirtualMachines records the machines of a resource or module call if it is named after brokers or ZooKeeper,
 // or starts a broker. A resource with a generic name has that of its module.
 func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
-	found := virtualMachines{Location: locationOf(b.TypeRange), root: m.root, name: b.Labels[len(b.Labels)-1], scripts: m.findStartScripts(b)}
-	if m.caller != nil && slices.Contains([]string{"this", "default", "main", "instance", "node", "server", "vm"}, found.name) {
+	found := virtualMachines{
+		Location: locationOf(b.TypeRange),
+		root:     m.root,
+		name:     b.Labels[len(b.Labels)-1],
+		scripts:  m.findStartScripts(b),
+	}
+	if m.caller != nil &&
+		slices.Contains([]string{"this", "default", "main", "instance", "node", "server", "vm"}, found.name) {
 		found.name = path.Base(m.directory)
 	}
 	list := &r.machines
@@ -94,7 +104,8 @@ func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Pro
 // zoneOfInstance returns the zone or subnet of the current instance of a block. An unresolved value is returned only
 // if it is the same for all instances. Private clouds are left out, because they often have just one zone.
 func (m *terraformModule) zoneOfInstance(b *hclsyntax.Block) (zone Property) {
-	if !regex.Cached(`^(?:aws_|google_|azurerm_|$)`).MatchString(resourceType(b)) || findAttribute(b.Body, "zones", "availability_zones", "subnet_ids") != nil {
+	if !regex.Cached(`^(?:aws_|google_|azurerm_|$)`).MatchString(resourceType(b)) ||
+		findAttribute(b.Body, "zones", "availability_zones", "subnet_ids") != nil {
 		return Property{}
 	}
 	for key := range strings.FieldsSeq(machineZoneKeys) {
@@ -103,7 +114,9 @@ func (m *terraformModule) zoneOfInstance(b *hclsyntax.Block) (zone Property) {
 			continue
 		}
 		p := m.property(key, a.Expr)
-		mayVary := slices.ContainsFunc(a.Expr.Variables(), func(v hcl.Traversal) bool { return v.RootName() == "count" || v.RootName() == "each" })
+		mayVary := slices.ContainsFunc(a.Expr.Variables(), func(v hcl.Traversal) bool {
+			return v.RootName() == "count" || v.RootName() == "each"
+		})
 		if p.Value == unresolvedValue && mayVary {
 			return Property{}
 		}
@@ -163,7 +176,8 @@ func sharedZone(all []virtualMachines) Property {
 // If there is no cluster, machines that start a broker are one.
 func (r *reader) countBrokers() {
 	count := countMachines(r.machines)
-	if len(r.Clusters) == 0 && count.Value != "" && !slices.ContainsFunc(r.machines, func(m virtualMachines) bool { return len(m.scripts) == 0 }) {
+	if len(r.Clusters) == 0 && count.Value != "" &&
+		!slices.ContainsFunc(r.machines, func(m virtualMachines) bool { return len(m.scripts) == 0 }) {
 		first := r.machines[0]
 		r.Clusters = []*Cluster{{
 			Name: first.name, Format: machinesFormat, Location: count.Location, HasUnknownDefaults: true,
@@ -185,7 +199,9 @@ func (r *reader) countBrokers() {
 	for i := range r.machines {
 		if root := r.machines[i].root; !isUsed[root] {
 			isUsed[root] = true
-			r.noteMachines(slices.DeleteFunc(slices.Clone(r.machines), func(m virtualMachines) bool { return m.root != root }))
+			r.noteMachines(slices.DeleteFunc(slices.Clone(r.machines), func(m virtualMachines) bool {
+				return m.root != root
+			}))
 		}
 	}
 }
@@ -222,11 +238,13 @@ func (r *reader) noteMachines(all []virtualMachines) {
 		return
 	}
 	count, isKnown := Count(countMachines(all))
-	r.note(all[0].Location, isKnown && count < usualReplicas && len(r.Clusters) == 0 && clue.NamesKafka(all[0].name), text, all[0].name, "")
+	r.note(all[0].Location, isKnown && count < usualReplicas && len(r.Clusters) == 0 && clue.NamesKafka(all[0].name),
+		text, all[0].name, "")
 }
 
-// countFixedIDs returns 1 if the only template of a cluster has a literal ID, because a second broker with that ID could not
-// start. The result is missing if another file may replace the ID, or if the cluster lists several controllers.
+// countFixedIDs returns 1 if the only template of a cluster has a literal ID, because a second
+// broker with that ID could not start. The result is missing if another file may replace the ID, or
+// if the cluster lists several controllers.
 func (r *reader) countFixedIDs(c *Cluster) Property {
 	id, _ := configfile.Find(c.Settings, "broker.id", "node.id")
 	_, isNumber := Count(id)

@@ -19,18 +19,23 @@ import (
 func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 	values := parametersOf(f, n)
 	isUsed := map[string]bool{}
-	expander := configfile.Expander{Pattern: `\$\{\{(\w+)\}\}|\$\{(\w+)\}`, Budget: configfile.MaxBytes, Lookup: func(match []string) (Property, bool) {
-		name := match[1] + match[2]
-		isUsed[name] = true
-		if value, found := values[name]; found {
-			return value, true
-		}
-		return Property{Name: name, Value: "${" + name + "}"}, true
-	}}
+	expander := configfile.Expander{
+		Pattern: `\$\{\{(\w+)\}\}|\$\{(\w+)\}`,
+		Budget:  configfile.MaxBytes,
+		Lookup: func(match []string) (Property, bool) {
+			name := match[1] + match[2]
+			isUsed[name] = true
+			if value, found := values[name]; found {
+				return value, true
+			}
+			return Property{Name: name, Value: "${" + name + "}"}, true
+		},
+	}
 	r.imported[f.Path] = true
 	r.templateFiles = append(r.templateFiles, f.Path)
 	for _, object := range expander.ExpandTree(n.Get("objects")).Values() {
-		if kind := object.Get("kind").TrimmedText(); kind != "" && kind != "PrometheusRule" { // A scenario can use only rules on disk.
+		// A scenario can use only rules on disk.
+		if kind := object.Get("kind").TrimmedText(); kind != "" && kind != "PrometheusRule" {
 			r.resources = append(r.resources, object)
 		}
 	}
@@ -38,7 +43,9 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 		p := values[name]
 		if !isUsed[name] && p.Value != "" && isReplicationParameter(name) && clue.ConcernsKafka(f.Text) {
 			r.Ineffective = append(r.Ineffective, IneffectiveSetting{
-				Property: p, KafkaName: cmp.Or(clue.SettingNamed(name), clue.ReplicationFactor), Reason: "no object of the template uses this parameter",
+				Property:  p,
+				KafkaName: cmp.Or(clue.SettingNamed(name), clue.ReplicationFactor),
+				Reason:    "no object of the template uses this parameter",
 			})
 		}
 	}
@@ -46,7 +53,8 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 
 // isReplicationParameter reports whether a parameter is named after the replication of Kafka's topics.
 func isReplicationParameter(name string) bool {
-	return clue.SettingNamed(name) == clue.MinISR || regex.Cached(`(?:^|KAFKA\w*_|TOPIC\w*_)REPLICATION_FACTOR$|TOPIC\w*_REPLICAS$`).MatchString(name)
+	return clue.SettingNamed(name) == clue.MinISR ||
+		regex.Cached(`(?:^|KAFKA\w*_|TOPIC\w*_)REPLICATION_FACTOR$|TOPIC\w*_REPLICAS$`).MatchString(name)
 }
 
 // parametersOf returns the parameters of a Template that have a value, by name.
@@ -57,7 +65,8 @@ func parametersOf(f File, n *yamltree.Node) map[string]Property {
 		value := parameter.Get("value")
 		if given, isGiven := configfile.Find(f.Parameters, name); isGiven {
 			values[name] = given
-		} else if value != nil && (value.Text != "" || (parameter.Get("generate") == nil && !parameter.Get("required").HasText("true"))) {
+		} else if value != nil &&
+			(value.Text != "" || (parameter.Get("generate") == nil && !parameter.Get("required").HasText("true"))) {
 			values[name] = Property{Name: name, Value: value.Text, Location: configfile.LocationOf(value)}
 		}
 	}
@@ -70,11 +79,13 @@ func withTemplateParameters(f File, variables []Property) []Property {
 	if !hasOpenShiftTemplate(f.Text) {
 		return variables
 	}
-	documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}) // Importing the file reports the error.
+	// Importing the file reports the error.
+	documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
 	for _, n := range documents {
 		values := parametersOf(f, n)
 		for i, v := range variables {
-			if p, isParameter := values[strings.Trim(v.Value, "${}")]; isParameter && strings.HasPrefix(v.Value, "${") {
+			p, isParameter := values[strings.Trim(v.Value, "${}")]
+			if isParameter && strings.HasPrefix(v.Value, "${") {
 				variables[i].Value = p.Value
 				variables[i].Location = p.Location
 			}
@@ -106,7 +117,8 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 		if len(templates) == 0 || !isEnvFile(f.Path) || path.Base(f.Path) == ".env" { // A plain .env is for local runs.
 			continue
 		}
-		all, _ := configfile.Read(f.Text, configfile.Location{File: f.Path, Line: 1}) // An invalid file is reported when it is imported.
+		// An invalid file is reported when it is imported.
+		all, _ := configfile.Read(f.Text, configfile.Location{File: f.Path, Line: 1})
 		owners := templatesOf(f.Path, all, templates)
 		// A file with other keys may also configure an application, so it is imported as well.
 		isOnlyParameters := len(owners) > 0 && !slices.ContainsFunc(all, func(p Property) bool {
@@ -115,7 +127,8 @@ func TemplateVariants(files []File) (variants []File, consumed []string) {
 		for _, t := range owners {
 			name := path.Join(strings.Split(f.Path, "/")[clue.Nearness(f.Path, t.Path):]...)
 			t.variants = append(t.variants, t.variant(f.Path, all))
-			t.isOverridden = t.isOverridden || stage.IsProduction(name) || (isOnlyParameters && !stage.IsNonProduction(name))
+			t.isOverridden = t.isOverridden || stage.IsProduction(name) ||
+				(isOnlyParameters && !stage.IsNonProduction(name))
 		}
 		if isOnlyParameters {
 			consumed = append(consumed, f.Path)
@@ -140,7 +153,8 @@ func findTemplates(files []File) (all []*openShiftTemplate) {
 			continue
 		}
 		t := &openShiftTemplate{File: f}
-		documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1}) // Importing the file reports the error.
+		// Importing the file reports the error.
+		documents, _ := configfile.ReadYAML(f.Text, configfile.Location{File: f.Path, Line: 1})
 		for _, n := range documents {
 			for _, parameter := range n.Get("parameters").Values() {
 				t.declared = append(t.declared, parameter.Get("name").TrimmedText())
@@ -155,11 +169,14 @@ func findTemplates(files []File) (all []*openShiftTemplate) {
 // or, if it has no other keys, in a folder beside it. A file that is named after templates is only for them.
 func templatesOf(file string, parameters []Property, templates []*openShiftTemplate) []*openShiftTemplate {
 	owners := slices.DeleteFunc(slices.Clone(templates), func(t *openShiftTemplate) bool {
-		isBeside := clue.Nearness(file, t.Path) == strings.Count(t.Path, "/")-1 && strings.HasPrefix(path.Ext(file), ".param") &&
+		isBeside := clue.Nearness(file, t.Path) == strings.Count(t.Path, "/")-1 &&
+			strings.HasPrefix(path.Ext(file), ".param") &&
 			!slices.ContainsFunc(parameters, func(p Property) bool { return !t.declares(p) })
 		return !slices.ContainsFunc(parameters, t.declares) || (!isNextTo(file, t.Path) && !isBeside)
 	})
-	named := slices.DeleteFunc(slices.Clone(owners), func(t *openShiftTemplate) bool { return !strings.HasPrefix(path.Base(file), t.stem()) })
+	named := slices.DeleteFunc(slices.Clone(owners), func(t *openShiftTemplate) bool {
+		return !strings.HasPrefix(path.Base(file), t.stem())
+	})
 	if len(named) > 0 {
 		return named
 	}

@@ -23,11 +23,13 @@ type patterns struct {
 func compilePatterns() patterns {
 	compile := regex.Cached
 	return patterns{
-		expression:    compile(`\{\{\{?[^{}]*(?:\{\}[^{}]*)?\}?\}\}`),
-		blockStart:    compile(`\{%[-+]?\s*(?:if|for)\b|\{\{~?#|\{\{-?\s*(?:if|range|with)\b`),
-		blockEnd:      compile(`\{%[-+]?\s*end(?:if|for)\b|\{\{~?/|\{\{-?\s*end\b`),
-		templateLine:  compile(`(?m)^\s*\{[{%]`),
-		structure:     compile(`(?i)^kind:|^\s*(?:- )?kind: *Kafka|replica|partitions|acks\b|unclean|\{%[-+]?\s*include`),
+		expression:   compile(`\{\{\{?[^{}]*(?:\{\}[^{}]*)?\}?\}\}`),
+		blockStart:   compile(`\{%[-+]?\s*(?:if|for)\b|\{\{~?#|\{\{-?\s*(?:if|range|with)\b`),
+		blockEnd:     compile(`\{%[-+]?\s*end(?:if|for)\b|\{\{~?/|\{\{-?\s*end\b`),
+		templateLine: compile(`(?m)^\s*\{[{%]`),
+		structure: compile(
+			`(?i)^kind:|^\s*(?:- )?kind: *Kafka|replica|partitions|acks\b|unclean|\{%[-+]?\s*include`,
+		),
 		variablesFile: compile(`(^|/)(defaults|vars|group_vars|host_vars)[/.]|inventory|hosts`),
 
 		override: compile(`--override[\s=\\]+["']?([a-z.]+)=["']?([^\s"']*)`),
@@ -35,8 +37,10 @@ func compilePatterns() patterns {
 		clientTool: compile(`kafka-(console|producer|consumer|verifiable|mirror|topics|configs|acls)[-. ]|` +
 			`connect-(distributed|standalone|mirror)|zookeeper-server-start|^(sleep|tail) `),
 
-		topicOption: compile(`--(topic|partitions|replication-factor|config|entity-name|add-config)["']?(?:[\s=,\\]+(?:- +)?)((?:\{\{[^}]*\}\}|[^\s;&\\])+)`),
-		loop:        compile(`\bfor\s+(\w+)\s+in\s+((?:[^;\n\\]|\\\n)+)|\b(\w+)=\(([^()]*)\)`),
-		envPair:     compile(`name: *["']?(\w+)["']?\s+value: *["']?([^\s"']+)`),
+		topicOption: compile(
+			`--(topic|partitions|replication-factor|config|entity-name|add-config)["']?(?:[\s=,\\]+(?:- +)?)((?:\{\{[^}]*\}\}|[^\s;&\\])+)`,
+		),
+		loop:    compile(`\bfor\s+(\w+)\s+in\s+((?:[^;\n\\]|\\\n)+)|\b(\w+)=\(([^()]*)\)`),
+		envPair: compile(`name: *["']?(\w+)["']?\s+value: *["']?([^\s"']+)`),
 	}
 }

@@ -38,8 +38,11 @@ type platform struct {
 
 // strimziOperator lists those of KafkaClusterSpec.FORBIDDEN_PREFIXES that no version makes an exception for.
 func strimziOperator() platform {
-	return platform{name: Strimzi, managed: `advertised.listeners broker.id broker.rack controller.quorum.voters inter.broker.listener.name
-		listeners log.dir log.dirs node.id process.roles zookeeper.connect`}
+	return platform{
+		name: Strimzi,
+		managed: `advertised.listeners broker.id broker.rack controller.quorum.voters inter.broker.listener.name
+		listeners log.dir log.dirs node.id process.roles zookeeper.connect`,
+	}
 }
 
 // confluentOperator derives the replication from the number of brokers. Its documentation does not give the values
@@ -60,7 +63,9 @@ func confluentCloud() platform {
 
 // googleManagedKafka has the defaults in the section on availability of "Managed Service for Apache Kafka overview".
 func googleManagedKafka() platform {
-	return platform{name: "Google Managed Service for Apache Kafka", defaults: "default.replication.factor=3 min.insync.replicas=2"}
+	return platform{
+		name: "Google Managed Service for Apache Kafka", defaults: "default.replication.factor=3 min.insync.replicas=2",
+	}
 }
 
 // amazonMSK returns the settings in which MSK differs from Kafka (MSK Developer Guide, "Default Amazon
@@ -68,7 +73,10 @@ func googleManagedKafka() platform {
 // of Express brokers either ("Topic-level configurations on Express Brokers").
 func amazonMSK(c *Cluster, isTiered, isPlaintext bool) platform {
 	if strings.HasPrefix(c.InstanceType.Value, "express.") {
-		p := platform{name: "MSK Express", fixed: "default.replication.factor=3 min.insync.replicas=2 unclean.leader.election.enable=false"}
+		p := platform{
+			name:  "MSK Express",
+			fixed: "default.replication.factor=3 min.insync.replicas=2 unclean.leader.election.enable=false",
+		}
 		return p.withCatalogueDefaults("msk-express", c, isTiered, isPlaintext)
 	}
 	p := platform{name: FormatMSK, defaults: "default.replication.factor=3 min.insync.replicas=2"}
@@ -121,7 +129,9 @@ func (c *Cluster) applyPlatform(p platform, written []Property) {
 		if own, isFixed := configfile.Find(fixed, s.Name); isFixed {
 			ignored = append(ignored, p.explainFixed(s, own))
 		} else if slices.Contains(managed, s.Name) {
-			ignored = append(ignored, IneffectiveSetting{Property: s, KafkaName: s.Name, Reason: p.name + " manages this setting itself"})
+			ignored = append(ignored, IneffectiveSetting{
+				Property: s, KafkaName: s.Name, Reason: p.name + " manages this setting itself",
+			})
 		} else {
 			applied = append(applied, s)
 		}
@@ -129,11 +139,15 @@ func (c *Cluster) applyPlatform(p platform, written []Property) {
 	c.Settings = append(configfile.Override(settingsAt(c.Location, p.defaults), applied), fixed...)
 	c.platform = p
 	c.HasUnknownDefaults = p.hasUnknownDefaults
-	c.addIneffective(slices.DeleteFunc(ignored, func(s IneffectiveSetting) bool { return s.Value == unresolvedValue })...)
+	c.addIneffective(slices.DeleteFunc(ignored, func(s IneffectiveSetting) bool {
+		return s.Value == unresolvedValue
+	})...)
 }
 
 func (p platform) explainFixed(written, own Property) IneffectiveSetting {
-	return IneffectiveSetting{Property: written, KafkaName: own.Name, Reason: p.name + " always uses " + own.Value, FixedValue: own.Value}
+	return IneffectiveSetting{
+		Property: written, KafkaName: own.Name, Reason: p.name + " always uses " + own.Value, FixedValue: own.Value,
+	}
 }
 
 // applyTo gives a topic the platform's values, and returns the values of the topic that it ignores.
@@ -190,7 +204,8 @@ func (r *reader) applyFixedValues() {
 	for i := range r.Topics {
 		t := &r.Topics[i]
 		owners := nearestClusters(r.Clusters, t.ClusterName, t.File)
-		if len(owners) == 0 || slices.ContainsFunc(owners, func(c *Cluster) bool { return c.platform.fixed != owners[0].platform.fixed }) {
+		if len(owners) == 0 ||
+			slices.ContainsFunc(owners, func(c *Cluster) bool { return c.platform.fixed != owners[0].platform.fixed }) {
 			continue
 		}
 		ignored := platform{name: owners[0].platform.name, fixed: owners[0].platform.fixed}.applyTo(t)
@@ -200,10 +215,12 @@ func (r *reader) applyFixedValues() {
 	}
 }
 
-// addAivenCluster adds a Kafka service of Aiven. The names of its settings have underscores. A plan such
-// as premium-6x-8 names its number of brokers, and a business plan has three (Aiven's documentation of horizontal scaling).
+// addAivenCluster adds a Kafka service of Aiven. The names of its settings have underscores. A plan
+// such as premium-6x-8 names its number of brokers, and a business plan has three (Aiven's
+// documentation of horizontal scaling).
 func (r *reader) addAivenCluster(c *Cluster, plan Property, settings []Property) {
-	c.Format, c.RackAwareness, c.Controllers = "Aiven", Property{Value: "true", Location: c.Location}, countAt(usualReplicas, c.Location)
+	c.Format, c.RackAwareness, c.Controllers = "Aiven", Property{Value: "true", Location: c.Location},
+		countAt(usualReplicas, c.Location)
 	tier, size, _ := strings.Cut(plan.Value, "-")
 	if count, _, hasCount := strings.Cut(size, "x-"); hasCount {
 		c.Brokers = Property{Value: count, Location: plan.Location}

@@ -61,7 +61,9 @@ func (a *Application) belongTo(programs []*Program, isCertain bool) {
 		}
 	}
 	if a.Line > 0 && len(a.Libraries) == 0 && len(programs) == 1 && isCertain {
-		a.Libraries = slices.DeleteFunc(slices.Clone(programs[0].Libraries), func(c dependency.Client) bool { return c.Doubt != "" })
+		a.Libraries = slices.DeleteFunc(slices.Clone(programs[0].Libraries), func(c dependency.Client) bool {
+			return c.Doubt != ""
+		})
 	}
 }
 
@@ -126,7 +128,8 @@ func (r *reader) runsOtherProject(a *Application) bool {
 
 // programsAround returns the program of a container whose name shows none.
 func (r *reader) programsAround(a *Application) (found []*Program, isCertain bool) {
-	files := []string{a.File, a.Properties[0].File} // A container's properties start with those of its application's files.
+	// A container's properties start with those of its application's files.
+	files := []string{a.File, a.Properties[0].File}
 	if rendering := r.renderings[a.File]; rendering != nil {
 		files = append(files, rendering.Base+"/")
 	}
@@ -136,7 +139,8 @@ func (r *reader) programsAround(a *Application) (found []*Program, isCertain boo
 		}
 	}
 	found = r.programsWith(func(p *Program) bool { // As orders-worker and orders-config do for orders.
-		return p.Name != "" && p.Name != "kafka" && strings.HasPrefix(strings.ToLower(a.Name), strings.ToLower(p.Name)+"-")
+		return p.Name != "" && p.Name != "kafka" &&
+			strings.HasPrefix(strings.ToLower(a.Name), strings.ToLower(p.Name)+"-")
 	})
 	switch p := r.programAround(files[1]); {
 	case len(found) > 0:

@@ -15,7 +15,9 @@ func TestRenderedContainerConfiguresOnlyItsOwnProgram(t *testing.T) {
 		{Path: "billing/app.py", Code: code()},
 		{Path: "mail/app.py", Code: code()},
 		{Path: "prod/rendered.yaml", Text: deployment, Rendering: &Rendering{
-			Entry: "prod/values.yaml", Base: "mail/chart", Origins: []configfile.Location{{File: "mail/chart/templates/a.yaml", Line: 1}},
+			Entry:   "prod/values.yaml",
+			Base:    "mail/chart",
+			Origins: []configfile.Location{{File: "mail/chart/templates/a.yaml", Line: 1}},
 		}},
 	})
 	resolvers := v.Resolvers("")
@@ -39,7 +41,9 @@ func TestContainerConfiguresOnlyItsOwnBinary(t *testing.T) {
 		source("cmd/api/main.go"), source("cmd/worker/main.go"), source("internal/send.go"),
 	})
 	resolver := v.Resolvers("")[v.Programs[0]]
-	for file, want := range map[string]string{"cmd/api/main.go": "all", "cmd/worker/main.go": "1", "internal/send.go": "all"} {
+	for file, want := range map[string]string{
+		"cmd/api/main.go": "all", "cmd/worker/main.go": "1", "internal/send.go": "all",
+	} {
 		own := resolver.Without(func(a *Application) bool { return resolver.RunsOtherCommand(a, file) })
 		if got, _ := own.Resolve(Property{Value: "${KAFKA_ACKS:1}"}); got.Value != want {
 			t.Errorf("%s has acks=%s, want %s", file, got.Value, want)

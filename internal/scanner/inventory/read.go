@@ -112,12 +112,24 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 
 func newReader(files []File) *reader {
 	return &reader{
-		files: slices.Clone(files), patterns: compilePatterns(), ledger: newLedger(), topicFormats: topicFormats(),
-		imported: map[string]bool{}, isNoted: map[Note]bool{}, filesByPath: map[string]File{}, folders: map[string][]File{},
-		documents: map[string]*yamltree.Node{}, resourceIndex: map[resourceKey][]*yamltree.Node{}, configMaps: map[*yamltree.Node]configMapContents{},
-		variables: map[string][]*yamltree.Node{}, folderScopes: map[string][]*yamltree.Node{}, ansibleTopics: map[string]int{},
-		baseServices: map[configfile.Location]bool{}, composeNodes: map[*Cluster][]node{},
-		hostGroups: map[string][]hostGroup{}, isAssigned: map[string]bool{},
+		files:         slices.Clone(files),
+		patterns:      compilePatterns(),
+		ledger:        newLedger(),
+		topicFormats:  topicFormats(),
+		imported:      map[string]bool{},
+		isNoted:       map[Note]bool{},
+		filesByPath:   map[string]File{},
+		folders:       map[string][]File{},
+		documents:     map[string]*yamltree.Node{},
+		resourceIndex: map[resourceKey][]*yamltree.Node{},
+		configMaps:    map[*yamltree.Node]configMapContents{},
+		variables:     map[string][]*yamltree.Node{},
+		folderScopes:  map[string][]*yamltree.Node{},
+		ansibleTopics: map[string]int{},
+		baseServices:  map[configfile.Location]bool{},
+		composeNodes:  map[*Cluster][]node{},
+		hostGroups:    map[string][]hostGroup{},
+		isAssigned:    map[string]bool{},
 	}
 }
 
@@ -130,26 +142,32 @@ func (r *reader) indexFiles() {
 
 // IsCandidate reports whether a file in a folder may be worth reading, judging by its name.
 func IsCandidate(name string) bool {
-	return isEnvFile(name) || dependency.IsFile(name) || isAnsibleFileWithoutExtension(name) || slices.Contains([]string{
-		".yml", ".yaml", ".json", ".properties", ".tf", ".tfvars", ".txt", ".csv", ".conf", ".cfg", ".config", ".ini", ".j2", ".tpl", ".tftpl", ".template", ".sh",
-	}, strings.ToLower(path.Ext(name)))
+	return isEnvFile(name) || dependency.IsFile(name) || isAnsibleFileWithoutExtension(name) ||
+		slices.Contains([]string{
+			".yml", ".yaml", ".json", ".properties", ".tf", ".tfvars", ".txt", ".csv", ".conf", ".cfg", ".config",
+			".ini",
+			".j2", ".tpl", ".tftpl", ".template", ".sh",
+		}, strings.ToLower(path.Ext(name)))
 }
 
 // isOnlySearched reports whether no importer reads a file, so that it is among the files only for its weak lines or
 // its environment variables.
 func (r *reader) isOnlySearched(f File) bool {
-	return f.Code == nil && (IsDockerfile(f.Path) || (!f.IsNamed && len(r.files) > 1 && !IsCandidate(f.Path) && !isSettingsFile(f.Path)))
+	return f.Code == nil &&
+		(IsDockerfile(f.Path) || (!f.IsNamed && len(r.files) > 1 && !IsCandidate(f.Path) && !isSettingsFile(f.Path)))
 }
 
 func isSettingsFile(name string) bool { return path.Ext(name) == ".toml" || path.Ext(name) == ".hocon" }
 
 func isEnvFile(name string) bool {
-	return strings.HasPrefix(path.Base(name), ".env") || slices.Contains([]string{".env", ".param", ".params"}, path.Ext(name))
+	return strings.HasPrefix(path.Base(name), ".env") ||
+		slices.Contains([]string{".env", ".param", ".params"}, path.Ext(name))
 }
 
 // IsRelevant reports whether a candidate file may concern Kafka, or supply values to a file that does.
 func IsRelevant(f File) bool {
-	if _, ok := configfile.ProfileOfFile(f.Path); ok || isEnvFile(f.Path) || dependency.IsFile(f.Path) || strings.Contains(f.Path, "group_vars/") ||
+	if _, ok := configfile.ProfileOfFile(f.Path); ok || isEnvFile(f.Path) || dependency.IsFile(f.Path) ||
+		strings.Contains(f.Path, "group_vars/") ||
 		slices.Contains([]string{".tf", ".tfvars", ".csv"}, path.Ext(f.Path)) {
 		return true
 	}
@@ -159,8 +177,10 @@ func IsRelevant(f File) bool {
 		acks -= strings.Count(text, word)
 	}
 	return acks > 0 || slices.ContainsFunc([]string{
-		"kafka", "bootstrap", "insync", "replication", "partitions", "broker", "zookeeper", "mp.messaging", "spring.cloud.stream", "connector.class",
-		"consumer-id", "kind: deployment", "kind: configmap", "log.dirs", "group.id", "unclean", "sarama", "start-offset",
+		"kafka", "bootstrap", "insync", "replication", "partitions", "broker", "zookeeper", "mp.messaging",
+		"spring.cloud.stream", "connector.class",
+		"consumer-id", "kind: deployment", "kind: configmap", "log.dirs", "group.id", "unclean", "sarama",
+		"start-offset",
 		"fluxcd.io/", "argoproj.io/", "helm.cattle.io/",
 	}, func(word string) bool { return strings.Contains(text, word) })
 }
@@ -205,7 +225,9 @@ func (r *reader) readProperties(f File) error {
 }
 
 func (r *reader) isNextToComposeFile(f File) bool {
-	return slices.ContainsFunc(r.folders[path.Dir(f.Path)], func(other File) bool { return strings.Contains(path.Base(other.Path), "compose") })
+	return slices.ContainsFunc(r.folders[path.Dir(f.Path)], func(other File) bool {
+		return strings.Contains(path.Base(other.Path), "compose")
+	})
 }
 
 func (r *reader) readYAML(f File) error {
@@ -229,7 +251,8 @@ func (r *reader) readYAML(f File) error {
 func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 	switch {
 	case strings.HasPrefix(path.Base(f.Path), "kustomization."): // Only its rendering has settings.
-	case nodeAt(n, "openapi swagger").TrimmedText() != "" && n.Get("info").IsMap(): // Its topics and settings are examples.
+	case nodeAt(n, "openapi swagger").TrimmedText() != "" && n.Get("info").IsMap():
+		// Its topics and settings are examples.
 		r.imported[f.Path] = true
 	case n.Get("kind").HasText("Template") && n.Get("objects") != nil:
 		r.importOpenShiftTemplate(f, n)
@@ -242,7 +265,9 @@ func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 	case n.Get("scenario") != nil && n.Get("duration") != nil: // A scenario is not part of the user's setup.
 		r.imported[f.Path] = true
 		r.ledger.isScenario[f.Path] = true
-	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool { return group.Get("rules") != nil }):
+	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool {
+		return group.Get("rules") != nil
+	}):
 		r.addAlertFile(f.Path)
 	default:
 		if r.importCompose(f, n) {

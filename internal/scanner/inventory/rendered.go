@@ -48,7 +48,9 @@ func (r *reader) describeRenderedZones(c *Cluster, pools []strimzi.NodePool) {
 		return
 	}
 	var kafka *yamltree.Node
-	if i := slices.IndexFunc(r.resources, func(n *yamltree.Node) bool { return configfile.LocationOf(n) == c.Location }); i >= 0 {
+	if i := slices.IndexFunc(r.resources, func(n *yamltree.Node) bool {
+		return configfile.LocationOf(n) == c.Location
+	}); i >= 0 {
 		kafka = r.resources[i]
 	}
 	if len(pools) == 0 {
@@ -112,8 +114,12 @@ func (r *reader) importAlertRules(n *yamltree.Node) {
 	}
 	_, isOnDisk := r.filesByPath[rendering.Origin(n.Line).File]
 	if !isOnDisk &&
-		slices.ContainsFunc(configfile.Flatten(n.Get("spec")), func(p Property) bool { return strings.Contains(p.Value, "kafka_") }) {
-		r.note(configfile.LocationOf(n), false, "these alert rules are not evaluated; to include them, save the output of %s as a file and pass it", rendering.Tool)
+		slices.ContainsFunc(configfile.Flatten(n.Get("spec")), func(p Property) bool {
+			return strings.Contains(p.Value, "kafka_")
+		}) {
+		r.note(configfile.LocationOf(n), false,
+			"these alert rules are not evaluated; to include them, save the output of %s as a file and pass it",
+			rendering.Tool)
 	}
 }
 

@@ -22,7 +22,8 @@ func (r *reader) importTopicCommands(f File) {
 	if len(commands) == 0 {
 		return
 	}
-	variables, _ := configfile.ReadProperties(f.Text, configfile.Location{}) // In a script that is too long, variables stay unresolved.
+	// In a script that is too long, variables stay unresolved.
+	variables, _ := configfile.ReadProperties(f.Text, configfile.Location{})
 	for _, parts := range r.patterns.envPair.FindAllStringSubmatch(f.Text, -1) {
 		variables = append(variables, Property{Name: parts[1], Value: parts[2]})
 	}
@@ -43,10 +44,17 @@ func (r *reader) importTopicCommands(f File) {
 			for _, t := range createdTopics(options) {
 				r.addCreatedTopic(t, loops)
 			}
-		} else if slices.Contains(strings.Fields(strings.ReplaceAll(command.Value, `"`, " ")), "--delete") { // The topic served as a test.
-			r.Topics = append(r.Topics[:others], slices.DeleteFunc(r.Topics[others:], func(t Topic) bool { return t.Name == name.Value })...)
+		} else if slices.Contains(strings.Fields(strings.ReplaceAll(command.Value, `"`, " ")), "--delete") {
+			// The topic served as a test.
+			r.Topics = append(r.Topics[:others], slices.DeleteFunc(r.Topics[others:], func(t Topic) bool {
+				return t.Name == name.Value
+			})...)
 		} else if settings, found := configfile.Find(options, "add-config"); found {
-			r.alterations = append(r.alterations, Topic{Name: name.Value, Location: settings.Location, Settings: splitTopicConfigs(settings.Value, settings.Location)})
+			r.alterations = append(r.alterations, Topic{
+				Name:     name.Value,
+				Location: settings.Location,
+				Settings: splitTopicConfigs(settings.Value, settings.Location),
+			})
 		}
 	}
 }
@@ -57,7 +65,8 @@ func findTopicCommands(f File) (commands []Property) {
 	lines := strings.Split(f.Text, "\n")
 	for i := 0; i < len(lines); i++ {
 		first := strings.TrimSpace(lines[i])
-		isCommand := clue.ContainsAny(first, "kafka-topics", "kafka-configs") || (strings.Contains(first, "--create") && strings.Contains(first, "--replication-factor"))
+		isCommand := clue.ContainsAny(first, "kafka-topics", "kafka-configs") ||
+			(strings.Contains(first, "--create") && strings.Contains(first, "--replication-factor"))
 		if !isCommand || strings.HasPrefix(first, "#") {
 			continue
 		}
@@ -65,12 +74,16 @@ func findTopicCommands(f File) (commands []Property) {
 		isWordList := !strings.Contains(first, " --")
 		for ; i+1 < len(lines); i++ {
 			next := strings.TrimSpace(lines[i+1])
-			isWord := strings.HasPrefix(next, "args:") || (strings.HasPrefix(next, "- ") && !clue.ContainsAny(next, ": ", "kafka-topics", "kafka-configs"))
-			if !strings.HasPrefix(next, "--") && !strings.HasSuffix(strings.TrimSpace(lines[i]), `\`) && (!isWordList || !isWord) {
+			isWord := strings.HasPrefix(next, "args:") ||
+				(strings.HasPrefix(next, "- ") && !clue.ContainsAny(next, ": ", "kafka-topics", "kafka-configs"))
+			if !strings.HasPrefix(next, "--") && !strings.HasSuffix(strings.TrimSpace(lines[i]), `\`) &&
+				(!isWordList || !isWord) {
 				break
 			}
 		}
-		commands = append(commands, Property{Value: strings.Join(lines[start:i+1], "\n"), Location: configfile.Location{File: f.Path, Line: start + 1}})
+		commands = append(commands, Property{
+			Value: strings.Join(lines[start:i+1], "\n"), Location: configfile.Location{File: f.Path, Line: start + 1},
+		})
 	}
 	return commands
 }
@@ -80,7 +93,11 @@ func findTopicCommands(f File) (commands []Property) {
 func (r *reader) readOptions(command Property, variables []Property, item *yamltree.Node) (options []Property) {
 	text := command.Value
 	for _, match := range r.patterns.topicOption.FindAllStringSubmatchIndex(text, -1) {
-		p := Property{Name: text[match[2]:match[3]], Value: strings.TrimRight(text[match[4]:match[5]], ",]"), Location: command.Location}
+		p := Property{
+			Name:     text[match[2]:match[3]],
+			Value:    strings.TrimRight(text[match[4]:match[5]], ",]"),
+			Location: command.Location,
+		}
 		p.Line += strings.Count(text[:match[4]], "\n")
 		variable, _ := configfile.Find(variables, strings.Trim(p.Value, `"'${}()`))
 		p.Value = interpolateCommand(withoutShellQuotes(p.Value), variables)
@@ -131,7 +148,8 @@ func (r *reader) applyTopicAlterations() {
 		for _, i := range indexes[a.Name] {
 			r.Topics[i].Settings = configfile.Override(r.Topics[i].Settings, a.Settings)
 		}
-		if len(indexes[a.Name]) == 0 && slices.ContainsFunc(a.Settings, func(p Property) bool { return kafkaconfig.IsDurabilitySetting(p.Name) }) {
+		if len(indexes[a.Name]) == 0 &&
+			slices.ContainsFunc(a.Settings, func(p Property) bool { return kafkaconfig.IsDurabilitySetting(p.Name) }) {
 			r.note(a.Location, slices.ContainsFunc(a.Settings, mayBeCritical),
 				"this kafka-configs command is not applied, because it does not name a topic that the files define")
 		}
@@ -187,11 +205,13 @@ func (r *reader) addUnnamedTopic(t Topic) {
 	replicas, _ := Count(t.ReplicationFactor)
 	minISR, isKnown := Count(firstPresent(t.get(minISRSetting), countAt(1, t.Location)))
 	mayBeWeak := replicas < usualReplicas || !isKnown || minISR >= replicas
-	if mayBeWeak && isKnown && replicas > 0 && !strings.Contains(t.ReplicationFactor.Value, "$") { // A caller may replace a default.
+	// A caller may replace a default.
+	if mayBeWeak && isKnown && replicas > 0 && !strings.Contains(t.ReplicationFactor.Value, "$") {
 		t.Name = "created in " + path.Base(t.Location.String())
 		t.IsUnnamed = true
 		r.addTopic(t)
 		return
 	}
-	r.note(configfile.Location{File: t.File}, mayBeWeak, "the file creates topics whose names are variables; pass the output of `kafka-topics --describe`")
+	r.note(configfile.Location{File: t.File}, mayBeWeak,
+		"the file creates topics whose names are variables; pass the output of `kafka-topics --describe`")
 }

@@ -24,7 +24,9 @@ func (r *reader) importStrimziClusters() {
 			clusters = append(clusters, owners...)
 		}
 		for _, c := range owners {
-			if !slices.ContainsFunc(pools[c], func(p strimzi.NodePool) bool { return nameOf(p.Resource) == nameOf(n) }) {
+			if !slices.ContainsFunc(pools[c], func(p strimzi.NodePool) bool {
+				return nameOf(p.Resource) == nameOf(n)
+			}) {
 				pools[c] = append(pools[c], strimzi.ReadNodePool(n))
 				c.Files = append(c.Files, n.File)
 			}
@@ -42,7 +44,10 @@ func (r *reader) importStrimziClusters() {
 func strimziCluster(n *yamltree.Node) *Cluster {
 	kafka := n.Get("spec", "kafka")
 	c := &Cluster{
-		Name: nameOf(n), Namespace: n.Get("metadata", "namespace").TrimmedText(), Format: Strimzi, Location: configfile.LocationOf(n),
+		Name:        nameOf(n),
+		Namespace:   n.Get("metadata", "namespace").TrimmedText(),
+		Format:      Strimzi,
+		Location:    configfile.LocationOf(n),
 		Version:     configfile.ValueAt(kafka, "version"),
 		Brokers:     configfile.ValueAt(kafka, "replicas"),
 		Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"),
@@ -56,7 +61,9 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
 		c.Settings = configfile.Override(c.Settings,
-			[]Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
+			[]Property{
+				{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)},
+			})
 	}
 	isPlaintext := func(listener *yamltree.Node) bool { return !listener.Get("tls").HasText("true") }
 	if all := kafka.Get("listeners").Values(); len(all) > 0 && !slices.ContainsFunc(all, isPlaintext) {
@@ -101,7 +108,8 @@ func (c *Cluster) describeNodePools(pools []strimzi.NodePool) {
 			continue
 		}
 		if pool.IsBroker {
-			brokers, ephemeral = addCounts(brokers, replicas), firstPresent(ephemeral, strimziEphemeralStorage(pool.Spec))
+			brokers, ephemeral = addCounts(brokers, replicas),
+				firstPresent(ephemeral, strimziEphemeralStorage(pool.Spec))
 			c.DiskSize = firstPresent(strimziDiskSize(pool.Spec), c.DiskSize)
 		}
 		if pool.IsController {

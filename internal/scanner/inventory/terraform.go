@@ -26,7 +26,8 @@ func (r *reader) importTerraform() {
 	}
 	if len(roots) == 0 {
 		for _, m := range modules {
-			r.note(configfile.Location{File: m.directory}, true, "not read: the Terraform modules call each other in a cycle")
+			r.note(configfile.Location{File: m.directory}, true,
+				"not read: the Terraform modules call each other in a cycle")
 		}
 	}
 	r.claimFilesOfTopics(firstTopic)
@@ -51,13 +52,19 @@ func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 }
 
 // importModuleCall imports each instance of a local module. Its clusters get the name of the call.
-func (r *reader) importModuleCall(caller *terraformModule, call *hclsyntax.Block, modules []*terraformModule, depth int) {
+func (r *reader) importModuleCall(
+	caller *terraformModule,
+	call *hclsyntax.Block,
+	modules []*terraformModule,
+	depth int,
+) {
 	before := len(r.Clusters)
 	if depth >= maxModuleDepth || !caller.forEachInstance(call, func() {
 		r.importTerraformModule(caller.calledModule(call, modules).withInputs(caller, call), modules, depth+1)
 	}) {
 		r.note(locationOf(call.TypeRange), true,
-			"the instances of module %s depend on values that are not in the files; pass the output of `kafka-topics --describe`", call.Labels[0])
+			"the instances of module %s depend on values that are not in the files; "+
+				"pass the output of `kafka-topics --describe`", call.Labels[0])
 	}
 	if len(r.Clusters) == before+1 {
 		r.Clusters[before].Name = call.Labels[0]
@@ -84,7 +91,8 @@ func (r *reader) importTerraformModule(m *terraformModule, modules []*terraformM
 		switch kind := resourceType(b); {
 		case m.calledModule(b, modules) != nil:
 			r.importModuleCall(m, b, modules, depth)
-		case kind == "aws_msk_cluster" || (b.Type == "module" && len(b.Labels) == 1 && findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
+		case kind == "aws_msk_cluster" || (b.Type == "module" && len(b.Labels) == 1 &&
+			findAttribute(b.Body, "number_of_broker_nodes", "broker_per_zone") != nil):
 			configuration := configurationOf(b, configurations)
 			used = append(used, configuration)
 			if !m.isDisabled(b) {
@@ -116,7 +124,8 @@ type optionalCluster struct {
 // importOptionalClusters imports the clusters that are turned off if the files define nothing else for Kafka, and no
 // environment has chosen that. The module is then for others to apply, and its cluster is all there is to judge.
 func (r *reader) importOptionalClusters() {
-	if len(r.Clusters)+len(r.Topics)+len(r.Programs) > 0 || slices.ContainsFunc(r.files, func(f File) bool { return f.Module != "" }) {
+	if len(r.Clusters)+len(r.Topics)+len(r.Programs) > 0 ||
+		slices.ContainsFunc(r.files, func(f File) bool { return f.Module != "" }) {
 		return
 	}
 	for _, optional := range r.optionalClusters {
@@ -124,7 +133,8 @@ func (r *reader) importOptionalClusters() {
 		r.importModuleTopics(optional.module, optional.block)
 	}
 	for _, c := range r.Clusters {
-		c.Assumptions = append(c.Assumptions, "The cluster in "+c.File+" is optional and has a count of 0. It is audited as if it were turned on.")
+		c.Assumptions = append(c.Assumptions,
+			"The cluster in "+c.File+" is optional and has a count of 0. It is audited as if it were turned on.")
 	}
 }
 
@@ -162,7 +172,8 @@ func (m *terraformModule) newCluster(b *hclsyntax.Block) *Cluster {
 	c := &Cluster{Name: b.Labels[len(b.Labels)-1], Location: locationOf(b.TypeRange)}
 	keys := []string{"cluster_name", "service_name", "display_name", "cluster_id"}
 	name := m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, keys...).Value
-	isForOneStage := stage.IsNonProduction(name) && slices.ContainsFunc(keys, func(key string) bool { // The module also serves others.
+	// The module also serves others.
+	isForOneStage := stage.IsNonProduction(name) && slices.ContainsFunc(keys, func(key string) bool {
 		return b.Body.Attributes[key] != nil && len(b.Body.Attributes[key].Expr.Variables()) > 0
 	})
 	if name != "" && !strings.Contains(name, "${") && !isForOneStage {
@@ -251,7 +262,8 @@ func configurationARN(cluster *hclsyntax.Block) hclsyntax.Expression {
 // or Cloud Posse. configuration is the block that has its broker settings, and may be nil.
 func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsyntax.Block) {
 	c := m.newCluster(b)
-	c.Format, c.Controllers, c.RackAwareness = FormatMSK, countAt(usualReplicas, c.Location), Property{Value: "true", Location: c.Location}
+	c.Format, c.Controllers, c.RackAwareness = FormatMSK, countAt(usualReplicas, c.Location),
+		Property{Value: "true", Location: c.Location}
 	c.Version, c.Brokers = m.attribute(b.Body, "kafka_version"), m.attribute(b.Body, "number_of_broker_nodes")
 	c.RackCount = m.length(findAttribute(b.Body, "client_subnets", "broker_node_client_subnets", "subnet_ids"))
 	c.InstanceType = m.attribute(b.Body, "instance_type", "broker_node_instance_type", "broker_instance_type")
@@ -270,8 +282,9 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 	c.DiskSize = sumOfSizes(size)
 	storageMode := m.attribute(b.Body, "storage_mode").Value
 	if strings.Contains(c.InstanceType.Value+c.Version.Value+storageMode, unresolvedValue) {
-		c.Assumptions = append(c.Assumptions, "The files do not determine MSK's instance type, version or storage mode. "+
-			"Unless they show otherwise, the defaults of Standard brokers without tiered storage are assumed.")
+		c.Assumptions = append(c.Assumptions,
+			"The files do not determine MSK's instance type, version or storage mode. "+
+				"Unless they show otherwise, the defaults of Standard brokers without tiered storage are assumed.")
 	}
 	switch p := m.attribute(b.Body, "client_broker", "encryption_in_transit_client_broker"); p.Value {
 	case "TLS":
@@ -279,7 +292,8 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 	case "": // TLS is MSK's default.
 		c.TLSOnly = c.Location
 	}
-	isPlaintext := m.attribute(b.Body, "in_cluster", "encryption_in_transit_in_cluster", "encryption_in_cluster").Value == "false"
+	isPlaintext := m.attribute(b.Body, "in_cluster", "encryption_in_transit_in_cluster",
+		"encryption_in_cluster").Value == "false"
 	c.applyPlatform(amazonMSK(c, storageMode == "TIERED", isPlaintext), r.mskSettings(m, c, b, configuration))
 	r.addCluster(c)
 }
@@ -334,8 +348,10 @@ func unresolvedSettings(at configfile.Location, names ...string) (all []Property
 func (r *reader) importTerraformTopic(m *terraformModule, b *hclsyntax.Block, p platform) {
 	own := &hclsyntax.Body{Attributes: b.Body.Attributes}
 	t := Topic{
-		Name: m.attribute(own, strings.Fields(topicNameKeys)...).Value, Location: locationOf(b.TypeRange),
-		Partitions: m.attribute(own, strings.Fields(partitionsKeys)...), ReplicationFactor: m.attribute(own, strings.Fields(replicasKeys)...),
+		Name:              m.attribute(own, strings.Fields(topicNameKeys)...).Value,
+		Location:          locationOf(b.TypeRange),
+		Partitions:        m.attribute(own, strings.Fields(partitionsKeys)...),
+		ReplicationFactor: m.attribute(own, strings.Fields(replicasKeys)...),
 	}
 	t.Partitions.Name = "partitions"
 	t.ReplicationFactor.Name = "replication_factor"
@@ -368,9 +384,12 @@ func (r *reader) importModuleTopics(m *terraformModule, b *hclsyntax.Block) {
 		configs := m.nestedValue(item.ValueExpr, "configs")
 		settings, _ := configfile.Read(configs.Value, configs.Location) // Invalid JSON has no settings.
 		r.addTopic(Topic{
-			Name:        cmp.Or(m.nestedValue(item.ValueExpr, "name").Value, textOf(m.evaluate(item.KeyExpr))),
-			ClusterName: b.Labels[0], Location: locationOf(item.KeyExpr.Range()),
-			Partitions: m.nestedValue(item.ValueExpr, "partition_count"), ReplicationFactor: m.nestedValue(item.ValueExpr, "replication_factor"), Settings: settings,
+			Name:              cmp.Or(m.nestedValue(item.ValueExpr, "name").Value, textOf(m.evaluate(item.KeyExpr))),
+			ClusterName:       b.Labels[0],
+			Location:          locationOf(item.KeyExpr.Range()),
+			Partitions:        m.nestedValue(item.ValueExpr, "partition_count"),
+			ReplicationFactor: m.nestedValue(item.ValueExpr, "replication_factor"),
+			Settings:          settings,
 		})
 	}
 }

@@ -42,9 +42,19 @@ const unresolvedValue = "${unknown}"
 
 // newTerraformModule parses the files of a module, and reports those that are invalid.
 func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *terraformModule {
-	files := slices.DeleteFunc(slices.Clone(r.terraform), func(f File) bool { return cmp.Or(f.Module, path.Dir(f.Path)) != directory })
-	m := &terraformModule{directory: directory, root: directory, meter: r.newTerraformMeter(), files: inputs, constraints: map[string]hclsyntax.Expression{}}
-	m.definitions = map[string]hclsyntax.Expression{"terraform.workspace": literalAt(cty.DynamicVal, configfile.Location{File: directory})}
+	files := slices.DeleteFunc(slices.Clone(r.terraform), func(f File) bool {
+		return cmp.Or(f.Module, path.Dir(f.Path)) != directory
+	})
+	m := &terraformModule{
+		directory:   directory,
+		root:        directory,
+		meter:       r.newTerraformMeter(),
+		files:       inputs,
+		constraints: map[string]hclsyntax.Expression{},
+	}
+	m.definitions = map[string]hclsyntax.Expression{
+		"terraform.workspace": literalAt(cty.DynamicVal, configfile.Location{File: directory}),
+	}
 	var assignments []*hclsyntax.Attribute
 	for _, f := range files {
 		body, err := configfile.ReadTerraform(f.Path, f.Text)
@@ -53,11 +63,13 @@ func (r *reader) newTerraformModule(directory string, inputs *terraformFiles) *t
 			r.noteUnreadable(f, err)
 		case path.Ext(name) == ".tf":
 			m.blocks = append(m.blocks, body.Blocks...)
-		case f.Module != "" || name == "terraform.tfvars" || strings.HasSuffix(name, ".auto.tfvars") || isOnlyVariablesFile(files):
+		case f.Module != "" || name == "terraform.tfvars" || strings.HasSuffix(name, ".auto.tfvars") ||
+			isOnlyVariablesFile(files):
 			assignments = append(assignments, sortedAttributes(body)...)
 			m.hasOwnVariables = m.hasOwnVariables || f.Module != ""
 		case strings.Contains(f.Text, "kafka") || strings.Contains(f.Text, "broker"):
-			r.note(configfile.Location{File: f.Path}, false, "the variables are not applied; to apply them, pass only this .tfvars file with the .tf files")
+			r.note(configfile.Location{File: f.Path}, false,
+				"the variables are not applied; to apply them, pass only this .tfvars file with the .tf files")
 		}
 	}
 	for _, b := range m.blocks {
@@ -87,8 +99,13 @@ func (m *terraformModule) calledModule(b *hclsyntax.Block, modules []*terraformM
 // newInstance returns a copy of the module whose definitions can be changed, and must then be evaluated.
 func (m *terraformModule) newInstance() *terraformModule {
 	return &terraformModule{
-		directory: m.directory, root: m.root, blocks: m.blocks, definitions: maps.Clone(m.definitions), constraints: m.constraints,
-		meter: m.meter, files: m.files,
+		directory:   m.directory,
+		root:        m.root,
+		blocks:      m.blocks,
+		definitions: maps.Clone(m.definitions),
+		constraints: m.constraints,
+		meter:       m.meter,
+		files:       m.files,
 	}
 }
 
@@ -122,7 +139,9 @@ func (m *terraformModule) copyAsConstant(e hclsyntax.Expression) hclsyntax.Expre
 		object := &hclsyntax.ObjectConsExpr{SrcRange: e.SrcRange}
 		for _, item := range e.Items {
 			key := literalAt(m.evaluate(item.KeyExpr), locationOf(item.KeyExpr.Range()))
-			object.Items = append(object.Items, hclsyntax.ObjectConsItem{KeyExpr: key, ValueExpr: m.copyAsConstant(item.ValueExpr)})
+			object.Items = append(object.Items, hclsyntax.ObjectConsItem{
+				KeyExpr: key, ValueExpr: m.copyAsConstant(item.ValueExpr),
+			})
 		}
 		return object
 	case *hclsyntax.TupleConsExpr:
@@ -140,7 +159,8 @@ func (m *terraformModule) copyAsConstant(e hclsyntax.Expression) hclsyntax.Expre
 // addDefinitions records the locals or the variable that a block defines. A variable without a default
 // is unknown.
 func (m *terraformModule) addDefinitions(b *hclsyntax.Block) {
-	if a := b.Body.Attributes["type"]; a != nil && b.Type == "variable" && len(b.Labels) == 1 && hasOptionalAttributes(a.Expr) {
+	if a := b.Body.Attributes["type"]; a != nil && b.Type == "variable" && len(b.Labels) == 1 &&
+		hasOptionalAttributes(a.Expr) {
 		m.constraints["var."+b.Labels[0]] = a.Expr
 	}
 	switch {
@@ -171,28 +191,55 @@ func sortedAttributes(body *hclsyntax.Body) (all []*hclsyntax.Attribute) {
 // references between them.
 func (m *terraformModule) evaluateDefinitions() {
 	m.context = &hcl.EvalContext{Functions: map[string]function.Function{
-		"length": stdlib.LengthFunc, "min": stdlib.MinFunc, "max": stdlib.MaxFunc, "merge": stdlib.MergeFunc, "lookup": stdlib.LookupFunc, "join": stdlib.JoinFunc,
-		"concat": stdlib.ConcatFunc, "slice": sliceOfUnknownFunc(), "coalesce": stdlib.CoalesceFunc, "try": tryfunc.TryFunc, "format": stdlib.FormatFunc, "jsonencode": stdlib.JSONEncodeFunc, "lower": stdlib.LowerFunc, "replace": stdlib.ReplaceFunc,
-		"range": stdlib.RangeFunc, "element": stdlib.ElementFunc, "keys": stdlib.KeysFunc, "values": stdlib.ValuesFunc, "flatten": stdlib.FlattenFunc, "tolist": stdlib.MakeToFunc(cty.List(cty.DynamicPseudoType)),
-		"tostring": stdlib.MakeToFunc(cty.String), "tonumber": stdlib.MakeToFunc(cty.Number), "toset": stdlib.MakeToFunc(cty.Set(cty.DynamicPseudoType)),
-		"tomap": stdlib.MakeToFunc(cty.Map(cty.DynamicPseudoType)), "contains": stdlib.ContainsFunc,
-		"trimsuffix": stdlib.TrimSuffixFunc, "trimspace": stdlib.TrimSpaceFunc,
+		"length":     stdlib.LengthFunc,
+		"min":        stdlib.MinFunc,
+		"max":        stdlib.MaxFunc,
+		"merge":      stdlib.MergeFunc,
+		"lookup":     stdlib.LookupFunc,
+		"join":       stdlib.JoinFunc,
+		"concat":     stdlib.ConcatFunc,
+		"slice":      sliceOfUnknownFunc(),
+		"coalesce":   stdlib.CoalesceFunc,
+		"try":        tryfunc.TryFunc,
+		"format":     stdlib.FormatFunc,
+		"jsonencode": stdlib.JSONEncodeFunc,
+		"lower":      stdlib.LowerFunc,
+		"replace":    stdlib.ReplaceFunc,
+		"range":      stdlib.RangeFunc,
+		"element":    stdlib.ElementFunc,
+		"keys":       stdlib.KeysFunc,
+		"values":     stdlib.ValuesFunc,
+		"flatten":    stdlib.FlattenFunc,
+		"tolist":     stdlib.MakeToFunc(cty.List(cty.DynamicPseudoType)),
+		"tostring":   stdlib.MakeToFunc(cty.String),
+		"tonumber":   stdlib.MakeToFunc(cty.Number),
+		"toset":      stdlib.MakeToFunc(cty.Set(cty.DynamicPseudoType)),
+		"tomap":      stdlib.MakeToFunc(cty.Map(cty.DynamicPseudoType)),
+		"contains":   stdlib.ContainsFunc,
+		"trimsuffix": stdlib.TrimSuffixFunc,
+		"trimspace":  stdlib.TrimSpaceFunc,
 	}}
 	m.meter.limitGrowth(m.context.Functions)
 	m.addFileFunctions(m.context.Functions)
 	m.literals = valueIndex{}
 	m.indexLiterals()
 	root := cty.StringVal(folderMark + m.root)
-	paths := cty.ObjectVal(map[string]cty.Value{"module": cty.StringVal(folderMark + m.directory), "root": root, "cwd": root})
+	paths := cty.ObjectVal(map[string]cty.Value{
+		"module": cty.StringVal(folderMark + m.directory), "root": root, "cwd": root,
+	})
 	m.context.Variables = map[string]cty.Value{"path": paths}
 	for range 4 {
 		scopes := map[string]map[string]cty.Value{"var": {}, "local": {}, "terraform": {}}
 		for _, reference := range slices.Sorted(maps.Keys(m.definitions)) {
 			scope, name, _ := strings.Cut(reference, ".")
-			scopes[scope][name] = m.withDefaults(m.constraints[reference], m.evaluate(m.definitions[reference]), []string{name})
+			scopes[scope][name] = m.withDefaults(m.constraints[reference], m.evaluate(m.definitions[reference]),
+				[]string{name})
 		}
 		m.context.Variables = map[string]cty.Value{
-			"var": cty.ObjectVal(scopes["var"]), "local": cty.ObjectVal(scopes["local"]), "terraform": cty.ObjectVal(scopes["terraform"]), "path": paths,
+			"var":       cty.ObjectVal(scopes["var"]),
+			"local":     cty.ObjectVal(scopes["local"]),
+			"terraform": cty.ObjectVal(scopes["terraform"]),
+			"path":      paths,
 		}
 		m.defineSubnets()
 	}
@@ -215,7 +262,8 @@ func (m *terraformModule) definitionOf(e hclsyntax.Expression) hclsyntax.Express
 			e = wrapped.Wrapped
 		}
 		reference := referenceOf(e)
-		if len(reference) != 2 || m.definitions[reference[0]+"."+reference[1]] == nil || m.constraints[reference[0]+"."+reference[1]] != nil {
+		if len(reference) != 2 || m.definitions[reference[0]+"."+reference[1]] == nil ||
+			m.constraints[reference[0]+"."+reference[1]] != nil {
 			break
 		}
 		e = m.definitions[reference[0]+"."+reference[1]]

@@ -33,7 +33,10 @@ type terraformFiles struct {
 
 func (r *reader) newTerraformFiles() *terraformFiles {
 	return &terraformFiles{
-		byPath: r.filesByPath, sources: map[string]string{}, templates: map[string]*hclsyntax.TemplateExpr{}, documents: map[string]*terraformDocument{},
+		byPath:    r.filesByPath,
+		sources:   map[string]string{},
+		templates: map[string]*hclsyntax.TemplateExpr{},
+		documents: map[string]*terraformDocument{},
 	}
 }
 
@@ -47,7 +50,8 @@ type terraformDocument struct {
 func (m *terraformModule) addFileFunctions(functions map[string]function.Function) {
 	define := func(name string, impl func(text string, more []cty.Value) cty.Value, more ...function.Parameter) {
 		functions[name] = function.New(&function.Spec{
-			Params: append([]function.Parameter{{Type: cty.String}}, more...), Type: function.StaticReturnType(cty.DynamicPseudoType),
+			Params: append([]function.Parameter{{Type: cty.String}}, more...),
+			Type:   function.StaticReturnType(cty.DynamicPseudoType),
 			Impl: func(arguments []cty.Value, _ cty.Type) (cty.Value, error) {
 				return impl(arguments[0].AsString(), arguments[1:]), nil
 			},
@@ -57,8 +61,11 @@ func (m *terraformModule) addFileFunctions(functions map[string]function.Functio
 	define("file", func(name string, _ []cty.Value) cty.Value { return m.readFile(name) })
 	define("yamldecode", func(text string, _ []cty.Value) cty.Value { return m.decode(text) })
 	define("jsondecode", func(text string, _ []cty.Value) cty.Value { return m.decode(text) })
-	define("fileset", func(folder string, more []cty.Value) cty.Value { return m.listFiles(folder, more[0].AsString()) }, function.Parameter{Type: cty.String})
-	define("templatefile", func(name string, more []cty.Value) cty.Value { return m.render(name, more[0]) }, function.Parameter{Type: cty.DynamicPseudoType})
+	define("fileset",
+		func(folder string, more []cty.Value) cty.Value { return m.listFiles(folder, more[0].AsString()) },
+		function.Parameter{Type: cty.String})
+	define("templatefile", func(name string, more []cty.Value) cty.Value { return m.render(name, more[0]) },
+		function.Parameter{Type: cty.DynamicPseudoType})
 }
 
 // pathOf returns the path of a file. Terraform runs in the folder of the root module.
@@ -82,7 +89,8 @@ func (m *terraformModule) readFile(name string) cty.Value {
 // listFiles returns the files below a folder that match a pattern. The result is unknown if there are none,
 // because they may not be among the input files.
 func (m *terraformModule) listFiles(folder, pattern string) cty.Value {
-	syntax := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`, `\{`, `(`, `\}`, `)`, `,`, `|`)
+	syntax := strings.NewReplacer(`\*\*/`, `(.*/)?`, `\*\*`, `.*`, `\*`, `[^/]*`, `\?`, `[^/]`, `\{`, `(`, `\}`, `)`,
+		`,`, `|`)
 	matcher, err := regexp.Compile("^" + syntax.Replace(regexp.QuoteMeta(path.Clean(pattern))) + "$")
 	if err != nil || !m.meter.charge(len(m.files.byPath)) {
 		return cty.DynamicVal
@@ -106,7 +114,8 @@ func (m *terraformModule) templateAt(name string) *hclsyntax.TemplateExpr {
 	template, isCached := m.files.templates[f.Path]
 	if !isCached && f.Text != "" {
 		// As a heredoc, the template has the limits of any other Terraform file.
-		body, err := configfile.ReadTerraform(f.Path, "text = <<END_OF_TEMPLATE\n"+strings.TrimSuffix(f.Text, "\n")+"\nEND_OF_TEMPLATE\n")
+		body, err := configfile.ReadTerraform(f.Path,
+			"text = <<END_OF_TEMPLATE\n"+strings.TrimSuffix(f.Text, "\n")+"\nEND_OF_TEMPLATE\n")
 		if err == nil {
 			template, _ = body.Attributes["text"].Expr.(*hclsyntax.TemplateExpr)
 		}
@@ -151,7 +160,8 @@ func (m *terraformModule) decode(text string) cty.Value {
 	if d == nil {
 		d = &terraformDocument{value: cty.DynamicVal, lines: valueIndex{}}
 		file := m.files.sources[text]
-		if documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1}); err == nil && len(documents) == 1 {
+		if documents, err := configfile.ReadYAML(text, configfile.Location{File: file, Line: 1}); err == nil &&
+			len(documents) == 1 {
 			d.value = valueOfNode(documents[0])
 			if file != "" {
 				d.lines.add(documents[0], []string{""})
@@ -201,7 +211,8 @@ func (r *reader) claimFilesOfTopics(first int) {
 			}
 		}
 	}
-	r.Topics = slices.Concat(slices.DeleteFunc(r.Topics[:first], func(t Topic) bool { return isClaimed[t.File] }), r.Topics[first:])
+	r.Topics = slices.Concat(slices.DeleteFunc(r.Topics[:first], func(t Topic) bool { return isClaimed[t.File] }),
+		r.Topics[first:])
 	for i := range r.Applications { // They may still configure clients.
 		a := &r.Applications[i]
 		a.Properties = slices.DeleteFunc(a.Properties, func(p Property) bool {

@@ -32,7 +32,8 @@ func hasOptionalAttributes(constraint hclsyntax.Expression) (found bool) {
 // value. HCL's typeexpr is not used, because it evaluates the defaults without a limit and loses their lines.
 func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value cty.Value, owners []string) cty.Value {
 	call, isCall := constraint.(*hclsyntax.FunctionCallExpr)
-	if !isCall || len(call.Args) == 0 || !value.IsKnown() || value.IsNull() || !value.CanIterateElements() || (value.LengthInt() == 0 && call.Name != "object") {
+	if !isCall || len(call.Args) == 0 || !value.IsKnown() || value.IsNull() || !value.CanIterateElements() ||
+		(value.LengthInt() == 0 && call.Name != "object") {
 		return value
 	}
 	if object, ok := call.Args[0].(*hclsyntax.ObjectConsExpr); ok && isMap(value) {
@@ -53,14 +54,20 @@ func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value ct
 	return cty.TupleVal(items)
 }
 
-func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, value cty.Value, owners []string) cty.Value {
+func (m *terraformModule) objectWithDefaults(
+	object *hclsyntax.ObjectConsExpr,
+	value cty.Value,
+	owners []string,
+) cty.Value {
 	m.meter.chargeModule(len(object.Items), object.Range())
 	if m.meter.moduleSteps < 0 {
 		return cty.DynamicVal
 	}
 	attributes := map[string]cty.Value{}
 	maps.Copy(attributes, value.AsValueMap())
-	owners = slices.DeleteFunc(append(slices.Clone(owners), topicNamesIn(value)...), func(name string) bool { return name == "" })
+	owners = slices.DeleteFunc(append(slices.Clone(owners), topicNamesIn(value)...), func(name string) bool {
+		return name == ""
+	})
 	for _, item := range object.Items {
 		name := literalText(item.KeyExpr)
 		constraint := item.ValueExpr
@@ -69,7 +76,9 @@ func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, v
 			constraint = call.Args[0]
 			if len(call.Args) > 1 && (!isGiven || given.IsNull()) {
 				given = m.evaluate(call.Args[1])
-				m.literals.add(&yamltree.Node{Kind: yamltree.Map, Entries: []yamltree.Entry{{Key: name, Value: treeOf(call.Args[1])}}}, owners)
+				m.literals.add(&yamltree.Node{
+					Kind: yamltree.Map, Entries: []yamltree.Entry{{Key: name, Value: treeOf(call.Args[1])}},
+				}, owners)
 			} else if !isGiven {
 				given = cty.NullVal(cty.DynamicPseudoType)
 			}
@@ -84,7 +93,8 @@ func (m *terraformModule) objectWithDefaults(object *hclsyntax.ObjectConsExpr, v
 // checkModuleSource reports the call of a local module for Kafka whose files are missing.
 func (r *reader) checkModuleSource(m *terraformModule, call *hclsyntax.Block) {
 	source := m.attribute(&hclsyntax.Body{Attributes: call.Body.Attributes}, "source")
-	if folder := path.Join(m.directory, source.Value); strings.HasPrefix(source.Value, ".") && len(r.folders[folder]) == 0 &&
+	if folder := path.Join(m.directory, source.Value); strings.HasPrefix(source.Value, ".") &&
+		len(r.folders[folder]) == 0 &&
 		(clue.NamesKafka(path.Base(folder)) || strings.Contains(path.Base(folder), "msk")) {
 		r.note(source.Location, true, "not read: the module %s is not among the files", folder)
 	}
@@ -102,10 +112,13 @@ func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
 		}
 		inputs = append(inputs, Property{Name: b.Labels[0], Location: locationOf(b.TypeRange)})
 		a := b.Body.Attributes["type"]
-		if a != nil && !slices.ContainsFunc(m.blocks, func(other *hclsyntax.Block) bool { return other.Type == "module" }) {
-			_ = hclsyntax.VisitAll(a.Expr, func(node hclsyntax.Node) hcl.Diagnostics { // The function reports no problems.
+		if a != nil &&
+			!slices.ContainsFunc(m.blocks, func(other *hclsyntax.Block) bool { return other.Type == "module" }) {
+			// The function reports no problems.
+			_ = hclsyntax.VisitAll(a.Expr, func(node hclsyntax.Node) hcl.Diagnostics {
 				key, isKey := node.(*hclsyntax.ObjectConsKeyExpr)
-				if isKey && literalText(key) == "replication_factor" && clue.ContainsAny(b.Labels[0], "topic", "kafka") {
+				if isKey && literalText(key) == "replication_factor" &&
+					clue.ContainsAny(b.Labels[0], "topic", "kafka") {
 					inputs = append(inputs, Property{Name: literalText(key), Location: locationOf(key.Range())})
 				}
 				return nil
@@ -113,11 +126,17 @@ func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
 		}
 	}
 	for _, p := range inputs {
-		parts := regex.Cached(`^(?:kafka_|msk_|topics?_|default_)*(?:(replication_factor)|min_insync_replicas)$`).FindStringSubmatch(p.Name)
+		parts := regex.Cached(
+			`^(?:kafka_|msk_|topics?_|default_)*(?:(replication_factor)|min_insync_replicas)$`,
+		).FindStringSubmatch(
+			p.Name,
+		)
 		if parts == nil || regexp.MustCompile(`[."]`+p.Name+`\b`).MatchString(code.String()) {
 			continue
 		}
-		s := IneffectiveSetting{Property: p, KafkaName: minISRSetting, Reason: "nothing in the Terraform module reads this input"}
+		s := IneffectiveSetting{
+			Property: p, KafkaName: minISRSetting, Reason: "nothing in the Terraform module reads this input",
+		}
 		s.Value = unresolvedValue
 		if parts[1] != "" {
 			s.KafkaName = defaultReplicasSetting

@@ -43,9 +43,13 @@ func (r *reader) newTerraformMeter() *terraformMeter {
 		if isWholeModule {
 			text = "not read from here on: the module takes too long to evaluate, or has too many instances"
 		}
-		r.Notes = AppendNote(r.Notes, Note{Location: locationOf(at), Text: text, AffectsDurability: isWholeModule, IsUnread: true})
+		r.Notes = AppendNote(r.Notes, Note{
+			Location: locationOf(at), Text: text, AffectsDurability: isWholeModule, IsUnread: true,
+		})
 	}
-	return &terraformMeter{moduleSteps: maxModuleSteps, copies: map[hclsyntax.Expression]hclsyntax.Expression{}, report: report}
+	return &terraformMeter{
+		moduleSteps: maxModuleSteps, copies: map[hclsyntax.Expression]hclsyntax.Expression{}, report: report,
+	}
 }
 
 // evaluate returns the value of an expression, which is unknown if it exceeds a limit.
@@ -155,7 +159,8 @@ func (e *meteredExpr) Value(context *hcl.EvalContext) (cty.Value, hcl.Diagnostic
 	if e.role == usedAsOperand && regex.Cached(`^[-+]?[\d.]+[eEpP][-+]?\d{5,}$`).MatchString(knownString(value)) {
 		e.meter.charge(math.MaxInt)
 	}
-	if value.Type() == cty.NilType || !e.meter.charge(len(problems)) || (e.role != usedInPart && !e.meter.chargeValue(value)) {
+	if value.Type() == cty.NilType || !e.meter.charge(len(problems)) ||
+		(e.role != usedInPart && !e.meter.chargeValue(value)) {
 		return cty.DynamicVal, problems[:min(1, len(problems))]
 	}
 	return value, problems
@@ -194,10 +199,16 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 	case *hclsyntax.UnaryOpExpr:
 		return &hclsyntax.UnaryOpExpr{Op: e.Op, Val: m.instrumentAs(usedAsOperand, e.Val), SrcRange: e.SrcRange}
 	case *hclsyntax.BinaryOpExpr:
-		return &hclsyntax.BinaryOpExpr{Op: e.Op, LHS: m.instrumentAs(usedAsOperand, e.LHS), RHS: m.instrumentAs(usedAsOperand, e.RHS), SrcRange: e.SrcRange}
+		return &hclsyntax.BinaryOpExpr{
+			Op:       e.Op,
+			LHS:      m.instrumentAs(usedAsOperand, e.LHS),
+			RHS:      m.instrumentAs(usedAsOperand, e.RHS),
+			SrcRange: e.SrcRange,
+		}
 	case *hclsyntax.ConditionalExpr:
 		c := *e
-		c.Condition, c.TrueResult, c.FalseResult = m.instrument(e.Condition), m.instrument(e.TrueResult), m.instrument(e.FalseResult)
+		c.Condition, c.TrueResult, c.FalseResult = m.instrument(e.Condition), m.instrument(e.TrueResult),
+			m.instrument(e.FalseResult)
 		return &c
 	case *hclsyntax.FunctionCallExpr:
 		c := *e
@@ -205,26 +216,34 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 		return &c
 	case *hclsyntax.ForExpr:
 		c := *e
-		c.CollExpr, c.KeyExpr, c.ValExpr, c.CondExpr = m.instrument(e.CollExpr), m.instrument(e.KeyExpr), m.instrument(e.ValExpr), m.instrument(e.CondExpr)
+		c.CollExpr, c.KeyExpr, c.ValExpr, c.CondExpr = m.instrument(e.CollExpr), m.instrument(e.KeyExpr),
+			m.instrument(e.ValExpr), m.instrument(e.CondExpr)
 		return &c
 	case *hclsyntax.IndexExpr:
 		c := *e
 		c.Collection, c.Key = m.instrumentAs(usedInPart, e.Collection), m.instrumentAs(usedAsOperand, e.Key)
 		return &c
 	case *hclsyntax.RelativeTraversalExpr:
-		return &hclsyntax.RelativeTraversalExpr{Source: m.instrumentAs(usedInPart, e.Source), Traversal: e.Traversal, SrcRange: e.SrcRange}
+		return &hclsyntax.RelativeTraversalExpr{
+			Source: m.instrumentAs(usedInPart, e.Source), Traversal: e.Traversal, SrcRange: e.SrcRange,
+		}
 	case *hclsyntax.SplatExpr:
-		return &hclsyntax.SplatExpr{Source: m.instrument(e.Source), Each: m.instrument(e.Each), Item: e.Item, SrcRange: e.SrcRange}
+		return &hclsyntax.SplatExpr{
+			Source: m.instrument(e.Source), Each: m.instrument(e.Each), Item: e.Item, SrcRange: e.SrcRange,
+		}
 	case *hclsyntax.TupleConsExpr:
 		return &hclsyntax.TupleConsExpr{Exprs: m.instrumentAll(usedWhole, e.Exprs), SrcRange: e.SrcRange}
 	case *hclsyntax.ObjectConsExpr:
 		c := &hclsyntax.ObjectConsExpr{SrcRange: e.SrcRange}
 		for _, item := range e.Items {
-			c.Items = append(c.Items, hclsyntax.ObjectConsItem{KeyExpr: m.instrument(item.KeyExpr), ValueExpr: m.instrument(item.ValueExpr)})
+			c.Items = append(c.Items, hclsyntax.ObjectConsItem{
+				KeyExpr: m.instrument(item.KeyExpr), ValueExpr: m.instrument(item.ValueExpr),
+			})
 		}
 		return c
 	case *hclsyntax.ObjectConsKeyExpr:
-		if e.ForceNonLiteral || (hcl.ExprAsKeyword(e.Wrapped) == "" && referenceOf(e.Wrapped) == nil) { // A bare name is not evaluated.
+		// A bare name is not evaluated.
+		if e.ForceNonLiteral || (hcl.ExprAsKeyword(e.Wrapped) == "" && referenceOf(e.Wrapped) == nil) {
 			return m.copyNode(e.Wrapped)
 		}
 	case *hclsyntax.TemplateExpr:
@@ -240,7 +259,10 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 // limitGrowth guards the functions whose result can be far larger than their arguments. They are charged
 // an estimate of its size before they run.
 func (m *terraformMeter) limitGrowth(functions map[string]function.Function) {
-	for name, estimateBytes := range map[string]func([]cty.Value) int{"format": formattedBytes, "join": separatorBytes, "replace": replacedBytes} { // order: the result is a map
+	// order: the result is a map
+	for name, estimateBytes := range map[string]func([]cty.Value) int{
+		"format": formattedBytes, "join": separatorBytes, "replace": replacedBytes,
+	} {
 		f := functions[name]
 		functions[name] = function.New(&function.Spec{
 			Params: f.Params(), VarParam: f.VarParam(), Type: f.ReturnTypeForValues,
@@ -258,7 +280,8 @@ func (m *terraformMeter) limitGrowth(functions map[string]function.Function) {
 func formattedBytes(arguments []cty.Value) (total int) {
 	sizes := terraformMeter{expressionSteps: maxExpressionSteps}
 	sizes.chargeValue(cty.TupleVal(arguments[1:]))
-	for _, verb := range regex.Cached(`%[-+# ]*(\d*)(?:\.(\d*))?(\[?)`).FindAllStringSubmatch(knownString(arguments[0]), -1) {
+	for _, verb := range regex.Cached(`%[-+# ]*(\d*)(?:\.(\d*))?(\[?)`).FindAllStringSubmatch(knownString(arguments[0]),
+		-1) {
 		width, _ := strconv.ParseInt(verb[1], 10, 32) // A number that is out of range yields the largest one.
 		precision, _ := strconv.ParseInt(verb[2], 10, 32)
 		total += int(width + precision)

@@ -57,7 +57,9 @@ func (index valueIndex) set(key indexKey, at configfile.Location) {
 
 // treeOf returns the literal maps, lists and values in an expression.
 func treeOf(e hclsyntax.Expression) *yamltree.Node {
-	n := &yamltree.Node{Kind: yamltree.List, Position: yamltree.Position{File: e.Range().Filename, Line: e.Range().Start.Line}}
+	n := &yamltree.Node{
+		Kind: yamltree.List, Position: yamltree.Position{File: e.Range().Filename, Line: e.Range().Start.Line},
+	}
 	var children []hclsyntax.Expression
 	switch e := e.(type) {
 	case *hclsyntax.ObjectConsExpr:
@@ -93,14 +95,16 @@ func literalText(e hclsyntax.Expression) string {
 		}
 	case *hclsyntax.LiteralValueExpr:
 		v := e.Val
-		if v.Type() != cty.Number || (v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits) {
+		if v.Type() != cty.Number ||
+			(v.IsKnown() && !v.IsNull() && v.AsBigFloat().IsInt() && v.AsBigFloat().MantExp(nil) <= maxNumberBits) {
 			return textOf(v)
 		}
 	}
 	return ""
 }
 
-// indexLiterals records the maps in the variables, locals and for_each arguments. A module also has those of its caller.
+// indexLiterals records the maps in the variables, locals and for_each arguments. A module also has
+// those of its caller.
 func (m *terraformModule) indexLiterals() {
 	for _, reference := range slices.Sorted(maps.Keys(m.definitions)) {
 		_, name, _ := strings.Cut(reference, ".")
@@ -211,7 +215,9 @@ func topicNamesIn(value cty.Value) (names []string) {
 
 // literalAt returns a constant whose range is one line.
 func literalAt(value cty.Value, at configfile.Location) *hclsyntax.LiteralValueExpr {
-	return &hclsyntax.LiteralValueExpr{Val: value, SrcRange: hcl.Range{Filename: at.File, Start: hcl.Pos{Line: at.Line}, End: hcl.Pos{Line: at.Line}}}
+	return &hclsyntax.LiteralValueExpr{
+		Val: value, SrcRange: hcl.Range{Filename: at.File, Start: hcl.Pos{Line: at.Line}, End: hcl.Pos{Line: at.Line}},
+	}
 }
 
 // constantOf evaluates an expression, and moves it to the line that supplies its value.
@@ -255,7 +261,8 @@ func (m *terraformModule) partsOfFile(e hclsyntax.Expression) (parts []hclsyntax
 		constant.SrcRange.Start.Line--
 		constant.SrcRange.End.Line--
 		if variable := referenceOf(part); len(variable) == 1 {
-			constant = literalAt(constant.Val, cmp.Or(m.nestedValue(call.Args[1], variable[0]).Location, locationOf(constant.SrcRange)))
+			constant = literalAt(constant.Val,
+				cmp.Or(m.nestedValue(call.Args[1], variable[0]).Location, locationOf(constant.SrcRange)))
 		}
 		parts = append(parts, constant)
 	}

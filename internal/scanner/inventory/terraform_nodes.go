@@ -30,11 +30,14 @@ func (r *reader) findSingleZones() {
 		for root != path.Dir(root) && texts[root] == nil {
 			root = path.Dir(root)
 		}
-		isApplied := slices.ContainsFunc(texts[root], func(f File) bool { return strings.Contains(f.Text, path.Base(c.File)) })
+		isApplied := slices.ContainsFunc(texts[root], func(f File) bool {
+			return strings.Contains(f.Text, path.Base(c.File))
+		})
 		for depth := 0; depth < maxModuleDepth && len(callers[root]) == 1; depth++ {
 			root = callers[root][0]
 		}
-		if isApplied && len(callers[root]) == 0 && strings.Contains(r.filesByPath[path.Clean(c.File)].Text, "apiVersion:") {
+		if isApplied && len(callers[root]) == 0 &&
+			strings.Contains(r.filesByPath[path.Clean(c.File)].Text, "apiVersion:") {
 			c.SingleZone = findOnlySubnet(filesOfModuleTree(root, texts))
 		}
 	}
@@ -72,7 +75,9 @@ func filesOfModuleTree(root string, byFolder map[string][]File) []File {
 func findOnlySubnet(files []File) Property {
 	var lists []Property
 	for _, f := range files {
-		if regex.Cached(`(?m)^[^#\n]*(?:(?:source|chart) *= *"[^"]*karpenter|resource "aws_(?:autoscaling_group|eks_fargate_profile)")`).MatchString(f.Text) {
+		if regex.Cached(
+			`(?m)^[^#\n]*(?:(?:source|chart) *= *"[^"]*karpenter|resource "aws_(?:autoscaling_group|eks_fargate_profile)")`,
+		).MatchString(f.Text) {
 			return Property{}
 		}
 		if !definesEKSNodes(f.Text) {
@@ -81,13 +86,17 @@ func findOnlySubnet(files []File) Property {
 		for i, line := range strings.Split(f.Text, "\n") {
 			parts := regex.Cached(`^(?:[^#/]*[\s{])?subnet(?:_id)?s\s*=\s*(.*\S)`).FindStringSubmatch(line)
 			if parts != nil {
-				lists = append(lists, Property{Value: parts[1], Location: configfile.Location{File: f.Path, Line: i + 1}})
+				lists = append(lists, Property{
+					Value: parts[1], Location: configfile.Location{File: f.Path, Line: i + 1},
+				})
 			}
 		}
 	}
 	only := commonValue(lists)
 	// A bare variable in brackets may be a list, as in Terraform 0.11.
-	if !regex.Cached(`^\[\s*(?:"subnet-\w+"|[\w.-]+(?:\[(?:\d+|var\.\w+)\](?:\.id)?|\.id))\s*\]$`).MatchString(only.Value) {
+	if !regex.Cached(`^\[\s*(?:"subnet-\w+"|[\w.-]+(?:\[(?:\d+|var\.\w+)\](?:\.id)?|\.id))\s*\]$`).MatchString(
+		only.Value,
+	) {
 		return Property{}
 	}
 	return only

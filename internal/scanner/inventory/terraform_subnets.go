@@ -30,8 +30,9 @@ func (c *Cluster) deriveZonesOfMSK() {
 		c.RackCount = countAt(few, c.Brokers.Location)
 		c.Controllers = Property{}
 	}
-	c.Assumptions = append(c.Assumptions, fmt.Sprintf("The files do not list the subnets. MSK divides its brokers equally among 2 or 3 zones, "+
-		"so the %d brokers are assumed to be in %s.", brokers, c.RackCount.Value))
+	c.Assumptions = append(c.Assumptions,
+		fmt.Sprintf("The files do not list the subnets. MSK divides its brokers equally among 2 or 3 zones, "+
+			"so the %d brokers are assumed to be in %s.", brokers, c.RackCount.Value))
 }
 
 // maxSubnets limits the length of a list of unknown values.
@@ -48,7 +49,8 @@ func (m *terraformModule) defineSubnets() {
 	modules := map[string]cty.Value{}
 	m.context.Variables["data"] = cty.DynamicVal
 	for _, b := range m.blocks {
-		if resourceType(b) == "aws_subnet" && (b.Body.Attributes["count"] != nil || b.Body.Attributes["for_each"] != nil) {
+		if resourceType(b) == "aws_subnet" &&
+			(b.Body.Attributes["count"] != nil || b.Body.Attributes["for_each"] != nil) {
 			count := 0
 			_, hasCount := Count(m.attribute(b.Body, "count"))
 			if (hasCount || b.Body.Attributes["for_each"] != nil) && m.forEachInstance(b, func() { count++ }) {
@@ -66,9 +68,14 @@ func (m *terraformModule) defineSubnets() {
 func (m *terraformModule) subnetOutputs(call *hclsyntax.Block) cty.Value {
 	inputs := map[string]map[string]string{
 		"terraform-aws-modules/vpc/aws": {
-			"private_subnets": "private_subnets", "public_subnets": "public_subnets", "database_subnets": "database_subnets", "intra_subnets": "intra_subnets",
+			"private_subnets":  "private_subnets",
+			"public_subnets":   "public_subnets",
+			"database_subnets": "database_subnets",
+			"intra_subnets":    "intra_subnets",
 		},
-		"cloudposse/dynamic-subnets/aws": {"private_subnet_ids": "availability_zones", "public_subnet_ids": "availability_zones"},
+		"cloudposse/dynamic-subnets/aws": {
+			"private_subnet_ids": "availability_zones", "public_subnet_ids": "availability_zones",
+		},
 	}[m.attribute(call.Body, "source").Value]
 	outputs := map[string]cty.Value{}
 	for output, input := range inputs { // order: the result is a map
@@ -83,14 +90,19 @@ func (m *terraformModule) subnetOutputs(call *hclsyntax.Block) cty.Value {
 // the zones of a region. The length of the result follows from the indexes.
 func sliceOfUnknownFunc() function.Function {
 	return function.New(&function.Spec{
-		Params: []function.Parameter{{Type: cty.DynamicPseudoType, AllowUnknown: true, AllowDynamicType: true}, {Type: cty.Number}, {Type: cty.Number}},
-		Type:   function.StaticReturnType(cty.DynamicPseudoType),
+		Params: []function.Parameter{
+			{Type: cty.DynamicPseudoType, AllowUnknown: true, AllowDynamicType: true},
+			{Type: cty.Number},
+			{Type: cty.Number},
+		},
+		Type: function.StaticReturnType(cty.DynamicPseudoType),
 		Impl: func(arguments []cty.Value, _ cty.Type) (cty.Value, error) {
 			if arguments[0].IsKnown() {
 				return stdlib.SliceFunc.Call(arguments)
 			}
 			var length int
-			if err := gocty.FromCtyValue(arguments[2].Subtract(arguments[1]), &length); err != nil || length < 0 || length > maxSubnets {
+			if err := gocty.FromCtyValue(arguments[2].Subtract(arguments[1]), &length); err != nil || length < 0 ||
+				length > maxSubnets {
 				return cty.DynamicVal, err
 			}
 			return unknownList(length), nil

@@ -36,7 +36,9 @@ const selectorPattern = `\bvar\.(\w+_)?(env|environment|stage|workspace)(_name)?
 // Workspaces returns a file for each environment of the Terraform modules that define a cluster or a topic. Like a
 // tfvars file, it selects that environment if it is passed to Read.
 func Workspaces(files []File) (found []File) {
-	terraform := slices.DeleteFunc(slices.Clone(files), func(f File) bool { return !isTerraformFile(f.Path) || len(f.Text) > configfile.MaxBytes })
+	terraform := slices.DeleteFunc(slices.Clone(files), func(f File) bool {
+		return !isTerraformFile(f.Path) || len(f.Text) > configfile.MaxBytes
+	})
 	if !slices.ContainsFunc(terraform, func(f File) bool { return regex.Cached(selectorPattern).MatchString(f.Text) }) {
 		return nil
 	}
@@ -67,18 +69,22 @@ func Workspaces(files []File) (found []File) {
 // importRootModule imports a module that no other one calls. If its values depend on an environment that the files
 // do not select, it is imported as in production, because a default is usually for development.
 func (r *reader) importRootModule(m *terraformModule, modules []*terraformModule) {
-	if i := slices.IndexFunc(r.files, func(f File) bool { return f.Workspace != nil && f.Module == m.directory }); i >= 0 {
+	if i := slices.IndexFunc(r.files,
+		func(f File) bool { return f.Workspace != nil && f.Module == m.directory }); i >= 0 {
 		r.importTerraformModule(m.withWorkspace(r.files[i].Workspace.Selector, r.files[i].Workspace.Name), modules, 0)
 		return
 	}
 	selector, names := m.findWorkspaces(modules)
 	if len(names) > maxWorkspaces {
 		r.note(configfile.Location{File: m.directory}, true,
-			"the module has more than %d environments, so only one is read; set %s in a .tfvars file for each", maxWorkspaces, selector)
+			"the module has more than %d environments, so only one is read; set %s in a .tfvars file for each",
+			maxWorkspaces, selector)
 	}
 	i := slices.IndexFunc(names, stage.IsProduction)
 	if i < 0 {
-		i = slices.IndexFunc(names, func(name string) bool { return !stage.IsNonProduction(name) && name != OtherWorkspaces })
+		i = slices.IndexFunc(names, func(name string) bool {
+			return !stage.IsNonProduction(name) && name != OtherWorkspaces
+		})
 	}
 	if i < 0 || m.hasOwnVariables || (m.defaultOf(selector) != "" && !stage.IsNonProduction(m.defaultOf(selector))) {
 		r.importTerraformModule(m, modules, 0)
@@ -87,14 +93,16 @@ func (r *reader) importRootModule(m *terraformModule, modules []*terraformModule
 	before := len(r.Clusters)
 	r.importTerraformModule(m.withWorkspace(selector, names[i]), modules, 0)
 	for _, c := range r.Clusters[before:] {
-		c.Assumptions = append(c.Assumptions, "No file selects the Terraform environment, so "+selector+" is assumed to be "+names[i]+".")
+		c.Assumptions = append(c.Assumptions,
+			"No file selects the Terraform environment, so "+selector+" is assumed to be "+names[i]+".")
 	}
 }
 
 // withWorkspace returns a copy of the module in which a selector has a value.
 func (m *terraformModule) withWorkspace(selector, name string) *terraformModule {
 	instance := m.newInstance()
-	instance.workspace, instance.definitions[selector] = name, literalAt(cty.StringVal(name), locationOf(m.definitions[selector].Range()))
+	instance.workspace, instance.definitions[selector] = name,
+		literalAt(cty.StringVal(name), locationOf(m.definitions[selector].Range()))
 	instance.evaluateDefinitions()
 	return instance
 }
@@ -107,7 +115,8 @@ func (m *terraformModule) defaultOf(selector string) string {
 // apart. There are none if a tfvars file or the module's folder selects the environment.
 func (m *terraformModule) findWorkspaces(modules []*terraformModule) (selector string, names []string) {
 	for _, reference := range slices.Sorted(maps.Keys(m.definitions)) {
-		if !regex.Cached(selectorPattern).MatchString(reference) || path.Ext(m.definitions[reference].Range().Filename) == ".tfvars" {
+		if !regex.Cached(selectorPattern).MatchString(reference) ||
+			path.Ext(m.definitions[reference].Range().Filename) == ".tfvars" {
 			continue
 		}
 		current := m.defaultOf(reference)
@@ -140,7 +149,9 @@ func rankSelector(reference string, names []string) (rank int) {
 func (m *terraformModule) isMentioned(reference string, modules []*terraformModule) bool {
 	return slices.ContainsFunc(modules, func(other *terraformModule) bool {
 		return (other == m || !strings.HasPrefix(reference, "var.")) &&
-			slices.ContainsFunc(other.blocks, func(b *hclsyntax.Block) bool { return strings.Contains(m.textOfBlock(b), reference) })
+			slices.ContainsFunc(other.blocks, func(b *hclsyntax.Block) bool {
+				return strings.Contains(m.textOfBlock(b), reference)
+			})
 	})
 }
 

@@ -12,13 +12,16 @@ import (
 // importToolOutput imports the output of kafka-topics, kafka-configs, kafka-consumer-groups and
 // kafka-share-groups with --describe. It reports whether the file contains any.
 func (r *reader) importToolOutput(f File) bool {
-	if !strings.Contains(f.Text, "PartitionCount:") && !strings.Contains(f.Text, " sensitive=") && !strings.Contains(f.Text, "CURRENT-OFFSET") && !strings.Contains(f.Text, " START-OFFSET") {
+	if !strings.Contains(f.Text, "PartitionCount:") && !strings.Contains(f.Text, " sensitive=") &&
+		!strings.Contains(f.Text, "CURRENT-OFFSET") && !strings.Contains(f.Text, " START-OFFSET") {
 		return false
 	}
 	var settings []Property
 	brokerIDs := map[string]bool{}
 	topic := -1
-	topicLine := regex.Cached(`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s*(?:Configs: ?(\S*))?`)
+	topicLine := regex.Cached(
+		`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s*(?:Configs: ?(\S*))?`,
+	)
 	replicasLine := regex.Cached(`Replicas: ?([\d,]+)`)
 	headerLine := regex.Cached(`(?i)configs for (topic '?([\w.-]+)|broker)`)
 	settingLine := regex.Cached(`^\s*([\w.]+)=(.*?) sensitive=false`)
@@ -26,7 +29,8 @@ func (r *reader) importToolOutput(f File) bool {
 		at := configfile.Location{File: f.Path, Line: i + 1}
 		if parts := topicLine.FindStringSubmatch(line); parts != nil {
 			t := &r.Topics[r.describedTopic(parts[1], at)]
-			t.Partitions, t.ReplicationFactor = Property{Value: parts[2], Location: at}, Property{Value: parts[3], Location: at}
+			t.Partitions, t.ReplicationFactor = Property{Value: parts[2], Location: at},
+				Property{Value: parts[3], Location: at}
 			t.Settings = configfile.Override(t.Settings, splitTopicConfigs(parts[4], at))
 		} else if parts := replicasLine.FindStringSubmatch(line); parts != nil {
 			for _, id := range splitList(parts[1]) {
@@ -37,7 +41,9 @@ func (r *reader) importToolOutput(f File) bool {
 		} else if parts := settingLine.FindStringSubmatch(line); parts != nil && topic < 0 {
 			settings = append(settings, Property{Name: parts[1], Value: parts[2], Location: at})
 		} else if parts != nil {
-			r.Topics[topic].Settings = configfile.Override(r.Topics[topic].Settings, []Property{{Name: parts[1], Value: parts[2], Location: at}})
+			r.Topics[topic].Settings = configfile.Override(r.Topics[topic].Settings, []Property{
+				{Name: parts[1], Value: parts[2], Location: at},
+			})
 		}
 	}
 	r.imported[f.Path] = true
@@ -85,7 +91,14 @@ func (r *reader) addDescribedCluster(f File, brokerIDCount int, settings []Prope
 	c := r.Clusters[i]
 	c.MinBrokers = max(c.MinBrokers, brokerIDCount)
 	if len(settings) > 0 {
-		c.describeSettings([]node{{Location: c.Location, settings: slices.DeleteFunc(settings, func(p Property) bool { return p.Value == "null" || p.Value == "" })}})
+		c.describeSettings([]node{
+			{
+				Location: c.Location,
+				settings: slices.DeleteFunc(settings, func(p Property) bool {
+					return p.Value == "null" || p.Value == ""
+				}),
+			},
+		})
 	}
 }
 
@@ -111,7 +124,9 @@ func (r *reader) importGroupDescriptions(f File) {
 			continue
 		}
 		if groups[parts[1]] == nil {
-			groups[parts[1]] = &group{configfile.Location{File: f.Path, Line: i + 1}, map[string]bool{}, map[string]bool{}, isShare}
+			groups[parts[1]] = &group{
+				configfile.Location{File: f.Path, Line: i + 1}, map[string]bool{}, map[string]bool{}, isShare,
+			}
 		}
 		groups[parts[1]].topics[parts[2]] = true
 		groups[parts[1]].members[parts[3]] = true
@@ -120,7 +135,8 @@ func (r *reader) importGroupDescriptions(f File) {
 		g := groups[name]
 		delete(g.members, "-")
 		a := Application{Name: name, Location: g.at, Properties: []Property{
-			{Name: "group.id", Value: name, Location: g.at}, {Name: "topics", Value: strings.Join(slices.Sorted(maps.Keys(g.topics)), ","), Location: g.at},
+			{Name: "group.id", Value: name, Location: g.at},
+			{Name: "topics", Value: strings.Join(slices.Sorted(maps.Keys(g.topics)), ","), Location: g.at},
 		}}
 		if g.isShare {
 			a.Properties = append(a.Properties, Property{Name: "group.protocol", Value: "share", Location: g.at})

@@ -33,9 +33,11 @@ type topicFormat struct {
 
 // The keys that the formats use, in the map at topicFormat.fields.
 const (
-	topicNameKeys     = "topicName topic_name topic_id overwriteTopicName name topic"
-	partitionsKeys    = "partitions partitionCount partitionsCount numPartitions partition_count partitions_count num_partitions num.partitions"
-	replicasKeys      = "replicas replicationFactor replication_factor replication-factor replication.factor replication replica_factor"
+	topicNameKeys  = "topicName topic_name topic_id overwriteTopicName name topic"
+	partitionsKeys = "partitions partitionCount partitionsCount numPartitions partition_count partitions_count " +
+		"num_partitions num.partitions"
+	replicasKeys = "replicas replicationFactor replication_factor replication-factor replication.factor " +
+		"replication replica_factor"
 	topicSettingsKeys = "config configs configuration settings options additionalConfig topic_config"
 )
 
@@ -55,15 +57,30 @@ func topicFormats() []topicFormat {
 			platform: platform{defaults: "num.partitions=3 default.replication.factor=3"},
 		},
 		{group: "redpanda.com", kinds: "Topic", terraform: "redpanda_topic", fields: "spec", platform: redpanda},
-		{group: "confluent.crossplane.io", kinds: "KafkaTopic Topic", terraform: "confluent_kafka_topic", fields: "spec/forProvider", platform: confluentCloud()},
-		{group: "managedkafka.cnrm", kinds: "ManagedKafkaTopic", terraform: "google_managed_kafka_topic", fields: "spec", platform: google},
+		{
+			group:     "confluent.crossplane.io",
+			kinds:     "KafkaTopic Topic",
+			terraform: "confluent_kafka_topic",
+			fields:    "spec/forProvider",
+			platform:  confluentCloud(),
+		},
+		{
+			group:     "managedkafka.cnrm",
+			kinds:     "ManagedKafkaTopic",
+			terraform: "google_managed_kafka_topic",
+			fields:    "spec",
+			platform:  google,
+		},
 		{group: "managedkafka.gcp", kinds: "Topic", fields: "spec/forProvider", platform: google},
 		{group: "knative.dev", kinds: "KafkaChannel KafkaSink", fields: "spec"},
-		{group: "kafka", kinds: "Topic", terraform: "aws_msk_topic", fields: "spec/forProvider spec"}, // Crossplane and AWS Controllers for Kubernetes.
-		{kinds: "KafkaTopic", fields: "spec/forProvider spec"},                                        // Strimzi, Confluent, Aiven, Koperator and Jikkou.
-		{marker: "meta/cluster", name: "meta/name", fields: "spec"},                                   // topicctl.
-		{marker: "context", definitions: "projects/*/topics/*", fields: "config"},                     // JulieOps.
-		{marker: "topics", definitions: "topics/*", inherited: "settings/topics/defaults defaults"},   // kafka-gitops, and many scripts.
+		// Crossplane and AWS Controllers for Kubernetes.
+		{group: "kafka", kinds: "Topic", terraform: "aws_msk_topic", fields: "spec/forProvider spec"},
+		// Strimzi, Confluent, Aiven, Koperator and Jikkou.
+		{kinds: "KafkaTopic", fields: "spec/forProvider spec"},
+		{marker: "meta/cluster", name: "meta/name", fields: "spec"},               // topicctl.
+		{marker: "context", definitions: "projects/*/topics/*", fields: "config"}, // JulieOps.
+		// kafka-gitops, and many scripts.
+		{marker: "topics", definitions: "topics/*", inherited: "settings/topics/defaults defaults"},
 	}
 }
 
@@ -71,7 +88,8 @@ func topicFormats() []topicFormat {
 func (f *topicFormat) matches(n *yamltree.Node) bool {
 	kind := n.Get("kind").TrimmedText()
 	if f.marker == "" {
-		return kind != "" && slices.Contains(strings.Fields(f.kinds), kind) && strings.Contains(n.Get("apiVersion").TrimmedText(), f.group)
+		return kind != "" && slices.Contains(strings.Fields(f.kinds), kind) &&
+			strings.Contains(n.Get("apiVersion").TrimmedText(), f.group)
 	}
 	return n.Get("kind") == nil && nodeAt(n, f.marker) != nil
 }
@@ -147,7 +165,8 @@ func (r *reader) readTopic(f *topicFormat, n, item *yamltree.Node) Topic {
 		}
 		return Property{}
 	}
-	name := firstPresent(r.resolveVariables(configfile.ValueAt(nodeAt(n, cmp.Or(f.name, "name"))), item), get(topicNameKeys))
+	name := firstPresent(r.resolveVariables(configfile.ValueAt(nodeAt(n, cmp.Or(f.name, "name"))), item),
+		get(topicNameKeys))
 	t := Topic{
 		Name: configfile.WithDefaults(name.Value), Location: configfile.LocationOf(n),
 		Partitions: get(partitionsKeys), ReplicationFactor: get(replicasKeys),
@@ -170,7 +189,8 @@ func (r *reader) readTopic(f *topicFormat, n, item *yamltree.Node) Topic {
 
 // withoutExponent writes out a whole number such as 3e+9, as YAML's conversion to JSON does.
 func withoutExponent(value string) string {
-	if n, err := strconv.ParseFloat(value, 64); err == nil && strings.ContainsAny(value, "eE") && n == math.Trunc(n) && math.Abs(n) < math.MaxInt64 {
+	if n, err := strconv.ParseFloat(value, 64); err == nil && strings.ContainsAny(value, "eE") && n == math.Trunc(n) &&
+		math.Abs(n) < math.MaxInt64 {
 		return strconv.FormatInt(int64(n), 10)
 	}
 	return value
@@ -216,7 +236,8 @@ func (r *reader) importTopicTasks(list *yamltree.Node) {
 			case module == "kafka_topic" || (module == "kafka_lib" && e.Value.Get("resource").HasText("topic")):
 				r.importTopicTask(e.Value, task.Value)
 			case module == "kafka_topics":
-				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.Get("topics").TrimmedText()), e.File, nil), e.Value.Get("topics")))
+				r.importAnsibleTopics(cmp.Or(r.findVariable(variableIn(e.Value.Get("topics").TrimmedText()), e.File,
+					nil), e.Value.Get("topics")))
 			}
 		}
 	}
@@ -229,7 +250,8 @@ func (r *reader) importTopicTask(arguments, task *yamltree.Node) {
 	}
 	items := r.loopItems(task)
 	if len(items) == 0 {
-		r.note(configfile.LocationOf(arguments), true, "the topics depend on values that are not in the files; pass the output of `kafka-topics --describe`")
+		r.note(configfile.LocationOf(arguments), true,
+			"the topics depend on values that are not in the files; pass the output of `kafka-topics --describe`")
 	}
 	for _, item := range items {
 		if t := r.readTopic(&topicFormat{}, arguments, item); t.Name != "" {
@@ -252,7 +274,8 @@ func (r *reader) importAnsibleTopics(list *yamltree.Node) {
 // The task has the final values.
 func (r *reader) addAnsibleTopic(t Topic, isTask bool) {
 	key := t.Name + " " + t.Partitions.Location.String()
-	if i, isKnown := r.ansibleTopics[key]; !isKnown || i >= len(r.Topics) || r.Topics[i].Name != t.Name { // A command may have deleted it.
+	// A command may have deleted it.
+	if i, isKnown := r.ansibleTopics[key]; !isKnown || i >= len(r.Topics) || r.Topics[i].Name != t.Name {
 		r.ansibleTopics[key] = len(r.Topics)
 		r.addTopic(t)
 	} else {

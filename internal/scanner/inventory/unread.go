@@ -24,12 +24,15 @@ func (r *reader) noteUnreadable(f File, err error) {
 	if r.isProse(f) {
 		return
 	}
-	isTemplate := errors.Is(err, configfile.ErrTemplate) || (path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text))
+	isTemplate := errors.Is(err, configfile.ErrTemplate) ||
+		(path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text))
 	if isTemplate {
 		err = errors.New("the file is a template with conditions or expressions that cannot be evaluated")
 	}
-	isRelated := clue.NamesKafka(path.Base(f.Path)) || (clue.ConcernsKafka(f.Text) && clue.MayDecideDurability(f.Text)) ||
-		(!isTemplate && (regex.Cached(`(?i)kafka[\w.-]*"?[ \t]*[:=]`).MatchString(f.Text) || clue.DefinesClient(f.Text)))
+	isRelated := clue.NamesKafka(path.Base(f.Path)) ||
+		(clue.ConcernsKafka(f.Text) && clue.MayDecideDurability(f.Text)) ||
+		(!isTemplate &&
+			(regex.Cached(`(?i)kafka[\w.-]*"?[ \t]*[:=]`).MatchString(f.Text) || clue.DefinesClient(f.Text)))
 	if mayHide := mayHideCriticalFinding(f); mayHide || isRelated || f.IsNamed || len(r.files) == 1 {
 		r.note(configfile.Location{File: f.Path}, mayHide, "not read: %v", err)
 	}
@@ -39,8 +42,10 @@ func (r *reader) noteUnreadable(f File, err error) {
 func (r *reader) noteEmbeddedFiles() {
 	for i := range r.Applications {
 		for _, p := range r.Applications[i].Properties {
-			if p.IsUnreadFile && (clue.DefinesClient(p.Value) || (clue.ConcernsKafka(p.Value) && clue.MayDecideDurability(p.Value))) {
-				r.note(p.Location, mayHideCriticalFinding(File{Path: p.File, Text: p.Value}), "not read: the embedded file is invalid, too large or nested too deeply")
+			if p.IsUnreadFile &&
+				(clue.DefinesClient(p.Value) || (clue.ConcernsKafka(p.Value) && clue.MayDecideDurability(p.Value))) {
+				r.note(p.Location, mayHideCriticalFinding(File{Path: p.File, Text: p.Value}),
+					"not read: the embedded file is invalid, too large or nested too deeply")
 			}
 		}
 	}
@@ -48,8 +53,11 @@ func (r *reader) noteEmbeddedFiles() {
 
 // mayHideCriticalFinding reports whether a file seems to define a cluster, a topic or a risky setting.
 func mayHideCriticalFinding(f File) bool {
-	isForKafka := clue.ConcernsKafka(f.Path) || clue.ConcernsKafka(f.Text) || strings.Contains(strings.ToLower(f.Text), "partition")
-	return !isDocumentation(f) && ((isForKafka && slices.ContainsFunc(clue.Settings(f.Text), clue.Setting.MayBeCritical)) || clue.DefinesResource(f.Text))
+	isForKafka := clue.ConcernsKafka(f.Path) || clue.ConcernsKafka(f.Text) ||
+		strings.Contains(strings.ToLower(f.Text), "partition")
+	return !isDocumentation(f) &&
+		((isForKafka && slices.ContainsFunc(clue.Settings(f.Text), clue.Setting.MayBeCritical)) ||
+			clue.DefinesResource(f.Text))
 }
 
 func isDocumentation(f File) bool {
@@ -92,7 +100,8 @@ func (r *reader) noteLogstashOutputs() {
 			switch {
 			case i == 0 || !has(`topic_id\s*=>`):
 			case !has(`acks\s*=>`):
-				r.note(at, true, `this Logstash output can lose records, because its default is acks=1; set acks => "all"`)
+				r.note(at, true,
+					`this Logstash output can lose records, because its default is acks=1; set acks => "all"`)
 			case !has(`acks\s*=>\s*["']?([01]|(\$\{\w+:)?(all|-1))\b`):
 				r.note(at, true, `acks of this Logstash output may be 0 or 1; set acks => "all"`)
 			}
@@ -121,7 +130,9 @@ func untilClosingBrace(text string) string {
 func brokerSettingLines(f File) (found []Property) {
 	for _, s := range clue.Settings(f.Text) {
 		if s.Name == clue.MinISR || s.Name == clue.UncleanElection {
-			found = append(found, Property{Name: s.Name, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line}})
+			found = append(found, Property{
+				Name: s.Name, Value: s.Value, Location: configfile.Location{File: f.Path, Line: s.Line},
+			})
 		}
 	}
 	return found
@@ -138,9 +149,11 @@ func (r *reader) markUnreadBrokerSettings() {
 	for _, c := range r.Clusters {
 		for _, file := range c.Files {
 			if _, isCached := mentions[file]; !isCached {
-				mentions[file] = slices.DeleteFunc(brokerSettingLines(r.filesByPath[path.Clean(file)]), func(p Property) bool {
-					return isRead[Property{Location: p.Location}] || isRead[Property{Name: p.Name, Location: configfile.Location{File: file}}]
-				})
+				mentions[file] = slices.DeleteFunc(brokerSettingLines(r.filesByPath[path.Clean(file)]),
+					func(p Property) bool {
+						return isRead[Property{Location: p.Location}] ||
+							isRead[Property{Name: p.Name, Location: configfile.Location{File: file}}]
+					})
 			}
 			for _, p := range mentions[file] {
 				if _, isSet := configfile.Find(c.Settings, p.Name); !isSet && c.Format != ToolOutput {
@@ -159,7 +172,8 @@ func (r *reader) markUnreadDefaultReplication(c *Cluster, isRead map[Property]bo
 	if isSet || c.Format == ToolOutput {
 		return
 	}
-	if c.Format == ansibleFormat && !c.hasContainer && !slices.ContainsFunc(c.Files, func(file string) bool { return path.Ext(file) == ".j2" }) {
+	if c.Format == ansibleFormat && !c.hasContainer &&
+		!slices.ContainsFunc(c.Files, func(file string) bool { return path.Ext(file) == ".j2" }) {
 		c.Settings = append(c.Settings, unresolvedSettings(c.Location, defaultReplicasSetting)...)
 		return
 	}

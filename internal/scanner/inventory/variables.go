@@ -69,7 +69,8 @@ func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
 		depth = max(0, depth+opened-len(r.patterns.blockEnd.FindAllString(line, -1)))
 	}
 	// The values of a Helm template are known only after rendering.
-	return strings.Join(lines, "\n"), !strings.Contains(template, ".Values.") && !strings.Contains(template, ".Release.")
+	return strings.Join(lines, "\n"), !strings.Contains(template, ".Values.") &&
+		!strings.Contains(template, ".Release.")
 }
 
 // fillInVariables restores the marked expressions below n, and resolves them.
@@ -158,7 +159,8 @@ func (r *reader) findVariable(name, usedIn string, item *yamltree.Node) *yamltre
 	if len(others) == 0 {
 		others = r.variablesBeside(usedIn, keys)
 	}
-	if len(others) == 0 || slices.ContainsFunc(others, func(n *yamltree.Node) bool { return n.Text != others[0].Text }) {
+	if len(others) == 0 ||
+		slices.ContainsFunc(others, func(n *yamltree.Node) bool { return n.Text != others[0].Text }) {
 		return nil
 	}
 	return others[0]
@@ -191,7 +193,8 @@ func (r *reader) variablesBeside(template string, keys []string) (found []*yamlt
 	scopes, isCached := r.folderScopes[dir]
 	if !isCached {
 		for _, f := range r.folders[dir] {
-			if !strings.Contains(f.Text, "apiVersion") && !strings.Contains(f.Text, "{{") && slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(f.Path)) {
+			if !strings.Contains(f.Text, "apiVersion") && !strings.Contains(f.Text, "{{") &&
+				slices.Contains([]string{".json", ".yaml", ".yml"}, path.Ext(f.Path)) {
 				scopes = append(scopes, r.documentAt(f.Path))
 			}
 		}
@@ -210,7 +213,8 @@ func (r *reader) variablesBeside(template string, keys []string) (found []*yamlt
 func (r *reader) collectAnsibleVariables() {
 	for _, f := range r.files {
 		r.collectInventory(f)
-		if (!r.patterns.variablesFile.MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") && !strings.Contains(f.Text, "\n  hosts:")) ||
+		if (!r.patterns.variablesFile.MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") &&
+			!strings.Contains(f.Text, "\n  hosts:")) ||
 			strings.Contains(f.Text, "apiVersion:") {
 			continue
 		}

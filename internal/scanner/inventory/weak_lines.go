@@ -18,7 +18,8 @@ import (
 type ledger struct {
 	isRead   map[configfile.Location]bool
 	lastLine map[fileKey]int // of each setting in an application's file, where the last one wins
-	// hasChartValues holds the files that are the values of a broker's chart, whose importer ignores what the chart does.
+	// hasChartValues holds the files that are the values of a broker's chart, whose importer
+	// ignores what the chart does.
 	hasChartValues map[string]bool
 	isScenario     map[string]bool
 	// replicas holds, by value, the places from which a topic or a cluster has its replication factor.
@@ -29,8 +30,11 @@ type fileKey struct{ file, key string }
 
 func newLedger() ledger {
 	return ledger{
-		isRead: map[configfile.Location]bool{}, lastLine: map[fileKey]int{}, hasChartValues: map[string]bool{}, isScenario: map[string]bool{},
-		replicas: map[string][]configfile.Location{},
+		isRead:         map[configfile.Location]bool{},
+		lastLine:       map[fileKey]int{},
+		hasChartValues: map[string]bool{},
+		isScenario:     map[string]bool{},
+		replicas:       map[string][]configfile.Location{},
 	}
 }
 
@@ -80,7 +84,8 @@ func (r *reader) noteWeakLines() {
 	}
 	needsThree := len(r.Clusters) == 0 || slices.ContainsFunc(r.Clusters, (*Cluster).MayRequireTwoReplicas)
 	for _, f := range r.files {
-		if isConsumed[f.Path] || isNoted[configfile.Location{File: f.Path}] || r.ledger.isScenario[f.Path] || r.isProse(f) {
+		if isConsumed[f.Path] || isNoted[configfile.Location{File: f.Path}] || r.ledger.isScenario[f.Path] ||
+			r.isProse(f) {
 			continue
 		}
 		s, found := r.findUnreadLine(f, clue.WeakSettings(f.Path, f.Text), "1", isNoted)
@@ -102,7 +107,12 @@ func (c *Cluster) MayRequireTwoReplicas() bool {
 
 // findUnreadLine returns the first of a file's weak settings that nothing has read. replicas is the value of the
 // replication factors among them.
-func (r *reader) findUnreadLine(f File, weak []clue.Setting, replicas string, isNoted map[configfile.Location]bool) (_ clue.Setting, found bool) {
+func (r *reader) findUnreadLine(
+	f File,
+	weak []clue.Setting,
+	replicas string,
+	isNoted map[configfile.Location]bool,
+) (_ clue.Setting, found bool) {
 	if len(weak) == 0 {
 		return clue.Setting{}, false
 	}
@@ -114,7 +124,8 @@ func (r *reader) findUnreadLine(f File, weak []clue.Setting, replicas string, is
 		keyAt := configfile.Location{File: f.Path, Line: s.Line}
 		switch {
 		case r.ledger.isRead[at], r.ledger.isRead[keyAt], isNoted[at], isOverridden[s.Key]:
-		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil && isApplicationFile(f.Path):
+		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil &&
+			isApplicationFile(f.Path):
 		case s.Name == clue.ReplicationFactor && (isIndirect || r.ledger.hasChartValues[f.Path] || isEvaluated[s.Line]):
 		default:
 			return s, true
@@ -168,7 +179,8 @@ func (r *reader) explainsReplicas(f File, weak []clue.Setting, replicas string) 
 
 // evaluatedLines returns the lines of a Terraform file from which the importer takes the values that topics use.
 func (r *reader) evaluatedLines(f File) map[int]bool {
-	if !isTerraformFile(f.Path) || !slices.ContainsFunc(r.terraform, func(other File) bool { return r.imported[other.Path] }) {
+	if !isTerraformFile(f.Path) ||
+		!slices.ContainsFunc(r.terraform, func(other File) bool { return r.imported[other.Path] }) {
 		return nil
 	}
 	isEvaluated := map[int]bool{0: true} // A tfvars file has no blocks.

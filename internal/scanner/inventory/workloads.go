@@ -27,7 +27,9 @@ type workload struct {
 func workloadsOf(n *yamltree.Node) (found []workload) {
 	kind := kindOf(n)
 	one := countAt(1, configfile.LocationOf(n))
-	w := workload{name: nameOf(n), resource: n, pod: nodeAt(n, "spec/template/spec spec/jobTemplate/spec/template/spec spec")}
+	w := workload{
+		name: nameOf(n), resource: n, pod: nodeAt(n, "spec/template/spec spec/jobTemplate/spec/template/spec spec"),
+	}
 	w.containers = w.pod.Get("containers").Values()
 	w.replicas = firstPresent(configfile.ValueAt(nodeAt(n, "spec/replicas spec/parallelism")), one)
 	switch {
@@ -39,8 +41,11 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 		for _, e := range entriesAt(n, "spec/deployments/*") {
 			if pod := e.Value.Get("podSpec"); pod != nil {
 				found = append(found, workload{
-					name: w.name + "-" + e.Value.Get("name").TrimmedText(), resource: e.Value, pod: pod, containers: []*yamltree.Node{pod},
-					replicas: configfile.ValueAt(nodeAt(e.Value, "replicas minReplicas")),
+					name:       w.name + "-" + e.Value.Get("name").TrimmedText(),
+					resource:   e.Value,
+					pod:        pod,
+					containers: []*yamltree.Node{pod},
+					replicas:   configfile.ValueAt(nodeAt(e.Value, "replicas minReplicas")),
 				})
 			}
 		}
@@ -59,7 +64,8 @@ func workloadsOf(n *yamltree.Node) (found []workload) {
 // one with its own name.
 func (r *reader) findConfigMaps(w *workload) {
 	names := []*yamltree.Node{w.resource.Get("metadata", "name")}
-	for _, e := range slices.Concat(entriesAt(w.pod, "volumes/*/configMap"), entriesAt(w.pod, "volumes/*/projected/sources/*/configMap")) {
+	for _, e := range slices.Concat(entriesAt(w.pod, "volumes/*/configMap"),
+		entriesAt(w.pod, "volumes/*/projected/sources/*/configMap")) {
 		names = append(names, e.Value.Get("name"))
 	}
 	for _, container := range w.containers {
@@ -71,7 +77,8 @@ func (r *reader) findConfigMaps(w *workload) {
 		switch n := r.nearestResource("ConfigMap", cmp.Or(name.TrimmedText(), "?"), w.resource.File); {
 		case n != nil && !slices.Contains(w.configMaps, n):
 			w.configMaps = append(w.configMaps, n)
-		case n == nil && i > 0 && !clue.ContainsAny(name.TrimmedText(), "jmx", "metrics", "log4j", "jaas", "cert", "tls", "ssl"):
+		case n == nil && i > 0 &&
+			!clue.ContainsAny(name.TrimmedText(), "jmx", "metrics", "log4j", "jaas", "cert", "tls", "ssl"):
 			w.missingConfig = firstPresent(w.missingConfig, configfile.ValueAt(name))
 		}
 	}
@@ -103,11 +110,16 @@ func (r *reader) importApplicationWorkload(w *workload) {
 	}
 	for _, container := range w.containers {
 		all = configfile.Override(all,
-			slices.Concat(r.variablesOf(container), configfile.Flatten(container.Get("command")), configfile.Flatten(container.Get("args"))))
+			slices.Concat(r.variablesOf(container), configfile.Flatten(container.Get("command")),
+				configfile.Flatten(container.Get("args"))))
 	}
 	r.addApplication(Application{
-		Name: w.name, Namespace: w.resource.Get("metadata", "namespace").TrimmedText(), Location: configfile.LocationOf(w.resource),
-		Properties: all, Replicas: w.replicas, Image: imageName(w.containers[0].Get("image").TrimmedText()),
+		Name:       w.name,
+		Namespace:  w.resource.Get("metadata", "namespace").TrimmedText(),
+		Location:   configfile.LocationOf(w.resource),
+		Properties: all,
+		Replicas:   w.replicas,
+		Image:      imageName(w.containers[0].Get("image").TrimmedText()),
 	})
 }
 
@@ -124,7 +136,9 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		return b, false
 	}
 	containers := slices.Clone(w.containers)
-	i := slices.IndexFunc(containers, func(n *yamltree.Node) bool { return isBrokerImage(n.Get("image").TrimmedText()) })
+	i := slices.IndexFunc(containers, func(n *yamltree.Node) bool {
+		return isBrokerImage(n.Get("image").TrimmedText())
+	})
 	if i > 0 {
 		containers[0], containers[i] = containers[i], containers[0] // A sidecar shares the ConfigMaps of the broker.
 	}
@@ -132,7 +146,8 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 		c, scripts := r.readContainer(w, container)
 		command := wordsOf(container.Get("command"), container.Get("args"))
 		isServer := c.hasSetting("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name")
-		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") || (!isServer && !isBrokerImage(c.image.Value)) {
+		if container == nil || strings.Contains(container.Get("name").TrimmedText(), "zoo") ||
+			(!isServer && !isBrokerImage(c.image.Value)) {
 			continue
 		}
 		b = brokerWorkload{workload: w, node: c.node(), image: c.image}
@@ -142,13 +157,18 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 			continue
 		}
 		b.rack, b.ephemeralStorage = findRackInScripts(scripts), w.findEphemeralStorage(container, c.logDirs(b.node))
-		if c.mayUseSampleConfig() && w.replicas.Value != "1" && b.isBroker() && b.get("offsets.topic.replication.factor").Value == "" {
-			r.Notes = AppendNote(r.Notes, Note{Location: c.image.Location, NeedsAction: true, Text: "the defaults of this image are unknown. " +
-				"If it starts from Kafka's sample server.properties, __consumer_offsets has only one replica; set offsets.topic.replication.factor=3"})
+		if c.mayUseSampleConfig() && w.replicas.Value != "1" && b.isBroker() &&
+			b.get("offsets.topic.replication.factor").Value == "" {
+			r.Notes = AppendNote(r.Notes, Note{
+				Location: c.image.Location, NeedsAction: true, Text: "the defaults of this image are unknown. " +
+					"If it starts from Kafka's sample server.properties, __consumer_offsets has only one replica; " +
+					"set offsets.topic.replication.factor=3",
+			})
 		}
 		if name := w.missingConfig; name.Value != "" && len(c.files) == 0 {
 			r.note(name.Location, false, "the brokers use the ConfigMap %s, which is not among the files", name.Value)
-			b.settings = configfile.Override(unresolvedSettings(name.Location, defaultReplicasSetting, minISRSetting), b.settings)
+			b.settings = configfile.Override(unresolvedSettings(name.Location, defaultReplicasSetting, minISRSetting),
+				b.settings)
 		}
 		return b, true
 	}
@@ -175,9 +195,10 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 	c.variables = configfile.Override(c.variables, r.variablesOf(container))
 	c.script, c.overrides = wordsOf(scripts...), r.overrideArguments(scripts...)
 	c.variables = r.withExports(c.variables, scripts...)
-	c.mayHaveOwnConfig = w.missingConfig.Value != "" || slices.ContainsFunc(container.Get("volumeMounts").Values(), func(mount *yamltree.Node) bool {
-		return isConfigPath(mount.Get("mountPath").TrimmedText())
-	})
+	c.mayHaveOwnConfig = w.missingConfig.Value != "" ||
+		slices.ContainsFunc(container.Get("volumeMounts").Values(), func(mount *yamltree.Node) bool {
+			return isConfigPath(mount.Get("mountPath").TrimmedText())
+		})
 	for _, e := range entriesAt(w.pod, "initContainers/*") {
 		scripts = append(scripts, e.Value.Get("command"), e.Value.Get("args"))
 	}
@@ -186,7 +207,8 @@ func (r *reader) readContainer(w *workload, container *yamltree.Node) (c brokerC
 
 // isConfigPath reports whether a volume that is mounted at a path may contain server.properties.
 func isConfigPath(target string) bool {
-	return slices.Contains([]string{"server.properties", "config", "conf"}, path.Base(target)) || path.Clean(target) == "/etc/kafka"
+	return slices.Contains([]string{"server.properties", "config", "conf"}, path.Base(target)) ||
+		path.Clean(target) == "/etc/kafka"
 }
 
 // selectFiles returns the configuration files that a pod names, or all if it names none. One ConfigMap
@@ -196,7 +218,9 @@ func (w *workload) selectFiles(files []yamltree.Entry) []yamltree.Entry {
 		return files
 	}
 	text := wordsOf(w.pod)
-	named := slices.DeleteFunc(slices.Clone(files), func(e yamltree.Entry) bool { return !strings.Contains(text, e.Key) })
+	named := slices.DeleteFunc(slices.Clone(files), func(e yamltree.Entry) bool {
+		return !strings.Contains(text, e.Key)
+	})
 	if len(named) > 0 {
 		return named
 	}
@@ -251,12 +275,15 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 	temporary := map[string]*yamltree.Node{}
 	for _, volume := range w.pod.Get("volumes").Values() {
 		if !slices.ContainsFunc(volume.Keys(), func(key string) bool {
-			return !slices.Contains([]string{"name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI"}, key)
+			return !slices.Contains([]string{
+				"name", "emptyDir", "ephemeral", "configMap", "secret", "projected", "downwardAPI",
+			}, key)
 		}) {
 			temporary[volume.Get("name").TrimmedText()] = volume
 		}
 	}
-	for _, claim := range w.resource.Get("spec", "volumeClaimTemplates").Values() { // A claim replaces a volume of the same name.
+	// A claim replaces a volume of the same name.
+	for _, claim := range w.resource.Get("spec", "volumeClaimTemplates").Values() {
 		delete(temporary, nameOf(claim))
 	}
 	if logDirs == nil {
@@ -268,11 +295,17 @@ func (w *workload) findEphemeralStorage(container *yamltree.Node, logDirs []stri
 			dir = path.Dir(dir)
 		}
 		mounts := mountsOf(container, dir)
-		if slices.ContainsFunc(mounts, func(mount *yamltree.Node) bool { return temporary[mount.Get("name").TrimmedText()] == nil }) {
+		if slices.ContainsFunc(mounts, func(mount *yamltree.Node) bool {
+			return temporary[mount.Get("name").TrimmedText()] == nil
+		}) {
 			continue
 		}
 		if len(mounts) == 1 && dir != "/" {
-			return Property{Name: "volume", Value: "emptyDir", Location: configfile.LocationOf(temporary[mounts[0].Get("name").TrimmedText()])}
+			return Property{
+				Name:     "volume",
+				Value:    "emptyDir",
+				Location: configfile.LocationOf(temporary[mounts[0].Get("name").TrimmedText()]),
+			}
 		}
 		return Property{Name: "volume", Value: "none", Location: configfile.LocationOf(container)}
 	}
@@ -306,7 +339,8 @@ func (b *brokerWorkload) canJoin(others []brokerWorkload) bool {
 	first, quorum := &others[0], b.quorumList().Value
 	sharesQuorum := quorum != "" && !isLocalAddress(quorum) && quorum == first.quorumList().Value
 	return (sharesQuorum || (stem(b.name) == stem(first.name) && b.isController() != first.isController())) &&
-		isNextTo(first.resource.File, b.resource.File) && !slices.ContainsFunc(others, func(other brokerWorkload) bool { return other.name == b.name })
+		isNextTo(first.resource.File, b.resource.File) &&
+		!slices.ContainsFunc(others, func(other brokerWorkload) bool { return other.name == b.name })
 }
 
 // importBrokerWorkloads adds a cluster for each set of workloads that belong together.
@@ -352,14 +386,16 @@ func (r *reader) addWorkloadCluster(set []brokerWorkload) {
 		c.Brokers, c.RackAwareness = addCounts(c.Brokers, b.replicas), firstPresent(c.RackAwareness, b.rack)
 		c.EphemeralStorage = firstPresent(c.EphemeralStorage, b.ephemeralStorage)
 		for _, claim := range b.resource.Get("spec", "volumeClaimTemplates").Values() {
-			c.DiskSize = firstPresent(c.DiskSize, sumOfSizes(configfile.ValueAt(claim, "spec", "resources", "requests", "storage")))
+			c.DiskSize = firstPresent(c.DiskSize,
+				sumOfSizes(configfile.ValueAt(claim, "spec", "resources", "requests", "storage")))
 		}
 	}
 	c.describeSettings(brokers)
 	switch listed, zooKeeper := brokers[0].quorumSize(), brokers[0].get("zookeeper.connect"); {
 	case controllers.Value != "" && (listed.Value == "" || !brokers[0].isController()):
 		c.setControllers(firstPresent(listed, controllers), isCombined)
-	case listed.Value == "" || (listed.Value == "1" && zooKeeper.Value != ""): // The address of a Service stands for any number of pods.
+	case listed.Value == "" || (listed.Value == "1" && zooKeeper.Value != ""):
+		// The address of a Service stands for any number of pods.
 		c.Controllers = r.zooKeeperReplicas(set[0].workload, zooKeeper.Value)
 	}
 	r.addCluster(c)
@@ -387,9 +423,10 @@ func isLocalAddress(address string) bool { return clue.ContainsAny(address, "loc
 func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
 	host := regex.Cached(`^[\w-]*`).FindString(address)
 	file := brokers.resource.File
-	if isLocalAddress(address) || slices.ContainsFunc(entriesAt(brokers.pod, "containers/*/ports/*"), func(port yamltree.Entry) bool {
-		return port.Value.Get("containerPort").HasText("2181")
-	}) {
+	if isLocalAddress(address) ||
+		slices.ContainsFunc(entriesAt(brokers.pod, "containers/*/ports/*"), func(port yamltree.Entry) bool {
+			return port.Value.Get("containerPort").HasText("2181")
+		}) {
 		return Property{}
 	}
 	if service := r.nearestResource("Service", cmp.Or(host, "?"), file); service != nil {
@@ -400,10 +437,14 @@ func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
 			host != w.name && !w.resource.Get("spec", "serviceName").HasText(cmp.Or(host, "?"))
 	})
 	if len(found) == 0 {
-		found = slices.DeleteFunc(slices.Clone(r.zooKeepers), func(w workload) bool { return !isNextTo(w.resource.File, file) })
+		found = slices.DeleteFunc(slices.Clone(r.zooKeepers), func(w workload) bool {
+			return !isNextTo(w.resource.File, file)
+		})
 	}
 	if len(found) > 1 {
-		found = slices.DeleteFunc(slices.Clone(found), func(w workload) bool { return !isNextTo(w.resource.File, file) })
+		found = slices.DeleteFunc(slices.Clone(found), func(w workload) bool {
+			return !isNextTo(w.resource.File, file)
+		})
 	}
 	if len(found) > 1 {
 		found = slices.DeleteFunc(found, func(w workload) bool { return w.resource.File != file })
@@ -417,5 +458,6 @@ func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
 // isZooKeeper reports whether a workload runs ZooKeeper servers, judging by its name.
 func (w *workload) isZooKeeper() bool {
 	return !strings.HasSuffix(kindOf(w.resource), "Job") && !clue.ContainsAny(w.name, "exporter", "operator") &&
-		(strings.Contains(w.name, "zookeeper") || strings.HasSuffix(w.name, "zoo") || slices.Contains(strings.Split(w.name, "-"), "zk"))
+		(strings.Contains(w.name, "zookeeper") || strings.HasSuffix(w.name, "zoo") ||
+			slices.Contains(strings.Split(w.name, "-"), "zk"))
 }

@@ -26,9 +26,11 @@ func (s *search) addArgoApplication(n *yamltree.Node) {
 func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
 	helm := source.Get("helm")
 	destination := n.Get("spec", "destination")
-	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(), destination.Get("namespace").TrimmedText())
-	b.Names = append(b.Names, slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.Get("name").TrimmedText()}),
-		func(name string) bool { return name == "" || isTemplated(name) })...)
+	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(),
+		destination.Get("namespace").TrimmedText())
+	b.Names = append(b.Names,
+		slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.Get("name").TrimmedText()}),
+			func(name string) bool { return name == "" || isTemplated(name) })...)
 	if !b.useArgoChart(source) {
 		return
 	}
@@ -69,7 +71,8 @@ func (b *builder) useArgoChart(source *yamltree.Node) bool {
 		// Without values of its own, a local chart is audited as its variants are.
 		helm := source.Get("helm")
 		hasValues := cmp.Or(helm.Get("values"), helm.Get("valuesObject"), helm.Get("parameters")) != nil
-		b.search.noteSkipped(newGap(configfile.LocationOf(source), "the chart depends on a generator that is not a literal list"),
+		b.search.noteSkipped(newGap(configfile.LocationOf(source),
+			"the chart depends on a generator that is not a literal list"),
 			concernsKafka(textOf(source)) || (hasValues && b.search.mayInstallKafka(textOf(source))))
 		return false
 	case chart != "":
@@ -87,7 +90,8 @@ func (b *builder) useArgoChart(source *yamltree.Node) bool {
 
 // resolveArgoFile returns the path of an entry of valueFiles.
 func (b *builder) resolveArgoFile(name string) string {
-	if first, rest, _ := strings.Cut(name, "/"); first == "" || first[0] == '$' { // The path starts at the root of this source, or of another one.
+	// The path starts at the root of this source, or of another one.
+	if first, rest, _ := strings.Cut(name, "/"); first == "" || first[0] == '$' {
 		return cmp.Or(b.search.FromRoot(b.Entry, rest), name)
 	}
 	return path.Join(cmp.Or(b.Chart, b.remote.Name), name)

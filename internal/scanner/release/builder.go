@@ -29,7 +29,8 @@ type builder struct {
 	lacksFile bool
 	// hasDurabilityFile reports that a file of its local charts may decide durability.
 	hasDurabilityFile bool
-	isTrial           bool // whether the release is only a trial on the side, so that its chart and values are still variants
+	// whether the release is only a trial on the side, so that its chart and values are still variants
+	isTrial bool
 }
 
 // A gap is a part of a release's values that could not be read.
@@ -176,9 +177,13 @@ func withValue(base *yamltree.Node, keys []string, value *yamltree.Node) *yamltr
 	}
 	index, err := strconv.Atoi(strings.Trim(keys[0], "[]"))
 	if err != nil || keys[0][0] != '[' || index < 0 || index > maxIndex {
-		entry := yamltree.Entry{Key: keys[0], Position: value.Position, Value: withValue(base.Get(keys[0]), keys[1:], value)}
+		entry := yamltree.Entry{
+			Key: keys[0], Position: value.Position, Value: withValue(base.Get(keys[0]), keys[1:], value),
+		}
 		// The map keeps its position, because that is where further keys belong.
-		return &yamltree.Node{Kind: yamltree.Map, Position: cmp.Or(base, value).Position, Entries: []yamltree.Entry{entry}}
+		return &yamltree.Node{
+			Kind: yamltree.Map, Position: cmp.Or(base, value).Position, Entries: []yamltree.Entry{entry},
+		}
 	}
 	items := make([]*yamltree.Node, max(index+1, len(base.ItemsOrNil())))
 	copy(items, base.ItemsOrNil())
@@ -195,7 +200,8 @@ func (b *builder) finish() {
 	if b.Namespace != "" {
 		b.Names = append(b.Names, b.Namespace)
 	}
-	b.ConcernsKafka = b.ConcernsKafka || concernsKafka(strings.Join([]string{b.Name, b.remote.Name, path.Base(b.Chart), textOf(b.values)}, "\n")) ||
+	b.ConcernsKafka = b.ConcernsKafka ||
+		concernsKafka(strings.Join([]string{b.Name, b.remote.Name, path.Base(b.Chart), textOf(b.values)}, "\n")) ||
 		slices.ContainsFunc(b.gaps, func(g gap) bool { return concernsKafka(g.reason) })
 	switch c := s.charts[b.Chart]; {
 	case c != nil:
@@ -233,7 +239,8 @@ func (b *builder) noteGaps() {
 	mayDecide := len(b.gaps) > 0 && b.ConcernsKafka && b.mayDecideDurability()
 	for _, g := range b.gaps {
 		if b.ConcernsKafka {
-			b.search.addNote(b.NoteAbout(b.search.onDisk(g.Location), g.reason, mayDecide || clue.MayDecideDurability(g.text)))
+			b.search.addNote(b.NoteAbout(b.search.onDisk(g.Location), g.reason,
+				mayDecide || clue.MayDecideDurability(g.text)))
 		} else {
 			b.search.noteSkipped(g, false)
 		}
@@ -252,8 +259,11 @@ func (b *builder) mayDecideDurability() bool {
 	}
 	brokers := cmp.Or(b.values.Get("kafka"), b.values.Get("cp-kafka")) // of an umbrella chart
 	return mayInstallBrokersOrTopics(b.Name) || mayInstallBrokersOrTopics(b.Chart) ||
-		slices.ContainsFunc(b.RemoteCharts, func(c inventory.RemoteChart) bool { return mayInstallBrokersOrTopics(c.Name) }) ||
-		(b.Chart == "" && (brokers.Get("enabled").HasText("true") || cmp.Or(brokers.Get("replicaCount"), brokers.Get("controller")) != nil))
+		slices.ContainsFunc(b.RemoteCharts, func(c inventory.RemoteChart) bool {
+			return mayInstallBrokersOrTopics(c.Name)
+		}) ||
+		(b.Chart == "" && (brokers.Get("enabled").HasText("true") ||
+			cmp.Or(brokers.Get("replicaCount"), brokers.Get("controller")) != nil))
 }
 
 // relocated returns a copy of a tree in which each location is replaced.

@@ -70,8 +70,10 @@ func (s *search) loadChart(folder string) *chart {
 	}
 	c.metadata, c.values = read("Chart.yaml"), read("values.yaml")
 	c.name = cmp.Or(c.metadata.Get("name").TrimmedText(), path.Base(folder))
-	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(), read("requirements.yaml").Get("dependencies").ItemsOrNil())
-	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(), read("requirements.lock").Get("dependencies").ItemsOrNil())
+	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(),
+		read("requirements.yaml").Get("dependencies").ItemsOrNil())
+	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(),
+		read("requirements.lock").Get("dependencies").ItemsOrNil())
 	contents := slices.Concat(s.Below(path.Join(folder, "templates")), s.Below(path.Join(folder, "charts")))
 	c.hasTemplates = len(contents) > 0
 	c.files = append(c.files, contents...)
@@ -82,20 +84,25 @@ func (s *search) loadChart(folder string) *chart {
 		}
 		text, _ := s.Read(name)       // Rendering reports a file that cannot be read.
 		if path.Ext(name) == ".tpl" { // Charts often share helpers, which mention Kafka only for a network policy.
-			return concernsKafka(text) && (clue.MayDecideDurability(text) || regex.Cached(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`).MatchString(text))
+			return concernsKafka(text) && (clue.MayDecideDurability(text) ||
+				regex.Cached(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`).MatchString(text))
 		}
-		return (concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, ""))) || concernsKafka(path.Base(name))
+		return (concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, ""))) ||
+			concernsKafka(path.Base(name))
 	})
 	c.isParent = c.concernsKafka && s.definesReleases(c)
-	c.mayDecideDurability = c.concernsKafka && !inventory.IsOperatorChart(c.name) && (mayInstallBrokersOrTopics(c.name) ||
-		slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool { return mayInstallBrokersOrTopics(n.Get("name").TrimmedText()) }) ||
-		slices.ContainsFunc(c.files, func(name string) bool {
-			if archived, _ := splitArchiveName(name); archived != "" {
-				return mayInstallBrokersOrTopics(archived)
-			}
-			text, _ := s.Read(name) // Rendering reports a file that cannot be read.
-			return clue.MayDecideDurability(text)
-		}))
+	c.mayDecideDurability = c.concernsKafka && !inventory.IsOperatorChart(c.name) &&
+		(mayInstallBrokersOrTopics(c.name) ||
+			slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
+				return mayInstallBrokersOrTopics(n.Get("name").TrimmedText())
+			}) ||
+			slices.ContainsFunc(c.files, func(name string) bool {
+				if archived, _ := splitArchiveName(name); archived != "" {
+					return mayInstallBrokersOrTopics(archived)
+				}
+				text, _ := s.Read(name) // Rendering reports a file that cannot be read.
+				return clue.MayDecideDurability(text)
+			}))
 	return c
 }
 
@@ -153,7 +160,8 @@ func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
 	}
 	for _, c := range s.chartList {
 		isPinned := remote.Version != "" && !strings.ContainsAny(remote.Version[:1], "*<>x")
-		if c.name != remote.Name || (isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText())) {
+		if c.name != remote.Name ||
+			(isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText())) {
 			continue
 		}
 		if source != nil {
@@ -174,7 +182,10 @@ func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChar
 		version = cmp.Or(c.locked[i].Get("version"), version)
 	}
 	remote := inventory.RemoteChart{
-		Name: name, Repository: dependency.Get("repository").TrimmedText(), Version: version.TrimmedText(), ReleaseName: keyOf(dependency),
+		Name:        name,
+		Repository:  dependency.Get("repository").TrimmedText(),
+		Version:     version.TrimmedText(),
+		ReleaseName: keyOf(dependency),
 	}
 	if at := cmp.Or(version, dependency); at != nil {
 		remote.Location = configfile.LocationOf(at)
@@ -197,8 +208,12 @@ func (b *builder) resolveChart(c *chart) {
 		b.Inputs = append(b.Inputs, c.files...)
 		b.ConcernsKafka = true
 		b.RemoteCharts = []inventory.RemoteChart{{
-			Name: c.name, Repository: "bitnami", Version: version.TrimmedText(), Location: configfile.LocationOf(version),
-			ReleaseName: b.Name, Values: b.values.MergedOver(c.values),
+			Name:        c.name,
+			Repository:  "bitnami",
+			Version:     version.TrimmedText(),
+			Location:    configfile.LocationOf(version),
+			ReleaseName: b.Name,
+			Values:      b.values.MergedOver(c.values),
 		}}
 		return
 	}
@@ -218,9 +233,10 @@ func (c *chart) isIncompleteBitnamiKafka() bool {
 }
 
 func (c *chart) isBitnamiKafka() bool {
-	return c.name == "kafka" && c.values.Get("externalAccess") != nil && slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
-		return n.Get("name").HasText("common") && strings.Contains(n.Get("repository").TrimmedText(), "bitnami")
-	})
+	return c.name == "kafka" && c.values.Get("externalAccess") != nil &&
+		slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
+			return n.Get("name").HasText("common") && strings.Contains(n.Get("repository").TrimmedText(), "bitnami")
+		})
 }
 
 // addVendored records a copy of a well-known chart, so that the inventory can check the keys of its values.
@@ -229,7 +245,11 @@ func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 		return
 	}
 	v := inventory.VendoredChart{RemoteChart: inventory.RemoteChart{
-		Name: c.name, Repository: "bitnami", Version: c.metadata.Get("version").TrimmedText(), Values: values, Prefix: prefix,
+		Name:       c.name,
+		Repository: "bitnami",
+		Version:    c.metadata.Get("version").TrimmedText(),
+		Values:     values,
+		Prefix:     prefix,
 	}}
 	for _, name := range b.search.Below(path.Join(c.folder, "templates")) {
 		text, _ := b.search.Read(name) // Rendering reports a file that cannot be read.
@@ -241,7 +261,9 @@ func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 // addArchive is like addVendored for a chart in an archive, which is taken to be unchanged.
 func (b *builder) addArchive(file, prefix string, values *yamltree.Node) {
 	if name, version := splitArchiveName(file); values != nil && version != "" && concernsKafka(name) {
-		b.Vendored = append(b.Vendored, inventory.VendoredChart{RemoteChart: inventory.RemoteChart{Name: name, Version: version, Values: values, Prefix: prefix}})
+		b.Vendored = append(b.Vendored, inventory.VendoredChart{
+			RemoteChart: inventory.RemoteChart{Name: name, Version: version, Values: values, Prefix: prefix},
+		})
 	}
 }
 
@@ -288,7 +310,9 @@ func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node
 		}
 	}
 	for _, sub := range c.vendored { // Helm also installs the subcharts that are not listed.
-		if !slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool { return n.Get("name").HasText(sub.name) }) {
+		if !slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
+			return n.Get("name").HasText(sub.name)
+		}) {
 			w.visit(sub, prefix+sub.name+".", valuesOfSubchart(values, sub.name), parents)
 		}
 	}

@@ -29,7 +29,10 @@ type outcome[T any] struct {
 // NewFileSet returns the set of the named files. load returns the text of one of them.
 func NewFileSet(names []string, load func(name string) (string, error)) *FileSet {
 	return &FileSet{
-		names: slices.Sorted(slices.Values(names)), load: load, texts: map[string]outcome[string]{}, parsed: map[source]outcome[[]*yamltree.Node]{},
+		names:  slices.Sorted(slices.Values(names)),
+		load:   load,
+		texts:  map[string]outcome[string]{},
+		parsed: map[source]outcome[[]*yamltree.Node]{},
 	}
 }
 

@@ -81,7 +81,9 @@ func (s *search) addNote(n inventory.Note) { s.notes = inventory.AppendNote(s.no
 // noteUnrelated adds one note for all skipped parts that do not concern Kafka.
 func (s *search) noteUnrelated() {
 	if len(s.unrelated) > 0 {
-		s.notes = append(s.notes, inventory.Note{Text: "parts of Helm releases that do not concern Kafka were skipped in " + listFiles(s.unrelated)})
+		s.notes = append(s.notes, inventory.Note{
+			Text: "parts of Helm releases that do not concern Kafka were skipped in " + listFiles(s.unrelated),
+		})
 	}
 }
 
@@ -94,7 +96,8 @@ func (s *search) mayInstallKafka(text string) bool {
 // mayInstallBrokersOrTopics judges a chart or release by its name.
 func mayInstallBrokersOrTopics(name string) bool {
 	name = path.Base(name)
-	return inventory.IsNamedAfterBrokers(name) || strings.Contains(name, "cp-helm-charts") || hasAnyWord(name, "topic", "topics") ||
+	return inventory.IsNamedAfterBrokers(name) || strings.Contains(name, "cp-helm-charts") ||
+		hasAnyWord(name, "topic", "topics") ||
 		(hasAnyWord(name, "strimzi") && !inventory.IsOperatorChart(name))
 }
 

@@ -36,7 +36,8 @@ func (s *search) addFluxRelease(n *yamltree.Node) {
 	}))
 	for _, reference := range references {
 		if target := reference.Get("targetPath"); target != nil {
-			b.set(target.Text, cmp.Or(b.referencedValue(reference), scalarAt(configfile.LocationOf(target), unknownValue)), false)
+			b.set(target.Text,
+				cmp.Or(b.referencedValue(reference), scalarAt(configfile.LocationOf(target), unknownValue)), false)
 		}
 	}
 	b.finish()
@@ -52,7 +53,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 	if reference := release.Get("spec", "chartRef"); reference != nil {
 		source := s.referencedResource(reference).Get("spec")
 		if !reference.Get("kind").HasText("HelmChart") {
-			b.useRemoteChart("", cmp.Or(source.Get("url"), reference.Get("name")).TrimmedText(), cmp.Or(source.Get("ref", "semver"), source.Get("ref", "tag")))
+			b.useRemoteChart("", cmp.Or(source.Get("url"), reference.Get("name")).TrimmedText(),
+				cmp.Or(source.Get("ref", "semver"), source.Get("ref", "tag")))
 			return
 		}
 		spec = source
@@ -65,7 +67,8 @@ func (b *builder) useFluxChart(release *yamltree.Node) {
 		return
 	}
 	if source.Get("kind").HasText("HelmRepository") || !b.useLocalChart(s.chartFromRoot(b.Entry, chart)) {
-		repository := cmp.Or(s.referencedResource(source).Get("spec", "url"), source.Get("name"), old.Get("repository"), old.Get("git"))
+		repository := cmp.Or(s.referencedResource(source).Get("spec", "url"), source.Get("name"), old.Get("repository"),
+			old.Get("git"))
 		b.useRemoteChart(repository.TrimmedText(), chart, cmp.Or(spec.Get("version"), old.Get("version")))
 	}
 	for _, file := range append([]*yamltree.Node{spec.Get("valuesFile")}, spec.Get("valuesFiles").ItemsOrNil()...) {
@@ -96,8 +99,10 @@ func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree
 	}
 	for _, n := range candidates {
 		hash, hasPrefix := strings.CutPrefix(nameOf(n), name+"-")
-		isMatch := n.Get("kind").HasText(kind) && (nameOf(n) == name || (hasPrefix && len(hash) == hashLength && n.File == reference.File))
-		if isMatch && (nearest == nil || clue.Nearness(n.File, reference.File) > clue.Nearness(nearest.File, reference.File)) {
+		isMatch := n.Get("kind").HasText(kind) &&
+			(nameOf(n) == name || (hasPrefix && len(hash) == hashLength && n.File == reference.File))
+		if isMatch &&
+			(nearest == nil || clue.Nearness(n.File, reference.File) > clue.Nearness(nearest.File, reference.File)) {
 			nearest = n
 		}
 	}
@@ -106,7 +111,8 @@ func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree
 
 func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
 	for _, f := range s.manifests {
-		if strings.Contains(f.Text, name) && (strings.Contains(f.Text, "ConfigMap") || strings.Contains(f.Text, "Secret")) {
+		if strings.Contains(f.Text, name) &&
+			(strings.Contains(f.Text, "ConfigMap") || strings.Contains(f.Text, "Secret")) {
 			documents, _ := s.Parse(f.Path, f.Text) // The inventory reports a file that cannot be parsed.
 			all = append(all, documents...)
 		}

@@ -126,17 +126,24 @@ func (h *helmfile) load(name string, depth int) {
 	text, err := h.search.Read(name)
 	h.search.loadCount++
 	if depth > maxHelmfileDepth || h.search.loadCount > maxHelmfileLoads {
-		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "the Helmfiles include each other too often").withText(text))
+		h.skipped = append(h.skipped,
+			newGap(configfile.Location{File: name}, "the Helmfiles include each other too often").withText(text))
 		return
 	} else if err != nil {
 		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err))
 	}
 	line := 0
 	for _, document := range regex.Cached(`(?m)^---[ \t\r]*$`).Split(text, -1) {
-		t := Template{File: name, Text: strings.Repeat("\n", line) + document, Folder: path.Dir(h.name), Environment: h.environment}
+		t := Template{
+			File:        name,
+			Text:        strings.Repeat("\n", line) + document,
+			Folder:      path.Dir(h.name),
+			Environment: h.environment,
+		}
 		line += strings.Count(document, "\n")
 		e, err := h.search.evaluate(t, h.state())
-		if isTemplated(document) && regex.Cached(`(?m)^(?:environments|values|bases):`).MatchString(document) && strings.Contains(document, "Values") {
+		if isTemplated(document) && regex.Cached(`(?m)^(?:environments|values|bases):`).MatchString(document) &&
+			strings.Contains(document, "Values") {
 			// The document may use the values that it defines. Before version 1, Helmfile rendered it twice for that.
 			trial := *h
 			trial.inputs = slices.Clip(h.inputs)
@@ -184,10 +191,12 @@ func (h *helmfile) apply(document *yamltree.Node, depth int) {
 	}
 	environment := document.Get("environments", h.environment)
 	h.defaults = h.mergeValues(h.defaults, document.Get("values").ItemsOrNil())
-	h.values = h.mergeValues(h.values, slices.Concat(environment.Get("values").ItemsOrNil(), environment.Get("secrets").ItemsOrNil()))
+	h.values = h.mergeValues(h.values,
+		slices.Concat(environment.Get("values").ItemsOrNil(), environment.Get("secrets").ItemsOrNil()))
 	h.root = document.MergedOver(h.root)
 	h.children = append(h.children, document.Get("helmfiles").ItemsOrNil()...)
-	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.Get("releases").ItemsOrNil()), func(n *yamltree.Node) bool { return !n.IsMap() })...)
+	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.Get("releases").ItemsOrNil()),
+		func(n *yamltree.Node) bool { return !n.IsMap() })...)
 }
 
 // findFile resolves a path. If the file is missing, it returns the sample from which an operator creates it, if any.
@@ -201,8 +210,9 @@ func (h *helmfile) findFile(relative string) string {
 	return name
 }
 
-// mergeValues merges maps and values files over some values. Files that the repository lacks usually hold secrets or
-// the settings of one site, so they are left out with a note. A template that needs one of their values is not evaluated.
+// mergeValues merges maps and values files over some values. Files that the repository lacks
+// usually hold secrets or the settings of one site, so they are left out with a note. A template
+// that needs one of their values is not evaluated.
 func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *yamltree.Node {
 	for _, item := range items {
 		name := h.resolve(item.TrimmedText())
@@ -221,7 +231,8 @@ func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *y
 			h.unread = append(h.unread, e.skipped...)
 			h.inputs = append(h.inputs, name)
 		case item.TrimmedText() != "" && !strings.Contains(item.Text, ":"): // A URL may contain a token.
-			h.missing = append(h.missing, newGap(configfile.LocationOf(item), "the environment's values file %s does not exist", name))
+			h.missing = append(h.missing,
+				newGap(configfile.LocationOf(item), "the environment's values file %s does not exist", name))
 		}
 	}
 	return values
@@ -230,7 +241,9 @@ func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *y
 // readValues reads a values file, which is a template if its name ends with .gotmpl.
 func (h *helmfile) readValues(name string, state *yamltree.Node, release TemplateRelease) (e evaluated, err error) {
 	if text, readErr := h.search.Read(name); readErr == nil && path.Ext(name) == ".gotmpl" {
-		return h.search.evaluate(Template{File: name, Text: text, Folder: path.Dir(name), Environment: h.environment, Release: release}, state)
+		return h.search.evaluate(Template{
+			File: name, Text: text, Folder: path.Dir(name), Environment: h.environment, Release: release,
+		}, state)
 	}
 	e.root, err = h.search.readMap(name)
 	if e.root.Get("sops") != nil { // SOPS encrypts the values, but not the keys.
@@ -274,13 +287,16 @@ func (h *helmfile) isWithin(name string) bool {
 // noteUnassigned reports a skipped part that belongs to no release, and so may define further ones.
 func (h *helmfile) noteUnassigned(g gap) {
 	text := g.text
-	if !strings.Contains(text, "chart:") || clue.ContainsAny(text, "<<", "inherit") { // The part may use what the rest of the file defines.
+	// The part may use what the rest of the file defines.
+	if !strings.Contains(text, "chart:") || clue.ContainsAny(text, "<<", "inherit") {
 		own, _ := h.search.Read(h.name) // load has reported the error.
 		text += "\n" + own
 	}
-	mayDecide := (clue.ConcernsKafka(text) && clue.MayDecideDurability(text)) || h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
+	mayDecide := (clue.ConcernsKafka(text) && clue.MayDecideDurability(text)) ||
+		h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
 	for _, match := range regex.Cached(`\bchart: *(.*)`).FindAllStringSubmatch(text, -1) {
-		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) || (isTemplated(match[1]) && concernsKafka(text+textOf(h.state())))
+		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) ||
+			(isTemplated(match[1]) && concernsKafka(text+textOf(h.state())))
 	}
 	if !mayDecide {
 		h.search.unrelated = append(h.search.unrelated, g.File)

@@ -17,7 +17,8 @@ func (h *helmfile) addReleases() {
 	for _, g := range h.skipped {
 		line := 0
 		for _, n := range h.releases {
-			if n.File == g.File && n.Line <= g.Line && !strings.Contains(g.text, "chart:") && !strings.Contains(g.text, "<<") {
+			if n.File == g.File && n.Line <= g.Line && !strings.Contains(g.text, "chart:") &&
+				!strings.Contains(g.text, "<<") {
 				line = max(line, n.Line)
 			}
 		}
@@ -28,7 +29,9 @@ func (h *helmfile) addReleases() {
 	}
 	first := len(h.search.releases)
 	for _, n := range h.releases {
-		h.addRelease(n, slices.DeleteFunc(slices.Clone(parts[n.Line]), func(g gap) bool { return g.File != n.File || g.Line == 0 }))
+		h.addRelease(n, slices.DeleteFunc(slices.Clone(parts[n.Line]), func(g gap) bool {
+			return g.File != n.File || g.Line == 0
+		}))
 	}
 	for i := first; i < len(h.search.releases); i++ {
 		h.search.releases[i].Unused = h.unused
@@ -67,7 +70,8 @@ func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
 		b.useRemoteChart(h.repositoryOf(own.Chart), own.Chart, h.expand(n.Get("version"), own))
 	}
 	handler := cmp.Or(n.Get("missingFileHandler"), h.root.Get("missingFileHandler"))
-	for _, item := range slices.Concat(h.expand(n.Get("valuesTemplate"), own).ItemsOrNil(), n.Get("values").ItemsOrNil(), n.Get("secrets").ItemsOrNil()) {
+	for _, item := range slices.Concat(h.expand(n.Get("valuesTemplate"), own).ItemsOrNil(),
+		n.Get("values").ItemsOrNil(), n.Get("secrets").ItemsOrNil()) {
 		h.addValues(b, item, own, handler != nil && !handler.HasText("Error"))
 	}
 	for _, item := range slices.Concat(h.expand(n.Get("setTemplate"), own).ItemsOrNil(), n.Get("set").ItemsOrNil()) {
@@ -95,7 +99,9 @@ func (h *helmfile) expand(field *yamltree.Node, release TemplateRelease) *yamltr
 			return
 		}
 		state := replaceText(h.state(), unknownValue, UnknownOutput)
-		t := Template{File: h.name, Text: "=" + n.Text, Folder: path.Dir(h.name), Environment: h.environment, Release: release}
+		t := Template{
+			File: h.name, Text: "=" + n.Text, Folder: path.Dir(h.name), Environment: h.environment, Release: release,
+		}
 		if out, err := h.search.execute(t, state); err != nil || len(out.Skipped) > 0 {
 			n.Text = unknownValue
 		} else { // The prefix has kept an unknown value from counting as a block of YAML.

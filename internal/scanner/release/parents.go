@@ -18,7 +18,8 @@ import (
 func (s *search) definesReleases(c *chart) bool {
 	return slices.ContainsFunc(c.files, func(name string) bool {
 		text, _ := s.Read(name) // Rendering reports a file that cannot be read.
-		return strings.Contains("/"+name, "/templates/") && clue.ContainsAny(text, "kind: Application", "kind: HelmRelease")
+		return strings.Contains("/"+name, "/templates/") &&
+			clue.ContainsAny(text, "kind: Application", "kind: HelmRelease")
 	})
 }
 
@@ -50,7 +51,9 @@ func (s *search) findEnvironmentKey(c *chart, names []string) (key string, files
 // withoutSwitchedOff removes the values files of a chart that its parent installs only with other files. It keeps
 // those of environments for which the parent may get values that are not among the files.
 func (s *search) withoutSwitchedOff(c *chart, names []string) (kept []string) {
-	i := slices.IndexFunc(s.releases, func(r Release) bool { return r.Chart == c.folder && r.isNested && r.ConcernsKafka })
+	i := slices.IndexFunc(s.releases, func(r Release) bool {
+		return r.Chart == c.folder && r.isNested && r.ConcernsKafka
+	})
 	if i < 0 {
 		return names
 	}
@@ -77,7 +80,8 @@ func (s *search) withoutSwitchedOff(c *chart, names []string) (kept []string) {
 // hasParentWith reports whether a parent chart was rendered with a values file that has a base name.
 func (s *search) hasParentWith(base string) bool {
 	return slices.ContainsFunc(s.manifests, func(f inventory.File) bool {
-		return isOutputOfChart(f.Rendering) && slices.ContainsFunc(f.Rendering.Inputs, func(name string) bool { return path.Base(name) == base })
+		return isOutputOfChart(f.Rendering) &&
+			slices.ContainsFunc(f.Rendering.Inputs, func(name string) bool { return path.Base(name) == base })
 	})
 }
 
@@ -86,7 +90,10 @@ func isOutputOfChart(r *inventory.Rendering) bool { return r != nil && r.Tool !=
 // noteSwitchedOff adds one note for all files that withoutSwitchedOff has removed.
 func (s *search) noteSwitchedOff() {
 	if len(s.switchedOff) > 0 {
-		s.addNote(inventory.Note{Text: "values files that no rendered Application or HelmRelease uses were skipped: " + listFiles(s.switchedOff)})
+		s.addNote(inventory.Note{
+			Text: "values files that no rendered Application or HelmRelease uses were skipped: " +
+				listFiles(s.switchedOff),
+		})
 	}
 }
 

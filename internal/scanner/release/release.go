@@ -29,7 +29,8 @@ type Release struct {
 	// not vendored. Chart must be rendered without them.
 	RemoteCharts []inventory.RemoteChart
 
-	// Unused holds the values files of parts of its deployment that are switched off. They must not be read by themselves.
+	// Unused holds the values files of parts of its deployment that are switched off. They must not
+	// be read by themselves.
 	Unused []string
 
 	ConcernsKafka bool // whether the chart or its values mention Kafka

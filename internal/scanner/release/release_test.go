@@ -60,7 +60,8 @@ func describe(archive string) string {
 		})
 	for i := range releases {
 		r := &releases[i]
-		fmt.Fprintf(&out, "%s release %s %v from %s\n  inputs: %s\n", r.Tool, r.Name, r.Names, r.Entry, strings.Join(r.Inputs, " "))
+		fmt.Fprintf(&out, "%s release %s %v from %s\n  inputs: %s\n",
+			r.Tool, r.Name, r.Names, r.Entry, strings.Join(r.Inputs, " "))
 		if r.Chart != "" {
 			fmt.Fprintf(&out, "  renders %s %v\n", r.Chart, r.LinkedCharts)
 			for _, layer := range r.Layers {
@@ -70,7 +71,9 @@ func describe(archive string) string {
 			}
 		}
 		r.Inputs = append(r.Inputs, "output")
-		printInventory(&out, inventory.File{Path: "rendered.yaml", Text: texts["output"], Rendering: &r.Rendering, RemoteCharts: r.RemoteCharts})
+		printInventory(&out, inventory.File{
+			Path: "rendered.yaml", Text: texts["output"], Rendering: &r.Rendering, RemoteCharts: r.RemoteCharts,
+		})
 		for _, name := range r.Inputs {
 			delete(texts, name)
 		}
@@ -110,7 +113,8 @@ func printInventory(out *strings.Builder, f inventory.File) {
 			value("key for "+name, c.ChartKeys[name])
 		}
 		for _, s := range c.Ineffective {
-			fmt.Fprintf(out, "    %s (%s) has no effect, because %s; use %s\n", s.Name, s.Location, s.Reason, s.Replacement)
+			fmt.Fprintf(out, "    %s (%s) has no effect, because %s; use %s\n",
+				s.Name, s.Location, s.Reason, s.Replacement)
 		}
 	}
 	for _, topic := range found.Topics {

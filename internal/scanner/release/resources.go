@@ -35,7 +35,8 @@ func (s *search) findResources() {
 		s.resources[kind] = append(s.resources[kind], n)
 	}
 	for _, n := range all {
-		switch group, _, _ := strings.Cut(n.Get("apiVersion").TrimmedText(), "/"); n.Get("kind").TrimmedText() + "." + group {
+		switch group, _, _ := strings.Cut(n.Get("apiVersion").TrimmedText(), "/"); n.Get("kind").TrimmedText() + "." +
+			group {
 		case "HelmRelease.helm.toolkit.fluxcd.io", "HelmRelease.helm.fluxcd.io":
 			s.addFluxRelease(n)
 		case "Application.argoproj.io":
@@ -65,7 +66,9 @@ func (b *builder) consume(n *yamltree.Node) {
 	if !slices.ContainsFunc(documents, func(other *yamltree.Node) bool {
 		kind := other.Get("kind").TrimmedText()
 		return other.Line != n.Line && len(documents) > 1 && !strings.HasSuffix(kind, "Repository") &&
-			!slices.Contains([]string{"HelmRelease", "HelmChart", "Application", "ApplicationSet", "AppProject", "Namespace", "Secret"}, kind)
+			!slices.Contains([]string{
+				"HelmRelease", "HelmChart", "Application", "ApplicationSet", "AppProject", "Namespace", "Secret",
+			}, kind)
 	}) {
 		b.Inputs = append(b.Inputs, n.File)
 	}
@@ -85,7 +88,8 @@ func (s *search) addK3sChart(n *yamltree.Node) {
 
 // findKustomizeReleases adds the helmCharts of a kustomization.
 func (s *search) findKustomizeReleases(name string) {
-	if text, _ := s.Read(name); !strings.Contains(text, "helmCharts") { // Building the kustomization reports its errors.
+	// Building the kustomization reports its errors.
+	if text, _ := s.Read(name); !strings.Contains(text, "helmCharts") {
 		return
 	}
 	n, _ := s.readMap(name)
@@ -98,7 +102,8 @@ func (s *search) findKustomizeReleases(name string) {
 		b := s.newBuilder(helmTool, configfile.LocationOf(entry), cmp.Or(entry.Get("releaseName").TrimmedText(), chart),
 			cmp.Or(entry.Get("namespace"), n.Get("namespace")).TrimmedText())
 		home := path.Join(folder, cmp.Or(n.Get("helmGlobals", "chartHome").TrimmedText(), "charts"))
-		if !b.useLocalChart(path.Join(home, chart)) && !b.useLocalChart(path.Join(home, chart+"-"+entry.Get("version").TrimmedText(), chart)) {
+		if !b.useLocalChart(path.Join(home, chart)) &&
+			!b.useLocalChart(path.Join(home, chart+"-"+entry.Get("version").TrimmedText(), chart)) {
 			b.useRemoteChart(entry.Get("repo").TrimmedText(), chart, entry.Get("version"))
 		}
 		b.addFiles(folder, entry.Get("valuesFile"))
@@ -126,7 +131,8 @@ func (s *search) findFleetReleases(name string) {
 			continue
 		}
 		chart := helm.Get("chart").TrimmedText()
-		b := s.newBuilder("Fleet", configfile.LocationOf(helm), cmp.Or(helm.Get("releaseName").TrimmedText(), path.Base(folder)),
+		b := s.newBuilder("Fleet", configfile.LocationOf(helm),
+			cmp.Or(helm.Get("releaseName").TrimmedText(), path.Base(folder)),
 			cmp.Or(n.Get("namespace"), n.Get("defaultNamespace")).TrimmedText())
 		b.Inputs = []string{name}
 		if target != nil {

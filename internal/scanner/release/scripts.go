@@ -28,7 +28,8 @@ func (s *search) findScriptReleases() {
 		if path.Ext(name) != ".sh" {
 			continue
 		}
-		if text, _ := s.Read(name); strings.Contains(text, "helm ") { // Scanning has reported a file that cannot be read.
+		// Scanning has reported a file that cannot be read.
+		if text, _ := s.Read(name); strings.Contains(text, "helm ") {
 			for _, words := range commandsOf(name, text) {
 				if c := parseHelmCommand(words); c != nil {
 					all = append(all, s.expandCommand(c)...)
@@ -62,11 +63,14 @@ func commandsOf(file, text string) (commands [][]*yamltree.Node) {
 		line, _, _ = strings.Cut(" "+line, " #")
 		line, continues := strings.CutSuffix(strings.TrimSpace(line), `\`)
 		line = regex.Cached(`\$\([^()]*\)`).ReplaceAllLiteralString(line, unknownValue)
-		for word := range strings.FieldsSeq(strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line))) {
+		for word := range strings.FieldsSeq(
+			strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line)),
+		) {
 			if slices.Contains([]string{";", "|", "||", "&&"}, word) {
 				commands = append(commands, words)
 				words = nil
-			} else if len(words) > 0 || !slices.Contains([]string{"if", "!", "then", "else", "do", "sudo", "exec", "time"}, word) {
+			} else if len(words) > 0 ||
+				!slices.Contains([]string{"if", "!", "then", "else", "do", "sudo", "exec", "time"}, word) {
 				words = append(words, scalarAt(configfile.Location{File: file, Line: i + 1}, word))
 			}
 		}
@@ -80,8 +84,10 @@ func commandsOf(file, text string) (commands [][]*yamltree.Node) {
 
 // parseHelmCommand returns nil for any other command, and for one that changes nothing.
 func parseHelmCommand(words []*yamltree.Node) *helmCommand {
-	withValue := strings.Fields(`-f --values --set --set-string --set-json --set-file --set-literal --version --repo -n --namespace --timeout
-		--kube-context --kubeconfig --name --history-max --description --post-renderer --username --password -o --output`)
+	withValue := strings.Fields(
+		`-f --values --set --set-string --set-json --set-file --set-literal --version --repo -n --namespace --timeout
+		--kube-context --kubeconfig --name --history-max --description --post-renderer --username --password -o --output`,
+	)
 	flags := &yamltree.Node{Kind: yamltree.Map}
 	var positional []string
 	for i := 0; i < len(words); i++ {
@@ -94,10 +100,13 @@ func parseHelmCommand(words []*yamltree.Node) *helmCommand {
 			i++
 			value = words[i].Text
 		}
-		flags.Entries = append(flags.Entries, yamltree.Entry{Key: name, Value: scalarAt(configfile.LocationOf(words[i]), value)})
+		flags.Entries = append(flags.Entries, yamltree.Entry{
+			Key: name, Value: scalarAt(configfile.LocationOf(words[i]), value),
+		})
 	}
 	const nameIndex = 2 // helm install [NAME] CHART
-	if len(positional) <= nameIndex || positional[0] != "helm" || (positional[1] != "install" && positional[1] != "upgrade") || flags.Get("--dry-run") != nil {
+	if len(positional) <= nameIndex || positional[0] != "helm" ||
+		(positional[1] != "install" && positional[1] != "upgrade") || flags.Get("--dry-run") != nil {
 		return nil
 	}
 	chart := positional[min(nameIndex+1, len(positional)-1)]
@@ -138,7 +147,9 @@ func (s *search) fromScript(script, name string) string {
 // expandCommand returns a command for each values file that a path with a variable can name.
 func (s *search) expandCommand(c *helmCommand) (all []*helmCommand) {
 	for _, file := range c.valuesOf("-f", "--values") {
-		for _, bound := range s.findBindings(withoutFolderVariable(file.Text), func(name string) string { return s.fromScript(c.File, name) }) {
+		for _, bound := range s.findBindings(withoutFolderVariable(file.Text), func(name string) string {
+			return s.fromScript(c.File, name)
+		}) {
 			variant := *c
 			variant.flags = bound.expander().ExpandTree(c.flags)
 			variant.names = slices.Concat(c.names, bound.names)
@@ -170,7 +181,8 @@ func (s *search) addCommand(c *helmCommand) {
 	switch {
 	case b.Chart != "":
 		b.finishLocalCommand(c, hasLiteral, hasVariableFile)
-	case !hasLiteral && s.isUsed[b.Entry], c.version() == nil && len(b.Layers) == 0 && len(b.gaps) == 0 && s.hasRelease(b.Name):
+	case !hasLiteral && s.isUsed[b.Entry],
+		c.version() == nil && len(b.Layers) == 0 && len(b.gaps) == 0 && s.hasRelease(b.Name):
 	default:
 		b.finish()
 	}
@@ -225,7 +237,8 @@ func (b *builder) addSetFlags(c *helmCommand) (hasLiteral bool) {
 			for assignment := range strings.SplitSeq(flag.Value.Text, ",") {
 				if key, value, found := strings.Cut(assignment, "="); found {
 					hasLiteral = hasLiteral || !strings.Contains(value, "$")
-					b.set(strings.NewReplacer(`\\`, `\`, `\[`, "[", `\]`, "]").Replace(key), scalarAt(at, value), flag.Key != "--set")
+					b.set(strings.NewReplacer(`\\`, `\`, `\[`, "[", `\]`, "]").Replace(key), scalarAt(at, value),
+						flag.Key != "--set")
 				}
 			}
 		case "--set-json", "--set-file":

@@ -65,10 +65,14 @@ func (s *search) evaluate(t Template, state *yamltree.Node) (e evaluated, err er
 	}
 	for _, part := range out.Skipped {
 		if mayChangeRelease(part.Action) {
-			e.skipped = append(e.skipped, gap{configfile.Location{File: t.File, Line: part.Line}, "not read: " + skippedReason, part.Action})
+			e.skipped = append(e.skipped, gap{
+				configfile.Location{File: t.File, Line: part.Line}, "not read: " + skippedReason, part.Action,
+			})
 		}
 	}
-	e.inputs = slices.DeleteFunc(slices.Clone(out.Files), func(name string) bool { return !isYAML(name) || !s.Exists(name) })
+	e.inputs = slices.DeleteFunc(slices.Clone(out.Files), func(name string) bool {
+		return !isYAML(name) || !s.Exists(name)
+	})
 	root, err := firstMap(s.Parse(t.File, out.Text))
 	e.root = replaceText(root, UnknownOutput, unknownValue)
 	lineOf := func(line int) TemplateLine { return out.Lines[min(max(line, 1), len(out.Lines))-1] }
@@ -89,8 +93,9 @@ func (s *search) evaluate(t Template, state *yamltree.Node) (e evaluated, err er
 // storage or its durability. A block that has only other literal keys cannot.
 func mayChangeRelease(source string) bool {
 	text := regex.Cached(`\{\{(?:\$\w+ :?= |if |else|end|range |with ).*?\}\}|(?m)^\s*#.*`).ReplaceAllString(source, "")
-	return clue.MayDecideDurability(text) || regex.Cached(`(?im)^[ \t-]*\{\{|toYaml|indent |\.ya?ml|\.gotmpl|<<|inherit|`+
-		`\b(?:chart|version|installed|enabled|brokers|servers|kafka)"?:|replica|persistence|topics|provisioning`).MatchString(text)
+	return clue.MayDecideDurability(text) ||
+		regex.Cached(`(?im)^[ \t-]*\{\{|toYaml|indent |\.ya?ml|\.gotmpl|<<|inherit|`+
+			`\b(?:chart|version|installed|enabled|brokers|servers|kafka)"?:|replica|persistence|topics|provisioning`).MatchString(text)
 }
 
 func replaceText(root *yamltree.Node, from, to string) *yamltree.Node {
@@ -163,6 +168,7 @@ func isEqual(a, b *yamltree.Node) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return a.Kind == b.Kind && a.Text == b.Text && len(a.Entries) == len(b.Entries) && slices.EqualFunc(a.Items, b.Items, isEqual) &&
+	return a.Kind == b.Kind && a.Text == b.Text && len(a.Entries) == len(b.Entries) &&
+		slices.EqualFunc(a.Items, b.Items, isEqual) &&
 		!slices.ContainsFunc(a.Entries, func(e yamltree.Entry) bool { return !isEqual(e.Value, b.Get(e.Key)) })
 }

@@ -67,7 +67,8 @@ func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaul
 	if n.Get("count").HasText("0") {
 		return
 	}
-	b := s.newBuilder("Terraform", at, strings.ReplaceAll(cmp.Or(named.Get("name").TrimmedText(), unknownValue), unknownValue, block.Labels[1]),
+	b := s.newBuilder("Terraform", at,
+		strings.ReplaceAll(cmp.Or(named.Get("name").TrimmedText(), unknownValue), unknownValue, block.Labels[1]),
 		strings.ReplaceAll(n.Get("namespace").TrimmedText(), unknownValue, ""))
 	if chart == "" || strings.Contains(path.Base(chart), unknownValue) {
 		b.ConcernsKafka = s.mayInstallKafka(path.Base(folder) + "\n" + text)
@@ -171,7 +172,9 @@ func (s scope) convertCollection(e hclsyntax.Expression, n *yamltree.Node) {
 			if wrapper, ok := item.KeyExpr.(*hclsyntax.ObjectConsKeyExpr); ok {
 				key.Text = cmp.Or(hcl.ExprAsKeyword(wrapper), s.nodeOf(wrapper.Wrapped).Text)
 			}
-			n.Entries = append(n.Entries, yamltree.Entry{Key: key.Text, Position: key.Position, Value: s.nodeOf(item.ValueExpr)})
+			n.Entries = append(n.Entries, yamltree.Entry{
+				Key: key.Text, Position: key.Position, Value: s.nodeOf(item.ValueExpr),
+			})
 		}
 	}
 }

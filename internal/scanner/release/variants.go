@@ -29,7 +29,9 @@ const (
 )
 
 func (s *search) findVariants() {
-	charts := slices.DeleteFunc(slices.Clone(s.chartList), func(c *chart) bool { return c.metadata.Get("type").HasText("library") })
+	charts := slices.DeleteFunc(slices.Clone(s.chartList), func(c *chart) bool {
+		return c.metadata.Get("type").HasText("library")
+	})
 	variants := map[*chart][]string{}
 	loose := map[string][]string{}
 	hasSections := map[string]bool{}
@@ -62,9 +64,11 @@ func (s *search) findVariants() {
 func (s *search) addVariants(c *chart, names []string, hasSections map[string]bool) {
 	key, environments := s.findEnvironmentKey(c, names)
 	needsEnvironment := key != "" && c.values.Get(strings.Split(key, ".")...).TrimmedText() == ""
-	isDeployed := s.isUsed[c.folder] || c.isDependency || needsEnvironment || slices.ContainsFunc(names, func(name string) bool {
-		return stage.IsProduction(ownPart(name, c.folder)) || (hasSections[name] && !stage.IsNonProduction(ownPart(name, c.folder)))
-	})
+	isDeployed := s.isUsed[c.folder] || c.isDependency || needsEnvironment ||
+		slices.ContainsFunc(names, func(name string) bool {
+			return stage.IsProduction(ownPart(name, c.folder)) ||
+				(hasSections[name] && !stage.IsNonProduction(ownPart(name, c.folder)))
+		})
 	if isDeployed { // The files in ci only test the chart.
 		names = slices.DeleteFunc(names, func(name string) bool { return path.Dir(name) == path.Join(c.folder, "ci") })
 	} else {
@@ -94,13 +98,17 @@ func (s *search) findLooseVariants(folder string, names []string) {
 func stacksOf(names, environments []string) (stacks [][]string) {
 	isLayer := func(name string) bool { return isCommonLayer(name) && !slices.Contains(environments, name) }
 	for _, name := range names {
-		siblings := slices.DeleteFunc(slices.Clone(names), func(other string) bool { return path.Dir(other) != path.Dir(name) })
+		siblings := slices.DeleteFunc(slices.Clone(names), func(other string) bool {
+			return path.Dir(other) != path.Dir(name)
+		})
 		common := slices.DeleteFunc(slices.Clone(siblings), func(other string) bool { return !isLayer(other) })
-		slices.SortStableFunc(common, func(a, b string) int { return len(wordsOf(a)) - len(wordsOf(b)) }) // A longer name is more specific.
+		// A longer name is more specific.
+		slices.SortStableFunc(common, func(a, b string) int { return len(wordsOf(a)) - len(wordsOf(b)) })
 		switch {
 		case !isLayer(name):
 			stacks = append(stacks, append(common, name))
-		case name == common[0] && !slices.ContainsFunc(siblings, func(other string) bool { return stage.IsProduction(path.Base(other)) }):
+		case name == common[0] &&
+			!slices.ContainsFunc(siblings, func(other string) bool { return stage.IsProduction(path.Base(other)) }):
 			stacks = append(stacks, common)
 		}
 	}
@@ -113,7 +121,8 @@ func isCommonLayer(name string) bool {
 		return !slices.Contains([]string{"values", "global", "resource", "resources"}, word)
 	})
 	_, hasStage := stage.OfName(stem)
-	return (isGeneric && !strings.ContainsAny(stem, "0123456789")) || (hasAnyWord(stem, "common", "base", "shared") && !hasStage)
+	return (isGeneric && !strings.ContainsAny(stem, "0123456789")) ||
+		(hasAnyWord(stem, "common", "base", "shared") && !hasStage)
 }
 
 // ownPart returns a path without the folders that it shares with another one. Their names show nothing about it.
@@ -156,15 +165,18 @@ func (s *search) readCandidate(name string) *yamltree.Node {
 	}
 	c := s.enclosingChart(name)
 	isNearChart := c != nil && (path.Dir(name) == c.folder || path.Dir(name) == path.Join(c.folder, "ci"))
-	isInFolder := len(s.chartList) > 0 && hasAnyWord(name, "values", "env", "envs", "environments", "overrides", "prod", "production", "staging")
+	isInFolder := len(s.chartList) > 0 &&
+		hasAnyWord(name, "values", "env", "envs", "environments", "overrides", "prod", "production", "staging")
 	if !isNearChart && !isInFolder && !hasAnyWord(path.Base(name), "values") {
 		return nil
 	}
 	values, err := s.readMap(name)
-	if errors.Is(err, configfile.ErrTemplate) && !hasAnyWord(path.Base(name), "values") { // Charts pass such files to tpl.
+	// Charts pass such files to tpl.
+	if errors.Is(err, configfile.ErrTemplate) && !hasAnyWord(path.Base(name), "values") {
 		return nil
 	}
-	if err != nil { // The keys at the top still show whose values they are. Adding the file to a release reports the error.
+	// The keys at the top still show whose values they are. Adding the file to a release reports the error.
+	if err != nil {
 		text, _ := s.Read(name)
 		values = &yamltree.Node{Kind: yamltree.Map}
 		for _, match := range regex.Cached(`(?m)^(\w[\w.-]*):`).FindAllStringSubmatch(text, -1) {
@@ -217,7 +229,8 @@ func (s *search) ownersOf(name string, values *yamltree.Node, charts []*chart) (
 	}
 	for _, c := range charts { // One file can configure several umbrella charts next to each other.
 		isSibling := len(owners) > 0 && path.Dir(c.folder) == path.Dir(owners[0].folder) && best[0] == 0
-		if isSibling && !c.isDependency && !slices.Contains(owners, c) && slices.ContainsFunc(values.Keys(), c.hasDependency) {
+		if isSibling && !c.isDependency && !slices.Contains(owners, c) &&
+			slices.ContainsFunc(values.Keys(), c.hasDependency) {
 			owners = append(owners, c)
 		}
 	}
@@ -239,8 +252,10 @@ func (s *search) sectionOwnersOf(values *yamltree.Node, charts []*chart) (owners
 	}
 	s.noteSectionsWithoutChart(values, owners)
 	for _, e := range values.Entries { // Only the inventory can read a section for Kafka that no chart takes.
-		isTaken := e.Key == "global" || slices.ContainsFunc(owners, func(c *chart) bool { return c.sectionIn(values) == e.Key })
-		if len(owners) > 0 && !isTaken && (e.Key == "kafka" || e.Key == "cp-kafka" || clue.MayDecideDurability(textOf(e.Value))) {
+		isTaken := e.Key == "global" ||
+			slices.ContainsFunc(owners, func(c *chart) bool { return c.sectionIn(values) == e.Key })
+		if len(owners) > 0 && !isTaken &&
+			(e.Key == "kafka" || e.Key == "cp-kafka" || clue.MayDecideDurability(textOf(e.Value))) {
 			return nil
 		}
 	}
@@ -251,10 +266,13 @@ func (s *search) sectionOwnersOf(values *yamltree.Node, charts []*chart) (owners
 func (s *search) noteSectionsWithoutChart(values *yamltree.Node, owners []*chart) {
 	for _, e := range values.Entries {
 		if len(owners) > 0 && inventory.IsNamedAfterBrokers(e.Key) && clue.MayDecideDurability(textOf(e.Value)) &&
-			!slices.ContainsFunc(s.chartList, func(c *chart) bool { return c.sectionIn(values) == e.Key || c.hasDependency(e.Key) }) {
+			!slices.ContainsFunc(s.chartList, func(c *chart) bool {
+				return c.sectionIn(values) == e.Key || c.hasDependency(e.Key)
+			}) {
 			s.addNote(inventory.Note{
 				Location: configfile.Location{File: e.File, Line: e.Line},
-				Text:     "the values under " + e.Key + " may have no effect, because no chart among the files has that name",
+				Text: "the values under " + e.Key +
+					" may have no effect, because no chart among the files has that name",
 			})
 		}
 	}
@@ -284,7 +302,8 @@ func (c *chart) rankAsOwner(name string, values *yamltree.Node) []int {
 	}
 	// Most charts have keys such as image and replicaCount, so a file that is named after Kafka is not theirs.
 	isForKafka := clue.ConcernsKafka(own) && !slices.ContainsFunc(values.Keys(), c.hasDependency)
-	isForSubcharts := share >= minShareIfNamed && len(slices.DeleteFunc(values.Keys(), func(key string) bool { return !c.hasDependency(key) })) > 1
+	isForSubcharts := share >= minShareIfNamed &&
+		len(slices.DeleteFunc(values.Keys(), func(key string) bool { return !c.hasDependency(key) })) > 1
 	if (share < minShare && !isForSubcharts) || isForKafka || (!hasAnyWord(name, "values") && len(values.Entries) < 2) {
 		return nil
 	}

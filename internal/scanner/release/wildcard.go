@@ -27,10 +27,14 @@ type binding struct {
 }
 
 func (b binding) expander() *configfile.Expander {
-	return &configfile.Expander{Pattern: placeholderPattern, Budget: configfile.MaxBytes, Lookup: func(match []string) (configfile.Property, bool) {
-		value, found := b.values[strings.ReplaceAll(match[0], " ", "")]
-		return configfile.Property{Value: value}, found
-	}}
+	return &configfile.Expander{
+		Pattern: placeholderPattern,
+		Budget:  configfile.MaxBytes,
+		Lookup: func(match []string) (configfile.Property, bool) {
+			value, found := b.values[strings.ReplaceAll(match[0], " ", "")]
+			return configfile.Property{Value: value}, found
+		},
+	}
 }
 
 func (b binding) isForProduction() bool { return slices.ContainsFunc(b.names, stage.IsProduction) }
@@ -60,7 +64,8 @@ func (s *search) findBindings(written string, resolve func(written string) strin
 		for i, key := range keys {
 			b.values[strings.ReplaceAll(key, " ", "")] = b.names[i]
 		}
-		if values, _ := s.readMap(name); resolve(b.expander().ExpandText(written)) == name && !s.isChartFile(name) && !isResource(values) {
+		if values, _ := s.readMap(name); resolve(b.expander().ExpandText(written)) == name && !s.isChartFile(name) &&
+			!isResource(values) {
 			all = append(all, b)
 			s.matchCount++
 		}

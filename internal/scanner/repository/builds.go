@@ -22,13 +22,17 @@ const maxBuildFiles = 500
 
 func isBuildFile(name string) bool {
 	return inventory.IsDockerfile(name) || inventory.IsScript(name) || inventory.IsTiltfile(name) ||
-		regex.Cached(`(?i)(^|/)(\.github/|\.circleci/|ci/.*\.ya?ml$|[^/]*(goreleaser|skaffold|taskfile|magefile|earthfile|procfile|jenkinsfile|`+
-			`gitlab-ci|cloudbuild|compose|\.ko\.|\.bazel|\.nix|serverless)[^/]*$)`).MatchString(name)
+		regex.Cached(
+			`(?i)(^|/)(\.github/|\.circleci/|ci/.*\.ya?ml$|[^/]*(goreleaser|skaffold|taskfile|magefile|earthfile|procfile|jenkinsfile|`+
+				`gitlab-ci|cloudbuild|compose|\.ko\.|\.bazel|\.nix|serverless)[^/]*$)`,
+		).MatchString(name)
 }
 
 // markTools sets the Use of the source files whose program is not built.
 func (r *Repository) markTools(code []inventory.File) {
-	dockerfiles := slices.DeleteFunc(slices.Clone(r.names), func(name string) bool { return !inventory.IsDockerfile(name) })
+	dockerfiles := slices.DeleteFunc(slices.Clone(r.names), func(name string) bool {
+		return !inventory.IsDockerfile(name)
+	})
 	if len(dockerfiles) == 0 {
 		return
 	}
@@ -71,7 +75,8 @@ func (r *Repository) useOf(folder string, isGoCommand bool, dockerfiles []string
 	mention := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(path.Base(folder)) + `\b`)
 	isReferenced := slices.ContainsFunc(r.files, func(f inventory.File) bool { // by a deployment or another project
 		isDeployment := !dependency.IsFile(f.Path) && strings.Contains(f.Text, "image")
-		return (isDeployment || (!isGoCommand && !isInside(f.Path))) && (isInside(f.Path) || mention.MatchString(f.Text))
+		return (isDeployment || (!isGoCommand && !isInside(f.Path))) &&
+			(isInside(f.Path) || mention.MatchString(f.Text))
 	})
 	if isReferenced {
 		return inventory.Built
@@ -90,7 +95,8 @@ func (r *Repository) useInBuildFiles(folder string, isGoCommand bool, mention *r
 			isGoBuild := clue.ContainsAny(line, "go build", "go install")
 			isOwn := strings.HasPrefix(f.Path, folder+"/") && (isGoBuild || !isGoCommand)
 			switch {
-			case isGoCommand && regex.Cached(`go (build|install).*/\.\.\.|cmd/[$*%{]|(wildcard|ls|find) \S*cmd`).MatchString(line):
+			case isGoCommand &&
+				regex.Cached(`go (build|install).*/\.\.\.|cmd/[$*%{]|(wildcard|ls|find) \S*cmd`).MatchString(line):
 				return inventory.Built
 			case !isOwn && !mention.MatchString(line):
 				buildsOthers = buildsOthers || isGoBuild
@@ -126,7 +132,8 @@ func (r *Repository) readBuildFiles() (files []inventory.File, ok bool) {
 func (r *Repository) markImageFiles(files []inventory.File) {
 	for i := range files {
 		f := &files[i]
-		if path.Ext(f.Path) != ".properties" || !regex.Cached(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`).MatchString(f.Text) {
+		if path.Ext(f.Path) != ".properties" ||
+			!regex.Cached(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`).MatchString(f.Text) {
 			continue
 		}
 		builds, _ := r.readBuildFiles() // A file that is not marked stays a cluster.
@@ -134,7 +141,8 @@ func (r *Repository) markImageFiles(files []inventory.File) {
 		f.IsInImage = slices.ContainsFunc(builds, func(build inventory.File) bool {
 			context := path.Dir(build.Path)
 			return inventory.IsDockerfile(build.Path) &&
-				((context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context)) || isCopiedBy(build, f.Path))
+				((context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context)) ||
+					isCopiedBy(build, f.Path))
 		})
 	}
 }
@@ -146,7 +154,9 @@ func (r *Repository) isTop(folder string) bool {
 
 // isCopiedBy reports whether a Dockerfile copies a file by its name. The build context may be any folder above it.
 func isCopiedBy(dockerfile inventory.File, file string) bool {
-	for _, parts := range regex.Cached(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`).FindAllStringSubmatch(dockerfile.Text, -1) {
+	for _, parts := range regex.Cached(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`).FindAllStringSubmatch(
+		dockerfile.Text, -1,
+	) {
 		for context := dockerfile.Path; context != path.Dir(context); {
 			context = path.Dir(context)
 			if path.Join(context, parts[1]) == path.Clean(file) {

@@ -11,9 +11,14 @@ import (
 
 func TestProgramThatNothingBuildsIsATool(t *testing.T) {
 	t.Parallel()
-	const goCode = "package main\nimport \"github.com/IBM/sarama\"\nfunc main() { sarama.NewSyncProducer(nil, sarama.NewConfig()) }\n"
-	command := map[string]string{"go.mod": "module shop\n", "cmd/replay/main.go": goCode, "Dockerfile": "RUN go build ./cmd/shop\n"}
-	project := map[string]string{"replay/go.mod": "module replay\n", "replay/main.go": goCode, "shop/Dockerfile": "FROM scratch\n"}
+	const goCode = "package main\nimport \"github.com/IBM/sarama\"\nfunc main() { sarama.NewSyncProducer(nil, " +
+		"sarama.NewConfig()) }\n"
+	command := map[string]string{
+		"go.mod": "module shop\n", "cmd/replay/main.go": goCode, "Dockerfile": "RUN go build ./cmd/shop\n",
+	}
+	project := map[string]string{
+		"replay/go.mod": "module replay\n", "replay/main.go": goCode, "shop/Dockerfile": "FROM scratch\n",
+	}
 	for _, c := range []struct {
 		base       map[string]string
 		name, text string
@@ -31,7 +36,9 @@ func TestProgramThatNothingBuildsIsATool(t *testing.T) {
 	} {
 		files := maps.Clone(c.base)
 		files[c.name] = c.text
-		repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool { return false })
+		repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool {
+			return false
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +62,9 @@ func TestBrokerFileOfAnImage(t *testing.T) {
 		{"Dockerfile", "COPY . /opt\n", false},
 		{"shop/Dockerfile", "COPY server.properties /etc/\n", false},
 	} {
-		root := writeScannedFiles(t, map[string]string{broker: "broker.id=1\nlog.dirs=/var/kafka\n", "README.md": "", c.name: c.text})
+		root := writeScannedFiles(t, map[string]string{
+			broker: "broker.id=1\nlog.dirs=/var/kafka\n", "README.md": "", c.name: c.text,
+		})
 		repo, err := Scan(t.Context(), []string{root}, nil, readUpToLimit, func(string) bool { return false })
 		if err != nil {
 			t.Fatal(err)

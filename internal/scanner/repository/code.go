@@ -51,7 +51,8 @@ func (sc *scanner) addCode(ctx context.Context, name string) {
 // keepCode keeps a source file, unless those before it have reached the limit.
 func (sc *scanner) keepCode(ctx context.Context, f inventory.File) {
 	if sc.code.bytes > maxCodeBytes {
-		sc.noteUnread(ctx, f.Path, errors.New("the repository has too much source code; audit its folders one at a time"))
+		sc.noteUnread(ctx, f.Path,
+			errors.New("the repository has too much source code; audit its folders one at a time"))
 		return
 	}
 	sc.code.sources = append(sc.code.sources, f)

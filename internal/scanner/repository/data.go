@@ -20,9 +20,13 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 	const headingBytes, longBytes = 256, 16 << 10
 	switch strings.ToLower(path.Ext(f.Path)) {
 	case ".csv":
-		start := strings.ToLower(path.Base(path.Dir(f.Path)) + path.Base(f.Path) + f.Text[:min(len(f.Text), headingBytes)])
-		return !isInGivenFolder && !slices.ContainsFunc([]string{"traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n"},
-			func(word string) bool { return strings.Contains(start, word) })
+		start := strings.ToLower(path.Base(path.Dir(f.Path)) + path.Base(f.Path) +
+			f.Text[:min(len(f.Text), headingBytes)])
+		return !isInGivenFolder &&
+			!slices.ContainsFunc([]string{
+				"traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n",
+			},
+				func(word string) bool { return strings.Contains(start, word) })
 	case ".json":
 		_, isApplication := configfile.ProfileOfFile(f.Path)
 		return !isApplication && !dependency.IsFile(f.Path) &&
@@ -31,14 +35,15 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 	return false
 }
 
-// isJSONSchema reports whether a text is a JSON Schema, such as the one that init writes. Its examples and defaults quote
-// settings that no application uses.
+// isJSONSchema reports whether a text is a JSON Schema, such as the one that init writes. Its
+// examples and defaults quote settings that no application uses.
 func isJSONSchema(text string) bool {
 	var top struct {
 		Schema string `json:"$schema"`
 	}
 	const site = "json-schema.org"
-	return strings.Contains(text, site) && json.Unmarshal([]byte(text), &top) == nil && strings.Contains(top.Schema, site)
+	return strings.Contains(text, site) && json.Unmarshal([]byte(text), &top) == nil &&
+		strings.Contains(top.Schema, site)
 }
 
 // isOwnOutput reports whether a text is the JSON output of an earlier audit, which quotes Kafka settings.

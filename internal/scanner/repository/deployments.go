@@ -59,7 +59,11 @@ func (c *deploymentCache) stopRenderer() {
 }
 
 // resolveDeployments returns the files without the inputs of deployment tools, and with their output.
-func (r *Repository) resolveDeployments(ctx context.Context, files []inventory.File, edits map[string]string) ([]inventory.File, []inventory.Note, error) {
+func (r *Repository) resolveDeployments(
+	ctx context.Context,
+	files []inventory.File,
+	edits map[string]string,
+) ([]inventory.File, []inventory.Note, error) {
 	c := &r.deployments
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -84,20 +88,25 @@ func (r *Repository) resolveDeployments(ctx context.Context, files []inventory.F
 			return nil, nil, err
 		}
 		before := nested
-		nested = slices.DeleteFunc(slices.Clone(releases.files), func(f inventory.File) bool { return !definesDeployments(f) })
+		nested = slices.DeleteFunc(slices.Clone(releases.files), func(f inventory.File) bool {
+			return !definesDeployments(f)
+		})
 		if slices.EqualFunc(before, nested, func(a, b inventory.File) bool { return a.Text == b.Text }) {
 			break
 		}
 		for _, f := range nested {
-			if round == maxRounds-1 && !slices.ContainsFunc(before, func(other inventory.File) bool { return other.Text == f.Text }) {
-				releases.note(f.Rendering.Origin(0), clue.ConcernsKafka(f.Text), "not rendered: the releases in its output are nested too deeply")
+			if round == maxRounds-1 &&
+				!slices.ContainsFunc(before, func(other inventory.File) bool { return other.Text == f.Text }) {
+				releases.note(f.Rendering.Origin(0), clue.ConcernsKafka(f.Text),
+					"not rendered: the releases in its output are nested too deeply")
 			}
 		}
 	}
 	if len(edits) > 0 && c.renderer.IsOutOfTime() { // A finding that is missing from the result would seem to be fixed.
 		return nil, nil, errors.New("the time for rendering is used up")
 	}
-	return withTemplateVariants(releases.applyTo(builds.applyTo(files))), condense(slices.Concat(builds.notes, releases.notes)), nil
+	return withTemplateVariants(releases.applyTo(builds.applyTo(files))),
+		condense(slices.Concat(builds.notes, releases.notes)), nil
 }
 
 // withTemplateVariants replaces each OpenShift template that has parameter files with its variants.
@@ -116,7 +125,8 @@ func (r *result) applyTo(files []inventory.File) []inventory.File {
 	for _, name := range r.consumed {
 		isConsumed[name] = true
 	}
-	return append(slices.DeleteFunc(slices.Clone(files), func(f inventory.File) bool { return isConsumed[f.Path] }), r.files...)
+	return append(slices.DeleteFunc(slices.Clone(files), func(f inventory.File) bool { return isConsumed[f.Path] }),
+		r.files...)
 }
 
 // add appends a rendered file, unless it is empty. It names the file, and gives lines without an origin the entry.
@@ -132,7 +142,9 @@ func (r *result) add(f inventory.File, onDisk []inventory.File) {
 		}
 	}
 	f.Path = path.Join(path.Dir(entry), fmt.Sprintf("(%s %d of %s).yaml", f.Rendering.Tool, variant, path.Base(entry)))
-	f.IsNamed = slices.ContainsFunc(onDisk, func(other inventory.File) bool { return other.IsNamed && other.Path == entry })
+	f.IsNamed = slices.ContainsFunc(onDisk, func(other inventory.File) bool {
+		return other.IsNamed && other.Path == entry
+	})
 	f.Rendering.Origins = slices.Clone(f.Rendering.Origins)
 	for i, at := range f.Rendering.Origins {
 		f.Rendering.Origins[i].File = cmp.Or(at.File, entry)
@@ -141,7 +153,9 @@ func (r *result) add(f inventory.File, onDisk []inventory.File) {
 }
 
 func (r *result) note(at configfile.Location, affectsDurability bool, text string) {
-	r.notes = inventory.AppendNote(r.notes, inventory.Note{Location: at, Text: text, AffectsDurability: affectsDurability, IsUnread: true})
+	r.notes = inventory.AppendNote(r.notes, inventory.Note{
+		Location: at, Text: text, AffectsDurability: affectsDurability, IsUnread: true,
+	})
 }
 
 // load returns the text of a file, or the bytes of an archive.

@@ -47,7 +47,9 @@ func loadDeployment(t *testing.T, archive string, more map[string]string) *deplo
 	}
 	maps.Copy(d.files, more)
 	d.root = writeScannedFiles(t, d.files) + "/"
-	if d.Repository, err = Scan(t.Context(), []string{d.root}, nil, readUpToLimit, func(name string) bool { return strings.HasSuffix(name, "/want") }); err != nil {
+	if d.Repository, err = Scan(t.Context(), []string{d.root}, nil, readUpToLimit, func(name string) bool {
+		return strings.HasSuffix(name, "/want")
+	}); err != nil {
 		t.Fatal(err)
 	}
 	return d
@@ -121,8 +123,20 @@ func TestDeployments(t *testing.T) {
 func TestEditIsRenderedAgain(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ archive, file, from, to, want string }{
-		{"own-chart", "chart/values.yaml", "leastInSync: 2", "leastInSync: 1", "min.insync.replicas=1 at chart/values.yaml:3"},
-		{"overlays", "overlays/prod/kustomization.yaml", "value: 2", "value: 4", "berths=4 at overlays/prod/kustomization.yaml:7"},
+		{
+			"own-chart",
+			"chart/values.yaml",
+			"leastInSync: 2",
+			"leastInSync: 1",
+			"min.insync.replicas=1 at chart/values.yaml:3",
+		},
+		{
+			"overlays",
+			"overlays/prod/kustomization.yaml",
+			"value: 2",
+			"value: 4",
+			"berths=4 at overlays/prod/kustomization.yaml:7",
+		},
 	} {
 		d := loadDeployment(t, c.archive, nil)
 		got := d.describe(map[string]string{d.root + c.file: strings.Replace(d.files[c.file], c.from, c.to, 1)})
@@ -134,13 +148,17 @@ func TestEditIsRenderedAgain(t *testing.T) {
 }
 
 func chartWith(name, template string) map[string]string {
-	return map[string]string{name + "/Chart.yaml": "name: kafka-" + name + "\nversion: 1.0.0\n", name + "/templates/kafka.yaml": "# kafka\n" + template}
+	return map[string]string{
+		name + "/Chart.yaml":           "name: kafka-" + name + "\nversion: 1.0.0\n",
+		name + "/templates/kafka.yaml": "# kafka\n" + template,
+	}
 }
 
 func TestRunawayTemplateIsUnreadAndOtherChartsRender(t *testing.T) {
 	t.Parallel()
 	for name, template := range map[string]string{
-		"loops":     `{{range until 1000}}{{range until 1000}}{{range until 1000}}` + strings.Repeat("x", 500) + `{{end}}{{end}}{{end}}`,
+		"loops": `{{range until 1000}}{{range until 1000}}{{range until 1000}}` + strings.Repeat("x", 500) +
+			`{{end}}{{end}}{{end}}`,
 		"recursion": `{{define "kafka"}}{{tpl "{{include \"kafka\" .}}" .}}{{end}}acks: {{include "kafka" .}}`,
 		"repeat":    `{{repeat 20000000000 "x"}}`,
 	} {
@@ -188,7 +206,8 @@ func TestNotesQuoteNoValues(t *testing.T) {
 	t.Parallel()
 	files := chartWith("a", `acks: {{ mustFromJson .Values.password }}{{ include .Values.password . }}`)
 	files["a/values.yaml"] = "password: '\"hunter2\"'\n"
-	files["k/kustomization.yaml"] = "resources: ['https://user:hunter2@git.invalid/kafka', 'user:hunter2@git.invalid/kafka.git']\n"
+	files["k/kustomization.yaml"] = "resources: ['https://user:hunter2@git.invalid/kafka', " +
+		"'user:hunter2@git.invalid/kafka.git']\n"
 	files["p/kustomization.yaml"] = "patches: [{patch: 'kafka hunter2'}]\n"
 	_, notes := loadDeployment(t, "own-chart", files).resolve(nil)
 	if len(notes) != 3 || strings.Contains(fmt.Sprint(notes), "hunter2") {
@@ -212,26 +231,34 @@ func TestArgoOverridesImagesAndNamespace(t *testing.T) {
 	t.Parallel()
 	files, _ := loadDeployment(t, "own-chart", map[string]string{
 		"app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: bus}\n" +
-			"spec: {source: {path: bus, kustomize: {namespace: quay, images: ['broker=registry.invalid:5000/kafka:4.0.0']}}}\n",
+			"spec: {source: {path: bus, kustomize: {namespace: quay, " +
+			"images: ['broker=registry.invalid:5000/kafka:4.0.0']}}}\n",
 		"bus/kustomization.yaml": "resources: [pod.yaml]\n",
-		"bus/pod.yaml":           "apiVersion: v1\nkind: Pod\nmetadata: {name: kafka}\nspec: {containers: [{name: main, image: broker}]}\n",
+		"bus/pod.yaml": "apiVersion: v1\nkind: Pod\nmetadata: {name: kafka}\n" +
+			"spec: {containers: [{name: main, image: broker}]}\n",
 	}).resolve(nil)
 	text := fmt.Sprint(files)
-	if !strings.Contains(text, "image: registry.invalid:5000/kafka:4.0.0") || !strings.Contains(text, "namespace: quay") {
+	if !strings.Contains(text, "image: registry.invalid:5000/kafka:4.0.0") ||
+		!strings.Contains(text, "namespace: quay") {
 		t.Errorf("got %s", text)
 	}
 }
 
 func TestKustomizeUsesNeitherTheNetworkNorOtherFiles(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("requested %s", r.URL) }))
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("requested %s", r.URL)
+	}))
 	defer server.Close()
-	const topic = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: outside}\nspec: {replicas: 1}\n"
+	const topic = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: outside}\n" +
+		"spec: {replicas: 1}\n"
 	outside := writeScannedFiles(t, map[string]string{"topic.yaml": topic}) + "/topic.yaml"
 	transformer := "apiVersion: builtin\nkind: PatchTransformer\nmetadata: {name: p}\ntarget: {kind: Kafka}\npath: "
 	got := loadDeployment(t, "overlays", map[string]string{
-		"a/kustomization.yaml": fmt.Sprintf("resources: [../base, %s/kafka.yaml, %s, %s]\n", server.URL, outside, strings.Repeat("../", 20)+outside[1:]),
-		"b/kustomization.yaml": "resources: [../base]\ntransformers: [patch.yaml]\n", "b/patch.yaml": transformer + server.URL + "/patch.yaml\n",
+		"a/kustomization.yaml": fmt.Sprintf("resources: [../base, %s/kafka.yaml, %s, %s]\n",
+			server.URL, outside, strings.Repeat("../", 20)+outside[1:]),
+		"b/kustomization.yaml": "resources: [../base]\ntransformers: [patch.yaml]\n",
+		"b/patch.yaml":         transformer + server.URL + "/patch.yaml\n",
 	}).describe(nil)
 	if !slices.Contains(got, "Kustomize a/kustomization.yaml") || strings.Contains(fmt.Sprint(got), "outside") ||
 		!slices.Contains(got, "unread b/kustomization.yaml, may hide a finding: true") {
@@ -255,10 +282,12 @@ func TestDefaultOfAnArchivedSubchartPointsAtTheUsersValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := loadDeployment(t, "own-chart", map[string]string{
-		"shop/Chart.yaml":  "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{name: kafka, version: 0.1.0, alias: bus}]\n",
+		"shop/Chart.yaml": "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{name: kafka, " +
+			"version: 0.1.0, alias: bus}]\n",
 		"shop/values.yaml": "other: 2\nbus:\n  replicaCount: 5\n", "shop/charts/kafka-0.1.0.tgz": archive.String(),
 	}).describe(nil)
-	if !slices.Contains(got, "brokers=5 at shop/values.yaml:3") || !slices.Contains(got, "min.insync.replicas=2 at shop/values.yaml:2") {
+	if !slices.Contains(got, "brokers=5 at shop/values.yaml:3") ||
+		!slices.Contains(got, "min.insync.replicas=2 at shop/values.yaml:2") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -271,7 +300,8 @@ func TestDraftCopiesRenderedResources(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"[{rack: a}, {rack: b}, {rack: a}]", "{kind: keda, max: 7, behavior: {scaleDown: {stabilizationWindowSeconds: 60}}, lagThreshold: 50}",
+		"[{rack: a}, {rack: b}, {rack: a}]",
+		"{kind: keda, max: 7, behavior: {scaleDown: {stabilizationWindowSeconds: 60}}, lagThreshold: 50}",
 	} {
 		if !strings.Contains(string(d.Text), want) {
 			t.Errorf("the scenario lacks %s:\n%s", want, d.Text)
@@ -285,7 +315,8 @@ func TestOnlyProductionIsConfirmedAmongManyReleases(t *testing.T) {
 		jobs := []render.Job{{Files: []render.File{{Text: strings.Repeat("#", size)}}}, {}, {}}
 		limitConfirmation(jobs, []string{"app/values.yaml", "app/values-prod.yaml", "app/values-dev.yaml"})
 		if jobs[0].IsUnconfirmed || jobs[1].IsUnconfirmed || jobs[2].IsUnconfirmed != (size == maxConfirmedBytes) {
-			t.Errorf("with %d bytes, unconfirmed: %t, %t, %t", size, jobs[0].IsUnconfirmed, jobs[1].IsUnconfirmed, jobs[2].IsUnconfirmed)
+			t.Errorf("with %d bytes, unconfirmed: %t, %t, %t",
+				size, jobs[0].IsUnconfirmed, jobs[1].IsUnconfirmed, jobs[2].IsUnconfirmed)
 		}
 	}
 }
@@ -293,7 +324,8 @@ func TestOnlyProductionIsConfirmedAmongManyReleases(t *testing.T) {
 func TestUnusedReplicationParameterHasNoEffect(t *testing.T) {
 	t.Parallel()
 	template := loadDeployment(t, "openshift-command", nil).files["template.yaml"]
-	template = strings.Replace(template, "objects:", "- {name: TOPIC_REPLICATION_FACTOR, value: '3'}\n- {name: WEB_REPLICAS, value: '2'}\nobjects:", 1)
+	template = strings.Replace(template, "objects:",
+		"- {name: TOPIC_REPLICATION_FACTOR, value: '3'}\n- {name: WEB_REPLICAS, value: '2'}\nobjects:", 1)
 	got := inventory.Read([]inventory.File{{Path: "template.yaml", Text: template}}).Ineffective
 	if len(got) != 1 || got[0].Name != "TOPIC_REPLICATION_FACTOR" || got[0].Line != 6 {
 		t.Errorf("got %+v", got)
@@ -306,14 +338,18 @@ func TestDigestCoversReleasesWithoutKafka(t *testing.T) {
 	const shared = "first: 1\nsecond: 1\nthird: 1\n"
 	d := loadDeployment(t, "own-chart", map[string]string{
 		"state.yaml": shared, "shared.yaml": shared, "cache.yaml.gotmpl": "size: {{ .Values.first }}\n",
-		"helmfile.yaml": "environments: {prod: {values: [state.yaml]}}\nreleases:\n- {name: bus, chart: ./chart, values: [shared.yaml]}\n" +
-			"- {name: cache, chart: other/cache, values: [cache.yaml.gotmpl]}\n- {name: web, chart: ./web, values: [shared.yaml]}\n",
+		"helmfile.yaml": "environments: {prod: {values: [state.yaml]}}\nreleases:\n- {name: bus, chart: ./chart, " +
+			"values: [shared.yaml]}\n" +
+			"- {name: cache, chart: other/cache, values: [cache.yaml.gotmpl]}\n- {name: web, chart: ./web, " +
+			"values: [shared.yaml]}\n",
 		"web/Chart.yaml": "name: web\nversion: 1.0.0\n", "web/templates/all.yaml": "size: {{ .Values.second }}\n",
-		"mail/helmfile.yaml": "values: [../state.yaml]\nreleases:\n- {name: mail, chart: other/mail, values: [{size: {{ .Values.third }} }]}\n",
+		"mail/helmfile.yaml": "values: [../state.yaml]\nreleases:\n- {name: mail, chart: other/mail, " +
+			"values: [{size: {{ .Values.third }} }]}\n",
 	})
 	digest := func(edits map[string]string) uint32 {
 		files, _ := d.resolve(edits)
-		return files[slices.IndexFunc(files, func(f inventory.File) bool { return f.Rendering != nil })].Rendering.OtherDigest
+		return files[slices.IndexFunc(files,
+			func(f inventory.File) bool { return f.Rendering != nil })].Rendering.OtherDigest
 	}
 	before := digest(nil)
 	for _, c := range []struct {

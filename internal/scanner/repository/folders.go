@@ -10,7 +10,8 @@ import (
 // isToolFolder reports whether the name of a folder is enough to show that it holds nothing that is deployed.
 func isToolFolder(folder string) bool {
 	return strings.HasSuffix("/"+folder, "/src/test") || slices.Contains([]string{
-		".git", ".github", ".idea", ".vscode", ".terraform", ".terragrunt-cache", ".gradle", ".venv", ".tox", "__pycache__",
+		".git", ".github", ".idea", ".vscode", ".terraform", ".terragrunt-cache", ".gradle", ".venv", ".tox",
+		"__pycache__",
 		"node_modules", "bower_components", "site-packages",
 	}, path.Base(folder))
 }
@@ -25,7 +26,8 @@ func isGeneratedFolder(name string, siblings, entries []fs.DirEntry) bool {
 		return hasEntry(siblings, "composer.json Gemfile Cargo.toml Gopkg.toml glide.yaml jsonnetfile.json") ||
 			hasEntry(entries, "modules.txt vendor.json autoload.php github.com")
 	case "target":
-		return hasEntry(siblings, "pom.xml build.sbt Cargo.toml project.clj") || hasEntry(entries, "classes maven-status scala-[23]*")
+		return hasEntry(siblings, "pom.xml build.sbt Cargo.toml project.clj") ||
+			hasEntry(entries, "classes maven-status scala-[23]*")
 	case "build":
 		return hasEntry(siblings, "build.gradle build.gradle.kts") && hasEntry(entries, "classes resources libs")
 	case "obj":
@@ -38,7 +40,9 @@ func isGeneratedFolder(name string, siblings, entries []fs.DirEntry) bool {
 		return hasEntry(siblings, "*.go go.mod")
 	}
 	// These files mark a virtual environment of Python (PEP 405), and a cache (bford.info/cachedir).
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == "pyvenv.cfg" || e.Name() == "CACHEDIR.TAG" })
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
+		return e.Name() == "pyvenv.cfg" || e.Name() == "CACHEDIR.TAG"
+	})
 }
 
 // hasEntry reports whether the name of an entry matches one of the globs, which are separated by spaces.

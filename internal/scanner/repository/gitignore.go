@@ -25,8 +25,10 @@ func parseIgnoreRules(folder, text string) (rules []ignoreRule) {
 		r := ignoreRule{folder: folder}
 		line, r.isNegated = strings.CutPrefix(line, "!")
 		line, r.isFolderOnly = strings.CutSuffix(line, "/")
-		r.isAnchored, r.glob = strings.Contains(line, "/"), strings.NewReplacer("{", `\{`, "}", `\}`).Replace(strings.TrimPrefix(line, "/"))
-		if contents, found := strings.CutSuffix(r.glob, "/**"); found { // The pattern matches what is inside a folder, but not the folder.
+		r.isAnchored, r.glob = strings.Contains(line, "/"),
+			strings.NewReplacer("{", `\{`, "}", `\}`).Replace(strings.TrimPrefix(line, "/"))
+		// The pattern matches what is inside a folder, but not the folder.
+		if contents, found := strings.CutSuffix(r.glob, "/**"); found {
 			r.glob = contents + "/**/*"
 		}
 		r.literal = firstLiteral(r.glob)
@@ -52,7 +54,8 @@ func isIgnored(rules []ignoreRule, name string, isFolder bool) bool {
 		if r.isAnchored {
 			subject = strings.TrimPrefix(name, r.folder+"/")
 		}
-		if (isFolder || !r.isFolderOnly) && strings.Contains(subject, r.literal) && doublestar.MatchUnvalidated(r.glob, subject) {
+		if (isFolder || !r.isFolderOnly) && strings.Contains(subject, r.literal) &&
+			doublestar.MatchUnvalidated(r.glob, subject) {
 			return !r.isNegated
 		}
 	}

@@ -81,7 +81,9 @@ func (s *resolution) buildsOf(n *yamltree.Node) (builds []build) {
 func selectFields(n *yamltree.Node, keys []string) *yamltree.Node {
 	selected := &yamltree.Node{Kind: yamltree.Map}
 	if n != nil {
-		selected.Entries = slices.DeleteFunc(slices.Clone(n.Entries), func(e yamltree.Entry) bool { return !slices.Contains(keys, e.Key) })
+		selected.Entries = slices.DeleteFunc(slices.Clone(n.Entries), func(e yamltree.Entry) bool {
+			return !slices.Contains(keys, e.Key)
+		})
 	}
 	return selected
 }
@@ -93,12 +95,14 @@ func (s *resolution) collectVariables(postBuild *yamltree.Node) (variables *yaml
 		var nearest *yamltree.Node
 		name := from.Get("name").TrimmedText()
 		for _, f := range s.files {
-			if !from.Get("kind").HasText("ConfigMap") || !strings.Contains(f.Text, "kind: ConfigMap") || !strings.Contains(f.Text, name) {
+			if !from.Get("kind").HasText("ConfigMap") || !strings.Contains(f.Text, "kind: ConfigMap") ||
+				!strings.Contains(f.Text, name) {
 				continue
 			}
 			for _, n := range s.parse(f) {
 				if n.Get("kind").HasText("ConfigMap") && n.Get("metadata", "name").HasText(name) &&
-					(nearest == nil || clue.Nearness(n.File, postBuild.File) > clue.Nearness(nearest.File, postBuild.File)) {
+					(nearest == nil ||
+						clue.Nearness(n.File, postBuild.File) > clue.Nearness(nearest.File, postBuild.File)) {
 					nearest = n
 				}
 			}
@@ -120,7 +124,8 @@ func (s *resolution) generateKustomization(folder, entry string) render.File {
 			}
 		}
 		if resource == "" && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") {
-			if text, err := s.Read(name); err != nil || (strings.Contains("\n"+text, "\napiVersion:") && strings.Contains("\n"+text, "\nkind:")) {
+			if text, err := s.Read(name); err != nil ||
+				(strings.Contains("\n"+text, "\napiVersion:") && strings.Contains("\n"+text, "\nkind:")) {
 				resource = name
 			}
 		}

@@ -40,7 +40,8 @@ func (s *resolution) newExecutor(ctx context.Context) release.Executor {
 // addFiles adds the named files that can be read to a job, and reports whether any of them is new.
 func (s *resolution) addFiles(job *render.Job, names []string) (hasNew bool) {
 	for _, name := range names {
-		if text, err := s.Read(name); err == nil && !slices.ContainsFunc(job.Files, func(f render.File) bool { return f.Path == name }) {
+		if text, err := s.Read(name); err == nil &&
+			!slices.ContainsFunc(job.Files, func(f render.File) bool { return f.Path == name }) {
 			job.Files = append(job.Files, render.File{Path: name, Text: text})
 			hasNew = true
 		}

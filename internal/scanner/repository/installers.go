@@ -54,7 +54,8 @@ func (r *Repository) markInstallers(files []inventory.File) {
 // pathsInBuildFile returns what a Dockerfile copies, or the words of another file that look like paths.
 func pathsInBuildFile(f inventory.File) (paths []string) {
 	if !inventory.IsDockerfile(f.Path) {
-		return append(findPaths(f.Text, `([\w*-]*[./][\w.*/-]*[\w*])`), findPaths(f.Text, `\s(?:-[fk]|build|cd) +["']?([\w*-]+)`)...)
+		return append(findPaths(f.Text, `([\w*-]*[./][\w.*/-]*[\w*])`),
+			findPaths(f.Text, `\s(?:-[fk]|build|cd) +["']?([\w*-]+)`)...)
 	}
 	for _, sources := range regex.Cached(`(?im)^\s*(?:COPY|ADD)[ \t]+(.*)[ \t]\S`).FindAllStringSubmatch(f.Text, -1) {
 		paths = append(paths, strings.Fields(sources[1])...)
@@ -83,7 +84,9 @@ func (x *installerIndex) add(installer string, paths []string) {
 			if x.byPath[target] == nil && strings.Contains(target, "*") {
 				x.patterns = append(x.patterns, target)
 			}
-			x.byPath[target] = append(x.byPath[target], inventory.Installer{Path: installer, IsExact: folder == path.Dir(installer)})
+			x.byPath[target] = append(x.byPath[target], inventory.Installer{
+				Path: installer, IsExact: folder == path.Dir(installer),
+			})
 		}
 	}
 }

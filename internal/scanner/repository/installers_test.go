@@ -11,19 +11,28 @@ import (
 func TestInstallersLeaveADoubt(t *testing.T) {
 	t.Parallel()
 	const (
-		cluster = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: main}\nspec: {kafka: {replicas: 1}}\n"
-		topic   = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: orders}\nspec: {replicas: 3}\n"
-		client  = "bootstrap.servers=kafka:9092\nacks=1\n"
-		argo    = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nspec:\n  generators:\n  - git:\n      directories:\n      - path: "
+		cluster = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: main}\n" +
+			"spec: {kafka: {replicas: 1}}\n"
+		topic = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: orders}\n" +
+			"spec: {replicas: 3}\n"
+		client = "bootstrap.servers=kafka:9092\nacks=1\n"
+		argo   = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nspec:\n  generators:\n  - git:\n" +
+			"      directories:\n      - path: "
 	)
-	tilt := map[string]string{"Tiltfile": "k8s_yaml(['./brokers/kafka.yaml'])\n", "brokers/kafka.yaml": cluster, "topics/orders.yaml": topic}
+	tilt := map[string]string{
+		"Tiltfile": "k8s_yaml(['./brokers/kafka.yaml'])\n", "brokers/kafka.yaml": cluster, "topics/orders.yaml": topic,
+	}
 	mount := map[string]string{
 		"docker/producer.properties": client, "config/producer.properties": client,
-		"compose.dev.yml": "services:\n  shop:\n    image: shop\n    volumes: [./docker/producer.properties:/app/kafka.properties]\n",
+		"compose.dev.yml": "services:\n  shop:\n    image: shop\n" +
+			"    volumes: [./docker/producer.properties:/app/kafka.properties]\n",
 	}
 	overlays := map[string]string{
-		"kafka/base/kustomization.yaml": "resources: [kafka.yaml]\n", "kafka/base/kafka.yaml": cluster, "apps.yaml": argo + "k*/overlays/paris\n",
-		"kafka/overlays/paris/kustomization.yaml": "resources: [../../base]\n", "kafka/overlays/tiny/kustomization.yaml": "resources: [../../base]\n",
+		"kafka/base/kustomization.yaml":           "resources: [kafka.yaml]\n",
+		"kafka/base/kafka.yaml":                   cluster,
+		"apps.yaml":                               argo + "k*/overlays/paris\n",
+		"kafka/overlays/paris/kustomization.yaml": "resources: [../../base]\n",
+		"kafka/overlays/tiny/kustomization.yaml":  "resources: [../../base]\n",
 	}
 	for name, c := range map[string]struct {
 		files      map[string]string

@@ -21,9 +21,10 @@ type parsedKustomization struct {
 // A build is one run of Kustomize.
 type build struct {
 	folder, entry string
-	names         []string    // further names of the variant
-	overlay       render.File // the fields that Flux or Argo CD adds to the kustomization; it has no text if there are none
-	variables     render.File // of Flux's postBuild; it has no path without one
+	names         []string // further names of the variant
+	// the fields that Flux or Argo CD adds to the kustomization; it has no text if there are none
+	overlay   render.File
+	variables render.File // of Flux's postBuild; it has no path without one
 }
 
 // A plannedBuild is a build that concerns Kafka, with its inputs.
@@ -34,7 +35,10 @@ type plannedBuild struct {
 }
 
 func (b *plannedBuild) job() render.Job {
-	return render.Job{Files: b.used.files, Kustomize: &render.KustomizeJob{Folder: b.folder, Overlay: b.overlay.Path, Variables: b.variables.Path}}
+	return render.Job{
+		Files:     b.used.files,
+		Kustomize: &render.KustomizeJob{Folder: b.folder, Overlay: b.overlay.Path, Variables: b.variables.Path},
+	}
 }
 
 // maxUnprunedFiles is the size above which only a part of a kustomization is built. Kustomize's time grows with
@@ -44,7 +48,9 @@ const maxUnprunedFiles = 80
 // buildKustomizations runs the builds that concern Kafka. If one is large or fails, only the branches that mention
 // Kafka are built, so that another team's mistake does not hide them.
 func (s *resolution) buildKustomizations(ctx context.Context, nested []inventory.File) (r result, err error) {
-	r.consumed = slices.DeleteFunc(slices.Clone(s.Below(".")), func(name string) bool { return !s.isKustomization(name) })
+	r.consumed = slices.DeleteFunc(slices.Clone(s.Below(".")), func(name string) bool {
+		return !s.isKustomization(name)
+	})
 	var builds []plannedBuild
 	var jobs []render.Job
 	for _, b := range s.findBuilds(r.consumed, s.findGitOpsBuilds(slices.Concat(s.files, nested))) {
@@ -112,9 +118,10 @@ func (s *resolution) readKustomization(name string) parsedKustomization {
 // buildInputs are the files of a build, with bases before their overlays.
 type buildInputs struct {
 	*resolution
-	files          []render.File
-	isSeen         map[string]bool
-	concernsKafka  bool            // whether a file of the current kustomization, or of one that it includes, mentions Kafka
+	files  []render.File
+	isSeen map[string]bool
+	// whether a file of the current kustomization, or of one that it includes, mentions Kafka
+	concernsKafka  bool
 	isUnrelated    map[string]bool // the kustomizations for which none does
 	patches        []render.File   // the kustomizations, and their files other than resources
 	omitted        []omission
@@ -259,11 +266,14 @@ func findBase(folder string, files []render.File) string {
 	base := folder
 	best := 0
 	for _, f := range files {
-		if f.Origins != nil || folder == "." || strings.HasPrefix(f.Path, folder+"/") || render.IsKustomization(f.Path) {
+		if f.Origins != nil || folder == "." || strings.HasPrefix(f.Path, folder+"/") ||
+			render.IsKustomization(f.Path) {
 			continue
 		}
 		rank := 1
-		for _, isTrue := range []bool{clue.ConcernsKafka(f.Text), mayDecideDurability(f), strings.Contains(f.Text, "kind: Kafka\n")} {
+		for _, isTrue := range []bool{
+			clue.ConcernsKafka(f.Text), mayDecideDurability(f), strings.Contains(f.Text, "kind: Kafka\n"),
+		} {
 			if isTrue {
 				rank++
 			}

@@ -37,14 +37,19 @@ const (
 
 // isAccessory reports whether a name is that of something which is installed beside Kafka, and defines no cluster.
 func isAccessory(name string) bool {
-	return regex.Cached(`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`).MatchString(name)
+	return regex.Cached(
+		`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`,
+	).MatchString(
+		name,
+	)
 }
 
 // omitMissing describes a reference that is not among the files. It is not quoted, because it may contain a token.
 func omitMissing(at configfile.Location, r render.Reference) omission {
 	o := omission{at, "not built: this file or folder is missing, or outside the given paths", ifDurability}
 	if r.IsRemote() {
-		o.text = "not built: remote bases and files are not downloaded; to include this one, pass the output of `kustomize build`"
+		o.text = "not built: remote bases and files are not downloaded; to include this one, " +
+			"pass the output of `kustomize build`"
 	}
 	switch {
 	case r.Role == render.SecretData:
@@ -93,8 +98,15 @@ func (in *buildInputs) addHelmCharts(own render.File, k render.Kustomization, ch
 	if in.kafkaCharts == charts || !k.HasPatches {
 		return
 	}
-	o := omission{own.Locate(0), "not applied: patches do not change the output of helmCharts; to include them, pass the output of `kustomize build`", never}
-	if slices.ContainsFunc(in.patches[patches:], func(f render.File) bool { return mayPatchDurability(withoutHelmCharts(f.Text)) }) {
+	o := omission{
+		own.Locate(0),
+		"not applied: patches do not change the output of helmCharts; to include them, " +
+			"pass the output of `kustomize build`",
+		never,
+	}
+	if slices.ContainsFunc(in.patches[patches:], func(f render.File) bool {
+		return mayPatchDurability(withoutHelmCharts(f.Text))
+	}) {
 		o.blocks = always
 	}
 	in.omitted = append(in.omitted, o)
@@ -115,7 +127,8 @@ func withoutHelmCharts(text string) string {
 
 // mayPatchDurability reports whether patches for unknown manifests may change a setting, a count or a volume.
 func mayPatchDurability(text string) bool {
-	return clue.MayDecideDurability(text) || clue.ContainsAny(text, "replicas", "emptyDir", "ephemeral", "volumeClaimTemplates")
+	return clue.MayDecideDurability(text) ||
+		clue.ContainsAny(text, "replicas", "emptyDir", "ephemeral", "volumeClaimTemplates")
 }
 
 // noteOmissions reports what a build has skipped, and why it has failed.
@@ -123,14 +136,17 @@ func (in *buildInputs) noteOmissions(entry string, out *render.Output, r *result
 	all := slices.Clone(in.omitted)
 	for _, f := range out.Failures {
 		if !in.hasInvalidFile { // That file has a note already.
-			all = append(all, omission{cmp.Or(f.Location, configfile.Location{File: entry}), "not built: " + f.Reason, ifDurability})
+			all = append(all, omission{
+				cmp.Or(f.Location, configfile.Location{File: entry}), "not built: " + f.Reason, ifDurability,
+			})
 		}
 	}
 	if len(all) == 0 {
 		return
 	}
 	hasTarget := slices.ContainsFunc(in.files, func(f render.File) bool {
-		return clue.DefinesResource(f.Text) && !slices.ContainsFunc(in.patches, func(patch render.File) bool { return patch.Path == f.Path })
+		return clue.DefinesResource(f.Text) &&
+			!slices.ContainsFunc(in.patches, func(patch render.File) bool { return patch.Path == f.Path })
 	})
 	isTrue := map[condition]bool{
 		ifPatched:    !hasTarget && slices.ContainsFunc(in.patches, mayDecideDurability),
@@ -147,34 +163,44 @@ func noteHelmFailures(rel *release.Release, files []render.File, out *render.Out
 	if len(out.Failures) == 0 {
 		return
 	}
-	concernsDurability := chartMayDecideDurability(files) || out.IsOverLimit || (out.IsFailed && inventory.IsNamedAfterBrokers(path.Base(rel.Chart)))
+	concernsDurability := chartMayDecideDurability(files) || out.IsOverLimit ||
+		(out.IsFailed && inventory.IsNamedAfterBrokers(path.Base(rel.Chart)))
 	hasAcks := slices.ContainsFunc(files, func(f render.File) bool { return !f.IsUntraced && setsAcks(f) })
 	for _, failure := range out.Failures {
 		text := "not rendered: " + failure.Reason
 		if out.IsFailed {
 			text = "the chart of the release " + rel.Name + " is " + text
 		}
-		isHarmless := !out.IsFailed && slices.ContainsFunc(files, func(f render.File) bool { return f.Path == failure.File && hasNoKafkaSettings(f, hasAcks) })
+		isHarmless := !out.IsFailed && slices.ContainsFunc(files, func(f render.File) bool {
+			return f.Path == failure.File && hasNoKafkaSettings(f, hasAcks)
+		})
 		mayInstallKafka := rel.IsParent && slices.ContainsFunc(files, func(f render.File) bool {
 			return f.Path == failure.File && render.IsGitOpsManifest(f.Text) && clue.ConcernsKafka(f.Text)
 		})
 		mayHideFinding := (concernsDurability && !isHarmless) || mayInstallKafka
-		r.notes = inventory.AppendNote(r.notes, rel.NoteAbout(cmp.Or(failure.Location, rel.Location), text, mayHideFinding))
+		r.notes = inventory.AppendNote(r.notes,
+			rel.NoteAbout(cmp.Or(failure.Location, rel.Location), text, mayHideFinding))
 	}
 }
 
 // chartMayDecideDurability judges the files of a release. Many charts may share a values file, and other systems have
 // a replication factor too, so such a setting counts only if the chart itself mentions Kafka.
 func chartMayDecideDurability(files []render.File) bool {
-	isForKafka := slices.ContainsFunc(files, func(f render.File) bool { return !f.IsUntraced && f.Origins == nil && clue.ConcernsKafka(f.Text) })
+	isForKafka := slices.ContainsFunc(files, func(f render.File) bool {
+		return !f.IsUntraced && f.Origins == nil && clue.ConcernsKafka(f.Text)
+	})
 	return slices.ContainsFunc(files, func(f render.File) bool {
-		return (!f.IsUntraced && ((isForKafka && mayDecideDurability(f)) || setsAcks(f) || clue.DefinesResource(f.Text))) ||
-			(strings.Contains(f.Text, "kind: StatefulSet") && clue.ConcernsKafka(f.Text)) || (path.Ext(f.Path) == ".tgz" && clue.NamesKafka(path.Base(f.Path)))
+		return (!f.IsUntraced &&
+			((isForKafka && mayDecideDurability(f)) || setsAcks(f) || clue.DefinesResource(f.Text))) ||
+			(strings.Contains(f.Text, "kind: StatefulSet") && clue.ConcernsKafka(f.Text)) ||
+			(path.Ext(f.Path) == ".tgz" && clue.NamesKafka(path.Base(f.Path)))
 	})
 }
 
 func setsAcks(f render.File) bool {
-	return slices.ContainsFunc(clue.Settings(f.Text), func(setting clue.Setting) bool { return setting.Name == clue.Acks })
+	return slices.ContainsFunc(clue.Settings(f.Text), func(setting clue.Setting) bool {
+		return setting.Name == clue.Acks
+	})
 }
 
 // hasNoKafkaSettings reports whether a template plainly has only resources that cannot change durability. An
@@ -182,15 +208,20 @@ func setsAcks(f render.File) bool {
 func hasNoKafkaSettings(template render.File, hasAcks bool) bool {
 	kinds := regex.Cached(`(?m)^kind:(.*)`).FindAllStringSubmatch(template.Text, -1)
 	isApplication := !hasAcks && !regex.Cached(`(?i)kafka|broker|zookeeper`).MatchString(path.Base(template.Path)) &&
-		!inventory.IsNamedAfterBrokers(path.Base(strings.Split(template.Path, "/templates/")[0])) && !strings.Contains(strings.ToLower(template.Text), "advertised")
-	isOnlyChecks := len(kinds) == 0 && !clue.ContainsAny(template.Text, "kind:", "include", "template ", "toYaml", "tpl ", ".Files") &&
+		!inventory.IsNamedAfterBrokers(path.Base(strings.Split(template.Path, "/templates/")[0])) &&
+		!strings.Contains(strings.ToLower(template.Text), "advertised")
+	isOnlyChecks := len(kinds) == 0 &&
+		!clue.ContainsAny(template.Text, "kind:", "include", "template ", "toYaml", "tpl ", ".Files") &&
 		strings.Contains(template.Text, "fail ")
-	return (len(kinds) > 0 || isOnlyChecks) && !mayDecideDurability(template) && !slices.ContainsFunc(kinds, func(kind []string) bool {
-		name := strings.Trim(kind[1], " \r\"'")
-		return (!isApplication || (name != "Deployment" && name != "DaemonSet")) &&
-			!regex.Cached(`^(Ingress|\w*Route|Service|ServiceAccount|\w*Role(Binding)?|\w+Policy|\w+Monitor|PrometheusRule|Certificate|Issuer|KafkaUser|`+
-				`\w*Secret|PodDisruptionBudget|HorizontalPodAutoscaler|VirtualService|Namespace|PersistentVolume(Claim)?)$`).MatchString(name)
-	})
+	return (len(kinds) > 0 || isOnlyChecks) && !mayDecideDurability(template) &&
+		!slices.ContainsFunc(kinds, func(kind []string) bool {
+			name := strings.Trim(kind[1], " \r\"'")
+			return (!isApplication || (name != "Deployment" && name != "DaemonSet")) &&
+				!regex.Cached(
+					`^(Ingress|\w*Route|Service|ServiceAccount|\w*Role(Binding)?|\w+Policy|\w+Monitor|PrometheusRule|Certificate|Issuer|KafkaUser|`+
+						`\w*Secret|PodDisruptionBudget|HorizontalPodAutoscaler|VirtualService|Namespace|PersistentVolume(Claim)?)$`,
+				).MatchString(name)
+		})
 }
 
 // condense returns one note for each file whose skipped parts may hide a finding. The other skipped parts get one note
@@ -231,9 +262,11 @@ func (s *resolution) notePostRenderers(releases []release.Release, manifests []i
 		for _, n := range s.parse(f) {
 			patches := n.Get("spec", "postRenderers")
 			at := configfile.LocationOf(n)
-			if len(patches.ItemsOrNil()) > 0 && slices.ContainsFunc(releases, func(rel release.Release) bool { return rel.Location == at }) {
+			if len(patches.ItemsOrNil()) > 0 &&
+				slices.ContainsFunc(releases, func(rel release.Release) bool { return rel.Location == at }) {
 				text := render.GenerateFile("", selectFields(n.Get("spec"), []string{"postRenderers"})).Text
-				r.note(configfile.LocationOf(patches), mayPatchDurability(strings.ReplaceAll(text, `":`, ":")), "not applied: the postRenderers of the release")
+				r.note(configfile.LocationOf(patches), mayPatchDurability(strings.ReplaceAll(text, `":`, ":")),
+					"not applied: the postRenderers of the release")
 			}
 		}
 	}

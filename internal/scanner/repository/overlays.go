@@ -26,7 +26,12 @@ type buildSelection struct {
 
 // findBuilds returns the builds of Flux and Argo CD, and one for each further kustomization that is deployed.
 func (s *resolution) findBuilds(kustomizations []string, gitOps []build) []selectedBuild {
-	c := &buildSelection{resolution: s, usedBy: map[string][]string{}, isBuilt: map[string]bool{}, stageOf: environment.Stages(kustomizations)}
+	c := &buildSelection{
+		resolution: s,
+		usedBy:     map[string][]string{},
+		isBuilt:    map[string]bool{},
+		stageOf:    environment.Stages(kustomizations),
+	}
 	for _, b := range gitOps {
 		c.add(b)
 	}
@@ -37,7 +42,8 @@ func (s *resolution) findBuilds(kustomizations []string, gitOps []build) []selec
 		}
 	}
 	c.addEach(slices.All(kustomizations), func(name string) bool { return !isIncluded[name] && c.usedBy[name] == nil })
-	c.addEach(slices.All(kustomizations), func(name string) bool { return c.usedBy[name] == nil }) // They include each other.
+	// They include each other.
+	c.addEach(slices.All(kustomizations), func(name string) bool { return c.usedBy[name] == nil })
 	for _, b := range c.builds {
 		var included []string
 		for _, f := range b.inputs.files {
@@ -78,7 +84,8 @@ func (c *buildSelection) isDeployedToo(name string) bool {
 		return isBeside(name, user) && c.stageOf(user).Name != "" && c.stageOf(user).Name != own.Name
 	}):
 		return true
-	case own.Kind != environment.Production || slices.ContainsFunc(users, func(user string) bool { return c.stageOf(user).Kind == environment.Production }):
+	case own.Kind != environment.Production ||
+		slices.ContainsFunc(users, func(user string) bool { return c.stageOf(user).Kind == environment.Production }):
 		return false
 	}
 	// If production has a build of its own, a part that only development includes is for development.

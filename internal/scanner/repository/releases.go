@@ -19,12 +19,17 @@ import (
 
 // renderReleases renders the Helm releases that may concern Kafka. In the first round, it stops after the parent charts
 // if they define further releases, because those replace the variants of the charts that they install.
-func (s *resolution) renderReleases(ctx context.Context, manifests []inventory.File, isFirstRound bool) (result, error) {
+func (s *resolution) renderReleases(
+	ctx context.Context,
+	manifests []inventory.File,
+	isFirstRound bool,
+) (result, error) {
 	releases, notes := release.Find(s.FileSet, manifests, s.newExecutor(ctx))
 	releases = slices.DeleteFunc(releases, func(rel release.Release) bool { return !rel.ConcernsKafka })
 	if isFirstRound {
 		parents := slices.DeleteFunc(slices.Clone(releases), func(rel release.Release) bool { return !rel.IsParent })
-		if r, err := s.renderCharts(ctx, parents, result{}); err != nil || slices.ContainsFunc(r.files, definesDeployments) {
+		if r, err := s.renderCharts(ctx, parents, result{}); err != nil ||
+			slices.ContainsFunc(r.files, definesDeployments) {
 			return r, err
 		}
 	}
@@ -101,14 +106,18 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 	out := c.out
 	if out != nil {
 		noteHelmFailures(rel, job.Files, out, r)
-		if out.IsFailed { // Its plain manifests are read as they are, and so are its values unless a remote chart has them.
-			chartFiles = pathsOnDisk(slices.DeleteFunc(slices.Clone(job.Files), func(f render.File) bool { return !isTemplate(f) }))
+		// Its plain manifests are read as they are, and so are its values unless a remote chart has them.
+		if out.IsFailed {
+			chartFiles = pathsOnDisk(slices.DeleteFunc(slices.Clone(job.Files), func(f render.File) bool {
+				return !isTemplate(f)
+			}))
 		}
 		r.consumed = append(r.consumed, chartFiles...)
 		if out.IsFailed && len(rel.RemoteCharts) == 0 {
 			return
 		}
-		f.Text, rendering.Origins, rendering.OtherDigest = out.Text, s.redirectVendored(rel, out), rel.OtherDigest+out.OtherDigest
+		f.Text, rendering.Origins, rendering.OtherDigest = out.Text, s.redirectVendored(rel, out),
+			rel.OtherDigest+out.OtherDigest
 		rendering.Inputs = sortedSet(slices.Concat(rendering.Inputs, findUsedFiles(job.Files, out.Origins)))
 	}
 	for _, name := range rendering.Inputs {
@@ -117,7 +126,9 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 			r.consumed = append(r.consumed, name)
 		}
 	}
-	rendering.Inputs = slices.DeleteFunc(slices.Clone(rendering.Inputs), func(name string) bool { return isUnusedValuesOfSubchart(rel, name) })
+	rendering.Inputs = slices.DeleteFunc(slices.Clone(rendering.Inputs), func(name string) bool {
+		return isUnusedValuesOfSubchart(rel, name)
+	})
 	r.add(f, s.files)
 }
 
@@ -125,7 +136,8 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 // must not determine the environment of the release.
 func isUnusedValuesOfSubchart(rel *release.Release, name string) bool {
 	isDefault := path.Base(name) == "values.yaml" && path.Base(path.Dir(path.Dir(name))) == "charts"
-	return rel.Chart != "" && strings.HasPrefix(name, path.Join(rel.Chart, "charts")+"/") && strings.Contains(path.Base(name), "values") && !isDefault &&
+	return rel.Chart != "" && strings.HasPrefix(name, path.Join(rel.Chart, "charts")+"/") &&
+		strings.Contains(path.Base(name), "values") && !isDefault &&
 		!slices.ContainsFunc(rel.Layers, func(layer release.Layer) bool { return layer.File == name })
 }
 
@@ -144,7 +156,9 @@ func isTemplate(f render.File) bool {
 
 // newHelmJob returns the job for a release, and the files that are parts of its charts.
 func (s *resolution) newHelmJob(rel *release.Release, r *result) (job render.Job, chartFiles []string) {
-	job.Helm = &render.HelmJob{Chart: rel.Chart, Name: cmp.Or(rel.Name, "release"), Namespace: cmp.Or(rel.Namespace, "default")}
+	job.Helm = &render.HelmJob{
+		Chart: rel.Chart, Name: cmp.Or(rel.Name, "release"), Namespace: cmp.Or(rel.Namespace, "default"),
+	}
 	var folders []string
 	for _, link := range rel.LinkedCharts {
 		job.Helm.LinkedCharts = append(job.Helm.LinkedCharts, render.LinkedChart(link))
@@ -186,7 +200,8 @@ type dataFile struct {
 	isNamed bool // whether a template has its name, its folder or a pattern for its extension
 }
 
-// listChart returns the files that Helm interprets in a chart and its subcharts, and those that their templates may read.
+// listChart returns the files that Helm interprets in a chart and its subcharts, and those that
+// their templates may read.
 func (s *resolution) listChart(folder string) (own []string, data []dataFile) {
 	if s.Exists(folder) { // It is an archive.
 		return []string{folder}, nil
@@ -203,12 +218,16 @@ func (s *resolution) listChart(folder string) (own []string, data []dataFile) {
 			subOwn, subData := s.listChart(path.Dir(name))
 			own = append(own, subOwn...)
 			data = append(data, subData...)
-		case slices.Contains([]string{"Chart.yaml", "requirements.yaml", "values.yaml", "values.schema.json", "templates", "crds"}, first):
+		case slices.Contains([]string{
+			"Chart.yaml", "requirements.yaml", "values.yaml", "values.schema.json", "templates", "crds",
+		}, first):
 			own = append(own, name)
-			if text, _ := s.Read(name); first == "templates" && strings.Contains(text, ".Files") { // The caller reports the error.
+			// The caller reports the error.
+			if text, _ := s.Read(name); first == "templates" && strings.Contains(text, ".Files") {
 				readers.WriteString(text)
 			}
-		case first != "charts" && path.Ext(name) != ".lock": // Helm interprets a lock file, which only pins remote charts.
+		case first != "charts" && path.Ext(name) != ".lock":
+			// Helm interprets a lock file, which only pins remote charts.
 			others = append(others, relative)
 		}
 	}
@@ -244,7 +263,11 @@ func (s *resolution) readData(data []dataFile, r *result) (files []render.File) 
 			break
 		}
 		isUnlikely := !f.isNamed && (clue.ContainsAny(f.path, "values", "/ci/") || path.Ext(f.path) == ".md")
-		files = append(files, render.File{Path: f.path, Text: text, IsUntraced: isUnlikely || len(files) >= maxTracedFiles || len(text) > configfile.MaxBytes})
+		files = append(files, render.File{
+			Path:       f.path,
+			Text:       text,
+			IsUntraced: isUnlikely || len(files) >= maxTracedFiles || len(text) > configfile.MaxBytes,
+		})
 	}
 	return files
 }

@@ -47,7 +47,13 @@ type listedFile struct {
 
 // Scan lists the files below some paths, and reads those that may concern Kafka. A file that is named
 // directly is always read, even if it is excluded. disk may be nil, and read must obey the same restriction.
-func Scan(ctx context.Context, paths []string, disk *folder.Root, read ReadFile, isExcluded func(path string) bool) (*Repository, error) {
+func Scan(
+	ctx context.Context,
+	paths []string,
+	disk *folder.Root,
+	read ReadFile,
+	isExcluded func(path string) bool,
+) (*Repository, error) {
 	sc := &scanner{disk: disk, isExcluded: isExcluded, Repository: &Repository{read: read}, seen: map[string]bool{}}
 	for _, name := range paths {
 		if root, err := sc.disk.Resolve(name); err == nil { // Reading the path reports the error.
@@ -109,7 +115,8 @@ func (sc *scanner) enter(folder string, entries []fs.DirEntry, git gitState) git
 			text, _ := sc.read(name, configfile.MaxBytes) // Without its rules, more files are read, not fewer.
 			git.rules = append(slices.Clip(git.rules), parseIgnoreRules(folder, string(text))...)
 		} else if e.Name() == ".git" && e.IsDir() {
-			git.root, git.tracked = folder, sync.OnceValue(func() trackedPaths { return sc.readIndex(path.Join(name, "index")) })
+			git.root, git.tracked = folder,
+				sync.OnceValue(func() trackedPaths { return sc.readIndex(path.Join(name, "index")) })
 		}
 	}
 	return git
@@ -165,7 +172,9 @@ func (sc *scanner) checkLink(name string) {
 	isSettings := (inventory.IsCandidate(name) || isCode(name)) && !clue.IsProse(name)
 	target, err := sc.disk.Resolve(name)
 	if errors.Is(err, folder.ErrOutside) {
-		sc.note(name, true, "not read: the symlink is absolute or leads outside the server's folder; exclude it in .kafkasim.yaml, or use the command line")
+		sc.note(name,
+			true, "not read: the symlink is absolute or leads outside the server's folder; "+
+				"exclude it in .kafkasim.yaml, or use the command line")
 		return
 	}
 	if err != nil {
@@ -179,7 +188,9 @@ func (sc *scanner) checkLink(name string) {
 		return strings.HasPrefix(target+string(filepath.Separator), root+string(filepath.Separator))
 	})
 	if info, err := sc.disk.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
-		sc.note(name, true, "not read: the symlink leads outside the given paths; add its target as a path, or exclude it in .kafkasim.yaml")
+		sc.note(name,
+			true, "not read: the symlink leads outside the given paths; add its target as a path, "+
+				"or exclude it in .kafkasim.yaml")
 	}
 }
 
@@ -253,10 +264,12 @@ func (sc *scanner) readFile(ctx context.Context, name string, isInGivenFolder bo
 	case err != nil:
 		sc.noteUnread(ctx, name, err)
 	case isBinary(f.Text):
-		sc.noteUnread(ctx, name, errors.New("the file is binary, or in UTF-16 without a byte order mark; save it as UTF-8"))
+		sc.noteUnread(ctx, name,
+			errors.New("the file is binary, or in UTF-16 without a byte order mark; save it as UTF-8"))
 	case !isPrintable(name): // Scenarios and patches cannot refer to such a name.
 		sc.noteUnread(ctx, name, errUnprintablePath)
-	case !isData(ctx, f, isInGivenFolder) && !isOwnOutput(f.Text) && (inventory.IsRelevant(f) || render.IsGitOpsManifest(f.Text)):
+	case !isData(ctx, f, isInGivenFolder) && !isOwnOutput(f.Text) &&
+		(inventory.IsRelevant(f) || render.IsGitOpsManifest(f.Text)):
 		sc.keep(f)
 	}
 }
@@ -267,19 +280,22 @@ func (sc *scanner) searchFile(ctx context.Context, name string) {
 	if isCode(name) || clue.IsProse(name) {
 		return
 	}
-	file, err := sc.disk.Open(name) // sc.read would protect all files as inputs, including the output of an earlier audit.
+	// sc.read would protect all files as inputs, including the output of an earlier audit.
+	file, err := sc.disk.Open(name)
 	if err != nil {
 		return
 	}
-	defer func() { _ = file.Close() }()                                  // Ignore the close error, because the file was only read.
+	// Ignore the close error, because the file was only read.
+	defer func() { _ = file.Close() }()
 	source, _ := io.ReadAll(io.LimitReader(file, configfile.MaxBytes+1)) // The part that was read is searched.
 	switch text := textfile.Decode(source); {
 	case isBinary(text):
 		return
 	case len(source) > configfile.MaxBytes:
 		if clue.HasWeakSetting(ctx, name, io.MultiReader(bytes.NewReader(source), file)) {
-			sc.note(name, true, "not read: the file is larger than 1 MiB, and sets acks to 0 or 1 or a replication factor of 1; "+
-				"correct it, or exclude it in .kafkasim.yaml")
+			sc.note(name, true,
+				"not read: the file is larger than 1 MiB, and sets acks to 0 or 1 or a replication factor of 1; "+
+					"correct it, or exclude it in .kafkasim.yaml")
 		}
 		return
 	case len(clue.Settings(text)) == 0:
@@ -303,7 +319,8 @@ func (sc *scanner) admitTable(f inventory.File) bool {
 	before := sc.trafficBytes
 	sc.trafficBytes += len(f.Text)
 	if before <= maxTotalTrafficBytes && sc.trafficBytes > maxTotalTrafficBytes {
-		sc.note(f.Path, false, "not read, like all further CSV files: they have more than 64 MiB in total; pass the traffic file by name")
+		sc.note(f.Path, false,
+			"not read, like all further CSV files: they have more than 64 MiB in total; pass the traffic file by name")
 	}
 	return sc.trafficBytes <= maxTotalTrafficBytes
 }
@@ -334,7 +351,8 @@ func sizeLimit(name string) int64 {
 var errUnprintablePath = errors.New("the path has control characters or is not UTF-8; rename the file")
 
 func isPrintable(name string) bool {
-	return utf8.ValidString(name) && !strings.ContainsFunc(name, func(c rune) bool { return unicode.In(c, unicode.Cc, unicode.Zl, unicode.Zp) })
+	return utf8.ValidString(name) &&
+		!strings.ContainsFunc(name, func(c rune) bool { return unicode.In(c, unicode.Cc, unicode.Zl, unicode.Zp) })
 }
 
 // noteUnread reports a file that was not read, unless its text shows that it cannot hide a finding.
@@ -349,7 +367,8 @@ func (sc *scanner) noteUnread(ctx context.Context, name string, reason error) {
 	}
 	defer func() { _ = f.Close() }() // Ignore the close error, because the file was only read.
 	if info, err := f.Stat(); err == nil && info.Size() > sizeLimit(name) {
-		reason = fmt.Errorf("the file is larger than %d MiB; split it, or exclude it in .kafkasim.yaml", sizeLimit(name)>>20)
+		reason = fmt.Errorf("the file is larger than %d MiB; split it, or exclude it in .kafkasim.yaml",
+			sizeLimit(name)>>20)
 	}
 	if clue.MayHideFinding(ctx, f) {
 		sc.note(name, true, "not read: %v", reason)
@@ -360,5 +379,10 @@ func (sc *scanner) note(name string, affectsDurability bool, format string, args
 	if !isPrintable(name) {
 		name = strconv.Quote(name)
 	}
-	sc.notes = append(sc.notes, inventory.Note{Location: configfile.Location{File: name}, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability, IsUnread: true})
+	sc.notes = append(sc.notes, inventory.Note{
+		Location:          configfile.Location{File: name},
+		Text:              fmt.Sprintf(format, args...),
+		AffectsDurability: affectsDurability,
+		IsUnread:          true,
+	})
 }

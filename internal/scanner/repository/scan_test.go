@@ -26,7 +26,8 @@ func writeScannedFiles(t *testing.T, files map[string]string) (root string) {
 	root = t.TempDir()
 	for name, text := range files {
 		name = filepath.Join(root, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755), os.WriteFile(name, []byte(text), 0o644)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o755),
+			os.WriteFile(name, []byte(text), 0o644)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -58,11 +59,27 @@ func scanRoot(t *testing.T, root string) (map[string]string, []inventory.Note) {
 func TestScanSkipsOnlyFoldersThatAToolWrote(t *testing.T) {
 	t.Parallel()
 	wantKept := map[string]bool{
-		"apps/vendor": true, "apps/target": true, "apps/obj": true, "apps/testdata": true, "apps/dist": true, "chart/charts/kafka": true,
-		"go/vendor": false, "go/testdata": false, "java/target/classes": false, "net/obj": false, "net/bin/Debug": false, "python/env": false,
-		"web/node_modules/a": false,
+		"apps/vendor":         true,
+		"apps/target":         true,
+		"apps/obj":            true,
+		"apps/testdata":       true,
+		"apps/dist":           true,
+		"chart/charts/kafka":  true,
+		"go/vendor":           false,
+		"go/testdata":         false,
+		"java/target/classes": false,
+		"net/obj":             false,
+		"net/bin/Debug":       false,
+		"python/env":          false,
+		"web/node_modules/a":  false,
 	}
-	files := map[string]string{"go/go.mod": "", "go/vendor/modules.txt": "", "java/pom.xml": "", "net/a.csproj": "", "python/env/pyvenv.cfg": ""}
+	files := map[string]string{
+		"go/go.mod":             "",
+		"go/vendor/modules.txt": "",
+		"java/pom.xml":          "",
+		"net/a.csproj":          "",
+		"python/env/pyvenv.cfg": "",
+	}
 	for folder := range wantKept {
 		files[folder+"/producer.properties"] = weakProducer
 	}
@@ -91,7 +108,11 @@ func TestScanReportsUnreadFileOnlyIfItMayHideAFinding(t *testing.T) {
 		{"cluster.yaml", "apiVersion: kafka.strimzi.io/v1beta2\n" + padding, true},
 		{"kafka-values.yaml", "replicationFactor: 1\n" + padding + "kafka:\n", true},
 		{"loki.yaml", "replication_factor: 1\n" + padding, false},
-		{"dashboard.json", padding + `{"expr": "kafka_topic_partitions + UncleanLeaderElectionsPerSec", "stacks": 1}`, false},
+		{
+			"dashboard.json",
+			padding + `{"expr": "kafka_topic_partitions + UncleanLeaderElectionsPerSec", "stacks": 1}`,
+			false,
+		},
 		{"schema.yaml", "group: kafka.strimzi.io\nreplicationFactor:\n  type: integer\n" + padding, false},
 		{"client.erb", padding + "\nacks=0\n", true},
 		{"sound.erb", padding + "\nbootstrap.servers=kafka:9092\nacks=all\n", false},
@@ -101,7 +122,8 @@ func TestScanReportsUnreadFileOnlyIfItMayHideAFinding(t *testing.T) {
 		{"line\nbreak.yaml", "kafka: mentioned", false},
 	} {
 		kept, notes := scanRoot(t, writeScannedFiles(t, map[string]string{c.name: c.text}))
-		isReported := len(notes) == 1 && notes[0].IsUnread && notes[0].AffectsDurability && !strings.Contains(notes[0].String(), "\n")
+		isReported := len(notes) == 1 && notes[0].IsUnread && notes[0].AffectsDurability &&
+			!strings.Contains(notes[0].String(), "\n")
 		if len(kept) > 0 || isReported != c.isReported || (!isReported && len(notes) > 0) {
 			t.Errorf("%q: kept %d files with the notes %v, want reported %v", c.name, len(kept), notes, c.isReported)
 		}
@@ -115,7 +137,9 @@ func TestScanKeepsLittleOfFilesThatOnlyMentionKafka(t *testing.T) {
 		"package-lock.json": "{" + entries + `"node_modules/kafkajs": {"version": "2.2.4"},` + entries + "}",
 		"dashboard.json":    "{" + entries + `"title": "Kafka brokers"}`,
 		"connector.json":    "{" + entries + `"connector.class": "FileStreamSource"}`,
-		"data/weather.csv":  "time,degrees\n0,12\n", "data/traffic.csv": "time,value\n0,12\n", "day.csv": "time,value\n0,12\n",
+		"data/weather.csv":  "time,degrees\n0,12\n",
+		"data/traffic.csv":  "time,value\n0,12\n",
+		"day.csv":           "time,value\n0,12\n",
 	}))
 	got := slices.Sorted(maps.Keys(kept))
 	want := []string{"connector.json", "data/traffic.csv", "day.csv", "package-lock.json"}
@@ -129,7 +153,9 @@ func TestScanKeepsLittleOfFilesThatOnlyMentionKafka(t *testing.T) {
 
 func TestScanDoesNotOpenNamedPipes(t *testing.T) {
 	t.Parallel()
-	root := writeScannedFiles(t, map[string]string{".git/HEAD": "", ".gitignore": "*.log", "a.log": "", "app/producer.properties": weakProducer})
+	root := writeScannedFiles(t, map[string]string{
+		".git/HEAD": "", ".gitignore": "*.log", "a.log": "", "app/producer.properties": weakProducer,
+	})
 	for _, name := range []string{"values.yaml", "app/.gitignore", ".git/index"} {
 		if err := syscall.Mkfifo(filepath.Join(root, name), 0o600); err != nil {
 			t.Fatal(err)
@@ -145,9 +171,18 @@ func TestGitignoreDoesNotHideTrackedFiles(t *testing.T) {
 	long := "deploy/" + strings.Repeat("x", 200) + ".properties"
 	for _, version := range []string{"2", "4"} {
 		root := writeScannedFiles(t, map[string]string{
-			".gitignore": "deploy/\n*.env\n", long: weakProducer, "deploy/local.properties": weakProducer, "prod.env": weakProducer, "mine.env": weakProducer,
+			".gitignore":              "deploy/\n*.env\n",
+			long:                      weakProducer,
+			"deploy/local.properties": weakProducer,
+			"prod.env":                weakProducer,
+			"mine.env":                weakProducer,
 		})
-		for _, args := range [][]string{{"init"}, {"add", "--force", long}, {"add", "--force", "--intent-to-add", "prod.env"}, {"update-index", "--index-version", version}} {
+		for _, args := range [][]string{
+			{"init"},
+			{"add", "--force", long},
+			{"add", "--force", "--intent-to-add", "prod.env"},
+			{"update-index", "--index-version", version},
+		} {
 			git := exec.CommandContext(t.Context(), "git", args...)
 			git.Dir = root
 			git.Env = []string{"GIT_CONFIG_NOSYSTEM=1"}
@@ -188,11 +223,14 @@ func TestScanKeepsTheOrderOfPaths(t *testing.T) {
 	for i := range count {
 		files[fmt.Sprint(i%7, "/", i, ".properties")] = weakProducer
 	}
-	repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool {
+		return false
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(repo.files) != count || !slices.IsSortedFunc(repo.files, func(a, b inventory.File) int { return strings.Compare(a.Path, b.Path) }) {
+	if len(repo.files) != count ||
+		!slices.IsSortedFunc(repo.files, func(a, b inventory.File) int { return strings.Compare(a.Path, b.Path) }) {
 		t.Errorf("got %d files, want all %d in the order of their paths", len(repo.files), count)
 	}
 }
@@ -215,8 +253,12 @@ func FuzzGitIndex(f *testing.F) {
 func TestScanKeepsFilesOfOtherTypesOnlyForTheirSettings(t *testing.T) {
 	t.Parallel()
 	kept, notes := scanRoot(t, writeScannedFiles(t, map[string]string{
-		"Dockerfile": "ENV KAFKA_ACKS=0", "beans.xml": `<entry key="acks" value="0"/>`, "Makefile": "run:\n\tstart kafka", "README.md": weakProducer,
-		"tool.bin": "\x00" + weakProducer, "audit.json": "{\n  \"verdict\": \"fail\", \"kafka\": \"acks=0\"}",
+		"Dockerfile": "ENV KAFKA_ACKS=0",
+		"beans.xml":  `<entry key="acks" value="0"/>`,
+		"Makefile":   "run:\n\tstart kafka",
+		"README.md":  weakProducer,
+		"tool.bin":   "\x00" + weakProducer,
+		"audit.json": "{\n  \"verdict\": \"fail\", \"kafka\": \"acks=0\"}",
 	}))
 	got := slices.Sorted(maps.Keys(kept))
 	want := []string{"Dockerfile", "beans.xml"}
@@ -231,7 +273,13 @@ func TestSymlinkOutOfThePathsBlocksOnlyIfItMayLeadToSettings(t *testing.T) {
 	for _, c := range []struct {
 		name, target string
 		blocks       bool
-	}{{"orders.yaml", "file", true}, {"deploy", ".", true}, {"kafka", "missing", true}, {"LICENSE", "file", false}, {"private", "missing", false}} {
+	}{
+		{"orders.yaml", "file", true},
+		{"deploy", ".", true},
+		{"kafka", "missing", true},
+		{"LICENSE", "file", false},
+		{"private", "missing", false},
+	} {
 		root := t.TempDir()
 		if err := os.Symlink(filepath.Join(outside, c.target), filepath.Join(root, c.name)); err != nil {
 			t.Fatal(err)

@@ -77,7 +77,10 @@ func (e *evaluator) isTaken(arm *syntax.Node, f *frame) (isTaken, isKnown bool) 
 
 // labelsOf returns the placeholder that a decision tests, and the literals that select each arm. If the test is
 // negated, all other values do. The placeholder is empty for any other decision.
-func (e *evaluator) labelsOf(d *syntax.Decision, f *frame) (variable text, labels map[*syntax.Node][]string, isNegated bool) {
+func (e *evaluator) labelsOf(
+	d *syntax.Decision,
+	f *frame,
+) (variable text, labels map[*syntax.Node][]string, isNegated bool) {
 	subject := e.evaluate(d.Test, f)
 	labels = map[*syntax.Node][]string{}
 	if !d.IsSwitch {
@@ -108,7 +111,8 @@ func (e *evaluator) labelsOf(d *syntax.Decision, f *frame) (variable text, label
 
 // operandsOf returns the two sides of a test for equality or inequality, or nil.
 func operandsOf(test *syntax.Node) (left, right *syntax.Node) {
-	switch isEquals := test.Kind == syntax.Call && syntax.HasWord("equals equalsignorecase equalfold", normalize(test.Name())); {
+	switch isEquals := test.Kind == syntax.Call &&
+		syntax.HasWord("equals equalsignorecase equalfold", normalize(test.Name())); {
 	case test.Kind == syntax.Binary && syntax.HasWord("== === != !==", test.Text):
 		return test.Left, test.Right
 	case isEquals && len(test.Items) == 1:
@@ -126,7 +130,9 @@ func (e *evaluator) comparisons() (groups [][]comparison) {
 		if variable.value == "" {
 			continue
 		}
-		i := slices.IndexFunc(groups, func(group []comparison) bool { return group[0].variable.value == variable.value })
+		i := slices.IndexFunc(groups, func(group []comparison) bool {
+			return group[0].variable.value == variable.value
+		})
 		if i < 0 {
 			i = len(groups)
 			groups = append(groups, []comparison{{variable, otherLiteral}})
@@ -143,7 +149,8 @@ func (e *evaluator) comparisons() (groups [][]comparison) {
 // addCases adds to a setting that differs between branches the cases of the first variable that changes it.
 func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaconfig.SettingScope, e *evaluator) {
 	const maxCases = 32
-	if (len(setting.Values) <= 1 && !setting.MayBeUnset && !setting.IsUnknown) || !matches(`(?i)acks|auto.?commit$|offset.store`, setting.Name) {
+	if (len(setting.Values) <= 1 && !setting.MayBeUnset && !setting.IsUnknown) ||
+		!matches(`(?i)acks|auto.?commit$|offset.store`, setting.Name) {
 		return
 	}
 	count := 0
@@ -156,7 +163,9 @@ func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaco
 		for _, assumed := range group {
 			inner := newEvaluator(s.index, e.callers)
 			inner.assumed = &assumed
-			c := inventory.CodeCase{Literal: assumed.literal, Setting: inventory.CodeSetting{Name: setting.Name, MayBeUnset: true}}
+			c := inventory.CodeCase{
+				Literal: assumed.literal, Setting: inventory.CodeSetting{Name: setting.Name, MayBeUnset: true},
+			}
 			all := s.settings(inner, inner.configuration(at), at.library, scope)
 			i := slices.IndexFunc(all, func(other inventory.CodeSetting) bool { return other.Name == setting.Name })
 			if i >= 0 {
@@ -164,8 +173,12 @@ func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaco
 			}
 			cases = append(cases, c)
 		}
-		if slices.ContainsFunc(cases, func(c inventory.CodeCase) bool { return !slices.Equal(c.Setting.Values, setting.Values) }) {
-			setting.Variable = configfile.Property{Value: group[0].variable.value, Location: locationOf(group[0].variable.node)}
+		if slices.ContainsFunc(cases, func(c inventory.CodeCase) bool {
+			return !slices.Equal(c.Setting.Values, setting.Values)
+		}) {
+			setting.Variable = configfile.Property{
+				Value: group[0].variable.value, Location: locationOf(group[0].variable.node),
+			}
 			setting.Cases = cases
 			return
 		}

@@ -10,19 +10,28 @@ import (
 // Functions and methods of the languages and their standard libraries, under normalized names.
 const (
 	// conversions return their receiver or their first argument in another type.
-	conversions = "tostring toint tointeger toshort tolong toboolean tobool toint16 toint32 toint64 tomillis milliseconds totalmilliseconds " +
-		"intvalue shortvalue valueof parseint parseshort parselong parseboolean parsebool parseduration parse atoi itoa strtobool " +
-		"str int int16 int32 int64 short long bool float string number boolean duration requiredacks some option ofnullable " +
-		"lower tolower tolowercase lowercase trim strip split asjava asscala tomap tomutablemap tolist toset toarray toproperties " +
+	conversions = "tostring toint tointeger toshort tolong toboolean tobool toint16 toint32 toint64 tomillis " +
+		"milliseconds totalmilliseconds " +
+		"intvalue shortvalue valueof parseint parseshort parselong parseboolean parsebool parseduration parse atoi " +
+		"itoa strtobool " +
+		"str int int16 int32 int64 short long bool float string number boolean duration requiredacks some option " +
+		"ofnullable " +
+		"lower tolower tolowercase lowercase trim strip split asjava asscala tomap tomutablemap tolist toset " +
+		"toarray toproperties " +
 		"clone copy deepcopy build freeze unmodifiablemap requirenonnull stringptr"
 	// collections return a list or a map of their receiver and arguments.
-	collections = "listof setof arrayof mutablelistof aslist singletonlist singleton list set seq vector array arraylist hashset tuple append " +
-		"mapof mutablemapof hashmapof map hashmap linkedhashmap concurrenthashmap treemap dictionary dict properties ofentries assign " +
+	collections = "listof setof arrayof mutablelistof aslist singletonlist singleton list set seq vector array " +
+		"arraylist hashset tuple append " +
+		"mapof mutablemapof hashmapof map hashmap linkedhashmap concurrenthashmap treemap dictionary dict " +
+		"properties ofentries assign " +
 		"emptymap empty buildmap make new builder configmap producerconfig consumerconfig clientconfig"
-	// Methods that add one entry, that add all entries of their argument, that remove one, and that run a block on their receiver.
-	entrySetters = "put set setproperty setkey add tryadd withproperty setconfig config property producerproperty consumerproperty " +
+	// Methods that add one entry, that add all entries of their argument, that remove one, and that
+	// run a block on their receiver.
+	entrySetters = "put set setproperty setkey add tryadd withproperty setconfig config property producerproperty " +
+		"consumerproperty " +
 		"putifabsent setdefault updated"
-	mapSetters = "putall update addall add push append extend plus concat withproperties setproperties setkafkaproducerconfig configs"
+	mapSetters = "putall update addall add push append extend plus concat withproperties setproperties " +
+		"setkafkaproducerconfig configs"
 	removers   = "pop remove delete"
 	blockCalls = "apply also run tap"
 )
@@ -31,7 +40,8 @@ const (
 // that none of them matches, may change any setting that it gets.
 const (
 	// harmlessCalls read or register a configuration, or create a client from it.
-	harmlessCalls = reporting + `|` + checkingCalls + `|` + creatingCalls + `|(?i:foreach$)|(^|\.)(super|this|__init__|AddSingleton)$|` +
+	harmlessCalls = reporting + `|` + checkingCalls + `|` + creatingCalls +
+		`|(?i:foreach$)|(^|\.)(super|this|__init__|AddSingleton)$|` +
 		`(^|\.)[a-z]\w*\.(set|with)[A-Z]\w*$`
 	// checkingCalls start with a whole word, unlike enable_checkpoints and requiredAcks.
 	checkingCalls = `(^|\.)_?(?i:validate|validator|is_?valid|verify|check|assert|require)([A-Z_.]|$)`
@@ -135,7 +145,8 @@ func (e *evaluator) arguments(call *syntax.Node, parameters string, f *frame) (v
 func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool) {
 	name := n.Name()
 	qualifier := n.Receiver().Name()
-	isOption := qualifier == "kgo" && slices.ContainsFunc(n.File.Imports, func(line string) bool { return strings.Contains(line, "franz-go") })
+	isOption := qualifier == "kgo" &&
+		slices.ContainsFunc(n.File.Imports, func(line string) bool { return strings.Contains(line, "franz-go") })
 	switch {
 	case isOption && len(n.Items) == 0 && strings.Contains(name, "Ack"):
 		return literal(name, n), true
@@ -144,7 +155,8 @@ func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool
 	case isOption && n.Right == nil:
 		return e.arguments(n, name+"...", f), true
 	case name == "NewConfig" && len(n.Items) == 0 && matches(`(?i)sarama|^cluster$`, qualifier),
-		matches(`^DefaultSarama\w+Config$`, name), qualifier == "goka" && name == "DefaultConfig", n.Path() == "kafkapubsub.MinimalConfig":
+		matches(`^DefaultSarama\w+Config$`, name), qualifier == "goka" && name == "DefaultConfig",
+		n.Path() == "kafkapubsub.MinimalConfig":
 		return value{}, true
 	case name == "NewClient" && matches(`(?i)sarama`, qualifier):
 		return e.arguments(n, "- *", f), true
@@ -204,7 +216,8 @@ func (e *evaluator) viperDefault(key string, use *syntax.Node) value {
 func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	name := normalize(n.Name())
 	receiver := n.Receiver()
-	isStatic := receiver == nil || (receiver.Kind == syntax.Name && matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text))
+	isStatic := receiver == nil || (receiver.Kind == syntax.Name &&
+		matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text))
 	if change, isSetter := e.setter(n, f); isSetter && (receiver != nil || n.Right != nil) {
 		return e.evaluate(receiver, f).merge(change)
 	}
@@ -220,7 +233,9 @@ func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	case name == "make":
 		return value{}
 	case isStatic && (syntax.HasWord(collections, name) || name == "of"):
-		return e.mergeAll(n.Items, f).merge(e.blockChanges(n.Right, f)).merge(value{isList: matches(`list|set|seq|array|append|^of$`, name)})
+		return e.mergeAll(n.Items, f).merge(e.blockChanges(n.Right, f)).merge(value{
+			isList: matches(`list|set|seq|array|append|^of$`, name),
+		})
 	case syntax.HasWord(conversions, name) && isStatic && len(n.Items) > 0:
 		return e.evaluate(n.Items[0], f)
 	case syntax.HasWord(conversions, name) && receiver != nil:
@@ -285,7 +300,8 @@ func (e *evaluator) suppliesConnection(call *syntax.Node, f *frame) bool {
 	if matches(connectionNames, call.Name()) {
 		return true
 	}
-	if receiver.Name() == "" || len(call.Items) > 0 || !matches(`(?i)(params|options|kwargs|dict|config|properties)$`, call.Name()) {
+	if receiver.Name() == "" || len(call.Items) > 0 ||
+		!matches(`(?i)(params|options|kwargs|dict|config|properties)$`, call.Name()) {
 		return false
 	}
 	return slices.ContainsFunc(e.rankSources(receiver.Name(), "", e.byPath[call.File.Path]), func(s rankedSource) bool {

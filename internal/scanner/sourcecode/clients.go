@@ -43,7 +43,9 @@ func (c *client) hasHome(f *syntax.File) bool {
 func (c *client) platform() syntax.Language { return c.node.File.Language.Platform() }
 
 func (c *client) hasAcks() bool {
-	return slices.ContainsFunc(c.Settings, func(s inventory.CodeSetting) bool { return syntax.HasWord(acksKeys, normalize(s.Name)) })
+	return slices.ContainsFunc(c.Settings, func(s inventory.CodeSetting) bool {
+		return syntax.HasWord(acksKeys, normalize(s.Name))
+	})
 }
 
 // add records the clients or the topic that a site creates.
@@ -57,7 +59,9 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	}
 	s.addFrameworkSettings(at, homes[len(homes)-1], e, config)
 	base := client{site: at, homes: homes, project: s.projectOf(homes[len(homes)-1].File.Path)}
-	base.CodeClient = inventory.CodeClient{Library: at.library.client, Location: locationOf(at.node), IsImplicit: at.traits&implicit != 0}
+	base.CodeClient = inventory.CodeClient{
+		Library: at.library.client, Location: locationOf(at.node), IsImplicit: at.traits&implicit != 0,
+	}
 	base.ID = alternatives(e.find(config.bindings, "clientid").value)
 	if greedy := config.last("greedyautocommit"); greedy.node != nil {
 		base.EarlyCommit = greedyCommit(greedy.node)
@@ -76,7 +80,9 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	scopes := at.scopes(&group, isOpen)
 	base.isProbe = len(scopes) > 0 && isInProbe(homes[len(homes)-1])
 	if base.isProbe {
-		s.note(inventory.Note{Location: base.Location, Text: "this client serves a health check, so its settings are not audited"})
+		s.note(inventory.Note{
+			Location: base.Location, Text: "this client serves a health check, so its settings are not audited",
+		})
 		scopes = nil
 	}
 	if len(scopes) == 0 {
@@ -98,7 +104,8 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 // scopes returns the kinds of client that a site creates. isOpen reports that not all its settings are known.
 func (at *site) scopes(group *match, isOpen bool) (scopes []kafkaconfig.SettingScope) {
 	// Without a lasting group, the offsets are not used after a crash.
-	isAbsent := group.node == nil || (group.isEmpty() && group.isNull) || (!group.isUnknown && len(group.texts) == 1 && group.only() == "")
+	isAbsent := group.node == nil || (group.isEmpty() && group.isNull) ||
+		(!group.isUnknown && len(group.texts) == 1 && group.only() == "")
 	if at.role&consumer != 0 && !group.isRandom && (!isAbsent || isOpen || at.traits&needsGroup == 0) {
 		scopes = append(scopes, consumerScope)
 	}
@@ -111,15 +118,18 @@ func (at *site) scopes(group *match, isOpen bool) (scopes []kafkaconfig.SettingS
 // addFrameworkSettings handles the settings that can lose records, but that no client of a scenario has.
 func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, config value) {
 	switch async, replicas := e.find(config.bindings, "async"), e.find(config.bindings, replicaKeys); {
-	case at.library.client == kafkaconfig.KafkaGo && async.only() == "true" && config.last("completion errorlogger").node == nil:
+	case at.library.client == kafkaconfig.KafkaGo && async.only() == "true" &&
+		config.last("completion errorlogger").node == nil:
 		s.note(inventory.Note{
 			Location: locationOf(async.node), AffectsDurability: true,
-			Text: "this writer has Async: true and no Completion, so the application does not notice failed sends; set Completion, or remove Async",
+			Text: "this writer has Async: true and no Completion, so the application does not notice failed sends; " +
+				"set Completion, or remove Async",
 		})
 	case at.node.Path() == "KafkaSink.builder" && !matches(`_ONCE`, s.byPath[at.node.File.Path].text):
 		s.note(inventory.Note{
 			Location: locationOf(at.node),
-			Text:     "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's records; set AT_LEAST_ONCE",
+			Text: "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's " +
+				"records; set AT_LEAST_ONCE",
 		})
 	case at.role == producer|consumer && replicas.node != nil && s.hasInternalTopics(s.projectOf(home.File.Path)):
 		code := s.codeOf(home.File.Path)
@@ -132,7 +142,10 @@ func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, 
 // hasInternalTopics reports whether a project has an operation for which Kafka Streams creates a topic.
 func (s *search) hasInternalTopics(project string) bool {
 	return slices.ContainsFunc(s.sourcesWith("streams"), func(f *source) bool {
-		return matches(`\.(groupByKey|groupBy|join|leftJoin|outerJoin|repartition|toTable|addStateStore)\s*[({]|Materialized\.`, f.text) &&
+		return matches(
+			`\.(groupByKey|groupBy|join|leftJoin|outerJoin|repartition|toTable|addStateStore)\s*[({]|Materialized\.`,
+			f.text,
+		) &&
 			s.projectOf(f.path) == project
 	})
 }
@@ -199,7 +212,12 @@ func (s *search) keysOf(l *library, scope kafkaconfig.SettingScope) []settingKey
 	return all
 }
 
-func (s *search) settings(e *evaluator, config value, l *library, scope kafkaconfig.SettingScope) (all []inventory.CodeSetting) {
+func (s *search) settings(
+	e *evaluator,
+	config value,
+	l *library,
+	scope kafkaconfig.SettingScope,
+) (all []inventory.CodeSetting) {
 	for _, k := range s.keysOf(l, scope) {
 		m := e.find(config.bindings, k.keys)
 		if k.value != "" && m.node != nil {
@@ -209,17 +227,23 @@ func (s *search) settings(e *evaluator, config value, l *library, scope kafkacon
 			all = append(all, m.setting(k.name))
 		}
 	}
-	if m := e.find(config.bindings, "processingguarantee"); scope == producerScope && matches(`(?i)exactly_once`, m.only()) {
+	m := e.find(config.bindings, "processingguarantee")
+	if scope == producerScope && matches(`(?i)exactly_once`, m.only()) {
 		m.value = literal("all", m.node) // Kafka Streams then uses transactions.
-		all = append(slices.DeleteFunc(all, func(s inventory.CodeSetting) bool { return s.Name == "acks" }), m.setting("acks"))
+		all = append(slices.DeleteFunc(all, func(s inventory.CodeSetting) bool { return s.Name == "acks" }),
+			m.setting("acks"))
 	}
 	return all
 }
 
 func (m *match) setting(name string) inventory.CodeSetting {
 	s := inventory.CodeSetting{
-		Name: name, Location: locationOf(m.node), Values: alternatives(m.value),
-		IsUnknown: m.isUnknown || len(m.texts) == 0, MayBeUnset: m.mayBeUnset || m.isNull, IsOverridable: m.isOverridable,
+		Name:          name,
+		Location:      locationOf(m.node),
+		Values:        alternatives(m.value),
+		IsUnknown:     m.isUnknown || len(m.texts) == 0,
+		MayBeUnset:    m.mayBeUnset || m.isNull,
+		IsOverridable: m.isOverridable,
 	}
 	switch {
 	case !syntax.HasWord(acksKeys, normalize(name)):
@@ -233,12 +257,15 @@ func (m *match) setting(name string) inventory.CodeSetting {
 
 // acksFix returns the edit that turns a literal into acks=all, if it certainly compiles.
 func acksFix(n *syntax.Node, old string) inventory.Replacement {
-	const enums = "WaitForLocal=WaitForAll NoResponse=WaitForAll RequireOne=RequireAll RequireNone=RequireAll LeaderAck=AllISRAcks NoAck=AllISRAcks " +
+	const enums = "WaitForLocal=WaitForAll NoResponse=WaitForAll RequireOne=RequireAll RequireNone=RequireAll " +
+		"LeaderAck=AllISRAcks NoAck=AllISRAcks " +
 		"Leader=All None=All One=All Zero=All"
 	switch isWeak := old == "0" || old == "1"; {
 	case isWeak && n.Kind == syntax.String:
 		return inventory.Replacement{Old: old, New: "all", Column: n.Column}
-	case isWeak && n.Kind == syntax.Number && n.File.Language != syntax.CSharp && n.File.Language.Platform() != syntax.Java: // A cast may precede it.
+	case isWeak && n.Kind == syntax.Number && n.File.Language != syntax.CSharp &&
+		n.File.Language.Platform() != syntax.Java:
+		// A cast may precede it.
 		return inventory.Replacement{Old: old, New: "-1", Column: n.Column}
 	}
 	for pair := range strings.FieldsSeq(enums) {

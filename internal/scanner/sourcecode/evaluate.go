@@ -134,7 +134,8 @@ func (e *evaluator) pair(n *syntax.Node, f *frame) value {
 	if n.Text == "" {
 		return e.entry(n.Left, n.Right, f)
 	}
-	if n.File.Language == syntax.Go && n.Parent != nil && n.Parent.Parent != nil && syntax.HasWord("map ConfigMap", n.Parent.Parent.Name()) {
+	if n.File.Language == syntax.Go && n.Parent != nil && n.Parent.Parent != nil &&
+		syntax.HasWord("map ConfigMap", n.Parent.Parent.Name()) {
 		return e.boundTo(e.global(n.Text, "", n), n.Right, f) // The key of a Go map is a constant, and not a field.
 	}
 	return bound(n.Text, n.Right, f)
@@ -217,7 +218,8 @@ func combineTexts(a, b text, operator string) value {
 		return literal(scaleDuration(a.value, b.value), a.node)
 	case operator == "*" && isDurationUnit(a.value):
 		return literal(scaleDuration(b.value, a.value), b.node)
-	case !areNumbers || (operator == "/" && y == 0) || (operator == "<<" && (y < 0 || y > maxShift)) || !syntax.HasWord("+ - * / <<", operator):
+	case !areNumbers || (operator == "/" && y == 0) || (operator == "<<" && (y < 0 || y > maxShift)) ||
+		!syntax.HasWord("+ - * / <<", operator):
 		return unknown()
 	case operator == "/":
 		return literal(strconv.FormatInt(x/y, 10), a.node)
@@ -240,7 +242,9 @@ func scaleDuration(count, unit string) string {
 // durationUnit returns the unit that a name such as Second, ofMillis or FromMinutes stands for, or "".
 func durationUnit(name string) string {
 	name = strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(name), "of"), "from")
-	return map[string]string{"millisecond": "1ms", "milli": "1ms", "second": "1s", "minute": "1m", "hour": "1h"}[strings.TrimSuffix(name, "s")]
+	return map[string]string{
+		"millisecond": "1ms", "milli": "1ms", "second": "1s", "minute": "1m", "hour": "1h",
+	}[strings.TrimSuffix(name, "s")]
 }
 
 func isRandomName(name string) bool { return matches(`(?i)uuid|guid|random|randint|nanoid`, name) }
@@ -262,9 +266,11 @@ func constant(n *syntax.Node) (v value, isConstant bool) {
 		return literal("2147483647", n), true
 	case qualifier == "time" && durationUnit(name) != "":
 		return literal(durationUnit(name), n), true
-	case syntax.HasWord(enumTypes, qualifier), n.File.Language == syntax.Go && qualifier != "" && matches(goEnumMembers, name):
+	case syntax.HasWord(enumTypes, qualifier),
+		n.File.Language == syntax.Go && qualifier != "" && matches(goEnumMembers, name):
 		return literal(name, n), true
-	case n.File.Language.Platform() == syntax.Java && (syntax.HasWord(keyClasses, qualifier) || (qualifier == "" && syntax.HasWord(importedKeys, name))):
+	case n.File.Language.Platform() == syntax.Java &&
+		(syntax.HasWord(keyClasses, qualifier) || (qualifier == "" && syntax.HasWord(importedKeys, name))):
 		return literal(strings.TrimSuffix(name, "_CONFIG"), n), true
 	}
 	return value{}, false
@@ -279,7 +285,8 @@ func (e *evaluator) member(n *syntax.Node, f *frame) value {
 		return placeholder(n.Text, n)
 	case syntax.HasWord("this self cls", receiver):
 		return e.fieldOfFile(n.Text, n, f)
-	case syntax.HasWord(conversions, normalize(n.Text)) && n.File.Language.Platform() != syntax.JavaScript && n.File.Language != syntax.Go:
+	case syntax.HasWord(conversions, normalize(n.Text)) && n.File.Language.Platform() != syntax.JavaScript &&
+		n.File.Language != syntax.Go:
 		return e.evaluate(n.Left, f)
 	case n.Left.Kind == syntax.Number && durationUnit(n.Text) != "": // 5.seconds
 		return combine(e.evaluate(n.Left, f), literal(durationUnit(n.Text), n), "*")
@@ -288,7 +295,8 @@ func (e *evaluator) member(n *syntax.Node, f *frame) value {
 	if object.isBuilder {
 		return object.merge(e.extension(n, f))
 	}
-	if syntax.HasWord("name value", n.Text) && object.only() != "" && !strings.Contains(object.only(), "${") { // an enum member
+	// an enum member
+	if syntax.HasWord("name value", n.Text) && object.only() != "" && !strings.Contains(object.only(), "${") {
 		return object
 	}
 	return e.memberOf(object, n.Text, n)
@@ -299,10 +307,12 @@ func (e *evaluator) memberOf(object value, name string, n *syntax.Node) value {
 	found := e.find(object.bindings, normalize(name))
 	v := found.value
 	switch {
-	case found.node == nil && syntax.HasWord("name value id key type data", strings.ToLower(name)): // Too many objects have such a field.
+	case found.node == nil && syntax.HasWord("name value id key type data", strings.ToLower(name)):
+		// Too many objects have such a field.
 	case found.node == nil || found.mayBeUnset:
 		v = v.or(e.field(name, n.Receiver().Name(), n))
-	case !found.isOverridable && !matches(`(?i)conf|cfg|setting`, n.Receiver().Path()): // Reflection may fill a configuration from a file.
+	case !found.isOverridable && !matches(`(?i)conf|cfg|setting`, n.Receiver().Path()):
+		// Reflection may fill a configuration from a file.
 		return v
 	}
 	if name == strings.ToUpper(name) && !v.isEmpty() { // a constant
@@ -346,7 +356,8 @@ func (e *evaluator) entriesSetOn(element *syntax.Node, f *frame) (v value) {
 	}
 	for _, o := range occurrences {
 		target := o.Outer(syntax.Index).Outer(syntax.Index)
-		if target.Outer(syntax.Assign) == nil || o.Scope != element.Scope || target.Parent.Position > element.Position || o.Path() != element.Left.Path() {
+		if target.Outer(syntax.Assign) == nil || o.Scope != element.Scope ||
+			target.Parent.Position > element.Position || o.Path() != element.Left.Path() {
 			continue
 		}
 		if key := e.evaluate(o.Parent.Right, f).only(); key != "" && key == e.evaluate(element.Right, f).only() {
@@ -386,7 +397,12 @@ func (e *evaluator) find(bindings []binding, keys string) (m match) {
 		case !b.isConditional:
 			m = next
 		default:
-			m = match{value: m.or(next.value), node: next.node, mayBeUnset: m.node == nil || m.mayBeUnset, hasEscaped: m.hasEscaped}
+			m = match{
+				value:      m.or(next.value),
+				node:       next.node,
+				mayBeUnset: m.node == nil || m.mayBeUnset,
+				hasEscaped: m.hasEscaped,
+			}
 		}
 	}
 	return m

@@ -93,8 +93,11 @@ func (s *search) addEarlyCommits(files []*syntax.File) {
 
 func greedyCommit(option *syntax.Node) inventory.EarlyCommit {
 	return inventory.EarlyCommit{
-		Location: locationOf(option), IsCertain: true, NeedsAutoCommit: true,
-		Cause: "GreedyAutoCommit, which commits records as soon as they are polled", Fix: "Remove kgo.GreedyAutoCommit().",
+		Location:        locationOf(option),
+		IsCertain:       true,
+		NeedsAutoCommit: true,
+		Cause:           "GreedyAutoCommit, which commits records as soon as they are polled",
+		Fix:             "Remove kgo.GreedyAutoCommit().",
 	}
 }
 
@@ -121,22 +124,27 @@ func (s *search) addEarlyChannel(n *syntax.Node) {
 // addEarlyCommit adds a copy of the consumer that a handler belongs to, because a consumer may have several handlers.
 func (s *search) addEarlyCommit(handler *syntax.Node, early inventory.EarlyCommit) {
 	clients, _ := s.clientsFor(handler.File, consumerScope)
-	if listener := annotationOf(handler, "KafkaListener"); listener != nil { // The framework commits when the listener returns.
+	// The framework commits when the listener returns.
+	if listener := annotationOf(handler, "KafkaListener"); listener != nil {
 		clients = slices.DeleteFunc(slices.Clone(s.clients), func(c *client) bool { return c.node != listener })
 		early.NeedsAutoCommit = false
 	}
-	i := slices.IndexFunc(clients, func(c *client) bool { return c.node.File == handler.File && c.node.Scope == handler.Scope })
+	i := slices.IndexFunc(clients, func(c *client) bool {
+		return c.node.File == handler.File && c.node.Scope == handler.Scope
+	})
 	if i >= 0 {
 		clients = clients[i : i+1]
 	}
 	for _, c := range clients {
 		c.IsHandlerRead = true
 	}
-	if early.File == "" || len(clients) == 0 || (early.NeedsAutoCommit && slices.ContainsFunc(clients, (*client).commitsOnlyMarks)) {
+	if early.File == "" || len(clients) == 0 ||
+		(early.NeedsAutoCommit && slices.ContainsFunc(clients, (*client).commitsOnlyMarks)) {
 		return
 	}
 	c := *clients[0]
-	if c.project != s.projectOf(handler.File.Path) || slices.ContainsFunc(clients, func(other *client) bool { return !slices.Equal(other.Group, c.Group) }) {
+	if c.project != s.projectOf(handler.File.Path) ||
+		slices.ContainsFunc(clients, func(other *client) bool { return !slices.Equal(other.Group, c.Group) }) {
 		c.Group = nil
 		c.Topics = nil
 	}
@@ -156,7 +164,8 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	var body, loop *syntax.Node
 	switch {
 	case n.Kind == syntax.Function:
-		if syntax.HasWord("eachMessage eachBatch", n.Text) || annotationOf(n, "KafkaListener EventPattern MessagePattern") != nil || s.isWrapperHandler(n) {
+		if syntax.HasWord("eachMessage eachBatch", n.Text) ||
+			annotationOf(n, "KafkaListener EventPattern MessagePattern") != nil || s.isWrapperHandler(n) {
 			body = n.Right
 		}
 	case !isPoll(n):
@@ -169,7 +178,9 @@ func (s *search) handlerAt(n *syntax.Node) *handler {
 	if body == nil || body.Position <= n.Position {
 		return nil
 	}
-	h := &handler{index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}, lastUse: n.Position}
+	h := &handler{
+		index: s.index, start: n, loop: loop, end: body.Position, holdsRecord: map[string]bool{}, lastUse: n.Position,
+	}
 	if n.Kind == syntax.Function {
 		h.addParameters(n)
 	}
@@ -183,7 +194,8 @@ func pollLoop(poll *syntax.Node) *syntax.Node {
 	for statement.Parent != nil && statement.Kind != syntax.Assign {
 		statement = statement.Parent
 	}
-	returnsBatch := syntax.HasWord("poll consume getmany PollFetches PollRecords", poll.Name()) && poll.Kind == syntax.Call
+	returnsBatch := syntax.HasWord("poll consume getmany PollFetches PollRecords", poll.Name()) &&
+		poll.Kind == syntax.Call
 	if loop != nil && returnsBatch && statement.Kind == syntax.Assign && statement.Parent == nil {
 		loop = loop.Loop
 	}
@@ -195,9 +207,11 @@ func pollLoop(poll *syntax.Node) *syntax.Node {
 
 func isPoll(n *syntax.Node) bool {
 	if n.Kind == syntax.Call {
-		return n.Receiver() != nil && matches(polling, n.Path()) && (n.Name() != "Consume" || n.File.Language != syntax.Go)
+		return n.Receiver() != nil && matches(polling, n.Path()) &&
+			(n.Name() != "Consume" || n.File.Language != syntax.Go)
 	}
-	isIterated := n.Loop != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && n.Parent.Right == n && n.Parent.Parent == nil
+	isIterated := n.Loop != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && n.Parent.Right == n &&
+		n.Parent.Parent == nil
 	return isIterated && n.File.Language == syntax.Python && strings.HasSuffix(strings.ToLower(n.Name()), "consumer")
 }
 
@@ -205,7 +219,8 @@ func (h *handler) addParameters(function *syntax.Node) {
 	if len(function.Items) == 0 {
 		return
 	}
-	for _, n := range function.File.Nodes[function.Position : function.Items[len(function.Items)-1].Position+1] { // This includes the names in patterns.
+	// This includes the names in patterns.
+	for _, n := range function.File.Nodes[function.Position : function.Items[len(function.Items)-1].Position+1] {
 		if n.Kind == syntax.Assign {
 			h.holdsRecord[n.Left.Text] = true
 		}
@@ -242,7 +257,8 @@ func (h *handler) collectSteps() {
 
 // isIteration reports whether a call runs a lambda for each record before it returns.
 func isIteration(call *syntax.Node) bool {
-	return call != nil && call.Kind == syntax.Call && syntax.HasWord("forEach foreach ForEach EachRecord EachPartition", call.Name()) &&
+	return call != nil && call.Kind == syntax.Call &&
+		syntax.HasWord("forEach foreach ForEach EachRecord EachPartition", call.Name()) &&
 		(call.Right != nil || (len(call.Items) == 1 && call.Items[0].Kind == syntax.Function))
 }
 
@@ -256,13 +272,15 @@ func isDiscarded(n *syntax.Node) bool {
 	case parent != nil && parent.Kind == syntax.Assign:
 		return parent.Left.Name() == "_"
 	default:
-		return (parent == nil || parent.Kind == syntax.Block || parent.Kind == syntax.Choice) && (n.Scope == nil || !slices.Contains(n.Scope.Results, n))
+		return (parent == nil || parent.Kind == syntax.Block || parent.Kind == syntax.Choice) &&
+			(n.Scope == nil || !slices.Contains(n.Scope.Results, n))
 	}
 }
 
 // add appends a step. One that leaves the record for later replaces the steps that it contains.
 func (h *handler) add(kind stepKind, n *syntax.Node) {
-	for first := firstOperand(n).Position; kind >= backgroundTask && len(h.steps) > 0 && h.steps[len(h.steps)-1].Position >= first; {
+	for first := firstOperand(n).Position; kind >= backgroundTask && len(h.steps) > 0 &&
+		h.steps[len(h.steps)-1].Position >= first; {
 		h.steps = h.steps[:len(h.steps)-1]
 	}
 	h.steps = append(h.steps, step{kind, n})
@@ -271,7 +289,8 @@ func (h *handler) add(kind stepKind, n *syntax.Node) {
 func (h *handler) addCall(n *syntax.Node) {
 	name := n.Path()
 	getsRecord := h.lastUse > n.Left.Position
-	isStatement := isDiscarded(n) || n.Prefix == "await" || (n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
+	isStatement := isDiscarded(n) || n.Prefix == "await" ||
+		(n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
 	switch {
 	case matches(committing, name) || h.onlyCommits(n):
 		if n.Prefix != "defer" && (getsRecord || len(n.Items) == 0) && h.runsInline(n) {
@@ -305,7 +324,8 @@ func (h *handler) addDecodingTarget(n *syntax.Node) {
 }
 
 func isConstructor(n *syntax.Node) bool {
-	return (n.Right != nil && n.Right.Kind == syntax.List) || (n.Receiver() == nil && n.File.Language != syntax.Go && matches(`^[A-Z]`, n.Name()))
+	return (n.Right != nil && n.Right.Kind == syntax.List) ||
+		(n.Receiver() == nil && n.File.Language != syntax.Go && matches(`^[A-Z]`, n.Name()))
 }
 
 // runsInline reports whether a node is outside all callbacks of the handler.
@@ -327,7 +347,8 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 	case language == syntax.JavaScript && !matches(starting, n.Path()):
 		functions := h.functionsOf(n)
 		return syntax.HasWord("then catch", n.Name()) ||
-			(len(functions) > 0 && !slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" }))
+			(len(functions) > 0 &&
+				!slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" }))
 	default:
 		return matches(starting, n.Path()) || (language == syntax.CSharp && strings.HasSuffix(n.Name(), "Async"))
 	}
@@ -339,7 +360,8 @@ func batchOf(call *syntax.Node) string {
 	if call.Receiver() == nil && len(call.Items) > 1 { // Go's append
 		name = call.Items[0].Name()
 	}
-	if !syntax.HasWord("append add addall addrange push extend", normalize(call.Name())) || !matches(`(?i)batch|buffer|pending|bulk`, name) {
+	if !syntax.HasWord("append add addall addrange push extend", normalize(call.Name())) ||
+		!matches(`(?i)batch|buffer|pending|bulk`, name) {
 		return ""
 	}
 	return name
@@ -350,15 +372,20 @@ func (h *handler) earlyCommit() inventory.EarlyCommit {
 	first := slices.IndexFunc(h.steps, func(s step) bool { return s.kind >= backgroundTask })
 	work := slices.IndexFunc(h.steps, func(s step) bool { return s.kind == processing || s.kind == derivation })
 	if work >= 0 && (first < 0 || work < first) {
-		i := slices.IndexFunc(h.steps[:work], func(s step) bool { return s.kind == commit && precedes(s.Node, h.steps[work].Node) })
+		i := slices.IndexFunc(h.steps[:work], func(s step) bool {
+			return s.kind == commit && precedes(s.Node, h.steps[work].Node)
+		})
 		if i >= 0 {
-			return commitBeforeWork(h.steps[i], slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }))
+			return commitBeforeWork(h.steps[i], slices.ContainsFunc(h.steps, func(s step) bool {
+				return s.kind == processing
+			}))
 		}
 	}
 	if early := h.commitBeforeEffect(); early.File != "" {
 		return early
 	}
-	if first < 0 || slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }) || h.isFinishedInTime(first) {
+	if first < 0 || slices.ContainsFunc(h.steps, func(s step) bool { return s.kind == processing }) ||
+		h.isFinishedInTime(first) {
 		return inventory.EarlyCommit{}
 	}
 	return h.commitOfPostponed(h.steps[first], work < 0)
@@ -366,7 +393,10 @@ func (h *handler) earlyCommit() inventory.EarlyCommit {
 
 func commitBeforeWork(s step, isCertain bool) inventory.EarlyCommit {
 	return inventory.EarlyCommit{
-		Location: locationOf(s.Node), IsCertain: isCertain, Cause: "a commit before the processing", Fix: "Call " + s.Name() + " after the record is processed.",
+		Location:  locationOf(s.Node),
+		IsCertain: isCertain,
+		Cause:     "a commit before the processing",
+		Fix:       "Call " + s.Name() + " after the record is processed.",
 	}
 }
 
@@ -382,10 +412,13 @@ func (h *handler) commitBeforeEffect() (likely inventory.EarlyCommit) {
 			break
 		}
 		hasWorked := h.hasWorked || slices.ContainsFunc(h.steps[:i], func(earlier step) bool {
-			return earlier.hasEffect() || (earlier.kind == processing && earlier.Decision == nil && !earlier.MaySkip(s.Node))
+			return earlier.hasEffect() ||
+				(earlier.kind == processing && earlier.Decision == nil && !earlier.MaySkip(s.Node))
 		})
 		var early inventory.EarlyCommit
-		if s.kind == commit && slices.ContainsFunc(h.steps[i:], func(later step) bool { return later.hasEffect() && precedes(s.Node, later.Node) }) {
+		if s.kind == commit && slices.ContainsFunc(h.steps[i:], func(later step) bool {
+			return later.hasEffect() && precedes(s.Node, later.Node)
+		}) {
 			early = commitBeforeWork(s, !hasWorked)
 		} else if s.kind == processing || s.kind == derivation {
 			if inner := h.callee(s.Node); inner != nil {
@@ -410,13 +443,21 @@ func (h *handler) callee(call *syntax.Node) *handler {
 	if function.IsClass || !h.spend(function.Right.Position-function.Position) {
 		return nil
 	}
-	inner := &handler{index: h.index, start: function, end: function.Right.Position, holdsRecord: map[string]bool{}, depth: h.depth + 1}
+	inner := &handler{
+		index:       h.index,
+		start:       function,
+		end:         function.Right.Position,
+		holdsRecord: map[string]bool{},
+		depth:       h.depth + 1,
+	}
 	previous := call.Left.Position
 	for i, argument := range call.Items {
 		nodes := call.File.Nodes[min(previous, argument.Position)+1 : argument.Position+1]
 		previous = argument.Position
 		switch {
-		case !slices.ContainsFunc(nodes, func(n *syntax.Node) bool { return n.Kind == syntax.Name && h.holdsRecord[n.Text] }):
+		case !slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
+			return n.Kind == syntax.Name && h.holdsRecord[n.Text]
+		}):
 		case isNamedArgument(argument):
 			inner.holdsRecord[argument.Text] = true
 		case i < len(function.Items):
@@ -441,7 +482,8 @@ func (h *handler) onlyCommits(call *syntax.Node) bool {
 // Scala are plain blocks, so there the work must be in the block of the commit.
 func precedes(commit, work *syntax.Node) bool {
 	hasPlainBlocks := commit.File.Language == syntax.Kotlin || commit.File.Language == syntax.Scala
-	return !commit.MaySkip(work) && (!hasPlainBlocks || (commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position))
+	return !commit.MaySkip(work) && (!hasPlainBlocks ||
+		(commit.Parent != nil && commit.Parent.Kind == syntax.Block && commit.Parent.Position > work.Position))
 }
 
 // isFinishedInTime reports whether the handler may complete the work that a step postpones before it polls again.
@@ -450,7 +492,8 @@ func (h *handler) isFinishedInTime(i int) bool {
 	if postponed.kind != batched {
 		return slices.ContainsFunc(h.steps, func(s step) bool {
 			return (s.kind == wait && (s.Kind == syntax.Call || !s.MaySkip(postponed.Node))) ||
-				(postponed.kind == queued && s.kind == otherCall && s.Position > postponed.Position && s.Loop != postponed.Loop)
+				(postponed.kind == queued && s.kind == otherCall && s.Position > postponed.Position &&
+					s.Loop != postponed.Loop)
 		})
 	}
 	return !h.spansPolls(postponed.Node) || slices.ContainsFunc(h.steps[i:], func(s step) bool {
@@ -475,7 +518,8 @@ func (h *handler) spansPolls(call *syntax.Node) bool {
 		}
 		comparison := test.Outer(syntax.Binary)
 		hasThreshold = hasThreshold || (comparison != nil && comparison.Right.Text != "0")
-		isEmptied = isEmptied || o.Parent == nil || strings.HasSuffix(test.Name(), "Empty") || (comparison != nil && comparison.Right.Text == "0")
+		isEmptied = isEmptied || o.Parent == nil || strings.HasSuffix(test.Name(), "Empty") ||
+			(comparison != nil && comparison.Right.Text == "0")
 	}
 	hasInnerLoop := call.Loop != h.loop || (call.Scope != h.start && call.Scope != h.start.Scope) || h.holdsRecord["it"]
 	return !hasInnerLoop || (hasThreshold && !isEmptied)
@@ -484,9 +528,13 @@ func (h *handler) spansPolls(call *syntax.Node) bool {
 // commitOfPostponed returns how the records that a step leaves for later are committed, or the zero value.
 func (h *handler) commitOfPostponed(s step, isOnlyUse bool) inventory.EarlyCommit {
 	early := inventory.EarlyCommit{
-		Location: locationOf(s.Node), IsCertain: isOnlyUse, Fix: "Commit an offset only after the work on its record has finished.",
+		Location:  locationOf(s.Node),
+		IsCertain: isOnlyUse,
+		Fix:       "Commit an offset only after the work on its record has finished.",
 		Cause: "commits of records that " + map[stepKind]string{
-			backgroundTask: "are still being processed in the background", queued: "are only queued in memory", batched: "still wait in a batch",
+			backgroundTask: "are still being processed in the background",
+			queued:         "are only queued in memory",
+			batched:        "still wait in a batch",
 		}[s.kind],
 	}
 	if slices.ContainsFunc(h.steps, func(c step) bool {
@@ -498,7 +546,9 @@ func (h *handler) commitOfPostponed(s step, isOnlyUse bool) inventory.EarlyCommi
 	switch {
 	case len(commits) == 0 && !containsWord(h.byPath[s.File.Path].text, "Acknowledgment"):
 		early.NeedsAutoCommit = true
-	case s.kind == queued && slices.ContainsFunc(commits, func(n *syntax.Node) bool { return len(n.Items) == 0 && n.Name() != "acknowledge" }):
+	case s.kind == queued && slices.ContainsFunc(commits, func(n *syntax.Node) bool {
+		return len(n.Items) == 0 && n.Name() != "acknowledge"
+	}):
 		early.IsCertain = false // A commit without offsets includes all records that were polled.
 	default:
 		return inventory.EarlyCommit{}

@@ -69,9 +69,16 @@ type variableKey struct {
 
 func (r *Reader) newIndex(ctx context.Context, sources []*source) *index {
 	x := &index{
-		isCancelled: func() bool { return ctx.Err() != nil }, parseText: func(s *source) (*syntax.File, error) { return r.parse(ctx, s) },
-		bytesLeft: maxParsedBytes, sources: sources, byPath: map[string]*source{}, containing: map[string][]*source{}, occurrences: map[variableKey][]*syntax.Node{},
-		functions: map[*syntax.Node][]*syntax.Node{}, calls: map[*syntax.Node][]*syntax.Node{}, isUsed: map[*syntax.Node]bool{},
+		isCancelled: func() bool { return ctx.Err() != nil },
+		parseText:   func(s *source) (*syntax.File, error) { return r.parse(ctx, s) },
+		bytesLeft:   maxParsedBytes,
+		sources:     sources,
+		byPath:      map[string]*source{},
+		containing:  map[string][]*source{},
+		occurrences: map[variableKey][]*syntax.Node{},
+		functions:   map[*syntax.Node][]*syntax.Node{},
+		calls:       map[*syntax.Node][]*syntax.Node{},
+		isUsed:      map[*syntax.Node]bool{},
 	}
 	for _, s := range sources {
 		x.byPath[s.path] = s
@@ -126,7 +133,8 @@ func (x *index) sourcesWith(word string) []*source {
 		if s.words == nil {
 			s.words = newWordSet(s.text)
 		}
-		if (first < 0 || s.words[first]&wanted[first] == wanted[first]) && x.spend(1+len(s.text)/bytesPerStep) && containsWord(s.text, word) {
+		if (first < 0 || s.words[first]&wanted[first] == wanted[first]) && x.spend(1+len(s.text)/bytesPerStep) &&
+			containsWord(s.text, word) {
 			all = append(all, s)
 		}
 	}
@@ -205,7 +213,8 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 		rank := clue.Nearness(s.path, from.path)
 		if s != from && isCalled(s.path, qualifier) {
 			rank += qualifierRank
-		} else if (s.language == syntax.Java || s.language == syntax.CSharp) && (s == from || from.mentions(s)) { // A file has the name of its class.
+		} else if (s.language == syntax.Java || s.language == syntax.CSharp) && (s == from || from.mentions(s)) {
+			// A file has the name of its class.
 			rank += qualifierRank / 2
 		}
 		all = append(all, rankedSource{s, rank})
@@ -216,7 +225,8 @@ func (x *index) rankSources(name, qualifier string, from *source) (all []rankedS
 
 // isCalled reports whether a normalized qualifier is the name of a file or of its folder.
 func isCalled(file, qualifier string) bool {
-	return qualifier != "" && (qualifier == normalize(clue.Stem(file)) || qualifier == normalize(path.Base(path.Dir(file))))
+	return qualifier != "" &&
+		(qualifier == normalize(clue.Stem(file)) || qualifier == normalize(path.Base(path.Dir(file))))
 }
 
 // functionsOf returns the functions of the project that a call may run.
@@ -243,7 +253,8 @@ func (x *index) searchFunctions(call *syntax.Node) (found []*syntax.Node) {
 	qualifier := normalize(call.Receiver().Name())
 	best := 0
 	// A project may define a method with a common name, but most calls with that name run another.
-	isCommon := syntax.HasWord(conversions+" "+collections+" "+entrySetters+" "+mapSetters+" "+blockCalls+" get of create load", normalize(call.Name()))
+	isCommon := syntax.HasWord(conversions+" "+collections+" "+entrySetters+" "+mapSetters+" "+blockCalls+
+		" get of create load", normalize(call.Name()))
 	// In Java and C#, a method without a receiver is in a superclass or a subclass.
 	isInherited := qualifier == "" && (from.language == syntax.Java || from.language == syntax.CSharp)
 	for _, candidate := range x.rankSources(call.Name(), qualifier, from) {

@@ -10,12 +10,17 @@ import (
 
 // Names that the client libraries define.
 const (
-	enumTypes = "Acks Acknowledge AutoOffsetReset IsolationLevel CompressionType CompressionTypes PartitionAssignmentStrategy"
+	enumTypes = "Acks Acknowledge AutoOffsetReset IsolationLevel CompressionType CompressionTypes " +
+		"PartitionAssignmentStrategy"
 	// keyClasses have a constant for each setting. importedKeys are those that matter most, for static imports.
-	keyClasses = "ProducerConfig ConsumerConfig CommonClientConfigs StreamsConfig TopicConfig SslConfigs SaslConfigs AdminClientConfig " +
-		"AbstractKafkaSchemaSerDeConfig KafkaAvroSerializerConfig KafkaAvroDeserializerConfig JsonSerializer JsonDeserializer ErrorHandlingDeserializer"
-	importedKeys = "ACKS_CONFIG REPLICATION_FACTOR_CONFIG RETRIES_CONFIG ENABLE_IDEMPOTENCE_CONFIG GROUP_ID_CONFIG ENABLE_AUTO_COMMIT_CONFIG " +
-		"BOOTSTRAP_SERVERS_CONFIG CLIENT_ID_CONFIG LINGER_MS_CONFIG BATCH_SIZE_CONFIG KEY_SERIALIZER_CLASS_CONFIG VALUE_SERIALIZER_CLASS_CONFIG " +
+	keyClasses = "ProducerConfig ConsumerConfig CommonClientConfigs StreamsConfig TopicConfig SslConfigs " +
+		"SaslConfigs AdminClientConfig " +
+		"AbstractKafkaSchemaSerDeConfig KafkaAvroSerializerConfig KafkaAvroDeserializerConfig JsonSerializer " +
+		"JsonDeserializer ErrorHandlingDeserializer"
+	importedKeys = "ACKS_CONFIG REPLICATION_FACTOR_CONFIG RETRIES_CONFIG ENABLE_IDEMPOTENCE_CONFIG GROUP_ID_CONFIG " +
+		"ENABLE_AUTO_COMMIT_CONFIG " +
+		"BOOTSTRAP_SERVERS_CONFIG CLIENT_ID_CONFIG LINGER_MS_CONFIG BATCH_SIZE_CONFIG KEY_SERIALIZER_CLASS_CONFIG " +
+		"VALUE_SERIALIZER_CLASS_CONFIG " +
 		"MIN_IN_SYNC_REPLICAS_CONFIG"
 	goEnumMembers = `^(WaitFor(All|Local)|NoResponse|Require(All|One|None)|Compression(None|GZIP|Snappy|LZ4|ZSTD)|Gzip|Snappy|Lz4|Zstd|` +
 		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+)$`
@@ -84,7 +89,11 @@ type library struct {
 // libraries returns all tables. A framework comes before the library that it wraps.
 func libraries() []library {
 	return slices.Concat(jvmLibraries(), goLibraries(), pythonLibraries(), nodeLibraries(), []library{{
-		client: kafkaconfig.Librdkafka, platform: syntax.CSharp, imports: `Confluent\.Kafka`, sharedBy: "Confluent.Kafka", patterns: []pattern{
+		client:   kafkaconfig.Librdkafka,
+		platform: syntax.CSharp,
+		imports:  `Confluent\.Kafka`,
+		sharedBy: "Confluent.Kafka",
+		patterns: []pattern{
 			{role: producer, names: "ProducerBuilder", parameters: "*"},
 			{role: consumer, names: "ConsumerBuilder", parameters: "*"},
 			{role: topic, names: "TopicSpecification"},
@@ -99,27 +108,57 @@ func jvmLibraries() []library {
 		{name: "Spring", client: java, platform: syntax.Java, imports: `springframework\.kafka`, patterns: []pattern{
 			{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
 			{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
-			{role: producer, names: "template|kafka.send template|kafka.sendDefault", parameters: "topic", traits: implicit | fromSettings},
+			{
+				role:       producer,
+				names:      "template|kafka.send template|kafka.sendDefault",
+				parameters: "topic",
+				traits:     implicit | fromSettings,
+			},
 			{role: consumer, names: "KafkaListener", traits: implicit | fromSettings, defaults: commits},
 			{role: topic, names: "TopicBuilder.name", parameters: "topic", traits: builder},
 		}},
-		{name: "Micronaut", client: java, platform: syntax.Java, imports: `micronaut\.configuration\.kafka`, patterns: []pattern{
-			{role: producer, names: "KafkaClient", traits: fromSettings},
-			{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
-		}},
+		{
+			name:     "Micronaut",
+			client:   java,
+			platform: syntax.Java,
+			imports:  `micronaut\.configuration\.kafka`,
+			patterns: []pattern{
+				{role: producer, names: "KafkaClient", traits: fromSettings},
+				{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
+			},
+		},
 		{
 			name: "Kafka Streams", client: java, platform: syntax.Java, imports: `apache\.kafka\.streams`,
-			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence application.id=group.id",
+			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence " +
+				"application.id=group.id",
 			patterns: []pattern{
-				{role: producer | consumer, names: "KafkaStreams", parameters: "- *", defaults: commits + " linger.ms=100"},
-				{role: producer | consumer, names: "KafkaStreamsConfiguration", parameters: "*", defaults: commits + " linger.ms=100"},
+				{
+					role:       producer | consumer,
+					names:      "KafkaStreams",
+					parameters: "- *",
+					defaults:   commits + " linger.ms=100",
+				},
+				{
+					role:       producer | consumer,
+					names:      "KafkaStreamsConfiguration",
+					parameters: "*",
+					defaults:   commits + " linger.ms=100",
+				},
 			},
 		},
 		{name: "Flink", client: java, platform: syntax.Java, imports: `flink\..*kafka`, patterns: []pattern{
 			{role: producer, names: "KafkaSink.builder", traits: builder},
 			{role: consumer, names: "KafkaSource.builder", traits: builder},
-			{role: producer, names: "FlinkKafkaProducer FlinkKafkaProducer011 FlinkKafkaProducer010", parameters: "topic - *"},
-			{role: consumer, names: "FlinkKafkaConsumer FlinkKafkaConsumer011 FlinkKafkaConsumer010", parameters: "topic - *"},
+			{
+				role:       producer,
+				names:      "FlinkKafkaProducer FlinkKafkaProducer011 FlinkKafkaProducer010",
+				parameters: "topic - *",
+			},
+			{
+				role:       consumer,
+				names:      "FlinkKafkaConsumer FlinkKafkaConsumer011 FlinkKafkaConsumer010",
+				parameters: "topic - *",
+			},
 		}},
 		{
 			client: java, platform: syntax.Java, imports: `apache\.camel`, keys: "requestRequiredAcks=acks",
@@ -132,10 +171,16 @@ func jvmLibraries() []library {
 			{role: producer, names: "ProducerSettings", traits: builder | fromSettings},
 			{role: consumer, names: "ConsumerSettings", traits: builder | fromSettings, defaults: commits},
 		}},
-		{name: "the Scala client", client: java, platform: syntax.Java, imports: `(fs2|zio)\.kafka`, patterns: []pattern{
-			{role: producer, names: "ProducerSettings", traits: builder},
-			{role: consumer, names: "ConsumerSettings", traits: builder, defaults: commits},
-		}},
+		{
+			name:     "the Scala client",
+			client:   java,
+			platform: syntax.Java,
+			imports:  `(fs2|zio)\.kafka`,
+			patterns: []pattern{
+				{role: producer, names: "ProducerSettings", traits: builder},
+				{role: consumer, names: "ConsumerSettings", traits: builder, defaults: commits},
+			},
+		},
 		{client: java, platform: syntax.Java, imports: `reactor\.kafka|vertx\.(\w+\.)?kafka`, patterns: []pattern{
 			{role: producer, names: "SenderOptions.create", parameters: "*", traits: builder},
 			{role: consumer, names: "ReceiverOptions.create", parameters: "*", traits: builder},
@@ -153,42 +198,81 @@ func jvmLibraries() []library {
 
 func goLibraries() []library {
 	return []library{
-		{client: kafkaconfig.Sarama, platform: syntax.Go, imports: `(IBM|Shopify)/sarama[.\w]*"`, goPackage: "sarama", patterns: []pattern{
-			{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
-			{role: producer, names: "NewSyncProducerFromClient NewAsyncProducerFromClient", parameters: "*"},
-			{role: consumer, names: "NewConsumerGroup", parameters: "- groupId *"},
-			{role: consumer, names: "NewConsumerGroupFromClient", parameters: "groupId *"},
-			{role: topic, names: "admin.CreateTopic", parameters: "topic *"},
-			{role: other, names: "NewConsumer NewClient NewClusterAdmin", parameters: "- *"},
-		}},
 		{
-			client: kafkaconfig.Sarama, platform: syntax.Go, imports: `watermill-kafka.*/kafka"`, goPackage: "kafka", sections: "overwritesaramaconfig",
-			patterns: []pattern{{role: producer, names: "NewPublisher", parameters: "*"}, {role: consumer, names: "NewSubscriber", parameters: "*"}},
+			client:    kafkaconfig.Sarama,
+			platform:  syntax.Go,
+			imports:   `(IBM|Shopify)/sarama[.\w]*"`,
+			goPackage: "sarama",
+			patterns: []pattern{
+				{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
+				{role: producer, names: "NewSyncProducerFromClient NewAsyncProducerFromClient", parameters: "*"},
+				{role: consumer, names: "NewConsumerGroup", parameters: "- groupId *"},
+				{role: consumer, names: "NewConsumerGroupFromClient", parameters: "groupId *"},
+				{role: topic, names: "admin.CreateTopic", parameters: "topic *"},
+				{role: other, names: "NewConsumer NewClient NewClusterAdmin", parameters: "- *"},
+			},
 		},
-		{client: kafkaconfig.Sarama, platform: syntax.Go, imports: `gocloud\.dev/pubsub/kafkapubsub"`, goPackage: "kafkapubsub", patterns: []pattern{
-			{role: producer, names: "OpenTopic", parameters: "- * topic"},
-			{role: consumer, names: "OpenSubscription", parameters: "- * groupId topic"},
-		}},
-		{name: "kafka.NewWriter", client: kafkaconfig.KafkaGo, platform: syntax.Go, imports: `segmentio/kafka-go"`, goPackage: "kafka", patterns: []pattern{
-			{role: producer, names: "Writer", traits: builder},
-			{role: producer, names: "NewWriter", parameters: "*", traits: builder, defaults: "acks=all"}, // writer.go replaces 0 with all.
-			{role: consumer, names: "NewReader", parameters: "*", traits: needsGroup},
-			{role: topic, names: "TopicConfig"},
-			{role: other, names: "Dial DialContext Client"},
-		}},
-		{client: kafkaconfig.Librdkafka, platform: syntax.Go, imports: `confluent-kafka-go.*/kafka"`, goPackage: "kafka", patterns: []pattern{
-			{role: producer, names: "NewProducer", parameters: "*"},
-			{role: consumer, names: "NewConsumer", parameters: "*"},
-			{role: topic, names: "TopicSpecification"},
-			{role: other, names: "NewAdminClient", parameters: "*"},
-		}},
+		{
+			client:    kafkaconfig.Sarama,
+			platform:  syntax.Go,
+			imports:   `watermill-kafka.*/kafka"`,
+			goPackage: "kafka",
+			sections:  "overwritesaramaconfig",
+			patterns: []pattern{
+				{role: producer, names: "NewPublisher", parameters: "*"},
+				{role: consumer, names: "NewSubscriber", parameters: "*"},
+			},
+		},
+		{
+			client:    kafkaconfig.Sarama,
+			platform:  syntax.Go,
+			imports:   `gocloud\.dev/pubsub/kafkapubsub"`,
+			goPackage: "kafkapubsub",
+			patterns: []pattern{
+				{role: producer, names: "OpenTopic", parameters: "- * topic"},
+				{role: consumer, names: "OpenSubscription", parameters: "- * groupId topic"},
+			},
+		},
+		{
+			name:      "kafka.NewWriter",
+			client:    kafkaconfig.KafkaGo,
+			platform:  syntax.Go,
+			imports:   `segmentio/kafka-go"`,
+			goPackage: "kafka",
+			patterns: []pattern{
+				{role: producer, names: "Writer", traits: builder},
+				// writer.go replaces 0 with all.
+				{role: producer, names: "NewWriter", parameters: "*", traits: builder, defaults: "acks=all"},
+				{role: consumer, names: "NewReader", parameters: "*", traits: needsGroup},
+				{role: topic, names: "TopicConfig"},
+				{role: other, names: "Dial DialContext Client"},
+			},
+		},
+		{
+			client:    kafkaconfig.Librdkafka,
+			platform:  syntax.Go,
+			imports:   `confluent-kafka-go.*/kafka"`,
+			goPackage: "kafka",
+			patterns: []pattern{
+				{role: producer, names: "NewProducer", parameters: "*"},
+				{role: consumer, names: "NewConsumer", parameters: "*"},
+				{role: topic, names: "TopicSpecification"},
+				{role: other, names: "NewAdminClient", parameters: "*"},
+			},
+		},
 		{
 			client: kafkaconfig.FranzGo, platform: syntax.Go, imports: `franz-go/pkg/k(go|adm)"`, goPackage: "kgo",
-			keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms RecordRetries=retries " +
-				"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms AutoCommitInterval=auto.commit.interval.ms",
+			keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms " +
+				"RecordRetries=retries " +
+				"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms " +
+				"AutoCommitInterval=auto.commit.interval.ms",
 			patterns: []pattern{
 				{role: producer | consumer, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
-				{role: topic, names: "adm|client.CreateTopic adm|client.CreateTopics", parameters: "- partitions replicas * topic..."},
+				{
+					role:       topic,
+					names:      "adm|client.CreateTopic adm|client.CreateTopics",
+					parameters: "- partitions replicas * topic...",
+				},
 			},
 		},
 	}
@@ -197,26 +281,57 @@ func goLibraries() []library {
 func pythonLibraries() []library {
 	newTopic := pattern{role: topic, names: "NewTopic", parameters: "topic partitions replicas"}
 	return []library{
-		{name: "Faust", client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^\w+ faust\b`, keys: "producer_acks=acks", patterns: []pattern{
-			{role: producer | consumer, names: "App", parameters: "groupId", defaults: "acks=all enable.auto.commit=false"},
-		}},
 		{
-			client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^from faststream\.kafka\b`, sharedBy: "faststream.kafka",
-			keys: "auto_commit=enable_auto_commit ack_policy=enable_auto_commit", patterns: faststreamPatterns(),
+			name:     "Faust",
+			client:   kafkaconfig.AIOKafka,
+			platform: syntax.Python,
+			imports:  `^\w+ faust\b`,
+			keys:     "producer_acks=acks",
+			patterns: []pattern{
+				{
+					role:       producer | consumer,
+					names:      "App",
+					parameters: "groupId",
+					defaults:   "acks=all enable.auto.commit=false",
+				},
+			},
 		},
 		{
-			client: kafkaconfig.Librdkafka, platform: syntax.Python, imports: `^from faststream\.confluent\b`, sharedBy: "faststream.confluent",
-			keys: "auto_commit=enable.auto.commit ack_policy=enable.auto.commit", patterns: faststreamPatterns(),
+			client:   kafkaconfig.AIOKafka,
+			platform: syntax.Python,
+			imports:  `^from faststream\.kafka\b`,
+			sharedBy: "faststream.kafka",
+			keys:     "auto_commit=enable_auto_commit ack_policy=enable_auto_commit",
+			patterns: faststreamPatterns(),
 		},
-		{client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^from faststream\.kafka\.fastapi\b`, patterns: []pattern{
-			{role: producer, names: "KafkaRouter", traits: needsSend}, // Unlike FastStream's other routers, it creates a broker.
-		}},
-		{client: kafkaconfig.Librdkafka, platform: syntax.Python, imports: `^\w+ confluent_kafka\b`, patterns: []pattern{
-			{role: producer, names: "Producer SerializingProducer AvroProducer AIOProducer", parameters: "*"},
-			{role: consumer, names: "Consumer DeserializingConsumer AvroConsumer AIOConsumer", parameters: "*"},
-			{role: other, names: "AdminClient", parameters: "*"},
-			newTopic,
-		}},
+		{
+			client:   kafkaconfig.Librdkafka,
+			platform: syntax.Python,
+			imports:  `^from faststream\.confluent\b`,
+			sharedBy: "faststream.confluent",
+			keys:     "auto_commit=enable.auto.commit ack_policy=enable.auto.commit",
+			patterns: faststreamPatterns(),
+		},
+		{
+			client:   kafkaconfig.AIOKafka,
+			platform: syntax.Python,
+			imports:  `^from faststream\.kafka\.fastapi\b`,
+			patterns: []pattern{
+				// Unlike FastStream's other routers, it creates a broker.
+				{role: producer, names: "KafkaRouter", traits: needsSend},
+			},
+		},
+		{
+			client:   kafkaconfig.Librdkafka,
+			platform: syntax.Python,
+			imports:  `^\w+ confluent_kafka\b`,
+			patterns: []pattern{
+				{role: producer, names: "Producer SerializingProducer AvroProducer AIOProducer", parameters: "*"},
+				{role: consumer, names: "Consumer DeserializingConsumer AvroConsumer AIOConsumer", parameters: "*"},
+				{role: other, names: "AdminClient", parameters: "*"},
+				newTopic,
+			},
+		},
 		{client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^\w+ aiokafka\b`, patterns: []pattern{
 			{role: producer, names: "AIOKafkaProducer"},
 			{role: consumer, names: "AIOKafkaConsumer", parameters: "topic...", traits: needsGroup},
@@ -228,9 +343,15 @@ func pythonLibraries() []library {
 			{role: other, names: "KafkaAdminClient"},
 			newTopic,
 		}},
-		{name: "pykafka", platform: syntax.Python, imports: `^\w+ pykafka\b`, keys: "required_acks=acks", patterns: []pattern{
-			{role: producer, names: "get_producer get_sync_producer", defaults: "acks=1"},
-		}},
+		{
+			name:     "pykafka",
+			platform: syntax.Python,
+			imports:  `^\w+ pykafka\b`,
+			keys:     "required_acks=acks",
+			patterns: []pattern{
+				{role: producer, names: "get_producer get_sync_producer", defaults: "acks=1"},
+			},
+		},
 	}
 }
 
@@ -251,19 +372,36 @@ func nodeLibraries() []library {
 	}
 	return []library{
 		{
-			client: kafkaconfig.KafkaJS, platform: js, imports: `"@nestjs/microservices`, sections: "options client producer send consumer run subscribe",
-			setsAcksInSend: true, patterns: []pattern{{role: producer | consumer, names: "Transport.KAFKA", traits: marker | needsSend | needsGroup}},
+			client:         kafkaconfig.KafkaJS,
+			platform:       js,
+			imports:        `"@nestjs/microservices`,
+			sections:       "options client producer send consumer run subscribe",
+			setsAcksInSend: true,
+			patterns: []pattern{
+				{role: producer | consumer, names: "Transport.KAFKA", traits: marker | needsSend | needsGroup},
+			},
 		},
-		{client: kafkaconfig.KafkaJS, platform: js, imports: `"kafkajs"`, sharedBy: "kafkajs", setsAcksInSend: true, patterns: []pattern{
-			{role: producer, names: ".producer", parameters: "*"},
-			{role: consumer, names: ".consumer", parameters: "*"},
-			createTopics,
-		}},
+		{
+			client:         kafkaconfig.KafkaJS,
+			platform:       js,
+			imports:        `"kafkajs"`,
+			sharedBy:       "kafkajs",
+			setsAcksInSend: true,
+			patterns: []pattern{
+				{role: producer, names: ".producer", parameters: "*"},
+				{role: consumer, names: ".consumer", parameters: "*"},
+				createTopics,
+			},
+		},
 		{
 			// The promise API stores an offset after its handler returns (lib/kafkajs/_consumer.js).
-			name: "Confluent's promise API", client: kafkaconfig.Librdkafka, platform: js, imports: `"@confluentinc/kafka-javascript"`,
+			name:     "Confluent's promise API",
+			client:   kafkaconfig.Librdkafka,
+			platform: js,
+			imports:  `"@confluentinc/kafka-javascript"`,
 			sharedBy: "@confluentinc/kafka-javascript",
-			sections: "kafkajs", keys: "idempotent=enable.idempotence autoCommit=enable.auto.commit sessionTimeout=session.timeout.ms",
+			sections: "kafkajs",
+			keys:     "idempotent=enable.idempotence autoCommit=enable.auto.commit sessionTimeout=session.timeout.ms",
 			patterns: append([]pattern{
 				{role: producer, names: ".producer", parameters: "*"},
 				{role: consumer, names: ".consumer", parameters: "*", defaults: "enable.auto.offset.store=false"},
@@ -286,7 +424,11 @@ func usePatterns(platform syntax.Language) []pattern {
 	return map[syntax.Language][]pattern{
 		syntax.Java: {
 			{role: send, names: "ProducerRecord Record|Schema.setTopic stream.to", parameters: "topic"},
-			{role: subscribe, names: receiver + "subscribe Subscriptions?.topics builder.stream builder.table", parameters: "topic"},
+			{
+				role:       subscribe,
+				names:      receiver + "subscribe Subscriptions?.topics builder.stream builder.table",
+				parameters: "topic",
+			},
 		},
 		syntax.Go: {
 			{role: send, names: "sarama.ProducerMessage kafka.TopicPartition kgo.Record"},
@@ -295,7 +437,11 @@ func usePatterns(platform syntax.Language) []pattern {
 			{role: subscribe, names: ".Consume", parameters: "- topic"},
 		},
 		syntax.Python: {
-			{role: send, names: sender + "send " + sender + "send_and_wait .produce " + sender + "publisher", parameters: "topic"},
+			{
+				role:       send,
+				names:      sender + "send " + sender + "send_and_wait .produce " + sender + "publisher",
+				parameters: "topic",
+			},
 			{role: send, names: sender + "publish", parameters: "- topic"},
 			{role: subscribe, names: receiver + "subscribe", parameters: "topic"},
 		},
@@ -324,11 +470,28 @@ func otherLanguageClients(extension string) string {
 	const c, jvm = `rd_kafka_new|RdKafka::\w+::create|cppkafka::|KafkaProducer`, `Kafka(Producer|Consumer|Streams)\b|jackdaw`
 	const beam, dotNet = `\bbrod(_\w+)?[.:]|KafkaEx\.|BroadwayKafka|Kaffe\.|Elsa\.|erlkaf`, `(Producer|Consumer)Builder`
 	return map[string]string{
-		".rb": `Kafka\.new|Rdkafka::Config|Karafka::App|WaterDrop::Producer|Racecar|DeliveryBoy`, ".rs": `\b(rdkafka|rskafka)::|kafka::(producer|consumer)::`,
-		".php": `RdKafka\\|Junges\\Kafka|longlang\\phpkafka`, ".c": c, ".cc": c, ".cpp": c, ".cxx": c, ".hpp": c, ".ex": beam, ".exs": beam, ".erl": beam,
-		".clj": jvm, ".groovy": jvm, ".fs": dotNet, ".vb": dotNet, ".lua": `resty\.kafka`, ".swift": `KafkaProducer|KafkaConsumer`,
-		".dart": `package:kafka`, ".pl": `Kafka::Producer`, ".pm": `Kafka::Producer`, ".hs": `Kafka\.(Producer|Consumer)`,
-		".ipynb": `Kafka(Producer|Consumer)\(|confluent_kafka`,
+		".rb":     `Kafka\.new|Rdkafka::Config|Karafka::App|WaterDrop::Producer|Racecar|DeliveryBoy`,
+		".rs":     `\b(rdkafka|rskafka)::|kafka::(producer|consumer)::`,
+		".php":    `RdKafka\\|Junges\\Kafka|longlang\\phpkafka`,
+		".c":      c,
+		".cc":     c,
+		".cpp":    c,
+		".cxx":    c,
+		".hpp":    c,
+		".ex":     beam,
+		".exs":    beam,
+		".erl":    beam,
+		".clj":    jvm,
+		".groovy": jvm,
+		".fs":     dotNet,
+		".vb":     dotNet,
+		".lua":    `resty\.kafka`,
+		".swift":  `KafkaProducer|KafkaConsumer`,
+		".dart":   `package:kafka`,
+		".pl":     `Kafka::Producer`,
+		".pm":     `Kafka::Producer`,
+		".hs":     `Kafka\.(Producer|Consumer)`,
+		".ipynb":  `Kafka(Producer|Consumer)\(|confluent_kafka`,
 	}[extension]
 }
 
@@ -343,7 +506,8 @@ func (l *library) importOf(file *syntax.File) string {
 
 // isImportedIn is a quick test for an import in the text of a file.
 func (l *library) isImportedIn(text string) bool {
-	return matches("(?m)"+strings.NewReplacer(`"`, `["']`, `^\w+ `, `(import|from) `, "^from", "from").Replace(l.imports), text)
+	return matches("(?m)"+
+		strings.NewReplacer(`"`, `["']`, `^\w+ `, `(import|from) `, "^from", "from").Replace(l.imports), text)
 }
 
 // packageIn returns the name of a Go library in a file that imports it.
@@ -360,5 +524,7 @@ func isLibraryPackage(file *syntax.File, qualifier string) bool {
 		return false
 	}
 	return syntax.HasWord("os fmt strings strconv time errors context json yaml", qualifier) ||
-		slices.ContainsFunc(goLibraries(), func(l library) bool { return l.importOf(file) != "" && l.packageIn(file) == qualifier })
+		slices.ContainsFunc(goLibraries(), func(l library) bool {
+			return l.importOf(file) != "" && l.packageIn(file) == qualifier
+		})
 }

@@ -13,7 +13,8 @@ import (
 // route of Camel.
 
 const (
-	committableSources = "committableSource committablePartitionedSource commitWithMetadataSource sourceWithOffsetContext"
+	committableSources = "committableSource committablePartitionedSource commitWithMetadataSource " +
+		"sourceWithOffsetContext"
 	// plumbing matches the calls that only connect stages, or select and wrap their elements.
 	plumbing = `(^|\.)(map\w*|flatMap\w*|filter\w*|collect|foreach|match|single|via|to|toMat|run|runWith|grouped\w*|batch|throttle|recover\w*|` +
 		`successful|completedFuture|then\w+|value|key|record|trim|strip\w*|with[A-Z]\w*|commit\w*|noSender)$|^(Committer|Sink|Keep)\.`
@@ -53,7 +54,9 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 		end = max(end, last.Right.Position)
 	}
 	nodes := source.File.Nodes[source.Position+1 : end+1]
-	if !slices.ContainsFunc(nodes, func(n *syntax.Node) bool { return matches(`^(Committer|commit(Scala|Java)dsl)$`, n.Name()) }) {
+	if !slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
+		return matches(`^(Committer|commit(Scala|Java)dsl)$`, n.Name())
+	}) {
 		return // The offsets are committed elsewhere, possibly by the actor.
 	}
 	st.collect(nodes, 0)
@@ -64,7 +67,8 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 		s.addEarlyCommit(source, inventory.EarlyCommit{
 			Location: locationOf(st.handOff), IsCertain: !st.hasUnknownCall,
 			Cause: "commits of records that are still being processed in the background",
-			Fix:   "Return a future that completes after the work, such as that of ask, and wait for it with mapAsync before the commit.",
+			Fix: "Return a future that completes after the work, such as that of ask, " +
+				"and wait for it with mapAsync before the commit.",
 		})
 	}
 }
@@ -82,10 +86,12 @@ func (st *stream) collect(nodes []*syntax.Node, depth int) {
 			st.handOff = cmp.Or(st.handOff, n)
 		case startsFuture(n):
 			st.hasEffect = true
-		case (len(functionsIn(n.File, n)) == 0 && (matches(plumbing, name) || matches(decoding, name))) || isConstructor(n):
+		case (len(functionsIn(n.File, n)) == 0 && (matches(plumbing, name) || matches(decoding, name))) ||
+			isConstructor(n):
 		case depth < maxCalls && len(st.functionsOf(n)) == 1 && !st.functionsOf(n)[0].IsClass:
 			function := st.functionsOf(n)[0]
-			st.collect(function.File.Nodes[function.Position+1:max(function.Position, function.Right.Position)+1], depth+1)
+			st.collect(function.File.Nodes[function.Position+1:max(function.Position, function.Right.Position)+1],
+				depth+1)
 		case matches(effects, n.Name()) && !matches(followUp, name):
 			st.hasEffect = true
 		default:
@@ -114,17 +120,21 @@ func isDropped(future *syntax.Node) bool {
 			return false
 		}
 	}
-	for ; n.Parent != nil && (n.Parent.Kind == syntax.Block || (n.Parent.Kind == syntax.Function && n.Parent.Text == "")); n = n.Parent {
+	for ; n.Parent != nil &&
+		(n.Parent.Kind == syntax.Block || (n.Parent.Kind == syntax.Function && n.Parent.Text == "")); n = n.Parent {
 		if block := n.Parent; block.Kind == syntax.Block && block.Items[len(block.Items)-1] != n {
 			return true
 		}
 	}
 	stage := n.Parent
-	if n == future || stage == nil || stage.Kind != syntax.Call || !syntax.HasWord("map foreach runForeach wireTap", stage.Name()) ||
+	if n == future || stage == nil || stage.Kind != syntax.Call ||
+		!syntax.HasWord("map foreach runForeach wireTap", stage.Name()) ||
 		!syntax.HasWord("Source Consumer Flow Sink", firstOperand(stage).Text) {
 		return false
 	}
-	return !slices.ContainsFunc(stagesAfter(stage), func(later *syntax.Node) bool { return matches(`^(mapAsync|flatMap|via)`, later.Name()) })
+	return !slices.ContainsFunc(stagesAfter(stage), func(later *syntax.Node) bool {
+		return matches(`^(mapAsync|flatMap|via)`, later.Name())
+	})
 }
 
 // addRouteCommits marks the consumers of Camel whose routes end in a queue in memory. Camel commits a record when

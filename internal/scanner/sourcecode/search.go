@@ -33,7 +33,9 @@ type site struct {
 // run spends the limited work on the files that construct clients first, then on those that use them, and last
 // on tests and examples.
 func (s *search) run() {
-	all := slices.DeleteFunc(libraries(), func(l library) bool { return l.sharedBy != "" && len(s.sourcesWith(l.sharedBy)) == 0 })
+	all := slices.DeleteFunc(libraries(), func(l library) bool {
+		return l.sharedBy != "" && len(s.sourcesWith(l.sharedBy)) == 0
+	})
 	var constructing, using, tests []*source
 	for _, f := range s.sources {
 		switch isConstructing := f.mentionsClient && mayConstruct(f, all); {
@@ -86,22 +88,26 @@ func (s *search) complete(files []*syntax.File) {
 // mayConstruct is a quick test for a file that creates a client or a topic, or that sets acks.
 func mayConstruct(f *source, all []library) bool {
 	return slices.ContainsFunc(all, func(l library) bool {
-		return l.platform == f.language.Platform() && mayMatch(f, l.patterns) && (l.sharedBy != "" || l.isImportedIn(f.text))
-	}) || mentionsDecisiveSetting(f.text) || strings.Contains(f.text, "PRE_PROCESSING") || matches(unsupportedImports, f.text)
+		return l.platform == f.language.Platform() && mayMatch(f, l.patterns) &&
+			(l.sharedBy != "" || l.isImportedIn(f.text))
+	}) || mentionsDecisiveSetting(f.text) || strings.Contains(f.text, "PRE_PROCESSING") ||
+		matches(unsupportedImports, f.text)
 }
 
 // mayUse is a quick test for a file that sends or receives records.
 func mayUse(f *source) bool {
 	return mayMatch(f, usePatterns(f.language.Platform())) ||
-		clue.ContainsAny(f.text, "Message(", "Messages(", ".poll(", ".Consume(", "PollFetches", "PollRecords", "eachMessage", "eachBatch", "onsumer:") ||
+		clue.ContainsAny(f.text, "Message(", "Messages(", ".poll(", ".Consume(", "PollFetches", "PollRecords",
+			"eachMessage", "eachBatch", "onsumer:") ||
 		clue.ContainsAny(f.text, strings.Fields(committableSources)...) || mayWrap(f.text)
 }
 
 func mayMatch(f *source, patterns []pattern) bool {
 	for _, p := range patterns {
 		for name := range strings.FieldsSeq(p.names) {
-			if qualifier, last := cutQualifier(name); containsWord(f.text, last) && (qualifier == "" || qualifier[0] > 'Z' || qualifier[0] < 'A' ||
-				matches(qualifier, f.text)) {
+			if qualifier, last := cutQualifier(name); containsWord(f.text, last) &&
+				(qualifier == "" || qualifier[0] > 'Z' || qualifier[0] < 'A' ||
+					matches(qualifier, f.text)) {
 				return true
 			}
 		}
@@ -119,12 +125,14 @@ func (s *search) constructorsIn(f *syntax.File, imported []library) (sites []sit
 	for i := range imported {
 		l := &imported[i]
 		isOther := func(other library) bool { return other.client != l.client && other.importOf(f) != "" }
-		if l.platform != f.Language.Platform() || (l.importOf(f) == "" && (!s.isSharedWith(l, f, imported) || slices.ContainsFunc(imported, isOther))) {
+		if l.platform != f.Language.Platform() ||
+			(l.importOf(f) == "" && (!s.isSharedWith(l, f, imported) || slices.ContainsFunc(imported, isOther))) {
 			continue
 		}
 		for k := range l.patterns {
 			for _, n := range s.withSubclasses(l.patterns[k].nodesIn(f, l)) {
-				if !slices.ContainsFunc(sites, func(other site) bool { return other.node == n }) && !s.isOwnFunction(n, &l.patterns[k], l) {
+				if !slices.ContainsFunc(sites, func(other site) bool { return other.node == n }) &&
+					!s.isOwnFunction(n, &l.patterns[k], l) {
 					sites = append(sites, site{&l.patterns[k], l, n})
 				}
 			}
@@ -165,7 +173,9 @@ func (s *search) isOwnFunction(n *syntax.Node, p *pattern, l *library) bool {
 	if n.Kind != syntax.Call || isSubclass || n.Receiver() != nil || l.platform == syntax.Go {
 		return false
 	}
-	isImported := slices.ContainsFunc(n.File.Imports, func(line string) bool { return matches(l.imports, line) && containsWord(line, n.Name()) })
+	isImported := slices.ContainsFunc(n.File.Imports, func(line string) bool {
+		return matches(l.imports, line) && containsWord(line, n.Name())
+	})
 	return (!isImported && len(s.functionsOf(n)) > 0) || len(functionsIn(n.File, n)) > 0
 }
 
@@ -176,12 +186,14 @@ func (p *pattern) nodesIn(f *syntax.File, l *library) (found []*syntax.Node) {
 		for _, o := range f.Named[aliasOf(f, last)] {
 			receiver := o.Receiver().Name()
 			switch {
-			case strings.Contains(name, ".") && ((qualifier == "" && receiver == "") || !matches("(?i)"+qualifier, receiver)):
+			case strings.Contains(name, ".") &&
+				((qualifier == "" && receiver == "") || !matches("(?i)"+qualifier, receiver)):
 			case !strings.Contains(name, ".") && l != nil && l.goPackage != "" && receiver != l.packageIn(f):
 			case p.traits&marker != 0:
 				found = append(found, enclosingLiteral(o))
 			case isZeroValue(o.Parent) && (p.traits&builder == 0 || !isNeverAssigned(o.Parent.Parent)):
-			case o.Outer(syntax.Call) != nil, o.Outer(syntax.Function) != nil && p.role <= consumer && p.traits&implicit == 0,
+			case o.Outer(syntax.Call) != nil,
+				o.Outer(syntax.Function) != nil && p.role <= consumer && p.traits&implicit == 0,
 				f.Language == syntax.Go && p.traits&builder != 0 && o.Parent.Name() == "new":
 				found = append(found, o.Parent)
 			case p.traits&builder != 0 && o.Outer(syntax.Member) != nil && f.Language != syntax.Go:
@@ -200,9 +212,11 @@ func isZeroValue(n *syntax.Node) bool {
 // isNeverAssigned reports whether a variable or field keeps the value with which it is declared.
 func isNeverAssigned(declaration *syntax.Node) bool {
 	isField := declaration.Scope != nil && declaration.Scope.IsClass
-	return !isParameter(declaration) && !slices.ContainsFunc(declaration.File.Named[declaration.Left.Text], func(o *syntax.Node) bool {
-		return (o.Kind == syntax.Pair && isField) || (o.Outer(syntax.Assign) != nil && o.Parent != declaration && !o.Parent.IsDeclaration)
-	})
+	return !isParameter(declaration) &&
+		!slices.ContainsFunc(declaration.File.Named[declaration.Left.Text], func(o *syntax.Node) bool {
+			return (o.Kind == syntax.Pair && isField) ||
+				(o.Outer(syntax.Assign) != nil && o.Parent != declaration && !o.Parent.IsDeclaration)
+		})
 }
 
 // aliasOf returns the name under which a file imports something.
@@ -293,7 +307,9 @@ func (e *evaluator) clientOptions(client *syntax.Node) []binding {
 	undecided := e.undecided
 	bindings := slices.Clone(e.evaluate(client, nil).bindings)
 	e.undecided = undecided
-	return slices.DeleteFunc(bindings, func(b binding) bool { return !syntax.HasWord("clientid retry requesttimeout connectiontimeout", b.key) })
+	return slices.DeleteFunc(bindings, func(b binding) bool {
+		return !syntax.HasWord("clientid retry requesttimeout connectiontimeout", b.key)
+	})
 }
 
 // completeBuilder adds what the methods on a new object, and the later statements with its variable, set.

@@ -40,20 +40,25 @@ func IsRelevant(f inventory.File) bool {
 		return slices.ContainsFunc(nodeLibraries(), func(l library) bool { return l.isImportedIn(f.Text) })
 	}
 	inFolder := strings.ToLower(path.Base(path.Dir(f.Path)) + "/" + path.Base(f.Path))
-	return clue.ContainsAny(inFolder, "conf", "setting", "const", "env", "topic", "propert", "option", "default", "param") ||
+	return clue.ContainsAny(inFolder, "conf", "setting", "const", "env", "topic", "propert", "option", "default",
+		"param") ||
 		mentionsClient(f.Text) || mentionsDecisiveSetting(f.Text) || len(weakSettings(f)) > 0
 }
 
 // mentionsClient reports whether code may use a client library.
 func mentionsClient(text string) bool {
-	return clue.ContainsAny(text, "afka", "KAFKA", "sarama", "kgo.", "faust", "brod.", "brod:", "goka", "quixstreams", " acks:", "(acks=", "{acks:",
-		"Racecar", "WaterDrop", "PRE_PROCESSING", "eachMessage", "onsumer.poll(", "onsumer.commit(", "onsumer.Commit(", ".FetchMessage(") ||
-		(strings.Contains(text, ".ReadMessage(") && !strings.Contains(text, ".ReadMessage()")) // A WebSocket's has no argument.
+	return clue.ContainsAny(text, "afka", "KAFKA", "sarama", "kgo.", "faust", "brod.", "brod:", "goka", "quixstreams",
+		" acks:", "(acks=", "{acks:",
+		"Racecar", "WaterDrop", "PRE_PROCESSING", "eachMessage", "onsumer.poll(", "onsumer.commit(", "onsumer.Commit(",
+		".FetchMessage(") ||
+		// A WebSocket's has no argument.
+		(strings.Contains(text, ".ReadMessage(") && !strings.Contains(text, ".ReadMessage()"))
 }
 
 // mentionsDecisiveSetting reports whether code may set acks or automatic commits for a client in another file.
 func mentionsDecisiveSetting(text string) bool {
-	return containsWord(text, "acks") || clue.ContainsAny(text, "Acks", "_acks", "ACKS_", "_ACKS", "auto.commit", "auto_commit", "auto.offset.store")
+	return containsWord(text, "acks") ||
+		clue.ContainsAny(text, "Acks", "_acks", "ACKS_", "_ACKS", "auto.commit", "auto_commit", "auto.offset.store")
 }
 
 // A Reader reads the source code of one repository. It parses each version of a file only once. The zero
@@ -146,7 +151,8 @@ func (s *source) isolate(top string) {
 	if i := slices.IndexFunc(folders[:len(folders)-1], stage.IsTestOrExampleFolder); i >= 0 {
 		kind, _ = stage.OfName(folders[i])
 		s.isolated = top + path.Join(folders[:i+1]...) + "/"
-		s.isTest = s.isTest || kind.Strength == stage.Strong || (kind.Name == stage.Test && kind.Strength == stage.Moderate)
+		s.isTest = s.isTest || kind.Strength == stage.Strong ||
+			(kind.Name == stage.Test && kind.Strength == stage.Moderate)
 	}
 }
 

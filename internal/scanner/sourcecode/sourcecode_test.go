@@ -117,7 +117,10 @@ func TestClientsAndTopicsAreRead(t *testing.T) {
 			for _, row := range want {
 				if !slices.Contains(got, row) {
 					key := row[:strings.IndexAny(row, "= ")]
-					t.Errorf("want %s, got %q in %v", row, slices.DeleteFunc(slices.Clone(got), func(r string) bool { return !strings.HasPrefix(r, key) }),
+					t.Errorf("want %s, got %q in %v",
+						row, slices.DeleteFunc(slices.Clone(got), func(r string) bool {
+							return !strings.HasPrefix(r, key)
+						}),
 						d.ClientLocations)
 				}
 			}
@@ -149,7 +152,9 @@ func TestConstructorsAreReadBeforeTheWorkLimit(t *testing.T) {
 		files = append(files, inventory.File{Path: fmt.Sprintf("a%d.py", i), Text: text},
 			inventory.File{Path: fmt.Sprintf("tests/b%d.py", i), Text: "from kafka import KafkaProducer\n" + text})
 	}
-	files = append(files, inventory.File{Path: "z.py", Text: "from kafka import KafkaProducer\nKafkaProducer(acks=0)\n"})
+	files = append(files, inventory.File{
+		Path: "z.py", Text: "from kafka import KafkaProducer\nKafkaProducer(acks=0)\n",
+	})
 	found, err := new(Reader).Read(t.Context(), files, nil)
 	if err != nil || len(found) != 1 || len(found[0].Code.Clients) != 1 || len(found[0].Code.Notes) != 0 {
 		t.Errorf("got %v and the error %v, want only the producer of z.py", found, err)

@@ -31,7 +31,8 @@ func (s *search) noteOtherLanguage(f inventory.File) {
 	}
 	for i, line := range strings.Split(f.Text, "\n") {
 		if matches(pattern, line) && !matches(`^\s*(#|//|/?\*|;|%|--)`, line) {
-			s.noteUnread(configfile.Location{File: f.Path, Line: i + 1}, "not read: this code uses a Kafka client, but its language is not supported")
+			s.noteUnread(configfile.Location{File: f.Path, Line: i + 1},
+				"not read: this code uses a Kafka client, but its language is not supported")
 			return
 		}
 	}
@@ -41,15 +42,20 @@ func (s *search) noteOtherLanguage(f inventory.File) {
 // construct a client. isExhausted reports that a limit was reached while their settings were followed.
 func (s *search) noteUnparsed(constructing, using []*source, all []library, isExhausted bool) {
 	for _, f := range slices.Concat(constructing, using) {
-		if f.err != nil && !errors.Is(f.err, errTooMuchCode) && matches(`(?i)produc|consum|writer|reader|topic`, f.text) && !isBundle(f) {
+		if f.err != nil && !errors.Is(f.err, errTooMuchCode) &&
+			matches(`(?i)produc|consum|writer|reader|topic`, f.text) && !isBundle(f) {
 			s.note(inventory.Note{
-				Location: configfile.Location{File: f.path}, Text: "not read: " + f.err.Error(), IsUnread: true, AffectsDurability: mayConfigure(f, all),
+				Location:          configfile.Location{File: f.path},
+				Text:              "not read: " + f.err.Error(),
+				IsUnread:          true,
+				AffectsDurability: mayConfigure(f, all),
 			})
 		}
 	}
 	i := slices.IndexFunc(constructing, func(f *source) bool { return isExhausted || errors.Is(f.err, errTooMuchCode) })
 	if i >= 0 {
-		s.noteUnread(configfile.Location{File: constructing[i].path}, "not read, like other source files: "+errTooMuchCode.Error())
+		s.noteUnread(configfile.Location{File: constructing[i].path},
+			"not read, like other source files: "+errTooMuchCode.Error())
 	}
 }
 
@@ -58,7 +64,9 @@ func (s *search) noteUnparsed(constructing, using []*source, all []library, isEx
 func mayConfigure(f *source, all []library) bool {
 	explicit := slices.Clone(all)
 	for i := range explicit {
-		explicit[i].patterns = slices.DeleteFunc(slices.Clone(all[i].patterns), func(p pattern) bool { return p.traits&implicit != 0 })
+		explicit[i].patterns = slices.DeleteFunc(slices.Clone(all[i].patterns), func(p pattern) bool {
+			return p.traits&implicit != 0
+		})
 	}
 	return mayConstruct(f, explicit) || matches(`Kafka(Producer|Consumer)[<(\[]`, f.text) ||
 		(mayWrap(f.text) && foreignImports(&syntax.File{Imports: importLines(f.text)}, all) != "")
@@ -102,7 +110,8 @@ func (s *search) noteImportsWithoutClient(all []library) {
 		switch l, project := importedLibrary(f, all), s.projectOf(f.path); {
 		case l == nil:
 		case l.goPackage != "" && matches(`\b_ "\S*`+l.imports, f.text):
-			s.noteUnread(configfile.Location{File: f.path}, "not read: this code registers the driver "+l.goPackage+", whose clients are opened by a URL")
+			s.noteUnread(configfile.Location{File: f.path},
+				"not read: this code registers the driver "+l.goPackage+", whose clients are opened by a URL")
 		default:
 			files[project] = append(files[project], f.path)
 			if len(files[project]) == 1 {
@@ -126,7 +135,9 @@ func isBundle(f *source) bool {
 	const minifiedLineBytes = 1000
 	return f.language == syntax.JavaScript && clue.ContainsAny(f.text, "webpack", "sourceMappingURL") &&
 		(matches(`(^|/)(dist|build|out|static|public)/`, f.path) ||
-			slices.ContainsFunc(strings.Split(f.text, "\n"), func(line string) bool { return len(line) > minifiedLineBytes }))
+			slices.ContainsFunc(strings.Split(f.text, "\n"), func(line string) bool {
+				return len(line) > minifiedLineBytes
+			}))
 }
 
 // noteUnattributed reports each file that shows a client which none of the known ones accounts for.
@@ -134,13 +145,17 @@ func (s *search) noteUnattributed(files []*syntax.File, all []library) {
 	for _, f := range files {
 		imported := slices.DeleteFunc(slices.Clone(all), func(l library) bool { return l.importOf(f) == "" })
 		if name := compile(unsupportedImports).FindString(strings.Join(f.Imports, "\n")); name != "" {
-			s.noteUnread(configfile.Location{File: f.Path}, "not read: the clients of "+strings.Trim(name, `"`)+" are not supported")
+			s.noteUnread(configfile.Location{File: f.Path},
+				"not read: the clients of "+strings.Trim(name, `"`)+" are not supported")
 		} else if n := s.indirectConstructor(f, imported); n != nil {
-			s.noteUnread(locationOf(n), "not read: "+n.Name()+" is not called directly, so the settings of its clients are unknown")
+			s.noteUnread(locationOf(n),
+				"not read: "+n.Name()+" is not called directly, so the settings of its clients are unknown")
 		} else if name := skippedConstructor(f, all); name != "" {
-			s.noteUnread(configfile.Location{File: f.Path, Line: f.Skipped[name]}, "not read: the syntax around "+name+" is not recognized")
+			s.noteUnread(configfile.Location{File: f.Path, Line: f.Skipped[name]},
+				"not read: the syntax around "+name+" is not recognized")
 		} else if n := s.sendWithoutProducer(f, imported); n != nil {
-			s.noteUnread(locationOf(n), "not read: this code sends records, but the constructor of its producer was not found")
+			s.noteUnread(locationOf(n),
+				"not read: this code sends records, but the constructor of its producer was not found")
 		}
 	}
 }
@@ -149,7 +164,9 @@ func (s *search) noteUnattributed(files []*syntax.File, all []library) {
 func (s *search) indirectConstructor(f *syntax.File, imported []library) *syntax.Node {
 	for _, l := range imported {
 		for _, p := range l.patterns {
-			isRead := slices.ContainsFunc(s.sites[f], func(at site) bool { return at.role&p.role&(producer|consumer) != 0 })
+			isRead := slices.ContainsFunc(s.sites[f], func(at site) bool {
+				return at.role&p.role&(producer|consumer) != 0
+			})
 			if isRead || p.role&(producer|consumer) == 0 || p.traits&(builder|implicit|marker|endpoint) != 0 {
 				continue
 			}
@@ -166,11 +183,13 @@ func (s *search) indirectConstructor(f *syntax.File, imported []library) *syntax
 // isUsedAsValue reports whether the name of a constructor is an argument, a value or a superclass.
 func (l *library) isUsedAsValue(n *syntax.Node) bool {
 	switch parent, qualifier := n.Parent, n.Receiver().Name(); {
-	case parent == nil || (n.Kind != syntax.Name && n.Kind != syntax.Member) || (l.goPackage != "" && qualifier != l.packageIn(n.File)):
+	case parent == nil || (n.Kind != syntax.Name && n.Kind != syntax.Member) ||
+		(l.goPackage != "" && qualifier != l.packageIn(n.File)):
 		return false
 	case l.platform == syntax.Java || l.platform == syntax.CSharp:
 		return parent.Kind == syntax.Member && parent.Text == "new"
-	case l.goPackage == "" && !matches(`(?i)kafka`, qualifier) && !containsWord(strings.Join(n.File.Imports, " "), n.Text):
+	case l.goPackage == "" && !matches(`(?i)kafka`, qualifier) &&
+		!containsWord(strings.Join(n.File.Imports, " "), n.Text):
 		return false
 	case parent.Kind == syntax.Call:
 		return parent.Left != n && !matches(`(?i)isinstance|issubclass|cast|mock|patch|typevar|inject`, parent.Path())
@@ -179,7 +198,8 @@ func (l *library) isUsedAsValue(n *syntax.Node) bool {
 	}
 }
 
-// skippedConstructor returns the name of a client's constructor that a file calls in code which the parser has skipped, or "".
+// skippedConstructor returns the name of a client's constructor that a file calls in code which the
+// parser has skipped, or "".
 func skippedConstructor(f *syntax.File, all []library) string {
 	for _, l := range all {
 		for _, p := range l.patterns {
@@ -200,16 +220,20 @@ func skippedConstructor(f *syntax.File, all []library) string {
 func (s *search) sendWithoutProducer(f *syntax.File, imported []library) *syntax.Node {
 	isKnown := func(l library) bool {
 		return slices.ContainsFunc(s.clients, func(c *client) bool {
-			return c.role&producer != 0 && !c.isProbe && (c.Library == l.client || c.traits&wrapper != 0) && c.platform() == l.platform
+			return c.role&producer != 0 && !c.isProbe && (c.Library == l.client || c.traits&wrapper != 0) &&
+				c.platform() == l.platform
 		})
 	}
 	// These frameworks inject a producer that the settings files configure.
 	isInjected := matches(`spring|smallrye|quarkus|micronaut|microprofile|\.inject\.`, strings.Join(f.Imports, " "))
-	if len(imported) == 0 || isInjected || slices.ContainsFunc(imported, isKnown) || (s.code[f.Path] != nil && len(s.code[f.Path].Clients) > len(s.sites[f])) {
+	if len(imported) == 0 || isInjected || slices.ContainsFunc(imported, isKnown) ||
+		(s.code[f.Path] != nil && len(s.code[f.Path].Clients) > len(s.sites[f])) {
 		return nil
 	}
 	for _, n := range f.Nodes {
-		if n.Kind == syntax.Call && matches(`(?i)producer\.(send|send_and_wait|sendmessages?|produce|produceasync)$|\.WriteMessages$`, n.Path()) && !isInProbe(n) {
+		if n.Kind == syntax.Call &&
+			matches(`(?i)producer\.(send|send_and_wait|sendmessages?|produce|produceasync)$|\.WriteMessages$`,
+				n.Path()) && !isInProbe(n) {
 			return n
 		}
 	}

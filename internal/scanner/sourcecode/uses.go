@@ -21,7 +21,8 @@ func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nea
 	project := s.projectOf(f.Path)
 	for _, c := range s.clients {
 		home := s.byPath[c.homes[len(c.homes)-1].File.Path]
-		if c.Scope != scope || c.IsImplicit || c.platform() != f.Language.Platform() || home.isolated != s.byPath[f.Path].isolated {
+		if c.Scope != scope || c.IsImplicit || c.platform() != f.Language.Platform() ||
+			home.isolated != s.byPath[f.Path].isolated {
 			continue
 		}
 		rank := clue.Nearness(home.path, f.Path)
@@ -71,7 +72,9 @@ func (s *search) addUse(at site) (variants []*client) {
 	if at.role == subscribe && !config.hasKeys() {
 		topics = alternatives(config)
 	}
-	if !isOwn && slices.ContainsFunc(clients, func(c *client) bool { return c.node != clients[0].node || !slices.Equal(c.Group, clients[0].Group) }) {
+	if !isOwn && slices.ContainsFunc(clients, func(c *client) bool {
+		return c.node != clients[0].node || !slices.Equal(c.Group, clients[0].Group)
+	}) {
 		topics = nil
 	}
 	for _, c := range clients {
@@ -105,7 +108,9 @@ func (s *search) addCommits() {
 		setting := inventory.CodeSetting{Name: "enable.auto.commit", Location: c.Location, IsUnknown: true}
 		if n := s.nearestRead(c); n != nil {
 			isEarly := strconv.FormatBool(n.Text == "ReadMessage")
-			setting = inventory.CodeSetting{Name: setting.Name, Location: locationOf(n), Values: alternatives(literal(isEarly, n))}
+			setting = inventory.CodeSetting{
+				Name: setting.Name, Location: locationOf(n), Values: alternatives(literal(isEarly, n)),
+			}
 		}
 		c.Settings = append(c.Settings, setting)
 	}
@@ -117,7 +122,8 @@ func (s *search) nearestRead(c *client) (nearest *syntax.Node) {
 	best := -1
 	home := s.byPath[c.homes[len(c.homes)-1].File.Path]
 	for _, f := range slices.Concat(s.sourcesWith("ReadMessage"), s.sourcesWith("FetchMessage")) {
-		if (f.isolated != "" && f.isolated != home.isolated) || s.tree(f) == nil || (s.projectOf(f.path) != c.project && !c.hasHome(f.tree)) {
+		if (f.isolated != "" && f.isolated != home.isolated) || s.tree(f) == nil ||
+			(s.projectOf(f.path) != c.project && !c.hasHome(f.tree)) {
 			continue
 		}
 		for _, n := range slices.Concat(f.tree.Named["ReadMessage"], f.tree.Named["FetchMessage"]) {
@@ -179,7 +185,10 @@ func (s *search) straysIn(f *syntax.File) (all []stray) {
 		}
 		v := newEvaluator(s.index, nil).evaluate(content, nil)
 		if len(v.texts) > 0 && matches(`^(\$\{|-?[01]$|[A-Za-z]+$)`, v.texts[0].value) {
-			all = append(all, stray{match{value: v, node: content}, syntax.HasWord("ACKS_CONFIG request.required.acks Producer.RequiredAcks withAcks", key)})
+			all = append(all, stray{
+				match{value: v, node: content},
+				syntax.HasWord("ACKS_CONFIG request.required.acks Producer.RequiredAcks withAcks", key),
+			})
 		}
 	}
 	return all
@@ -198,10 +207,13 @@ func bindingAt(n *syntax.Node) (key string, content *syntax.Node) {
 		return n.Left.Text, n.Right
 	case n.Kind == syntax.Assign && n.Left.Kind == syntax.Index && len(n.Left.Right.Items) == 1:
 		return n.Left.Right.Items[0].Text, n.Right
-	case n.Kind == syntax.Call && len(n.Items) == 1 && (syntax.HasWord("withAcks setRequestRequiredAcks", n.Name()) || n.Path() == "kgo.RequiredAcks"):
+	case n.Kind == syntax.Call && len(n.Items) == 1 &&
+		(syntax.HasWord("withAcks setRequestRequiredAcks", n.Name()) || n.Path() == "kgo.RequiredAcks"):
 		return "acks", n.Items[0]
 	case n.Kind == syntax.Call && syntax.HasWord(entrySetters+" of option", normalize(n.Name())):
-		i := slices.IndexFunc(n.Items, func(key *syntax.Node) bool { return syntax.HasWord("acks ACKS_CONFIG", key.Text) })
+		i := slices.IndexFunc(n.Items, func(key *syntax.Node) bool {
+			return syntax.HasWord("acks ACKS_CONFIG", key.Text)
+		})
 		if i >= 0 && i+1 < len(n.Items) {
 			return n.Items[i].Text, n.Items[i+1]
 		}
@@ -231,10 +243,13 @@ func (s *search) placeStrays(project string, strays []stray) {
 		}
 	}
 	for _, stray := range strays {
-		isWeak := slices.ContainsFunc(stray.texts, func(t text) bool { return clue.IsWeakAcks(configfile.WithDefaults(t.value)) })
+		isWeak := slices.ContainsFunc(stray.texts, func(t text) bool {
+			return clue.IsWeakAcks(configfile.WithDefaults(t.value))
+		})
 		switch isOneOfSeveral := stray.node.Branch != nil && len(all.texts) > 1; {
 		case isPlaced || !isWeak:
-		case !isOneOfSeveral && (stray.isCertain || (!hasProducer && matches(`(?i)produc`, s.byPath[stray.node.File.Path].text))):
+		case !isOneOfSeveral &&
+			(stray.isCertain || (!hasProducer && matches(`(?i)produc`, s.byPath[stray.node.File.Path].text))):
 			code := s.codeOf(stray.node.File.Path)
 			code.Clients = append(code.Clients, inventory.CodeClient{
 				Scope: producerScope, Library: libraryOf(stray.node.File), Location: locationOf(stray.node),
@@ -248,7 +263,8 @@ func (s *search) placeStrays(project string, strays []stray) {
 
 func (s *search) acksName(l *library) string {
 	all := s.keysOf(l, producerScope)
-	return all[slices.IndexFunc(all, func(k settingKeys) bool { return syntax.HasWord(acksKeys, normalize(k.name)) })].name
+	return all[slices.IndexFunc(all,
+		func(k settingKeys) bool { return syntax.HasWord(acksKeys, normalize(k.name)) })].name
 }
 
 // libraryOf returns the first client library that a file imports, or 0.

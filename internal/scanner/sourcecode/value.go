@@ -154,8 +154,11 @@ func (v value) or(other value) value {
 	other.bindings = slices.Clone(other.bindings)
 	for i, b := range v.bindings {
 		// A key that both have is set in any case.
-		both.bindings[i].isConditional = b.isConditional || !slices.ContainsFunc(all, func(o binding) bool { return o.key == b.key && !o.isConditional })
-		k := slices.IndexFunc(other.bindings, func(o binding) bool { return o.key == b.key && o.expression == b.expression })
+		both.bindings[i].isConditional = b.isConditional ||
+			!slices.ContainsFunc(all, func(o binding) bool { return o.key == b.key && !o.isConditional })
+		k := slices.IndexFunc(other.bindings, func(o binding) bool {
+			return o.key == b.key && o.expression == b.expression
+		})
 		if k >= 0 {
 			other.bindings = slices.Delete(other.bindings, k, k+1)
 		}

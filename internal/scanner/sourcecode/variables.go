@@ -28,7 +28,9 @@ func (e *evaluator) name(n *syntax.Node, f *frame) value {
 // declaringFunction returns the function that has a name as its parameter or local variable, or nil.
 func declaringFunction(n *syntax.Node) *syntax.Node {
 	for scope := n.Scope; scope != nil && n.Kind == syntax.Name; scope = scope.Scope {
-		if !scope.IsClass && slices.ContainsFunc(n.File.Named[n.Text], func(o *syntax.Node) bool { return o.Scope == scope && isDeclared(o) }) {
+		if !scope.IsClass && slices.ContainsFunc(n.File.Named[n.Text], func(o *syntax.Node) bool {
+			return o.Scope == scope && isDeclared(o)
+		}) {
 			return scope
 		}
 	}
@@ -40,7 +42,8 @@ func isDeclared(n *syntax.Node) bool { return n.Outer(syntax.Assign) != nil && n
 // localsOf returns the occurrences of a variable of a function, or those of a field if scope is nil.
 func (e *evaluator) localsOf(file *syntax.File, name string, scope *syntax.Node) []*syntax.Node {
 	key := variableKey{file, name, scope}
-	if all, isKnown := e.occurrences[key]; isKnown || !e.spend(len(file.Named[name])*len(file.Named[name])/stepsPerComparison) {
+	if all, isKnown := e.occurrences[key]; isKnown ||
+		!e.spend(len(file.Named[name])*len(file.Named[name])/stepsPerComparison) {
 		return all
 	}
 	var all []*syntax.Node
@@ -144,7 +147,8 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 	if call := e.callers[function]; call != nil {
 		return e.argumentFor(n, call, nil)
 	}
-	if call := function.Parent; call != nil && call.Kind == syntax.Call && syntax.HasWord("map forEach flatMap Select ForEach", call.Name()) {
+	if call := function.Parent; call != nil && call.Kind == syntax.Call &&
+		syntax.HasWord("map forEach flatMap Select ForEach", call.Name()) {
 		return e.evaluate(call.Receiver(), nil)
 	}
 	calls := e.callsOf(function)
@@ -174,11 +178,13 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 	return unknown()
 }
 
-// injected returns the objects that a .NET project registers for a parameter of the type ProducerConfig or ConsumerConfig.
+// injected returns the objects that a .NET project registers for a parameter of the type
+// ProducerConfig or ConsumerConfig.
 func (e *evaluator) injected(parameter *syntax.Node) (v value) {
 	lines := strings.SplitN(e.byPath[parameter.File.Path].text, "\n", parameter.Line+1)
 	for _, class := range []string{"ProducerConfig", "ConsumerConfig"} {
-		if parameter.Line < 1 || parameter.Line > len(lines) || !containsWord(lines[parameter.Line-1], class+" "+parameter.Text) {
+		if parameter.Line < 1 || parameter.Line > len(lines) ||
+			!containsWord(lines[parameter.Line-1], class+" "+parameter.Text) {
 			continue
 		}
 		for _, f := range e.sourcesWith(class) {
@@ -208,7 +214,8 @@ func (e *evaluator) registered(class string, f *source) (v value) {
 		last := call.Items[len(call.Items)-1]
 		for _, object := range append([]*syntax.Node{last}, last.Results...) {
 			name := object.Name()
-			if name == class || (name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name))) {
+			if name == class ||
+				(name != "" && (containsWord(f.text, name+" = new "+class) || containsWord(f.text, class+" "+name))) {
 				v = v.or(e.evaluate(object, nil))
 			}
 		}
@@ -224,7 +231,8 @@ func (e *evaluator) argumentFor(parameter, call *syntax.Node, f *frame) value {
 		arguments = append([]*syntax.Node{call.Receiver()}, arguments...)
 	}
 	position := slices.Index(function.Items, parameter)
-	if position == len(function.Items)-1 && function.File.Language == syntax.Go && len(arguments) > position+1 { // variadic
+	// variadic
+	if position == len(function.Items)-1 && function.File.Language == syntax.Go && len(arguments) > position+1 {
 		return e.mergeAll(arguments[position:], f)
 	}
 	var rest []*syntax.Node
@@ -234,7 +242,8 @@ func (e *evaluator) argumentFor(parameter, call *syntax.Node, f *frame) value {
 			return e.evaluate(argument.Right, f)
 		case !isNamed && i == position:
 			return e.evaluate(argument, f)
-		case isNamed && !slices.ContainsFunc(function.Items, func(p *syntax.Node) bool { return p.Left.Text == argument.Text }):
+		case isNamed &&
+			!slices.ContainsFunc(function.Items, func(p *syntax.Node) bool { return p.Left.Text == argument.Text }):
 			rest = append(rest, argument)
 		}
 	}
@@ -383,12 +392,15 @@ func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
 	if method := o.Outer(syntax.Member).Outer(syntax.Call); method != nil && isMap {
 		call = method
 	}
-	if call == nil || call.Kind != syntax.Call || call.Left == o || (!isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err")) {
+	if call == nil || call.Kind != syntax.Call || call.Left == o ||
+		(!isDiscarded(call) && (call.Parent == nil || call.Parent.Left.Name() != "err")) {
 		return value{}
 	}
-	isModelled := syntax.HasWord(entrySetters+" "+mapSetters+" "+collections+" "+blockCalls+" "+removers+" clear", normalize(call.Name())) ||
+	isModelled := syntax.HasWord(entrySetters+" "+mapSetters+" "+collections+" "+blockCalls+" "+removers+" clear",
+		normalize(call.Name())) ||
 		(call.Receiver() == o && matches(`(?i)^(set|with|let$)`, call.Name()))
-	if isModelled || isLibraryPackage(o.File, call.Receiver().Name()) || matches(harmlessCalls, call.Path()) || matches(securityNames, call.Name()) ||
+	if isModelled || isLibraryPackage(o.File, call.Receiver().Name()) || matches(harmlessCalls, call.Path()) ||
+		matches(securityNames, call.Name()) ||
 		len(e.functionsOf(call)) > 0 {
 		return value{}
 	}

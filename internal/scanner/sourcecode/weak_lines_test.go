@@ -16,7 +16,8 @@ func TestWeakLineThatNoEvaluatorReachesIsUnread(t *testing.T) {
 		{Path: "app.py", Text: "from kafka import KafkaProducer\nacks = 1\np = KafkaProducer(acks=acks)"}: false,
 	} {
 		found, err := new(Reader).Read(t.Context(), []inventory.File{*f}, nil)
-		if got := slices.ContainsFunc(found, func(f inventory.File) bool { return len(f.Code.Notes) > 0 }); err != nil || got != want {
+		if got := slices.ContainsFunc(found,
+			func(f inventory.File) bool { return len(f.Code.Notes) > 0 }); err != nil || got != want {
 			t.Errorf("%s: got unread %t and the error %v, want %t", f.Path, got, err, want)
 		}
 	}

@@ -17,7 +17,8 @@ func mayWrap(text string) bool {
 	for _, word := range []string{"producer", "publisher", "consumer", "subscriber"} {
 		word = word[1:] // The first letter may be a capital.
 		for _, rest, found := strings.Cut(text, word); found; _, rest, found = strings.Cut(rest, word) {
-			if matches(`^(_?[gG]roup|Runner|Builder|Factory|Client|For)?(\(|\[|<.*>\()`, rest[:min(len(rest), maxTextBytes)]) {
+			if matches(`^(_?[gG]roup|Runner|Builder|Factory|Client|For)?(\(|\[|<.*>\()`,
+				rest[:min(len(rest), maxTextBytes)]) {
 				return true
 			}
 		}
@@ -35,10 +36,13 @@ func (s *search) addWrappers(files []*syntax.File, all []library) {
 		imports := foreignImports(f, all)
 		// A framework for .NET registers its clients with the host, and its name need not mention Kafka.
 		mayRegister := f.Language == syntax.CSharp && !hasClient[s.projectOf(f.Path)]
-		if (imports == "" && !mayRegister) || len(s.sites[f]) > 0 || matches(unsupportedImports, strings.Join(f.Imports, "\n")) {
+		if (imports == "" && !mayRegister) || len(s.sites[f]) > 0 ||
+			matches(unsupportedImports, strings.Join(f.Imports, "\n")) {
 			continue
 		}
-		l := &library{platform: f.Language.Platform(), keys: "requiredAcks=acks requireAcks=acks autoCommit=enable.auto.commit"}
+		l := &library{
+			platform: f.Language.Platform(), keys: "requiredAcks=acks requireAcks=acks autoCommit=enable.auto.commit",
+		}
 		for _, n := range f.Nodes {
 			r := wrapperRole(n)
 			if r == 0 || (!isImported(n, imports) && (!mayRegister || !isRegistration(n))) || s.isDefinedElsewhere(n) {
@@ -105,11 +109,14 @@ func (s *search) isDefinedElsewhere(call *syntax.Node) bool {
 	name := call.Name()
 	from := s.byPath[call.File.Path]
 	return slices.ContainsFunc(s.sourcesWith(name), func(other *source) bool {
-		if (other.isolated != "" && other.isolated != from.isolated) || (other == from && from.language != syntax.CSharp) || s.tree(other) == nil {
+		if (other.isolated != "" && other.isolated != from.isolated) ||
+			(other == from && from.language != syntax.CSharp) || s.tree(other) == nil {
 			return false
 		}
 		return strings.Contains(other.text, "type "+name+" ") ||
-			slices.ContainsFunc(other.tree.Named[name], func(o *syntax.Node) bool { return o.Kind == syntax.Function || isDeclared(o) })
+			slices.ContainsFunc(other.tree.Named[name], func(o *syntax.Node) bool {
+				return o.Kind == syntax.Function || isDeclared(o)
+			})
 	})
 }
 
@@ -123,13 +130,20 @@ func (s *search) completeWrapper(c *client) {
 		c.Source = inventory.SettingsFiles
 	case c.Scope == producerScope:
 		if !c.hasAcks() {
-			c.Settings = append(slices.Clip(c.Settings), inventory.CodeSetting{Name: "acks", Location: c.Location, IsUnknown: true})
+			c.Settings = append(slices.Clip(c.Settings), inventory.CodeSetting{
+				Name: "acks", Location: c.Location, IsUnknown: true,
+			})
 		}
 	case c.IsHandlerRead && slices.ContainsFunc(c.node.File.Nodes, isCommit):
-		text := c.node.Name() + " creates a consumer in a library that is not known, so the library's own commits were not checked"
+		text := c.node.Name() +
+			" creates a consumer in a library that is not known, so the library's own commits were not checked"
 		s.note(inventory.Note{Location: c.Location, IsUnread: true, Text: text})
 	case c.EarlyCommit.File == "":
-		c.EarlyCommit = inventory.EarlyCommit{Location: c.Location, NeedsAutoCommit: true, Cause: "automatic commits of records that it has not processed"}
+		c.EarlyCommit = inventory.EarlyCommit{
+			Location:        c.Location,
+			NeedsAutoCommit: true,
+			Cause:           "automatic commits of records that it has not processed",
+		}
 	}
 }
 
@@ -139,10 +153,14 @@ func isCommit(n *syntax.Node) bool { return n.Kind == syntax.Call && matches(com
 
 // isWrapperHandler reports whether a function is a callback that commits, in a file that creates a wrapper's consumer.
 func (s *search) isWrapperHandler(function *syntax.Node) bool {
-	if function.Parent == nil || function.Parent.Kind != syntax.Call || function.Right == nil || isIteration(function.Parent) ||
-		!slices.ContainsFunc(s.sites[function.File], func(at site) bool { return at.traits&wrapper != 0 && at.role == consumer }) {
+	if function.Parent == nil || function.Parent.Kind != syntax.Call || function.Right == nil ||
+		isIteration(function.Parent) ||
+		!slices.ContainsFunc(s.sites[function.File], func(at site) bool {
+			return at.traits&wrapper != 0 && at.role == consumer
+		}) {
 		return false
 	}
 	body := function.File.Nodes[function.Position : max(function.Position, function.Right.Position)+1]
-	return s.spend(len(body)) && slices.ContainsFunc(body, func(n *syntax.Node) bool { return n.Scope == function && isCommit(n) })
+	return s.spend(len(body)) &&
+		slices.ContainsFunc(body, func(n *syntax.Node) bool { return n.Scope == function && isCommit(n) })
 }

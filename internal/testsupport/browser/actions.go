@@ -89,7 +89,9 @@ func (p *Page) Click(selector string) {
 			p.t.Fatalf("cannot click %s, because it is hidden", selector)
 		}
 		for _, kind := range []string{"mousePressed", "mouseReleased"} {
-			p.Call("Input.dispatchMouseEvent", params{"type": kind, "x": box.X + box.Width/2, "y": box.Y + box.Height/2, "button": "left", "clickCount": 1}, nil)
+			p.Call("Input.dispatchMouseEvent", params{
+				"type": kind, "x": box.X + box.Width/2, "y": box.Y + box.Height/2, "button": "left", "clickCount": 1,
+			}, nil)
 		}
 		p.Eval("!window.hasMissedClick?.()", &isDone)
 		return isDone
@@ -106,12 +108,24 @@ func (p *Page) Fill(selector, text string) {
 // Press presses a key, named as in KeyboardEvent.key.
 func (p *Page) Press(key string) {
 	p.t.Helper()
-	code := map[string]int{"Tab": 9, "Enter": 13, "Escape": 27, " ": 32, "End": 35, "Home": 36, "ArrowLeft": 37, "ArrowUp": 38, "ArrowRight": 39, "ArrowDown": 40}[key]
+	code := map[string]int{
+		"Tab":        9,
+		"Enter":      13,
+		"Escape":     27,
+		" ":          32,
+		"End":        35,
+		"Home":       36,
+		"ArrowLeft":  37,
+		"ArrowUp":    38,
+		"ArrowRight": 39,
+		"ArrowDown":  40,
+	}[key]
 	text := map[string]string{"Enter": "\r"}[key]
 	if len(key) == 1 {
 		text = key
 	}
-	p.Call("Input.dispatchKeyEvent", params{"type": "keyDown", "key": key, "windowsVirtualKeyCode": code, "text": text}, nil)
+	p.Call("Input.dispatchKeyEvent", params{"type": "keyDown", "key": key, "windowsVirtualKeyCode": code, "text": text},
+		nil)
 	p.Call("Input.dispatchKeyEvent", params{"type": "keyUp", "key": key, "windowsVirtualKeyCode": code}, nil)
 }
 
@@ -131,13 +145,15 @@ func (p *Page) Download(selector, name string) string {
 // Resize sets the size of the viewport in CSS pixels.
 func (p *Page) Resize(width, height int) {
 	p.t.Helper()
-	p.Call("Emulation.setDeviceMetricsOverride", params{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false}, nil)
+	p.Call("Emulation.setDeviceMetricsOverride",
+		params{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false}, nil)
 }
 
 // SetColorScheme selects "light" or "dark" mode.
 func (p *Page) SetColorScheme(scheme string) {
 	p.t.Helper()
-	p.Call("Emulation.setEmulatedMedia", params{"features": []params{{"name": "prefers-color-scheme", "value": scheme}}}, nil)
+	p.Call("Emulation.setEmulatedMedia",
+		params{"features": []params{{"name": "prefers-color-scheme", "value": scheme}}}, nil)
 }
 
 // Screenshot saves the viewport as NAME.png in the directory $PAGES. It does nothing if PAGES is unset.

@@ -51,10 +51,13 @@ func New(t *testing.T) *Page {
 	t.Helper()
 	path := Require(t)
 	p := &Page{t: t}
-	profile, err := os.MkdirTemp("", "chromium") //nolint:usetesting // t.TempDir fails the test if a child process still writes there
+	//nolint:usetesting // t.TempDir fails the test if a child process still writes there
+	profile, err := os.MkdirTemp("", "chromium")
 	p.check(err)
-	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-		"--disable-component-update", "--disable-sync", "--hide-scrollbars", "--no-startup-window", "--remote-debugging-pipe", "--user-data-dir="+profile)
+	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
+		"--disable-background-networking",
+		"--disable-component-update", "--disable-sync", "--hide-scrollbars", "--no-startup-window",
+		"--remote-debugging-pipe", "--user-data-dir="+profile)
 	if os.Geteuid() == 0 { // Chromium's sandbox does not start as root.
 		cmd.Args = append(cmd.Args, "--no-sandbox")
 	}

@@ -43,10 +43,12 @@ type FeatureCatalog struct {
 	// Files are the auxiliary files that the generated test scenarios import.
 	Files []scenario.File
 
-	baseScenario           yamlMapping
-	variableChoicesByModel map[string]map[string][]any // possible values of each $variable, keyed by model (or "all") and then by variable name
+	baseScenario yamlMapping
+	// possible values of each $variable, keyed by model (or "all") and then by variable name
+	variableChoicesByModel map[string]map[string][]any
 	features               []scenarioFeature
-	conflictsByFeaturePair map[[2]int]bool // for each pair of feature indexes, whether the two features set some key to different values
+	// for each pair of feature indexes, whether the two features set some key to different values
+	conflictsByFeaturePair map[[2]int]bool
 	schemaKeysAndEnums     schemaVocabulary
 }
 
@@ -63,7 +65,8 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 		Enums     map[string]enumFeatureTemplate
 		Files     map[string]string
 	}
-	var document any // Decode the whole file generically first, because YAML aliases refer to anchors under other top-level keys.
+	// Decode the whole file generically first, because YAML aliases refer to anchors under other top-level keys.
+	var document any
 	if err := yaml.Unmarshal(featuresYAML, &document); err != nil {
 		return nil, fmt.Errorf("features.yaml: %w", err)
 	}
@@ -72,7 +75,11 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 	}
 	c := &FeatureCatalog{
 		baseScenario: file.Base, variableChoicesByModel: file.Variables,
-		schemaKeysAndEnums: schemaVocabulary{keyPaths: map[string]bool{}, enumValuesByPath: map[string][]string{}, keyAliasesByPath: map[string][]string{}},
+		schemaKeysAndEnums: schemaVocabulary{
+			keyPaths:         map[string]bool{},
+			enumValuesByPath: map[string][]string{},
+			keyAliasesByPath: map[string][]string{},
+		},
 	}
 	c.schemaKeysAndEnums.addFromSchema("", &root)
 	for _, name := range slices.Sorted(maps.Keys(file.Files)) {

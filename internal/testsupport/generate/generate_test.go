@@ -57,7 +57,8 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	c := newCatalog(t)
 	seen := map[string]bool{}
 	for i, f := range c.features {
-		for seed := range uint64(3) { // Three seeds cover every alias of a YAML key, because no key has more than three spellings.
+		// Three seeds cover every alias of a YAML key, because no key has more than three spellings.
+		for seed := range uint64(3) {
 			s := c.scenarioWithFeatures(targetForModel("batch"), seed, []int{i})
 			_, problems := parse.Scenario(f.name, []byte(s.YAMLText), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 			if len(problems) > 0 {
@@ -90,15 +91,17 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 	t.Parallel()
 	c := newCatalog(t)
 	for i := 0; i < len(c.features); i += effort.ByTestMode(20, 20, 1) {
-		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).YAMLText, func(text string) bool { // Always return false, so that MinimizeYAML tries removing each key once.
-			if err := bug.Catch(func() error {
-				parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
-				return nil
-			}); err != nil {
-				t.Errorf("%s\n%v", text, err)
-			}
-			return false
-		})
+		// Always return false, so that MinimizeYAML tries removing each key once.
+		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).YAMLText,
+			func(text string) bool {
+				if err := bug.Catch(func() error {
+					parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
+					return nil
+				}); err != nil {
+					t.Errorf("%s\n%v", text, err)
+				}
+				return false
+			})
 	}
 }
 
@@ -106,7 +109,8 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	if every := effort.ByTestMode(12, 12, 1); every > 1 { // Use only a subset of the features to save time, except in long test mode.
+	// Use only a subset of the features to save time, except in long test mode.
+	if every := effort.ByTestMode(12, 12, 1); every > 1 {
 		var kept []scenarioFeature
 		for i := 0; i < len(c.features); i += every {
 			kept = append(kept, c.features[i])
@@ -136,7 +140,8 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 		}
 		for i, a := range c.features {
 			for _, b := range c.features[:i] {
-				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !patchesConflict(a.yamlPatch, b.yamlPatch) {
+				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] &&
+					!patchesConflict(a.yamlPatch, b.yamlPatch) {
 					t.Errorf("%s: %q and %q are never combined", model, a.name, b.name)
 				}
 			}

@@ -46,7 +46,8 @@ func (c *FeatureCatalog) PairwiseScenarios(target TestTarget) iter.Seq[Scenario]
 			if covered[pair] {
 				continue
 			}
-			row, s := c.addFeaturesGreedily(target, uint64(seed), pair[:], usable, maxFeaturesPerScenario, covered.countNewPairs)
+			row, s := c.addFeaturesGreedily(target, uint64(seed), pair[:], usable, maxFeaturesPerScenario,
+				covered.countNewPairs)
 			covered.markPairsCovered(row)
 			if !yield(s) {
 				return
@@ -86,11 +87,14 @@ func (c *FeatureCatalog) RandomScenario(target TestTarget, seed uint64) Scenario
 	for i := range order {
 		order[i] = i
 		priority[i] = 1 + random.IntN(1<<30)
-		if c.features[i].yamlPatch["faults"] != nil { // Raise the priority of faults, which are a sixth of all features but should be a third of those chosen.
+		// Raise the priority of faults, which are a sixth of all features but should be a third of those chosen.
+		if c.features[i].yamlPatch["faults"] != nil {
 			priority[i] = max(priority[i], 1+random.IntN(1<<30))
 		}
 	}
-	_, s := c.addFeaturesGreedily(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int { return priority[candidate] })
+	_, s := c.addFeaturesGreedily(target, seed, nil, order, 1+random.IntN(10), func(_ []int, candidate int) int {
+		return priority[candidate]
+	})
 	return s
 }
 
@@ -117,7 +121,13 @@ func (c *FeatureCatalog) shuffledCompatiblePairs(model string, features []int) [
 // It always adds the candidate for which the gain function returns the highest score. It skips a
 // candidate if the tested model or command would then reject the scenario. If the initial row is
 // already rejected, it is returned unchanged.
-func (c *FeatureCatalog) addFeaturesGreedily(target TestTarget, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
+func (c *FeatureCatalog) addFeaturesGreedily(
+	target TestTarget,
+	seed uint64,
+	row, candidates []int,
+	limit int,
+	gain func(row []int, candidate int) int,
+) ([]int, Scenario) {
 	best := c.scenarioWithFeatures(target, seed, row)
 	candidates = slices.Clone(candidates)
 	for best.RejectionError == nil && len(row) < limit {

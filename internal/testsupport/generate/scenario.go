@@ -40,8 +40,17 @@ func (c *FeatureCatalog) scenarioWithFeatures(target TestTarget, seed uint64, fe
 		patch = mergeMappings(patch, c.features[i].yamlPatch)
 	}
 	document := mergeMappings(c.baseScenario, patch)
-	if target.Model == "years" && document["faults"] == nil { // Add random broker crashes, because the yearly model needs random faults.
-		document["faults"] = yamlMapping{"crashes": yamlMapping{"process": "exponential", "mtbf": "$mtbf", "each": "broker", "kind": "broker_crash", "duration": "$outage"}}
+	// Add random broker crashes, because the yearly model needs random faults.
+	if target.Model == "years" && document["faults"] == nil {
+		document["faults"] = yamlMapping{
+			"crashes": yamlMapping{
+				"process":  "exponential",
+				"mtbf":     "$mtbf",
+				"each":     "broker",
+				"kind":     "broker_crash",
+				"duration": "$outage",
+			},
+		}
 	}
 	r := templateResolver{c, target.Model, seed}
 	s.yamlDocument, _ = r.resolve("", "", convertNamedMapsToLists(document)).(yamlMapping)
@@ -69,7 +78,9 @@ func (c *FeatureCatalog) CheckScenario(target TestTarget, text string) (rejectio
 // file needs lists.
 func convertNamedMapsToLists(document yamlMapping) yamlMapping {
 	listed := maps.Clone(document)
-	for key, nameKey := range map[string]string{"topics": "name", "producers": "name", "consumers": "group", "requests": "name", "users": "name", "faults": ""} {
+	for key, nameKey := range map[string]string{
+		"topics": "name", "producers": "name", "consumers": "group", "requests": "name", "users": "name", "faults": "",
+	} {
 		entries, _ := document[key].(yamlMapping)
 		var list []any
 		for _, name := range slices.Sorted(maps.Keys(entries)) {

@@ -61,7 +61,8 @@ func NewMessages(tb testing.TB) *Messages {
 
 // isPartialRun reports whether the flags of go test can leave out some cases of a test.
 func isPartialRun() bool {
-	return testing.Short() || flag.Lookup("test.run").Value.String() != "" || flag.Lookup("test.skip").Value.String() != ""
+	return testing.Short() || flag.Lookup("test.run").Value.String() != "" ||
+		flag.Lookup("test.skip").Value.String() != ""
 }
 
 // KeepUnchecked makes an update keep all sections. Call it before skipping a subtest that has messages.
@@ -119,7 +120,8 @@ func read(tb testing.TB, path string) (text []byte, exists bool) {
 func write(tb testing.TB, path string, text []byte) {
 	tb.Helper()
 	err := os.MkdirAll(filepath.Dir(path), 0o750)
-	if err = errors.Join(err, os.WriteFile(path, text, 0o600)); err != nil { //nolint:forbidigo // only tests use this package
+	//nolint:forbidigo // only tests use this package
+	if err = errors.Join(err, os.WriteFile(path, text, 0o600)); err != nil {
 		tb.Fatal(err)
 	}
 }

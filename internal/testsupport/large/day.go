@@ -14,7 +14,8 @@ func NetflixDayScenario(scale float64, partitions, restarts int) string {
 		fmt.Fprintf(&faults, "  - {at: %s, kind: broker_crash, target: broker %d, duration: 10 min}\n", at, 3+7*i)
 	}
 	for i := range restarts {
-		fmt.Fprintf(&faults, "  - {at: %d s, kind: consumer_stop, target: member %d of readers, duration: 10 s}\n", 600+i*84_000/restarts, 1+i%400)
+		fmt.Fprintf(&faults, "  - {at: %d s, kind: consumer_stop, target: member %d of readers, duration: 10 s}\n",
+			600+i*84_000/restarts, 1+i%400)
 	}
 	return fmt.Sprintf(`scenario: day
 duration: 24 h

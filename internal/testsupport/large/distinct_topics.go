@@ -11,11 +11,13 @@ import (
 func DistinctTopicsScenario(topics int, highestRate float64) string {
 	var topicList, producers, groups strings.Builder
 	for i := range topics {
-		fmt.Fprintf(&topicList, "  - {name: t%d, partitions: %d, replication_factor: 3, config: {min.insync.replicas: 2}}\n", i, 3+i%23)
+		fmt.Fprintf(&topicList,
+			"  - {name: t%d, partitions: %d, replication_factor: 3, config: {min.insync.replicas: 2}}\n", i, 3+i%23)
 		fmt.Fprintf(&producers, "  - {name: p%d, topic: t%[1]d, rate: %f/s, record_size: %d B, instances: %d}\n",
 			i, RateOfDistinctTopic(i, highestRate), 200+i*37%1800, 1+i%5)
 		if i%4 == 0 {
-			fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%[1]d], members: %d, processing: {time: %d us}}\n", i, 2+i%3, 200+i*53%900)
+			fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%[1]d], members: %d, processing: {time: %d us}}\n",
+				i, 2+i%3, 200+i*53%900)
 		}
 	}
 	return fmt.Sprintf(`scenario: many-topics

@@ -32,8 +32,11 @@ func ManyTopicsScenario(n int) string {
 	var topics, producers, groups strings.Builder
 	for i := range n {
 		fmt.Fprintf(&topics, "  - {name: t%d, partitions: 1, replication_factor: 3}\n", i)
-		fmt.Fprintf(&producers, "  - {name: p%d, topic: t%d, rate: %g/s, record_size: 1 KiB, client: java}\n", i, i, 100/float64(n))
-		fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%d], members: 1, processing: {time: 1 ms}, client: java}\n", i, i)
+		fmt.Fprintf(&producers, "  - {name: p%d, topic: t%d, rate: %g/s, record_size: 1 KiB, client: java}\n",
+			i, i, 100/float64(n))
+		fmt.Fprintf(&groups, "  - {group: g%d, topics: [t%d], members: 1, processing: {time: 1 ms}, client: java}\n",
+			i, i)
 	}
-	return scenarioHeader + "topics:\n" + topics.String() + "producers:\n" + producers.String() + "consumers:\n" + groups.String()
+	return scenarioHeader + "topics:\n" + topics.String() + "producers:\n" + producers.String() + "consumers:\n" +
+		groups.String()
 }

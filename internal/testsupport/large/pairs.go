@@ -22,7 +22,8 @@ faults: [{at: 1 h, kind: %s, %s}]
 	return func(yield func(name, text string) bool) {
 		for _, fault := range pairFaults() {
 			for _, f := range pairFeatures() {
-				if !yield(fault.kind+"+"+f.name, fmt.Sprintf(format, f.cluster, f.producer, f.processing, f.group, fault.kind, fault.keys)) {
+				if !yield(fault.kind+"+"+f.name,
+					fmt.Sprintf(format, f.cluster, f.producer, f.processing, f.group, fault.kind, fault.keys)) {
 					return
 				}
 			}
@@ -67,9 +68,17 @@ func pairFeatures() []pairFeature {
 		{name: "plain"},
 		{name: "kip-848", group: ", protocol: consumer"},
 		{name: "keda", group: ", autoscaler: {kind: keda, min: 4, max: 12, lag_threshold: 20000}"},
-		{name: "transactions", producer: ", transactions: {every: 1 s}", group: ", config: {isolation.level: read_committed}"},
+		{
+			name:     "transactions",
+			producer: ", transactions: {every: 1 s}",
+			group:    ", config: {isolation.level: read_committed}",
+		},
 		{name: "exactly-once", group: ", forward: u, delivery: exactly_once"},
-		{name: "retry-topic", processing: ", failures: {share: 0.1 %, lasts: 5 s}, on_failure: retry_topic, retries: {after: [10 s], then: dead_letter}"},
+		{
+			name: "retry-topic",
+			processing: ", failures: {share: 0.1 %, lasts: 5 s}, on_failure: retry_topic, retries: {after: [10 s], " +
+				"then: dead_letter}",
+		},
 		{name: "quota", producer: ", config: {producer_byte_rate: 8 MB/s}"},
 		{name: "operator", cluster: ", operator: {restart: in_sync}"},
 		{name: "streams", group: ", framework: streams, state: {size: 2 GB}"},

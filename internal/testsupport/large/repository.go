@@ -64,7 +64,10 @@ func (g *repository) add(path, text string) {
 }
 
 func (g *repository) word() string {
-	words := [...]string{"order", "invoice", "parcel", "ledger", "quote", "refund", "basket", "tariff", "route", "claim", "stock", "voucher"}
+	words := [...]string{
+		"order", "invoice", "parcel", "ledger", "quote", "refund", "basket", "tariff", "route", "claim", "stock",
+		"voucher",
+	}
 	return words[g.random.IntN(len(words))]
 }
 
@@ -100,11 +103,14 @@ func (g *repository) addService(s service, number int) {
 		function = "export function %s(items: Item[]) {\n  return items.filter((item) => item.kind === %q);\n}\n"
 	}
 	g.add(root+".gitignore", "*.log\n*.class\n/out/\n.cache/\ncoverage/**\n")
-	g.add(root+"api/openapi.yaml", "openapi: 3.0.0\npaths:\n"+g.repeat(100, "  /%s:\n    get:\n      summary: Lists each %s.\n"))
-	g.add(root+"monitoring/dashboard.json", `{"panels": [`+g.repeat(400, `{"title": %q, "targets": [{"expr": "sum(kafka_consumer_lag{topic='%s'})"}]},`+"\n")+"{}]}\n")
+	g.add(root+"api/openapi.yaml",
+		"openapi: 3.0.0\npaths:\n"+g.repeat(100, "  /%s:\n    get:\n      summary: Lists each %s.\n"))
+	g.add(root+"monitoring/dashboard.json", `{"panels": [`+
+		g.repeat(400, `{"title": %q, "targets": [{"expr": "sum(kafka_consumer_lag{topic='%s'})"}]},`+"\n")+"{}]}\n")
 	for g.count < end {
 		if g.count%10 == 0 {
-			g.add(fmt.Sprintf("%sfixtures/case%d.json", root, g.count), "{\n"+g.repeat(50, "  %q: %q,\n")+"  \"packs\": 1\n}\n")
+			g.add(fmt.Sprintf("%sfixtures/case%d.json", root, g.count),
+				"{\n"+g.repeat(50, "  %q: %q,\n")+"  \"packs\": 1\n}\n")
 		} else {
 			g.add(root+fmt.Sprintf(sourcePath, g.count), g.repeat(10+g.random.IntN(50), function))
 		}
@@ -116,13 +122,16 @@ func (g *repository) addJavaService(root string, s service) {
 	dependencies := g.repeat(25, "<dependency><artifactId>%s</artifactId><groupId>%s</groupId></dependency>\n")
 	if s.usesKafka {
 		dependencies += "<dependency><artifactId>spring-kafka</artifactId><version>3.2.4</version></dependency>\n"
-		settings += fmt.Sprintf("  kafka:\n    bootstrap-servers: ${KAFKA_BOOTSTRAP_SERVERS}\n    template:\n      default-topic: %s\n"+
+		settings += fmt.Sprintf("  kafka:\n    bootstrap-servers: ${KAFKA_BOOTSTRAP_SERVERS}\n    template:\n"+
+			"      default-topic: %s\n"+
 			"    producer:\n      acks: %s\n    consumer:\n      group-id: %[1]s\n", s.name, s.choose("1", "all"))
 	}
 	g.add(root+"pom.xml", "<project><dependencies>\n"+dependencies+"</dependencies></project>\n")
-	g.add(root+"src/main/resources/application.yml", settings+"app:\n"+g.repeat(60, "  %s:\n    url: ${BASE_URL:http://%s}\n"))
+	g.add(root+"src/main/resources/application.yml",
+		settings+"app:\n"+g.repeat(60, "  %s:\n    url: ${BASE_URL:http://%s}\n"))
 	for _, profile := range []string{"dev", "staging", "prod"} {
-		g.add(root+"src/main/resources/application-"+profile+".yml", "app:\n"+g.repeat(15, "  %s:\n    url: https://%s\n"))
+		g.add(root+"src/main/resources/application-"+profile+".yml",
+			"app:\n"+g.repeat(15, "  %s:\n    url: https://%s\n"))
 	}
 }
 
@@ -131,7 +140,8 @@ func (g *repository) addGoService(root string, s service) {
 	if s.usesKafka {
 		modules += "require github.com/segmentio/kafka-go v0.4.47\n"
 		g.add(root+"events.go", fmt.Sprintf("package main\n\nimport \"github.com/segmentio/kafka-go\"\n\n"+
-			"func newWriter() *kafka.Writer {\n\treturn &kafka.Writer{\n\t\tTopic: %q,\n\t\tRequiredAcks: kafka.%s,\n\t}\n}\n", s.name, s.choose("RequireOne", "RequireAll")))
+			"func newWriter() *kafka.Writer {\n\treturn &kafka.Writer{\n\t\tTopic: %q,\n"+
+			"\t\tRequiredAcks: kafka.%s,\n\t}\n}\n", s.name, s.choose("RequireOne", "RequireAll")))
 	}
 	g.add(root+"go.mod", "module example.com/"+s.name+"\n\n"+modules)
 }
@@ -143,7 +153,8 @@ func (g *repository) addPythonService(root string, s service) {
 		requirements += "confluent-kafka>=2.3\n"
 		locked += "[[package]]\nname = \"confluent-kafka\"\nversion = \"2.5.0\"\n"
 		g.add(root+"app/events.py", fmt.Sprintf("import os\nfrom confluent_kafka import Producer\n\n"+
-			"producer = Producer({\n    'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS'],\n    'acks': '%s',\n})\nproducer.produce(%q, b'')\n", s.choose("1", "all"), s.name))
+			"producer = Producer({\n    'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP_SERVERS'],\n"+
+			"    'acks': '%s',\n})\nproducer.produce(%q, b'')\n", s.choose("1", "all"), s.name))
 	}
 	g.add(root+"requirements.txt", requirements)
 	g.add(root+"uv.lock", locked)
@@ -153,12 +164,17 @@ func (g *repository) addNodeService(root string, s service) {
 	client := "express"
 	if s.usesKafka {
 		client = "kafkajs"
-		g.add(root+"src/events.ts", fmt.Sprintf("import { Kafka } from 'kafkajs';\n\nconst producer = new Kafka({ brokers: ['kafka:9092'] }).producer();\n"+
-			"export const publish = (messages) => producer.send({ topic: %q, acks: %s, messages });\n", s.name, s.choose("1", "-1")))
+		g.add(root+"src/events.ts",
+			fmt.Sprintf("import { Kafka } from 'kafkajs';\n\nconst producer = new Kafka({ brokers: ['kafka:9092'] "+
+				"}).producer();\n"+
+				"export const publish = (messages) => producer.send({ topic: %q, acks: %s, messages });\n", s.name,
+				s.choose("1", "-1")))
 	}
 	g.add(root+"package.json", fmt.Sprintf(`{"name": %q, "dependencies": {%q: "^2.2.0"}}`, s.name, client))
-	entry := "  \"node_modules/%s-%s\": {\n    \"version\": \"1.0.0\",\n    \"integrity\": \"sha512-" + strings.Repeat("A", 88) + "\"\n  },\n"
-	g.add(root+"package-lock.json", "{\"packages\": {\n"+g.repeat(5000, entry)+"  \"node_modules/"+client+"\": {\"version\": \"2.2.4\"}\n}}\n")
+	entry := "  \"node_modules/%s-%s\": {\n    \"version\": \"1.0.0\",\n    \"integrity\": \"sha512-" +
+		strings.Repeat("A", 88) + "\"\n  },\n"
+	g.add(root+"package-lock.json",
+		"{\"packages\": {\n"+g.repeat(5000, entry)+"  \"node_modules/"+client+"\": {\"version\": \"2.2.4\"}\n}}\n")
 }
 
 const strimziCluster = `apiVersion: kafka.strimzi.io/v1beta2
@@ -213,15 +229,19 @@ func (g *repository) addKustomize(clients []string) {
 			replicas = 1
 		}
 		g.add("deploy/base/topics/"+name+".yaml", fmt.Sprintf(strimziTopic, name, replicas))
-		g.add("deploy/base/apps/"+name+".yaml", fmt.Sprintf(deployment, name, "2", g.repeat(10, "            - name: APP_%s\n              value: %s\n")))
+		g.add("deploy/base/apps/"+name+".yaml",
+			fmt.Sprintf(deployment, name, "2", g.repeat(10, "            - name: APP_%s\n              value: %s\n")))
 		resources = append(resources, "topics/"+name+".yaml", "apps/"+name+".yaml")
 	}
 	g.add("deploy/base/kustomization.yaml", strings.Join(resources, "\n  - ")+"\n")
 	for i, name := range environments() {
 		folder := "deploy/overlays/" + name + "/"
-		g.add(folder+"kustomization.yaml", "namespace: "+name+"\nresources:\n  - ../../base\npatches:\n  - path: kafka.yaml\n")
-		g.add(folder+"kafka.yaml", fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata:\n  name: main\n"+
-			"spec:\n  kafka:\n    replicas: %d\n    config:\n      min.insync.replicas: %d\n", 3+3*(i/6), 1+min(1, i%4)))
+		g.add(folder+"kustomization.yaml",
+			"namespace: "+name+"\nresources:\n  - ../../base\npatches:\n  - path: kafka.yaml\n")
+		g.add(folder+"kafka.yaml",
+			fmt.Sprintf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata:\n  name: main\n"+
+				"spec:\n  kafka:\n    replicas: %d\n    config:\n      min.insync.replicas: %d\n", 3+3*(i/6),
+				1+min(1, i%4)))
 	}
 }
 
@@ -231,7 +251,8 @@ func (g *repository) addChart() {
 	g.add("charts/gateway/templates/deployment.yaml", fmt.Sprintf(deployment, "gateway", "{{ .Values.replicas }}",
 		"            - name: SPRING_KAFKA_PRODUCER_ACKS\n              value: {{ .Values.acks | quote }}\n"))
 	for i, name := range environments() {
-		g.add("charts/gateway/values-"+name+".yaml", fmt.Sprintf("replicas: %d\nacks: %s\n", 1+i, service{isWeak: i%3 == 0}.choose("1", "all")))
+		g.add("charts/gateway/values-"+name+".yaml",
+			fmt.Sprintf("replicas: %d\nacks: %s\n", 1+i, service{isWeak: i%3 == 0}.choose("1", "all")))
 	}
 }
 
@@ -249,6 +270,7 @@ resource "kafka_topic" "shared" {
 `)
 	topics := g.repeat(30, "  %s-%s = { partitions = 3, days = 7 }\n")
 	for i, name := range environments() {
-		g.add("terraform/"+name+".tfvars", fmt.Sprintf("replication_factor = %d\ntopics = {\n%s}\n", min(3, 1+i), topics))
+		g.add("terraform/"+name+".tfvars",
+			fmt.Sprintf("replication_factor = %d\ntopics = {\n%s}\n", min(3, 1+i), topics))
 	}
 }

@@ -43,11 +43,14 @@ func injectMutations(source string, bugs map[int]mutation) (packageName, text st
 	var insertions []insertion
 	for number, m := range bugs {
 		if n := strings.Count(source, m.old); n != 1 {
-			return "", "", fmt.Errorf("%s contains the old text %d times, want 1; update mutations_test.go:\n%s", m.file, n, m.old)
+			return "", "", fmt.Errorf("%s contains the old text %d times, want 1; update mutations_test.go:\n%s",
+				m.file, n, m.old)
 		}
 		first := strings.Index(source, m.old)
 		last := first + len(m.old)
-		at := slices.IndexFunc(file.Decls, func(d ast.Decl) bool { return offset(d.Pos()) <= first && last <= offset(d.End()) })
+		at := slices.IndexFunc(file.Decls, func(d ast.Decl) bool {
+			return offset(d.Pos()) <= first && last <= offset(d.End())
+		})
 		if at < 0 {
 			return "", "", fmt.Errorf("%s: the old text is not within one function:\n%s", m.file, m.old)
 		}
@@ -57,11 +60,16 @@ func injectMutations(source string, bugs map[int]mutation) (packageName, text st
 		}
 		name := fmt.Sprintf("%sWithBug%d", f.Name.Name, number)
 		insertions = append(insertions,
-			insertion{offset(f.Body.Lbrace) + 1, fmt.Sprintf("\n\tif activeBug == %d {\n%s\n\t}\n", number, forwardingCall(f, name))},
+			insertion{
+				offset(f.Body.Lbrace) + 1,
+				fmt.Sprintf("\n\tif activeBug == %d {\n%s\n\t}\n", number, forwardingCall(f, name)),
+			},
 			insertion{len(source), "\n" + source[offset(f.Pos()):offset(f.Name.Pos())] + name +
 				source[offset(f.Name.End()):first] + m.new + source[last:offset(f.End())] + "\n"})
 	}
-	slices.SortFunc(insertions, func(a, b insertion) int { return cmp.Or(b.offset-a.offset, strings.Compare(a.text, b.text)) })
+	slices.SortFunc(insertions, func(a, b insertion) int {
+		return cmp.Or(b.offset-a.offset, strings.Compare(a.text, b.text))
+	})
 	for _, i := range insertions {
 		source = source[:i.offset] + i.text + source[i.offset:]
 	}

@@ -113,7 +113,8 @@ func TestEveryMutationIsCaught(t *testing.T) {
 func (m *mutation) runTests(ctx context.Context, root, binDir string, number int) (output string, err error) {
 	args := []string{"-test.run", m.testPattern}
 	if strings.Contains(m.testPattern, swarmTestPattern) {
-		args = append(args, "-swarm.hours="+m.swarmHours, "-swarm.failures=1", fmt.Sprintf("-swarm.first=%d", max(1, m.firstSeed)))
+		args = append(args, "-swarm.hours="+m.swarmHours, "-swarm.failures=1",
+			fmt.Sprintf("-swarm.first=%d", max(1, m.firstSeed)))
 	}
 	if strings.Contains(m.testPattern, flowVsBatchTestPattern) {
 		args = append(args, "-day.runs=20") // the same number of runs as in make test
@@ -168,7 +169,8 @@ func buildMutatedTests(t *testing.T, root string, bugs []mutation) (binDir strin
 		t.Fatal(err)
 	}
 	slices.Sort(packages)
-	args := append([]string{"test", "-c", "-overlay", overlay, "-vet=off", "-o", dir + "/"}, slices.Compact(packages)...)
+	args := append([]string{"test", "-c", "-overlay", overlay, "-vet=off", "-o", dir + "/"},
+		slices.Compact(packages)...)
 	command := exec.CommandContext(t.Context(), "go", args...)
 	command.Dir = root
 	if output, err := command.CombinedOutput(); err != nil {

@@ -62,7 +62,8 @@ func mutations() []mutation {
 			file:        "models/kafka/replication/replication.go",
 			old:         "		l.Followers[i].Reset(now, logEnd, newLeader, state.ISR.Has(kafka.ReplicaIndex(i)))\n",
 			new:         "		l.Followers[i].Reset(now, logEnd, false, state.ISR.Has(kafka.ReplicaIndex(i)))\n",
-			pkg:         "./models/kafka/replication", testPattern: "TestReplicationScripts|TestCommittedRecordsSurviveCleanElections",
+			pkg:         "./models/kafka/replication",
+			testPattern: "TestReplicationScripts|TestCommittedRecordsSurviveCleanElections",
 		},
 		{
 			description: "a lagging follower is never removed from the ISR",
@@ -75,8 +76,11 @@ func mutations() []mutation {
 			description: "an election picks the last ISR member instead of the first",
 			file:        "models/kafka/controller/election.go",
 			old:         "		return change.firstInOrder(candidates), kafka.CleanElection\n",
-			new:         "		for candidates.Len() > 1 {\n			candidates = candidates.Without(candidates.First())\n		}\n		return candidates.First(), kafka.CleanElection\n",
-			pkg:         "./models/kafka/controller", testPattern: "TestPartitionChangeMatchesKafka|TestControllerScripts",
+			new: "		for candidates.Len() > 1 {\n" +
+				"			candidates = candidates.Without(candidates.First())\n		}\n" +
+				"		return candidates.First(), kafka.CleanElection\n",
+			pkg:         "./models/kafka/controller",
+			testPattern: "TestPartitionChangeMatchesKafka|TestControllerScripts",
 		},
 		{
 			description: "a clean election picks a replica outside the ISR",
@@ -96,8 +100,9 @@ func mutations() []mutation {
 			description: "a diverging follower does not truncate its log",
 			file:        "models/batch/broker_follower_fetch.go",
 			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo)\n",
-			new:         "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n\t\t\trep.log.leaderEpochCache.Assign(p.leaderEpoch, rep.log.endOffset)\n",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
+			new: "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n" +
+				"\t\t\trep.log.leaderEpochCache.Assign(p.leaderEpoch, rep.log.endOffset)\n",
+			pkg: batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
 		},
 		{
 			description: "a leader accepts a fetch with a stale leader epoch",
@@ -109,16 +114,19 @@ func mutations() []mutation {
 		{
 			description: "a restarted broker can register before its previous session expires",
 			file:        "models/kafka/controller/broker.go",
-			old:         "	if hasSession && !c.isSessionExpired(broker.LastContact, now) {\n		return RegisterResult{Rejected: true}, out\n",
-			new:         "	if hasSession && c.isSessionExpired(broker.LastContact, now) && broker.Epoch < 0 {\n		return RegisterResult{Rejected: true}, out\n",
-			pkg:         "./models/kafka/controller", testPattern: "TestControllerScripts",
+			old: "	if hasSession && !c.isSessionExpired(broker.LastContact, now) {\n" +
+				"		return RegisterResult{Rejected: true}, out\n",
+			new: "	if hasSession && c.isSessionExpired(broker.LastContact, now) && broker.Epoch < 0 {\n" +
+				"		return RegisterResult{Rejected: true}, out\n",
+			pkg: "./models/kafka/controller", testPattern: "TestControllerScripts",
 		},
 		{
 			description: "AlterPartition with a stale partition epoch is accepted",
 			file:        "models/kafka/controller/partition.go",
-			old:         "	case request.PartitionEpoch < state.PartitionEpoch:\n		return AlterInvalidUpdateVersion\n",
-			new:         "",
-			pkg:         "./models/kafka/controller", testPattern: "TestControllerScripts",
+			old: "	case request.PartitionEpoch < state.PartitionEpoch:\n" +
+				"		return AlterInvalidUpdateVersion\n",
+			new: "",
+			pkg: "./models/kafka/controller", testPattern: "TestControllerScripts",
 		},
 		{
 			description: "AlterPartition with a stale leader epoch is accepted",
@@ -193,9 +201,10 @@ func mutations() []mutation {
 		{
 			description: "an abandoned fetch request is never freed",
 			file:        "models/batch/broker_follower_fetch.go",
-			old:         "		s.net.freeMessage(id) // Discard the fetch request, because the follower has abandoned it.\n",
-			new:         "",
-			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 7,
+			old: "		s.net.freeMessage(id) // Discard the fetch request, " +
+				"because the follower has abandoned it.\n",
+			new: "",
+			pkg: batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 7,
 		},
 		{
 			description: "the verification margin is relative to availability instead of unavailability",
@@ -228,9 +237,10 @@ func mutations() []mutation {
 		{
 			description: "tied values get different ranks",
 			file:        "sim/stats/twosample.go",
-			old:         "		for end < len(pooled) && pooled[end] == pooled[first] {\n			end++\n		}\n		for at := first",
-			new:         "		end++\n		for at := first",
-			pkg:         "./sim/stats", testPattern: "TestMannWhitneyWithTies",
+			old: "		for end < len(pooled) && pooled[end] == pooled[first] {\n			end++\n" +
+				"		}\n		for at := first",
+			new: "		end++\n		for at := first",
+			pkg: "./sim/stats", testPattern: "TestMannWhitneyWithTies",
 		},
 		{
 			description: "a paused consumer keeps processing records",

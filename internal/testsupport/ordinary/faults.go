@@ -16,7 +16,8 @@ func (g *generator) addFaults() (firstAt, lastEnd float64) {
 	}
 	at := firstAt
 	for range pick(g, 1, 2) {
-		draw := pick(g, g.brokerOutage, g.brokerOutage, g.brokerOutage, g.networkPartition, g.degradation, g.clientFault, g.clientFault)
+		draw := pick(g, g.brokerOutage, g.brokerOutage, g.brokerOutage, g.networkPartition, g.degradation,
+			g.clientFault, g.clientFault)
 		faults, seconds := draw(pick(g, 20, 60, 150))
 		for keys := range strings.SplitSeq(faults, "\n") {
 			g.printf("  - {at: %.0f s, %s}\n", at, keys)
@@ -31,7 +32,8 @@ func (g *generator) addFaults() (firstAt, lastEnd float64) {
 // crash of a split producer has a line for each part.
 
 func (g *generator) brokerOutage(seconds int) (string, int) {
-	switch kind := pick(g, "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "zone_loss", "rolling_restart"); kind {
+	switch kind := pick(g, "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss", "zone_loss",
+		"rolling_restart"); kind {
 	case "zone_loss":
 		return fmt.Sprintf("kind: zone_loss, target: zone %d, duration: %d s", pick(g, 1, 2, 3), seconds), seconds
 	case "rolling_restart":
@@ -51,7 +53,8 @@ func (g *generator) networkPartition(seconds int) (string, int) {
 }
 
 func (g *generator) degradation(seconds int) (string, int) {
-	keys := pick(g, "slow_disk, factor: 20", "slow_cpu, factor: 10", "network_delay, delay: 100 ms", "network_loss, loss: 2 %")
+	keys := pick(g, "slow_disk, factor: 20", "slow_cpu, factor: 10", "network_delay, delay: 100 ms",
+		"network_loss, loss: 2 %")
 	return fmt.Sprintf("kind: %s, target: %s, duration: %d s", keys, g.broker(), seconds), seconds
 }
 
@@ -63,11 +66,13 @@ func (g *generator) clientFault(seconds int) (string, int) {
 		keys := fmt.Sprintf("kind: producer_crash, duration: %d s, target: producer ", seconds)
 		return keys + strings.Join(pick(g, g.producers...), "\n"+keys), seconds
 	case "rolling_restart":
-		return "kind: rolling_restart, target: members of " + x.name + ", duration: 2 s, pause: 5 s", 120 + int(6*x.pollSeconds)
+		return "kind: rolling_restart, target: members of " + x.name + ", duration: 2 s, pause: 5 s",
+			120 + int(6*x.pollSeconds)
 	case "slow_downstream":
 		// The group gets twice the load that it can process, or its full polls also exceed their limit.
 		factor := math.Ceil(max(2/x.utilization, pick(g, 0, 1.5*x.pollLimit/x.pollSeconds)))
-		return fmt.Sprintf("kind: slow_downstream, target: members of %s, factor: %.0f, duration: %d s", x.name, factor, seconds), seconds
+		return fmt.Sprintf("kind: slow_downstream, target: members of %s, factor: %.0f, duration: %d s",
+			x.name, factor, seconds), seconds
 	default:
 		return fmt.Sprintf("kind: %s, target: member 1 of %s, duration: %d s", kind, x.name, seconds), seconds
 	}

@@ -135,7 +135,8 @@ func (g *generator) addProducer(topics []topic) {
 		config += ", buffer.memory: 1048576, max.block.ms: 1000"
 	}
 	keys := fmt.Sprintf("client: %s, instances: %d, record_size: %s, keys: %s, config: {%s}",
-		g.withVersion(client), pick(g, 1, 2, 4, 8), pick(g, "500 B", "2 KiB", "10 KiB"), pick(g, "none", "{count: 5000}"), config)
+		g.withVersion(client), pick(g, 1, 2, 4, 8), pick(g, "500 B", "2 KiB", "10 KiB"),
+		pick(g, "none", "{count: 5000}"), config)
 	topicsPerPart := len(topics)
 	if g.splitsProducers {
 		topicsPerPart = 1
@@ -143,7 +144,8 @@ func (g *generator) addProducer(topics []topic) {
 	var names []string
 	for part := range slices.Chunk(topics, topicsPerPart) {
 		name := "to-" + part[0].name
-		g.printf("  - {name: %s, topics: [%s], rate: %g/s, %s}\n", name, namesOf(part), part[0].rate*float64(len(part)), keys)
+		g.printf("  - {name: %s, topics: [%s], rate: %g/s, %s}\n",
+			name, namesOf(part), part[0].rate*float64(len(part)), keys)
 		names = append(names, name)
 	}
 	g.producers = append(g.producers, names)
@@ -216,8 +218,10 @@ func (g *generator) addGroup(name string, topics []topic) {
 		g.isOverloaded = true
 	}
 	x.pollSeconds = float64(records) * seconds
-	g.printf("  - {group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, batch: %d}%s}\n",
-		name, namesOf(topics), g.withVersion(client), members, protocol, 1000*seconds, records, g.groupConfig(client, protocol, x.pollLimit))
+	g.printf("  - {group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, "+
+		"batch: %d}%s}\n",
+		name, namesOf(topics), g.withVersion(client), members, protocol, 1000*seconds, records,
+		g.groupConfig(client, protocol, x.pollLimit))
 	g.groups = append(g.groups, x)
 }
 
@@ -243,7 +247,8 @@ func (g *generator) groupConfig(client, protocol string, pollLimit float64) stri
 	if g.chance(0.25) {
 		config = ", commit: after_each_poll"
 	}
-	if !slices.Contains([]string{"franz-go", "sarama", "kafka-go", "kafkajs"}, client) { // These have no limit on the time between polls.
+	// These have no limit on the time between polls.
+	if !slices.Contains([]string{"franz-go", "sarama", "kafka-go", "kafkajs"}, client) {
 		config += fmt.Sprintf(", config: {max.poll.interval.ms: %.0f}", 1000*pollLimit)
 	}
 	return config

@@ -36,7 +36,8 @@ func GeneratePipeline(seed int) string {
 	p.addSource()
 	p.addSteps()
 	p.printf("faults:\n")
-	pick(&p.generator, p.stopStep, p.stopStep, p.cutLink, p.loseRegion, p.loseRegion, p.interruptRegion, p.switchSink, p.interruptSource)()
+	pick(&p.generator, p.stopStep, p.stopStep, p.cutLink, p.loseRegion, p.loseRegion, p.interruptRegion, p.switchSink,
+		p.interruptSource)()
 	return p.text.String()
 }
 
@@ -57,7 +58,8 @@ func (p *pipeline) addTopicPairs() {
 	}
 	for _, name := range names {
 		for _, cluster := range []string{"east", "west"} {
-			p.printf("  - {name: %s, cluster: %s, partitions: %d, replication_factor: 3, config: {min.insync.replicas: 2}}\n", name, cluster, partitions)
+			p.printf("  - {name: %s, cluster: %s, partitions: %d, replication_factor: 3, "+
+				"config: {min.insync.replicas: 2}}\n", name, cluster, partitions)
 		}
 	}
 	if p.hasSideTopic {
@@ -67,11 +69,13 @@ func (p *pipeline) addTopicPairs() {
 
 func (p *pipeline) addSource() {
 	g := &p.generator
-	keys := pick(g, "", "", "", "", ", source: outbox", ", source: outbox, checkpoint_interval: 20 s") + pick(g, "", ", location: east")
+	keys := pick(g, "", "", "", "", ", source: outbox", ", source: outbox, checkpoint_interval: 20 s") +
+		pick(g, "", ", location: east")
 	if p.hasStandby {
 		keys += fmt.Sprintf(", standby: {topic: in, after: %d s}", pick(g, 10, 30))
 	}
-	p.printf("producers:\n  - {name: app, topic: in, cluster: east, instances: %d, rate: %d/s, record_size: %s, keys: %s%s}\n",
+	p.printf("producers:\n  - {name: app, topic: in, cluster: east, instances: %d, rate: %d/s, record_size: %s, "+
+		"keys: %s%s}\n",
 		pick(g, 1, 2), pick(g, 20, 40, 80), pick(g, "500 B", "2 KiB"), pick(g, "none", "{count: 5000}"), keys)
 	if p.hasSideTopic {
 		p.printf("  - {name: side, topic: side, cluster: east, rate: 10/s, record_size: 500 B}\n")
@@ -121,7 +125,8 @@ func (p *pipeline) outageSeconds() int { return pick(&p.generator, 20, 60) }
 func (p *pipeline) stopStep() {
 	g := &p.generator
 	p.addFault(0, "%s, target: member 1 of %s, duration: %d s",
-		pick(g, "consumer_crash", "consumer_crash", "consumer_stop"), pick(g, p.groups[:len(p.groups)-1]...).name, p.outageSeconds())
+		pick(g, "consumer_crash", "consumer_crash", "consumer_stop"), pick(g, p.groups[:len(p.groups)-1]...).name,
+		p.outageSeconds())
 }
 
 func (p *pipeline) cutLink() {
@@ -155,7 +160,8 @@ func (p *pipeline) loseRegion() {
 }
 
 func (p *pipeline) interruptRegion() {
-	p.addFault(0, "broker_crash, target: cluster %s, duration: %d s", pick(&p.generator, "east", "west"), p.outageSeconds())
+	p.addFault(0, "broker_crash, target: cluster %s, duration: %d s",
+		pick(&p.generator, "east", "west"), p.outageSeconds())
 }
 
 // switchSink moves the final group to the cluster west while east keeps running. If it is there already, it crashes.
@@ -173,5 +179,6 @@ func (p *pipeline) interruptSource() {
 
 func (p *pipeline) switchGroup(name string) {
 	p.addFault(0, "group_switch, target: members of %s, offsets: %s, duration: %d s",
-		name, pick(&p.generator, "translated, every: 20 s", "translated, every: 20 s", "earliest", "latest"), p.outageSeconds())
+		name, pick(&p.generator, "translated, every: 20 s", "translated, every: 20 s", "earliest", "latest"),
+		p.outageSeconds())
 }

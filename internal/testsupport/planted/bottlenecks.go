@@ -71,16 +71,23 @@ const (
 )
 
 func bottlenecks() []bottleneck {
-	return slices.Concat(producerBottlenecks(), connectionBottlenecks(), availabilityBottlenecks(), resourceBottlenecks(),
-		rebalanceBottlenecks(), memberBottlenecks(), fetchBottlenecks(), processingBottlenecks(), repeatedWorkBottlenecks(),
+	return slices.Concat(producerBottlenecks(), connectionBottlenecks(), availabilityBottlenecks(),
+		resourceBottlenecks(),
+		rebalanceBottlenecks(), memberBottlenecks(), fetchBottlenecks(), processingBottlenecks(),
+		repeatedWorkBottlenecks(),
 		outboxBottlenecks())
 }
 
 func outboxBottlenecks() []bottleneck {
 	return []bottleneck{{
-		name: "relay-in-one-zone", reason: wait.NoProducer, goal: objective{"max", metricname.ProduceLatency + metricname.OfTopic("t0"), "25 s"},
-		setup:    "p0.client=java; p0.source=outbox; p0.instances=3; p0.config.acks=all; p0.config.request.timeout.ms=5000",
-		settings: "p0.zones=[2]", fault: "kind: rack_loss, target: rack 2, at: $(5..10) s, duration: $(40..45) s", fix: "p0.zones=all",
+		name:   "relay-in-one-zone",
+		reason: wait.NoProducer,
+		goal:   objective{"max", metricname.ProduceLatency + metricname.OfTopic("t0"), "25 s"},
+		setup: "p0.client=java; p0.source=outbox; p0.instances=3; p0.config.acks=all; " +
+			"p0.config.request.timeout.ms=5000",
+		settings: "p0.zones=[2]",
+		fault:    "kind: rack_loss, target: rack 2, at: $(5..10) s, duration: $(40..45) s",
+		fix:      "p0.zones=all",
 	}}
 }
 
@@ -132,7 +139,8 @@ func connectionBottlenecks() []bottleneck {
 		},
 		{
 			name: "small-send-buffer", reason: wait.Link, goal: produceLatencyBelow("250 ms"),
-			setup: onePartition + distantRacks + javaProducer + rareRecords + `p0.record_size=$(600..800) KB; p0.config.acks=1
+			setup: onePartition + distantRacks + javaProducer + rareRecords +
+				`p0.record_size=$(600..800) KB; p0.config.acks=1
 				p0.config.send.buffer.bytes=-1; cluster.config.socket.receive.buffer.bytes=-1
 				cluster.config.socket.send.buffer.bytes=-1; cluster.config.replica.socket.receive.buffer.bytes=-1`,
 			settings: "p0.config.send.buffer.bytes=16384", fix: "p0.config.send.buffer.bytes=1048576",
@@ -279,7 +287,8 @@ func rebalanceBottlenecks() []bottleneck {
 		},
 		{
 			name: "slow-reconciliation", reason: wait.Rebalance, goal: lagBelow("6 s"),
-			setup: javaConsumer + `g0.protocol=consumer; g0.members=6; t0.partitions=12; run.duration=100 s; run.warmup=40 s
+			setup: javaConsumer +
+				`g0.protocol=consumer; g0.members=6; t0.partitions=12; run.duration=100 s; run.warmup=40 s
 				p0.rate=15/s; cluster.config.group.consumer.min.heartbeat.interval.ms=500`,
 			settings: "cluster.config.group.consumer.heartbeat.interval.ms=$(13..15)000",
 			fault:    "kind: rolling_restart, target: members of g0, at: $(45..50) s",
@@ -294,7 +303,8 @@ func rebalanceBottlenecks() []bottleneck {
 		},
 		{
 			name: "large-state", reason: wait.Restore, goal: lagBelow("12 s"),
-			setup: javaConsumer + "g0.members=2; g0.state.size=$(2500..3500) MB; g0.state.restore=50 MB/s; g0.state.checkpoint=5 s",
+			setup: javaConsumer +
+				"g0.members=2; g0.state.size=$(2500..3500) MB; g0.state.restore=50 MB/s; g0.state.checkpoint=5 s",
 			fault: "kind: consumer_stop, target: member 1 of g0, at: $(5..15) s",
 			fix:   "g0.state.restore=500 MB/s",
 		},
@@ -396,8 +406,9 @@ func processingBottlenecks() []bottleneck {
 		{
 			name: "slow-dependency", reason: wait.Downstream, goal: lagBelow("8 s"),
 			setup: "t0.partitions=12; g0.members=2; g0.processing.time=$load(18..22)",
-			fault: "kind: slow_downstream, target: members of g0, factor: $(10..12), at: $(5..15) s, duration: $(35..40) s",
-			fix:   "g0.members=12",
+			fault: "kind: slow_downstream, target: members of g0, factor: $(10..12), at: $(5..15) s, " +
+				"duration: $(35..40) s",
+			fix: "g0.members=12",
 		},
 		{
 			name: "slow-service", reason: wait.Downstream, goal: lagBelow("8 s"),

@@ -177,7 +177,8 @@ func (c *trial) checkCause(set *result.Set) {
 		cause = &result.Cause{}
 	}
 	c.count(bottleneckIsCause, o.IsMissed() && cause.Kind == string(c.Reason) && cause.Subject == c.Subject,
-		fmt.Sprintf("%s is %.4g (%s), and the cause is %q for %q", o.Expression, o.Observed, o.Verdict, cause.Kind, cause.Subject))
+		fmt.Sprintf("%s is %.4g (%s), and the cause is %q for %q",
+			o.Expression, o.Observed, o.Verdict, cause.Kind, cause.Subject))
 	faults := fmt.Sprintf("the faults are %v, and fault %d is harmless", cause.Faults, c.HarmlessFault)
 	c.count(harmlessFaultIsNotBlamed, !slices.Contains(cause.Faults, c.HarmlessFault), faults)
 	c.count(faultsAreTested, cause.Faults != nil, faults)
@@ -217,7 +218,8 @@ func stepsOfFirstFix(cause *result.Cause) []result.Fix {
 func (c *trial) meetsObjectiveWith(fix *result.Fix) (holds bool, details string) {
 	overrides := append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", c.seed+otherSeedOffset))
 	o := &c.run(kafkasim.Options{SkipCause: true}, overrides...).Objectives[0]
-	return o.Observed < o.Limit && !o.IsMissed(), fmt.Sprintf("%s is %.4g with %v", o.Expression, o.Observed, fix.Overrides)
+	return o.Observed < o.Limit &&
+		!o.IsMissed(), fmt.Sprintf("%s is %.4g with %v", o.Expression, o.Observed, fix.Overrides)
 }
 
 func (c *trial) checkShares(batch, flow *result.Set) {

@@ -94,11 +94,16 @@ func (g *generator) addHealthyScenario() {
 		cluster.controllers=3; cluster.hardware.profile=$(m7g.xlarge|m6i.2xlarge)`)
 	g.topicCount = 3 + g.random.IntN(2)
 	for i := range g.topicCount {
-		g.apply(strings.ReplaceAll(`t#.name=t#; t#.partitions=$(6|12); t#.replication_factor=3; t#.config.min.insync.replicas=2
+		g.apply(
+			strings.ReplaceAll(
+				`t#.name=t#; t#.partitions=$(6|12); t#.replication_factor=3; t#.config.min.insync.replicas=2
 			p#.name=p#; p#.topic=t#; p#.client=$(java|java|librdkafka|franz-go); p#.instances=$(1|2); p#.rate=$(2..5)/s
 			p#.record_size=$(200 B|500 B|1 KB); p#.keys.count=5000; p#.config.acks=$(all|all|1); p#.config.linger.ms=$(5|20)
 			g#.group=g#; g#.topics=[t#]; g#.client=$(java|java|librdkafka|franz-go); g#.members=$(2|3)
-			g#.protocol=$(eager|cooperative); g#.processing.time=$(1..5) ms; g#.processing.batch=$(5|10)`, "#", strconv.Itoa(i)))
+			g#.protocol=$(eager|cooperative); g#.processing.time=$(1..5) ms; g#.processing.batch=$(5|10)`, "#",
+				strconv.Itoa(i),
+			),
+		)
 	}
 	g.apply("p0.rate=$(20..40)/s")
 }
@@ -148,7 +153,8 @@ func (g *generator) expand(text string) string {
 			return strconv.Itoa(n)
 		}
 		const microsPerPercent = 10_000
-		return fmt.Sprint(microsPerPercent*n*wholeNumber(g.parts["g0"]["members"])/wholeNumber(g.parts["p0"]["rate"]), " us")
+		return fmt.Sprint(microsPerPercent*n*wholeNumber(g.parts["g0"]["members"])/wholeNumber(g.parts["p0"]["rate"]),
+			" us")
 	})
 }
 

@@ -84,7 +84,8 @@ func TestHealthyAndFixedScenariosMeetTheObjective(t *testing.T) {
 			}
 			for name, text := range map[string]string{"healthy": s.HealthyYAML, "fixed": s.FixedYAML} {
 				if o := evaluate(text); !(o.Observed < o.Limit) {
-					t.Errorf("seed %d, %s, %s model: the %s scenario has %g for %s", seed, s.Kind, model, name, o.Observed, o.Expression)
+					t.Errorf("seed %d, %s, %s model: the %s scenario has %g for %s",
+						seed, s.Kind, model, name, o.Observed, o.Expression)
 				}
 			}
 		}

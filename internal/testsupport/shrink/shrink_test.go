@@ -15,7 +15,8 @@ faults:
 
 func TestShrinkingKeepsOnlyTheFailureCause(t *testing.T) {
 	got := MinimizeYAML(testScenario, func(text string) bool {
-		return strings.Contains(text, "add_brokers") && strings.Contains(text, "group: b") && strings.Contains(text, "4.0")
+		return strings.Contains(text, "add_brokers") && strings.Contains(text, "group: b") &&
+			strings.Contains(text, "4.0")
 	})
 	const want = "cluster:\n  kafka: \"4.0\"\nconsumers:\n- group: b\nfaults:\n- kind: add_brokers\n"
 	if got != want {
@@ -27,7 +28,8 @@ func TestShrinkingKeepsOnlyTheFailureCause(t *testing.T) {
 // Shrinking works from the end of the file, so it needs a second pass.
 func TestShrinkingRepeatsUntilNothingChanges(t *testing.T) {
 	got := MinimizeYAML(testScenario, func(text string) bool {
-		return strings.Contains(text, "large") && (strings.Contains(text, "broker_crash") || !strings.Contains(text, "group"))
+		return strings.Contains(text, "large") &&
+			(strings.Contains(text, "broker_crash") || !strings.Contains(text, "group"))
 	})
 	if want := "scenario: large\n"; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

@@ -50,7 +50,8 @@ func TestShortestImportChain(t *testing.T) {
 		"b":            {Imports: []string{"net"}},
 		"os/exec":      {Imports: []string{"c"}},
 	}
-	if got, want := strings.Join(shortestImportChain(packages, "kafkasim/sim", "net"), " "), "kafkasim/sim a b net"; got != want {
+	if got, want := strings.Join(shortestImportChain(packages, "kafkasim/sim", "net"), " "),
+		"kafkasim/sim a b net"; got != want {
 		t.Errorf("path to net = %q, want %q", got, want)
 	}
 	if got := shortestImportChain(packages, "kafkasim/sim", "os/exec"); got != nil {

@@ -33,7 +33,8 @@ type listedPackage struct {
 func listModulePackages(t *testing.T) []listedPackage {
 	t.Helper()
 	var own []listedPackage
-	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports", modulePath+"/...") {
+	for _, p := range goList(t,
+		"-json=ImportPath,Dir,GoFiles,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports", modulePath+"/...") {
 		if !strings.HasPrefix(p.ImportPath, modulePath+"/.") {
 			own = append(own, p)
 		}
@@ -53,7 +54,8 @@ func listDeps(t *testing.T) map[string]listedPackage {
 // exportDataImporter compiles the given packages and their dependencies, and returns an importer for them.
 func exportDataImporter(t *testing.T, fset *token.FileSet, packages ...string) types.Importer {
 	t.Helper()
-	exports := indexByImportPath(goList(t, append([]string{"-deps", "-export", "-json=ImportPath,Export"}, packages...)...))
+	exports := indexByImportPath(goList(t,
+		append([]string{"-deps", "-export", "-json=ImportPath,Export"}, packages...)...))
 	return importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) {
 		if exports[path].Export == "" {
 			return nil, fmt.Errorf("no types for %s", path)

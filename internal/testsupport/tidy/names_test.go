@@ -69,7 +69,8 @@ func TestEveryMetricConstantIsInTheCatalog(t *testing.T) {
 	t.Parallel()
 	const path = modulePath + "/scenarios/scenario/metricname"
 	p := newProgram()
-	p.sources[path] = p.parse(t, filepath.Join("..", "..", "..", "scenarios", "scenario", "metricname"), []string{"names.go"})
+	p.sources[path] = p.parse(t, filepath.Join("..", "..", "..", "scenarios", "scenario", "metricname"),
+		[]string{"names.go"})
 	for _, name := range p.declaredNames(t, path) {
 		if _, found := scenario.TimelineMetricByName(name); !found {
 			t.Errorf("%s has no row in scenario.Metrics", name)
@@ -217,7 +218,9 @@ func (c *nameCheck) isExempt(v value) bool {
 	if object := c.flow.objectOf(v.expr); object != nil {
 		positions = append(positions, object.Pos())
 	}
-	return slices.ContainsFunc(positions, func(p token.Pos) bool { return c.exempt[c.fset.File(p)][c.fset.Position(p).Line] })
+	return slices.ContainsFunc(positions, func(p token.Pos) bool {
+		return c.exempt[c.fset.File(p)][c.fset.Position(p).Line]
+	})
 }
 
 // holdsName reports whether all strings that flow into v are declared names or are marked as names.
@@ -261,7 +264,9 @@ func (c *nameCheck) checkConstant(e ast.Expr, text string, path []token.Pos) {
 	name, _, _ = strings.Cut(name, " ") // Tests name a statistic of a metric as in "lag.time max".
 	name, _, isIncomplete := strings.Cut(name, anyText)
 	isIncomplete = isIncomplete || strings.HasSuffix(name, ".") || strings.HasPrefix(text, "{")
-	if !slices.ContainsFunc(c.names, func(n string) bool { return n == name || (isIncomplete && strings.HasPrefix(n, name)) }) {
+	if !slices.ContainsFunc(c.names, func(n string) bool {
+		return n == name || (isIncomplete && strings.HasPrefix(n, name))
+	}) {
 		report("there is no %s %q; if that is intended, end the line in // name: and the reason", c.noun, name)
 	}
 	literal, isLiteral := e.(*ast.BasicLit)
@@ -310,7 +315,8 @@ func (p *program) findVariables(t *testing.T, path, holder string) (variables []
 	}
 	if function, ok := object.(*types.Func); ok {
 		signature := function.Signature()
-		for _, v := range slices.AppendSeq(slices.Collect(signature.Params().Variables()), signature.Results().Variables()) {
+		for _, v := range slices.AppendSeq(slices.Collect(signature.Params().Variables()),
+			signature.Results().Variables()) {
 			if v.Name() != "labels" && strings.HasSuffix(v.Type().String(), "string") {
 				variables = append(variables, v.Pos())
 			}

@@ -94,7 +94,8 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 			switch node := node.(type) {
 			case *ast.RangeStmt:
 				if isMap(info.TypeOf(node.X)) && !exempt[fset.Position(node.Pos()).Line] {
-					report(node, "range over a map, whose order is random: sort the keys, or end the line in // order: and the reason")
+					// order: and the reason")
+					report(node, "range over a map, whose order is random: sort the keys, or end the line in
 				}
 			case *ast.GoStmt:
 				if path != modulePath+"/models" && path != modulePath+"/models/impact" {

@@ -24,7 +24,8 @@ import (
 func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] { // Check macOS only in long test mode, because Windows suffices to catch Linux-only code.
+	// Check macOS only in long test mode, because Windows suffices to catch Linux-only code.
+	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] {
 		t.Run(goos, func(t *testing.T) {
 			t.Parallel()
 			known := mapImporter{"unsafe": types.Unsafe}
@@ -49,7 +50,8 @@ type commandPackage struct {
 // dependencies first.
 func listCommandPackages(t *testing.T, goos string) (all []commandPackage) {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap,Module", "./cmd/kafkasim")
+	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-json=ImportPath,Dir,GoFiles,ImportMap,Module",
+		"./cmd/kafkasim")
 	list.Dir, list.Env = "../../..", append(os.Environ(), "GOOS="+goos, "GOARCH=amd64", "CGO_ENABLED=0")
 	text, err := list.Output()
 	if err != nil {
@@ -83,14 +85,18 @@ func (p *commandPackage) typeCheck(t *testing.T, known mapImporter) *types.Packa
 	}
 	inModule := p.Module != nil && p.Module.Main
 	imports := maps.Clone(known)
-	for path, actualPath := range p.ImportMap { // Map the import paths of packages that the standard library vendors to their actual packages.
+	// Map the import paths of packages that the standard library vendors to their actual packages.
+	for path, actualPath := range p.ImportMap {
 		imports[path] = known[actualPath]
 	}
-	config := types.Config{Importer: imports, IgnoreFuncBodies: !inModule, Sizes: types.SizesFor("gc", "amd64"), Error: func(err error) {
-		if inModule {
-			t.Error(err)
-		}
-	}}
-	checked, _ := config.Check(p.ImportPath, files, trees, nil) // Ignore the returned error, because the config.Error callback has already handled it.
+	config := types.Config{
+		Importer: imports, IgnoreFuncBodies: !inModule, Sizes: types.SizesFor("gc", "amd64"), Error: func(err error) {
+			if inModule {
+				t.Error(err)
+			}
+		},
+	}
+	// Ignore the returned error, because the config.Error callback has already handled it.
+	checked, _ := config.Check(p.ImportPath, files, trees, nil)
 	return checked
 }

@@ -97,7 +97,8 @@ func TestGitLabJobRebuildsWhenTheSourceChanges(t *testing.T) {
 	if key := job["cache"].(map[string]any)["key"].(string); strings.Contains(key, "inputs.") {
 		t.Errorf("the cache key %q depends on an input, but GitLab rejects a key with a slash", key)
 	}
-	build := strings.NewReplacer("$[[ inputs.kafkasim ]]", "file://$PWD/upstream", "$[[ inputs.version ]]", "$1").Replace(job["script"].([]any)[0].(string))
+	build := strings.NewReplacer("$[[ inputs.kafkasim ]]", "file://$PWD/upstream", "$[[ inputs.version ]]",
+		"$1").Replace(job["script"].([]any)[0].(string))
 	shell := exec.CommandContext(t.Context(), "bash", "-ec", `
 go() { [ "$GOWORK" = off ]; mkdir -p .kafkasim/bin; install .kafkasim/source/text .kafkasim/bin/kafkasim; echo -n 'built '; }
 publish() { echo $1 > upstream/text; git -C upstream add text; git -C upstream -c user.name=test -c user.email=test@example.com commit -qm $1; }

@@ -57,7 +57,8 @@ func loadModule(t *testing.T) *program {
 func (p *program) parse(t *testing.T, dir string, names []string) (files []*ast.File) {
 	t.Helper()
 	for _, name := range names {
-		file, err := parser.ParseFile(p.fset, filepath.Join(dir, name), nil, parser.ParseComments|parser.SkipObjectResolution)
+		file, err := parser.ParseFile(p.fset, filepath.Join(dir, name), nil,
+			parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -92,7 +92,11 @@ func (q *Queue) KeepFirstPartition(others []Range) []Range {
 // number of partitions that the member owns. isRequested reports whether the fetch includes a
 // partition. read splits off the records that a fetch returns; it is nil unless a topic is compacted.
 func (q *Queue) FetchInto(
-	limit float64, n float64, buffer *Queue, isRequested func(partition int32) bool, read func(l Range, count float64) (first, rest Range),
+	limit float64,
+	n float64,
+	buffer *Queue,
+	isRequested func(partition int32) bool,
+	read func(l Range, count float64) (first, rest Range),
 ) {
 	ranges := q.ranges[q.headIndex:]
 	// Count the partitions with no backlog of their own. Only they can deliver new records.

@@ -85,7 +85,8 @@ func countPartitionBacklogs(ranges []Range) float64 {
 	n := 0.0
 	for i := range ranges {
 		p := ranges[i].Partition
-		if p == AllPartitions || (i > 0 && ranges[i-1].Partition == p) { // Most ranges follow one of the same partition.
+		// Most ranges follow one of the same partition.
+		if p == AllPartitions || (i > 0 && ranges[i-1].Partition == p) {
 			continue
 		}
 		if !slices.ContainsFunc(ranges[:i], func(l Range) bool { return l.Partition == p }) {

@@ -85,7 +85,8 @@ func UniformPoints(from, to time.Duration, records float64) iter.Seq[Point] {
 			position := float64((float64(i) + 0.5) * width)
 			// Round the running total so that the weights add up to records.
 			total := uint64(float64(records*float64(i+1)*width) + 0.5)
-			if total > added && !yield(Point{position, max(from+time.Duration(position*float64(to-from)), 0), total - added}) {
+			if total > added &&
+				!yield(Point{position, max(from+time.Duration(position*float64(to-from)), 0), total - added}) {
 				return
 			}
 			added = total

@@ -15,7 +15,8 @@ func TestLoadHistogramKeepsRatesWithinHalfABucket(t *testing.T) {
 	high := h.Add(2000, time.Second, 2000)
 	h.Add(1010, 2*time.Second, 2020)
 	if want := (LoadBucket{3 * time.Second, 3020}); high-low != 2 || h.Buckets[low] != want {
-		t.Errorf("buckets %d and %d, the first with %v; want them 2 apart, the first with %v", low, high, h.Buckets[low], want)
+		t.Errorf("buckets %d and %d, the first with %v; want them 2 apart, the first with %v",
+			low, high, h.Buckets[low], want)
 	}
 	// Adjacent buckets differ by half a doubling, so rounding changes a rate by at most a quarter of one.
 	if got := h.BucketRate(low); !(math.Abs(math.Log2(got/1000)) <= 0.25) {

@@ -33,7 +33,9 @@ func CauseOf(e wait.Event) *Cause { return CauseAt(e, wait.Path{}) }
 
 // CauseAt is like CauseOf, on a known path.
 func CauseAt(e wait.Event, path wait.Path) *Cause {
-	return CauseLike(wait.Observation{Parts: wait.Parts{{State: e.On(wait.Producer), Seconds: 1}}, Origin: wait.Origin{Path: path}})
+	return CauseLike(wait.Observation{
+		Parts: wait.Parts{{State: e.On(wait.Producer), Seconds: 1}}, Origin: wait.Origin{Path: path},
+	})
 }
 
 // CauseLike returns the cause that divides time as a measured wait does, or nil if that wait has no parts.

@@ -16,9 +16,12 @@ func TestOverlappingStallsFollowThePrecedence(t *testing.T) {
 	}
 	failover := CauseOf(wait.LeaderFailover)
 	failover.Continue(seconds(0, 20).To, CauseOf(wait.RequestTimeout))
-	cause := Overlay([]Stall{{seconds(15, 25), CauseOf(wait.TooFewReplicas)}, {seconds(10, 40), failover}}, wait.TransactionCommit)
+	cause := Overlay([]Stall{{seconds(15, 25), CauseOf(wait.TooFewReplicas)}, {seconds(10, 40), failover}},
+		wait.TransactionCommit)
 	parts := cause.PartsDuring(seconds(8, 41))
-	for reason, want := range map[wait.Reason]float64{wait.NoLeader: 10, wait.MinISR: 5, wait.DeadConnection: 15, wait.Transaction: 3} {
+	for reason, want := range map[wait.Reason]float64{
+		wait.NoLeader: 10, wait.MinISR: 5, wait.DeadConnection: 15, wait.Transaction: 3,
+	} {
 		if got := parts.Of(reason); got != want {
 			t.Errorf("%s has %g s, want %g s", reason, got, want)
 		}

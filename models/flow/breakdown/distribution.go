@@ -33,8 +33,9 @@ import (
 // A Distribution holds the parts of the waits in one distribution metric. The methods of a nil Distribution do
 // nothing, so a run that measures no waits can call them.
 //
-// Unlike a wait.Recorder, which only accumulates, it can be scaled and delayed, and its buckets can hold weight that has
-// no parts yet. Both have the same buckets, and Explain converts it to a Recorder.
+// Unlike a wait.Recorder, which only accumulates, it can be scaled and delayed, and its buckets can
+// hold weight that has no parts yet. Both have the same buckets, and Explain converts it to a
+// Recorder.
 type Distribution struct {
 	keepsAll    bool // otherwise only the peak and the timeline are kept
 	peak        wait.Observation
@@ -142,7 +143,9 @@ func (d *Distribution) AddSample(waits []wait.Observation, weight float64, perio
 	}
 	var longest wait.Parts
 	for i := range waits {
-		o := wait.Observation{At: period.Middle().Sub(0), Weight: waits[i].Weight * weight, Parts: waits[i].Parts, Origin: client}
+		o := wait.Observation{
+			At: period.Middle().Sub(0), Weight: waits[i].Weight * weight, Parts: waits[i].Parts, Origin: client,
+		}
 		o.Origin.Path = waits[i].Origin.Path
 		d.Add(&o)
 		if o.Parts.Total() > longest.Total() {
@@ -154,7 +157,11 @@ func (d *Distribution) AddSample(waits []wait.Observation, weight float64, perio
 
 // AddSketch adds the durations in a sketch with the given total weight. explain returns the time, the parts and the
 // origin of one of them. AddSketch returns the parts of the longest.
-func (d *Distribution) AddSketch(s *stats.Sketch, total float64, explain func(time.Duration) wait.Observation) wait.Parts {
+func (d *Distribution) AddSketch(
+	s *stats.Sketch,
+	total float64,
+	explain func(time.Duration) wait.Observation,
+) wait.Parts {
 	if d == nil || s.Count() == 0 || !(total > 0) {
 		return nil
 	}
@@ -291,7 +298,9 @@ func Explain(metric string, statistic wait.Statistic, figure float64, sources ..
 		bucketRatio                    = 1 + wait.BucketWidth
 		nearFigure      wait.Statistic = 0.5 // Any inner quantile selects the waits that are nearest to the figure.
 	)
-	highest := slices.MaxFunc(sources, func(a, b *Distribution) int { return cmp.Compare(a.peakSeconds, b.peakSeconds) })
+	highest := slices.MaxFunc(sources, func(a, b *Distribution) int {
+		return cmp.Compare(a.peakSeconds, b.peakSeconds)
+	})
 	all := wait.Recorder{KeepsDistribution: true}
 	selected := statistic
 	// A sketch has whole weights, so it can lose its longest waits when it is scaled.

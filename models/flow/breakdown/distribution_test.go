@@ -50,7 +50,9 @@ func TestStatisticsOfDelayedWaits(t *testing.T) {
 	}{{0.72, 50, 30, 0}, {0.99, 50, 40, 200}, {wait.Mean, 37.5, 12.5, 20}, {wait.Max, 50, 50, 200}} {
 		figure := c.rebalance + c.processing + c.link
 		w, _ := Explain("", c.statistic, figure, d)
-		seconds := map[wait.Reason]float64{wait.Rebalance: c.rebalance, wait.Processing: c.processing, wait.Link: c.link}
+		seconds := map[wait.Reason]float64{
+			wait.Rebalance: c.rebalance, wait.Processing: c.processing, wait.Link: c.link,
+		}
 		for reason, want := range seconds {
 			if got := w.Parts.Of(reason); !(math.Abs(got-want) <= figure/32) { // the width of a bucket
 				t.Errorf("statistic %g has %g s of %s, want %g s", c.statistic, got, reason, want)

@@ -1,6 +1,7 @@
-// Package bursts estimates the brief lag of a consumer group whose input arrives in bursts. A forwarding group that catches
-// up writes a whole poll at once, and an outbox relay can empty its store within milliseconds. The rate of a record stream
-// is even over much longer periods, so the simulation of a group misses that lag.
+// Package bursts estimates the brief lag of a consumer group whose input arrives in bursts. A
+// forwarding group that catches up writes a whole poll at once, and an outbox relay can empty its
+// store within milliseconds. The rate of a record stream is even over much longer periods, so the
+// simulation of a group misses that lag.
 //
 // The package replays the bursts for a healthy group. It works only on its arguments and draws no random numbers.
 package bursts
@@ -59,8 +60,9 @@ func (l *Log) Add(period timespan.Span, records float64, polls int) {
 	}
 }
 
-// WritesOf returns the output of some polls. A transaction begins with its first write. It commits after commitEvery, or
-// at the end of the poll that is in progress by then. commitEvery is 0 without transactions.
+// WritesOf returns the output of some polls. A transaction begins with its first write. It commits
+// after commitEvery, or at the end of the poll that is in progress by then. commitEvery is 0
+// without transactions.
 func WritesOf(polls []Poll, commitEvery time.Duration) (writes []Write) {
 	polls = slices.SortedStableFunc(slices.Values(polls), func(a, b Poll) int { return cmp.Compare(a.To, b.To) })
 	for len(polls) > 0 {
@@ -117,7 +119,9 @@ func (r *Reader) Read(writes []Write) (polls []Poll) {
 		}
 		return w.At.Add(r.FetchTime)
 	}
-	writes = slices.SortedStableFunc(slices.Values(writes), func(a, b Write) int { return cmp.Compare(fetchedAt(a), fetchedAt(b)) })
+	writes = slices.SortedStableFunc(slices.Values(writes), func(a, b Write) int {
+		return cmp.Compare(fetchedAt(a), fetchedAt(b))
+	})
 	now := sim.Time(0)
 	queued := 0.0
 	for len(writes) > 0 || queued > backlog.Epsilon {
@@ -146,7 +150,9 @@ type Peak struct {
 // write until the end of its poll. nextMeasurement returns the first measurement from a time on.
 func PeakOf(writes []Write, polls []Poll, nextMeasurement func(sim.Time) sim.Time) (peak Peak) {
 	lag := 0.0
-	for _, w := range slices.SortedStableFunc(slices.Values(writes), func(a, b Write) int { return cmp.Compare(a.At, b.At) }) {
+	for _, w := range slices.SortedStableFunc(slices.Values(writes), func(a, b Write) int {
+		return cmp.Compare(a.At, b.At)
+	}) {
 		at := nextMeasurement(w.At)
 		for ; len(polls) > 0 && polls[0].To <= at; polls = polls[1:] {
 			lag -= polls[0].Records

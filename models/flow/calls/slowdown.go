@@ -71,7 +71,8 @@ func (st *Stage) addPublishSlowdowns(services *timelapse.DayInput, service int) 
 	for k := range st.Degradation.Periods() {
 		x := &st.Degradation.Periods()[k]
 		latency, rate := st.degradedWritesOf(x, *producer)
-		add(x.Span, addedLatencies(latency, services.AckLatenciesByService[service]), rate, st.degradedCauseOf(x, *producer))
+		add(x.Span, addedLatencies(latency, services.AckLatenciesByService[service]), rate,
+			st.degradedCauseOf(x, *producer))
 	}
 	if b := st.Producers.All()[*producer].Backlog; b == nil || b.ThrottledTime == b.BacklogTime {
 		return

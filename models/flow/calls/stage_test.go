@@ -30,7 +30,8 @@ producers: [{name: api}]
 
 func newScenario(t *testing.T, settings ...string) *setup.Scenario {
 	t.Helper()
-	p := setup.New(flowtest.ParseSpec(t, publishingService, settings...), new(workload.PartitionFractionCache), OfferedRateCurveOf)
+	p := setup.New(flowtest.ParseSpec(t, publishingService, settings...), new(workload.PartitionFractionCache),
+		OfferedRateCurveOf)
 	ConfigureServiceModel(p)
 	return p
 }
@@ -71,7 +72,8 @@ func TestRequestsFailWhileWritesStall(t *testing.T) {
 // A group that calls the service adds one record for each that it processes. The tolerance covers rounding errors.
 func TestGroupCallsAddToPublishedRecords(t *testing.T) {
 	t.Parallel()
-	p := newScenario(t, "consumers", "[{group: g, topics: [events], members: 1, processing: {time: 1 ms, calls: [api]}}]")
+	p := newScenario(t, "consumers",
+		"[{group: g, topics: [events], members: 1, processing: {time: 1 ms, calls: [api]}}]")
 	var processed recordstream.CurveBuilder
 	processed.Add(flowtest.Seconds(0, 300), 1500)
 	processed.Add(flowtest.Seconds(300, 600), 0)

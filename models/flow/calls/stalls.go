@@ -46,7 +46,8 @@ func (st *Stage) addServiceWaitsForKafka(services *timelapse.DayInput, service i
 			StalledFraction: x.RecordFraction, Timeout: x.Timeout(&w.Spec.Config),
 		})
 	}
-	mean := w.OfferedRecords(0, w.RateCurve.End()) / st.Spec.Duration.Seconds() / float64(st.Spec.Topics[w.Spec.Topic].Partitions)
+	mean := w.OfferedRecords(0, w.RateCurve.End()) / st.Spec.Duration.Seconds() /
+		float64(st.Spec.Topics[w.Spec.Topic].Partitions)
 	q, err := st.Sampler.Baseline(st.Ctx, w.Spec.Topic, unit.Rate(mean), 0)
 	if err != nil {
 		return err

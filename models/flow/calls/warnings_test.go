@@ -11,7 +11,9 @@ func TestOnsetIsNeverReportedBeforeItsCause(t *testing.T) {
 	t.Parallel()
 	spec := &scenario.Spec{
 		Duration: 4 * time.Hour, Faults: []scenario.Fault{{At: 214 * time.Minute}},
-		Requests: []scenario.RequestSource{{Rollout: &scenario.Rollout{Steps: []scenario.RolloutStep{{At: 65 * time.Minute}}}}},
+		Requests: []scenario.RequestSource{
+			{Rollout: &scenario.Rollout{Steps: []scenario.RolloutStep{{At: 65 * time.Minute}}}},
+		},
 	}
 	for onset, want := range map[time.Duration]string{
 		214*time.Minute + time.Second: "at 03:34",

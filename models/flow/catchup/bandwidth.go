@@ -18,8 +18,9 @@ import (
 // A brokerBandwidth tracks the bandwidth of a broker that sends or receives catch-up traffic.
 type brokerBandwidth struct {
 	load.BurstCredit
-	hostedPartitions        []int32      // partitions on this broker; may include some that were reassigned away
-	isCatchingUp            bool         // the broker is catching up after a fault, so other replicas are preferred as leader
+	hostedPartitions []int32 // partitions on this broker; may include some that were reassigned away
+	// the broker is catching up after a fault, so other replicas are preferred as leader
+	isCatchingUp            bool
 	regularTraffic          load.Traffic // traffic of the in-sync replicas, in bytes/s
 	throttleBytesPerSecond  float64
 	dirtyBytes              float64 // bytes fetched but not yet written to disk
@@ -83,7 +84,8 @@ func (cs *clusterSimulator) allocateBandwidth(longest time.Duration) time.Durati
 		c.diskReadBudget.remainingBytesPerSecond = c.ReadCapacity(&c.regularTraffic, machine, seconds)
 		c.spareDiskBytesPerSecond = spare.DiskWrite
 		if cs.dirtyPageHeadroomBytes(b) < 1 {
-			c.networkInBudget.remainingBytesPerSecond = min(c.networkInBudget.remainingBytesPerSecond, c.spareDiskBytesPerSecond)
+			c.networkInBudget.remainingBytesPerSecond = min(c.networkInBudget.remainingBytesPerSecond,
+				c.spareDiskBytesPerSecond)
 		}
 		c.inboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
 		c.outboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond
@@ -124,7 +126,8 @@ func (cs *clusterSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 	for _, b := range cs.brokers {
 		if c := &cs.bandwidthByBroker[b]; c.inboundCatchUp.bytesPerSecond > max(0, c.spareDiskBytesPerSecond) &&
 			cs.dirtyPageHeadroomBytes(b) >= 1 {
-			soonest = min(soonest, cs.dirtyPageHeadroomBytes(b)/(c.inboundCatchUp.bytesPerSecond-c.spareDiskBytesPerSecond))
+			soonest = min(soonest,
+				cs.dirtyPageHeadroomBytes(b)/(c.inboundCatchUp.bytesPerSecond-c.spareDiskBytesPerSecond))
 		}
 	}
 	return time.Duration(math.Ceil(soonest * float64(time.Second)))
@@ -161,7 +164,8 @@ func (cs *clusterSimulator) addBandwidthDemands(j *job, t *partitionMove) {
 		// The leader reads from disk if the replica's missing data has left the page cache. The
 		// cache holds only the most recent writes, across all of the leader's partitions.
 		cacheBytes := float64(cs.Cluster.Broker(leader).Hardware.PageCache)
-		c.readsFromDisk = c.missingBytes*from.regularTraffic.DiskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*cacheBytes
+		c.readsFromDisk = c.missingBytes*from.regularTraffic.DiskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*
+			cacheBytes
 		if c.readsFromDisk {
 			x.budgets[sourceDiskBudget] = &from.diskReadBudget
 		}
@@ -234,7 +238,8 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 			read[c.sourceBroker] += c.fetchBytesPerSecond
 		}
 		// Cap the rate at what the replica needs, since it may catch up within the step.
-		extraRate := min(c.fetchBytesPerSecond, cs.regularLoad.bytesPerSecondByPartition[c.partition]+c.missingBytes/seconds)
+		extraRate := min(c.fetchBytesPerSecond,
+			cs.regularLoad.bytesPerSecondByPartition[c.partition]+c.missingBytes/seconds)
 		unused[c.broker] += c.fetchBytesPerSecond - extraRate
 		// Subtract new records of an assigned replica, which the regular load already includes.
 		if slices.Contains(cs.replicasByPartition[c.partition], c.broker) {
@@ -249,7 +254,8 @@ func (cs *clusterSimulator) applyCatchUpTraffic(step timespan.Span) {
 			NetworkIn: c.inboundCatchUp.bytesPerSecond, NetworkOut: c.outboundCatchUp.bytesPerSecond,
 			DiskWrite: c.inboundCatchUp.bytesPerSecond, DiskRead: read[b],
 		}
-		if c.inboundCatchUp.bytesPerSecond > 0 { // Buffer in the page cache the fetched bytes that the disk cannot write yet.
+		// Buffer in the page cache the fetched bytes that the disk cannot write yet.
+		if c.inboundCatchUp.bytesPerSecond > 0 {
 			all.NetworkIn -= unused[b]
 			all.DiskWrite -= unused[b]
 			buffered := max(0, all.NetworkIn-max(0, c.spareDiskBytesPerSecond))
@@ -293,7 +299,8 @@ func (cs *clusterSimulator) recordCatchUpTraffic() {
 	for _, b := range cs.brokers {
 		if c := &cs.bandwidthByBroker[b]; c.unreportedCatchUpBytes != (load.Traffic{}) {
 			s.Brokers = append(s.Brokers, b)
-			s.TrafficByBroker = append(s.TrafficByBroker, *c.unreportedCatchUpBytes.Scaled(1 / s.To.Sub(s.From).Seconds()))
+			s.TrafficByBroker = append(s.TrafficByBroker,
+				*c.unreportedCatchUpBytes.Scaled(1 / s.To.Sub(s.From).Seconds()))
 			c.unreportedCatchUpBytes = load.Traffic{}
 		}
 	}

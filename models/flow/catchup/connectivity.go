@@ -48,7 +48,8 @@ func (cs *clusterSimulator) delayRegistration(b *faults.BrokerFault) {
 		return
 	}
 	b.FailRegistration()
-	cs.quorum = cs.Faults.SimulateQuorum(cs.clusterIndex, cs.Faults.BrokerFaults()) // In combined mode, controllers exit too.
+	// In combined mode, controllers exit too.
+	cs.quorum = cs.Faults.SimulateQuorum(cs.clusterIndex, cs.Faults.BrokerFaults())
 	for _, x := range b.Brokers {
 		cs.Warn(diag.BrokerNotRegistered.Warningf(
 			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), "+

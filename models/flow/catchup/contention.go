@@ -94,7 +94,13 @@ func (cs *clusterSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 
 // addContention records that the given fraction of a topic's records competed with catch-up traffic
 // during one step.
-func (cs *clusterSimulator) addContention(topic int, c *Contention, step timespan.Span, share float64, traffic fetchStats) {
+func (cs *clusterSimulator) addContention(
+	topic int,
+	c *Contention,
+	step timespan.Span,
+	share float64,
+	traffic fetchStats,
+) {
 	if share <= 0 {
 		return
 	}

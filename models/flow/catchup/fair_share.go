@@ -60,14 +60,17 @@ func divideBandwidthFairly(demands []bandwidthDemand) {
 func (d *bandwidthDemand) isThrottled() bool {
 	leader := d.budgets[leaderThrottleBudget]
 	follower := d.budgets[followerThrottleBudget]
-	return leader != nil && min(leader.remainingBytesPerSecond, follower.remainingBytesPerSecond) <= d.fetchBytesPerSecond
+	return leader != nil &&
+		min(leader.remainingBytesPerSecond, follower.remainingBytesPerSecond) <= d.fetchBytesPerSecond
 }
 
 // registerWithBudgets adds the demand to the count of replicas that compete for each of its
 // resources. It does nothing if one of these resources is exhausted.
 func (d *bandwidthDemand) registerWithBudgets() {
 	d.fetchRateIncrement = 0
-	if slices.ContainsFunc(d.budgets[:], func(b *bandwidthBudget) bool { return b != nil && b.remainingBytesPerSecond < 1 }) {
+	if slices.ContainsFunc(d.budgets[:], func(b *bandwidthBudget) bool {
+		return b != nil && b.remainingBytesPerSecond < 1
+	}) {
 		return
 	}
 	d.fetchRateIncrement = math.Inf(1)

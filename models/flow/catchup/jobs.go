@@ -15,16 +15,18 @@ import (
 
 // A job is a reassignment, or the catch-up of brokers that return after a fault.
 type job struct {
-	fault             *scenario.Fault // the reassignment or broker replacement that causes the job; nil for a broker restart
-	taskIndexes       []int           // entries of ClusterOperations.Reassignments that end with the job
+	// the reassignment or broker replacement that causes the job; nil for a broker restart
+	fault             *scenario.Fault
+	taskIndexes       []int // entries of ClusterOperations.Reassignments that end with the job
 	dueAt             sim.Time
 	brokerFault       *faults.BrokerFault // the fault from which the brokers return; nil for a reassignment
 	moves             []partitionMove     // partitions that the job must replicate, sorted by partition
 	pendingMoveCount  int                 // number of moves that have not finished
 	isStarted         bool
 	lastMoveStartedAt sim.Time
-	limiter           *moves.Limiter[kafka.BrokerID] // selects the next indexes into moves; nil if all partitions move at once
-	limits            copyLimits
+	// selects the next indexes into moves; nil if all partitions move at once
+	limiter *moves.Limiter[kafka.BrokerID]
+	limits  copyLimits
 }
 
 // isThrottled reports whether the job has a replication throttle.
@@ -55,12 +57,13 @@ type partitionMove struct {
 type laggingReplica struct {
 	broker kafka.BrokerID
 	// leader from which the replica fetches in this step; NoBroker if there is none
-	sourceBroker                      kafka.BrokerID
-	fetcherPool                       *fetcherPool
-	fetcher                           *fetcher
-	readsFromDisk                     bool    // the leader reads the data from disk in this step
-	hasStartedFetching                bool    // tracked only with tiered storage
-	missingBytes, fetchBytesPerSecond float64 // bytes left to fetch, and the fetch rate including newly produced records
+	sourceBroker       kafka.BrokerID
+	fetcherPool        *fetcherPool
+	fetcher            *fetcher
+	readsFromDisk      bool // the leader reads the data from disk in this step
+	hasStartedFetching bool // tracked only with tiered storage
+	// bytes left to fetch, and the fetch rate including newly produced records
+	missingBytes, fetchBytesPerSecond float64
 }
 
 // jobsOf returns the catch-up jobs of a cluster, sorted by due time.
@@ -78,7 +81,8 @@ func (st *Stage) jobsOf(clusterIndex int) (jobs []job) {
 	for i := range jobs {
 		if jobs[i].fault != nil {
 			jobs[i].taskIndexes = []int{len(st.clusterOperations.Reassignments)}
-			st.clusterOperations.Reassignments = append(st.clusterOperations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
+			st.clusterOperations.Reassignments = append(st.clusterOperations.Reassignments,
+				tally.NewTaskForFault(jobs[i].fault))
 		}
 	}
 	return jobs

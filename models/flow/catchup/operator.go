@@ -19,13 +19,15 @@ import (
 // batch model. Each broker that it stops or replaces becomes a faults.BrokerFault.
 type clusterOperator struct {
 	*operator.Operator
-	config             *scenario.Cluster
-	pendingRestarts    []*scenario.Fault // rolling restarts that have not been requested yet, in time order
-	restartFaults      []*scenario.Fault // rolling restarts that are requested and not finished; the first is in progress
+	config          *scenario.Cluster
+	pendingRestarts []*scenario.Fault // rolling restarts that have not been requested yet, in time order
+	// rolling restarts that are requested and not finished; the first is in progress
+	restartFaults      []*scenario.Fault
 	replacements       []*faults.BrokerFault
 	lastCommittedState *operator.ClusterState // latest observation while a controller was active
 	action             operator.Action        // result of the latest poll, to be applied when the step ends
-	checkedUntil       sim.Time               // the scenario's faults up to this time have been checked for targets that are down
+	// the scenario's faults up to this time have been checked for targets that are down
+	checkedUntil sim.Time
 
 	// These slices are indexed by global broker ID.
 	isRemoved, hasLostLeadership []bool
@@ -114,7 +116,8 @@ func (cs *clusterSimulator) applyOperatorAction() {
 	case operator.Wait, operator.StartBroker:
 	}
 	o.action = operator.Action{}
-	for ; len(o.pendingRestarts) > 0 && sim.Time(o.pendingRestarts[0].At) <= cs.now; o.pendingRestarts = o.pendingRestarts[1:] {
+	for ; len(o.pendingRestarts) > 0 &&
+		sim.Time(o.pendingRestarts[0].At) <= cs.now; o.pendingRestarts = o.pendingRestarts[1:] {
 		cs.requestRollingRestart(o.pendingRestarts[0])
 	}
 	cs.checkTargetsOfDueFaults()
@@ -124,7 +127,8 @@ func (cs *clusterSimulator) requestRollingRestart(f *scenario.Fault) {
 	roll := operator.RollingRestart{
 		ID: len(cs.clusterOperations.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause,
 	}
-	for _, b := range faults.TargetBrokers(&cs.Cluster, &f.Target, nil, cs.now, nil) { // A rolling restart has no random target.
+	// A rolling restart has no random target.
+	for _, b := range faults.TargetBrokers(&cs.Cluster, &f.Target, nil, cs.now, nil) {
 		roll.BrokerIDs = append(roll.BrokerIDs, int(b)-cs.Cluster.BrokerIDOffset(cs.clusterIndex))
 	}
 	cs.clusterOperations.RollingRestarts = append(cs.clusterOperations.RollingRestarts, tally.NewTaskForFault(f))
@@ -150,7 +154,8 @@ func (cs *clusterSimulator) replaceBroker(broker kafka.BrokerID) {
 	}
 	var tasks []int
 	for _, outage := range slices.Clone(cs.faults) {
-		if !slices.Contains(outage.Brokers, broker) || outage.At > cs.now || cs.now >= fetchResumeTime(&cs.Cluster, outage) {
+		if !slices.Contains(outage.Brokers, broker) || outage.At > cs.now ||
+			cs.now >= fetchResumeTime(&cs.Cluster, outage) {
 			continue
 		}
 		if outage.At <= b.At {
@@ -164,7 +169,8 @@ func (cs *clusterSimulator) replaceBroker(broker kafka.BrokerID) {
 	}
 	b.Downtime = max(cs.now.Sub(b.At), operator.PollInterval)
 	tasks = append(tasks, len(cs.clusterOperations.Reassignments))
-	cs.clusterOperations.Reassignments = append(cs.clusterOperations.Reassignments, tally.NewBrokerReplacementTask(f.At))
+	cs.clusterOperations.Reassignments = append(cs.clusterOperations.Reassignments,
+		tally.NewBrokerReplacementTask(f.At))
 	cs.operator.replacements = append(cs.operator.replacements, b)
 	cs.addFault(b, tasks)
 }
@@ -284,7 +290,8 @@ func (cs *clusterSimulator) storeOperatorFaults() {
 // and the earlier fault is over in all partitions that the later one hits. Such faults are separate
 // incidents, however soon they follow each other.
 func IsSeparatedByOperator(c *topology.Topology, earlier, later *faults.BrokerFault) bool {
-	if (!earlier.IsOperatorStop && !later.IsOperatorStop) || len(earlier.Brokers) == 0 || later.At < servingAt(c, earlier) {
+	if (!earlier.IsOperatorStop && !later.IsOperatorStop) || len(earlier.Brokers) == 0 ||
+		later.At < servingAt(c, earlier) {
 		return false
 	}
 	return !slices.ContainsFunc(earlier.PartitionCatchUps, func(x faults.PartitionCatchUp) bool {

@@ -107,14 +107,16 @@ func (cs *clusterSimulator) observePartition(s *operator.ClusterState, p int32, 
 	o := cs.operator
 	replicas := cs.replicasByPartition[p]
 	isInISR := func(i int) bool {
-		return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil && !cs.hasLeftISRWhileCutOff(p, replicas[i])
+		return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil &&
+			!cs.hasLeftISRWhileCutOff(p, replicas[i])
 	}
 	isr := 0
 	for i, b := range replicas {
 		if isInISR(i) {
 			isr++
 		} else {
-			o.isLeaderCandidate[b], o.hasLostLeadership[b] = false, o.hasLostLeadership[b] || (i == 0 && len(replicas) > 1)
+			o.isLeaderCandidate[b], o.hasLostLeadership[b] = false,
+				o.hasLostLeadership[b] || (i == 0 && len(replicas) > 1)
 		}
 	}
 	if isr == 0 {

@@ -12,10 +12,13 @@ import (
 
 // copyLimits records which resources have limited the replicas of a catch-up job.
 type copyLimits struct {
-	secondsByBudget   [budgetKindCount]float64 // time for which each resource was the scarcest, summed over the replicas
-	fetcherBytes      float64                  // bytes that the fetchers could copy while they were the scarcest resource
-	idleLeaderSeconds float64                  // part of the time limited by a leader in which hasIdleLeader was true
-	hasIdleLeader     bool                     // in the current step, a move waits for a slot although its leader sends nothing
+	// time for which each resource was the scarcest, summed over the replicas
+	secondsByBudget [budgetKindCount]float64
+	// bytes that the fetchers could copy while they were the scarcest resource
+	fetcherBytes      float64
+	idleLeaderSeconds float64 // part of the time limited by a leader in which hasIdleLeader was true
+	// in the current step, a move waits for a slot although its leader sends nothing
+	hasIdleLeader bool
 }
 
 // record adds a step in which a replica fetched at the rate that divideBandwidthFairly granted.
@@ -106,7 +109,8 @@ func (cs *clusterSimulator) describeCopyLimit(j *job) string {
 		return slots + "the disks of the leaders"
 	case destinationBrokerBudget:
 		if rate := cluster.ReReplicationRate(); rate > 0 {
-			return "the brokers that receive the data, whose failure preset allows at most " + format.ByteRate(float64(rate), 2)
+			return "the brokers that receive the data, whose failure preset allows at most " +
+				format.ByteRate(float64(rate), 2)
 		}
 		if h := cluster.Brokers[0].Hardware; h.DiskBurst < h.NetworkBase {
 			return "the disks of the brokers that receive the data"
@@ -122,5 +126,6 @@ func (cs *clusterSimulator) describeCopyLimit(j *job) string {
 	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.StartedAt != j.moves[0].StartedAt }) {
 		setting = fmt.Sprintf("moves_per_broker: %d", *j.fault.Move.MovesPerBroker)
 	}
-	return setting + ", because a replica fetcher copies only about " + format.ByteRate(j.limits.fetcherBytes/seconds, 2)
+	return setting + ", because a replica fetcher copies only about " +
+		format.ByteRate(j.limits.fetcherBytes/seconds, 2)
 }

@@ -89,7 +89,8 @@ func (cs *clusterSimulator) addCleanerTraffic() {
 		x := &cs.bandwidthByBroker[b]
 		h := cs.Cluster.Broker(kafka.BrokerID(b)).Hardware
 		t := cs.Load.CleanerTraffic(x.hostedPartitions)
-		x.regularTraffic.DiskWrite += min(t.DiskWriteEquivalent(h), max(0, float64(h.DiskWrite)-x.regularTraffic.DiskWrite)/2)
+		x.regularTraffic.DiskWrite += min(t.DiskWriteEquivalent(h),
+			max(0, float64(h.DiskWrite)-x.regularTraffic.DiskWrite)/2)
 	}
 }
 
@@ -124,7 +125,8 @@ func (cs *clusterSimulator) leaderOf(p int32) (leader kafka.BrokerID, inSync int
 			continue
 		}
 		inSync++
-		if leader == kafka.NoBroker || (cs.bandwidthByBroker[leader].isCatchingUp && !cs.bandwidthByBroker[b].isCatchingUp) {
+		if leader == kafka.NoBroker ||
+			(cs.bandwidthByBroker[leader].isCatchingUp && !cs.bandwidthByBroker[b].isCatchingUp) {
 			leader = b
 		}
 	}
@@ -146,7 +148,8 @@ func (cs *clusterSimulator) applyRegularTraffic(p int32, sign float64) {
 		}
 	}
 	topic, _ := cs.Cluster.TopicOf(p)
-	cs.bandwidthByBroker[leader].regularTraffic.NetworkOut += rate * float64(inSync-1+cs.regularLoad.groupCountsByTopic[topic])
+	cs.bandwidthByBroker[leader].regularTraffic.NetworkOut += rate *
+		float64(inSync-1+cs.regularLoad.groupCountsByTopic[topic])
 	if cs.Load.UploadsPerByte(topic, cs.regularLoad.sampledAt) > 0 {
 		cs.bandwidthByBroker[leader].regularTraffic.Add(&load.Traffic{
 			NetworkOut: rate, DiskRead: float64(rate * cs.UploadDiskReadShares[topic]),

@@ -54,7 +54,8 @@ func (cs *clusterSimulator) partitionsToCatchUp(j *job) (moves []partitionMove) 
 		missing := cs.logSize(p)
 		// The log was emptied during the outage, so fetch only the data written since then.
 		if cs.logEmptiedAtByPartition[p] > b.At {
-			missing = min(missing, cs.regularLoad.bytesPerSecondByPartition[p]*cs.now.Sub(cs.logEmptiedAtByPartition[p]).Seconds())
+			missing = min(missing,
+				cs.regularLoad.bytesPerSecondByPartition[p]*cs.now.Sub(cs.logEmptiedAtByPartition[p]).Seconds())
 		} else if !b.LosesLogs() {
 			missing = min(missing, written[p]*cs.writableTimeFraction(p, b, before))
 		}
@@ -115,7 +116,11 @@ func (cs *clusterSimulator) allReplicasLost(p int32, outages []*faults.BrokerFau
 
 // writableTimeFraction returns the fraction of a fault's duration in which a partition had enough replicas
 // to accept writes.
-func (cs *clusterSimulator) writableTimeFraction(p int32, b *faults.BrokerFault, outages []*faults.BrokerFault) float64 {
+func (cs *clusterSimulator) writableTimeFraction(
+	p int32,
+	b *faults.BrokerFault,
+	outages []*faults.BrokerFault,
+) float64 {
 	up := 0
 	since := b.At
 	for _, x := range cs.replicasByPartition[p] {
@@ -142,7 +147,8 @@ func (cs *clusterSimulator) awaitsReturningLeader(p int32) bool {
 	return !cs.Spec.Topics[topic].Config.UncleanElection &&
 		slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
 			b := cs.regularLoad.activeFaultByBroker[x]
-			return cs.findLaggingReplica(p, x) == nil && (b == nil || (b.Downtime != scenario.Forever && !b.LosesLogs()))
+			return cs.findLaggingReplica(p, x) == nil &&
+				(b == nil || (b.Downtime != scenario.Forever && !b.LosesLogs()))
 		})
 }
 
@@ -168,7 +174,8 @@ func (cs *clusterSimulator) missedRecords(b *faults.BrokerFault, p int32, broker
 		return slices.Contains(b.Brokers, broker)
 	}
 	leader := faults.FirstLiveReplica(&cs.Cluster, p, cs.Faults.BrokerFaults(), b.RestartAt()-1)
-	wasReplaced := broker != leader && broker == faults.FirstLiveReplica(&cs.Cluster, p, cs.Faults.BrokerFaults(), b.At-1) &&
+	wasReplaced := broker != leader &&
+		broker == faults.FirstLiveReplica(&cs.Cluster, p, cs.Faults.BrokerFaults(), b.At-1) &&
 		slices.Contains(b.Brokers, broker)
 	return leader != kafka.NoBroker && (wasReplaced || b.Partition.Separates(broker, leader))
 }

@@ -31,17 +31,21 @@ type clusterSimulator struct {
 	// when each partition last restarted with an empty log; 0 if it never did
 	logEmptiedAtByPartition []sim.Time
 	// replica fetcher threads, keyed by the broker IDs of leader and follower
-	fetcherPools            map[[2]kafka.BrokerID]*fetcherPool
-	bandwidthByBroker       []brokerBandwidth // catch-up bandwidth of each broker, indexed by global broker ID
-	regularLoad             clusterLoad
-	bandwidthDemands        []bandwidthDemand // bandwidth requests of the lagging replicas in the current step
-	unreportedTrafficPeriod timespan.Span     // period whose catch-up traffic has not yet been added to the brokers' load
+	fetcherPools      map[[2]kafka.BrokerID]*fetcherPool
+	bandwidthByBroker []brokerBandwidth // catch-up bandwidth of each broker, indexed by global broker ID
+	regularLoad       clusterLoad
+	bandwidthDemands  []bandwidthDemand // bandwidth requests of the lagging replicas in the current step
+	// period whose catch-up traffic has not yet been added to the brokers' load
+	unreportedTrafficPeriod timespan.Span
 }
 
 // simulateCluster runs the jobs and the operator of one cluster, if it has any.
 func (st *Stage) simulateCluster(clusterIndex int) {
 	cs := clusterSimulator{
-		Stage: st, clusterIndex: clusterIndex, brokers: st.Cluster.BrokersOf(clusterIndex), jobs: st.jobsOf(clusterIndex),
+		Stage:        st,
+		clusterIndex: clusterIndex,
+		brokers:      st.Cluster.BrokersOf(clusterIndex),
+		jobs:         st.jobsOf(clusterIndex),
 	}
 	cs.delayJobsUntilControllerIsActive()
 	cs.startOperator()
@@ -287,7 +291,9 @@ func (cs *clusterSimulator) runStep(step time.Duration) {
 		j.pendingMoveCount--
 		if j.brokerFault == nil {
 			cs.Cluster.AddReassignment(t.Reassignment)
-			cs.changeReplicasAndUpdateTraffic(t.Partition, func() { cs.replicasByPartition[t.Partition] = t.NewReplicas })
+			cs.changeReplicasAndUpdateTraffic(t.Partition, func() {
+				cs.replicasByPartition[t.Partition] = t.NewReplicas
+			})
 			for i := range t.replicas {
 				c := &cs.bandwidthByBroker[t.replicas[i].broker]
 				c.hostedPartitions = append(c.hostedPartitions, t.Partition)
@@ -311,7 +317,9 @@ func (cs *clusterSimulator) advanceReplica(j *job, p int32, c *laggingReplica, s
 	if c.missingBytes < 1 {
 		c.missingBytes = 0
 		cs.changeReplicasAndUpdateTraffic(p, func() {
-			cs.laggingByPartition[p] = slices.DeleteFunc(cs.laggingByPartition[p], func(x *laggingReplica) bool { return x == c })
+			cs.laggingByPartition[p] = slices.DeleteFunc(cs.laggingByPartition[p], func(x *laggingReplica) bool {
+				return x == c
+			})
 		})
 	}
 }

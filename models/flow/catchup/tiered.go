@@ -17,7 +17,8 @@ func (cs *clusterSimulator) restoreRemoteState(j *job, p int32, c *laggingReplic
 		isEmpty := j.brokerFault == nil || j.brokerFault.LosesLogs()
 		if isEmpty && tiered.SkipsUploadedSegments(&cs.Spec.Clusters[cs.clusterIndex]) {
 			topic, _ := cs.Cluster.TopicOf(p)
-			notUploaded := cs.Disks.Tiered().BytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)
+			notUploaded := cs.Disks.Tiered().BytesNotUploaded(topic, int(p),
+				cs.regularLoad.bytesPerSecondByPartition[p], cs.now)
 			c.missingBytes = min(c.missingBytes, max(1, notUploaded))
 		}
 	}

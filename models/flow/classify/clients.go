@@ -57,7 +57,8 @@ func MergesPartitionsForWindows(spec *scenario.Spec, g *scenario.Group) bool {
 // LongJob is the processing time from which a record counts as a long job.
 const LongJob = time.Second
 
-// SendsIndependently reports whether a producer's records neither wait for each other nor fail together in a transaction.
+// SendsIndependently reports whether a producer's records neither wait for each other nor fail
+// together in a transaction.
 func SendsIndependently(p *scenario.Producer) bool {
 	return p.Arrivals != scenario.SendAfterAck && !p.Config.Transactional
 }

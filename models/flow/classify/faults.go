@@ -46,7 +46,9 @@ func DegradesLink(f *scenario.Fault) bool {
 		return !t.IsSpecificClient() && (t.Kind != scenario.TargetClients || t.OneCluster)
 	}
 	return IsDegradation(f) && slices.ContainsFunc(f.Between[0], func(a scenario.Target) bool {
-		return hasCluster(a) && slices.ContainsFunc(f.Between[1], func(b scenario.Target) bool { return hasCluster(b) && a.Cluster != b.Cluster })
+		return hasCluster(a) && slices.ContainsFunc(f.Between[1], func(b scenario.Target) bool {
+			return hasCluster(b) && a.Cluster != b.Cluster
+		})
 	})
 }
 

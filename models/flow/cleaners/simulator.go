@@ -94,7 +94,8 @@ func (c *simulator) classifyPartitions() {
 		c.classes[p].topic = topic
 		share := c.recordShare(topic, number)
 		for _, i := range c.StreamIndexesByTopic[topic] {
-			c.loads[p].All += float64(share * c.result.recordsByStream[i].Total() * float64(c.Streams[i].MeanRecordBytes))
+			c.loads[p].All += float64(share * c.result.recordsByStream[i].Total() *
+				float64(c.Streams[i].MeanRecordBytes))
 		}
 		if c.hasCleanedRecords(topic) {
 			relativeLoad := max(minShare, share*float64(c.Spec.Topics[topic].Partitions))
@@ -200,8 +201,10 @@ func (c *simulator) hasCleanedRecords(topic int) bool {
 func (c *simulator) simulateBroker(index int, partitions []int32) int {
 	config := &c.Spec.Clusters[c.Spec.Topics[c.classes[partitions[0]].topic].Cluster].Config.Cleaner
 	b := compaction.Broker{
-		Machine: compaction.Machine{Hardware: c.Cluster.Brokers()[index].Hardware, Config: config}, StopsAt: math.Inf(1),
-		Phase: c.phase, LoadFactorsAt: c.loadFactorsOf(kafka.BrokerID(index+1), partitions),
+		Machine:       compaction.Machine{Hardware: c.Cluster.Brokers()[index].Hardware, Config: config},
+		StopsAt:       math.Inf(1),
+		Phase:         c.phase,
+		LoadFactorsAt: c.loadFactorsOf(kafka.BrokerID(index+1), partitions),
 	}
 	for i := range c.Faults.BrokerFaults() {
 		if f := &c.Faults.BrokerFaults()[i]; f.IsDiskFull && slices.Contains(f.Brokers, kafka.BrokerID(index+1)) {
@@ -229,7 +232,8 @@ func (c *simulator) simulateBroker(index int, partitions []int32) int {
 		if n := min(counts[class], logsPerClass); len(logs[class]) < n {
 			l := c.newLog(p)
 			l.Copies = float64(counts[class]) / float64(n)
-			b.Logs, logs[class], c.logsByClass[class] = append(b.Logs, l), append(logs[class], l), append(c.logsByClass[class], l)
+			b.Logs, logs[class], c.logsByClass[class] = append(b.Logs, l), append(logs[class], l),
+				append(c.logsByClass[class], l)
 			c.result.byPartition[p] = cmp.Or(c.result.byPartition[p], l)
 		}
 	}
@@ -243,8 +247,13 @@ func (c *simulator) newLog(p int32) *compaction.Log {
 	topic, number := c.Cluster.TopicOf(p)
 	c.phase = math.Mod(c.phase+math.Phi, 1) // The golden ratio spreads any number of logs evenly over their cycle.
 	l := &compaction.Log{
-		Keys: c.KeysByTopic[topic], KeyShare: c.recordShare(topic, number), TopicRecords: &c.recordsByTopic[topic], Phase: c.phase,
-		Bytes:          compaction.Inflow{StepSeconds: c.recordsByTopic[topic].StepSeconds, Totals: make([]float64, c.steps+1)},
+		Keys:         c.KeysByTopic[topic],
+		KeyShare:     c.recordShare(topic, number),
+		TopicRecords: &c.recordsByTopic[topic],
+		Phase:        c.phase,
+		Bytes: compaction.Inflow{
+			StepSeconds: c.recordsByTopic[topic].StepSeconds, Totals: make([]float64, c.steps+1),
+		},
 		RetentionDelay: c.Spec.Clusters[c.Spec.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds() / 2,
 		ConfigAt: func(seconds float64) *scenario.TopicConfig {
 			return &c.TopicAt(topic, sim.Time(max(-1, seconds)*float64(time.Second))).Config
@@ -263,7 +272,8 @@ func (c *simulator) newLog(p int32) *compaction.Log {
 		total := 0.0
 		l.Bytes.PriorRate += float64(in.PriorRate * s.FractionAt(number, -1) * float64(s.MeanRecordBytes))
 		for k := range c.steps {
-			total += float64((in.Totals[k+1] - in.Totals[k]) * s.FractionAt(number, c.stepStart(k)) * float64(s.MeanRecordBytes))
+			total += float64((in.Totals[k+1] - in.Totals[k]) * s.FractionAt(number, c.stepStart(k)) *
+				float64(s.MeanRecordBytes))
 			l.Bytes.Totals[k+1] += total
 		}
 	}

@@ -62,7 +62,8 @@ func (st *Stage) DiscardIfOutdated() {
 	for i := 0; st.history != nil && i < len(st.Streams); i++ {
 		s := &st.Streams[i]
 		assumed := st.history.recordsByStream[i].Total()
-		if st.IsCleaned(s.TopicIndex) && math.Abs(s.RecordsBetween(0, sim.Time(st.Spec.Duration))-assumed) > tolerance*assumed {
+		if st.IsCleaned(s.TopicIndex) &&
+			math.Abs(s.RecordsBetween(0, sim.Time(st.Spec.Duration))-assumed) > tolerance*assumed {
 			st.history = nil
 		}
 	}

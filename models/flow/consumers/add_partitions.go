@@ -43,7 +43,8 @@ func (st *Stage) scheduleAddedPartitions(g *group) {
 				g.waits.noteRebalance(wait.RebalanceAfterScaling)
 			})
 			// Only the group's leader starts a rebalance for new partitions, so only its refresh matters.
-			refreshAt := faults.NextMetadataRefresh(st.Seed, "member/"+g.spec.Name+"/0", g.spec.Config.MetadataMaxAge, x.From)
+			refreshAt := faults.NextMetadataRefresh(st.Seed, "member/"+g.spec.Name+"/0", g.spec.Config.MetadataMaxAge,
+				x.From)
 			g.scheduleAction(refreshAt, g.refreshMetadata)
 			g.growth.createdCounts = st.partitionCountsAt(g.spec, -1)
 		}
@@ -56,7 +57,8 @@ func (st *Stage) scheduleAddedPartitions(g *group) {
 		g.state.SetInitialTaskCount(g.growth.createdPartitionCount(g))
 		if g.spec.UsesWarmupReplicas() {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
-				"group " + g.spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
+				"group " + g.spec.Name +
+					" is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
 					"application stops when its input topic has more partitions than its changelog topics"))
 		}
 	}
@@ -111,7 +113,8 @@ func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
 	}
 	adjustShares := func(sign float64) {
 		for p := range g.partitions {
-			if x := &g.partitions[p]; x.blockedSince == sim.Never && x.topicIndex == g.streams[stream].groupTopicIndex {
+			x := &g.partitions[p]
+			if x.blockedSince == sim.Never && x.topicIndex == g.streams[stream].groupTopicIndex {
 				g.adjustMemberShares(int32(p), x.ownerIndex, sign)
 			}
 		}
@@ -139,7 +142,10 @@ func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
 
 // withoutUncreatedPartitions removes the partitions that do not exist yet from a list that has one
 // entry for each of the group's partitions.
-func (gg *groupGrowth) withoutUncreatedPartitions(g *group, offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
+func (gg *groupGrowth) withoutUncreatedPartitions(
+	g *group,
+	offsets []autoscale.PartitionOffsets,
+) []autoscale.PartitionOffsets {
 	if gg.createdCounts == nil {
 		return offsets
 	}

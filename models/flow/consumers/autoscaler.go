@@ -190,7 +190,9 @@ func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 		if !hasBacklog {
 			behind = rate * s.secondsSinceCommitByMember[x.ownerIndex]
 		}
-		s.observedState.Partitions[p] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind))}
+		s.observedState.Partitions[p] = autoscale.PartitionOffsets{
+			LogEnd: int64(end), Committed: int64(max(0, end-behind)),
+		}
 	}
 }
 
@@ -215,7 +217,9 @@ func (s *autoscalerState) observeTotalOffsets(g *group) {
 		end += s.arrivedRecordsByStream[k]
 	}
 	s.totalOffsets[0] = autoscale.PartitionOffsets{
-		LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: g.growth.createdPartitionCount(g) - 1,
+		LogEnd:               int64(end),
+		Committed:            int64(max(0, end-behind)),
+		MergedPartitionCount: g.growth.createdPartitionCount(g) - 1,
 	}
 	s.observedState.Partitions = s.totalOffsets[:]
 }

@@ -64,7 +64,8 @@ func TestScaleUpFollowsHPALimits(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			g := parseAndSimulateGroup(t, autoscaledScenario, "consumers.g.autoscaler", c.autoscaler, "consumers.g.members",
+			g := parseAndSimulateGroup(t, autoscaledScenario, "consumers.g.autoscaler", c.autoscaler,
+				"consumers.g.members",
 				fmt.Sprint(c.members),
 				"topics.t.partitions", fmt.Sprint(c.partitions), "duration", "11 min")
 			if got := groupSizeHistory(g); got != c.want {
@@ -116,7 +117,8 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 				evaluations++
 			}
 		}
-		if c.threshold == "10000" && evaluations > 0 && (!(seen/evaluations >= 0.8*250_000 && seen/evaluations <= 1.2*250_000)) {
+		if c.threshold == "10000" && evaluations > 0 &&
+			(!(seen/evaluations >= 0.8*250_000 && seen/evaluations <= 1.2*250_000)) {
 			t.Errorf("it sees %g records, want 100,000/s × 5 s / 2", seen/evaluations)
 		}
 		if got := g.desiredMemberCount(); got < c.least || got > c.most {
@@ -146,13 +148,15 @@ func TestScaleToZeroIgnoresHPAPolicies(t *testing.T) {
 // so that most members of a large group with three topics receive no partition.
 func TestRangeAssignorLeavesMembersIdle(t *testing.T) {
 	t.Parallel()
-	const three = "[{name: a, partitions: 10, replication_factor: 3}, {name: b, partitions: 10, replication_factor: 3}, " +
+	const three = "[{name: a, partitions: 10, replication_factor: 3}, {name: b, partitions: 10, " +
+		"replication_factor: 3}, " +
 		"{name: c, partitions: 10, replication_factor: 3}]"
 	for _, c := range []struct {
 		assignor string
 		want     int
 	}{{"range", 10}, {"roundrobin", 30}} {
-		g := parseAndSimulateGroup(t, autoscaledScenario, "topics", three, "producers.p.topic", "a", "consumers.g.topics",
+		g := parseAndSimulateGroup(t, autoscaledScenario, "topics", three, "producers.p.topic", "a",
+			"consumers.g.topics",
 			"[a, b, c]", "consumers.g.protocol", "eager",
 			"consumers.g.config", "{partition.assignment.strategy: "+c.assignor+"}", "consumers.g.autoscaler",
 			"{kind: schedule, steps: [{at: 0 s, members: 30}]}")
@@ -190,7 +194,8 @@ func TestScaleDownOfStaticMembersWaitsForSessionTimeout(t *testing.T) {
 // (keda#7092).
 func TestThroughputMetricUnderestimatesDemandWhenSaturated(t *testing.T) {
 	t.Parallel()
-	g := parseAndSimulateGroup(t, autoscaledScenario, "duration", "3 h", "consumers.g.members", "10", "topics.t.partitions", "1000",
+	g := parseAndSimulateGroup(t, autoscaledScenario, "duration", "3 h", "consumers.g.members", "10",
+		"topics.t.partitions", "1000",
 		// Including the client's overhead, a member processes 1,190 records/s.
 		"consumers.g.processing.time", "0.838 ms", "consumers.g.autoscaler",
 		"{kind: target_tracking, metric: records_per_second, target: 1000/s, min: 10, max: 100}",
@@ -217,7 +222,8 @@ func TestRollingRestartOfStaticMembersAvoidsRebalances(t *testing.T) {
 		{"static, back too late", "{group.instance.id: worker, session.timeout.ms: 10000}", 2 * 20},
 	} {
 		g := parseAndSimulateGroup(t,
-			flowtest.OneHourScenario+"faults: [{at: 10 min, kind: rolling_restart, target: members of g, pause: 30 s}]\n",
+			flowtest.OneHourScenario+
+				"faults: [{at: 10 min, kind: rolling_restart, target: members of g, pause: 30 s}]\n",
 			"topics.t.partitions", "40",
 			"consumers.g.members", "20", "consumers.g.startup", "20 s", "consumers.g.protocol", "eager",
 			"consumers.g.config", c.config)

@@ -53,7 +53,8 @@ func BenchmarkAutoscaler(b *testing.B) {
 // simulateWithAutoscaler simulates the group of varyingLoadScenario with the given autoscaler.
 func simulateWithAutoscaler(t *testing.T, autoscaler string, overrides ...string) *group {
 	t.Helper()
-	return parseAndSimulateGroup(t, varyingLoadScenario, append([]string{"consumers.g.autoscaler", autoscaler}, overrides...)...)
+	return parseAndSimulateGroup(t, varyingLoadScenario,
+		append([]string{"consumers.g.autoscaler", autoscaler}, overrides...)...)
 }
 
 // TestTargetTrackingScalesWithLoad checks that an autoscaler on records per second sizes the group
@@ -85,7 +86,8 @@ func TestTargetTrackingScalesWithLoad(t *testing.T) {
 func TestNewMemberRunsOnlyAfterStartupTime(t *testing.T) {
 	t.Parallel()
 	g := simulateWithAutoscaler(t,
-		"{kind: schedule, startup: 5 min, steps: [{at: 0 s, members: 16}, {at: 20 min, members: 20}, {at: 40 min, members: 16}]}",
+		"{kind: schedule, startup: 5 min, steps: [{at: 0 s, members: 16}, {at: 20 min, members: 20}, {at: 40 min, "+
+			"members: 16}]}",
 		"consumers.g.members", "16")
 	used := g.metrics.totalMemberUptime - 16*time.Hour
 	// The tolerance covers two 15 s autoscaler evaluations and the time to leave.
@@ -98,13 +100,15 @@ func TestNewMemberRunsOnlyAfterStartupTime(t *testing.T) {
 // the group has at that time, and that a member removed by the autoscaler is not restarted.
 func TestRollingRestartAffectsOnlyCurrentMembers(t *testing.T) {
 	t.Parallel()
-	const schedule = "{kind: schedule, steps: [{at: 0 s, members: 12}, {at: 20 min, members: 24}, {at: 30 min, members: 12}]}"
+	const schedule = "{kind: schedule, steps: [{at: 0 s, members: 12}, {at: 20 min, members: 24}, {at: 30 min, " +
+		"members: 12}]}"
 	g := simulateWithAutoscaler(t, schedule, "consumers.g.members", "12", "faults",
 		"[{at: 21 min, kind: rolling_restart, target: members of g, duration: 10 s, pause: 5 s}, "+
 			"{at: 29 min, kind: consumer_stop, target: member 20 of g, duration: 5 min}]")
 	// Expect 4, because each of the two starts and two exits increments the incarnation.
 	if got := g.membership.Members[23].Incarnation; got != 4 {
-		t.Errorf("member 24 started and ended %d times in all, want two of each: the autoscaler's and the deploy's", got)
+		t.Errorf("member 24 started and ended %d times in all, want two of each: the autoscaler's and the deploy's",
+			got)
 	}
 	if g.metrics.runningMemberCount != 12 {
 		t.Errorf("%d members at the end, want 12", g.metrics.runningMemberCount)

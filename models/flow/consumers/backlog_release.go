@@ -78,7 +78,8 @@ func (a *unevenArrivals) releasePartition(g *group, r *effects.PartitionRelease)
 	if x.recordsVisibleAt <= g.now || x.recordsVisibleAt > r.StallEnd.Add(r.Delays[0]+incidents.StallEndTolerance) {
 		return // The records are already in the log, or are hidden for another reason.
 	}
-	if count < 1 || r.Delays[len(r.Delays)-1].Seconds()+float64(count*r.SecondsPerRecord) < setup.ShortestGroupStep.Seconds() {
+	if count < 1 ||
+		r.Delays[len(r.Delays)-1].Seconds()+float64(count*r.SecondsPerRecord) < setup.ShortestGroupStep.Seconds() {
 		return
 	}
 	timeout := time.Duration(0)
@@ -87,7 +88,9 @@ func (a *unevenArrivals) releasePartition(g *group, r *effects.PartitionRelease)
 			timeout = max(timeout, s.Config.DeliveryTimeout)
 		}
 	}
-	records := backlog.Range{Count: count, From: max(x.blockedSince, min(x.earliestAppendTime, g.now)), To: g.now, Partition: r.Partition}
+	records := backlog.Range{
+		Count: count, From: max(x.blockedSince, min(x.earliestAppendTime, g.now)), To: g.now, Partition: r.Partition,
+	}
 	g.uneven.addFlushes(g, records, &r.FlushSchedule, timeout, true)
 	x.blockedSince = g.now
 }
@@ -202,7 +205,8 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		g.metrics.recordLagAfterUnblock(g, flushTime)
 		g.metrics.recordAgeOfFurtherFlushes(g, starts)
 	}
-	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
+	// They count as lag only if consumers have not processed them by the end of the step.
+	for _, records := range spread {
 		g.deliver(records)
 	}
 	a.scheduleFlushes(g)

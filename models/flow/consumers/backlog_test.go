@@ -29,7 +29,8 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 		const session = 45 * time.Second // session timeout; the other members notice up to one 3 s heartbeat later
 		pause := g.metrics.longestRebalancePause - c.load
 		if pause < session-3*time.Second || pause > session+4*time.Second {
-			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestRebalancePause, session, c.load)
+			t.Errorf("nobody read for %v; the session takes %v, the state %v",
+				g.metrics.longestRebalancePause, session, c.load)
 		}
 		most := 300 * c.checkpoint.Seconds()
 		if !(g.metrics.duplicatesByTopic[0] > 0 && g.metrics.duplicatesByTopic[0] <= most) {
@@ -81,8 +82,10 @@ func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 	t.Parallel()
 	const minute = 60 * 1200.0 // number of records produced per minute
 	g := parseAndSimulateGroup(t,
-		flowtest.OneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
-		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config",
+		flowtest.OneHourScenario+
+			"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
+		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}",
+		"topics.t.config",
 		"{retention.ms: 600000}")
 	if got := g.unprocessedCountsByStream[0].Deleted; !(got >= 9.9*minute && got <= 10.1*minute) {
 		t.Errorf("%.1f minutes of records were deleted, want 10", got/minute)
@@ -97,7 +100,8 @@ func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 	t.Parallel()
 	const minute, runs = 60 * 1200.0, 100
 	spec := flowtest.ParseSpec(t,
-		flowtest.OneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 15 min}]\n",
+		flowtest.OneHourScenario+
+			"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 15 min}]\n",
 		"topics.t.config", "{retention.ms: 60000, segment.ms: 60000}")
 	sum := 0.0
 	for seed := range uint64(runs) {

@@ -25,7 +25,9 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 	config := &st.Spec.Clusters[st.Spec.CoordinatorCluster(g.spec)].Config
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		coordinator := periods[slices.IndexFunc(periods, func(p incidents.CoordinatorPeriod) bool { return b.At <= p.To })].Broker
+		coordinator := periods[slices.IndexFunc(periods, func(p incidents.CoordinatorPeriod) bool {
+			return b.At <= p.To
+		})].Broker
 		delay := time.Duration(0)
 		cause := wait.SyncCommit
 		switch {
@@ -33,7 +35,8 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 		case slices.Contains(b.Brokers, coordinator):
 			delay = g.commitWaitForFailedCoordinator(b, config.SessionTimeout)
 			cause = wait.RequestTimeout
-		case b.AffectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
+		case b.AffectsAnyBroker(replicas):
+			// The commit times out before the controller removes the follower from the ISR.
 			delay = g.commitWaitForFailedFollower(b, config)
 		}
 		if delay > 0 {
@@ -49,7 +52,8 @@ func (g *group) commitWaitForFailedFollower(b *faults.BrokerFault, config *scena
 	switch {
 	case !g.rules.ReturnsSingleRecords || stall <= config.OffsetsCommitTimeout:
 		return min(config.OffsetsCommitTimeout, stall)
-	case g.rules.FetchRetry == clientrules.RetryAllFetches && b.IsSilent(): // The error stops all fetches, and one is unanswered.
+	case g.rules.FetchRetry == clientrules.RetryAllFetches && b.IsSilent():
+		// The error stops all fetches, and one is unanswered.
 		return max(stall, min(b.Downtime, g.spec.Config.RequestTimeout))
 	}
 	return stall
@@ -62,7 +66,8 @@ func (g *group) commitWaitForFailedFollower(b *faults.BrokerFault, config *scena
 func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault, failover time.Duration) time.Duration {
 	timeout := g.membership.HeartbeatTimeout()
 	switch c := &g.spec.Config; {
-	case g.rules.RejoinsAsNewMember && (!b.IsSilent() || b.Downtime > timeout): // The new coordinator waits for the old member ids.
+	case g.rules.RejoinsAsNewMember && (!b.IsSilent() || b.Downtime > timeout):
+		// The new coordinator waits for the old member ids.
 		return min(failover, b.OutOfSyncTime()) + min(c.SessionTimeout, c.RebalanceTimeout+c.Library.JoinBackoff)
 	case !b.IsSilent():
 		return 0

@@ -68,7 +68,11 @@ func RetryQueueCount(g *scenario.Group, partitions int) int {
 
 // RetryResolution returns how many failures to merge and the shortest step that keep a run within
 // maxSimulatedFailures and maxRetryQueueSteps. Each failure blocks one queue for the time blocked.
-func RetryResolution(failures float64, queues int, blocked, run time.Duration) (failuresPerEvent float64, minStep time.Duration) {
+func RetryResolution(
+	failures float64,
+	queues int,
+	blocked, run time.Duration,
+) (failuresPerEvent float64, minStep time.Duration) {
 	failures = min(failures, float64(queues)*run.Seconds()/blocked.Seconds())
 	busySeconds := min(run.Seconds(), failures*blocked.Seconds())
 	return max(1, math.Ceil(failures/maxSimulatedFailures)),
@@ -84,7 +88,9 @@ func (b *blockingRetries) prepare(g *group) {
 	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
-		b.queues[i] = retryQueue{recordsUntilFailure: b.drawFailureGap(f) - 1, sleep: retrySleep{missedPollAt: sim.Never}}
+		b.queues[i] = retryQueue{
+			recordsUntilFailure: b.drawFailureGap(f) - 1, sleep: retrySleep{missedPollAt: sim.Never},
+		}
 	}
 	b.budgets = make([]memberBudget, len(g.members))
 	b.peakRateByStream = make([]float64, len(g.streams))
@@ -161,7 +167,8 @@ func (b *blockingRetries) skipSuccessfulRecords(g *group, until sim.Time) {
 		g.arrivalsByStream[k] = g.streams[k].unabortedRecordsBetween(g.now, until)
 	}
 	for i := range b.queues {
-		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-b.recordsOfQueue(g, i, g.arrivalsByStream))
+		b.queues[i].recordsUntilFailure = max(0,
+			b.queues[i].recordsUntilFailure-b.recordsOfQueue(g, i, g.arrivalsByStream))
 	}
 	b.oldestRecord.age = 0
 }
@@ -400,7 +407,8 @@ func (b *blockingRetries) processHeldRange(
 	case hadToWait && first.From >= g.metrics.warmupEnd:
 		backlog.AddUniformDistribution(&g.metrics.DeliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
 		processed := timespan.Span{From: at, To: end}
-		g.waits.recordDelivery(topic, waitingRecord{partition: first.Partition}, processed, wait, end.Sub(first.To), records)
+		g.waits.recordDelivery(topic, waitingRecord{partition: first.Partition}, processed, wait, end.Sub(first.To),
+			records)
 	}
 	return end, records, hadToWait
 }

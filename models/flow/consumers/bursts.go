@@ -36,7 +36,8 @@ func (st *Stage) newBursts(g *group) groupBursts {
 func (b *groupBursts) notePoll(g *group, m *member) {
 	if b.writesWholePolls && m.pollRecordCount >= minBurstRecords {
 		polls := int(math.Ceil(m.pollRecordCount / g.maxPollRecords()))
-		b.polls.Add(timespan.Span{From: m.pollStart, To: m.pollEnd}, m.pollRecordCount*g.metrics.identicalMemberCount, polls)
+		b.polls.Add(timespan.Span{From: m.pollStart, To: m.pollEnd}, m.pollRecordCount*g.metrics.identicalMemberCount,
+			polls)
 	}
 }
 
@@ -47,7 +48,9 @@ func (st *Stage) replayBursts(g *group) {
 	polls := g.bursts.polls.Polls
 	if writes := st.burstsOfInput(g); len(writes) > 0 && !g.spec.IsShareGroup() {
 		read := b.read(g, writes)
-		polls = append(polls, slices.DeleteFunc(read, func(p bursts.Poll) bool { return g.forwardBacklog.IsLaggingAt(p.To) })...)
+		polls = append(polls, slices.DeleteFunc(read, func(p bursts.Poll) bool {
+			return g.forwardBacklog.IsLaggingAt(p.To)
+		})...)
 	}
 	if !b.writesWholePolls {
 		return
@@ -70,9 +73,11 @@ func (b *groupBursts) read(g *group, writes []bursts.Write) []bursts.Poll {
 		FetchTime: g.fetchRoundTrip(), ReadsCommitted: g.spec.Config.ReadCommitted,
 	}
 	fetched := writes
-	if g.linkRoundTrip > 0 && g.quota.linkLimits != nil { // A fetch returns its records when all of them have crossed the link.
+	// A fetch returns its records when all of them have crossed the link.
+	if g.linkRoundTrip > 0 && g.quota.linkLimits != nil {
 		link := reader
-		link.RecordsPerPoll = max(1, float64(len(g.partitions))*float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes)
+		link.RecordsPerPoll = max(1,
+			float64(len(g.partitions))*float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes)
 		link.RecordsPerSecond = g.quota.linkLimits[0].MaxRecordsPerSecond
 		reader.FetchTime = 0
 		fetched = bursts.WritesOf(link.Read(writes), 0)
@@ -98,12 +103,13 @@ func (st *Stage) burstsOfInput(g *group) (writes []bursts.Write) {
 		}
 	}
 	return slices.DeleteFunc(writes, func(w bursts.Write) bool {
-		return w.At < g.metrics.warmupEnd || w.At >= min(g.timeline.runEnd, g.clusterLostAt) || !g.residence.running.Contains(w.At)
+		return w.At < g.metrics.warmupEnd || w.At >= min(g.timeline.runEnd, g.clusterLostAt) ||
+			!g.residence.running.Contains(w.At)
 	})
 }
 
-// burstsOfRelay returns the parts of a relay's catch-ups that are too short for the steps of a group, and the records that
-// it repeats.
+// burstsOfRelay returns the parts of a relay's catch-ups that are too short for the steps of a
+// group, and the records that it repeats.
 func (st *Stage) burstsOfRelay(s *recordstream.Stream) []bursts.Write {
 	var writes []bursts.Write
 	end := sim.Time(0)
@@ -124,7 +130,8 @@ func (st *Stage) send(writes []bursts.Write, p *scenario.Producer, recordBytes f
 	if len(writes) == 0 {
 		return nil
 	}
-	return bursts.Send(writes, max(1, float64(p.Config.BatchSize)/recordBytes), producers.MaxRecordRate(st.Spec, p, recordBytes))
+	return bursts.Send(writes, max(1, float64(p.Config.BatchSize)/recordBytes),
+		producers.MaxRecordRate(st.Spec, p, recordBytes))
 }
 
 // BurstPeak returns the highest lag that the bursts of forwarding groups and outbox relays cause.

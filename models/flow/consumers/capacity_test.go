@@ -35,7 +35,8 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	if after, caughtUp := catchUpTime(); !caughtUp || !flowtest.IsNear(after, 30*time.Minute, 3*time.Minute) {
 		t.Errorf("534 members are level after %v (%t), want 30 min", after, caughtUp)
 	}
-	if after, caughtUp := catchUpTime("consumers.g.members", "400", "topics.t.partitions", "400", "drain", "0 s"); caughtUp {
+	if after, caughtUp := catchUpTime("consumers.g.members", "400", "topics.t.partitions", "400", "drain",
+		"0 s"); caughtUp {
 		t.Errorf("400 members are level after %v; they just keep up", after)
 	}
 }

@@ -52,9 +52,10 @@ func (st *Stage) ApplyCacheEviction() error {
 func (gm *groupMetrics) hadLagDuring(x timespan.Span) bool {
 	from := int(x.From.Sub(0) / gm.timeSeriesInterval)
 	to := int(x.To.Sub(0)/gm.timeSeriesInterval) + 2
-	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))], func(p LagPoint) bool {
-		return p.OldestRecordAge > 0
-	})
+	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))],
+		func(p LagPoint) bool {
+			return p.OldestRecordAge > 0
+		})
 }
 
 // applyDiskReads sets the fetch time per record of the members that read from disk in the next step. If

@@ -14,11 +14,12 @@ import (
 // once. Each member commits at a fixed interval and has not committed the records that arrived
 // since its last commit.
 type commitTracker struct {
-	membersByCommitPhase  []int32      // member indexes, sorted by when they commit within the commit interval
-	sumsByStream          []commitSums // precomputed sums for the records of each producer and topic
-	needsRebuild          bool         // the partition assignment has changed since the sums were computed
-	lastQueryPhase        sim.Time     // offset into the commit interval at the last query
-	nextCommitterPosition int          // position of the first member that commits later in the interval than lastQueryPhase
+	membersByCommitPhase []int32      // member indexes, sorted by when they commit within the commit interval
+	sumsByStream         []commitSums // precomputed sums for the records of each producer and topic
+	needsRebuild         bool         // the partition assignment has changed since the sums were computed
+	lastQueryPhase       sim.Time     // offset into the commit interval at the last query
+	// position of the first member that commits later in the interval than lastQueryPhase
+	nextCommitterPosition int
 }
 
 // commitSums holds precomputed sums from which the uncommitted records of one record stream are
@@ -66,9 +67,10 @@ func (c *commitTracker) uncommittedRecords(g *group, stream int, at sim.Time) fl
 	since := at % sim.Time(interval)
 	if since != c.lastQueryPhase { // Find the next member to commit, unless the offset into the interval is unchanged.
 		c.lastQueryPhase = since
-		c.nextCommitterPosition, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int {
-			return int(g.members[i].commitPhase - at)
-		})
+		c.nextCommitterPosition, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1,
+			func(i int32, at sim.Time) int {
+				return int(g.members[i].commitPhase - at)
+			})
 	}
 	s := &c.sumsByStream[stream]
 	// Multiply the record rate by the members' mean time since their last commit. Members that have

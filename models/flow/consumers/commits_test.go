@@ -15,7 +15,9 @@ func TestTotalCommittedLagMatchesPerPartitionSum(t *testing.T) {
 	for _, keyed := range []string{"none", keys} {
 		g := parseAndSimulateGroup(t, flowtest.OneHourScenario, "producers.p.keys", keyed, "consumers.g.autoscaler",
 			"{kind: keda, min: 4, max: 4}")
-		for _, at := range []time.Duration{0, 1200 * time.Millisecond, 4 * time.Second, 5 * time.Second, 11 * time.Minute} {
+		for _, at := range []time.Duration{
+			0, 1200 * time.Millisecond, 4 * time.Second, 5 * time.Second, 11 * time.Minute,
+		} {
 			g.now = sim.Time(30*time.Minute + at)
 			lag := func(all []autoscale.PartitionOffsets) (sum int64) {
 				for _, p := range all {

@@ -46,7 +46,8 @@ func (r *compactedReader) compactedParts(l *backlog.Range, m *member) []rangePar
 		return nil
 	}
 	for k, topic := range g.spec.Topics {
-		if !r.scenario.IsCleaned(topic) || (l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k) {
+		if !r.scenario.IsCleaned(topic) ||
+			(l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k) {
 			continue
 		}
 		if part := r.partOfTopic(l, m, k); part.keyDensity > 0 {
@@ -151,7 +152,9 @@ func (r *compactedReader) countSuperseded(l *backlog.Range, m *member, p *rangeP
 	n := p.superseded(l, offsets)
 	gone := *l
 	gone.Count = n * r.group.metrics.identicalMemberCount
-	r.group.attributeRecordsToStreams(&gone, m, p.topic, func(e *UnprocessedRecords, amount float64) { e.superseded += amount })
+	r.group.attributeRecordsToStreams(&gone, m, p.topic, func(e *UnprocessedRecords, amount float64) {
+		e.superseded += amount
+	})
 	return n
 }
 
@@ -189,7 +192,9 @@ func (r *compactedReader) finish() {
 		}
 		if x.recordsVisibleAt <= g.now {
 			end := min(g.now, g.timeline.loadEnd)
-			arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: end, Partition: p}
+			arrived := backlog.Range{
+				Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: end, Partition: p,
+			}
 			r.removeSuperseded(&arrived, nil, anyTopic)
 		}
 	}

@@ -13,9 +13,10 @@ import (
 
 // groupConnectivity holds the effects of network partitions on the members of a group.
 type groupConnectivity struct {
-	cuts               []effects.MemberCut
-	withoutCoordinator [][]timespan.Span // for each member, the periods in which it cannot reach the coordinator; nil if all can
-	isolations         []isolation       // empty unless the group measures waits
+	cuts []effects.MemberCut
+	// for each member, the periods in which it cannot reach the coordinator; nil if all can
+	withoutCoordinator [][]timespan.Span
+	isolations         []isolation // empty unless the group measures waits
 }
 
 // An isolation is a period in which a member can reach no broker.
@@ -64,13 +65,16 @@ func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, g *group) (ti
 	c := &g.connectivity
 	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.spec) {
 		for m := range g.members {
-			if !coordinator.Overlaps(p.Span) || !p.SidesOfMember(g.index, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
+			if !coordinator.Overlaps(p.Span) ||
+				!p.SidesOfMember(g.index, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
 				continue
 			}
 			if c.withoutCoordinator == nil {
 				c.withoutCoordinator = make([][]timespan.Span, len(g.members))
 			}
-			period := timespan.Span{From: max(p.From, coordinator.From), To: min(c.reconnectTime(int32(m), p.To), coordinator.To)}
+			period := timespan.Span{
+				From: max(p.From, coordinator.From), To: min(c.reconnectTime(int32(m), p.To), coordinator.To),
+			}
 			c.withoutCoordinator[m] = timespan.Union(append(c.withoutCoordinator[m], period))
 			times = append(times, period.From, period.To)
 		}

@@ -43,7 +43,11 @@ func (g *group) awaitCommit(member int32, outage timespan.Span) {
 // redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed
 // but could not commit. processedUntil is when the owner stopped consuming the partition. A member that
 // reconnects learns of its removal with its next heartbeat.
-func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *group, v *rebalance.OwnershipChange, processedUntil sim.Time) {
+func (c *groupConnectivity) redeliverAfterCoordinatorOutage(
+	g *group,
+	v *rebalance.OwnershipChange,
+	processedUntil sim.Time,
+) {
 	outage, ok := c.coordinatorOutageAt(v.Member, g.now)
 	if !ok {
 		outage, ok = c.coordinatorOutageAt(v.Member, g.now.Add(-g.spec.Config.HeartbeatInterval))

@@ -83,7 +83,8 @@ func (p *deliveryProgress) appendTimeSeriesPoint(g *group, point, now sim.Time) 
 	// over the time that the consumers would need to process them.
 	scale := 1.0
 	work := total *
-		(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount + g.processingCost.clientOverheadSecondsPerRecord)
+		(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount +
+			g.processingCost.clientOverheadSecondsPerRecord)
 	available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds()
 	if work > available {
 		scale = available / work

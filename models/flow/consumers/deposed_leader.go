@@ -101,7 +101,10 @@ func (r *metadataRefresher) pickBroker(g *group, sides faults.SideSet, leaders [
 	if len(brokers) == 0 {
 		return kafka.NoBroker
 	}
-	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)), func(i int) kafka.NodeConnectionState {
-		return kafka.NodeConnectionState{Ready: g.rules.Metadata == clientrules.MetadataFromLeastLoaded && slices.Contains(leaders, brokers[i])}
-	})]
+	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)),
+		func(i int) kafka.NodeConnectionState {
+			return kafka.NodeConnectionState{
+				Ready: g.rules.Metadata == clientrules.MetadataFromLeastLoaded && slices.Contains(leaders, brokers[i]),
+			}
+		})]
 }

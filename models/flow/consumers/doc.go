@@ -67,8 +67,9 @@
 //   - departure (failover.go) and arrival (failover_arrival.go): their own events. They limit the group's residence,
 //     stop or start all members, and pass the positions of a group that fails over to its standby group.
 //
-// The other features are packages that cannot access the fields of a group. One file here connects each of them and
-// applies its results to members and partitions: coldreads (cold_reads.go), remotereads (remote_reads.go), retention
-// (retention.go), statestore (state.go), forwarding (forward.go), bursts (bursts.go) and sharegroup (share_group.go). Two
-// of them change a group themselves, through an interface: statestore.Tasks and sharegroup.Operations.
+// The other features are packages that cannot access the fields of a group. One file here connects
+// each of them and applies its results to members and partitions: coldreads (cold_reads.go),
+// remotereads (remote_reads.go), retention (retention.go), statestore (state.go), forwarding
+// (forward.go), bursts (bursts.go) and sharegroup (share_group.go). Two of them change a group
+// themselves, through an interface: statestore.Tasks and sharegroup.Operations.
 package consumers

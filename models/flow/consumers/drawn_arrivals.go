@@ -173,7 +173,8 @@ func (d *drawnArrivals) newSource(g *group, s *consumedStream) arrivalSource {
 	}
 	rate := s.TypicalRate / float64(instances)
 	source.runLength = producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate)
-	if clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBatch && rate*s.Config.Linger.Seconds() < 1 { // Most records have a batch of their own.
+	// Most records have a batch of their own.
+	if clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBatch && rate*s.Config.Linger.Seconds() < 1 {
 		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.Config, p.RecordSize.Mean)
 	}
 	source.instances = make([]stickyRun, instances)
@@ -219,7 +220,9 @@ func (d *drawnArrivals) drawsHealthyLag(g *group) bool {
 // isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
 func (g *group) isDisturbed() bool {
 	return !g.membership.IsQuiescent() || g.membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||
-		slices.ContainsFunc(g.laggingMembers, func(i int32) bool { return g.isHung(i) || g.membership.Members[i].Paused })
+		slices.ContainsFunc(g.laggingMembers, func(i int32) bool {
+			return g.isHung(i) || g.membership.Members[i].Paused
+		})
 }
 
 // stepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
@@ -316,14 +319,20 @@ func (d *drawnArrivals) spreadEvenly(g *group, k int, step timespan.Span) {
 	records := g.arrivalsByStream[k]
 	for _, i := range g.laggingMembers {
 		l := backlog.Range{
-			Count: records * g.members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
+			Count:     records * g.members[i].recordFractionByStream[k],
+			From:      step.From,
+			To:        step.To,
+			Partition: backlog.AllPartitions,
 		}
 		d.rangesByMember[i] = append(d.rangesByMember[i], l)
 	}
 	for _, p := range g.blockedPartitions {
 		if x := &g.partitions[p]; x.topicIndex == s.groupTopicIndex {
 			d.deliver(g, backlog.Range{
-				Count: records * s.currentFractionOfPartition(x.partitionNumber), From: step.From, To: step.To, Partition: p,
+				Count:     records * s.currentFractionOfPartition(x.partitionNumber),
+				From:      step.From,
+				To:        step.To,
+				Partition: p,
 			})
 		}
 	}
@@ -362,7 +371,8 @@ func (d *drawnArrivals) deliver(g *group, l backlog.Range) {
 // fillsBacklogOf reports whether the backlog of a blocked partition receives the drawn records of
 // this step. A partition that a broker outage blocks does not.
 func (d *drawnArrivals) fillsBacklogOf(g *group, x *groupPartition) bool {
-	return x.blockedSince == g.now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.now && len(x.backlog) < maxDrawnRanges
+	return x.blockedSince == g.now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.now &&
+		len(x.backlog) < maxDrawnRanges
 }
 
 // isReceivedBy reports whether a member gets the drawn records of this step.

@@ -75,7 +75,11 @@ func (g *group) scheduleMemberFaults(spec *scenario.Spec) {
 func (g *group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
 	begins, ends := memberEventKindsForFault(f.Kind)
 	g.scheduleEvent(memberEvent{
-		at: at, member: member, kind: begins, slowdownFactor: f.Factor, outageEnd: at.Add(min(f.Duration, quantity.MaxDuration)),
+		at:             at,
+		member:         member,
+		kind:           begins,
+		slowdownFactor: f.Factor,
+		outageEnd:      at.Add(min(f.Duration, quantity.MaxDuration)),
 	})
 	reassignsTasks := ends == memberStarts && g.spec.CanReassignConnectTasks()
 	if reassignsTasks {
@@ -91,9 +95,11 @@ func (g *group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.
 	if ends == memberStarts {
 		endsAt = endsAt.Add(g.spec.Startup)
 	}
-	if ends == memberSlowdownEnds && !g.drawn.isPerRecord { // A record that begins during the fault stays slow until it is done.
+	// A record that begins during the fault stays slow until it is done.
+	if ends == memberSlowdownEnds && !g.drawn.isPerRecord {
 		endsAt = max(endsAt,
-			at.Add(timespan.Scale(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
+			at.Add(timespan.Scale(time.Second,
+				min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
 	}
 	if !reassignsTasks {
 		g.scheduleEvent(memberEvent{at: endsAt, member: member, kind: ends, slowdownFactor: f.Factor})
@@ -259,7 +265,8 @@ func (g *group) nextEventTime() sim.Time {
 	c := &g.timeline
 	next := c.loadEnd
 	if g.now >= c.loadEnd {
-		if g.now >= c.runEnd || g.isAbsent() || (len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && !g.share.HoldsLocks()) {
+		if g.now >= c.runEnd || g.isAbsent() ||
+			(len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && !g.share.HoldsLocks()) {
 			return sim.Never
 		}
 		next = min(g.now.Add(time.Second), c.runEnd)

@@ -33,10 +33,11 @@ type openTransactions struct {
 	report           func(effects.OpenTransaction)
 	checkInterval    time.Duration // of the transaction coordinator
 	outputPartitions int
-	stalledUntil     []sim.Time        // by member: when it resumes from its latest stall
-	uncommittable    []timespan.Span   // by member: from its JoinGroup request until its transaction times out; empty if it can commit
-	timedOutByTopic  []effects.History // copies in those transactions
-	random           rng.Stream
+	stalledUntil     []sim.Time // by member: when it resumes from its latest stall
+	// by member: from its JoinGroup request until its transaction times out; empty if it can commit
+	uncommittable   []timespan.Span
+	timedOutByTopic []effects.History // copies in those transactions
+	random          rng.Stream
 }
 
 func (st *Stage) newOpenTransactions(g *group) *openTransactions {
@@ -44,10 +45,13 @@ func (st *Stage) newOpenTransactions(g *group) *openTransactions {
 		return nil
 	}
 	return &openTransactions{
-		report: st.Effects.AddOpenTransaction, checkInterval: st.Spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval,
-		outputPartitions: st.Spec.Topics[*g.spec.Forward].Partitions, timedOutByTopic: make([]effects.History, len(g.spec.Topics)),
-		stalledUntil: make([]sim.Time, len(g.members)), uncommittable: make([]timespan.Span, len(g.members)),
-		random: rng.New(st.Seed, "group/"+g.spec.Name, "transaction timeouts"),
+		report:           st.Effects.AddOpenTransaction,
+		checkInterval:    st.Spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval,
+		outputPartitions: st.Spec.Topics[*g.spec.Forward].Partitions,
+		timedOutByTopic:  make([]effects.History, len(g.spec.Topics)),
+		stalledUntil:     make([]sim.Time, len(g.members)),
+		uncommittable:    make([]timespan.Span, len(g.members)),
+		random:           rng.New(st.Seed, "group/"+g.spec.Name, "transaction timeouts"),
 	}
 }
 
@@ -61,7 +65,9 @@ func (o *openTransactions) leaveOpen(g *group, member int32, resumesAt sim.Time,
 	}
 	began := max(0, g.members[member].lastCommitTime(g, g.now))
 	abortAt := began.Add(g.spec.Writer.Config.TransactionTimeout + g.random.UniformDuration(0, o.checkInterval))
-	t := effects.OpenTransaction{Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.spec.Forward}
+	t := effects.OpenTransaction{
+		Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.spec.Forward,
+	}
 	o.stalledUntil[member] = resumesAt
 	t.PartitionNumbers = o.drawPartitions(g, member, max(0, g.now.Sub(began)-unsent))
 	if len(t.PartitionNumbers) > 0 {
@@ -94,7 +100,8 @@ func (o *openTransactions) drawPartitions(g *group, member int32, age time.Durat
 			numbers = append(numbers, x.partitionNumber%outputs)
 		}
 	}
-	if g.keyedOutputPartitions == 0 { // The sticky partitioner switches to a random partition after each batch.size bytes.
+	// The sticky partitioner switches to a random partition after each batch.size bytes.
+	if g.keyedOutputPartitions == 0 {
 		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.spec.Writer.Config.BatchSize)))
 		for range min(int(batches), maxDrawsPerPartition*outputs) {
 			numbers = append(numbers, g.random.IntN(outputs))
@@ -140,7 +147,10 @@ func (o *openTransactions) abortDuringRebalance(g *group, next sim.Time) {
 			continue
 		}
 		if open.To == 0 {
-			*open = timespan.Span{From: g.now, To: g.now.Add(g.spec.Writer.Config.TransactionTimeout + o.random.UniformDuration(0, o.checkInterval))}
+			*open = timespan.Span{
+				From: g.now,
+				To:   g.now.Add(g.spec.Writer.Config.TransactionTimeout + o.random.UniformDuration(0, o.checkInterval)),
+			}
 		}
 		if g.now < open.To && open.To <= next {
 			o.abort(g, &g.members[i], *open)
@@ -150,7 +160,9 @@ func (o *openTransactions) abortDuringRebalance(g *group, next sim.Time) {
 
 // abort counts the copies in a member's transaction that times out, and reports the transaction.
 func (o *openTransactions) abort(g *group, m *member, open timespan.Span) {
-	written := backlog.Range{Count: g.arrivalsBetween(m, open.From, open.To), From: open.From, To: open.To, Partition: backlog.AllPartitions}
+	written := backlog.Range{
+		Count: g.arrivalsBetween(m, open.From, open.To), From: open.From, To: open.To, Partition: backlog.AllPartitions,
+	}
 	if written.Count < 1 {
 		return
 	}
@@ -180,7 +192,9 @@ func (st *Stage) blockOnOpenTransactions(g *group) {
 			}
 			for _, n := range t.PartitionNumbers {
 				g.timeline.addReadOutages(effects.ReadOutage{
-					From: t.From, Partition: int32(first + n), MemberResumeTimes: []effects.ConsumerResumeTime{{At: t.To}},
+					From:                 t.From,
+					Partition:            int32(first + n),
+					MemberResumeTimes:    []effects.ConsumerResumeTime{{At: t.To}},
 					RecordsUnreadAtStart: 1, // The transaction's first record ages even if no other record arrives.
 					ResumeCause:          wait.OpenTransaction.On(wait.Producer),
 				})

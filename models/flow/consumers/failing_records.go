@@ -66,7 +66,8 @@ func (f *failingRecords) prepare(g *group, seed uint64) {
 	}
 	f.policy = policy
 	f.random = rng.New(seed, "group/"+g.spec.Name, "failures")
-	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
+	// The consumer fetches the record again for each attempt.
+	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1
 	f.attemptTime += g.share.RedeliveryWait()
 	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
 	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
@@ -181,7 +182,8 @@ func (f *failingRecords) finish(g *group) {
 		f.countNonBlockingFailures(g, total)
 	}
 	for k, n := range processed {
-		g.countDropped(&g.unprocessedCountsByStream[k], g.countOf(f.skipWay(g), min(n, f.counts.skipped*n/total), f.firstFailureTime()))
+		g.countDropped(&g.unprocessedCountsByStream[k],
+			g.countOf(f.skipWay(g), min(n, f.counts.skipped*n/total), f.firstFailureTime()))
 		g.unprocessedCountsByStream[k].Pending += min(n, f.counts.awaitingRetry*n/total)
 	}
 }

@@ -59,7 +59,9 @@ type position struct {
 
 // scheduleDeparture schedules the end of a group in its own cluster, and the checkpoints of its offsets until then.
 func (st *Stage) scheduleDeparture(g *group, x *scenario.StandbyGroup) {
-	d := &departure{StandbyGroup: x, group: g, positions: slices.Repeat([]position{{translatedOffset: -1}}, len(g.partitions))}
+	d := &departure{
+		StandbyGroup: x, group: g, positions: slices.Repeat([]position{{translatedOffset: -1}}, len(g.partitions)),
+	}
 	g.departure = d
 	g.residence.running.To = sim.Time(x.StopAt)
 	g.scheduleAction(sim.Time(x.StopAt), d.stopMembers)
@@ -68,7 +70,8 @@ func (st *Stage) scheduleDeparture(g *group, x *scenario.StandbyGroup) {
 		if m < 0 || x.Switch.Offsets != scenario.TranslatedOffsets || x.ResumeAt == scenario.Forever {
 			continue
 		}
-		for _, at := range mirror.CheckpointTimes(st.Seed, g.spec.Name, x.Switch.Every, x.ResumeAt, st.newCheckpointFilter(m, x)) {
+		for _, at := range mirror.CheckpointTimes(st.Seed, g.spec.Name, x.Switch.Every, x.ResumeAt,
+			st.newCheckpointFilter(m, x)) {
 			g.scheduleAction(sim.Time(at), func() { d.translateOffsets(k) })
 		}
 	}
@@ -147,7 +150,9 @@ func (d *departure) leave() {
 
 // dropPartitionOfKilledOwner moves the records of a partition from its owner to its backlog.
 func (g *group) dropPartitionOfKilledOwner(p int32) {
-	g.revokePartition(&rebalance.OwnershipChange{At: g.now, Partition: p, Member: g.partitions[p].ownerIndex, CommitAt: sim.Never})
+	g.revokePartition(&rebalance.OwnershipChange{
+		At: g.now, Partition: p, Member: g.partitions[p].ownerIndex, CommitAt: sim.Never,
+	})
 }
 
 // timeOfOffset returns when one of the group's partitions had received the given number of records.
@@ -191,8 +196,9 @@ func (st *Stage) finishDeparture(d *departure) {
 	}
 }
 
-// SkipRecordsInFlight adds the records that were on their way to a group when it failed over to those that it has skipped.
-// The simulation of a group that keeps up processes each record at once, and the latency is known only afterwards.
+// SkipRecordsInFlight adds the records that were on their way to a group when it failed over to
+// those that it has skipped. The simulation of a group that keeps up processes each record at once,
+// and the latency is known only afterwards.
 func (o Outcome) SkipRecordsInFlight(inFlight func(*recordstream.Stream) float64) {
 	g := o.group
 	d := o.group.departure

@@ -30,8 +30,13 @@ type arrival struct {
 // scheduleArrival prepares a standby group, which has formed without members.
 func (st *Stage) scheduleArrival(g *group, x *scenario.StandbyGroup) {
 	a := &arrival{
-		StandbyGroup: x, groupSwitch: st.newGroupSwitch(g, nil), source: st.groups[x.Group], readsFrom: sim.Time(x.ResumeAt), readableAt: sim.Never,
-		sourceByStream: slices.Repeat([]int{setup.NoIndex}, len(g.streams)), processedUntil: make([]sim.Time, len(g.partitions)),
+		StandbyGroup:   x,
+		groupSwitch:    st.newGroupSwitch(g, nil),
+		source:         st.groups[x.Group],
+		readsFrom:      sim.Time(x.ResumeAt),
+		readableAt:     sim.Never,
+		sourceByStream: slices.Repeat([]int{setup.NoIndex}, len(g.streams)),
+		processedUntil: make([]sim.Time, len(g.partitions)),
 	}
 	g.arrival = a
 	if a.source == nil || !a.source.isAbsent() {
@@ -53,7 +58,9 @@ func (st *Stage) scheduleArrival(g *group, x *scenario.StandbyGroup) {
 // p. A mirror keeps partition numbers. If the topics differ in size, one partition stands for those that are mixed.
 func (a *arrival) sourcePosition(p, stream int) *position {
 	in := &a.source.streams[a.sourceByStream[stream]]
-	first := slices.IndexFunc(a.source.partitions, func(x groupPartition) bool { return x.topicIndex == in.groupTopicIndex })
+	first := slices.IndexFunc(a.source.partitions, func(x groupPartition) bool {
+		return x.topicIndex == in.groupTopicIndex
+	})
 	return &a.source.departure.positions[first+a.group.partitions[p].partitionNumber%in.PartitionCount()]
 }
 
@@ -82,7 +89,9 @@ func (a *arrival) processedRecords(p int) float64 {
 
 // timeOfCopy returns when a partition has received the given number of copies, or the last one before until.
 func (a *arrival) timeOfCopy(p int, copies float64, until sim.Time) sim.Time {
-	return firstTimeAt(min(copies, a.copiedRecords(p, until)), until, func(at sim.Time) float64 { return a.copiedRecords(p, at) })
+	return firstTimeAt(min(copies, a.copiedRecords(p, until)), until, func(at sim.Time) float64 {
+		return a.copiedRecords(p, at)
+	})
 }
 
 // takeOver gives each partition the backlog that follows the records which the original group has processed.
@@ -193,7 +202,8 @@ func (a *arrival) skipUncopiedRecords(p int, until sim.Time, how way.Way) {
 	x := &a.group.partitions[p]
 	for k, source := range a.sourceByStream {
 		if s := &g.streams[k]; source == setup.NoIndex && s.groupTopicIndex == x.topicIndex {
-			records := s.currentFractionOfPartition(x.partitionNumber) * g.writtenRecords(k, 0, min(until, a.processedUntil[p]))
+			records := s.currentFractionOfPartition(x.partitionNumber) *
+				g.writtenRecords(k, 0, min(until, a.processedUntil[p]))
 			g.countDropped(&g.unprocessedCountsByStream[k], g.countOf(how, records, g.now))
 		}
 	}
@@ -213,7 +223,12 @@ func (a *arrival) rewindTo(p int, from sim.Time, how way.Way) {
 	from = min(a.nextArrival(p, from), to)
 	x.backlog = slices.DeleteFunc(slices.Insert(x.backlog, 0,
 		backlog.Range{Count: copies, From: from, To: to, Partition: int32(p), Redelivered: true},
-		backlog.Range{Count: g.partitionArrivals(x, timespan.Span{From: from, To: to}) - copies, From: from, To: to, Partition: int32(p)},
+		backlog.Range{
+			Count:     g.partitionArrivals(x, timespan.Span{From: from, To: to}) - copies,
+			From:      from,
+			To:        to,
+			Partition: int32(p),
+		},
 	), func(l backlog.Range) bool { return l.Count <= backlog.Epsilon })
 	g.metrics.rewoundByTopic[x.topicIndex] += copies
 	g.noteRewind(x, how, g.now)
@@ -231,7 +246,8 @@ func (o Outcome) ReadsRecordsOf(at sim.Time) bool {
 	return at < o.group.residence.measured.To
 }
 
-// IsNewOnStandby reports whether a standby group reads records in Streams()[k] that the original group cannot have seen.
+// IsNewOnStandby reports whether a standby group reads records in Streams()[k] that the original
+// group cannot have seen.
 func (o Outcome) IsNewOnStandby(k int) bool {
 	return o.group.arrival != nil && o.group.arrival.sourceByStream[k] == setup.NoIndex
 }

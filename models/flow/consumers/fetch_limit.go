@@ -17,8 +17,9 @@ import (
 // limits its throughput.
 type fetchLimit struct {
 	timespan.Span
-	reads           *impact.DegradedReads
-	replicasByTopic [][][]int         // by the group's topic index and partition, leader first; nil for a topic without records
+	reads *impact.DegradedReads
+	// by the group's topic index and partition, leader first; nil for a topic without records
+	replicasByTopic [][][]int
 	brokers         []scenario.Broker // those of the cluster if the limit was sampled with follower fetching, or nil
 	cause           wait.State
 }
@@ -72,7 +73,8 @@ func (l *fetchLimit) byMember(g *group) []limitedFetches {
 	all := make([]limitedFetches, len(g.members))
 	for p := range g.partitions {
 		x := &g.partitions[p]
-		if x.ownerIndex == noOwner || x.blockedSince != sim.Never || x.partitionNumber >= len(l.replicasByTopic[x.topicIndex]) {
+		if x.ownerIndex == noOwner || x.blockedSince != sim.Never ||
+			x.partitionNumber >= len(l.replicasByTopic[x.topicIndex]) {
 			continue
 		}
 		rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.sourceOf(g, x))
@@ -119,7 +121,8 @@ func (fl *fetchLimiter) beginStep(g *group, next sim.Time) {
 			g.markLagging(int32(i))
 		}
 		if f.isLimited && m.isLagging {
-			fl.limitMember(g, int32(i), f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds, fl.limits[0].cause)
+			fl.limitMember(g, int32(i), f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds,
+				fl.limits[0].cause)
 		}
 	}
 }

@@ -23,7 +23,8 @@ func (g *group) unprocessedByStream() []float64 {
 	backlog := make([]float64, len(g.unprocessedCountsByStream))
 	for k := range g.unprocessedCountsByStream {
 		backlog[k] = g.unprocessedCountsByStream[k].Pending + g.unprocessedCountsByStream[k].Skipped +
-			g.unprocessedCountsByStream[k].Deleted + g.unprocessedCountsByStream[k].superseded + g.unprocessedCountsByStream[k].elsewhere
+			g.unprocessedCountsByStream[k].Deleted + g.unprocessedCountsByStream[k].superseded +
+			g.unprocessedCountsByStream[k].elsewhere
 	}
 	g.unprocessedCountsByStream = ends
 	return backlog
@@ -50,9 +51,11 @@ func (st *Stage) updateForwardedStreams(group int) {
 			s.FractionOfProducerRate = retry.ForwardedFraction(g.spec)
 			s.WriterPeriod = nil
 			s.CopyActiveAndDropPeriods(&recordstream.Stream{})
-		case in.ForwardingGroupIndex != setup.NoIndex && in.RateCurve() != s.RateCurve(): // An earlier group has lagged.
+		case in.ForwardingGroupIndex != setup.NoIndex && in.RateCurve() != s.RateCurve():
+			// An earlier group has lagged.
 			s.SetAcceptedRate(in.RateCurve(), nil)
-			s.FractionOfProducerRate = (1 - in.abortedFraction) * retry.ForwardedFraction(g.spec) * in.FractionOfProducerRate
+			s.FractionOfProducerRate = (1 - in.abortedFraction) * retry.ForwardedFraction(g.spec) *
+				in.FractionOfProducerRate
 			s.CopyActiveAndDropPeriods(in.Stream)
 			s.WriterPeriod = in.WriterPeriod
 		}

@@ -62,9 +62,10 @@ type group struct {
 	commitTracker commitTracker
 	shareSteps    shareSteps
 
-	metrics                   groupMetrics
-	waits                     *groupWaits
-	unprocessedCountsByStream []UnprocessedRecords // records that the group has not processed, for each producer and topic
+	metrics groupMetrics
+	waits   *groupWaits
+	// records that the group has not processed, for each producer and topic
+	unprocessedCountsByStream []UnprocessedRecords
 
 	// The remaining fields are the features. The package comment lists what each may change.
 	share            *sharegroup.Group // nil for a consumer group
@@ -97,23 +98,25 @@ type group struct {
 
 // groupSettings holds what does not change while a group is simulated.
 type groupSettings struct {
-	spec                      *scenario.Group
-	periodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
-	clusterLostAt             sim.Time        // when the last broker of the group's cluster goes down permanently, or Never
-	relayedStreams            []int           // positions of the streams in which an outbox has delayed records
-	index                     int             // in the scenario's groups
-	brokerCount               int             // in the group's cluster
-	rules                     clientrules.ConsumerRules
-	commitTiming              scenario.CommitMode // spec.CommitTiming()
-	processingLimit           time.Duration       // see clientrules.ProcessingLimit
-	producerSpecs             []scenario.Producer
-	faults                    []scenario.Fault
-	replicas                  replicaSelector
-	meanRecordBytes           float64 // mean size of the records that the group receives
-	oneWayNetworkDelay        time.Duration
-	linkRoundTrip             time.Duration // to the group's cluster
-	keyedOutputPartitions     int           // partitions of the topic to which the group forwards records with keys, or 0
-	idleWhenPausedProbability float64       // chance that a member is waiting for records when it is paused
+	spec                  *scenario.Group
+	periodsWithoutFetches []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
+	// when the last broker of the group's cluster goes down permanently, or Never
+	clusterLostAt      sim.Time
+	relayedStreams     []int // positions of the streams in which an outbox has delayed records
+	index              int   // in the scenario's groups
+	brokerCount        int   // in the group's cluster
+	rules              clientrules.ConsumerRules
+	commitTiming       scenario.CommitMode // spec.CommitTiming()
+	processingLimit    time.Duration       // see clientrules.ProcessingLimit
+	producerSpecs      []scenario.Producer
+	faults             []scenario.Fault
+	replicas           replicaSelector
+	meanRecordBytes    float64 // mean size of the records that the group receives
+	oneWayNetworkDelay time.Duration
+	linkRoundTrip      time.Duration // to the group's cluster
+	// partitions of the topic to which the group forwards records with keys, or 0
+	keyedOutputPartitions     int
+	idleWhenPausedProbability float64 // chance that a member is waiting for records when it is paused
 	// shortest simulation step while each member's backlog is spread over all its partitions
 	minStepLength time.Duration
 }
@@ -138,17 +141,22 @@ type groupPartition struct {
 	recordsVisibleAt            sim.Time // time before which consumers cannot see new records
 	flushSecondsPerRecord       float64  // that of the ReadOutage that ends at recordsVisibleAt
 	neverVisibleRecords         float64  // written records that consumers cannot see before the run ends
-	earliestAppendTime          sim.Time // earliest time at which the waiting records reached the log, even if produced before
-	replicaWait                 replicaWait
-	consumableAt                sim.Time        // earliest time at which the owner can consume the partition
-	unownedSince                sim.Time        // when the partition lost its owner; Never if it has an owner
-	backlog                     []backlog.Range // unprocessed records left by the previous owner
-	laggingReplay               laggingReplay   // event times of the backlog's redelivered records, if the previous owner lagged
-	aboveHighWatermark          backlog.Range   // records of crashed producers that become visible when the outage ends
-	baselineInFlightRecords     float64         // records of the backlog that would be in flight anyway and so do not count as lag
-	resetToLatest               way.Way         // why the consumer has no valid offset and skips to the log end; None if it does not
-	skipsUntil                  sim.Time        // the next owner skips the backlog up to this time; 0 if it skips nothing
-	fetchesToSkip               int             // number of the owner's next fetches that will omit this partition
+	// earliest time at which the waiting records reached the log, even if produced before
+	earliestAppendTime sim.Time
+	replicaWait        replicaWait
+	consumableAt       sim.Time        // earliest time at which the owner can consume the partition
+	unownedSince       sim.Time        // when the partition lost its owner; Never if it has an owner
+	backlog            []backlog.Range // unprocessed records left by the previous owner
+	// event times of the backlog's redelivered records, if the previous owner lagged
+	laggingReplay      laggingReplay
+	aboveHighWatermark backlog.Range // records of crashed producers that become visible when the outage ends
+	// records of the backlog that would be in flight anyway and so do not count as lag
+	baselineInFlightRecords float64
+	// why the consumer has no valid offset and skips to the log end; None if it does not
+	resetToLatest way.Way
+	// the next owner skips the backlog up to this time; 0 if it skips nothing
+	skipsUntil    sim.Time
+	fetchesToSkip int // number of the owner's next fetches that will omit this partition
 }
 
 const noOwner int32 = -1
@@ -165,18 +173,21 @@ type member struct {
 	pollEnd                sim.Time
 	revokedRecordCount     float64 // records of the current poll whose partitions the member has lost
 	// period in which the application does not call poll; empty unless the group protocol notices it
-	busy                     timespan.Span
-	busyLimit                time.Duration // the length of a busy period from which the member is removed from the group
-	uncommittedPolls         backlog.Queue // the latest of the uncommitted records, if they were processed in long polls
-	hasFailedCommit          bool          // the commit that was due after the last poll was not possible
-	isLagging                bool
-	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
-	isNewlySlowed            bool // a slowdown that leads to evictions has begun since the member's last poll
-	pause                    pauseState
-	hangsUntil               sim.Time   // the member starts no poll before this time (consumer_hang)
-	batchCallEndsAt          sim.Time   // the member processes no records before this time (awaitFullBatch)
-	commitReturnsAt          sim.Time   // the member starts no poll before this time (awaitCommit)
-	lostPartitionsAt         sim.Time   // when the member last lost a partition because it could not reach the coordinator
+	busy timespan.Span
+	// the length of a busy period from which the member is removed from the group
+	busyLimit time.Duration
+	// the latest of the uncommitted records, if they were processed in long polls
+	uncommittedPolls     backlog.Queue
+	hasFailedCommit      bool // the commit that was due after the last poll was not possible
+	isLagging            bool
+	isDrainingWriteStall bool // the member lags because producers flush their buffers after a write stall
+	isNewlySlowed        bool // a slowdown that leads to evictions has begun since the member's last poll
+	pause                pauseState
+	hangsUntil           sim.Time // the member starts no poll before this time (consumer_hang)
+	batchCallEndsAt      sim.Time // the member processes no records before this time (awaitFullBatch)
+	commitReturnsAt      sim.Time // the member starts no poll before this time (awaitCommit)
+	// when the member last lost a partition because it could not reach the coordinator
+	lostPartitionsAt         sim.Time
 	lostPartitionsWay        way.Way    // how it last lost a partition without a commit
 	slowdownFactor           float64    // factor by which faults multiply the processing time
 	commitPhase              sim.Time   // offset of automatic commits within the commit interval
@@ -198,11 +209,19 @@ func newGroup(run *setup.Run, index int) *group {
 	delay := run.NetworkDelayByCluster[config.Cluster]
 	g := &group{
 		groupSettings: groupSettings{
-			spec: config, index: index, rules: clientrules.OfConsumer(config.Client), commitTiming: config.CommitTiming(),
-			processingLimit: clientrules.ProcessingLimit(config), producerSpecs: spec.Producers, faults: spec.Faults,
+			spec:               config,
+			index:              index,
+			rules:              clientrules.OfConsumer(config.Client),
+			commitTiming:       config.CommitTiming(),
+			processingLimit:    clientrules.ProcessingLimit(config),
+			producerSpecs:      spec.Producers,
+			faults:             spec.Faults,
 			replicas:           replicaSelector{&run.Cluster, spec.FetchesFromFollowers(config)},
-			oneWayNetworkDelay: delay, linkRoundTrip: spec.RoundTripTime(config.Location, config.Cluster),
-			brokerCount: len(cluster.Brokers), clusterLostAt: sim.Never, minStepLength: spec.Duration / maxGroupSteps,
+			oneWayNetworkDelay: delay,
+			linkRoundTrip:      spec.RoundTripTime(config.Location, config.Cluster),
+			brokerCount:        len(cluster.Brokers),
+			clusterLostAt:      sim.Never,
+			minStepLength:      spec.Duration / maxGroupSteps,
 		},
 		ctx:            run.Ctx,
 		random:         rng.New(run.Seed, "group/"+config.Name, "phases"),

@@ -22,13 +22,14 @@ import (
 // restart at the offsets that they find in a mirror of their topics. As in the batch model, the mirror
 // has every record, so the group's own topics stand for it.
 type groupSwitch struct {
-	run               *setup.Run
-	cleaners          *cleaners.Stage
-	disks             *disks.Stage
-	group             *group
-	fault             *scenario.Fault
-	stoppedMembers    []int32
-	translatedOffsets []kafka.Offset // by partition, the highest offset that MirrorMaker 2 has translated; -1 if there is none
+	run            *setup.Run
+	cleaners       *cleaners.Stage
+	disks          *disks.Stage
+	group          *group
+	fault          *scenario.Fault
+	stoppedMembers []int32
+	// by partition, the highest offset that MirrorMaker 2 has translated; -1 if there is none
+	translatedOffsets []kafka.Offset
 }
 
 func (st *Stage) newGroupSwitch(g *group, f *scenario.Fault) groupSwitch {
@@ -58,7 +59,8 @@ func (st *Stage) scheduleGroupSwitches(g *group) {
 		if f.Switch.Offsets != scenario.TranslatedOffsets || f.Duration == scenario.Forever {
 			continue
 		}
-		for _, at := range mirror.CheckpointTimes(st.Seed, g.spec.Name, f.Switch.Every, f.At+f.Duration, func(mirror.Checkpoint) bool { return true }) {
+		for _, at := range mirror.CheckpointTimes(st.Seed, g.spec.Name, f.Switch.Every, f.At+f.Duration,
+			func(mirror.Checkpoint) bool { return true }) {
 			g.scheduleAction(sim.Time(at), s.translateOffsets)
 		}
 	}
@@ -241,10 +243,16 @@ func (g *group) rewind(p int32, offset float64, how way.Way) {
 	}
 	g.metrics.rewoundByTopic[x.topicIndex] += position - offset
 	timeOf := func(offset float64) sim.Time {
-		return rounding.FirstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
+		return rounding.FirstTimeAbove(0, g.now, offset, func(at sim.Time) float64 {
+			return g.logEndOffset(int(p), at)
+		})
 	}
 	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{
-		Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true,
+		Count:       position - offset,
+		From:        timeOf(offset),
+		To:          timeOf(max(offset, position-1)),
+		Partition:   p,
+		Redelivered: true,
 	})
 	g.noteRewind(x, how, g.now)
 }

@@ -108,7 +108,9 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	resumeAt := g.now.Add(downtime)
 	for i := range g.partitions {
 		g.blockPartition(&effects.ReadOutage{
-			Partition: int32(i), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}},
+			Partition:         int32(i),
+			RecordsVisibleAt:  resumeAt,
+			MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}},
 		})
 	}
 	steps := 0
@@ -142,12 +144,17 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client:
 	g := formGroup(spec, 1)
 	resumeAt := sim.Time(time.Minute + 10*time.Second)
 	g.timeline.readOutages = []effects.ReadOutage{
-		{From: sim.Time(time.Minute), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}}},
+		{
+			From:              sim.Time(time.Minute),
+			RecordsVisibleAt:  resumeAt,
+			MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}},
+		},
 	}
 	runGroups(g)
 	if longest := time.Duration(g.metrics.LagTime.Max()); !flowtest.IsNear(longest, 10*time.Second, time.Second) ||
 		len(g.laggingMembers) > 0 {
-		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.laggingMembers))
+		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end",
+			longest, len(g.laggingMembers))
 	}
 }
 

@@ -93,12 +93,14 @@ func (g *group) areIdentical(a, b int32) bool {
 		x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
 		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused &&
 		c.Leaving == d.Leaving &&
-		x.busy == y.busy && x.revokedRecordCount == y.revokedRecordCount && !g.dependsOnOwnClient(a) && !g.dependsOnOwnClient(b)
+		x.busy == y.busy && x.revokedRecordCount == y.revokedRecordCount && !g.dependsOnOwnClient(a) &&
+		!g.dependsOnOwnClient(b)
 }
 
 // dependsOnOwnClient reports whether a member's progress depends on more than its backlog and speed.
 func (g *group) dependsOnOwnClient(i int32) bool {
-	return g.isHung(i) || g.members[i].isNewlySlowed || max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
+	return g.isHung(i) || g.members[i].isNewlySlowed ||
+		max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
 		g.membership.AwaitsPoll(i) || !g.membership.CanCommit(i)
 }
 
@@ -132,5 +134,6 @@ func (g *group) copyProgress(i int32, t *identicalMembers) {
 	}
 	// Count the whole polls completed since the commit was due as uncommitted. The commit itself
 	// includes the poll that was in progress at that time.
-	m.uncommittedRecords = math.Floor(ended.Sub(due).Seconds()*g.maxThroughput(m)/g.maxPollRecords()) * g.maxPollRecords()
+	m.uncommittedRecords = math.Floor(ended.Sub(due).Seconds()*g.maxThroughput(m)/g.maxPollRecords()) *
+		g.maxPollRecords()
 }

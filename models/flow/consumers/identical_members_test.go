@@ -12,7 +12,8 @@ import (
 // four members that together can process 4,000. All members lag identically.
 func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 	t.Parallel()
-	const burst = "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 10 min, rate: 6000/s}, {at: 20 min, rate: 1200/s}]}"
+	const burst = "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 10 min, rate: 6000/s}, {at: 20 min, " +
+		"rate: 1200/s}]}"
 	g := parseAndSimulateGroup(t, flowtest.OneHourScenario, "producers.p.rate", burst)
 	throughput := 4 * g.usualThroughput()
 	burstSeconds := 10 * time.Minute.Seconds()
@@ -30,7 +31,12 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 		{"records behind", float64(g.metrics.LagRecords.Max()), peakLag, 2000 * 5},
 		// The last record of the burst waits for the whole backlog. The tolerance is one simulation
 		// step, a fortieth of that wait, in which the lag falls by 2.3 s per second.
-		{"longest wait", time.Duration(g.metrics.LagTime.Max()).Seconds(), peakLag / throughput, 2.3 * peakLag / throughput / 40},
+		{
+			"longest wait",
+			time.Duration(g.metrics.LagTime.Max()).Seconds(),
+			peakLag / throughput,
+			2.3 * peakLag / throughput / 40,
+		},
 		// A backlog counts as drained when a tenth of it remains.
 		{"drain", drain.Seconds(), 0.9 * peakLag / (throughput - 1200), 15},
 		{"records delivered", records, 1200*3000 + 6000*burstSeconds, 1000},

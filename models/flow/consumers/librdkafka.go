@@ -54,7 +54,8 @@ func (g *group) committedPollFraction(m *member, v *rebalance.OwnershipChange) f
 // commit has fired since the call returned.
 func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
 	commitsFirst := g.commitsEachRecord() && g.commitTiming == scenario.CommitBeforeProcessing
-	if (!g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst) || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+	if (!g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst) || g.membership.Members[v.Member].Up ||
+		v.CommitAt != sim.Never ||
 		m.pollRecordCount > 0 || m.crashedAt == v.At ||
 		(g.drawn.isActive && g.drawn.isPerRecord) {
 		return
@@ -83,13 +84,19 @@ const callHistoryBursts = 400
 // previous one, so the sizes of calls vary far more than the rate does. They are drawn by replaying
 // the member's recent arrivals as Poisson bursts.
 func (g *group) drawUncommittedRecords(m *member, commit, until sim.Time) (uncommitted float64) {
-	rate := g.arrivalsBetween(m, commit.Add(-time.Second), until) / until.Sub(max(0, commit.Add(-time.Second))).Seconds()
+	rate := g.arrivalsBetween(m, commit.Add(-time.Second), until) /
+		until.Sub(max(0, commit.Add(-time.Second))).Seconds()
 	if !(rate > backlog.Epsilon) {
 		return 0
 	}
 	// Finer arrivals would not change a call.
 	burst := math.Round(max(g.burstRecords(m, until), rate*scenario.BatchCallTimeout.Seconds()/10))
-	q := callQueue{waitsUntilFull: g.rules.WaitsForFullBatch, burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
+	q := callQueue{
+		waitsUntilFull: g.rules.WaitsForFullBatch,
+		burst:          burst,
+		limit:          g.maxPollRecords(),
+		gap:            timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds())),
+	}
 	end := max(0, commit.Add(-callHistoryBursts*q.gap))
 	perRecord := g.secondsPerRecord(m)
 	for q.nextBurstAt = end.Add(g.random.ExpDuration(q.gap)); end <= until; {
@@ -127,7 +134,8 @@ func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
 		if q.records == 0 {
 			at = max(at, q.nextBurstAt)
 		}
-		for ; q.nextBurstAt <= at && q.records < q.limit; q.nextBurstAt = q.nextBurstAt.Add(max(1, random.ExpDuration(q.gap))) {
+		for ; q.nextBurstAt <= at &&
+			q.records < q.limit; q.nextBurstAt = q.nextBurstAt.Add(max(1, random.ExpDuration(q.gap))) {
 			q.records += q.burst
 		}
 		return at
@@ -177,7 +185,8 @@ func (g *group) starvedSecondsPerRecord(m *member) float64 {
 	if m.unprocessedRecords() <= queue {
 		return 0
 	}
-	return c.Librdkafka.QueueBackoff.Seconds() / (queue + partitions*max(1, float64(c.PartitionFetchMax)/g.meanRecordBytes))
+	return c.Librdkafka.QueueBackoff.Seconds() /
+		(queue + partitions*max(1, float64(c.PartitionFetchMax)/g.meanRecordBytes))
 }
 
 // blockOnSilentCoordinator stops a classic librdkafka group whose coordinator neither responds nor
@@ -186,21 +195,26 @@ func (g *group) starvedSecondsPerRecord(m *member) float64 {
 // another session timeout (resumeBackgroundCommits in models/batch). A static member replaces its
 // old id at once.
 func (st *Stage) blockOnSilentCoordinator(g *group) {
-	if !g.commitsInBackground() || !g.rules.ResendsCommits || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.Config.StaticMembership {
+	if !g.commitsInBackground() || !g.rules.ResendsCommits || g.spec.Protocol == scenario.ConsumerProtocol ||
+		g.spec.Config.StaticMembership {
 		return
 	}
 	session := g.spec.Config.SessionTimeout
 	heartbeat := g.spec.Config.HeartbeatInterval
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if !b.IsSilent() || b.Downtime < session || !slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.spec, b.At-1)) {
+		if !b.IsSilent() || b.Downtime < session ||
+			!slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.spec, b.At-1)) {
 			continue
 		}
 		from := b.At.Add(session - heartbeat/2)
 		resumes := []effects.ConsumerResumeTime{{At: from.Add(heartbeat + session)}}
 		for p := range g.partitions {
 			g.timeline.addReadOutages(effects.ReadOutage{
-				From: from, Partition: int32(p), MemberResumeTimes: resumes, ResumeCause: wait.SessionTimeout.On(wait.Consumer),
+				From:              from,
+				Partition:         int32(p),
+				MemberResumeTimes: resumes,
+				ResumeCause:       wait.SessionTimeout.On(wait.Consumer),
 			})
 		}
 		g.scheduleAction(from, func() { g.delayUnownedPartitions(resumes[0].At) })

@@ -24,17 +24,20 @@ type groupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
 	lagFreeLoadHistogram baseline.LoadHistogram
 	LagAndLatencyDistributions
-	pendingLatencies              backlog.UniformBuffer // reach DeliveryLatencyByTopic at the end of the run
-	backlogSizesByLagFreeFraction [5]stats.Sketch       // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	pendingLatencies backlog.UniformBuffer // reach DeliveryLatencyByTopic at the end of the run
+	// backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	backlogSizesByLagFreeFraction [5]stats.Sketch
 	lagPeak                       tally.LagPeakTracker
 	duplicatesByTopic             []float64 // records processed twice, by topic
 	duplicateWaysByTopic          []effects.History
 	keepsTimes                    bool                 // see effects.History.Note
 	rewoundAt                     map[way.Way]sim.Time // when records were last returned for redelivery in each way
-	rewoundByTopic                []float64            // committed records that a group_switch makes the group process again, by topic
-	identicalMemberCount          float64              // number of identical members that the member being simulated stands for
-	longestRebalancePause         time.Duration
-	hadRebalancePause             bool
+	// committed records that a group_switch makes the group process again, by topic
+	rewoundByTopic []float64
+	// number of identical members that the member being simulated stands for
+	identicalMemberCount  float64
+	longestRebalancePause time.Duration
+	hadRebalancePause     bool
 
 	// These hold when the records that the group drops or processes again were written. They are nil
 	// unless the scenario has windows.
@@ -340,7 +343,8 @@ func (gm *groupMetrics) addDeliveryLatency(
 			sum, part = sum+part, float64(rounding.ToInt(sum+part)-rounding.ToInt(sum))
 		}
 		gm.pendingLatencies.Add(&gm.DeliveryLatencyByTopic[topic], first, last, part)
-		g.waits.recordDelivery(topic, waitingRecord{member: member, partition: l.Partition}, processed, first, last, part)
+		g.waits.recordDelivery(topic, waitingRecord{member: member, partition: l.Partition}, processed, first, last,
+			part)
 	})
 }
 

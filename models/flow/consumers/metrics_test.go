@@ -24,7 +24,8 @@ func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
 		}
 		g.metrics.recordAgeOfFurtherFlushes(g, starts)
 		if g.metrics.previousStepLag.OldestRecordAge != want {
-			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.metrics.previousStepLag.OldestRecordAge, want)
+			t.Errorf("flushes %v apart: measured the age %v, want %v",
+				gap, g.metrics.previousStepLag.OldestRecordAge, want)
 		}
 	}
 }

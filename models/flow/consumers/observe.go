@@ -89,7 +89,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 		v.secondsSinceCommitByMember[i] = at.Sub(g.members[i].lastCommitTime(g, at)).Seconds()
 	}
 	for k := range g.streams {
-		v.arrivedByStream[k], v.ratesByStream[k] = g.streams[k].unabortedRecordsBetween(0, at), g.streams[k].unabortedRateAt(at)
+		v.arrivedByStream[k], v.ratesByStream[k] = g.streams[k].unabortedRecordsBetween(0, at),
+			g.streams[k].unabortedRateAt(at)
 	}
 	v.offsets = v.offsets[:0]
 	for p := range g.partitions {
@@ -104,7 +105,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 			}
 			share := s.currentFractionOfPartition(x.partitionNumber)
 			if s.Partitioning() != nil { // Correct for the partition's earlier shares.
-				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) - share*v.arrivedByStream[k]
+				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) -
+					share*v.arrivedByStream[k]
 				end += earlier
 				offset += earlier
 			}

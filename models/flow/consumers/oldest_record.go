@@ -61,8 +61,9 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 			break
 		}
 		m := &g.members[i]
-		if at := min(m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now),
-			backlog.OldestTimestamp(m.currentPollRecords, g.now)); at < first && !g.followsCutOff(at) {
+		at := min(m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now),
+			backlog.OldestTimestamp(m.currentPollRecords, g.now))
+		if at < first && !g.followsCutOff(at) {
 			first = at
 			r.member = i
 		}

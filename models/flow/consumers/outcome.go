@@ -49,7 +49,9 @@ func (o Outcome) Streams() []StreamOutcome {
 	all := make([]StreamOutcome, len(g.streams))
 	processed, _ := g.processedByStream()
 	for k := range all {
-		all[k] = StreamOutcome{g.streams[k].Stream, g.streams[k].groupTopicIndex, processed[k], g.unprocessedCountsByStream[k]}
+		all[k] = StreamOutcome{
+			g.streams[k].Stream, g.streams[k].groupTopicIndex, processed[k], g.unprocessedCountsByStream[k],
+		}
 	}
 	return all
 }

@@ -12,7 +12,8 @@ import (
 func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatesByTopic []way.Counts) tally.Group {
 	g := o.group
 	v := &o.group.metrics
-	for p := range g.partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
+	// End any rebalance pause that is still open, so that it counts until the end of the run.
+	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
 			g.arrivedWhileBlocked(int32(p), g.now) >= 1 {
 			v.endRebalancePause(x, g.now)
@@ -28,8 +29,10 @@ func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatesByTopic []w
 	for k, ways := range duplicatesByTopic {
 		duplicates := rounding.ToInt(ways.Total())
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{
-			DuplicatedRecords: duplicates, DuplicateWays: ways.RoundedTo(duplicates),
-			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &final.DeliveryLatencyByTopic[k],
+			DuplicatedRecords: duplicates,
+			DuplicateWays:     ways.RoundedTo(duplicates),
+			SupersededRecords: rounding.ToInt(g.supersededRecords(k)),
+			DeliveryLatency:   &final.DeliveryLatencyByTopic[k],
 		})
 	}
 	g.addShareResults(&out)

@@ -31,7 +31,8 @@ func (g *group) applyOwnershipChanges() {
 		x := &g.partitions[v.Partition]
 		g.rebalanceProgressAt = g.now
 		// Revoke the partition on behalf of an owner that has not noticed its removal from the group.
-		if v.IsAssignment && x.ownerIndex != noOwner && (x.ownerIndex != v.Member || g.membership.IsUnresponsive(v.Member)) {
+		if v.IsAssignment && x.ownerIndex != noOwner &&
+			(x.ownerIndex != v.Member || g.membership.IsUnresponsive(v.Member)) {
 			g.revokePartition(&rebalance.OwnershipChange{
 				At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never,
 				HasExceededPollInterval: g.membership.HasExceededPollInterval(x.ownerIndex),
@@ -64,7 +65,8 @@ func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 	}
 	processedUntil := min(x.blockedSince, v.At)
 	g.unsent.loseAtCrash(g, v, processedUntil)
-	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
+	// The partition was being consumed, so move its records from the member to its backlog.
+	if x.blockedSince == sim.Never {
 		g.identical.isStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
 		g.retries.passOnFailingRecord(g, v.Partition, v.Member)
@@ -117,7 +119,8 @@ func (g *group) returnInFlightRecords(
 	switch {
 	case !alive && g.unsent != nil && !g.commitsEachRecord(): // The copies are written at the end of the poll.
 		done = 0
-	case !alive && (g.commitsEachRecord() || clientrules.CommitsPerBatch(g.spec)): // drawProcessedInBatch counts the batch.
+	case !alive && (g.commitsEachRecord() || clientrules.CommitsPerBatch(g.spec)):
+		// drawProcessedInBatch counts the batch.
 		done, stored = g.pollProgressAtCrash(m, done)
 	case !committed:
 		stored = g.committedPollFraction(m, v)
@@ -155,9 +158,11 @@ func (g *group) returnInFlightRecords(
 	return returned
 }
 
-// isPollCommitted reports whether the offsets of the owner's whole current poll are committed when it loses a partition.
+// isPollCommitted reports whether the offsets of the owner's whole current poll are committed when
+// it loses a partition.
 func (g *group) isPollCommitted(v *rebalance.OwnershipChange, alive bool) bool {
-	committed := g.commitTiming == scenario.CommitBeforeProcessing || (alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground)
+	committed := g.commitTiming == scenario.CommitBeforeProcessing ||
+		(alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground)
 	return committed && (g.state == nil || (alive && g.spec.UsesWarmupReplicas()))
 }
 
@@ -191,7 +196,8 @@ func (g *group) processedSinceCommit(m *member, v *rebalance.OwnershipChange) (d
 	// Nothing is uncommitted, because Kafka Streams commits a task when it revokes it.
 	case v.CommitAt != sim.Never && g.spec.UsesWarmupReplicas():
 		return 0, v.At
-	case g.state != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
+	case g.state != nil && m.isLagging:
+		// A stateful group resumes from its last checkpoint, whatever the rebalance commits.
 		return m.uncommittedRecords, since
 	case g.state != nil:
 	case v.CommitAt != sim.Never && m.isLagging:
@@ -255,7 +261,9 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 		g.blockedPartitions = append(g.blockedPartitions, t.Partition)
 	}
 	if t.RecordsUnreadAtStart > 0 {
-		x.backlog = append(x.backlog, backlog.Range{Count: t.RecordsUnreadAtStart, From: g.now, To: g.now, Partition: t.Partition})
+		x.backlog = append(x.backlog, backlog.Range{
+			Count: t.RecordsUnreadAtStart, From: g.now, To: g.now, Partition: t.Partition,
+		})
 		x.baselineInFlightRecords += t.RecordsUnreadAtStart
 	}
 	if t.AppendedRecords > 0 {
@@ -264,7 +272,8 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 	if t.ProducerExpiryCutoff > x.blockedSince {
 		g.keepArrivals(t, wasHidden)
 		g.recordExpired(x, timespan.Span{From: max(x.blockedSince, g.now), To: max(t.ProducerExpiryCutoff, g.now)})
-		x.blockedSince = max(t.ProducerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.ProducerExpiryCutoff)))
+		x.blockedSince = max(t.ProducerExpiryCutoff,
+			min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.ProducerExpiryCutoff)))
 	}
 }
 
@@ -359,7 +368,9 @@ func (g *group) unblockPartitions() {
 		x.backlog = x.backlog[:0]
 		x.baselineInFlightRecords = 0
 		x.aboveHighWatermark = backlog.Range{}
-		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p})
+		m.brokerBacklog.Add(backlog.Range{
+			Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p,
+		})
 		g.awaitFullBatch(m)
 		x.blockedSince = sim.Never
 		x.fetchesToSkip = g.random.IntN(maxSkippedFetches + 1)
@@ -370,7 +381,8 @@ func (g *group) unblockPartitions() {
 			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
 		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
 			// A sampled consumer waits out its pending fetches, so the delay already includes them.
-			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.spec.Config.FetchMaxWait))-1)
+			x.fetchesToSkip = max(0,
+				x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.spec.Config.FetchMaxWait))-1)
 		}
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true

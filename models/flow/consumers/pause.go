@@ -23,7 +23,8 @@ func (g *group) pauseMember(member int32) {
 	g.transactions.leaveOpenUntilEvent(g, member, memberResumes)
 	g.markLagging(member)
 	g.membership.PauseMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
-	isIdle := g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability
+	isIdle := g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 &&
+		g.random.Float64() < g.idleWhenPausedProbability
 	m.pause = pauseState{since: g.now, wasWaitingForFetch: isIdle}
 	g.identical.isStale = true
 	for p := range g.partitions {
@@ -101,7 +102,8 @@ func (g *group) holdMember(member int32, until sim.Time) {
 	case g.spec.IsShareGroup():
 		g.setBusy(m, timespan.Span{From: g.now, To: until})
 		g.membership.StartProcessing(member, g.missedPollTime(m))
-	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd): // The rest of the poll waits.
+	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd):
+		// The rest of the poll waits.
 		m.pollEnd = m.pollEnd.Add(until.Sub(from))
 		g.setBusy(m, timespan.Span{From: m.pollStart, To: m.pollEnd})
 	}
@@ -131,7 +133,8 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 	paused := timespan.Span{From: m.pause.since, To: g.now}
 	var limit float64 // per partition
 	switch n := float64(len(owned)); {
-	case g.rules.BacksOffAfterSessionTimeout && g.spec.Protocol != scenario.ConsumerProtocol && !g.spec.IsShareGroup() &&
+	case g.rules.BacksOffAfterSessionTimeout && g.spec.Protocol != scenario.ConsumerProtocol &&
+		!g.spec.IsShareGroup() &&
 		g.secondsPerRecord(m) < g.spec.Config.RetryBackoff.Seconds():
 		onFirstBroker := max(1, n/float64(g.brokerCount))
 		backlog := onFirstBroker * g.partitionArrivals(&g.partitions[owned[0]], paused)
@@ -158,7 +161,8 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
 	g := &st.Spec.Groups[group]
 	i := slices.IndexFunc(st.Spec.Faults, func(f scenario.Fault) bool {
-		hits := f.Target.Kind == scenario.TargetClients || (f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group)
+		hits := f.Target.Kind == scenario.TargetClients ||
+			(f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group)
 		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.SessionTimeout()
 	})
 	if i < 0 || g.IsShareGroup() || !clientrules.OfConsumer(g.Client).FetchesOnlyInPoll {

@@ -27,7 +27,9 @@ func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 	arrivedUntil := g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
-		m.brokerBacklog.Add(backlog.Range{Count: amount, From: arrivedUntil, To: until, Partition: backlog.AllPartitions})
+		m.brokerBacklog.Add(backlog.Range{
+			Count: amount, From: arrivedUntil, To: until, Partition: backlog.AllPartitions,
+		})
 		arrived += amount
 		arrivedUntil = until
 	}
@@ -237,7 +239,8 @@ func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
 	if g.rules.InterleavesPartitions { // Short fetches make the partitions take turns.
 		perPartition = min(perPartition, g.maxThroughput(m)*setup.ShortestGroupStep.Seconds())
 	}
-	m.brokerBacklog.FetchInto(max(1, perPartition, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch, read)
+	m.brokerBacklog.FetchInto(max(1, perPartition, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch,
+		read)
 	for _, l := range m.fetchBuffer.Ranges() {
 		if l.Partition == backlog.AllPartitions {
 			continue

@@ -113,7 +113,9 @@ func (st *Stage) collectReadOutages(g *group) {
 	st.blockOnSilentCoordinator(g)
 	st.prepareShareGroup(g)
 	st.explainReadOutages(g)
-	slices.SortStableFunc(g.timeline.readOutages, func(a, b effects.ReadOutage) int { return cmp.Compare(a.From, b.From) })
+	slices.SortStableFunc(g.timeline.readOutages, func(a, b effects.ReadOutage) int {
+		return cmp.Compare(a.From, b.From)
+	})
 }
 
 // scheduleFaults schedules the faults of the members, and the effects of broker and network faults on them.
@@ -159,5 +161,6 @@ func canFillFetch(spec *scenario.Spec, g *scenario.Group) bool {
 		partitions += spec.Topics[t].Partitions
 	}
 	fetches := max(1, g.Members*len(spec.Clusters[g.Cluster].Brokers))
-	return float64((partitions+fetches-1)/fetches)*float64(g.Config.PartitionFetchMax) >= float64(g.Config.FetchMinBytes)
+	return float64((partitions+fetches-1)/fetches)*
+		float64(g.Config.PartitionFetchMax) >= float64(g.Config.FetchMinBytes)
 }

@@ -47,10 +47,11 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 		p.commitLatency = transactionCommitLatency(group,
 			p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
 	} else if clientrules.AwaitsCommits(group) && !clientrules.CommitsPerBatch(group) { // A backlog has large batches.
-		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
+		// A commit takes one round trip to the coordinator and another to replicate the offsets.
+		p.commitLatency = 4 * oneWayDelay
 		if clientrules.OfConsumer(group.Client).ReturnsSingleRecords {
-			// Commits follow each other so closely that the followers are usually still completing their previous fetch.
-			// That adds one round trip between the brokers.
+			// Commits follow each other so closely that the followers are usually still completing
+			// their previous fetch. That adds one round trip between the brokers.
 			p.commitLatency += 2 * oneWayDelay
 		}
 	}
@@ -62,7 +63,8 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 // its services have no queues.
 func MaxMemberThroughput(p *setup.Scenario, group *scenario.Group) float64 {
 	c := newProcessingCost(group, &p.Spec.Clusters[group.Cluster], p.NetworkDelayByCluster[group.Cluster])
-	return 1 / (c.ownSecondsPerRecord(1, group.Processing.ServiceWait.Seconds()/c.threadCount) + c.commitSecondsPerRecord)
+	return 1 / (c.ownSecondsPerRecord(1, group.Processing.ServiceWait.Seconds()/c.threadCount) +
+		c.commitSecondsPerRecord)
 }
 
 // secondsPerRecord returns the time that a member currently needs for one record.

@@ -37,12 +37,13 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 			}
 		}
 		if lost > 0 {
-			x.ProducerExpiryCutoff = rounding.FirstTimeAbove(start, x.RecordsVisibleAt, lost, func(at sim.Time) (records float64) {
-				for _, i := range streams {
-					records += st.Streams[i].RecordsBetween(start, at)
-				}
-				return records
-			})
+			x.ProducerExpiryCutoff = rounding.FirstTimeAbove(start, x.RecordsVisibleAt, lost,
+				func(at sim.Time) (records float64) {
+					for _, i := range streams {
+						records += st.Streams[i].RecordsBetween(start, at)
+					}
+					return records
+				})
 		}
 	}
 }

@@ -16,8 +16,9 @@ import (
 // Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance                    *quota.Allowance      // the group's fetch limits; nil if it has no quota
-	streams                      []recordstream.Stream // all record streams of the simulation, including those of other clients
+	allowance *quota.Allowance // the group's fetch limits; nil if it has no quota
+	// all record streams of the simulation, including those of other clients
+	streams                      []recordstream.Stream
 	readLimits, forwardingLimits effects.GroupRateLimits
 	linkLimits                   effects.GroupRateLimits
 	linkCause                    wait.State

@@ -61,7 +61,8 @@ func (q *randomQueue) prepare(g *group, sources []arrivalSource, peakWait time.D
 	c := &g.spec.Config
 	records := maxQueueWork / (len(g.members) + len(g.partitions))
 	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
-		(c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional }))
+		(c.ReadCommitted &&
+			slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional }))
 	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
 		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
 		return
@@ -92,7 +93,9 @@ func (q *randomQueue) draw(g *group, period timespan.Span, level int) {
 	q.arrivals = q.arrivals[:0]
 	for k := range q.sources {
 		records := g.streams[k].unabortedRecordsBetween(period.From, period.To)
-		g.drawn.drawRecords(g, &q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
+		g.drawn.drawRecords(g, &q.sources[k], k, period, records, func(l backlog.Range) {
+			q.arrivals = append(q.arrivals, l)
+		})
 	}
 	slices.SortStableFunc(q.arrivals, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	for _, l := range q.arrivals {
@@ -150,7 +153,8 @@ func (q *randomQueue) advance(g *group, until sim.Time, lag *drawnLag) {
 		}
 		weight := next.Sub(q.now)
 		lag.lagRecords.Add(int64(q.recordCount), uint64(weight))
-		backlog.AddUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)), float64(weight))
+		backlog.AddUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)),
+			float64(weight))
 		q.now = next
 	}
 }
@@ -212,7 +216,8 @@ func (q *randomQueue) withDrawnLag(b baseline.Weighted, level int) baseline.Weig
 	if latency := &q.levels[level].deliveryLatency; latency.Count() > 0 {
 		// The queue omits the time from the producer to the consumer, which the sample's fastest record includes.
 		drawn.DeliveryLatency = new(stats.Sketch)
-		baseline.MergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
+		baseline.MergeWithOffset(drawn.DeliveryLatency, latency,
+			float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
 	}
 	drawn.MemberCount *= b.MemberCountRatio
 	b.Baseline = &drawn

@@ -101,11 +101,14 @@ func (g *group) isCutOffFromSource() bool {
 	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(g.now) })
 }
 
-// followsCutOff reports whether a record reached a member's queue after the link's limit had cut the group off. Such a record
-// is a remainder of the even flow: a partition is blocked only from its first whole record on, and then has the lag.
+// followsCutOff reports whether a record reached a member's queue after the link's limit had cut
+// the group off. Such a record is a remainder of the even flow: a partition is blocked only from
+// its first whole record on, and then has the lag.
 func (g *group) followsCutOff(arrivedAt sim.Time) bool {
 	return g.quota.linkLimits != nil &&
-		slices.ContainsFunc(g.periodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(arrivedAt) && x.From <= g.now && g.now <= x.To })
+		slices.ContainsFunc(g.periodsWithoutFetches, func(x timespan.Span) bool {
+			return x.Contains(arrivedAt) && x.From <= g.now && g.now <= x.To
+		})
 }
 
 // canPoll reports whether a member can get records. While its group cannot fetch, it still processes

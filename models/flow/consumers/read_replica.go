@@ -49,7 +49,9 @@ func (st *Stage) applyReplicaStall(g *group, s *effects.ReplicaStall) {
 			cause = wait.RequestTimeout
 		}
 		g.blockPartition(&effects.ReadOutage{
-			Partition: s.Partition, MemberResumeTimes: []effects.ConsumerResumeTime{{At: until}}, ResumeCause: cause.On(wait.Consumer),
+			Partition:         s.Partition,
+			MemberResumeTimes: []effects.ConsumerResumeTime{{At: until}},
+			ResumeCause:       cause.On(wait.Consumer),
 		})
 	}
 }

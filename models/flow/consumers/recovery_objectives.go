@@ -18,7 +18,9 @@ func (st *Stage) observeRecovery(g *group) {
 		}
 		if groups, from := st.Standby.RecoveringGroups(o); from < loadEnd && slices.Contains(groups, g.index) {
 			from = max(from, g.residence.running.From)
-			g.scheduleAction(from, func() { g.noteWhenReadable(from, loadEnd, func() { o.NoteReadable(g.index, g.now) }) })
+			g.scheduleAction(from, func() {
+				g.noteWhenReadable(from, loadEnd, func() { o.NoteReadable(g.index, g.now) })
+			})
 		}
 	}
 	for i := 0; g.spec.Forward != nil && i < len(st.StandbyGroups); i++ {
@@ -61,7 +63,8 @@ func (o Outcome) UnreadAt(at sim.Time, s *recordstream.Stream) float64 {
 				backlog += records
 			}
 			k := slices.IndexFunc(o.group.streams, func(in consumedStream) bool { return in.Stream == s })
-			return float64(x.byStream[k] * o.group.shareNotBehindLink(at, backlog)) // Callers add the records in flight.
+			// Callers add the records in flight.
+			return float64(x.byStream[k] * o.group.shareNotBehindLink(at, backlog))
 		}
 	}
 	return 0

@@ -36,7 +36,8 @@ func (st *Stage) prepareRemoteReads(g *group) {
 	}
 	for k, t := range g.spec.Topics {
 		if st.TopicAt(t, -1).Config.IsTiered() { // The remote log manager applies the total retention.
-			g.retentionByTopic[k].CheckEvery(max(time.Second, st.Spec.Clusters[g.spec.Cluster].Config.Tiered.TaskInterval))
+			g.retentionByTopic[k].CheckEvery(max(time.Second,
+				st.Spec.Clusters[g.spec.Cluster].Config.Tiered.TaskInterval))
 		}
 	}
 }
@@ -49,7 +50,8 @@ func (g *group) beginRemoteReads() {
 		return
 	}
 	for p := range g.partitions {
-		if x := &g.partitions[p]; x.ownerIndex != noOwner && x.blockedSince == sim.Never && g.isConsuming(x.ownerIndex) &&
+		if x := &g.partitions[p]; x.ownerIndex != noOwner && x.blockedSince == sim.Never &&
+			g.isConsuming(x.ownerIndex) &&
 			r.IsRemote(x.topicIndex, g.members[x.ownerIndex].nextFetchTimestamp(g.now)) {
 			r.AddPartition(x.ownerIndex, g.replicas.sourceOf(g, x))
 		}

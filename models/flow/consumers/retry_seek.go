@@ -45,7 +45,8 @@ func (b *blockingRetries) seekToFailedRecord(g *group, member int32) {
 	if p := b.assignFailedRecord(g, member, backlog.AllPartitions); p != backlog.AllPartitions {
 		b.failedRecords[p] = q.sleep.record
 	}
-	waiting := b.inFetchOrder(g, member, slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
+	waiting := b.inFetchOrder(g, member,
+		slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
 	m.currentPollRecords = m.currentPollRecords[:0]
 	m.pollRecordCount = 0
 	m.fetchBuffer.Clear()
@@ -73,7 +74,9 @@ func (b *blockingRetries) inFetchOrder(g *group, member int32, waiting []backlog
 	}
 	rank(waiting, 0)
 	rank(ordered, 1)
-	slices.SortStableFunc(ordered, func(x, y backlog.Range) int { return cmp.Compare(ranks[x.Partition], ranks[y.Partition]) })
+	slices.SortStableFunc(ordered, func(x, y backlog.Range) int {
+		return cmp.Compare(ranks[x.Partition], ranks[y.Partition])
+	})
 	return ordered
 }
 
@@ -87,7 +90,8 @@ func (g *group) appendByPartition(out []backlog.Range, member int32, l backlog.R
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
 			part := l
-			part.Partition, part.Count = int32(p), min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
+			part.Partition, part.Count = int32(p),
+				min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
 			out = append(out, part)
 			l.Count -= part.Count
 		}

@@ -64,7 +64,8 @@ func (b *blockingRetries) markMembersThatWillSleep(g *group) {
 func (b *blockingRetries) measureSleepingMembers(g *group, next sim.Time) {
 	b.oldestRecord.age = 0
 	for _, i := range g.laggingMembers {
-		b.noteOldest(waitingRecord{at: next, member: i, partition: backlog.AllPartitions}, g.members[i].currentPollRecords)
+		b.noteOldest(waitingRecord{at: next, member: i, partition: backlog.AllPartitions},
+			g.members[i].currentPollRecords)
 	}
 }
 

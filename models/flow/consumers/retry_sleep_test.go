@@ -12,7 +12,8 @@ import (
 func simulateStuckGroup(t *testing.T, faults string) *group {
 	t.Helper()
 	return parseAndSimulateGroup(t, flowtest.OneHourScenario+faults, "consumers.g.framework", "streams",
-		"consumers.g.processing", "{time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}")
+		"consumers.g.processing",
+		"{time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}")
 }
 
 // TestStuckMembersDoNotShortenSteps checks that members that have left the group do not count as a

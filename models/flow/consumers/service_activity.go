@@ -129,7 +129,8 @@ func (st *Stage) ActivityForSecondPass() (byGroup [][]timelapse.GroupActivity) {
 			return x.Backlogged > 0 || x.BacklogRate > 0
 		})
 		reduced := a.timeBelowSize(st.ServiceModel.MaxCallingConsumers(i), loadEnd)
-		if (hadBacklog && st.ServiceModel.SharesService(i)) || reduced > timespan.Scale(st.Spec.Duration, minReducedSizeFraction) {
+		if (hadBacklog && st.ServiceModel.SharesService(i)) ||
+			reduced > timespan.Scale(st.Spec.Duration, minReducedSizeFraction) {
 			if byGroup == nil {
 				byGroup = make([][]timelapse.GroupActivity, len(st.groups))
 			}

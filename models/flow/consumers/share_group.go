@@ -28,8 +28,13 @@ func (g *group) attachShareGroup(run *setup.Run) {
 		firstRecordTime: func(int32) sim.Time { return g.now },
 	}
 	g.share = sharegroup.New(shareCore{g}, sharegroup.Config{
-		Run: run, GroupIndex: g.index, BatchRecords: estimateBatchRecords(run.Spec, g), MaxPollRecords: g.maxPollRecords(),
-		ShortestStep: g.shareSteps.shortest, LoadEnd: g.timeline.loadEnd, Random: &g.random,
+		Run:            run,
+		GroupIndex:     g.index,
+		BatchRecords:   estimateBatchRecords(run.Spec, g),
+		MaxPollRecords: g.maxPollRecords(),
+		ShortestStep:   g.shareSteps.shortest,
+		LoadEnd:        g.timeline.loadEnd,
+		Random:         &g.random,
 	})
 }
 
@@ -69,7 +74,8 @@ func (st *Stage) prepareShareGroup(g *group) {
 	})...)
 	g.shareSteps.firstRecordTime = func(p int32) sim.Time {
 		x := effects.ReadOutage{From: g.now, RecordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
-		st.Incidents.StartAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber, 0)
+		st.Incidents.StartAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber,
+			0)
 		return x.From
 	}
 }
@@ -142,7 +148,10 @@ func (c shareCore) SlowdownEndBefore(limit sim.Time) (at sim.Time, factor float6
 func (c shareCore) PartitionState(p int32) sharegroup.PartitionState {
 	x := &c.group.partitions[p]
 	return sharegroup.PartitionState{
-		Owner: x.ownerIndex, IsServed: c.group.isServed(p), BlockedSince: x.blockedSince, RecordsVisibleAt: x.recordsVisibleAt,
+		Owner:            x.ownerIndex,
+		IsServed:         c.group.isServed(p),
+		BlockedSince:     x.blockedSince,
+		RecordsVisibleAt: x.recordsVisibleAt,
 	}
 }
 
@@ -189,7 +198,9 @@ func (c shareCore) Block(p int32) { c.group.blockPartition(&effects.ReadOutage{P
 
 func (c shareCore) BlockUntil(p int32, at sim.Time) {
 	c.group.blockPartition(&effects.ReadOutage{
-		Partition: p, MemberResumeTimes: []effects.ConsumerResumeTime{{At: at}}, ResumeCause: wait.LockedRecords.On(wait.Consumer),
+		Partition:         p,
+		MemberResumeTimes: []effects.ConsumerResumeTime{{At: at}},
+		ResumeCause:       wait.LockedRecords.On(wait.Consumer),
 	})
 }
 

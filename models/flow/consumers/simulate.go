@@ -28,7 +28,8 @@ func (st *Stage) Simulate() error {
 				return err
 			}
 		}
-		if st.HasTieredStorage && len(set) == 1 && !st.groups[set[0]].hasDependents() && st.groups[set[0]].runUntilRemoteRead() {
+		if st.HasTieredStorage && len(set) == 1 && !st.groups[set[0]].hasDependents() &&
+			st.groups[set[0]].runUntilRemoteRead() {
 			remoteReaders = append(remoteReaders, set[0])
 		} else {
 			st.finishGroups(set...)
@@ -52,7 +53,8 @@ func (st *Stage) finishGroups(set ...int) {
 		return
 	}
 	for _, i := range set {
-		work.Charge(st.Ctx, workPerStep*work.Units(st.groups[i].stepCount)+work.Units(st.groups[i].integralCount/integralsPerWorkUnit))
+		work.Charge(st.Ctx,
+			workPerStep*work.Units(st.groups[i].stepCount)+work.Units(st.groups[i].integralCount/integralsPerWorkUnit))
 		st.groups[i].remoteReads.Finish()
 		st.Load.AddExtra(st.groups[i].coldReads.DiskReadLoads...)
 		st.Load.AddExtra(st.groups[i].state.Loads()...)

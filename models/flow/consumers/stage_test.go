@@ -47,7 +47,8 @@ func TestReadOutageDelaysForwardedRecords(t *testing.T) {
 	t.Parallel()
 	const from, to = sim.Time(10 * time.Minute), sim.Time(20 * time.Minute)
 	st := newStage(flowtest.ParseSpec(t, flowtest.OneHourScenario, "consumers.g.forward", "out",
-		"topics", "[{name: t, partitions: 12, replication_factor: 3}, {name: out, partitions: 12, replication_factor: 3}]"))
+		"topics", "[{name: t, partitions: 12, replication_factor: 3}, {name: out, partitions: 12, "+
+			"replication_factor: 3}]"))
 	for p := range int32(12) {
 		st.Effects.AddReadOutage(0, effects.ReadOutage{
 			From: from, Partition: p, MemberResumeTimes: []effects.ConsumerResumeTime{{At: to}},

@@ -27,7 +27,8 @@ func (t groupTasks) RecordsBetween(task int, period timespan.Span) (records floa
 	x := &t.group.partitions[task]
 	for k := range t.group.streams {
 		if s := &t.group.streams[k]; s.groupTopicIndex == x.topicIndex {
-			records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(period.From, period.To)
+			records += s.currentFractionOfPartition(x.partitionNumber) *
+				s.unabortedRecordsBetween(period.From, period.To)
 		}
 	}
 	return records
@@ -43,7 +44,8 @@ func (t groupTasks) Delay(task int, until, previous sim.Time) {
 // attachChangelog lets a group restore its state from a topic.
 func (st *Stage) attachChangelog(g *group) {
 	if state := g.spec.State; state != nil && state.Changelog != nil {
-		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadForGroups)
+		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData,
+			st.Load.MeanLoadForGroups)
 		g.state.RestoreFrom(changelog)
 	}
 }

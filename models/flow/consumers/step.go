@@ -71,7 +71,8 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 		step = min(max(g.oldestRecordAge()/setup.LagAgeToStepRatio, longestGroupStep), setup.BaselineSampleInterval)
 		return step, step
 	}
-	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
+	// Use short steps, because the backlog of an unblocked partition may clear quickly.
+	if g.hasJustUnblockedPartition {
 		return 2 * setup.ShortestGroupStep, 2 * setup.ShortestGroupStep
 	}
 	if !g.membership.IsQuiescentUntilPoll() {
@@ -93,7 +94,9 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 		return step, step
 	}
 	if len(g.blockedPartitions) > 0 ||
-		slices.ContainsFunc(g.distinctLaggingMembers(), func(i int32) bool { return !g.members[i].hasUniformBacklog() }) {
+		slices.ContainsFunc(g.distinctLaggingMembers(), func(i int32) bool {
+			return !g.members[i].hasUniformBacklog()
+		}) {
 		return slice, slice
 	}
 	step = max(slice, min(TimeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
@@ -102,7 +105,8 @@ func (g *group) nextStepLength() (step, slice time.Duration) {
 
 // timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.
 func (g *group) timeSliceUpTo(limit time.Duration) time.Duration {
-	return min(max(g.oldestRecordUpTo(limit*setup.LagAgeToStepRatio).age/setup.LagAgeToStepRatio, setup.ShortestGroupStep), limit)
+	return min(max(g.oldestRecordUpTo(limit*setup.LagAgeToStepRatio).age/setup.LagAgeToStepRatio,
+		setup.ShortestGroupStep), limit)
 }
 
 // longestRebalanceStep limits the step during a rebalance, because ownership changes take effect at
@@ -111,7 +115,8 @@ func (g *group) longestRebalanceStep() time.Duration {
 	if g.rebalanceProgressAt == sim.Never || g.timeToAwaitedPoll() == scenario.Forever {
 		g.rebalanceProgressAt = g.now
 	}
-	return min(max(g.now.Sub(g.rebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep), longestGroupStep)
+	return min(max(g.now.Sub(g.rebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep),
+		longestGroupStep)
 }
 
 // stepLengthDuringOutage returns the longest step for a group whose only backlog is in partitions
@@ -120,7 +125,8 @@ func (g *group) longestRebalanceStep() time.Duration {
 // result.
 func (g *group) stepLengthDuringOutage() time.Duration {
 	const roundingError = 1e-3 // records; the lag is a difference of counts that reach billions in a long outage
-	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) == 0 || g.metrics.previousStepLag.LagRecords > roundingError ||
+	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) == 0 ||
+		g.metrics.previousStepLag.LagRecords > roundingError ||
 		g.metrics.previousStepLag.OldestRecordAge > 0 {
 		return setup.ShortestGroupStep
 	}
@@ -181,14 +187,17 @@ func (g *group) lagFreeUntil(end sim.Time) sim.Time {
 // idleUntil returns the time, at most end, until which no records arrive for a group that has no
 // backlog and no active work. It returns the current time if the group is not idle.
 func (g *group) idleUntil(end sim.Time) sim.Time {
-	if len(g.laggingMembers) > 0 || !g.membership.IsQuiescent() || slices.ContainsFunc(g.blockedPartitions, func(p int32) bool {
-		x := &g.partitions[p]
-		return x.ownerIndex != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.now) > 0
-	}) {
+	if len(g.laggingMembers) > 0 || !g.membership.IsQuiescent() ||
+		slices.ContainsFunc(g.blockedPartitions, func(p int32) bool {
+			x := &g.partitions[p]
+			return x.ownerIndex != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.now) > 0
+		}) {
 		return g.now
 	}
 	for span := end.Sub(g.now); span > 0; span /= 4 {
-		if !slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.peakRate(g.now, g.now.Add(span)) > 0 }) {
+		if !slices.ContainsFunc(g.streams, func(s consumedStream) bool {
+			return s.peakRate(g.now, g.now.Add(span)) > 0
+		}) {
 			return g.now.Add(span)
 		}
 	}

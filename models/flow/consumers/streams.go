@@ -73,7 +73,8 @@ func (g *group) meanRecordSize() float64 {
 func (g *group) partitionArrivals(x *groupPartition, period timespan.Span) (records float64) {
 	for k := 0; k < len(g.streams) && period.From < period.To; k++ {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(period.From, period.To)
+			records += s.currentFractionOfPartition(x.partitionNumber) *
+				s.unabortedRecordsBetween(period.From, period.To)
 		}
 	}
 	return records

@@ -29,7 +29,11 @@ func (st *Stage) scheduleTaskFlushes(g *group) {
 	if !g.spec.FlushesTasks() {
 		return
 	}
-	f := &taskFlushes{group: g, offsetsReplicas: st.Incidents.OffsetsReplicasOf(g.spec), brokerIDOffset: st.Cluster.BrokerIDOffset(g.spec.Cluster)}
+	f := &taskFlushes{
+		group:           g,
+		offsetsReplicas: st.Incidents.OffsetsReplicasOf(g.spec),
+		brokerIDOffset:  st.Cluster.BrokerIDOffset(g.spec.Cluster),
+	}
 	isDelay := func(f scenario.Fault) bool { return f.Kind == scenario.NetworkDelay }
 	for _, x := range st.Degradation.Periods() {
 		if x.Request.ClusterIndex == g.spec.Cluster && slices.ContainsFunc(x.Request.Faults, isDelay) {
@@ -120,7 +124,8 @@ func (f *taskFlushes) durations(period *degradation.Period, interval timespan.Sp
 		if x.ownerIndex == noOwner {
 			continue
 		}
-		d := f.writeTime(period, x.ownerIndex, g.replicas.cluster.ReplicasOf(g.spec.Topics[x.topicIndex], x.partitionNumber))
+		d := f.writeTime(period, x.ownerIndex,
+			g.replicas.cluster.ReplicasOf(g.spec.Topics[x.topicIndex], x.partitionNumber))
 		if g.spec.Config.Streams.IsUncached {
 			all[x.ownerIndex] = max(all[x.ownerIndex], d)
 			continue
@@ -134,7 +139,8 @@ func (f *taskFlushes) durations(period *degradation.Period, interval timespan.Sp
 			continue
 		}
 		d := f.writeTime(period, int32(i), f.offsetsReplicas)
-		if g.spec.Delivery == scenario.ExactlyOnce { // transactionCommitLatency covers the round trips within a healthy cluster.
+		// transactionCommitLatency covers the round trips within a healthy cluster.
+		if g.spec.Delivery == scenario.ExactlyOnce {
 			d = (d - 4*g.oneWayNetworkDelay) * roundTripsPerTransactionCommit / 2
 		}
 		all[i] += d
@@ -149,7 +155,9 @@ func (f *taskFlushes) writeTime(period *degradation.Period, member int32, replic
 	leader := int(replicas[0]) - f.brokerIDOffset
 	replication := time.Duration(0)
 	for _, b := range replicas[1:] {
-		replication = max(replication, period.RoundTripDelay(leader, scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - f.brokerIDOffset}))
+		replication = max(replication, period.RoundTripDelay(leader, scenario.Target{
+			Kind: scenario.TargetBroker, Node: int(b) - f.brokerIDOffset,
+		}))
 	}
 	return 4*g.oneWayNetworkDelay + f.clientRoundTrip(period, member, replicas[0]) + replication
 }

@@ -18,22 +18,27 @@ func (st *Stage) observeTruncations(g *group) {
 	for i := range st.Effects.Truncations() {
 		t := &st.Effects.Truncations()[i]
 		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.Stream == t.Stream })
-		if k < 0 || (!st.Spec.IsMirror(g.spec) && st.isMirrored(t.Stream.TopicIndex)) || !g.residence.measured.Contains(t.At) {
+		if k < 0 || (!st.Spec.IsMirror(g.spec) && st.isMirrored(t.Stream.TopicIndex)) ||
+			!g.residence.measured.Contains(t.At) {
 			continue
 		}
-		if st.IsMirroredOnlyForFailover(t.Stream.TopicIndex) && st.Faults.IsClusterDestroyed(g.spec.Cluster, g.timeline.runEnd) {
+		if st.IsMirroredOnlyForFailover(t.Stream.TopicIndex) &&
+			st.Faults.IsClusterDestroyed(g.spec.Cluster, g.timeline.runEnd) {
 			continue // Package regions counts the records that were neither mirrored nor processed.
 		}
 		g.scheduleAction(max(0, t.At-1), func() {
 			unfetched := g.unfetchedRecords(k)
 			t.NoteUnfetched(unfetched)
-			g.unprocessedCountsByStream[k].TruncatedUnfetched.Add(way.Count{Records: t.ExtraLoss(unfetched), First: t.At.Sub(0)})
+			g.unprocessedCountsByStream[k].TruncatedUnfetched.Add(way.Count{
+				Records: t.ExtraLoss(unfetched), First: t.At.Sub(0),
+			})
 		})
 	}
 	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
 	// needed later to count what the group has missed (countUnreadLosses in package regions).
 	_, last := st.LoadAndRunEnd()
-	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.spec) || st.Faults.IsClusterDestroyed(g.spec.Cluster, last) ||
+	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.spec) ||
+		st.Faults.IsClusterDestroyed(g.spec.Cluster, last) ||
 		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.IsRerouted }) {
 		return
 	}

@@ -78,7 +78,9 @@ func (g *group) countRemainingBacklog() {
 	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		for _, ranges := range [][]backlog.Range{m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()} {
+		for _, ranges := range [][]backlog.Range{
+			m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges(),
+		} {
 			g.countPendingRanges(ranges, m)
 		}
 	}
@@ -116,7 +118,12 @@ const anyTopic = -1
 // topic (or of all topics, for anyTopic) and counts them with add. If the range covers
 // AllPartitions, m is the member that owns them. Redelivered records are ignored because they have
 // already been processed.
-func (g *group) attributeRecordsToStreams(l *backlog.Range, m *member, topic int, add func(e *UnprocessedRecords, amount float64)) {
+func (g *group) attributeRecordsToStreams(
+	l *backlog.Range,
+	m *member,
+	topic int,
+	add func(e *UnprocessedRecords, amount float64),
+) {
 	if l.Redelivered || l.Count <= 0 {
 		return
 	}
@@ -192,7 +199,8 @@ func (g *group) streamWeightInRange(l *backlog.Range, m *member, k int) float64 
 // their sum.
 func (g *group) processedByStream() (counts []float64, total float64) {
 	for k, e := range g.unprocessedCountsByStream {
-		n := max(0, g.streams[k].unabortedRecordsBetween(0, g.now)-e.Pending-e.Skipped-e.Deleted-e.superseded-e.elsewhere)
+		n := max(0, g.streams[k].unabortedRecordsBetween(0, g.now)-e.Pending-e.Skipped-e.Deleted-e.superseded-
+			e.elsewhere)
 		counts = append(counts, n)
 		total += n
 	}

@@ -15,8 +15,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// unsentCopies loses the records of a crashed member that has committed their offsets, but not yet sent their copies. It
-// is nil unless the group forwards its records and commits before it processes them.
+// unsentCopies loses the records of a crashed member that has committed their offsets, but not yet
+// sent their copies. It is nil unless the group forwards its records and commits before it
+// processes them.
 type unsentCopies struct {
 	stallsByStream [][]effects.StreamStall // of the copies of each of the group's streams
 	lostUntil      []sim.Time              // by partition: the end of the latest loss
@@ -42,7 +43,8 @@ func (st *Stage) newUnsentCopies(g *group) *unsentCopies {
 // loseAtCrash drops the records of a partition whose copies waited for their batch or for a stalled partition when its
 // owner crashed. The owner had consumed the partition until consumedUntil.
 func (u *unsentCopies) loseAtCrash(g *group, v *rebalance.OwnershipChange, consumedUntil sim.Time) {
-	if u == nil || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never || int(v.Partition) >= len(u.lostUntil) {
+	if u == nil || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+		int(v.Partition) >= len(u.lostUntil) {
 		return
 	}
 	x := &g.partitions[v.Partition]
@@ -59,7 +61,8 @@ func (u *unsentCopies) loseAtCrash(g *group, v *rebalance.OwnershipChange, consu
 			from := max(stall.From, u.lostUntil[v.Partition])
 			to := min(stall.StallsNewRecordsUntil, consumedUntil)
 			if s.groupTopicIndex == x.topicIndex && stall.Contains(v.At) && from < to {
-				lost.Count += float64(stall.RecordFraction * s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(from, to))
+				lost.Count += float64(stall.RecordFraction * s.currentFractionOfPartition(x.partitionNumber) *
+					s.unabortedRecordsBetween(from, to))
 				lost.From = min(lost.From, from)
 			}
 		}

@@ -104,7 +104,8 @@ func (st *Stage) newRestoreCause(g *group) func() wait.Parts {
 			now := g.now.Seconds()
 			if l != previous { // Similar partitions share a log.
 				previous, size = l, l.Size(now)
-				obsolete = min(size, l.Bytes.Between(l.Checkpoint(now), now)) * (1 - l.Survival(l.Checkpoint(now), now, now))
+				obsolete = min(size, l.Bytes.Between(l.Checkpoint(now), now)) *
+					(1 - l.Survival(l.Checkpoint(now), now, now))
 			}
 			bytes.Add(wait.StateRestore.On(wait.Consumer), size-obsolete)
 			bytes.Add(wait.UncleanedRestore.On(wait.Consumer), obsolete)

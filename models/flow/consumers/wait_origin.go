@@ -70,20 +70,25 @@ func (st *Stage) completePath(path *wait.Path, g *group, state wait.State, perio
 	if state.Side == wait.Forwarder && g.spec.Forward != nil {
 		cluster = st.Spec.Topics[*g.spec.Forward].Cluster
 	}
-	isResource := slices.Contains([]wait.Reason{wait.BrokerCPU, wait.BrokerDisk, wait.BrokerNetwork, wait.RemoteStorage}, reason)
-	if path.IsEmpty() && (isResource || slices.Contains([]wait.Reason{wait.Link, wait.Connection, wait.Replication}, reason)) {
+	isResource := slices.Contains([]wait.Reason{
+		wait.BrokerCPU, wait.BrokerDisk, wait.BrokerNetwork, wait.RemoteStorage,
+	}, reason)
+	if path.IsEmpty() &&
+		(isResource || slices.Contains([]wait.Reason{wait.Link, wait.Connection, wait.Replication}, reason)) {
 		x := cmp.Or(st.degradedPeriodAt(cluster, period.Middle()), st.degradedPeriodAt(cluster, period.From))
 		if x != nil {
 			*path = st.sampledPath(x, g, state)
 		}
 	}
 	// The users of the whole cluster are not those of one broker.
-	if isResource && path.Broker == 0 && !slices.ContainsFunc(path.Users, func(u wait.User) bool { return u.Resource == reason }) {
+	if isResource && path.Broker == 0 &&
+		!slices.ContainsFunc(path.Users, func(u wait.User) bool { return u.Resource == reason }) {
 		path.Users = slices.Concat(path.Users, st.UsersOf(reason, cluster, period))
 	}
 }
 
-// sampledPath returns the path on which a group, or its producer, was mostly held up in the sample of a degraded period.
+// sampledPath returns the path on which a group, or its producer, was mostly held up in the sample
+// of a degraded period.
 func (st *Stage) sampledPath(x *degradation.Period, g *group, state wait.State) wait.Path {
 	var waits []wait.Observation
 	if state.Side != wait.Forwarder && x.AtPeakLoad.Groups[g.index] != nil {
@@ -96,7 +101,9 @@ func (st *Stage) sampledPath(x *degradation.Period, g *group, state wait.State) 
 			}
 		}
 	}
-	path := breakdown.MeanOf(slices.DeleteFunc(waits, func(o wait.Observation) bool { return o.Parts.Of(state.Event.Reason()) == 0 })).Origin.Path
+	path := breakdown.MeanOf(slices.DeleteFunc(waits, func(o wait.Observation) bool {
+		return o.Parts.Of(state.Event.Reason()) == 0
+	})).Origin.Path
 	if state.Side == wait.Forwarder && path.Faults != nil { // In the sample, the group's producer is an ordinary one.
 		path.Faults = new(*path.Faults)
 		path.Faults.Forwarder = path.Faults.Producer
@@ -116,12 +123,13 @@ func (w *groupWaits) noteReassignment(g *group) {
 // recordAssignment adds the current assignment to the group's history.
 func (w *groupWaits) recordAssignment(g *group) {
 	w.isReassigned = false
-	w.history.NoteAssignment(w.reassignedAt.Sub(0), g.spec, g.metrics.runningMemberCount, len(g.partitions), func(p int) int32 {
-		if i := g.partitions[p].ownerIndex; i != noOwner && g.membership.Members[i].Up {
-			return i
-		}
-		return -1
-	})
+	w.history.NoteAssignment(w.reassignedAt.Sub(0), g.spec, g.metrics.runningMemberCount, len(g.partitions),
+		func(p int) int32 {
+			if i := g.partitions[p].ownerIndex; i != noOwner && g.membership.Members[i].Up {
+				return i
+			}
+			return -1
+		})
 }
 
 // noteSlowdown notes that the slowdownFactor of a member has changed.
@@ -139,7 +147,9 @@ func (g *group) arrivalsIn(spec *scenario.Spec) *wait.Arrivals {
 		ByPartition: func(from, to time.Duration) []float64 {
 			records := make([]float64, len(g.partitions))
 			for p := range records {
-				records[p] = g.partitionArrivals(&g.partitions[p], timespan.Span{From: sim.Time(from), To: sim.Time(to)})
+				records[p] = g.partitionArrivals(&g.partitions[p], timespan.Span{
+					From: sim.Time(from), To: sim.Time(to),
+				})
 			}
 			return records
 		},

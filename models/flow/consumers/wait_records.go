@@ -21,7 +21,8 @@ func (st *Stage) attachWaits(g *group) {
 		rebalanceCause: wait.RebalanceAfterEviction, restoreCause: st.newRestoreCause(g),
 		latencyByTopic: make([]*breakdown.Sampler[waitingRecord], len(g.spec.Topics)),
 	}
-	if !st.Spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic() { // Otherwise only evictions keep a group from forming.
+	// Otherwise only evictions keep a group from forming.
+	if !st.Spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic() {
 		w.rebalanceCause = wait.CoordinatorFailover
 	} else if !g.failedToForm {
 		w.rebalanceCause = wait.RebalanceAfterScaling
@@ -50,7 +51,8 @@ func (st *Stage) attachWaits(g *group) {
 	requests := wait.Requests(st.Spec, metricname.DeliveryLatency)
 	explainsViewAge := len(wait.Requests(st.Spec, metricname.ViewAge)) > 0
 	for k := range w.latencyByTopic {
-		if explainsViewAge || slices.ContainsFunc(requests, func(r wait.Request) bool { return st.IsCoveredBy(r.Metric, g.index, k) }) {
+		if explainsViewAge ||
+			slices.ContainsFunc(requests, func(r wait.Request) bool { return st.IsCoveredBy(r.Metric, g.index, k) }) {
 			w.latencyByTopic[k] = newSampler(true, func(waitingRecord) int { return k })
 		}
 	}
@@ -142,7 +144,13 @@ const minSpreadRange = time.Second
 
 // recordDelivery adds records of a topic whose latencies are spread evenly from first to last. They are processed
 // in this order during a period.
-func (w *groupWaits) recordDelivery(topic int, r waitingRecord, processed timespan.Span, first, last time.Duration, records float64) {
+func (w *groupWaits) recordDelivery(
+	topic int,
+	r waitingRecord,
+	processed timespan.Span,
+	first, last time.Duration,
+	records float64,
+) {
 	if w == nil || w.latencyByTopic[topic] == nil {
 		return
 	}

@@ -70,7 +70,8 @@ func (w *partitionWaits) stallCauseAt(now sim.Time) *breakdown.Cause {
 	for _, x := range w.stalls {
 		event := x.cause.EventAt(now)
 		other := charged.cause.EventAt(now)
-		if charged.until <= now || (x.until > now && (event.Precedes(other) || (!other.Precedes(event) && x.until > charged.until))) {
+		if charged.until <= now ||
+			(x.until > now && (event.Precedes(other) || (!other.Precedes(event) && x.until > charged.until))) {
 			charged = x
 		}
 	}
@@ -87,7 +88,8 @@ type pace struct {
 // isNear reports whether the shares of two paces differ by less than about one percentage point.
 func (p pace) isNear(other pace) bool {
 	const tolerance = 0.01
-	return p.slowdownFactor == other.slowdownFactor && math.Abs(p.replayedFraction-other.replayedFraction) < tolerance &&
+	return p.slowdownFactor == other.slowdownFactor &&
+		math.Abs(p.replayedFraction-other.replayedFraction) < tolerance &&
 		math.Abs(p.waitSeconds-other.waitSeconds) <= tolerance*p.waitSeconds
 }
 
@@ -118,7 +120,8 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		clock := &w.members[i].clock
-		mayPause := isCutOff || max(m.hangsUntil, m.commitReturnsAt, m.batchCallEndsAt) > g.now || g.missedPollTime(m) != 0 ||
+		mayPause := isCutOff || max(m.hangsUntil, m.commitReturnsAt, m.batchCallEndsAt) > g.now ||
+			g.missedPollTime(m) != 0 ||
 			g.membership.Members[i].Paused
 		if mayPause && w.chargePause(g, i, isCutOff) {
 			continue
@@ -265,8 +268,9 @@ func (w *groupWaits) chargeIdlePeriod(g *group, until sim.Time) {
 	}
 }
 
-// awaitsCommit reports whether the owner of a partition is held up only by a commit, during an outage of that partition.
-// The outage is then charged, because the owner could not read the partition anyway.
+// awaitsCommit reports whether the owner of a partition is held up only by a commit, during an
+// outage of that partition. The outage is then charged, because the owner could not read the
+// partition anyway.
 func (w *groupWaits) awaitsCommit(g *group, x *groupPartition) bool {
 	m := &g.membership.Members[x.ownerIndex]
 	return m.Up && !m.Paused && !w.isStuck(g, x.ownerIndex) && max(x.recordsVisibleAt, x.consumableAt) > g.now

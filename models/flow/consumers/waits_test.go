@@ -36,7 +36,8 @@ func peakWait(t *testing.T, s *stagetest.Stages) wait.Wait {
 	s.MeasuresWaits = true
 	s.SimulateClients(t)
 	g := s.Consumers.Outcome(0)
-	w, found := breakdown.Explain("", wait.Max, time.Duration(g.Distributions().LagTime.Max()).Seconds(), g.TakeWaits().LagTime)
+	w, found := breakdown.Explain("", wait.Max, time.Duration(g.Distributions().LagTime.Max()).Seconds(),
+		g.TakeWaits().LagTime)
 	if !found {
 		t.Fatal("the group has no lag")
 	}
@@ -66,11 +67,27 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 			"producers.p.rate", "5000/s", g + "client", "librdkafka", g + "processing", "{time: 0.01 ms, batch: 1}",
 			g + "config", "{enable.auto.commit: false}",
 		}},
-		{wait.SessionTimeout.On(wait.Consumer), 0, fault(member+"kind: consumer_crash, duration: 5 min", g+"members", "2")},
+		{
+			wait.SessionTimeout.On(wait.Consumer),
+			0,
+			fault(member+"kind: consumer_crash, duration: 5 min", g+"members", "2"),
+		},
 		{wait.StuckMember.On(wait.Consumer), 1, fault(member + "kind: consumer_hang, duration: 4 min")},
-		{wait.MembersDown.On(wait.Consumer), 0.8, fault(all+"kind: consumer_stop, duration: 8 min", g+"startup", "2 min")},
-		{wait.MemberStarting.On(wait.Consumer), 0.8, fault(all+"kind: consumer_stop, duration: 2 min", g+"startup", "8 min")},
-		{wait.NoNode.On(wait.Consumer), 0, fault("kind: node_loss, target: node of g", g+"nodes", "{members: 4, start: 8 min}")},
+		{
+			wait.MembersDown.On(wait.Consumer),
+			0.8,
+			fault(all+"kind: consumer_stop, duration: 8 min", g+"startup", "2 min"),
+		},
+		{
+			wait.MemberStarting.On(wait.Consumer),
+			0.8,
+			fault(all+"kind: consumer_stop, duration: 2 min", g+"startup", "8 min"),
+		},
+		{
+			wait.NoNode.On(wait.Consumer),
+			0,
+			fault("kind: node_loss, target: node of g", g+"nodes", "{members: 4, start: 8 min}"),
+		},
 		{wait.RebalanceAfterRestart.On(wait.Consumer), 0, fault(member+"kind: consumer_stop, duration: 1 h",
 			g+"members", "2", g+"config", "{heartbeat.interval.ms: 14000}")},
 		{wait.UnknownPartition.On(wait.Consumer), 0, fault("kind: add_partitions, topic: t, partitions: 6",
@@ -91,7 +108,8 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 			g+"state", "{changelog: log, restore: 2 MB/s, checkpoint: 1 s}")},
 		{wait.FailedRecord.On(wait.Consumer), 1, []string{
 			g + "processing",
-			"{time: 1 ms, failures: {share: 0.01 %, lasts: 30 s}, on_failure: block, retries: {after: [1 s], then: block}}",
+			"{time: 1 ms, failures: {share: 0.01 %, lasts: 30 s}, on_failure: block, retries: {after: [1 s], " +
+				"then: block}}",
 		}},
 		{wait.Throttled.On(wait.Consumer), 1, []string{g + "config", "{consumer_byte_rate: 10 KB/s}"}},
 		{wait.SocketBuffer.On(wait.Consumer), 0, []string{
@@ -103,7 +121,8 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 		}},
 		{wait.DiskBusy.On(wait.Consumer), 0, fault(all+"kind: consumer_stop, duration: 10 s",
 			"producers.p.rate", "20000/s", g+"processing.time", "0.001 ms",
-			"clusters.a.hardware", "{profile: i3en.2xlarge, disk_write: 30 MB/s, disk_read: 5 MB/s, page_cache: 100 MB}")},
+			"clusters.a.hardware",
+			"{profile: i3en.2xlarge, disk_write: 30 MB/s, disk_read: 5 MB/s, page_cache: 100 MB}")},
 		// One fetch of a backlog fills the window of a partition, so most members are idle.
 		{wait.LockedRecords.On(wait.Consumer), 0, fault(all+"kind: consumer_stop, duration: 10 s",
 			g+"protocol", "share", g+"members", "9", g+"processing.time", "50 ms",
@@ -117,7 +136,8 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 			if largest.State != c.want || (c.share > 0 && !(math.Abs(largest.Seconds/w.Seconds-c.share) <= 0.025)) {
 				t.Errorf("the peak of %g s consists of %v", w.Seconds, w.Parts)
 			}
-			if w.Group != "g" || w.Topic != "t" || w.Timeline == nil || (len(w.Users) > 0) != (c.want.Event == wait.DiskBusy) {
+			if w.Group != "g" || w.Topic != "t" || w.Timeline == nil ||
+				(len(w.Users) > 0) != (c.want.Event == wait.DiskBusy) {
 				t.Errorf("the origin is %+v, and the timeline %v", w.Origin, w.Timeline)
 			}
 		})
@@ -128,7 +148,8 @@ func TestPeakOfLagIsChargedToItsCause(t *testing.T) {
 // its lag grows by 0.5 s per second.
 func TestTimelineOfLagHasNoGaps(t *testing.T) {
 	t.Parallel()
-	w := peakWait(t, stagetest.New(t, waitScenario, "duration", "40 s", "drain", "1 s", "consumers.g.processing.time", "20 ms"))
+	w := peakWait(t,
+		stagetest.New(t, waitScenario, "duration", "40 s", "drain", "1 s", "consumers.g.processing.time", "20 ms"))
 	for i, step := 10, w.Timeline.Step; float64(i)*step < 40; i++ {
 		if got, want := w.Timeline.Series[0].Seconds[i], float64(i)*step/2; !(got >= want/2) {
 			t.Errorf("the lag is %g s in interval %d, want about %g s", got, i, want)

@@ -33,7 +33,8 @@ func (g *group) noteLaggingReplay(x *groupPartition, processed timespan.Span, re
 	}
 	if rate > 0 {
 		x.laggingReplay = laggingReplay{
-			processed, timespan.Span{From: to.Add(-timespan.Scale(time.Second, min(records/rate, to.Sub(0).Seconds()))), To: to},
+			processed,
+			timespan.Span{From: to.Add(-timespan.Scale(time.Second, min(records/rate, to.Sub(0).Seconds()))), To: to},
 		}
 	}
 }

@@ -21,7 +21,8 @@ import (
 //
 // The methods of a nil partitionMerger do nothing.
 type partitionMerger struct {
-	newestByOutput   []sim.Time        // highest event time that each output partition has by the end of the current step
+	// highest event time that each output partition has by the end of the current step
+	newestByOutput   []sim.Time
 	overtakenByInput [][]overtakenSpan // in time order
 	resolution       sim.Time          // delays that differ by less are not distinguished
 }
@@ -91,7 +92,8 @@ func (pm *partitionMerger) forwardPoll(g *group, member int32) {
 // records wait behind it, although the member's other partitions deliver theirs.
 func (m *member) hasBacklogOf(p int32) bool {
 	isOfPartition := func(l backlog.Range) bool { return l.Partition == p }
-	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.Ranges(), isOfPartition) ||
+	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) ||
+		slices.ContainsFunc(m.fetchBuffer.Ranges(), isOfPartition) ||
 		slices.ContainsFunc(m.brokerBacklog.Ranges(), isOfPartition)
 }
 
@@ -133,7 +135,8 @@ func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd 
 				Kind: windows.Delay, From: series[0].From, To: series[n-1].To,
 				FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
-					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
+					return min(loadEnd-1,
+						series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
 				},
 			})
 			spans = spans[n:]

@@ -180,7 +180,8 @@ func (st *Stage) busyConnectionFaults(cluster int) ([]degradingFault, error) {
 func (st *Stage) shouldSampleConnections(b setup.BusyConnections, peak *impact.Degradation) bool {
 	warning := diag.SocketBuffersIgnored.Warning(
 		"socket buffers may limit the throughput, but the flow model does not apply that limit " +
-			"if partitions move or at millions of records per second; simulate a few seconds of the peak with --plane batch")
+			"if partitions move or at millions of records per second; " +
+			"simulate a few seconds of the peak with --plane batch")
 	if b.Utilization() < MinPlacedUtilization && !b.HasQueuedRequests {
 		return false
 	}

@@ -66,8 +66,10 @@ func (st *Stage) growReplicationLag(x *Period, lags []replicationLag) {
 				l.missingBytes = l.missingBytes + float64(r.FollowerDeficit*written[p])
 				st.growFollowerDelay(x, p, l, r.FollowerDeficit)
 			}
-			if x.Request.AfterISRShrink || r.FollowerDeficit == 0 { // Before the ISR shrinks, only random timeouts count.
-				l.underReplicated.Extend(load.To, timespan.Scale(max(0, load.To.Sub(x.From)), r.UnderReplicatedFraction))
+			// Before the ISR shrinks, only random timeouts count.
+			if x.Request.AfterISRShrink || r.FollowerDeficit == 0 {
+				l.underReplicated.Extend(load.To,
+					timespan.Scale(max(0, load.To.Sub(x.From)), r.UnderReplicatedFraction))
 				l.underMinISR.Extend(load.To, timespan.Scale(max(0, load.To.Sub(x.From)), r.UnderMinISRFraction))
 			}
 		}
@@ -122,7 +124,9 @@ func (st *Stage) catchUpAfter(x *Period, lags []replicationLag) {
 			continue
 		}
 		catchUp := max(0, min(inSyncAt, loadEnd).Sub(x.To))
-		o := impact.Outcome{UnderReplicatedTime: l.underReplicated.To.Sub(l.underReplicated.From) + catchUp, ISRShrinks: 1}
+		o := impact.Outcome{
+			UnderReplicatedTime: l.underReplicated.To.Sub(l.underReplicated.From) + catchUp, ISRShrinks: 1,
+		}
 		if l.underMinISR.From < l.underMinISR.To {
 			o.UnderMinISRTime = l.underMinISR.To.Sub(l.underMinISR.From) + catchUp
 		}
@@ -207,7 +211,9 @@ func (st *Stage) addLaggingFollowerStalls(period timespan.Span, p int32, l *repl
 		}
 		for stall.MemberClass = range min(incidents.LeasePhaseCount, spec.MaxMembers()) {
 			end := min(period.To, st.Incidents.NextLeaseExpiry(spec, stall.MemberClass, period.From))
-			stall.Span = timespan.Span{From: end.Add(-l.followerDelay - timespan.Scale(end.Sub(period.From), deficit)), To: end}
+			stall.Span = timespan.Span{
+				From: end.Add(-l.followerDelay - timespan.Scale(end.Sub(period.From), deficit)), To: end,
+			}
 			st.Effects.AddReplicaStall(g, stall)
 		}
 	}

@@ -20,7 +20,8 @@ func (st *Stage) SlowdownOf(broker kafka.BrokerID, at sim.Time) (s MachineSlowdo
 	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - st.Cluster.BrokerIDOffset(clusterIndex)}
 	for i := range st.degradedPeriods {
 		x := &st.degradedPeriods[i]
-		for k := 0; x.Request.ClusterIndex == clusterIndex && x.From <= at && at < x.To && k < len(x.Request.Faults); k++ {
+		for k := 0; x.Request.ClusterIndex == clusterIndex && x.From <= at && at < x.To &&
+			k < len(x.Request.Faults); k++ {
 			switch f := &x.Request.Faults[k]; {
 			case !slices.Contains(f.Between[0], target):
 			case f.Kind == scenario.SlowCPU:

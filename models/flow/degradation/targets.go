@@ -84,7 +84,13 @@ func (st *Stage) resolveDegradedSides(x *degradingFault, cluster int, random *rn
 
 // addDegradedNodes adds the nodes that a target names in one cluster, as resolveNetworkFaultTarget
 // does in the batch model.
-func (st *Stage) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *scenario.Target, clusterIndex int, random *rng.Stream) {
+func (st *Stage) addDegradedNodes(
+	n *degradedNodes,
+	f *scenario.Fault,
+	t *scenario.Target,
+	clusterIndex int,
+	random *rng.Stream,
+) {
 	switch t.Kind { //nolint:exhaustive // all other targets are brokers
 	case scenario.TargetClients:
 		if t.IncludesAllClientsOf(clusterIndex) {
@@ -94,7 +100,9 @@ func (st *Stage) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *scenar
 		n.others = append(n.others, scenario.Target{Kind: t.Kind, Producer: t.Producer, Node: t.Node})
 	case scenario.TargetService:
 		if producer := st.Spec.Services[t.Service].Publishes; producer != nil {
-			n.others = append(n.others, scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+			n.others = append(n.others, scenario.Target{
+				Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node,
+			})
 		}
 	case scenario.TargetGroupMember:
 		n.others = append(n.others, scenario.Target{Kind: t.Kind, Group: t.Group, Node: t.Node})
@@ -136,7 +144,9 @@ func (st *Stage) addDegradedController(n *degradedNodes, t *scenario.Target, ran
 // names is a writer of its own, and the other instances form another.
 func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault) {
 	s := &st.Streams[streamIndex]
-	w := impact.Writer{Producer: st.Spec.Producers[s.ProducerIndex], RecordFractionByPartition: make([]float64, s.PartitionCount())}
+	w := impact.Writer{
+		Producer: st.Spec.Producers[s.ProducerIndex], RecordFractionByPartition: make([]float64, s.PartitionCount()),
+	}
 	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.ProducerIndex}
 	if s.ForwardingGroupIndex != setup.NoIndex {
 		g := &st.Spec.Groups[s.ForwardingGroupIndex]
@@ -165,7 +175,8 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 		instance.Node = number
 		for i := range faults {
 			for side := range faults[i].sides {
-				if n := &faults[i].sides[side]; slices.Contains(n.others, client) || slices.Contains(n.others, instance) {
+				n := &faults[i].sides[side]
+				if slices.Contains(n.others, client) || slices.Contains(n.others, instance) {
 					n.writerIndexes = append(n.writerIndexes, len(x.Request.Writers))
 				}
 			}

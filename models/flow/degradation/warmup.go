@@ -11,8 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// minWarmupUtilization is the CPU utilization from which a broker's JIT warm-up is sampled. It counts only bytes, because
-// requests get larger and fewer on a busy CPU. It is below 1, because brokers are not loaded evenly.
+// minWarmupUtilization is the CPU utilization from which a broker's JIT warm-up is sampled. It
+// counts only bytes, because requests get larger and fewer on a busy CPU. It is below 1, because
+// brokers are not loaded evenly.
 const minWarmupUtilization = 0.8
 
 // warmupFaults returns, by cluster, a slow_cpu fault for each restarted broker that may be overloaded if it gets its
@@ -45,12 +46,17 @@ func (st *Stage) warmupFault(b *faults.BrokerFault, broker kafka.BrokerID) (f de
 	if bytes*slowdown < minWarmupUtilization {
 		return f, false
 	}
-	requestCores := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0].RequestCores[st.Cluster.ClusterOf(broker)]
+	requestCores := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0].RequestCores[st.Cluster.ClusterOf(
+		broker,
+	)]
 	if requestCores > 0 { // Not every profile has this estimate.
 		progress, slowdown = w.ProgressPerSecond(h, requestCores/h.CPUPerRequest.Seconds())
 	}
 	_, last := st.LoadAndRunEnd()
-	span := timespan.Span{From: st.Incidents.PreferredElectionTime(broker, b.At), To: min(last, start.Add(timespan.Scale(time.Second, 1/progress)))}
+	span := timespan.Span{
+		From: st.Incidents.PreferredElectionTime(broker, b.At),
+		To:   min(last, start.Add(timespan.Scale(time.Second, 1/progress))),
+	}
 	if span.From >= span.To {
 		return f, false
 	}

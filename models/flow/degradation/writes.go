@@ -105,7 +105,8 @@ func (st *Stage) applySaturation(x *Period) {
 		return
 	}
 	for k, topic := range x.Request.Topics {
-		st.Effects.RaiseRecurringStall(topic.TopicIndex, x.saturation.LongestWriteStallByTopic[k], x.saturation.StallWaitByTopic[k], x.Span)
+		st.Effects.RaiseRecurringStall(topic.TopicIndex, x.saturation.LongestWriteStallByTopic[k],
+			x.saturation.StallWaitByTopic[k], x.Span)
 	}
 	for w, i := range x.StreamIndexesByWriter {
 		how := way.SentAgain // The sample has no leader changes.

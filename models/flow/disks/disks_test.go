@@ -57,7 +57,8 @@ func TestLocalLogGrowsWhileUploadsStop(t *testing.T) {
 	st := newStage(t, "cluster.config.remote.log.storage.system.enable", "true",
 		"topics.t.config", "{remote.storage.enable: true, local.retention.ms: 600000, segment.bytes: 100000000}",
 		"faults", "[{at: 30 min, kind: object_store_outage, duration: 1 h}]")
-	flowtest.CheckClose(t, "the size before the outage", st.LogSizes(sim.Time(30 * time.Minute))[0], 10e6*(600+150)+50e6, exact)
+	flowtest.CheckClose(t, "the size before the outage", st.LogSizes(sim.Time(30 * time.Minute))[0],
+		10e6*(600+150)+50e6, exact)
 	// The usual delay of an upload is below 20 s, which is about 1 % of the 30 min.
 	const usualDelay = 0.015
 	flowtest.CheckClose(t, "the final size", st.LogSizes(sim.Time(time.Hour))[0], 10e6*(1800+150)+50e6, usualDelay)

@@ -75,7 +75,9 @@ func (st *Stage) replicaDiskSizes(at sim.Time) []float64 {
 		if byDelay[delay] == nil {
 			then := at.Add(-delay)
 			bytes := st.logSizes(then, maxRetentionExcess)
-			written := st.BytesByPartition(func(s *recordstream.Stream) float64 { return st.recordsAppendedBetween(s, then, at) })
+			written := st.BytesByPartition(func(s *recordstream.Stream) float64 {
+				return st.recordsAppendedBetween(s, then, at)
+			})
 			for p := range written {
 				bytes[p] += written[p]
 			}
@@ -92,7 +94,8 @@ func (st *Stage) replicaDiskSizes(at sim.Time) []float64 {
 // LocalBytesAtRate returns the mean size on disk of a partition that has received rate bytes per second.
 func (st *Stage) LocalBytesAtRate(topic, p int, rate float64, at sim.Time) float64 {
 	if st.TopicAt(topic, at).Config.IsTiered() {
-		return min(rate*st.LogAge(topic, at).Seconds(), st.Tiered().partitionBytes(topic, p, rate, at, MeanRetentionExcess))
+		return min(rate*st.LogAge(topic, at).Seconds(),
+			st.Tiered().partitionBytes(topic, p, rate, at, MeanRetentionExcess))
 	}
 	retained := st.SpecAt(at).RetainedBytes(topic, rate, at.Sub(0), MeanRetentionExcess)
 	return st.LimitByEarlierRetention(retained, topic, rate, at, MeanRetentionExcess)

@@ -20,6 +20,7 @@ type Input struct {
 // A Stage holds the disk usage of one run, and computes the sizes of logs on demand.
 type Stage struct {
 	Input
-	fullDiskLogs map[kafka.BrokerID][]float64 // sizes by partition when a broker's disk filled up; only with tiered storage
-	diskUsage    tally.ClusterOperations      // only its fields about disks are used
+	// sizes by partition when a broker's disk filled up; only with tiered storage
+	fullDiskLogs map[kafka.BrokerID][]float64
+	diskUsage    tally.ClusterOperations // only its fields about disks are used
 }

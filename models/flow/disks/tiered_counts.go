@@ -92,7 +92,8 @@ func (st *Stage) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t, p in
 	}
 	total := min(retained*st.LogAge(t, s.at).Seconds(),
 		min(retained*topic.Config.RetentionTime.Seconds(), float64(topic.Config.RetentionBytes))+segment/2)
-	c.RemoteBytes += max(0, math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, MeanRetentionExcess)-pending))
+	c.RemoteBytes += max(0,
+		math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, MeanRetentionExcess)-pending))
 	c.UploadedBytes += s.writtenBytes[p] - pending
 	if total >= segment {
 		c.PeakUploadLagBytes += float64(recent * st.SpecAt(s.at).UploadDelaySeconds(t, recent))

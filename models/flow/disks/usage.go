@@ -91,7 +91,8 @@ func (st *Stage) diskUsageByBroker(at sim.Time, logs []float64) []float64 {
 	return used
 }
 
-// appendReassignedPartitionSizes appends the partition's size for each reassignment that has finished since the last call.
+// appendReassignedPartitionSizes appends the partition's size for each reassignment that has
+// finished since the last call.
 func appendReassignedPartitionSizes(c *topology.Topology, sizes, logs []float64) []float64 {
 	for _, s := range c.Reassignments()[len(sizes):c.AppliedReassignmentCount()] {
 		sizes = append(sizes, logs[s.Partition])

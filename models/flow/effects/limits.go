@@ -57,7 +57,8 @@ func (list GroupRateLimits) TightestCause(period timespan.Span) wait.Event {
 // MinRate returns the lowest limit between two times, or +Inf if there is none.
 func (list GroupRateLimits) MinRate(from, to sim.Time) float64 {
 	least := math.Inf(1)
-	for i := sort.Search(len(list), func(i int) bool { return list[i].To > from }); i < len(list) && list[i].From < to; i++ {
+	for i := sort.Search(len(list), func(i int) bool { return list[i].To > from }); i < len(list) &&
+		list[i].From < to; i++ {
 		least = min(least, list[i].MaxRecordsPerSecond)
 	}
 	return least

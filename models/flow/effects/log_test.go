@@ -46,10 +46,12 @@ func TestLossesAreDividedAmongProducers(t *testing.T) {
 		log := newLog(t)
 		at := sim.Time(c.at)
 		partition := int32(log.Cluster.FirstPartition(1))
-		log.DistributeLosses(partition, c.safe, at, at, effects.RecordLosses{LostAcked: 100, Duplicated: 40}, way.Writes{})
+		log.DistributeLosses(partition, c.safe, at, at, effects.RecordLosses{LostAcked: 100, Duplicated: 40},
+			way.Writes{})
 		for p, byTopic := range log.Losses() {
 			if got := byTopic[0]; got.LostAcked != c.lost[p] || got.Duplicated != c.duplicated[p] {
-				t.Errorf("%s: producer %d has %+v, want %g lost and %g duplicated", c.name, p, got, c.lost[p], c.duplicated[p])
+				t.Errorf("%s: producer %d has %+v, want %g lost and %g duplicated",
+					c.name, p, got, c.lost[p], c.duplicated[p])
 			}
 		}
 	}
@@ -59,7 +61,8 @@ func TestRetriesDuplicateOnlyRecordsWithoutIdempotence(t *testing.T) {
 	t.Parallel()
 	log := newLog(t)
 	at := sim.Time(time.Minute)
-	log.DistributeLosses(int32(log.Cluster.FirstPartition(1)), []bool{true, false}, at, at, effects.RecordLosses{Duplicated: 40},
+	log.DistributeLosses(int32(log.Cluster.FirstPartition(1)), []bool{true, false}, at, at,
+		effects.RecordLosses{Duplicated: 40},
 		way.Writes{Duplicated: way.Of(way.SentAgain, 1, time.Minute)})
 	for stream, want := range []float64{0, 40} {
 		if got := log.WritesOf(&log.Streams[stream]).Duplicated.Total(); got != want {
@@ -77,7 +80,8 @@ func TestOpenTransactionBlocksOnlyCommittedReads(t *testing.T) {
 		t.Errorf("the read_uncommitted group has outages: %+v", got)
 	}
 	got := log.ReadOutagesOf(1)
-	if len(got) != 1 || got[0].Partition != 3+1 || got[0].From != held.From || got[0].MemberResumeTimes[0].At != held.To {
+	if len(got) != 1 || got[0].Partition != 3+1 || got[0].From != held.From ||
+		got[0].MemberResumeTimes[0].At != held.To {
 		t.Errorf("the read_committed group has %+v, want its partition 4 blocked during %v", got, held)
 	}
 }

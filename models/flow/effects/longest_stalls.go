@@ -67,7 +67,8 @@ func (log *Log) StallWaits() (all []wait.Wait) {
 	for t, label := range tally.TopicLabels(log.Spec) {
 		r := &log.stallWaitsByTopic[t]
 		r.ExtendTo(log.Spec.Duration)
-		w, found := r.Explain(metricname.ProduceStall+label, wait.Max, log.topicResults[t].LongestProduceStall.Seconds())
+		w, found := r.Explain(metricname.ProduceStall+label, wait.Max,
+			log.topicResults[t].LongestProduceStall.Seconds())
 		if found {
 			all = append(all, w)
 		}

@@ -80,7 +80,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 	}
 }
 
-// writeRates returns the records per second that all streams write to a partition, and the part of the streams that are not safe.
+// writeRates returns the records per second that all streams write to a partition, and the part of
+// the streams that are not safe.
 func (log *Log) writeRates(topic, number int, safe []bool, at sim.Time) (sum, unsafeRate float64) {
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		writes := log.Streams[i].RecordFractionOfPartition(number) * log.Streams[i].RateAt(at)
@@ -107,7 +108,8 @@ func (log *Log) relayFailedRecordsAgain(s *recordstream.Stream, own *RecordLosse
 // rateOfRetriedWrites returns the records/s that producers without idempotence write to a partition, if only they can
 // have caused the given duplicates. Otherwise it returns 0.
 func (log *Log) rateOfRetriedWrites(topic, partition int, at sim.Time, duplicates way.Counts) (rate float64) {
-	if len(duplicates) == 0 || slices.ContainsFunc(duplicates, func(x way.Count) bool { return x.Way == way.SentAgainDespiteIdempotence }) {
+	if len(duplicates) == 0 ||
+		slices.ContainsFunc(duplicates, func(x way.Count) bool { return x.Way == way.SentAgainDespiteIdempotence }) {
 		return 0
 	}
 	for _, i := range log.StreamIndexesByTopic[topic] {
@@ -151,8 +153,10 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 // The lost, truncated and duplicated records are divided among ways in the given proportions.
 func (log *Log) AddLosses(s *recordstream.Stream, more RecordLosses, ways way.Writes) {
 	ways = way.Writes{
-		LostAcked: ways.LostAcked.ScaledTo(more.LostAcked), LostUnconfirmed: ways.LostUnconfirmed.ScaledTo(more.LostUnconfirmed),
-		Truncated: ways.Truncated.ScaledTo(more.Truncated), Duplicated: ways.Duplicated.ScaledTo(more.Duplicated),
+		LostAcked:       ways.LostAcked.ScaledTo(more.LostAcked),
+		LostUnconfirmed: ways.LostUnconfirmed.ScaledTo(more.LostUnconfirmed),
+		Truncated:       ways.Truncated.ScaledTo(more.Truncated),
+		Duplicated:      ways.Duplicated.ScaledTo(more.Duplicated),
 	}
 	for i := 0; i < len(ways.Duplicated) && s.ForwardingGroupIndex != setup.NoIndex; i++ {
 		ways.Duplicated[i].Where = log.Spec.Groups[s.ForwardingGroupIndex].Name
@@ -237,8 +241,9 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 // NoteUnfetched records how many records of the stream a group had not fetched. The highest number counts.
 func (t *Truncation) NoteUnfetched(records float64) { t.Unfetched = max(t.Unfetched, records) }
 
-// ExtraLoss returns how many records a group loses in addition to Lost, if it had not fetched the given records of the
-// stream. Both the truncated and the unfetched records are the newest of their partitions, so the smaller number is lost.
+// ExtraLoss returns how many records a group loses in addition to Lost, if it had not fetched the
+// given records of the stream. Both the truncated and the unfetched records are the newest of their
+// partitions, so the smaller number is lost.
 func (t *Truncation) ExtraLoss(unfetched float64) float64 {
 	return max(0, min(t.Truncated, float64(t.RecordFraction*unfetched))-t.Lost)
 }

@@ -23,14 +23,16 @@ type OpenTransaction struct {
 
 // A ReadOutage is a period in which a group cannot consume a partition because of a broker problem.
 type ReadOutage struct {
-	From                 sim.Time
-	Partition            int32    // index into the group's partitions
-	RecordsVisibleAt     sim.Time // time before which consumers cannot see new records
-	IsForwarded          bool     // the records come from a forwarding group, so their age counts from when they reach the log
+	From             sim.Time
+	Partition        int32    // index into the group's partitions
+	RecordsVisibleAt sim.Time // time before which consumers cannot see new records
+	// the records come from a forwarding group, so their age counts from when they reach the log
+	IsForwarded          bool
 	ProducerExpiryCutoff sim.Time // records produced before this time expire in their producers
 	RecordsUnreadAtStart float64  // number of records that were unread when the outage began
-	WaitsForFollower     bool     // the leader appends records, but a failed follower in the ISR holds back the high watermark
-	AppendedRecords      float64  // records from before ProducerExpiryCutoff that reach the log nevertheless
+	// the leader appends records, but a failed follower in the ISR holds back the high watermark
+	WaitsForFollower bool
+	AppendedRecords  float64 // records from before ProducerExpiryCutoff that reach the log nevertheless
 	// time in which producers write each waiting record at the end; 0 if all become visible at once
 	FlushSecondsPerRecord    float64
 	MemberResumeTimes        []ConsumerResumeTime

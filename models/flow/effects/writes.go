@@ -18,7 +18,8 @@ const (
 	WaitsInBuffer      StallKind = iota // the records fill the client's buffer and expire after delivery.timeout.ms
 	WaitsForCommit                      // the application holds the records back, without a limit
 	FailsInTransaction                  // the records are lost when their transaction is aborted
-	FailsInClient                       // the client gives the records up, because it has no retries left or finds no leader
+	// the client gives the records up, because it has no retries left or finds no leader
+	FailsInClient
 )
 
 // Fails reports whether all records of such a stall are lost.
@@ -42,9 +43,10 @@ type StreamStall struct {
 	Kind                  StallKind
 	Cause                 *breakdown.Cause // required in a run that measures waits
 	FailureWay            way.Way          // how the records are lost if Kind.Fails
-	KeepsLeader           bool             // whether the leader only waited for a follower, so that no producer has to look for it
-	PartitionNumber       int              // the stalled partition, or NoIndex if the stall covers several
-	Requests              PendingRequests
+	// whether the leader only waited for a follower, so that no producer has to look for it
+	KeepsLeader     bool
+	PartitionNumber int // the stalled partition, or NoIndex if the stall covers several
+	Requests        PendingRequests
 }
 
 // AddWriteStall adds a stall for the producer or forwarding group that writes its record stream.

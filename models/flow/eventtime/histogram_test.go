@@ -14,7 +14,8 @@ func TestDisturbancesCoverTheTimesOfTheRecords(t *testing.T) {
 	input := func(from, to sim.Time) float64 { return 1000 * to.Sub(from).Seconds() }
 	h := &Histogram{binWidth: second, bins: map[sim.Time]recordBin{}}
 	// Without times, 600 of the run's 60,000 records are spread over all of it.
-	if got := h.Disturbances(windows.Loss, 600, end, input); len(got) != 1 || got[0].To != end || got[0].RecordShare != 0.01 {
+	if got := h.Disturbances(windows.Loss, 600, end, input); len(got) != 1 || got[0].To != end ||
+		got[0].RecordShare != 0.01 {
 		t.Errorf("got %+v, want 1 %% of the records of the whole run", got)
 	}
 	// The 750 records are scaled to 1,500, which are half of the input of these 3 s.

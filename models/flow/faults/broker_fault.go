@@ -15,18 +15,20 @@ import (
 type BrokerFault struct {
 	At                  sim.Time
 	Kind                scenario.FaultKind
-	Downtime            time.Duration      // how long the brokers are down; Forever if they never return
-	logRecoveryTime     time.Duration      // duration of the log recovery after an unclean shutdown
-	RegistrationWait    time.Duration      // how long the restarted brokers wait for a reachable controller
-	timeSinceLastAppend time.Duration      // time since the logs last grew, if the fault interrupts a recovery
-	CatchUpTime         time.Duration      // time that the slowest partition needs to catch up; Forever if it never does
+	Downtime            time.Duration // how long the brokers are down; Forever if they never return
+	logRecoveryTime     time.Duration // duration of the log recovery after an unclean shutdown
+	RegistrationWait    time.Duration // how long the restarted brokers wait for a reachable controller
+	timeSinceLastAppend time.Duration // time since the logs last grew, if the fault interrupts a recovery
+	// time that the slowest partition needs to catch up; Forever if it never does
+	CatchUpTime         time.Duration
 	PartitionCatchUps   []PartitionCatchUp // catch-up time of each partition that needs any, sorted by partition
 	Brokers             []kafka.BrokerID
 	FailedControllerIDs []int // IDs of the controllers that fail too, numbered from 101 as in the batch model
 	ScenarioFault       *scenario.Fault
 	// the network partition that cuts off the brokers, whose processes keep running; nil for other faults
-	Partition        *NetworkPartition
-	CanRejoinAt      sim.Time        // first time with an active controller after the brokers have caught up; 0 if unknown
+	Partition *NetworkPartition
+	// first time with an active controller after the brokers have caught up; 0 if unknown
+	CanRejoinAt      sim.Time
 	ReplacementFault *scenario.Fault // fault that replaces the broker with an empty machine, or nil
 	IsDiskFull       bool            // the brokers halt because their disks are full
 	IsOperatorStop   bool            // the fault is a step of an operator's rolling restart

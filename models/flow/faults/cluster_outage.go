@@ -29,7 +29,9 @@ func (st *Stage) PeriodsWithoutFetches(group int) []timespan.Span {
 	case st.Spec.CrossesLink(g):
 		return st.periodsWithoutSource(group)
 	case st.Spec.IsMirror(g):
-		return slices.DeleteFunc(st.periodsWithoutSource(group), func(x timespan.Span) bool { return x.To != sim.Never })
+		return slices.DeleteFunc(st.periodsWithoutSource(group), func(x timespan.Span) bool {
+			return x.To != sim.Never
+		})
 	}
 	if at := st.PermanentOutageStart(st.Spec.Groups[group].Cluster); at != sim.Never {
 		return []timespan.Span{{From: at, To: sim.Never}}
@@ -79,12 +81,14 @@ func (st *Stage) WipeTimes(cluster int) (times []sim.Time) {
 	brokers := st.Cluster.BrokersOf(cluster)
 	keepsDisks := func(broker kafka.BrokerID, at sim.Time) bool {
 		return !slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
-			return b.Kind == scenario.DiskLoss && b.At <= at && at.Sub(b.At) < b.Downtime && slices.Contains(b.Brokers, broker)
+			return b.Kind == scenario.DiskLoss && b.At <= at && at.Sub(b.At) < b.Downtime &&
+				slices.Contains(b.Brokers, broker)
 		})
 	}
 	for i := range st.brokerFaults {
 		b := &st.brokerFaults[i]
-		if b.Kind == scenario.DiskLoss && len(b.Brokers) > 0 && slices.Contains(brokers, b.Brokers[0]) && !slices.Contains(times, b.At) &&
+		if b.Kind == scenario.DiskLoss && len(b.Brokers) > 0 && slices.Contains(brokers, b.Brokers[0]) &&
+			!slices.Contains(times, b.At) &&
 			!slices.ContainsFunc(brokers, func(broker kafka.BrokerID) bool { return keepsDisks(broker, b.At) }) {
 			times = append(times, b.At)
 		}

@@ -131,7 +131,8 @@ func (st *Stage) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool {
 	reachable := 0
 	for other := range voters {
 		if other == voter || !slices.ContainsFunc(st.networkPartitions, func(p *NetworkPartition) bool {
-			return p.ClusterIndex == clusterIndex && p.Contains(at) && p.VoterSides[voter].IsCutOffFrom(p.VoterSides[other])
+			return p.ClusterIndex == clusterIndex && p.Contains(at) &&
+				p.VoterSides[voter].IsCutOffFrom(p.VoterSides[other])
 		}) {
 			reachable++
 		}
@@ -201,7 +202,8 @@ func (st *Stage) quorumLossWarnings() (warnings []diag.Warning) {
 				name = " of cluster " + st.Spec.Clusters[c].Name
 			}
 			warnings = append(warnings, diag.QuorumLost.Warning(
-				"the controllers"+name+" lost their quorum: no broker is fenced and no leader is elected until a majority is back"))
+				"the controllers"+name+
+					" lost their quorum: no broker is fenced and no leader is elected until a majority is back"))
 		}
 	}
 	return warnings
@@ -214,7 +216,9 @@ func (st *Stage) quorumLossWarnings() (warnings []diag.Warning) {
 func (st *Stage) QuorumForCatchUp(clusterIndex int) quorum.History {
 	history := st.SimulateQuorum(clusterIndex, st.brokerFaults)
 	hasOperations := st.Spec.Clusters[clusterIndex].Operator != nil || st.Spec.HasReplicaMoves()
-	stopsControllers := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool { return b.FailedControllerIDs != nil })
+	stopsControllers := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
+		return b.FailedControllerIDs != nil
+	})
 	losesMajority := slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
 	if classify.NeedsQuorumHistory(st.Spec) || (hasOperations && stopsControllers && losesMajority) {
 		return history
@@ -273,7 +277,8 @@ func markQuorumLoss(c *topology.Topology, spec *scenario.Spec, all []BrokerFault
 		clusterIndex := c.ClusterOf(b.Brokers[0])
 		down := slices.Clone(voters)
 		for k := range all {
-			if x := &all[k]; x.At < b.RestartAt() && b.At < x.RestartAt() && c.ClusterOf(x.Brokers[0]) == clusterIndex {
+			x := &all[k]
+			if x.At < b.RestartAt() && b.At < x.RestartAt() && c.ClusterOf(x.Brokers[0]) == clusterIndex {
 				down = append(down, colocatedControllers(c, spec, x)...)
 			}
 		}

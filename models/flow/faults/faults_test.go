@@ -14,7 +14,8 @@ import (
 
 func resolve(t *testing.T, list string, overrides ...string) *faults.Stage {
 	t.Helper()
-	return flowtest.ResolveFaults(flowtest.ParseSpec(t, flowtest.ThreeBrokerScenario, append(overrides, "faults", list)...))
+	return flowtest.ResolveFaults(flowtest.ParseSpec(t, flowtest.ThreeBrokerScenario,
+		append(overrides, "faults", list)...))
 }
 
 // TestTargetsDependOnEarlierFaults stops the leader of one partition twice, and then a broker that is down.

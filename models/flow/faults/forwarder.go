@@ -10,10 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// WaitOfForwardedRecords returns the part of a partition's write stall in which a forwarding group has a record that waits
-// for it. The partition receives the given fraction of the stream. A group that loses its source at the same time has only
-// the records that were unacknowledged by then, and often none.
-func (st *Stage) WaitOfForwardedRecords(s *recordstream.Stream, partition int, fraction float64, stall timespan.Span) timespan.Span {
+// WaitOfForwardedRecords returns the part of a partition's write stall in which a forwarding group
+// has a record that waits for it. The partition receives the given fraction of the stream. A group
+// that loses its source at the same time has only the records that were unacknowledged by then, and
+// often none.
+func (st *Stage) WaitOfForwardedRecords(
+	s *recordstream.Stream,
+	partition int,
+	fraction float64,
+	stall timespan.Span,
+) timespan.Span {
 	g := &st.Spec.Groups[s.ForwardingGroupIndex]
 	for _, outage := range st.periodsWithoutCluster(s.ForwardingGroupIndex) {
 		if !outage.Contains(stall.From.Add(setup.MetadataRefreshDelay)) {
@@ -21,7 +27,9 @@ func (st *Stage) WaitOfForwardedRecords(s *recordstream.Stream, partition int, f
 		}
 		seed := rng.DeriveSeed(rng.DeriveSeed(st.Seed, uint64(outage.From)), uint64(partition))
 		random := rng.New(seed, "group/"+g.Name, "unacknowledged copies of "+st.Spec.Producers[s.ProducerIndex].Name)
-		unacked := fraction * s.RecordsBetween(max(0, outage.From.Add(-impact.EstimateSynchronousLatency(st.Spec, g.Writer))), outage.From)
+		unacked := fraction *
+			s.RecordsBetween(max(0, outage.From.Add(-impact.EstimateSynchronousLatency(st.Spec, g.Writer))),
+				outage.From)
 		if random.Exp() < unacked { // At least one record of a Poisson process has arrived.
 			stall = stall.Capped(g.Writer.Config.DeliveryTimeout)
 		} else {
@@ -33,8 +41,9 @@ func (st *Stage) WaitOfForwardedRecords(s *recordstream.Stream, partition int, f
 	return timespan.Span{From: from, To: max(from, min(stall.To, running.To))}
 }
 
-// periodOfMembers returns when a group's members start, and when they first end with a failover or a region from the given
-// time on. A member that closes gives up its last request after request.timeout.ms.
+// periodOfMembers returns when a group's members start, and when they first end with a failover or a
+// region from the given time on. A member that closes gives up its last request after
+// request.timeout.ms.
 func (st *Stage) periodOfMembers(group int, at sim.Time) timespan.Span {
 	g := &st.Spec.Groups[group]
 	period := timespan.Span{To: sim.Never}

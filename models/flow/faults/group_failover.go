@@ -27,7 +27,8 @@ func (st *Stage) PeriodsWithoutCheckpoints(mirror int) (withoutSource, down []ti
 	stopping := []scenario.FaultKind{scenario.ConsumerCrash, scenario.ConsumerStop, scenario.ConsumerPause}
 	for i := range st.Spec.Faults {
 		f := &st.Spec.Faults[i]
-		hitsAll := (f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == mirror && (f.Target.Node == 0 || g.Members == 1)) ||
+		hitsAll := (f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == mirror &&
+			(f.Target.Node == 0 || g.Members == 1)) ||
 			f.Target.IncludesAllClientsOf(g.Cluster)
 		if (!hitsAll || !slices.Contains(stopping, f.Kind)) && !zones.LosesRegion(st.Spec, f, g.Location) {
 			continue

@@ -79,7 +79,9 @@ func (st *Stage) ReachableReplicas(replicas []kafka.BrokerID, states []BrokerSta
 		i := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return states[b] != BrokerDown })
 		if i >= 0 && p.Contains(at) {
 			leader := replicas[i]
-			replicas = slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool { return p.Separates(b, leader) })
+			replicas = slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool {
+				return p.Separates(b, leader)
+			})
 		}
 	}
 	return replicas

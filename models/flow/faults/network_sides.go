@@ -16,7 +16,11 @@ import (
 // appendNetworkPartition resolves the sides of a network partition in each cluster. The brokers that
 // the controller fences are appended to all. The second result is the reason why the fault was
 // skipped, if it was.
-func (st *Stage) appendNetworkPartition(all []BrokerFault, f *scenario.Fault, random *rng.Stream) ([]BrokerFault, string) {
+func (st *Stage) appendNetworkPartition(
+	all []BrokerFault,
+	f *scenario.Fault,
+	random *rng.Stream,
+) ([]BrokerFault, string) {
 	skipReason := "there is no connection between its two sides; clients connect only to brokers"
 	for clusterIndex := range st.Spec.Clusters {
 		p, reason := st.resolvePartition(f, clusterIndex, all, random)
@@ -160,7 +164,13 @@ func (p *NetworkPartition) addServiceProducer(spec *scenario.Spec, t *scenario.T
 
 // addServers puts the brokers and controllers that a target selects on a side. It returns the reason
 // why there are none, if that is the case.
-func (st *Stage) addServers(p *NetworkPartition, t *scenario.Target, side SideSet, all []BrokerFault, random *rng.Stream) string {
+func (st *Stage) addServers(
+	p *NetworkPartition,
+	t *scenario.Target,
+	side SideSet,
+	all []BrokerFault,
+	random *rng.Stream,
+) string {
 	if t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController {
 		v := st.targetVoter(t, all, p.From)
 		if v == setup.NoIndex {

@@ -118,7 +118,8 @@ func (st *Stage) LongestWaitBetweenCrashes(s *recordstream.Stream, stall timespa
 	stall.From = st.MeasuredPartOf(stall).From
 	for _, c := range st.CrashesOf(s.ProducerIndex) {
 		if s.ForwardingGroupIndex == setup.NoIndex && c.RunningFraction == 1 && c.From < stall.To && c.To > stall.From {
-			longest, stall.From = timespan.Longer(longest, timespan.Span{From: stall.From, To: c.From}), min(c.To, stall.To)
+			longest, stall.From = timespan.Longer(longest, timespan.Span{From: stall.From, To: c.From}),
+				min(c.To, stall.To)
 		}
 	}
 	return timespan.Longer(longest, stall)
@@ -135,7 +136,8 @@ func (st *Stage) crashProducersInZone(fault int, restartTimes [][]sim.Time) {
 		}
 		outage := timespan.Span{
 			From: sim.Time(f.At),
-			To:   min(sim.Time(f.At).Add(f.Duration), sim.Time(zones.TakeoverTime(st.Spec, f, &st.Spec.Producers[producer]))),
+			To: min(sim.Time(f.At).Add(f.Duration),
+				sim.Time(zones.TakeoverTime(st.Spec, f, &st.Spec.Producers[producer]))),
 		}
 		if outage.To == outage.From { // The region was evacuated before it was lost.
 			continue
@@ -152,7 +154,8 @@ func (st *Stage) crashProducersInZone(fault int, restartTimes [][]sim.Time) {
 		for _, n := range lost {
 			if restartAt[n] <= outage.From {
 				c.Instances = append(c.Instances, n)
-			} else if restartAt[n] < outage.To { // The instance is down already, and now cannot restart before its zone returns.
+			} else if restartAt[n] < outage.To {
+				// The instance is down already, and now cannot restart before its zone returns.
 				crashes = append(crashes, ProducerCrash{
 					Span: timespan.Span{From: restartAt[n], To: outage.To}, Instances: []int{n}, IsWithZone: true,
 				})

@@ -28,7 +28,12 @@ func (st *Stage) assumeReplacement(b BrokerFault) BrokerFault {
 // appendBrokerReplacement appends the fault for a broker that is replaced with an empty machine. If the
 // broker is already down, the replacement ends that outage; otherwise the broker shuts down
 // cleanly. The fault counts as a disk loss if the other replicas might not have all the data.
-func appendBrokerReplacement(spec *scenario.Spec, all []BrokerFault, f *scenario.Fault, broker kafka.BrokerID) []BrokerFault {
+func appendBrokerReplacement(
+	spec *scenario.Spec,
+	all []BrokerFault,
+	f *scenario.Fault,
+	broker kafka.BrokerID,
+) []BrokerFault {
 	at := sim.Time(f.At)
 	b := BrokerFault{
 		At: at, Kind: scenario.BrokerStop, Downtime: max(f.Move.Away, time.Second), Brokers: []kafka.BrokerID{broker},
@@ -36,14 +41,18 @@ func appendBrokerReplacement(spec *scenario.Spec, all []BrokerFault, f *scenario
 	}
 	if i := ActiveFaultIndex(all, broker, at); i >= 0 {
 		old := all[i]
-		b.At, b.Kind, b.Downtime, b.FailedControllerIDs = old.At, old.Kind, b.Downtime+at.Sub(old.At), old.FailedControllerIDs
+		b.At, b.Kind, b.Downtime, b.FailedControllerIDs = old.At, old.Kind, b.Downtime+at.Sub(old.At),
+			old.FailedControllerIDs
 		all[i].RemoveBroker(broker)
 		if len(all[i].Brokers) == 0 {
 			all = slices.Delete(all, i, i+1)
 		}
 	}
-	hasUnreplicatedTopic := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.ReplicationFactor == 1 })
-	if hasUnreplicatedTopic || slices.ContainsFunc(all, func(x BrokerFault) bool { return x.At <= at && at < x.RestartAt() }) {
+	hasUnreplicatedTopic := slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool {
+		return t.ReplicationFactor == 1
+	})
+	if hasUnreplicatedTopic ||
+		slices.ContainsFunc(all, func(x BrokerFault) bool { return x.At <= at && at < x.RestartAt() }) {
 		b.Kind = scenario.DiskLoss
 	}
 	return append(all, b)

@@ -87,7 +87,8 @@ func (st *Stage) appendRestartsUntil(all []BrokerFault, until sim.Time) []Broker
 			at := steps[0].At
 			pause := steps[0].ScenarioFault.Pause
 			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
-				at = st.registrationTime(all, previous, nextRunningTime(&st.Cluster, all, previous, at.Add(-pause))).Add(pause)
+				at = st.registrationTime(all, previous,
+					nextRunningTime(&st.Cluster, all, previous, at.Add(-pause))).Add(pause)
 			}
 			next := steps[0].Brokers[0]
 			at = st.handoverTime(all, next, nextRunningTime(&st.Cluster, all, next, at))

@@ -24,7 +24,10 @@ func (st *Stage) ResolveTargets(diskFull []BrokerFault) (warnings []diag.Warning
 // resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
 // order, together with the crashes in diskFull. It also resolves the controller faults and network
 // partitions, and stores them in st. It returns a warning for each fault that has no live target.
-func (st *Stage) resolveBrokerFaults(diskFull []BrokerFault, random *rng.Stream) (all []BrokerFault, warnings []diag.Warning) {
+func (st *Stage) resolveBrokerFaults(
+	diskFull []BrokerFault,
+	random *rng.Stream,
+) (all []BrokerFault, warnings []diag.Warning) {
 	spec := st.Spec
 	c := &st.Cluster
 	all = slices.Clone(diskFull)
@@ -105,7 +108,12 @@ func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.S
 		return all, skipReason
 	}
 	return st.appendFaultWithLogRecovery(all, BrokerFault{
-		At: at, Kind: f.Kind, Downtime: f.Duration, Brokers: brokers, FailedControllerIDs: controllerIDs, ScenarioFault: f,
+		At:                  at,
+		Kind:                f.Kind,
+		Downtime:            f.Duration,
+		Brokers:             brokers,
+		FailedControllerIDs: controllerIDs,
+		ScenarioFault:       f,
 	}), ""
 }
 
@@ -147,7 +155,12 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 }
 
 // ChooseBrokers is like TargetBrokers, and records the result in the choices of the run.
-func (st *Stage) ChooseBrokers(t *scenario.Target, all []BrokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
+func (st *Stage) ChooseBrokers(
+	t *scenario.Target,
+	all []BrokerFault,
+	at sim.Time,
+	random *rng.Stream,
+) []kafka.BrokerID {
 	brokers := TargetBrokers(&st.Cluster, t, all, at, random)
 	if len(brokers) == 1 {
 		st.Choices.AddTarget(st.Spec.Faults, t, int(brokers[0])-st.Cluster.BrokerIDOffset(t.Cluster))
@@ -156,8 +169,15 @@ func (st *Stage) ChooseBrokers(t *scenario.Target, all []BrokerFault, at sim.Tim
 }
 
 // TargetBrokers returns the brokers that a fault target selects at the given time.
-func TargetBrokers(c *topology.Topology, t *scenario.Target, all []BrokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
-	switch t.Kind { //nolint:exhaustive // other targets select several brokers, or select none and were rejected earlier
+func TargetBrokers(
+	c *topology.Topology,
+	t *scenario.Target,
+	all []BrokerFault,
+	at sim.Time,
+	random *rng.Stream,
+) []kafka.BrokerID {
+	//nolint:exhaustive // other targets select several brokers, or select none and were rejected earlier
+	switch t.Kind {
 	case scenario.TargetBroker:
 		return []kafka.BrokerID{kafka.BrokerID(c.BrokerIDOffset(t.Cluster) + t.Node)}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:

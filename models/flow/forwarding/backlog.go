@@ -31,8 +31,9 @@ type Backlog struct {
 
 // A Sample is the size of a Backlog at one time.
 type Sample struct {
-	At                  sim.Time
-	UnforwardedByStream []float64 // records not forwarded, by producer and topic; if the group has no lag, they never will be
+	At sim.Time
+	// records not forwarded, by producer and topic; if the group has no lag, they never will be
+	UnforwardedByStream []float64
 	IsLagging           bool
 }
 
@@ -60,7 +61,8 @@ func (b *Backlog) RecordStep(step timespan.Span, isLagging bool, unforwarded fun
 	if b.TracksCalls {
 		interval = callSampleInterval
 	}
-	if (!isLagging && !b.isLagging) || (isLagging && b.isLagging && step.To >= b.detailedUntil && step.To.Sub(b.Samples[n-1].At) < interval) {
+	if (!isLagging && !b.isLagging) ||
+		(isLagging && b.isLagging && step.To >= b.detailedUntil && step.To.Sub(b.Samples[n-1].At) < interval) {
 		return
 	}
 	current := unforwarded()

@@ -39,7 +39,9 @@ func TestBacklogOfCallsIsSampledMoreOften(t *testing.T) {
 		want    int
 	}{{Backlog{}, 2 + 3}, {Backlog{TracksCalls: true}, 2 + 19}} {
 		for at := sim.Time(0); at < 20*second; at += second {
-			c.backlog.RecordStep(timespan.Span{From: at, To: at + second}, true, func() []float64 { return []float64{1} })
+			c.backlog.RecordStep(timespan.Span{From: at, To: at + second}, true, func() []float64 {
+				return []float64{1}
+			})
 		}
 		if got := len(c.backlog.Samples); got != c.want {
 			t.Errorf("tracks calls %t: %d samples, want %d", c.backlog.TracksCalls, got, c.want)

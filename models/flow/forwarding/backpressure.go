@@ -72,7 +72,8 @@ func OversizedRecordOutages(run *setup.Run, group int) (outages []effects.ReadOu
 // oversizedRecordFraction returns the share of a record stream's records that the producer or the
 // topic rejects as too large.
 func oversizedRecordFraction(run *setup.Run, w *scenario.Producer, s *recordstream.Stream) float64 {
-	_, fraction := producers.OversizedFractions(w, run.Spec.Producers[s.ProducerIndex].RecordSize, &run.Spec.Topics[s.TopicIndex])
+	_, fraction := producers.OversizedFractions(w, run.Spec.Producers[s.ProducerIndex].RecordSize,
+		&run.Spec.Topics[s.TopicIndex])
 	// Leave out the records that never reach the source topic.
 	upstream := run.Streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(run.Spec.Duration))
 	if fraction > upstream {

@@ -60,7 +60,9 @@ func ProcessedRates(p *setup.Scenario, streams []recordstream.Stream, backlogs [
 		var rate recordstream.CurveBuilder
 		processed := 0.0
 		for _, at := range processedRateBoundaries(p, streams, g, &backlog) {
-			arrived := p.SumGroupStreams(streams, g, func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
+			arrived := p.SumGroupStreams(streams, g, func(s *recordstream.Stream) float64 {
+				return s.RecordsBetween(0, at)
+			})
 			total := max(processed, arrived-backlog.recordsAt(at))
 			rate.Add(timespan.Span{From: rate.End(), To: at}, total-processed)
 			processed = total

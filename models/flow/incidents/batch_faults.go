@@ -57,7 +57,12 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 
 // batchModelFault returns the batch model's fault for one node of broker fault i. A rack loss becomes a
 // machine loss.
-func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
+func (x *incident) batchModelFault(
+	i int,
+	kind scenario.FaultKind,
+	target scenario.Target,
+	first, end int32,
+) scenario.Fault {
 	if kind == scenario.RackLoss {
 		kind = scenario.MachineLoss
 	}

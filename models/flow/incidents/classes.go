@@ -22,7 +22,8 @@ type partitionClass struct {
 	partitions []int32
 	// for each record stream of the topic, whether the incident cannot lose its acknowledged records
 	ackedRecordsSafeByStream []bool
-	timesInSyncBeforeSlowest []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
+	// how much sooner each partition is in sync than the topic's slowest; may be nil
+	timesInSyncBeforeSlowest []time.Duration
 }
 
 // classifyPartitions groups the partitions that an incident affects by how their replicas are
@@ -32,7 +33,8 @@ type partitionClass struct {
 func (x *incident) classifyPartitions(c *topology.Topology) (classes []partitionClass, replicaCounts []int) {
 	replicaCounts = make([]int, len(x.brokerFaults))
 	affected := x.affectedPartitions(c)
-	faultNumbers := make([][]int, len(affected)) // for each partition and replica, the number (from 1) of the fault that hits it
+	// for each partition and replica, the number (from 1) of the fault that hits it
+	faultNumbers := make([][]int, len(affected))
 	for i, p := range affected {
 		faultNumbers[i] = x.faultNumberByReplica(c.ReplicasLeaderFirst(p, x.brokerFaults[0].At))
 		for b := range x.brokerFaults {
@@ -119,7 +121,9 @@ func (x *incident) placementClassOf(faultNumbers, first []int) impact.PlacementC
 
 // affectedPlacementClasses returns the replica placement patterns of a topic's affected partitions,
 // and the fraction of the topic's partitions whose leader fails.
-func (st *Stage) affectedPlacementClasses(classes []partitionClass) (affected []impact.PlacementClass, ledFraction float64) {
+func (st *Stage) affectedPlacementClasses(
+	classes []partitionClass,
+) (affected []impact.PlacementClass, ledFraction float64) {
 	for i := range classes {
 		c := &classes[i]
 		affected = append(affected, c.placement)
@@ -183,9 +187,13 @@ func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guar
 			continue
 		}
 		all = append(all, guarantee.ReplicaFault{
-			Kind: b.Kind, StartAt: b.At.Sub(0), RestartAt: b.RestartAt().Sub(0),
-			InSyncAt: b.InSyncAt().Add(faults.MinRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
-			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.At)), DestroysData: x.destroysData(b.Kind),
+			Kind:                b.Kind,
+			StartAt:             b.At.Sub(0),
+			RestartAt:           b.RestartAt().Sub(0),
+			InSyncAt:            b.InSyncAt().Add(faults.MinRejoinTime).Sub(0),
+			StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
+			MayAffectLeader:     i > 0 || stops(c.LeaderAt(partition, b.At)),
+			DestroysData:        x.destroysData(b.Kind),
 		})
 	}
 	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool {

@@ -37,7 +37,9 @@ func (st *Stage) recordClusterOutage(x *incident, outcomes []impact.Outcome) {
 			st.clusterOutages[n-1].To = max(st.clusterOutages[n-1].To, b.At.Add(longest))
 			continue
 		}
-		st.clusterOutages = append(st.clusterOutages, ClusterOutage{timespan.Span{From: b.At, To: b.At.Add(longest)}, cluster})
+		st.clusterOutages = append(st.clusterOutages, ClusterOutage{
+			timespan.Span{From: b.At, To: b.At.Add(longest)}, cluster,
+		})
 	}
 }
 

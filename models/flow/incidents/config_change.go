@@ -34,7 +34,8 @@ func (st *Stage) applyTopicHistory(request *impact.Incident, x *incident) {
 			if !impact.DependsOnTopicSetting(setting.Name) {
 				continue
 			}
-			if setting.Name == impact.UncleanElectionSetting && at > start && change.Spec.Topics[topic].Config.UncleanElection {
+			if setting.Name == impact.UncleanElectionSetting && at > start &&
+				change.Spec.Topics[topic].Config.UncleanElection {
 				at = st.nextUncleanElectionChance(x, topic, at)
 			}
 			switch {

@@ -91,23 +91,28 @@ func (st *Stage) addContext(x *incident) {
 			c.partitions = append(c.partitions, b.Partition)
 			last = max(last, b.Partition.To)
 		}
-		c.window.To = max(c.window.To, history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+faults.MinRejoinTime)))
+		c.window.To = max(c.window.To,
+			history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+faults.MinRejoinTime)))
 	}
 	lacksController := func(q quorum.Period) bool { return !q.IsActive && q.Overlaps(c.window) }
 	if len(c.partitions) == 0 && !slices.ContainsFunc(history, lacksController) {
 		return
 	}
 	for _, p := range st.Faults.NetworkPartitions() {
-		if p.ClusterIndex == clusterIndex && p.Overlaps(c.window) && faults.UnionOfSides(p.VoterSides) == faults.BothSides &&
+		if p.ClusterIndex == clusterIndex && p.Overlaps(c.window) &&
+			faults.UnionOfSides(p.VoterSides) == faults.BothSides &&
 			!slices.Contains(c.partitions, p) {
 			c.partitions = append(c.partitions, p)
 		}
 	}
-	c.outages = slices.DeleteFunc(st.Faults.VoterOutages(clusterIndex, st.Faults.BrokerFaults()), func(o quorum.Outage) bool {
-		losesQuorum := slices.ContainsFunc(history, func(q quorum.Period) bool { return !q.HasMajority && q.Overlaps(o.Span) })
-		// A controller that shuts down hands over at once.
-		return !o.Overlaps(c.window) || (o.Kind == scenario.BrokerStop && !losesQuorum)
-	})
+	c.outages = slices.DeleteFunc(st.Faults.VoterOutages(clusterIndex, st.Faults.BrokerFaults()),
+		func(o quorum.Outage) bool {
+			losesQuorum := slices.ContainsFunc(history, func(q quorum.Period) bool {
+				return !q.HasMajority && q.Overlaps(o.Span)
+			})
+			// A controller that shuts down hands over at once.
+			return !o.Overlaps(c.window) || (o.Kind == scenario.BrokerStop && !losesQuorum)
+		})
 	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
 	c.producerSides = make([]faults.SideSet, len(c.partitions))
 	c.memberSides = make([]faults.SideSet, len(c.partitions))
@@ -135,7 +140,8 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 		f := c.faultDuring(o.Span, o.Kind, start)
 		voter := c.voterTarget(o.Voter)
 		switch o.Kind { //nolint:exhaustive // VoterFaultKind returns no other kinds
-		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
+		case scenario.BrokerPause:
+			// The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
 			f.Kind = scenario.NetworkPartition
 			f.Between[0] = []scenario.Target{voter}
 			others := c.voterTargets(func(v int) bool { return c.voterTarget(v) != voter })
@@ -167,7 +173,8 @@ func (c *incidentContext) faultDuring(period timespan.Span, kind scenario.FaultK
 // voterTarget returns the reduced cluster's controller that represents a voter.
 func (c *incidentContext) voterTarget(voter int) scenario.Target {
 	return scenario.Target{
-		Kind: scenario.TargetController, Node: scenario.FirstControllerID + (voter-c.activeVoter+c.voterCount)%c.voterCount,
+		Kind: scenario.TargetController,
+		Node: scenario.FirstControllerID + (voter-c.activeVoter+c.voterCount)%c.voterCount,
 	}
 }
 

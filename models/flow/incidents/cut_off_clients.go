@@ -125,7 +125,13 @@ func (st *Stage) cutOffStream(x *incident, t *topicSample, stream int, shared []
 
 // applyCutOffOutcomes records the write stalls and losses of the share of a record stream that is cut
 // off.
-func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
+func (st *Stage) applyCutOffOutcomes(
+	x *incident,
+	t *topicSample,
+	stream int,
+	cutShare float64,
+	outcomes []impact.Outcome,
+) {
 	s := &st.Streams[stream]
 	c := x.context
 	at := x.brokerFaults[0].At
@@ -149,8 +155,12 @@ func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cu
 					t.releases = append(t.releases, pendingRelease{len(st.Effects.WriteStalls()), schedule})
 				}
 				st.Effects.AddWriteStall(effects.StreamStall{
-					Span: gap, StallsNewRecordsUntil: gap.To, StreamIndex: stream, RecordFraction: share, PartitionNumber: number,
-					Cause: cause,
+					Span:                  gap,
+					StallsNewRecordsUntil: gap.To,
+					StreamIndex:           stream,
+					RecordFraction:        share,
+					PartitionNumber:       number,
+					Cause:                 cause,
 				})
 			}
 		}

@@ -63,7 +63,11 @@ type partitionStall struct {
 }
 
 // writeStallsByPartition returns the write stall of each partition of the classes' topic.
-func (st *Stage) writeStallsByPartition(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) []partitionStall {
+func (st *Stage) writeStallsByPartition(
+	at sim.Time,
+	classes []partitionClass,
+	outcomes []impact.Outcome,
+) []partitionStall {
 	stalls := make([]partitionStall, st.Spec.Topics[classes[0].topicIndex].Partitions)
 	for i := range classes {
 		x := outcomes[i].ProduceStall

@@ -37,7 +37,8 @@ func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impa
 		st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, appends, way.Writes{})
 	}
 	for _, p := range class.partitions {
-		if o.Backlog.EarlyRecords > 0 || o.DuplicatedRecords > 0 { // Otherwise no leader appends records during the stall.
+		// Otherwise no leader appends records during the stall.
+		if o.Backlog.EarlyRecords > 0 || o.DuplicatedRecords > 0 {
 			st.countAppendsWithoutQuorum(p, stall, isNeverRead)
 		}
 	}
@@ -82,14 +83,17 @@ func (st *Stage) countAppendsWithoutQuorum(p int32, stall timespan.Span, isNever
 		if s.ForwardingGroupIndex != setup.NoIndex || s.Config.Acks != scenario.AcksAll {
 			continue
 		}
-		st.longestStallsWithoutQuorum[s.ProducerIndex] = max(st.longestStallsWithoutQuorum[s.ProducerIndex], end.Sub(stall.From))
+		st.longestStallsWithoutQuorum[s.ProducerIndex] = max(st.longestStallsWithoutQuorum[s.ProducerIndex],
+			end.Sub(stall.From))
 		spec := &st.Spec.Producers[s.ProducerIndex]
 		cutoff := min(end.Add(-s.Config.DeliveryTimeout), s.RateCurve().End())
-		if clientrules.ProducerOf(spec.Client).Expiry != clientrules.ExpireOnTimer || s.Config.Transactional || cutoff <= stall.From {
+		if clientrules.ProducerOf(spec.Client).Expiry != clientrules.ExpireOnTimer || s.Config.Transactional ||
+			cutoff <= stall.From {
 			continue
 		}
 		requests := float64(spec.Instances) * cutoff.Sub(stall.From).Seconds() / s.Config.RequestTimeout.Seconds()
 		expired := s.RecordFractionOfPartition(number) * s.RecordsBetween(stall.From, cutoff)
-		st.Effects.AddLosses(s, expiredAppends(min(expired, requests*setup.RecordsPerFullBatch(spec)), isNeverRead), way.Writes{})
+		st.Effects.AddLosses(s, expiredAppends(min(expired, requests*setup.RecordsPerFullBatch(spec)), isNeverRead),
+			way.Writes{})
 	}
 }

@@ -19,7 +19,8 @@ import (
 func (st *Stage) failurePeriod(s *recordstream.Stream, at sim.Time, o *impact.Outcome) (timespan.Span, way.Way) {
 	p := &st.Spec.Producers[s.ProducerIndex]
 	failed := o.FailedSendsOf(s.ProducerIndex)
-	if failed.Sent.To <= failed.Sent.From || s.ForwardingGroupIndex != setup.NoIndex || !classify.SendsIndependently(p) {
+	if failed.Sent.To <= failed.Sent.From || s.ForwardingGroupIndex != setup.NoIndex ||
+		!classify.SendsIndependently(p) {
 		return timespan.Span{}, way.None
 	}
 	_, last := st.LoadAndRunEnd()
@@ -58,14 +59,21 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 			}
 			spec := &st.Spec.Producers[s.ProducerIndex]
 			fraction := s.RecordFractionOfPartition(number)
-			picksAgain := spec.Keys.Count == 0 && !spec.Config.Idempotence && clientrules.ProducerOf(spec.Client).RetriesEachSend
+			picksAgain := spec.Keys.Count == 0 && !spec.Config.Idempotence &&
+				clientrules.ProducerOf(spec.Client).RetriesEachSend
 			if picksAgain && how == way.RetriesExhausted && class.placement[0] != 0 {
 				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
 				fraction *= math.Pow(min(1, fraction*float64(len(class.partitions))), float64(spec.Config.Retries))
 			}
 			stall := effects.StreamStall{
-				Span: period, StallsNewRecordsUntil: max(period.From, min(period.To, reroute.rerouteTimeFor(spec))), StreamIndex: i,
-				RecordFraction: fraction, Kind: effects.FailsInClient, FailureWay: how, PartitionNumber: number, Cause: class.stallCause,
+				Span:                  period,
+				StallsNewRecordsUntil: max(period.From, min(period.To, reroute.rerouteTimeFor(spec))),
+				StreamIndex:           i,
+				RecordFraction:        fraction,
+				Kind:                  effects.FailsInClient,
+				FailureWay:            how,
+				PartitionNumber:       number,
+				Cause:                 class.stallCause,
 			}
 			if spec.HasOutbox { // The records wait in the store instead.
 				stall.Kind = effects.WaitsForCommit

@@ -27,7 +27,12 @@ func (st *Stage) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
 
 // drawFlushSchedule returns how the given record streams send their records to a partition after an outcome's
 // longest stall.
-func (st *Stage) drawFlushSchedule(partition int32, at sim.Time, o *impact.Outcome, streams []int) effects.FlushSchedule {
+func (st *Stage) drawFlushSchedule(
+	partition int32,
+	at sim.Time,
+	o *impact.Outcome,
+	streams []int,
+) effects.FlushSchedule {
 	end := at.Add(o.ProduceStall.To)
 	if !st.flushesUnderLoad(at, o) {
 		return effects.FlushSchedule{StallEnd: end, Delays: []time.Duration{0}}
@@ -93,14 +98,16 @@ func (st *Stage) delayReconnects(
 		return
 	}
 	s := &st.Streams[streams[0]]
-	if healsAt.Sub(stall.From) > s.Config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
+	// The producer is opening a new connection.
+	if healsAt.Sub(stall.From) > s.Config.RequestTimeout+synRetransmitInterval {
 		for i := range f.Delays {
 			f.Delays[i] += timespan.Scale(synRetransmitInterval, effects.PhaseOfLeader(leader))
 		}
 		return
 	}
 	loadEnd, _ := st.LoadAndRunEnd()
-	limit := min(healsAt.Sub(stall.From)-stall.To.Sub(stall.From)/2, loadEnd.Sub(stall.From)-f.LongestWait-synRetransmitInterval)
+	limit := min(healsAt.Sub(stall.From)-stall.To.Sub(stall.From)/2,
+		loadEnd.Sub(stall.From)-f.LongestWait-synRetransmitInterval)
 	gap := st.meanRequestGap(leader, stall.From, streams)
 	random := rng.New(st.Seed, fmt.Sprintf("producer/%d/broker/%d", s.ProducerIndex, leader), "first requests")
 	for i := 0; i < len(f.Delays) && limit > 0; i++ {

@@ -91,14 +91,18 @@ func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
 		if restoredAt <= b.At {
 			elect(restoredAt, replicas[0])
 		}
-		if !slices.Contains(b.Brokers, periods[len(periods)-1].Broker) || (b.KeepsRunning() && b.Downtime < c.SessionTimeout) {
+		if !slices.Contains(b.Brokers, periods[len(periods)-1].Broker) ||
+			(b.KeepsRunning() && b.Downtime < c.SessionTimeout) {
 			continue
 		}
 		states := st.Faults.BrokerStatesAt(b.At)
-		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == faults.BrokerInSync }))
+		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool {
+			return states[r] == faults.BrokerInSync
+		}))
 		elect(b.At, replicas[next])
 		if next > 0 {
-			restoredAt = min(st.PreferredElectionTime(replicas[0], b.At), st.CatchUp.OperatorElectionTime(replicas[0], b.At))
+			restoredAt = min(st.PreferredElectionTime(replicas[0], b.At),
+				st.CatchUp.OperatorElectionTime(replicas[0], b.At))
 		}
 	}
 	if restoredAt != sim.Never {

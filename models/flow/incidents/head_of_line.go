@@ -42,7 +42,8 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
 			}
 			waiting := timespan.Span{From: at, To: at.Add(wait.To)}
-			if classes[i].placement[0] != 0 || (outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting)) {
+			if classes[i].placement[0] != 0 ||
+				(outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting)) {
 				continue
 			}
 			if leaders[b] == nil {
@@ -66,7 +67,8 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*blockedLeader, affected map[int32]bool) {
 	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
-		if s.Config.Acks != scenario.AcksAll || clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).ConnectionPerRequest {
+		if s.Config.Acks != scenario.AcksAll ||
+			clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).ConnectionPerRequest {
 			continue
 		}
 		for n := range s.PartitionCount() {
@@ -81,9 +83,14 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*bl
 				wait.From += st.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
 				st.Effects.AddWriteStall(effects.StreamStall{
 					Span:                  timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)},
-					StallsNewRecordsUntil: at.Add(wait.To), StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(n),
-					Kind: effects.WaitsInBuffer, Cause: leader.cause, KeepsLeader: true, PartitionNumber: n,
-					Requests: st.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
+					StallsNewRecordsUntil: at.Add(wait.To),
+					StreamIndex:           i,
+					RecordFraction:        s.RecordFractionOfPartition(n),
+					Kind:                  effects.WaitsInBuffer,
+					Cause:                 leader.cause,
+					KeepsLeader:           true,
+					PartitionNumber:       n,
+					Requests:              st.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
 				})
 				reads := st.ReadStallsForAllGroups(topic, wait)
 				blocked := impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: reads}

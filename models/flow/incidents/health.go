@@ -56,7 +56,11 @@ type countedUntilByPartition []sim.Time
 // addAndReturnOverlap records that the partitions are in a state, such as leaderless, for the given
 // period. It returns the part of that period that was already counted, summed over the partitions.
 // Calls must come in the order in which incidents begin.
-func (c *countedUntilByPartition) addAndReturnOverlap(partitions []int32, from sim.Time, length time.Duration) (sum time.Duration) {
+func (c *countedUntilByPartition) addAndReturnOverlap(
+	partitions []int32,
+	from sim.Time,
+	length time.Duration,
+) (sum time.Duration) {
 	if length == 0 {
 		return 0
 	}

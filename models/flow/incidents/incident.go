@@ -73,7 +73,9 @@ func (x *incident) overlaps(b *faults.BrokerFault, c *topology.Topology) bool {
 			continue // Keep the steps of a rolling restart separate if each broker catches up during the pause.
 		}
 		for _, e := range earlier.Brokers {
-			if slices.ContainsFunc(b.Brokers, func(l kafka.BrokerID) bool { return e == l || sharesPartition(c, e, l) }) {
+			if slices.ContainsFunc(b.Brokers, func(l kafka.BrokerID) bool {
+				return e == l || sharesPartition(c, e, l)
+			}) {
 				return true
 			}
 		}
@@ -94,7 +96,11 @@ func (x *incident) brokerCount() (n int) {
 
 // timesInSyncBeforeSlowest returns how much sooner each given partition is back in sync than the slowest of
 // partitions first to end-1. It returns nil if no replica has to catch up.
-func (x *incident) timesInSyncBeforeSlowest(c *topology.Topology, partitions []int32, first, end int32) []time.Duration {
+func (x *incident) timesInSyncBeforeSlowest(
+	c *topology.Topology,
+	partitions []int32,
+	first, end int32,
+) []time.Duration {
 	var early []time.Duration
 	if !slices.ContainsFunc(x.brokerFaults, func(b faults.BrokerFault) bool { return len(b.PartitionCatchUps) > 0 }) {
 		return nil
@@ -162,7 +168,9 @@ func (st *Stage) faultsToSample() []faults.BrokerFault {
 	if !st.Faults.HasQuorumFault() {
 		return st.Faults.BrokerFaults()
 	}
-	all := slices.DeleteFunc(slices.Clone(st.Faults.BrokerFaults()), func(b faults.BrokerFault) bool { return b.Partition != nil })
+	all := slices.DeleteFunc(slices.Clone(st.Faults.BrokerFaults()), func(b faults.BrokerFault) bool {
+		return b.Partition != nil
+	})
 	for _, p := range st.Faults.NetworkPartitions() {
 		if b := p.FaultOf(p.AffectedBrokers); len(b.Brokers) > 0 {
 			b.CatchUpTime = p.CatchUp.CatchUpTime
@@ -197,7 +205,8 @@ func (x *incident) splitIntoInterchangeableBrokers() {
 			part := x.brokerFaults[i]
 			key := keys[rest[0]]
 			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
-			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
+			split, rest = append(split, part),
+				slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
 			x.brokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
 		}
 	}

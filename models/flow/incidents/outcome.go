@@ -60,7 +60,9 @@ func (st *Stage) applyIncidentOutcome(
 			own := max(slowest-class.timesInSyncBeforeSlowest[i], o.UnderMinISRTime)
 			outcome.UnderReplicatedTime = min(o.UnderReplicatedTime, own)
 		}
-		st.Effects.AddUnhealthyTimes(class.topicIndex, effects.UnhealthyTimes{UnderReplicated: outcome.UnderReplicatedTime})
+		st.Effects.AddUnhealthyTimes(class.topicIndex, effects.UnhealthyTimes{
+			UnderReplicated: outcome.UnderReplicatedTime,
+		})
 		st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, shrinkAt, outcome.UnderReplicatedTime, 1)
 		st.countLosses(p, class, at, o)
 		st.addReadOutages(p, at, outcome, class.stallCause, draw, st.timeoutSlack(at, class, o, o.ProduceStall))
@@ -72,7 +74,8 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 	tail := float64(o.UnreplicatedRecords.DrawRecordCount(st.random.Float64()))
 	lastWrite := at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime))
 	ways := waysInRun(o, at)
-	ways.LostAcked, ways.Truncated = ways.LostAcked.ScaledTo(o.LostAckedRecords), ways.Truncated.ScaledTo(o.TruncatedRecords)
+	ways.LostAcked, ways.Truncated = ways.LostAcked.ScaledTo(o.LostAckedRecords),
+		ways.Truncated.ScaledTo(o.TruncatedRecords)
 	ways.LostAcked.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
 	ways.Truncated.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
 	st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, lastWrite, effects.RecordLosses{
@@ -91,7 +94,9 @@ func waysInRun(o *impact.Outcome, at sim.Time) way.Writes {
 // their records still count as pending.
 func limitStallsToRun(o *impact.Outcome, remaining time.Duration) {
 	o.ProduceStall.To = min(o.ProduceStall.To, remaining+1)
-	o.OtherProduceStalls = slices.DeleteFunc(o.OtherProduceStalls, func(s impact.TimeInterval) bool { return s.From >= remaining })
+	o.OtherProduceStalls = slices.DeleteFunc(o.OtherProduceStalls, func(s impact.TimeInterval) bool {
+		return s.From >= remaining
+	})
 	for i := range o.OtherProduceStalls {
 		o.OtherProduceStalls[i].To = min(o.OtherProduceStalls[i].To, remaining+1)
 	}
@@ -134,9 +139,15 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 			until = max(until, waiting.From)
 		}
 		st.Effects.AddWriteStall(effects.StreamStall{
-			Span: waiting, StallsNewRecordsUntil: until, StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(number),
-			Kind: effects.WaitsInBuffer, KeepsLeader: recovery.keepsLeader, PartitionNumber: number, Requests: recovery.requests,
-			Cause: recovery.cause,
+			Span:                  waiting,
+			StallsNewRecordsUntil: until,
+			StreamIndex:           i,
+			RecordFraction:        s.RecordFractionOfPartition(number),
+			Kind:                  effects.WaitsInBuffer,
+			KeepsLeader:           recovery.keepsLeader,
+			PartitionNumber:       number,
+			Requests:              recovery.requests,
+			Cause:                 recovery.cause,
 		})
 		if s.IsRerouted { // The records may go to another cluster, which package producers handles later.
 			continue
@@ -151,8 +162,14 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 	}
 }
 
-// longestWaitInGap returns the longest wait of a stream's records for a partition that acknowledges no writes during gap.
-func (st *Stage) longestWaitInGap(s *recordstream.Stream, number int, gap timespan.Span, recovery stallRecovery) timespan.Span {
+// longestWaitInGap returns the longest wait of a stream's records for a partition that acknowledges
+// no writes during gap.
+func (st *Stage) longestWaitInGap(
+	s *recordstream.Stream,
+	number int,
+	gap timespan.Span,
+	recovery stallRecovery,
+) timespan.Span {
 	waited := st.Faults.LongestWaitBetweenCrashes(s, gap)
 	if waited.Length() > 0 {
 		// The warm-up or a crash shortens the wait.
@@ -172,5 +189,7 @@ func (st *Stage) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMin
 	topic, _ := st.Cluster.TopicOf(p)
 	cluster := st.Spec.Topics[topic].Cluster
 	down := faults.CountDownBrokers(&st.Cluster, cluster, st.Faults.BrokerFaults(), at.Add(-setup.MetadataRefreshDelay))
-	return effects.PendingRequests{Brokers: len(st.Spec.Clusters[cluster].Brokers) - down, AreResent: keepsLeader && !isBelowMinISR}
+	return effects.PendingRequests{
+		Brokers: len(st.Spec.Clusters[cluster].Brokers) - down, AreResent: keepsLeader && !isBelowMinISR,
+	}
 }

@@ -37,7 +37,9 @@ func (st *Stage) blockReadsUntilRunEnds(x *incident, class *partitionClass, writ
 		})
 	}
 	if acksEarly && stopsAt < writesStopAt {
-		st.addPermanentReadOutage(class, effects.ReadOutage{From: stopsAt, RecordsVisibleAt: end, WaitsForFollower: true})
+		st.addPermanentReadOutage(class, effects.ReadOutage{
+			From: stopsAt, RecordsVisibleAt: end, WaitsForFollower: true,
+		})
 	}
 }
 

@@ -25,7 +25,14 @@ func (st *Stage) DelayReads(p int32, period timespan.Span) {
 
 // addReadOutages records a read outage of a partition for each group that consumes it. cause is that of the
 // outcome's write stalls.
-func (st *Stage) addReadOutages(p int32, at sim.Time, o *impact.Outcome, cause *breakdown.Cause, draw int, slack time.Duration) {
+func (st *Stage) addReadOutages(
+	p int32,
+	at sim.Time,
+	o *impact.Outcome,
+	cause *breakdown.Cause,
+	draw int,
+	slack time.Duration,
+) {
 	st.Effects.RecordImpact(p, at, o)
 	topic, number := st.Cluster.TopicOf(p)
 	position := 0
@@ -52,7 +59,9 @@ func (st *Stage) addPartitionReleases(r groupReading, at sim.Time, o *impact.Out
 	for _, stall := range o.ProduceStalls() {
 		if one := o.OutcomeOfStall(stall); st.releasesGradually(topic, at, one) {
 			schedule := st.drawFlushSchedule(r.partition, at, one, st.StreamIndexesByTopic[topic])
-			st.Effects.AddPartitionRelease(r.group, effects.PartitionRelease{FlushSchedule: schedule, Partition: r.index})
+			st.Effects.AddPartitionRelease(r.group, effects.PartitionRelease{
+				FlushSchedule: schedule, Partition: r.index,
+			})
 		}
 	}
 }
@@ -83,7 +92,8 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		x.IsForwarded = st.hasOnlyForwardedRecords(topic, x.From)
 		writes := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
 		st.dropFailedRecords(&x, topic, number, writes, st.failureCutoff(topic, at, o))
-		if stall == o.ProduceStall && x.ProducerExpiryCutoff > x.From && x.From < at.Add(stall.From+setup.MetadataRefreshDelay) {
+		if stall == o.ProduceStall && x.ProducerExpiryCutoff > x.From &&
+			x.From < at.Add(stall.From+setup.MetadataRefreshDelay) {
 			x.AppendedRecords = st.drawObservedRecords(&st.Spec.Groups[g], &x, o.Backlog.EarlyRecords)
 		}
 		x.ChangesLeader = changesLeader
@@ -101,7 +111,12 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 
 // dropFailedRecords takes the records that their producers give up out of a read outage. They expire during the write
 // stall, or fail at once until failureCutoff.
-func (st *Stage) dropFailedRecords(x *effects.ReadOutage, topic, number int, writes timespan.Span, failureCutoff sim.Time) {
+func (st *Stage) dropFailedRecords(
+	x *effects.ReadOutage,
+	topic, number int,
+	writes timespan.Span,
+	failureCutoff sim.Time,
+) {
 	if x.RecordsVisibleAt > writes.From { // Otherwise the write stall belongs to a later fault.
 		x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, st.recordExpiryCutoff(topic, number, writes))
 	}
@@ -120,11 +135,13 @@ func (st *Stage) dropFailedRecords(x *effects.ReadOutage, topic, number int, wri
 func (st *Stage) drawObservedRecords(g *scenario.Group, x *effects.ReadOutage, records float64) float64 {
 	wait := max(0, effects.MedianResumeTime(x.MemberResumeTimes).At.Sub(x.RecordsVisibleAt))
 	// See awaitFullBatch in package consumers.
-	isHeldByBatchCall := clientrules.OfConsumer(g.Client).WaitsForFullBatch && records < float64(g.Config.MaxPollRecords)
+	isHeldByBatchCall := clientrules.OfConsumer(g.Client).WaitsForFullBatch &&
+		records < float64(g.Config.MaxPollRecords)
 	if records == 0 || wait > time.Second || isHeldByBatchCall {
 		return records
 	}
-	seconds := (2 * st.NetworkDelayByCluster[g.Cluster]).Seconds() + float64(math.Ceil(records)*g.Processing.Time.Seconds())
+	seconds := (2 * st.NetworkDelayByCluster[g.Cluster]).Seconds() +
+		float64(math.Ceil(records)*g.Processing.Time.Seconds())
 	if seconds < st.random.Float64()*setup.ShortestGroupStep.Seconds() {
 		return 0
 	}
@@ -155,7 +172,11 @@ func (st *Stage) recordExpiryCutoff(topic, partition int, stall timespan.Span) s
 // group is not affected. The group may still have unread records when the leader becomes
 // unresponsive. In that case, the outage delays those records until a fetch succeeds, and adds no
 // further delay to other records.
-func (st *Stage) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x effects.ReadOutage, ok bool) {
+func (st *Stage) sampleReadOutage(
+	at sim.Time,
+	r *impact.GroupOutcome,
+	written time.Duration,
+) (x effects.ReadOutage, ok bool) {
 	x, ok = readOutageFromStalls(at, r.DeliveryDelays, r.VisibleLagIntervals, written)
 	if r.UnconsumedRecords.IsEmpty() {
 		return x, ok

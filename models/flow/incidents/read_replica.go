@@ -29,7 +29,9 @@ func (st *Stage) NextLeaseExpiry(g *scenario.Group, member int, after sim.Time) 
 // addIncidentReplicaStalls records the sampled delays of consumers that fetch from an incident's brokers.
 // replicaCounts is the result of classifyPartitions.
 func (st *Stage) addIncidentReplicaStalls(x *incident, class *partitionClass, replicaCounts []int, o *impact.Outcome) {
-	if !slices.ContainsFunc(o.ConsumerGroupOutcomes, func(g impact.GroupOutcome) bool { return g.DelaysByReplica != nil }) {
+	if !slices.ContainsFunc(o.ConsumerGroupOutcomes, func(g impact.GroupOutcome) bool {
+		return g.DelaysByReplica != nil
+	}) {
 		return
 	}
 	faultNumberByBroker := []int{0} // indexed like the bytes of a placement class

@@ -16,14 +16,17 @@ func (st *Stage) completeReassignments() error {
 		first := pending[0]
 		topic, _ := st.Cluster.TopicOf(first.Partition)
 		class := partitionClass{
-			topicIndex: topic, placement: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.NewReplicas)-1)...)),
+			topicIndex: topic,
+			placement:  impact.PlacementClass(append([]byte{1}, make([]byte, len(first.NewReplicas)-1)...)),
 		}
 		for ; len(pending) > 0 && pending[0].CompletedAt == first.CompletedAt; pending = pending[1:] {
 			s := &pending[0]
 			if of, _ := st.Cluster.TopicOf(s.Partition); of != topic {
 				break
 			}
-			st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{ISRShrinks: 1, ISRExpands: int64(len(s.AddedBrokers()))})
+			st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{
+				ISRShrinks: 1, ISRExpands: int64(len(s.AddedBrokers())),
+			})
 			if s.OldReplicas[0] != s.NewReplicas[0] {
 				class.partitions = append(class.partitions, s.Partition)
 			}

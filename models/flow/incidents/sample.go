@@ -25,7 +25,8 @@ func (st *Stage) FirstIncident() *SampledIncident {
 	first := *st.firstIncident
 	x := &first.Incident
 	x.FullDiskBrokers = st.fullDiskBrokers(x)
-	x.IsObjectStoreDown = st.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
+	// Nothing else fills a disk in the yearly model.
+	x.IsObjectStoreDown = st.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0
 	return &first
 }
 

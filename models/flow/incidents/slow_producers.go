@@ -33,7 +33,8 @@ func (st *Stage) drawTimeToFirstRecord(s *recordstream.Stream, partition int, at
 		return 0
 	}
 	random := st.newStallRandom(s, partition, at, "first record")
-	if perChoice > perRecord && !random.Bernoulli(math.Pow(1-share, instances)) { // An instance has already chosen the partition.
+	// An instance has already chosen the partition.
+	if perChoice > perRecord && !random.Bernoulli(math.Pow(1-share, instances)) {
 		mean = min(mean, perRecord)
 	}
 	return timespan.Scale(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
@@ -41,7 +42,8 @@ func (st *Stage) drawTimeToFirstRecord(s *recordstream.Stream, partition int, at
 
 // newStallRandom returns the random numbers for the records that a stream sends to a partition from the given time on.
 func (st *Stage) newStallRandom(s *recordstream.Stream, partition int, at sim.Time, purpose string) rng.Stream {
-	return rng.New(st.Seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(at)), purpose)
+	return rng.New(st.Seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(at)),
+		purpose)
 }
 
 // A stallRecovery describes when the instances of a producer get past a sampled stall.
@@ -78,7 +80,8 @@ func (st *Stage) drawLongestWait(
 	start := stall.From.Add(first)
 	resume := stall.To.Add(min(first, r.slack, s.Config.MetadataMaxAge))
 	// A machine that returns does not answer the requests that it has missed, so they still have to time out.
-	if limit := s.Config.RequestTimeout + s.Config.RequestOverhead; start < r.lostUntil && first < s.Config.MetadataMaxAge &&
+	if limit := s.Config.RequestTimeout + s.Config.RequestOverhead; start < r.lostUntil &&
+		first < s.Config.MetadataMaxAge &&
 		stall.To.Sub(stall.From) > limit-setup.MetadataRefreshDelay {
 		resume = max(resume, start.Add(limit))
 	}
@@ -135,12 +138,14 @@ func (st *Stage) drawLongestWait(
 func (st *Stage) timeoutSlack(
 	at sim.Time, class *partitionClass, o *impact.Outcome, stall impact.TimeInterval,
 ) (slack time.Duration) {
-	if class.placement[0] == 0 || o.CleanElections == 0 || stall.To-stall.From-2*setup.MetadataRefreshDelay <= o.UnavailableTime {
+	if class.placement[0] == 0 || o.CleanElections == 0 ||
+		stall.To-stall.From-2*setup.MetadataRefreshDelay <= o.UnavailableTime {
 		return 0
 	}
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if b.At <= at.Add(stall.From+setup.MetadataRefreshDelay) && b.AffectsAnyBroker(st.Cluster.Replicas(class.partitions[0])) {
+		if b.At <= at.Add(stall.From+setup.MetadataRefreshDelay) &&
+			b.AffectsAnyBroker(st.Cluster.Replicas(class.partitions[0])) {
 			slack = max(slack, b.RestartAt().Sub(at.Add(stall.To)))
 		}
 	}
@@ -161,7 +166,8 @@ func (st *Stage) leaderMachineLostUntil(p int32, stalledAt sim.Time) sim.Time {
 func (st *Stage) leaderFaultAt(p int32, stalledAt sim.Time) *faults.BrokerFault {
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if b.At.Sub(stalledAt).Abs() <= setup.MetadataRefreshDelay && slices.Contains(b.Brokers, st.Cluster.LeaderAt(p, b.At)) {
+		if b.At.Sub(stalledAt).Abs() <= setup.MetadataRefreshDelay &&
+			slices.Contains(b.Brokers, st.Cluster.LeaderAt(p, b.At)) {
 			return b
 		}
 	}

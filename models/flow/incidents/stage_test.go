@@ -92,11 +92,15 @@ func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	t.Parallel()
 	spec := flowtest.ParseSpec(t, flowtest.OneHourScenario, "cluster.brokers", "6", "cluster.racks", "3")
 	x := incident{brokerFaults: []faults.BrokerFault{{
-		Kind: scenario.RackLoss, Downtime: time.Minute, Brokers: []kafka.BrokerID{1, 4}, ScenarioFault: new(scenario.Fault),
+		Kind:          scenario.RackLoss,
+		Downtime:      time.Minute,
+		Brokers:       []kafka.BrokerID{1, 4},
+		ScenarioFault: new(scenario.Fault),
 	}}}
 	_, replicas := x.classifyPartitions(&flowtest.NewRun(spec).Cluster)
 	sampled, brokers := x.batchModelFaults(replicas, 0, 0)
 	if replicas[0] != 1 || brokers != 2 || len(sampled) != 2 {
-		t.Errorf("%d replicas per partition fail with %d brokers in %d faults; want 1, 2 and 2", replicas[0], brokers, len(sampled))
+		t.Errorf("%d replicas per partition fail with %d brokers in %d faults; want 1, 2 and 2",
+			replicas[0], brokers, len(sampled))
 	}
 }

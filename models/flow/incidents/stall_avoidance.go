@@ -31,8 +31,9 @@ const (
 // A stallAvoidance describes how many records a producer without keys sends to a stalled partition,
 // as a multiple of the partition's even share.
 type stallAvoidance struct {
-	phases             []recordstream.RateMultiple // divide the period in which new records join the stall; at least one
-	leaderlessMultiple float64                     // from the end of that period until the end of the stall
+	// divide the period in which new records join the stall; at least one
+	phases             []recordstream.RateMultiple
+	leaderlessMultiple float64 // from the end of that period until the end of the stall
 }
 
 // minAvoidedStall is the shortest write stall that partitioners are taken to react to.
@@ -114,7 +115,9 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	until := x.StallsNewRecordsUntil
 	p := &st.Spec.Producers[s.ProducerIndex]
 	seconds := until.Sub(x.From).Seconds()
-	a := stallAvoidance{phases: []recordstream.RateMultiple{{Span: timespan.Span{From: x.From, To: until}, Multiple: 1}}}
+	a := stallAvoidance{
+		phases: []recordstream.RateMultiple{{Span: timespan.Span{From: x.From, To: until}, Multiple: 1}},
+	}
 	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other effects.StreamStall) bool {
 		return other.StreamIndex != x.StreamIndex
 	})
@@ -126,7 +129,8 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= rounding.AllRecordsFractionThreshold ||
-		(p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes && !s.Config.AdaptivePartitioner) {
+		(p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes &&
+			!s.Config.AdaptivePartitioner) {
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())
@@ -136,7 +140,8 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		q := newStalledQueues(p, s, rate, stalledFraction)
 		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
 		unblockedAt = x.From.Add(timespan.Scale(time.Second, q.blockedSeconds()))
-		sentBy = q.simulate(seconds, simulatedQueueCount(len(st.Streams)), rng.New(st.Seed, "producer/"+p.Name, "stalled partitions"))
+		sentBy = q.simulate(seconds, simulatedQueueCount(len(st.Streams)),
+			rng.New(st.Seed, "producer/"+p.Name, "stalled partitions"))
 	}
 	growth := queueGrowth{
 		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate, unblockedAt: unblockedAt,
@@ -150,15 +155,19 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 
 // queueGrowth describes the records that one producer instance sends to a stalled partition.
 type queueGrowth struct {
-	timespan.Span                        // period in which new records join the stall
-	evenRate      float64                // records per second without the stall
-	unblockedAt   sim.Time               // from when the partitioner has more partitions that drain, so that the growth slows
-	sentBy        func(sim.Time) float64 // with an unlimited buffer
+	timespan.Span         // period in which new records join the stall
+	evenRate      float64 // records per second without the stall
+	// from when the partitioner has more partitions that drain, so that the growth slows
+	unblockedAt sim.Time
+	sentBy      func(sim.Time) float64 // with an unlimited buffer
 }
 
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
-func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []recordstream.RateMultiple) {
+func (q *queueGrowth) phases(
+	expiredUntil, firstExpiry sim.Time,
+	capacity float64,
+) (phases []recordstream.RateMultiple) {
 	from := q.From
 	ends := []sim.Time{min(expiredUntil, q.To), min(q.unblockedAt, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
@@ -169,7 +178,9 @@ func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float6
 	for _, to := range ends {
 		if to > from {
 			multiple := (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
-			phases = append(phases, recordstream.RateMultiple{Span: timespan.Span{From: from, To: to}, Multiple: multiple})
+			phases = append(phases, recordstream.RateMultiple{
+				Span: timespan.Span{From: from, To: to}, Multiple: multiple,
+			})
 			from = to
 		}
 	}
@@ -209,13 +220,16 @@ func (q *stalledQueues) blockOthers(stalls []effects.StreamStall, period timespa
 	middle := period.From + (period.To-period.From)/2
 	times := []sim.Time{period.From, middle}
 	for i := range stalls {
-		times = append(times, max(period.From, min(stalls[i].From, middle)), max(period.From, min(stalls[i].To, middle)))
+		times = append(times, max(period.From, min(stalls[i].From, middle)),
+			max(period.From, min(stalls[i].To, middle)))
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)
 	for i, until := range times[1:] {
 		blocked := (min(1, stalledFractionAt(stalls, times[i])) - stalledFraction) / (1 - stalledFraction)
-		q.blockedPhases = append(q.blockedPhases, blockedPhase{until.Sub(period.From).Seconds(), q.healthyCount * max(0, blocked)})
+		q.blockedPhases = append(q.blockedPhases, blockedPhase{
+			until.Sub(period.From).Seconds(), q.healthyCount * max(0, blocked),
+		})
 	}
 }
 
@@ -233,7 +247,11 @@ func (q *stalledQueues) blockedSeconds() (seconds float64) {
 // whose queue does not drain (BuiltInPartitioner.updatePartitionInfo).
 const javaBatchesPerStalledChoice = 2
 
-func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSecond, stalledFraction float64) *stalledQueues {
+func newStalledQueues(
+	p *scenario.Producer,
+	s *recordstream.Stream,
+	recordsPerSecond, stalledFraction float64,
+) *stalledQueues {
 	const maxStalledCount = 32 // Larger topics are scaled down, because the result hardly depends on their size.
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
 	total := stalled / stalledFraction
@@ -247,7 +265,8 @@ func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSe
 	if q.weighsBatches { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.Config.BatchSize) / float64(s.MeanRecordBytes)
 		q.stalledRecords = javaBatchesPerStalledChoice * setup.RecordsPerFullBatch(p)
-		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.Config.Linger.Seconds())/2))
+		q.otherRecords = min(q.stalledRecords,
+			max(1, math.Ceil(batch)+float64(recordsPerSecond*s.Config.Linger.Seconds())/2))
 	}
 	return q
 }
@@ -377,7 +396,8 @@ func (st *Stage) rerouteTimesFor(
 // models/kafka/producer).
 func (t partitionRerouteTimes) rerouteTimeFor(p *scenario.Producer) sim.Time {
 	switch {
-	case p.Keys.Count > 0, p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin:
+	case p.Keys.Count > 0, p.Partitioner == scenario.DefaultPartitioner &&
+		clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin:
 		return sim.Never
 	case p.Partitioner == scenario.AvoidUnderReplicated && p.Config.Acks == scenario.AcksAll:
 		return min(t.leaderlessAt, t.underMinISRAt)

@@ -35,7 +35,11 @@ func (st *Stage) stallCauseOf(at sim.Time, o *impact.Outcome, replicas []kafka.B
 }
 
 // causeOfPhase completes a sampled event with the replica that is down. Samples simulate a full disk as a crash.
-func (st *Stage) causeOfPhase(event wait.Event, phase timespan.Span, replicas []kafka.BrokerID) (wait.Event, wait.Path) {
+func (st *Stage) causeOfPhase(
+	event wait.Event,
+	phase timespan.Span,
+	replicas []kafka.BrokerID,
+) (wait.Event, wait.Path) {
 	var path wait.Path
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
@@ -78,8 +82,8 @@ func (st *Stage) explainHiddenRecords(x *effects.ReadOutage, writes breakdown.St
 	}
 }
 
-// explainResumption sets the ResumeCause of a read outage of partition p that begins with a silent leader. Its consumers
-// notice the failure only when their fetches time out.
+// explainResumption sets the ResumeCause of a read outage of partition p that begins with a silent
+// leader. Its consumers notice the failure only when their fetches time out.
 func (st *Stage) explainResumption(x *effects.ReadOutage, p int32) {
 	topic, _ := st.Cluster.TopicOf(p)
 	session := st.Spec.Clusters[st.Spec.Topics[topic].Cluster].Config.SessionTimeout

@@ -34,7 +34,12 @@ func (st *Stage) applyIncident(x *incident) error {
 
 // applyIncidentToTopics applies an incident to the selected topics, and reports whether its fenced brokers have
 // been counted.
-func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bool, isSelected func(topic int) bool) (bool, error) {
+func (st *Stage) applyIncidentToTopics(
+	x *incident,
+	draw int,
+	fencingsCounted bool,
+	isSelected func(topic int) bool,
+) (bool, error) {
 	at := x.brokerFaults[0].At
 	st.Cluster.SetPlacementToTime(at)
 	classes, replicaCounts := x.classifyPartitions(&st.Cluster)
@@ -118,7 +123,8 @@ func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencing
 		if err != nil {
 			return err
 		}
-		st.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) / float64(max(1, request.AffectedBrokerCount))
+		st.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) /
+			float64(max(1, request.AffectedBrokerCount))
 	}
 	for i := range outcomes {
 		st.markSafeStreams(x, &classes[i])
@@ -149,7 +155,12 @@ func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencing
 // slowest partition has caught up. An offline partition, however, has a leader as soon as its own
 // replicas are back.
 func (st *Stage) resampleOfflinePartitions(
-	x *incident, topic *impact.Incident, replicaCounts []int, classes []partitionClass, outcomes []impact.Outcome, draw int,
+	x *incident,
+	topic *impact.Incident,
+	replicaCounts []int,
+	classes []partitionClass,
+	outcomes []impact.Outcome,
+	draw int,
 ) error {
 	var offline []int
 	var partitions []int32
@@ -168,7 +179,9 @@ func (st *Stage) resampleOfflinePartitions(
 	}
 	p := x.slowestPartition(&st.Cluster, partitions)
 	offlineIncident.Faults, _ = x.batchModelFaults(replicaCounts, p, p+1)
-	if slices.EqualFunc(offlineIncident.Faults, topic.Faults, func(a, b scenario.Fault) bool { return a.Duration == b.Duration }) {
+	if slices.EqualFunc(offlineIncident.Faults, topic.Faults, func(a, b scenario.Fault) bool {
+		return a.Duration == b.Duration
+	}) {
 		return nil
 	}
 	sooner, err := st.Sampler.Outcomes(st.Ctx, offlineIncident, draw)

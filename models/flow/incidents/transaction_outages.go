@@ -42,7 +42,8 @@ type MarkerOutage struct {
 // IsHeldDuringCommits reports whether the records of a stream wait in their application while it
 // commits a transaction.
 func (st *Stage) IsHeldDuringCommits(s *recordstream.Stream) bool {
-	return s.ForwardingGroupIndex == setup.NoIndex && impact.HoldsRecordsDuringCommits(&st.Spec.Producers[s.ProducerIndex])
+	return s.ForwardingGroupIndex == setup.NoIndex &&
+		impact.HoldsRecordsDuringCommits(&st.Spec.Producers[s.ProducerIndex])
 }
 
 // recordMarkerOutages stores when an incident keeps the partitions of a topic from committing markers.
@@ -50,12 +51,15 @@ func (st *Stage) IsHeldDuringCommits(s *recordstream.Stream) bool {
 func (st *Stage) recordMarkerOutages(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
 	at := x.brokerFaults[0].At
 	topic := classes[0].topicIndex
-	if !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool { return st.IsHeldDuringCommits(&st.Streams[i]) }) {
+	if !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
+		return st.IsHeldDuringCommits(&st.Streams[i])
+	}) {
 		return
 	}
-	cutsOffProducers := x.context != nil && slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
-		return p.ClientSides|faults.UnionOfSides(p.ProducerSides) != 0
-	})
+	cutsOffProducers := x.context != nil &&
+		slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
+			return p.ClientSides|faults.UnionOfSides(p.ProducerSides) != 0
+		})
 	for i := range outcomes {
 		o := &outcomes[i]
 		if cutsOffProducers && o.UnderMinISRTime == 0 && o.LeaderlessTime == 0 {
@@ -65,7 +69,8 @@ func (st *Stage) recordMarkerOutages(x *incident, classes []partitionClass, outc
 			st.transactionOutages.Markers = append(st.transactionOutages.Markers, MarkerOutage{
 				Span: timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, TopicIndex: topic,
 				PartitionFraction: float64(len(classes[i].partitions)) / float64(st.Spec.Topics[topic].Partitions),
-				HasLeader:         o.LeaderlessTime == 0 || (classes[i].placement.HasUnaffectedReplica() && o.UnderMinISRTime > 0),
+				HasLeader: o.LeaderlessTime == 0 ||
+					(classes[i].placement.HasUnaffectedReplica() && o.UnderMinISRTime > 0),
 			})
 		}
 	}
@@ -88,8 +93,11 @@ func (st *Stage) sampleCoordinatorOutages(x *incident, draw int) error {
 		classes, replicaCounts := x.classifyPartitions(&state)
 		x.placeOnlyProducer(i)
 		request := impact.Incident{
-			TopicIndex: p.Topic, IsTransactionState: true, StartsWithFirstController: x.context != nil, ClientAge: at.Sub(0),
-			Rack: x.firstFailedRack(&state),
+			TopicIndex:                p.Topic,
+			IsTransactionState:        true,
+			StartsWithFirstController: x.context != nil,
+			ClientAge:                 at.Sub(0),
+			Rack:                      x.firstFailedRack(&state),
 		}
 		request.Faults, request.AffectedBrokerCount = x.batchModelFaults(replicaCounts, 0, 0)
 		if len(classes) == 0 || len(request.Faults) == 0 {

@@ -49,7 +49,10 @@ func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
 			if reads[k].From < x.To && x.From < reads[k].To {
 				x.length = max(x.length, host.BacklogStall(hardware, reads[k].UniformTraffic.DiskRead))
 				x.readers = append(x.readers, wait.User{
-					Resource: wait.BrokerDisk, Kind: wait.GroupTraffic, Name: readers[k], Share: reads[k].UniformTraffic.DiskRead,
+					Resource: wait.BrokerDisk,
+					Kind:     wait.GroupTraffic,
+					Name:     readers[k],
+					Share:    reads[k].UniformTraffic.DiskRead,
 				})
 			}
 		}
@@ -83,7 +86,8 @@ func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
 		if p.Config.Acks == scenario.AcksAll {
 			brokers = topic.ReplicationFactor
 		}
-		st.produceLatencies[i] = st.withStalls(&st.produceLatencies[i], st.WaitsOfProducer(i), stalls, brokers, outcome.OfferedRecords)
+		st.produceLatencies[i] = st.withStalls(&st.produceLatencies[i], st.WaitsOfProducer(i), stalls, brokers,
+			outcome.OfferedRecords)
 		for _, x := range stalls {
 			if x.From < outcome.OffersUntil() {
 				st.raiseBacklogStall(p, x)
@@ -104,7 +108,8 @@ func (st *Stage) raiseBacklogStall(p *scenario.Producer, x backlogStall) {
 func (st *Stage) stallConsumers(cluster int, stalls []backlogStall) {
 	for i := range st.groups {
 		g := &st.groups[i]
-		if g.outcome.Spec.Cluster != cluster || len(g.outcome.DiskReads()) > 0 { // The readers' own lag dwarfs the stalls.
+		// The readers' own lag dwarfs the stalls.
+		if g.outcome.Spec.Cluster != cluster || len(g.outcome.DiskReads()) > 0 {
 			continue
 		}
 		latencies := make([]stats.Sketch, len(g.DeliveryLatencyByTopic)) // Several groups may share the old list.

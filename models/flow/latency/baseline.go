@@ -56,9 +56,10 @@ func (st *Stage) topicsWithRecordsOf(producer int) []int {
 	p := &st.Spec.Producers[producer]
 	loadEnd, _ := st.LoadAndRunEnd()
 	return slices.DeleteFunc(st.Spec.TopicsWrittenBy(p), func(topic int) bool {
-		return !slices.Contains(p.TopicIndexes(), topic) && !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
-			return st.Streams[i].IsWrittenBy(producer) && st.Streams[i].RecordsBetween(0, loadEnd) > 0
-		})
+		return !slices.Contains(p.TopicIndexes(), topic) &&
+			!slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
+				return st.Streams[i].IsWrittenBy(producer) && st.Streams[i].RecordsBetween(0, loadEnd) > 0
+			})
 	})
 }
 
@@ -114,7 +115,8 @@ func (st *Stage) addSampledGroupMetrics(g *Group) (err error) {
 }
 
 func (g *Group) hasSameBaselinesAs(other *Group) bool {
-	return slices.Equal(g.baselines, other.baselines) && len(g.DeliveryLatencyByTopic) == len(other.DeliveryLatencyByTopic)
+	return slices.Equal(g.baselines, other.baselines) &&
+		len(g.DeliveryLatencyByTopic) == len(other.DeliveryLatencyByTopic)
 }
 
 // addBaselines adds the lag and latency of healthy operation.
@@ -155,8 +157,10 @@ func (st *Stage) sampleBaseline(g consumers.Outcome, bucket int) (baseline.Weigh
 		return baseline.Weighted{}, err
 	}
 	return g.WithDrawnLag(baseline.Weighted{
-		Baseline: sample, MemberCountRatio: float64(g.Spec.ActiveMembers(g.Spec.Members, g.PartitionCount())) / sample.MemberCount,
-		DurationNanos: float64(loads.Buckets[bucket].Duration), RecordCount: loads.Buckets[bucket].RecordCount,
+		Baseline:         sample,
+		MemberCountRatio: float64(g.Spec.ActiveMembers(g.Spec.Members, g.PartitionCount())) / sample.MemberCount,
+		DurationNanos:    float64(loads.Buckets[bucket].Duration),
+		RecordCount:      loads.Buckets[bucket].RecordCount,
 	}, bucket), nil
 }
 
@@ -171,8 +175,8 @@ func (g *Group) mergeBaselines() (delivery, lag *stats.Sketch) {
 	return delivery, lag
 }
 
-// MeanHealthyLatency returns a group's mean delivery latency while it keeps up, including its links, at the rate at which
-// it received the most records. It needs neither Collect nor Estimate.
+// MeanHealthyLatency returns a group's mean delivery latency while it keeps up, including its
+// links, at the rate at which it received the most records. It needs neither Collect nor Estimate.
 func (st *Stage) MeanHealthyLatency(group int) (time.Duration, error) {
 	g := st.Consumers.Outcome(group)
 	latency := st.GroupLinkDelay(&st.Spec.Groups[group])
@@ -193,8 +197,9 @@ func (st *Stage) MeanHealthyLatency(group int) (time.Duration, error) {
 	return latency, err
 }
 
-// MeanFetchLatency returns the mean time until a group that keeps up has fetched a record of a topic, at the rate just before
-// the given time. Unlike MeanHealthyLatency, it includes neither the processing nor the group's own transaction.
+// MeanFetchLatency returns the mean time until a group that keeps up has fetched a record of a
+// topic, at the rate just before the given time. Unlike MeanHealthyLatency, it includes neither the
+// processing nor the group's own transaction.
 func (st *Stage) MeanFetchLatency(group, topic int, at sim.Time) (time.Duration, error) {
 	g, rate, n := &st.Spec.Groups[group], st.MeanPartitionRate(topic, max(0, at-1)), st.groupIndexInTopic(group, topic)
 	if rate == 0 {

@@ -61,7 +61,8 @@ func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies
 			SharesReplicaFetcher: kind == catchup.SharedFetcherContention,
 			Throttled:            c.ThrottledRecords > c.AffectedRecords/2,
 		}
-		sample, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start), traffic)
+		sample, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start),
+			traffic)
 		if err != nil {
 			return nil, err
 		}
@@ -84,10 +85,12 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 		}
 		latency := all[i].ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
 		st.produceLatencies[producer].MergeScaled(latency, 1, n)
-		st.produceWaits[producer].AddSampled(all[i].LatencyWaitsByProducer[st.ProducerIndexInTopic(producer)], n, all[i].period(), nil)
+		st.produceWaits[producer].AddSampled(all[i].LatencyWaitsByProducer[st.ProducerIndexInTopic(producer)], n,
+			all[i].period(), nil)
 		records += n
 		if n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
-			latency.Max() > int64(impact.MaxMeasurableProduceLatency) && !slices.Contains(st.producersBehindCatchUp, producer) {
+			latency.Max() > int64(impact.MaxMeasurableProduceLatency) &&
+			!slices.Contains(st.producersBehindCatchUp, producer) {
 			st.producersBehindCatchUp = append(st.producersBehindCatchUp, producer)
 		}
 	}
@@ -98,12 +101,14 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 func (st *Stage) warnAboutQueuesBehindCatchUp() {
 	const maxNamed = 5
 	if all := st.producersBehindCatchUp; len(all) > maxNamed {
-		st.Warn(diag.CatchUpContention.Warning("many producers queue up behind replicas that catch up, so their latency " +
+		st.Warn(diag.CatchUpContention.Warning("many producers queue up behind replicas that catch up, " +
+			"so their latency " +
 			"is a lower bound and records may expire; " + st.adviceOnCatchUp(all[0])))
 		return
 	}
 	for _, i := range st.producersBehindCatchUp {
-		st.Warn(diag.CatchUpContention.Warning("producer " + st.Spec.Producers[i].Name + " queues up behind replicas that " +
+		st.Warn(diag.CatchUpContention.Warning("producer " + st.Spec.Producers[i].Name +
+			" queues up behind replicas that " +
 			"catch up, so its latency is a lower bound and records may expire; " + st.adviceOnCatchUp(i)))
 	}
 }
@@ -156,8 +161,11 @@ func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error 
 			slowed.recordsByTopic[k] += share
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
-			if more := min(1, x.DurationNanos/float64(loadEnd.Sub(0)-st.Spec.Warmup)) - slowed.contendedTime; more > 0 {
-				slow = &slowdown{source, sampledLag, lag, x.LagTimeByGroup[n], healthy.LagTimeByGroup[n], x.WaitsByGroup[n].LagTime}
+			more := min(1, x.DurationNanos/float64(loadEnd.Sub(0)-st.Spec.Warmup)) - slowed.contendedTime
+			if more > 0 {
+				slow = &slowdown{
+					source, sampledLag, lag, x.LagTimeByGroup[n], healthy.LagTimeByGroup[n], x.WaitsByGroup[n].LagTime,
+				}
 				st.addSlowdown(&g.LagTime, g.Waits.LagTime, slow, more*float64(lag.Count()))
 				slowed.contendedTime += more
 			}

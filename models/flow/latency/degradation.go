@@ -79,7 +79,8 @@ func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 			}
 		}
 		if slowest != nil {
-			share := min(1-slowed.contendedTime-slowed.degradedTime, float64(span.To-span.From)/float64(whole.To-whole.From))
+			share := min(1-slowed.contendedTime-slowed.degradedTime,
+				float64(span.To-span.From)/float64(whole.To-whole.From))
 			st.addDegradedLag(&slowdown{source, sampledLag, lag, slowest, healthyLag, slowestWaits}, reads, share)
 			slowed.degradedTime += share
 		}

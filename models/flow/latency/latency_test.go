@@ -39,7 +39,8 @@ func TestEstimateAddsTheRecordsThatNoStallDelayed(t *testing.T) {
 	flowtest.CheckClose(t, "the number of produce latencies", float64(st.OfProducer(0).Count()), 360_000, rounding)
 	delivery := &st.OfGroup(0).DeliveryLatencyByTopic[0]
 	flowtest.CheckClose(t, "the number of delivery latencies", float64(delivery.Count()), 360_000, rounding)
-	flowtest.CheckClose(t, "the time with a known lag", float64(st.OfGroup(0).LagTime.Count()), float64(time.Hour), rounding)
+	flowtest.CheckClose(t, "the time with a known lag", float64(st.OfGroup(0).LagTime.Count()), float64(time.Hour),
+		rounding)
 
 	st.Collect() // Estimate must not have changed the producer's own distribution.
 	flowtest.CheckClose(t, "the number of stalled records", float64(st.OfProducer(0).Count()), 6000, rounding)
@@ -61,12 +62,14 @@ func TestRecordsOnALinkCountAsLag(t *testing.T) {
 	t.Parallel()
 	const tolerance = 0.05 // for the lag without a link
 	lagAt := func(rate string) *Group {
-		return estimate(t, stagetest.New(t, linkedClusters, "consumers.g.location", "eu", "producers.p.rate", rate)).OfGroup(0)
+		return estimate(t,
+			stagetest.New(t, linkedClusters, "consumers.g.location", "eu", "producers.p.rate", rate)).OfGroup(0)
 	}
 	busy, idle := lagAt("20/s"), lagAt("0.1/s")
 	flowtest.CheckClose(t, "the mean lag in records", busy.LagRecords.Mean(), 16, tolerance)
 	flowtest.CheckClose(t, "the mean lag", busy.LagTime.Mean(), float64(800*time.Millisecond), tolerance)
-	flowtest.CheckClose(t, "the mean lag of a rare topic", idle.LagTime.Mean(), 0.077*float64(800*time.Millisecond), tolerance)
+	flowtest.CheckClose(t, "the mean lag of a rare topic", idle.LagTime.Mean(), 0.077*float64(800*time.Millisecond),
+		tolerance)
 }
 
 // A remote producer waits a round trip for its acknowledgement, but its record is readable after half of it.

@@ -66,7 +66,8 @@ func (st *Stage) addLinkLatency() {
 		byTopic := make([][]producers.LinkDelay, len(g.DeliveryLatencyByTopic))
 		for _, s := range g.outcome.Streams() {
 			for _, x := range st.Producers.WriteDelaysOf(s.Stream) {
-				x.Delay = x.Delay/2 + st.GroupLinkDelay(g.outcome.Spec) // A record is readable before its acknowledgement returns.
+				// A record is readable before its acknowledgement returns.
+				x.Delay = x.Delay/2 + st.GroupLinkDelay(g.outcome.Spec)
 				byTopic[s.TopicPosition] = append(byTopic[s.TopicPosition], x)
 			}
 		}
@@ -99,9 +100,14 @@ func (st *Stage) addLinkLag(g *Group) {
 	if records == 0 { // The group never kept up, so its backlog dwarfs these records.
 		return
 	}
-	g.LagTime = withLinkDelays(&g.LagTime, []producers.LinkDelay{{Delay: rtt, Records: busy}, {Records: max(0, seconds-busy)}})
+	g.LagTime = withLinkDelays(&g.LagTime, []producers.LinkDelay{
+		{Delay: rtt, Records: busy}, {Records: max(0, seconds-busy)},
+	})
 	g.Waits.LagTime.AddDelays([]breakdown.Delay{
-		{Fraction: busy / seconds, Parts: wait.Parts{{State: wait.RoundTrip.On(wait.Consumer), Seconds: rtt.Seconds()}}},
+		{
+			Fraction: busy / seconds,
+			Parts:    wait.Parts{{State: wait.RoundTrip.On(wait.Consumer), Seconds: rtt.Seconds()}},
+		},
 	})
 	for _, lag := range []*stats.Sketch{&g.LagRecords, &g.CommittedLag} {
 		var raised stats.Sketch // Several groups may share the old sketch.

@@ -52,7 +52,8 @@ func (st *Stage) isDelayMeasured(g *Group, delay *recordstream.Delay, processing
 		writing += x.Length()
 	}
 	members := float64(max(1, spec.ActiveMembers(spec.Members, g.outcome.PartitionCount())))
-	seconds := max(writing.Seconds(), processingSeconds/members) + st.Spec.RoundTripTime(spec.Location, spec.Cluster).Seconds()
+	seconds := max(writing.Seconds(), processingSeconds/members) +
+		st.Spec.RoundTripTime(spec.Location, spec.Cluster).Seconds()
 	random := rng.New(st.Seed, "group/"+spec.Name, "measurement of delayed records")
 	return random.Float64() < seconds/setup.ShortestGroupStep.Seconds()
 }

@@ -47,7 +47,8 @@ func (g *Group) healthyWait(seconds float64, metric groupMetric, samples []basel
 	for _, b := range samples {
 		_, waits := metric(b.Baseline)
 		o := waits.Nearest(seconds)
-		if nearest.Parts == nil || (o.Parts != nil && math.Abs(o.Parts.Total()-seconds) < math.Abs(nearest.Parts.Total()-seconds)) {
+		if nearest.Parts == nil ||
+			(o.Parts != nil && math.Abs(o.Parts.Total()-seconds) < math.Abs(nearest.Parts.Total()-seconds)) {
 			nearest = o
 		}
 	}
@@ -76,7 +77,8 @@ func (st *Stage) baselineUsersIn(cluster int) func(sampled []wait.User) []wait.U
 				continue
 			}
 			if st.usersByResource[key] == nil {
-				st.usersByResource[key] = st.Consumers.UsersOf(key.resource, cluster, st.MeasuredPartOf(timespan.Span{To: sim.Never}))
+				st.usersByResource[key] = st.Consumers.UsersOf(key.resource, cluster,
+					st.MeasuredPartOf(timespan.Span{To: sim.Never}))
 			}
 			all = append(all, st.usersByResource[key]...)
 		}
@@ -140,7 +142,8 @@ func (st *Stage) addSlowdown(to *stats.Sketch, waits *breakdown.Distribution, x 
 	}
 	var longest wait.Parts
 	for i := range usual {
-		o := st.observation(x.sampledSource, new(x.waitOf(time.Duration(usual[i]).Seconds(), time.Duration(added[i]).Seconds())))
+		o := st.observation(x.sampledSource,
+			new(x.waitOf(time.Duration(usual[i]).Seconds(), time.Duration(added[i]).Seconds())))
 		o.Weight = weight / float64(len(usual))
 		waits.Add(&o)
 		if o.Parts.Total() > longest.Total() {

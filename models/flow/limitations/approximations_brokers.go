@@ -15,10 +15,12 @@ func (c *conditions) brokerApproximations() []approximation {
 		{
 			applies: c.query.HasFaultOfKind(scenario.BrokerPause) &&
 				slices.ContainsFunc(c.spec.Producers, func(p scenario.Producer) bool {
-					return clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBytes && p.Keys.Count == 0 && p.Config.Acks == scenario.AcksLeader
+					return clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBytes && p.Keys.Count == 0 &&
+						p.Config.Acks == scenario.AcksLeader
 				}),
 			metrics: []string{metricname.ProduceStall}, bias: result.TooLow, factor: 7,
-			reason: "Without keys, franz-go writes to one partition at a time. It may reach a paused leader sooner and " +
+			reason: "Without keys, franz-go writes to one partition at a time. " +
+				"It may reach a paused leader sooner and " +
 				"wait for it longer than in the model.",
 		},
 		{
@@ -32,9 +34,11 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
 		},
 		{
-			applies: c.hasBrokerFault, bias: result.TooLow,
-			metrics: []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite}, statistics: []string{"mean"},
-			reason: "After a very short outage, the model ignores the traffic that the broker needs to catch up.",
+			applies:    c.hasBrokerFault,
+			bias:       result.TooLow,
+			metrics:    []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite},
+			statistics: []string{"mean"},
+			reason:     "After a very short outage, the model ignores the traffic that the broker needs to catch up.",
 		},
 		{
 			applies: c.hasReassignment, metrics: []string{metricname.NetworkOut},

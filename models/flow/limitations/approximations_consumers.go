@@ -34,7 +34,8 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason:     "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
 		},
 		{
-			applies: (c.hasLongPolls && c.hasRebalances) || c.exceedsPollInterval, metrics: []string{metricname.RebalancePause},
+			applies: (c.hasLongPolls && c.hasRebalances) || c.exceedsPollInterval,
+			metrics: []string{metricname.RebalancePause},
 			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are " +
 				"estimated.",
 		},
@@ -164,8 +165,10 @@ func (c *conditions) failingRecordApproximations() []approximation {
 		},
 		{
 			applies: usesRetryTopic, bias: result.TooLow,
-			metrics: []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite, metricname.ConsumersTime},
-			reason:  "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
+			metrics: []string{
+				metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite, metricname.ConsumersTime,
+			},
+			reason: "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
 		},
 	}
 }
@@ -221,35 +224,48 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 				return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1
 			}),
 			metrics: []string{metricname.RecordsLostSkipped},
-			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
+			reason: "A consumer with a backlog crashes at a random point of its batch, " +
+				"whatever the time of the fault.",
 		},
 		{
 			applies: c.query.HasFault(classify.StopsBrokers) && c.query.HasGroup(func(g *scenario.Group) bool {
 				return clientrules.OfConsumer(g.Client).EndsSessionOnDisconnect
 			}), factor: 4, // After a leader crash, the mean lag of Sarama, kafka-go and KafkaJS was 2.3 to 3.0 times too high.
-			metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.DeliveryLatency},
-			reason: "After a broker failure, this client library may stop all partitions of a consumer or rejoin its group. The " +
+			metrics: []string{
+				metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.DeliveryLatency,
+			},
+			reason: "After a broker failure, this client library may stop all partitions of a consumer or rejoin " +
+				"its group. The " +
 				"model estimates these stalls from timeouts.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
-				return clientrules.OfConsumer(g.Client).ReturnsSingleRecords && clientrules.AwaitsCommits(g) && !clientrules.CommitsPerBatch(g)
+				return clientrules.OfConsumer(g.Client).ReturnsSingleRecords && clientrules.AwaitsCommits(g) &&
+					!clientrules.CommitsPerBatch(g)
 			}),
-			metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.LagDrain, metricname.DeliveryLatency},
-			reason:  "The consumer commits each record, so its capacity depends on the commit latency, which the model estimates.",
+			metrics: []string{
+				metricname.LagTime, metricname.LagRecords, metricname.LagDrain, metricname.DeliveryLatency,
+			},
+			reason: "The consumer commits each record, so its capacity depends on the commit latency, " +
+				"which the model estimates.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
-				return clientrules.OfConsumer(g.Client).HeartbeatsBetweenRecords && g.FullPollTime() >= clientrules.ProcessingLimit(g)
+				return clientrules.OfConsumer(g.Client).HeartbeatsBetweenRecords &&
+					g.FullPollTime() >= clientrules.ProcessingLimit(g)
 			}), bias: result.TooHigh, factor: 4, // With records of 45 s on six partitions, it had 8 rebalances instead of 2.
 			metrics: []string{metricname.Rebalances},
-			reason: "After its session has expired, KafkaJS processes a record of each fetched batch before it rejoins. The " +
+			reason: "After its session has expired, KafkaJS processes a record of each fetched batch before it " +
+				"rejoins. The " +
 				"model lets it rejoin after one record.",
 		},
 		{
-			applies: c.query.HasFault(slowsNetwork) && c.query.HasGroup(hasSessionTimer), bias: result.TooLow, factor: 10,
-			metrics: []string{metricname.LagTime, metricname.LagRecords}, statistics: []string{"max"},
-			reason: "On a slow network, a librdkafka consumer may lose its session and its partitions.",
+			applies:    c.query.HasFault(slowsNetwork) && c.query.HasGroup(hasSessionTimer),
+			bias:       result.TooLow,
+			factor:     10,
+			metrics:    []string{metricname.LagTime, metricname.LagRecords},
+			statistics: []string{"max"},
+			reason:     "On a slow network, a librdkafka consumer may lose its session and its partitions.",
 		},
 	}
 }
@@ -279,9 +295,12 @@ func (c *conditions) shareGroupApproximations() []approximation {
 		},
 		{
 			applies: hasShareGroup && ((c.hasWriteStall && c.hasLongPolls) ||
-				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) })),
+				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
+					return classify.IsPartitionFault(&f)
+				})),
 			metrics: []string{metricname.RecordsDuplicatedConsumed}, bias: result.TooHigh, factor: 30,
-			reason: "The records whose locks expire during a network partition or after a write stall are only estimated.",
+			reason: "The records whose locks expire during a network partition or after a write stall are only " +
+				"estimated.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool {
@@ -294,7 +313,8 @@ func (c *conditions) shareGroupApproximations() []approximation {
 		{
 			applies: hasShareGroup && c.hasBrokerFault,
 			metrics: append([]string{metricname.RecordsDuplicatedConsumed}, lag...),
-			reason:  "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
+			reason: "A share group's waits for __share_group_state are estimated from its replicas and retry " +
+				"backoffs.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),

@@ -33,7 +33,10 @@ func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 		{
 			applies: c.hasWriteStall && impact.HasVeryLongTimeout(c.spec), bias: result.TooHigh,
 			metrics: append([]string{
-				metricname.ProduceStall, metricname.ProduceLatency, metricname.RecordsLostExpired, metricname.RecordsLostBuffer,
+				metricname.ProduceStall,
+				metricname.ProduceLatency,
+				metricname.RecordsLostExpired,
+				metricname.RecordsLostBuffer,
 			}, lag...),
 			reason: "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
 		},
@@ -79,7 +82,10 @@ func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 		{
 			applies: len(c.spec.Failovers()) > 0, bias: result.TooHigh,
 			metrics: []string{
-				metricname.NetworkOut, metricname.NetworkCrossZone, metricname.BrokerUtilization, metricname.BrokerUtilizationPeak,
+				metricname.NetworkOut,
+				metricname.NetworkCrossZone,
+				metricname.BrokerUtilization,
+				metricname.BrokerUtilizationPeak,
 			},
 			reason: "A group that fails over counts as a reader of both clusters for the whole run.",
 		},
@@ -90,12 +96,14 @@ func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 // hangApproximation describes the lag after a consumer_hang. A consumer with utilization u has caught up after 1/(1-u)
 // times the hang, so no record waits for longer. Its first pass over its partitions takes at most as long as the hang.
 func (c *conditions) hangApproximation() approximation {
-	const maxFactor, minUtilization, stepsPerUnit = 2, 0.1, 10 // Below minUtilization, the error is within the tolerance.
+	// Below minUtilization, the error is within the tolerance.
+	const maxFactor, minUtilization, stepsPerUnit = 2, 0.1, 10
 	utilization := 0.0
 	for i := range c.spec.Groups {
 		g := &c.spec.Groups[i]
 		hangs := c.query.HasFault(func(f *scenario.Fault) bool {
-			return f.Kind == scenario.ConsumerHang && (f.Target.Kind != scenario.TargetGroupMember || f.Target.Group == i)
+			return f.Kind == scenario.ConsumerHang &&
+				(f.Target.Kind != scenario.TargetGroupMember || f.Target.Group == i)
 		})
 		if hangs && !g.IsShareGroup() {
 			threads := max(1, g.Members) * max(1, g.Processing.Threads)
@@ -127,7 +135,8 @@ func (c *conditions) overlapApproximations() []approximation {
 		},
 		{
 			applies: c.hasFaultPair(func(first, second *scenario.Fault) bool {
-				return classify.IsPartitionFault(first) && isRollingRestart(second) && c.overlapsNetworkPartition(first, second)
+				return classify.IsPartitionFault(first) && isRollingRestart(second) &&
+					c.overlapsNetworkPartition(first, second)
 			}),
 			metrics:    []string{metricname.RecordsLostAcked, metricname.LagTime, metricname.LagRecords},
 			statistics: []string{"value", "max"}, bias: result.TooLow, factor: 7,

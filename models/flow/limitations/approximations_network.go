@@ -74,7 +74,8 @@ func (c *conditions) outageApproximations() []approximation {
 				"partitions until then, are estimates.",
 		},
 		{
-			applies: namesPart, metrics: append([]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}, lag...),
+			applies: namesPart,
+			metrics: append([]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}, lag...),
 			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance " +
 				"shares the buffers of all instances.",
 		},
@@ -109,7 +110,9 @@ func (c *conditions) linkApproximations() []approximation {
 	})
 	return []approximation{
 		{
-			applies: changesRegion && c.spec.HasWindows(), bias: result.TooLow, metrics: []string{metricname.WindowsWrong},
+			applies: changesRegion && c.spec.HasWindows(),
+			bias:    result.TooLow,
+			metrics: []string{metricname.WindowsWrong},
 			reason: "If a group receives the events of both regions, its window results treat a session that " +
 				"changes region as if it had stayed.",
 		},
@@ -130,14 +133,17 @@ func (c *conditions) linkApproximations() []approximation {
 			applies: hasLinks && (c.hasTransactions || c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.Delivery == scenario.ExactlyOnce || g.CommitTiming() != scenario.CommitAfterProcessing
 			})),
-			bias: result.TooLow, metrics: []string{metricname.RegionsDelay, metricname.ProduceLatency, metricname.LagTime},
-			reason: "Transactions and synchronous offset commits take no longer across a link than within a region.",
+			bias:    result.TooLow,
+			metrics: []string{metricname.RegionsDelay, metricname.ProduceLatency, metricname.LagTime},
+			reason:  "Transactions and synchronous offset commits take no longer across a link than within a region.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.Autoscaler != nil && c.spec.CrossesLink(g)
-			}), bias: result.TooLow, metrics: []string{metricname.RegionsDelay, metricname.LagTime, metricname.LagRecords},
-			reason: "An autoscaled group has the connections of its largest size on a link.",
+			}),
+			bias:    result.TooLow,
+			metrics: []string{metricname.RegionsDelay, metricname.LagTime, metricname.LagRecords},
+			reason:  "An autoscaled group has the connections of its largest size on a link.",
 		},
 	}
 }
@@ -153,7 +159,8 @@ func (c *conditions) rackApproximations() []approximation {
 		{
 			applies: c.spec.HasFollowerFetching(),
 			metrics: []string{metricname.DeliveryLatency, metricname.LagTime, metricname.LagRecords},
-			reason:  "The time until a follower receives a new high watermark is estimated from the cluster's mean load.",
+			reason: "The time until a follower receives a new high watermark is estimated from the cluster's " +
+				"mean load.",
 		},
 		{
 			applies: c.spec.HasFollowerFetching() && c.hasBrokerFault,

@@ -28,7 +28,9 @@ func (c *conditions) producerApproximations() []approximation {
 		},
 		{
 			applies: c.hasAcksZeroProducer && leaderChanges,
-			metrics: []string{metricname.RecordsDelivered, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines},
+			metrics: []string{
+				metricname.RecordsDelivered, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines,
+			},
 			reason: "The losses of a producer with acks=0 are counted only for the first seconds after a leader " +
 				"change.",
 		},
@@ -151,7 +153,9 @@ func (c *conditions) sourceApproximations() []approximation {
 // outboxApproximations lists the limitations that concern the relays of outboxes.
 func (c *conditions) outboxApproximations() []approximation {
 	isDisturbed := c.spec.HasOutbox() && len(c.spec.Faults) > 0
-	hasCheckpoints := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return x.CheckpointInterval > 0 })
+	hasCheckpoints := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
+		return x.CheckpointInterval > 0
+	})
 	return []approximation{
 		{
 			applies: isDisturbed,
@@ -159,17 +163,26 @@ func (c *conditions) outboxApproximations() []approximation {
 				metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LagRecords, metricname.LagTime,
 				metricname.LagCommitted, metricname.LagDrain,
 			},
-			reason: "The speed at which an outbox relay catches up is estimated, and the records that it repeats add no load.",
+			reason: "The speed at which an outbox relay catches up is estimated, " +
+				"and the records that it repeats add no load.",
 		},
 		{
 			applies: isDisturbed,
-			metrics: []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed, metricname.RecordsOutOfOrder},
-			reason: "The requests that an outbox relay has in flight are estimated from its healthy latency. Records that " +
+			metrics: []string{
+				metricname.RecordsDuplicatedProduced,
+				metricname.RecordsDuplicatedConsumed,
+				metricname.RecordsOutOfOrder,
+			},
+			reason: "The requests that an outbox relay has in flight are estimated from its healthy latency. " +
+				"Records that " +
 				"it repeats after an aborted transaction are left out.",
 		},
 		{
-			applies: hasCheckpoints && c.hasBrokerFault, bias: result.TooHigh, metrics: []string{metricname.RecordsLostAcked},
-			reason: "A relay that crashes repeats the records since its last checkpoint. Those that the brokers had lost " +
+			applies: hasCheckpoints && c.hasBrokerFault,
+			bias:    result.TooHigh,
+			metrics: []string{metricname.RecordsLostAcked},
+			reason: "A relay that crashes repeats the records since its last checkpoint. " +
+				"Those that the brokers had lost " +
 				"still count as lost.",
 		},
 	}

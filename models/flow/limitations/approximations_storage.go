@@ -19,7 +19,9 @@ func (c *conditions) compactionApproximations() []approximation {
 	if !c.spec.HasCompactedTopic() {
 		return nil
 	}
-	work := []string{metricname.CleanerPasses, metricname.CleanerRead, metricname.CleanerWritten, metricname.CleanerUtilization}
+	work := []string{
+		metricname.CleanerPasses, metricname.CleanerRead, metricname.CleanerWritten, metricname.CleanerUtilization,
+	}
 	return []approximation{
 		{
 			applies: true, metrics: append([]string{metricname.CompactionSize, metricname.CompactionBacklog}, work...),

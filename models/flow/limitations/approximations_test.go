@@ -21,7 +21,11 @@ func TestApproximationsNameTheAffectedMetrics(t *testing.T) {
 		producers, fault string
 		metrics          []string
 	}{
-		{keyed + ", " + other, "partition, between: [[producer p], [broker 1]]", []string{metricname.ProduceAvailability}},
+		{
+			keyed + ", " + other,
+			"partition, between: [[producer p], [broker 1]]",
+			[]string{metricname.ProduceAvailability},
+		},
 		{
 			synchronous, "broker_crash, target: broker 1",
 			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},

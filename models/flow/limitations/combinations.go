@@ -16,10 +16,14 @@ func CombinationWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		return f.Kind == scenario.AddPartitions || f.Kind == scenario.GroupSwitchToMirror
 	})
 	changesMessageLimit := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool {
+			return v.Name == "max.message.bytes"
+		})
 	})
 	hasFullLogs := slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool { return c.FullLogs })
-	hasProducer := func(matches func(scenario.Producer) bool) bool { return slices.ContainsFunc(spec.Producers, matches) }
+	hasProducer := func(matches func(scenario.Producer) bool) bool {
+		return slices.ContainsFunc(spec.Producers, matches)
+	}
 	for _, c := range []struct {
 		applies bool
 		text    string
@@ -35,8 +39,11 @@ func CombinationWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 				"so too few records may count as skipped.",
 		},
 		{
-			slices.ContainsFunc(spec.Failovers(), func(x scenario.Failover) bool { return len(spec.Groups[x.Group].Processing.Calls) > 0 }),
-			"A group that fails over may count as a caller of its services in both clusters, so their load can be too high.",
+			slices.ContainsFunc(spec.Failovers(), func(x scenario.Failover) bool {
+				return len(spec.Groups[x.Group].Processing.Calls) > 0
+			}),
+			"A group that fails over may count as a caller of its services in both clusters, " +
+				"so their load can be too high.",
 		},
 		{
 			changesMessageLimit &&
@@ -49,8 +56,11 @@ func CombinationWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 				"so replication may finish too early.",
 		},
 		{
-			hasProducer(func(x scenario.Producer) bool { return x.Arrivals == scenario.SendAfterAck && len(x.Zones) > 0 }),
-			"The surviving instances of a producer with arrivals: after_ack do not take over the traffic of a lost zone.",
+			hasProducer(func(x scenario.Producer) bool {
+				return x.Arrivals == scenario.SendAfterAck && len(x.Zones) > 0
+			}),
+			"The surviving instances of a producer with arrivals: after_ack do not take over the traffic of a " +
+				"lost zone.",
 		},
 	} {
 		if c.applies {

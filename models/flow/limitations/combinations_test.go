@@ -29,11 +29,17 @@ faults: [{at: 1 h, kind: add_partitions, topic: t, partitions: 6}]
 		{"consumers.g.processing.time", "200 ms", true}, // 500 records take 100 s.
 		{"consumers.g.config", "{auto.offset.reset: 'by_duration:PT1M'}", true},
 		{"faults", "[{at: 1 h, kind: config_change, topic: u, config: {max.message.bytes: 500}}]", true},
-		{"faults", "[{at: 1 h, kind: partition, between: [[broker 1], [broker 2]]}, {at: 1 h, kind: add_brokers, count: 3}]", false},
+		{
+			"faults",
+			"[{at: 1 h, kind: partition, between: [[broker 1], [broker 2]]}, {at: 1 h, kind: add_brokers, count: 3}]",
+			false,
+		},
 		{"cluster.logs", "full", true},
 		{"producers.p.zones", "all", true},
 	} {
-		spec, problems := scenarios.Parse("combined.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
+		spec, problems := scenarios.Parse("combined.yaml", []byte(text), []scenario.Override{
+			{Path: c.path, Value: c.value},
+		})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}

@@ -121,7 +121,8 @@ func mayExpireWithoutQuorum(spec *scenario.Spec) bool {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		stopsController := classify.IsControllerFault(f) ||
-			(classify.StopsBrokers(f) && (spec.Clusters[f.Target.Cluster].Controllers == 0 || f.Kind == scenario.RackLoss))
+			(classify.StopsBrokers(f) &&
+				(spec.Clusters[f.Target.Cluster].Controllers == 0 || f.Kind == scenario.RackLoss))
 		expires := func(p scenario.Producer) bool { return expiresIn(&p, f.Duration) }
 		if !stopsController || !slices.ContainsFunc(spec.Producers, expires) {
 			continue

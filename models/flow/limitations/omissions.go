@@ -49,8 +49,8 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 	})
 }
 
-// stopsBeforeAnyFault reports whether a group stays in a cluster whose loss is the scenario's first fault. It cannot fetch
-// any record again.
+// stopsBeforeAnyFault reports whether a group stays in a cluster whose loss is the scenario's first
+// fault. It cannot fetch any record again.
 func stopsBeforeAnyFault(spec *scenario.Spec, group int) bool {
 	lostAt := spec.ClusterLostAt(spec.Groups[group].Cluster)
 	_, moves := spec.FailoverOf(group)
@@ -58,8 +58,9 @@ func stopsBeforeAnyFault(spec *scenario.Spec, group int) bool {
 		!slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil || f.At < lostAt })
 }
 
-// exemptGroupsWithoutDuplicates removes the duplicates of some groups from the omissions. A group that ignores every
-// repeated record processes none twice, whatever the model leaves out. For a group that stopsBeforeAnyFault, a 0 is a result.
+// exemptGroupsWithoutDuplicates removes the duplicates of some groups from the omissions. A group
+// that ignores every repeated record processes none twice, whatever the model leaves out. For a
+// group that stopsBeforeAnyFault, a 0 is a result.
 func exemptGroupsWithoutDuplicates(spec *scenario.Spec, all []result.Omission) (list []result.Omission) {
 	labels, alwaysExempt, exemptAtZero := labelsOfDuplicates(spec)
 	for _, o := range all {
@@ -73,7 +74,9 @@ func exemptGroupsWithoutDuplicates(spec *scenario.Spec, all []result.Omission) (
 			if len(o.OnlyFor) == 0 {
 				own.OnlyFor = labels
 			}
-			own.OnlyFor = slices.DeleteFunc(slices.Clone(own.OnlyFor), func(label string) bool { return slices.Contains(exempt, label) })
+			own.OnlyFor = slices.DeleteFunc(slices.Clone(own.OnlyFor), func(label string) bool {
+				return slices.Contains(exempt, label)
+			})
 			if len(own.OnlyFor) > 0 {
 				list = append(list, own)
 			}
@@ -117,7 +120,9 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 		},
 		Reason: "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 	}}
-	failing := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool { return !givesUpAfterTimeouts(&spec.Producers[p]) })
+	failing := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
+		return !givesUpAfterTimeouts(&spec.Producers[p])
+	})
 	if len(failing) > 0 {
 		list = append(list, result.Omission{
 			Metrics: failedSendMetrics(),
@@ -128,7 +133,9 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
 		return !canRetryWithoutIdempotence(&spec.Producers[p])
 	})
-	if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && canRetryWithoutIdempotence(g.Writer) }) {
+	if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+		return g.Writer != nil && canRetryWithoutIdempotence(g.Writer)
+	}) {
 		retrying = allIndexesOf(spec.Producers)
 	}
 	if len(retrying) == 0 {
@@ -168,8 +175,11 @@ func quorumLossOmissions(spec *scenario.Spec, stalls map[int]time.Duration) (lis
 		}
 	}
 	add(expiresIn, result.Omission{
-		Metrics:           []string{metricname.RecordsLostExpired, metricname.RecordsPhantom, metricname.RecordsInFlightAtEnd},
-		Reason:            "without a controller quorum, the flow model only estimates which expired records are in the log",
+		Metrics: []string{
+			metricname.RecordsLostExpired, metricname.RecordsPhantom, metricname.RecordsInFlightAtEnd,
+		},
+		Reason: "without a controller quorum, the flow model only estimates which expired records are " +
+			"in the log",
 		AppliesOnlyToZero: true,
 	})
 	add(func(p *scenario.Producer, stall time.Duration) bool {
@@ -179,8 +189,9 @@ func quorumLossOmissions(spec *scenario.Spec, stalls map[int]time.Duration) (lis
 		Reason:  "the flow model does not count every request that is retried while there is no controller quorum",
 	})
 	return append(list, result.Omission{
-		Metrics:           []string{metricname.ISRShrinks, metricname.ISRExpands},
-		Reason:            "the flow model does not simulate all changes of the ISR after the controller quorum was lost",
+		Metrics: []string{metricname.ISRShrinks, metricname.ISRExpands},
+		Reason: "the flow model does not simulate all changes of the ISR after the controller quorum " +
+			"was lost",
 		AppliesOnlyToZero: true,
 	})
 }
@@ -204,13 +215,15 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 	if len(run.ProducersBesideOverload) > 0 {
 		list = append(list, result.Omission{
 			Metrics: []string{metricname.ProduceLatency, metricname.DeliveryLatency},
-			Reason:  "brokers are overloaded, and the flow model leaves out most of the wait behind other producers' traffic",
+			Reason: "brokers are overloaded, and the flow model leaves out most of the wait behind other " +
+				"producers' traffic",
 			OnlyFor: labelsDownstreamOf(spec, run.ProducersBesideOverload),
 		})
 	}
 	if run.HasMissedPeak {
-		list = append(list, clientOmission("the load may exceed the brokers' capacity in more peaks than the flow model "+
-			"simulates for so many partitions; shorten the run"))
+		list = append(list,
+			clientOmission("the load may exceed the brokers' capacity in more peaks than the flow model "+
+				"simulates for so many partitions; shorten the run"))
 	}
 	if run.HasUnsimulatedOverload {
 		list = append(list, clientOmission(
@@ -223,7 +236,8 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 func clientOmission(reason string) result.Omission {
 	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.",
 		"tombstones.",
-		metricname.RequestsFailed, metricname.RequestsAvailability, metricname.RequestsLatency, metricname.ViewAge, "regions.")
+		metricname.RequestsFailed, metricname.RequestsAvailability, metricname.RequestsLatency, metricname.ViewAge,
+		"regions.")
 	return result.Omission{
 		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == metricname.RecordsGenerated }),
 		Reason:  reason,
@@ -275,7 +289,8 @@ func (s scopeQuery) clusterOmissions() []omission {
 				metricname.Rebalances, metricname.RebalancePause, metricname.RecordsDuplicatedConsumed,
 				metricname.Fencings, metricname.ElectionsClean,
 				metricname.LeaderlessTime,
-				metricname.ISRShrinks, metricname.ISRExpands, metricname.UnderReplicatedTime, metricname.UnderMinISRTime,
+				metricname.ISRShrinks, metricname.ISRExpands, metricname.UnderReplicatedTime,
+				metricname.UnderMinISRTime,
 			},
 			"the flow model does not simulate sessions that expire on a slow or lossy network",
 		},
@@ -370,7 +385,8 @@ func (s scopeQuery) consumerLibraryOmissions() []omission {
 	return []omission{
 		{
 			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
-				return ((g.Config.Library.AutoOffsetStore && commitsEarly(g)) || (g.Config.Librdkafka.AutoOffsetStore && g.StoresOffsetsBeforeProcessing())) &&
+				return ((g.Config.Library.AutoOffsetStore && commitsEarly(g)) ||
+					(g.Config.Librdkafka.AutoOffsetStore && g.StoresOffsetsBeforeProcessing())) &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{metricname.RecordsLostSkipped},
@@ -385,7 +401,8 @@ func (s scopeQuery) consumerLibraryOmissions() []omission {
 		},
 		{
 			losesBroker && s.hasGroup(func(g *scenario.Group) bool {
-				return clientrules.OfConsumer(g.Client).DropsRecordOfFailedCommit && g.CommitTiming() == scenario.CommitBeforeProcessing
+				return clientrules.OfConsumer(g.Client).DropsRecordOfFailedCommit &&
+					g.CommitTiming() == scenario.CommitBeforeProcessing
 			}),
 			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the record that a consumer drops when its commit times out",
@@ -400,7 +417,8 @@ func (s scopeQuery) consumerOmissions() []omission {
 	}
 	return []omission{
 		{
-			(s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) || s.HasFault(slowsNetwork)) &&
+			(s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) ||
+				s.HasFault(slowsNetwork)) &&
 				s.hasGroup(hasSessionTimer),
 			[]string{metricname.RecordsDuplicatedConsumed, metricname.Rebalances, metricname.RebalancePause},
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent " +
@@ -408,15 +426,18 @@ func (s scopeQuery) consumerOmissions() []omission {
 		},
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
-				return clientrules.OfConsumer(g.Client).WaitsForFullBatch && g.FullPollTime() >= g.Config.MaxPollInterval
+				return clientrules.OfConsumer(g.Client).WaitsForFullBatch &&
+					g.FullPollTime() >= g.Config.MaxPollInterval
 			}),
 			[]string{metricname.RecordsLostSkipped},
-			"the flow model does not count the records that librdkafka skips when its polls exceed max.poll.interval.ms",
+			"the flow model does not count the records that librdkafka skips when its polls exceed " +
+				"max.poll.interval.ms",
 		},
 		{
 			s.hasGroup(mayBeEvictedBeforeFirstCommit),
 			[]string{metricname.RecordsLostSkipped},
-			"the flow model does not apply auto.offset.reset=latest to a member that is evicted before its first commit",
+			"the flow model does not apply auto.offset.reset=latest to a member that is evicted before its " +
+				"first commit",
 		},
 		{
 			s.hasGroup(isShareGroupWithQuota),
@@ -435,7 +456,8 @@ func (s scopeQuery) consumerOmissions() []omission {
 				"backlog",
 		},
 		{
-			s.HasFault(s.cutsOffForwardingMember), append([]string{metricname.Rebalances, metricname.RebalancePause}, lag...),
+			s.HasFault(s.cutsOffForwardingMember),
+			append([]string{metricname.Rebalances, metricname.RebalancePause}, lag...),
 			"the flow model does not simulate a network partition of a single member of a forwarding group",
 		},
 	}
@@ -471,7 +493,9 @@ func (s scopeQuery) windowOmissions() []omission {
 				return g.Windows != nil && ((interleaves && g.Windows.Gap+g.Windows.Grace < time.Second) ||
 					g.Processing.Failing != nil)
 			}),
-			[]string{metricname.WindowsWrong, metricname.WindowsWrongLate, metricname.WindowsMissing, metricname.RecordsLate},
+			[]string{
+				metricname.WindowsWrong, metricname.WindowsWrongLate, metricname.WindowsMissing, metricname.RecordsLate,
+			},
 			"the flow model does not count records that batching or processing retries make late",
 		},
 		{
@@ -480,7 +504,9 @@ func (s scopeQuery) windowOmissions() []omission {
 			"the flow model does not count replayed records as late after a group switch",
 		},
 		{
-			slices.ContainsFunc(s.Failovers(), func(x scenario.Failover) bool { return s.Groups[x.Group].Windows != nil }),
+			slices.ContainsFunc(s.Failovers(), func(x scenario.Failover) bool {
+				return s.Groups[x.Group].Windows != nil
+			}),
 			result.MetricNamesWithPrefix("windows."),
 			"the flow model does not compute the windows of a group that fails over to another cluster",
 		},

@@ -14,7 +14,8 @@ func forwardsRereads(g *scenario.Group) bool {
 
 // hasOnlyConsumedDuplicates reports whether a list of metrics has the duplicates of groups, but not those of logs.
 func hasOnlyConsumedDuplicates(metrics []string) bool {
-	return slices.Contains(metrics, metricname.RecordsDuplicatedConsumed) && !slices.Contains(metrics, metricname.RecordsDuplicatedProduced)
+	return slices.Contains(metrics, metricname.RecordsDuplicatedConsumed) &&
+		!slices.Contains(metrics, metricname.RecordsDuplicatedProduced)
 }
 
 // withForwardedDuplicates extends a list of omissions. The duplicates that the flow model omits for a forwarding group
@@ -23,11 +24,17 @@ func withForwardedDuplicates(list func(scopeQuery) []omission) func(scopeQuery) 
 	return func(s scopeQuery) []omission {
 		all := list(s)
 		forwarding := s
-		forwarding.groups = slices.DeleteFunc(slices.Clone(s.groups), func(g int) bool { return s.Groups[g].Forward == nil })
+		forwarding.groups = slices.DeleteFunc(slices.Clone(s.groups), func(g int) bool {
+			return s.Groups[g].Forward == nil
+		})
 		derived := make([]omission, len(all))
 		if forwarding.hasGroup(forwardsRereads) {
 			for i, o := range list(forwarding) {
-				derived[i] = omission{o.applies && hasOnlyConsumedDuplicates(o.metrics), []string{metricname.RecordsDuplicatedProduced}, o.reason}
+				derived[i] = omission{
+					o.applies && hasOnlyConsumedDuplicates(o.metrics),
+					[]string{metricname.RecordsDuplicatedProduced},
+					o.reason,
+				}
 			}
 		}
 		return append(all, derived...)
@@ -36,13 +43,15 @@ func withForwardedDuplicates(list func(scopeQuery) []omission) func(scopeQuery) 
 
 // hasWriter is like hasProducer, but includes the producers of forwarding groups.
 func (s scopeQuery) hasWriter(matches func(*scenario.Producer) bool) bool {
-	return s.hasProducer(matches) || s.hasGroup(func(g *scenario.Group) bool { return g.Writer != nil && matches(g.Writer) })
+	return s.hasProducer(matches) ||
+		s.hasGroup(func(g *scenario.Group) bool { return g.Writer != nil && matches(g.Writer) })
 }
 
 // exposesAbortedCopies reports whether a group is exactly-once, and a read_uncommitted group reads its output.
 func (s scopeQuery) exposesAbortedCopies(g *scenario.Group) bool {
 	return g.Delivery == scenario.ExactlyOnce && g.Forward != nil && s.hasGroup(func(reader *scenario.Group) bool {
-		return !reader.Config.ReadCommitted && !reader.IgnoresUpstreamDuplicates() && slices.Contains(reader.Topics, *g.Forward)
+		return !reader.Config.ReadCommitted && !reader.IgnoresUpstreamDuplicates() &&
+			slices.Contains(reader.Topics, *g.Forward)
 	})
 }
 
@@ -66,9 +75,21 @@ func (s scopeQuery) forwardingZeroRules() []zeroRule {
 		return (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.NodeLoss) && s.hasGroup(commitsPolls)
 	})
 	return []zeroRule{
-		{"copies that precede the commit of their poll", []string{metricname.RecordsDuplicatedConsumed}, when(!killsPollCommitter, always) | undisturbed},
-		{"aborted transactions", []string{metricname.RecordsDuplicatedConsumed}, undisturbed | when(!s.hasGroup(s.exposesAbortedCopies), always)},
-		{"unsent copies", []string{metricname.RecordsLostSkipped}, undisturbed | when(!s.hasGroup(forwardsAfterCommit) || !s.HasFault(isNoCrash), always)},
+		{
+			"copies that precede the commit of their poll",
+			[]string{metricname.RecordsDuplicatedConsumed},
+			when(!killsPollCommitter, always) | undisturbed,
+		},
+		{
+			"aborted transactions",
+			[]string{metricname.RecordsDuplicatedConsumed},
+			undisturbed | when(!s.hasGroup(s.exposesAbortedCopies), always),
+		},
+		{
+			"unsent copies",
+			[]string{metricname.RecordsLostSkipped},
+			undisturbed | when(!s.hasGroup(forwardsAfterCommit) || !s.HasFault(isNoCrash), always),
+		},
 	}
 }
 

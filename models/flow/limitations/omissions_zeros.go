@@ -144,9 +144,14 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 		},
 		{ // A sample often has no request in flight at the critical moment.
 			"exhausted retries", failedSendMetrics(),
-			anyKnownFault &^ when(s.mayGiveUpInSlowdown(), serverSlowdown) &^ when(s.hasProducer(clientrules.LosesFailedRequests), serverFaults),
+			anyKnownFault &^ when(s.mayGiveUpInSlowdown(), serverSlowdown) &^
+				when(s.hasProducer(clientrules.LosesFailedRequests), serverFaults),
 		},
-		{"losses to a paused leader", []string{metricname.RecordsLostAcked}, withoutOutage | when(!s.mayWriteToPausedLeader(), serverFaults)},
+		{
+			"losses to a paused leader",
+			[]string{metricname.RecordsLostAcked},
+			withoutOutage | when(!s.mayWriteToPausedLeader(), serverFaults),
+		},
 		{
 			"retransmitted requests",
 			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},
@@ -176,15 +181,22 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 		{
 			"records that an outbox relay sends again",
 			[]string{metricname.RecordsDuplicatedConsumed},
-			when(!s.mayRelayAgain(func(p *scenario.Producer) bool { return !p.Config.Transactional || readsUncommitted }), anyKnownFault),
+			when(!s.mayRelayAgain(func(p *scenario.Producer) bool {
+				return !p.Config.Transactional || readsUncommitted
+			}), anyKnownFault),
 		},
-		{"logs that are due for compaction", []string{metricname.CompactionBacklog}, when(!compactsByAge, anyKnownFault)},
+		{
+			"logs that are due for compaction",
+			[]string{metricname.CompactionBacklog},
+			when(!compactsByAge, anyKnownFault),
+		},
 	}
 }
 
-// mayWriteToPausedLeader reports whether a leader can resume after its successor's election, and acknowledge records
-// alone. Whether a producer is still connected to it then is a matter of chance. All runs draw from the same few samples
-// of the pause, so any number of runs without a loss proves little.
+// mayWriteToPausedLeader reports whether a leader can resume after its successor's election, and
+// acknowledge records alone. Whether a producer is still connected to it then is a matter of
+// chance. All runs draw from the same few samples of the pause, so any number of runs without a
+// loss proves little.
 func (s scopeQuery) mayWriteToPausedLeader() bool {
 	return s.HasFaultOfKind(scenario.BrokerPause) &&
 		s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
@@ -196,15 +208,19 @@ func (s scopeQuery) crashesProducer(withOutbox bool) bool {
 	return s.HasFault(func(f *scenario.Fault) bool {
 		return (f.Kind == scenario.ProducerCrash && s.Producers[f.Target.Producer].HasOutbox == withOutbox) ||
 			(f.Kind == scenario.ServiceCrash && s.Services[f.Target.Service].Publishes != nil && !withOutbox) ||
-			s.hasProducer(func(p *scenario.Producer) bool { return p.HasOutbox == withOutbox && zones.StopsProducer(s.Spec, f, p) })
+			s.hasProducer(func(p *scenario.Producer) bool {
+				return p.HasOutbox == withOutbox && zones.StopsProducer(s.Spec, f, p)
+			})
 	})
 }
 
-// mayRelayAgain reports whether a matching relay can crash, leave a failed cluster, or give up a request that reaches the log.
+// mayRelayAgain reports whether a matching relay can crash, leave a failed cluster, or give up a
+// request that reaches the log.
 func (s scopeQuery) mayRelayAgain(matches func(*scenario.Producer) bool) bool {
 	return s.hasProducer(func(p *scenario.Producer) bool {
 		givesUp := func(f *scenario.Fault) bool {
-			return f.Kind.AffectsServers() && (s.CanChangeCluster(p) || clientrules.GivesUpEarly(p) || p.Config.Transactional || expiresIn(p, f.Duration))
+			return f.Kind.AffectsServers() && (s.CanChangeCluster(p) || clientrules.GivesUpEarly(p) ||
+				p.Config.Transactional || expiresIn(p, f.Duration))
 		}
 		return p.HasOutbox && matches(p) && (s.crashesProducer(true) || s.HasFault(givesUp))
 	})
@@ -242,7 +258,9 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	areBasic := s.allGroups(func(g *scenario.Group) bool {
 		return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce
 	})
-	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.CommitTiming() != scenario.CommitBeforeProcessing })
+	commitLate := s.allGroups(func(g *scenario.Group) bool {
+		return g.CommitTiming() != scenario.CommitBeforeProcessing
+	})
 	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) &&
 		!s.HasFaultOfKind(scenario.AddPartitions)
 	neverRetry := s.allGroups(func(g *scenario.Group) bool { return g.Processing.Failing == nil })
@@ -256,7 +274,11 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 		return stopsMember(f) && f.Kind != scenario.GroupSwitchToMirror
 	})
 	return []zeroRule{
-		{"rebalances", []string{metricname.Rebalances}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
+		{
+			"rebalances",
+			[]string{metricname.Rebalances},
+			mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults),
+		},
 		{
 			"redeliveries",
 			[]string{metricname.RecordsDuplicatedConsumed, metricname.WindowsWrongDuplicated},

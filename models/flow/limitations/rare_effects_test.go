@@ -54,13 +54,16 @@ func TestPausesAndHangsRequireAMargin(t *testing.T) {
 		{hang, cost, "3 ms", metricname.LagTime, 2},
 	} {
 		got := 0.0
-		for _, a := range Approximations(hourWithFault(t, c.fault, c.path, c.value), &Facts{PeakInputRateByGroup: []float64{1200}}) {
+		for _, a := range Approximations(hourWithFault(t, c.fault, c.path, c.value), &Facts{
+			PeakInputRateByGroup: []float64{1200},
+		}) {
 			if a.Bias == result.TooLow && slices.Contains(a.Metrics, c.metric) {
 				got = max(got, a.Factor)
 			}
 		}
 		if got != c.factor {
-			t.Errorf("%s with %s: %s can be too low by a factor of %g, want %g", c.fault, c.value, c.metric, got, c.factor)
+			t.Errorf("%s with %s: %s can be too low by a factor of %g, want %g",
+				c.fault, c.value, c.metric, got, c.factor)
 		}
 	}
 }

@@ -89,7 +89,8 @@ func (g *Graph) resolvePass(p *pass) {
 		if spec.Config.ReadCommitted {
 			aborted = nil
 		}
-		overlap := min(distinct, r.Processed) // Each route carries all records, so the shorter one only repeats the longer one.
+		// Each route carries all records, so the shorter one only repeats the longer one.
+		overlap := min(distinct, r.Processed)
 		extra.Add(way.Count{Way: way.SeveralRoutes, Where: spec.Name, Records: overlap})
 		p.overlap += overlap
 		distinct = max(distinct, r.Processed)
@@ -122,7 +123,9 @@ func (g *Graph) countForwardedCopies(p *pass) {
 	if spec := p.group.Spec; !spec.IgnoresUpstreamDuplicates() {
 		created.Add(way.Count{Way: way.SeveralRoutes, Where: spec.Name, Records: p.overlap})
 	}
-	g.writtenTwice.Of(g.Scenario, p.origin).Merge(withoutReplayed(p.forwardedPartOf(created), g.recreatedBy(p)).Counts())
+	g.writtenTwice.Of(g.Scenario, p.origin).Merge(
+		withoutReplayed(p.forwardedPartOf(created), g.recreatedBy(p)).Counts(),
+	)
 }
 
 // recreatedBy returns how many of the records that a standby group writes again replace destroyed ones.
@@ -153,7 +156,9 @@ func withoutReplayed(copies effects.History, records float64) (rest effects.Hist
 
 // readPartOf returns the copies that the group reads. A failover divides them by the time at which they were created.
 func (p *pass) readPartOf(copies effects.History) effects.History {
-	return slices.DeleteFunc(slices.Clone(copies), func(x way.Count) bool { return !p.group.ReadsRecordsOf(sim.Time(x.First)) })
+	return slices.DeleteFunc(slices.Clone(copies), func(x way.Count) bool {
+		return !p.group.ReadsRecordsOf(sim.Time(x.First))
+	})
 }
 
 // forwardedPartOf leaves out the copies that the group fails to process, and therefore does not forward.

@@ -74,11 +74,12 @@ type pass struct {
 	isResolved             bool
 	rereads                effects.History // records that the group processed again, apart from aborted attempts
 	aborted                effects.History // copies that the group left in aborted transactions
-	resent                 effects.History // records that an outbox sent again, and whose first copies the group had received
-	overlap                float64         // records that the group received through more than one of its topics
-	dropped                float64         // extra copies that the group ignored, because it deduplicates
-	extra                  effects.History // extra copies that the group processed, from any step, apart from resends
-	extraByResend          []float64       // extra copies that the group processed, indexed like effects.Log.Resends
+	// records that an outbox sent again, and whose first copies the group had received
+	resent        effects.History
+	overlap       float64         // records that the group received through more than one of its topics
+	dropped       float64         // extra copies that the group ignored, because it deduplicates
+	extra         effects.History // extra copies that the group processed, from any step, apart from resends
+	extraByResend []float64       // extra copies that the group processed, indexed like effects.Log.Resends
 	// revived holds those of extra that had been aborted upstream, so that no final log has contained them yet.
 	revived effects.History
 }
@@ -99,8 +100,10 @@ type nodeKey struct {
 // New traces the records of a run whose groups have been simulated.
 func New(in Input) *Graph {
 	g := &Graph{
-		Input: in, passesByGroup: make([][]*pass, len(in.Spec.Groups)), processedTwice: make([][]way.Counts, len(in.Spec.Groups)),
-		writtenTwice: setup.NewByProducerTopic[way.Counts](in.Spec),
+		Input:          in,
+		passesByGroup:  make([][]*pass, len(in.Spec.Groups)),
+		processedTwice: make([][]way.Counts, len(in.Spec.Groups)),
+		writtenTwice:   setup.NewByProducerTopic[way.Counts](in.Spec),
 	}
 	logs := make(map[nodeKey]*topicLog, len(in.Streams))
 	for i := range in.Streams {
@@ -143,7 +146,9 @@ func (g *Graph) addPasses(group consumers.Outcome, logs map[nodeKey]*topicLog, p
 	for k, s := range streams {
 		key := nodeKey{g.OriginalStreamOf(s.Stream), group.Index}
 		if passes[key] == nil {
-			passes[key] = &pass{group: group, origin: key.origin, extraByResend: make([]float64, len(g.Effects.Resends()))}
+			passes[key] = &pass{
+				group: group, origin: key.origin, extraByResend: make([]float64, len(g.Effects.Resends())),
+			}
 			g.passesByGroup[group.Index] = append(g.passesByGroup[group.Index], passes[key])
 			first := passes[nodeKey{key.origin, g.StandbyGroups.DeclaredIndex(group.Index)}]
 			if first != nil && first != passes[key] {

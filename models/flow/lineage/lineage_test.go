@@ -109,7 +109,9 @@ faults: [{at: 50 s, kind: consumer_crash, target: member 1 of mm2, duration: 10 
 	r.check("the duplicates of the mirror's step", r.step(0, scenario.GroupStep, 0).Duplicated, repeated)
 	r.check("the duplicates of the reader's step", r.step(0, scenario.GroupStep, 1).Duplicated, 0)
 	want := way.Count{Way: way.ConsumerCrash, Where: "mm2", Records: repeated}
-	for _, ways := range []way.Counts{r.Groups[1].ConsumptionByTopic[0].DuplicateWays, r.Producers[0].ByTopic[0].Ways.Duplicated} {
+	for _, ways := range []way.Counts{
+		r.Groups[1].ConsumptionByTopic[0].DuplicateWays, r.Producers[0].ByTopic[0].Ways.Duplicated,
+	} {
 		if len(ways) != 1 || ways[0].Way != want.Way || ways[0].Where != want.Where || ways[0].First < 50*time.Second {
 			t.Errorf("the ways are %+v, want %+v after the crash", ways, want)
 		}
@@ -118,7 +120,9 @@ faults: [{at: 50 s, kind: consumer_crash, target: member 1 of mm2, duration: 10 
 
 func TestACopyCountsOnceAndEndsAtAGroupThatDeduplicates(t *testing.T) {
 	t.Parallel()
-	for setting, passedOn := range map[string]float64{"deduplicate: false": 1, "deduplicate: true": 0, "delivery: exactly_once": 1} {
+	for setting, passedOn := range map[string]float64{
+		"deduplicate: false": 1, "deduplicate: true": 0, "delivery: exactly_once": 1,
+	} {
 		r := simulate(t, pipeline+"consumers:\n"+group("first", "a", "framework: connect, forward: b")+
 			group("second", "b", "forward: c, "+setting)+group("last", "c", "")+crashOfFirst)
 		repeated := r.some("the rereads", r.consumed(0))
@@ -132,9 +136,11 @@ func TestACopyCountsOnceAndEndsAtAGroupThatDeduplicates(t *testing.T) {
 func TestDeduplicationCoversRereadsOnlyWithoutForwarding(t *testing.T) {
 	t.Parallel()
 	const settings = "framework: connect, deduplicate: true"
-	r := simulate(t, pipeline+"consumers:\n"+group("first", "a", settings+", forward: b")+group("last", "b", "")+crashOfFirst)
+	r := simulate(t,
+		pipeline+"consumers:\n"+group("first", "a", settings+", forward: b")+group("last", "b", "")+crashOfFirst)
 	r.check("the duplicates downstream", r.consumed(1), r.some("the rereads", r.consumed(0)))
-	r = simulate(t, pipeline+"consumers:\n"+group("first", "b", settings)+group("router", "a", "forward: b")+crashOfFirst)
+	r = simulate(t,
+		pipeline+"consumers:\n"+group("first", "b", settings)+group("router", "a", "forward: b")+crashOfFirst)
 	r.some("the dropped rereads", r.step(0, scenario.GroupStep, 0).Deduplicated)
 	r.check("the duplicates of the final group", r.consumed(0)+r.Paths[0].Duplicated, 0)
 }
@@ -143,21 +149,26 @@ func TestOnlyUncommittedReadersSeeAbortedCopies(t *testing.T) {
 	t.Parallel()
 	const slowCommits = "  - {name: first, transactions: {every: 5 s}}\n"
 	text := pipeline + slowCommits + crashOfFirst + "consumers:\n" +
-		group("first", "a", "delivery: exactly_once, forward: b") + group("safe", "b", "config: {isolation.level: read_committed}")
+		group("first", "a", "delivery: exactly_once, forward: b") +
+		group("safe", "b", "config: {isolation.level: read_committed}")
 	r := simulate(t, text+group("unsafe", "b", ""))
 	aborted := r.some("the uncommitted reader's duplicates", r.consumed(2))
-	r.check("the committed duplicates", r.produced()+r.consumed(0)+r.consumed(1)+r.step(0, scenario.GroupStep, 0).Duplicated, 0)
+	r.check("the committed duplicates",
+		r.produced()+r.consumed(0)+r.consumed(1)+r.step(0, scenario.GroupStep, 0).Duplicated, 0)
 	r.check("the copies of the exactly-once step", r.step(1, scenario.GroupStep, 0).Duplicated, aborted)
 
-	r = simulate(t, text+group("mirror", "b", "forward: c")+group("last", "c", "config: {isolation.level: read_committed}"))
+	r = simulate(t,
+		text+group("mirror", "b", "forward: c")+group("last", "c", "config: {isolation.level: read_committed}"))
 	r.check("the aborted copies that the mirror commits", r.produced(), aborted)
 	r.check("the duplicates behind the mirror", r.consumed(3), aborted)
 }
 
 func TestProducersShareTheRereadsOfTheirTopic(t *testing.T) {
 	t.Parallel()
-	r := simulate(t, pipeline+"consumers:\n"+group("first", "a", "framework: connect, forward: b")+group("last", "b", "")+crashOfFirst,
-		"producers", "[{name: p, topic: a, rate: 300/s, record_size: 1 KB}, {name: q, topic: a, rate: 100/s, record_size: 1 KB}]")
+	r := simulate(t, pipeline+"consumers:\n"+group("first", "a", "framework: connect, forward: b")+
+		group("last", "b", "")+crashOfFirst,
+		"producers", "[{name: p, topic: a, rate: 300/s, record_size: 1 KB}, {name: q, topic: a, rate: 100/s, "+
+			"record_size: 1 KB}]")
 	repeated := r.some("the rereads", r.consumed(0))
 	for p, share := range []float64{0.75, 0.25} {
 		r.check("a producer's duplicates", float64(r.Producers[p].DuplicatedWrites), share*repeated)
@@ -167,7 +178,8 @@ func TestProducersShareTheRereadsOfTheirTopic(t *testing.T) {
 
 func TestSkippedRecordsAreLostUnlessAnotherRouteHasThem(t *testing.T) {
 	t.Parallel()
-	const skips = "faults: [{at: 1 min, kind: group_switch, target: members of first, offsets: latest, duration: 1 min}]\n"
+	const skips = "faults: [{at: 1 min, kind: group_switch, target: members of first, offsets: latest, " +
+		"duration: 1 min}]\n"
 	chain := pipeline + skips + "consumers:\n" + group("first", "a", "forward: b")
 	r := simulate(t, chain+group("last", "b", "")+group("other", "a", "forward: c"))
 	skipped := r.some("the skipped records", float64(r.Producers[0].LostSkipped))
@@ -232,7 +244,8 @@ func TestGroupThatFailsOverSeesOnlyTheMirrorsLaterDuplicates(t *testing.T) {
 
 func TestFailoverDividesRepeatedFaultsOfTheMirror(t *testing.T) {
 	t.Parallel()
-	const failover = "  - {at: 5 min, kind: group_switch, target: members of ledger, offsets: translated, duration: 30 s}\n"
+	const failover = "  - {at: 5 min, kind: group_switch, target: members of ledger, offsets: translated, " +
+		"duration: 30 s}\n"
 	text := standby + group("ledger", "a", "cluster: east") + "faults:\n" + failover
 	crash := func(at string) string {
 		return "  - {at: " + at + ", kind: consumer_crash, target: member 1 of mm2, duration: 10 s}\n"
@@ -273,7 +286,8 @@ func TestBacklogThatAStandbyGroupForwardsIsNotLost(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
 	r := simulate(t, standby+group("settle", "a", "cluster: east, forward: {topic: b, cluster: east}")+
-		group("copy", "b", "cluster: east, forward: {topic: b, cluster: west}")+group("ledger", "b", "cluster: west")+`faults:
+		group("copy", "b", "cluster: east, forward: {topic: b, cluster: west}")+group("ledger", "b", "cluster: west")+
+		`faults:
   - {at: 4 min, kind: consumer_stop, target: members of settle}
   - {at: 5 min, kind: machine_loss, target: cluster east}
   - {at: 5 min, kind: group_switch, target: members of settle, offsets: translated, duration: 30 s}

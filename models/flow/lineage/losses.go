@@ -82,13 +82,15 @@ func (c *pathCounter) lostAcrossFailover(first *pass, onStandby losses) losses {
 func (c *pathCounter) lostBefore(p *pass, r *read) (lost losses) {
 	for _, w := range r.from.writes {
 		if w.stream == r.Stream && w.by != nil {
-			lost = c.lostUpTo(cmp.Or(w.by.successor, w.by)).clone() // A standby group may find the records that were left unread.
+			// A standby group may find the records that were left unread.
+			lost = c.lostUpTo(cmp.Or(w.by.successor, w.by)).clone()
 		}
 	}
 	c.addLostWrites(&lost, r.Stream, p.group.Spec.Config.ReadCommitted)
 	topic := scenario.Step{Kind: scenario.TopicStep, Index: r.TopicIndex}
 	// The records that a failed cluster loses unread include those that the sampled incident has lost.
-	unread := min(c.Regions.Unreplaced(r.Stream, c.Regions.UnreadAtFailure(p.group, &r.StreamOutcome)), float64(c.recordsOf(r.Stream).Truncated))
+	unread := min(c.Regions.Unreplaced(r.Stream, c.Regions.UnreadAtFailure(p.group, &r.StreamOutcome)),
+		float64(c.recordsOf(r.Stream).Truncated))
 	unfetched := c.Regions.Unreplaced(r.Stream, r.TruncatedUnfetched.Total())
 	if rest := unread - lost.eventsOf(topic).Total(); unfetched >= rest {
 		lost.add(topic, r.TruncatedUnfetched.ScaledTo(unfetched)...)
@@ -121,9 +123,12 @@ func (c *pathCounter) addLostWrites(lost *losses, s *recordstream.Stream, skipsA
 	counted := c.recordsOf(s)
 	add(ways.LostAcked, estimated.LostAcked, counted.LostAcked)
 	add(ways.LostUnconfirmed, estimated.LostUnconfirmed, counted.LostUnconfirmed)
-	isRetried := s.ForwardingGroupIndex != setup.NoIndex && c.Spec.Groups[s.ForwardingGroupIndex].Delivery == scenario.ExactlyOnce
+	isRetried := s.ForwardingGroupIndex != setup.NoIndex &&
+		c.Spec.Groups[s.ForwardingGroupIndex].Delivery == scenario.ExactlyOnce
 	if aborted := *c.lostToAborts.Of(c.Scenario, s); aborted > 0 && skipsAborted && !isRetried {
-		lost.add(writer, way.Count{Records: min(aborted, setup.AbortedRecordFraction(s, c.Spec)*totalRecords(s)), First: c.Spec.Duration})
+		lost.add(writer, way.Count{
+			Records: min(aborted, setup.AbortedRecordFraction(s, c.Spec)*totalRecords(s)), First: c.Spec.Duration,
+		})
 	}
 }
 
@@ -162,7 +167,9 @@ func (l losses) clone() losses { return l.since(math.MinInt64) }
 func (l losses) since(at time.Duration) losses {
 	later := slices.Clone(l)
 	for i := range later {
-		later[i].events = slices.DeleteFunc(slices.Clone(later[i].events), func(x way.Count) bool { return x.First < at })
+		later[i].events = slices.DeleteFunc(slices.Clone(later[i].events), func(x way.Count) bool {
+			return x.First < at
+		})
 	}
 	return later
 }

@@ -21,7 +21,10 @@ type pathCounter struct {
 
 // Paths returns the counts of each path of the scenario. producers holds the final outcomes of all records, and
 // lostToAborts the part of their expired records that regular transaction timeouts have aborted in any topic.
-func (g *Graph) Paths(producers []tally.Producer, lostToAborts setup.ByProducerTopic[float64]) (all []result.PathCounts) {
+func (g *Graph) Paths(
+	producers []tally.Producer,
+	lostToAborts setup.ByProducerTopic[float64],
+) (all []result.PathCounts) {
 	c := pathCounter{g, producers, lostToAborts, map[*pass]losses{}}
 	type pair struct{ producer, group int }
 	ends := map[pair][]*pass{}
@@ -45,22 +48,28 @@ func (g *Graph) Paths(producers []tally.Producer, lostToAborts setup.ByProducerT
 
 // countPath sums the counts of the origins whose records reach the final group of a path.
 func (c *pathCounter) countPath(path *scenario.Path, ends []*pass) result.PathCounts {
-	sum := stepSums{byStep: map[scenario.Step]result.StepCounts{}, isCounted: map[any]bool{}, standbyGroups: c.StandbyGroups}
+	sum := stepSums{
+		byStep: map[scenario.Step]result.StepCounts{}, isCounted: map[any]bool{}, standbyGroups: c.StandbyGroups,
+	}
 	duplicated := 0.0
 	hasOrigin := map[*tally.TopicRecords]bool{}
 	for _, p := range ends {
 		for _, l := range c.lostAtEnd(p) {
 			sum.add(l.step, result.StepCounts{Lost: l.events.Total()})
 		}
-		if records := c.recordsOf(p.origin); !hasOrigin[records] { // A producer counts its standby under its primary topic.
+		// A producer counts its standby under its primary topic.
+		if records := c.recordsOf(p.origin); !hasOrigin[records] {
 			hasOrigin[records] = true
-			inClient := float64(records.LostToFullBuffer+records.LostExpired+records.LostToClientCrash) - *c.lostToAborts.Of(c.Scenario, p.origin)
+			inClient := float64(records.LostToFullBuffer+records.LostExpired+records.LostToClientCrash) -
+				*c.lostToAborts.Of(c.Scenario, p.origin)
 			sum.add(writerOf(p.origin), result.StepCounts{Lost: inClient})
 		}
 		c.addCopiesUpTo(p, &sum)
 		duplicated += c.duplicatedAtEnd(p, &sum)
 	}
-	counts := result.PathCounts{Duplicated: float64(rounding.ToInt(duplicated)), Steps: make([]result.StepCounts, len(path.Steps))}
+	counts := result.PathCounts{
+		Duplicated: float64(rounding.ToInt(duplicated)), Steps: make([]result.StepCounts, len(path.Steps)),
+	}
 	for i, step := range path.Steps {
 		counts.Steps[i] = sum.byStep[step]
 	}
@@ -90,7 +99,9 @@ func (s *stepSums) add(step scenario.Step, more result.StepCounts) {
 	}
 	x := s.byStep[step]
 	s.byStep[step] = result.StepCounts{
-		Lost: x.Lost + more.Lost, Duplicated: x.Duplicated + more.Duplicated, Deduplicated: x.Deduplicated + more.Deduplicated,
+		Lost:         x.Lost + more.Lost,
+		Duplicated:   x.Duplicated + more.Duplicated,
+		Deduplicated: x.Deduplicated + more.Deduplicated,
 	}
 }
 

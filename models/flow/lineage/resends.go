@@ -6,14 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/way"
 )
 
-// receiveResends returns the records that an outbox sends again to the origin of a pass and that reach a log, as far as the
-// group receives their first copies too, before or after its own failover. It notes those that the group processes.
+// receiveResends returns the records that an outbox sends again to the origin of a pass and that
+// reach a log, as far as the group receives their first copies too, before or after its own
+// failover. It notes those that the group processes.
 func (g *Graph) receiveResends(p *pass, from *topicLog) (copies effects.History) {
 	for i, r := range g.Effects.Resends() {
 		if r.To != p.origin || !p.group.ReadsRecordsOf(r.At) {
 			continue
 		}
-		fraction := max(g.fractionReceivedBy(p.group.Index, &r), g.fractionReceivedBy(g.StandbyGroups.DeclaredIndex(p.group.Index), &r))
+		fraction := max(g.fractionReceivedBy(p.group.Index, &r),
+			g.fractionReceivedBy(g.StandbyGroups.DeclaredIndex(p.group.Index), &r))
 		x := countOfResend(&r, fraction)
 		if from.topic != p.origin.TopicIndex {
 			x.Records = min(x.Records, from.forwardedOfResend(i))
@@ -26,7 +28,8 @@ func (g *Graph) receiveResends(p *pass, from *topicLog) (copies effects.History)
 	return copies
 }
 
-// forwardedOfResend returns the extra copies that groups have written to the log because of the resend with the given index.
+// forwardedOfResend returns the extra copies that groups have written to the log because of the
+// resend with the given index.
 func (log *topicLog) forwardedOfResend(index int) (records float64) {
 	for _, w := range log.writes {
 		if w.isFirstOfGroup {

@@ -42,7 +42,8 @@ func (st *Stage) UploadsPerByte(topic int, at sim.Time) float64 {
 // AddUploadTraffic adds the uploads of one partition of a record stream to the traffic of its leader.
 func (st *Stage) AddUploadTraffic(w *SteadyInterval, leader kafka.BrokerID, stream, partition int, at sim.Time) {
 	if s := &st.Streams[stream]; leader != kafka.NoBroker && st.UploadsPerByte(s.TopicIndex, at) > 0 {
-		addUploadShare(st.Scenario, w.streamShareOf(int(leader)-1, stream), s.TopicIndex, s.RecordFractionOfPartition(partition))
+		addUploadShare(st.Scenario, w.streamShareOf(int(leader)-1, stream), s.TopicIndex,
+			s.RecordFractionOfPartition(partition))
 	}
 }
 

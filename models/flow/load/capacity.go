@@ -43,7 +43,8 @@ func ReadDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardwa
 // fraction of the stream.
 func RecordsPerFullRequest(s *recordstream.Stream, fraction float64) float64 {
 	perBatch := max(1, float64(s.Config.BatchSize/s.MeanRecordBytes))
-	return max(1, min(perBatch*max(1, fraction*float64(s.PartitionCount())), float64(s.Config.MaxRequestSize/s.MeanRecordBytes)))
+	return max(1,
+		min(perBatch*max(1, fraction*float64(s.PartitionCount())), float64(s.Config.MaxRequestSize/s.MeanRecordBytes)))
 }
 
 // PeakLoadInBrokers returns how many of a cluster's weakest brokers the sum of the peak rates of the
@@ -82,7 +83,8 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 			}
 		}
 		network := max(load[host.NetworkIn], load[host.NetworkOut]) / float64(h.NetworkBase)
-		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)), network, load[host.DiskBusyTime]/float64(h.DiskWrite))
+		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)), network,
+			load[host.DiskBusyTime]/float64(h.DiskWrite))
 	}
 	return busy / clientShare(p)
 }

@@ -38,7 +38,9 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 		}
 		c := &spec.Clusters[g.Cluster]
 		sessions := float64(max(1, min(partitions, g.Members*len(c.Brokers))))
-		cores[g.Cluster] += fetchSessions{sessions, float64(partitions) / sessions, 1, g.Config.FetchMaxWait}.cores(c, requests)
+		cores[g.Cluster] += fetchSessions{
+			sessions, float64(partitions) / sessions, 1, g.Config.FetchMaxWait,
+		}.cores(c, requests)
 	}
 	for i := range spec.Clusters {
 		c := &spec.Clusters[i]
@@ -55,7 +57,12 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 // produceRequestRates returns the requests and batches per second of a stream. A request carries one
 // record and those that follow within linger.ms. They are for all partitions of a broker, unless the producer
 // has a sticky partitioner or its library sends one partition per request.
-func produceRequestRates(spec *scenario.Spec, s *recordstream.Stream, bytesPerSecond float64, brokers int) (requests, batches float64) {
+func produceRequestRates(
+	spec *scenario.Spec,
+	s *recordstream.Stream,
+	bytesPerSecond float64,
+	brokers int,
+) (requests, batches float64) {
 	p := spec.Producers[s.ProducerIndex]
 	if s.ForwardingGroupIndex != recordstream.NoIndex {
 		p.Client = spec.Groups[s.ForwardingGroupIndex].Writer.Client

@@ -34,7 +34,8 @@ func (st *Stage) ReadersAt(at sim.Time) []TopicReaders {
 	all := make([]TopicReaders, len(st.Spec.Topics))
 	for t := range all {
 		all[t] = TopicReaders{
-			rackByBroker: st.Racks.RackByBroker, byRack: make([]float64, len(st.Racks.Names[st.Spec.Topics[t].Cluster])+1),
+			rackByBroker: st.Racks.RackByBroker,
+			byRack:       make([]float64, len(st.Racks.Names[st.Spec.Topics[t].Cluster])+1),
 		}
 	}
 	for i := range st.Spec.Groups {
@@ -79,7 +80,8 @@ func (r *TopicReaders) sourceFor(
 	reads followerReads, leader kafka.BrokerID, replicas []kafka.BrokerID, states []faults.BrokerState,
 ) kafka.BrokerID {
 	for _, b := range replicas {
-		if states[b] == faults.BrokerInSync && r.rackByBroker[b] == reads.reports && r.rackByBroker[leader] != reads.reports {
+		if states[b] == faults.BrokerInSync && r.rackByBroker[b] == reads.reports &&
+			r.rackByBroker[leader] != reads.reports {
 			return b
 		}
 	}
@@ -89,7 +91,11 @@ func (r *TopicReaders) sourceFor(
 // addCrossZoneReads adds how often the followers and consumers of a partition fetch a record stream from
 // another rack. share is the fraction of the stream that the partition receives.
 func (r *TopicReaders) addCrossZoneReads(
-	sum *tally.CrossZoneTraffic, leader kafka.BrokerID, replicas []kafka.BrokerID, states []faults.BrokerState, share float64,
+	sum *tally.CrossZoneTraffic,
+	leader kafka.BrokerID,
+	replicas []kafka.BrokerID,
+	states []faults.BrokerState,
+	share float64,
 ) {
 	rack := r.rackByBroker[leader]
 	for _, b := range replicas {
@@ -99,7 +105,8 @@ func (r *TopicReaders) addCrossZoneReads(
 	}
 	sum.Consumers += float64(share * max(0, r.inRegion-r.byRack[rack]))
 	for _, reads := range r.fromFollowers {
-		if reads.runsIn != setup.NoIndex && reads.runsIn != r.rackByBroker[r.sourceFor(reads, leader, replicas, states)] {
+		if reads.runsIn != setup.NoIndex &&
+			reads.runsIn != r.rackByBroker[r.sourceFor(reads, leader, replicas, states)] {
 			sum.Consumers += float64(share * reads.groups)
 		}
 	}

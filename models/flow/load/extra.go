@@ -13,10 +13,12 @@ import (
 // comes from replicas that catch up, from uploads that fall behind, and from consumers that read old data.
 type Extra struct {
 	timespan.Span
-	Brokers           []kafka.BrokerID
-	UniformTraffic    Traffic
-	TrafficByBroker   []Traffic     // if set, replaces UniformTraffic with one entry per broker; negative if replicas fall behind
-	UsesSpareCapacity bool          // on average, this traffic fits into the capacity that regular traffic leaves unused
+	Brokers        []kafka.BrokerID
+	UniformTraffic Traffic
+	// if set, replaces UniformTraffic with one entry per broker; negative if replicas fall behind
+	TrafficByBroker []Traffic
+	// on average, this traffic fits into the capacity that regular traffic leaves unused
+	UsesSpareCapacity bool
 	User              wait.UserKind // empty for the reads of a group
 }
 

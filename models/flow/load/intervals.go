@@ -54,7 +54,8 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 	for _, x := range degraded {
 		boundaries = append(boundaries, min(x.From, loadEnd), min(x.To, loadEnd))
 	}
-	leaderChanges := slices.Concat(st.Cluster.RewindLeaders(), st.Cluster.Topics().ChangeTimes(), st.Faults.PartitionBoundaries())
+	leaderChanges := slices.Concat(st.Cluster.RewindLeaders(), st.Cluster.Topics().ChangeTimes(),
+		st.Faults.PartitionBoundaries())
 	for _, s := range st.Cluster.Reassignments() {
 		leaderChanges = append(leaderChanges, s.CompletedAt)
 	}
@@ -109,7 +110,8 @@ func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.Br
 	w.LeaderCountsByBroker = make([]int, st.Cluster.BrokerCount())
 	readers := st.ReadersAt(w.From)
 	w.CrossZoneCopiesByStream = make([]tally.CrossZoneTraffic, len(st.Streams))
-	isCounted := make([]bool, len(st.Spec.Topics)) // Count each leader once, although several streams may write to its topic.
+	// Count each leader once, although several streams may write to its topic.
+	isCounted := make([]bool, len(st.Spec.Topics))
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		writers := st.writersAt(s, w.From)

@@ -38,7 +38,12 @@ func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64)
 		}
 	}
 	h := cluster.Broker(1).Hardware
-	isShared := [ResourcesPerBroker]bool{host.CPU: h.CPUShared, host.NetworkIn: h.NetworkShared, host.NetworkOut: h.NetworkShared, host.DiskBusyTime: h.DiskShared}
+	isShared := [ResourcesPerBroker]bool{
+		host.CPU:          h.CPUShared,
+		host.NetworkIn:    h.NetworkShared,
+		host.NetworkOut:   h.NetworkShared,
+		host.DiskBusyTime: h.DiskShared,
+	}
 	demands := make([]PeakDemand, cluster.BrokerCount())
 	shares := make([]BrokerStreamShare, cluster.BrokerCount())
 	for i := range p.Streams {
@@ -63,8 +68,15 @@ func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64)
 	return demands
 }
 
-// divideAmongBrokers sets each broker's share of a stream, given how many groups read it from the leader and from any replica.
-func divideAmongBrokers(p *setup.Scenario, cluster *topology.Topology, s *recordstream.Stream, fromLeader, fromReplicas float64, shares []BrokerStreamShare) {
+// divideAmongBrokers sets each broker's share of a stream, given how many groups read it from the
+// leader and from any replica.
+func divideAmongBrokers(
+	p *setup.Scenario,
+	cluster *topology.Topology,
+	s *recordstream.Stream,
+	fromLeader, fromReplicas float64,
+	shares []BrokerStreamShare,
+) {
 	t := s.TopicIndex
 	clear(shares)
 	for n := range p.Spec.Topics[t].Partitions {

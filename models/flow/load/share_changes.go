@@ -16,9 +16,10 @@ func (iv *SteadyInterval) ShareChangesOf(broker int) []ShareChange {
 	return iv.shareChangesByBroker[broker]
 }
 
-// takeShares moves the shares of an interval out of their buffers, which it empties. In a large scenario, a broker keeps
-// only its changes since the first interval if they are few. The complete lists of a rolling restart with thousands of
-// topics would take hundreds of megabytes. A list that an earlier interval already has is shared with it.
+// takeShares moves the shares of an interval out of their buffers, which it empties. In a large
+// scenario, a broker keeps only its changes since the first interval if they are few. The complete
+// lists of a rolling restart with thousands of topics would take hundreds of megabytes. A list that
+// an earlier interval already has is shared with it.
 func (st *Stage) takeShares(iv *SteadyInterval, earlier []SteadyInterval) {
 	buffers := iv.StreamSharesByBroker
 	iv.StreamSharesByBroker = make([][]BrokerStreamShare, len(buffers))

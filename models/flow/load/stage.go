@@ -19,7 +19,8 @@ type Input struct {
 type Stage struct {
 	Input
 	extraLoads []Extra
-	// summedLoads holds, by cluster, the result of MeanLoadForGroups in a large scenario. It is nil until that is called.
+	// summedLoads holds, by cluster, the result of MeanLoadForGroups in a large scenario. It is nil
+	// until that is called.
 	summedLoads []*MeanBrokerLoad
 	// latestIntervals is the previous result of SteadyIntervals, whose divisions of the traffic the next call reuses.
 	latestIntervals []SteadyInterval

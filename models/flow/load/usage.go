@@ -24,7 +24,8 @@ func (st *Stage) NewUsage() Usage {
 	for i := range st.Spec.Groups {
 		u.users = append(u.users, wait.User{Kind: wait.GroupTraffic, Name: st.Spec.Groups[i].Name})
 	}
-	u.users = append(u.users, wait.User{Kind: wait.CatchUpTraffic}, wait.User{Kind: wait.CleanerTraffic}, wait.User{Kind: wait.UploadTraffic})
+	u.users = append(u.users, wait.User{Kind: wait.CatchUpTraffic}, wait.User{Kind: wait.CleanerTraffic},
+		wait.User{Kind: wait.UploadTraffic})
 	return u
 }
 
@@ -64,7 +65,9 @@ func (st *Stage) AddBrokerWork(u *Usage, resource wait.Reason, cluster int, peri
 		if t := &st.Spec.Topics[s.TopicIndex]; t.Cluster == cluster {
 			bytes := s.RecordsBetween(period.From, period.To) * float64(s.MeanRecordBytes)
 			replicas := float64(t.ReplicationFactor)
-			written := Traffic{NetworkIn: bytes * replicas, NetworkOut: bytes * (replicas - 1), DiskWrite: bytes * replicas}
+			written := Traffic{
+				NetworkIn: bytes * replicas, NetworkOut: bytes * (replicas - 1), DiskWrite: bytes * replicas,
+			}
 			u.AddWriter(s, written.bytesThrough(resource, h))
 		}
 	}

@@ -27,7 +27,9 @@ func TestRelayCatchesUpAtItsSpareRate(t *testing.T) {
 		{"the relay stays down", Hold{timespan.Span{From: at(10), To: sim.Never}, 0, 1}, 400, 400, 0, 0, 9000},
 	} {
 		steps, left := Relay(&Config{
-			Records:  func(from, to sim.Time) float64 { return 100 * min(to, at(100)).Sub(min(from, at(100))).Seconds() },
+			Records: func(from, to sim.Time) float64 {
+				return 100 * min(to, at(100)).Sub(min(from, at(100))).Seconds()
+			},
 			MaxRates: func(timespan.Span) (float64, float64) { return c.sent, c.accepted },
 			Holds:    []Hold{c.hold}, LastRecord: at(100), RunEnd: at(160), LongestStep: time.Second,
 		})
@@ -42,10 +44,12 @@ func TestRelayCatchesUpAtItsSpareRate(t *testing.T) {
 		}
 		// The last step of a catch-up may last up to shortestStep too long, in which 2 records arrive.
 		if !(math.Abs(total+left-10_000) < 1e-6 && math.Abs(left-c.still) < 1e-6 && math.Abs(late-c.late) <= 2.1) {
-			t.Errorf("%s: %g records are sent, %g of them late, and %g are left; want %g late and %g left", c.name, total, late, left, c.late, c.still)
+			t.Errorf("%s: %g records are sent, %g of them late, and %g are left; want %g late and %g left",
+				c.name, total, late, left, c.late, c.still)
 		}
 		if c.late > 0 && !(math.Abs(caughtUpAt-c.caughtUpAt) <= 0.021 && math.Abs(longest-30) < 0.01) {
-			t.Errorf("%s: caught up at %g s after a wait of %g s, want %g s and 30 s", c.name, caughtUpAt, longest, c.caughtUpAt)
+			t.Errorf("%s: caught up at %g s after a wait of %g s, want %g s and 30 s",
+				c.name, caughtUpAt, longest, c.caughtUpAt)
 		}
 	}
 }

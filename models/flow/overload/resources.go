@@ -38,8 +38,9 @@ type brokerResource struct {
 
 // brokerResources holds the resources of all brokers.
 type brokerResources struct {
-	all     []brokerResource
-	indexes [][load.ResourcesPerBroker]int // index into all, by broker ID - 1 and resource; brokers on one machine share entries
+	all []brokerResource
+	// index into all, by broker ID - 1 and resource; brokers on one machine share entries
+	indexes [][load.ResourcesPerBroker]int
 }
 
 // newBrokerResources returns idle resources with full burst credit, as host.Machines.AddCluster does.
@@ -50,7 +51,10 @@ func (st *Stage) newBrokerResources() brokerResources {
 		indexes: make([][load.ResourcesPerBroker]int, len(brokers)),
 	}
 	events := [load.ResourcesPerBroker]wait.Event{
-		host.CPU: wait.CPUBusy, host.NetworkIn: wait.NetworkBusy, host.NetworkOut: wait.NetworkBusy, host.DiskBusyTime: wait.DiskBusy,
+		host.CPU:          wait.CPUBusy,
+		host.NetworkIn:    wait.NetworkBusy,
+		host.NetworkOut:   wait.NetworkBusy,
+		host.DiskBusyTime: wait.DiskBusy,
 	}
 	for b := range brokers {
 		h := brokers[b].Hardware
@@ -60,9 +64,15 @@ func (st *Stage) newBrokerResources() brokerResources {
 		buckets := [load.ResourcesPerBroker]host.TokenBucket{
 			host.NewTokenBucket(cores, cores, 0), credit.InboundBucket, credit.OutboundBucket, credit.DiskBucket,
 		}
-		for r, isShared := range [load.ResourcesPerBroker]bool{h.CPUShared, h.NetworkShared, h.NetworkShared, h.DiskShared} {
+		for r, isShared := range [load.ResourcesPerBroker]bool{
+			h.CPUShared, h.NetworkShared, h.NetworkShared, h.DiskShared,
+		} {
 			rs.all[load.ResourcesPerBroker*b+r] = brokerResource{
-				hardware: h, bucket: buckets[r], broker: kafka.BrokerID(b + 1), event: events[r], overloadedAt: sim.Never,
+				hardware:     h,
+				bucket:       buckets[r],
+				broker:       kafka.BrokerID(b + 1),
+				event:        events[r],
+				overloadedAt: sim.Never,
 			}
 			rs.indexes[b][r] = load.ResourcesPerBroker*b + r
 			if isShared {
@@ -148,6 +158,7 @@ func (rs *brokerResources) reserveForCleaners(trafficByBroker []load.Traffic) {
 		cpu := &rs.all[rs.indexes[b][host.CPU]]
 		disk := &rs.all[rs.indexes[b][host.DiskBusyTime]]
 		cpu.reserved = min(cpu.reserved+t.CleanerCores, compaction.ContendedShare*cpu.bucket.BaseRate)
-		disk.reserved = min(disk.reserved+t.DiskWriteEquivalent(disk.hardware), compaction.ContendedShare*disk.bucket.BaseRate)
+		disk.reserved = min(disk.reserved+t.DiskWriteEquivalent(disk.hardware),
+			compaction.ContendedShare*disk.bucket.BaseRate)
 	}
 }

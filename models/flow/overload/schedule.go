@@ -109,8 +109,9 @@ func (s *schedule) changesBetween(from, to sim.Time) []sim.Time {
 	return s.rateChanges[first : first+count]
 }
 
-// cutBeforePeak shortens a period that has a peak, and returns its new end. This is the last rate change before the peak,
-// after which the periods start over. If the load changes gradually, the period is halved until it is steady.
+// cutBeforePeak shortens a period that has a peak, and returns its new end. This is the last rate
+// change before the peak, after which the periods start over. If the load changes gradually, the
+// period is halved until it is steady.
 func (s *schedule) cutBeforePeak(at, end sim.Time) sim.Time {
 	hasPeakBy := func(to sim.Time) bool { return s.peakIn(timespan.Span{From: at, To: to}).ratio > flatPeakRatio }
 	changes := s.changesBetween(at+1, end)

@@ -92,7 +92,8 @@ func (o *simulator) addLeaderLane(
 	l := &leaderLane{
 		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
 		recordsPerRound: w.instances * load.RecordsPerFullRequest(s, width),
-		uses:            make([]resourceUse, 0, o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*load.ResourcesPerBroker),
+		uses: make([]resourceUse, 0,
+			o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*load.ResourcesPerBroker),
 	}
 	for b := range shares {
 		if len(shares[b]) == 0 {
@@ -104,7 +105,9 @@ func (o *simulator) addLeaderLane(
 			}
 			// Only with acks=all does a producer wait until the leader has sent its records.
 			use := resourceUse{
-				&rs.all[rs.indexes[b][r]], amount / width, host.Resource(r) != host.NetworkOut || s.Config.Acks == scenario.AcksAll,
+				&rs.all[rs.indexes[b][r]],
+				amount / width,
+				host.Resource(r) != host.NetworkOut || s.Config.Acks == scenario.AcksAll,
 			}
 			l.uses = append(l.uses, use)
 			if use.limitsWrite {
@@ -112,7 +115,9 @@ func (o *simulator) addLeaderLane(
 			}
 			if o.stage.MeasuresWaits {
 				reads := load.ReadDemand(s, &shares[b][0], o.stage.Cluster.Brokers()[b].Hardware)[r] / width
-				use.resource.usage.lanes = append(use.resource.usage.lanes, laneUse{lane: l, stream: s, perWrite: use.perRecord - reads, perRead: reads})
+				use.resource.usage.lanes = append(use.resource.usage.lanes, laneUse{
+					lane: l, stream: s, perWrite: use.perRecord - reads, perRead: reads,
+				})
 			}
 		}
 	}

@@ -45,8 +45,12 @@ func simulate(t *testing.T, settings ...string) (*Stage, []*sendqueue.Queue) {
 		for i := range run.Clients {
 			c := &run.Clients[i]
 			q := sendqueue.New(&sendqueue.Config{
-				Producer: c.Spec, OfferedRate: c.RateCurve, Quota: quota.NewBudget(nil, run.Streams), Duration: run.Spec.Duration,
-				RecordsPerBuffer: c.BufferCapacityRecords(), RecordsPerBatch: setup.RecordsPerFullBatch(c.Spec),
+				Producer:         c.Spec,
+				OfferedRate:      c.RateCurve,
+				Quota:            quota.NewBudget(nil, run.Streams),
+				Duration:         run.Spec.Duration,
+				RecordsPerBuffer: c.BufferCapacityRecords(),
+				RecordsPerBatch:  setup.RecordsPerFullBatch(c.Spec),
 				RunningInstances: func(sim.Time) float64 { return float64(c.Spec.Instances) },
 			})
 			q.AddStream(i, &run.Streams[i])
@@ -99,7 +103,8 @@ func TestCapacityIsSharedFairlyInLongSteps(t *testing.T) {
 	const count, step, level = 60, 50, 545
 	var producers []string
 	for i := range count {
-		producers = append(producers, fmt.Sprintf("{name: p%d, topic: t, rate: %d/s, record_size: 1 KB}", i, (i+1)*step))
+		producers = append(producers,
+			fmt.Sprintf("{name: p%d, topic: t, rate: %d/s, record_size: 1 KB}", i, (i+1)*step))
 	}
 	st, queues := simulate(t, "duration", "2 h", "cluster.brokers", "12", "cluster.hardware.network", "2.5 MB/s",
 		"topics.t.partitions", "12", "producers", "["+strings.Join(producers, ",")+"]")

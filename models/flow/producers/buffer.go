@@ -170,7 +170,8 @@ func (buf *Buffer) MainEventOf(period timespan.Span) wait.Event {
 // requestsOn returns how many requests of a stall all instances have in flight. connections is one of the
 // counts in stalledBatches.
 func (buf *Buffer) requestsOn(x *WriteStall, connections float64) float64 {
-	return x.RecordFraction * connections * float64(buf.client.Spec.Config.MaxInFlight) * float64(buf.client.Spec.Instances)
+	return x.RecordFraction * connections * float64(buf.client.Spec.Config.MaxInFlight) *
+		float64(buf.client.Spec.Instances)
 }
 
 // spaceOf returns the buffer space, in records, that some records of a stall occupy. The requests in flight on a

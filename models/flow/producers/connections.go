@@ -29,10 +29,12 @@ func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction flo
 	}
 	limit := maxProducerThroughput(spec, p)
 	capacity := maxTopicThroughput(spec, &spec.Topics[p.Topic])
-	return limit < capacity && fraction*limit < p.Rate.PeakWithoutBursts()*float64(p.RecordSize.Mean)*p.Config.CompressionRatio
+	return limit < capacity &&
+		fraction*limit < p.Rate.PeakWithoutBursts()*float64(p.RecordSize.Mean)*p.Config.CompressionRatio
 }
 
-// maxTopicThroughput returns the bytes/s that the disks and networks of a topic's cluster could write for that topic alone.
+// maxTopicThroughput returns the bytes/s that the disks and networks of a topic's cluster could
+// write for that topic alone.
 func maxTopicThroughput(spec *scenario.Spec, topic *scenario.Topic) float64 {
 	brokers := spec.Clusters[topic.Cluster].Brokers
 	return float64(min(brokers[0].Hardware.NetworkBase, brokers[0].Hardware.DiskWrite)) * float64(len(brokers)) /
@@ -48,7 +50,8 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 	}
 	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
 	isTuned := p.Config.Acks == scenario.AcksNone || maxBatchBytes(p) < defaultBatchSize
-	return (p.Instances > 1 && isLimitedByRequests(spec, p, degradation.MinPlacedUtilization)) || (isTuned && isLimitedByRequests(spec, p, 1))
+	return (p.Instances > 1 && isLimitedByRequests(spec, p, degradation.MinPlacedUtilization)) ||
+		(isTuned && isLimitedByRequests(spec, p, 1))
 }
 
 // maxBatchBytes returns the size of a producer's full batches.
@@ -94,8 +97,10 @@ func (st *Stage) addRequestLimits() {
 			advice += ". The results ignore this limit; --plane batch applies it"
 		}
 		st.Warn(diag.ProducerConnectionLimit.Warningf(
-			"producer %s can send at most about %s with %s, because a broker handles one request per connection at a time; %s",
-			p.Name, format.ByteRate(maxProducerThroughput(st.Spec, p), 2), format.Count(p.Instances, "instance"), advice))
+			"producer %s can send at most about %s with %s, because a broker handles one request per connection at "+
+				"a time; %s",
+			p.Name, format.ByteRate(maxProducerThroughput(st.Spec, p), 2), format.Count(p.Instances, "instance"),
+			advice))
 	}
 }
 
@@ -106,8 +111,11 @@ func (st *Stage) applyMaxThroughput(p *scenario.Producer) {
 		if s := &st.Streams[i]; s.ForwardingGroupIndex == setup.NoIndex && &st.Spec.Producers[s.ProducerIndex] == p {
 			limit := s.FractionOfProducerRate * maxProducerThroughput(st.Spec, p) / float64(s.MeanRecordBytes)
 			st.Effects.AddWriteLimit(sendqueue.Limit{
-				Span: timespan.Span{From: 0, To: last + 1}, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: limit,
-				Cause: breakdown.CauseOf(wait.EarlierRequests),
+				Span:                timespan.Span{From: 0, To: last + 1},
+				StreamIndex:         i,
+				RecordFraction:      1,
+				MaxRecordsPerSecond: limit,
+				Cause:               breakdown.CauseOf(wait.EarlierRequests),
 			})
 		}
 	}
@@ -163,10 +171,12 @@ func FullRequestOf(spec *scenario.Spec, p *scenario.Producer, partitions float64
 		_, perSession := spec.FollowerSessions(topic.Cluster)
 		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(r.Bytes/r.BatchBytes)))
 		rtt := host.RTT(h, follower.Hardware, leader.Rack == follower.Rack).Median
-		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() + float64(perSession*h.CPUPerPartition.Seconds())
+		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() +
+			float64(perSession*h.CPUPerPartition.Seconds())
 		r.Followers = topic.ReplicationFactor - 1
 		r.Seconds += 2 * fetch
-		r.CopySeconds = float64(r.Bytes) / fetchers / float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication()))
+		r.CopySeconds = float64(r.Bytes) / fetchers /
+			float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication()))
 	}
 	return r
 }

@@ -24,7 +24,8 @@ type crashEffects struct {
 	crashes       []faults.ProducerCrash // sorted by time
 	first         time.Duration          // when the first crash happens
 	generatedRate *workload.Curve        // the application's rate, including the records that crashes lose
-	survivingRate *workload.Curve        // generatedRate without the records that are offered to a dead instance, unsent or aborted
+	// generatedRate without the records that are offered to a dead instance, unsent or aborted
+	survivingRate *workload.Curve
 	stalledLosses []stalledLoss
 	ways          way.Counts // how the difference between the two rates is lost
 }
@@ -165,7 +166,8 @@ func (st *Stage) meanUnsentTime(producer int, at sim.Time) time.Duration {
 	if bytesPerSecond == 0 {
 		return 0
 	}
-	if w.Spec.Arrivals == scenario.SendAfterAck { // Each record has a batch of its own, which waits for the whole of linger.ms.
+	// Each record has a batch of its own, which waits for the whole of linger.ms.
+	if w.Spec.Arrivals == scenario.SendAfterAck {
 		return c.Linger
 	}
 	if clientrules.FillsBatchPerPartition(w.Spec) {
@@ -183,7 +185,11 @@ func (st *Stage) meanUnsentTime(producer int, at sim.Time) time.Duration {
 // their mean age. A transaction holds the last stable offset of its partitions until the restarted
 // instance aborts it (TransactionCoordinator.handleInitProducerId), or the coordinator does at its
 // first check after transaction.timeout.ms (abortTimedOutTransactions).
-func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, random *rng.Stream) (meanAge time.Duration) {
+func (st *Stage) abortOpenTransactions(
+	producer int,
+	c *faults.ProducerCrash,
+	random *rng.Stream,
+) (meanAge time.Duration) {
 	spec := &st.Spec.Producers[producer]
 	check := st.Spec.Clusters[st.Spec.Topics[spec.Topic].Cluster].Config.TransactionCheckInterval
 	open := make([]timespan.Span, len(c.Instances))
@@ -262,7 +268,8 @@ func (p *Producer) countStalledCrashLosses(ended []WriteStall) {
 	drops := timespan.Union(p.dropPeriods)
 	for _, x := range ended {
 		records := -p.expiredRecords(&x, drops)
-		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, drops) {
+		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}},
+			drops) {
 			records += float64(x.RecordFraction * p.OfferedRecords(admitted.From, admitted.To))
 		}
 		p.crashEffects.stalledLosses = append(p.crashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
@@ -289,7 +296,8 @@ func (p *Producer) recordsLostToCrashes() float64 {
 	if e == nil {
 		return 0
 	}
-	records := e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never) + e.stalledRecordsLostBy(sim.Never)
+	records := e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never) +
+		e.stalledRecordsLostBy(sim.Never)
 	if p.Backlog != nil {
 		records += p.Backlog.CrashedRecords
 	}

@@ -36,7 +36,8 @@ func (st *Stage) addLinkLimits() {
 			for _, x := range st.periodsAtLocation(p) {
 				st.Effects.AddWriteLimit(sendqueue.Limit{
 					Span: x, StreamIndex: i, RecordFraction: l.recordFraction, FractionOffset: offset, Cause: cause,
-					MaxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
+					MaxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes /
+						float64(s.MeanRecordBytes),
 				})
 			}
 			offset += l.recordFraction
@@ -80,7 +81,11 @@ type LinkDelay struct {
 // addStallLatency adds the latencies of a stall's records, which are spread evenly between two bounds.
 // regions.late and regions.delay read the latency of a producer with a location, so it gets a finer
 // distribution, and one without the records that it drops.
-func (p *Producer) addStallLatency(x *WriteStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
+func (p *Producer) addStallLatency(
+	x *WriteStall,
+	shortest, longest time.Duration,
+	records, expired, unmeasured float64,
+) {
 	add := backlog.AddUniformDistribution
 	if p.Spec.Location != nil {
 		add, expired = addFineUniformDistribution, expired+p.droppedDuring(x)
@@ -95,7 +100,8 @@ func addFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records
 	const parts = 32
 	for i := 0.0; i < parts && records > 0; i++ {
 		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)
-		backlog.AddUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
+		backlog.AddUniformDistribution(s, from+timespan.Scale(to-from, i/parts),
+			from+timespan.Scale(to-from, (i+1)/parts), n)
 	}
 }
 

@@ -22,8 +22,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A relay is a producer with an outbox. Its records wait out stalls and write limits like those of any client without
-// timeouts (setup.New). They also stay in the store while instances are down, and follow the producer to another cluster.
+// A relay is a producer with an outbox. Its records wait out stalls and write limits like those of
+// any client without timeouts (setup.New). They also stay in the store while instances are down,
+// and follow the producer to another cluster.
 type relay struct {
 	*Stage
 	index   int // into Spec.Producers
@@ -34,14 +35,15 @@ type relay struct {
 	outages []clusterOutage
 }
 
-// A clusterOutage is a period in which a stream's topic acknowledges nothing. It ends when the relay moves to another cluster.
+// A clusterOutage is a period in which a stream's topic acknowledges nothing. It ends when the
+// relay moves to another cluster.
 type clusterOutage struct {
 	timespan.Span
 	stream int
 }
 
-// relayOutboxes delays the records that stay in outboxes, and counts those that crashes and failovers repeat. It must follow the
-// write limits, because it limits a catch-up itself.
+// relayOutboxes delays the records that stay in outboxes, and counts those that crashes and
+// failovers repeat. It must follow the write limits, because it limits a catch-up itself.
 func (st *Stage) relayOutboxes() {
 	for i := range st.Spec.Producers {
 		r := relay{Stage: st, index: i, spec: &st.Spec.Producers[i]}
@@ -81,7 +83,9 @@ func (r *relay) holdDuringCrashes() {
 			continue
 		}
 		for _, n := range c.Instances {
-			r.holds = append(r.holds, outbox.Hold{Span: held, Start: float64(n) / instances, End: float64(n+1) / instances})
+			r.holds = append(r.holds, outbox.Hold{
+				Span: held, Start: float64(n) / instances, End: float64(n+1) / instances,
+			})
 		}
 		r.causes = append(r.causes, breakdown.Stall{Span: held, Cause: cause})
 	}
@@ -103,7 +107,8 @@ func firstRestart(crashes []faults.ProducerCrash, at sim.Time, instances int) si
 	return first
 }
 
-// holdUntilSwitches holds the records that are stalled when the producer leaves a cluster, so that they go to the next one.
+// holdUntilSwitches holds the records that are stalled when the producer leaves a cluster, so that
+// they go to the next one.
 func (r *relay) holdUntilSwitches() {
 	_, last := r.LoadAndRunEnd()
 	for _, i := range r.streams {
@@ -115,7 +120,8 @@ func (r *relay) holdUntilSwitches() {
 	}
 }
 
-// holdStalledRecords splits the stalls of a stream at the end of one of its active periods, and holds their earlier records.
+// holdStalledRecords splits the stalls of a stream at the end of one of its active periods, and
+// holds their earlier records.
 func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
 	s := &r.Streams[stream]
 	held := timespan.Span{From: active.To, To: active.To}
@@ -127,7 +133,8 @@ func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
 			continue
 		}
 		before, after := x, x
-		before.To, before.StallsNewRecordsUntil, after.From = active.To, min(x.StallsNewRecordsUntil, active.To), active.To
+		before.To, before.StallsNewRecordsUntil, after.From = active.To, min(x.StallsNewRecordsUntil, active.To),
+			active.To
 		r.Effects.ReplaceWriteStall(k, before)
 		r.Effects.AddWriteStall(after)
 		from := max(x.From, active.From)
@@ -147,7 +154,9 @@ func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
 		fraction = 1
 	}
 	start := float64(r.ProducerTopicOf(s)) * s.FractionOfProducerRate
-	r.holds = append(r.holds, outbox.Hold{Span: held, Start: start, End: min(1, start+float64(fraction*s.FractionOfProducerRate))})
+	r.holds = append(r.holds, outbox.Hold{
+		Span: held, Start: start, End: min(1, start+float64(fraction*s.FractionOfProducerRate)),
+	})
 }
 
 // sentRecords returns how many records the relay sends to all of its topics between two times.
@@ -170,7 +179,8 @@ func (r *relay) maxRates(step timespan.Span) (sent, accepted float64) {
 			continue
 		}
 		budget := quota.NewBudget(r.producers[s.ProducerClientIndex].Quota, r.Scenario.Streams)
-		accepted = min(accepted, budget.MaxRate(step), r.spareWriteCapacity(&r.Spec.Topics[s.TopicIndex], step.From)/size)
+		accepted = min(accepted, budget.MaxRate(step),
+			r.spareWriteCapacity(&r.Spec.Topics[s.TopicIndex], step.From)/size)
 	}
 	for _, l := range r.Effects.WriteLimits() {
 		s := &r.Streams[l.StreamIndex]
@@ -189,7 +199,8 @@ func (r *relay) spareWriteCapacity(topic *scenario.Topic, at sim.Time) float64 {
 		s := &r.Streams[i]
 		t := &r.Spec.Topics[r.Streams[i].TopicIndex]
 		if t.Cluster == topic.Cluster && !s.IsWrittenBy(r.index) {
-			spare -= s.RateAt(at) * float64(s.MeanRecordBytes) * float64(t.ReplicationFactor) / float64(topic.ReplicationFactor)
+			spare -= s.RateAt(at) * float64(s.MeanRecordBytes) * float64(t.ReplicationFactor) /
+				float64(topic.ReplicationFactor)
 		}
 	}
 	return spare
@@ -251,7 +262,8 @@ func (r *relay) setRateOfClients(sent *workload.Curve) *sendqueue.Outcome {
 	return r.producers[r.index].Backlog
 }
 
-// delayOf returns how long the records of a stream wait in the store. During a catch-up, they wait for earlier requests.
+// delayOf returns how long the records of a stream wait in the store. During a catch-up, they wait
+// for earlier requests.
 func (r *relay) delayOf(s *recordstream.Stream, steps []outbox.Step) *recordstream.Delay {
 	causes := r.causes
 	if queued := s.Delay(); queued != nil {
@@ -288,8 +300,10 @@ func combineDelays(stored, queued *recordstream.Delay) *recordstream.Delay {
 		return stored
 	}
 	both := &recordstream.Delay{
-		DelayedRecords: min(stored.AcceptedRecords, stored.DelayedRecords+queued.DelayedRecords), AcceptedRecords: stored.AcceptedRecords,
-		Samples: slices.Concat(stored.Samples, queued.Samples), Cause: stored.Cause,
+		DelayedRecords:  min(stored.AcceptedRecords, stored.DelayedRecords+queued.DelayedRecords),
+		AcceptedRecords: stored.AcceptedRecords,
+		Samples:         slices.Concat(stored.Samples, queued.Samples),
+		Cause:           stored.Cause,
 	}
 	slices.SortStableFunc(both.Samples, func(a, b recordstream.DelaySample) int { return cmp.Compare(a.To, b.To) })
 	both.Latency.Merge(&stored.Latency)

@@ -35,7 +35,8 @@ func (r *relay) countRepeatedRecords() {
 	if r.spec.Config.Transactional {
 		return
 	}
-	inFlight := impact.EstimateSynchronousLatency(r.Spec, r.spec) - r.spec.Config.Linger + r.Spec.RoundTripTime(r.spec.Location, r.producers[r.index].ClusterIndex)
+	inFlight := impact.EstimateSynchronousLatency(r.Spec, r.spec) - r.spec.Config.Linger +
+		r.Spec.RoundTripTime(r.spec.Location, r.producers[r.index].ClusterIndex)
 	if r.spec.Config.Acks == scenario.AcksNone {
 		inFlight = 0
 	}
@@ -55,12 +56,20 @@ func (r *relay) countRepeatedRecords() {
 
 // crashesOfInstance returns the crashes of one instance, sorted by time.
 func (r *relay) crashesOfInstance(n int) []faults.ProducerCrash {
-	return slices.DeleteFunc(slices.Clone(r.Faults.CrashesOf(r.index)), func(c faults.ProducerCrash) bool { return !slices.Contains(c.Instances, n) })
+	return slices.DeleteFunc(slices.Clone(r.Faults.CrashesOf(r.index)), func(c faults.ProducerCrash) bool {
+		return !slices.Contains(c.Instances, n)
+	})
 }
 
 func (r *relay) rewindsAfterCrashes(crashes []faults.ProducerCrash) (all []rewind) {
 	for _, c := range crashes {
-		x := rewind{at: c.From, sentUpTo: c.From, resentAt: c.To, fraction: c.RunningFraction / float64(len(c.Instances)), streams: r.streams}
+		x := rewind{
+			at:       c.From,
+			sentUpTo: c.From,
+			resentAt: c.To,
+			fraction: c.RunningFraction / float64(len(c.Instances)),
+			streams:  r.streams,
+		}
 		if c.IsWithZone {
 			x.resentAt = firstRestart(r.Faults.CrashesOf(r.index), c.From, r.spec.Instances)
 		}
@@ -74,11 +83,18 @@ func (r *relay) rewindsAfterCrashes(crashes []faults.ProducerCrash) (all []rewin
 	return all
 }
 
-// rewindsAfterOutages leaves out the outages during which the instance crashes, because it returns to its checkpoint only once.
+// rewindsAfterOutages leaves out the outages during which the instance crashes, because it returns
+// to its checkpoint only once.
 func (r *relay) rewindsAfterOutages(crashes []faults.ProducerCrash) (all []rewind) {
 	for _, o := range r.outages {
 		if !slices.ContainsFunc(crashes, func(c faults.ProducerCrash) bool { return c.From <= o.To && c.To > o.From }) {
-			all = append(all, rewind{at: o.To, sentUpTo: o.From, resentAt: o.To, fraction: 1 / float64(r.spec.Instances), streams: []int{o.stream}})
+			all = append(all, rewind{
+				at:       o.To,
+				sentUpTo: o.From,
+				resentAt: o.To,
+				fraction: 1 / float64(r.spec.Instances),
+				streams:  []int{o.stream},
+			})
 		}
 	}
 	return all
@@ -90,7 +106,8 @@ func (r *relay) repeat(x *rewind, sinceCheckpoint, inFlight time.Duration) {
 		return
 	}
 	// The rate already lacks the unsent records at the end.
-	sent := timespan.Ending(max(0, x.sentUpTo.Add(-r.meanUnsentTime(r.index, x.sentUpTo))), max(0, sinceCheckpoint)+inFlight)
+	sent := timespan.Ending(max(0, x.sentUpTo.Add(-r.meanUnsentTime(r.index, x.sentUpTo))),
+		max(0, sinceCheckpoint)+inFlight)
 	sent.From = max(0, sent.From)
 	for _, i := range x.streams {
 		from := &r.Streams[i]
@@ -103,7 +120,9 @@ func (r *relay) repeat(x *rewind, sinceCheckpoint, inFlight time.Duration) {
 		}
 		to := &r.Streams[r.streams[k]]
 		if to == from {
-			r.Effects.AddLosses(from, effects.RecordLosses{Duplicated: records}, way.Writes{Duplicated: way.Of(way.RelayedAgain, 1, x.resentAt.Sub(0))})
+			r.Effects.AddLosses(from, effects.RecordLosses{Duplicated: records}, way.Writes{
+				Duplicated: way.Of(way.RelayedAgain, 1, x.resentAt.Sub(0)),
+			})
 		} else {
 			r.Effects.AddResend(effects.Resend{From: from, To: to, Sent: sent, Records: records, At: x.resentAt})
 		}
@@ -113,14 +132,18 @@ func (r *relay) repeat(x *rewind, sinceCheckpoint, inFlight time.Duration) {
 	}
 }
 
-// addLagOfRepeats lets repeated records count as lag. The oldest one was created at the start of age, and is sent at its end.
-// Until stoppedAt, it stayed in the outbox only for want of a checkpoint.
+// addLagOfRepeats lets repeated records count as lag. The oldest one was created at the start of
+// age, and is sent at its end. Until stoppedAt, it stayed in the outbox only for want of a
+// checkpoint.
 func (r *relay) addLagOfRepeats(s *recordstream.Stream, records float64, age timespan.Span, stoppedAt sim.Time) {
 	if s.Delay() != nil && age.To >= sim.Time(r.Spec.Warmup) {
 		sending := timespan.Span{From: age.To, To: age.To.Add(setup.ShortestGroupStep)}
 		stopped := breakdown.Stall{Span: timespan.Span{From: stoppedAt, To: sending.To}, Cause: s.Delay().Cause}
 		s.SetAcceptedRate(s.RateCurve(), s.Delay().With(recordstream.DelaySample{
-			Span: sending, Longest: age.Length(), Repeated: records, Cause: breakdown.Overlay([]breakdown.Stall{stopped}, wait.RelayRepeat),
+			Span:     sending,
+			Longest:  age.Length(),
+			Repeated: records,
+			Cause:    breakdown.Overlay([]breakdown.Stall{stopped}, wait.RelayRepeat),
 		}))
 	}
 }

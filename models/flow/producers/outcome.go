@@ -107,7 +107,8 @@ func (o Outcome) BufferTurningPoints(noticeable time.Duration) (times []sim.Time
 	p := o.producer
 	for _, x := range p.WriteStalls {
 		expiry := x.From.Add(p.Spec.Config.DeliveryTimeout)
-		times = append(times, x.From.Add(noticeable), min(x.To, expiry.Add(noticeable)), x.To.Add(-time.Millisecond), x.To)
+		times = append(times, x.From.Add(noticeable), min(x.To, expiry.Add(noticeable)), x.To.Add(-time.Millisecond),
+			x.To)
 	}
 	for _, x := range p.dropPeriods {
 		times = append(times, x.From.Add(noticeable), x.To)

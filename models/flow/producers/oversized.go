@@ -24,7 +24,11 @@ import (
 
 // OversizedFractions returns the fraction of records with the given sizes that producer p's client
 // rejects, and the fraction that the client or the topic rejects.
-func OversizedFractions(p *scenario.Producer, size scenario.RecordSize, topic *scenario.Topic) (byClient, total float64) {
+func OversizedFractions(
+	p *scenario.Producer,
+	size scenario.RecordSize,
+	topic *scenario.Topic,
+) (byClient, total float64) {
 	sizes := workload.NewSizeSampler(size)
 	fractionWhere := func(isRejected func(size int) bool) float64 {
 		most := int(sizes.PracticalMaxSize())
@@ -33,8 +37,12 @@ func OversizedFractions(p *scenario.Producer, size scenario.RecordSize, topic *s
 		}
 		return sizes.FractionAbove(unit.Bytes(max(0, sort.Search(most, isRejected)-1)))
 	}
-	byClient = fractionWhere(func(size int) bool { return producer.IsRecordTooLarge(p.Client, &p.Config, unit.Bytes(size)) })
-	return byClient, max(byClient, fractionWhere(func(size int) bool { return topic.IsRecordTooLarge(p, unit.Bytes(size)) }))
+	byClient = fractionWhere(func(size int) bool {
+		return producer.IsRecordTooLarge(p.Client, &p.Config, unit.Bytes(size))
+	})
+	return byClient, max(byClient, fractionWhere(func(size int) bool {
+		return topic.IsRecordTooLarge(p, unit.Bytes(size))
+	}))
 }
 
 // rejectOversizedRecords removes the records that are too large from the record streams, so that
@@ -139,6 +147,7 @@ func HasOversizedRecordsThatFailOthers(p *setup.Scenario) bool {
 		x := &p.Spec.Producers[s.ProducerIndex]
 		byClient, total := OversizedFractions(x, x.RecordSize, &p.Spec.Topics[s.TopicIndex])
 		return s.ForwardingGroupIndex == setup.NoIndex && total < 1 &&
-			((total > byClient && !clientrules.ProducerOf(x.Client).SplitsLargeBatches && x.Config.Library.BatchRecords != 1) || (total > 0 && x.Config.Transactional))
+			((total > byClient && !clientrules.ProducerOf(x.Client).SplitsLargeBatches &&
+				x.Config.Library.BatchRecords != 1) || (total > 0 && x.Config.Transactional))
 	})
 }

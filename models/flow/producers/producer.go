@@ -21,14 +21,15 @@ type Producer struct {
 	limitedClients           []*Producer            // the merged clients for other clusters that had a backlog
 	WriteStalls              WriteStalls
 	recordCounts             tally.RecordCounts
-	droppedWays, expiredWays way.Counts               // expiredWays leaves out the oversized records
-	oversizedWaysByTopic     map[int]way.Counts       // by position among the producer's topics
-	outcomesByTopic          []sendqueue.TopicOutcome // indexed like spec.TopicIndexes; nil until a topic has an outcome
-	latency                  stats.Sketch
-	waits                    LatencyWaits         // explains latency; all clients of a producer share the distribution
-	synchronous              *synchronousProducer // nil unless the producer waits for each acknowledgement
-	delayedRecords           float64              // number of delayed records that the latency sketch already includes
-	dropPeriods              []timespan.Span      // periods in which the producer drops new records
+	droppedWays, expiredWays way.Counts         // expiredWays leaves out the oversized records
+	oversizedWaysByTopic     map[int]way.Counts // by position among the producer's topics
+	// indexed like spec.TopicIndexes; nil until a topic has an outcome
+	outcomesByTopic []sendqueue.TopicOutcome
+	latency         stats.Sketch
+	waits           LatencyWaits         // explains latency; all clients of a producer share the distribution
+	synchronous     *synchronousProducer // nil unless the producer waits for each acknowledgement
+	delayedRecords  float64              // number of delayed records that the latency sketch already includes
+	dropPeriods     []timespan.Span      // periods in which the producer drops new records
 }
 
 // OfferedRecords returns how many records the producer offers between two times.
@@ -103,7 +104,9 @@ func (p *Producer) unacknowledgedRecords(now sim.Time) float64 {
 		if now <= x.From {
 			continue
 		}
-		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(now, x.StallsNewRecordsUntil)}}, drops) {
+		for _, admitted := range timespan.Subtract([]timespan.Span{
+			{From: x.From, To: min(now, x.StallsNewRecordsUntil)},
+		}, drops) {
 			sum += float64(x.RecordFraction * p.OfferedRecords(admitted.From, admitted.To))
 		}
 	}

@@ -114,7 +114,8 @@ func TestFullBufferStopsAllAcknowledgements(t *testing.T) {
 	var stalls WriteStalls
 	stalls.Add(&stall, 1)
 	got := NewBuffer(&spec, st.Streams[0].RateCurve(), stalls).PeriodsWithoutAcks(sim.Time(time.Hour))
-	if len(got) != 1 || !flowtest.IsNear(got[0].From.Sub(stall.From), 40*time.Second, 2*time.Millisecond) || got[0].To != stall.To {
+	if len(got) != 1 || !flowtest.IsNear(got[0].From.Sub(stall.From), 40*time.Second, 2*time.Millisecond) ||
+		got[0].To != stall.To {
 		t.Errorf("nothing is acknowledged during %v, want 640 s to 700 s", got)
 	}
 }

@@ -30,8 +30,12 @@ type WriteStall struct {
 // newWriteStall returns the stall of a record stream that carries the given share of its writer's records.
 func newWriteStall(x *effects.StreamStall, share float64) WriteStall {
 	return WriteStall{
-		Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: share * x.RecordFraction, kind: x.Kind,
-		failureWay: x.FailureWay, cause: x.Cause,
+		Span:                  x.Span,
+		StallsNewRecordsUntil: x.StallsNewRecordsUntil,
+		RecordFraction:        share * x.RecordFraction,
+		kind:                  x.Kind,
+		failureWay:            x.FailureWay,
+		cause:                 x.Cause,
 	}
 }
 
@@ -121,7 +125,8 @@ func (st *Stage) stallsByClient() []WriteStalls {
 			continue
 		}
 		// Stall only the records sent while the producer was routed to this topic.
-		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, s.ActivePeriods) {
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}},
+			s.ActivePeriods) {
 			stall.From = y.From
 			stall.StallsNewRecordsUntil = y.To
 			stall.topics = topicMixOf(st.Scenario, s)
@@ -140,7 +145,8 @@ func (st *Stage) recordReroutedStalls() {
 		if !s.IsRerouted {
 			continue
 		}
-		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, s.ActivePeriods) {
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}},
+			s.ActivePeriods) {
 			y.From = st.MeasuredPartOf(y).From
 			waited := x.To.Sub(y.From)
 			if limit := st.Spec.Producers[s.ProducerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
@@ -151,7 +157,8 @@ func (st *Stage) recordReroutedStalls() {
 				// The instances went down with their region, so no record waits after the takeover.
 				waited = min(waited, y.To.Sub(y.From))
 			}
-			st.Effects.RaiseLongestStall(s, st.Faults.LongestWaitBetweenCrashes(s, timespan.Span{From: y.From, To: y.From.Add(waited)}), x.Cause)
+			st.Effects.RaiseLongestStall(s,
+				st.Faults.LongestWaitBetweenCrashes(s, timespan.Span{From: y.From, To: y.From.Add(waited)}), x.Cause)
 		}
 	}
 	for g := range st.Spec.Groups {
@@ -159,8 +166,8 @@ func (st *Stage) recordReroutedStalls() {
 	}
 }
 
-// recordReroutedForwardingStalls is like recordReroutedStalls for the copies that a group writes. They keep waiting after
-// the switch, because the group does not follow the producer.
+// recordReroutedForwardingStalls is like recordReroutedStalls for the copies that a group writes.
+// They keep waiting after the switch, because the group does not follow the producer.
 func (st *Stage) recordReroutedForwardingStalls(group int) {
 	for _, x := range st.Effects.ForwardingStallsOf(group) {
 		s := &st.Streams[x.StreamIndex]
@@ -169,7 +176,8 @@ func (st *Stage) recordReroutedForwardingStalls(group int) {
 		joining := timespan.Span{From: stall.From.Add(-setup.MetadataRefreshDelay), To: x.To}
 		if active := timespan.Intersect([]timespan.Span{joining}, s.ActivePeriods); s.IsRerouted && len(active) > 0 {
 			stall = timespan.Span{From: max(stall.From, active[0].From), To: x.To}
-			st.Effects.RaiseLongestStall(s, st.Faults.WaitOfForwardedRecords(s, x.PartitionNumber, x.RecordFraction, stall), x.Cause)
+			st.Effects.RaiseLongestStall(s,
+				st.Faults.WaitOfForwardedRecords(s, x.PartitionNumber, x.RecordFraction, stall), x.Cause)
 		}
 	}
 }
@@ -196,7 +204,8 @@ type stalledBatches struct {
 func (st *Stage) stalledBatchesOf(x *effects.StreamStall) stalledBatches {
 	s := &st.Streams[x.StreamIndex]
 	b := stalledBatches{recordGap: batching.RecordGap(st.Spec, s, x.PartitionNumber, x.From)}
-	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone && clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).AllocatesBatches {
+	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone &&
+		clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).AllocatesBatches {
 		b.blockedConnections = min(float64(x.Requests.Brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
 	}
 	if x.Requests.AreResent {

@@ -106,7 +106,10 @@ const (
 func newSynchronousInput(p *setup.Scenario, index int) synchronousInput {
 	spec := &p.Spec.Producers[index]
 	return synchronousInput{
-		index: index, spec: spec, demand: workload.NewCurve(spec.Rate, p.Spec.Duration), warmupEnd: sim.Time(p.Spec.Warmup),
+		index:            index,
+		spec:             spec,
+		demand:           workload.NewCurve(spec.Rate, p.Spec.Duration),
+		warmupEnd:        sim.Time(p.Spec.Warmup),
 		secondsPerRecord: impact.EstimateSynchronousLatency(p.Spec, spec).Seconds() + linkSecondsPerAck(p.Spec, spec),
 	}
 }
@@ -126,7 +129,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 		}
 		in := newSynchronousInput(st.Scenario, i)
 		w := &st.producers[i]
-		if in.latency, in.latencyWaits, err = st.Sampler.SynchronousLatency(st.Ctx, i, st.ProducerIndexInTopic(i)); err != nil {
+		if in.latency, in.latencyWaits, err = st.Sampler.SynchronousLatency(st.Ctx, i,
+			st.ProducerIndexInTopic(i)); err != nil {
 			return nil, err
 		}
 		if in.latency.Count() > 0 {
@@ -176,13 +180,16 @@ func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
 		share := 0.0
 		rate := 0.0
 		for w, i := range x.StreamIndexesByWriter {
-			if latency := &x.AtPeakLoad.Writers[w].Latency; st.Streams[i].IsWrittenBy(producer) && latency.Count() > 0 {
+			latency := &x.AtPeakLoad.Writers[w].Latency
+			if st.Streams[i].IsWrittenBy(producer) && latency.Count() > 0 {
 				share = share + x.StreamSharesByWriter[w]
 				rate = rate + x.StreamSharesByWriter[w]/time.Duration(latency.Mean()).Seconds()
 			}
 		}
 		if rate > 0 {
-			all = append(all, degradedLatency{x.Span, share/rate + linkSecondsPerAck(st.Spec, &st.Spec.Producers[producer])})
+			all = append(all, degradedLatency{
+				x.Span, share/rate + linkSecondsPerAck(st.Spec, &st.Spec.Producers[producer]),
+			})
 		}
 	}
 	return all
@@ -199,7 +206,9 @@ func (st *Stage) takeStallsOf(producer int) (stalls []blockingStall) {
 			stalls = append(stalls, blockingStall{WriteStall: x})
 		}
 	}
-	st.Effects.RemoveWriteStalls(func(x effects.StreamStall) bool { return st.Streams[x.StreamIndex].IsWrittenBy(producer) })
+	st.Effects.RemoveWriteStalls(func(x effects.StreamStall) bool {
+		return st.Streams[x.StreamIndex].IsWrittenBy(producer)
+	})
 	return stalls
 }
 
@@ -212,7 +221,9 @@ func (st *Stage) takeLimitsOf(producer int) (limits []sendqueue.Limit) {
 			limits = append(limits, l)
 		}
 	}
-	st.Effects.RemoveWriteLimits(func(l sendqueue.Limit) bool { return st.Streams[l.StreamIndex].IsWrittenBy(producer) })
+	st.Effects.RemoveWriteLimits(func(l sendqueue.Limit) bool {
+		return st.Streams[l.StreamIndex].IsWrittenBy(producer)
+	})
 	return limits
 }
 
@@ -254,7 +265,8 @@ func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration
 	if isStalled {
 		length = min(length, max(duration/sendqueue.MaxSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
-	if isStalled || (len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0) {
+	if isStalled ||
+		(len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0) {
 		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
 	}
 	return max(length, shortestSynchronousStep)
@@ -278,7 +290,8 @@ func (sp *synchronousProducer) releaseInstances(step timespan.Span) {
 		// instances that are about to send a record to the stalled partitions
 		x := &sp.stalls[i]
 		choosing := 0.0
-		for len(x.waiting) > 0 && (x.To <= step.From || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
+		for len(x.waiting) > 0 &&
+			(x.To <= step.From || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
 			choosing += sp.endWait(x, x.waiting[0], min(x.To, middle))
 			x.waiting = x.waiting[1:]
 		}
@@ -311,7 +324,8 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 			// covers only the regular rate.
 			active := float64(sp.spec.Instances) - sp.blockedInstances
 			linger := sp.spec.Config.Linger.Seconds()
-			extraRate := max(0, 1/max(sp.secondsPerRecord, linger)-float64(sp.demand.Rate(now-1))/float64(sp.spec.Instances))
+			extraRate := max(0,
+				1/max(sp.secondsPerRecord, linger)-float64(sp.demand.Rate(now-1))/float64(sp.spec.Instances))
 			sp.outcome.CrashedRecords += float64(active * c.RunningFraction * linger * extraRate)
 		}
 		sp.blockedInstances += float64(len(c.Instances))
@@ -365,7 +379,8 @@ func (sp *synchronousProducer) endWait(x *blockingStall, w waitingInstances, at 
 func (sp *synchronousProducer) runStep(step timespan.Span) {
 	seconds := step.To.Sub(step.From).Seconds()
 	instances := float64(sp.spec.Instances)
-	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances), sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
+	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances),
+		sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
 	latency := sp.secondsPerRecord
 	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.Contains(step.From) })
 	if degraded >= 0 {

@@ -60,7 +60,8 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 			if endless {
 				x.To = last
 			}
-			n, expired := x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil), p.expiredRecords(&x, drops)
+			n, expired := x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil),
+				p.expiredRecords(&x, drops)
 			lost += expired
 			p.expiredWays.Add(p.expiryOf(&x, expired))
 			p.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})
@@ -96,7 +97,9 @@ func (p *Producer) expiryOf(x *WriteStall, records float64) way.Count {
 		return way.Count{Way: x.failureWay, Records: records, First: x.From.Sub(0)}
 	case effects.WaitsInBuffer, effects.WaitsForCommit:
 	}
-	return way.Count{Way: way.DeliveryTimeout, Records: records, First: x.From.Add(p.Spec.Config.DeliveryTimeout).Sub(0)}
+	return way.Count{
+		Way: way.DeliveryTimeout, Records: records, First: x.From.Add(p.Spec.Config.DeliveryTimeout).Sub(0),
+	}
 }
 
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
@@ -111,8 +114,11 @@ func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 
 	}
 	records := 0.0
 	cutoff := batching.ExpiryCutoff(p.Spec, x.Span, x.batches.recordGap)
-	for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(x.StallsNewRecordsUntil, cutoff)}}, drops) {
-		if len(drops) > 0 && admitted.From > drops[0].From { // These records wait for space before their timeout starts.
+	for _, admitted := range timespan.Subtract([]timespan.Span{
+		{From: x.From, To: min(x.StallsNewRecordsUntil, cutoff)},
+	}, drops) {
+		// These records wait for space before their timeout starts.
+		if len(drops) > 0 && admitted.From > drops[0].From {
 			admitted.To = min(admitted.To, cutoff.Add(-p.Spec.Config.MaxBlock))
 		}
 		if admitted.To > admitted.From {

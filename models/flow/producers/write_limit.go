@@ -21,7 +21,8 @@ func (st *Stage) applyWriteLimits() error {
 	st.runSendQueues()
 	for _, sp := range synchronous {
 		for client := range st.producers {
-			if w := &st.producers[client]; w.ProducerIndex == sp.index && w.Backlog != nil && w.Backlog != &sp.outcome {
+			w := &st.producers[client]
+			if w.ProducerIndex == sp.index && w.Backlog != nil && w.Backlog != &sp.outcome {
 				sp.acceptedRates = append(sp.acceptedRates, acceptedRate{w.RateCurve, w.Backlog.Cause})
 			}
 		}

@@ -44,9 +44,10 @@ func (a *Allowance) MinAllowedRate(streams []recordstream.Stream, from, to sim.T
 			}
 		}
 		saturated := a.saturatedPeriodsByQuota[k]
-		if at := sort.Search(len(saturated), func(i int) bool {
+		at := sort.Search(len(saturated), func(i int) bool {
 			return saturated[i].To > from
-		}); at < len(saturated) && saturated[at].From < to {
+		})
+		if at < len(saturated) && saturated[at].From < to {
 			if x := saturated[at]; x.From <= from && to <= x.To {
 				left = x.unusedFraction
 			} else {

@@ -41,7 +41,8 @@ func (q *eventQueue) schedule(at sim.Time, kind sim.Kind, entity sim.Entity, arg
 		q.heap.Schedule(at, kind, entity, arg)
 		return
 	}
-	if l.head > 0 && len(l.events) == cap(l.events) { // Move the pending events to the front of the array instead of growing it.
+	// Move the pending events to the front of the array instead of growing it.
+	if l.head > 0 && len(l.events) == cap(l.events) {
 		l.events, l.head = l.events[:copy(l.events, l.events[l.head:])], 0
 	}
 	l.events = append(l.events, sim.Event{At: at, Kind: kind, Entity: entity, Arg: arg})

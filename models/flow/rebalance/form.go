@@ -36,7 +36,8 @@ func (g *Group) FormGroup(members int) bool {
 		}
 		g.RunUntil(g.now().Add(time.Second))
 	}
-	g.clockOffset = -time.Duration(g.queue.now) // Set the offset so that the simulation time is 0 once the group has formed.
+	// Set the offset so that the simulation time is 0 once the group has formed.
+	g.clockOffset = -time.Duration(g.queue.now)
 	return true
 }
 

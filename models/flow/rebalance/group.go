@@ -20,27 +20,34 @@ import (
 // hours without a rebalance cost nothing. This is safe because every deadline in the state machines
 // is relative to a message. Call ResumeClock before applying any event to the group.
 type Group struct {
-	config                       *scenario.Group
-	oneWayNetworkDelay           time.Duration // latency of one message, including its handling
-	queue                        eventQueue
-	clockOffset                  time.Duration // simulation time minus the event queue's clock
-	coordinator                  *groups.Group
-	Members                      []Member
-	individuallySimulatedMembers []int32                 // indexes of the running members that run their own state machine
-	partitionCounts              []groups.PartitionCount // partitions of each topic that exist now; nil if no topic gains any
-	lockstep                     lockstepMembers
-	migration                    *migration // nil if the group keeps its protocol
-	overdueMemberCount           int        // members that will miss their poll deadline; the clock keeps running for them
-	eventPayloads                []eventPayload
-	freePayloadIndexes           []int32  // entries of eventPayloads that are free for reuse
-	isClockSuspended             bool     // the event queue's clock is stopped
-	outageEnd                    sim.Time // end of a cluster outage, before which no broker is reachable; 0 if there is none
-	membersHaveLatestGeneration  bool     // the members know the latest generation
-	lastHeartbeat                sim.Time // time of the last heartbeat or SyncGroup response, by the event queue's clock
-	unresponsiveMembers          []unresponsiveMember
-	OwnershipChanges             []OwnershipChange     // partition assignments and revocations, accumulated until the caller clears them
-	memberEffects                []groups.MemberEffect // reusable buffer for the effects that a member's state machine returns
-	groupEffects                 []groups.GroupEffect  // reusable buffer for the effects that the coordinator returns
+	config             *scenario.Group
+	oneWayNetworkDelay time.Duration // latency of one message, including its handling
+	queue              eventQueue
+	clockOffset        time.Duration // simulation time minus the event queue's clock
+	coordinator        *groups.Group
+	Members            []Member
+	// indexes of the running members that run their own state machine
+	individuallySimulatedMembers []int32
+	// partitions of each topic that exist now; nil if no topic gains any
+	partitionCounts []groups.PartitionCount
+	lockstep        lockstepMembers
+	migration       *migration // nil if the group keeps its protocol
+	// members that will miss their poll deadline; the clock keeps running for them
+	overdueMemberCount int
+	eventPayloads      []eventPayload
+	freePayloadIndexes []int32 // entries of eventPayloads that are free for reuse
+	isClockSuspended   bool    // the event queue's clock is stopped
+	// end of a cluster outage, before which no broker is reachable; 0 if there is none
+	outageEnd                   sim.Time
+	membersHaveLatestGeneration bool // the members know the latest generation
+	// time of the last heartbeat or SyncGroup response, by the event queue's clock
+	lastHeartbeat       sim.Time
+	unresponsiveMembers []unresponsiveMember
+	// partition assignments and revocations, accumulated until the caller clears them
+	OwnershipChanges []OwnershipChange
+	// reusable buffer for the effects that a member's state machine returns
+	memberEffects []groups.MemberEffect
+	groupEffects  []groups.GroupEffect // reusable buffer for the effects that the coordinator returns
 
 	IsForming bool // FormGroup is running, and the clock is not yet simulation time
 	// AssignStreamsTasks is the task assignor of a Kafka Streams group. It must be set before FormGroup is
@@ -61,22 +68,25 @@ type unresponsiveMember struct {
 
 // A Member is the consumer client of one group member.
 type Member struct {
-	stateMachine      groups.Member
-	config            *scenario.Group // the group's settings, which change when the member migrates
-	Incarnation       int64           // counter that is incremented whenever the member's process starts or ends
-	Up                bool
-	Paused            bool
-	isDisconnected    bool        // the member cannot reach the coordinator
-	Leaving           bool        // the member is closing its client
-	deferredEvents    []sim.Event // events that arrived while the member was paused
-	ClosesAt          sim.Time    // when a leaving member finishes its last poll
-	RestartPending    bool        // the member restarts as soon as it has left
-	isProcessing      bool        // the application is outside poll
-	missesPollAt      sim.Time    // when the application exceeds max.poll.interval.ms, in simulation time; 0 if it polls in time
-	rebalanceCommitAt sim.Time    // time of the last offset commit triggered by a rebalance, in simulation time
+	stateMachine   groups.Member
+	config         *scenario.Group // the group's settings, which change when the member migrates
+	Incarnation    int64           // counter that is incremented whenever the member's process starts or ends
+	Up             bool
+	Paused         bool
+	isDisconnected bool        // the member cannot reach the coordinator
+	Leaving        bool        // the member is closing its client
+	deferredEvents []sim.Event // events that arrived while the member was paused
+	ClosesAt       sim.Time    // when a leaving member finishes its last poll
+	RestartPending bool        // the member restarts as soon as it has left
+	isProcessing   bool        // the application is outside poll
+	// when the application exceeds max.poll.interval.ms, in simulation time; 0 if it polls in time
+	missesPollAt      sim.Time
+	rebalanceCommitAt sim.Time // time of the last offset commit triggered by a rebalance, in simulation time
 
-	isRepresented      bool             // the member is not simulated itself, because another member behaves identically
-	assignedPartitions []int32          // the member's partitions; valid only while another member is simulated in its place
+	// the member is not simulated itself, because another member behaves identically
+	isRepresented bool
+	// the member's partitions; valid only while another member is simulated in its place
+	assignedPartitions []int32
 	key                groups.MemberKey // member key for the coordinator, valid while isRepresented is set
 }
 
@@ -107,7 +117,8 @@ const (
 	evResponse                                // a response reaches a member; Arg is the payload index
 	evTimer                                   // a coordinator timer fires; Arg is the payload index
 	evGroupMetadataStored                     // the group metadata is stored; Arg is the version of its record
-	evCoordinatorFound                        // a member finds the coordinator; Arg is the member's incarnation, as for the next three kinds
+	// a member finds the coordinator; Arg is the member's incarnation, as for the next three kinds
+	evCoordinatorFound
 	evWakeMember
 	evPartitionsRevoked
 	evCloseMember
@@ -115,8 +126,18 @@ const (
 )
 
 // New returns a group whose members have not started yet.
-func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.PartitionCount, oneWayDelay time.Duration) *Group {
-	c := &Group{config: config, oneWayNetworkDelay: oneWayDelay, queue: newEventQueue(), coordinator: groups.NewGroup(groups.NewGroupConfig(config, cluster, topics))}
+func New(
+	config *scenario.Group,
+	cluster *scenario.Cluster,
+	topics []groups.PartitionCount,
+	oneWayDelay time.Duration,
+) *Group {
+	c := &Group{
+		config:             config,
+		oneWayNetworkDelay: oneWayDelay,
+		queue:              newEventQueue(),
+		coordinator:        groups.NewGroup(groups.NewGroupConfig(config, cluster, topics)),
+	}
 	c.Members = make([]Member, config.MaxMembers())
 	c.lockstep.memberListBuffer = make([]groups.MemberSubscription, 0, config.Members)
 	partitions := 0
@@ -166,7 +187,8 @@ func (g *Group) RunUntil(until sim.Time) {
 			g.ResumeClock(g.now().Sub(x.lastHeartbeat))
 			// Simulate the session timeout as a LeaveGroup request, which has the same effect on
 			// the other members.
-			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now, groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
+			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now,
+				groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
 			g.notifySessionTimeout(int32(x.key.Member))
 		}
 	}
@@ -182,7 +204,8 @@ func (g *Group) advanceTo(until sim.Time) {
 			return
 		}
 		g.handleEvent(&e)
-		g.isClockSuspended = g.membersHaveLatestGeneration && g.overdueMemberCount == 0 && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent()
+		g.isClockSuspended = g.membersHaveLatestGeneration && g.overdueMemberCount == 0 &&
+			!g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent()
 		if g.isClockSuspended {
 			g.mergeLockstepMembers()
 		}
@@ -263,7 +286,11 @@ func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
 	if config.Protocol.IsBrokerAssigned() {
 		sinceContact = m.SinceLastHeartbeat(g.queue.now)
 	}
-	x := unresponsiveMember{key: m.Key(), lastHeartbeat: g.now().Add(-sinceHeartbeat), sessionEnd: g.now().Add(config.SessionTimeout() - sinceContact)}
+	x := unresponsiveMember{
+		key:           m.Key(),
+		lastHeartbeat: g.now().Add(-sinceHeartbeat),
+		sessionEnd:    g.now().Add(config.SessionTimeout() - sinceContact),
+	}
 	if g.SessionEnd != nil {
 		x.sessionEnd = g.SessionEnd(config, g.now().Add(-sinceContact), config.SessionTimeout())
 	}
@@ -319,7 +346,9 @@ func (g *Group) endProcess(i int32) {
 	m.isDisconnected = false
 	g.setProcessing(m, false, 0)
 	m.Incarnation++
-	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool { return k == i })
+	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool {
+		return k == i
+	})
 }
 
 // EnforceRebalance makes the group's leader start a rebalance. A leader that is down does nothing,
@@ -365,7 +394,9 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	if m.isDisconnected {
 		return
 	}
-	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool { return x.key == m.stateMachine.Key() })
+	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool {
+		return x.key == m.stateMachine.Key()
+	})
 	if m.isProcessing {
 		g.notifyPollState(i)
 	}
@@ -404,7 +435,8 @@ func (g *Group) handleEvent(e *sim.Event) {
 func (g *Group) onRequest(e *sim.Event) {
 	x := g.takePayload(e.Arg)
 	g.membersHaveLatestGeneration = x.request.Kind == groups.GroupHeartbeat
-	if g.membersHaveLatestGeneration && !g.Members[e.Entity].config.Protocol.IsBrokerAssigned() { // Record the group's common heartbeat time. The consumer protocol has one per member.
+	// Record the group's common heartbeat time. The consumer protocol has one per member.
+	if g.membersHaveLatestGeneration && !g.Members[e.Entity].config.Protocol.IsBrokerAssigned() {
 		g.lastHeartbeat = e.At
 	}
 	g.applyGroupEffects(g.coordinator.OnRequest(e.At, x.request, g.groupEffects[:0]))
@@ -433,7 +465,8 @@ func (g *Group) deliverToMember(e *sim.Event) {
 	switch e.Kind {
 	case evResponse:
 		x := g.takePayload(e.Arg).response
-		if x.Kind == groups.SyncGroup { // Treat a SyncGroup response as a heartbeat, because it starts the heartbeat interval.
+		// Treat a SyncGroup response as a heartbeat, because it starts the heartbeat interval.
+		if x.Kind == groups.SyncGroup {
 			g.membersHaveLatestGeneration = true
 			g.lastHeartbeat = e.At
 		}
@@ -505,8 +538,13 @@ func (g *Group) changeOwnership(i int32, partitions []int32, assigned bool, comm
 
 func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
 	change := OwnershipChange{
-		At: g.now(), Member: i, IsAssignment: assigned, CommitAt: commit, HasMissedRebalance: g.HasMissedRebalance(i),
-		HasExceededPollInterval: g.HasExceededPollInterval(i), HasLostCoordinator: g.Members[i].stateMachine.HasLostCoordinator(),
+		At:                      g.now(),
+		Member:                  i,
+		IsAssignment:            assigned,
+		CommitAt:                commit,
+		HasMissedRebalance:      g.HasMissedRebalance(i),
+		HasExceededPollInterval: g.HasExceededPollInterval(i),
+		HasLostCoordinator:      g.Members[i].stateMachine.HasLostCoordinator(),
 	}
 	for _, p := range partitions {
 		g.OwnershipChanges = append(g.OwnershipChanges, change)

@@ -26,7 +26,8 @@ consumers:
 	if len(problems) > 0 {
 		tb.Fatal(problems)
 	}
-	return New(&spec.Groups[0], &spec.Clusters[0], []groups.PartitionCount{groups.PartitionCount(partitions)}, time.Millisecond)
+	return New(&spec.Groups[0], &spec.Clusters[0], []groups.PartitionCount{groups.PartitionCount(partitions)},
+		time.Millisecond)
 }
 
 // newStableGroup returns a group that has run for one minute and is stable.
@@ -71,7 +72,9 @@ func checkReassignedAfterSessionTimeout(t *testing.T, protocol string, heartbeat
 		}
 		got++
 		if after := m.At.Sub(hourSeven); after < session-heartbeats || after > session+heartbeats {
-			t.Errorf("%s: partition %d has a reader again after %v; the last heartbeat came up to %v before the crash, the session ends %v later, and the others hear of it within %v",
+			t.Errorf("%s: partition %d has a reader again after %v; "+
+				"the last heartbeat came up to %v before the crash, the session ends %v later, "+
+				"and the others hear of it within %v",
 				protocol, m.Partition, after, heartbeats, session, heartbeats)
 		}
 	}
@@ -108,7 +111,8 @@ func clientAndProtocolCombinations() []string {
 		"java, protocol: eager, config: {partition.assignment.strategy: sticky}",
 		"java, protocol: eager, config: {group.instance.id: worker}",
 		"franz-go, protocol: cooperative", "franz-go, protocol: eager",
-		"java, protocol: consumer", "franz-go, protocol: consumer", "java, protocol: consumer, config: {group.instance.id: worker}",
+		"java, protocol: consumer", "franz-go, protocol: consumer",
+		"java, protocol: consumer, config: {group.instance.id: worker}",
 	}
 }
 
@@ -156,7 +160,8 @@ func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 				c.Poll(int32(k))
 			}
 			c.StartMember(0)
-			c.RunUntil(now.Add(20 * time.Minute)) // Run for longer than max.poll.interval.ms so that all timeouts expire.
+			// Run for longer than max.poll.interval.ms so that all timeouts expire.
+			c.RunUntil(now.Add(20 * time.Minute))
 			live := 0
 			for i := range c.Members {
 				if c.Members[i].Up {
@@ -170,7 +175,8 @@ func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 			for p := range owners {
 				owners[p] = -1
 			}
-			for _, m := range c.OwnershipChanges { // Replay the ownership changes as the flow model does, to find the final owners.
+			// Replay the ownership changes as the flow model does, to find the final owners.
+			for _, m := range c.OwnershipChanges {
 				switch {
 				case m.IsAssignment && owners[m.Partition] == -1:
 					owners[m.Partition] = m.Member
@@ -243,7 +249,8 @@ func TestPausedMemberCompletesRebalanceAfterResuming(t *testing.T) {
 			c.ResumeMember(1, 0)
 			c.RunUntil(begins.Add(30 * time.Second))
 			if !c.IsQuiescent() || len(c.OwnedPartitions(1)) != 2 {
-				t.Errorf("%s, paused %d ms after its start: 25 s after its pause it has %v, and the group is %v", protocol, step, c.OwnedPartitions(1), c.coordinator.State())
+				t.Errorf("%s, paused %d ms after its start: 25 s after its pause it has %v, and the group is %v",
+					protocol, step, c.OwnedPartitions(1), c.coordinator.State())
 			}
 		}
 	}

@@ -44,7 +44,8 @@ func (g *Group) startMembersInLockstep(members int) {
 // representative member. It does nothing with the consumer protocol, where each member has its own
 // heartbeat phase.
 func (g *Group) mergeLockstepMembers() {
-	if g.config.Protocol.IsBrokerAssigned() || g.migration != nil || g.queue.fifoByKind[evRequest].hasEvents() || g.queue.fifoByKind[evResponse].hasEvents() {
+	if g.config.Protocol.IsBrokerAssigned() || g.migration != nil || g.queue.fifoByKind[evRequest].hasEvents() ||
+		g.queue.fifoByKind[evResponse].hasEvents() {
 		return
 	}
 	if g.lockstep.representedCount == 0 {
@@ -62,7 +63,9 @@ func (g *Group) mergeLockstepMembers() {
 	representative := &g.Members[g.lockstep.representative]
 	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(i int32) bool {
 		m := &g.Members[i]
-		if i == g.lockstep.representative || !g.canRunInLockstep(i) || !m.stateMachine.IsInLockstepWith(&representative.stateMachine) || m.stateMachine.Key() == g.coordinator.Leader() {
+		if i == g.lockstep.representative || !g.canRunInLockstep(i) ||
+			!m.stateMachine.IsInLockstepWith(&representative.stateMachine) ||
+			m.stateMachine.Key() == g.coordinator.Leader() {
 			return false
 		}
 		m.isRepresented = true
@@ -78,7 +81,8 @@ func (g *Group) mergeLockstepMembers() {
 // representative member instead.
 func (g *Group) canRunInLockstep(i int32) bool {
 	m := &g.Members[i]
-	return !m.isSilent() && !m.Leaving && !m.isProcessing && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
+	return !m.isSilent() && !m.Leaving && !m.isProcessing && m.stateMachine.IsInPoll() &&
+		len(m.stateMachine.OwnedPartitions()) > 0
 }
 
 // simulateIndividually detaches a member from the members that run in lockstep, so that it runs its
@@ -141,9 +145,16 @@ func (g *Group) duplicatePendingEvents(from, to int32) {
 			e.Entity = sim.Entity(to)
 			switch kind {
 			case evRequest:
-				e.Arg = g.storePayload(eventPayload{request: g.eventPayloads[e.Arg].request.CloneForMember(m.stateMachine.Key(), m.assignedPartitions), incarnation: m.Incarnation})
+				e.Arg = g.storePayload(eventPayload{
+					request: g.eventPayloads[e.Arg].request.CloneForMember(m.stateMachine.Key(),
+						m.assignedPartitions),
+					incarnation: m.Incarnation,
+				})
 			case evResponse:
-				e.Arg = g.storePayload(eventPayload{response: g.eventPayloads[e.Arg].response.CloneForMember(m.stateMachine.Key()), incarnation: m.Incarnation})
+				e.Arg = g.storePayload(eventPayload{
+					response:    g.eventPayloads[e.Arg].response.CloneForMember(m.stateMachine.Key()),
+					incarnation: m.Incarnation,
+				})
 			default:
 				e.Arg = m.Incarnation
 			}
@@ -162,7 +173,8 @@ func (g *Group) addRepresentedMembersToList(roster *groups.GroupMemberList) *gro
 	}
 	var representative groups.MemberSubscription
 	for _, m := range roster.Members {
-		if m.Key.Member == groups.MemberID(g.lockstep.representative) { // Keep the last match, which is the member's current incarnation.
+		// Keep the last match, which is the member's current incarnation.
+		if m.Key.Member == groups.MemberID(g.lockstep.representative) {
 			representative = m
 		}
 	}

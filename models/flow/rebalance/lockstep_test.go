@@ -27,7 +27,8 @@ func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 			t.Run(fmt.Sprintf("%s/%d", kind, seed), func(t *testing.T) {
 				lockstep, individual := runRandomEvents(t, kind, seed)
 				if len(individual) < 50 || len(individual) != len(lockstep) {
-					t.Fatalf("partitions changed hands %d times with one member for all, %d times with each by itself", len(lockstep), len(individual))
+					t.Fatalf("partitions changed hands %d times with one member for all, %d times with each by itself",
+						len(lockstep), len(individual))
 				}
 				for i, want := range individual {
 					got := lockstep[i]
@@ -38,8 +39,12 @@ func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 					total++
 					// The two groups may have been suspended at different heartbeats, so times can
 					// differ by one heartbeat interval.
-					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.IsAssignment != want.IsAssignment || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || (want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt)) {
-						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself", i, len(individual), got, want)
+					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member ||
+						got.IsAssignment != want.IsAssignment ||
+						(got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) ||
+						(want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt)) {
+						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself",
+							i, len(individual), got, want)
 					}
 				}
 			})
@@ -66,12 +71,14 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individu
 	}
 	now := sim.Time(time.Minute)
 	for range 40 {
-		for variants[0].isClockSuspended != variants[1].isClockSuspended { // Run both groups until their clocks are both suspended or both running.
+		// Run both groups until their clocks are both suspended or both running.
+		for variants[0].isClockSuspended != variants[1].isClockSuspended {
 			now = now.Add(time.Second)
 			variants[0].RunUntil(now)
 			variants[1].RunUntil(now)
 		}
-		phase, i, action, poll := random.UniformDuration(0, 3*time.Second), int32(random.IntN(13)), random.IntN(5), random.UniformDuration(0, time.Second)
+		phase, i, action, poll := random.UniformDuration(0, 3*time.Second), int32(random.IntN(13)), random.IntN(5),
+			random.UniformDuration(0, time.Second)
 		for _, c := range variants {
 			c.ResumeClock(phase)
 		}
@@ -80,7 +87,9 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individu
 		}
 		// Skip group leaders: the two groups may have different leaders, and a fault on the leader
 		// affects the whole group.
-		if action != 4 && slices.ContainsFunc(variants[:], func(c *Group) bool { return c.coordinator.Leader().Member == groups.MemberID(i) }) {
+		if action != 4 && slices.ContainsFunc(variants[:], func(c *Group) bool {
+			return c.coordinator.Leader().Member == groups.MemberID(i)
+		}) {
 			continue
 		}
 		now = now.Add(random.UniformDuration(0, 40*time.Second))
@@ -103,7 +112,9 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individu
 		}
 	}
 	for _, c := range variants {
-		slices.SortStableFunc(c.OwnershipChanges, func(a, b OwnershipChange) int { return cmp.Compare(a.Partition, b.Partition) })
+		slices.SortStableFunc(c.OwnershipChanges, func(a, b OwnershipChange) int {
+			return cmp.Compare(a.Partition, b.Partition)
+		})
 	}
 	return variants[0].OwnershipChanges, variants[1].OwnershipChanges
 }
@@ -124,8 +135,10 @@ func TestPromotedRepresentativeKeepsPolling(t *testing.T) {
 	}
 	c.ResumeClock(time.Second)
 	c.CrashMember(0, time.Hour)
-	c.RunUntil(now.Add(20 * time.Minute)) // Run for longer than max.poll.interval.ms, so that a member that stopped polling leaves.
+	// Run for longer than max.poll.interval.ms, so that a member that stopped polling leaves.
+	c.RunUntil(now.Add(20 * time.Minute))
 	if c.Size() != 12 || c.coordinator.RebalanceCount() != 2 {
-		t.Errorf("one of 13 members died, and the group has %d after %d rebalances", c.Size(), c.coordinator.RebalanceCount())
+		t.Errorf("one of 13 members died, and the group has %d after %d rebalances",
+			c.Size(), c.coordinator.RebalanceCount())
 	}
 }

@@ -21,7 +21,8 @@ func (g *Group) RefreshMetadata() (isComplete bool) {
 		case m.isSilent():
 			isComplete = false
 		default:
-			g.applyMemberEffects(int32(i), m.stateMachine.OnTopicMetadata(g.queue.now, g.partitionCounts, g.memberEffects[:0]))
+			g.applyMemberEffects(int32(i),
+				m.stateMachine.OnTopicMetadata(g.queue.now, g.partitionCounts, g.memberEffects[:0]))
 		}
 	}
 	return isComplete

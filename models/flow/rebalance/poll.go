@@ -85,7 +85,8 @@ func (g *Group) IsStable(i int32) bool {
 // overdue, and has not been assigned a partition since.
 func (g *Group) HasExceededPollInterval(i int32) bool {
 	m := &g.Members[i]
-	return m.stateMachine.HasExceededPollInterval() || (!m.isSilent() && m.missesPollAt != 0 && m.missesPollAt <= g.now())
+	return m.stateMachine.HasExceededPollInterval() ||
+		(!m.isSilent() && m.missesPollAt != 0 && m.missesPollAt <= g.now())
 }
 
 // HasMissedRebalance reports whether the coordinator has removed a member because its rebalance timeout expired, and

@@ -28,7 +28,8 @@ type DelaySample struct {
 	timespan.Span
 	Longest        time.Duration
 	HasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
-	// Repeated is the number of records that an outbox relay sends again when the period begins. They are not in the rate.
+	// Repeated is the number of records that an outbox relay sends again when the period begins.
+	// They are not in the rate.
 	Repeated float64
 	Cause    *breakdown.Cause // replaces that of the Delay for these records; may be nil
 }

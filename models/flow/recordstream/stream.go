@@ -73,7 +73,11 @@ type cachedRate struct {
 // New returns a stream that spreads a fraction of a producer's records over a topic's partitions, by key
 // or evenly. curve is the rate of the whole producer.
 func New(
-	spec *scenario.Spec, producer, topic int, fraction float64, curve *workload.Curve, keyShares *workload.PartitionFractionCache,
+	spec *scenario.Spec,
+	producer, topic int,
+	fraction float64,
+	curve *workload.Curve,
+	keyShares *workload.PartitionFractionCache,
 ) Stream {
 	from := &spec.Producers[producer]
 	s := Stream{

@@ -22,8 +22,12 @@ func (st *Stage) measureGroupFailovers() {
 		hasMoved := sim.Time(x.ResumeAt) < loadEnd
 		resumeAt := st.Consumers.Outcome(x.Index).ReadableOnStandbyAt().Sub(0)
 		st.groupRecoveries = append(st.groupRecoveries, tally.Recovery{
-			IsOfGroup: true, HasConsumers: true, HasFailedOver: hasMoved,
-			FailedAt: failedAt.Sub(0), ConsumersResumeAt: resumeAt, ResumeAtByGroup: map[int]time.Duration{x.Group: resumeAt},
+			IsOfGroup:         true,
+			HasConsumers:      true,
+			HasFailedOver:     hasMoved,
+			FailedAt:          failedAt.Sub(0),
+			ConsumersResumeAt: resumeAt,
+			ResumeAtByGroup:   map[int]time.Duration{x.Group: resumeAt},
 		})
 		for _, stream := range st.StreamsOfGroup(x.Group) {
 			if hasMoved && !st.hasProducerFailedOver(x, stream) {
@@ -36,7 +40,8 @@ func (st *Stage) measureGroupFailovers() {
 // hasProducerFailedOver reports whether the producer of a stream fails over in the same outage as a group.
 func (st *Stage) hasProducerFailedOver(x *scenario.StandbyGroup, stream int) bool {
 	return slices.ContainsFunc(st.outages, func(o outage) bool {
-		return o.PrimaryStream == stream && o.StandbyStream != setup.NoIndex && o.From <= sim.Time(x.ResumeAt) && sim.Time(x.StopAt) < o.To
+		return o.PrimaryStream == stream && o.StandbyStream != setup.NoIndex && o.From <= sim.Time(x.ResumeAt) &&
+			sim.Time(x.StopAt) < o.To
 	})
 }
 
@@ -50,14 +55,17 @@ func (st *Stage) recoveryPointOf(x *scenario.StandbyGroup, stream int) tally.Rec
 		historyStart = st.startOfRetainedHistory(stream, t.failedAt)
 	}
 	g := st.countGap(stream, &t, historyStart)
-	r := tally.Recovery{IsOfGroup: true, HasMirror: g.hasMirror, MissingRecords: g.records, MissingAckedRecords: g.records}
+	r := tally.Recovery{
+		IsOfGroup: true, HasMirror: g.hasMirror, MissingRecords: g.records, MissingAckedRecords: g.records,
+	}
 	writtenBy := func(at sim.Time) float64 { return st.Streams[stream].RecordsBetween(g.oldest, at) }
 	switch records := writtenBy(t.failedAt); {
 	case records < leastMissingRecords:
 	case t.isDown:
 		r.MissingPeriod = t.failedAt.Sub(g.oldest)
 	default: // The producer may have left before the group resumes.
-		r.MissingPeriod = rounding.FirstTimeAbove(g.oldest, t.failedAt, records-leastMissingRecords, writtenBy).Sub(g.oldest)
+		r.MissingPeriod = rounding.FirstTimeAbove(g.oldest, t.failedAt, records-leastMissingRecords,
+			writtenBy).Sub(g.oldest)
 	}
 	return r
 }

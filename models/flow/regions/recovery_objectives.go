@@ -90,7 +90,12 @@ func (st *Stage) MeasureMirrorLags() error {
 	}
 	for k, o := range st.outages {
 		if st.hasFailedOver(o) {
-			t := takeover{cluster: st.Spec.Topics[st.Streams[o.StandbyStream].TopicIndex].Cluster, at: o.SwitchedAt, failedAt: o.From, isDown: true}
+			t := takeover{
+				cluster:  st.Spec.Topics[st.Streams[o.StandbyStream].TopicIndex].Cluster,
+				at:       o.SwitchedAt,
+				failedAt: o.From,
+				isDown:   true,
+			}
 			st.outages[k].gap = st.countGap(o.PrimaryStream, &t, st.startOfUnmirroredHistory(o))
 		}
 	}

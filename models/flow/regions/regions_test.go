@@ -25,7 +25,16 @@ func afterOutage(t *testing.T, settings ...string) *Stage {
 	s := stagetest.New(t, failoverScenario, settings...)
 	s.StallWrites(20*time.Minute, 2*time.Hour)
 	s.SimulateClients(t)
-	st := &Stage{Input: Input{Run: s.Run, Faults: s.Faults, Effects: s.Effects, Producers: s.Producers, Standby: s.Standby, Consumers: s.Consumers}}
+	st := &Stage{
+		Input: Input{
+			Run:       s.Run,
+			Faults:    s.Faults,
+			Effects:   s.Effects,
+			Producers: s.Producers,
+			Standby:   s.Standby,
+			Consumers: s.Consumers,
+		},
+	}
 	if err := st.MeasureMirrorLags(); err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +52,8 @@ func TestStandbyWithoutMirrorLacksTheRetainedRecords(t *testing.T) {
 			t.Fatalf("the recoveries are %+v, want one failover after 30 s", all)
 		}
 		const tolerance = 1e-5 // Times are searched to a millisecond.
-		flowtest.CheckClose(t, "the missing acknowledged records", all[0].MissingAckedRecords, 100*lacking.Seconds(), tolerance)
+		flowtest.CheckClose(t, "the missing acknowledged records", all[0].MissingAckedRecords, 100*lacking.Seconds(),
+			tolerance)
 		flowtest.CheckClose(t, "all missing records", all[0].MissingRecords, 100*(lacking.Seconds()+30), tolerance)
 		flowtest.CheckClose(t, "the RPO", all[0].MissingPeriod.Seconds(), lacking.Seconds()+30, tolerance)
 	}

@@ -19,12 +19,12 @@ type replay struct {
 	newer   float64 // the records after them, whose input is not on the standby
 }
 
-// Recreated returns how many unmirrored records of a stream in a destroyed cluster their group has written again, because
-// it has read its input again on the standby.
+// Recreated returns how many unmirrored records of a stream in a destroyed cluster their group has
+// written again, because it has read its input again on the standby.
 func (st *Stage) Recreated(s *recordstream.Stream) float64 { return st.replays[s].records }
 
-// Unreplaced returns how many of the last records of a stream remain lost with their cluster, because neither a group nor
-// an outbox writes them again on the standby.
+// Unreplaced returns how many of the last records of a stream remain lost with their cluster,
+// because neither a group nor an outbox writes them again on the standby.
 func (st *Stage) Unreplaced(s *recordstream.Stream, last float64) float64 {
 	return st.withoutReplaced(s, last, st.replays[s], sim.Never, func(r *effects.Resend) bool {
 		return st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, r.At)
@@ -38,11 +38,14 @@ func (st *Stage) unreplacedAtTakeover(s *recordstream.Stream, last float64, peri
 	if x := st.StandbyGroups.Replacing(s.ForwardingGroupIndex); x != nil && sim.Time(x.ResumeAt) < at {
 		replayed = st.replays[s]
 	}
-	return st.withoutReplaced(s, last, replayed, at, func(r *effects.Resend) bool { return r.At <= at && r.Sent.Overlaps(period) })
+	return st.withoutReplaced(s, last, replayed, at, func(r *effects.Resend) bool {
+		return r.At <= at && r.Sent.Overlaps(period)
+	})
 }
 
-// withoutReplaced subtracts a replay and the selected resends from the last records of a stream. Each instance of a relay
-// has its own checkpoint, so a resend replaces at most the instance's share.
+// withoutReplaced subtracts a replay and the selected resends from the last records of a stream.
+// Each instance of a relay has its own checkpoint, so a resend replaces at most the instance's
+// share.
 func (st *Stage) withoutReplaced(
 	s *recordstream.Stream, last float64, replayed replay, until sim.Time, isSelected func(*effects.Resend) bool,
 ) float64 {
@@ -58,8 +61,8 @@ func (st *Stage) withoutReplaced(
 	return max(0, rest)
 }
 
-// recordsCoveredBy returns how many of the last records of a stream have originals in the period of a resend. The records
-// that a forwarding group had not processed are not among them.
+// recordsCoveredBy returns how many of the last records of a stream have originals in the period of a
+// resend. The records that a forwarding group had not processed are not among them.
 func (st *Stage) recordsCoveredBy(r *effects.Resend, s *recordstream.Stream) float64 {
 	if s == r.From {
 		return s.SentRecords(r.Sent.From, r.Sent.To)
@@ -76,8 +79,8 @@ func (st *Stage) recordsCoveredBy(r *effects.Resend, s *recordstream.Stream) flo
 	return max(0, records-float64(forwarded*s.RecordsBetween(0, r.Sent.From)))
 }
 
-// reachesStandbyOf reports whether the records of a resend reach, before a time, a topic that replaces that of a stream:
-// the output of its group after the failover, or a mirror.
+// reachesStandbyOf reports whether the records of a resend reach, before a time, a topic that
+// replaces that of a stream: the output of its group after the failover, or a mirror.
 func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, until sim.Time) bool {
 	if s == r.From {
 		return true
@@ -100,7 +103,8 @@ func (st *Stage) reachesStandbyOf(s *recordstream.Stream, r *effects.Resend, unt
 func (st *Stage) isForwardedTo(s *recordstream.Stream, sentAt, until sim.Time) bool {
 	for ; s.ForwardingGroupIndex != setup.NoIndex; s = &st.Streams[s.SourceStreamIndex] {
 		x := st.StandbyGroups.WithIndex(s.ForwardingGroupIndex)
-		if (x != nil && sim.Time(x.ResumeAt) >= until) || !st.Consumers.Outcome(s.ForwardingGroupIndex).ReadsRecordsOf(sentAt) {
+		if (x != nil && sim.Time(x.ResumeAt) >= until) ||
+			!st.Consumers.Outcome(s.ForwardingGroupIndex).ReadsRecordsOf(sentAt) {
 			return false
 		}
 	}
@@ -137,12 +141,15 @@ func (st *Stage) measureRecreatedRecords(x *scenario.StandbyGroup) {
 		k := slices.Index(st.StreamsOfGroup(x.Group), output.SourceStreamIndex)
 		unavailable := max(0, st.unmirroredRecords(streams[k].Stream, x.Cluster)-st.unreadAtFailover[streams[k].Stream])
 		missing := st.unmirroredRecords(output, x.Cluster) - float64(forwarded*unavailable)
-		st.replays[output] = replay{max(0, min(forwarded*st.replayedRecords(x, streams, k), missing)), forwarded * unavailable}
+		st.replays[output] = replay{
+			max(0, min(forwarded*st.replayedRecords(x, streams, k), missing)), forwarded * unavailable,
+		}
 	}
 }
 
-// replayedRecords returns how many records of streams[k] a group reads again on the standby. The group counts them only by
-// the standby's topic, which may mirror several, so each stream gets its share of the records that were processed.
+// replayedRecords returns how many records of streams[k] a group reads again on the standby. The
+// group counts them only by the standby's topic, which may mirror several, so each stream gets its
+// share of the records that were processed.
 func (st *Stage) replayedRecords(x *scenario.StandbyGroup, streams []consumers.StreamOutcome, k int) (records float64) {
 	standby := st.Consumers.Outcome(x.Index)
 	topic := x.Topics[streams[k].TopicPosition]

@@ -34,7 +34,8 @@ func (st *Stage) countMovedSessions(r *tally.Regions) {
 		previous := sim.Never
 		for _, x := range st.topicSwitches(i) {
 			// By Little's law, the open sessions are those that start within one mean length.
-			open := s.FractionOfProducerRate * float64(p.GeneratedRateAt(x.at)) / eventsPerSession * sessions.Length.Seconds()
+			open := s.FractionOfProducerRate * float64(p.GeneratedRateAt(x.at)) / eventsPerSession *
+				sessions.Length.Seconds()
 			if previous != sim.Never { // Sessions that were open at the previous switch have been counted.
 				open *= 1 - survivalProbability(sessions, x.at-previous)
 			}

@@ -47,12 +47,14 @@ type Stage struct {
 	Input
 	outages         []outage
 	groupRecoveries []tally.Recovery
-	// unreadAtFailover holds the records of each stream of a destroyed cluster that groups which fail over had not processed.
+	// unreadAtFailover holds the records of each stream of a destroyed cluster that groups which
+	// fail over had not processed.
 	unreadAtFailover map[*recordstream.Stream]float64
 	replays          map[*recordstream.Stream]replay // by the output that is replaced
 	timeInFlight     []time.Duration                 // by group; see measureTimesInFlight
 	timeToFetch      map[subscription]time.Duration  // see measureTimesToFetch
-	// missingPeriods holds, for each stream that a producer writes, the periods whose records are part of the RPO already.
+	// missingPeriods holds, for each stream that a producer writes, the periods whose records are
+	// part of the RPO already.
 	missingPeriods map[*recordstream.Stream][]timespan.Span
 }
 

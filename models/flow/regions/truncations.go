@@ -11,9 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/way"
 )
 
-// RecountDestroyedLogs corrects the truncated records of destroyed clusters, for which a sampled incident reports the
-// length of its own logs. As in the batch model, only the records that are lost or that a mirror has missed count,
-// unless they are written again on the standby. It must follow the counts of the paths, which the sampled figure limits.
+// RecountDestroyedLogs corrects the truncated records of destroyed clusters, for which a sampled
+// incident reports the length of its own logs. As in the batch model, only the records that are
+// lost or that a mirror has missed count, unless they are written again on the standby. It must
+// follow the counts of the paths, which the sampled figure limits.
 func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 	if len(st.Spec.Clusters) == 1 {
 		return
@@ -33,7 +34,8 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 		}
 		*isDestroyed.Of(st.Scenario, s) = true
 	}
-	missedByOrigin := map[*recordstream.Stream]float64{} // Each log loses the last records of its origin, which count once.
+	// Each log loses the last records of its origin, which count once.
+	missedByOrigin := map[*recordstream.Stream]float64{}
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		if unmirrored[s] == 0 || !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) {
@@ -70,7 +72,8 @@ func (st *Stage) missedByMirrors() map[*recordstream.Stream]float64 {
 	return missed
 }
 
-// recountTruncated sets the truncated records of a topic to those of other incidents, and those that are lost or unmirrored.
+// recountTruncated sets the truncated records of a topic to those of other incidents, and those
+// that are lost or unmirrored.
 func recountTruncated(t *tally.TopicRecords, inOtherIncidents float64, unmirrored way.Counts) {
 	ways := t.Ways.Truncated.ScaledTo(inOtherIncidents)
 	ways.Merge(unmirrored)

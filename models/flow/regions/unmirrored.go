@@ -20,7 +20,8 @@ func (st *Stage) measureTimesInFlight() (err error) {
 	for i := 0; err == nil && i < len(st.Spec.Groups); i++ {
 		g := &st.Spec.Groups[i]
 		if (hasFailover && (g.Forward != nil || st.StandbyGroups.Replacing(i) != nil)) ||
-			(st.hasUnsampledLatency(g) && (st.Faults.IsClusterDestroyed(g.Cluster, last) || len(st.Faults.WipeTimes(g.Cluster)) > 0)) {
+			(st.hasUnsampledLatency(g) &&
+				(st.Faults.IsClusterDestroyed(g.Cluster, last) || len(st.Faults.WipeTimes(g.Cluster)) > 0)) {
 			st.timeInFlight[i], err = st.Latency.MeanHealthyLatency(i)
 		}
 	}
@@ -39,7 +40,8 @@ func (st *Stage) measureTimesToFetch() (err error) {
 			continue
 		}
 		for _, topic := range st.Spec.Groups[x.Group].Topics {
-			if st.timeToFetch[subscription{x.Group, topic}], err = st.Latency.MeanFetchLatency(x.Group, topic, sim.Time(x.StopAt)); err != nil {
+			if st.timeToFetch[subscription{x.Group, topic}], err = st.Latency.MeanFetchLatency(x.Group, topic,
+				sim.Time(x.StopAt)); err != nil {
 				return err
 			}
 		}
@@ -47,9 +49,9 @@ func (st *Stage) measureTimesToFetch() (err error) {
 	return nil
 }
 
-// recordsInFlight returns how many records of a stream are on their way to a group that keeps up. By Little's law, it
-// is behind by the records of its mean latency. The copies in its open batches count too, if the group or their topic fails
-// with the cluster that it reads.
+// recordsInFlight returns how many records of a stream are on their way to a group that keeps up.
+// By Little's law, it is behind by the records of its mean latency. The copies in its open batches
+// count too, if the group or their topic fails with the cluster that it reads.
 func (st *Stage) recordsInFlight(group int, s *recordstream.Stream, at sim.Time) float64 {
 	g := &st.Spec.Groups[group]
 	behind := st.timeInFlight[group]
@@ -59,10 +61,12 @@ func (st *Stage) recordsInFlight(group int, s *recordstream.Stream, at sim.Time)
 	return s.RecordsBetween(max(0, at.Add(-behind)), at)
 }
 
-// recordsLeftInFlight returns how many records of a stream arrive too late for a group that stops for a failover. Its members
-// finish those that they have fetched, and flush or commit their output.
+// recordsLeftInFlight returns how many records of a stream arrive too late for a group that stops
+// for a failover. Its members finish those that they have fetched, and flush or commit their
+// output.
 func (st *Stage) recordsLeftInFlight(x *scenario.StandbyGroup, s *recordstream.Stream) float64 {
-	return s.RecordsBetween(sim.Time(max(0, x.StopAt-st.timeToFetch[subscription{x.Group, s.TopicIndex}])), sim.Time(x.StopAt))
+	return s.RecordsBetween(sim.Time(max(0, x.StopAt-st.timeToFetch[subscription{x.Group, s.TopicIndex}])),
+		sim.Time(x.StopAt))
 }
 
 // hasUnsampledLatency reports whether a group has records in flight that a sampled incident misses. The groups of an
@@ -94,7 +98,8 @@ func (st *Stage) recordsWithoutCopy(stream int, t *takeover) float64 {
 	s := &st.Streams[stream]
 	fewest := math.Inf(1)
 	for g := range st.GroupsConsuming(s.TopicIndex, 0) {
-		if x := st.StandbyGroups.WithIndex(g); !st.ForwardsTo(g, t.cluster) || (x != nil && sim.Time(x.ResumeAt) >= t.failedAt) {
+		if x := st.StandbyGroups.WithIndex(g); !st.ForwardsTo(g, t.cluster) ||
+			(x != nil && sim.Time(x.ResumeAt) >= t.failedAt) {
 			continue
 		}
 		records := st.Consumers.Outcome(g).UnreadAt(t.failedAt, s)
@@ -147,7 +152,8 @@ func (st *Stage) countGap(stream int, t *takeover, historyStart sim.Time) gap {
 			g.records += s.RecordsBetween(x.From, x.To)
 		}
 	}
-	g.records, st.missingPeriods[origin] = max(0, g.records-replaced), timespan.Union(append(st.missingPeriods[origin], period))
+	g.records, st.missingPeriods[origin] = max(0, g.records-replaced),
+		timespan.Union(append(st.missingPeriods[origin], period))
 	return g
 }
 

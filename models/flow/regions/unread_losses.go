@@ -76,9 +76,13 @@ func (st *Stage) countUnreadLosses(counts *tally.Counts) {
 	}
 }
 
-// addUnmirroredAtWipes adds the records that were waiting for a mirror's fetch across a link when their cluster lost all
-// its disks. It skips the streams that are already counted, as destroyed or in an outage of a primary cluster.
-func (st *Stage) addUnmirroredAtWipes(atRisk setup.ByProducerTopic[float64], destroyed map[*recordstream.Stream]float64) {
+// addUnmirroredAtWipes adds the records that were waiting for a mirror's fetch across a link when
+// their cluster lost all its disks. It skips the streams that are already counted, as destroyed or
+// in an outage of a primary cluster.
+func (st *Stage) addUnmirroredAtWipes(
+	atRisk setup.ByProducerTopic[float64],
+	destroyed map[*recordstream.Stream]float64,
+) {
 	if len(st.Spec.Links) == 0 {
 		return
 	}
@@ -89,7 +93,9 @@ func (st *Stage) addUnmirroredAtWipes(atRisk setup.ByProducerTopic[float64], des
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		_, isDestroyed := destroyed[s]
-		if isDestroyed || slices.ContainsFunc(st.outages, func(o outage) bool { return o.PrimaryStream == i && st.exposesMirrorLag(o) }) {
+		if isDestroyed || slices.ContainsFunc(st.outages, func(o outage) bool {
+			return o.PrimaryStream == i && st.exposesMirrorLag(o)
+		}) {
 			continue
 		}
 		for _, at := range wipes[st.Spec.Topics[s.TopicIndex].Cluster] {
@@ -110,7 +116,11 @@ func (st *Stage) recordsInFlightToMirrors(stream int, at sim.Time) (records floa
 
 // limitToUnprocessed corrects the destroyed records of a stream whose groups fail over: they lose those that were
 // neither mirrored nor processed. unreadByOthers is the backlog of the groups that stay.
-func (st *Stage) limitToUnprocessed(destroyed map[*recordstream.Stream]float64, s *recordstream.Stream, unreadByOthers float64) {
+func (st *Stage) limitToUnprocessed(
+	destroyed map[*recordstream.Stream]float64,
+	s *recordstream.Stream,
+	unreadByOthers float64,
+) {
 	unread, hasFailover := st.unreadAtFailover[s]
 	switch unmirrored, isMirrored := destroyed[s]; {
 	case !hasFailover:
@@ -214,6 +224,7 @@ func (st *Stage) UnreadAtFailure(g consumers.Outcome, s *consumers.StreamOutcome
 func (st *Stage) exposesMirrorLag(o outage) bool {
 	loadEnd, _ := st.LoadAndRunEnd()
 	return o.From < loadEnd && slices.ContainsFunc(st.Standby.MirrorsToStandby(o.PrimaryOutage), func(g int) bool {
-		return st.Spec.CrossesLink(&st.Spec.Groups[g]) || st.Consumers.Outcome(g).UnreadAt(o.From, &st.Streams[o.PrimaryStream]) >= 1
+		return st.Spec.CrossesLink(&st.Spec.Groups[g]) ||
+			st.Consumers.Outcome(g).UnreadAt(o.From, &st.Streams[o.PrimaryStream]) >= 1
 	})
 }

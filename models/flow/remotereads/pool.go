@@ -121,10 +121,12 @@ func (r *Reader) grantedFraction(b kafka.BrokerID, at sim.Time, readBytes float6
 	}
 	r.hasCompeted = r.hasCompeted || total.utilization > max(1, r.demands[b].utilization)
 	granted := 1 / max(1, total.utilization)
-	if 2*total.reads <= tiered.MaxTimelyReads(r.cluster, readBytes) || total.threadShare < 0.5 { // The queue stays short.
+	// The queue stays short.
+	if 2*total.reads <= tiered.MaxTimelyReads(r.cluster, readBytes) || total.threadShare < 0.5 {
 		return granted
 	}
-	r.hasTimeouts = r.hasTimeouts || (total.threadShare > 1 && total.reads > tiered.MaxTimelyReads(r.cluster, readBytes))
+	r.hasTimeouts = r.hasTimeouts ||
+		(total.threadShare > 1 && total.reads > tiered.MaxTimelyReads(r.cluster, readBytes))
 	return min(granted, r.usefulFraction(total, readBytes)/total.threadShare)
 }
 
@@ -137,9 +139,11 @@ func (r *Reader) usefulFraction(d readerDemand, readBytes float64) float64 {
 	}
 	scale := min(1, max(maxReads, 4*tiered.MaxTimelyReads(r.cluster, readBytes))/d.reads)
 	load := tiered.ReadLoad{
-		Fetches: round(scale*d.fetches, 8), Reads: round(scale*d.reads, 8), ReadsPerSegment: round(r.segmentBytes/readBytes, 4),
-		ReadBytes:    int64(round(readBytes, 4)),
-		PausePerRead: time.Duration(round(1e6*min(3600, d.pauseSeconds/d.reads), 2)) * time.Microsecond,
+		Fetches:         round(scale*d.fetches, 8),
+		Reads:           round(scale*d.reads, 8),
+		ReadsPerSegment: round(r.segmentBytes/readBytes, 4),
+		ReadBytes:       int64(round(readBytes, 4)),
+		PausePerRead:    time.Duration(round(1e6*min(3600, d.pauseSeconds/d.reads), 2)) * time.Microsecond,
 	}
 	fraction, isKnown := r.usefulFractions[load]
 	if !isKnown {

@@ -153,7 +153,8 @@ func (r *Reader) collectDemands(readBytes float64, processingRate func(member in
 		f := &r.fetches[i]
 		bytes, seconds := tiered.EstimateFetch(r.cluster, f.partitions, readBytes, r.segmentBytes, maxBytes)
 		pause := r.responseSeconds(f.broker, bytes)
-		if rules := clientrules.OfConsumer(r.group.Client); rules.FetchesOnlyInPoll || rules.ProcessesFetchedBatches { // It fetches again only after processing the response.
+		// It fetches again only after processing the response.
+		if rules := clientrules.OfConsumer(r.group.Client); rules.FetchesOnlyInPoll || rules.ProcessesFetchedBatches {
 			pause += bytes / processingRate(f.member)
 		}
 		f.bytesPerSecond = bytes / (seconds + pause)

@@ -30,7 +30,9 @@ faults: [{at: 2 h, kind: object_store_outage, duration: 1 h}]
 	})
 	for i := range readers {
 		readers[i] = pool.NewReader(i, 1000, &now)
-		if !readers[i].BeginStep(time.Hour, func(_ int, from, to sim.Time) float64 { return 1e6 * to.Sub(from).Seconds() }) {
+		if !readers[i].BeginStep(time.Hour, func(_ int, from, to sim.Time) float64 {
+			return 1e6 * to.Sub(from).Seconds()
+		}) {
 			t.Fatal("no record is remote")
 		}
 	}

@@ -49,7 +49,8 @@ func (st *Stage) FillBrokerLoad(counts *tally.Counts, intervals []load.SteadyInt
 					total = &loads[k]
 				}
 				use := machines[b].addTraffic(&t, total, x.RequestCores[clusterIndex], x.Seconds)
-				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity { // Package overload covers the regular traffic.
+				// Package overload covers the regular traffic.
+				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
 					recordOverloads(&overloads, x.At, &machines[b], &use)
 				}
 			}

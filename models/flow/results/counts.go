@@ -20,22 +20,29 @@ import (
 // exactly one outcome. It requires Latency.Collect or Latency.Estimate.
 func (st *Stage) RecordCounts() *tally.Counts {
 	counts := &tally.Counts{
-		Spec: st.SpecAt(-1), HasThrottledTimes: true, LoadPhaseDuration: st.Spec.Duration,
-		BrokerFencingCount: rounding.ToInt(st.Incidents.FencedBrokerCount()), Topics: slices.Clone(st.Effects.TopicResults()),
+		Spec:               st.SpecAt(-1),
+		HasThrottledTimes:  true,
+		LoadPhaseDuration:  st.Spec.Duration,
+		BrokerFencingCount: rounding.ToInt(st.Incidents.FencedBrokerCount()),
+		Topics:             slices.Clone(st.Effects.TopicResults()),
 	}
 	operations := &counts.ClusterOperations
 	operations.Reassignments = st.CatchUp.ClusterOperations().Reassignments
 	operations.RollingRestarts = st.CatchUp.ClusterOperations().RollingRestarts
 	operations.MaxDiskUsedFraction, operations.DiskFullAt = st.Disks.PeakDiskUsage()
 	st.markRecoveringTopics(counts.Topics)
-	graph := lineage.New(lineage.Input{Run: st.Run, Faults: st.Faults, Effects: st.Effects, Consumers: st.Consumers, Regions: st.Regions})
+	graph := lineage.New(lineage.Input{
+		Run: st.Run, Faults: st.Faults, Effects: st.Effects, Consumers: st.Consumers, Regions: st.Regions,
+	})
 	unprocessed := st.Consumers.UnprocessedByProducer()
 	lostToAborts := setup.NewByProducerTopic[float64](st.Spec)
 	for i := range st.Spec.Producers {
-		counts.Producers = append(counts.Producers, st.producerResults(i, unprocessed[i], graph.WrittenTwice()[i], lostToAborts[i]))
+		counts.Producers = append(counts.Producers,
+			st.producerResults(i, unprocessed[i], graph.WrittenTwice()[i], lostToAborts[i]))
 	}
 	for i, g := range st.Consumers.Outcomes() {
-		counts.Groups = append(counts.Groups, g.Counts(&st.Latency.OfGroup(i).LagAndLatencyDistributions, graph.ProcessedTwice(i)))
+		counts.Groups = append(counts.Groups,
+			g.Counts(&st.Latency.OfGroup(i).LagAndLatencyDistributions, graph.ProcessedTwice(i)))
 	}
 	st.Windowing.AddToCounts(counts)
 	counts.Tiered = st.tieredCounts()
@@ -101,20 +108,29 @@ func (st *Stage) producerResults(
 	deleted := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Deleted })
 	skipped := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Skipped })
 	pending := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Pending })
-	expiredButWritten := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.ExpiredButWritten })
+	expiredButWritten := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 {
+		return l.ExpiredButWritten
+	})
 	neverRead := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.NeverRead })
 	for k, aborted := range fractionsLostToAborts(st.Scenario, i) {
 		r := &out.ByTopic[k]
 		r.Ways.AddScaled(&st.Effects.LossWays()[i][k], 1)
 		r.Ways.Duplicated.Merge(writtenTwice[k])
-		r.Ways.LostToRetention, r.Ways.LostSkipped = unprocessed[k].DeletedWays.Counts(), unprocessed[k].SkippedWays.Counts()
+		r.Ways.LostToRetention, r.Ways.LostSkipped = unprocessed[k].DeletedWays.Counts(),
+			unprocessed[k].SkippedWays.Counts()
 		written := min(expiredButWritten[k], r.LostExpired)
 		pending[k] += min(neverRead[k], written)
 		r.LostExpired -= written
 		r.WrittenButReportedFailed += written
 		lostToAborts[k] = float64(st.assignOutcomes(r, aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
-			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
-			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
+			LostAcked:                lostAcked[k],
+			LostUnconfirmed:          unconfirmed[k],
+			Truncated:                truncated[k],
+			WrittenButReportedFailed: phantom[k],
+			DuplicatedWrites:         duplicated[k],
+			LostToRetention:          deleted[k],
+			LostSkipped:              skipped[k],
+			InFlightAtEnd:            pending[k],
 		}}))
 	}
 	out.SumTopics()
@@ -131,7 +147,8 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 		left -= records
 		return records
 	}
-	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired), take(r.LostToFullBuffer)
+	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired),
+		take(r.LostToFullBuffer)
 	r.LostToClientCrash = take(r.LostToClientCrash)
 	r.Acked = left
 	r.Truncated = later.Truncated
@@ -144,14 +161,16 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	r.LostUnconfirmed = take(later.LostUnconfirmed)
 	aborted := rounding.ToInt(abortedFraction * float64(left))
 	r.Ways.LostExpired = r.Ways.LostExpired.ScaledTo(float64(r.LostExpired))
-	r.Ways.LostExpired.Merge(way.Of(way.TransactionTimeout, float64(aborted), 0)) // Transactions time out throughout the run.
+	// Transactions time out throughout the run.
+	r.Ways.LostExpired.Merge(way.Of(way.TransactionTimeout, float64(aborted), 0))
 	r.LostExpired += aborted
 	left -= aborted
 	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
 	r.InFlightAtEnd += take(later.InFlightAtEnd)
 	expiredInFlight := r.WrittenButReportedFailed
 	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
-	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
+	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed,
+		r.Generated-r.LostToFullBuffer-r.LostExpired)
 	r.Delivered = left
 	r.Acked -= min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 	return aborted
@@ -162,7 +181,8 @@ func (st *Stage) fillLossBound(counts *tally.Counts) {
 	run := lossbound.Run{Seed: st.Seed, PriorUptime: st.PriorUptime, KeyShares: st.PartitionShareCache}
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if b.ScenarioFault.Kind == scenario.RollingRestart || b.IsOperatorStop { // Package lossbound times these steps itself.
+		// Package lossbound times these steps itself.
+		if b.ScenarioFault.Kind == scenario.RollingRestart || b.IsOperatorStop {
 			continue
 		}
 		for _, id := range b.Brokers {

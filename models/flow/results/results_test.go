@@ -19,9 +19,19 @@ func newStage(t *testing.T, s *stagetest.Stages) *Stage {
 	lag := &latency.Stage{Input: latency.Input{Run: s.Run, Producers: s.Producers, Consumers: s.Consumers}}
 	lag.Collect()
 	return &Stage{Input: Input{
-		Run: s.Run, Faults: s.Faults, Cleaners: s.Cleaners, Load: s.Load, Disks: s.Disks, CatchUp: s.CatchUp, Effects: s.Effects,
-		Incidents: s.Incidents, Degradation: s.Degradation, Overload: s.Overload, Producers: s.Producers,
-		Consumers: s.Consumers, Latency: lag,
+		Run:         s.Run,
+		Faults:      s.Faults,
+		Cleaners:    s.Cleaners,
+		Load:        s.Load,
+		Disks:       s.Disks,
+		CatchUp:     s.CatchUp,
+		Effects:     s.Effects,
+		Incidents:   s.Incidents,
+		Degradation: s.Degradation,
+		Overload:    s.Overload,
+		Producers:   s.Producers,
+		Consumers:   s.Consumers,
+		Latency:     lag,
 		Regions: &regions.Stage{Input: regions.Input{
 			Run: s.Run, Faults: s.Faults, Effects: s.Effects, Producers: s.Producers, Consumers: s.Consumers,
 		}},

@@ -17,7 +17,8 @@ import (
 // timeSeries returns all time series of the run, on the scenario's shared time grid.
 func (st *Stage) timeSeries() []result.Series {
 	layout := &st.SeriesLayout
-	names := slices.Clip(layout.Names) // Clip the shared slice, because a member count series is appended for each group.
+	// Clip the shared slice, because a member count series is appended for each group.
+	names := slices.Clip(layout.Names)
 	groups := st.DeclaredSpec().Groups
 	for g := range groups {
 		names = append(names, metricname.ConsumersMembers+metricname.OfGroup(st.Spec.Groups[g].Name))
@@ -92,8 +93,9 @@ func (st *Stage) lagSeriesOf(group int) []consumers.LagPoint {
 	copy(all, points)
 	for k, p := range later {
 		all[k] = consumers.LagPoint{
-			LagRecords: max(all[k].LagRecords, p.LagRecords), OldestRecordAge: max(all[k].OldestRecordAge, p.OldestRecordAge),
-			MemberCount: all[k].MemberCount + p.MemberCount,
+			LagRecords:      max(all[k].LagRecords, p.LagRecords),
+			OldestRecordAge: max(all[k].OldestRecordAge, p.OldestRecordAge),
+			MemberCount:     all[k].MemberCount + p.MemberCount,
 		}
 	}
 	return all
@@ -157,9 +159,12 @@ func (st *Stage) addExtraLoadToSeries(series []result.Series) {
 			}
 			for n, b := range s.Brokers {
 				t := s.TrafficOf(n)
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share * t.NetworkIn
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share * t.NetworkOut
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share * t.DiskWrite
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share *
+					t.NetworkIn
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share *
+					t.NetworkOut
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share *
+					t.DiskWrite
 			}
 		}
 	}
@@ -186,7 +191,9 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 			for b := range layout.BrokerCount() {
 				var t load.Traffic
 				t.SetRegular(&w, b, bytes)
-				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(w.LeaderCountsByBroker[b])
+				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(
+					w.LeaderCountsByBroker[b],
+				)
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.NetworkIn
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut)].Values[k] = t.NetworkOut
 				series[layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite)].Values[k] = t.DiskWrite

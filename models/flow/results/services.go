@@ -25,7 +25,8 @@ func (st *Stage) fillServiceResults(counts *tally.Counts) {
 			return x.BusyThreadSecondsByService[i]
 		})
 		counts.Services = append(counts.Services, tally.Service{
-			AvailableThreadSeconds: float64(v.Instances*v.Threads) * st.Spec.Duration.Seconds(), BusyThreadSeconds: busy,
+			AvailableThreadSeconds: float64(v.Instances*v.Threads) * st.Spec.Duration.Seconds(),
+			BusyThreadSeconds:      busy,
 		})
 		if v.Publishes == nil {
 			continue
@@ -33,7 +34,8 @@ func (st *Stage) fillServiceResults(counts *tally.Counts) {
 		for g := range st.Spec.Groups {
 			if k := slices.Index(st.Spec.Groups[g].Topics, st.Spec.Producers[*v.Publishes].Topic); k >= 0 {
 				var age stats.Sketch
-				baseline.MergeWithOffset(&age, &st.Latency.OfGroup(g).DeliveryLatencyByTopic[k], float64(run.MeanTimeToPublish[i]))
+				baseline.MergeWithOffset(&age, &st.Latency.OfGroup(g).DeliveryLatencyByTopic[k],
+					float64(run.MeanTimeToPublish[i]))
 				for caller := range counts.RequestCountsByCaller {
 					calls := run.CallsBetween(caller, i, 0, loadEnd)
 					counts.RequestCountsByCaller[caller].TimeUntilWriteVisible.MergeScaled(&age, 1, calls)
@@ -45,9 +47,14 @@ func (st *Stage) fillServiceResults(counts *tally.Counts) {
 
 // sumOverServiceIntervals sums value over the time intervals of the service simulation. An interval
 // that lies only partly between from and to counts proportionally.
-func (st *Stage) sumOverServiceIntervals(from, to sim.Time, value func(*timelapse.IntervalResult) float64) (sum float64) {
+func (st *Stage) sumOverServiceIntervals(
+	from, to sim.Time,
+	value func(*timelapse.IntervalResult) float64,
+) (sum float64) {
 	all := st.Calls.ServiceRun().Intervals
-	first, _ := slices.BinarySearchFunc(all, from, func(x timelapse.IntervalResult, at sim.Time) int { return int(x.To - at) })
+	first, _ := slices.BinarySearchFunc(all, from, func(x timelapse.IntervalResult, at sim.Time) int {
+		return int(x.To - at)
+	})
 	for i := first; i < len(all) && all[i].From < to; i++ {
 		x := &all[i]
 		sum += value(x) * float64(min(to, x.To)-max(from, x.From)) / float64(x.To-x.From)

@@ -79,12 +79,19 @@ func (st *Stage) Replication(number int) (result.Replication, error) {
 	st.FillBrokerLoad(counts, st.intervals)
 	counts.CrossZone = st.crossZoneTraffic()
 	out := result.Replication{
-		Index: number, Observations: counts.MetricObservations(), Series: series, Ways: counts.Ways(), Paths: counts.Paths,
-		Decisions: st.Consumers.ScalingDecisions(), Operator: st.CatchUp.OperatorLog(),
-		Reassignment: st.CatchUp.ClusterOperations().LongestReassignment(), Overloads: st.Overload.Overloads(),
+		Index:        number,
+		Observations: counts.MetricObservations(),
+		Series:       series,
+		Ways:         counts.Ways(),
+		Paths:        counts.Paths,
+		Decisions:    st.Consumers.ScalingDecisions(),
+		Operator:     st.CatchUp.OperatorLog(),
+		Reassignment: st.CatchUp.ClusterOperations().LongestReassignment(),
+		Overloads:    st.Overload.Overloads(),
 	}
 	out.Choices = st.Choices
-	out.Waits = slices.Concat(st.writeWaits(out.Observations), st.consumerWaits(out.Observations), st.serviceWaits(out.Observations))
+	out.Waits = slices.Concat(st.writeWaits(out.Observations), st.consumerWaits(out.Observations),
+		st.serviceWaits(out.Observations))
 	for i := range out.Waits {
 		out.Waits[i].MeasureProducers(st.Spec, st.measureProducer)
 	}

@@ -75,10 +75,14 @@ func fillUtilization(counts *tally.Counts, machines []machineUsage) {
 		for r := range m.busySecondsByResource {
 			resource := &counts.UtilizationByResource[r]
 			resource.Name = host.Resource(r).String()
-			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &broker.MeanUtilization, &counts.MeanUtilization} {
+			for _, x := range []*tally.Utilization{
+				&resource.MeanUtilization, &broker.MeanUtilization, &counts.MeanUtilization,
+			} {
 				raise(x, m.busySecondsByResource[r]/m.elapsedSeconds)
 			}
-			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &broker.PeakUtilization, &counts.PeakUtilization} {
+			for _, x := range []*tally.Utilization{
+				&resource.PeakUtilization, &broker.PeakUtilization, &counts.PeakUtilization,
+			} {
 				raise(x, m.peakUtilization[r])
 			}
 		}
@@ -87,7 +91,9 @@ func fillUtilization(counts *tally.Counts, machines []machineUsage) {
 	// model does.
 	in := &counts.UtilizationByResource[host.NetworkIn]
 	out := &counts.UtilizationByResource[host.NetworkOut]
-	network := tally.ResourceUtilization{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
+	network := tally.ResourceUtilization{
+		Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization,
+	}
 	raise(&network.MeanUtilization, out.MeanUtilization.BusyFraction)
 	raise(&network.PeakUtilization, out.PeakUtilization.BusyFraction)
 	counts.UtilizationByResource = append(counts.UtilizationByResource, network)

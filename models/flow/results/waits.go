@@ -113,8 +113,10 @@ func (st *Stage) serviceWaits(observations []result.Observation) (all []wait.Wai
 // fillServiceResults compose.
 func (st *Stage) addWaitsOfCaller(to *breakdown.Distribution, metric string, caller int) {
 	for i, route := range services.Routes(st.Spec.Requests) {
-		isVisibleAtOnce := st.Spec.Requests[caller].Rollout != nil && len(st.Spec.ReachablePublishingServices(route.Service)) == 0
-		if route.Source == caller && route.Path != services.ShadowPath && (metric == metricname.RequestsLatency || isVisibleAtOnce) {
+		isVisibleAtOnce := st.Spec.Requests[caller].Rollout != nil &&
+			len(st.Spec.ReachablePublishingServices(route.Service)) == 0
+		if route.Source == caller && route.Path != services.ShadowPath &&
+			(metric == metricname.RequestsLatency || isVisibleAtOnce) {
 			st.Calls.AddRequestWaits(to, i)
 		}
 	}
@@ -129,7 +131,8 @@ func (st *Stage) addWaitsOfCaller(to *breakdown.Distribution, metric string, cal
 		untilPublished.Parts.Add(wait.DownstreamCall.On(wait.Consumer), run.MeanTimeToPublish[i].Seconds())
 		for g := 0; v.Publishes != nil && g < len(st.Spec.Groups); g++ {
 			if k := slices.Index(st.Spec.Groups[g].Topics, st.Spec.Producers[*v.Publishes].Topic); k >= 0 {
-				to.AddDelayed(st.Latency.OfGroup(g).Waits.DeliveryLatencyByTopic[k], run.CallsBetween(caller, i, 0, loadEnd), &untilPublished)
+				to.AddDelayed(st.Latency.OfGroup(g).Waits.DeliveryLatencyByTopic[k],
+					run.CallsBetween(caller, i, 0, loadEnd), &untilPublished)
 			}
 		}
 	}
@@ -140,9 +143,10 @@ func explainRequest(r wait.Request, observations []result.Observation, sources [
 	if len(sources) == 0 {
 		return nil
 	}
-	return result.ExplainRequest(r, observations, func(metric string, s wait.Statistic, figure float64) (wait.Wait, bool) {
-		return breakdown.Explain(metric, s, figure, sources...)
-	})
+	return result.ExplainRequest(r, observations,
+		func(metric string, s wait.Statistic, figure float64) (wait.Wait, bool) {
+			return breakdown.Explain(metric, s, figure, sources...)
+		})
 }
 
 // deliveryWaitsOf returns the waits of each group and topic that a delivery latency covers.

@@ -56,7 +56,8 @@ func NewLog(spec *scenario.Spec, topic int, checkInterval time.Duration, seed ui
 	}
 	if age := spec.InitialLogAge(topic); age > 0 {
 		l.priorRate = spec.PriorWriteRatesByTopic()[topic]
-		if l.priorRate > 0 { // The run starts at a random point of the active segment. The group has read all older ones.
+		// The run starts at a random point of the active segment. The group has read all older ones.
+		if l.priorRate > 0 {
 			segmentSeconds := 2 * t.MeanActiveSegmentBytes(l.priorRate, age) / l.priorRate
 			l.start = -sim.Time(timespan.Scale(time.Second, segmentSeconds*random.Float64()))
 		}
@@ -141,7 +142,8 @@ func (l *Log) isSegmentExpired(start, end, now sim.Time) bool {
 	case end < now:
 		return now.Sub(end) > limit
 	}
-	return now.Sub(start) > limit && l.content.WrittenBytes(now.Add(-limit), now) < 1 && !l.content.HasStalledWrites(now)
+	return now.Sub(start) > limit && l.content.WrittenBytes(now.Add(-limit), now) < 1 &&
+		!l.content.HasStalledWrites(now)
 }
 
 // segmentEnd returns when a segment that begins at start rolls, or now for the active segment. New

@@ -37,7 +37,8 @@ func TestCheckDeletesWholeSegments(t *testing.T) {
 		spec := flowtest.ParseSpec(t, flowtest.OneHourScenario, "topics.t.config", c.config)
 		l := NewLog(spec, 0, 5*time.Minute, 1, steadyContent{c.uploadedUntil})
 		l.DeleteOldSegments(sim.Time(125 * time.Minute))
-		if got := l.Start().Sub(0); !flowtest.IsNear(got, c.want, 3*time.Millisecond) { // A roll is found to within 1 ms.
+		// A roll is found to within 1 ms.
+		if got := l.Start().Sub(0); !flowtest.IsNear(got, c.want, 3*time.Millisecond) {
 			t.Errorf("%s: the log starts at %v, want %v", c.name, got, c.want)
 		}
 	}

@@ -34,8 +34,11 @@ func (in *Input) partitionHistories() []partitionHistory {
 		t, _ := in.Cluster.TopicOf(int32(p))
 		topic := &in.Spec.Topics[t]
 		all[p] = partitionHistory{
-			Input: in, initialReplicas: in.Cluster.Replicas(int32(p)), incidentOutcomes: in.Effects.ImpactsByPartition()[p],
-			sessionTimeout: in.Spec.Clusters[topic.Cluster].Config.SessionTimeout, minISR: topic.EffectiveMinISR(),
+			Input:            in,
+			initialReplicas:  in.Cluster.Replicas(int32(p)),
+			incidentOutcomes: in.Effects.ImpactsByPartition()[p],
+			sessionTimeout:   in.Spec.Clusters[topic.Cluster].Config.SessionTimeout,
+			minISR:           topic.EffectiveMinISR(),
 		}
 	}
 	for _, x := range in.Cluster.Reassignments() {
@@ -166,7 +169,9 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 // uncommitted lists the periods in which the high watermark does not advance, and unappended those
 // in which the leader does not append the producer's records. They differ below
 // min.insync.replicas, where the leader still appends records that are not sent with acks=all.
-func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordstream.Stream) []timespan.Span) {
+func (h *partitionHistory) stallPeriods(
+	topic int,
+) (uncommitted, unappended func(*recordstream.Stream) []timespan.Span) {
 	hasAcksAll := slices.ContainsFunc(h.StreamIndexesByTopic[topic], func(i int) bool {
 		return h.Streams[i].Config.Acks == scenario.AcksAll
 	})
@@ -175,7 +180,9 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 		b := &h.incidentOutcomes[i]
 		// period of the longest write stall of any producer
 		writes := timespan.Span{From: b.At.Add(b.ProduceStall.From), To: b.At.Add(b.ProduceStall.To)}
-		belowMinISR := timespan.Span{From: b.At.Add(b.ISRShrinkDelay), To: b.At.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime)}
+		belowMinISR := timespan.Span{
+			From: b.At.Add(b.ISRShrinkDelay), To: b.At.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime),
+		}
 		highWatermark = append(highWatermark, writes, belowMinISR)
 		acksAll = append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
@@ -183,10 +190,11 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 		}
 		others = append(others, writes)
 	}
-	return func(*recordstream.Stream) []timespan.Span { return highWatermark }, func(s *recordstream.Stream) []timespan.Span {
-		if s.Config.Acks == scenario.AcksAll {
-			return acksAll
+	return func(*recordstream.Stream) []timespan.Span { return highWatermark },
+		func(s *recordstream.Stream) []timespan.Span {
+			if s.Config.Acks == scenario.AcksAll {
+				return acksAll
+			}
+			return others
 		}
-		return others
-	}
 }

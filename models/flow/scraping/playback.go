@@ -47,7 +47,9 @@ func NewSceneRecorder(in Input) *SceneRecorder {
 
 // sortedTimes returns time 0 and those of the given times that are within the scene, in order.
 func (s *SceneRecorder) sortedTimes(times []sim.Time) []sim.Time {
-	times = slices.DeleteFunc(append(times, 0), func(at sim.Time) bool { return at < 0 || playback.MillisOf(at) > s.scene.End })
+	times = slices.DeleteFunc(append(times, 0), func(at sim.Time) bool {
+		return at < 0 || playback.MillisOf(at) > s.scene.End
+	})
 	slices.Sort(times)
 	return slices.Compact(times)
 }
@@ -90,7 +92,8 @@ func (s *SceneRecorder) recordNode(n int) {
 		if !slices.Contains(b.Brokers, kafka.BrokerID(n+1)) {
 			continue
 		}
-		outage, fencing := statePeriod{timespan.Span{From: b.At, To: b.RestartAt()}, playback.Down}, s.Faults.FencedPeriod(b)
+		outage, fencing := statePeriod{timespan.Span{From: b.At, To: b.RestartAt()}, playback.Down},
+			s.Faults.FencedPeriod(b)
 		fencing.From = s.sampledFencingTime(b, n, fencing.From)
 		if b.IsDiskFull {
 			s.scene.AddFullDisk(playback.MillisOf(b.At))
@@ -108,7 +111,8 @@ func (s *SceneRecorder) recordNode(n int) {
 			fenced = append(fenced, statePeriod{fencing, 1})
 		}
 	}
-	node.State, node.Fenced = s.trackOf(slices.Concat(outages, starts, s.slowPeriods(cluster, node.ID))), s.trackOf(fenced)
+	node.State, node.Fenced = s.trackOf(slices.Concat(outages, starts, s.slowPeriods(cluster, node.ID))),
+		s.trackOf(fenced)
 }
 
 // sampledFencingTime returns when broker n left its ISRs in the sample of a fault, if that was shortly

@@ -27,7 +27,9 @@ func (s *SceneRecorder) ObserveGroup(group int, v *consumers.View) consumers.Obs
 	if declared == group {
 		s.scene.Groups[group] = playback.NewGroup(&s.Spec.Groups[group]) // A group may be simulated again.
 	}
-	s.samplers[group] = groupSampler{group: v, output: &s.scene.Groups[declared], interval: s.scraper.metrics.ScrapeInterval}
+	s.samplers[group] = groupSampler{
+		group: v, output: &s.scene.Groups[declared], interval: s.scraper.metrics.ScrapeInterval,
+	}
 	return &s.samplers[group]
 }
 
@@ -42,7 +44,8 @@ func (gs *groupSampler) ObserveUntil(until sim.Time, _ time.Duration) {
 	step := gs.group.Step()
 	from := playback.MillisOf(step.Start)
 	at := playback.MillisOf(until)
-	if step.Lag == 0 && step.LaggingMembers+step.BlockedPartitions == 0 { // The step has no lag, and may last for hours.
+	// The step has no lag, and may last for hours.
+	if step.Lag == 0 && step.LaggingMembers+step.BlockedPartitions == 0 {
 		at = from
 	}
 	isDue := until >= gs.nextSampleAt || step.BlockedPartitions != gs.blockedCount ||

@@ -69,7 +69,8 @@ func (s *SceneRecorder) addIncidentLosses(times *lossTimes) {
 func (s *SceneRecorder) defaultLossTimes(outcome eventlog.RecordOutcome) (list playback.Increments) {
 	if outcome == eventlog.LostAcked && len(s.Faults.BrokerFaults()) > 0 {
 		for i := range s.Faults.BrokerFaults() {
-			list.Add(playback.MillisOf(s.Faults.BrokerFaults()[i].At), float64(max(1, len(s.Faults.BrokerFaults()[i].Brokers))))
+			list.Add(playback.MillisOf(s.Faults.BrokerFaults()[i].At),
+				float64(max(1, len(s.Faults.BrokerFaults()[i].Brokers))))
 		}
 		return list
 	}

@@ -110,6 +110,8 @@ func (s *SceneRecorder) outOfSyncBrokers(replicas []kafka.BrokerID, count int, a
 		return until
 	}
 	brokers := slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool { return impairedUntil(b) == 0 })
-	slices.SortStableFunc(brokers, func(a, b kafka.BrokerID) int { return cmp.Compare(impairedUntil(b), impairedUntil(a)) })
+	slices.SortStableFunc(brokers, func(a, b kafka.BrokerID) int {
+		return cmp.Compare(impairedUntil(b), impairedUntil(a))
+	})
 	return brokers[:min(count, len(brokers))]
 }

@@ -30,7 +30,9 @@ func NewScraper(in Input) *Scraper { return newScraper(in, scrape.NewClock(in.Sp
 func newScraper(in Input, clock scrape.Clock) *Scraper {
 	in.Effects.KeepImpacts()
 	spec := in.DeclaredSpec()
-	return &Scraper{Input: in, metrics: scrape.Run{Spec: spec, Clock: clock, Groups: make([]scrape.Group, len(spec.Groups))}}
+	return &Scraper{
+		Input: in, metrics: scrape.Run{Spec: spec, Clock: clock, Groups: make([]scrape.Group, len(spec.Groups))},
+	}
 }
 
 // scrapeTime returns the time of scrape k. Scrapes before the start of the run see the initial
@@ -113,9 +115,13 @@ func (s *Scraper) addBrokers() {
 		stalls = s.appendClientIsolation(stalls, kafka.BrokerID(b+1), fenced)
 		slices.Sort(restarts)
 		s.metrics.Nodes = append(s.metrics.Nodes, scrape.Node{
-			ClusterIndex: s.Cluster.ClusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
-			UpSeries: s.twoValuedSeries(down, 0, 1), FencedSeries: s.twoValuedSeries(fenced, 1, 0),
-			BrokerState: s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
+			ClusterIndex:        s.Cluster.ClusterOf(kafka.BrokerID(b + 1)),
+			ID:                  broker.ID,
+			IsBroker:            true,
+			UnresponsivePeriods: stalls,
+			UpSeries:            s.twoValuedSeries(down, 0, 1),
+			FencedSeries:        s.twoValuedSeries(fenced, 1, 0),
+			BrokerState:         s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
 			Incarnation: s.stepSeries(restarts, func(at sim.Time) float64 {
 				n, _ := slices.BinarySearch(restarts, at+1)
 				return float64(n)

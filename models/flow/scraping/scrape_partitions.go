@@ -57,7 +57,9 @@ func (s *Scraper) partitionSeries(p int32, h *partitionHistory) scrape.Partition
 		MinISR: s.stepSeries(s.Cluster.Topics().ChangeTimes(), func(at sim.Time) float64 {
 			return float64(s.TopicAt(t, at).EffectiveMinISR())
 		}),
-		ISRShrinks: count(func(b *effects.PartitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
+		ISRShrinks: count(func(b *effects.PartitionImpact) (float64, time.Duration) {
+			return b.ISRShrinks, b.ISRShrinkDelay
+		}),
 		ISRExpands: count(func(b *effects.PartitionImpact) (float64, time.Duration) {
 			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicatedTime
 		}),
@@ -70,7 +72,11 @@ func (s *Scraper) partitionSeries(p int32, h *partitionHistory) scrape.Partition
 }
 
 // replicaLogs returns the size of each of a partition's replicas.
-func (s *Scraper) replicaLogs(p int32, h *partitionHistory, highWatermark scrape.TimeSeries) (logs []scrape.ReplicaLog) {
+func (s *Scraper) replicaLogs(
+	p int32,
+	h *partitionHistory,
+	highWatermark scrape.TimeSeries,
+) (logs []scrape.ReplicaLog) {
 	t, number := s.Cluster.TopicOf(p)
 	size := scrape.MeanRecordBytes(s.Spec, t)
 	retention := disks.LocalRetentionTime(&s.Spec.Topics[t].Config)
@@ -127,7 +133,8 @@ func (s *Scraper) recordCountSeries(p int32, stalls func(*recordstream.Stream) [
 		total := 0.0
 		for i, stream := range streams {
 			until := s.scrapeTime(k)
-			for _, x := range stalled[i] { // Move until back to the start of any stall that contains it, latest stall first.
+			// Move until back to the start of any stall that contains it, latest stall first.
+			for _, x := range stalled[i] {
 				if x.From < until && until < x.To {
 					until = x.From
 				}

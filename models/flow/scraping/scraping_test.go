@@ -29,7 +29,8 @@ func TestScrapedOffsetsFollowTheProducedRecords(t *testing.T) {
 	k := got.FirstScrapeAtOrAfter(30 * time.Minute)
 	produced := 100 * got.At(k).Seconds()
 	const tolerance = 1e-4 // Offsets are whole numbers.
-	flowtest.CheckClose(t, "the number of acknowledged records", got.AckedRecordsByProducer[0].At(k), produced, tolerance)
+	flowtest.CheckClose(t, "the number of acknowledged records", got.AckedRecordsByProducer[0].At(k), produced,
+		tolerance)
 	offsets, members := len(got.Groups[0].Offsets), got.Groups[0].MemberCount.At(k)
 	if offsets != 3 || members != 3 {
 		t.Fatalf("the group has %d offsets and %g members, want 3 of each", offsets, members)

@@ -58,7 +58,8 @@ func TestQueueAccountsForEveryRecord(t *testing.T) {
 			0, 0, 125,
 		},
 	} {
-		o, accepted := simulate([]Limit{c.limit}, scenario.ProducerConfig{DeliveryTimeout: c.deliveryTimeout}, c.crashes...)
+		o, accepted := simulate([]Limit{c.limit}, scenario.ProducerConfig{DeliveryTimeout: c.deliveryTimeout},
+			c.crashes...)
 		got := []float64{o.DroppedRecords, o.ExpiredRecords, o.CrashedRecords, accepted}
 		want := []float64{c.dropped, c.expired, c.crashed, 10_000 - c.dropped - c.expired - c.crashed}
 		// The tolerance is the 10 records of one shortest step.

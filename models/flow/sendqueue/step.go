@@ -146,7 +146,8 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 			s.longestAckGap = timespan.Longer(s.longestAckGap, timespan.Ending(step.To, s.ackGap(l, step)))
 		}
 		if !l.hasSampledStalls {
-			s.longestAckGap = timespan.Longer(s.longestAckGap, timespan.Ending(step.To, s.expiryStall(l, step, q.isFull)))
+			s.longestAckGap = timespan.Longer(s.longestAckGap,
+				timespan.Ending(step.To, s.expiryStall(l, step, q.isFull)))
 		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.AddRecords(before, l.delay, accepted)
@@ -168,7 +169,8 @@ func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span
 	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
 	q.outcome.AddExpired(expired, step.To)
 	s.outcomes.Expired += expired
-	if s.rules.Expiry == clientrules.ExpireOnTimer && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
+	if s.rules.Expiry == clientrules.ExpireOnTimer && c.Acks != scenario.AcksNone &&
+		s.expiresInFlight(l, step, expired) {
 		l.expiringFor += step.To.Sub(step.From)
 		q.outcome.PhantomRecords += accepted
 		s.outcomes.Phantom += accepted

@@ -71,7 +71,11 @@ func (p *Scenario) PeakGroupInputRate(g *scenario.Group) (rate float64) {
 
 // SumGroupStreams sums value over the record streams that a group consumes. streams are those of the
 // scenario or of a run.
-func (p *Scenario) SumGroupStreams(streams []recordstream.Stream, group int, value func(*recordstream.Stream) float64) float64 {
+func (p *Scenario) SumGroupStreams(
+	streams []recordstream.Stream,
+	group int,
+	value func(*recordstream.Stream) float64,
+) float64 {
 	sum := 0.0
 	for _, t := range p.Spec.Groups[group].Topics {
 		for _, i := range p.StreamIndexesByTopic[t] {
@@ -90,5 +94,7 @@ type PublishingGroups struct {
 
 // CallsPublishingService reports whether a service publishes records when a group processes one.
 func CallsPublishingService(spec *scenario.Spec, g *scenario.Group) bool {
-	return slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(spec.ReachablePublishingServices(to)) > 0 })
+	return slices.ContainsFunc(g.Processing.Calls, func(to int) bool {
+		return len(spec.ReachablePublishingServices(to)) > 0
+	})
 }

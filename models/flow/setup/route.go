@@ -22,7 +22,8 @@ func routePeriodsOf(spec *scenario.Spec, producer, topic int) []RoutePeriod {
 	boundaries := []sim.Time{0, sim.Time(spec.Duration)}
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; f.Kind == scenario.ClusterEvacuation {
-			boundaries = append(boundaries, min(sim.Time(f.At), boundaries[1]), min(sim.Time(f.At).Add(f.Duration), boundaries[1]))
+			boundaries = append(boundaries, min(sim.Time(f.At), boundaries[1]),
+				min(sim.Time(f.At).Add(f.Duration), boundaries[1]))
 		}
 	}
 	slices.Sort(boundaries)
@@ -87,7 +88,10 @@ func (p *Scenario) clientIndexFor(producer, cluster int) int {
 		}
 	}
 	p.Clients = append(p.Clients, Client{
-		Spec: &p.Spec.Producers[producer], ProducerIndex: producer, ClusterIndex: cluster, RateCurve: p.Clients[producer].RateCurve,
+		Spec:          &p.Spec.Producers[producer],
+		ProducerIndex: producer,
+		ClusterIndex:  cluster,
+		RateCurve:     p.Clients[producer].RateCurve,
 	})
 	return len(p.Clients) - 1
 }

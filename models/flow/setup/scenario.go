@@ -33,10 +33,11 @@ type Scenario struct {
 	SeriesLayout           tally.TimeSeriesLayout // position of each time series in the results
 	KeysByTopic            []*compaction.Keys     // nil for a topic that is not cleaned, and altogether if none is
 	HasTieredStorage       bool
-	UploadDiskReadShares   []float64        // by topic; nil without tiered storage
-	NetworkDelayByCluster  []time.Duration  // one-way latency between a client and each cluster, including request handling
-	ServiceModel           *timelapse.Model // model of the services around Kafka; nil if the scenario has none
-	Racks                  RackLayout
+	UploadDiskReadShares   []float64 // by topic; nil without tiered storage
+	// one-way latency between a client and each cluster, including request handling
+	NetworkDelayByCluster []time.Duration
+	ServiceModel          *timelapse.Model // model of the services around Kafka; nil if the scenario has none
+	Racks                 RackLayout
 
 	groupIndexesByTopic     [][]int // indexes of the groups that consume each topic
 	producerIndexesInTopics []int   // by producer; see Run.ProducerIndexInTopic
@@ -54,8 +55,9 @@ type Scenario struct {
 
 	// These fields are set only in copies: by Model.WithHistory, and for the second pass of a run.
 
-	PriorUptime     time.Duration               // how long the clusters ran before the start of the run
-	ClusterLifetime time.Duration               // upper bound on the random cluster age at the start of the run; 0 for new clusters
+	PriorUptime time.Duration // how long the clusters ran before the start of the run
+	// upper bound on the random cluster age at the start of the run; 0 for new clusters
+	ClusterLifetime time.Duration
 	ActivityByGroup [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
 }
 
@@ -65,7 +67,9 @@ const targetSeriesPointCount = 288
 // New returns the clients and record streams of a scenario. offeredRate returns the rate of a producer's
 // records, and may use the spec and the service model.
 func New(
-	spec *scenario.Spec, keyShares *workload.PartitionFractionCache, offeredRate func(p *Scenario, producer int) *workload.Curve,
+	spec *scenario.Spec,
+	keyShares *workload.PartitionFractionCache,
+	offeredRate func(p *Scenario, producer int) *workload.Curve,
 ) *Scenario {
 	configured, spec := spec.Producers, withoutRelayTimeouts(spec)
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
@@ -74,8 +78,14 @@ func New(
 	ends := spec.PipelineEnds()
 	spec, standbyGroups := spec.WithStandbyGroups()
 	p := &Scenario{
-		Spec: spec, StandbyGroups: standbyGroups, PartitionShareCache: keyShares, SeriesLayout: layout, Racks: newRackLayout(spec),
-		TimeGrid: result.Grid{Step: step, Count: result.MaxSeriesLength(spec, step)}, Paths: paths, PipelineEnds: ends,
+		Spec:                spec,
+		StandbyGroups:       standbyGroups,
+		PartitionShareCache: keyShares,
+		SeriesLayout:        layout,
+		Racks:               newRackLayout(spec),
+		TimeGrid:            result.Grid{Step: step, Count: result.MaxSeriesLength(spec, step)},
+		Paths:               paths,
+		PipelineEnds:        ends,
 		configuredProducers: configured,
 	}
 	if len(spec.Services) > 0 {

@@ -31,8 +31,8 @@ func (p *Scenario) CopyOnStandby(x *scenario.StandbyGroup, stream int) int {
 	return NoIndex
 }
 
-// fullyCopiedStreamOf is like Run.OriginalStreamOf, but returns NoIndex if a standby group forwards the records, because that
-// group begins in the middle of its input.
+// fullyCopiedStreamOf is like Run.OriginalStreamOf, but returns NoIndex if a standby group forwards
+// the records, because that group begins in the middle of its input.
 func (p *Scenario) fullyCopiedStreamOf(stream int) int {
 	for ; p.Streams[stream].ForwardingGroupIndex != NoIndex; stream = p.Streams[stream].SourceStreamIndex {
 		if p.StandbyGroups.WithIndex(p.Streams[stream].ForwardingGroupIndex) != nil {
@@ -46,7 +46,8 @@ func (p *Scenario) fullyCopiedStreamOf(stream int) int {
 // original group has forwarded, instead of being a second copy of them.
 func (p *Scenario) IsContinuation(s *recordstream.Stream) bool {
 	return s.ForwardingGroupIndex != NoIndex &&
-		(p.StandbyGroups.WithIndex(s.ForwardingGroupIndex) != nil || p.fullyCopiedStreamOf(s.SourceStreamIndex) == NoIndex)
+		(p.StandbyGroups.WithIndex(s.ForwardingGroupIndex) != nil ||
+			p.fullyCopiedStreamOf(s.SourceStreamIndex) == NoIndex)
 }
 
 // GroupsForwardingTo returns the groups that forward a stream to a cluster, either directly or through other topics.
@@ -63,7 +64,9 @@ func (p *Scenario) GroupsForwardingTo(cluster, stream int) []int {
 // ForwardsTo reports whether a group's output reaches a cluster, either directly or through other topics.
 func (p *Scenario) ForwardsTo(group, cluster int) bool {
 	to := p.Spec.Groups[group].Forward
-	return to != nil && slices.ContainsFunc(p.Spec.TopicsReachedFrom(*to), func(t int) bool { return p.Spec.Topics[t].Cluster == cluster })
+	return to != nil && slices.ContainsFunc(p.Spec.TopicsReachedFrom(*to), func(t int) bool {
+		return p.Spec.Topics[t].Cluster == cluster
+	})
 }
 
 // IsMirroredOnlyForFailover reports whether only standby groups read the mirrors of a topic. Nothing then misses a

@@ -77,7 +77,8 @@ func uploadDiskReadShares(spec *scenario.Spec) (shares []float64) {
 	written := make([]float64, len(spec.Clusters))
 	for i, rate := range rates {
 		t := &spec.Topics[i]
-		written[t.Cluster] += rate * float64(t.Partitions*t.ReplicationFactor) / float64(len(spec.Clusters[t.Cluster].Brokers))
+		written[t.Cluster] += rate * float64(t.Partitions*t.ReplicationFactor) /
+			float64(len(spec.Clusters[t.Cluster].Brokers))
 	}
 	for i, rate := range rates {
 		t := &spec.Topics[i]

@@ -41,7 +41,12 @@ func (run *Run) BrokerNumber(b kafka.BrokerID) int {
 
 // LinkLimitEvent returns what limits a connection across a link to the given bytes per second: its TCP window, or
 // else the requests that the client has in flight per round trip.
-func (run *Run) LinkLimitEvent(from *scenario.Location, cluster int, bytesPerSecond float64, window unit.Bytes) wait.Event {
+func (run *Run) LinkLimitEvent(
+	from *scenario.Location,
+	cluster int,
+	bytesPerSecond float64,
+	window unit.Bytes,
+) wait.Event {
 	if math.Round(bytesPerSecond*run.Spec.RoundTripTime(from, cluster).Seconds()) >= float64(window) {
 		return wait.SocketBuffer
 	}

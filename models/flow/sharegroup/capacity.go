@@ -57,7 +57,9 @@ type fetchPlan struct {
 
 // newCapacityPlan returns the capacity of a group whose members have no partitions yet.
 func newCapacityPlan(spec *scenario.Group, partitions int) capacityPlan {
-	return capacityPlan{partitions: make([]partitionPlan, partitions), members: make([]memberPlan, spec.MaxMembers()), spec: spec}
+	return capacityPlan{
+		partitions: make([]partitionPlan, partitions), members: make([]memberPlan, spec.MaxMembers()), spec: spec,
+	}
 }
 
 // assign adds a member to a partition, or removes it.

@@ -19,7 +19,9 @@ func (s *Group) OnLeaderChange(p int32) {
 
 // addDuplicates counts records of a partition that are processed again.
 func (s *Group) addDuplicates(p int32, records float64, how way.Way) {
-	s.core.AddDuplicates(s.partitions[p].topicPosition, way.Count{Way: how, Records: records, First: s.core.Now().Sub(0)})
+	s.core.AddDuplicates(s.partitions[p].topicPosition, way.Count{
+		Way: how, Records: records, First: s.core.Now().Sub(0),
+	})
 }
 
 // redeliverPolls counts a number of processed polls of a partition as duplicates.
@@ -50,7 +52,9 @@ func (s *Group) CountBaselineRecords(baselines []baseline.Weighted) {
 	pollRecords := min(held/duration, max(s.config.BatchRecords, s.config.MaxPollRecords))
 	for topic, polls := range s.interruptedPolls {
 		// Without a fault, only an expired lock causes a duplicate.
-		s.core.AddDuplicates(topic, way.Count{Way: way.LockExpired, Records: duplicates / float64(len(s.interruptedPolls))})
+		s.core.AddDuplicates(topic, way.Count{
+			Way: way.LockExpired, Records: duplicates / float64(len(s.interruptedPolls)),
+		})
 		for _, count := range polls.ScaledTo(polls.Total() * pollRecords) {
 			s.core.AddDuplicates(topic, count)
 		}

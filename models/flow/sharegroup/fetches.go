@@ -156,7 +156,8 @@ type OldestRecord struct {
 // expires and another member takes it.
 func (s *Group) OldestWithLocks(backlogAge time.Duration, p int32) OldestRecord {
 	now := s.core.Now()
-	age := min(backlogAge+min(backlogAge, s.nextPollTime(now), s.spec.Config.Share.LockDuration), max(backlogAge, now.Sub(0)))
+	age := min(backlogAge+min(backlogAge, s.nextPollTime(now), s.spec.Config.Share.LockDuration),
+		max(backlogAge, now.Sub(0)))
 	oldest := OldestRecord{Age: age, Partition: p}
 	for _, l := range s.locks {
 		if now <= l.expiresAt && now.Sub(l.createdAt) > oldest.Age {

@@ -89,7 +89,8 @@ func (s *Group) Prepare(in Input) []effects.ReadOutage {
 
 // utilizationBefore returns the load of the second before the given time, relative to the members' capacity.
 func (s *Group) utilizationBefore(at sim.Time) float64 {
-	return s.core.RecordsBetween(max(0, at.Add(-time.Second)), at) / s.core.UsualThroughput() / float64(max(1, s.spec.Members))
+	return s.core.RecordsBetween(max(0, at.Add(-time.Second)), at) / s.core.UsualThroughput() /
+		float64(max(1, s.spec.Members))
 }
 
 // Assign adds a member to a partition, or removes it, and returns the partition's members.

@@ -45,7 +45,9 @@ func TestPausedMemberStallsItsPartitionUntilItsLockExpires(t *testing.T) {
 	limits.LockDuration = 30 * time.Second
 	limits.DeliveryLimit = 5
 	core := new(backloggedCore)
-	group := New(core, Config{Run: flowtest.NewRun(spec), BatchRecords: 1, MaxPollRecords: 10, ShortestStep: time.Second})
+	group := New(core, Config{
+		Run: flowtest.NewRun(spec), BatchRecords: 1, MaxPollRecords: 10, ShortestStep: time.Second,
+	})
 	for member := range int32(2) {
 		group.Assign(&rebalance.OwnershipChange{Member: member, IsAssignment: true})
 	}

@@ -50,7 +50,8 @@ func (s *Group) OnMemberEvent(member int32, e MemberEvent) {
 			if e == CrashesSilently {
 				how = way.LockExpired
 			}
-			s.redeliverPolls(own[0], s.config.Random.Float64()*(1-1/max(s.config.BatchRecords, s.config.MaxPollRecords)), how)
+			s.redeliverPolls(own[0],
+				s.config.Random.Float64()*(1-1/max(s.config.BatchRecords, s.config.MaxPollRecords)), how)
 		}
 		if isWorking && e == CrashesSilently {
 			s.holdLocks(member, noMember, false)
@@ -123,8 +124,13 @@ func (s *Group) holdLocksDuring(stall timespan.Span, member, p int32) {
 func (s *Group) addLock(holder, p int32, createdAt, releasedAt sim.Time) {
 	config := &s.spec.Config.Share
 	s.locks = append(s.locks, lock{
-		member: holder, partition: p, records: s.fetchSize(p), room: float64(config.MaxRecordLocks),
-		createdAt: createdAt, heldSince: s.core.Now(), expiresAt: min(releasedAt, s.core.Now().Add(config.LockDuration)),
+		member:    holder,
+		partition: p,
+		records:   s.fetchSize(p),
+		room:      float64(config.MaxRecordLocks),
+		createdAt: createdAt,
+		heldSince: s.core.Now(),
+		expiresAt: min(releasedAt, s.core.Now().Add(config.LockDuration)),
 	})
 }
 
@@ -142,7 +148,8 @@ func (s *Group) drawIsProcessing(member, p int32) bool {
 // If x records arrive per wait as a Poisson process, a fetch times out with probability e^−x, and lasts
 // (1 − e^−x) / x waits on average. The member therefore spends x / (e^x − 1) of its idle time in such fetches.
 func (s *Group) drawFetchSuccess(member, p int32) bool {
-	partitionsPerFetch := float64(len(s.capacity.members[member].partitions)) / float64(len(s.fetchedPartitions(member)))
+	partitionsPerFetch := float64(len(s.capacity.members[member].partitions)) /
+		float64(len(s.fetchedPartitions(member)))
 	x := s.drawArrivalRate(p) * partitionsPerFetch * s.spec.Config.FetchMaxWait.Seconds()
 	return x > 0 && s.config.Random.Float64() >= x/math.Expm1(x)
 }
@@ -159,7 +166,13 @@ func (s *Group) drawArrivalRate(p int32) (rate float64) {
 
 // drawStreamRate returns the rate per second at which the next record of a stream reaches a partition. Without
 // keys, it depends on whether an instance is writing to the partition or has yet to choose it.
-func drawStreamRate(spec *scenario.Spec, s *recordstream.Stream, partition int, at sim.Time, random *rng.Stream) float64 {
+func drawStreamRate(
+	spec *scenario.Spec,
+	s *recordstream.Stream,
+	partition int,
+	at sim.Time,
+	random *rng.Stream,
+) float64 {
 	perChoice, perRecord := batching.SecondsPerChoice(spec, s, at)
 	instances := float64(spec.Producers[s.ProducerIndex].Instances)
 	share := s.RecordFractionOfPartition(partition)

@@ -28,7 +28,12 @@ func TestCapacityGoesWhereRecordsWait(t *testing.T) {
 	}{
 		{name: "both lag", waiting: [2]float64{1000, 1000}, want: [2]float64{150, 50}},
 		{name: "the first needs little", waiting: [2]float64{110, 1000}, want: [2]float64{110, 90}},
-		{name: "locked", waiting: [2]float64{1000, 1000}, want: [2]float64{30, 100}, locks: lockList{{room: 30, expiresAt: 1}}},
+		{
+			name:    "locked",
+			waiting: [2]float64{1000, 1000},
+			want:    [2]float64{30, 100},
+			locks:   lockList{{room: 30, expiresAt: 1}},
+		},
 		{name: "lock expired", waiting: [2]float64{1000, 1000}, want: [2]float64{150, 50}, locks: lockList{{room: 30}}},
 		{
 			name: "cut off", waiting: [2]float64{1000, 1000}, want: [2]float64{50, 50},
@@ -54,10 +59,14 @@ func TestCapacityGoesWhereRecordsWait(t *testing.T) {
 func TestReleaseReturnsOnlyExpiredLocksOfTheMember(t *testing.T) {
 	t.Parallel()
 	locks := lockList{
-		{member: 1, expiresAt: 5}, {member: 1, expiresAt: 20}, {member: 2, expiresAt: 5}, {member: noMember, expiresAt: 5},
+		{member: 1, expiresAt: 5},
+		{member: 1, expiresAt: 20},
+		{member: 2, expiresAt: 5},
+		{member: noMember, expiresAt: 5},
 	}
 	rest, expired := locks.release(1, 10)
-	if !slices.Equal(rest, lockList{{member: 2, expiresAt: 5}}) || !slices.Equal(expired, lockList{{member: 1, expiresAt: 5}}) {
+	if !slices.Equal(rest, lockList{{member: 2, expiresAt: 5}}) ||
+		!slices.Equal(expired, lockList{{member: 1, expiresAt: 5}}) {
 		t.Errorf("kept %+v and returned %+v", rest, expired)
 	}
 }
@@ -77,7 +86,8 @@ func TestPartitionCollapsesAtTheSampledTime(t *testing.T) {
 			continue
 		}
 		if now != sim.Time(8*time.Second) || !slices.Equal(collapsed, []int32{0}) || stall != 10*time.Second {
-			t.Errorf("by %v, partitions %v stall for %v; want the first to stall for 10 s by 8 s", now, collapsed, stall)
+			t.Errorf("by %v, partitions %v stall for %v; want the first to stall for 10 s by 8 s",
+				now, collapsed, stall)
 		}
 		return
 	}

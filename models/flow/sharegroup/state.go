@@ -28,7 +28,11 @@ type stateOutages struct {
 // incidents cover only the partitions that have a replica of their own on that broker. busyFraction returns the
 // utilization of the members just before a fault.
 func findStateOutages(
-	run *setup.Run, sampled *incidents.Stage, all []faults.BrokerFault, group int, busyFraction func(at sim.Time) float64,
+	run *setup.Run,
+	sampled *incidents.Stage,
+	all []faults.BrokerFault,
+	group int,
+	busyFraction func(at sim.Time) float64,
 ) stateOutages {
 	g := &run.Spec.Groups[group]
 	out := stateOutages{failingWrites: make([][]timespan.Span, run.GroupPartitionCount(group))}
@@ -36,7 +40,8 @@ func findStateOutages(
 		return out
 	}
 	config := &g.Config.Share
-	placed := sampled.PlaceInternalTopic("__share_group_state", g.Cluster, config.StatePartitions, config.StateReplicationFactor)
+	placed := sampled.PlaceInternalTopic("__share_group_state", g.Cluster, config.StatePartitions,
+		config.StateReplicationFactor)
 	random := rng.New(run.Seed, "group/"+g.Name, "share state")
 	for i := range all {
 		b, busy := &all[i], busyFraction(all[i].At)
@@ -134,7 +139,8 @@ func stateStall(
 	case !slices.Contains(b.Brokers, isr[0]): // The write waits for a follower.
 		return share.StateStall(outage, g.Config.Share.StateWriteTimeout), wait.SyncCommit
 	case b.IsSilent() || b.Partition != nil:
-		return share.StateStall(max(outage, min(b.Downtime, share.StateRequestTimeout+1)), share.StateRequestTimeout), wait.RequestTimeout
+		return share.StateStall(max(outage, min(b.Downtime, share.StateRequestTimeout+1)),
+			share.StateRequestTimeout), wait.RequestTimeout
 	}
 	return share.StateStall(outage, 0), wait.LeaderFailover
 }

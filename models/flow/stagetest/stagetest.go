@@ -77,8 +77,17 @@ func New(t *testing.T, text string, settings ...string) *Stages {
 	}}
 	s.Standby = &standby.Stage{Input: standby.Input{Run: run, Effects: s.Effects, Producers: s.Producers}}
 	s.Consumers = &consumers.Stage{Input: consumers.Input{
-		Run: run, Faults: s.Faults, Cleaners: s.Cleaners, Load: s.Load, Uploads: uploaded, Disks: s.Disks, Effects: s.Effects,
-		Incidents: s.Incidents, Degradation: s.Degradation, Producers: s.Producers, Standby: s.Standby,
+		Run:         run,
+		Faults:      s.Faults,
+		Cleaners:    s.Cleaners,
+		Load:        s.Load,
+		Uploads:     uploaded,
+		Disks:       s.Disks,
+		Effects:     s.Effects,
+		Incidents:   s.Incidents,
+		Degradation: s.Degradation,
+		Producers:   s.Producers,
+		Standby:     s.Standby,
 	}}
 	s.Effects.Start()
 	s.Incidents.Start()

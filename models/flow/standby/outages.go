@@ -43,7 +43,8 @@ func (st *Stage) findSwitchTimes(outages []PrimaryOutage) []PrimaryOutage {
 		o := &outages[i]
 		for k := range st.Streams {
 			s := &st.Streams[k]
-			if k == o.PrimaryStream || s.SourceStreamIndex != o.PrimaryStream || s.ForwardingGroupIndex != setup.NoIndex {
+			if k == o.PrimaryStream || s.SourceStreamIndex != o.PrimaryStream ||
+				s.ForwardingGroupIndex != setup.NoIndex {
 				continue
 			}
 			active := timespan.Intersect([]timespan.Span{o.Span}, s.ActivePeriods)
@@ -70,7 +71,8 @@ func (st *Stage) MirrorsToStandby(o *PrimaryOutage) []int {
 	return st.GroupsForwardingTo(st.Spec.Topics[st.Streams[o.StandbyStream].TopicIndex].Cluster, o.PrimaryStream)
 }
 
-// LeadsToStandby reports whether a group in the primary cluster is on a route from the primary topic to the standby's cluster.
+// LeadsToStandby reports whether a group in the primary cluster is on a route from the primary
+// topic to the standby's cluster.
 func (st *Stage) LeadsToStandby(o *PrimaryOutage, group int) bool {
 	g := &st.Spec.Groups[group]
 	topic := st.Streams[o.PrimaryStream].TopicIndex
@@ -87,8 +89,9 @@ func (st *Stage) GroupsOfStream(stream int) (groups []int) {
 	return groups
 }
 
-// RecoveringGroups returns the groups that process new records after an outage, including those downstream in the
-// same cluster, and the earliest time at which they can. If the standby has no consumers, they wait for the primary cluster.
+// RecoveringGroups returns the groups that process new records after an outage, including those
+// downstream in the same cluster, and the earliest time at which they can. If the standby has no
+// consumers, they wait for the primary cluster.
 func (st *Stage) RecoveringGroups(o *PrimaryOutage) (groups []int, from sim.Time) {
 	isElsewhere := func(g int) bool { // A group that moves before the outage ends recovers on its standby.
 		if x := st.StandbyGroups.WithIndex(g); x != nil {

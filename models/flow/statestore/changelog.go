@@ -26,7 +26,10 @@ type Changelog struct {
 
 // NewChangelog returns the changelog in the given topic. logSizes returns the bytes of each partition of the run.
 func NewChangelog(
-	run *setup.Run, topic int, logSizes func(at sim.Time) []float64, meanLoadOf func(kafka.BrokerID) load.MeanBrokerLoad,
+	run *setup.Run,
+	topic int,
+	logSizes func(at sim.Time) []float64,
+	meanLoadOf func(kafka.BrokerID) load.MeanBrokerLoad,
 ) *Changelog {
 	c := &Changelog{run: run, logSizes: logSizes, meanLoadOf: meanLoadOf, topic: topic, updatedAt: sim.Never}
 	for _, replicas := range run.Cluster.Placement()[run.Cluster.FirstPartition(topic):][:run.Spec.Topics[topic].Partitions] {

@@ -23,8 +23,9 @@ type taskStores struct {
 	restoreSecondsPerRecord float64        // seconds to restore one changelog record
 	storesByTask            [][]stateStore // replicas of each task's state store, sorted by pod
 	restoreEndByTask        []sim.Time     // time at which each task's owner finishes restoring it
-	incarnationByMember     []int64        // each member's process incarnation when its pod was last checked for a restart
-	nextProbingRebalanceAt  sim.Time       // time of the next probing rebalance, or Never
+	// each member's process incarnation when its pod was last checked for a restart
+	incarnationByMember    []int64
+	nextProbingRebalanceAt sim.Time // time of the next probing rebalance, or Never
 }
 
 // A stateStore is one pod's replica of a task's state.
@@ -96,7 +97,8 @@ func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *
 		for i := range s.storesByTask[t] {
 			if instance, present := slices.BinarySearch(pods, s.storesByTask[t][i].pod); present {
 				group.ReplicasByTask[t] = append(group.ReplicasByTask[t], groups.TaskReplica{
-					InstanceIndex: instance, ChangelogLag: s.changelogLag(s.remainingRestoreTime(t, &s.storesByTask[t][i], now)),
+					InstanceIndex: instance,
+					ChangelogLag:  s.changelogLag(s.remainingRestoreTime(t, &s.storesByTask[t][i], now)),
 				})
 			}
 		}
@@ -128,7 +130,9 @@ func (s *taskStores) applyPlacement(task int, p *groups.TaskPlacement, pods []in
 
 // findStore returns the position of a pod's store among the replicas of a task.
 func (s *taskStores) findStore(task, pod int) (at int, found bool) {
-	return slices.BinarySearchFunc(s.storesByTask[task], pod, func(r stateStore, pod int) int { return cmp.Compare(r.pod, pod) })
+	return slices.BinarySearchFunc(s.storesByTask[task], pod, func(r stateStore, pod int) int {
+		return cmp.Compare(r.pod, pod)
+	})
 }
 
 // setRole changes the role of a pod's store, and creates an empty store if the pod has none.

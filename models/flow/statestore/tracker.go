@@ -78,7 +78,13 @@ type holder struct {
 
 // New returns the tracker of a group, or nil if the group is stateless. For Kafka Streams, it installs the
 // task assignor in the membership.
-func New(spec *scenario.Group, membership *rebalance.Group, tasks Tasks, taskCount int, meanRecordBytes float64) *Tracker {
+func New(
+	spec *scenario.Group,
+	membership *rebalance.Group,
+	tasks Tasks,
+	taskCount int,
+	meanRecordBytes float64,
+) *Tracker {
 	if spec.State == nil {
 		return nil
 	}

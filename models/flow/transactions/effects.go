@@ -78,7 +78,8 @@ func (st *Stage) holdBackReadsOfOpenTransactions(s *recordstream.Stream, instanc
 		var open []timespan.Span
 		for _, x := range delayed {
 			appended := x.records
-			if x.stalledFraction >= rounding.AllRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
+			// Nothing is appended once the coordinator is down.
+			if x.stalledFraction >= rounding.AllRecordsFractionThreshold {
 				appended.To = x.stalledRecordsFrom
 			}
 			if x.decidedAt <= x.records.To {
@@ -147,7 +148,8 @@ func (st *Stage) delayReadsOfHeldRecords(topic int, shares []instanceShare) {
 		}
 		h := shares[0].history
 		for g, index := range st.GroupsConsuming(topic, number) {
-			needsCommit := st.Spec.Groups[g].Config.ReadCommitted || h.abortsDuringOutage(st.Effects.ReadOutagesOf(g), index)
+			needsCommit := st.Spec.Groups[g].Config.ReadCommitted ||
+				h.abortsDuringOutage(st.Effects.ReadOutagesOf(g), index)
 			for _, x := range h.readOutages(needsCommit, runEnd) {
 				x.Partition = index
 				st.Effects.AddReadOutage(g, x)

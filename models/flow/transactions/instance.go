@@ -167,7 +167,8 @@ func (t *instance) end(x *delayedTransaction) {
 	deadline := t.coordinatorAvailableAt(x.sentAt).Add(t.client.Spec.Config.TransactionTimeout)
 	timesOutAt := t.coordinatorAvailableAt(deadline).Add(t.random.UniformDuration(0, t.checkInterval))
 	x.endedAt = x.decidedAt
-	if timesOutAt < min(x.flushedAt, t.runEnd) && !t.client.Spec.HasOutbox { // A relay repeats the transaction until it commits.
+	// A relay repeats the transaction until it commits.
+	if timesOutAt < min(x.flushedAt, t.runEnd) && !t.client.Spec.HasOutbox {
 		x.decidedAt = timesOutAt
 		x.isAborted = true
 		x.failureWay = way.TransactionTimeout

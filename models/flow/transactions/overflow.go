@@ -27,7 +27,12 @@ func (st *Stage) flushRate(w *producers.Producer) float64 {
 //
 // A drop period applies to all instances. Each instance therefore gets a period that is shortened to its
 // share of the records, and moved back in time until it overlaps no other.
-func overflowPeriods(w *producers.Producer, instances []instanceHistory, flushRate float64, runEnd sim.Time) []timespan.Span {
+func overflowPeriods(
+	w *producers.Producer,
+	instances []instanceHistory,
+	flushRate float64,
+	runEnd sim.Time,
+) []timespan.Span {
 	var periods []timespan.Span
 	for _, x := range slices.Concat(instances...) {
 		wasHeld := x.records.To <= x.sentAt

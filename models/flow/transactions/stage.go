@@ -69,8 +69,11 @@ func (st *Stage) simulateTransactions(client int) (histories []instanceHistory) 
 	_, runEnd := st.LoadAndRunEnd()
 	random := rng.New(st.Seed, "producer/"+w.Spec.Name, "transactions")
 	t := instance{
-		client: w, partitionStalls: stalls,
-		checkInterval: st.Spec.Clusters[w.ClusterIndex].Config.TransactionCheckInterval, runEnd: runEnd, random: &random,
+		client:          w,
+		partitionStalls: stalls,
+		checkInterval:   st.Spec.Clusters[w.ClusterIndex].Config.TransactionCheckInterval,
+		runEnd:          runEnd,
+		random:          &random,
 	}
 	for _, m := range st.Incidents.TransactionOutages().Markers {
 		for _, i := range st.StreamIndexesByTopic[m.TopicIndex] {

@@ -70,7 +70,8 @@ func (h *History) interpolate(at sim.Time, i int, of func(*sample) []float64) fl
 	case len(h.samples):
 		return value(k - 1)
 	default:
-		return value(k-1) + (value(k)-value(k-1))*float64(at-h.samples[k-1].at)/float64(h.samples[k].at-h.samples[k-1].at)
+		return value(k-1) +
+			(value(k)-value(k-1))*float64(at-h.samples[k-1].at)/float64(h.samples[k].at-h.samples[k-1].at)
 	}
 }
 

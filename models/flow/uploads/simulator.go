@@ -139,7 +139,8 @@ func (u *simulator) collectDemands(at sim.Time, written []float64, seconds float
 			segment := cmp.Or(topic.ClosedSegmentBytes(rate), float64(topic.Config.SegmentBytes))
 			limit := tiered.PartitionUploadRate(c, segment)
 			if rate > limit {
-				u.history.bottleneck = "a partition uploads one segment at a time; add partitions to topic " + topic.Name
+				u.history.bottleneck = "a partition uploads one segment at a time; add partitions to topic " +
+					topic.Name
 			}
 			wanted := min(limit, u.backlog[p]/seconds)
 			b.wanted += wanted
@@ -202,7 +203,9 @@ func (u *simulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) load.Traf
 			return load.Traffic{NetworkOut: rate - b.written, DiskRead: rate - b.usualDiskReads}
 		}
 	}
-	return load.Traffic{NetworkOut: rate - b.written, DiskRead: b.usualDiskReads * (rate - b.written) / max(1, b.written)}
+	return load.Traffic{
+		NetworkOut: rate - b.written, DiskRead: b.usualDiskReads * (rate - b.written) / max(1, b.written),
+	}
 }
 
 func (u *simulator) recordSample(at sim.Time) {

@@ -35,8 +35,11 @@ func (st *Stage) Simulate(logSizes LogSizeFunc) {
 		return
 	}
 	u := simulator{
-		Input: st.Input, history: &st.history, logSizesAt: logSizes,
-		backlog: make([]float64, st.Cluster.PartitionCount()), brokers: make([]brokerUploads, st.Cluster.BrokerCount()+1),
+		Input:      st.Input,
+		history:    &st.history,
+		logSizesAt: logSizes,
+		backlog:    make([]float64, st.Cluster.PartitionCount()),
+		brokers:    make([]brokerUploads, st.Cluster.BrokerCount()+1),
 	}
 	u.run()
 }

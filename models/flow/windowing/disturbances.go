@@ -24,7 +24,8 @@ import (
 func (st *Stage) pathDisturbances(g consumers.Outcome, path streamPath) []windows.Disturbance {
 	all := st.producerDisturbances(path)
 	for _, s := range path {
-		if s.ForwardingGroupIndex != setup.NoIndex && st.Spec.Groups[s.ForwardingGroupIndex].IgnoresUpstreamDuplicates() {
+		if s.ForwardingGroupIndex != setup.NoIndex &&
+			st.Spec.Groups[s.ForwardingGroupIndex].IgnoresUpstreamDuplicates() {
 			all = slices.DeleteFunc(all, func(d windows.Disturbance) bool { return d.Kind == windows.Repeat })
 		}
 		all = append(all, st.brokerDisturbances(s)...)
@@ -76,7 +77,8 @@ func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, posi
 		Kind: windows.Loss, From: x.From, To: x.From, FirstPosition: position, SessionShare: min(1, x.RecordFraction),
 		RecordShare: 1,
 	}
-	if x.Kind == effects.WaitsForCommit || x.Kind == effects.FailsInTransaction { // Transactions stall whole instances, which serve all sessions.
+	// Transactions stall whole instances, which serve all sessions.
+	if x.Kind == effects.WaitsForCommit || x.Kind == effects.FailsInTransaction {
 		lost.SessionShare, lost.RecordShare = 1, lost.SessionShare
 	}
 	timeout := path[0].Config.DeliveryTimeout
@@ -193,6 +195,7 @@ func (st *Stage) untimedDisturbances(producer int, c *tally.RecordCounts) []wind
 		return nil
 	}
 	return []windows.Disturbance{
-		eventtime.DisturbRecords(windows.Loss, timespan.Span{From: 0, To: sim.Time(st.Spec.Duration)}, rest/float64(c.Generated)),
+		eventtime.DisturbRecords(windows.Loss, timespan.Span{From: 0, To: sim.Time(st.Spec.Duration)},
+			rest/float64(c.Generated)),
 	}
 }

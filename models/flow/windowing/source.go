@@ -60,7 +60,8 @@ func (st *Stage) windowSource(
 	}
 	untimed := st.untimedDisturbances(origin.ProducerIndex, &counts.Producers[origin.ProducerIndex].RecordCounts)
 	source.Disturbances = append(source.Disturbances, untimed...)
-	for _, span := range timespan.Subtract([]timespan.Span{{From: 0, To: sim.Time(st.Spec.Duration)}}, timespan.Union(reached)) {
+	for _, span := range timespan.Subtract([]timespan.Span{{From: 0, To: sim.Time(st.Spec.Duration)}},
+		timespan.Union(reached)) {
 		source.Disturbances = append(source.Disturbances, eventtime.DisturbRecords(windows.Elsewhere, span, 1))
 	}
 	return source
@@ -81,7 +82,8 @@ func (st *Stage) estimateRegionChanges(g *scenario.Group, t *windows.Tally, rand
 		if slices.Contains(reaching, i) {
 			seen = windows.BeforeMove
 		}
-		moves := sessions.RegionChange.Share * p.GeneratedRecords(0, sim.Time(st.Spec.Duration)) / sessions.MeanEventCount()
+		moves := sessions.RegionChange.Share * p.GeneratedRecords(0, sim.Time(st.Spec.Duration)) /
+			sessions.MeanEventCount()
 		source := windows.Source{Sessions: sessions, Duration: st.Spec.Duration, Generated: p.GeneratedRecords}
 		t.EstimateMoves(&source, moves, seen, random)
 	}

@@ -47,7 +47,8 @@ func (st *Stage) AddToCounts(counts *tally.Counts) {
 		}
 		t := windows.NewTally(g.Spec.Windows, st.Spec.Duration)
 		random := rng.New(st.Seed, "group/"+g.Spec.Name, "windows")
-		pathsByOrigin := make([][]streamPath, len(st.Streams)) // A failover stream has the origin of the stream that it replaces.
+		// A failover stream has the origin of the stream that it replaces.
+		pathsByOrigin := make([][]streamPath, len(st.Streams))
 		for _, s := range g.Streams() {
 			path := st.pathTo(s.Stream)
 			pathsByOrigin[path[0].SourceStreamIndex] = append(pathsByOrigin[path[0].SourceStreamIndex], path)

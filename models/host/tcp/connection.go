@@ -100,10 +100,19 @@ type packet struct {
 // New returns a connection on the given path. If isOpen is set, the connection has carried its traffic without
 // losses so far. Otherwise its first write starts the handshake.
 func New(path Path, isOpen bool, random *rng.Stream) *Connection {
-	c := &Connection{path: path, random: random, isOpen: isOpen, synAt: sim.Never, clockOffset: random.UniformDuration(0, LongestTimerStep)}
+	c := &Connection{
+		path:        path,
+		random:      random,
+		isOpen:      isOpen,
+		synAt:       sim.Never,
+		clockOffset: random.UniformDuration(0, LongestTimerStep),
+	}
 	for i := range c.ends {
 		c.ends[i] = endpoint{
-			Connection: c, peer: &c.ends[1-i], sender: newSender(2*path.Delay, isOpen), receiver: receiver{ackAt: sim.Never, quickAcks: maxQuickAcks, isInteractive: isOpen},
+			Connection: c,
+			peer:       &c.ends[1-i],
+			sender:     newSender(2*path.Delay, isOpen),
+			receiver:   receiver{ackAt: sim.Never, quickAcks: maxQuickAcks, isInteractive: isOpen},
 		}
 	}
 	return c

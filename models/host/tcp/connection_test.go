@@ -68,7 +68,9 @@ func TestExchangesAreAsFrequentAsOnLinux(t *testing.T) {
 		if _, err := fmt.Sscan(line, &rtt, &loss, &bytes, &connections, &want, &wantError); err != nil {
 			t.Fatal(err)
 		}
-		path := tcp.Path{Delay: max(50*time.Microsecond, time.Duration(rtt)*time.Millisecond/2), Loss: float64(loss) / 100}
+		path := tcp.Path{
+			Delay: max(50*time.Microsecond, time.Duration(rtt)*time.Millisecond/2), Loss: float64(loss) / 100,
+		}
 		random := rng.New(1, line, "packets")
 		counts := make([]float64, connections)
 		for i := range counts {
@@ -83,7 +85,8 @@ func TestExchangesAreAsFrequentAsOnLinux(t *testing.T) {
 	}
 }
 
-// TestTransferTimesWithoutRandomLosses checks times that follow from the rules by hand. Timers fire up to an eighth late.
+// TestTransferTimesWithoutRandomLosses checks times that follow from the rules by hand. Timers fire
+// up to an eighth late.
 func TestTransferTimesWithoutRandomLosses(t *testing.T) {
 	t.Parallel()
 	const ms = time.Millisecond

@@ -43,7 +43,8 @@ type receiver struct {
 func (e *endpoint) receiveSegment(p *packet) (needsAck bool) {
 	r := &e.report
 	from := &e.peer.sender
-	if p.segment <= e.reported && p.segment+1 >= e.reported { // tcp_sequence rejects older segments before tcp_replace_ts_recent.
+	// tcp_sequence rejects older segments before tcp_replace_ts_recent.
+	if p.segment <= e.reported && p.segment+1 >= e.reported {
 		r.echo = p.sentAt
 	}
 	if e.ackAt == sim.Never {

@@ -106,7 +106,8 @@ func (e *endpoint) onTimer() {
 	}
 }
 
-// sendProbe sends a new segment, or else the last one again, unless an earlier probe is unresolved (tcp_send_loss_probe).
+// sendProbe sends a new segment, or else the last one again, unless an earlier probe is unresolved
+// (tcp_send_loss_probe).
 func (e *endpoint) sendProbe() {
 	if e.probeEnd == noSegment {
 		e.isProbeResend = !e.canSendNewSegment()
@@ -225,9 +226,11 @@ func (e *endpoint) updateRecovery(a *acknowledgement, outcome ackOutcome) (newly
 // (tcp_process_loss, tcp_may_undo).
 func (e *endpoint) maybeEndRecovery(a *acknowledgement, outcome ackOutcome) {
 	isComplete := e.first >= e.recoveryEnd
-	wasNeedless := outcome.hasAdvanced && e.firstResentAt != sim.Never && (e.unconfirmedResends <= 0 || a.echo < e.firstResentAt)
+	wasNeedless := outcome.hasAdvanced && e.firstResentAt != sim.Never &&
+		(e.unconfirmedResends <= 0 || a.echo < e.firstResentAt)
 	switch {
-	case e.phase == timeoutRecovery && (wasNeedless || (e.mayBeSpurious && outcome.hasOriginalAcked)), isComplete && wasNeedless:
+	case e.phase == timeoutRecovery && (wasNeedless || (e.mayBeSpurious && outcome.hasOriginalAcked)),
+		isComplete && wasNeedless:
 		e.window.undoReduction()
 		for i := range e.segments {
 			if x := &e.segments[i]; x.state == lost {

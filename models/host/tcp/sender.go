@@ -71,7 +71,8 @@ func (e *endpoint) onWrite(w write) {
 	case len(e.segments) == 0:
 		e.window.restartAfterIdle(e.now.Sub(e.lastSentAt), e.rtt.timeout)
 	}
-	if e.writtenBytes == e.ackedBytes || w.bytes > SegmentBytes { // A small message does not change the window of large ones.
+	// A small message does not change the window of large ones.
+	if e.writtenBytes == e.ackedBytes || w.bytes > SegmentBytes {
 		e.bufferWindow = max(w.window, SegmentBytes)
 	}
 	e.writtenBytes += w.bytes

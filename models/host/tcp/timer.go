@@ -13,7 +13,8 @@ const (
 	MaxRTO = 120 * time.Second
 	// SYNTimeout is the first timeout of a handshake (TCP_TIMEOUT_INIT).
 	SYNTimeout = time.Second
-	// SYNRetriesBeforeBackoff is how often SYNTimeout repeats before it doubles (tcp_syn_linear_timeouts, since Linux 6.5).
+	// SYNRetriesBeforeBackoff is how often SYNTimeout repeats before it doubles
+	// (tcp_syn_linear_timeouts, since Linux 6.5).
 	SYNRetriesBeforeBackoff = 4
 	// DelayedAck is how long a receiver waits for data that can carry its acknowledgement (TCP_DELACK_MIN).
 	DelayedAck = 40 * time.Millisecond

@@ -84,7 +84,8 @@ const (
 
 // CPUSeconds returns the time that the thread spends copying records and hashing their keys.
 func (p *Pass) CPUSeconds() float64 {
-	return float64((p.ReadBytes()+p.WrittenBytes)*cpuSecondsPerByte) + float64(p.ReadBytes()/p.RecordBytes*cpuSecondsPerRecord)
+	return float64((p.ReadBytes()+p.WrittenBytes)*cpuSecondsPerByte) +
+		float64(p.ReadBytes()/p.RecordBytes*cpuSecondsPerRecord)
 }
 
 // ThrottledSeconds returns the shortest duration that log.cleaner.io.max.bytes.per.second allows. The

@@ -6,10 +6,12 @@ package clientrules
 // Connection holds the rules of connections. Consumers follow only Metadata, DialsPerRequest and ScansForTimeouts, so
 // their rows leave the other fields unset.
 type Connection struct {
-	Metadata              MetadataPolicy
-	Reconnect             ReconnectPolicy
-	DialsPerRequest       bool // A request dials its own connection. Otherwise the client tracks one connection per broker.
-	CapsBackoffFirst      bool // The maximum of an exponential backoff also applies before the jitter, for all clients of the library.
+	Metadata  MetadataPolicy
+	Reconnect ReconnectPolicy
+	// A request dials its own connection. Otherwise the client tracks one connection per broker.
+	DialsPerRequest bool
+	// The maximum of an exponential backoff also applies before the jitter, for all clients of the library.
+	CapsBackoffFirst      bool
 	GrowsConnectTimeout   bool // The connection setup timeout grows with each failed attempt.
 	PausesWhenThrottled   bool // It sends nothing to a broker that throttles it, and extends the timeouts in flight.
 	ScansForTimeouts      bool // Requests and records time out at a periodic scan, not at their exact deadlines.
@@ -22,9 +24,10 @@ type MetadataPolicy uint8
 
 // The values of MetadataPolicy.
 const (
-	MetadataFromLeastLoaded   MetadataPolicy = iota // from the least loaded broker, after retry.backoff.ms
-	MetadataAfterMinAge                             // from the brokers in turn, and only urgent requests before a minimum age
-	MetadataFromAnyResponsive                       // from several brokers at once, after an error or at a scan
+	MetadataFromLeastLoaded MetadataPolicy = iota // from the least loaded broker, after retry.backoff.ms
+	// from the brokers in turn, and only urgent requests before a minimum age
+	MetadataAfterMinAge
+	MetadataFromAnyResponsive // from several brokers at once, after an error or at a scan
 )
 
 // A ReconnectPolicy determines the backoff between connection attempts.

@@ -21,8 +21,11 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 	case scenario.FranzGo:
 		r.Connection = Connection{Metadata: MetadataAfterMinAge, DialsPerRequest: true}
 		r.Consumer = Consumer{
-			AutoCommit: CommitPreviousPoll, AddsWaitToFetchTimeout: true, BacksOffFailedFetch: true, ValidatesPositions: true,
-			KeepsFailedFollower: true,
+			AutoCommit:             CommitPreviousPoll,
+			AddsWaitToFetchTimeout: true,
+			BacksOffFailedFetch:    true,
+			ValidatesPositions:     true,
+			KeepsFailedFollower:    true,
 		}
 		r.Group = Group{
 			RunsInBackground: true, SyncsInBackground: true, WaitsRebalanceTimeout: true, HeartbeatsAfterResponse: true,
@@ -43,7 +46,9 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
 			FetchRetry: RetryPartition, SubscribeDelay: saramaSubscribeDelay, IgnoresTruncation: true,
 		}
-		r.Group = Group{SyncsInBackground: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true, EndsSessionOnDisconnect: true}
+		r.Group = Group{
+			SyncsInBackground: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true, EndsSessionOnDisconnect: true,
+		}
 	case scenario.KafkaGo:
 		r.Consumer = Consumer{
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
@@ -51,19 +56,36 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 			OmitsLeaderEpoch: true, IgnoresTruncation: true, WaitsForOffset: true, DropsRecordOfFailedCommit: true,
 			KeepsCoordinator: true, CommitRetryTime: kafkaGoCommitRetryTime, RejoinsAfterFailedHeartbeat: true,
 		}
-		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
+		r.Group = Group{
+			RebalancesInBackground:  true,
+			SyncsInBackground:       true,
+			EndsSessionOnDisconnect: true,
+			RejoinsAsNewMember:      true,
+		}
 	case scenario.KafkaJS:
 		r.Consumer = Consumer{
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, ProcessesFetchedBatches: true,
 			FetchRetry: RetryAllFetches, RejoinsAfterLeaderChange: true, KeepsCoordinator: true,
 			OmitsLeaderEpoch: true, ReadsFromFormerLeader: true, IgnoresTruncation: true,
 		}
-		r.Group = Group{SyncsInBackground: true, HeartbeatsBetweenRecords: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
+		r.Group = Group{
+			SyncsInBackground:        true,
+			HeartbeatsBetweenRecords: true,
+			EndsSessionOnDisconnect:  true,
+			RejoinsAsNewMember:       true,
+		}
 	case scenario.AIOKafka:
-		r.Consumer = Consumer{AutoCommit: CommitStoredOffsets, OmitsLeaderEpoch: true, ReadsFromFormerLeader: true, IgnoresTruncation: true}
+		r.Consumer = Consumer{
+			AutoCommit:            CommitStoredOffsets,
+			OmitsLeaderEpoch:      true,
+			ReadsFromFormerLeader: true,
+			IgnoresTruncation:     true,
+		}
 		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true}
 	case scenario.KafkaPython:
-		r.Consumer = Consumer{AutoCommit: CommitInPoll, FetchesOnlyInPoll: true, FailsCommitInRebalance: true, PollNeedsCoordinator: true}
+		r.Consumer = Consumer{
+			AutoCommit: CommitInPoll, FetchesOnlyInPoll: true, FailsCommitInRebalance: true, PollNeedsCoordinator: true,
+		}
 		r.Group = Group{HeartbeatsWhileSyncing: true}
 	case scenario.Java:
 		fallthrough
@@ -104,7 +126,8 @@ func (c *Consumer) AwaitsEarlyCommit(timing scenario.CommitMode) bool {
 
 // CommitsPerBatch reports whether a group's library commits after each partition's part of a fetch response.
 func CommitsPerBatch(g *scenario.Group) bool {
-	return OfConsumer(g.Client).ProcessesFetchedBatches && g.Commit == scenario.CommitAfterProcessing && g.Config.Library.CommitsEachCall
+	return OfConsumer(g.Client).ProcessesFetchedBatches && g.Commit == scenario.CommitAfterProcessing &&
+		g.Config.Library.CommitsEachCall
 }
 
 // OutwaitsFetchTimeout reports whether a group's fetch times out before a broker has waited for its maximum time.
@@ -126,8 +149,8 @@ type Consumer struct {
 	KeepsCoordinator     bool
 	CommitRetryTime      time.Duration // With KeepsCoordinator, how long a rejected synchronous commit is retried.
 	PollNeedsCoordinator bool          // A poll returns no records while the coordinator is unknown.
-	// RejoinsAfterFailedHeartbeat is true if COORDINATOR_NOT_AVAILABLE in a heartbeat response ends the member's generation
-	// (kafka-go's Generation.heartbeatLoop).
+	// RejoinsAfterFailedHeartbeat is true if COORDINATOR_NOT_AVAILABLE in a heartbeat response ends
+	// the member's generation (kafka-go's Generation.heartbeatLoop).
 	RejoinsAfterFailedHeartbeat bool
 
 	ReturnsSingleRecords  bool // A call returns one record, unless the application collects several.
@@ -137,24 +160,29 @@ type Consumer struct {
 	ProcessesFetchedBatches bool
 	Prefetches              bool // Background threads fill a queue, and back off after errors and while it is full.
 	FetchesOnlyInPoll       bool // No fetch is sent while the application processes records.
-	FetchesPerPartition     bool // Each partition has its own connection. A rebalance waits for the pending fetch of each.
-	WaitsForFullBatch       bool // A call returns only when its batch is full or its timeout expires.
+	// Each partition has its own connection. A rebalance waits for the pending fetch of each.
+	FetchesPerPartition bool
+	WaitsForFullBatch   bool // A call returns only when its batch is full or its timeout expires.
 
-	AddsWaitToFetchTimeout   bool // The maximum wait of a fetch does not count towards its timeout.
-	TimesOutAtMaxWait        bool // The maximum wait is also the timeout of a fetch, and the broker is told to wait less.
-	FetchRetry               FetchRetryPolicy
-	SubscribeDelay           time.Duration // With RetryPartition, the time from a leader lookup to the first fetch.
-	BacksOffFailedFetch      bool          // A response in which every partition failed starts a backoff.
-	AsksFirstBroker          bool          // Metadata comes from the first bootstrap server that accepts the connection.
-	RejoinsAfterLeaderChange bool          // A broker's report that it no longer leads a partition makes the member rejoin.
+	AddsWaitToFetchTimeout bool // The maximum wait of a fetch does not count towards its timeout.
+	// The maximum wait is also the timeout of a fetch, and the broker is told to wait less.
+	TimesOutAtMaxWait   bool
+	FetchRetry          FetchRetryPolicy
+	SubscribeDelay      time.Duration // With RetryPartition, the time from a leader lookup to the first fetch.
+	BacksOffFailedFetch bool          // A response in which every partition failed starts a backoff.
+	// Metadata comes from the first bootstrap server that accepts the connection.
+	AsksFirstBroker bool
+	// A broker's report that it no longer leads a partition makes the member rejoin.
+	RejoinsAfterLeaderChange bool
 
 	// ReadsFromFormerLeader is true if its fetches have no leader epoch and a version of at least 11, which followers
 	// serve (KIP-392). It therefore misses a leader change for as long as the former leader has a replica.
 	ReadsFromFormerLeader bool
 
-	OmitsLeaderEpoch     bool // Its fetches are not rejected for a stale leader epoch.
-	IgnoresTruncation    bool // It notices a truncated log only if its position is beyond the end (no KIP-320).
-	WaitsForOffset       bool // It waits for the log to reach a position beyond its end, and never applies a reset policy.
+	OmitsLeaderEpoch  bool // Its fetches are not rejected for a stale leader epoch.
+	IgnoresTruncation bool // It notices a truncated log only if its position is beyond the end (no KIP-320).
+	// It waits for the log to reach a position beyond its end, and never applies a reset policy.
+	WaitsForOffset       bool
 	ValidatesPositions   bool // It checks committed offsets for truncation, and has its own rules for offset resets.
 	KeepsFailedFollower  bool // It keeps retrying a read replica until its lease expires.
 	SpacesReplicaChanges bool // It backs off if it is redirected to a read replica again too soon.
@@ -162,22 +190,28 @@ type Consumer struct {
 
 // Group holds the rules of group membership, for models/kafka/groups.
 type Group struct {
-	RunsInBackground        bool // A loop of its own joins, heartbeats and retries, so poll plays no part. An error ends its session.
-	RebalancesInBackground  bool // It revokes and joins while the application is busy, unless it has exceeded its poll interval.
+	// A loop of its own joins, heartbeats and retries, so poll plays no part. An error ends its session.
+	RunsInBackground bool
+	// It revokes and joins while the application is busy, unless it has exceeded its poll interval.
+	RebalancesInBackground  bool
 	SyncsInBackground       bool // It reads the JoinGroup response and sends SyncGroup while the application is busy.
 	WaitsRebalanceTimeout   bool // The timeouts of JoinGroup and SyncGroup derive from the rebalance timeout.
 	HeartbeatsAfterResponse bool // The heartbeat interval starts at the response instead of the request.
 	HeartbeatsWhileSyncing  bool // Heartbeats start after JoinGroup instead of SyncGroup.
-	// HeartbeatsBetweenRecords is true if the fetch loops of the brokers send the heartbeats. During a slow record, only
-	// the loop of a broker that serves none of the member's partitions still does.
+	// HeartbeatsBetweenRecords is true if the fetch loops of the brokers send the heartbeats.
+	// During a slow record, only the loop of a broker that serves none of the member's partitions
+	// still does.
 	HeartbeatsBetweenRecords bool
-	HasSessionTimer          bool // The member gives up its partitions after a session timeout without a heartbeat response.
-	EndsSessionOnDisconnect  bool // The member gives up its partitions at the first heartbeat after it has lost its coordinator.
-	RejoinsAsNewMember       bool // It then forgets its member id, so the group waits for the old one to expire.
-	CommitsOnlyOnRevoke      bool // A cooperative member does not commit before it rejoins.
-	CommitsAfterSync         bool // A cooperative member commits before it revokes what SyncGroup took away.
-	// BacksOffAfterSessionTimeout is true if a classic member whose session has timed out looks up its coordinator and
-	// waits retry.backoff.ms before the next heartbeat (AbstractCoordinator.HeartbeatThread.run). Meanwhile it keeps polling.
+	// The member gives up its partitions after a session timeout without a heartbeat response.
+	HasSessionTimer bool
+	// The member gives up its partitions at the first heartbeat after it has lost its coordinator.
+	EndsSessionOnDisconnect bool
+	RejoinsAsNewMember      bool // It then forgets its member id, so the group waits for the old one to expire.
+	CommitsOnlyOnRevoke     bool // A cooperative member does not commit before it rejoins.
+	CommitsAfterSync        bool // A cooperative member commits before it revokes what SyncGroup took away.
+	// BacksOffAfterSessionTimeout is true if a classic member whose session has timed out looks up
+	// its coordinator and waits retry.backoff.ms before the next heartbeat
+	// (AbstractCoordinator.HeartbeatThread.run). Meanwhile it keeps polling.
 	BacksOffAfterSessionTimeout bool
 }
 
@@ -200,7 +234,7 @@ const (
 	RetryBroker FetchRetryPolicy = iota
 	// RetryPartition makes each partition wait n² backoffs after its n-th failure, and then look up its leader.
 	RetryPartition
-	// RetryAllFetches stops fetching from all brokers, waits for the pending fetches and backs off. When its retries are
-	// exhausted, the member leaves the group and restarts.
+	// RetryAllFetches stops fetching from all brokers, waits for the pending fetches and backs off.
+	// When its retries are exhausted, the member leaves the group and restarts.
 	RetryAllFetches
 )

@@ -41,28 +41,50 @@ func TestConsumerRules(t *testing.T) {
 		brokers                                      int
 		low, high                                    float64 // bounds on the mean of the runs
 	}{
-		{"ReadMessage skips the record in progress", both, busy + "client: kafka-go", crash, skipped, "value", 3, 0.99, 1.01},
-		{"FetchMessage skips nothing", both, busy + "client: kafka-go, delivery: at_least_once", crash, skipped, "value", 3, 0, 0},
+		{
+			"ReadMessage skips the record in progress", both, busy + "client: kafka-go", crash, skipped, "value", 3,
+			0.99, 1.01,
+		},
+		{
+			"FetchMessage skips nothing", both, busy + "client: kafka-go, delivery: at_least_once", crash, skipped,
+			"value", 3, 0, 0,
+		},
 		// It repeats at most the 25 records of one commit interval, and one more for each partition.
 		{"Sarama repeats up to a second", both, busy + "client: sarama", crash, duplicated, "value", 3, 1, 28},
 		// A call takes 2 s with a backlog, and is committed within 0.1 s. It has at most 10 records.
 		{
 			"aiokafka skips the rest of a call", both,
-			"client: aiokafka, processing: {time: 200 ms, batch: 10}, config: {auto_commit_interval_ms: 100}", crash, skipped, "value", 3, 1, 10,
+			"client: aiokafka, processing: {time: 200 ms, batch: 10}, config: {auto_commit_interval_ms: 100}", crash,
+			skipped, "value", 3, 1, 10,
 		},
 		// The member is removed, and rejoins.
 		{"KafkaJS loses its session in a slow record", both, kafkaJS, hang, "rebalances", "value", 3, 1, 2},
 		{"an idle broker keeps KafkaJS in its group", both, kafkaJS, hang, "rebalances", "value", 4, 0, 0},
-		{"Sarama keeps its session in a slow record", both, "client: sarama, processing: 1 ms, config: {Consumer.Group.Session.Timeout: 6s}", hang, "rebalances", "value", 3, 0, 0},
-		// The backoff is 2.1 s. The first record follows the leader change after about 0.1 s, and may wait 0.5 s for a fetch.
-		{"Sarama backs off after a leader change", "batch", "client: sarama, processing: 1 ms", stop, "lag.time", "max", 3, 1.8, 3.1},
+		{
+			"Sarama keeps its session in a slow record", both,
+			"client: sarama, processing: 1 ms, config: {Consumer.Group.Session.Timeout: 6s}", hang, "rebalances",
+			"value", 3, 0, 0,
+		},
+		// The backoff is 2.1 s. The first record follows the leader change after about 0.1 s, and
+		// may wait 0.5 s for a fetch.
+		{
+			"Sarama backs off after a leader change", "batch", "client: sarama, processing: 1 ms", stop, "lag.time",
+			"max", 3, 1.8, 3.1,
+		},
 		// The former leader stops replicating, and exits about 2 s later.
-		{"aiokafka reads from a former leader", "batch", "client: aiokafka, processing: 1 ms", stop, "lag.time", "max", 3, 1.5, 3},
-		// Each of the three brokers has a batch waiting, and the first record of each is processed after the session has expired.
+		{
+			"aiokafka reads from a former leader", "batch", "client: aiokafka, processing: 1 ms", stop, "lag.time",
+			"max", 3, 1.5, 3,
+		},
+		// Each of the three brokers has a batch waiting, and the first record of each is processed
+		// after the session has expired.
 		{"KafkaJS repeats a record of each waiting batch", "batch", kafkaJS, hang, duplicated, "value", 3, 2.99, 3.01},
-		// The election takes 7 to 9 s. The attempts to connect come after 6.35 s and 12.75 s, each ± 20 %, and the metadata
-		// is refreshed only then.
-		{"kafka-python finds a new leader late", "batch", "client: kafka-python, processing: 1 ms", kill, "lag.time", "max", 3, 10, 16},
+		// The election takes 7 to 9 s. The attempts to connect come after 6.35 s and 12.75 s, each
+		// ± 20 %, and the metadata is refreshed only then.
+		{
+			"kafka-python finds a new leader late", "batch", "client: kafka-python, processing: 1 ms", kill, "lag.time",
+			"max", 3, 10, 16,
+		},
 	} {
 		for _, model := range []string{"batch", "flow"} {
 			if c.model != both && c.model != model {
@@ -71,7 +93,8 @@ func TestConsumerRules(t *testing.T) {
 			t.Run(c.name+"/"+model, func(t *testing.T) {
 				effort.SkipIfShort(t)
 				t.Parallel()
-				spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, consumerScenario, c.brokers, c.group, c.fault), parse.Options{})
+				spec, problems := parse.Scenario("s.yaml",
+					fmt.Appendf(nil, consumerScenario, c.brokers, c.group, c.fault), parse.Options{})
 				if len(problems) > 0 {
 					t.Fatal(problems)
 				}
@@ -116,17 +139,33 @@ faults: [{at: 8 s, %s}]
 		low, high                  float64 // bounds on the mean of the runs
 	}{
 		// The heartbeat interval is 3 s, and an idle fetch lasts 9 s.
-		{"kafka-go rejoins soon with busy partitions", "topics: [t], members: 2, client: kafka-go", leave, "lag.time", 3, 30, 0, 3.7},
-		{"kafka-go waits for an idle fetch", "topics: [t, idle], members: 2, client: kafka-go, config: {MaxWait: 25s}", leave, "lag.time", 3, 30, 4, 27},
+		{
+			"kafka-go rejoins soon with busy partitions", "topics: [t], members: 2, client: kafka-go", leave,
+			"lag.time", 3, 30, 0, 3.7,
+		},
+		{
+			"kafka-go waits for an idle fetch",
+			"topics: [t, idle], members: 2, client: kafka-go, config: {MaxWait: 25s}", leave, "lag.time", 3, 30, 4, 27,
+		},
 		// The commits follow each other closely, so one is often in flight, and it may already be replicated.
-		{"ReadMessage skips the record of a failed commit", "topics: [t], members: 1, client: kafka-go", kill, "records.lost.skipped", 40, 300, 0.01, 1},
-		{"KafkaJS rejoins when its coordinator moves", "topics: [t], members: 1, client: kafkajs", stop, "rebalances", 12, 30, 0.05, 0.7},
-		{"KafkaJS cannot commit to a dead coordinator", "topics: [t], members: 1, client: kafkajs", kill, "records.duplicated.consumed", 12, 30, 0.5, 8},
+		{
+			"ReadMessage skips the record of a failed commit", "topics: [t], members: 1, client: kafka-go", kill,
+			"records.lost.skipped", 40, 300, 0.01, 1,
+		},
+		{
+			"KafkaJS rejoins when its coordinator moves", "topics: [t], members: 1, client: kafkajs", stop,
+			"rebalances", 12, 30, 0.05, 0.7,
+		},
+		{
+			"KafkaJS cannot commit to a dead coordinator", "topics: [t], members: 1, client: kafkajs", kill,
+			"records.duplicated.consumed", 12, 30, 0.5, 8,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			effort.SkipIfShort(t)
 			t.Parallel()
-			spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, c.runs, c.rate, c.group, c.fault), parse.Options{})
+			spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, c.runs, c.rate, c.group, c.fault),
+				parse.Options{})
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}
@@ -186,8 +225,9 @@ faults: [{at: 1 s, kind: broker_stop, target: broker 1, duration: 3 s}, {at: 15 
 	}
 }
 
-// In two thirds of the runs, the dead broker is a follower of the offsets partition. The busy group's commit is then not
-// replicated for about 15 s, and the heartbeat of the idle group g times out behind it.
+// In two thirds of the runs, the dead broker is a follower of the offsets partition. The busy
+// group's commit is then not replicated for about 15 s, and the heartbeat of the idle group g times
+// out behind it.
 func TestKafkaGoRejoinsAfterHeartbeatTimesOut(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: heartbeats
@@ -215,7 +255,8 @@ func TestUnsupportedProtocolsAreRejected(t *testing.T) {
 		"client: sarama, protocol: consumer":                                 false,
 		"client: aiokafka, protocol: share":                                  false,
 	} {
-		text := fmt.Appendf(nil, consumerScenario, 3, group+", processing: 1 ms", "kind: broker_crash, target: leader of t-0")
+		text := fmt.Appendf(nil, consumerScenario, 3, group+", processing: 1 ms",
+			"kind: broker_crash, target: leader of t-0")
 		if _, problems := parse.Scenario("s.yaml", text, parse.Options{}); (len(problems) == 0) != isValid {
 			t.Errorf("%s has the problems %v, want valid = %v", group, problems, isValid)
 		}
@@ -227,7 +268,8 @@ func TestSettingsAndRulesAgreeOnFetchTimeouts(t *testing.T) {
 	for _, library := range kafkaconfig.ClientLibraries() {
 		r := clientrules.OfConsumer(library)
 		if library.HasFixedFetchTimeout() == (r.AddsWaitToFetchTimeout || r.TimesOutAtMaxWait) {
-			t.Errorf("%s has a fixed fetch timeout: %t, but its rules say otherwise", library.Name(), library.HasFixedFetchTimeout())
+			t.Errorf("%s has a fixed fetch timeout: %t, but its rules say otherwise",
+				library.Name(), library.HasFixedFetchTimeout())
 		}
 	}
 }

@@ -28,7 +28,11 @@ func ProducerOf(client scenario.Client) Producer {
 		return Producer{
 			Steps: FranzGoSteps,
 			Connection: Connection{
-				Metadata: MetadataAfterMinAge, Reconnect: BackOffPerRequest, DialsPerRequest: true, TimesOutPerResponse: true, StartsWithOneInFlight: true,
+				Metadata:              MetadataAfterMinAge,
+				Reconnect:             BackOffPerRequest,
+				DialsPerRequest:       true,
+				TimesOutPerResponse:   true,
+				StartsWithOneInFlight: true,
 			},
 			Batching: Batching{Keyless: StickyByBytes, LimitsRecordToBatchSize: true},
 			Requests: Requests{MissesIdleDisconnect: true, IdleTimeout: FranzGoIdleTimeout},
@@ -36,27 +40,39 @@ func ProducerOf(client scenario.Client) Producer {
 		}
 	case scenario.Librdkafka:
 		return Producer{
-			Steps:      LibrdkafkaSteps,
-			Connection: Connection{Metadata: MetadataFromAnyResponsive, Reconnect: BackOffPerAttempt, ScansForTimeouts: true},
-			Batching:   Batching{Keyless: StickyByTime, QueuesWithoutMetadata: true},
-			Requests:   Requests{OnePartitionPerRequest: true, FillsSocket: true},
-			Retries:    Retries{Expiry: ExpireAtScan, ResendsToNewLeader: true},
+			Steps: LibrdkafkaSteps,
+			Connection: Connection{
+				Metadata: MetadataFromAnyResponsive, Reconnect: BackOffPerAttempt, ScansForTimeouts: true,
+			},
+			Batching: Batching{Keyless: StickyByTime, QueuesWithoutMetadata: true},
+			Requests: Requests{OnePartitionPerRequest: true, FillsSocket: true},
+			Retries:  Retries{Expiry: ExpireAtScan, ResendsToNewLeader: true},
 		}
 	case scenario.Sarama:
 		return Producer{
 			Connection: Connection{Reconnect: BackOffPerRequest, PausesWhenThrottled: true, TimesOutPerResponse: true},
 			Batching:   Batching{Keyless: RandomPerRecord, GrowsOneBatch: true},
 			Requests:   Requests{OneBatchInFlight: true, MissesIdleDisconnect: true, WritesToClosedConnection: true},
-			Retries:    Retries{Backoff: ConstantBackoff, ConnectUsesRetry: true, ChargesQueuedRecords: true, WaitsForLookup: true},
-			Lookup:     Lookup{PrefersIdleBroker: true, Leaderless: FailAfterLookups, Breaker: Breaker{Failures: 3, OpenFor: 10 * time.Second}},
+			Retries: Retries{
+				Backoff: ConstantBackoff, ConnectUsesRetry: true, ChargesQueuedRecords: true, WaitsForLookup: true,
+			},
+			Lookup: Lookup{
+				PrefersIdleBroker: true,
+				Leaderless:        FailAfterLookups,
+				Breaker:           Breaker{Failures: 3, OpenFor: 10 * time.Second},
+			},
 		}
 	case scenario.KafkaGo:
 		return Producer{
 			Connection: Connection{Reconnect: BackOffPerRequest},
 			Batching:   Batching{Keyless: RoundRobin, ClosesAfterLinger: true},
 			Requests: Requests{
-				OnePartitionPerRequest: true, OneBatchInFlight: true, ConnectionPerRequest: true, MissesIdleDisconnect: true, WritesToClosedConnection: true,
-				IdleTimeout: 30 * time.Second, // the default of Transport.IdleTimeout
+				OnePartitionPerRequest:   true,
+				OneBatchInFlight:         true,
+				ConnectionPerRequest:     true,
+				MissesIdleDisconnect:     true,
+				WritesToClosedConnection: true,
+				IdleTimeout:              30 * time.Second, // the default of Transport.IdleTimeout
 			},
 			Retries: Retries{Backoff: QuadraticBackoff, ConnectUsesRetry: true},
 			Lookup:  Lookup{OnlyOnTimer: true, Leaderless: FailAtOnce},
@@ -66,8 +82,12 @@ func ProducerOf(client scenario.Client) Producer {
 			Connection: Connection{Reconnect: BackOffPerRequest},
 			Batching:   Batching{Keyless: RoundRobin, SendsEachRecord: true},
 			Requests:   Requests{OnePartitionPerRequest: true, FillsSocket: true, KeepsSilentConnection: true},
-			Retries:    Retries{Backoff: CompoundingBackoff, ConnectUsesRetry: true, WaitsForLookup: true, RetriesEachSend: true},
-			Lookup:     Lookup{PrefersConnectedBroker: true, Leaderless: FailAfterLookups, RejectsLeaderlessMetadata: true},
+			Retries: Retries{
+				Backoff: CompoundingBackoff, ConnectUsesRetry: true, WaitsForLookup: true, RetriesEachSend: true,
+			},
+			Lookup: Lookup{
+				PrefersConnectedBroker: true, Leaderless: FailAfterLookups, RejectsLeaderlessMetadata: true,
+			},
 		}
 	case scenario.KafkaPython:
 		return Producer{
@@ -81,15 +101,21 @@ func ProducerOf(client scenario.Client) Producer {
 			Connection: Connection{Reconnect: BackOffPerRequest},
 			Batching:   Batching{Keyless: RandomPerRecord},
 			Requests:   Requests{OneBatchInFlight: true},
-			Retries:    Retries{Backoff: ConstantBackoff, Expiry: ExpireAfterFailure, ConnectUsesRetry: true, WaitsForLookup: true},
+			Retries: Retries{
+				Backoff: ConstantBackoff, Expiry: ExpireAfterFailure, ConnectUsesRetry: true, WaitsForLookup: true,
+			},
 		}
 	case scenario.Java:
 	}
 	return Producer{
-		Steps:      JavaSteps,
-		Connection: Connection{Reconnect: BackOffPerFailure, CapsBackoffFirst: true, GrowsConnectTimeout: true, PausesWhenThrottled: true},
-		Batching:   Batching{Keyless: StickyByBatch, AllocatesBatches: true, SplitsLargeBatches: true, HasSenderLoop: true},
-		Retries:    Retries{Expiry: ExpireOnTimer, SkipsBackoffForNewLeader: true},
+		Steps: JavaSteps,
+		Connection: Connection{
+			Reconnect: BackOffPerFailure, CapsBackoffFirst: true, GrowsConnectTimeout: true, PausesWhenThrottled: true,
+		},
+		Batching: Batching{
+			Keyless: StickyByBatch, AllocatesBatches: true, SplitsLargeBatches: true, HasSenderLoop: true,
+		},
+		Retries: Retries{Expiry: ExpireOnTimer, SkipsBackoffForNewLeader: true},
 	}
 }
 
@@ -119,14 +145,16 @@ type Batching struct {
 	SplitsLargeBatches      bool // It splits a batch that the broker rejects as too large. Otherwise the batch fails.
 	LimitsRecordToBatchSize bool // A record must fit into batch.size instead of max.request.size.
 	QueuesWithoutMetadata   bool // Records enter the buffer before the first metadata response.
-	HasSenderLoop           bool // One thread with precise timers visits all partitions. Other timers fire up to 1 ms late.
-	SendsEachRecord         bool // It does not batch separate sends, whatever its settings are.
-	ClosesAfterLinger       bool // A batch takes no records after its linger time, even if it has to wait (common).
+	// One thread with precise timers visits all partitions. Other timers fire up to 1 ms late.
+	HasSenderLoop     bool
+	SendsEachRecord   bool // It does not batch separate sends, whatever its settings are.
+	ClosesAfterLinger bool // A batch takes no records after its linger time, even if it has to wait (common).
 	// A partition has one unsent batch, which grows up to max.request.size. When it is full, all sends block.
 	// batch.size only ends the linger time (common).
 	GrowsOneBatch bool
-	// From this release on, a record without a key picks a partition once more if it would have to start a batch. That favours
-	// the partitions of a stalled leader, which have an open batch. It is zero if no release does so (common).
+	// From this release on, a record without a key picks a partition once more if it would have to
+	// start a batch. That favours the partitions of a stalled leader, which have an open batch. It
+	// is zero if no release does so (common).
 	PicksTwiceSince kafkaconfig.LibraryVersion
 }
 
@@ -137,35 +165,44 @@ func (b *Batching) PicksTwice(version kafkaconfig.LibraryVersion) bool {
 
 // Requests holds the rules of produce requests and their connections.
 type Requests struct {
-	OnePartitionPerRequest   bool // A request carries one partition.
-	FillsSocket              bool // By default, no number of requests in flight stops it from writing to a silent broker.
+	OnePartitionPerRequest bool // A request carries one partition.
+	// By default, no number of requests in flight stops it from writing to a silent broker.
+	FillsSocket              bool
 	MissesIdleDisconnect     bool // It notices a closed connection only when it next waits for a response.
 	WritesToClosedConnection bool // With acks=0, the first write to a closed connection counts as sent.
 	OneBatchInFlight         bool // A partition has at most one batch in flight (common).
-	ConnectionPerRequest     bool // Each request in flight has its own connection, so none waits behind another (common).
-	KeepsSilentConnection    bool // A timeout fails one request, but neither closes the connection nor refreshes metadata (common).
-	// IdleTimeout is when a producer with MissesIdleDisconnect closes an unused connection itself, or 0 if it never does.
+	// Each request in flight has its own connection, so none waits behind another (common).
+	ConnectionPerRequest bool
+	// A timeout fails one request, but neither closes the connection nor refreshes metadata (common).
+	KeepsSilentConnection bool
+	// IdleTimeout is when a producer with MissesIdleDisconnect closes an unused connection itself,
+	// or 0 if it never does.
 	IdleTimeout time.Duration
 }
 
 // Retries holds the rules by which failed batches are retried or given up.
 type Retries struct {
 	Expiry                   ExpiryPolicy
-	SkipsBackoffForNewLeader bool          // A retry to a new leader does not back off.
-	ResendsToNewLeader       bool          // A leadership error uses up no retry, and a new leader is used while the old one has requests.
-	ReusesSequences          bool          // It may reuse the sequence numbers of a batch that it has given up.
-	Backoff                  BackoffPolicy // common
-	ConnectUsesRetry         bool          // A batch waits for the connection that it needs, and uses up a retry if that fails (common).
-	ChargesQueuedRecords     bool          // A failed attempt also uses up a retry of the records that wait behind it (common).
-	WaitsForLookup           bool          // The backoff starts only when a metadata request has ended (common).
-	// Each send is retried on its own, so later records overtake it. Without a key, it picks a partition again (common).
+	SkipsBackoffForNewLeader bool // A retry to a new leader does not back off.
+	// A leadership error uses up no retry, and a new leader is used while the old one has requests.
+	ResendsToNewLeader bool
+	ReusesSequences    bool          // It may reuse the sequence numbers of a batch that it has given up.
+	Backoff            BackoffPolicy // common
+	// A batch waits for the connection that it needs, and uses up a retry if that fails (common).
+	ConnectUsesRetry bool
+	// A failed attempt also uses up a retry of the records that wait behind it (common).
+	ChargesQueuedRecords bool
+	WaitsForLookup       bool // The backoff starts only when a metadata request has ended (common).
+	// Each send is retried on its own, so later records overtake it. Without a key, it picks a
+	// partition again (common).
 	RetriesEachSend bool
 }
 
 // Lookup holds the rules by which CommonSteps find leaders. Unless OnlyOnTimer is set, every failure causes a
 // metadata request. That request shares a connection with produce requests, and waits behind them.
 type Lookup struct {
-	OnlyOnTimer               bool // It refreshes at random intervals of up to metadata.max.age.ms, on a separate connection.
+	// It refreshes at random intervals of up to metadata.max.age.ms, on a separate connection.
+	OnlyOnTimer               bool
 	PrefersIdleBroker         bool // It asks a broker with the fewest requests in flight. Otherwise it picks at random.
 	PrefersConnectedBroker    bool // It asks a broker to which it is connected.
 	RejectsLeaderlessMetadata bool // It discards a response in which any partition has no leader.
@@ -203,7 +240,8 @@ const (
 	ExpireOnTimer                           // at once with all its records, even in flight
 	ExpireBeforeSending                     // before it is sent or retried
 	ExpireAtScan                            // at a periodic scan, record by record
-	ExpireAfterFailure                      // a partition's next batch only after a failed attempt or lookup, later ones in any case
+	// a partition's next batch only after a failed attempt or lookup, later ones in any case
+	ExpireAfterFailure
 )
 
 // A BackoffPolicy determines the wait before each retry. It starts at retry.backoff.ms.

@@ -17,7 +17,8 @@ func FillsBatchPerPartition(p *scenario.Producer) bool {
 // GivesUpEarly reports whether a producer can fail a record before any delivery timeout, because it has used up its
 // retries or has found no leader.
 func GivesUpEarly(p *scenario.Producer) bool {
-	return p.Config.Retries < math.MaxInt32 || (ProducerOf(p.Client).Leaderless != WaitForLeader && !LooksUpForever(&p.Config))
+	return p.Config.Retries < math.MaxInt32 ||
+		(ProducerOf(p.Client).Leaderless != WaitForLeader && !LooksUpForever(&p.Config))
 }
 
 // LosesFailedRequests reports whether a producer gives up the records of any request that fails.

@@ -49,13 +49,18 @@ type RegisterResult struct {
 // Register registers a new incarnation of a broker in the fenced state
 // (ClusterControlManager.registerBroker). The request is rejected while the session of the old
 // epoch is valid, even after a clean shutdown and whether or not the broker is fenced
-// (KAFKA-17793). In Kafka 3.x, fencing ends the session. The old incarnation is removed from all ISRs, which moves its leaderships unless
-// it was already fenced. With ELR, a broker without proof of a clean shutdown is also removed from
-// the ELRs (ReplicationControlManager.handleBrokerShutdown).
+// (KAFKA-17793). In Kafka 3.x, fencing ends the session. The old incarnation is removed from all
+// ISRs, which moves its leaderships unless it was already fenced. With ELR, a broker without proof
+// of a clean shutdown is also removed from the ELRs
+// (ReplicationControlManager.handleBrokerShutdown).
 //
 // A process that registers again because it never received the first response keeps its
 // registration and epoch.
-func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka.MetadataChange) (RegisterResult, []kafka.MetadataChange) {
+func (c *Controller) Register(
+	now sim.Time,
+	request RegisterRequest,
+	out []kafka.MetadataChange,
+) (RegisterResult, []kafka.MetadataChange) {
 	b := request.Broker
 	broker := c.broker(request.Broker)
 	if request.Incarnation == broker.incarnation {
@@ -65,7 +70,8 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 	if hasSession && !c.isSessionExpired(broker.LastContact, now) {
 		return RegisterResult{Rejected: true}, out
 	}
-	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1) // The broker epoch is the next metadata offset (QuorumController.registerBroker).
+	// The broker epoch is the next metadata offset (QuorumController.registerBroker).
+	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1)
 	overrides := noOverrides()
 	if clean := request.CleanShutdown && request.PreviousEpoch == broker.Epoch; c.config.ELREnabled && !clean {
 		overrides.uncleanShutdownBroker = b
@@ -90,7 +96,11 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 // (core/.../server/BrokerServer.scala). A replica that becomes eligible is not elected until the
 // next change to its partition. AssignDirectory returns false if epoch is not the broker's current
 // epoch.
-func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
+func (c *Controller) AssignDirectory(
+	b kafka.BrokerID,
+	epoch kafka.BrokerEpoch,
+	out []kafka.MetadataChange,
+) (bool, []kafka.MetadataChange) {
 	broker := c.broker(b)
 	if broker.Epoch != epoch {
 		return false, out
@@ -109,7 +119,9 @@ func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, 
 			next.PartitionEpoch++ // Assigning a directory bumps the partition epoch even if nothing else changes.
 		}
 		c.storePartition(p, next)
-		out = c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+		out = c.appendMetadataRecord(kafka.MetadataChange{
+			Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next,
+		}, out)
 	}
 	broker.hasEmptyDirectory = false
 	return true, out
@@ -131,7 +143,8 @@ type HeartbeatResult struct {
 	CaughtUp             bool // the broker has applied its own registration record
 	InControlledShutdown bool
 	ShouldShutdown       bool // the broker may exit
-	StaleEpoch           bool // true for STALE_BROKER_EPOCH: an old broker process sent the heartbeat; all other fields are unset
+	// true for STALE_BROKER_EPOCH: an old broker process sent the heartbeat; all other fields are unset
+	StaleEpoch bool
 }
 
 // controlState is Kafka's BrokerControlState.
@@ -147,7 +160,11 @@ const (
 // Heartbeat handles a broker heartbeat. It renews the session, and may unfence the broker, fence
 // it, begin its controlled shutdown or allow it to exit
 // (ReplicationControlManager.processBrokerHeartbeat).
-func (c *Controller) Heartbeat(now sim.Time, request HeartbeatRequest, out []kafka.MetadataChange) (HeartbeatResult, []kafka.MetadataChange) {
+func (c *Controller) Heartbeat(
+	now sim.Time,
+	request HeartbeatRequest,
+	out []kafka.MetadataChange,
+) (HeartbeatResult, []kafka.MetadataChange) {
 	b := request.Broker
 	broker := c.broker(request.Broker)
 	if request.Epoch != broker.Epoch {
@@ -191,7 +208,11 @@ func (b *brokerRecord) controlState() controlState {
 
 // nextControlState returns the broker's state after a heartbeat
 // (BrokerHeartbeatManager.calculateNextBrokerState).
-func (c *Controller) nextControlState(current controlState, broker *brokerRecord, request HeartbeatRequest) controlState {
+func (c *Controller) nextControlState(
+	current controlState,
+	broker *brokerRecord,
+	request HeartbeatRequest,
+) controlState {
 	hasLeaders := broker.leaderCount > 0
 	switch current {
 	case stateFenced:
@@ -287,7 +308,10 @@ func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Metad
 // NextStaleBrokerCheck returns. Kafka iterates over a hash map and spends a
 // separate pass on each expired session of a fenced broker or an obsolete epoch; this method drops
 // such sessions as it scans.
-func (c *Controller) FenceOneStaleBroker(now sim.Time, out []kafka.MetadataChange) (kafka.BrokerID, []kafka.MetadataChange) {
+func (c *Controller) FenceOneStaleBroker(
+	now sim.Time,
+	out []kafka.MetadataChange,
+) (kafka.BrokerID, []kafka.MetadataChange) {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
 		if !broker.HasSession || !c.isSessionExpired(broker.LastContact, now) {

@@ -33,17 +33,19 @@ func StaleBrokerCheckPeriod(session time.Duration) time.Duration {
 
 // Config holds the startup settings of a controller.
 type Config struct {
-	SessionTimeout time.Duration    // broker.session.timeout.ms; must be positive
-	ELREnabled     bool             // whether eligible leader replicas are enabled (eligible.leader.replicas.version = 1)
-	Version        scenario.Version // Kafka version whose controller behaviour is modelled
+	SessionTimeout time.Duration // broker.session.timeout.ms; must be positive
+	// whether eligible leader replicas are enabled (eligible.leader.replicas.version = 1)
+	ELREnabled bool
+	Version    scenario.Version // Kafka version whose controller behaviour is modelled
 }
 
 // PartitionInfo describes a partition at creation.
 type PartitionInfo struct {
-	Replicas           []kafka.BrokerID // brokers assigned to the partition, preferred leader first; holds 1 to MaxReplicas entries
-	AbsentReplicaCount int              // number of trailing Replicas that do not exist until Reassign adds them
-	MinInsyncReplicas  int              // min.insync.replicas of its topic, at least 1
-	UncleanElection    bool             // unclean.leader.election.enable of its topic
+	// brokers assigned to the partition, preferred leader first; holds 1 to MaxReplicas entries
+	Replicas           []kafka.BrokerID
+	AbsentReplicaCount int  // number of trailing Replicas that do not exist until Reassign adds them
+	MinInsyncReplicas  int  // min.insync.replicas of its topic, at least 1
+	UncleanElection    bool // unclean.leader.election.enable of its topic
 }
 
 // BrokerState holds a broker's registration and its heartbeat state on the active controller.
@@ -53,17 +55,20 @@ type BrokerState struct {
 	InControlledShutdown bool     // true from the start of a controlled shutdown until the broker registers again
 	HasSession           bool     // the broker has a heartbeat session in this epoch, possibly expired
 	LastContact          sim.Time // time of the last heartbeat; valid only if HasSession
-	MetadataOffset       int64    // metadata offset reported in the last heartbeat; -1 if none has arrived since the registration changed
+	// metadata offset reported in the last heartbeat; -1 if none has arrived since the registration changed
+	MetadataOffset int64
 }
 
 // brokerRecord extends BrokerState with fields that are private to the controller.
 type brokerRecord struct {
 	BrokerState
-	incarnation              int32 // id of the broker process; 0 for the initial process
-	registerOffset           int64 // metadata offset of the broker's registration record
-	controlledShutdownOffset int64 // metadata offset that active brokers must reach before this broker may exit; -1 unless in controlled shutdown
+	incarnation    int32 // id of the broker process; 0 for the initial process
+	registerOffset int64 // metadata offset of the broker's registration record
+	// metadata offset that active brokers must reach before this broker may exit; -1 unless in controlled shutdown
+	controlledShutdownOffset int64
 	leaderCount              int32 // number of partitions that the broker leads
-	hasEmptyDirectory        bool  // the disk was replaced, and the replicas are not yet assigned to the new log directory
+	// the disk was replaced, and the replicas are not yet assigned to the new log directory
+	hasEmptyDirectory bool
 }
 
 // isActive reports whether the broker may be a leader or an ISR member
@@ -98,9 +103,10 @@ type Controller struct {
 	leaderlessPartitions partitionSet
 	imbalancedPartitions partitionSet // partitions not led by their preferred replica
 
-	assignments    [][]kafka.BrokerID     // brokers assigned to each partition; immutable
-	hostedReplicas [][]hostedReplica      // replicas hosted by each broker; immutable
-	replicaOrders  [][]kafka.ReplicaIndex // replica order of each reassigned partition; nil until the first reassignment
+	assignments    [][]kafka.BrokerID // brokers assigned to each partition; immutable
+	hostedReplicas [][]hostedReplica  // replicas hosted by each broker; immutable
+	// replica order of each reassigned partition; nil until the first reassignment
+	replicaOrders [][]kafka.ReplicaIndex
 }
 
 // New returns the controller of a healthy cluster at time 0: brokers
@@ -124,7 +130,9 @@ func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 	}
 	for i := range c.brokers {
 		c.brokers[i] = brokerRecord{
-			BrokerState:              BrokerState{Epoch: kafka.BrokerEpoch(i + 1), HasSession: true, MetadataOffset: c.lastMetadataOffset},
+			BrokerState: BrokerState{
+				Epoch: kafka.BrokerEpoch(i + 1), HasSession: true, MetadataOffset: c.lastMetadataOffset,
+			},
 			registerOffset:           int64(i + 1),
 			controlledShutdownOffset: -1,
 		}
@@ -139,7 +147,8 @@ func New(config Config, brokers int, partitions []PartitionInfo) *Controller {
 func (c *Controller) createPartition(p kafka.PartitionID, info *PartitionInfo) {
 	n := len(info.Replicas)
 	if n == 0 || n > kafka.MaxReplicas || info.MinInsyncReplicas < 1 {
-		panic(fmt.Sprintf("controller: partition %d with %d replicas and min.insync.replicas %d", p, n, info.MinInsyncReplicas))
+		panic(fmt.Sprintf("controller: partition %d with %d replicas and min.insync.replicas %d",
+			p, n, info.MinInsyncReplicas))
 	}
 	for i, b := range info.Replicas {
 		if b < 1 || int(b) > len(c.brokers) {
@@ -154,7 +163,9 @@ func (c *Controller) createPartition(p kafka.PartitionID, info *PartitionInfo) {
 	}
 	c.assignments[p] = info.Replicas
 	c.settingsByPartition[p] = partitionSettings{info.MinInsyncReplicas, info.UncleanElection}
-	c.partitions[p] = kafka.PartitionState{LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.AbsentReplicaCount)}
+	c.partitions[p] = kafka.PartitionState{
+		LastKnownLeader: kafka.NoReplica, ISR: kafka.AllReplicas(n - info.AbsentReplicaCount),
+	}
 	c.partitions[p].AbsentReplicas = kafka.AllReplicas(n) &^ c.partitions[p].ISR
 	c.broker(info.Replicas[0]).leaderCount++
 }
@@ -172,7 +183,8 @@ func (c *Controller) MetadataOffset() int64 { return c.lastMetadataOffset }
 // EffectiveMinISR returns min.insync.replicas of p's topic, capped at its replication factor
 // (getTopicEffectiveMinIsr; KAFKA-15583).
 func (c *Controller) EffectiveMinISR(p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas, len(c.assignments[p])-c.partitions[p].AbsentReplicas.Len())
+	return scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas,
+		len(c.assignments[p])-c.partitions[p].AbsentReplicas.Len())
 }
 
 // broker returns the record of b.
@@ -184,7 +196,10 @@ func (c *Controller) broker(b kafka.BrokerID) *brokerRecord {
 }
 
 // appendMetadataRecord writes one record to the metadata log.
-func (c *Controller) appendMetadataRecord(change kafka.MetadataChange, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) appendMetadataRecord(
+	change kafka.MetadataChange,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	c.lastMetadataOffset++
 	return append(out, change)
 }
@@ -193,21 +208,31 @@ func (c *Controller) appendMetadataRecord(change kafka.MetadataChange, out []kaf
 // last reported. Kafka's heartbeat manager also resets the offset when it replays such a record,
 // because it has already set the fencing state (BrokerHeartbeatManager.register). The broker's next
 // heartbeat restores the offset. Until then, a controlled shutdown of another broker has to wait.
-func (c *Controller) appendBrokerRecord(kind kafka.MetadataChangeKind, b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) appendBrokerRecord(
+	kind kafka.MetadataChangeKind,
+	b kafka.BrokerID,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	broker := c.broker(b)
 	broker.MetadataOffset = -1
 	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kind, Broker: b, Epoch: broker.Epoch}, out)
 }
 
 // updatePartition applies change to p and writes a record if the state changed.
-func (c *Controller) updatePartition(p kafka.PartitionID, change *partitionChange, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) updatePartition(
+	p kafka.PartitionID,
+	change *partitionChange,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	old := c.partitions[p]
 	next, kind := c.applyChange(p, change)
 	if next == old {
 		return out
 	}
 	c.storePartition(p, next)
-	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	return c.appendMetadataRecord(kafka.MetadataChange{
+		Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next,
+	}, out)
 }
 
 // storePartition stores the new state of p. It also updates the brokers' leader counts and the sets
@@ -243,7 +268,11 @@ func noOverrides() brokerStateOverrides {
 
 // newPartitionChange returns a proposed change to partition p. The change keeps the current ISR,
 // except for the brokers that overrides removes.
-func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, overrides brokerStateOverrides) partitionChange {
+func (c *Controller) newPartitionChange(
+	p kafka.PartitionID,
+	mode electionMode,
+	overrides brokerStateOverrides,
+) partitionChange {
 	state := &c.partitions[p]
 	change := partitionChange{
 		targetISR:                state.ISR,
@@ -274,7 +303,11 @@ func (c *Controller) newPartitionChange(p kafka.PartitionID, mode electionMode, 
 // updateLeaderAndISR recomputes the leader and ISR of p when a broker is removed or becomes
 // available (generateLeaderAndIsrUpdates). It honours the topic's unclean election setting
 // immediately.
-func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) updateLeaderAndISR(
+	p kafka.PartitionID,
+	overrides brokerStateOverrides,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	mode := electOnline
 	if c.settingsByPartition[p].uncleanElection {
 		mode = electUnclean
@@ -284,7 +317,11 @@ func (c *Controller) updateLeaderAndISR(p kafka.PartitionID, overrides brokerSta
 }
 
 // removeFromISRs updates every partition that has b in its ISR.
-func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) removeFromISRs(
+	b kafka.BrokerID,
+	overrides brokerStateOverrides,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ISR.Has(replica.index) {
 			out = c.updateLeaderAndISR(replica.partition, overrides, out)
@@ -294,7 +331,11 @@ func (c *Controller) removeFromISRs(b kafka.BrokerID, overrides brokerStateOverr
 }
 
 // removeFromELRs updates every partition that has b in its ELR.
-func (c *Controller) removeFromELRs(b kafka.BrokerID, overrides brokerStateOverrides, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) removeFromELRs(
+	b kafka.BrokerID,
+	overrides brokerStateOverrides,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	for _, replica := range c.hostedReplicas[b-1] {
 		if c.partitions[replica.partition].ELR.Has(replica.index) {
 			out = c.updateLeaderAndISR(replica.partition, overrides, out)

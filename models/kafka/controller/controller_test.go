@@ -47,7 +47,8 @@ func TestNextControlStateMatchesKafka(t *testing.T) {
 		broker := c.broker(step.broker)
 		broker.leaderCount = step.leaderCount
 		if got := c.nextControlState(broker.controlState(), broker, step.request); got != step.want {
-			t.Errorf("broker %d leading %d, %+v: state %d, want %d", step.broker, step.leaderCount, step.request, got, step.want)
+			t.Errorf("broker %d leading %d, %+v: state %d, want %d",
+				step.broker, step.leaderCount, step.request, got, step.want)
 		}
 	}
 	c.brokers[1].Fenced = true // fence the slowest broker, so the lowest active offset becomes 100
@@ -186,7 +187,11 @@ func (f *controllerFuzzer) applyRandomInput() {
 		_, out = f.controller.FenceOneStaleBroker(f.now, nil)
 	case 5:
 		_, out = f.controller.Register(f.now, RegisterRequest{
-			Broker: b, Incarnation: int32(f.controller.MetadataOffset()), CleanShutdown: f.random.IntN(2) == 0, PreviousEpoch: f.controller.Broker(b).Epoch, HasEmptyLogDirectory: f.random.IntN(4) == 0,
+			Broker:               b,
+			Incarnation:          int32(f.controller.MetadataOffset()),
+			CleanShutdown:        f.random.IntN(2) == 0,
+			PreviousEpoch:        f.controller.Broker(b).Epoch,
+			HasEmptyLogDirectory: f.random.IntN(4) == 0,
 		}, nil)
 	case 6, 7, 8:
 		out = f.alterPartition()
@@ -204,7 +209,8 @@ func (f *controllerFuzzer) applyRandomInput() {
 		} else if f.random.IntN(4) == 0 {
 			records = false // Skip the metadata offset check, because one ClearElrRecord produces several changes.
 			first := kafka.PartitionID(f.random.IntN(len(f.replayedPartitions)))
-			out = f.controller.SetTopicConfig(PartitionRange{first, first + 1}, TopicConfig{1 + f.random.IntN(4), f.random.IntN(2) == 0}, nil)
+			out = f.controller.SetTopicConfig(PartitionRange{first, first + 1},
+				TopicConfig{1 + f.random.IntN(4), f.random.IntN(2) == 0}, nil)
 		}
 	}
 	if records && f.controller.MetadataOffset() != before+int64(len(out)) {
@@ -247,7 +253,8 @@ func (f *controllerFuzzer) replayChanges(out []kafka.MetadataChange) {
 			}
 			bumped := next.LeaderEpoch == old.LeaderEpoch+1
 			if bumped != (next.Leader != old.Leader) || (!bumped && next.LeaderEpoch != old.LeaderEpoch) {
-				f.t.Fatalf("leader %d in epoch %d after %d in %d", next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
+				f.t.Fatalf("leader %d in epoch %d after %d in %d",
+					next.Leader, next.LeaderEpoch, old.Leader, old.LeaderEpoch)
 			}
 			elected := next.Leader != old.Leader && next.Leader != kafka.NoReplica
 			if elected != (change.Election != kafka.NoElection) {
@@ -306,7 +313,8 @@ func (f *controllerFuzzer) checkInvariants() {
 		}
 	}
 	for i := range f.controller.brokers {
-		if leaderCounts[i] != f.controller.brokers[i].leaderCount || f.controller.brokers[i].Fenced != f.isFencedByBroker[i] {
+		if leaderCounts[i] != f.controller.brokers[i].leaderCount ||
+			f.controller.brokers[i].Fenced != f.isFencedByBroker[i] {
 			f.t.Fatalf("broker %d leads %d: %+v", i+1, leaderCounts[i], f.controller.brokers[i])
 		}
 	}
@@ -343,13 +351,14 @@ func TestControllerDoesNotAllocateInSteadyState(t *testing.T) {
 	c := New(testConfig(true), 3, []PartitionInfo{{Replicas: []kafka.BrokerID{1, 2, 3}, MinInsyncReplicas: 2}})
 	out := make([]kafka.MetadataChange, 0, 16)
 	now := sim.Time(0)
-	if n := testing.AllocsPerRun(100, func() {
+	n := testing.AllocsPerRun(100, func() {
 		now = now.Add(time.Second)
 		_, out = c.Heartbeat(now, HeartbeatRequest{Broker: 1, Epoch: 1, WantFence: true}, out[:0])
 		_, out = c.Heartbeat(now, HeartbeatRequest{Broker: 1, Epoch: 1, MetadataOffset: c.MetadataOffset()}, out[:0])
 		_, out = c.FenceOneStaleBroker(now, out[:0])
 		_, out = c.ElectPreferredLeaders(out[:0])
-	}); n != 0 {
+	})
+	if n != 0 {
 		t.Errorf("%v allocations", n)
 	}
 }

@@ -18,12 +18,16 @@ const (
 // metadata/.../controller/PartitionChangeBuilder.build, except that it does not complete
 // reassignments.
 type partitionChange struct {
-	acceptableLeaders        kafka.ReplicaSet     // replicas that are unfenced, not shutting down and have an online log directory
-	targetISR                kafka.ReplicaSet     // the requested ISR
-	uncleanShutdownReplicas  kafka.ReplicaSet     // replicas that registered without proof of a clean shutdown and are no longer eligible
-	recovering               bool                 // whether the leader is to be marked as recovering from an unclean election
-	minISR                   int                  // effective min ISR, at least 1
-	replicaOrder             []kafka.ReplicaIndex // order of the target replicas after a reassignment; nil means index order
+	// replicas that are unfenced, not shutting down and have an online log directory
+	acceptableLeaders kafka.ReplicaSet
+	targetISR         kafka.ReplicaSet // the requested ISR
+	// replicas that registered without proof of a clean shutdown and are no longer eligible
+	uncleanShutdownReplicas kafka.ReplicaSet
+	// whether the leader is to be marked as recovering from an unclean election
+	recovering bool
+	minISR     int // effective min ISR, at least 1
+	// order of the target replicas after a reassignment; nil means index order
+	replicaOrder             []kafka.ReplicaIndex
 	mode                     electionMode
 	elrEnabled               bool // whether eligible leader replicas are enabled (eligible.leader.replicas.version = 1)
 	allowDeadLastKnownLeader bool // whether the last known leader may be elected while it is down, as in Kafka 4.0
@@ -92,7 +96,10 @@ func (change *partitionChange) targetELR(old kafka.PartitionState) kafka.Replica
 // current leader, the first ISR member in assignment order (or ELR member if the ISR is empty), the
 // last known leader, and the first live replica (with electUnclean). Like Kafka's electLeader, it
 // never compares log end offsets.
-func (change *partitionChange) electLeader(old kafka.PartitionState, isr, elr kafka.ReplicaSet) (kafka.ReplicaIndex, kafka.ElectionKind) {
+func (change *partitionChange) electLeader(
+	old kafka.PartitionState,
+	isr, elr kafka.ReplicaSet,
+) (kafka.ReplicaIndex, kafka.ElectionKind) {
 	candidates := isr
 	if isr == 0 {
 		candidates = elr

@@ -29,17 +29,21 @@ func TestOnlyKafka3RegistersAtOnceAfterControlledShutdown(t *testing.T) {
 	for version, isRejected := range map[scenario.Version]bool{scenario.V39: false, scenario.V40: true} {
 		c := New(Config{SessionTimeout: 9 * time.Second, Version: version}, 2, nil)
 		c.Heartbeat(0, HeartbeatRequest{Broker: 1, Epoch: 1, WantShutdown: true}, nil)
-		if result, _ := c.Register(sim.Time(time.Second), RegisterRequest{Broker: 1, Incarnation: 1}, nil); result.Rejected != isRejected {
+		if result, _ := c.Register(sim.Time(time.Second), RegisterRequest{Broker: 1, Incarnation: 1},
+			nil); result.Rejected != isRejected {
 			t.Errorf("%v: rejected is %t", version, result.Rejected)
 		}
-		if result, _ := c.Register(sim.Time(time.Second), RegisterRequest{Broker: 2, Incarnation: 1}, nil); !result.Rejected {
+		result, _ := c.Register(sim.Time(time.Second), RegisterRequest{Broker: 2, Incarnation: 1}, nil)
+		if !result.Rejected {
 			t.Errorf("%v: a killed broker registers during its old session", version)
 		}
 	}
 }
 
 func TestKafka3HeartbeatRetriesBackOffUpToTheSessionTimeout(t *testing.T) {
-	for failures, want := range map[int]time.Duration{0: 100 * time.Millisecond, 6: 6400 * time.Millisecond, 7: 9 * time.Second, 1000: 9 * time.Second} {
+	for failures, want := range map[int]time.Duration{
+		0: 100 * time.Millisecond, 6: 6400 * time.Millisecond, 7: 9 * time.Second, 1000: 9 * time.Second,
+	} {
 		if got := HeartbeatRetryDelay(defaultCluster(scenario.V39), failures); got != want {
 			t.Errorf("after %d failures the delay is %v, want %v", failures, got, want)
 		}

@@ -27,15 +27,21 @@ type AlterPartitionError uint8
 // AlterIneligibleReplica it reverts to the committed ISR, and after other errors it retries
 // (core/.../cluster/Partition.scala, handleAlterPartitionError).
 const (
-	AlterOK                      AlterPartitionError = iota + 1
-	AlterStaleBrokerEpoch                            // STALE_BROKER_EPOCH: the sender's broker epoch is out of date, which fails the whole request
-	AlterUnknownTopicOrPartition                     // UNKNOWN_TOPIC_OR_PARTITION
-	AlterNotController                               // NOT_CONTROLLER: the request has newer epochs than this controller
-	AlterFencedLeaderEpoch                           // FENCED_LEADER_EPOCH: the request's leader epoch is out of date
-	AlterInvalidRequest                              // INVALID_REQUEST: the sender is not the leader, or the requested ISR is invalid
-	AlterInvalidUpdateVersion                        // INVALID_UPDATE_VERSION: the request's partition epoch is out of date
-	AlterIneligibleReplica                           // INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has a stale epoch
-	AlterNewLeaderElected                            // NEW_LEADER_ELECTED: the change was applied and the leader changed
+	AlterOK AlterPartitionError = iota + 1
+	// STALE_BROKER_EPOCH: the sender's broker epoch is out of date, which fails the whole request
+	AlterStaleBrokerEpoch
+	AlterUnknownTopicOrPartition // UNKNOWN_TOPIC_OR_PARTITION
+	// NOT_CONTROLLER: the request has newer epochs than this controller
+	AlterNotController
+	AlterFencedLeaderEpoch // FENCED_LEADER_EPOCH: the request's leader epoch is out of date
+	// INVALID_REQUEST: the sender is not the leader, or the requested ISR is invalid
+	AlterInvalidRequest
+	// INVALID_UPDATE_VERSION: the request's partition epoch is out of date
+	AlterInvalidUpdateVersion
+	// INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has a stale epoch
+	AlterIneligibleReplica
+	// NEW_LEADER_ELECTED: the change was applied and the leader changed
+	AlterNewLeaderElected
 )
 
 // String returns Kafka's name for the error.
@@ -73,7 +79,10 @@ type AlterPartitionResult struct {
 // AlterPartition validates a leader's request and sets the requested ISR
 // (ReplicationControlManager.alterPartition). A request that changes nothing succeeds without
 // writing a record. If the ISR drops below min ISR, the ELR rules apply to the removed replicas.
-func (c *Controller) AlterPartition(request AlterPartitionRequest, out []kafka.MetadataChange) (AlterPartitionResult, []kafka.MetadataChange) {
+func (c *Controller) AlterPartition(
+	request AlterPartitionRequest,
+	out []kafka.MetadataChange,
+) (AlterPartitionResult, []kafka.MetadataChange) {
 	if err := c.validateAlterPartition(&request); err != AlterOK {
 		return AlterPartitionResult{Error: err}, out
 	}
@@ -87,7 +96,8 @@ func (c *Controller) AlterPartition(request AlterPartitionRequest, out []kafka.M
 	change.recovering = request.Recovering
 	epoch := c.partitions[p].LeaderEpoch
 	out = c.updatePartition(p, &change, out)
-	if c.partitions[p].LeaderEpoch != epoch { // Return an error, because a leader ignores a success response with a newer leader epoch, even if re-elected.
+	// Return an error, because a leader ignores a success response with a newer leader epoch, even if re-elected.
+	if c.partitions[p].LeaderEpoch != epoch {
 		return AlterPartitionResult{Error: AlterNewLeaderElected}, out
 	}
 	return AlterPartitionResult{Error: AlterOK, State: c.partitions[p]}, out
@@ -196,9 +206,15 @@ type TopicConfig struct {
 // min.insync.replicas clears the ELR and last known leader of all its partitions
 // (ConfigurationControlManager.createClearElrRecordsAsNeeded). Enabling unclean elections does not
 // itself trigger one; that takes the next change to the partition, or ElectUncleanLeaders.
-func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, out []kafka.MetadataChange) []kafka.MetadataChange {
-	if topic.First < 0 || topic.First >= topic.End || int(topic.End) > len(c.partitions) || config.MinInsyncReplicas < 1 {
-		panic(fmt.Sprintf("controller: partitions %d to %d with min.insync.replicas %d", topic.First, topic.End, config.MinInsyncReplicas))
+func (c *Controller) SetTopicConfig(
+	topic PartitionRange,
+	config TopicConfig,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
+	if topic.First < 0 || topic.First >= topic.End || int(topic.End) > len(c.partitions) ||
+		config.MinInsyncReplicas < 1 {
+		panic(fmt.Sprintf("controller: partitions %d to %d with min.insync.replicas %d",
+			topic.First, topic.End, config.MinInsyncReplicas))
 	}
 	before := c.settingsByPartition[topic.First]
 	after := partitionSettings{config.MinInsyncReplicas, config.UncleanElection}
@@ -222,7 +238,9 @@ func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, ou
 	if minISRChanged {
 		// Emit this record last, because a broker applies partition changes before config changes
 		// (BrokerMetadataPublisher.onMetadataUpdate).
-		out = c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas}, out)
+		out = c.appendMetadataRecord(kafka.MetadataChange{
+			Kind: kafka.MinISRChanged, Partition: topic.First, MinISR: after.minInsyncReplicas,
+		}, out)
 	}
 	return out
 }

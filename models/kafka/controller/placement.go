@@ -93,7 +93,8 @@ func (l *rackList) placePartition(replicationFactor int, draw func(n int) int) [
 	}
 	first := l.firstRackIndex
 	leader := l.racks[first].nextBroker(l.partitionsSinceShuffle)
-	for leader == kafka.NoBroker { // Try the next rack: the placement epoch restarts after a shuffle, so a rack can wrongly appear used up.
+	// Try the next rack: the placement epoch restarts after a shuffle, so a rack can wrongly appear used up.
+	for leader == kafka.NoBroker {
 		first = (first + 1) % len(l.racks)
 		leader = l.racks[first].nextBroker(l.partitionsSinceShuffle)
 	}

@@ -12,8 +12,9 @@ import (
 
 // QuorumConfig holds the timings that determine how long a cluster is without an active controller.
 type QuorumConfig struct {
-	FetchTimeout        time.Duration // controller.quorum.fetch.timeout.ms
-	ElectionTimeout     time.Duration // controller.quorum.election.timeout.ms; each timer is random, 1 to 2 times this value
+	FetchTimeout time.Duration // controller.quorum.fetch.timeout.ms
+	// controller.quorum.election.timeout.ms; each timer is random, 1 to 2 times this value
+	ElectionTimeout     time.Duration
 	FetchInterval       time.Duration // longest time between two successful fetches of a healthy follower
 	MaxFetchTimerSkew   time.Duration // maximum difference between the times at which the voters' fetch timers restart
 	PreVoteLatency      time.Duration // time for a pre-vote request to reach another voter and pass through its queue
@@ -66,11 +67,17 @@ const MaxVoters = 15
 // QuorumRandomDraws holds the uniform random numbers in [0, 1) for one call to OnVoterDown or
 // OnVoterUp. They determine how long an election takes.
 type QuorumRandomDraws struct {
-	FetchAgeFraction          float64            // time since the voters' last fetch response, as a fraction of FetchInterval
-	SkewFractionByVoter       [MaxVoters]float64 // delay of each voter's last fetch response, as a fraction of MaxFetchTimerSkew; also draws the timers of deposeLeader
-	SplitVoteTimeoutFractions [2]float64         // extra timeout of the two candidates in a split vote, as a fraction of ElectionTimeout
-	PreVoteCycleFraction      float64            // how far a leaderless voter is through its cycle of pre-voting and waiting
-	ActivationJitterFraction  float64            // random part of the activation delay, as a fraction of MaxActivationJitter
+	// time since the voters' last fetch response, as a fraction of FetchInterval
+	FetchAgeFraction float64
+	// delay of each voter's last fetch response, as a fraction of MaxFetchTimerSkew; also draws the
+	// timers of deposeLeader
+	SkewFractionByVoter [MaxVoters]float64
+	// extra timeout of the two candidates in a split vote, as a fraction of ElectionTimeout
+	SplitVoteTimeoutFractions [2]float64
+	// how far a leaderless voter is through its cycle of pre-voting and waiting
+	PreVoteCycleFraction float64
+	// random part of the activation delay, as a fraction of MaxActivationJitter
+	ActivationJitterFraction float64
 }
 
 // A VoterDownCause describes how a voter became unavailable.
@@ -90,9 +97,10 @@ type QuorumChange uint8
 // Quorum changes.
 const (
 	QuorumUnchanged QuorumChange = iota + 1 // no change to the active controller or to a pending election
-	QuorumElecting                          // an election is under way; LeaderID becomes active at LeaderActiveAt unless the quorum changes again
-	QuorumLost                              // no active controller until enough voters are back
-	QuorumResumed                           // the old leader is active again without an election; do not call Activate
+	// an election is under way; LeaderID becomes active at LeaderActiveAt unless the quorum changes again
+	QuorumElecting
+	QuorumLost    // no active controller until enough voters are back
+	QuorumResumed // the old leader is active again without an election; do not call Activate
 )
 
 // QuorumEffect describes what happens to the active controller after a voter goes down or comes
@@ -177,7 +185,12 @@ func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
 //
 // A leader left without a majority can no longer commit, and resigns 1.5 × FetchTimeout after it
 // last heard from a majority (LeaderState.CHECK_QUORUM_TIMEOUT_FACTOR).
-func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause, draws *QuorumRandomDraws) QuorumEffect {
+func (q *Quorum) OnVoterDown(
+	now sim.Time,
+	id kafka.BrokerID,
+	cause VoterDownCause,
+	draws *QuorumRandomDraws,
+) QuorumEffect {
 	i := q.voterIndex(id)
 	if cause != VoterUnreachable {
 		q.voters[i].campaignsAt = sim.Never
@@ -251,7 +264,8 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 		q.leaderResignsAt = sim.Never
 		q.pendingLeaderIndex = -1
 		return QuorumEffect{Change: QuorumResumed, LeaderID: q.voters[q.leaderIndex].id}
-	case q.pendingLeaderIndex >= 0: // The unreachable leader returned too late to stop the election, so it loses leadership.
+	case q.pendingLeaderIndex >= 0:
+		// The unreachable leader returned too late to stop the election, so it loses leadership.
 		q.leaderIndex = -1
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
@@ -278,7 +292,9 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 func (q *Quorum) deposeLeader(now sim.Time, returning int, draws *QuorumRandomDraws) QuorumEffect {
 	q.leaderIndex = -1
 	for j := range q.voters {
-		q.voters[j].grantsPreVoteAt = now.Add(time.Duration((1 + draws.SkewFractionByVoter[j]) * float64(q.config.ElectionTimeout)))
+		q.voters[j].grantsPreVoteAt = now.Add(
+			time.Duration((1 + draws.SkewFractionByVoter[j]) * float64(q.config.ElectionTimeout)),
+		)
 	}
 	q.voters[returning].grantsPreVoteAt = now.Add(2 * q.config.ElectionTimeout)
 	return q.scheduleElection(now, false, draws)
@@ -304,9 +320,9 @@ func (q *Quorum) CompleteElection(now sim.Time) (kafka.BrokerID, bool) {
 
 // scheduleElection determines which voter wins the controller election and when it becomes active.
 // Live voters are ordered by the time at which they start granting pre-votes, and the voter that
-// completes a majority wins, or the first one if there are no pre-votes. Nothing changes if that voter's election is already scheduled.
-// timersPending is true if unexpired fetch timers decide the order; the last two voters may then
-// split the vote.
+// completes a majority wins, or the first one if there are no pre-votes. Nothing changes if that
+// voter's election is already scheduled. timersPending is true if unexpired fetch timers decide the
+// order; the last two voters may then split the vote.
 func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *QuorumRandomDraws) QuorumEffect {
 	order := make([]int, 0, MaxVoters)
 	for i := range q.voters {
@@ -325,11 +341,13 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 		rival = order[min(1, last)]
 	}
 	if winner == q.pendingLeaderIndex {
-		return QuorumEffect{Change: QuorumUnchanged} // The pending election stands, because its majority did not need the voter that went down.
+		// The pending election stands, because its majority did not need the voter that went down.
+		return QuorumEffect{Change: QuorumUnchanged}
 	}
 	preVoteAt := max(now, q.voters[winner].grantsPreVoteAt)
 	retry := time.Duration(0)
-	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[rival].grantsPreVoteAt).Abs() < q.config.PreVoteLatency {
+	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 &&
+		preVoteAt.Sub(q.voters[rival].grantsPreVoteAt).Abs() < q.config.PreVoteLatency {
 		first := draws.SplitVoteTimeoutFractions[0]
 		if draws.SplitVoteTimeoutFractions[1] < first {
 			winner = rival
@@ -340,7 +358,9 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 	q.pendingLeaderIndex = winner
 	spread := time.Duration(draws.ActivationJitterFraction * float64(q.config.MaxActivationJitter))
 	q.electionEndsAt = preVoteAt.Add(retry + q.config.MinActivationDelay + spread)
-	return QuorumEffect{Change: QuorumElecting, LeaderID: q.voters[q.pendingLeaderIndex].id, LeaderActiveAt: q.electionEndsAt}
+	return QuorumEffect{
+		Change: QuorumElecting, LeaderID: q.voters[q.pendingLeaderIndex].id, LeaderActiveAt: q.electionEndsAt,
+	}
 }
 
 // hasMajority reports whether more than half of the voters are up.

@@ -45,9 +45,11 @@ func TestQuorumScripts(t *testing.T) {
 				if d.HasArg("stopped") {
 					cause = VoterStopped
 				}
-				return formatQuorumEffect(q.OnVoterDown(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)), cause, parseRandomDrawArgs(t, d)))
+				return formatQuorumEffect(q.OnVoterDown(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)), cause,
+					parseRandomDrawArgs(t, d)))
 			case "up":
-				return formatQuorumEffect(q.OnVoterUp(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)), parseRandomDrawArgs(t, d)))
+				return formatQuorumEffect(q.OnVoterUp(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)),
+					parseRandomDrawArgs(t, d)))
 			case "elected":
 				id, ok := q.CompleteElection(now)
 				if !ok {
@@ -85,7 +87,12 @@ func formatQuorumEffect(effect QuorumEffect) string {
 
 func parseRandomDrawArgs(t *testing.T, d *datadriven.TestData) *QuorumRandomDraws {
 	t.Helper()
-	draws := &QuorumRandomDraws{FetchAgeFraction: 0.5, SplitVoteTimeoutFractions: [2]float64{0.5, 0.5}, PreVoteCycleFraction: 0.5, ActivationJitterFraction: 0.5}
+	draws := &QuorumRandomDraws{
+		FetchAgeFraction:          0.5,
+		SplitVoteTimeoutFractions: [2]float64{0.5, 0.5},
+		PreVoteCycleFraction:      0.5,
+		ActivationJitterFraction:  0.5,
+	}
 	for i := range draws.SkewFractionByVoter {
 		draws.SkewFractionByVoter[i] = 0.25 * float64(i)
 	}
@@ -128,13 +135,18 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	sum := time.Duration(0)
 	for range n {
 		q := NewQuorum(DefaultQuorumConfig(), []kafka.BrokerID{101, 102, 103})
-		draws := &QuorumRandomDraws{FetchAgeFraction: stream.Float64(), ActivationJitterFraction: stream.Float64(), SplitVoteTimeoutFractions: [2]float64{stream.Float64(), stream.Float64()}}
+		draws := &QuorumRandomDraws{
+			FetchAgeFraction:          stream.Float64(),
+			ActivationJitterFraction:  stream.Float64(),
+			SplitVoteTimeoutFractions: [2]float64{stream.Float64(), stream.Float64()},
+		}
 		for i := range draws.SkewFractionByVoter {
 			draws.SkewFractionByVoter[i] = stream.Float64()
 		}
 		effect := q.OnVoterDown(0, 101, VoterCrashed, draws)
 		took := effect.LeaderActiveAt.Sub(0)
-		apart := time.Duration(math.Abs(draws.SkewFractionByVoter[1]-draws.SkewFractionByVoter[2]) * float64(20*time.Millisecond))
+		apart := time.Duration(math.Abs(draws.SkewFractionByVoter[1]-draws.SkewFractionByVoter[2]) *
+			float64(20*time.Millisecond))
 		retry := time.Duration(0)
 		if apart < 4*time.Millisecond {
 			split++

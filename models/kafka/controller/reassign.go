@@ -13,7 +13,11 @@ import (
 // partition has both the old and the new replicas until the new ones are in sync. The record that
 // adds them to the ISR also removes the old replicas; if one of those was the leader, the first
 // replica in the new order takes over. Reassign panics if p is already being reassigned.
-func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
+func (c *Controller) Reassign(
+	p kafka.PartitionID,
+	to []kafka.BrokerID,
+	out []kafka.MetadataChange,
+) []kafka.MetadataChange {
 	old := c.partitions[p]
 	if old.IsReassigning() {
 		panic(fmt.Sprintf("controller: partition %d is reassigned twice", p))
@@ -39,7 +43,9 @@ func (c *Controller) Reassign(p kafka.PartitionID, to []kafka.BrokerID, out []ka
 	next.PartitionEpoch = old.PartitionEpoch + 1
 	c.storePartition(p, next)
 	c.imbalancedPartitions.setMembership(p, next.Leader != c.PreferredReplica(p))
-	return c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
+	return c.appendMetadataRecord(kafka.MetadataChange{
+		Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next,
+	}, out)
 }
 
 // PreferredReplica returns the preferred leader of p.
@@ -62,7 +68,10 @@ func (c *Controller) replicaOrder(p kafka.PartitionID) []kafka.ReplicaIndex {
 // applyChange returns the state of p after change, completing its reassignment if possible.
 // Removing replicas bumps the leader epoch (PartitionChangeBuilder.completeReassignmentIfNeeded,
 // triggerLeaderEpochBumpForReplicaReassignmentIfNeeded).
-func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (kafka.PartitionState, kafka.ElectionKind) {
+func (c *Controller) applyChange(
+	p kafka.PartitionID,
+	change *partitionChange,
+) (kafka.PartitionState, kafka.ElectionKind) {
 	old := c.partitions[p]
 	if !old.IsReassigning() || !c.canCompleteReassignment(p, change.targetISR) {
 		return change.apply(old)
@@ -75,7 +84,8 @@ func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (
 	completed.ELR = old.ELR &^ old.RemovingReplicas
 	change.targetISR = change.targetISR &^ old.RemovingReplicas
 	change.acceptableLeaders = change.acceptableLeaders &^ old.RemovingReplicas
-	change.minISR = scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas, len(c.assignments[p])-completed.AbsentReplicas.Len())
+	change.minISR = scenario.EffectiveMinISR(c.settingsByPartition[p].minInsyncReplicas,
+		len(c.assignments[p])-completed.AbsentReplicas.Len())
 	next, kind := change.apply(completed)
 	next.PartitionEpoch = old.PartitionEpoch + 1
 	if old.RemovingReplicas != 0 {

@@ -86,7 +86,8 @@ func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData)
 		}
 	case "config":
 		settings := TopicConfig{kafkatest.IntArg(t, d, "min", 1), d.HasArg("unclean")}
-		out = s.controller.SetTopicConfig(PartitionRange{0, kafka.PartitionID(len(s.controller.partitions))}, settings, nil)
+		out = s.controller.SetTopicConfig(PartitionRange{0, kafka.PartitionID(len(s.controller.partitions))}, settings,
+			nil)
 		return fmt.Sprintf("records: %d\n", s.controller.MetadataOffset()-before) + s.formatChanges(out)
 	default:
 		d.Fatalf(t, "unknown command %q", d.Cmd)
@@ -140,7 +141,8 @@ func (s *controllerScript) sendHeartbeats(t *testing.T, d *datadriven.TestData) 
 		result, out := s.controller.Heartbeat(s.now, request, nil)
 		fmt.Fprintf(&text, "broker %d:%s\n%s", b, formatFlags(
 			"stale epoch", result.StaleEpoch, "fenced", result.Fenced, "caught up", result.CaughtUp,
-			"in controlled shutdown", result.InControlledShutdown, "may exit", result.ShouldShutdown), s.formatChanges(out))
+			"in controlled shutdown", result.InControlledShutdown, "may exit", result.ShouldShutdown),
+			s.formatChanges(out))
 	}
 	return text.String()
 }
@@ -170,13 +172,15 @@ func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string
 
 func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
-	b, p := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0)), kafka.PartitionID(kafkatest.IntArg(t, d, "partition", 0))
+	b, p := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0)),
+		kafka.PartitionID(kafkatest.IntArg(t, d, "partition", 0))
 	request := AlterPartitionRequest{Broker: b, Partition: p, Recovering: d.HasArg("recovering")}
 	request.BrokerEpoch = kafka.BrokerEpoch(kafkatest.IntArg(t, d, "broker-epoch", int(s.controller.Broker(b).Epoch)))
 	if int(p) < len(s.controller.partitions) {
 		state := s.controller.Partition(p)
 		request.LeaderEpoch = kafka.LeaderEpoch(kafkatest.IntArg(t, d, "leader-epoch", int(state.LeaderEpoch)))
-		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch", int(state.PartitionEpoch)))
+		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch",
+			int(state.PartitionEpoch)))
 		request.ISRBrokerEpochs = make([]kafka.BrokerEpoch, len(s.controller.assignments[p]))
 		for i, member := range s.controller.assignments[p] {
 			request.ISRBrokerEpochs[i] = kafka.NoBrokerEpoch
@@ -214,7 +218,8 @@ func (s *controllerScript) formatChanges(out []kafka.MetadataChange) string {
 	for _, change := range out {
 		switch change.Kind {
 		case kafka.PartitionChanged:
-			fmt.Fprintf(&text, "partition %d: %s%s\n", change.Partition, s.formatPartition(change.Partition, change.State), electionName(change.Election))
+			fmt.Fprintf(&text, "partition %d: %s%s\n",
+				change.Partition, s.formatPartition(change.Partition, change.State), electionName(change.Election))
 		case kafka.BrokerRegistered:
 			fmt.Fprintf(&text, "broker %d: registered, epoch %d\n", change.Broker, change.Epoch)
 		case kafka.BrokerFenced:
@@ -222,7 +227,8 @@ func (s *controllerScript) formatChanges(out []kafka.MetadataChange) string {
 		case kafka.BrokerUnfenced:
 			fmt.Fprintf(&text, "broker %d: unfenced\n", change.Broker)
 		case kafka.MinISRChanged:
-			fmt.Fprintf(&text, "min.insync.replicas of the topic of partition %d: %d\n", change.Partition, change.MinISR)
+			fmt.Fprintf(&text, "min.insync.replicas of the topic of partition %d: %d\n",
+				change.Partition, change.MinISR)
 		case kafka.BrokerInControlledShutdown:
 			fmt.Fprintf(&text, "broker %d: in controlled shutdown\n", change.Broker)
 		}
@@ -248,7 +254,8 @@ func (s *controllerScript) formatPartition(p kafka.PartitionID, state kafka.Part
 		}
 		return "{" + strings.Join(members, " ") + "}"
 	}
-	text := fmt.Sprintf("leader %s, isr %s, epochs %d %d", name(state.Leader), set(state.ISR), state.LeaderEpoch, state.PartitionEpoch)
+	text := fmt.Sprintf("leader %s, isr %s, epochs %d %d",
+		name(state.Leader), set(state.ISR), state.LeaderEpoch, state.PartitionEpoch)
 	if state.ELR != 0 {
 		text += ", elr " + set(state.ELR)
 	}
@@ -264,7 +271,8 @@ func (s *controllerScript) formatPartition(p kafka.PartitionID, state kafka.Part
 func (s *controllerScript) formatPartitions() string {
 	var text strings.Builder
 	for p := range s.controller.partitions {
-		fmt.Fprintf(&text, "partition %d: %s\n", p, s.formatPartition(kafka.PartitionID(p), s.controller.Partition(kafka.PartitionID(p))))
+		fmt.Fprintf(&text, "partition %d: %s\n",
+			p, s.formatPartition(kafka.PartitionID(p), s.controller.Partition(kafka.PartitionID(p))))
 	}
 	return text.String()
 }
@@ -278,7 +286,8 @@ func (s *controllerScript) formatBrokers() string {
 			contact = "last contact " + broker.LastContact.Sub(0).String()
 		}
 		fmt.Fprintf(&text, "broker %d: epoch %d, %s,%s metadata %d\n", i+1, broker.Epoch, contact,
-			formatFlags("fenced,", broker.Fenced, "in controlled shutdown,", broker.InControlledShutdown), broker.MetadataOffset)
+			formatFlags("fenced,", broker.Fenced, "in controlled shutdown,", broker.InControlledShutdown),
+			broker.MetadataOffset)
 	}
 	return text.String()
 }

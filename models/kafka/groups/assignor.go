@@ -49,7 +49,12 @@ func compareMembers(a, b MemberSubscription) int {
 
 // Assign runs the given assignor on the members of a generation and returns the partition
 // assignment. It panics if the assignor is unknown.
-func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *GroupMemberList, topics []PartitionCount) *GroupAssignment {
+func Assign(
+	assignor scenario.Assignor,
+	protocol scenario.Protocol,
+	roster *GroupMemberList,
+	topics []PartitionCount,
+) *GroupAssignment {
 	plan := GroupAssignment{Members: make([]MemberKey, len(roster.Members))}
 	for i := range roster.Members {
 		plan.Members[i] = roster.Members[i].Key

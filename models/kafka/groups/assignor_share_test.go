@@ -13,7 +13,8 @@ func TestShareAssignorGivesEveryMemberWorkAndIsSticky(t *testing.T) {
 			for i := range members {
 				before := members[i].OwnedPartitions
 				now := plan.PartitionsOf(members[i].Key)
-				if len(now) == 0 || len(now) > (sharing*partitions+n-1)/n || len(partitionDifference(before, now)) != max(0, len(before)-len(now)) {
+				if len(now) == 0 || len(now) > (sharing*partitions+n-1)/n ||
+					len(partitionDifference(before, now)) != max(0, len(before)-len(now)) {
 					t.Fatalf("%d members, %d partitions: member %d went from %v to %v", n, partitions, i, before, now)
 				}
 				members[i].OwnedPartitions = now
@@ -21,9 +22,11 @@ func TestShareAssignorGivesEveryMemberWorkAndIsSticky(t *testing.T) {
 					sharers[p]++
 				}
 			}
-			for p, count := range sharers { // As in Kafka, a place stays empty if the members with room already have the partition.
+			// As in Kafka, a place stays empty if the members with room already have the partition.
+			for p, count := range sharers {
 				if count == 0 || count > sharing || (n%partitions == 0 && count != sharing) {
-					t.Fatalf("%d members, %d partitions: partition %d has %d members, want %d", n, partitions, p, count, sharing)
+					t.Fatalf("%d members, %d partitions: partition %d has %d members, want %d",
+						n, partitions, p, count, sharing)
 				}
 			}
 		}

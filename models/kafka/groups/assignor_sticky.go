@@ -32,14 +32,17 @@ func AssignSticky(members []MemberSubscription, topics []PartitionCount, coopera
 }
 
 type stickyAssignment struct {
-	members                  []MemberSubscription
-	ownerByPartition         []OwnerIndex // resulting owner of each partition
-	previousOwnerByPartition []OwnerIndex // for each partition, the member that owned it before and is entitled to keep it
-	hasMultipleClaimants     []bool       // for each partition, whether several members of one generation claim it, so that none keeps it
-	partitionCountByMember   []int32      // number of partitions assigned to each member so far
+	members          []MemberSubscription
+	ownerByPartition []OwnerIndex // resulting owner of each partition
+	// for each partition, the member that owned it before and is entitled to keep it
+	previousOwnerByPartition []OwnerIndex
+	// for each partition, whether several members of one generation claim it, so that none keeps it
+	hasMultipleClaimants   []bool
+	partitionCountByMember []int32 // number of partitions assigned to each member so far
 
-	minQuota, maxQuota                                  int
-	expectedMembersAtMaxQuota, currentMembersAtMaxQuota int // allowed and actual number of members at maxQuota, if it exceeds minQuota
+	minQuota, maxQuota int
+	// allowed and actual number of members at maxQuota, if it exceeds minQuota
+	expectedMembersAtMaxQuota, currentMembersAtMaxQuota int
 
 	membersBelowMinQuota []OwnerIndex // members that have fewer than minQuota partitions, in member order
 	membersAtMinQuota    []OwnerIndex // members with minQuota partitions that may get one more partition, in order
@@ -96,7 +99,8 @@ func indexesWithinTopic(topics []PartitionCount) []int32 {
 // keepOwnedPartitions lets each member keep its previous partitions, up to its quota. It visits the
 // members in list order. Kafka iterates over a hash map here, so any order is valid.
 func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
-	var index []int32 // Maps each partition to its index within its topic. It is built lazily, as few members exceed their quota.
+	// Maps each partition to its index within its topic. It is built lazily, as few members exceed their quota.
+	var index []int32
 	for i := range s.members {
 		member, owned := OwnerIndex(i), s.retainablePartitions(i)
 		quota := s.minQuota
@@ -113,7 +117,8 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 		case s.currentMembersAtMaxQuota < s.expectedMembersAtMaxQuota:
 			s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 		}
-		if quota < len(owned) && len(topics) > 1 { // A member over its quota keeps the partitions with the lowest indexes; ties go to the earlier topic.
+		// A member over its quota keeps the partitions with the lowest indexes; ties go to the earlier topic.
+		if quota < len(owned) && len(topics) > 1 {
 			if index == nil {
 				index = indexesWithinTopic(topics)
 			}

@@ -31,10 +31,12 @@ func (p *TaskPlacement) isHostedOnInstance(instance int) bool {
 
 // StreamsGroup is the input from which the leader of a Kafka Streams group places tasks.
 type StreamsGroup struct {
-	Config               scenario.StreamsConfig
-	ThreadsByInstance    [][]OwnerIndex  // each instance's threads, as indexes into the member list; every instance has at least one
-	ReplicasByTask       [][]TaskReplica // state replicas of each task, ordered by instance
-	LagWithoutLocalState int64           // changelog lag, in records, assumed for an instance that has no replica of a task
+	Config scenario.StreamsConfig
+	// each instance's threads, as indexes into the member list; every instance has at least one
+	ThreadsByInstance [][]OwnerIndex
+	ReplicasByTask    [][]TaskReplica // state replicas of each task, ordered by instance
+	// changelog lag, in records, assumed for an instance that has no replica of a task
+	LagWithoutLocalState int64
 }
 
 // PlaceTasks assigns Kafka Streams tasks to instances, starting from a balanced placement. If a
@@ -43,7 +45,12 @@ type StreamsGroup struct {
 // probe result reports whether the placement is provisional, so that a probing rebalance must
 // follow.
 func (s *StreamsGroup) PlaceTasks() (tasks []TaskPlacement, probe bool) {
-	p := taskPlacer{StreamsGroup: s, tasks: make([]TaskPlacement, len(s.ReplicasByTask)), taskCountByInstance: make([]int, len(s.ThreadsByInstance)), remainingWarmupReplicas: s.Config.MaxWarmups}
+	p := taskPlacer{
+		StreamsGroup:            s,
+		tasks:                   make([]TaskPlacement, len(s.ReplicasByTask)),
+		taskCountByInstance:     make([]int, len(s.ThreadsByInstance)),
+		remainingWarmupReplicas: s.Config.MaxWarmups,
+	}
 	p.assignTasksEvenly()
 	// Order the tasks by their number of caught-up replicas, so that those with the fewest get the
 	// limited warm-up replicas first.
@@ -51,7 +58,9 @@ func (s *StreamsGroup) PlaceTasks() (tasks []TaskPlacement, probe bool) {
 	for t := range order {
 		order[t] = t
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p.countCaughtUpReplicas(a), p.countCaughtUpReplicas(b)) })
+	slices.SortStableFunc(order, func(a, b int) int {
+		return cmp.Compare(p.countCaughtUpReplicas(a), p.countCaughtUpReplicas(b))
+	})
 	warming := make([]int, len(p.tasks))
 	for _, t := range order {
 		warming[t] = p.deferActiveMove(t)
@@ -111,7 +120,8 @@ func (p *taskPlacer) assignTasksEvenly() {
 // isLessLoaded reports whether instance a has fewer tasks per thread than b, which may be
 // noInstance.
 func (p *taskPlacer) isLessLoaded(a, b int) bool {
-	return b == noInstance || p.taskCountByInstance[a]*len(p.ThreadsByInstance[b]) < p.taskCountByInstance[b]*len(p.ThreadsByInstance[a])
+	return b == noInstance ||
+		p.taskCountByInstance[a]*len(p.ThreadsByInstance[b]) < p.taskCountByInstance[b]*len(p.ThreadsByInstance[a])
 }
 
 func (p *taskPlacer) addStandby(task, instance int) {
@@ -179,7 +189,8 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 	}
 	x.ActiveInstance = source
 	p.needsProbingRebalance = true
-	if i := slices.Index(x.StandbyInstances, source); i >= 0 { // If the chosen instance holds a standby, swap the active and standby roles; no warm-up replica is needed.
+	// If the chosen instance holds a standby, swap the active and standby roles; no warm-up replica is needed.
+	if i := slices.Index(x.StandbyInstances, source); i >= 0 {
 		x.StandbyInstances[i] = intended
 		return noInstance
 	}
@@ -198,7 +209,9 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 // allows.
 func (p *taskPlacer) deferStandbyMove(task, intended int) {
 	x := &p.tasks[task]
-	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool { return !x.isHostedOnInstance(r.InstanceIndex) })
+	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool {
+		return !x.isHostedOnInstance(r.InstanceIndex)
+	})
 	if source == noInstance {
 		return
 	}
@@ -216,8 +229,15 @@ func (p *taskPlacer) deferStandbyMove(task, intended int) {
 // on their current thread where possible. In the cooperative protocol, a task that must move has no
 // owner until the current owner has revoked it and the group rebalances again
 // (StreamsPartitionAssignor.java).
-func (s *StreamsGroup) AssignToThreads(roster *GroupMemberList, tasks []TaskPlacement, cooperative bool) *GroupAssignment {
-	plan := GroupAssignment{Members: make([]MemberKey, len(roster.Members)), OwnerByPartition: slices.Repeat([]OwnerIndex{NoOwner}, len(tasks))}
+func (s *StreamsGroup) AssignToThreads(
+	roster *GroupMemberList,
+	tasks []TaskPlacement,
+	cooperative bool,
+) *GroupAssignment {
+	plan := GroupAssignment{
+		Members:          make([]MemberKey, len(roster.Members)),
+		OwnerByPartition: slices.Repeat([]OwnerIndex{NoOwner}, len(tasks)),
+	}
 	for i, m := range roster.Members {
 		plan.Members[i] = m.Key
 	}

@@ -15,7 +15,11 @@ func TestStreamsPlacementConverges(t *testing.T) {
 	for standbys := range 3 {
 		for before := 1; before <= 5; before++ {
 			for after := 1; after <= 6; after++ {
-				s := StreamsGroup{Config: scenario.StreamsConfig{MaxWarmups: warmups, Standbys: standbys}, LagWithoutLocalState: 100, ReplicasByTask: make([][]TaskReplica, tasks)}
+				s := StreamsGroup{
+					Config:               scenario.StreamsConfig{MaxWarmups: warmups, Standbys: standbys},
+					LagWithoutLocalState: 100,
+					ReplicasByTask:       make([][]TaskReplica, tasks),
+				}
 				s.ThreadsByInstance = slices.Repeat([][]OwnerIndex{{0}}, before)
 				placed, probe := s.PlaceTasks()
 				s.ThreadsByInstance = slices.Repeat([][]OwnerIndex{{0}}, after)
@@ -55,8 +59,10 @@ func checkPlacement(t *testing.T, s *StreamsGroup, placed []TaskPlacement) {
 	t.Helper()
 	extra := 0
 	for task, p := range placed {
-		if len(s.ReplicasByTask[task]) > 0 && !slices.Contains(s.ReplicasByTask[task], TaskReplica{InstanceIndex: p.ActiveInstance}) {
-			t.Errorf("task %d is active on instance %d, but only %v have caught up", task, p.ActiveInstance, s.ReplicasByTask[task])
+		if len(s.ReplicasByTask[task]) > 0 &&
+			!slices.Contains(s.ReplicasByTask[task], TaskReplica{InstanceIndex: p.ActiveInstance}) {
+			t.Errorf("task %d is active on instance %d, but only %v have caught up",
+				task, p.ActiveInstance, s.ReplicasByTask[task])
 		}
 		if slices.Contains(p.StandbyInstances, p.ActiveInstance) {
 			t.Errorf("task %d has a standby on its active instance", task)

@@ -49,7 +49,10 @@ func parseSubscriptions(t *testing.T, input string) []groups.MemberSubscription 
 	t.Helper()
 	var members []groups.MemberSubscription
 	for line := range strings.Lines(input) {
-		m := groups.MemberSubscription{Key: groups.MemberKey{Member: groups.MemberID(len(members)), Incarnation: 1}, Generation: groups.NoGeneration}
+		m := groups.MemberSubscription{
+			Key:        groups.MemberKey{Member: groups.MemberID(len(members)), Incarnation: 1},
+			Generation: groups.NoGeneration,
+		}
 		for _, field := range strings.Fields(line)[1:] {
 			var n int32
 			if _, err := fmt.Sscanf(field, "gen=%d", &n); err == nil {
@@ -273,7 +276,8 @@ func TestUniformAssignorIsBalancedAndSticky(t *testing.T) {
 				}
 			}
 			if least := min(len(m.OwnedPartitions), partitions/len(members)); kept < least {
-				t.Fatalf("member %d of %v keeps %d of its partitions, %d are no more than its share", i, members, kept, least)
+				t.Fatalf("member %d of %v keeps %d of its partitions, %d are no more than its share",
+					i, members, kept, least)
 			}
 		}
 		next := slices.Clone(members)
@@ -295,9 +299,17 @@ func TestUniformAssignorIsBalancedAndSticky(t *testing.T) {
 // the missing two, and keep the group-wide numbers 4 and 5 for the second topic's partitions.
 func TestLeaderAssignsOnlyKnownPartitions(t *testing.T) {
 	m := groups.NewMember(groups.MemberConfig{
-		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor, PartitionCounts: []groups.PartitionCount{4, 2},
-		SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second, MaxPollInterval: time.Minute, RebalanceTimeout: time.Minute,
-		RequestTimeout: time.Second, RetryBackoff: time.Second, RetryBackoffMax: time.Second,
+		Client:            scenario.Java,
+		Protocol:          scenario.Eager,
+		Assignor:          scenario.RangeAssignor,
+		PartitionCounts:   []groups.PartitionCount{4, 2},
+		SessionTimeout:    45 * time.Second,
+		HeartbeatInterval: 3 * time.Second,
+		MaxPollInterval:   time.Minute,
+		RebalanceTimeout:  time.Minute,
+		RequestTimeout:    time.Second,
+		RetryBackoff:      time.Second,
+		RetryBackoffMax:   time.Second,
 	})
 	m.OnTopicMetadata(0, []groups.PartitionCount{2, 2}, nil)
 	m.Start(0, nil)
@@ -308,7 +320,8 @@ func TestLeaderAssignsOnlyKnownPartitions(t *testing.T) {
 		Kind: groups.JoinGroup, Sequence: join.Sequence, Key: key, Leader: key, Generation: 1,
 		MemberList: &groups.GroupMemberList{Members: []groups.MemberSubscription{{Key: key}}},
 	}, nil) {
-		if e.Kind == groups.SendToCoordinator && !slices.Equal(e.Request.GroupAssignment.PartitionsOf(key), []int32{0, 1, 4, 5}) {
+		if e.Kind == groups.SendToCoordinator &&
+			!slices.Equal(e.Request.GroupAssignment.PartitionsOf(key), []int32{0, 1, 4, 5}) {
 			t.Errorf("the member gets %v", e.Request.GroupAssignment.PartitionsOf(key))
 		}
 	}

@@ -30,7 +30,8 @@ func AssignUniform(members []MemberSubscription, topics []PartitionCount) []Owne
 			owners[p] = OwnerIndex(i)
 			quota--
 		}
-		if quota > 0 && getsExtra && len(members)-i > extraPartitions { // Leave the extra partition to a later member, which may already own minQuota+1 partitions.
+		// Leave the extra partition to a later member, which may already own minQuota+1 partitions.
+		if quota > 0 && getsExtra && len(members)-i > extraPartitions {
 			quota--
 			getsExtra = false
 		}

@@ -38,7 +38,10 @@ func (m *Member) CloneWithKey(key MemberKey, assigned []int32) Member {
 // source.
 func (g *Group) CloneMember(source, key MemberKey, assigned []int32) {
 	if i := g.findPendingMember(source); i >= 0 {
-		g.pendingMembers = append(g.pendingMembers, pendingMember{key: key, sessionDeadline: groupDeadline{expiresAt: g.pendingMembers[i].sessionDeadline.expiresAt, wakeAt: sim.Never}})
+		g.pendingMembers = append(g.pendingMembers, pendingMember{
+			key:             key,
+			sessionDeadline: groupDeadline{expiresAt: g.pendingMembers[i].sessionDeadline.expiresAt, wakeAt: sim.Never},
+		})
 	}
 	i := g.findMember(source)
 	if i < 0 {

@@ -6,8 +6,11 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 // 4.3 have no minimum interval between assignments (KIP-1263).
 func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []PartitionCount) GroupConfig {
 	c := GroupConfig{
-		InitialRebalanceDelay: cluster.Config.GroupInitialRebalance, AssignmentInterval: cluster.Config.ConsumerAssignment,
-		Protocol: membershipProtocol(g), Assignor: g.Config.Assignor, PartitionCounts: topics,
+		InitialRebalanceDelay: cluster.Config.GroupInitialRebalance,
+		AssignmentInterval:    cluster.Config.ConsumerAssignment,
+		Protocol:              membershipProtocol(g),
+		Assignor:              g.Config.Assignor,
+		PartitionCounts:       topics,
 	}
 	if g.IsShareGroup() {
 		c.IsShareGroup = true
@@ -24,11 +27,23 @@ func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []Parti
 func NewMemberConfig(g *scenario.Group, member int, topics []PartitionCount) MemberConfig {
 	c := &g.Config
 	return MemberConfig{
-		Member: MemberID(member), Client: g.Client, Protocol: membershipProtocol(g), Assignor: c.Assignor,
-		IsShareConsumer: g.IsShareGroup(), IsStatic: g.HasStaticMembers(), StaysInGroupOnClose: c.StaysOnClose, PartitionCounts: topics,
-		SessionTimeout: g.SessionTimeout(), HeartbeatInterval: c.HeartbeatInterval, MaxPollInterval: c.MaxPollInterval,
-		RebalanceTimeout: c.RebalanceTimeout, RequestTimeout: c.RequestTimeout,
-		RetryBackoff: c.RetryBackoff, RetryBackoffMax: c.RetryBackoffMax, JoinBackoff: c.Library.JoinBackoff, KeepsSession: g.KeepsSession,
+		Member:              MemberID(member),
+		Client:              g.Client,
+		Protocol:            membershipProtocol(g),
+		Assignor:            c.Assignor,
+		IsShareConsumer:     g.IsShareGroup(),
+		IsStatic:            g.HasStaticMembers(),
+		StaysInGroupOnClose: c.StaysOnClose,
+		PartitionCounts:     topics,
+		SessionTimeout:      g.SessionTimeout(),
+		HeartbeatInterval:   c.HeartbeatInterval,
+		MaxPollInterval:     c.MaxPollInterval,
+		RebalanceTimeout:    c.RebalanceTimeout,
+		RequestTimeout:      c.RequestTimeout,
+		RetryBackoff:        c.RetryBackoff,
+		RetryBackoffMax:     c.RetryBackoffMax,
+		JoinBackoff:         c.Library.JoinBackoff,
+		KeepsSession:        g.KeepsSession,
 	}
 }
 

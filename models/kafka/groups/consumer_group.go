@@ -17,15 +17,19 @@ import (
 // expression subscriptions, racks and group.consumer.max.size are not modelled.
 type consumerGroup struct {
 	consumerGroupState
-	isShareGroup          bool
-	ownerByPartition      []MemberKey      // current owner of each partition; a member remains the owner until it acknowledges the revocation
-	reconciledMemberCount int              // number of members that have reached the target assignment
-	knownPartitionCounts  []PartitionCount // partition count of each topic in the coordinator's metadata; nil means that all partitions exist
-	metadataChanged       bool             // true if the subscription metadata changed, so the next heartbeat must bump the group epoch
+	isShareGroup bool
+	// current owner of each partition; a member remains the owner until it acknowledges the revocation
+	ownerByPartition      []MemberKey
+	reconciledMemberCount int // number of members that have reached the target assignment
+	// partition count of each topic in the coordinator's metadata; nil means that all partitions exist
+	knownPartitionCounts []PartitionCount
+	// true if the subscription metadata changed, so the next heartbeat must bump the group epoch
+	metadataChanged bool
 
-	committedState       consumerGroupState    // committed state that a new coordinator will load
-	pendingRecords       []consumerGroupRecord // records being written to the offsets topic, oldest first
-	committedRecordCount int                   // number of leading pendingRecords that are committed; reset to 0 when all are committed
+	committedState consumerGroupState    // committed state that a new coordinator will load
+	pendingRecords []consumerGroupRecord // records being written to the offsets topic, oldest first
+	// number of leading pendingRecords that are committed; reset to 0 when all are committed
+	committedRecordCount int
 }
 
 // A consumerGroupState is the part of a consumer-protocol group that is stored in the offsets topic.
@@ -39,21 +43,26 @@ type consumerGroupState struct {
 
 // A consumerGroupMember is the coordinator's state for one member (ConsumerGroupMember.java).
 type consumerGroupMember struct {
-	key                         MemberKey
-	isStatic                    bool
-	leftTemporarily             bool // true for a static member that closed its client; it stays in the group until its session expires
-	hasUnreleasedPartitions     bool // true while the member waits for partitions that other members still own (UNRELEASED_PARTITIONS)
-	epoch                       Generation
-	previousEpoch               Generation    // member epoch before the current one
-	subscription                *Subscription // subscription sent when the member joined
-	assignedPartitions          []int32       // partitions assigned to the member; sorted, never modified in place
-	partitionsPendingRevocation []int32       // partitions to revoke (UNREVOKED_PARTITIONS); sorted, never modified in place
+	key      MemberKey
+	isStatic bool
+	// true for a static member that closed its client; it stays in the group until its session expires
+	leftTemporarily bool
+	// true while the member waits for partitions that other members still own (UNRELEASED_PARTITIONS)
+	hasUnreleasedPartitions bool
+	epoch                   Generation
+	previousEpoch           Generation    // member epoch before the current one
+	subscription            *Subscription // subscription sent when the member joined
+	assignedPartitions      []int32       // partitions assigned to the member; sorted, never modified in place
+	// partitions to revoke (UNREVOKED_PARTITIONS); sorted, never modified in place
+	partitionsPendingRevocation []int32
 	sessionDeadline             groupDeadline
 	rebalanceDeadline           groupDeadline
 }
 
 func newConsumerGroup(cfg *GroupConfig) consumerGroup {
-	c := consumerGroup{consumerGroupState: consumerGroupState{targetComputedAt: sim.Never}, isShareGroup: cfg.IsShareGroup}
+	c := consumerGroup{
+		consumerGroupState: consumerGroupState{targetComputedAt: sim.Never}, isShareGroup: cfg.IsShareGroup,
+	}
 	if cfg.Protocol == scenario.ConsumerProtocol {
 		c.ownerByPartition = newOwnerTable(cfg.PartitionCounts)
 	}
@@ -68,7 +77,8 @@ func newOwnerTable(topics []PartitionCount) []MemberKey {
 // isReconciledTo reports whether the member has reached its target assignment for epoch
 // (ModernGroupMember.isReconciledTo). A static member that left temporarily counts as reconciled.
 func (m *consumerGroupMember) isReconciledTo(epoch Generation) bool {
-	return (m.epoch == epoch && !m.hasUnreleasedPartitions && len(m.partitionsPendingRevocation) == 0) || m.leftTemporarily
+	return (m.epoch == epoch && !m.hasUnreleasedPartitions && len(m.partitionsPendingRevocation) == 0) ||
+		m.leftTemporarily
 }
 
 func (s *consumerGroupState) memberIndex(key MemberKey) int {
@@ -172,14 +182,20 @@ func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEff
 
 // updateMemberAssignment recomputes the target assignment if it is due, reconciles member i towards
 // it and renews the member's session. It reports whether any state changed and must be stored.
-func (g *Group) updateMemberAssignment(now sim.Time, i int, reported *Subscription, out []GroupEffect) (changed bool, _ []GroupEffect) {
+func (g *Group) updateMemberAssignment(
+	now sim.Time,
+	i int,
+	reported *Subscription,
+	out []GroupEffect,
+) (changed bool, _ []GroupEffect) {
 	c := &g.consumerProtocol
 	if c.metadataChanged {
 		c.metadataChanged = false
 		changed = true
 		c.groupEpoch++
 	}
-	if c.groupEpoch > c.targetAssignmentEpoch && (c.targetComputedAt == sim.Never || now >= c.targetComputedAt.Add(g.cfg.AssignmentInterval)) {
+	if c.groupEpoch > c.targetAssignmentEpoch &&
+		(c.targetComputedAt == sim.Never || now >= c.targetComputedAt.Add(g.cfg.AssignmentInterval)) {
 		g.updateTargetAssignment(now)
 		changed = true
 	}
@@ -201,7 +217,8 @@ func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err 
 	if r.IsStaticMember {
 		staticIndex := c.staticMemberIndex(r.Key.Member)
 		switch {
-		case staticIndex >= 0 && r.Generation == 0 && r.IsConsumerProtocol && !c.members[staticIndex].leftTemporarily && !c.members[staticIndex].usesClassicProtocol():
+		case staticIndex >= 0 && r.Generation == 0 && r.IsConsumerProtocol && !c.members[staticIndex].leftTemporarily &&
+			!c.members[staticIndex].usesClassicProtocol():
 			return 0, false, UnreleasedInstanceID
 		case staticIndex >= 0 && r.Generation == 0:
 			return c.replaceStaticMember(staticIndex, r), true, NoGroupError
@@ -219,7 +236,11 @@ func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err 
 	}
 	c.groupEpoch++
 	return c.putMember(consumerGroupMember{
-		key: r.Key, isStatic: r.IsStaticMember, subscription: r.Subscription, sessionDeadline: noDeadline(), rebalanceDeadline: noDeadline(),
+		key:               r.Key,
+		isStatic:          r.IsStaticMember,
+		subscription:      r.Subscription,
+		sessionDeadline:   noDeadline(),
+		rebalanceDeadline: noDeadline(),
 	}), true, NoGroupError
 }
 
@@ -227,7 +248,8 @@ func (c *consumerGroup) getOrAddMember(r GroupRequest) (i int, joined bool, err 
 // previous epoch is accepted, in case the member missed a response, as long as the member owns only
 // partitions that are still assigned to it.
 func (m *consumerGroupMember) validateEpoch(r GroupRequest) GroupError {
-	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil && len(partitionDifference(r.Subscription.OwnedPartitions, m.assignedPartitions)) == 0
+	missedEpochBump := r.Generation == m.previousEpoch && r.Subscription != nil &&
+		len(partitionDifference(r.Subscription.OwnedPartitions, m.assignedPartitions)) == 0
 	if r.Generation == m.epoch || (r.Generation < m.epoch && missedEpochBump) {
 		return NoGroupError
 	}

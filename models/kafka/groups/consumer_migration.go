@@ -22,7 +22,13 @@ func (m *consumerGroupMember) usesClassicProtocol() bool {
 // (GroupMetadataManager.convertToConsumerGroup, ConsumerGroup.fromClassicGroup).
 func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []GroupEffect {
 	c := &g.consumerProtocol
-	c.consumerGroupState = consumerGroupState{groupEpoch: g.generation, targetAssignmentEpoch: g.generation, targetAssignment: g.assignment, targetComputedAt: sim.Never, members: c.members[:0]}
+	c.consumerGroupState = consumerGroupState{
+		groupEpoch:            g.generation,
+		targetAssignmentEpoch: g.generation,
+		targetAssignment:      g.assignment,
+		targetComputedAt:      sim.Never,
+		members:               c.members[:0],
+	}
 	c.ownerByPartition = newOwnerTable(g.cfg.PartitionCounts)
 	c.metadataChanged = true // Mark the metadata as changed, because a protocol upgrade always bumps the group epoch.
 	for i := range g.members {
@@ -34,18 +40,27 @@ func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []Gro
 		out = g.completePendingSync(i, RebalanceInProgress, out)
 		old := &g.members[i]
 		m := &c.members[c.putMember(consumerGroupMember{
-			key: old.key, isStatic: old.isStatic, subscription: old.subscription, epoch: g.generation, previousEpoch: g.generation,
-			assignedPartitions: c.inheritClassicPartitions(old), sessionDeadline: noDeadline(), rebalanceDeadline: noDeadline(),
+			key:                old.key,
+			isStatic:           old.isStatic,
+			subscription:       old.subscription,
+			epoch:              g.generation,
+			previousEpoch:      g.generation,
+			assignedPartitions: c.inheritClassicPartitions(old),
+			sessionDeadline:    noDeadline(),
+			rebalanceDeadline:  noDeadline(),
 		})]
 		out = setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
-		c.pendingRecords = append(c.pendingRecords, c.withGroupState(g.lastRecordVersion, consumerGroupRecord{member: *m}))
+		c.pendingRecords = append(c.pendingRecords,
+			c.withGroupState(g.lastRecordVersion, consumerGroupRecord{member: *m}))
 	}
 	c.recountReconciledMembers()
 	g.clearClassicState()
 	g.pendingWrites = g.pendingWrites[:0]
 	g.leader = NoMember()
 	g.upgradedToConsumerProtocol = true
-	return append(out, GroupEffect{Kind: StoreGroupRecord, RecordVersion: g.lastRecordVersion, MemberCount: int32(len(c.members))})
+	return append(out, GroupEffect{
+		Kind: StoreGroupRecord, RecordVersion: g.lastRecordVersion, MemberCount: int32(len(c.members)),
+	})
 }
 
 // inheritClassicPartitions returns the partitions that a member owns when its group is upgraded. Kafka
@@ -133,13 +148,17 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 	switch {
 	case r.Kind == SyncGroup && (m.epoch == c.targetAssignmentEpoch || len(m.partitionsPendingRevocation) > 0):
 		m.rebalanceDeadline.cancel()
-		response.Response.GroupAssignment = &GroupAssignment{Members: []MemberKey{m.key}, partitionsByMember: newPartitionLists(m.assignedPartitions)}
+		response.Response.GroupAssignment = &GroupAssignment{
+			Members: []MemberKey{m.key}, partitionsByMember: newPartitionLists(m.assignedPartitions),
+		}
 	case r.Kind == SyncGroup:
 		response.Response.Error = RebalanceInProgress
-	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || (m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m)):
+	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 ||
+		(m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m)):
 		response.Response.Error = RebalanceInProgress
 		if m.rebalanceDeadline.expiresAt == sim.Never {
-			out = m.startRebalanceTimeout(now, out) // The member must send its JoinGroup before the rebalance timeout expires.
+			// The member must send its JoinGroup before the rebalance timeout expires.
+			out = m.startRebalanceTimeout(now, out)
 		}
 	}
 	return append(out, response)
@@ -148,5 +167,7 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 // areTargetPartitionsReleased reports whether no other member still owns any of m's target
 // partitions (ConsumerGroup.waitingOnUnreleasedPartition).
 func (c *consumerGroup) areTargetPartitionsReleased(m *consumerGroupMember) bool {
-	return !slices.ContainsFunc(c.targetAssignment.PartitionsOf(m.key), func(p int32) bool { return c.ownerByPartition[p] != NoMember() && c.ownerByPartition[p] != m.key })
+	return !slices.ContainsFunc(c.targetAssignment.PartitionsOf(m.key), func(p int32) bool {
+		return c.ownerByPartition[p] != NoMember() && c.ownerByPartition[p] != m.key
+	})
 }

@@ -23,13 +23,17 @@ func (c *GroupConfig) computeTargetAssignment(s *consumerGroupState, known []Par
 	roster := &GroupMemberList{Members: make([]MemberSubscription, len(s.members))}
 	for i := range s.members {
 		m := &s.members[i]
-		roster.Members[i] = MemberSubscription{Key: m.key, IsStatic: m.isStatic, OwnedPartitions: s.targetAssignment.PartitionsOf(m.key)}
+		roster.Members[i] = MemberSubscription{
+			Key: m.key, IsStatic: m.isStatic, OwnedPartitions: s.targetAssignment.PartitionsOf(m.key),
+		}
 	}
 	if c.IsShareGroup {
 		return assignShared(roster.Members, c.PartitionCounts, known)
 	}
 	assignor := c.Assignor
-	if c.Protocol != scenario.ConsumerProtocol { // A group upgraded from the classic protocol uses the default broker-side assignor (uniform, in group.consumer.assignors).
+	// A group upgraded from the classic protocol uses the default broker-side assignor (uniform, in
+	// group.consumer.assignors).
+	if c.Protocol != scenario.ConsumerProtocol {
 		assignor = scenario.StickyAssignor
 	}
 	return assignmentSpec{assignor, scenario.ConsumerProtocol, c.PartitionCounts}.assignKnownPartitions(known, roster)
@@ -76,7 +80,8 @@ func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription
 		}
 	}
 	c.setPartitionOwner(m.key, assigned)
-	changed = m.epoch != c.targetAssignmentEpoch || m.hasUnreleasedPartitions != unreleased || len(m.partitionsPendingRevocation) > 0 || !slices.Equal(m.assignedPartitions, assigned)
+	changed = m.epoch != c.targetAssignmentEpoch || m.hasUnreleasedPartitions != unreleased ||
+		len(m.partitionsPendingRevocation) > 0 || !slices.Equal(m.assignedPartitions, assigned)
 	m.previousEpoch = m.epoch
 	m.epoch = c.targetAssignmentEpoch
 	m.assignedPartitions = assigned

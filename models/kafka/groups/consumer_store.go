@@ -42,7 +42,8 @@ func (c *consumerGroup) onRecordCommitted(version int32, err GroupError) {
 	if err != NoGroupError {
 		return
 	}
-	for ; c.committedRecordCount < len(c.pendingRecords) && c.pendingRecords[c.committedRecordCount].version <= version; c.committedRecordCount++ {
+	for ; c.committedRecordCount < len(c.pendingRecords) &&
+		c.pendingRecords[c.committedRecordCount].version <= version; c.committedRecordCount++ {
 		c.committedState.applyRecord(&c.pendingRecords[c.committedRecordCount])
 	}
 	if c.committedRecordCount == len(c.pendingRecords) {
@@ -56,7 +57,8 @@ func (s *consumerGroupState) applyRecord(r *consumerGroupRecord) {
 	s.targetAssignmentEpoch = r.targetAssignmentEpoch
 	s.targetAssignment = r.targetAssignment
 	s.targetComputedAt = r.targetComputedAt
-	if r.isTombstone || r.member.isStatic { // Remove the stored member if it was deleted, or if a static member of the same instance replaces it.
+	// Remove the stored member if it was deleted, or if a static member of the same instance replaces it.
+	if r.isTombstone || r.member.isStatic {
 		s.members = slices.DeleteFunc(s.members, func(m consumerGroupMember) bool {
 			return m.key == r.member.key || (m.isStatic && m.key.Member == r.member.key.Member)
 		})
@@ -100,7 +102,13 @@ func (g *Group) InitAsStableGroup(members []*Member) {
 	c.metadataChanged = false
 	c.committedState = consumerGroupState{groupEpoch: 1, targetAssignmentEpoch: 1, targetComputedAt: sim.Never}
 	for _, m := range members {
-		c.committedState.putMember(consumerGroupMember{key: m.nextMemberKey(), isStatic: m.cfg.IsStatic, subscription: m.newSubscription(), epoch: 1, previousEpoch: 1})
+		c.committedState.putMember(consumerGroupMember{
+			key:           m.nextMemberKey(),
+			isStatic:      m.cfg.IsStatic,
+			subscription:  m.newSubscription(),
+			epoch:         1,
+			previousEpoch: 1,
+		})
 	}
 	c.committedState.targetAssignment = g.cfg.computeTargetAssignment(&c.committedState, c.knownPartitionCounts)
 	for _, m := range members {

@@ -39,12 +39,15 @@ type Group struct {
 	state            GroupState
 	previousState    GroupState
 
-	generation              Generation
-	leader                  MemberKey
-	members                 []classicGroupMember // members under the classic protocol, sorted by key and without duplicates
-	pendingMembers          []pendingMember
-	lastUnjoinedMemberIndex int              // index of a member that had not joined at the last check; haveAllMembersJoined checks it first
-	assignment              *GroupAssignment // partition assignment of the current generation; nil until the group leader has sent it
+	generation Generation
+	leader     MemberKey
+	// members under the classic protocol, sorted by key and without duplicates
+	members        []classicGroupMember
+	pendingMembers []pendingMember
+	// index of a member that had not joined at the last check; haveAllMembersJoined checks it first
+	lastUnjoinedMemberIndex int
+	// partition assignment of the current generation; nil until the group leader has sent it
+	assignment *GroupAssignment
 
 	lastIncarnation Incarnation
 
@@ -52,8 +55,9 @@ type Group struct {
 	syncDeadline              groupDeadline // deadline for the members to send SyncGroup
 	initialRebalanceDelay     time.Duration // current wait for more members in the first rebalance of an empty group
 	initialRebalanceRemaining time.Duration // time by which the initial rebalance may still be extended
-	isInitialRebalance        bool          // true during the first rebalance of an empty group, which waits for more members to join
-	newMemberAdded            bool
+	// true during the first rebalance of an empty group, which waits for more members to join
+	isInitialRebalance bool
+	newMemberAdded     bool
 
 	committedSnapshot *groupSnapshot // committed state that a new coordinator will load
 	pendingWrites     []pendingWrite // records being written to the offsets topic, oldest first
@@ -62,8 +66,10 @@ type Group struct {
 	completedRebalances int
 	lateMembers         []MemberID // see HasMissedRebalance
 
-	consumerProtocol           consumerGroup // group state under the consumer protocol, used instead of the classic fields
-	upgradedToConsumerProtocol bool          // true if the group was converted from the classic protocol to the consumer protocol
+	// group state under the consumer protocol, used instead of the classic fields
+	consumerProtocol consumerGroup
+	// true if the group was converted from the classic protocol to the consumer protocol
+	upgradedToConsumerProtocol bool
 }
 
 // GroupConfig holds the settings of a Group.
@@ -73,8 +79,10 @@ type GroupConfig struct {
 	Protocol              scenario.Protocol // rebalance protocol that the group starts with
 	IsShareGroup          bool              // members share partitions; Protocol must be the consumer protocol
 	Assignor              scenario.Assignor
-	AssignmentInterval    time.Duration    // minimum time between target assignments (group.consumer.assignment.interval.ms); consumer protocol only
-	PartitionCounts       []PartitionCount // number of partitions of each topic, including partitions added later; consumer protocol only
+	// minimum time between target assignments (group.consumer.assignment.interval.ms); consumer protocol only
+	AssignmentInterval time.Duration
+	// number of partitions of each topic, including partitions added later; consumer protocol only
+	PartitionCounts []PartitionCount
 }
 
 // usesConsumerProtocol reports whether the group uses the consumer protocol, in which the

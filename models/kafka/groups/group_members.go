@@ -55,7 +55,9 @@ func (g *Group) findMember(key MemberKey) int {
 
 // findStaticMember returns the index of the static member for the given instance, or -1.
 func (g *Group) findStaticMember(instance MemberID) int {
-	return slices.IndexFunc(g.members, func(m classicGroupMember) bool { return m.isStatic && m.key.Member == instance })
+	return slices.IndexFunc(g.members, func(m classicGroupMember) bool {
+		return m.isStatic && m.key.Member == instance
+	})
 }
 
 func (g *Group) findPendingMember(key MemberKey) int {
@@ -91,7 +93,9 @@ func (g *Group) newMemberKey(instance MemberID) MemberKey {
 
 // insertMember adds a member in key order and returns its index.
 func (g *Group) insertMember(m classicGroupMember) int {
-	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m classicGroupMember, key MemberKey) int { return m.key.compare(key) })
+	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m classicGroupMember, key MemberKey) int {
+		return m.key.compare(key)
+	})
 	g.members = slices.Insert(g.members, i, m)
 	g.forgetLateMember(m.key.Member)
 	if g.leader == NoMember() {

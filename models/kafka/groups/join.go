@@ -66,7 +66,13 @@ func (g *Group) onRejoin(now sim.Time, r GroupRequest, out []GroupEffect) []Grou
 }
 
 // addMember adds a new member and starts or continues a rebalance.
-func (g *Group) addMember(now sim.Time, r GroupRequest, key MemberKey, session groupDeadline, out []GroupEffect) []GroupEffect {
+func (g *Group) addMember(
+	now sim.Time,
+	r GroupRequest,
+	key MemberKey,
+	session groupDeadline,
+	out []GroupEffect,
+) []GroupEffect {
 	if g.state == GroupPreparingRebalance && g.previousState == GroupEmpty {
 		g.newMemberAdded = true
 	}
@@ -91,7 +97,13 @@ func (g *Group) updateMember(i int, r GroupRequest) {
 // replaceStaticMember handles a static instance that rejoins after a restart
 // (updateStaticMemberThenRebalanceOrCompleteJoin). In a stable group it resumes its assignment
 // without a rebalance, once its new member id is stored.
-func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key MemberKey, out []GroupEffect) []GroupEffect {
+func (g *Group) replaceStaticMember(
+	now sim.Time,
+	r GroupRequest,
+	i int,
+	key MemberKey,
+	out []GroupEffect,
+) []GroupEffect {
 	former := g.members[i]
 	out = g.failPendingJoin(i, FencedInstanceID, out)
 	out = g.completePendingSync(i, FencedInstanceID, out)

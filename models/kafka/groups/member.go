@@ -43,35 +43,40 @@ type Member struct {
 
 	ownedPartitions []int32 // partitions that the member may consume; never modified in place
 
-	knownPartitionCounts        []PartitionCount // partition count of each topic in the client's metadata; nil means that all partitions exist
+	// partition count of each topic in the client's metadata; nil means that all partitions exist
+	knownPartitionCounts        []PartitionCount
 	partitionCountsAtAssignment []PartitionCount // partitions per topic when the leader computed the assignment
 
 	previousAssignment []int32 // last assignment, remembered by Java's sticky assignor
 	previousGeneration Generation
 
-	pendingGroupAssignment *GroupAssignment // assignment received in a SyncGroup response but not yet applied (classic protocol only)
-	targetAssignment       *Assignment      // consumer protocol: latest assignment received; nil if none since joining
-	hasPendingAssignment   bool             // an assignment has been received but not yet applied
-	nextAssignment         []int32          // assignment to apply after the current revocation (classic protocol: kgo only)
-	initialAssignment      *Assignment      // assignment at startup, set by Group.InitAsStableGroup; nil if none
+	// assignment received in a SyncGroup response but not yet applied (classic protocol only)
+	pendingGroupAssignment *GroupAssignment
+	targetAssignment       *Assignment // consumer protocol: latest assignment received; nil if none since joining
+	hasPendingAssignment   bool        // an assignment has been received but not yet applied
+	// assignment to apply after the current revocation (classic protocol: kgo only)
+	nextAssignment    []int32
+	initialAssignment *Assignment // assignment at startup, set by Group.InitAsStableGroup; nil if none
 
 	unreadJoinResponse    GroupResponse // JoinGroup response that a Java client leaves unread until its next poll
 	hasUnreadJoinResponse bool
 
-	lastRequestSeq       uint32           // sequence number of the last request
-	lastAbandonedSeq     uint32           // responses up to this sequence number are ignored
-	generationStartSeq   uint32           // sequence number of the last request before this generation
-	inFlightJoinSeq      uint32           // sequence number of the JoinGroup in flight, or 0
-	inFlightSyncSeq      uint32           // sequence number of the SyncGroup in flight, or 0
-	inFlightHeartbeatSeq uint32           // sequence number of the last heartbeat in flight, or 0
-	unansweredHeartbeats int              // number of classic heartbeats in flight
-	needsResend          bool             // true if a franz-go client must send its in-flight JoinGroup or SyncGroup again
-	syncGroupAssignment  *GroupAssignment // assignment carried by the SyncGroup in flight
+	lastRequestSeq       uint32 // sequence number of the last request
+	lastAbandonedSeq     uint32 // responses up to this sequence number are ignored
+	generationStartSeq   uint32 // sequence number of the last request before this generation
+	inFlightJoinSeq      uint32 // sequence number of the JoinGroup in flight, or 0
+	inFlightSyncSeq      uint32 // sequence number of the SyncGroup in flight, or 0
+	inFlightHeartbeatSeq uint32 // sequence number of the last heartbeat in flight, or 0
+	unansweredHeartbeats int    // number of classic heartbeats in flight
+	// true if a franz-go client must send its in-flight JoinGroup or SyncGroup again
+	needsResend         bool
+	syncGroupAssignment *GroupAssignment // assignment carried by the SyncGroup in flight
 
-	hasCoordinator            bool // the coordinator is known and connected
-	findingCoordinator        bool // a FindCoordinator lookup is in progress
-	isInsidePoll              bool
-	awaitsPoll                bool // the member has exceeded its poll interval, and the application has not polled since
+	hasCoordinator     bool // the coordinator is known and connected
+	findingCoordinator bool // a FindCoordinator lookup is in progress
+	isInsidePoll       bool
+	// the member has exceeded its poll interval, and the application has not polled since
+	awaitsPoll                bool
 	holdsHeartbeats           bool // see HoldHeartbeats
 	rejoinNeeded              bool // the member must send a JoinGroup
 	needsJoinPrepare          bool // prepareJoin must run before the next JoinGroup
@@ -80,21 +85,22 @@ type Member struct {
 	sessionFailed             bool // true if a franz-go client's group session failed while it was revoking partitions
 	pendingRevocation         revocationKind
 
-	sessionFailureCount int      // number of consecutive group sessions that failed (franz-go only)
-	retryCount          int      // number of consecutive retries of a heartbeat, or of any request for franz-go
-	requestSentAt       sim.Time // when the last heartbeat was sent (consumer protocol), or when a request was first attempted (franz-go)
-	nextRetryAt         sim.Time // earliest time for the next JoinGroup or SyncGroup
-	nextHeartbeatAt     sim.Time
-	earlyHeartbeatAt    sim.Time // when a cooperative franz-go member sends its first heartbeat after a rebalance
-	sessionDeadline     sim.Time // time at which a Java client gives up on a coordinator that has not responded
-	pollDeadline        sim.Time // time at which a Java client's max.poll.interval.ms expires
-	revocationDeadline  sim.Time // when the current revocation times out
-	retryDeadline       sim.Time // time at which a franz-go client stops retrying a request
-	wakeAt              sim.Time // time of the scheduled wake-up
-	isLeader            bool
-	hasMissedPoll       bool // see HasExceededPollInterval
-	hasFailedRequest    bool // see HasLostCoordinator
-	hasStaleAssignment  bool // true if a franz-go member was removed from the group but still holds its old partitions
+	sessionFailureCount int // number of consecutive group sessions that failed (franz-go only)
+	retryCount          int // number of consecutive retries of a heartbeat, or of any request for franz-go
+	// when the last heartbeat was sent (consumer protocol), or when a request was first attempted (franz-go)
+	requestSentAt      sim.Time
+	nextRetryAt        sim.Time // earliest time for the next JoinGroup or SyncGroup
+	nextHeartbeatAt    sim.Time
+	earlyHeartbeatAt   sim.Time // when a cooperative franz-go member sends its first heartbeat after a rebalance
+	sessionDeadline    sim.Time // time at which a Java client gives up on a coordinator that has not responded
+	pollDeadline       sim.Time // time at which a Java client's max.poll.interval.ms expires
+	revocationDeadline sim.Time // when the current revocation times out
+	retryDeadline      sim.Time // time at which a franz-go client stops retrying a request
+	wakeAt             sim.Time // time of the scheduled wake-up
+	isLeader           bool
+	hasMissedPoll      bool // see HasExceededPollInterval
+	hasFailedRequest   bool // see HasLostCoordinator
+	hasStaleAssignment bool // true if a franz-go member was removed from the group but still holds its old partitions
 }
 
 // revocationKind records why a revocation was started, which determines what OnRevoked does next.
@@ -103,30 +109,39 @@ type revocationKind uint8
 const (
 	noRevocation revocationKind = iota
 	revokeBeforeJoin
-	revokeAfterSync   // a franz-go or librdkafka member is revoking the partitions that its SyncGroup response no longer assigns
+	// a franz-go or librdkafka member is revoking the partitions that its SyncGroup response no longer assigns
+	revokeAfterSync
 	revokeToReconcile // a consumer-protocol member is revoking partitions to reach its new assignment
 	revokeToClose
 )
 
 // MemberConfig holds the settings of a Member. All durations must be positive.
 type MemberConfig struct {
-	Member              MemberID
-	Client              scenario.Client
-	Protocol            scenario.Protocol
-	IsShareConsumer     bool              // the member applies assignments in the background and commits no offsets
-	Assignor            scenario.Assignor // partition assignor; must be StickyAssignor for the cooperative protocol
-	IsStatic            bool              // group.instance.id is set
-	StaysInGroupOnClose bool              // true if the client sends no LeaveGroup when it closes (internal.leave.group.on.close=false)
-	PartitionCounts     []PartitionCount  // number of partitions of each topic, including partitions added later; must not be modified
-	SessionTimeout      time.Duration     // session.timeout.ms
-	HeartbeatInterval   time.Duration     // heartbeat.interval.ms; must be less than SessionTimeout
-	MaxPollInterval     time.Duration     // max.poll.interval.ms; scenario.Forever for franz-go, which has no such limit
-	RebalanceTimeout    time.Duration     // time that the coordinator waits for this member during a rebalance; sent in JoinGroup
-	RequestTimeout      time.Duration     // request.timeout.ms for Java, or the RequestTimeoutOverhead option for franz-go
-	RetryBackoff        time.Duration     // initial delay before a retry: retry.backoff.ms for Java, 250 ms for franz-go
-	RetryBackoffMax     time.Duration     // maximum delay before a retry: retry.backoff.max.ms for Java, 5 s for franz-go
-	JoinBackoff         time.Duration     // delay before a member rejoins after the loss of its coordinator has ended its session; may be 0
-	KeepsSession        bool              // see scenario.Group.KeepsSession
+	Member          MemberID
+	Client          scenario.Client
+	Protocol        scenario.Protocol
+	IsShareConsumer bool              // the member applies assignments in the background and commits no offsets
+	Assignor        scenario.Assignor // partition assignor; must be StickyAssignor for the cooperative protocol
+	IsStatic        bool              // group.instance.id is set
+	// true if the client sends no LeaveGroup when it closes (internal.leave.group.on.close=false)
+	StaysInGroupOnClose bool
+	// number of partitions of each topic, including partitions added later; must not be modified
+	PartitionCounts   []PartitionCount
+	SessionTimeout    time.Duration // session.timeout.ms
+	HeartbeatInterval time.Duration // heartbeat.interval.ms; must be less than SessionTimeout
+	// max.poll.interval.ms; scenario.Forever for franz-go, which has no such limit
+	MaxPollInterval time.Duration
+	// time that the coordinator waits for this member during a rebalance; sent in JoinGroup
+	RebalanceTimeout time.Duration
+	// request.timeout.ms for Java, or the RequestTimeoutOverhead option for franz-go
+	RequestTimeout time.Duration
+	// initial delay before a retry: retry.backoff.ms for Java, 250 ms for franz-go
+	RetryBackoff time.Duration
+	// maximum delay before a retry: retry.backoff.max.ms for Java, 5 s for franz-go
+	RetryBackoffMax time.Duration
+	// delay before a member rejoins after the loss of its coordinator has ended its session; may be 0
+	JoinBackoff  time.Duration
+	KeepsSession bool // see scenario.Group.KeepsSession
 	// CustomAssignor, if not nil, replaces Assignor when the member leads a classic group.
 	CustomAssignor func(*GroupMemberList) *GroupAssignment
 
@@ -151,7 +166,8 @@ func (m *Member) Init(cfg MemberConfig) {
 	case cfg.Protocol == scenario.Cooperative && cfg.Assignor != scenario.StickyAssignor:
 		panic("groups: the cooperative protocol needs the sticky assignor")
 	case cfg.HeartbeatInterval <= 0 || cfg.HeartbeatInterval >= cfg.SessionTimeout:
-		panic(fmt.Sprintf("groups: heartbeat interval %v with a session of %v", cfg.HeartbeatInterval, cfg.SessionTimeout))
+		panic(fmt.Sprintf("groups: heartbeat interval %v with a session of %v",
+			cfg.HeartbeatInterval, cfg.SessionTimeout))
 	case cfg.RebalanceTimeout <= 0 || cfg.RetryBackoff <= 0 || cfg.RetryBackoffMax < cfg.RetryBackoff:
 		panic("groups: a group member needs positive timeouts and back-offs")
 	}
@@ -187,8 +203,10 @@ func (m *Member) HasStaleAssignment() bool { return m.hasStaleAssignment }
 // IsIdle reports whether the member has its assignment and will only send heartbeats until
 // something else changes the group.
 func (m *Member) IsIdle() bool {
-	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.isClosing && !m.hasUnassignedPartitions() &&
-		m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwnedPartitions
+	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.isClosing &&
+		!m.hasUnassignedPartitions() &&
+		m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 &&
+		!m.hasPendingAssignment && !m.mustReportOwnedPartitions
 }
 
 // HasExceededPollInterval reports whether the member has left the group because of max.poll.interval.ms, and

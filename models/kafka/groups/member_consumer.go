@@ -25,7 +25,8 @@ func (m *Member) nextMemberKey() MemberKey {
 
 // MigrateToConsumerProtocol switches a stopped instance to the consumer protocol with the settings in cfg.
 func (m *Member) MigrateToConsumerProtocol(cfg MemberConfig) {
-	const idGap = 1_000_000 // This gap keeps client-generated member ids distinct from those that the coordinator assigned.
+	// This gap keeps client-generated member ids distinct from those that the coordinator assigned.
+	const idGap = 1_000_000
 	if !m.cfg.usesConsumerProtocol() {
 		m.cfg = cfg
 		m.lastRequestSeq += idGap
@@ -58,7 +59,8 @@ func (m *Member) maybeReconcile(now sim.Time, out []MemberEffect) []MemberEffect
 	if m.isRunning() && !m.hasCoordinator {
 		out = m.findCoordinator(out)
 	}
-	if m.cfg.IsShareConsumer && m.hasPendingAssignment && m.isRunning() && m.pendingRevocation == noRevocation { // ShareMembershipManager.poll
+	// ShareMembershipManager.poll
+	if m.cfg.IsShareConsumer && m.hasPendingAssignment && m.isRunning() && m.pendingRevocation == noRevocation {
 		m.hasPendingAssignment = false
 		m.nextAssignment = m.targetAssignment.Partitions
 		return m.finishReconciliation(out)
@@ -93,7 +95,8 @@ func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
 // report the owned partitions, or because the interval has elapsed.
 func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
 	isJoining := m.generation == NoGeneration
-	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.nextRetryAt || (isJoining && !m.rejoinNeeded) || (!isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now) {
+	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.nextRetryAt ||
+		(isJoining && !m.rejoinNeeded) || (!isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now) {
 		return out
 	}
 	request := m.newRequest(GroupHeartbeat)
@@ -125,14 +128,16 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 	case NoGroupError:
 		m.retryCount = 0
 		if r.Generation <= 0 {
-			return out // Ignore a response without a member epoch, which comes from a broker that is no longer the coordinator.
+			// Ignore a response without a member epoch, which comes from a broker that is no longer the coordinator.
+			return out
 		}
 		if m.generation == NoGeneration {
 			m.state = MemberStable
 			m.rejoinNeeded = false
 		}
 		m.generation = r.Generation
-		if r.Assignment != nil && (m.targetAssignment == nil || !slices.Equal(m.targetAssignment.Partitions, r.Assignment.Partitions)) {
+		if r.Assignment != nil &&
+			(m.targetAssignment == nil || !slices.Equal(m.targetAssignment.Partitions, r.Assignment.Partitions)) {
 			m.targetAssignment = r.Assignment
 			m.hasPendingAssignment = true
 		}

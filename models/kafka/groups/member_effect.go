@@ -72,14 +72,15 @@ type MemberState uint8
 // Member states. They follow MemberState in clients/.../AbstractCoordinator.java, with additional
 // states that the Java client does not name.
 const (
-	MemberDown      MemberState = iota // the process is not running
-	MemberUnjoined                     // the member is running but is not part of any generation
-	MemberJoining                      // JoinGroup sent (PREPARING_REBALANCE)
-	MemberSyncing                      // SyncGroup sent (COMPLETING_REBALANCE)
-	MemberStable                       // the member has its assignment
-	MemberRejoining                    // the member is committing offsets and revoking partitions before its next JoinGroup (still STABLE in Java)
-	MemberLeft                         // the client was closed
-	MemberFenced                       // the member is permanently excluded from the group
+	MemberDown     MemberState = iota // the process is not running
+	MemberUnjoined                    // the member is running but is not part of any generation
+	MemberJoining                     // JoinGroup sent (PREPARING_REBALANCE)
+	MemberSyncing                     // SyncGroup sent (COMPLETING_REBALANCE)
+	MemberStable                      // the member has its assignment
+	// the member is committing offsets and revoking partitions before its next JoinGroup (still STABLE in Java)
+	MemberRejoining
+	MemberLeft   // the client was closed
+	MemberFenced // the member is permanently excluded from the group
 )
 
 // String returns a one-word name for the state.

@@ -33,7 +33,8 @@ func (m *Member) isHeartbeating() bool {
 // canHeartbeat is like isHeartbeating, but is false while the heartbeats wait for the application. A member that sends
 // them between records stops once it has learned of a rebalance.
 func (m *Member) canHeartbeat() bool {
-	return m.isHeartbeating() && !m.holdsHeartbeats && (!m.cfg.rules.HeartbeatsBetweenRecords || m.isInsidePoll || !m.rejoinNeeded)
+	return m.isHeartbeating() && !m.holdsHeartbeats &&
+		(!m.cfg.rules.HeartbeatsBetweenRecords || m.isInsidePoll || !m.rejoinNeeded)
 }
 
 // HoldHeartbeats stops or resumes the heartbeats of a client that has no thread for them. Meanwhile, the member notices
@@ -125,7 +126,8 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 		m.pollDeadline = sim.Never
 		m.hasMissedPoll = true
 		m.awaitsPoll = true
-		if m.cfg.usesConsumerProtocol() { // After a poll timeout, a consumer-protocol member stays out of the group until its next poll.
+		// After a poll timeout, a consumer-protocol member stays out of the group until its next poll.
+		if m.cfg.usesConsumerProtocol() {
 			return m.resetMembership(out)
 		}
 		m.resetGeneration(true)
@@ -159,7 +161,8 @@ func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []Member
 		return m.markCoordinatorUnknown(now, out)
 	case FencedInstanceID:
 		return m.failFatally(r.Error, out)
-	case UnknownMemberID, IllegalGeneration, MemberIDRequired, InconsistentGroupProtocol, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
+	case UnknownMemberID, IllegalGeneration, MemberIDRequired, InconsistentGroupProtocol, FencedMemberEpoch,
+		StaleMemberEpoch, UnreleasedInstanceID:
 		if m.cfg.rules.RunsInBackground {
 			return m.failSession(now, out)
 		}
@@ -262,7 +265,8 @@ func (m *Member) NextRequestAttempt() (at sim.Time, failures int) {
 	if m.isHeartbeating() {
 		at = min(m.nextHeartbeatAt, m.earlyHeartbeatAt)
 	}
-	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || (m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0)) {
+	if m.isRunning() && m.pendingRevocation == noRevocation &&
+		(m.needsResend || (m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0)) {
 		at = min(at, m.nextRetryAt)
 	}
 	return at, m.retryCount

@@ -80,8 +80,8 @@ func (m *Member) OnCoordinatorMoved(now sim.Time, out []MemberEffect) []MemberEf
 	return m.runDueActions(now, out)
 }
 
-// RestartAt makes the member give up its partitions, and join as a new member at the given time. If it cannot leave, the
-// group waits for its old member id to expire.
+// RestartAt makes the member give up its partitions, and join as a new member at the given time. If
+// it cannot leave, the group waits for its old member id to expire.
 func (m *Member) RestartAt(now, at sim.Time, canLeave bool, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.pendingRevocation != noRevocation {
 		return out
@@ -104,7 +104,8 @@ func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffec
 	if !m.isRunning() || m.hasCoordinator {
 		return out
 	}
-	if m.cfg.usesConsumerProtocol() { // In the consumer protocol, the member keeps its partitions and retries the heartbeat.
+	// In the consumer protocol, the member keeps its partitions and retries the heartbeat.
+	if m.cfg.usesConsumerProtocol() {
 		m.backOffHeartbeat(now)
 		return m.runDueActions(now, out)
 	}

@@ -15,7 +15,14 @@ const closeTimeout = 30 * time.Second
 // newRequest returns a request with the member's identity and the next sequence number.
 func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
 	m.lastRequestSeq++
-	return GroupRequest{Kind: kind, IsStaticMember: m.cfg.IsStatic, IsConsumerProtocol: m.cfg.usesConsumerProtocol(), Key: m.key, Generation: m.generation, Sequence: m.lastRequestSeq}
+	return GroupRequest{
+		Kind:               kind,
+		IsStaticMember:     m.cfg.IsStatic,
+		IsConsumerProtocol: m.cfg.usesConsumerProtocol(),
+		Key:                m.key,
+		Generation:         m.generation,
+		Sequence:           m.lastRequestSeq,
+	}
 }
 
 // canRebalance reports whether the member can take the next step of a rebalance now. It cannot
@@ -73,7 +80,8 @@ func (m *Member) prepareJoin(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration {
 		return m.losePartitions(out)
 	}
-	if len(m.ownedPartitions) == 0 || (m.cfg.rules.CommitsOnlyOnRevoke && m.cfg.isCooperative()) { // librdkafka commits only when it revokes.
+	// librdkafka commits only when it revokes.
+	if len(m.ownedPartitions) == 0 || (m.cfg.rules.CommitsOnlyOnRevoke && m.cfg.isCooperative()) {
 		return out
 	}
 	m.state = MemberRejoining
@@ -81,7 +89,13 @@ func (m *Member) prepareJoin(now sim.Time, out []MemberEffect) []MemberEffect {
 }
 
 // commitBeforeRevoke requests an offset commit. The revocation continues in OnRevoked.
-func (m *Member) commitBeforeRevoke(now sim.Time, kind revocationKind, partitions []int32, stop bool, out []MemberEffect) []MemberEffect {
+func (m *Member) commitBeforeRevoke(
+	now sim.Time,
+	kind revocationKind,
+	partitions []int32,
+	stop bool,
+	out []MemberEffect,
+) []MemberEffect {
 	m.pendingRevocation = kind
 	m.revocationDeadline = now.Add(m.cfg.RebalanceTimeout)
 	if kind == revokeToClose {
@@ -199,7 +213,8 @@ func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect
 // setOwnedPartitions replaces the member's partitions and emits the revoke and assign effects.
 func (m *Member) setOwnedPartitions(assignment []int32, out []MemberEffect) []MemberEffect {
 	m.hasStaleAssignment = false
-	if slices.Equal(m.ownedPartitions, assignment) { // Return early for speed, because most members keep their assignment in most rebalances.
+	// Return early for speed, because most members keep their assignment in most rebalances.
+	if slices.Equal(m.ownedPartitions, assignment) {
 		return out
 	}
 	if revoked := partitionDifference(m.ownedPartitions, assignment); len(revoked) > 0 {
@@ -246,7 +261,8 @@ func (m *Member) canClose() bool {
 		return false
 	}
 	if m.cfg.rules.RunsInBackground {
-		return m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment
+		return m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 &&
+			!m.hasPendingAssignment
 	}
 	return true
 }
@@ -254,7 +270,8 @@ func (m *Member) canClose() bool {
 // beginClose starts the close sequence: commit offsets, revoke all partitions and leave the group.
 func (m *Member) beginClose(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.pendingRevocation != noRevocation {
-		m.pendingRevocation = revokeToClose // Reuse the offset commit that is already in flight as the final commit before closing.
+		// Reuse the offset commit that is already in flight as the final commit before closing.
+		m.pendingRevocation = revokeToClose
 		return out
 	}
 	stable := m.state == MemberStable || m.state == MemberRejoining
@@ -289,7 +306,8 @@ func (m *Member) sendLeave(out []MemberEffect) []MemberEffect {
 		}
 		return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})
 	}
-	if m.cfg.IsStatic || !m.hasCoordinator || m.key.Incarnation == NoIncarnation || (m.state == MemberUnjoined && !m.cfg.rules.RunsInBackground) {
+	if m.cfg.IsStatic || !m.hasCoordinator || m.key.Incarnation == NoIncarnation ||
+		(m.state == MemberUnjoined && !m.cfg.rules.RunsInBackground) {
 		return out
 	}
 	return append(out, MemberEffect{Kind: SendToCoordinator, Request: m.newRequest(LeaveGroup)})

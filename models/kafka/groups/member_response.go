@@ -47,7 +47,8 @@ func (m *Member) onJoinResponse(now sim.Time, r GroupResponse, out []MemberEffec
 		return m.markCoordinatorUnknown(now, out)
 	case CoordinatorLoading:
 		m.retryJoinOrSyncLater(now)
-	case FencedInstanceID, InconsistentGroupProtocol, IllegalGeneration, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
+	case FencedInstanceID, InconsistentGroupProtocol, IllegalGeneration, FencedMemberEpoch, StaleMemberEpoch,
+		UnreleasedInstanceID:
 		return m.failFatally(r.Error, out)
 	}
 	return out
@@ -66,7 +67,9 @@ func (m *Member) enterGeneration(now sim.Time, r GroupResponse, out []MemberEffe
 	case m.cfg.CustomAssignor != nil:
 		m.syncGroupAssignment = m.cfg.CustomAssignor(r.MemberList)
 	default:
-		m.syncGroupAssignment = assignmentSpec{m.cfg.Assignor, m.cfg.Protocol, m.cfg.PartitionCounts}.assignKnownPartitions(m.knownPartitionCounts, r.MemberList)
+		m.syncGroupAssignment = assignmentSpec{
+			m.cfg.Assignor, m.cfg.Protocol, m.cfg.PartitionCounts,
+		}.assignKnownPartitions(m.knownPartitionCounts, r.MemberList)
 	}
 	m.partitionCountsAtAssignment = m.knownPartitionCounts
 	if m.cfg.rules.HeartbeatsWhileSyncing {
@@ -104,7 +107,8 @@ func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffec
 			return m.failSession(now, out)
 		}
 		m.resetGeneration(r.Error != IllegalGeneration)
-	case FencedInstanceID, InconsistentGroupProtocol, MemberIDRequired, FencedMemberEpoch, StaleMemberEpoch, UnreleasedInstanceID:
+	case FencedInstanceID, InconsistentGroupProtocol, MemberIDRequired, FencedMemberEpoch, StaleMemberEpoch,
+		UnreleasedInstanceID:
 		return m.failFatally(r.Error, out)
 	}
 	return out

@@ -35,12 +35,16 @@ func TestMemberScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = memberScript{member: newGroupSimFromScript(t, d).members[0], sentRequestsByKind: map[groups.GroupRequestKind][]groups.GroupRequest{}}
+				s = memberScript{
+					member:             newGroupSimFromScript(t, d).members[0],
+					sentRequestsByKind: map[groups.GroupRequestKind][]groups.GroupRequest{},
+				}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
 			if d.Cmd == "state" {
-				return fmt.Sprintf("%v %v, generation %d, %v\n", s.member.Key(), s.member.State(), s.member.Generation(), s.member.OwnedPartitions())
+				return fmt.Sprintf("%v %v, generation %d, %v\n",
+					s.member.Key(), s.member.State(), s.member.Generation(), s.member.OwnedPartitions())
 			}
 			return s.formatEffects(s.runCommand(t, d))
 		})
@@ -105,8 +109,12 @@ func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) group
 		request = requests[len(requests)-2]
 	}
 	response := groups.GroupResponse{
-		Kind: kind, Sequence: request.Sequence, Error: parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")),
-		Key: request.Key, Generation: groups.Generation(kafkatest.IntArg(t, d, "generation", 1)), Leader: groups.NoMember(),
+		Kind:       kind,
+		Sequence:   request.Sequence,
+		Error:      parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")),
+		Key:        request.Key,
+		Generation: groups.Generation(kafkatest.IntArg(t, d, "generation", 1)),
+		Leader:     groups.NoMember(),
 	}
 	if id := kafkatest.IntArg(t, d, "id", 0); id > 0 {
 		response.Key.Incarnation = groups.Incarnation(id)
@@ -136,7 +144,8 @@ func (s *memberScript) formatEffects(effects []groups.MemberEffect) string {
 			s.sentRequestsByKind[e.Request.Kind] = append(s.sentRequestsByKind[e.Request.Kind], e.Request)
 			fmt.Fprintf(&text, "send %v as %v", e.Request.Kind, e.Request.Key)
 			if e.Request.Subscription != nil {
-				fmt.Fprintf(&text, ", owns %v of generation %d", e.Request.Subscription.OwnedPartitions, e.Request.Subscription.Generation)
+				fmt.Fprintf(&text, ", owns %v of generation %d",
+					e.Request.Subscription.OwnedPartitions, e.Request.Subscription.Generation)
 			}
 			if e.Request.GroupAssignment != nil {
 				fmt.Fprintf(&text, ", plan %v", e.Request.GroupAssignment.OwnerByPartition)

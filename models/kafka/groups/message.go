@@ -59,17 +59,20 @@ const NoGeneration Generation = -1
 // A Subscription holds the metadata that a member sends to the group leader, and the timeouts it
 // requests. It is immutable once sent.
 type Subscription struct {
-	Protocol         scenario.Protocol
-	SessionTimeout   time.Duration // session.timeout.ms, positive
-	RebalanceTimeout time.Duration // rebalance timeout (max.poll.interval.ms for Java, RebalanceTimeout for franz-go); must be positive
-	OwnedPartitions  []int32       // partitions that the member owns, or last owned under the eager sticky assignor; sorted and immutable
-	Generation       Generation    // generation in which OwnedPartitions was assigned
+	Protocol       scenario.Protocol
+	SessionTimeout time.Duration // session.timeout.ms, positive
+	// rebalance timeout (max.poll.interval.ms for Java, RebalanceTimeout for franz-go); must be positive
+	RebalanceTimeout time.Duration
+	// partitions that the member owns, or last owned under the eager sticky assignor; sorted and immutable
+	OwnedPartitions []int32
+	Generation      Generation // generation in which OwnedPartitions was assigned
 }
 
 // matches reports whether the metadata of two JoinGroup requests is identical
 // (ClassicGroupMember.matches). Timeouts are not compared.
 func (s *Subscription) matches(other *Subscription) bool {
-	if s.Protocol != other.Protocol || s.Generation != other.Generation || len(s.OwnedPartitions) != len(other.OwnedPartitions) {
+	if s.Protocol != other.Protocol || s.Generation != other.Generation ||
+		len(s.OwnedPartitions) != len(other.OwnedPartitions) {
 		return false
 	}
 	for i, p := range s.OwnedPartitions {
@@ -118,10 +121,13 @@ type GroupRequest struct {
 	IsStaticMember     bool // group.instance.id is set
 	IsConsumerProtocol bool // the request belongs to the KIP-848 consumer protocol
 	Key                MemberKey
-	Generation         Generation       // the sender's generation, unused in JoinGroup; in the consumer protocol, the member epoch (0 to join)
-	Sequence           uint32           // per-instance request counter, echoed in the response
-	Subscription       *Subscription    // the sender's subscription, set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
-	GroupAssignment    *GroupAssignment // assignment computed by the group leader, sent in its SyncGroup; nil from other members
+	// the sender's generation, unused in JoinGroup; in the consumer protocol, the member epoch (0 to join)
+	Generation Generation
+	Sequence   uint32 // per-instance request counter, echoed in the response
+	// the sender's subscription, set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
+	Subscription *Subscription
+	// assignment computed by the group leader, sent in its SyncGroup; nil from other members
+	GroupAssignment *GroupAssignment
 }
 
 // GroupError is the error of a group response.
@@ -181,16 +187,19 @@ func (e GroupError) String() string {
 // A GroupResponse is the response to the GroupRequest with the same instance and Sequence. The
 // values it points to are immutable.
 type GroupResponse struct {
-	Kind            GroupRequestKind
-	Error           GroupError
-	SkipAssignment  bool       // true in a JoinGroup response if a returning static leader must keep the current assignment (KIP-814)
-	Key             MemberKey  // member id of the recipient; with MemberIDRequired, the id to retry with
-	Generation      Generation // the group's generation in a JoinGroup response; in the consumer protocol, the member epoch
-	Leader          MemberKey  // member id of the group leader; set only in a JoinGroup response
-	Sequence        uint32
-	MemberList      *GroupMemberList // members of the generation; set only in the leader's JoinGroup response
-	GroupAssignment *GroupAssignment // the group's partition assignment in a SyncGroup response; nil means an empty assignment
-	Assignment      *Assignment      // the member's new assignment in the consumer protocol; nil if it is unchanged
+	Kind  GroupRequestKind
+	Error GroupError
+	// true in a JoinGroup response if a returning static leader must keep the current assignment (KIP-814)
+	SkipAssignment bool
+	Key            MemberKey // member id of the recipient; with MemberIDRequired, the id to retry with
+	// the group's generation in a JoinGroup response; in the consumer protocol, the member epoch
+	Generation Generation
+	Leader     MemberKey // member id of the group leader; set only in a JoinGroup response
+	Sequence   uint32
+	MemberList *GroupMemberList // members of the generation; set only in the leader's JoinGroup response
+	// the group's partition assignment in a SyncGroup response; nil means an empty assignment
+	GroupAssignment *GroupAssignment
+	Assignment      *Assignment // the member's new assignment in the consumer protocol; nil if it is unchanged
 }
 
 // An Assignment holds the partitions that a coordinator assigns to a member, in ascending order.
@@ -262,7 +271,8 @@ func (p *GroupAssignment) PartitionsOf(key MemberKey) []int32 {
 		return nil
 	}
 	if !p.partitionsByMember.isEmpty() {
-		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // Try a binary search first, because Members is usually sorted.
+		// Try a binary search first, because Members is usually sorted.
+		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare)
 		if !found {
 			i = slices.Index(p.Members, key)
 		}
@@ -293,5 +303,7 @@ func (p *GroupAssignment) withMemberKeyReplaced(from, to MemberKey) *GroupAssign
 		}
 		members[i] = key
 	}
-	return &GroupAssignment{Members: members, OwnerByPartition: p.OwnerByPartition, partitionsByMember: p.partitionsByMember}
+	return &GroupAssignment{
+		Members: members, OwnerByPartition: p.OwnerByPartition, partitionsByMember: p.partitionsByMember,
+	}
 }

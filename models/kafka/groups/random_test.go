@@ -147,7 +147,8 @@ func checkConverged(t *testing.T, s *groupSim) {
 			continue
 		}
 		if m.State() != groups.MemberStable || m.Generation() != s.group.Generation() {
-			t.Fatalf("member %d is %v in generation %d, the group in %d", i, m.State(), m.Generation(), s.group.Generation())
+			t.Fatalf("member %d is %v in generation %d, the group in %d",
+				i, m.State(), m.Generation(), s.group.Generation())
 		}
 		if planned := s.group.CurrentAssignment().PartitionsOf(m.Key()); !slices.Equal(planned, m.OwnedPartitions()) {
 			t.Fatalf("member %d has %v, planned is %v", i, m.OwnedPartitions(), planned)
@@ -174,10 +175,17 @@ func TestGroupIsDeterministic(t *testing.T) {
 // Steady-state heartbeats allocate nothing in either the member or the coordinator.
 func TestHeartbeatsAllocateNothing(t *testing.T) {
 	s := newGroupSim(t, groups.GroupConfig{}, []groups.MemberConfig{{
-		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
-		PartitionCounts: []groups.PartitionCount{6}, SessionTimeout: 45 * time.Second, HeartbeatInterval: 3 * time.Second,
-		MaxPollInterval: 5 * time.Minute, RebalanceTimeout: 5 * time.Minute, RequestTimeout: 30 * time.Second,
-		RetryBackoff: 100 * time.Millisecond, RetryBackoffMax: time.Second,
+		Client:            scenario.Java,
+		Protocol:          scenario.Eager,
+		Assignor:          scenario.RangeAssignor,
+		PartitionCounts:   []groups.PartitionCount{6},
+		SessionTimeout:    45 * time.Second,
+		HeartbeatInterval: 3 * time.Second,
+		MaxPollInterval:   5 * time.Minute,
+		RebalanceTimeout:  5 * time.Minute,
+		RequestTimeout:    30 * time.Second,
+		RetryBackoff:      100 * time.Millisecond,
+		RetryBackoffMax:   time.Second,
 	}}, func() time.Duration { return time.Millisecond })
 	s.startMember(0)
 	s.runUntil(sim.Time(10 * time.Second))
@@ -217,7 +225,8 @@ func TestRequestAndStateNamesMatchKafka(t *testing.T) {
 	for s := groups.GroupEmpty; s <= groups.GroupDead; s++ {
 		fmt.Fprintf(&text, "%v ", s)
 	}
-	const want = "JoinGroup SyncGroup Heartbeat LeaveGroup OffsetCommit Empty PreparingRebalance CompletingRebalance Stable Dead "
+	const want = "JoinGroup SyncGroup Heartbeat LeaveGroup OffsetCommit Empty PreparingRebalance " +
+		"CompletingRebalance Stable Dead "
 	if text.String() != want {
 		t.Errorf("got %s, want %s", text.String(), want)
 	}

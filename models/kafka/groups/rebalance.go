@@ -158,7 +158,10 @@ func (g *Group) newMemberList() *GroupMemberList {
 	for i := range g.members {
 		m := &g.members[i]
 		roster.Members[i] = MemberSubscription{
-			Key: m.key, IsStatic: m.isStatic, OwnedPartitions: m.subscription.OwnedPartitions, Generation: m.subscription.Generation,
+			Key:             m.key,
+			IsStatic:        m.isStatic,
+			OwnedPartitions: m.subscription.OwnedPartitions,
+			Generation:      m.subscription.Generation,
 		}
 	}
 	slices.SortFunc(roster.Members, compareMembers)

@@ -35,7 +35,11 @@ func TestGroupRequests(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = requestScript{group: groups.NewGroup(groups.GroupConfig{InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second)})}
+				s = requestScript{
+					group: groups.NewGroup(groups.GroupConfig{
+						InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second),
+					}),
+				}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
@@ -64,20 +68,27 @@ func (s *requestScript) runCommand(t *testing.T, d *datadriven.TestData) string 
 	case "unload":
 		return formatGroupEffects(s.group.Unload(nil))
 	case "state":
-		return fmt.Sprintf("%v, generation %d, %d members, leader %v\n", s.group.State(), s.group.Generation(), s.group.MemberCount(), s.group.Leader())
+		return fmt.Sprintf("%v, generation %d, %d members, leader %v\n",
+			s.group.State(), s.group.Generation(), s.group.MemberCount(), s.group.Leader())
 	case "stored":
 		version := int32(kafkatest.IntListArg(t, d, "version")[0])
-		return formatGroupEffects(s.group.OnStored(s.now, version, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil))
+		return formatGroupEffects(s.group.OnStored(s.now, version,
+			parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil))
 	case "timer":
 		timer := groups.GroupTimer{Key: s.parseKey(t, d), At: sim.Time(kafkatest.DurationArg(t, d, "armed", 0))}
-		timer.Kind = map[string]groups.GroupTimerKind{"session": groups.SessionTimer, "join": groups.JoinTimer, "sync": groups.SyncTimer}[kafkatest.WordArg(d, "kind", "")]
+		timer.Kind = map[string]groups.GroupTimerKind{
+			"session": groups.SessionTimer, "join": groups.JoinTimer, "sync": groups.SyncTimer,
+		}[kafkatest.WordArg(d, "kind", "")]
 		return formatGroupEffects(s.group.OnTimer(s.now, timer, nil))
 	case "commit":
 		err, effects := s.group.OnOffsetCommit(s.now, s.buildRequest(t, d, groups.OffsetCommit), nil)
 		return err.String() + "\n" + formatGroupEffects(effects)
 	}
 	kind := map[string]groups.GroupRequestKind{
-		"join": groups.JoinGroup, "sync": groups.SyncGroup, "heartbeat": groups.GroupHeartbeat, "leave": groups.LeaveGroup,
+		"join":      groups.JoinGroup,
+		"sync":      groups.SyncGroup,
+		"heartbeat": groups.GroupHeartbeat,
+		"leave":     groups.LeaveGroup,
 	}[d.Cmd]
 	if kind == 0 {
 		t.Fatalf("%s: no command %q", d.Pos, d.Cmd)
@@ -93,7 +104,11 @@ func (s *requestScript) parseKey(t *testing.T, d *datadriven.TestData) groups.Me
 	}
 }
 
-func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind groups.GroupRequestKind) groups.GroupRequest {
+func (s *requestScript) buildRequest(
+	t *testing.T,
+	d *datadriven.TestData,
+	kind groups.GroupRequestKind,
+) groups.GroupRequest {
 	t.Helper()
 	s.requestCount++
 	r := groups.GroupRequest{
@@ -128,7 +143,9 @@ func formatGroupEffects(effects []groups.GroupEffect) string {
 	for _, e := range effects {
 		switch e.Kind {
 		case groups.ScheduleGroupTimer:
-			name := map[groups.GroupTimerKind]string{groups.SessionTimer: "session", groups.JoinTimer: "join", groups.SyncTimer: "sync"}[e.Timer.Kind]
+			name := map[groups.GroupTimerKind]string{
+				groups.SessionTimer: "session", groups.JoinTimer: "join", groups.SyncTimer: "sync",
+			}[e.Timer.Kind]
 			fmt.Fprintf(&text, "wake at %v: %s of %v\n", e.Timer.At, name, e.Timer.Key)
 		case groups.StoreGroupRecord:
 			fmt.Fprintf(&text, "store version %d of %d members\n", e.RecordVersion, e.MemberCount)

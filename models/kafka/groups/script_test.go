@@ -96,7 +96,8 @@ func newGroupSimFromScript(t *testing.T, d *datadriven.TestData) *groupSim {
 		members[i].Member = groups.MemberID(i)
 	}
 	group := groups.GroupConfig{
-		InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second), AssignmentInterval: kafkatest.DurationArg(t, d, "interval", time.Second),
+		InitialRebalanceDelay: kafkatest.DurationArg(t, d, "delay", 3*time.Second),
+		AssignmentInterval:    kafkatest.DurationArg(t, d, "interval", time.Second),
 	}
 	return newGroupSim(t, group, members, func() time.Duration { return time.Millisecond })
 }

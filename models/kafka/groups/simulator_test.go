@@ -30,7 +30,8 @@ type groupSim struct {
 	recordCommitDelay time.Duration        // time to commit a group record
 	recordWriteError  groups.GroupError    // result of subsequent group record writes
 	coordinatorUp     bool                 // a coordinator is serving the group
-	coordinatorEpoch  int                  // counts coordinator failures, so that work begun on a failed coordinator is dropped
+	// counts coordinator failures, so that work begun on a failed coordinator is dropped
+	coordinatorEpoch int
 
 	lastDeliveryTimes     [][2]sim.Time // last delivery time from and to each member, to keep connections in order
 	consumersByPartition  [][]int       // for each partition, the indexes of the members that consume it
@@ -69,7 +70,12 @@ func (e *eventHeap) Pop() any {
 	return last
 }
 
-func newGroupSim(t *testing.T, group groups.GroupConfig, members []groups.MemberConfig, delay func() time.Duration) *groupSim {
+func newGroupSim(
+	t *testing.T,
+	group groups.GroupConfig,
+	members []groups.MemberConfig,
+	delay func() time.Duration,
+) *groupSim {
 	t.Helper()
 	partitions := 0
 	for _, topic := range members[0].PartitionCounts {
@@ -79,10 +85,18 @@ func newGroupSim(t *testing.T, group groups.GroupConfig, members []groups.Member
 	group.Assignor = members[0].Assignor
 	group.PartitionCounts = members[0].PartitionCounts
 	s := &groupSim{
-		t: t, memberConfigs: members, protocolMigrationAt: sim.Never, group: groups.NewGroup(group), messageDelay: delay, recordCommitDelay: 2 * time.Millisecond,
-		apps: make([]consumerApplication, len(members)), lastDeliveryTimes: make([][2]sim.Time, len(members)),
-		consumersByPartition: make([][]int, partitions), coordinatorUp: true,
-		answeredRequests: map[uint64]bool{}, lastHeartbeatErrorByMember: make([]groups.GroupError, len(members)),
+		t:                          t,
+		memberConfigs:              members,
+		protocolMigrationAt:        sim.Never,
+		group:                      groups.NewGroup(group),
+		messageDelay:               delay,
+		recordCommitDelay:          2 * time.Millisecond,
+		apps:                       make([]consumerApplication, len(members)),
+		lastDeliveryTimes:          make([][2]sim.Time, len(members)),
+		consumersByPartition:       make([][]int, partitions),
+		coordinatorUp:              true,
+		answeredRequests:           map[uint64]bool{},
+		lastHeartbeatErrorByMember: make([]groups.GroupError, len(members)),
 	}
 	for _, cfg := range members {
 		s.members = append(s.members, groups.NewMember(cfg))
@@ -378,7 +392,8 @@ func (s *groupSim) logGroupStateChange() {
 func (s *groupSim) addPartitionConsumer(p, i int) {
 	s.consumersByPartition[p] = append(s.consumersByPartition[p], i)
 	if len(s.consumersByPartition[p]) > 1 {
-		s.doubleOwnershipErrors = append(s.doubleOwnershipErrors, fmt.Sprintf("%v: partition %d is consumed by %v", s.now, p, s.consumersByPartition[p]))
+		s.doubleOwnershipErrors = append(s.doubleOwnershipErrors,
+			fmt.Sprintf("%v: partition %d is consumed by %v", s.now, p, s.consumersByPartition[p]))
 	}
 }
 

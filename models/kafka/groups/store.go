@@ -26,9 +26,10 @@ type storedMember struct {
 type groupWriteReason uint8
 
 const (
-	writeForEmptyGroup   groupWriteReason = iota + 1 // the group became empty; no request waits for the write
-	writeForAssignment                               // the leader sent its assignment; SyncGroup requests wait for the write
-	writeForStaticRejoin                             // a static member restarted; its JoinGroup waits for the write
+	writeForEmptyGroup groupWriteReason = iota + 1 // the group became empty; no request waits for the write
+	// the leader sent its assignment; SyncGroup requests wait for the write
+	writeForAssignment
+	writeForStaticRejoin // a static member restarted; its JoinGroup waits for the write
 )
 
 // A pendingWrite is a group record that has not been committed yet.
@@ -53,11 +54,15 @@ func (g *Group) storeSnapshot(s pendingWrite, out []GroupEffect) []GroupEffect {
 	}
 	s.snapshot = g.snapshot(s.assignment)
 	g.pendingWrites = append(g.pendingWrites, s)
-	return append(out, GroupEffect{Kind: StoreGroupRecord, RecordVersion: s.version, MemberCount: int32(len(g.members))})
+	return append(out, GroupEffect{
+		Kind: StoreGroupRecord, RecordVersion: s.version, MemberCount: int32(len(g.members)),
+	})
 }
 
 func (g *Group) snapshot(plan *GroupAssignment) *groupSnapshot {
-	snapshot := &groupSnapshot{generation: g.generation, leader: g.leader, assignment: plan, members: make([]storedMember, len(g.members))}
+	snapshot := &groupSnapshot{
+		generation: g.generation, leader: g.leader, assignment: plan, members: make([]storedMember, len(g.members)),
+	}
 	for i := range g.members {
 		m := &g.members[i]
 		snapshot.members[i] = storedMember{key: m.key, isStatic: m.isStatic, subscription: m.subscription}
@@ -125,7 +130,9 @@ func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupErro
 	}
 	m := &g.members[i]
 	if err != NoGroupError {
-		effect := newResponse(GroupRequest{Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinRequestSequence}, err)
+		effect := newResponse(GroupRequest{
+			Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinRequestSequence,
+		}, err)
 		out = append(out, effect)
 		subscription := s.previousMember.subscription
 		i = g.changeMemberKey(i, s.previousMember.key)
@@ -172,7 +179,9 @@ func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.leader = g.committedSnapshot.leader
 	g.assignment = g.committedSnapshot.assignment
 	for _, m := range g.committedSnapshot.members {
-		g.members = append(g.members, classicGroupMember{key: m.key, isStatic: m.isStatic, subscription: m.subscription, sessionDeadline: noDeadline()})
+		g.members = append(g.members, classicGroupMember{
+			key: m.key, isStatic: m.isStatic, subscription: m.subscription, sessionDeadline: noDeadline(),
+		})
 	}
 	if len(g.members) > 0 {
 		g.state = GroupStable

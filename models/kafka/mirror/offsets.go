@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// drawPhases returns the time since the latest write of a checkpoint, and the age that a checkpoint has when it is written.
-// One task translates the offsets and another writes them, each once per interval and with its own phase
-// (MirrorCheckpointTask.poll, syncGroupOffset).
+// drawPhases returns the time since the latest write of a checkpoint, and the age that a checkpoint
+// has when it is written. One task translates the offsets and another writes them, each once per
+// interval and with its own phase (MirrorCheckpointTask.poll, syncGroupOffset).
 func drawPhases(seed uint64, group string, interval time.Duration) (sinceWrite, beforeWrite time.Duration) {
 	phases := rng.New(seed, "group/"+group, "checkpoints")
 	return phases.UniformDuration(0, interval), phases.UniformDuration(0, interval)
@@ -42,7 +42,12 @@ const denseCheckpointCount = 64
 // CheckpointTimes returns when MirrorMaker 2 read the offsets that it has written to the target cluster by resumeAt,
 // the latest first. It leaves out the checkpoints that succeeds rejects. The group resumes at the highest translated
 // offset, because a checkpoint never moves an offset backward (MirrorCheckpointTask.syncGroupOffset).
-func CheckpointTimes(seed uint64, group string, interval, resumeAt time.Duration, succeeds func(Checkpoint) bool) (times []time.Duration) {
+func CheckpointTimes(
+	seed uint64,
+	group string,
+	interval, resumeAt time.Duration,
+	succeeds func(Checkpoint) bool,
+) (times []time.Duration) {
 	sinceWrite, beforeWrite := drawPhases(seed, group, interval)
 	at := func(last time.Duration, n int) Checkpoint {
 		readAt := last - time.Duration(n)*interval

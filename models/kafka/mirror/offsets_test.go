@@ -15,7 +15,8 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 	for _, want := range []struct{ lag, mean, maximum kafka.Offset }{
 		{50, 49, 99}, {1000, 499, 1614}, {10_000, 5000, 12_923}, {100_000, 50_018, 103_418},
 	} {
-		const from, period = 1_000_000, 2048 * recordsPerOffsetSync // Test one full period, after which the pattern of retained offset syncs repeats.
+		// Test one full period, after which the pattern of retained offset syncs repeats.
+		const from, period = 1_000_000, 2048 * recordsPerOffsetSync
 		var sum, maximum kafka.Offset
 		for end := kafka.Offset(from); end < from+period; end++ {
 			reread := end - want.lag - TranslateOffset(end-want.lag, end)
@@ -28,11 +29,15 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 		// The reference figures come from a sample of log end offsets, so they may miss the maximum
 		// by a few records.
 		mean := float64(sum) / period
-		if !(math.Abs(mean-float64(want.mean)) <= max(1, 0.002*float64(want.mean))) || maximum < want.maximum || maximum > want.maximum+5 {
-			t.Errorf("lag %d: %.1f records are read again on average and %d at most, want %d and %d", want.lag, mean, maximum, want.mean, want.maximum)
+		if !(math.Abs(mean-float64(want.mean)) <= max(1, 0.002*float64(want.mean))) || maximum < want.maximum ||
+			maximum > want.maximum+5 {
+			t.Errorf("lag %d: %.1f records are read again on average and %d at most, want %d and %d",
+				want.lag, mean, maximum, want.mean, want.maximum)
 		}
 	}
-	for _, c := range []struct{ committed, end, want kafka.Offset }{{-1, 10, -1}, {0, 0, 0}, {10, 10, 1}, {202, 250, 202}, {31_200, 40_000, 25_857}} {
+	for _, c := range []struct{ committed, end, want kafka.Offset }{
+		{-1, 10, -1}, {0, 0, 0}, {10, 10, 1}, {202, 250, 202}, {31_200, 40_000, 25_857},
+	} {
 		if got := TranslateOffset(c.committed, c.end); got != c.want {
 			t.Errorf("offset %d of %d is translated to %d, want %d", c.committed, c.end, got, c.want)
 		}

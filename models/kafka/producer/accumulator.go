@@ -37,8 +37,9 @@ type accumulator struct {
 	incompleteBatches batchList
 	lingeringBatches  batchList
 
-	isBufferExhausted  bool // true while a record is waiting for buffer memory
-	mayAdmitRecords    bool // true if buffer memory was released or metadata arrived since waiting records were last admitted
+	isBufferExhausted bool // true while a record is waiting for buffer memory
+	// true if buffer memory was released or metadata arrived since waiting records were last admitted
+	mayAdmitRecords    bool
 	recordCount        int64
 	memoryUsed         unit.Bytes
 	usedPartitionCount int // number of partitions for which the producer has created at least one batch
@@ -46,23 +47,31 @@ type accumulator struct {
 
 // A producerPartition holds a producer's metadata, batches and sequence state for one partition.
 type producerPartition struct {
-	leader               kafka.BrokerID
-	leaderEpoch          kafka.LeaderEpoch // newest leader epoch seen
-	allReplicasInSync    bool              // every replica is in the ISR
-	hasMetadataLoadError bool              // true if the last metadata listed no leader, so franz-go keeps the previous leader
-	awaitingMetadata     bool              // true while the client sends nothing until new metadata arrives (franz-go's "failing" flag)
-	muted                bool              // true while the client holds back sends because a batch is in flight or waits for a connection
-	lastSendSucceeded    bool              // true if the last response from the current leader was a success (franz-go's okOnSink)
-	needsSequenceRewrite bool              // true if a Java producer must renumber this partition's batches at the next epoch bump
-	needsSequenceReset   bool              // true if franz-go must restart sequences at 0 once no batch is in flight (needSeqReset)
-	hasHadBatch          bool
+	leader            kafka.BrokerID
+	leaderEpoch       kafka.LeaderEpoch // newest leader epoch seen
+	allReplicasInSync bool              // every replica is in the ISR
+	// true if the last metadata listed no leader, so franz-go keeps the previous leader
+	hasMetadataLoadError bool
+	// true while the client sends nothing until new metadata arrives (franz-go's "failing" flag)
+	awaitingMetadata bool
+	// true while the client holds back sends because a batch is in flight or waits for a connection
+	muted bool
+	// true if the last response from the current leader was a success (franz-go's okOnSink)
+	lastSendSucceeded bool
+	// true if a Java producer must renumber this partition's batches at the next epoch bump
+	needsSequenceRewrite bool
+	// true if franz-go must restart sequences at 0 once no batch is in flight (needSeqReset)
+	needsSequenceReset bool
+	hasHadBatch        bool
 
 	queue                batchList // batches waiting to be sent, in order
 	queuedBatchCount     int32
-	inFlightRequestCount int32          // number of requests in flight that contain a batch of this partition
-	inFlightRecordCount  int32          // number of records in flight; used only by an idempotent librdkafka producer
-	inFlightBroker       kafka.BrokerID // broker to which this partition's in-flight requests were sent (franz-go's inflightOnSink)
-	bufferedRecordCount  int64          // number of this partition's records that are neither acknowledged nor failed yet
+	inFlightRequestCount int32 // number of requests in flight that contain a batch of this partition
+	inFlightRecordCount  int32 // number of records in flight; used only by an idempotent librdkafka producer
+	// broker to which this partition's in-flight requests were sent (franz-go's inflightOnSink)
+	inFlightBroker kafka.BrokerID
+	// number of this partition's records that are neither acknowledged nor failed yet
+	bufferedRecordCount int64
 	// unackedBatches lists unacknowledged batches in sequence order. For franz-go (kgo), these are
 	// the batches sent and not yet answered. For an idempotent Java producer, they are all
 	// incomplete batches that have a sequence number, whether in flight or requeued.
@@ -72,7 +81,8 @@ type producerPartition struct {
 	firstUnackedSequence int32 // sequence number of the oldest unacknowledged batch (franz-go's batch0Seq)
 	lastAckedSequence    int32 // sequence number of the last acknowledged record; -1 if there is none
 	producerEpoch        int16 // producer epoch that the partition's sequence numbers belong to
-	unresolvedSequence   int32 // sequence number that follows the last batch that expired after a retry; -1 if none (Java only)
+	// sequence number that follows the last batch that expired after a retry; -1 if none (Java only)
+	unresolvedSequence int32
 
 	connectingTo     kafka.BrokerID // broker for whose connection the queued batches wait, or NoBroker
 	failedLookups    int32          // number of consecutive lookups that found no leader
@@ -104,8 +114,15 @@ func newAccumulator(rules clientrules.Producer, config *scenario.ProducerConfig,
 func (a *accumulator) reset() {
 	for i := range a.partitions {
 		a.partitions[i] = producerPartition{
-			leader: kafka.NoBroker, leaderEpoch: -1, queue: emptyBatchList(), unackedBatches: emptyBatchList(), inFlightBroker: kafka.NoBroker,
-			connectingTo: kafka.NoBroker, lastAckedSequence: -1, producerEpoch: replication.NoProducerEpoch, unresolvedSequence: -1,
+			leader:             kafka.NoBroker,
+			leaderEpoch:        -1,
+			queue:              emptyBatchList(),
+			unackedBatches:     emptyBatchList(),
+			inFlightBroker:     kafka.NoBroker,
+			connectingTo:       kafka.NoBroker,
+			lastAckedSequence:  -1,
+			producerEpoch:      replication.NoProducerEpoch,
+			unresolvedSequence: -1,
 		}
 	}
 	a.nonEmptyPartitions.clear()
@@ -196,7 +213,8 @@ func (a *accumulator) endExpiredLingers(now sim.Time) {
 
 // stopLingeringForOlderBatches makes the batches that have lingered for at least minLinger ready.
 func (a *accumulator) stopLingeringForOlderBatches(now sim.Time, minLinger time.Duration) {
-	for b := a.lingeringBatches.head; b != NoBatch && a.batches[b].lingerStart.Add(minLinger) <= now; b = a.lingeringBatches.head {
+	for b := a.lingeringBatches.head; b != NoBatch &&
+		a.batches[b].lingerStart.Add(minLinger) <= now; b = a.lingeringBatches.head {
 		a.stopLinger(b)
 		a.batches[b].noteLingerEnd(now)
 		a.updateReadiness(now, a.batches[b].Partition)
@@ -221,7 +239,8 @@ func (a *accumulator) updateReadiness(now sim.Time, partition int32) {
 	case b.retryAt > now:
 		a.partitionsInBackoff.add(partition)
 	case q.leader == kafka.NoBroker, q.awaitingMetadata, q.muted:
-	case q.queuedBatchCount > 1, b.flags&batchLingering == 0, a.isBufferExhausted, a.rules.AllocatesBatches && a.isFull(head):
+	case q.queuedBatchCount > 1, b.flags&batchLingering == 0, a.isBufferExhausted,
+		a.rules.AllocatesBatches && a.isFull(head):
 		b.noteLingerEnd(now)
 		a.readyPartitions.add(partition)
 		a.markBrokerForDrain(q.leader)
@@ -273,12 +292,14 @@ func (a *accumulator) firstPartitionToDrain(id kafka.BrokerID, from int32) int32
 func (a *accumulator) partitionsToDrain(id kafka.BrokerID, start int32) iter.Seq[int32] {
 	return func(yield func(partition int32) bool) {
 		led := a.partitionsLedBy(id)
-		for partition := a.nonEmptyPartitions.nextCommonMember(led, start); partition >= 0; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+		for partition := a.nonEmptyPartitions.nextCommonMember(led, start); partition >=
+			0; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
 			if !yield(partition) {
 				return
 			}
 		}
-		for partition := a.nonEmptyPartitions.nextCommonMember(led, 0); partition >= 0 && partition < start; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+		for partition := a.nonEmptyPartitions.nextCommonMember(led, 0); partition >= 0 &&
+			partition < start; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
 			if !yield(partition) {
 				return
 			}

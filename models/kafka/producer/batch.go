@@ -29,14 +29,15 @@ type Batch struct {
 	// NextInRequest is the next batch in the same request, or NoBatch.
 	NextInRequest BatchID
 
-	state                  batchState
-	flags                  batchFlags
-	failedAttempts         int32             // number of failed send attempts
-	serial                 int32             // increases in the order in which batches are created
-	leaderEpoch            kafka.LeaderEpoch // newest leader epoch known when the batch was last checked for a leader change
-	attemptsAtLeaderChange int32             // value of failedAttempts when leaderEpoch last increased
-	uncompressedBytes      unit.Bytes        // total size of the records before compression
-	reservedMemory         unit.Bytes        // buffer memory held by this batch
+	state          batchState
+	flags          batchFlags
+	failedAttempts int32 // number of failed send attempts
+	serial         int32 // increases in the order in which batches are created
+	// newest leader epoch known when the batch was last checked for a leader change
+	leaderEpoch            kafka.LeaderEpoch
+	attemptsAtLeaderChange int32      // value of failedAttempts when leaderEpoch last increased
+	uncompressedBytes      unit.Bytes // total size of the records before compression
+	reservedMemory         unit.Bytes // buffer memory held by this batch
 	lingerStart            sim.Time
 	retryAt                sim.Time      // end of the retry backoff; 0 if none
 	backoff                time.Duration // length of the latest retry backoff; only for the common steps
@@ -58,17 +59,23 @@ const (
 type batchFlags uint16
 
 const (
-	batchClosed           batchFlags = 1 << iota // the batch accepts no more records
-	batchInFlight                                // the batch is part of a request in flight
-	batchLingering                               // the batch is waiting for linger.ms to elapse
-	batchHasSequence                             // the batch has been assigned a sequence number
-	batchRetried                                 // the batch was requeued after a failed send
-	batchSequenceReset                           // a producer epoch bump has rewritten the batch's sequence number since it was last sent
-	batchPossiblyInLog                           // the broker may have appended the batch, so an idempotent franz-go producer must not fail it
-	batchAwaitingResponse                        // franz-go has received no response for the batch since it last sent it
-	batchFromSplit                               // the Java client created the batch by splitting one that was too large
-	batchMissesAttempt                           // the next failed attempt of an earlier batch uses up no retry of this one
-	batchHasNoKey                                // the partitioner chose the partition of its records; only for the common steps
+	batchClosed      batchFlags = 1 << iota // the batch accepts no more records
+	batchInFlight                           // the batch is part of a request in flight
+	batchLingering                          // the batch is waiting for linger.ms to elapse
+	batchHasSequence                        // the batch has been assigned a sequence number
+	batchRetried                            // the batch was requeued after a failed send
+	// a producer epoch bump has rewritten the batch's sequence number since it was last sent
+	batchSequenceReset
+	// the broker may have appended the batch, so an idempotent franz-go producer must not fail it
+	batchPossiblyInLog
+	// franz-go has received no response for the batch since it last sent it
+	batchAwaitingResponse
+	// the Java client created the batch by splitting one that was too large
+	batchFromSplit
+	// the next failed attempt of an earlier batch uses up no retry of this one
+	batchMissesAttempt
+	// the partitioner chose the partition of its records; only for the common steps
+	batchHasNoKey
 )
 
 // batchListKind identifies one of the linked lists that a batch can be in. It is an index into
@@ -139,9 +146,18 @@ func (a *accumulator) allocateBatch(partition int32, created sim.Time) BatchID {
 	}
 	a.lastBatchSerial++
 	a.batches[b] = Batch{
-		Partition: partition, FirstRecordID: NoRecord, LastRecordID: NoRecord, CreatedAt: created, LingerEndedAt: created,
-		BaseSequence: -1, ProducerID: -1, ProducerEpoch: replication.NoProducerEpoch,
-		NextInRequest: NoBatch, state: batchQueued, leaderEpoch: -1, serial: a.lastBatchSerial,
+		Partition:     partition,
+		FirstRecordID: NoRecord,
+		LastRecordID:  NoRecord,
+		CreatedAt:     created,
+		LingerEndedAt: created,
+		BaseSequence:  -1,
+		ProducerID:    -1,
+		ProducerEpoch: replication.NoProducerEpoch,
+		NextInRequest: NoBatch,
+		state:         batchQueued,
+		leaderEpoch:   -1,
+		serial:        a.lastBatchSerial,
 	}
 	return b
 }
@@ -206,7 +222,13 @@ func (a *accumulator) stopLinger(b BatchID) {
 func (b *Batch) noteLingerEnd(now sim.Time) { b.LingerEndedAt = min(b.LingerEndedAt, now) }
 
 // completeBatch completes a batch that is not in any queue and emits its BatchDone effect.
-func (a *accumulator) completeBatch(b BatchID, outcome DeliveryOutcome, code ProduceError, offset kafka.Offset, out []Effect) []Effect {
+func (a *accumulator) completeBatch(
+	b BatchID,
+	outcome DeliveryOutcome,
+	code ProduceError,
+	offset kafka.Offset,
+	out []Effect,
+) []Effect {
 	batch := &a.batches[b]
 	batch.state = batchCompleted
 	a.unlink(&a.incompleteBatches, incompleteBatchList, b)
@@ -262,7 +284,8 @@ func (p *Producer) OldestBatch(partition int32) *Batch {
 	if partition != AnyPartition && p.acc.partitions[partition].bufferedRecordCount == 0 {
 		return nil
 	}
-	for id := p.acc.incompleteBatches.head; id != NoBatch; id = p.acc.batches[id].linksByList[incompleteBatchList].next {
+	for id := p.acc.incompleteBatches.head; id !=
+		NoBatch; id = p.acc.batches[id].linksByList[incompleteBatchList].next {
 		if b := &p.acc.batches[id]; partition == AnyPartition || b.Partition == partition {
 			return b
 		}

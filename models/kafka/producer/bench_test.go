@@ -28,13 +28,27 @@ func javaConfig() scenario.ProducerConfig {
 // kgoConfig returns franz-go's default settings, without compression.
 func kgoConfig() scenario.ProducerConfig {
 	return scenario.ProducerConfig{
-		Acks: scenario.AcksAll, Idempotence: true, Linger: 10 * time.Millisecond, BatchSize: 1000012,
-		BufferMemory: scenario.Unbounded, BufferRecords: 10000, MaxBlock: scenario.Forever,
-		DeliveryTimeout: scenario.Forever, RequestTimeout: 10 * time.Second, RequestOverhead: 10 * time.Second,
-		Retries: scenario.Unbounded, RetryBackoff: 250 * time.Millisecond, RetryBackoffMax: 5 * time.Second,
-		ConnectTimeout: 10 * time.Second, ConnectTimeoutMax: 10 * time.Second,
-		MaxInFlight: 5, MaxRequestSize: 100 * unit.MiB, MetadataMaxAge: 5 * time.Minute, MetadataMinAge: 5 * time.Second,
-		AvailabilityTimeout: scenario.Forever, CompressionRatio: 1,
+		Acks:                scenario.AcksAll,
+		Idempotence:         true,
+		Linger:              10 * time.Millisecond,
+		BatchSize:           1000012,
+		BufferMemory:        scenario.Unbounded,
+		BufferRecords:       10000,
+		MaxBlock:            scenario.Forever,
+		DeliveryTimeout:     scenario.Forever,
+		RequestTimeout:      10 * time.Second,
+		RequestOverhead:     10 * time.Second,
+		Retries:             scenario.Unbounded,
+		RetryBackoff:        250 * time.Millisecond,
+		RetryBackoffMax:     5 * time.Second,
+		ConnectTimeout:      10 * time.Second,
+		ConnectTimeoutMax:   10 * time.Second,
+		MaxInFlight:         5,
+		MaxRequestSize:      100 * unit.MiB,
+		MetadataMaxAge:      5 * time.Minute,
+		MetadataMinAge:      5 * time.Second,
+		AvailabilityTimeout: scenario.Forever,
+		CompressionRatio:    1,
 	}
 }
 
@@ -72,7 +86,9 @@ func newSteadyStateDriver(client scenario.Client, size unit.Bytes) *steadyStateD
 		inFlight: make([]pendingRequest, 0, 1024), effects: make([]Effect, 0, 1024),
 	}
 	for part := range 12 {
-		s.partitionMetadata = append(s.partitionMetadata, PartitionMetadata{Leader: kafka.BrokerID(1 + part%3), AllReplicasInSync: true})
+		s.partitionMetadata = append(s.partitionMetadata, PartitionMetadata{
+			Leader: kafka.BrokerID(1 + part%3), AllReplicasInSync: true,
+		})
 		s.results[part].CurrentLeader = kafka.NoBroker
 	}
 	s.applyEffects(s.producer.Start(0, s.effects[:0]))
@@ -96,7 +112,8 @@ func (s *steadyStateDriver) applyEffects(effects []Effect) {
 			metadata = true
 		case ConnectTo:
 			connect = e.Broker
-		case BatchDone, SplitBatchCreated, RecordAdmitted, RecordDropped, DisconnectFrom, BatchOpened, RangeCreated, BatchMoved:
+		case BatchDone, SplitBatchCreated, RecordAdmitted, RecordDropped, DisconnectFrom, BatchOpened, RangeCreated,
+			BatchMoved:
 		}
 	}
 	s.effects = effects[:0]

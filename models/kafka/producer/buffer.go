@@ -91,10 +91,16 @@ func (q *recordQueue) clear() {
 // If the buffer is full or there is no metadata, r waits behind earlier records for up to
 // max.block.ms, counted from this call. Further records keep arriving meanwhile, whereas a real
 // application thread would block and submit its next record later.
-func (p *Producer) SendRecord(now sim.Time, r Record, out []Effect) (placed RecordStatus, batch BatchID, previous int32, effects []Effect) {
+func (p *Producer) SendRecord(
+	now sim.Time,
+	r Record,
+	out []Effect,
+) (placed RecordStatus, batch BatchID, previous int32, effects []Effect) {
 	p.acc.recycleBatches()
 	if reason := p.rejectionReason(r); reason != 0 {
-		return RecordRejected, NoBatch, NoRecord, append(out, Effect{Kind: RecordDropped, RecordID: r.ID, Outcome: reason})
+		return RecordRejected, NoBatch, NoRecord, append(out, Effect{
+			Kind: RecordDropped, RecordID: r.ID, Outcome: reason,
+		})
 	}
 	if p.waitingRecords.length == 0 && p.canAppend() {
 		batch, previous = p.steps.appendRecord(p, now, r)
@@ -106,7 +112,9 @@ func (p *Producer) SendRecord(now sim.Time, r Record, out []Effect) (placed Reco
 		}
 	}
 	if p.config.MaxBlock <= 0 {
-		return RecordRejected, NoBatch, NoRecord, append(out, Effect{Kind: RecordDropped, RecordID: r.ID, Outcome: p.maxBlockTimeoutOutcome()})
+		return RecordRejected, NoBatch, NoRecord, append(out, Effect{
+			Kind: RecordDropped, RecordID: r.ID, Outcome: p.maxBlockTimeoutOutcome(),
+		})
 	}
 	p.waitingRecords.push(waitingRecord{r, now.Add(p.config.MaxBlock)})
 	if p.metadata.hasReceivedMetadata {
@@ -172,7 +180,9 @@ func (p *Producer) admitWaitingRecords(now sim.Time, out []Effect) []Effect {
 // dropExpiredWaitingRecords fails the records that have waited for max.block.ms.
 func (p *Producer) dropExpiredWaitingRecords(now sim.Time, out []Effect) []Effect {
 	for p.waitingRecords.length > 0 && p.waitingRecords.front().deadline <= now {
-		out = append(out, Effect{Kind: RecordDropped, RecordID: p.waitingRecords.front().record.ID, Outcome: p.maxBlockTimeoutOutcome()})
+		out = append(out, Effect{
+			Kind: RecordDropped, RecordID: p.waitingRecords.front().record.ID, Outcome: p.maxBlockTimeoutOutcome(),
+		})
 		p.waitingRecords.pop()
 	}
 	return out
@@ -194,7 +204,8 @@ func (p *Producer) appendRecordToBufferJava(now sim.Time, r Record) (BatchID, in
 	for {
 		q := &p.acc.partitions[partition]
 		tail := q.queue.tail
-		if !keyed && (tail == NoBatch || p.acc.isFull(tail)) && p.newPartitionPicker(now).updateStickyPartition(0, true) {
+		if !keyed && (tail == NoBatch || p.acc.isFull(tail)) &&
+			p.newPartitionPicker(now).updateStickyPartition(0, true) {
 			partition = p.stickyPartition.partition
 			continue
 		}
@@ -229,7 +240,8 @@ func (p *Producer) appendRecordJava(now sim.Time, b BatchID, r Record, keyed boo
 		p.acc.updateReadiness(now, p.acc.batches[b].Partition)
 	}
 	if !keyed {
-		p.newPartitionPicker(now).updateStickyPartition(p.acc.estimateBatchSize(p.acc.batches[b].uncompressedBytes)-before, full)
+		p.newPartitionPicker(now).updateStickyPartition(p.acc.estimateBatchSize(p.acc.batches[b].uncompressedBytes)-
+			before, full)
 	}
 	return b, previous
 }
@@ -258,7 +270,8 @@ func (a *accumulator) hasRoomFor(r Record) bool {
 
 // fitsInBatch reports whether batch b can take r, if batch.size counts bytes before compression.
 func (a *accumulator) fitsInBatch(b BatchID, r Record) bool {
-	return a.batches[b].flags&batchClosed == 0 && kgoBatchOverhead+a.batches[b].uncompressedBytes+r.Size <= a.config.BatchSize
+	return a.batches[b].flags&batchClosed == 0 &&
+		kgoBatchOverhead+a.batches[b].uncompressedBytes+r.Size <= a.config.BatchSize
 }
 
 // RecordsPerFullBatch returns how many records of the given size fit into one batch. Only the Java client counts

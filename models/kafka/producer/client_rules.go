@@ -34,8 +34,12 @@ func stepsOf(s clientrules.Steps) steps {
 		}
 	case clientrules.LibrdkafkaSteps:
 		return steps{
-			(*Producer).appendRecordLibrdkafka, (*Producer).drainBatchesLibrdkafka, (*Producer).handleResponseLibrdkafka,
-			(*Producer).handleLostRequestLibrdkafka, (*Producer).applyMetadataLibrdkafka, (*Producer).runLimitLibrdkafka,
+			(*Producer).appendRecordLibrdkafka,
+			(*Producer).drainBatchesLibrdkafka,
+			(*Producer).handleResponseLibrdkafka,
+			(*Producer).handleLostRequestLibrdkafka,
+			(*Producer).applyMetadataLibrdkafka,
+			(*Producer).runLimitLibrdkafka,
 		}
 	case clientrules.CommonSteps:
 	}

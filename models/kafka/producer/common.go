@@ -60,7 +60,8 @@ func (p *Producer) appendRecordCommon(now sim.Time, r Record) (BatchID, int32) {
 	if _, maxRecords := BatchCapacity(&p.rules, p.config); int64(b.RecordCount) >= maxRecords {
 		b.flags |= batchClosed
 	}
-	if b.flags&batchLingering != 0 && (int64(b.RecordCount) >= p.recordsToEndLinger() || b.uncompressedBytes >= p.config.BatchSize) {
+	if b.flags&batchLingering != 0 &&
+		(int64(b.RecordCount) >= p.recordsToEndLinger() || b.uncompressedBytes >= p.config.BatchSize) {
 		p.acc.stopLinger(id)
 		p.acc.updateReadiness(now, partition)
 	}
@@ -86,7 +87,9 @@ func (p *Producer) runLimitCommon(b *Batch) runLimit {
 		bytes = min(bytes, p.config.BatchSize)
 		records = p.recordsToEndLinger()
 	}
-	return runLimit{records - int64(b.RecordCount) - 1, bytes - kgoBatchOverhead - b.uncompressedBytes, p.closingTime(b)}
+	return runLimit{
+		records - int64(b.RecordCount) - 1, bytes - kgoBatchOverhead - b.uncompressedBytes, p.closingTime(b),
+	}
 }
 
 // closingTime returns the time from which a batch takes no more records, or Never.
@@ -108,7 +111,8 @@ func (p *Producer) recordsToEndLinger() int64 {
 // pickPartitionPerRecord chooses the partition of one record without a key.
 func (p *Producer) pickPartitionPerRecord(now sim.Time) int32 {
 	if p.rules.Keyless == clientrules.RoundRobin && p.partitioner == scenario.DefaultPartitioner {
-		if p.lastRoundRobinPartition == AnyPartition { // KafkaJS starts at random, and instances of other libraries soon drift apart.
+		// KafkaJS starts at random, and instances of other libraries soon drift apart.
+		if p.lastRoundRobinPartition == AnyPartition {
 			p.lastRoundRobinPartition = int32(p.rng.IntN(p.knownPartitionCount))
 		}
 		p.lastRoundRobinPartition = (p.lastRoundRobinPartition + 1) % int32(p.knownPartitionCount)
@@ -121,11 +125,13 @@ func (p *Producer) pickPartitionPerRecord(now sim.Time) int32 {
 func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
-	isOrdered := p.config.Acks != scenario.AcksNone && (p.rules.OneBatchInFlight || p.config.Idempotence || p.config.MaxInFlight == 1)
+	isOrdered := p.config.Acks != scenario.AcksNone &&
+		(p.rules.OneBatchInFlight || p.config.Idempotence || p.config.MaxInFlight == 1)
 	for partition := range p.acc.partitionsToDrain(id, p.acc.firstPartitionToDrain(id, b.nextDrainPartition)) {
 		q := &p.acc.partitions[partition]
 		head := q.queue.head
-		if q.muted || q.awaitingMetadata || p.acc.batches[head].retryAt > now || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) ||
+		if q.muted || q.awaitingMetadata || p.acc.batches[head].retryAt > now ||
+			p.sequenceTracker.shouldStopDrain(&p.acc, q, head) ||
 			(p.rules.OnePartitionPerRequest && !p.acc.readyPartitions.has(partition)) {
 			continue
 		}
@@ -154,7 +160,8 @@ func (p *Producer) awaitConnection(now sim.Time, id kafka.BrokerID) {
 		return
 	}
 	led := p.acc.partitionsLedBy(id)
-	for partition := p.acc.readyPartitions.nextCommonMember(led, 0); partition >= 0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
+	for partition := p.acc.readyPartitions.nextCommonMember(led, 0); partition >=
+		0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
 		q := &p.acc.partitions[partition]
 		q.muted = true
 		q.connectingTo = id

@@ -169,7 +169,8 @@ func (p *Producer) giveUpPartition(now sim.Time, q *producerPartition, out []Eff
 func (p *Producer) handleLeaderlessBatches(now sim.Time, out []Effect) []Effect {
 	waiting := p.acc.nonEmptyPartitions
 	leaderless := p.acc.leaderlessPartitions
-	for partition := waiting.nextCommonMember(leaderless, 0); partition >= 0; partition = waiting.nextCommonMember(leaderless, partition+1) {
+	for partition := waiting.nextCommonMember(leaderless, 0); partition >=
+		0; partition = waiting.nextCommonMember(leaderless, partition+1) {
 		q := &p.acc.partitions[partition]
 		for q.queue.head != NoBatch && !q.muted {
 			outcome := p.leaderlessOutcome(now, q)
@@ -187,7 +188,8 @@ func (p *Producer) handleLeaderlessBatches(now sim.Time, out []Effect) []Effect 
 func (p *Producer) leaderlessOutcome(now sim.Time, q *producerPartition) DeliveryOutcome {
 	b := &p.acc.batches[q.queue.head]
 	switch {
-	case now < q.breakerOpenUntil, p.rules.Leaderless == clientrules.FailAtOnce && b.flags&batchLingering == 0 && b.retryAt <= now:
+	case now < q.breakerOpenUntil,
+		p.rules.Leaderless == clientrules.FailAtOnce && b.flags&batchLingering == 0 && b.retryAt <= now:
 		return OutcomeNoLeader
 	case p.hasExpired(now, b):
 		return OutcomeExpired

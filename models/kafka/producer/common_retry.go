@@ -12,14 +12,26 @@ import (
 // This file retries and fails the batches of clientrules.CommonSteps. None of these libraries reads leader hints
 // (KIP-951). Sequence errors follow the Java client's rules.
 
-func (p *Producer) handleResponseCommon(now sim.Time, _ kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
+func (p *Producer) handleResponseCommon(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	results []BatchResult,
+	out []Effect,
+) []Effect {
 	for i, id := 0, first; id != NoBatch; i, id = i+1, p.acc.batches[id].NextInRequest {
 		out = p.handleBatchResultCommon(now, id, &results[i], true, out)
 	}
 	return out
 }
 
-func (p *Producer) handleLostRequestCommon(now sim.Time, _ kafka.BrokerID, first BatchID, code ProduceError, out []Effect) []Effect {
+func (p *Producer) handleLostRequestCommon(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	code ProduceError,
+	out []Effect,
+) []Effect {
 	needsLookup := code != ProduceTimedOut || !p.rules.KeepsSilentConnection
 	for id := first; id != NoBatch; id = p.acc.batches[id].NextInRequest {
 		out = p.handleBatchResultCommon(now, id, &BatchResult{Error: code}, needsLookup, out)
@@ -27,7 +39,13 @@ func (p *Producer) handleLostRequestCommon(now sim.Time, _ kafka.BrokerID, first
 	return out
 }
 
-func (p *Producer) handleBatchResultCommon(now sim.Time, id BatchID, r *BatchResult, needsLookup bool, out []Effect) []Effect {
+func (p *Producer) handleBatchResultCommon(
+	now sim.Time,
+	id BatchID,
+	r *BatchResult,
+	needsLookup bool,
+	out []Effect,
+) []Effect {
 	b := &p.acc.batches[id]
 	q := &p.acc.partitions[b.Partition]
 	switch success := p.endAttempt(q, b, r.Error); {
@@ -78,7 +96,12 @@ func (p *Producer) retryOrFail(now sim.Time, id BatchID, code ProduceError, need
 }
 
 // failureOutcomeCommon returns the outcome with which a batch fails after an error, or 0 if it is retried.
-func (p *Producer) failureOutcomeCommon(now sim.Time, q *producerPartition, b *Batch, code ProduceError) DeliveryOutcome {
+func (p *Producer) failureOutcomeCommon(
+	now sim.Time,
+	q *producerPartition,
+	b *Batch,
+	code ProduceError,
+) DeliveryOutcome {
 	isRetriable := code.IsRetriable()
 	canExpire := true
 	if p.config.Idempotence {

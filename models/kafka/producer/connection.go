@@ -22,15 +22,18 @@ const (
 
 // A brokerConnection holds a producer's connection state for one broker.
 type brokerConnection struct {
-	state                connectionState
-	unreachable          bool  // true if the connection was lost or failed to open, and has not reopened since
-	refusesConnections   bool  // true if the broker has reset or refused the latest connection
-	missingFromMetadata  bool  // true if the client's latest metadata does not list this broker
-	isSecondDialAttempt  bool  // true while franz-go makes its immediate second connection attempt after a timeout
-	hasResponded         bool  // true once the broker has responded to a produce request (franz-go only)
-	needsBackoff         bool  // true if a batch in the response being handled must be retried after a backoff (franz-go only)
-	gotStaleLeaderHint   bool  // true if the response being handled named a leader whose epoch is not newer than the known one (franz-go only)
-	needsMetadata        bool  // true if a batch in the response being handled must wait for new metadata (franz-go only)
+	state               connectionState
+	unreachable         bool // true if the connection was lost or failed to open, and has not reopened since
+	refusesConnections  bool // true if the broker has reset or refused the latest connection
+	missingFromMetadata bool // true if the client's latest metadata does not list this broker
+	isSecondDialAttempt bool // true while franz-go makes its immediate second connection attempt after a timeout
+	hasResponded        bool // true once the broker has responded to a produce request (franz-go only)
+	// true if a batch in the response being handled must be retried after a backoff (franz-go only)
+	needsBackoff bool
+	// true if the response being handled named a leader whose epoch is not newer than the known one (franz-go only)
+	gotStaleLeaderHint bool
+	// true if a batch in the response being handled must wait for new metadata (franz-go only)
+	needsMetadata        bool
 	hasLatencyStats      bool  // true once lastReadyAt and lastDrainedAt have been set
 	consecutiveFailures  int32 // number of consecutive failed connections (Java) or failed requests (franz-go)
 	connectFailureCount  int32 // number of consecutive connection attempts that failed to open (Java only)
@@ -44,11 +47,13 @@ type brokerConnection struct {
 	newestRequestIndex   int32
 	nextDrainPartition   int32    // partition from which the next produce request starts collecting batches
 	backoffUntil         sim.Time // end of the backoff for connections (Java) or requests (kgo)
-	backoffWakeAt        sim.Time // time to wake up for a batch that is waiting for the backoff to end; sim.Never if none is waiting
-	throttledUntil       sim.Time // end of the quota throttle, during which the broker reads no request from this client
-	lastAttemptAt        sim.Time // time of the last connection attempt or disconnect (Java only)
-	lastReadyAt          sim.Time // last time that a batch was ready for this broker
-	lastDrainedAt        sim.Time // last time that a ready batch could actually be sent
+	// time to wake up for a batch that is waiting for the backoff to end; sim.Never if none is waiting
+	backoffWakeAt sim.Time
+	// end of the quota throttle, during which the broker reads no request from this client
+	throttledUntil sim.Time
+	lastAttemptAt  sim.Time // time of the last connection attempt or disconnect (Java only)
+	lastReadyAt    sim.Time // last time that a batch was ready for this broker
+	lastDrainedAt  sim.Time // last time that a ready batch could actually be sent
 }
 
 // connections holds a producer's state for all brokers and its requests in flight
@@ -69,7 +74,13 @@ type connections struct {
 // reset closes all connections and drops their requests. Request serial numbers are not reset.
 func (c *connections) reset() {
 	for b := range c.brokers {
-		c.brokers[b] = brokerConnection{oldestRequestIndex: noRequest, newestRequestIndex: noRequest, backoffWakeAt: sim.Never, writeDeadline: sim.Never, maxInFlight: c.config.MaxInFlight}
+		c.brokers[b] = brokerConnection{
+			oldestRequestIndex: noRequest,
+			newestRequestIndex: noRequest,
+			backoffWakeAt:      sim.Never,
+			writeDeadline:      sim.Never,
+			maxInFlight:        c.config.MaxInFlight,
+		}
 		if c.rules.StartsWithOneInFlight && c.config.Idempotence {
 			c.brokers[b].maxInFlight = 1
 		}
@@ -201,7 +212,8 @@ func (p *Producer) backOffConnection(now sim.Time, id kafka.BrokerID) {
 	if p.metadata.hasReceivedMetadata && p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) <= now {
 		p.recordMetadataFailure(now)
 	}
-	b.backoffUntil = now.Add(p.jitteredBackoff(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax, b.consecutiveFailures))
+	b.backoffUntil = now.Add(p.jitteredBackoff(p.config.ReconnectBackoff, p.config.ReconnectBackoffMax,
+		b.consecutiveFailures))
 	b.consecutiveFailures++
 	p.metadata.needsUpdate = true
 }
@@ -285,8 +297,15 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 }
 
 // failRequests fails the requests in flight to a broker, oldest first, whose deadline is not after dueBy.
-func (p *Producer) failRequests(now sim.Time, id kafka.BrokerID, dueBy sim.Time, code ProduceError, out []Effect) []Effect {
-	for b := &p.connections.brokers[id]; b.oldestRequestIndex != noRequest && p.connections.requests[b.oldestRequestIndex].deadline <= dueBy; {
+func (p *Producer) failRequests(
+	now sim.Time,
+	id kafka.BrokerID,
+	dueBy sim.Time,
+	code ProduceError,
+	out []Effect,
+) []Effect {
+	for b := &p.connections.brokers[id]; b.oldestRequestIndex != noRequest &&
+		p.connections.requests[b.oldestRequestIndex].deadline <= dueBy; {
 		first := p.connections.removeInFlightRequest(now, b.oldestRequestIndex)
 		out = p.steps.handleLostRequest(p, now, id, first, code, out)
 	}

@@ -95,7 +95,8 @@ func (e ProduceError) IsRetriable() bool {
 // subclasses of InvalidMetadataException).
 func (e ProduceError) IndicatesStaleMetadata() bool {
 	switch e {
-	case ProduceNotLeader, ProduceUnknownTopicOrPartition, ProduceLeaderNotAvailable, ProduceStorageError, ProduceNetworkError:
+	case ProduceNotLeader, ProduceUnknownTopicOrPartition, ProduceLeaderNotAvailable, ProduceStorageError,
+		ProduceNetworkError:
 		return true
 	case ProduceOK, ProduceNotEnoughReplicas, ProduceNotEnoughReplicasAfterAppend, ProduceTimedOut,
 		ProduceOutOfOrderSequence, ProduceDuplicateSequence, ProduceUnknownProducer, ProduceInvalidProducerEpoch,

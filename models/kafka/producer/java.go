@@ -24,7 +24,13 @@ func (a *accumulator) maybeUpdateLeaderEpoch(q *producerPartition, b *Batch) {
 
 // handleResponseJava handles a produce response as the Java client does
 // (Sender.handleProduceResponse). Leader hints are applied after all batches have been processed.
-func (p *Producer) handleResponseJava(now sim.Time, _ kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
+func (p *Producer) handleResponseJava(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	results []BatchResult,
+	out []Effect,
+) []Effect {
 	i := 0
 	for b := first; b != NoBatch; b = p.acc.batches[b].NextInRequest {
 		out = p.handleBatchResultJava(now, b, results[i], out)
@@ -50,7 +56,13 @@ func (a *accumulator) applyLeaderHint(partition int32, r *BatchResult) {
 }
 
 // handleLostRequestJava retries or fails the batches of a request whose connection was lost.
-func (p *Producer) handleLostRequestJava(now sim.Time, _ kafka.BrokerID, first BatchID, code ProduceError, out []Effect) []Effect {
+func (p *Producer) handleLostRequestJava(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	code ProduceError,
+	out []Effect,
+) []Effect {
 	for b := first; b != NoBatch; b = p.acc.batches[b].NextInRequest {
 		out = p.handleBatchResultJava(now, b, BatchResult{Error: code, Offset: -1, CurrentLeader: kafka.NoBroker}, out)
 		p.acc.updateReadiness(now, p.acc.batches[b].Partition)
@@ -80,7 +92,8 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 	q := &p.acc.partitions[b.Partition]
 	success := p.endAttempt(q, b, r.Error)
 	switch {
-	case b.state == batchCompleted: // The batch already expired while it was in flight, so only its memory remains to be released.
+	case b.state == batchCompleted:
+		// The batch already expired while it was in flight, so only its memory remains to be released.
 		p.acc.releaseBatch(id)
 		return out
 	case success:
@@ -146,7 +159,8 @@ func (p *Producer) failBatch(now sim.Time, q *producerPartition, id BatchID, cod
 	// Request a new producer epoch if the broker has not accepted the batch's sequence number. That
 	// is the case after OUT_OF_ORDER_SEQUENCE_NUMBER, or if the batch fails with retries left. The
 	// partition's sequence numbers then restart (TransactionManager.handleFailedBatch).
-	if b.flags&batchHasSequence != 0 && (code == ProduceOutOfOrderSequence || int64(b.failedAttempts) < p.config.Retries) {
+	if b.flags&batchHasSequence != 0 &&
+		(code == ProduceOutOfOrderSequence || int64(b.failedAttempts) < p.config.Retries) {
 		p.sequenceTracker.requestEpochBump(q)
 	}
 	p.sequenceTracker.untrackBatch(&p.acc, q, id)
@@ -159,7 +173,8 @@ func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
 	if p.rules.Expiry != clientrules.ExpireOnTimer {
 		return out
 	}
-	for id := p.acc.incompleteBatches.head; id != NoBatch && p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incompleteBatches.head {
+	for id := p.acc.incompleteBatches.head; id != NoBatch &&
+		p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incompleteBatches.head {
 		out = p.abandonBatch(now, id, OutcomeExpired, out)
 	}
 	return out

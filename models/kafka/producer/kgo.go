@@ -26,7 +26,13 @@ func (p *Producer) drainBatchesKgo(now sim.Time, id kafka.BrokerID, out []Effect
 	return d, out
 }
 
-func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition int32, d *drainedBatches, out []Effect) []Effect {
+func (p *Producer) drainPartitionKgo(
+	now sim.Time,
+	id kafka.BrokerID,
+	partition int32,
+	d *drainedBatches,
+	out []Effect,
+) []Effect {
 	q := &p.acc.partitions[partition]
 	head := q.queue.head
 	// Skip the partition while it waits for metadata. Also skip it if it has a request in flight,
@@ -92,7 +98,13 @@ func (q *producerPartition) oldestBatch() BatchID {
 
 // failAllBatchesKgo fails every batch of a partition, so that its sequence numbers have no gap
 // (recBuf.failAllRecords).
-func (p *Producer) failAllBatchesKgo(now sim.Time, partition int32, outcome DeliveryOutcome, code ProduceError, out []Effect) []Effect {
+func (p *Producer) failAllBatchesKgo(
+	now sim.Time,
+	partition int32,
+	outcome DeliveryOutcome,
+	code ProduceError,
+	out []Effect,
+) []Effect {
 	a := &p.acc
 	q := &a.partitions[partition]
 	for id := q.unackedBatches.head; id != NoBatch; id = q.unackedBatches.head {
@@ -150,7 +162,13 @@ func (a *accumulator) clearInFlight(now sim.Time, first BatchID) {
 
 // handleResponseKgo handles a produce response as kgo does (sink.handleReqResp,
 // handleRetryBatches).
-func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
+func (p *Producer) handleResponseKgo(
+	now sim.Time,
+	broker kafka.BrokerID,
+	first BatchID,
+	results []BatchResult,
+	out []Effect,
+) []Effect {
 	b := &p.connections.brokers[broker]
 	b.consecutiveFailures = 0
 	b.needsBackoff = false
@@ -177,7 +195,13 @@ func (p *Producer) handleResponseKgo(now sim.Time, broker kafka.BrokerID, first 
 
 // handleBatchResultKgo completes, retries or fails one batch according to its result
 // (sink.handleReqRespBatch).
-func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id BatchID, r BatchResult, out []Effect) []Effect {
+func (p *Producer) handleBatchResultKgo(
+	now sim.Time,
+	broker kafka.BrokerID,
+	id BatchID,
+	r BatchResult,
+	out []Effect,
+) []Effect {
 	b := &p.acc.batches[id]
 	partition := b.Partition
 	q := &p.acc.partitions[partition]
@@ -190,7 +214,8 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 	}
 	q.lastSendSucceeded = false
 	retry := r.Error.IsRetriable() && (int64(b.failedAttempts) <= p.config.Retries || b.flags&batchPossiblyInLog != 0)
-	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer || r.Error == ProduceInvalidProducerEpoch {
+	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer ||
+		r.Error == ProduceInvalidProducerEpoch {
 		// These errors mean that data was lost. franz-go calls OnDataLoss and retries in a new
 		// producer epoch on all partitions. It bumps the epoch only once for all batches of the old
 		// epoch (failProducerID). A fenced transactional producer fails the batch instead of
@@ -228,7 +253,13 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 //   - After a timeout or NOT_ENOUGH_REPLICAS_AFTER_APPEND the leader is unchanged, so the batch is
 //     always resent to it after a backoff.
 //   - After any other error the batch waits for new metadata.
-func (p *Producer) retryBatchKgo(now sim.Time, broker kafka.BrokerID, partition int32, r BatchResult, out []Effect) []Effect {
+func (p *Producer) retryBatchKgo(
+	now sim.Time,
+	broker kafka.BrokerID,
+	partition int32,
+	r BatchResult,
+	out []Effect,
+) []Effect {
 	q := &p.acc.partitions[partition]
 	first := q.oldestBatch()
 	appended := r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend
@@ -266,7 +297,13 @@ func (p *Producer) retryBatchKgo(now sim.Time, broker kafka.BrokerID, partition 
 
 // handleLostRequestKgo handles a request whose connection was lost (handleReqClientErr). Its
 // batches are resent after a broker backoff, which may also refresh the metadata.
-func (p *Producer) handleLostRequestKgo(now sim.Time, broker kafka.BrokerID, first BatchID, _ ProduceError, out []Effect) []Effect {
+func (p *Producer) handleLostRequestKgo(
+	now sim.Time,
+	broker kafka.BrokerID,
+	first BatchID,
+	_ ProduceError,
+	out []Effect,
+) []Effect {
 	backOff := false
 	for id := first; id != NoBatch; id = p.acc.batches[id].NextInRequest {
 		b := &p.acc.batches[id]
@@ -309,7 +346,8 @@ func (p *Producer) backOffKgo(now sim.Time, id kafka.BrokerID) {
 // filling during the dial.
 func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	led := p.acc.partitionsLedBy(id)
-	for partition := p.acc.nonEmptyPartitions.nextCommonMember(led, 0); partition >= 0; partition = p.acc.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+	for partition := p.acc.nonEmptyPartitions.nextCommonMember(led, 0); partition >=
+		0; partition = p.acc.nonEmptyPartitions.nextCommonMember(led, partition+1) {
 		q := &p.acc.partitions[partition]
 		if q.awaitingMetadata {
 			continue

@@ -85,9 +85,11 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 		return d, out
 	}
 	for _, from := range [2]int32{b.nextDrainPartition, 0} {
-		for partition := p.acc.readyPartitions.nextCommonMember(led, from); partition >= 0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
+		for partition := p.acc.readyPartitions.nextCommonMember(led, from); partition >=
+			0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
 			q := &p.acc.partitions[partition]
-			if p.config.Idempotence && (q.inFlightRecordCount >= idempotentRecordsInFlight || p.sequenceTracker.shouldStopDrain(&p.acc, q, q.queue.head)) {
+			if p.config.Idempotence && (q.inFlightRecordCount >= idempotentRecordsInFlight ||
+				p.sequenceTracker.shouldStopDrain(&p.acc, q, q.queue.head)) {
 				continue
 			}
 			out = p.drainPartitionLibrdkafka(now, q, &d, out)
@@ -101,7 +103,12 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 
 // drainPartitionLibrdkafka takes as many of a partition's queued records as fit into one real batch.
 // An idempotent producer must resend each batch unchanged, so it takes only one.
-func (p *Producer) drainPartitionLibrdkafka(now sim.Time, q *producerPartition, d *drainedBatches, out []Effect) []Effect {
+func (p *Producer) drainPartitionLibrdkafka(
+	now sim.Time,
+	q *producerPartition,
+	d *drainedBatches,
+	out []Effect,
+) []Effect {
 	records := 0
 	bytes := kgoBatchOverhead
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
@@ -109,7 +116,8 @@ func (p *Producer) drainPartitionLibrdkafka(now sim.Time, q *producerPartition, 
 		b := &p.acc.batches[id]
 		records += int(b.RecordCount)
 		bytes += b.uncompressedBytes
-		if d.count > 0 && (p.config.Idempotence || b.retryAt > now || records > p.config.Librdkafka.BatchRecords || bytes > p.config.BatchSize) {
+		if d.count > 0 && (p.config.Idempotence || b.retryAt > now || records > p.config.Librdkafka.BatchRecords ||
+			bytes > p.config.BatchSize) {
 			break
 		}
 		p.acc.drainBatch(d, id)
@@ -126,7 +134,13 @@ func (p *Producer) requestDeadlineLibrdkafka(now sim.Time, first BatchID) sim.Ti
 	return p.scanTimer.Next(min(expiry, now.Add(p.config.RequestTimeout+p.config.RequestOverhead)))
 }
 
-func (p *Producer) handleResponseLibrdkafka(now sim.Time, _ kafka.BrokerID, first BatchID, results []BatchResult, out []Effect) []Effect {
+func (p *Producer) handleResponseLibrdkafka(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	results []BatchResult,
+	out []Effect,
+) []Effect {
 	partition := p.acc.batches[first].Partition
 	random := p.rng
 	for i, id := 0, first; id != NoBatch; i, id = i+1, p.acc.batches[id].NextInRequest {
@@ -138,7 +152,13 @@ func (p *Producer) handleResponseLibrdkafka(now sim.Time, _ kafka.BrokerID, firs
 	return out
 }
 
-func (p *Producer) handleLostRequestLibrdkafka(now sim.Time, _ kafka.BrokerID, first BatchID, code ProduceError, out []Effect) []Effect {
+func (p *Producer) handleLostRequestLibrdkafka(
+	now sim.Time,
+	_ kafka.BrokerID,
+	first BatchID,
+	code ProduceError,
+	out []Effect,
+) []Effect {
 	random := p.rng
 	for id := first; id != NoBatch; id = p.acc.batches[id].NextInRequest {
 		p.rng = random // as in handleResponseLibrdkafka
@@ -159,7 +179,8 @@ func (p *Producer) handleBatchResultLibrdkafka(now sim.Time, id BatchID, r *Batc
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
 	}
 	// A response that names a leadership error does not use up a retry, even with retries=0.
-	if r.Error != ProduceNotLeader && r.Error != ProduceUnknownTopicOrPartition && r.Error != ProduceLeaderNotAvailable {
+	if r.Error != ProduceNotLeader && r.Error != ProduceUnknownTopicOrPartition &&
+		r.Error != ProduceLeaderNotAvailable {
 		if !p.canRetry(now, q, b, r.Error) {
 			return p.failBatch(now, q, id, r.Error, out)
 		}
@@ -194,7 +215,8 @@ func (p *Producer) applyMetadataLibrdkafka(now sim.Time, partitions []PartitionM
 		b.backoffUntil = 0
 		led := p.acc.partitionsLedBy(kafka.BrokerID(id))
 		if ForgetsNewLeader(&p.rng) {
-			for partition := led.nextCommonMember(led, 0); partition >= 0; partition = led.nextCommonMember(led, partition+1) {
+			for partition := led.nextCommonMember(led, 0); partition >=
+				0; partition = led.nextCommonMember(led, partition+1) {
 				forgotten = append(forgotten, partition)
 			}
 		}
@@ -217,7 +239,8 @@ func (p *Producer) backOffConnectionLibrdkafka(now sim.Time, b *brokerConnection
 // while a partition has no reachable leader (rd_kafka_topic_scan_all).
 func (p *Producer) scanLibrdkafka(now sim.Time, out []Effect) []Effect {
 	p.nextScanAt = p.scanTimer.Next(now + 1)
-	for id := p.acc.incompleteBatches.head; id != NoBatch && p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; {
+	for id := p.acc.incompleteBatches.head; id != NoBatch &&
+		p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; {
 		next := p.acc.batches[id].linksByList[incompleteBatchList].next
 		if p.acc.batches[id].state == batchQueued {
 			out = p.abandonBatch(now, id, OutcomeExpired, out)
@@ -229,7 +252,8 @@ func (p *Producer) scanLibrdkafka(now sim.Time, out []Effect) []Effect {
 		p.metadata.needsUpdate = true
 	}
 	for id := range p.connections.brokers {
-		if p.connections.brokers[id].state != connectionOpen && p.acc.nonEmptyPartitions.intersects(p.acc.partitionsLedBy(kafka.BrokerID(id))) {
+		if p.connections.brokers[id].state != connectionOpen &&
+			p.acc.nonEmptyPartitions.intersects(p.acc.partitionsLedBy(kafka.BrokerID(id))) {
 			p.metadata.needsUpdate = true
 		}
 	}

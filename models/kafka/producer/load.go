@@ -29,7 +29,8 @@ type Load struct {
 type load struct {
 	Load
 	streams []stream
-	// dueAt holds, for each stream, the arrival time at which it next needs attention. next is the index of the earliest.
+	// dueAt holds, for each stream, the arrival time at which it next needs attention. next is the
+	// index of the earliest.
 	dueAt []sim.Time
 	next  int
 	// blockedAt is the arrival time of the first record that found no room, or Never. Later records of all streams
@@ -45,11 +46,12 @@ type stream struct {
 	fraction  float64 // of the application's records
 	isBlocked bool    // its records find no room, or the process is down
 
-	taken   streamPosition // the records that were appended or dropped
-	quota   int64          // number of the last record that is sure to fit into the buffer; see divideBuffer
-	runEnd  int64          // number of the last record of the current run
-	nextAt  sim.Time       // arrival time of the first record that is not taken, or 0 until nextArrival has drawn it
-	horizon streamPosition // the records that fitted into the latest batch for which they were drawn; see lastRecordWithin
+	taken  streamPosition // the records that were appended or dropped
+	quota  int64          // number of the last record that is sure to fit into the buffer; see divideBuffer
+	runEnd int64          // number of the last record of the current run
+	nextAt sim.Time       // arrival time of the first record that is not taken, or 0 until nextArrival has drawn it
+	// the records that fitted into the latest batch for which they were drawn; see lastRecordWithin
+	horizon streamPosition
 	// hasDeadline reports whether the run ends at dueAt because of a timer, and not because of a record.
 	hasDeadline bool
 
@@ -319,7 +321,8 @@ func (p *Producer) discardBlockedRecords(until sim.Time, out []Effect) []Effect 
 // EndLoad reports all records of the load that have arrived by now. No input may follow.
 func (p *Producer) EndLoad(now sim.Time, out []Effect) []Effect { return p.abandonLoad(now, 0, out) }
 
-// abandonLoad reports all records that have arrived, those that are waiting with the given outcome, and blocks all streams.
+// abandonLoad reports all records that have arrived, those that are waiting with the given outcome,
+// and blocks all streams.
 func (p *Producer) abandonLoad(now sim.Time, outcome DeliveryOutcome, out []Effect) []Effect {
 	l := p.load
 	if l == nil {

@@ -51,7 +51,11 @@ func (p *Producer) runLimitLibrdkafka(b *Batch) runLimit {
 	if !p.load.HasKeys {
 		until = min(until, p.stickyPartition.expiresAt)
 	}
-	return runLimit{int64(p.config.Librdkafka.BatchRecords) - int64(b.RecordCount) - 1, p.config.BatchSize - kgoBatchOverhead - b.uncompressedBytes, until}
+	return runLimit{
+		int64(p.config.Librdkafka.BatchRecords) - int64(b.RecordCount) - 1,
+		p.config.BatchSize - kgoBatchOverhead - b.uncompressedBytes,
+		until,
+	}
 }
 
 // runLimitOf returns the limit of a stream's next run.
@@ -65,7 +69,8 @@ func (p *Producer) runLimitOf(now sim.Time, s *stream) runLimit {
 	if p.load.HasKeys {
 		return limit
 	}
-	if p.stickyPartition.partition != b.Partition || p.newPartitionPicker(now).shouldLeaveStickyPartitionEarly(b.Partition) {
+	if p.stickyPartition.partition != b.Partition ||
+		p.newPartitionPicker(now).shouldLeaveStickyPartitionEarly(b.Partition) {
 		return runLimit{}
 	}
 	if leader := p.LeaderOf(b.Partition); p.partitioner != scenario.DefaultPartitioner && leader != kafka.NoBroker {
@@ -168,7 +173,8 @@ func (p *Producer) reviewStickyRun(now sim.Time) {
 		return
 	}
 	s := &p.load.streams[0]
-	if p.partitioner != scenario.DefaultPartitioner || !p.newPartitionPicker(now).isWritable(p.acc.batches[s.batch].Partition) {
+	if p.partitioner != scenario.DefaultPartitioner ||
+		!p.newPartitionPicker(now).isWritable(p.acc.batches[s.batch].Partition) {
 		p.appendArrived(s, p.admittedUntil(now))
 		p.planRun(now, s)
 	}
@@ -187,8 +193,9 @@ func (p *Producer) interruptRuns(until sim.Time) {
 // minQuota is the mean number of records per stream below which quotas take more draws than they save.
 const minQuota = 2
 
-// divideBuffer gives each stream a part of the free buffer as its quota, so that the streams can fill their runs without
-// regard to each other. It follows interruptRuns and the record of stream latest that arrived at the given time.
+// divideBuffer gives each stream a part of the free buffer as its quota, so that the streams can
+// fill their runs without regard to each other. It follows interruptRuns and the record of stream
+// latest that arrived at the given time.
 //
 // The quotas are the records that arrive until a common time, so they all run out together. That time is chosen so that
 // the records are expected to leave two standard deviations of the buffer free.
@@ -198,7 +205,9 @@ func (p *Producer) divideBuffer(now sim.Time, latest *stream, at sim.Time) {
 		latest.quota = unlimited
 		return
 	}
-	free := streamPosition{p.config.BufferRecords - p.acc.recordCount, unit.Bytes(p.config.BufferMemory) - p.acc.memoryUsed}
+	free := streamPosition{
+		p.config.BufferRecords - p.acc.recordCount, unit.Bytes(p.config.BufferMemory) - p.acc.memoryUsed,
+	}
 	room := min(float64(free.count), float64(free.size)/l.Records.Sizes.Mean())
 	room -= float64(2 * math.Sqrt(room*(1+l.Records.Sizes.RelativeVariance())))
 	for ; room >= float64(minQuota*len(l.streams)); room /= 2 {

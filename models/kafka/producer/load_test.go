@@ -70,7 +70,8 @@ func (d *loadDriver) apply(t *testing.T, effects []Effect) {
 			d.after(time.Millisecond, func() []Effect { return d.producer.OnConnected(d.now, e.Broker, nil) })
 		case BatchDone:
 			b := d.producer.Batch(e.Batch)
-			d.batches = append(d.batches, fmt.Sprint(d.now, b.Partition, b.RecordCount, b.Bytes, b.CreatedAt, b.BaseSequence, e.Outcome))
+			d.batches = append(d.batches,
+				fmt.Sprint(d.now, b.Partition, b.RecordCount, b.Bytes, b.CreatedAt, b.BaseSequence, e.Outcome))
 			if d.producer.load != nil && d.reported[e.Batch] != int64(b.RecordCount) {
 				t.Fatalf("%d records were reported for a batch of %d", d.reported[e.Batch], b.RecordCount)
 			}
@@ -90,10 +91,15 @@ func (d *loadDriver) apply(t *testing.T, effects []Effect) {
 // runLoad sends evenly spaced records, as a Load or one by one. With several fractions, each is a partition's.
 func runLoad(t *testing.T, o Options, fractions []float64, isLoad bool) *loadDriver {
 	t.Helper()
-	d := &loadDriver{producer: New(o), wakeAt: sim.Never, reported: map[BatchID]int64{}, dropped: map[DeliveryOutcome]int64{}}
+	d := &loadDriver{
+		producer: New(o), wakeAt: sim.Never, reported: map[BatchID]int64{}, dropped: map[DeliveryOutcome]int64{},
+	}
 	records := workload.StreamOptions{
-		Curve:    workload.NewCurve(scenario.RateCurve{Shape: scenario.ConstantRate, Peak: 20_011.7, Weekend: 1}, loadDuration),
-		Arrivals: scenario.EvenlySpacedArrivals, Phase: 0.5, Sizes: workload.NewSizeSampler(scenario.RecordSize{Mean: loadRecordSize, Fixed: true}),
+		Curve: workload.NewCurve(scenario.RateCurve{Shape: scenario.ConstantRate, Peak: 20_011.7, Weekend: 1},
+			loadDuration),
+		Arrivals: scenario.EvenlySpacedArrivals,
+		Phase:    0.5,
+		Sizes:    workload.NewSizeSampler(scenario.RecordSize{Mean: loadRecordSize, Fixed: true}),
 	}
 	nextArrivalAt, onArrival := d.producer.NextArrivalAt, func() []Effect { return d.producer.OnArrival(d.now, nil) }
 	if isLoad {
@@ -124,7 +130,10 @@ func runLoad(t *testing.T, o Options, fractions []float64, isLoad bool) *loadDri
 	}
 }
 
-func (d *loadDriver) singleRecords(o workload.StreamOptions, fractions []float64) (nextAt func() sim.Time, send func() []Effect) {
+func (d *loadDriver) singleRecords(
+	o workload.StreamOptions,
+	fractions []float64,
+) (nextAt func() sim.Time, send func() []Effect) {
 	streams := make([]workload.RecordStream, len(fractions))
 	sent := make([]int64, len(fractions))
 	due := make([]sim.Time, len(fractions))
@@ -156,7 +165,9 @@ func TestLoadFormsTheSameBatchesAsSingleRecords(t *testing.T) {
 	librdkafka.AdaptivePartitioner = false
 	librdkafka.Librdkafka.BatchRecords = 300
 	librdkafka.Librdkafka.StickyLinger = 31 * time.Millisecond
-	configs := map[scenario.Client]scenario.ProducerConfig{scenario.Java: javaConfig(), scenario.FranzGo: kgoConfig(), scenario.Librdkafka: librdkafka}
+	configs := map[scenario.Client]scenario.ProducerConfig{
+		scenario.Java: javaConfig(), scenario.FranzGo: kgoConfig(), scenario.Librdkafka: librdkafka,
+	}
 	shrinkBuffer := func(o *Options) {
 		o.Config.BufferMemory = 200_000
 		o.Config.BufferRecords = 1500
@@ -204,7 +215,8 @@ func compareLoads(t *testing.T, got, want *loadDriver) {
 		}
 	}
 	if len(got.batches) != len(want.batches) || !maps.Equal(got.dropped, want.dropped) {
-		t.Errorf("%d batches and drops of %v, want %d and %v", len(got.batches), got.dropped, len(want.batches), want.dropped)
+		t.Errorf("%d batches and drops of %v, want %d and %v",
+			len(got.batches), got.dropped, len(want.batches), want.dropped)
 	}
 	if got.inputs > want.inputs/10 {
 		t.Errorf("the load took %d inputs, and single records %d", got.inputs, want.inputs)

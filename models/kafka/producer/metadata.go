@@ -14,18 +14,23 @@ const kgoMinMetadataInterval = 10 * time.Millisecond
 
 // producerMetadata tracks when metadata was last requested and when it may be requested again.
 type producerMetadata struct {
-	hasReceivedMetadata    bool           // true once at least one metadata response has arrived
-	needsUpdate            bool           // true if the client must refresh its metadata as soon as the backoff allows
-	inFlight               bool           // a metadata request is in flight
-	consecutiveFailures    int32          // number of consecutive failed metadata requests
-	unchangedResponseCount int32          // number of consecutive metadata responses without a newer leader epoch (Java only)
-	lastSuccessAt          sim.Time       // time of the last successful metadata response
-	backoffUntil           sim.Time       // earliest time at which the next metadata request may be sent
-	initialAge             time.Duration  // age assumed for the first metadata response, which brings the first periodic refresh forward
-	requestBroker          kafka.BrokerID // broker that the client chose for the metadata request in flight, or NoBroker
-	awaitingConnection     bool           // true while a Java client's metadata request waits for a connection attempt to finish
-	lookupRetries          int32          // number of consecutive requests that were repeated because a partition had no leader
-	lookupBackoff          time.Duration  // wait before the latest of them
+	hasReceivedMetadata bool  // true once at least one metadata response has arrived
+	needsUpdate         bool  // true if the client must refresh its metadata as soon as the backoff allows
+	inFlight            bool  // a metadata request is in flight
+	consecutiveFailures int32 // number of consecutive failed metadata requests
+	// number of consecutive metadata responses without a newer leader epoch (Java only)
+	unchangedResponseCount int32
+	lastSuccessAt          sim.Time // time of the last successful metadata response
+	backoffUntil           sim.Time // earliest time at which the next metadata request may be sent
+	// age assumed for the first metadata response, which brings the first periodic refresh forward
+	initialAge time.Duration
+	// broker that the client chose for the metadata request in flight, or NoBroker
+	requestBroker kafka.BrokerID
+	// true while a Java client's metadata request waits for a connection attempt to finish
+	awaitingConnection bool
+	// number of consecutive requests that were repeated because a partition had no leader
+	lookupRetries int32
+	lookupBackoff time.Duration // wait before the latest of them
 }
 
 func (m *producerMetadata) isInFlightTo(id kafka.BrokerID) bool {
@@ -75,7 +80,8 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m.inFlight = true
 	m.requestBroker = node
 	if p.rules.Metadata == clientrules.MetadataAfterMinAge {
-		m.needsUpdate = false // Clear the flag on sending, so that a refresh requested while this request is in flight causes another one.
+		// Clear the flag on sending, so that a refresh requested while this request is in flight causes another one.
+		m.needsUpdate = false
 	}
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
 }
@@ -92,8 +98,11 @@ func (p *Producer) chooseMetadataNode(now sim.Time, out []Effect) (kafka.BrokerI
 			return kafka.NodeConnectionState{Unavailable: true}
 		}
 		return kafka.NodeConnectionState{
-			Ready: b.state == connectionOpen && b.inFlightRequestCount < b.maxInFlight, Connecting: b.state == connectionPending,
-			InFlightRequests: b.inFlightRequestCount, LastConnectAttempt: b.lastAttemptAt, Unavailable: b.state == connectionOpen || now < b.backoffUntil,
+			Ready:              b.state == connectionOpen && b.inFlightRequestCount < b.maxInFlight,
+			Connecting:         b.state == connectionPending,
+			InFlightRequests:   b.inFlightRequestCount,
+			LastConnectAttempt: b.lastAttemptAt,
+			Unavailable:        b.state == connectionOpen || now < b.backoffUntil,
 		}
 	})
 	if at < 0 {
@@ -123,7 +132,8 @@ func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 		return out
 	}
 	p.acc.recycleBatches()
-	if m.requestBroker == kafka.NoBroker || p.connections.brokers[m.requestBroker].state != connectionOpen || p.rules.KeepsSilentConnection {
+	if m.requestBroker == kafka.NoBroker || p.connections.brokers[m.requestBroker].state != connectionOpen ||
+		p.rules.KeepsSilentConnection {
 		out = p.failMetadataRequest(now, out)
 	} else {
 		out = append(out, Effect{Kind: DisconnectFrom, Broker: m.requestBroker})
@@ -199,7 +209,8 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 		p.acc.setLeader(partition, v.Leader)
 		p.acc.updateReadiness(now, partition)
 	}
-	m.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, max(0, m.unchangedResponseCount-1)))
+	m.backoffUntil = now.Add(p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax,
+		max(0, m.unchangedResponseCount-1)))
 	return out
 }
 

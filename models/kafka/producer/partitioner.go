@@ -37,7 +37,10 @@ type partitionPicker struct {
 }
 
 func (p *Producer) newPartitionPicker(now sim.Time) *partitionPicker {
-	return &partitionPicker{now, p.rules.Keyless, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.stickyPartition, &p.rng}
+	return &partitionPicker{
+		now, p.rules.Keyless, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections,
+		&p.stickyPartition, &p.rng,
+	}
 }
 
 // stickyPartitionJava returns the Java client's partition for the next record without a key
@@ -68,14 +71,16 @@ func (p *partitionPicker) updateStickyPartition(appended unit.Bytes, complete bo
 // (longest queue + 1 − its own queue), counted in batches. Kafka uses the queue lengths last seen
 // by its sender thread, whereas the model uses the current ones.
 func (p *partitionPicker) pickPartitionJava() int32 {
-	adaptive := p.config.AdaptivePartitioner && p.acc.usedPartitionCount >= p.knownPartitionCount && p.acc.usedPartitionCount > 1
+	adaptive := p.config.AdaptivePartitioner && p.acc.usedPartitionCount >= p.knownPartitionCount &&
+		p.acc.usedPartitionCount > 1
 	if p.partitioner == scenario.DefaultPartitioner && p.config.AvailabilityTimeout == scenario.Forever &&
 		!p.acc.leaderlessPartitions.intersects(p.acc.allPartitions) {
 		return p.pickAmongAllPartitions(adaptive)
 	}
 	best := p.bestPreferenceRank()
 	count, longest, queued := p.queueStats(best, adaptive)
-	if count == 0 { // Pick uniformly instead, because every candidate partition exceeds partitioner.availability.timeout.ms.
+	// Pick uniformly instead, because every candidate partition exceeds partitioner.availability.timeout.ms.
+	if count == 0 {
 		adaptive = false
 		count, longest, queued = p.queueStats(best, adaptive)
 	}
@@ -109,14 +114,16 @@ func (p *partitionPicker) pickAmongAllPartitions(adaptive bool) int32 {
 	nonEmpty := p.acc.nonEmptyPartitions
 	fullWeight := 1
 	queued := 0
-	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >= 0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >=
+		0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
 		length := int(p.acc.partitions[partition].queuedBatchCount)
 		fullWeight = max(fullWeight, length+1)
 		queued += length
 	}
 	// Each partition has fullWeight consecutive numbers. Skip as many of its last ones as it has batches.
 	drawn := p.rng.IntN(p.knownPartitionCount*fullWeight - queued)
-	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >= 0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >=
+		0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
 		length := int(p.acc.partitions[partition].queuedBatchCount)
 		if drawn < int(partition+1)*fullWeight-length {
 			break
@@ -154,7 +161,8 @@ func (p *partitionPicker) exceedsAvailabilityTimeout(partition int32) bool {
 	b := &p.connections.brokers[leader]
 	last := b.lastReadyAt
 	if !p.acc.brokersToDrain.has(int32(leader)) && p.acc.readyPartitions.intersects(p.acc.partitionsLedBy(leader)) {
-		last = p.now // Count the stall up to now: batches are still ready because the broker accepted none at the last attempt.
+		// Count the stall up to now: batches are still ready because the broker accepted none at the last attempt.
+		last = p.now
 	}
 	return last.Sub(b.lastDrainedAt) > p.config.AvailabilityTimeout
 }
@@ -226,7 +234,8 @@ func (p *partitionPicker) isAvailable(partition int32) bool {
 	if head := q.queue.head; head != NoBatch && p.acc.batches[head].failedAttempts > 0 {
 		return false
 	}
-	return !p.connections.brokers[q.leader].isUnreachable() && p.connections.oldestRequestAge(p.now, q.leader) <= unresponsiveThreshold
+	return !p.connections.brokers[q.leader].isUnreachable() &&
+		p.connections.oldestRequestAge(p.now, q.leader) <= unresponsiveThreshold
 }
 
 // preferenceRank returns the partitioner's preference for a partition, where 0 is best. A record goes to one

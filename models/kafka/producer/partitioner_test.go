@@ -61,26 +61,34 @@ func checkPickFrequencies(t *testing.T, pick func() int32, shares []float64) {
 func TestJavaPartitionerPrefersShorterQueues(t *testing.T) {
 	t.Parallel()
 	p := newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() },
+		[]float64{4. / 8, 1. / 8, 3. / 8})
 
-	p.acc.setLeader(0, kafka.NoBroker) // Make partition 0 leaderless. The other two, with queue lengths 3 and 1, then get weights 1 and 3.
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{0, 1. / 4, 3. / 4})
+	// Make partition 0 leaderless. The other two, with queue lengths 3 and 1, then get weights 1 and 3.
+	p.acc.setLeader(0, kafka.NoBroker)
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() },
+		[]float64{0, 1. / 4, 3. / 4})
 
 	p = newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
 	p.acc.usedPartitionCount = 2 // Pretend that one partition has had no batch yet, which makes the choice uniform.
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() },
+		[]float64{1. / 3, 1. / 3, 1. / 3})
 
 	p.config.AdaptivePartitioner = false
 	p.acc.usedPartitionCount = 3
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() },
+		[]float64{1. / 3, 1. / 3, 1. / 3})
 }
 
 func TestKgoPartitionerWeightsByInverseBacklog(t *testing.T) {
 	t.Parallel()
-	p := newProducerWithQueues(t, scenario.FranzGo, []int32{0, 3, 1}) // backlogs of 0, 3 and 1 records give weights 1, 1/4 and 1/2
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() }, []float64{4. / 7, 1. / 7, 2. / 7})
+	// backlogs of 0, 3 and 1 records give weights 1, 1/4 and 1/2
+	p := newProducerWithQueues(t, scenario.FranzGo, []int32{0, 3, 1})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() },
+		[]float64{4. / 7, 1. / 7, 2. / 7})
 	p.acc.partitions[0].hasMetadataLoadError = true
-	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() }, []float64{0, 1. / 3, 2. / 3})
+	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionKgo() },
+		[]float64{0, 1. / 3, 2. / 3})
 }
 
 func TestIndexSet(t *testing.T) {

@@ -31,11 +31,12 @@ type Options struct {
 	ClientVersion         kafkaconfig.LibraryVersion
 	Partitioner           scenario.Partitioner
 	Config                scenario.ProducerConfig
-	PartitionCount        int   // the topic's partition count, including partitions added later; at least 1
-	InitialPartitionCount int   // number of partitions that exist when the client starts; 0 means PartitionCount
-	BrokerCount           int   // number of brokers, with ids 1..BrokerCount
-	BrokerIDOffset        int   // is added to these ids, for a cluster whose brokers are numbered after those of another
-	ProducerID            int64 // producer id, for idempotence
+	PartitionCount        int // the topic's partition count, including partitions added later; at least 1
+	InitialPartitionCount int // number of partitions that exist when the client starts; 0 means PartitionCount
+	BrokerCount           int // number of brokers, with ids 1..BrokerCount
+	// is added to these ids, for a cluster whose brokers are numbered after those of another
+	BrokerIDOffset int
+	ProducerID     int64 // producer id, for idempotence
 	// InitialMetadataAge is how old the first metadata response is assumed to be. It brings the
 	// first periodic refresh (metadata.max.age.ms) forward by that much.
 	InitialMetadataAge time.Duration
@@ -104,7 +105,8 @@ type Producer struct {
 // Spec cannot produce.
 func New(o Options) *Producer {
 	if o.PartitionCount < 1 || o.BrokerCount < 1 {
-		panic(fmt.Sprintf("producer: a producer needs partitions and brokers, got %d and %d", o.PartitionCount, o.BrokerCount))
+		panic(fmt.Sprintf("producer: a producer needs partitions and brokers, got %d and %d",
+			o.PartitionCount, o.BrokerCount))
 	}
 	if o.Config.MaxInFlight < 1 || o.Config.BatchSize < 1 || o.Config.Acks == 0 || o.Client == 0 || o.Partitioner == 0 {
 		panic(fmt.Sprintf("producer: incomplete producer options %+v", o))
@@ -115,12 +117,21 @@ func New(o Options) *Producer {
 	}
 	lastBrokerID := o.BrokerIDOffset + o.BrokerCount
 	p := &Producer{
-		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner,
-		rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount, picksTwice: rules.PicksTwice(o.ClientVersion),
-		acc: newAccumulator(rules, &o.Config, o.PartitionCount, lastBrokerID),
+		config:              &o.Config,
+		client:              o.Client,
+		rules:               rules,
+		steps:               stepsOf(rules.Steps),
+		partitioner:         o.Partitioner,
+		rng:                 o.RandomStream,
+		knownPartitionCount: o.InitialPartitionCount,
+		picksTwice:          rules.PicksTwice(o.ClientVersion),
+		acc:                 newAccumulator(rules, &o.Config, o.PartitionCount, lastBrokerID),
 		connections: connections{
-			rules: rules, config: &o.Config, firstBrokerID: o.BrokerIDOffset + 1,
-			brokers: make([]brokerConnection, lastBrokerID+1), timedBrokers: make(indexSet, bitsetWordCount(lastBrokerID+1)),
+			rules:         rules,
+			config:        &o.Config,
+			firstBrokerID: o.BrokerIDOffset + 1,
+			brokers:       make([]brokerConnection, lastBrokerID+1),
+			timedBrokers:  make(indexSet, bitsetWordCount(lastBrokerID+1)),
 		},
 		sequenceTracker: sequenceTracker{enabled: o.Config.Idempotence && rules.Steps != clientrules.FranzGoSteps},
 	}
@@ -180,7 +191,9 @@ func (p *Producer) Crash(now sim.Time, out []Effect) []Effect {
 		b = next
 	}
 	for p.waitingRecords.length > 0 {
-		out = append(out, Effect{Kind: RecordDropped, RecordID: p.waitingRecords.front().record.ID, Outcome: OutcomeCrashed})
+		out = append(out, Effect{
+			Kind: RecordDropped, RecordID: p.waitingRecords.front().record.ID, Outcome: OutcomeCrashed,
+		})
 		p.waitingRecords.pop()
 	}
 	p.reset(p.sequenceTracker.producerID)
@@ -295,7 +308,12 @@ func (p *Producer) jitteredBackoff(base, maxBackoff time.Duration, attempts int3
 
 // ExponentialBackoff returns base × 2^attempts with ±20% jitter, capped at maxBackoff, as all clients compute
 // it (ExponentialBackoff.java; kgo config.go defaultCfg). Some libraries also apply the cap before the jitter.
-func ExponentialBackoff(s *rng.Stream, client scenario.Client, base, maxBackoff time.Duration, attempts int32) time.Duration {
+func ExponentialBackoff(
+	s *rng.Stream,
+	client scenario.Client,
+	base, maxBackoff time.Duration,
+	attempts int32,
+) time.Duration {
 	if base >= maxBackoff {
 		return maxBackoff
 	}

@@ -14,7 +14,8 @@ const noRequest int32 = -1
 
 // A producerRequest is one produce request in flight.
 type producerRequest struct {
-	id                    ProduceRequestID // unique request id; its low 32 bits are the request's index in connections.requests
+	// unique request id; its low 32 bits are the request's index in connections.requests
+	id                    ProduceRequestID
 	inFlight              bool
 	broker                kafka.BrokerID
 	firstBatch            BatchID
@@ -39,8 +40,14 @@ func (c *connections) addInFlightRequest(now sim.Time, id kafka.BrokerID, d *dra
 	c.lastRequestSerial++
 	r := &c.requests[index]
 	*r = producerRequest{
-		id: ProduceRequestID(c.lastRequestSerial<<32 | int64(index)), broker: id, firstBatch: d.first, batchCount: d.count, bytes: d.bytes, sentAt: now,
-		prev: noRequest, next: c.firstFreeRequestIndex,
+		id:         ProduceRequestID(c.lastRequestSerial<<32 | int64(index)),
+		broker:     id,
+		firstBatch: d.first,
+		batchCount: d.count,
+		bytes:      d.bytes,
+		sentAt:     now,
+		prev:       noRequest,
+		next:       c.firstFreeRequestIndex,
 	}
 	if c.config.Acks == scenario.AcksNone {
 		c.firstFreeRequestIndex = index
@@ -109,7 +116,8 @@ func (c *connections) removeInFlightRequest(now sim.Time, index int32) BatchID {
 func (p *Producer) HasBatchInFlight(id kafka.BrokerID, partition int32) bool {
 	for r := p.connections.brokers[id].oldestRequestIndex; r != noRequest; r = p.connections.requests[r].next {
 		request := &p.connections.requests[r]
-		for b, n := request.firstBatch, request.batchCount; b != NoBatch && n > 0; b, n = p.acc.batches[b].NextInRequest, n-1 {
+		for b, n := request.firstBatch,
+			request.batchCount; b != NoBatch && n > 0; b, n = p.acc.batches[b].NextInRequest, n-1 {
 			if p.acc.batches[b].Partition == partition {
 				return true
 			}

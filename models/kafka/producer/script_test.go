@@ -111,9 +111,13 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 			applySetting(t, &o.Config, a.Key, value)
 		}
 	}
-	s := &producerScript{producer: New(o), wakeAt: sim.Never, partitionMetadata: make([]PartitionMetadata, o.PartitionCount)}
+	s := &producerScript{
+		producer: New(o), wakeAt: sim.Never, partitionMetadata: make([]PartitionMetadata, o.PartitionCount),
+	}
 	for part := range s.partitionMetadata {
-		s.partitionMetadata[part] = PartitionMetadata{Leader: kafka.BrokerID(1 + part%o.BrokerCount), AllReplicasInSync: true}
+		s.partitionMetadata[part] = PartitionMetadata{
+			Leader: kafka.BrokerID(1 + part%o.BrokerCount), AllReplicasInSync: true,
+		}
 	}
 	s.suppressOutput = !cold
 	s.printEffects(s.producer.Start(0, nil))
@@ -132,7 +136,9 @@ func applySetting(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	t.Helper()
 	switch key {
 	case "acks":
-		c.Acks = map[string]scenario.Acks{"0": scenario.AcksNone, "1": scenario.AcksLeader, "all": scenario.AcksAll}[value]
+		c.Acks = map[string]scenario.Acks{
+			"0": scenario.AcksNone, "1": scenario.AcksLeader, "all": scenario.AcksAll,
+		}[value]
 		c.Idempotence = c.Idempotence && c.Acks == scenario.AcksAll
 	case "idempotence":
 		c.Idempotence = value == "on"
@@ -157,7 +163,8 @@ func applySetting(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	case "max_request":
 		c.MaxRequestSize = unit.Bytes(kafkatest.ParseInt(t, value))
 	case "compression":
-		c.CompressionRatio = float64(kafkatest.ParseInt(t, value)) / 100 // The script gives the compressed size as a percentage of the uncompressed size.
+		// The script gives the compressed size as a percentage of the uncompressed size.
+		c.CompressionRatio = float64(kafkatest.ParseInt(t, value)) / 100
 	case "min_age":
 		c.MetadataMinAge = kafkatest.ParseDuration(t, value)
 	case "max_age":
@@ -204,7 +211,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 		s.printEffects(s.producer.Restart(s.now, s.producer.sequenceTracker.producerID+1, nil))
 	case "buffer":
 		records, memory := s.producer.BufferUsage()
-		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.producer.WaitingRecordCount())
+		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n",
+			records, memory, s.producer.WaitingRecordCount())
 	default:
 		t.Fatalf("unknown command %q", d.Cmd)
 	}
@@ -234,7 +242,8 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	}
 	var runs []recordRange
 	for range n {
-		placed, batch, previous, effects := s.producer.SendRecord(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
+		placed, batch, previous, effects := s.producer.SendRecord(s.now,
+			Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
 		s.recordSizes = append(s.recordSizes, unit.Bytes(size))
 		s.nextRecordInBatch = append(s.nextRecordInBatch, NoRecord)
 		if previous != NoRecord {
@@ -356,7 +365,8 @@ func (s *producerScript) deliverMetadata(t *testing.T, d *datadriven.TestData) {
 				}
 				if leader != s.partitionMetadata[part].Leader {
 					s.partitionMetadata[part].Leader = leader
-					s.partitionMetadata[part].Epoch = max(s.partitionMetadata[part].Epoch, s.producer.acc.partitions[part].leaderEpoch) + 1
+					s.partitionMetadata[part].Epoch = max(s.partitionMetadata[part].Epoch,
+						s.producer.acc.partitions[part].leaderEpoch) + 1
 				}
 			}
 		case "lagging":
@@ -451,15 +461,23 @@ func (s *producerScript) formatBatches(first BatchID) string {
 
 func outcomeName(o DeliveryOutcome) string {
 	return map[DeliveryOutcome]string{
-		OutcomeAcked: "acknowledged", OutcomeExpired: "expired", OutcomeRetriesExhausted: "out of retries",
-		OutcomeFatal: "failed", OutcomeBufferFull: "buffer full", OutcomeNoMetadata: "no metadata",
-		OutcomeTooLarge: "too large", OutcomeCrashed: "crashed", OutcomeSplit: "split", OutcomeNoLeader: "has no leader",
+		OutcomeAcked:            "acknowledged",
+		OutcomeExpired:          "expired",
+		OutcomeRetriesExhausted: "out of retries",
+		OutcomeFatal:            "failed",
+		OutcomeBufferFull:       "buffer full",
+		OutcomeNoMetadata:       "no metadata",
+		OutcomeTooLarge:         "too large",
+		OutcomeCrashed:          "crashed",
+		OutcomeSplit:            "split",
+		OutcomeNoLeader:         "has no leader",
 	}[o]
 }
 
 func (s *producerScript) logf(format string, args ...any) {
 	if !s.suppressOutput {
-		fmt.Fprintf(&s.output, "%9s  %s\n", time.Duration(s.now).Round(100*time.Microsecond), fmt.Sprintf(format, args...))
+		fmt.Fprintf(&s.output, "%9s  %s\n",
+			time.Duration(s.now).Round(100*time.Microsecond), fmt.Sprintf(format, args...))
 	}
 }
 

@@ -9,7 +9,8 @@ import (
 // sendReadyBatches sends ready batches to all brokers marked by markBrokerForDrain.
 func (p *Producer) sendReadyBatches(now sim.Time, out []Effect) []Effect {
 	p.acc.hasBrokersToDrain = false
-	for b := p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, 0); b >= 0; b = p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, b+1) {
+	for b := p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, 0); b >=
+		0; b = p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, b+1) {
 		p.acc.brokersToDrain.remove(b)
 		out = p.sendToBroker(now, kafka.BrokerID(b), out)
 	}
@@ -71,7 +72,8 @@ func (p *Producer) drainBatchesJava(now sim.Time, id kafka.BrokerID, out []Effec
 			continue
 		}
 		out = p.endRun(now, head, out)
-		if (d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize) || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) {
+		if (d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize) ||
+			p.sequenceTracker.shouldStopDrain(&p.acc, q, head) {
 			b.nextDrainPartition = partition
 			return d, out
 		}
@@ -88,15 +90,21 @@ func (p *Producer) drainBatchesJava(now sim.Time, id kafka.BrokerID, out []Effec
 // sendRequest emits a produce request for the drained batches and marks them as in flight.
 func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches, out []Effect) []Effect {
 	out = append(out, Effect{
-		Kind: SendProduce, Broker: id, RequestID: p.connections.addInFlightRequest(now, id, &d), Batch: d.first, BatchCount: d.count,
-		RequestBytes: d.bytes, Timeout: p.config.RequestTimeout,
+		Kind:         SendProduce,
+		Broker:       id,
+		RequestID:    p.connections.addInFlightRequest(now, id, &d),
+		Batch:        d.first,
+		BatchCount:   d.count,
+		RequestBytes: d.bytes,
+		Timeout:      p.config.RequestTimeout,
 	})
 	if p.config.Acks == scenario.AcksNone {
 		p.writeToSocket(now, &p.connections.brokers[id], d.bytes)
 		return p.acc.completeAcksZeroBatches(d.first, out)
 	}
 	if p.rules.ScansForTimeouts {
-		p.connections.requests[p.connections.brokers[id].newestRequestIndex].deadline = p.requestDeadlineLibrdkafka(now, d.first)
+		p.connections.requests[p.connections.brokers[id].newestRequestIndex].deadline = p.requestDeadlineLibrdkafka(now,
+			d.first)
 	}
 	for batch := d.first; batch != NoBatch; batch = p.acc.batches[batch].NextInRequest {
 		p.acc.batches[batch].flags |= batchInFlight

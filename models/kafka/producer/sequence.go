@@ -10,11 +10,12 @@ import (
 
 // A sequenceTracker assigns sequence numbers to the batches of an idempotent producer.
 type sequenceTracker struct {
-	enabled                  bool // true for an idempotent producer, except that franz-go numbers its batches itself
-	producerID               int64
-	epoch                    int16
-	needsEpochBump           bool // true if the Java producer must bump its epoch before the next send
-	unresolvedPartitionCount int  // number of partitions where it is unknown whether the broker appended an expired batch
+	enabled        bool // true for an idempotent producer, except that franz-go numbers its batches itself
+	producerID     int64
+	epoch          int16
+	needsEpochBump bool // true if the Java producer must bump its epoch before the next send
+	// number of partitions where it is unknown whether the broker appended an expired batch
+	unresolvedPartitionCount int
 }
 
 // shouldStopDrain reports whether the partition's first batch must wait for earlier batches
@@ -139,7 +140,8 @@ func (s *sequenceTracker) resolveAndBumpEpoch(a *accumulator, now sim.Time) {
 				continue
 			}
 			if !q.isNextSequence(q.nextSequence) {
-				s.requestEpochBump(q) // Start a new producer epoch, because the last batches sent expired without being acknowledged.
+				// Start a new producer epoch, because the last batches sent expired without being acknowledged.
+				s.requestEpochBump(q)
 			}
 			q.unresolvedSequence = -1
 			s.unresolvedPartitionCount--

@@ -13,7 +13,8 @@ import (
 func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Record, out []Effect) []Effect {
 	oversized := p.acc.batches[id]
 	if len(records) != int(oversized.RecordCount) {
-		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d", oversized.RecordCount, len(records)))
+		panic(fmt.Sprintf("producer: a batch of %d records is split, and the answer lists %d",
+			oversized.RecordCount, len(records)))
 	}
 	size := p.acc.splitTargetSize(&oversized, records)
 	piece := NoBatch

@@ -22,7 +22,8 @@ func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfi
 		return math.Ceil(float64(KgoBytesPerStickyPartition) / float64(size))
 	case clientrules.StickyByBatch:
 	}
-	return max(1, math.Ceil(float64(c.BatchSize)/(float64(JavaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
+	return max(1,
+		math.Ceil(float64(c.BatchSize)/(float64(JavaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
 }
 
 // StickyRunAtRate is RecordsPerStickyPartition for an instance that sends the given records per second

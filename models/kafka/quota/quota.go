@@ -17,10 +17,11 @@ import (
 
 // A Manager tracks client quota usage on all brokers of a cluster.
 type Manager struct {
-	windowConfig           windowConfig
-	brokerCount            int
-	usageByEntityAndBroker [][]brokerUsage // measured quota usage, indexed by quota entity (such as a user) and then by broker
-	indexByEntity          map[string]int  // maps a quota entity to its index in usageByEntityAndBroker
+	windowConfig windowConfig
+	brokerCount  int
+	// measured quota usage, indexed by quota entity (such as a user) and then by broker
+	usageByEntityAndBroker [][]brokerUsage
+	indexByEntity          map[string]int // maps a quota entity to its index in usageByEntityAndBroker
 }
 
 // brokerUsage holds the rates that one broker has measured for one quota entity.
@@ -28,7 +29,11 @@ type brokerUsage struct{ produceRate, fetchRate, requestTimeRate sampledRate }
 
 // NewManager returns a Manager with no recorded usage.
 func NewManager(c *scenario.Cluster) *Manager {
-	return &Manager{windowConfig: windowConfig{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokerCount: len(c.Brokers), indexByEntity: map[string]int{}}
+	return &Manager{
+		windowConfig:  windowConfig{c.Config.QuotaWindows, c.Config.QuotaWindow},
+		brokerCount:   len(c.Brokers),
+		indexByEntity: map[string]int{},
+	}
 }
 
 // ResetBroker clears the usage measured by a broker whose process has restarted. Brokers are
@@ -64,7 +69,13 @@ func (m *Manager) NewClient(q *scenario.Quota) *Client {
 // RecordProduce records the bytes and broker thread time of a completed produce request, and
 // returns the throttle time. A request without a response (acks=0) is not throttled for thread
 // time.
-func (c *Client) RecordProduce(now sim.Time, broker int, bytes int64, threadTime time.Duration, hasResponse bool) time.Duration {
+func (c *Client) RecordProduce(
+	now sim.Time,
+	broker int,
+	bytes int64,
+	threadTime time.Duration,
+	hasResponse bool,
+) time.Duration {
 	a := &c.usageByBroker[broker]
 	throttle := c.recordAndThrottle(now, &a.produceRate, float64(bytes), float64(c.limits.Produce))
 	if hasResponse {
@@ -76,13 +87,20 @@ func (c *Client) RecordProduce(now sim.Time, broker int, bytes int64, threadTime
 // RecordFetch records the bytes and broker thread time of a fetch response, and returns the
 // throttle time. If the client is throttled, the broker sends an empty response instead, and the
 // bytes are not counted.
-func (c *Client) RecordFetch(now sim.Time, broker int, bytes int64, threadTime func(bytes int64) time.Duration) time.Duration {
+func (c *Client) RecordFetch(
+	now sim.Time,
+	broker int,
+	bytes int64,
+	threadTime func(bytes int64) time.Duration,
+) time.Duration {
 	a := &c.usageByBroker[broker]
-	throttle := max(c.recordRequestTime(now, a, threadTime(0)), c.recordAndThrottle(now, &a.fetchRate, float64(bytes), float64(c.limits.Fetch)))
+	throttle := max(c.recordRequestTime(now, a, threadTime(0)),
+		c.recordAndThrottle(now, &a.fetchRate, float64(bytes), float64(c.limits.Fetch)))
 	switch {
 	case throttle > 0 && c.limits.Fetch > 0:
 		a.fetchRate.addValue(now, c.windowConfig, -float64(bytes))
-	case throttle == 0 && c.limits.Request > 0: // Charge the thread time for sending the bytes only if the response is not throttled and so carries them.
+	case throttle == 0 && c.limits.Request > 0:
+		// Charge the thread time for sending the bytes only if the response is not throttled and so carries them.
 		a.requestTimeRate.addValue(now, c.windowConfig, 100*(threadTime(bytes)-threadTime(0)).Seconds())
 	}
 	return c.applyThrottle(now, throttle)
@@ -94,13 +112,15 @@ func (c *Client) MaxFetchResponseBytes() int64 {
 	if c == nil || c.limits.Fetch == 0 {
 		return math.MaxInt64
 	}
-	return int64(min(float64(c.limits.Fetch)*float64(c.windowConfig.windowCount-1)*c.windowConfig.windowLength.Seconds(), math.MaxInt32))
+	return int64(min(float64(c.limits.Fetch)*float64(c.windowConfig.windowCount-1)*
+		c.windowConfig.windowLength.Seconds(), math.MaxInt32))
 }
 
 // recordRequestTime records broker thread time against the request quota and returns the throttle
 // time, which is at most one window.
 func (c *Client) recordRequestTime(now sim.Time, a *brokerUsage, threadTime time.Duration) time.Duration {
-	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windowConfig.windowLength)
+	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request),
+		c.windowConfig.windowLength)
 }
 
 func (c *Client) recordAndThrottle(now sim.Time, r *sampledRate, amount, bound float64) time.Duration {

@@ -9,7 +9,9 @@ import (
 )
 
 func newTestManager() *Manager {
-	return NewManager(&scenario.Cluster{Brokers: make([]scenario.Broker, 2), Config: scenario.BrokerConfig{QuotaWindows: 11, QuotaWindow: time.Second}})
+	return NewManager(&scenario.Cluster{
+		Brokers: make([]scenario.Broker, 2), Config: scenario.BrokerConfig{QuotaWindows: 11, QuotaWindow: time.Second},
+	})
 }
 
 func noThreadTime(int64) time.Duration { return 0 }
@@ -52,7 +54,11 @@ func TestProduceIsThrottledBeyondBurstAllowance(t *testing.T) {
 // A throttled fetch gets an empty response, so its bytes do not count against the quota.
 func TestThrottledFetchBytesAreNotCounted(t *testing.T) {
 	c := newTestManager().NewClient(&scenario.Quota{Of: "group g", Fetch: 1000})
-	got := [...]time.Duration{c.RecordFetch(0, 0, 8000, noThreadTime), c.RecordFetch(0, 0, 5000, noThreadTime), c.RecordFetch(0, 0, 2000, noThreadTime)}
+	got := [...]time.Duration{
+		c.RecordFetch(0, 0, 8000, noThreadTime),
+		c.RecordFetch(0, 0, 5000, noThreadTime),
+		c.RecordFetch(0, 0, 2000, noThreadTime),
+	}
 	if got != [...]time.Duration{0, 3 * time.Second, 0} || c.MaxFetchResponseBytes() != 10_000 {
 		t.Errorf("throttled for %v; an answer has %d bytes at most", got, c.MaxFetchResponseBytes())
 	}
@@ -63,7 +69,9 @@ func TestThrottledFetchBytesAreNotCounted(t *testing.T) {
 func TestRequestQuotaThrottlesThreadTime(t *testing.T) {
 	c := newTestManager().NewClient(&scenario.Quota{Of: "producer p", Request: 10})
 	work := func(d time.Duration, answered bool) time.Duration { return c.RecordProduce(0, 0, 1, d, answered) }
-	got := [...]time.Duration{work(time.Hour, false), work(time.Second, true), work(50*time.Millisecond, true), work(time.Second, true)}
+	got := [...]time.Duration{
+		work(time.Hour, false), work(time.Second, true), work(50*time.Millisecond, true), work(time.Second, true),
+	}
 	if got != [...]time.Duration{0, 0, 500 * time.Millisecond, time.Second} {
 		t.Errorf("throttled for %v", got)
 	}

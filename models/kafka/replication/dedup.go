@@ -56,7 +56,10 @@ type appendedBatch struct {
 // A partition accepts any sequence from an unknown producer (ProducerAppendInfo.checkSequence).
 // After a truncation or an unclean election, a retry can therefore be appended even though an
 // earlier batch is missing.
-func (s *ProducerState) CheckSequence(epoch int16, firstSequence, lastSequence int32) (verdict SequenceCheckResult, offset kafka.Offset) {
+func (s *ProducerState) CheckSequence(
+	epoch int16,
+	firstSequence, lastSequence int32,
+) (verdict SequenceCheckResult, offset kafka.Offset) {
 	if s.batchCount == 0 {
 		return DedupAppend, -1
 	}

@@ -60,7 +60,8 @@ func TestProducerStatesAreIndependent(t *testing.T) {
 	for at, id := range []int64{7, 2, 9, 4} {
 		verdict, offset := s.GetOrCreate(id).CheckSequence(0, 0, int32(id))
 		if verdict != DedupDuplicate || offset != kafka.Offset(at) {
-			t.Errorf("the batch of producer %d again: verdict %d at %d, want a duplicate of the one at %d", id, verdict, offset, at)
+			t.Errorf("the batch of producer %d again: verdict %d at %d, want a duplicate of the one at %d",
+				id, verdict, offset, at)
 		}
 	}
 	if verdict, _ := s.GetOrCreate(3).CheckSequence(0, 5, 5); verdict != DedupAppend {

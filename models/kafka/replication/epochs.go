@@ -114,7 +114,10 @@ const (
 // epoch of the fetcher's last batch. The logs diverge if lastEpoch ends before the fetch offset on
 // the leader, or if the leader has only an older epoch. A lastEpoch of NoEpoch skips the divergence
 // check.
-func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end kafka.Offset) (FetchCheckResult, DivergingEpoch) {
+func (c *EpochCache) CheckFetch(
+	lastEpoch kafka.LeaderEpoch,
+	from, start, end kafka.Offset,
+) (FetchCheckResult, DivergingEpoch) {
 	if lastEpoch != NoEpoch {
 		epoch, epochEnd := c.EndOffset(lastEpoch, end)
 		switch {

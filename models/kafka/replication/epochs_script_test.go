@@ -77,7 +77,10 @@ func (l *testLog) deleteBefore(from kafka.Offset) {
 
 // fetchOnce performs one fetch of at most count records from leader and applies the response to l
 // (AbstractFetcherThread).
-func (l *testLog) fetchOnce(leader *testLog, count int) (verdict FetchCheckResult, divergence DivergingEpoch, from kafka.Offset) {
+func (l *testLog) fetchOnce(
+	leader *testLog,
+	count int,
+) (verdict FetchCheckResult, divergence DivergingEpoch, from kafka.Offset) {
 	from = l.end()
 	verdict, divergence = leader.cache.CheckFetch(l.cache.Latest(), from, leader.start, leader.end())
 	switch verdict {
@@ -128,10 +131,12 @@ func (s *epochScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "latest":
 		return fmt.Sprintf("%d\n", s.cache.Latest())
 	case "end-offset":
-		epoch, end := s.cache.EndOffset(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", 0)), kafka.Offset(kafkatest.IntArg(t, d, "log-end", 0)))
+		epoch, end := s.cache.EndOffset(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", 0)),
+			kafka.Offset(kafkatest.IntArg(t, d, "log-end", 0)))
 		return fmt.Sprintf("epoch %d ends at %d\n", epoch, end)
 	case "check":
-		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.IntArg(t, d, "from", 0)),
+		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", -1)),
+			kafka.Offset(kafkatest.IntArg(t, d, "from", 0)),
 			kafka.Offset(kafkatest.IntArg(t, d, "start", 0)), kafka.Offset(kafkatest.IntArg(t, d, "log-end", 0)))
 		return formatFetchCheckResult(verdict, divergence) + "\n"
 	default:

@@ -107,17 +107,24 @@ type Leader struct {
 	OwnReplicaIndex  kafka.ReplicaIndex
 	Epoch            kafka.LeaderEpoch
 	EpochStartOffset kafka.Offset // the leader's log end offset when this leader epoch began
-	HW               kafka.Offset // high watermark: the offset below which records are committed and visible to consumers
-	MinISR           int          // effective min ISR: the smaller of min.insync.replicas and the replication factor
-	ISR              ISRState
-	Followers        []Follower // state of each follower, indexed by replica; the leader's own entry is unused
+	// high watermark: the offset below which records are committed and visible to consumers
+	HW        kafka.Offset
+	MinISR    int // effective min ISR: the smaller of min.insync.replicas and the replication factor
+	ISR       ISRState
+	Followers []Follower // state of each follower, indexed by replica; the leader's own entry is unused
 }
 
 // StartEpoch starts a leader epoch (Partition.makeLeader). The replica keeps its high watermark, a
 // new leader treats every follower's log end as unknown, and ISR members get a fresh lag time.
 // newLeader is false if the replica stays leader in a new epoch without having seen another leader
 // in between.
-func (l *Leader) StartEpoch(now sim.Time, self kafka.ReplicaIndex, state kafka.PartitionState, logEnd kafka.Offset, newLeader bool) {
+func (l *Leader) StartEpoch(
+	now sim.Time,
+	self kafka.ReplicaIndex,
+	state kafka.PartitionState,
+	logEnd kafka.Offset,
+	newLeader bool,
+) {
 	l.OwnReplicaIndex = self
 	l.Epoch = state.LeaderEpoch
 	l.EpochStartOffset = logEnd
@@ -139,7 +146,12 @@ func (l *Leader) HasMinISR() bool { return l.ISR.Committed.Len() >= l.MinISR }
 //
 // eligible holds the replicas that may join: those that are unfenced, not shutting down, and
 // fetching with their registered broker epoch.
-func (l *Leader) ComputeHighWatermark(now sim.Time, logEnd kafka.Offset, eligible kafka.ReplicaSet, lagTimeMax time.Duration) kafka.Offset {
+func (l *Leader) ComputeHighWatermark(
+	now sim.Time,
+	logEnd kafka.Offset,
+	eligible kafka.ReplicaSet,
+	lagTimeMax time.Duration,
+) kafka.Offset {
 	if !l.HasMinISR() {
 		return l.HW
 	}
@@ -170,7 +182,8 @@ func (l *Leader) OutOfSyncReplicas(now sim.Time, logEnd kafka.Offset, lagTimeMax
 	var out kafka.ReplicaSet
 	for i := range l.Followers {
 		index := kafka.ReplicaIndex(i)
-		if index != l.OwnReplicaIndex && l.ISR.Committed.Has(index) && !l.Followers[i].IsCaughtUp(now, logEnd, lagTimeMax) {
+		if index != l.OwnReplicaIndex && l.ISR.Committed.Has(index) &&
+			!l.Followers[i].IsCaughtUp(now, logEnd, lagTimeMax) {
 			out = out.With(index)
 		}
 	}

@@ -41,18 +41,31 @@ func TestHighWatermarkMatchesReference(t *testing.T) {
 	for range 50_000 {
 		n := 1 + r.IntN(5)
 		draw := func() kafka.ReplicaSet { return kafka.ReplicaSet(r.Uint32()) & kafka.AllReplicas(n) }
-		l := Leader{OwnReplicaIndex: kafka.ReplicaIndex(r.IntN(n)), HW: kafka.Offset(r.IntN(8)), MinISR: 1 + r.IntN(3), Followers: make([]Follower, n)}
-		l.ISR = ISRState{Committed: draw().With(l.OwnReplicaIndex), Pending: draw().With(l.OwnReplicaIndex), HasPendingChange: r.IntN(2) == 0}
+		l := Leader{
+			OwnReplicaIndex: kafka.ReplicaIndex(r.IntN(n)),
+			HW:              kafka.Offset(r.IntN(8)),
+			MinISR:          1 + r.IntN(3),
+			Followers:       make([]Follower, n),
+		}
+		l.ISR = ISRState{
+			Committed:        draw().With(l.OwnReplicaIndex),
+			Pending:          draw().With(l.OwnReplicaIndex),
+			HasPendingChange: r.IntN(2) == 0,
+		}
 		end := l.HW + kafka.Offset(r.IntN(8))
 		now := sim.Time(0).Add(100 * time.Second)
 		for i := range l.Followers {
-			l.Followers[i] = Follower{LogEnd: kafka.Offset(r.IntN(int(end)+2)) - 1, LastCaughtUpTime: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second)}
+			l.Followers[i] = Follower{
+				LogEnd:           kafka.Offset(r.IntN(int(end)+2)) - 1,
+				LastCaughtUpTime: sim.Time(0).Add(time.Duration(r.IntN(101)) * time.Second),
+			}
 		}
 		eligible := draw()
 		got := l.ComputeHighWatermark(now, end, eligible, lagTimeMax)
 		want := referenceHighWatermark(&l, now, end, eligible)
 		if got != want {
-			t.Fatalf("high watermark %d, by definition %d, of %+v, log end %d, eligible %b", got, want, l, end, eligible)
+			t.Fatalf("high watermark %d, by definition %d, of %+v, log end %d, eligible %b",
+				got, want, l, end, eligible)
 		}
 		if got > l.HW {
 			moved++
@@ -185,16 +198,17 @@ func TestFollowerConvergesAfterRetentionDeletesRecords(t *testing.T) {
 // testCluster simulates a partition with three replicas. Its controller decides instantly, but
 // requests and metadata are delayed.
 type testCluster struct {
-	random                *rand.Rand
-	now                   sim.Time
-	logs                  [3]*testLog
-	highWatermarks        [3]kafka.Offset
-	leader                Leader
-	hasHadLeader          bool
-	isr                   kafka.ReplicaSet
-	leaderEpoch           kafka.LeaderEpoch
-	partitionEpoch        kafka.PartitionEpoch
-	committedRecordEpochs []kafka.LeaderEpoch // leader epoch of every record that was ever below a high watermark, in log order
+	random         *rand.Rand
+	now            sim.Time
+	logs           [3]*testLog
+	highWatermarks [3]kafka.Offset
+	leader         Leader
+	hasHadLeader   bool
+	isr            kafka.ReplicaSet
+	leaderEpoch    kafka.LeaderEpoch
+	partitionEpoch kafka.PartitionEpoch
+	// leader epoch of every record that was ever below a high watermark, in log order
+	committedRecordEpochs []kafka.LeaderEpoch
 }
 
 // With clean elections from the ISR and no lost logs, every record that was ever below a high
@@ -216,8 +230,10 @@ func TestCommittedRecordsSurviveCleanElections(t *testing.T) {
 				elections++
 			}
 			lead := c.logs[c.leader.OwnReplicaIndex].recordEpochs
-			if len(lead) < len(c.committedRecordEpochs) || !slices.Equal(lead[:len(c.committedRecordEpochs)], c.committedRecordEpochs) {
-				t.Fatalf("seed %d: leader %d has %s, committed is %v", seed, c.leader.OwnReplicaIndex, c.logs[c.leader.OwnReplicaIndex].format(), c.committedRecordEpochs)
+			if len(lead) < len(c.committedRecordEpochs) ||
+				!slices.Equal(lead[:len(c.committedRecordEpochs)], c.committedRecordEpochs) {
+				t.Fatalf("seed %d: leader %d has %s, committed is %v",
+					seed, c.leader.OwnReplicaIndex, c.logs[c.leader.OwnReplicaIndex].format(), c.committedRecordEpochs)
 			}
 		}
 		total += len(c.committedRecordEpochs)
@@ -277,7 +293,9 @@ func (c *testCluster) electLeader(i kafka.ReplicaIndex) {
 	c.leader.MinISR = 2
 	c.hasHadLeader = true
 	c.logs[i].becomeLeader(c.leaderEpoch)
-	c.leader.StartEpoch(c.now, i, kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.leaderEpoch, PartitionEpoch: c.partitionEpoch}, c.logs[i].end(), !reelected)
+	c.leader.StartEpoch(c.now, i,
+		kafka.PartitionState{ISR: c.isr, LeaderEpoch: c.leaderEpoch, PartitionEpoch: c.partitionEpoch}, c.logs[i].end(),
+		!reelected)
 	c.updateHighWatermark()
 }
 

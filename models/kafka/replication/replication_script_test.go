@@ -112,14 +112,18 @@ func (s *leaderScript) becomeLeader(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	n := kafkatest.IntArg(t, d, "replicas", len(s.leader.Followers))
 	if n != len(s.leader.Followers) {
-		*s = leaderScript{now: s.now, leader: Leader{Followers: make([]Follower, n)}, activeReplicas: kafka.AllReplicas(n)}
+		*s = leaderScript{
+			now: s.now, leader: Leader{Followers: make([]Follower, n)}, activeReplicas: kafka.AllReplicas(n),
+		}
 	}
 	s.leader.MinISR = kafkatest.IntArg(t, d, "min", max(1, s.leader.MinISR))
 	s.leader.HW = kafka.Offset(kafkatest.IntArg(t, d, "hw", int(s.leader.HW)))
 	s.logEnd = kafka.Offset(kafkatest.IntArg(t, d, "end", int(s.logEnd)))
 	s.leader.StartEpoch(s.now, 0, kafka.PartitionState{
-		ISR: replicasArg(t, d, "isr"), LeaderEpoch: kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", int(s.leader.Epoch)+1)),
-		PartitionEpoch: kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch", int(s.leader.ISR.PartitionEpoch)+1)),
+		ISR:         replicasArg(t, d, "isr"),
+		LeaderEpoch: kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", int(s.leader.Epoch)+1)),
+		PartitionEpoch: kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch",
+			int(s.leader.ISR.PartitionEpoch)+1)),
 	}, s.logEnd, !d.HasArg("again"))
 	s.updateHighWatermark()
 }
@@ -130,7 +134,8 @@ func (s *leaderScript) fetch(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	i := kafka.ReplicaIndex(kafkatest.IntArg(t, d, "from", 0) - 1)
 	f := &s.leader.Followers[i]
-	f.OnFetch(s.now, kafka.Offset(kafkatest.IntArg(t, d, "offset", 0)), s.logEnd, kafka.BrokerEpoch(kafkatest.IntArg(t, d, "broker-epoch", int(registeredBrokerEpoch))))
+	f.OnFetch(s.now, kafka.Offset(kafkatest.IntArg(t, d, "offset", 0)), s.logEnd,
+		kafka.BrokerEpoch(kafkatest.IntArg(t, d, "broker-epoch", int(registeredBrokerEpoch))))
 	if s.leader.CanAddToISR(i) && s.eligibleReplicas().Has(i) {
 		s.propose(s.leader.ISR.Committed.With(i))
 	}
@@ -142,7 +147,8 @@ func (s *leaderScript) eligibleReplicas() kafka.ReplicaSet {
 	var set kafka.ReplicaSet
 	for i := range s.leader.Followers {
 		epoch := s.leader.Followers[i].BrokerEpoch
-		if s.activeReplicas.Has(kafka.ReplicaIndex(i)) && (epoch == kafka.NoBrokerEpoch || epoch == registeredBrokerEpoch) {
+		if s.activeReplicas.Has(kafka.ReplicaIndex(i)) &&
+			(epoch == kafka.NoBrokerEpoch || epoch == registeredBrokerEpoch) {
 			set = set.With(kafka.ReplicaIndex(i))
 		}
 	}

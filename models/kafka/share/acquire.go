@@ -27,7 +27,8 @@ type Fetch struct {
 // and has no available record (nextFetchOffset, canAcquireRecords).
 func (p *Partition) NextOffset() (offset kafka.Offset, ok bool) {
 	if p.availableCount > 0 {
-		return p.start + kafka.Offset(slices.IndexFunc(p.window, func(r record) bool { return r.state == available })), true
+		return p.start +
+			kafka.Offset(slices.IndexFunc(p.window, func(r record) bool { return r.state == available })), true
 	}
 	return p.endOffset(), len(p.window) < p.config.MaxRecordLocks
 }
@@ -47,7 +48,9 @@ func (p *Partition) Acquire(f Fetch, log Log, buffer []kafka.Offset) []kafka.Off
 		for to++; to < readable && !p.window[to].startsBatch; {
 			to++
 		}
-		isThrottled := slices.ContainsFunc(p.window[from:to], func(r record) bool { return r.state == available && int(r.deliveries) >= throttleThreshold(p.config) })
+		isThrottled := slices.ContainsFunc(p.window[from:to], func(r record) bool {
+			return r.state == available && int(r.deliveries) >= throttleThreshold(p.config)
+		})
 		if !isThrottled || len(out) == 0 {
 			out = p.acquireFromBatch(f, from, to, out)
 		}

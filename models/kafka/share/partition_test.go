@@ -110,7 +110,8 @@ func TestRandomOperationsKeepTheDeliveryRules(t *testing.T) {
 			for _, o := range held[m] {
 				deliveries[o]++
 				if isTaken[o] || deliveries[o] > 5 || o >= p.StartOffset()+220 {
-					t.Fatalf("seed %d: delivery %d of offset %d with start offset %d", seed, deliveries[o], o, p.StartOffset())
+					t.Fatalf("seed %d: delivery %d of offset %d with start offset %d",
+						seed, deliveries[o], o, p.StartOffset())
 				}
 				isTaken[o] = true
 			}

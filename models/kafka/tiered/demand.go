@@ -65,10 +65,12 @@ func (d *UploadDemand) BrokerLimit() (bytesPerSecond float64, setting string) {
 // Overload returns why uploads cannot keep up and what helps, or empty strings if they keep up.
 func (d *UploadDemand) Overload() (reason, fix string) {
 	if d.Connection > 1 {
-		return "a partition of topic " + d.BusiestTopic + " receives more than one connection can upload", "add partitions to that topic"
+		return "a partition of topic " + d.BusiestTopic + " receives more than one connection can upload",
+			"add partitions to that topic"
 	}
 	if limit, setting := d.BrokerLimit(); d.BytesPerSecond > limit {
-		return fmt.Sprintf("a broker can upload %.1f MB/s, and needs %.1f MB/s on average", limit/1e6, d.BytesPerSecond/1e6), "raise " + setting
+		return fmt.Sprintf("a broker can upload %.1f MB/s, and needs %.1f MB/s on average",
+			limit/1e6, d.BytesPerSecond/1e6), "raise " + setting
 	}
 	return "", ""
 }
@@ -79,7 +81,8 @@ func OverloadWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 		d := SteadyUploads(spec, i)
 		if reason, fix := d.Overload(); reason != "" {
 			warnings = append(warnings, diag.UploadsOverloaded.Warning(
-				"uploads to the object store cannot sustain this load, so the disks eventually fill up: "+reason+"; "+fix))
+				"uploads to the object store cannot sustain this load, so the disks eventually fill up: "+reason+"; "+
+					fix))
 		}
 	}
 	return warnings
@@ -90,8 +93,10 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := range spec.Clusters {
 		if d := SteadyUploads(spec, i); d.BytesPerSecond > d.configuredQuota && d.Quota <= 1 {
 			warnings = append(warnings, diag.UploadQuotaExceeded.Warningf(
-				"each broker uploads %.1f MB/s despite its upload quota of %.1f MB/s, because Kafka lets one whole segment pass every %d s; "+
-					"with a smaller segment.bytes, uploads could fall behind", d.BytesPerSecond/1e6, d.configuredQuota/1e6, quotaMemorySeconds))
+				"each broker uploads %.1f MB/s despite its upload quota of %.1f MB/s, "+
+					"because Kafka lets one whole segment pass every %d s; "+
+					"with a smaller segment.bytes, uploads could fall behind", d.BytesPerSecond/1e6,
+				d.configuredQuota/1e6, quotaMemorySeconds))
 		}
 	}
 	return warnings

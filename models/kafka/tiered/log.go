@@ -59,7 +59,12 @@ func (l RemoteLog) Expired(now sim.Time, c *scenario.TopicConfig, logBytes int64
 
 // DeletableLocally returns the segments that a replica removes from its disk, given the start and size
 // of its local log. Only uploaded segments qualify (UnifiedLog.isSegmentEligibleForDeletion).
-func (l RemoteLog) DeletableLocally(now sim.Time, c *scenario.TopicConfig, localStart kafka.Offset, localBytes int64) RemoteLog {
+func (l RemoteLog) DeletableLocally(
+	now sim.Time,
+	c *scenario.TopicConfig,
+	localStart kafka.Offset,
+	localBytes int64,
+) RemoteLog {
 	maxAge, maxBytes := c.LocalRetention()
 	return l.From(localStart).exceeding(now, localBytes, maxAge, maxBytes)
 }

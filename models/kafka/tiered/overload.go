@@ -48,7 +48,8 @@ func (l ReadLoad) UsefulFraction(cluster *scenario.Cluster) float64 {
 		ready := now.Add(FailedReadTime(&c))
 		pause := time.Duration(0)
 		for p := i; p < l.Reads; p += l.Fetches {
-			at, outcome := readers.Read(now, &c, SegmentID{kafka.PartitionID(p), kafka.Offset(positions[p] / l.ReadsPerSegment)}, l.ReadBytes)
+			at, outcome := readers.Read(now, &c,
+				SegmentID{kafka.PartitionID(p), kafka.Offset(positions[p] / l.ReadsPerSegment)}, l.ReadBytes)
 			ready = max(ready, at)
 			if outcome == ReadSucceeded {
 				positions[p]++
@@ -60,5 +61,6 @@ func (l ReadLoad) UsefulFraction(cluster *scenario.Cluster) float64 {
 		}
 		nextFetch[i] = ready.Add(pause)
 	}
-	return min(1, delivered/(rounds*round).Seconds()/ThreadReadRate(&c, float64(l.ReadBytes), float64(l.ReadBytes)*float64(l.ReadsPerSegment)))
+	return min(1, delivered/(rounds*round).Seconds()/
+		ThreadReadRate(&c, float64(l.ReadBytes), float64(l.ReadBytes)*float64(l.ReadsPerSegment)))
 }

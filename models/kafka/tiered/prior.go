@@ -25,7 +25,12 @@ func NewPriorData(now sim.Time, t *scenario.Topic, rate float64, age time.Durati
 	if size < 1 {
 		return PriorData{}
 	}
-	d := PriorData{Segments: int64(rate * age.Seconds() / size), HeadBytes: int64(phase * size), segmentBytes: size, segmentSeconds: size / rate}
+	d := PriorData{
+		Segments:       int64(rate * age.Seconds() / size),
+		HeadBytes:      int64(phase * size),
+		segmentBytes:   size,
+		segmentSeconds: size / rate,
+	}
 	d.RolledAt = now.Add(-time.Duration(phase * d.segmentSeconds * float64(time.Second)))
 	d.Trim(now, 0, t.Config.RetentionTime, t.Config.RetentionBytes)
 	return d

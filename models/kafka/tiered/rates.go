@@ -49,16 +49,21 @@ func ReadsPerFetch(c *scenario.Cluster, partitions, readBytes, maxResponseBytes 
 // EstimateFetch returns the bytes and duration of one fetch from an idle broker, for a number of
 // partitions that are all below their local log start. The fetch waits for indexes if any of its reads
 // starts a segment.
-func EstimateFetch(c *scenario.Cluster, partitions, readBytes, segmentBytes, maxResponseBytes float64) (bytes, seconds float64) {
+func EstimateFetch(
+	c *scenario.Cluster,
+	partitions, readBytes, segmentBytes, maxResponseBytes float64,
+) (bytes, seconds float64) {
 	reads := min(ReadsPerFetch(c, partitions, readBytes, maxResponseBytes), MaxTimelyReads(c, readBytes))
 	rounds := max(1, math.Ceil(reads/float64(c.Config.Tiered.ReaderThreads)))
 	startsSegment := 1 - math.Pow(1-readBytes/segmentBytes, reads)
-	return reads * readBytes, float64(rounds*c.ObjectStore.RequestSeconds(readBytes)) + float64(startsSegment*indexRequests*c.ObjectStore.Latency.Seconds())
+	return reads * readBytes, float64(rounds*c.ObjectStore.RequestSeconds(readBytes)) +
+		float64(startsSegment*indexRequests*c.ObjectStore.Latency.Seconds())
 }
 
 // MeanReadSeconds returns the time of a read, including its part of the requests for the segment's indexes.
 func MeanReadSeconds(c *scenario.Cluster, readBytes, segmentBytes float64) float64 {
-	return c.ObjectStore.RequestSeconds(readBytes) + indexRequests*c.ObjectStore.Latency.Seconds()*readBytes/segmentBytes
+	return c.ObjectStore.RequestSeconds(readBytes) +
+		indexRequests*c.ObjectStore.Latency.Seconds()*readBytes/segmentBytes
 }
 
 // ThreadReadRate returns the bytes per second that a broker's reader threads can read.

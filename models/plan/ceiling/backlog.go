@@ -67,7 +67,12 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 	check := func(shortfall float64, at stage, group int, name string) {
 		if shortfall > worst+toleratedShortfall { // Later stages inherit the shortfall of earlier ones.
 			worst = shortfall
-			o = outcome{limit: Limit{name, "Its backlog grows at a higher load."}, carried: load * max(0, 1-shortfall), stage: at, group: group}
+			o = outcome{
+				limit:   Limit{name, "Its backlog grows at a higher load."},
+				carried: load * max(0, 1-shortfall),
+				stage:   at,
+				group:   group,
+			}
 		}
 	}
 	check(shortfallOf(spec, set, metricname.RecordsAcked), writing, 0, "the write path")
@@ -76,10 +81,13 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 		label := metricname.OfProducer(p.Name)
 		inFlight := float64(shortestTrial/10+p.Config.Linger+p.CommitEvery) / float64(spec.Duration)
 		const noise = 10 // records
-		check(1-(set.MeanOrZero(metricname.RecordsAcked+label)+noise)/set.MeanOrZero(metricname.RecordsGenerated+label)-inFlight, writing, 0, "the write path of producer "+p.Name)
+		check(1-(set.MeanOrZero(metricname.RecordsAcked+label)+noise)/set.MeanOrZero(metricname.RecordsGenerated+label)-
+			inFlight, writing, 0, "the write path of producer "+p.Name)
 	}
 	busiest, total := diskWrites(spec, set)
-	if slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll }) {
+	if slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool {
+		return p.Config.Acks != scenario.AcksAll
+	}) {
 		noise := 3 / math.Sqrt(set.MeanOrZero(metricname.RecordsGenerated)) // three standard errors of a Poisson count
 		replicas := s.Demand.ReplicationFactor
 		missing := 1 - total/(load*float64(s.Demand.PeakIngress)*replicas) - noise
@@ -94,12 +102,19 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 	}
 	// The page cache absorbs excess writes for longer than a trial lasts, so compare the rates.
 	if disk := float64(s.Capacity.DiskWriteRate); busiest > disk {
-		return outcome{limit: s.resourceLimit("disk throughput", plan.DiskThroughput.DescribeCapacity(disk)), carried: load * (1 - worst) * disk / busiest}
+		return outcome{
+			limit:   s.resourceLimit("disk throughput", plan.DiskThroughput.DescribeCapacity(disk)),
+			carried: load * (1 - worst) * disk / busiest,
+		}
 	}
 	for _, r := range []string{"CPU", "network", "disk"} {
 		u := set.MeanOrZero(metricname.BrokerUtilization + metricname.OfResource(strings.ToLower(r)))
 		if !o.hasPassed() && u >= saturatedUtilization {
-			return outcome{limit: s.resourceLimit("broker "+r, fmt.Sprintf("Just above the ceiling, it is %.0f %% busy on the busiest broker.", 100*min(1, u))), carried: o.carried}
+			return outcome{
+				limit: s.resourceLimit("broker "+r,
+					fmt.Sprintf("Just above the ceiling, it is %.0f %% busy on the busiest broker.", 100*min(1, u))),
+				carried: o.carried,
+			}
 		}
 	}
 	return o
@@ -121,7 +136,10 @@ func diskWrites(spec *scenario.Spec, set *result.Set) (busiest, total float64) {
 // resourceLimit names a saturated resource, and a partition that exceeds a broker's even share of the load.
 func (s *Search) resourceLimit(name, evidence string) Limit {
 	if topic, share := s.busiestPartition(); share*float64(len(s.Spec.Clusters[0].Brokers)) > 1+Precision {
-		return Limit{name + " for " + s.describePartition(topic), fmt.Sprintf("%s That partition receives %.0f %% of the load.", evidence, 100*share)}
+		return Limit{
+			name + " for " + s.describePartition(topic),
+			fmt.Sprintf("%s That partition receives %.0f %% of the load.", evidence, 100*share),
+		}
 	}
 	return Limit{name, evidence}
 }

@@ -45,7 +45,8 @@ func (s *Search) upperBound(limits []plan.Limit) *plan.Limit {
 			l.Traffic = 1 / l.Used
 			l.IsEstimate = false
 		}
-		if !l.IsEstimate && (!l.IsDiskSpace() || s.Spec.Clusters[0].FullLogs) && (lowest == nil || l.Traffic < lowest.Traffic) {
+		if !l.IsEstimate && (!l.IsDiskSpace() || s.Spec.Clusters[0].FullLogs) &&
+			(lowest == nil || l.Traffic < lowest.Traffic) {
 			lowest = &l
 		}
 	}

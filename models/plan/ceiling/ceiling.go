@@ -34,8 +34,9 @@ type Result struct {
 	Objectives    Objectives   // at Factor
 	Bounds        []plan.Limit // calculated, lowest first
 	UsesFlowModel bool         // the ceiling is too high for the batch model
-	IsFound       bool         // Factor is within Precision of the ceiling, even if the search for its cause was stopped
-	TestsScenario bool         // the objectives were also tested with the scenario's own duration and faults
+	// Factor is within Precision of the ceiling, even if the search for its cause was stopped
+	IsFound       bool
+	TestsScenario bool // the objectives were also tested with the scenario's own duration and faults
 }
 
 // Objectives holds the results of the objectives at a load that passed.
@@ -77,7 +78,8 @@ type bracket struct {
 // CheckSupported returns an error if the load of a scenario cannot be scaled.
 func CheckSupported(spec *scenario.Spec) error {
 	if len(spec.Requests) > 0 || spec.NeedsYearlyModel() {
-		return errors.New("--ceiling cannot scale service requests or search over years; use a scenario of at most a few days whose producers have their own rates")
+		return errors.New("--ceiling cannot scale service requests or search over years; " +
+			"use a scenario of at most a few days whose producers have their own rates")
 	}
 	return nil
 }

@@ -28,23 +28,33 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 	effort.SkipIfShort(t)
 	messages := golden.NewMessages(t)
 	const distant = "cluster.racks=1;cluster.hardware.rtt_same_rack=20ms;cluster.hardware.rtt_same_rack_p99=21ms;consumers=[];"
-	const autotuned = "cluster.config={socket.send.buffer.bytes: -1, socket.receive.buffer.bytes: -1, replica.socket.receive.buffer.bytes: 32768};producers.p.config.send.buffer.bytes=-1"
+	const autotuned = "cluster.config={socket.send.buffer.bytes: -1, socket.receive.buffer.bytes: -1, " +
+		"replica.socket.receive.buffer.bytes: 32768};producers.p.config.send.buffer.bytes=-1"
 	for _, c := range []struct {
 		set, name string
 		want      float64
 	}{
 		{"seed=1", "disks", 20}, // Every broker writes every record.
 		// Six brokers write each of 6 million records per second three times.
-		{"cluster.brokers=6;cluster.leaders=balanced;cluster.hardware.disk_write=300MB/s;cluster.config.num.replica.fetchers=8;topics.t.partitions=60;consumers=[];" +
-			"producers.p.instances=100;producers.p.rate=10000/s;producers.p.record_size=100B", "disks of six brokers", 600},
+		{
+			"cluster.brokers=6;cluster.leaders=balanced;cluster.hardware.disk_write=300MB/s;cluster.config.num.replica.fetchers=8;topics.t.partitions=60;consumers=[];" +
+				"producers.p.instances=100;producers.p.rate=10000/s;producers.p.record_size=100B",
+			"disks of six brokers",
+			600,
+		},
 		{"topics.t.partitions=1;topics.t.replication_factor=1", "one replica", 20},
 		{"consumers.g.processing.time=100ms", "slow consumers", 3},
 		{"consumers.g.processing.time=100ms;topics.t.partitions=2", "two partitions", 2},
-		{"consumers.g.processing.time=20ms;topics.t.partitions=4", "four partitions", 10}, // One consumer has half of the partitions.
+		// One consumer has half of the partitions.
+		{"consumers.g.processing.time=20ms;topics.t.partitions=4", "four partitions", 10},
 		// A connection carries one window per round trip, which is 32,768 B / 20 ms.
 		{distant + "topics.t.partitions=1;producers.p.instances=20;" + autotuned, "one distant partition", 1.64},
 		{distant + "cluster.brokers=2;topics.t.replication_factor=2;" + autotuned, "distant follower", 2 * 1.64},
-		{distant + "topics.t.replication_factor=1;producers.p.config.send.buffer.bytes=32768", "small send buffer", 3 * 1.64},
+		{
+			distant + "topics.t.replication_factor=1;producers.p.config.send.buffer.bytes=32768",
+			"small send buffer",
+			3 * 1.64,
+		},
 	} {
 		var overrides []scenario.Override
 		for assignment := range strings.SplitSeq(c.set, ";") {
@@ -55,7 +65,9 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		s := Search{Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityOf(spec.Clusters[0].Brokers[0].Hardware))}
+		s := Search{
+			Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityOf(spec.Clusters[0].Brokers[0].Hardware)),
+		}
 		s.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
 			if work := batch.EstimateWork(spec); model != modelname.Batch || work > maxWork {
 				t.Fatalf("%s: a trial in the %s model costs %g", c.set, model, work)
@@ -65,7 +77,8 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 		if err := s.Demand.SetLoadFromScenario(spec); err != nil {
 			t.Fatal(err)
 		}
-		// The search may stop 5 % short, and requests add idle round trips. It may overshoot by the tolerated shortfall and its noise.
+		// The search may stop 5 % short, and requests add idle round trips. It may overshoot by the
+		// tolerated shortfall and its noise.
 		got, err := s.Run()
 		if err != nil {
 			t.Fatalf("%s: %v", c.name, err)

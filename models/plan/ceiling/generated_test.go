@@ -47,7 +47,8 @@ func generateCluster(seed int) string {
 	var topics, producers, groups []string
 	stored := 0.0
 	for i := range topicCount {
-		partitions, hours, size, rate := pick(3, 6, 12, 20, 30), pick(1, 2, 6, 24), pick(1000, 4000, 20000), 10e6/float64(topicCount)
+		partitions, hours, size, rate := pick(3, 6, 12, 20, 30), pick(1, 2, 6, 24), pick(1000, 4000, 20000),
+			10e6/float64(topicCount)
 		config := fmt.Sprintf("retention.ms: %d, segment.bytes: 100000000", hours*3600_000)
 		keys := ""
 		quota := ""
@@ -65,12 +66,17 @@ func generateCluster(seed int) string {
 			quota = fmt.Sprintf(", config: {producer_byte_rate: %.0f}", rate/3*multiple(2, 20))
 		}
 		stored += rate * float64(hours) * 3600 * 3 / float64(brokers)
-		topics = append(topics, fmt.Sprintf("{name: t%d, partitions: %d, replication_factor: %d, config: {%s}}", i, partitions, pick(2, 3, 3), config))
-		producers = append(producers, fmt.Sprintf("{name: p%[1]d, topic: t%[1]d, instances: %d, rate: %.0f/s, record_size: %d B%s%s}", i, pick(2, 8, 20), rate/float64(size), size, keys, quota))
+		topics = append(topics, fmt.Sprintf("{name: t%d, partitions: %d, replication_factor: %d, config: {%s}}",
+			i, partitions, pick(2, 3, 3), config))
+		producers = append(
+			producers, fmt.Sprintf("{name: p%[1]d, topic: t%[1]d, instances: %d, rate: %.0f/s, record_size: %d B%s%s}",
+				i, pick(2, 8, 20), rate/float64(size), size, keys, quota),
+		)
 		for k := range pick(1, 1, 2) {
 			members := pick(2, 4, 6, 12)
 			seconds := float64(min(members, partitions)*size) / rate / multiple(5, 100)
-			groups = append(groups, fmt.Sprintf("{group: g%d-%d, topics: [t%d], members: %d, processing: %.0f us}", i, k, i, members, 1e6*seconds))
+			groups = append(groups, fmt.Sprintf("{group: g%d-%d, topics: [t%d], members: %d, processing: %.0f us}",
+				i, k, i, members, 1e6*seconds))
 		}
 	}
 	perBroker := 30 / float64(brokers)
@@ -87,7 +93,8 @@ cluster:
 topics: [%s]
 producers: [%s]
 consumers: [%s]
-`, seed, brokers, pick(1, 2, 4), pick(2, 4, 8), perBroker*multiple(6, 60), perBroker*multiple(4, 50), max(20, stored/1e9)*multiple(4, 50),
+`, seed, brokers, pick(1, 2, 4), pick(2, 4, 8), perBroker*multiple(6, 60), perBroker*multiple(4, 50),
+		max(20, stored/1e9)*multiple(4, 50),
 		strings.Join(topics, ", "), strings.Join(producers, ",\n  "), strings.Join(groups, ",\n  "))
 }
 
@@ -123,7 +130,8 @@ func describeOverload(t *testing.T, spec *scenario.Spec) string {
 		}
 	}
 	switch lag := highest(metricname.LagTime); {
-	case lag > time.Minute.Seconds() && set.MeanOrZero(metricname.RecordsSuperseded) > 0.005*set.MeanOrZero(metricname.RecordsAcked):
+	case lag > time.Minute.Seconds() &&
+		set.MeanOrZero(metricname.RecordsSuperseded) > 0.005*set.MeanOrZero(metricname.RecordsAcked):
 		return "a group lags until compaction removes its records"
 	case highest(metricname.DiskUsed) >= 1:
 		return "a disk is full"
@@ -145,7 +153,8 @@ func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit, tolerance 
 		return o
 	}
 	if o := try((1 - tolerance) * (1 + Precision)); !o.hasPassed() {
-		return fmt.Sprintf("the ceiling is below the calculated capacity, at about %.2f, limited by %s", o.carried, o.limit.Name)
+		return fmt.Sprintf("the ceiling is below the calculated capacity, at about %.2f, limited by %s",
+			o.carried, o.limit.Name)
 	}
 	if s.upperBound(limits).Traffic > (1+tolerance)*limits[0].Traffic && new(try(1+tolerance)).hasPassed() {
 		return "the ceiling is above the calculated capacity"
@@ -170,8 +179,11 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 			source := generateCluster(seed)
 			spec := parseWithTraffic(t, source, scenario.Traffic{Factor: 1})
 			h := spec.Clusters[0].Brokers[0].Hardware
-			s := Search{Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityWithLimits(plan.AWSCatalogue(), h))}
-			s.WithEmptyLogs = parseWithTraffic(t, strings.Replace(source, "logs: full", "logs: empty", 1), scenario.Traffic{Factor: 1})
+			s := Search{
+				Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityWithLimits(plan.AWSCatalogue(), h)),
+			}
+			s.WithEmptyLogs = parseWithTraffic(t, strings.Replace(source, "logs: full", "logs: empty", 1),
+				scenario.Traffic{Factor: 1})
 			if err := s.Demand.SetLoadFromScenario(spec); err != nil {
 				t.Fatal(err)
 			}
@@ -182,16 +194,22 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 			first := &limits[0]
 			t.Logf("calculated %.2f (%s)", first.Traffic, first.Name)
 			got := max(
-				smallestTolerance(t, func(tolerance float64) string { return describeCeilingGap(t, &s, limits, tolerance) }),
 				smallestTolerance(t, func(tolerance float64) string {
-					overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 - tolerance) * first.Traffic}))
+					return describeCeilingGap(t, &s, limits, tolerance)
+				}),
+				smallestTolerance(t, func(tolerance float64) string {
+					overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{
+						Factor: (1 - tolerance) * first.Traffic,
+					}))
 					if overload != "" {
 						return "below the calculated capacity, " + overload
 					}
 					return ""
 				}),
 				smallestTolerance(t, func(tolerance float64) string {
-					if describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 + tolerance) * first.Traffic})) == "" {
+					if describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{
+						Factor: (1 + tolerance) * first.Traffic,
+					})) == "" {
 						return "a run keeps up above the calculated capacity"
 					}
 					return ""

@@ -23,7 +23,8 @@ const (
 //
 // It returns spec itself if that is cheap enough or depends on individual records.
 func mergeRecords(spec *scenario.Spec) *scenario.Spec {
-	if spec.Duration >= preferredTrial || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.IsShareGroup() }) ||
+	if spec.Duration >= preferredTrial ||
+		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.IsShareGroup() }) ||
 		slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return p.Sessions != nil }) {
 		return spec
 	}
@@ -53,7 +54,8 @@ func CanFillBatches(spec *scenario.Spec, p *scenario.Producer) bool {
 	for _, t := range p.TopicIndexes() {
 		partitions += min(p.Keys.Count, spec.Topics[t].Partitions)
 	}
-	return !clientrules.ProducerOf(p.Client).AllocatesBatches || int64(partitions)*int64(p.Config.BatchSize) <= p.Config.BufferMemory
+	return !clientrules.ProducerOf(p.Client).AllocatesBatches ||
+		int64(partitions)*int64(p.Config.BatchSize) <= p.Config.BufferMemory
 }
 
 // mergeRecordsOf enlarges a producer's records by at most the given factor. A full batch keeps its size.

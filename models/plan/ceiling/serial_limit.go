@@ -27,7 +27,10 @@ type experiment struct {
 // resource. It adds more of each in turn, and returns the first that raises the throughput.
 func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 	load, model := experimentLoad*b.passed, s.modelFor(b.failed)
-	fallback := Limit{b.failure.limit.Name, "No single cause was found: adding connections, threads or partitions alone gains little."}
+	fallback := Limit{
+		b.failure.limit.Name,
+		"No single cause was found: adding connections, threads or partitions alone gains little.",
+	}
 	for _, e := range s.experimentsFor(&b.failure) {
 		spec := s.steadySpec(load)
 		spec.Objectives = nil
@@ -38,14 +41,23 @@ func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 		}
 		o, err := s.trySteadyLoad(spec, load, model)
 		if err != nil {
-			return Limit{b.failure.limit.Name, "The search stopped before it found the connection or thread that is responsible."}, err
+			return Limit{
+				b.failure.limit.Name,
+				"The search stopped before it found the connection or thread that is responsible.",
+			}, err
 		}
 		// A resource may saturate before the gain is reached, which also shows that the limit is gone.
 		if o.hasPassed() || o.carried >= minGain*b.passed || (o.stage != b.failure.stage && o.carried > b.failed) {
-			return Limit{e.limit, "No broker is saturated. With " + e.change + ", the simulated throughput is higher." + s.describeBusyBuffers(b.failed)}, nil
+			return Limit{
+				e.limit,
+				"No broker is saturated. With " + e.change + ", the simulated throughput is higher." +
+					s.describeBusyBuffers(b.failed),
+			}, nil
 		}
 		if o.stage == noStage {
-			fallback = Limit{o.limit.Name, "It is nearly saturated, so more connections, threads or partitions gain little."}
+			fallback = Limit{
+				o.limit.Name, "It is nearly saturated, so more connections, threads or partitions gain little.",
+			}
 		}
 	}
 	return fallback, nil
@@ -54,12 +66,15 @@ func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 // describeBusyBuffers returns sentences on the socket buffers that a load fills most, or "" if they
 // have plenty of room.
 func (s *Search) describeBusyBuffers(load float64) string {
-	l := slices.MaxFunc(s.Spec.ConnectionLoads(), func(a, b scenario.ConnectionLoad) int { return cmp.Compare(a.Utilization(), b.Utilization()) })
+	l := slices.MaxFunc(s.Spec.ConnectionLoads(), func(a, b scenario.ConnectionLoad) int {
+		return cmp.Compare(a.Utilization(), b.Utilization())
+	})
 	settings := s.Spec.DescribeAutotuning(&l)
 	if load*l.Utilization() < scenario.SaturatedConnectionUtilization/2 || settings == "" {
 		return ""
 	}
-	return " The socket buffers of " + l.Owner() + " carry at most " + format.ByteRate(l.Limit(), 3) + " per connection, so also try " + settings + "."
+	return " The socket buffers of " + l.Owner() + " carry at most " + format.ByteRate(l.Limit(), 3) +
+		" per connection, so also try " + settings + "."
 }
 
 func (s *Search) experimentsFor(failure *outcome) []experiment {
@@ -75,30 +90,47 @@ func (s *Search) experimentsFor(failure *outcome) []experiment {
 	}
 	if failure.stage == reading {
 		addClients = func(spec *scenario.Spec) { spec.Groups[failure.group].Members *= parallelismFactor }
-		all = []experiment{{"a single consumer of group " + s.Spec.Groups[failure.group].Name + " or its connection", "more consumers", addClients}, all[0]}
+		all = []experiment{
+			{
+				"a single consumer of group " + s.Spec.Groups[failure.group].Name + " or its connection",
+				"more consumers",
+				addClients,
+			},
+			all[0],
+		}
 	}
 	// More fetchers do not help if a partition already exceeds one fetcher's share.
 	topic, share := s.busiestPartition()
 	if share*float64(len(s.Spec.Clusters[0].Brokers)*s.Spec.Clusters[0].Config.ReplicaFetchers) > 1-Precision {
-		all = append(all, experiment{s.describePartition(topic), "the records spread over more partitions, fetchers and clients", func(spec *scenario.Spec) {
-			t := &spec.Topics[topic]
-			t.Partitions = t.Partitions * parallelismFactor
-			t.Assignment = nil
-			for i := range spec.Producers {
-				spec.Producers[i].Keys = scenario.KeyDistribution{}
-				spec.Producers[i].Sessions = nil
-			}
-			addFetchers(spec)
-			addClients(spec)
-		}})
+		all = append(all, experiment{
+			s.describePartition(topic),
+			"the records spread over more partitions, fetchers and clients",
+			func(spec *scenario.Spec) {
+				t := &spec.Topics[topic]
+				t.Partitions = t.Partitions * parallelismFactor
+				t.Assignment = nil
+				for i := range spec.Producers {
+					spec.Producers[i].Keys = scenario.KeyDistribution{}
+					spec.Producers[i].Sessions = nil
+				}
+				addFetchers(spec)
+				addClients(spec)
+			},
+		})
 	}
 	return append(all,
-		experiment{"the socket buffers of each connection", "the socket buffers of brokers and clients set to -1", autotuneBuffers},
-		experiment{"the brokers' threads", "a higher num.network.threads and num.io.threads", func(spec *scenario.Spec) {
-			c := &spec.Clusters[0].Config
-			c.NetworkThreads = c.NetworkThreads * parallelismFactor
-			c.IOThreads = c.IOThreads * parallelismFactor
-		}})
+		experiment{
+			"the socket buffers of each connection",
+			"the socket buffers of brokers and clients set to -1",
+			autotuneBuffers,
+		},
+		experiment{
+			"the brokers' threads", "a higher num.network.threads and num.io.threads", func(spec *scenario.Spec) {
+				c := &spec.Clusters[0].Config
+				c.NetworkThreads = c.NetworkThreads * parallelismFactor
+				c.IOThreads = c.IOThreads * parallelismFactor
+			},
+		})
 }
 
 func autotuneBuffers(spec *scenario.Spec) {

@@ -68,7 +68,9 @@ func (s *Search) steadySpec(load float64) *scenario.Spec {
 	spec.Objectives = slices.DeleteFunc(spec.Objectives, s.dependsOnDuration)
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(load * PeakRate(s.Spec, p)), Weekend: 1}
+		p.Rate = scenario.RateCurve{
+			Shape: scenario.ConstantRate, Peak: unit.Rate(load * PeakRate(s.Spec, p)), Weekend: 1,
+		}
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
@@ -86,7 +88,8 @@ func (s *Search) steadySpec(load float64) *scenario.Spec {
 	c.Brokers = slices.Clone(c.Brokers)
 	c.FullLogs = false
 	spec.Unsupported = cmp.Or(s.WithEmptyLogs, s.Spec).Unsupported
-	c.Config.ReplicaLagTimeMax = max(c.Config.ReplicaLagTimeMax, flowTrial) // Dropping a slow follower from the ISR would hide its backlog.
+	// Dropping a slow follower from the ISR would hide its backlog.
+	c.Config.ReplicaLagTimeMax = max(c.Config.ReplicaLagTimeMax, flowTrial)
 	for i := range c.Brokers {
 		c.Brokers[i].Hardware = &h
 	}
@@ -98,10 +101,12 @@ func (s *Search) steadySpec(load float64) *scenario.Spec {
 func setTrialDuration(spec *scenario.Spec) {
 	shortest := shortestTrial
 	for i := range spec.Producers {
-		shortest = max(shortest, 6*spec.Producers[i].Config.Linger, 6*spec.Producers[i].CommitEvery) // Each third needs two cycles.
+		// Each third needs two cycles.
+		shortest = max(shortest, 6*spec.Producers[i].Config.Linger, 6*spec.Producers[i].CommitEvery)
 	}
 	spec.Duration = shortest
-	spec.Duration = max(shortest, min(longestTrial, time.Duration(float64(shortest)*targetWork/batch.EstimateWork(spec)).Truncate(shortestTrial/10)))
+	spec.Duration = max(shortest, min(longestTrial,
+		time.Duration(float64(shortest)*targetWork/batch.EstimateWork(spec)).Truncate(shortestTrial/10)))
 	spec.Warmup = spec.Duration / 3
 }
 
@@ -156,7 +161,8 @@ func (s *Search) trySteadyLoad(spec *scenario.Spec, load float64, model string) 
 func (s *Search) needsWholeScenario() bool {
 	objectives := s.cloneSpec().Objectives
 	isAutoscaled := slices.ContainsFunc(s.Spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil })
-	return len(objectives) > 0 && (len(s.Spec.Faults) > 0 || isAutoscaled || slices.ContainsFunc(objectives, s.dependsOnDuration))
+	return len(objectives) > 0 &&
+		(len(s.Spec.Faults) > 0 || isAutoscaled || slices.ContainsFunc(objectives, s.dependsOnDuration))
 }
 
 // tryWholeScenario tests the objectives with the scenario's own load curve, duration and faults.
@@ -182,13 +188,24 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 		isTooHigh := r.Observed > o.Value && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
 		isTooLow := r.Observed < o.Value && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 		if r.Verdict == result.NoData && set.HasUnsimulatedOverload() {
-			return outcome{limit: Limit{"catch-up traffic", "At a higher load, catching up overloads the brokers, so the objectives cannot be confirmed."}}
+			return outcome{
+				limit: Limit{
+					"catch-up traffic",
+					"At a higher load, catching up overloads the brokers, so the objectives cannot be confirmed.",
+				},
+			}
 		}
 		if r.Verdict == result.NoData {
 			return outcome{limit: Limit{"the objective " + o.Expression, "The simulation has no data for it."}}
 		}
 		if r.IsMissed() || isTooHigh || isTooLow {
-			return outcome{limit: Limit{"the objective " + o.Expression, "At " + format.ByteRate(load*float64(s.Demand.PeakIngress), 3) + ", the value was " + format.SignificantQuantity(r.Observed, r.Unit, 3) + "."}}
+			return outcome{
+				limit: Limit{
+					"the objective " + o.Expression,
+					"At " + format.ByteRate(load*float64(s.Demand.PeakIngress), 3) + ", the value was " +
+						format.SignificantQuantity(r.Observed, r.Unit, 3) + ".",
+				},
+			}
 		}
 	}
 	return outcome{objectives: Objectives{set.Objectives, set.Plane == modelname.Flow}}

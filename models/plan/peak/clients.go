@@ -68,7 +68,9 @@ func raiseClientLimits(c *Cluster, g goal) []scenario.Override {
 			if sizes == nil {
 				sizes = plan.SizeGroups(s.spec, g.target)
 			}
-			if !slices.ContainsFunc(c.Limits, func(x plan.Limit) bool { return x.Kind == plan.HotPartition && x.Group == l.Group && g.isMissedBy(&x) }) {
+			if !slices.ContainsFunc(c.Limits, func(x plan.Limit) bool {
+				return x.Kind == plan.HotPartition && x.Group == l.Group && g.isMissedBy(&x)
+			}) {
 				s.growGroup(&s.spec.Groups[i], sizes[i], g)
 			}
 		}
@@ -99,7 +101,8 @@ func raiseSettings(c *Cluster, g goal) []scenario.Override {
 		case l.Kind == plan.ClientQuota, l.Kind == plan.ClientConnections:
 			s.raiseClientSetting(l, factor)
 		case l.Kind == plan.ReplicaFetchers && config.ReplicaFetchers < c.Hardware().Cores: // A fetcher is a thread.
-			s.raise(prefix+fetchersSetting, float64(config.ReplicaFetchers), min(float64(c.Hardware().Cores), float64(config.ReplicaFetchers)*factor))
+			s.raise(prefix+fetchersSetting, float64(config.ReplicaFetchers),
+				min(float64(c.Hardware().Cores), float64(config.ReplicaFetchers)*factor))
 		case l.Kind == plan.LogCleaner && config.Cleaner.MaxBytesPerSecond < math.MaxInt64:
 			s.multiply(prefix+"log.cleaner.io.max.bytes.per.second", config.Cleaner.MaxBytesPerSecond, factor)
 			fallthrough
@@ -184,7 +187,8 @@ func (s *step) setConsumers(g *scenario.Group, consumers int) {
 		s.raise(path+".autoscaler.max", float64(g.Autoscaler.Max), float64(pods))
 		return
 	}
-	s.raise(path+".members", float64(g.MembersKeyValueForPods(g.InitialPodCount())), float64(g.MembersKeyValueForPods(pods)))
+	s.raise(path+".members", float64(g.MembersKeyValueForPods(g.InitialPodCount())),
+		float64(g.MembersKeyValueForPods(pods)))
 }
 
 // addThreads speeds up each consumer, which is the only way to keep up with a hot key. It gives up the key's order.

@@ -35,7 +35,8 @@ func (s *Search) goalWith(margin float64) goal {
 // isMissedBy reports whether a limit needs to be raised. Disk space has DiskMargin instead.
 func (g goal) isMissedBy(l *plan.Limit) bool { return l.Traffic < g.target }
 
-// fit applies some overrides to c, and then raises its limits step by step. It returns nil if they stay below the traffic.
+// fit applies some overrides to c, and then raises its limits step by step. It returns nil if they
+// stay below the traffic.
 func (s *Search) fit(c Cluster, overrides []scenario.Override, g goal) *Cluster {
 	fitted := s.repeat(c, overrides, func(c *Cluster) []scenario.Override {
 		return slices.Concat(raiseSettings(c, g), s.raiseBrokerLimits(c, g))
@@ -52,7 +53,11 @@ func (s *Search) fitClients(g goal) *Cluster {
 }
 
 // repeat applies overrides, and then those of next until it has none. It returns nil if the first ones are invalid.
-func (s *Search) repeat(start Cluster, overrides []scenario.Override, next func(*Cluster) []scenario.Override) *Cluster {
+func (s *Search) repeat(
+	start Cluster,
+	overrides []scenario.Override,
+	next func(*Cluster) []scenario.Override,
+) *Cluster {
 	c, err := s.evaluate(start, overrides)
 	if err != nil {
 		return nil
@@ -125,14 +130,16 @@ func (s *Search) fitNewCluster(base *Cluster, c *plan.Catalogue, g goal) *Cluste
 	today := c.AdaptDemand(s.Demand).WithoutPartitionQuota()
 	d := today.Scaled(g.traffic)
 	if permanent := plan.DiskBytesAt(base.Spec, g.traffic, 0); s.Traffic.For > 0 && permanent > 0 {
-		d.RetainedBytes = unit.Bytes(float64(d.RetainedBytes) * plan.DiskBytesAt(base.Spec, g.traffic, s.Traffic.For) / permanent)
+		d.RetainedBytes = unit.Bytes(float64(d.RetainedBytes) * plan.DiskBytesAt(base.Spec, g.traffic, s.Traffic.For) /
+			permanent)
 	}
 	plans, _ := plan.ChoosePlans(c, &d)
 	fitted := make([]*Cluster, min(len(plans), maxShortlist))
 	parallel.For(len(fitted), func(i int) {
 		start := *base
 		p := &plans[i]
-		start.Catalogue, start.demand, start.plan, start.PlatformNotes = c, &today, p, p.PlatformNotes(base.Spec, nil, &d)
+		start.Catalogue, start.demand, start.plan, start.PlatformNotes = c, &today, p,
+			p.PlatformNotes(base.Spec, nil, &d)
 		fitted[i] = s.fit(start, p.Overrides(base.Spec, &d), g)
 		if fitted[i] != nil {
 			fitted[i].Price = s.priceOf(fitted[i], fitted[i])
@@ -160,9 +167,11 @@ func (s *Search) raiseBrokerLimits(c *Cluster, g goal) []scenario.Override {
 		l := &c.Limits[i]
 		switch {
 		case l.IsDiskSpace() && !capacity.IsShared(l.Resource):
-			needed := DiskMargin * plan.DiskBytesAt(c.Spec, g.target/minMargin, s.Traffic.For) / plan.MaxDiskUsage(c.Spec)
+			needed := DiskMargin * plan.DiskBytesAt(c.Spec, g.target/minMargin, s.Traffic.For) /
+				plan.MaxDiskUsage(c.Spec)
 			if needed > float64(h.Disk) {
-				diskSize = min(c.maxDiskSize(), format.RoundUpToTwoDigits(unit.Bytes(math.Ceil(needed/float64(unit.GiB))))*unit.GiB)
+				diskSize = min(c.maxDiskSize(),
+					format.RoundUpToTwoDigits(unit.Bytes(math.Ceil(needed/float64(unit.GiB))))*unit.GiB)
 				growth = max(growth, needed/float64(c.maxDiskSize()))
 			}
 		case !g.isMissedBy(l), !c.isRaisedByBrokers(l):
@@ -171,7 +180,8 @@ func (s *Search) raiseBrokerLimits(c *Cluster, g goal) []scenario.Override {
 		case capacity.IsShared(l.Resource): // More brokers on the same machine do not help.
 		case l.Resource == plan.DiskThroughput && h.DiskWrite < c.maxDiskThroughput():
 			const mib = float64(unit.MiB)
-			rate := min(c.maxDiskThroughput(), unit.ByteRate(mib*format.RoundUpSignificant(float64(h.DiskWrite)*g.target/l.Traffic/mib, 2)))
+			rate := min(c.maxDiskThroughput(),
+				unit.ByteRate(mib*format.RoundUpSignificant(float64(h.DiskWrite)*g.target/l.Traffic/mib, 2)))
 			text := format.DecimalToSixPlaces(float64(rate)/mib) + " MiB/s"
 			return []scenario.Override{c.set("hardware.disk_write", text), c.set("hardware.disk_read", text)}
 		default:

@@ -150,7 +150,9 @@ func (s *Search) Run() (*Answer, error) {
 		s.findChanges(a)
 	}
 	a.Providers = make([]Alternative, len(s.Others))
-	parallel.For(len(s.Others), func(i int) { a.Providers[i] = Alternative{s.Others[i], s.cheapestNewCluster(s.Others[i])} })
+	parallel.For(len(s.Others), func(i int) {
+		a.Providers[i] = Alternative{s.Others[i], s.cheapestNewCluster(s.Others[i])}
+	})
 	s.simulateOutagesAndProviders(a)
 	return a, nil
 }
@@ -226,7 +228,8 @@ func (s *Search) calculateChanges(margin float64) []*Cluster {
 	parallel.For(len(searches), func(i int) { found[i] = searches[i]() })
 	var changes []*Cluster
 	for _, c := range slices.Concat(found...) {
-		if c != nil && !slices.ContainsFunc(changes, func(other *Cluster) bool { return other.Spec.SHA256 == c.Spec.SHA256 }) {
+		if c != nil &&
+			!slices.ContainsFunc(changes, func(other *Cluster) bool { return other.Spec.SHA256 == c.Spec.SHA256 }) {
 			c.Price = s.priceOf(c, s.today)
 			changes = append(changes, c)
 		}
@@ -239,7 +242,9 @@ func compareByPrice(a, b *Cluster) int { return cmp.Compare(a.Price.WithPeak, b.
 
 // needsMoreDiskSpace reports whether today's disks are too small for the peak.
 func (s *Search) needsMoreDiskSpace() bool {
-	return slices.ContainsFunc(s.today.Limits, func(l plan.Limit) bool { return l.IsDiskSpace() && l.IsExceededAt(s.Traffic.Factor) })
+	return slices.ContainsFunc(s.today.Limits, func(l plan.Limit) bool {
+		return l.IsDiskSpace() && l.IsExceededAt(s.Traffic.Factor)
+	})
 }
 
 // evaluate returns a copy of c with further overrides, and its limits. An override replaces one with the same path.
@@ -247,7 +252,9 @@ func (s *Search) evaluate(c Cluster, more []scenario.Override) (*Cluster, error)
 	c.Trial = nil
 	c.Overrides = slices.Clone(c.Overrides)
 	for _, o := range more {
-		c.Overrides = append(slices.DeleteFunc(c.Overrides, func(old scenario.Override) bool { return old.Path == o.Path }), o)
+		c.Overrides = append(slices.DeleteFunc(c.Overrides, func(old scenario.Override) bool {
+			return old.Path == o.Path
+		}), o)
 	}
 	if c.Spec != nil && len(more) == 0 {
 		return &c, nil

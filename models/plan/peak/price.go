@@ -36,15 +36,22 @@ func (s *Search) priceOf(c, after *Cluster) Price {
 		}
 		return 0
 	}
-	isTooSmallToday := slices.ContainsFunc(s.today.Limits, func(l plan.Limit) bool { return l.IsExceededAt(1) && s.today.isRaisedByBrokers(&l) })
-	if (after == s.today && (c.IsNew() || (isTooSmallToday && s.Traffic.For > 0))) || !c.Catalogue.Quotas(c.Hardware()).CanRemoveBrokers {
+	isTooSmallToday := slices.ContainsFunc(s.today.Limits, func(l plan.Limit) bool {
+		return l.IsExceededAt(1) && s.today.isRaisedByBrokers(&l)
+	})
+	if (after == s.today && (c.IsNew() || (isTooSmallToday && s.Traffic.For > 0))) ||
+		!c.Catalogue.Quotas(c.Hardware()).CanRemoveBrokers {
 		after = c
 	}
 	added := 0
 	for i := range c.Spec.Groups {
 		added += c.Spec.Groups[i].MaxMembers() - s.today.Spec.Groups[i].MaxMembers()
 	}
-	p := Price{WithPeak: total(c, s.Traffic.Factor), Afterwards: total(after, 1), AddedConsumers: plan.MonthlyPrice(float64(added) * c.Catalogue.ConsumerHourlyPrice())}
+	p := Price{
+		WithPeak:       total(c, s.Traffic.Factor),
+		Afterwards:     total(after, 1),
+		AddedConsumers: plan.MonthlyPrice(float64(added) * c.Catalogue.ConsumerHourlyPrice()),
+	}
 	p.BrokersAfterwards = after.Brokers()
 	if s.Traffic.For == 0 || p.WithPeak == 0 {
 		return p
@@ -55,7 +62,8 @@ func (s *Search) priceOf(c, after *Cluster) Price {
 	}
 	share := func(d time.Duration) float64 { return min(1, d.Seconds()/month.Seconds()) }
 	idle := total(c, 1)
-	p.WithPeak = p.Afterwards + float64(share(p.Kept)*(idle-p.Afterwards)) + float64(share(s.Traffic.For)*(p.WithPeak-idle))
+	p.WithPeak = p.Afterwards + float64(share(p.Kept)*(idle-p.Afterwards)) +
+		float64(share(s.Traffic.For)*(p.WithPeak-idle))
 	p.AddedConsumers *= share(s.Traffic.For)
 	return p
 }
@@ -68,7 +76,8 @@ func (s *Search) holdsPeakDataOnTemporaryDisks(c, after *Cluster) bool {
 	} else if c.Brokers() == after.Brokers() {
 		return false
 	}
-	return size > 0 && plan.DiskBytesAt(after.Spec, s.Traffic.Factor, s.Traffic.For) > float64(size)*plan.MaxDiskUsage(c.Spec)
+	return size > 0 &&
+		plan.DiskBytesAt(after.Spec, s.Traffic.Factor, s.Traffic.For) > float64(size)*plan.MaxDiskUsage(c.Spec)
 }
 
 // longestRetention returns the time until the brokers have deleted the records of the peak, up to a month.

@@ -72,7 +72,8 @@ func (t *Trial) describeBacklog() string {
 		label := metricname.OfGroup(name)
 		lag := t.Results.MaxOrZero(metricname.LagTime + label)
 		if lag > tolerated.Seconds() && !hasObjective(label, metricname.LagTime, metricname.LagRecords) {
-			return "group " + name + " falls behind by " + format.RoundedSeconds(lag) + ", and no objective on " + metricname.LagTime + " allows that"
+			return "group " + name + " falls behind by " + format.RoundedSeconds(lag) + ", and no objective on " +
+				metricname.LagTime + " allows that"
 		}
 	}
 	lost := t.Results.MaxOrZero(metricname.RecordsLostRetention)
@@ -99,7 +100,8 @@ func (s *Search) simulate(c *Cluster, overrides []scenario.Override) (*Trial, er
 	i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
 	if i >= 0 {
 		o := &set.Objectives[i]
-		t.Failure = "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
+		t.Failure = "the objective " + o.Expression + " is missed (the value is " +
+			format.Quantity(o.Observed, o.Unit) + ")"
 	}
 	return t, nil
 }
@@ -111,7 +113,8 @@ func MarkOmissions(set *result.Set, spec *scenario.Spec) {
 	if len(spec.Faults) > 0 {
 		omissions = append(omissions, result.Omission{
 			Metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-			Reason:  "the simulation skips the latency of writes; to include it, add an objective on " + metricname.RecordsLostBuffer,
+			Reason: "the simulation skips the latency of writes; to include it, add an objective on " +
+				metricname.RecordsLostBuffer,
 		})
 	}
 	set.SetOmissions(omissions)
@@ -170,7 +173,8 @@ func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Over
 	end := at + o.Duration + recoveryTime
 	period := failure.Period{At: failure.WholeSeconds(at), Duration: failure.Minutes(o.Duration)}
 	rates := spec.PartitionWriteRatesByTopic(0)
-	fault := failure.New(scenario.BrokerStop, failure.Leader(spec.Topics[slices.Index(rates, slices.Max(rates))].Name), period)
+	fault := failure.New(scenario.BrokerStop, failure.Leader(spec.Topics[slices.Index(rates, slices.Max(rates))].Name),
+		period)
 	if o.State == plan.ZoneLost {
 		fault = failure.ZoneOutage(spec.Clusters[0].Racks()[0], period)
 	}

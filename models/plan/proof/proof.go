@@ -33,7 +33,12 @@ func PlanName(p *plan.Plan) string { return fmt.Sprintf("%d %s", p.Brokers, p.Ma
 // help, FindPassingPlan returns the smallest cluster with the reason for its failure. If a
 // simulation fails, it returns the error with the last completed verification, whose Results are
 // nil if there was none.
-func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.Set, error), larger func(*plan.Plan) plan.Plan) (PlanVerification, error) {
+func FindPassingPlan(
+	p plan.Plan,
+	tries int,
+	simulate func(*plan.Plan) (*result.Set, error),
+	larger func(*plan.Plan) plan.Plan,
+) (PlanVerification, error) {
 	var first, last PlanVerification
 	for {
 		set, err := simulate(&p)
@@ -42,13 +47,16 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 		}
 		current := PlanVerification{Plan: p, Results: set, FailureReason: DescribeFailure(set)}
 		if last.Results != nil {
-			current.EarlierFailures = append(slices.Clone(last.EarlierFailures), PlanName(&last.Plan)+": "+last.FailureReason)
+			current.EarlierFailures = append(slices.Clone(last.EarlierFailures),
+				PlanName(&last.Plan)+": "+last.FailureReason)
 		}
 		switch o := firstFailedObjective(set); {
 		case current.FailureReason == "":
 			return current, nil
 		case o != nil && dependsOnlyOnSettings(o) && !set.HasOverloadedBrokers():
-			return current.markUnfixableByMoreBrokers("this depends on acks and min.insync.replicas, not on the number of brokers"), nil
+			return current.markUnfixableByMoreBrokers(
+				"this depends on acks and min.insync.replicas, not on the number of brokers",
+			), nil
 		case last.Results != nil && !isCloserToObjective(last.Results, set):
 			return last.markUnfixableByMoreBrokers("more brokers do not help"), nil
 		case len(current.EarlierFailures) == tries && tries > 0 && !set.HasOverloadedBrokers():
@@ -79,7 +87,8 @@ func BestPassingPlanIndex(all []PlanVerification) int {
 	for i := range all {
 		x := &all[i]
 		b := &all[best]
-		if x.FailureReason == "" && (b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
+		if x.FailureReason == "" &&
+			(b.FailureReason != "" || x.Plan.Cost.Total()*plan.MaxPriceRatioForFewerBrokers < b.Plan.Cost.Total()) {
 			best = i
 		}
 	}
@@ -92,7 +101,8 @@ func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
 	name, _ := result.SplitMetricName(o.Metric)
 	return slices.Contains([]string{
 		metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed,
-		metricname.RecordsTruncated, metricname.LossBoundAcked, metricname.LossProbability, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+		metricname.RecordsTruncated, metricname.LossBoundAcked, metricname.LossProbability, metricname.DurabilityAcked,
+		metricname.DurabilityAckedNines,
 	}, name)
 }
 

@@ -18,10 +18,11 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for _, c := range []struct {
 		name, metric string
-		observed     func(brokers float64) float64 // returns the metric's value for a broker count; the objective passes at 1 or less
-		warning      string
-		want         int
-		fails        bool
+		// returns the metric's value for a broker count; the objective passes at 1 or less
+		observed func(brokers float64) float64
+		warning  string
+		want     int
+		fails    bool
 	}{
 		{"mended", "lag.time", func(n float64) float64 { return 16 / (n * n) }, "", 4, false},
 		{"settings", "records.lost.acked", func(n float64) float64 { return 16 / (n * n) }, "", 3, true},
@@ -31,7 +32,9 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 		{"too small by far", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "an overload", 5, true},
 	} {
 		simulate := func(p *plan.Plan) (*result.Set, error) {
-			o := result.ObjectiveResult{Expression: c.metric, Metric: c.metric, Observed: c.observed(float64(p.Brokers)), Limit: 1}
+			o := result.ObjectiveResult{
+				Expression: c.metric, Metric: c.metric, Observed: c.observed(float64(p.Brokers)), Limit: 1,
+			}
 			if o.Observed > o.Limit {
 				o.Verdict = result.Fail
 			}
@@ -42,9 +45,11 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 			return set, nil
 		}
 		larger := func(p *plan.Plan) plan.Plan { return plan.Plan{Brokers: p.Brokers + 1, Machine: p.Machine} }
-		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.InstanceType{Name: "m7g.large"}}, 2, simulate, larger)
+		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.InstanceType{Name: "m7g.large"}}, 2,
+			simulate, larger)
 		if err != nil || found.Plan.Brokers != c.want || (found.FailureReason != "") != c.fails {
-			t.Errorf("%s: %d brokers are left (%v), want %d: %q", c.name, found.Plan.Brokers, err, c.want, found.FailureReason)
+			t.Errorf("%s: %d brokers are left (%v), want %d: %q",
+				c.name, found.Plan.Brokers, err, c.want, found.FailureReason)
 		} else if c.fails {
 			messages.Check(t, c.name, found.FailureReason)
 		}

@@ -7,16 +7,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Entities lists the brokers, controllers, partitions and clients of a run. Nodes are numbered from
-// 0 in this order: the brokers of all clusters, their dedicated controllers, producer instances, group members. Producer and
-// consumer events use an index into Producers or Members rather than a node number.
+// Entities lists the brokers, controllers, partitions and clients of a run. Nodes are numbered from 0
+// in this order: the brokers of all clusters, their dedicated controllers, producer instances,
+// group members. Producer and consumer events use an index into Producers or Members rather than a
+// node number.
 type Entities struct {
 	BrokerCount     int32
 	ControllerCount int32     // number of dedicated controllers
 	Clusters        []Cluster // empty unless there are several
 	Partitions      []Partition
-	Producers       []Producer // all producer instances; a scenario's producer with several instances has several entries
-	Members         []Member
+	// all producer instances; a scenario's producer with several instances has several entries
+	Producers []Producer
+	Members   []Member
 }
 
 // A Cluster is one of several clusters of a run.
@@ -34,14 +36,16 @@ type Partition struct {
 	FirstBroker     int32          // index of the first broker of the partition's cluster
 	InitialState    PartitionState // the partition's leader and ISR before the first logged event
 
-	RetrySourceTopic *scenario.Topic // the original topic whose settings a retry topic inherits; nil if this is not a retry topic
+	// the original topic whose settings a retry topic inherits; nil if this is not a retry topic
+	RetrySourceTopic *scenario.Topic
 }
 
 // A Producer is one instance of a producer.
 type Producer struct {
 	ScenarioProducerIndex int32 // index into Spec.Producers
 	Instance              int32 // instance number, from 0
-	IsForwarder           bool  // whether the producer republishes the records that a consumer reads, as MirrorMaker does
+	// whether the producer republishes the records that a consumer reads, as MirrorMaker does
+	IsForwarder bool
 }
 
 // A Member is one member of a consumer group.
@@ -71,7 +75,8 @@ func (e *Entities) ServerID(node int32) int32 {
 	return index + 1
 }
 
-// locateServer returns the cluster of a node, and the node's index among that cluster's brokers or dedicated controllers.
+// locateServer returns the cluster of a node, and the node's index among that cluster's brokers or
+// dedicated controllers.
 func (e *Entities) locateServer(node int32) (cluster int, index int32) {
 	index = node
 	if node >= e.BrokerCount {

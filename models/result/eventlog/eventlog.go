@@ -34,7 +34,8 @@ type Log struct {
 
 	Entities
 
-	Records                 []Record // the generated records, indexed by record ID; a busy producer's records get their IDs a batch at a time
+	// the generated records, indexed by record ID; a busy producer's records get their IDs a batch at a time
+	Records                 []Record
 	Batches                 []Batch
 	LongestStallByPartition []ProduceStall // the longest stall of each partition, indexed by partition
 
@@ -94,11 +95,13 @@ type QuotaThrottle struct {
 // A ServiceSaturation is a period in which a service had no free thread. Services are sampled every
 // 50 ms.
 type ServiceSaturation struct {
-	From, To          time.Duration
-	Service           int32 // index into Spec.Services
-	BlockedOnService  int32 // index of the downstream service that the threads were waiting for when the period began, or NoIndex
-	BlockedOnInstance int32 // index of the downstream service instance that blocked most threads; NoIndex if none stands out
-	BlockedOnKafka    bool  // whether the threads were waiting for Kafka
+	From, To time.Duration
+	Service  int32 // index into Spec.Services
+	// index of the downstream service that the threads were waiting for when the period began, or NoIndex
+	BlockedOnService int32
+	// index of the downstream service instance that blocked most threads; NoIndex if none stands out
+	BlockedOnInstance int32
+	BlockedOnKafka    bool // whether the threads were waiting for Kafka
 }
 
 // A Series is one or more records, to which something happened at evenly spaced times.
@@ -122,10 +125,11 @@ func (s Series) CountBefore(t time.Duration) int32 {
 // shared all of its events.
 type Record struct {
 	Series
-	Producer            int32 // index into Entities.Producers
-	Batch               int32 // index into Log.Batches of the record's batch; NoIndex if the record was never batched
-	IndexInBatch        int32 // position of the record within its batch
-	LostForwardedCopyID int32 // ID of the republished copy of this record whose loss makes this record count as lost; 0 if none
+	Producer     int32 // index into Entities.Producers
+	Batch        int32 // index into Log.Batches of the record's batch; NoIndex if the record was never batched
+	IndexInBatch int32 // position of the record within its batch
+	// ID of the republished copy of this record whose loss makes this record count as lost; 0 if none
+	LostForwardedCopyID int32
 	SourceID            int32 // ID of the record that this one is a copy of, if IsCopy
 	Outcome             RecordOutcome
 	Way                 way.Way // how the record was lost; None if it was not
@@ -162,7 +166,9 @@ const (
 // LossOutcomes returns the record outcomes that count as losses, in the order in which reports list
 // them.
 func LossOutcomes() []RecordOutcome {
-	return []RecordOutcome{LostAcked, LostToFullBuffer, LostExpired, LostUnconfirmed, LostToClientCrash, LostToRetention, LostSkipped}
+	return []RecordOutcome{
+		LostAcked, LostToFullBuffer, LostExpired, LostUnconfirmed, LostToClientCrash, LostToRetention, LostSkipped,
+	}
 }
 
 // MetricName returns the name of the metric that counts records with this outcome, or "" if there is
@@ -198,14 +204,15 @@ type Batch struct {
 	Bytes                      int32
 	Producer                   int32 // index into Entities.Producers; NoIndex for a group's offset commits
 	Partition                  int32
-	AppendCount                int32   // number of times that a leader appended the batch
-	OccurrencesInFinalLog      int32   // number of times that the batch occurs in the partition's final log; above 1 means duplicates
-	TransactionEpoch           int32   // producer epoch of the batch's transaction
-	ResendWay                  way.Way // how it came to be appended more than once; None if it was not
-	Acked                      bool    // whether the producer reported the batch as successfully sent
-	DeletedByRetention         bool
-	Aborted                    bool // whether the batch's transaction was aborted
-	TransactionTimedOut        bool // whether the batch's transaction was aborted while its producer was still running
+	AppendCount                int32 // number of times that a leader appended the batch
+	// number of times that the batch occurs in the partition's final log; above 1 means duplicates
+	OccurrencesInFinalLog int32
+	TransactionEpoch      int32   // producer epoch of the batch's transaction
+	ResendWay             way.Way // how it came to be appended more than once; None if it was not
+	Acked                 bool    // whether the producer reported the batch as successfully sent
+	DeletedByRetention    bool
+	Aborted               bool // whether the batch's transaction was aborted
+	TransactionTimedOut   bool // whether the batch's transaction was aborted while its producer was still running
 }
 
 // A ProduceStall is the longest period in which a partition acknowledged nothing while a record was
@@ -305,10 +312,11 @@ type TruncationReason uint8
 
 // The values of TruncationReason.
 const (
-	_                  TruncationReason = iota
-	DivergedFromLeader                  // the replica truncated its log because the leader had different records at those offsets, or none
-	UnsyncedDataLost                    // the machine was lost before the data was flushed to disk
-	DisksLost                           // the broker's disks were lost
+	_ TruncationReason = iota
+	// the replica truncated its log because the leader had different records at those offsets, or none
+	DivergedFromLeader
+	UnsyncedDataLost // the machine was lost before the data was flushed to disk
+	DisksLost        // the broker's disks were lost
 )
 
 // A RetentionDeletion records that retention deleted the offsets [FromOffset, ToOffset) at the
@@ -381,15 +389,19 @@ type StartOffsetSource uint8
 
 // The values of StartOffsetSource.
 const (
-	_                    StartOffsetSource = iota
-	FromCommittedOffset                    // the consumer starts at its group's committed offset
-	FromAutoOffsetReset                    // the consumer applies auto.offset.reset, because the committed offset is missing or out of range
-	FromEarliest                           // the consumer starts at the log start offset because of auto.offset.reset
-	FromLatest                             // the consumer starts at the high watermark because of auto.offset.reset
-	FromTruncationOffset                   // the consumer resumes at the offset at which the log was truncated
-	FromLogStart                           // a franz-go consumer resumes at the log start offset after retention deleted its position
-	FromResetByDuration                    // the consumer starts at the first record within the duration set by auto.offset.reset
-	FromOneMinuteRewind                    // a franz-go consumer that cannot locate a data loss resumes one minute before its last record
+	_                   StartOffsetSource = iota
+	FromCommittedOffset                   // the consumer starts at its group's committed offset
+	// the consumer applies auto.offset.reset, because the committed offset is missing or out of range
+	FromAutoOffsetReset
+	FromEarliest         // the consumer starts at the log start offset because of auto.offset.reset
+	FromLatest           // the consumer starts at the high watermark because of auto.offset.reset
+	FromTruncationOffset // the consumer resumes at the offset at which the log was truncated
+	// a franz-go consumer resumes at the log start offset after retention deleted its position
+	FromLogStart
+	// the consumer starts at the first record within the duration set by auto.offset.reset
+	FromResetByDuration
+	// a franz-go consumer that cannot locate a data loss resumes one minute before its last record
+	FromOneMinuteRewind
 )
 
 // An AssignmentChange records that a partition was assigned to a group member or revoked from it.

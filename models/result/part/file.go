@@ -26,16 +26,18 @@ type partialResultJSON struct {
 	Seed            uint64 `json:"seed"`
 	FirstRun        int    `json:"first"`
 	LastRun         int    `json:"last"`
-	CompletedRuns   int    `json:"replications"` // number of stored runs; less than the requested range if the simulation was interrupted
-	IsInterrupted   bool   `json:"partial,omitempty"`
-	RerunCommand    string `json:"command"` // command line that repeats the simulation, without --part and --json
-	Checksum        uint32 `json:"crc32"`   // CRC-32 checksum of the compressed data
-	Data            []byte `json:"data"`
+	// number of stored runs; less than the requested range if the simulation was interrupted
+	CompletedRuns int    `json:"replications"`
+	IsInterrupted bool   `json:"partial,omitempty"`
+	RerunCommand  string `json:"command"` // command line that repeats the simulation, without --part and --json
+	Checksum      uint32 `json:"crc32"`   // CRC-32 checksum of the compressed data
+	Data          []byte `json:"data"`
 }
 
 // A PartialResultRecorder encodes the runs that one machine simulates, and writes them to a partial result file.
 type PartialResultRecorder struct {
-	Incidents []result.Incident // fault simulations that supplied outage durations to the flow model; set after all runs are added
+	// fault simulations that supplied outage durations to the flow model; set after all runs are added
+	Incidents []result.Incident
 
 	sharedRunInfo  Run
 	runRange       RunRange
@@ -105,9 +107,19 @@ func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(&partialResultJSON{
-		FormatVersion: FormatVersion, Version: h.Version, SimulationModel: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
-		FirstRun: r.runRange.First, LastRun: r.runRange.Last, CompletedRuns: r.runCount, IsInterrupted: r.runCount < r.runRange.Count(), RerunCommand: command,
-		Checksum: crc32.ChecksumIEEE(r.compressedData.Bytes()), Data: r.compressedData.Bytes(),
+		FormatVersion:   FormatVersion,
+		Version:         h.Version,
+		SimulationModel: h.Plane,
+		Scenario:        h.Scenario,
+		SpecSHA256:      h.SpecSHA256,
+		Seed:            h.Seed,
+		FirstRun:        r.runRange.First,
+		LastRun:         r.runRange.Last,
+		CompletedRuns:   r.runCount,
+		IsInterrupted:   r.runCount < r.runRange.Count(),
+		RerunCommand:    command,
+		Checksum:        crc32.ChecksumIEEE(r.compressedData.Bytes()),
+		Data:            r.compressedData.Bytes(),
 	}); err != nil {
 		return fmt.Errorf("cannot write the partial result: %w", err)
 	}
@@ -164,13 +176,23 @@ func Read(name string, text []byte) (*PartialResult, error) {
 	case isSyntaxError && syntaxErr.Offset >= int64(len(text)):
 		return nil, errors.New("the file is truncated; copy it again, or rerun this part")
 	case f.FormatVersion > FormatVersion:
-		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.FormatVersion, FormatVersion)
+		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim",
+			f.FormatVersion, FormatVersion)
 	case f.FormatVersion < 1:
-		return nil, errors.New("this is not a partial result; create one with `kafkasim run FILE --part FIRST..LAST --json PART.json`")
-	case err != nil, f.FirstRun < 1, f.LastRun < f.FirstRun, f.CompletedRuns < 1, f.CompletedRuns > f.LastRun-f.FirstRun+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
+		return nil, errors.New(
+			"this is not a partial result; create one with `kafkasim run FILE --part FIRST..LAST --json PART.json`",
+		)
+	case err != nil, f.FirstRun < 1, f.LastRun < f.FirstRun, f.CompletedRuns < 1,
+		f.CompletedRuns > f.LastRun-f.FirstRun+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
 		return nil, errCorruptPartFile
 	}
-	p := &PartialResult{FileName: name, RunRange: RunRange{f.FirstRun, f.LastRun}, RerunCommand: f.RerunCommand, completedRuns: f.CompletedRuns, compressedData: f.Data}
+	p := &PartialResult{
+		FileName:       name,
+		RunRange:       RunRange{f.FirstRun, f.LastRun},
+		RerunCommand:   f.RerunCommand,
+		completedRuns:  f.CompletedRuns,
+		compressedData: f.Data,
+	}
 	_, err = p.openDecoder()
 	return p, err
 }

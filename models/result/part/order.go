@@ -17,7 +17,8 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 	var problems []error
 	for _, p := range parts[1:] {
 		if mismatch := p.describeMismatch(parts[0]); mismatch != "" {
-			problems = append(problems, fmt.Errorf("%s and %s cannot be merged: %s", parts[0].FileName, p.FileName, mismatch))
+			problems = append(problems,
+				fmt.Errorf("%s and %s cannot be merged: %s", parts[0].FileName, p.FileName, mismatch))
 		}
 	}
 	if len(problems) > 0 {
@@ -33,7 +34,8 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 	for _, p := range sorted {
 		if p.RunRange.First <= last {
 			overlap := RunRange{p.RunRange.First, min(p.RunRange.Last, last)}
-			problems = append(problems, fmt.Errorf("%s and %s both contain runs %s; remove one of them", lastPart.FileName, p.FileName, overlap))
+			problems = append(problems, fmt.Errorf("%s and %s both contain runs %s; remove one of them",
+				lastPart.FileName, p.FileName, overlap))
 		}
 		problems = append(problems, p.missingPartError(RunRange{last + 1, p.RunRange.First - 1}))
 		if p.completedRuns < p.RunRange.Count() {
@@ -45,7 +47,9 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 			lastPart = p
 		}
 	}
-	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{last + 1, lastPart.SharedRunInfo.Replications}))...)
+	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{
+		last + 1, lastPart.SharedRunInfo.Replications,
+	}))...)
 }
 
 // missingPartError returns an error with the command that simulates the missing range of runs, or
@@ -54,7 +58,8 @@ func (p *PartialResult) missingPartError(s RunRange) error {
 	if s.Count() <= 0 {
 		return nil
 	}
-	return fmt.Errorf("runs %s are missing; create them with:\n  %s", s, p.rerunCommand(s, fmt.Sprintf("part-%d-%d.json", s.First, s.Last)))
+	return fmt.Errorf("runs %s are missing; create them with:\n  %s",
+		s, p.rerunCommand(s, fmt.Sprintf("part-%d-%d.json", s.First, s.Last)))
 }
 
 // rerunCommand returns the command line that simulates the given range of runs and writes them to
@@ -73,13 +78,18 @@ func (p *PartialResult) describeMismatch(other *PartialResult) string {
 	case a.Header.Seed != b.Header.Seed:
 		return fmt.Sprintf("they have different seeds (%d and %d)", a.Header.Seed, b.Header.Seed)
 	case a.Header.Version != b.Header.Version:
-		return fmt.Sprintf("they were written by different versions of kafkasim (%s and %s)", a.Header.Version, b.Header.Version)
+		return fmt.Sprintf("they were written by different versions of kafkasim (%s and %s)",
+			a.Header.Version, b.Header.Version)
 	case a.Header.Plane != b.Header.Plane:
 		return fmt.Sprintf("they use different models (--plane %s and %s)", a.Header.Plane, b.Header.Plane)
 	case a.Replications != b.Replications:
-		return fmt.Sprintf("they have different run totals (%d and %d); pass the same --runs to every part", a.Replications, b.Replications)
+		return fmt.Sprintf("they have different run totals (%d and %d); pass the same --runs to every part",
+			a.Replications, b.Replications)
 	case a.Header.SpecSHA256 != b.Header.SpecSHA256:
-		return fmt.Sprintf("scenario %s was edited in between, or run with different --set flags (hashes %.12s and %.12s)", a.Header.Scenario, a.Header.SpecSHA256, b.Header.SpecSHA256)
+		return fmt.Sprintf(
+			"scenario %s was edited in between, or run with different --set flags (hashes %.12s and %.12s)",
+			a.Header.Scenario, a.Header.SpecSHA256, b.Header.SpecSHA256,
+		)
 	}
 	return ""
 }

@@ -83,7 +83,8 @@ const (
 type Replica struct {
 	Broker int   `json:"broker"` // broker ID
 	State  Track `json:"state,omitempty"`
-	Behind Track `json:"behind,omitempty"` // records that an out-of-sync or unresponsive follower lacks; batch model only
+	// records that an out-of-sync or unresponsive follower lacks; batch model only
+	Behind Track `json:"behind,omitempty"`
 }
 
 // A Partition is one partition of a scenario's topic. Leader and ISR are those in the controller's

@@ -23,13 +23,17 @@ func NewScene(spec *scenario.Spec) *Scene {
 			s.Nodes = append(s.Nodes, Node{Cluster: spec.ClusterLabel(i), Zone: b.Rack, ID: b.ID})
 		}
 		for k := range c.Controllers {
-			controllers = append(controllers, Node{Cluster: spec.ClusterLabel(i), ID: scenario.FirstControllerID + k, IsControllerOnly: true})
+			controllers = append(controllers, Node{
+				Cluster: spec.ClusterLabel(i), ID: scenario.FirstControllerID + k, IsControllerOnly: true,
+			})
 		}
 	}
 	s.Nodes = append(s.Nodes, controllers...)
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		s.Producers = append(s.Producers, Producer{Name: p.Name, Topic: spec.Topics[p.Topic].Name, Instances: p.Instances})
+		s.Producers = append(s.Producers, Producer{
+			Name: p.Name, Topic: spec.Topics[p.Topic].Name, Instances: p.Instances,
+		})
 	}
 	for i := range spec.Groups {
 		s.Groups = append(s.Groups, NewGroup(&spec.Groups[i]))
@@ -48,7 +52,9 @@ func NewGroup(spec *scenario.Group) Group {
 
 // NewPartition returns a partition whose replicas are on the brokers with the given IDs.
 func NewPartition(spec *scenario.Spec, topic, number int, brokers []int) Partition {
-	p := Partition{Cluster: spec.ClusterLabel(spec.Topics[topic].Cluster), Topic: spec.Topics[topic].Name, Number: number}
+	p := Partition{
+		Cluster: spec.ClusterLabel(spec.Topics[topic].Cluster), Topic: spec.Topics[topic].Name, Number: number,
+	}
 	for _, id := range brokers {
 		p.Replicas = append(p.Replicas, Replica{Broker: id})
 	}
@@ -111,7 +117,9 @@ func ImpairmentOf(kind scenario.FaultKind) int64 {
 		return CutOff
 	case kind == scenario.ConsumerHang:
 		return Paused
-	case slices.Contains([]scenario.FaultKind{scenario.NetworkDelay, scenario.NetworkLoss, scenario.SlowDisk, scenario.SlowCPU, scenario.SlowDownstream}, kind):
+	case slices.Contains([]scenario.FaultKind{
+		scenario.NetworkDelay, scenario.NetworkLoss, scenario.SlowDisk, scenario.SlowCPU, scenario.SlowDownstream,
+	}, kind):
 		return Slow
 	}
 	return Running

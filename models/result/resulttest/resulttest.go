@@ -33,7 +33,9 @@ func (r *RunBuilder) WithRecordCount(name string, n float64) *RunBuilder {
 
 // WithValue adds a count or a gauge. NaN means that nothing was observed.
 func (r *RunBuilder) WithValue(name string, v float64) *RunBuilder {
-	r.metricObservations = append(r.metricObservations, result.Observation{Name: name, Observed: !math.IsNaN(v), Value: v})
+	r.metricObservations = append(r.metricObservations, result.Observation{
+		Name: name, Observed: !math.IsNaN(v), Value: v,
+	})
 	return r
 }
 
@@ -52,7 +54,9 @@ func (r *RunBuilder) WithDistribution(name string, values ...int64) *RunBuilder 
 	for _, v := range values {
 		s.Add(v, 1)
 	}
-	r.metricObservations = append(r.metricObservations, result.Observation{Name: name, Observed: len(values) > 0, Distribution: s})
+	r.metricObservations = append(r.metricObservations, result.Observation{
+		Name: name, Observed: len(values) > 0, Distribution: s,
+	})
 	return r
 }
 
@@ -110,8 +114,20 @@ func NewExampleHeader() result.Header {
 		Version: "0.1.0", Origin: result.Simulated, Plane: modelname.Batch, Scenario: "leader-crash-acks-1",
 		SpecSHA256: "9f2c4ab1d07e55c3a8b6e1f4d2903c7715ee8a04b3c9d6f1207a5b8c4e3d2f10", Seed: 1,
 		Guarantees: []result.Guarantee{
-			{Kind: "copies", Subjects: []string{"playback → events"}, Level: 1, Words: "a record may have 1 copy when it is acknowledged, and is lost with that broker", Settings: []string{"acks=1"}},
-			{Kind: "brokers.away", Subjects: []string{"playback → events"}, Level: 2, Words: "writes go on while 2 brokers are away", Settings: []string{"acks=1", "replication_factor=3"}},
+			{
+				Kind:     "copies",
+				Subjects: []string{"playback → events"},
+				Level:    1,
+				Words:    "a record may have 1 copy when it is acknowledged, and is lost with that broker",
+				Settings: []string{"acks=1"},
+			},
+			{
+				Kind:     "brokers.away",
+				Subjects: []string{"playback → events"},
+				Level:    2,
+				Words:    "writes go on while 2 brokers are away",
+				Settings: []string{"acks=1", "replication_factor=3"},
+			},
 		},
 	}
 }

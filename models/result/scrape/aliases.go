@@ -82,10 +82,14 @@ func AliasFamilies() (all []MetricFamily) {
 		short := m.domainAndType + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
 		count := find(short)
 		all = append(all, count.withName(short), count.withName(strings.ToLower(m.domainAndType+"_"+m.name)+"_total"))
-		all = slices.Concat(all, m.attributeMetricFamilies("Count", count), m.movingAverageFamilies(count.mapSeries(ratePerSecond)))
+		all = slices.Concat(all, m.attributeMetricFamilies("Count", count),
+			m.movingAverageFamilies(count.mapSeries(ratePerSecond)))
 	}
 	handlers := mbean{"kafka_server_KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"}
-	idle := MetricFamily{Job: scenario.JobKafka, buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.RequestHandlerIdleFraction })}
+	idle := MetricFamily{
+		Job:       scenario.JobKafka,
+		buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.RequestHandlerIdleFraction }),
+	}
 	return slices.Concat(all,
 		handlers.movingAverageFamilies(idle),
 		handlers.attributeMetricFamilies("MeanRate", find(handlers.domainAndType+"_RequestHandlerAvgIdle_Percent")),
@@ -131,7 +135,10 @@ func (f MetricFamily) mapSeries(convert func(Clock, TimeSeries) TimeSeries) Metr
 // attributeMetricFamilies returns the metric family f under the two names that JMX exporters commonly
 // give to an attribute of this MBean.
 func (m mbean) attributeMetricFamilies(attribute string, f MetricFamily) []MetricFamily {
-	return []MetricFamily{f.withNameLabel(m.name).withName(m.domainAndType + "_" + attribute), f.withName(m.domainAndType + "_" + m.name + "_" + attribute)}
+	return []MetricFamily{
+		f.withNameLabel(m.name).withName(m.domainAndType + "_" + attribute),
+		f.withName(m.domainAndType + "_" + m.name + "_" + attribute),
+	}
 }
 
 // movingAverageFamilies returns the 1, 5 and 15 minute rates of a meter, given its rate between
@@ -215,7 +222,8 @@ func mskLagFamilies(lag MetricFamily) []MetricFamily {
 		for rest := lag.buildRows(e); len(rest) > 0; {
 			first := rest[0]
 			n := 1
-			for n < len(rest) && rest[n].clusterIndex == first.clusterIndex && slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
+			for n < len(rest) && rest[n].clusterIndex == first.clusterIndex &&
+				slices.Equal(rest[n].labelValues[:2], first.labelValues[:2]) {
 				n++
 			}
 			first.labelValues, first.values = first.labelValues[:2], maxOfRows(rest[:n])
@@ -224,7 +232,9 @@ func mskLagFamilies(lag MetricFamily) []MetricFamily {
 		}
 		return all
 	}
-	return []MetricFamily{lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag")}
+	return []MetricFamily{
+		lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag"),
+	}
 }
 
 // maxOfRows returns a time series with the maximum of the given series at each scrape.

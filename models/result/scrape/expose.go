@@ -24,11 +24,15 @@ type LabelledSeries struct {
 // An Exposition builds the Prometheus series of a Run on demand. It is not safe for concurrent use.
 type Exposition struct {
 	*Run
-	highWatermarks                  []TimeSeries // high watermark of each partition over time, extrapolated into the time before the run
-	leaderResponsivenessByPartition []TimeSeries // one time series per partition, which is 1 while the partition's leader responds
-	responsivenessSeriesByCluster   []TimeSeries // one time series per cluster, which is 1 while any broker of the cluster responds
+	// high watermark of each partition over time, extrapolated into the time before the run
+	highWatermarks []TimeSeries
+	// one time series per partition, which is 1 while the partition's leader responds
+	leaderResponsivenessByPartition []TimeSeries
+	// one time series per cluster, which is 1 while any broker of the cluster responds
+	responsivenessSeriesByCluster []TimeSeries
 
-	responsivenessSeriesByNode []TimeSeries    // one time series per node, which is 1 while the node responds to clients
+	// one time series per node, which is 1 while the node responds to clients
+	responsivenessSeriesByNode []TimeSeries
 	kafkaExporterByCluster     []kafkaExporter // simulated kafka_exporter of each cluster
 	allPartitions              []Partition     // Run.Partitions, followed by the partitions of the internal topics
 }
@@ -58,13 +62,15 @@ func NewExposition(run *Run) *Exposition {
 			inputs = append(inputs, e.responsivenessSeriesByNode[c.NodeIndex])
 		}
 		e.highWatermarks = append(e.highWatermarks, run.extendCounterBeforeRun(p.HighWatermark, p.HighWatermark))
-		e.leaderResponsivenessByPartition = append(e.leaderResponsivenessByPartition, DerivedSeries(func(k int) float64 {
-			leader := p.Leader.At(k)
-			return BoolToFloat(leader >= 0 && e.responsivenessSeriesByNode[int(leader)].At(k) == 1)
-		}, inputs...))
+		e.leaderResponsivenessByPartition = append(e.leaderResponsivenessByPartition,
+			DerivedSeries(func(k int) float64 {
+				leader := p.Leader.At(k)
+				return BoolToFloat(leader >= 0 && e.responsivenessSeriesByNode[int(leader)].At(k) == 1)
+			}, inputs...))
 	}
 	for c := range run.Spec.Clusters {
-		e.responsivenessSeriesByCluster = append(e.responsivenessSeriesByCluster, e.sumOverBrokers(c, e.responsivenessSeries).indicator(func(up float64) bool { return up > 0 }))
+		e.responsivenessSeriesByCluster = append(e.responsivenessSeriesByCluster,
+			e.sumOverBrokers(c, e.responsivenessSeries).indicator(func(up float64) bool { return up > 0 }))
 		e.kafkaExporterByCluster = append(e.kafkaExporterByCluster, e.newKafkaExporter(c))
 	}
 	e.allPartitions = slices.Concat(run.Partitions, e.internalPartitions())
@@ -155,13 +161,23 @@ func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 // newNodeMetricRow returns a series that a broker or controller exposes. It has values only while
 // the node is up.
 func (e *Exposition) newNodeMetricRow(node int, series TimeSeries, values ...string) metricRow {
-	return metricRow{nodeIndex: node, clusterIndex: e.Nodes[node].ClusterIndex, labelValues: values, values: series.maskedBy(e.Nodes[node].UpSeries)}
+	return metricRow{
+		nodeIndex:    node,
+		clusterIndex: e.Nodes[node].ClusterIndex,
+		labelValues:  values,
+		values:       series.maskedBy(e.Nodes[node].UpSeries),
+	}
 }
 
 // newClusterMetricRow returns a series of an exporter that queries the brokers. It has values only
 // while some broker of the cluster responds.
 func (e *Exposition) newClusterMetricRow(cluster int, series TimeSeries, values ...string) metricRow {
-	return metricRow{nodeIndex: externalExporterIndex, clusterIndex: cluster, labelValues: values, values: series.maskedBy(e.responsivenessSeriesByCluster[cluster])}
+	return metricRow{
+		nodeIndex:    externalExporterIndex,
+		clusterIndex: cluster,
+		labelValues:  values,
+		values:       series.maskedBy(e.responsivenessSeriesByCluster[cluster]),
+	}
 }
 
 // partitionLabelValues returns a partition's topic name and number as label values.
@@ -210,12 +226,16 @@ func (e *Exposition) sumByLabelPrefix(rows []metricRow, prefixLen int) []metricR
 	for len(rows) > 0 {
 		first := rows[0]
 		var seriesList []TimeSeries
-		for ; len(rows) > 0 && rows[0].clusterIndex == first.clusterIndex && slices.Equal(rows[0].labelValues[:prefixLen], first.labelValues[:prefixLen]); rows = rows[1:] {
+		for ; len(rows) > 0 && rows[0].clusterIndex == first.clusterIndex &&
+			slices.Equal(rows[0].labelValues[:prefixLen], first.labelValues[:prefixLen]); rows = rows[1:] {
 			seriesList = append(seriesList, rows[0].values)
 		}
-		first.labelValues, first.values = first.labelValues[:prefixLen], sumSeries(seriesList, e.ScrapeCount).maskedBy(DerivedSeries(func(k int) float64 {
-			return BoolToFloat(slices.ContainsFunc(seriesList, func(l TimeSeries) bool { return hasValue(l.At(k)) }))
-		}, seriesList...))
+		first.labelValues, first.values = first.labelValues[:prefixLen],
+			sumSeries(seriesList, e.ScrapeCount).maskedBy(DerivedSeries(func(k int) float64 {
+				return BoolToFloat(slices.ContainsFunc(seriesList, func(l TimeSeries) bool {
+					return hasValue(l.At(k))
+				}))
+			}, seriesList...))
 		sums = append(sums, first)
 	}
 	return sums

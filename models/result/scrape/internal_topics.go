@@ -20,7 +20,8 @@ import (
 type internalTopic struct {
 	name                 string
 	clusterIndex, minISR int
-	placements           []replicaPlacement // replica placements in chronological order: the initial one, then one after each broker removal
+	// replica placements in chronological order: the initial one, then one after each broker removal
+	placements []replicaPlacement
 }
 
 // A replicaPlacement lists the replicas of each partition, as indices into Run.Nodes. It applies
@@ -43,21 +44,26 @@ func AddInternalTopics[B moves.BrokerID](r *Run, seed uint64, place ReplicaPlace
 			racks = append(racks, b.Rack)
 		}
 		add := func(name string, partitions, replicationFactor, minISR int) {
-			if replicationFactor > len(racks) || slices.ContainsFunc(r.Spec.Topics, func(t scenario.Topic) bool { return t.Name == name }) {
+			if replicationFactor > len(racks) ||
+				slices.ContainsFunc(r.Spec.Topics, func(t scenario.Topic) bool { return t.Name == name }) {
 				return
 			}
 			// Use the same random number stream as the batch model, so that the placement matches
 			// for the partitions that it simulates.
 			draws := rng.New(seed, "topic/"+name, "placement")
 			placed := place(racks, partitions, replicationFactor, draws.IntN)
-			r.internalTopics = append(r.internalTopics, internalTopic{name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placementHistory(r, c, firstNode, placed)})
+			r.internalTopics = append(r.internalTopics, internalTopic{
+				name, c, scenario.EffectiveMinISR(minISR, replicationFactor), placementHistory(r, c, firstNode, placed),
+			})
 		}
 		config := &cluster.Config
 		if slices.ContainsFunc(r.Spec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
-			add("__consumer_offsets", config.OffsetsPartitions, config.OffsetsReplicationFactor, config.OffsetsMinInsyncReplicas)
+			add("__consumer_offsets", config.OffsetsPartitions, config.OffsetsReplicationFactor,
+				config.OffsetsMinInsyncReplicas)
 		}
 		if hasTransactions(r.Spec, c) {
-			add("__transaction_state", config.TransactionsPartitions, config.TransactionsReplicated, config.TransactionsMinISR)
+			add("__transaction_state", config.TransactionsPartitions, config.TransactionsReplicated,
+				config.TransactionsMinISR)
 		}
 		firstNode += len(cluster.Brokers)
 	}
@@ -69,7 +75,9 @@ func hasTransactions(spec *scenario.Spec, cluster int) bool {
 		return p.Config.Transactional && spec.Topics[p.Topic].Cluster == cluster
 	}
 	return slices.ContainsFunc(spec.Producers, transactional) ||
-		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Writer != nil && transactional(*g.Writer) })
+		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+			return g.Writer != nil && transactional(*g.Writer)
+		})
 }
 
 // placementHistory returns the successive replica placements of an internal topic during a run.
@@ -90,7 +98,8 @@ func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [
 		return f.Kind != scenario.RemoveBroker || f.Target.Cluster != cluster
 	})
 	slices.SortStableFunc(removals, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // Pass a topic index beyond the scenario's topics, which marks the partitions as internal.
+	// Pass a topic index beyond the scenario's topics, which marks the partitions as internal.
+	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed))
 	for i := range removals {
 		for p, to := range scenario.PlanReassignment(r.Spec, &removals[i], placed, topics) {
 			if to != nil {
@@ -125,8 +134,9 @@ func (e *Exposition) internalPartitions() (all []Partition) {
 
 // idleReplicaState is the state that all idle replicas on one broker share.
 type idleReplicaState struct {
-	inSync                   TimeSeries
-	leadsPreferredPartitions TimeSeries // time series that is 1 while the broker leads the partitions of which it is the preferred leader
+	inSync TimeSeries
+	// time series that is 1 while the broker leads the partitions of which it is the preferred leader
+	leadsPreferredPartitions TimeSeries
 }
 
 // preferredLeadershipSeries returns a time series that is 1 while a broker leads the internal
@@ -141,7 +151,8 @@ func (e *Exposition) preferredLeadershipSeries(broker int, inSync TimeSeries) Ti
 	var leads []TimeSeries
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
-		if len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.ScrapeCount) && p.PreferredLeader.At(0) == float64(broker) {
+		if len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.ScrapeCount) &&
+			p.PreferredLeader.At(0) == float64(broker) {
 			leads = append(leads, preferredLeaderIndicator(p))
 		}
 	}
@@ -166,14 +177,21 @@ func (e *Exposition) preferredLeadershipSeries(broker int, inSync TimeSeries) Ti
 // derivePartitionState derives the ISR changes and leader elections of one partition from the state of
 // its brokers.
 func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaState) Partition {
-	p := Partition{Number: number, internalTopic: t, MinISR: ConstantSeries(float64(t.minISR)), AddingReplicas: ConstantSeries(0), UncleanElections: ConstantSeries(0)}
+	p := Partition{
+		Number:           number,
+		internalTopic:    t,
+		MinISR:           ConstantSeries(float64(t.minISR)),
+		AddingReplicas:   ConstantSeries(0),
+		UncleanElections: ConstantSeries(0),
+	}
 	var changes, nodes []int
 	for _, x := range t.placements {
 		changes = append(changes, x.firstScrapeIndex)
 		nodes = append(nodes, x.replicasByPartition[number]...)
 	}
 	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		changes = slices.Concat(changes, brokers[b].inSync.changeScrapeIndices, brokers[b].leadsPreferredPartitions.changeScrapeIndices)
+		changes = slices.Concat(changes, brokers[b].inSync.changeScrapeIndices,
+			brokers[b].leadsPreferredPartitions.changeScrapeIndices)
 		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{NodeIndex: b})
 	}
 	leader := NoLeader

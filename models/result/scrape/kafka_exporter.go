@@ -13,14 +13,16 @@ const (
 	// ExporterTimeout is how long kafka_exporter waits for one response (Sarama's Net.ReadTimeout).
 	ExporterTimeout         = 30 * time.Second
 	metadataRefreshInterval = 30 * time.Second // default of kafka_exporter's --refresh.metadata flag
-	scrapeTimeout           = 10 * time.Second // default of Prometheus' scrape_timeout; a shorter scrape interval lowers it
+	// default of Prometheus' scrape_timeout; a shorter scrape interval lowers it
+	scrapeTimeout = 10 * time.Second
 )
 
 // An UnresponsivePeriod is a period in which a broker neither responds to clients nor refuses their
 // connections: it is paused, its machine is lost, or the network drops their packets. Times are
 // relative to the start of the run.
 type UnresponsivePeriod struct {
-	From, To time.Duration // start and exclusive end of the period; To is scenario.Forever if the broker never responds again
+	// start and exclusive end of the period; To is scenario.Forever if the broker never responds again
+	From, To time.Duration
 	FencedAt time.Duration // when the controllers fenced the broker; scenario.Forever if they did not
 }
 
@@ -68,7 +70,11 @@ func (e *Exposition) newKafkaExporter(cluster int) kafkaExporter {
 // starting at now. It returns the time at which the pass ends. It also returns the time of the last
 // request timeout, which makes the exporter refresh its metadata. Without a timeout, a fenced
 // broker is assumed to stay in the exporter's metadata for a whole refresh interval.
-func (e *Exposition) simulateMetricsCollection(cluster int, stalls []UnresponsivePeriod, now, timedOut time.Duration) (end, lastTimeout time.Duration) {
+func (e *Exposition) simulateMetricsCollection(
+	cluster int,
+	stalls []UnresponsivePeriod,
+	now, timedOut time.Duration,
+) (end, lastTimeout time.Duration) {
 	for limit := e.At(e.ScrapeCount) + scrapeTimeout; now < limit; {
 		// If no broker serves metadata, the exporter cannot detect that the unresponsive broker has
 		// been fenced.
@@ -121,7 +127,9 @@ func maskFailedExporterScrapes(families []MetricFamily) []MetricFamily {
 		families[i].buildRows = func(e *Exposition) []metricRow {
 			all := source(e)
 			for r := range all {
-				all[r].values = all[r].values.maskedBy(e.kafkaExporterByCluster[all[r].clusterIndex].scrapeSuccessSeries)
+				all[r].values = all[r].values.maskedBy(
+					e.kafkaExporterByCluster[all[r].clusterIndex].scrapeSuccessSeries,
+				)
 			}
 			return all
 		}
@@ -140,7 +148,9 @@ func (e *Exposition) responsivenessSeries(n *Node) TimeSeries {
 		changes = append(changes, e.FirstScrapeAtOrAfter(s.From), e.FirstScrapeAtOrAfter(s.To))
 	}
 	stalled := StepSeries(changes, func(k int) float64 {
-		return BoolToFloat(slices.ContainsFunc(n.UnresponsivePeriods, func(s UnresponsivePeriod) bool { return s.contains(e.At(k)) }))
+		return BoolToFloat(slices.ContainsFunc(n.UnresponsivePeriods, func(s UnresponsivePeriod) bool {
+			return s.contains(e.At(k))
+		}))
 	})
 	return DerivedSeries(func(k int) float64 { return n.UpSeries.At(k) * (1 - stalled.At(k)) }, n.UpSeries, stalled)
 }
@@ -160,7 +170,8 @@ func memberCountRows(kip848Value float64) metricRowsFunc {
 				}
 				return members.At(k)
 			}, members, converted)
-			all = append(all, e.newClusterMetricRow(spec.Cluster, described.maskedBy(e.Groups[g].CoordinatorUpSeries), spec.Name))
+			all = append(all,
+				e.newClusterMetricRow(spec.Cluster, described.maskedBy(e.Groups[g].CoordinatorUpSeries), spec.Name))
 		}
 		return all
 	}

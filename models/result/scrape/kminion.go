@@ -27,7 +27,11 @@ func (e *Exposition) kminionUpRows() (all []metricRow) {
 		}, p.Leader, e.leaderResponsivenessByPartition[i]))
 	}
 	for c := range failures {
-		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: sumSeries(failures[c], e.ScrapeCount).indicator(func(n float64) bool { return n == 0 })})
+		all = append(all, metricRow{
+			nodeIndex:    externalExporterIndex,
+			clusterIndex: c,
+			values:       sumSeries(failures[c], e.ScrapeCount).indicator(func(n float64) bool { return n == 0 }),
+		})
 	}
 	return all
 }

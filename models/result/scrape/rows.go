@@ -42,7 +42,8 @@ func nonPreferredLeaderIndicator(p *Partition) TimeSeries {
 // that a reassignment is adding (KRaftMetadataCache). The brokers' own metrics exclude them
 // (Partition.isUnderReplicated).
 func replicaCountInMetadata(p *Partition) TimeSeries {
-	return DerivedSeries(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount, p.AddingReplicas)
+	return DerivedSeries(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount,
+		p.AddingReplicas)
 }
 
 // exporterUnderReplicatedIndicator returns a series that is 1 while kafka_exporter considers a partition
@@ -73,12 +74,21 @@ func compareSeries(a, b TimeSeries, holds func(a, b float64) bool) TimeSeries {
 
 func (e *Exposition) upMetricRows() (all []metricRow) {
 	for i := range e.Nodes {
-		all = append(all, metricRow{nodeIndex: i, clusterIndex: e.Nodes[i].ClusterIndex, values: e.Nodes[i].UpSeries, job: scenario.JobKafka})
+		all = append(all, metricRow{
+			nodeIndex: i, clusterIndex: e.Nodes[i].ClusterIndex, values: e.Nodes[i].UpSeries, job: scenario.JobKafka,
+		})
 	}
 	for c := range e.Spec.Clusters {
-		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: e.kafkaExporterByCluster[c].scrapeSuccessSeries, job: scenario.JobKafkaExporter})
+		all = append(all, metricRow{
+			nodeIndex:    externalExporterIndex,
+			clusterIndex: c,
+			values:       e.kafkaExporterByCluster[c].scrapeSuccessSeries,
+			job:          scenario.JobKafkaExporter,
+		})
 		for _, job := range []string{scenario.JobBurrow, scenario.JobKMinion} {
-			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: ConstantSeries(1), job: job})
+			all = append(all, metricRow{
+				nodeIndex: externalExporterIndex, clusterIndex: c, values: ConstantSeries(1), job: job,
+			})
 		}
 	}
 	return all
@@ -140,7 +150,8 @@ func (e *Exposition) sumReplicasByBroker(seriesOf func(*Partition, *ReplicaLog) 
 	for i := range e.allPartitions {
 		p := &e.allPartitions[i]
 		for c := range p.ReplicaLogs {
-			seriesList[p.ReplicaLogs[c].NodeIndex] = append(seriesList[p.ReplicaLogs[c].NodeIndex], seriesOf(p, &p.ReplicaLogs[c]))
+			seriesList[p.ReplicaLogs[c].NodeIndex] = append(seriesList[p.ReplicaLogs[c].NodeIndex],
+				seriesOf(p, &p.ReplicaLogs[c]))
 		}
 	}
 	for _, b := range e.brokerIndices() {
@@ -151,7 +162,9 @@ func (e *Exposition) sumReplicasByBroker(seriesOf func(*Partition, *ReplicaLog) 
 
 func perLeaderSumMetricRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p)) })
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries {
+			return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p))
+		})
 	}
 }
 
@@ -246,7 +259,9 @@ func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
 	if len(inflows) == 0 {
 		for i := range spec.Producers {
 			p := &spec.Producers[i]
-			inflows = append(inflows, scenario.TopicInflow{Producer: p, RecordFraction: 1, MeanRecordBytes: float64(p.RecordSize.Mean) * p.Config.CompressionRatio})
+			inflows = append(inflows, scenario.TopicInflow{
+				Producer: p, RecordFraction: 1, MeanRecordBytes: float64(p.RecordSize.Mean) * p.Config.CompressionRatio,
+			})
 		}
 	}
 	var bytes, records float64
@@ -259,11 +274,15 @@ func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
 }
 
 // replicaMetricRows returns one time series per replica, exposed by the broker that hosts the replica.
-func (e *Exposition) replicaMetricRows(partitions []Partition, seriesOf func(*Partition, *ReplicaLog) TimeSeries) (all []metricRow) {
+func (e *Exposition) replicaMetricRows(
+	partitions []Partition,
+	seriesOf func(*Partition, *ReplicaLog) TimeSeries,
+) (all []metricRow) {
 	for i := range partitions {
 		p := &partitions[i]
 		for c := range p.ReplicaLogs {
-			all = append(all, e.newNodeMetricRow(p.ReplicaLogs[c].NodeIndex, seriesOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
+			all = append(all, e.newNodeMetricRow(p.ReplicaLogs[c].NodeIndex, seriesOf(p, &p.ReplicaLogs[c]),
+				e.partitionLabelValues(p)...))
 		}
 	}
 	return all
@@ -271,7 +290,9 @@ func (e *Exposition) replicaMetricRows(partitions []Partition, seriesOf func(*Pa
 
 func perReplicaMetricRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.replicaMetricRows(e.allPartitions, func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p)) })
+		return e.replicaMetricRows(e.allPartitions, func(p *Partition, c *ReplicaLog) TimeSeries {
+			return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p))
+		})
 	}
 }
 
@@ -349,7 +370,9 @@ func sumOverPartitions(seriesOf func(*Partition) TimeSeries) clusterWideSeriesFu
 
 func countBrokersByFenced(fencedValue float64) clusterWideSeriesFunc {
 	return func(e *Exposition, cluster int) TimeSeries {
-		return e.sumOverBrokers(cluster, func(n *Node) TimeSeries { return compareSeries(n.FencedSeries, ConstantSeries(fencedValue), equal) })
+		return e.sumOverBrokers(cluster, func(n *Node) TimeSeries {
+			return compareSeries(n.FencedSeries, ConstantSeries(fencedValue), equal)
+		})
 	}
 }
 
@@ -405,7 +428,12 @@ func highWatermarkRows(policy exporterOutageBehavior) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for i := range e.Partitions {
 			p := &e.Partitions[i]
-			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: e.partitionLabelValues(p), values: policy(e.highWatermarks[i], e.leaderResponsivenessByPartition[i])})
+			all = append(all, metricRow{
+				nodeIndex:    externalExporterIndex,
+				clusterIndex: e.clusterOf(p),
+				labelValues:  e.partitionLabelValues(p),
+				values:       policy(e.highWatermarks[i], e.leaderResponsivenessByPartition[i]),
+			})
 		}
 		return all
 	}
@@ -413,13 +441,17 @@ func highWatermarkRows(policy exporterOutageBehavior) metricRowsFunc {
 
 // groupPartitionMetricRows returns one time series for each consumer group and each partition that the
 // group consumes.
-func (e *Exposition) groupPartitionMetricRows(seriesOf func(g *Group, partition int, committed TimeSeries) TimeSeries) (all []metricRow) {
+func (e *Exposition) groupPartitionMetricRows(
+	seriesOf func(g *Group, partition int, committed TimeSeries) TimeSeries,
+) (all []metricRow) {
 	for g := range e.Groups {
 		for _, r := range e.Groups[g].Offsets {
 			p := &e.Partitions[r.PartitionIndex]
 			all = append(all, metricRow{
-				nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
-				values: seriesOf(&e.Groups[g], r.PartitionIndex, r.CommittedOffset),
+				nodeIndex:    externalExporterIndex,
+				clusterIndex: e.clusterOf(p),
+				labelValues:  append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
+				values:       seriesOf(&e.Groups[g], r.PartitionIndex, r.CommittedOffset),
 			})
 		}
 	}
@@ -469,7 +501,12 @@ func sumByGroup(source metricRowsFunc) metricRowsFunc {
 func (e *Exposition) ackedRecordMetricRows() (all []metricRow) {
 	for i, acked := range e.AckedRecordsByProducer {
 		p := &e.Spec.Producers[i]
-		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.Spec.Topics[p.Topic].Cluster, labelValues: []string{p.Name}, values: e.extendCounterBeforeRun(acked, acked)})
+		all = append(all, metricRow{
+			nodeIndex:    externalExporterIndex,
+			clusterIndex: e.Spec.Topics[p.Topic].Cluster,
+			labelValues:  []string{p.Name},
+			values:       e.extendCounterBeforeRun(acked, acked),
+		})
 	}
 	return all
 }

@@ -17,7 +17,8 @@ import (
 // A Clock defines the times at which Prometheus scrapes a run. Scrapes 1 to ScrapeCount−1 happen
 // while the producers generate load, and scrape 0 shows the cluster just before the load starts.
 type Clock struct {
-	FirstScrapeAt, ScrapeInterval time.Duration // FirstScrapeAt is the time of scrape 0, which is negative because it precedes the run
+	// FirstScrapeAt is the time of scrape 0, which is negative because it precedes the run
+	FirstScrapeAt, ScrapeInterval time.Duration
 	ScrapeCount                   int
 
 	initialMetadataAge time.Duration // age of kafka_exporter's cached metadata at scrape 0
@@ -32,7 +33,10 @@ const scrapeTimeResolution = 50 * time.Millisecond
 func NewClock(spec *scenario.Spec, seed uint64) Clock {
 	step := spec.Scrape.EffectiveInterval()
 	stream := rng.New(seed, "prometheus", "phase")
-	c := Clock{FirstScrapeAt: stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(scrapeTimeResolution) - step, ScrapeInterval: step}
+	c := Clock{
+		FirstScrapeAt:  stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(scrapeTimeResolution) - step,
+		ScrapeInterval: step,
+	}
 	c.ScrapeCount = c.FirstScrapeAtOrAfter(spec.Duration)
 	c.initialMetadataAge = stream.UniformDuration(0, metadataRefreshInterval-1)
 	return c
@@ -59,7 +63,8 @@ func CheckMemoryLimit(spec *scenario.Spec) error {
 		}
 	}
 	if scrapes := int(spec.Duration / spec.Scrape.EffectiveInterval()); scrapes*partitionCount > maxOffsetSamples {
-		return fmt.Errorf("scenario %s is too large for alert rules (%d scrapes of %d partitions); shorten it, or scrape less "+
+		return fmt.Errorf("scenario %s is too large for alert rules (%d scrapes of %d partitions); shorten it, "+
+			"or scrape less "+
 			"often, as in --set scrape.interval=1min", spec.Name, scrapes, partitionCount)
 	}
 	return nil
@@ -71,10 +76,11 @@ func CheckMemoryLimit(spec *scenario.Spec) error {
 type Run struct {
 	Spec *scenario.Spec // the scenario, including the random faults drawn for this run
 	Clock
-	Nodes                  []Node       // the brokers of all clusters, followed by the dedicated controllers
-	Partitions             []Partition  // state of every partition, ordered by topic and partition number
-	Groups                 []Group      // state of each consumer group, indexed like Spec.Groups
-	AckedRecordsByProducer []TimeSeries // cumulative count of each producer's acknowledged records, indexed like Spec.Producers
+	Nodes      []Node      // the brokers of all clusters, followed by the dedicated controllers
+	Partitions []Partition // state of every partition, ordered by topic and partition number
+	Groups     []Group     // state of each consumer group, indexed like Spec.Groups
+	// cumulative count of each producer's acknowledged records, indexed like Spec.Producers
+	AckedRecordsByProducer []TimeSeries
 
 	// SimulateWithoutFaults repeats the run with the same random numbers but without injected
 	// faults. It may be nil.
@@ -97,12 +103,15 @@ type Node struct {
 	UpSeries               TimeSeries // time series that is 1 while the process is running and not paused
 	ActiveControllerSeries TimeSeries // time series that is 1 while the node is the active controller
 	FencedSeries           TimeSeries // time series that is 1 while the controller has fenced the broker
-	BrokerState            TimeSeries // the broker's state at each scrape: BrokerStarting, BrokerRunning or BrokerStopping
+	// the broker's state at each scrape: BrokerStarting, BrokerRunning or BrokerStopping
+	BrokerState TimeSeries
 
-	Incarnation         TimeSeries           // identifies the broker's current process; the value changes at each restart
+	// identifies the broker's current process; the value changes at each restart
+	Incarnation         TimeSeries
 	UnresponsivePeriods []UnresponsivePeriod // periods in which the broker was unresponsive
 
-	RequestHandlerIdleFraction, NetworkThreadIdleFraction TimeSeries // idle fraction of the I/O threads and the network threads since the previous scrape
+	// idle fraction of the I/O threads and the network threads since the previous scrape
+	RequestHandlerIdleFraction, NetworkThreadIdleFraction TimeSeries
 	RequestQueueSize                                      TimeSeries // number of requests waiting for an I/O thread
 }
 
@@ -125,16 +134,21 @@ const NoLeader = -1
 type Partition struct {
 	TopicIndex, Number int
 
-	Leader, PreferredLeader       TimeSeries // the current and the preferred leader in the controller's metadata, as indices into Run.Nodes
-	ReplicaCount, ISRSize, MinISR TimeSeries // replica count, ISR size and min.insync.replicas; ReplicaCount omits replicas being added
+	// the current and the preferred leader in the controller's metadata, as indices into Run.Nodes
+	Leader, PreferredLeader TimeSeries
+	// replica count, ISR size and min.insync.replicas; ReplicaCount omits replicas being added
+	ReplicaCount, ISRSize, MinISR TimeSeries
 	AddingReplicas                TimeSeries // number of replicas that a running reassignment is adding
 	HighWatermark                 TimeSeries
-	AppendedRecords               TimeSeries // cumulative number of records appended by the partition's leaders, committed or not
-	ISRShrinks, ISRExpands        TimeSeries // cumulative numbers of ISR shrinks and expansions since the start of the run
-	UncleanElections              TimeSeries // cumulative number of unclean leader elections since the start of the run
-	ReplicaLogs                   []ReplicaLog
+	// cumulative number of records appended by the partition's leaders, committed or not
+	AppendedRecords TimeSeries
+	// cumulative numbers of ISR shrinks and expansions since the start of the run
+	ISRShrinks, ISRExpands TimeSeries
+	UncleanElections       TimeSeries // cumulative number of unclean leader elections since the start of the run
+	ReplicaLogs            []ReplicaLog
 
-	internalTopic *internalTopic // the partition's internal topic, or nil; if set, TopicIndex, HighWatermark and AppendedRecords are unset
+	// the partition's internal topic, or nil; if set, TopicIndex, HighWatermark and AppendedRecords are unset
+	internalTopic *internalTopic
 }
 
 // A ReplicaLog holds the log size of one replica of a partition, and the node that stores it.
@@ -238,7 +252,8 @@ func (r *Run) nominalFaultDuration(f *scenario.Fault) time.Duration {
 		return time.Duration(g.MaxPods()) * (f.Duration + g.Startup + f.Pause)
 	}
 	c := &r.Spec.Clusters[f.Target.Cluster]
-	return time.Duration(len(c.Brokers)) * (max(f.Duration, c.Config.SessionTimeout) + c.Brokers[0].Hardware.CleanLoad.P99 + f.Pause)
+	return time.Duration(len(c.Brokers)) *
+		(max(f.Duration, c.Config.SessionTimeout) + c.Brokers[0].Hardware.CleanLoad.P99 + f.Pause)
 }
 
 // hasClusterRecovered reports whether the nodes, the ISRs and the consumer lag at scrape k are no
@@ -253,9 +268,12 @@ func (r *Run) hasClusterRecovered(k, beforeFault int) bool {
 	}
 	for i := range r.Partitions {
 		p := &r.Partitions[i]
-		if p.ISRSize.At(k) < min(p.ISRSize.At(beforeFault), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(beforeFault) {
+		if p.ISRSize.At(k) < min(p.ISRSize.At(beforeFault), p.ReplicaCount.At(k)) ||
+			p.AddingReplicas.At(k) > p.AddingReplicas.At(beforeFault) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.LagSeconds.At(k) > 2*g.LagSeconds.At(beforeFault)+lagToleranceSeconds })
+	return !slices.ContainsFunc(r.Groups, func(g Group) bool {
+		return g.LagSeconds.At(k) > 2*g.LagSeconds.At(beforeFault)+lagToleranceSeconds
+	})
 }

@@ -45,7 +45,9 @@ func TestExportedMetricsAreAvailableToAlertRules(t *testing.T) {
 	t.Parallel()
 	for _, m := range scenario.Metrics() {
 		for _, k := range m.KafkaNames {
-			if !slices.ContainsFunc(scrape.MetricFamilies(), func(f scrape.MetricFamily) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
+			if !slices.ContainsFunc(scrape.MetricFamilies(), func(f scrape.MetricFamily) bool {
+				return strings.TrimSuffix(f.Name, "_total") == k.Name
+			}) {
 				t.Errorf("no family is called %s", k.Name)
 			}
 		}
@@ -66,7 +68,9 @@ func TestDerivedSeriesTracksValueChanges(t *testing.T) {
 			t.Errorf("at %d it is %v, want %v", from, got, 2*first)
 		}
 		for to := max(from, 0); to < len(values); to++ {
-			changes := slices.ContainsFunc(values[max(from, 0):to+1], func(v float64) bool { return fmt.Sprint(v) != fmt.Sprint(first) })
+			changes := slices.ContainsFunc(values[max(from, 0):to+1], func(v float64) bool {
+				return fmt.Sprint(v) != fmt.Sprint(first)
+			})
 			if double.IsConstant(from, to) == changes {
 				t.Errorf("from %d to %d it is steady: %v", from, to, !changes)
 			}

@@ -8,9 +8,11 @@ import (
 // A TimeSeries has one value per Prometheus scrape, or NaN where there is no value. Most series
 // stay constant for hours, so only their changes are stored. The zero TimeSeries has no values.
 type TimeSeries struct {
-	changeScrapeIndices []int // ascending indices of the scrapes at which the value changes; earlier scrapes take the first value
+	// ascending indices of the scrapes at which the value changes; earlier scrapes take the first value
+	changeScrapeIndices []int
 	values              []float64
-	valueAt             func(k int) float64 // optional function that computes the value at scrape k; if set, no values are stored
+	// optional function that computes the value at scrape k; if set, no values are stored
+	valueAt func(k int) float64
 }
 
 // ComputedSeries returns a time series whose value may change at every scrape and is computed on

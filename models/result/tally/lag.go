@@ -18,8 +18,9 @@ const MaxLagSeries = 64
 // lagSeriesLayout maps consumer groups, topics and partitions to their time series of
 // committed-offset lag.
 type lagSeriesLayout struct {
-	firstSeriesIndex int            // index of the first series of committed lag
-	keys             []lagSeriesKey // group, topic and partition of each lag series; empty if there is only one series per group
+	firstSeriesIndex int // index of the first series of committed lag
+	// group, topic and partition of each lag series; empty if there is only one series per group
+	keys []lagSeriesKey
 }
 
 // A lagSeriesKey identifies a series of committed lag. It covers a whole topic if partition is
@@ -37,7 +38,8 @@ func newLagSeriesLayout(spec *scenario.Spec, firstIndex int) (l lagSeriesLayout,
 		l.keys = lagSeriesKeys(spec, false)
 	}
 	for _, x := range l.keys {
-		name := fmt.Sprintf(metricname.LagCommitted+"{group=%s,topic=%s", spec.Groups[x.group].Name, spec.Topics[x.topic].Name)
+		name := fmt.Sprintf(metricname.LagCommitted+"{group=%s,topic=%s", spec.Groups[x.group].Name,
+			spec.Topics[x.topic].Name)
 		if x.partition != allPartitions {
 			name += fmt.Sprintf(",partition=%d", x.partition)
 		}

@@ -33,7 +33,8 @@ func TestCommittedLagSeriesCountIsBounded(t *testing.T) {
 		}
 		index, ok := l.CommittedLagSeriesIndex(0, c.topics-1, c.partitions-1)
 		if want := len(l.Names) - 1; !ok || index != want {
-			t.Errorf("%d topics of %d partitions: the last one is in line %d, want %d", c.topics, c.partitions, index, want)
+			t.Errorf("%d topics of %d partitions: the last one is in line %d, want %d",
+				c.topics, c.partitions, index, want)
 		}
 	}
 }

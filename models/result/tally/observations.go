@@ -76,7 +76,8 @@ func (c *Counts) UnfinishedActivityWarnings() (warnings []diag.Warning) {
 	for g := range c.Groups {
 		if c.Groups[g].LagPeak.IsUndrained() {
 			warnings = append(warnings, diag.LagNotDrained.Warning(
-				"group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so it has no value for lag.drain"))
+				"group "+c.Spec.Groups[g].Name+
+					" had not drained its lag when the run ended, so it has no value for lag.drain"))
 		}
 	}
 	for i := range c.RequestCountsByCaller {
@@ -86,7 +87,8 @@ func (c *Counts) UnfinishedActivityWarnings() (warnings []diag.Warning) {
 					"and are excluded from requests.availability; set a timeout or a longer drain"))
 		}
 	}
-	return slices.Concat(warnings, c.rolloutWarnings(), c.cleanerWarnings(), tiered.QuotaWarnings(c.Spec), c.maintenanceAndDiskWarnings())
+	return slices.Concat(warnings, c.rolloutWarnings(), c.cleanerWarnings(), tiered.QuotaWarnings(c.Spec),
+		c.maintenanceAndDiskWarnings())
 }
 
 // addWorstCaseLossMetrics adds loss.bound.acked, the worst-case loss of acknowledged records.
@@ -175,7 +177,8 @@ func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {
 	l.addCount(metricname.RecordsTruncated, label, r.Truncated)
 	l.addCount(metricname.RecordsPhantom, label, r.WrittenButReportedFailed)
 	l.addCount(metricname.RecordsDuplicatedProduced, label, r.DuplicatedWrites)
-	l.addRatio(metricname.ProduceSuccess, label, float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
+	l.addRatio(metricname.ProduceSuccess, label,
+		float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
 }
 
 // addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
@@ -209,7 +212,8 @@ func (c *Counts) addLatencyAndPartitionMetrics(l *metricValueList) {
 		l.addDistribution(metricname.ProduceLatency, label, c.mergedProduceLatency(producersByTopic[t]))
 	}
 	for p := range spec.Producers {
-		l.addDistribution(metricname.ProduceLatency, metricname.OfProducer(spec.Producers[p].Name), c.Producers[p].Latency)
+		l.addDistribution(metricname.ProduceLatency, metricname.OfProducer(spec.Producers[p].Name),
+			c.Producers[p].Latency)
 	}
 }
 
@@ -320,8 +324,12 @@ func (c *Counts) addPartitionMetrics(l *metricValueList, label string, from, to 
 // Depending on the metric, the overall value is that of the worst group, the merged distribution of
 // all groups, or their sum.
 func (c *Counts) addGroupMetrics(l *metricValueList) {
-	l.addDistribution(metricname.LagRecords, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagRecords }))
-	l.addDistribution(metricname.LagTime, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
+	l.addDistribution(metricname.LagRecords, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch {
+		return g.LagRecords
+	}))
+	l.addDistribution(metricname.LagTime, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch {
+		return g.LagTime
+	}))
 	l.addDistribution(metricname.LagCommitted, "",
 		c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.CommittedOffsetLag }))
 	drain := time.Duration(0)
@@ -335,7 +343,8 @@ func (c *Counts) addGroupMetrics(l *metricValueList) {
 			drain = max(drain, d)
 			drained = true
 		}
-		undrained = undrained || g.LagPeak.IsUndrained() // The overall lag drain time is unknown if any group's lag has not drained.
+		// The overall lag drain time is unknown if any group's lag has not drained.
+		undrained = undrained || g.LagPeak.IsUndrained()
 		used += c.totalPodRunTime(i)
 		members.Merge(g.MemberCountDistribution)
 	}
@@ -387,9 +396,15 @@ func (c *Counts) addBrokerMetrics(l *metricValueList) {
 		}
 		return sum
 	}
-	l.addDistribution(metricname.NetworkIn, "", merge(func(b *Broker) *stats.Sketch { return b.NetworkInBytesPerSecond }))
-	l.addDistribution(metricname.NetworkOut, "", merge(func(b *Broker) *stats.Sketch { return b.NetworkOutBytesPerSecond }))
-	l.addDistribution(metricname.DiskWrite, "", merge(func(b *Broker) *stats.Sketch { return b.DiskWriteBytesPerSecond }))
+	l.addDistribution(metricname.NetworkIn, "", merge(func(b *Broker) *stats.Sketch {
+		return b.NetworkInBytesPerSecond
+	}))
+	l.addDistribution(metricname.NetworkOut, "", merge(func(b *Broker) *stats.Sketch {
+		return b.NetworkOutBytesPerSecond
+	}))
+	l.addDistribution(metricname.DiskWrite, "", merge(func(b *Broker) *stats.Sketch {
+		return b.DiskWriteBytesPerSecond
+	}))
 	l.addUtilization(metricname.BrokerUtilization, "", c.MeanUtilization)
 	for _, r := range c.UtilizationByResource {
 		l.addUtilization(metricname.BrokerUtilization, metricname.OfResource(r.Name), r.MeanUtilization)

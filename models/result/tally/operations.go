@@ -15,14 +15,17 @@ import (
 // relative to the start of the run.
 type ClusterOperations struct {
 	Reassignments, RollingRestarts []MaintenanceTask
-	MaxDiskUsedFraction            float64       // highest fraction of any disk that was in use
-	DiskFullAt                     time.Duration // when the first disk became full; valid only if MaxDiskUsedFraction is 1
+	MaxDiskUsedFraction            float64 // highest fraction of any disk that was in use
+	// when the first disk became full; valid only if MaxDiskUsedFraction is 1
+	DiskFullAt time.Duration
 }
 
 // A MaintenanceTask is a partition reassignment or a rolling restart.
 type MaintenanceTask struct {
-	Name                  string                      // name of the task as it appears in warnings, such as "the reassign of line 12"
-	StartedAt, FinishedAt time.Duration               // start and end of the task; FinishedAt is scenario.Forever if it did not finish
+	// name of the task as it appears in warnings, such as "the reassign of line 12"
+	Name string
+	// start and end of the task; FinishedAt is scenario.Forever if it did not finish
+	StartedAt, FinishedAt time.Duration
 	Details               *result.ReassignmentDetails // set only by the flow model, once it has copied data
 }
 
@@ -44,7 +47,9 @@ func (o *ClusterOperations) LongestReassignment() *result.ReassignmentDetails {
 	if len(o.Reassignments) == 0 {
 		return nil
 	}
-	return slices.MaxFunc(o.Reassignments, func(a, b MaintenanceTask) int { return cmp.Compare(a.FinishedAt-a.StartedAt, b.FinishedAt-b.StartedAt) }).Details
+	return slices.MaxFunc(o.Reassignments, func(a, b MaintenanceTask) int {
+		return cmp.Compare(a.FinishedAt-a.StartedAt, b.FinishedAt-b.StartedAt)
+	}).Details
 }
 
 // RecordDiskUsage records the fraction of a disk that is in use at a given time, and reports

@@ -6,7 +6,8 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 // respond.
 type PartitionState struct {
 	ReplicaCount, ISRSize, MinISR int
-	AddingReplicaCount            int // number of replicas being added by a reassignment; Kafka's Partition.isUnderReplicated ignores them
+	// number of replicas being added by a reassignment; Kafka's Partition.isUnderReplicated ignores them
+	AddingReplicaCount int
 
 	HasLeader               bool // whether the partition has a leader whose process is running and registered
 	IsLeaderResponsive      bool // whether the leader responds to clients
@@ -18,7 +19,8 @@ type PartitionState struct {
 // measurements of real Kafka both use it to compute availability.
 type PartitionHealth struct {
 	Leaderless, UnderReplicated, UnderMinISR bool
-	Unavailable                              bool // whether writes are blocked until the partition recovers, given the producers' acks setting
+	// whether writes are blocked until the partition recovers, given the producers' acks setting
+	Unavailable bool
 }
 
 // Health returns the problems that follow from the partition's state.
@@ -27,6 +29,7 @@ func (p *PartitionState) Health() PartitionHealth {
 		Leaderless: !p.HasLeader, UnderReplicated: p.ISRSize < p.ReplicaCount-p.AddingReplicaCount,
 		UnderMinISR: p.ISRSize < scenario.EffectiveMinISR(p.MinISR, p.ReplicaCount),
 	}
-	h.Unavailable = h.Leaderless || !p.IsLeaderResponsive || (p.UsesAcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower))
+	h.Unavailable = h.Leaderless || !p.IsLeaderResponsive ||
+		(p.UsesAcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower))
 	return h
 }

@@ -25,9 +25,11 @@ type Regions struct {
 type Recovery struct {
 	FailedAt, ProducersResumeAt, ConsumersResumeAt time.Duration
 	HasFailedOver, HasConsumers, HasMirror         bool
-	IsOfGroup                                      bool          // it describes the failover of a group, so no producer resumes
-	MissingRecords, MissingAckedRecords            float64       // records that the standby lacks when it takes over
-	MissingPeriod                                  time.Duration // length of the period in which these records were created
+	// it describes the failover of a group, so no producer resumes
+	IsOfGroup                           bool
+	MissingRecords, MissingAckedRecords float64 // records that the standby lacks when it takes over
+	// length of the period in which these records were created
+	MissingPeriod time.Duration
 
 	// ResumeAtByGroup holds the times of which ConsumersResumeAt is the latest, by the index of the declared group.
 	ResumeAtByGroup map[int]time.Duration
@@ -44,7 +46,9 @@ func (c *Counts) addRegionMetrics(l *metricValueList) {
 		for _, p := range producers {
 			sum.add(&c.Producers[p].RecordCounts)
 		}
-		l.addCount(metricname.RegionsLost, "", sum.LostAcked+sum.LostToFullBuffer+sum.LostExpired+sum.LostUnconfirmed+sum.LostToClientCrash+sum.LostToRetention+sum.LostSkipped)
+		l.addCount(metricname.RegionsLost,
+			"", sum.LostAcked+sum.LostToFullBuffer+sum.LostExpired+sum.LostUnconfirmed+sum.LostToClientCrash+
+				sum.LostToRetention+sum.LostSkipped)
 		l.addOptionalValue(metricname.RegionsLate, "", float64(countAbove(c.Regions.Delay, lateArrivalThreshold)),
 			c.Regions.Delay != nil)
 		l.addDistribution(metricname.RegionsDelay, "", c.Regions.Delay)
@@ -57,7 +61,9 @@ func (c *Counts) addRegionMetrics(l *metricValueList) {
 		c.addRecoveryPointMetrics(l)
 		c.addRecoveryTime(l, metricname.RTOProducers, "", nil,
 			func(r *Recovery) (time.Duration, bool) { return r.ProducersResumeAt, !r.IsOfGroup })
-		needed := slices.DeleteFunc(slices.Clone(c.Regions.Ends), func(e scenario.PipelineEnd) bool { return e.IsReplaced })
+		needed := slices.DeleteFunc(slices.Clone(c.Regions.Ends), func(e scenario.PipelineEnd) bool {
+			return e.IsReplaced
+		})
 		c.addRecoveryTime(l, metricname.RTOConsumers, "", needed,
 			func(r *Recovery) (time.Duration, bool) { return r.ConsumersResumeAt, r.HasConsumers })
 		c.addRecoveryTimesOfGroups(l)
@@ -79,14 +85,15 @@ func (c *Counts) addRecoveryTimesOfGroups(l *metricValueList) {
 			_, found := r.ResumeAtByGroup[ends[i].Group]
 			return found
 		})
-		c.addRecoveryTime(l, metricname.RTOConsumers, label, ends[i:i+1], func(r *Recovery) (at time.Duration, applies bool) {
-			for _, g := range ends[i].Groups {
-				resumeAt, found := r.ResumeAtByGroup[g]
-				at = max(at, resumeAt)
-				applies = applies || found
-			}
-			return at, applies && isObserved
-		})
+		c.addRecoveryTime(l, metricname.RTOConsumers, label, ends[i:i+1],
+			func(r *Recovery) (at time.Duration, applies bool) {
+				for _, g := range ends[i].Groups {
+					resumeAt, found := r.ResumeAtByGroup[g]
+					at = max(at, resumeAt)
+					applies = applies || found
+				}
+				return at, applies && isObserved
+			})
 	}
 }
 
@@ -100,7 +107,8 @@ func (c *Counts) producersAcrossLinks() (producers []int) {
 		p := &c.Spec.Producers[i]
 		topics := c.Spec.TopicsReachedFrom(p.TopicIndexes()...)
 		if c.Spec.PublishesRemotely(p) || slices.ContainsFunc(c.Spec.Groups, func(g scenario.Group) bool {
-			return c.Spec.CrossesLink(&g) && slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(topics, t) })
+			return c.Spec.CrossesLink(&g) &&
+				slices.ContainsFunc(g.Topics, func(t int) bool { return slices.Contains(topics, t) })
 		}) {
 			producers = append(producers, i)
 		}
@@ -143,7 +151,10 @@ func (c *Counts) addRecoveryPointMetrics(l *metricValueList) {
 // addRecoveryTime adds the longest time from a failure until clients resume. The metric has no value if they have not
 // resumed when the load ends, or if one of the given pipelines stays broken although some clients have failed over.
 func (c *Counts) addRecoveryTime(
-	l *metricValueList, metric, label string, ends []scenario.PipelineEnd, resumeTime func(*Recovery) (at time.Duration, applies bool),
+	l *metricValueList,
+	metric, label string,
+	ends []scenario.PipelineEnd,
+	resumeTime func(*Recovery) (at time.Duration, applies bool),
 ) {
 	longest := time.Duration(0)
 	isObserved := false

@@ -154,7 +154,8 @@ func (c *Counts) rolloutWarnings() (warnings []diag.Warning) {
 	for i := range c.RequestCountsByCaller {
 		q := &c.Spec.Requests[i]
 		r := &c.RequestCountsByCaller[i].Rollout
-		if q.Rollout != nil && q.Rollout.Validator != nil && !r.HasAlarm && slices.ContainsFunc(r.Steps, func(s RolloutStepCounts) bool { return s.Wrong > 0 }) {
+		if q.Rollout != nil && q.Rollout.Validator != nil && !r.HasAlarm &&
+			slices.ContainsFunc(r.Steps, func(s RolloutStepCounts) bool { return s.Wrong > 0 }) {
 			warnings = append(warnings, diag.ValidatorMissedErrors.Warning(
 				"the validator of the rollout to "+c.Spec.Services[q.Rollout.To].Name+" raised no alarm "+
 					"although users got wrong results, so such runs have no value for rollout.detection_time"))

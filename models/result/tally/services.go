@@ -7,7 +7,8 @@ func (c *Counts) addServiceMetrics(l *metricValueList) {
 	var all RequestCounts
 	for i := range c.RequestCountsByCaller {
 		r := &c.RequestCountsByCaller[i]
-		if len(c.Spec.ReachablePublishingServices(c.Spec.Requests[i].EntryServices()...)) == 0 { // If a request never reaches Kafka, its write is visible once it is answered, so reuse the latency.
+		// If a request never reaches Kafka, its write is visible once it is answered, so reuse the latency.
+		if len(c.Spec.ReachablePublishingServices(c.Spec.Requests[i].EntryServices()...)) == 0 {
 			r.TimeUntilWriteVisible = r.Latency
 		}
 		all.Add(r)
@@ -27,7 +28,11 @@ func (l *metricValueList) addRequestCounts(label string, r *RequestCounts, obser
 		name  string
 		count int64
 	}{
-		{"total", r.Total}, {"answered", r.Answered}, {"failed", r.Failed}, {"dropped", r.Dropped}, {"in_flight_at_end", r.InFlight},
+		{"total", r.Total},
+		{"answered", r.Answered},
+		{"failed", r.Failed},
+		{"dropped", r.Dropped},
+		{"in_flight_at_end", r.InFlight},
 	} {
 		l.addOptionalValue("requests."+c.name, label, float64(c.count), observed)
 	}

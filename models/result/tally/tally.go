@@ -55,7 +55,8 @@ func (t *TopicRecords) add(o *TopicRecords) {
 // A Producer holds the counts of one producer, summed over its instances.
 type Producer struct {
 	RecordCounts
-	MaxPossibleAckedLoss int64         // maximum number of acknowledged records that the injected faults could have lost
+	// maximum number of acknowledged records that the injected faults could have lost
+	MaxPossibleAckedLoss int64
 	Latency              *stats.Sketch // distribution of the produce latency, in nanoseconds
 
 	ThrottledTime time.Duration // time for which the producer's quota throttled it
@@ -92,8 +93,9 @@ type Topic struct {
 	// the partitions.
 	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
 
-	FailoverTimes          *stats.Sketch // distribution of the leader failover times, in nanoseconds
-	LongestPendingFailover time.Duration // longest time that any partition had been waiting for a new leader when the run ended
+	FailoverTimes *stats.Sketch // distribution of the leader failover times, in nanoseconds
+	// longest time that any partition had been waiting for a new leader when the run ended
+	LongestPendingFailover time.Duration
 	// HasRecoveringReplica is true if, at the end of the run, an out-of-sync replica could still
 	// catch up because its broker was not down permanently. UnderReplicatedTime is then only a
 	// lower bound.
@@ -106,10 +108,11 @@ type Topic struct {
 type TopicConsumption struct {
 	DuplicatedRecords, OutOfOrderRecords int64
 	DuplicateWays                        way.Counts
-	DeliveryLatency                      *stats.Sketch // distribution of the end-to-end delivery latency of records, in nanoseconds
-	CanProcessingFail                    bool          // whether the scenario lets the processing of some records fail
-	RetriedRecords, DeadLetteredRecords  int64
-	SupersededRecords                    int64 // records that compaction removed before the group read them
+	// distribution of the end-to-end delivery latency of records, in nanoseconds
+	DeliveryLatency                     *stats.Sketch
+	CanProcessingFail                   bool // whether the scenario lets the processing of some records fail
+	RetriedRecords, DeadLetteredRecords int64
+	SupersededRecords                   int64 // records that compaction removed before the group read them
 }
 
 // A Group holds the counts of one consumer group.
@@ -120,16 +123,22 @@ type Group struct {
 	LongestRestore        time.Duration // longest time that a member needed to read the changelog
 	LagPeak               LagPeakTracker
 
-	LagRecords, LagTime, CommittedOffsetLag *stats.Sketch // distributions of consumer lag in records, in ns, and by committed offsets; each sample is weighted by its duration in ns
-	MemberCountDistribution                 *stats.Sketch // distribution of the number of members; each sample is weighted by its duration in ns
-	TotalMemberRunTime                      time.Duration
-	LongestWaitForKubernetesNode            time.Duration // longest time that a member waited for a Kubernetes node to run on
-	NodeSeconds                             float64       // total running time of the nodes in the group's node pool, in seconds
-	ThrottledTime                           time.Duration // time for which the group's quota throttled it
+	// distributions of consumer lag in records, in ns, and by committed offsets; each sample is
+	// weighted by its duration in ns
+	LagRecords, LagTime, CommittedOffsetLag *stats.Sketch
+	// distribution of the number of members; each sample is weighted by its duration in ns
+	MemberCountDistribution *stats.Sketch
+	TotalMemberRunTime      time.Duration
+	// longest time that a member waited for a Kubernetes node to run on
+	LongestWaitForKubernetesNode time.Duration
+	// total running time of the nodes in the group's node pool, in seconds
+	NodeSeconds   float64
+	ThrottledTime time.Duration // time for which the group's quota throttled it
 
 	Windows *windows.Counts // window results; nil if the group has no windows
 
-	ConsumptionByTopic []TopicConsumption // counts for each topic that the group consumes, in the order of the group's Topics in the scenario
+	// counts for each topic that the group consumes, in the order of the group's Topics in the scenario
+	ConsumptionByTopic []TopicConsumption
 }
 
 // RequestCounts counts the requests of one service caller by outcome. A request and all its retries
@@ -137,10 +146,12 @@ type Group struct {
 type RequestCounts struct {
 	Total, Answered, Failed, Dropped, InFlight int64
 	FailedWays, DroppedWays                    way.Counts
-	Latency                                    stats.Sketch // distribution of the latency of answered requests, in nanoseconds
-	TimeUntilWriteVisible                      stats.Sketch // time from a request until all services and consumers have processed it (view.age), in ns
-	Wrong                                      int64        // answered requests with a wrong result
-	Rollout                                    RolloutCounts
+	// distribution of the latency of answered requests, in nanoseconds
+	Latency stats.Sketch
+	// time from a request until all services and consumers have processed it (view.age), in ns
+	TimeUntilWriteVisible stats.Sketch
+	Wrong                 int64 // answered requests with a wrong result
+	Rollout               RolloutCounts
 }
 
 // Add adds the counts and distributions in o to r, except for those of the rollout.
@@ -170,9 +181,12 @@ type Utilization struct {
 
 // A Broker holds the throughput and utilization of one broker.
 type Broker struct {
-	NetworkInBytesPerSecond, NetworkOutBytesPerSecond, DiskWriteBytesPerSecond *stats.Sketch // distributions of the broker's network and disk throughput, in bytes per second
-	MeanUtilization                                                            Utilization   // utilization of the broker's busiest resource during the load phase
-	PeakUtilization                                                            Utilization   // utilization of the broker's busiest resource in the busiest second
+	// distributions of the broker's network and disk throughput, in bytes per second
+	NetworkInBytesPerSecond, NetworkOutBytesPerSecond, DiskWriteBytesPerSecond *stats.Sketch
+	// utilization of the broker's busiest resource during the load phase
+	MeanUtilization Utilization
+	// utilization of the broker's busiest resource in the busiest second
+	PeakUtilization Utilization
 }
 
 // A ResourceUtilization holds the utilization of one kind of resource, such as CPU or disk, on the
@@ -184,16 +198,19 @@ type ResourceUtilization struct {
 
 // Counts holds all raw counts of one run.
 type Counts struct {
-	Spec                  *scenario.Spec
-	Regions               Regions
-	CrossZone             CrossZoneTraffic
-	LoadPhaseDuration     time.Duration   // how long producers generated records
-	Producers             []Producer      // counts of each producer, indexed like Spec.Producers
-	HasMaxPossibleLoss    bool            // whether this run computed the worst-case loss, Producer.MaxPossibleAckedLoss
-	HasThrottledTimes     bool            // whether this run measured how long quotas throttled its producers and groups
-	Topics                []Topic         // counts of each topic, indexed like Spec.Topics
-	Groups                []Group         // counts of each consumer group, indexed like Spec.Groups
-	Brokers               []Broker        // throughput and utilization of each broker in all clusters, starting with broker 1
+	Spec              *scenario.Spec
+	Regions           Regions
+	CrossZone         CrossZoneTraffic
+	LoadPhaseDuration time.Duration // how long producers generated records
+	Producers         []Producer    // counts of each producer, indexed like Spec.Producers
+	// whether this run computed the worst-case loss, Producer.MaxPossibleAckedLoss
+	HasMaxPossibleLoss bool
+	// whether this run measured how long quotas throttled its producers and groups
+	HasThrottledTimes bool
+	Topics            []Topic // counts of each topic, indexed like Spec.Topics
+	Groups            []Group // counts of each consumer group, indexed like Spec.Groups
+	// throughput and utilization of each broker in all clusters, starting with broker 1
+	Brokers               []Broker
 	RequestCountsByCaller []RequestCounts // request outcomes of each caller of a service, indexed like Spec.Requests
 	Services              []Service       // thread usage of each service, indexed like Spec.Services
 	BrokerFencingCount    int64

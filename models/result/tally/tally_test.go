@@ -32,7 +32,8 @@ func TestLagPeakDrainTime(t *testing.T) {
 				p.Observe(time.Duration(i+1)*time.Second, lag, i == 0)
 			}
 			if d, ok := p.DrainTime(); d != c.drain || ok != c.drained || p.IsUndrained() != c.undrained {
-				t.Errorf("drained in %v: %v, held %v; want %v, %v, %v", d, ok, p.IsUndrained(), c.drain, c.drained, c.undrained)
+				t.Errorf("drained in %v: %v, held %v; want %v, %v, %v",
+					d, ok, p.IsUndrained(), c.drain, c.drained, c.undrained)
 			}
 		})
 	}
@@ -60,14 +61,37 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 			Faults:    []scenario.Fault{{At: 4 * time.Second, Kind: scenario.AddPartitions, Topic: 1, Partitions: 3}},
 		},
 		LoadPhaseDuration: 10 * time.Second,
-		Producers:         []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostToFullBuffer: 1, LostExpired: 1, WrittenButReportedFailed: 1}, Latency: newSketch(5, 9)}},
+		Producers: []tally.Producer{
+			{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)},
+			{
+				RecordCounts: tally.RecordCounts{
+					Generated: 4, LostToFullBuffer: 1, LostExpired: 1, WrittenButReportedFailed: 1,
+				},
+				Latency: newSketch(5, 9),
+			},
+		},
 		Topics: []tally.Topic{
-			{LongestProduceStall: time.Second, UnavailableTime: 6 * time.Second, CleanElections: 1, FailoverTimes: newSketch(7)},
+			{
+				LongestProduceStall: time.Second,
+				UnavailableTime:     6 * time.Second,
+				CleanElections:      1,
+				FailoverTimes:       newSketch(7),
+			},
 			{LongestProduceStall: 3 * time.Second, CleanElections: 2},
 		},
 		Groups: []tally.Group{
-			{Rebalances: 1, LongestRebalancePause: time.Second, HasRebalancePause: true, LagRecords: newSketch(8), ConsumptionByTopic: []tally.TopicConsumption{{DuplicatedRecords: 2}, {}}},
-			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), ConsumptionByTopic: []tally.TopicConsumption{{DuplicatedRecords: 5}}},
+			{
+				Rebalances:            1,
+				LongestRebalancePause: time.Second,
+				HasRebalancePause:     true,
+				LagRecords:            newSketch(8),
+				ConsumptionByTopic:    []tally.TopicConsumption{{DuplicatedRecords: 2}, {}},
+			},
+			{
+				Rebalances:         1,
+				LagRecords:         newSketch(4, 4, 4),
+				ConsumptionByTopic: []tally.TopicConsumption{{DuplicatedRecords: 5}},
+			},
 		},
 	}
 	seen := map[string]result.Observation{}
@@ -78,8 +102,14 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 		seen[o.Name] = o
 	}
 	for name, want := range map[string]float64{
-		"records.generated": 7, "records.generated{topic=b}": 4, "produce.stall": 3, "elections.clean": 3, "rebalances": 2,
-		"rebalance.pause": 1, "records.duplicated.consumed": 7, "records.duplicated.consumed{topic=b}": 5,
+		"records.generated":                    7,
+		"records.generated{topic=b}":           4,
+		"produce.stall":                        3,
+		"elections.clean":                      3,
+		"rebalances":                           2,
+		"rebalance.pause":                      1,
+		"records.duplicated.consumed":          7,
+		"records.duplicated.consumed{topic=b}": 5,
 		"records.duplicated.consumed{group=g}": 2,
 	} {
 		if o := seen[name]; !o.Observed || o.Value != want {
@@ -92,13 +122,16 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 	if d := seen["lag.records"].Distribution; d.Count() != 1 || d.Max() != 8 {
 		t.Error("lag.records is not that of the worst group")
 	}
-	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 { // The total is 42 partition-seconds: 3 partitions for 10 s, plus 2 added partitions for 6 s.
+	// The total is 42 partition-seconds: 3 partitions for 10 s, plus 2 added partitions for 6 s.
+	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 {
 		t.Errorf("produce.availability %v of %v", o.Numerator, o.Denominator)
 	}
 	if o := seen["produce.success"]; o.Numerator != 4 || o.Denominator != 7 {
 		t.Errorf("produce.success %v of %v", o.Numerator, o.Denominator)
 	}
-	for _, name := range []string{"loss.bound.acked", "rebalance.pause{group=h}", "lag.drain", "broker.utilization", "leader.failover{topic=b}"} {
+	for _, name := range []string{
+		"loss.bound.acked", "rebalance.pause{group=h}", "lag.drain", "broker.utilization", "leader.failover{topic=b}",
+	} {
 		if o, found := seen[name]; !found || o.Observed {
 			t.Errorf("%s: %+v", name, o)
 		}

@@ -86,7 +86,8 @@ func TestPartsAreStoredByReasonWithTheLargestFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := read.ByReason()
-	if len(got) != 2 || got[0].Reason != Link || got[0].Seconds != 3.5 || len(got[0].Events) != 2 || got[1].Reason != Commit {
+	if len(got) != 2 || got[0].Reason != Link || got[0].Seconds != 3.5 || len(got[0].Events) != 2 ||
+		got[1].Reason != Commit {
 		t.Errorf("read %+v from %s", got, text)
 	}
 }

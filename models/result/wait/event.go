@@ -7,8 +7,9 @@
 // as Waits. The parts add up to the figure because each moment is charged to exactly one event. The Origin of
 // a wait holds the conditions that the model applied to it, such as a link's delay or the number of consumers.
 //
-// Time that no clock has measured is assigned by a rule, so the sum alone does not reveal a missing charge. In the
-// batch model, these rules are in addArchivedWaits and addRequestWaits. Package breakdown lists those of the flow model.
+// Time that no clock has measured is assigned by a rule, so the sum alone does not reveal a missing
+// charge. In the batch model, these rules are in addArchivedWaits and addRequestWaits. Package
+// breakdown lists those of the flow model.
 //
 // The package draws no random numbers, and no simulated behaviour may depend on it.
 package wait
@@ -67,8 +68,9 @@ type Event string
 
 // Events of a producer, and of the path between a client and a broker.
 const (
-	RelayDown         Event = "no_producer/relay_down"  // a record stays in an outbox whose relay is down
-	RelayRepeat       Event = "no_producer/repeat"      // an acknowledged record stays in an outbox, and is then sent again
+	RelayDown Event = "no_producer/relay_down" // a record stays in an outbox whose relay is down
+	// an acknowledged record stays in an outbox, and is then sent again
+	RelayRepeat       Event = "no_producer/repeat"
 	Lingering         Event = "linger/batch"            // a batch waits for linger.ms or more records
 	OpenTransaction   Event = "transaction/open"        // an open transaction holds back read_committed consumers
 	TransactionCommit Event = "transaction/commit"      // a producer begins or ends a transaction
@@ -131,11 +133,12 @@ const (
 
 // Events of a consumer's application.
 const (
-	ProcessingRecords           Event = "processing/records"
-	DownstreamCall              Event = "downstream/call" // the time that a service or a slow_downstream fault adds
-	SyncCommit                  Event = "commit/sync"
-	FailedRecord                Event = "retry_backoff/failed"     // a record whose processing failed waits for a retry
-	ReprocessingAfterEviction   Event = "reprocessing/eviction"    // work is repeated after max.poll.interval.ms expired
+	ProcessingRecords Event = "processing/records"
+	DownstreamCall    Event = "downstream/call" // the time that a service or a slow_downstream fault adds
+	SyncCommit        Event = "commit/sync"
+	FailedRecord      Event = "retry_backoff/failed" // a record whose processing failed waits for a retry
+	// work is repeated after max.poll.interval.ms expired
+	ReprocessingAfterEviction   Event = "reprocessing/eviction"
 	ReprocessingAfterFailure    Event = "reprocessing/failure"     // work is repeated after a crash or an offset reset
 	ReprocessingAfterFailover   Event = "reprocessing/failover"    // work is repeated from the offsets on the standby
 	ReprocessingAfterLockExpiry Event = "reprocessing/lock_expiry" // a share group's acquisition locks expired

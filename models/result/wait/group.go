@@ -67,7 +67,12 @@ const maxAssignments = 512
 
 // NoteAssignment notes the number of running consumers from the given time on. ownerOf returns the index of a
 // partition's owner, or a negative number unless that is running. It is not called for a share group.
-func (h *GroupHistory) NoteAssignment(at time.Duration, g *scenario.Group, running, partitions int, ownerOf func(int) int32) {
+func (h *GroupHistory) NoteAssignment(
+	at time.Duration,
+	g *scenario.Group,
+	running, partitions int,
+	ownerOf func(int) int32,
+) {
 	for h.resolution = max(h.resolution, time.Second); len(h.assignments) >= maxAssignments; {
 		old := h.assignments
 		h.assignments = nil
@@ -115,7 +120,8 @@ func (h *GroupHistory) NoteSlowdown(at time.Duration, consumer int, factor float
 	}
 }
 
-// Complete sets the Slowdown of a wait of the group. It also sets its Load, if the group's own work is a noticeable part.
+// Complete sets the Slowdown of a wait of the group. It also sets its Load, if the group's own work
+// is a noticeable part.
 func (h *GroupHistory) Complete(w *Wait, g *scenario.Group, arrivals *Arrivals) {
 	const minWorkShare = 0.05
 	if len(h.assignments) == 0 {
@@ -225,7 +231,8 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 	last := loadAt(end)
 	// A consumer serves its partitions unequally, so a lasting overload can delay one by far more than the backlog.
 	peak, _ := peakOf(steps)
-	hasOverloadEnded := overloadedSteps >= minExplainedShare*stepCount && peak*last.Busiest.Share <= consumerRate*length.Seconds()
+	hasOverloadEnded := overloadedSteps >= minExplainedShare*stepCount &&
+		peak*last.Busiest.Share <= consumerRate*length.Seconds()
 	if backlogSeconds >= minExplainedShare*secondsOfWork(w) || hasOverloadEnded {
 		steps = slices.DeleteFunc(steps, func(s loadStep) bool { return s.Consumers != load.Consumers })
 	} else {
@@ -289,7 +296,9 @@ func (a *assignment) divide(records []float64, arrivals *Arrivals) (l Load) {
 	case total == 0 || a.running == 0:
 		return Load{}
 	case len(a.owners) == 0:
-		return Load{Consumers: a.running, Partitions: len(records), Busiest: ConsumerLoad{Share: 1 / float64(a.running)}}
+		return Load{
+			Consumers: a.running, Partitions: len(records), Busiest: ConsumerLoad{Share: 1 / float64(a.running)},
+		}
 	}
 	type consumer struct {
 		records             float64
@@ -317,6 +326,8 @@ func (a *assignment) divide(records []float64, arrivals *Arrivals) (l Load) {
 			busiest = *c
 		}
 	}
-	l.Busiest = ConsumerLoad{busiest.records / total, busiest.partitions, arrivals.NameOf(busiest.hottest), records[busiest.hottest] / total}
+	l.Busiest = ConsumerLoad{
+		busiest.records / total, busiest.partitions, arrivals.NameOf(busiest.hottest), records[busiest.hottest] / total,
+	}
 	return l
 }

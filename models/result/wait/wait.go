@@ -98,7 +98,8 @@ type LinkFault struct {
 // A User is a source of traffic, with its share of the use of a resource during a wait. A producer's
 // traffic includes the replication of its records.
 type User struct {
-	Resource Reason   `json:"resource"` // BrokerCPU, BrokerDisk, BrokerNetwork, RemoteStorage or Replication (replica fetchers)
+	// BrokerCPU, BrokerDisk, BrokerNetwork, RemoteStorage or Replication (replica fetchers)
+	Resource Reason   `json:"resource"`
 	Kind     UserKind `json:"kind"`
 	Name     string   `json:"name,omitempty"` // of the producer or group
 	Share    float64  `json:"share"`          // from 0 to 1
@@ -165,7 +166,8 @@ func RankUsers(resource Reason, amounts []User) (users []User) {
 			u.Resource = resource
 			u.Share = u.Share / total
 			users = append(users, u)
-		} else if i := slices.IndexFunc(sums, func(sum User) bool { return sum.Kind == u.Kind }); i >= 0 && u.Share > 0 {
+		} else if i := slices.IndexFunc(sums, func(sum User) bool { return sum.Kind == u.Kind }); i >= 0 &&
+			u.Share > 0 {
 			sums[i].Share += u.Share / total
 			sums[i].Count++
 		}

@@ -11,7 +11,8 @@ import (
 func TestPartsWithoutEventsAreRead(t *testing.T) {
 	t.Parallel()
 	var parts Parts
-	err := json.Unmarshal([]byte(`[{"reason": "commit", "seconds": 68}, {"reason": "processing", "seconds": 3}]`), &parts)
+	err := json.Unmarshal([]byte(`[{"reason": "commit", "seconds": 68}, {"reason": "processing", "seconds": 3}]`),
+		&parts)
 	if err != nil || parts.Of(Commit) != 68 || parts.Of(Processing) != 3 {
 		t.Errorf("the parts are %v: %v", parts, err)
 	}

@@ -51,7 +51,8 @@ func (c *testCase) parse(t *testing.T) *scenario.Spec {
 
 func hasWays(metric string) bool {
 	base, _ := result.SplitMetricName(metric)
-	return slices.Contains(append(result.LostRecordMetricNames(), metricname.RecordsTruncated, metricname.RequestsFailed,
+	return slices.Contains(append(result.LostRecordMetricNames(), metricname.RecordsTruncated,
+		metricname.RequestsFailed,
 		metricname.RequestsDropped, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed), base)
 }
 
@@ -61,7 +62,9 @@ func TestLargestWayIsThePlantedOne(t *testing.T) {
 		for _, model := range c.models {
 			t.Run(c.way+"/"+model, func(t *testing.T) {
 				t.Parallel()
-				set, err := models.Simulate(t.Context(), c.parse(t), models.Options{Plane: model, Workers: 1, SamplesPerIncident: 2})
+				set, err := models.Simulate(t.Context(), c.parse(t), models.Options{
+					Plane: model, Workers: 1, SamplesPerIncident: 2,
+				})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -119,7 +122,8 @@ func TestEventLogHasTheCountedWays(t *testing.T) {
 				logged[[2]string{metricname.RecordsDuplicatedConsumed, r.Way.String()}]++
 			}
 			for _, b := range log.Batches {
-				logged[[2]string{metricname.RecordsDuplicatedProduced, b.ResendWay.String()}] += float64(max(0, b.OccurrencesInFinalLog-1) * b.RecordCount)
+				logged[[2]string{metricname.RecordsDuplicatedProduced, b.ResendWay.String()}] += float64(max(0,
+					b.OccurrencesInFinalLog-1) * b.RecordCount)
 			}
 			checkLoggedWays(t, run.Ways, logged)
 		})

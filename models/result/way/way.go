@@ -26,13 +26,15 @@ const (
 	UnreplicatedTail    Way = iota + 1 // the leader died before its successor had fetched the last records
 	LaggingFollower                    // the same, but the successor was in the ISR although it was far behind
 	PlannedLeaderChange                // a controlled shutdown, preferred election or reassignment replaced the leader
-	ZombieLeader                       // a paused or isolated leader kept accepting records until it was replaced, or later
-	UncleanElection                    // a replica outside the ISR became the leader
-	LastKnownLeader                    // the ISR and ELR were empty, and the last leader returned with an incomplete log
-	MachineLoss                        // the leader's replica lost its page cache with its machine
-	DiskLoss                           // the leader's replica lost its disks
-	NotMirrored                        // a cluster was destroyed before the records were copied to another one
-	UnreadInLostCluster                // a cluster was destroyed before a lagging group had read the records
+	// a paused or isolated leader kept accepting records until it was replaced, or later
+	ZombieLeader
+	UncleanElection // a replica outside the ISR became the leader
+	// the ISR and ELR were empty, and the last leader returned with an incomplete log
+	LastKnownLeader
+	MachineLoss         // the leader's replica lost its page cache with its machine
+	DiskLoss            // the leader's replica lost its disks
+	NotMirrored         // a cluster was destroyed before the records were copied to another one
+	UnreadInLostCluster // a cluster was destroyed before a lagging group had read the records
 
 	// These never append a record that the producer counts as sent.
 
@@ -121,36 +123,74 @@ const (
 // names returns the stored name of each way.
 func names() [end]string {
 	return [end]string{
-		UnreplicatedTail: "unreplicated_tail", LaggingFollower: "lagging_follower", PlannedLeaderChange: "planned_leader_change",
-		ZombieLeader: "zombie_leader", UncleanElection: "unclean_election", LastKnownLeader: "last_known_leader",
-		MachineLoss: "machine_loss", DiskLoss: "disk_loss", NotMirrored: "not_mirrored",
-		UnreadInLostCluster: "unread_in_lost_cluster", FalseDuplicate: "false_duplicate", NeverAppended: "never_appended",
+		UnreplicatedTail:    "unreplicated_tail",
+		LaggingFollower:     "lagging_follower",
+		PlannedLeaderChange: "planned_leader_change",
+		ZombieLeader:        "zombie_leader",
+		UncleanElection:     "unclean_election",
+		LastKnownLeader:     "last_known_leader",
+		MachineLoss:         "machine_loss",
+		DiskLoss:            "disk_loss",
+		NotMirrored:         "not_mirrored",
+		UnreadInLostCluster: "unread_in_lost_cluster",
+		FalseDuplicate:      "false_duplicate",
+		NeverAppended:       "never_appended",
 
-		FullBuffer: "full_buffer", NoMetadata: "no_metadata",
+		FullBuffer: "full_buffer",
+		NoMetadata: "no_metadata",
 
-		DeliveryTimeout: "delivery_timeout", OutOfOrderSequence: "out_of_order_sequence", RetriesExhausted: "retries_exhausted",
-		NoLeader: "no_leader", RecordTooLarge: "record_too_large", BatchTooLarge: "batch_too_large", NonRetriableError: "non_retriable_error",
-		TransactionTimeout: "transaction_timeout", FailedTransaction: "failed_transaction",
+		DeliveryTimeout:    "delivery_timeout",
+		OutOfOrderSequence: "out_of_order_sequence",
+		RetriesExhausted:   "retries_exhausted",
+		NoLeader:           "no_leader",
+		RecordTooLarge:     "record_too_large",
+		BatchTooLarge:      "batch_too_large",
+		NonRetriableError:  "non_retriable_error",
+		TransactionTimeout: "transaction_timeout",
+		FailedTransaction:  "failed_transaction",
 
-		ProducerCrash: "producer_crash", ProducerDown: "producer_down", AbandonedTransaction: "abandoned_transaction",
+		ProducerCrash:        "producer_crash",
+		ProducerDown:         "producer_down",
+		AbandonedTransaction: "abandoned_transaction",
 
-		RetentionTime: "retention_time", RetentionSize: "retention_size",
+		RetentionTime: "retention_time",
+		RetentionSize: "retention_size",
 
-		CommittedBeforeProcessing: "committed_before_processing", StoredBeforeProcessing: "stored_before_processing",
-		ProcessingFailed: "processing_failed", DeliveryLimit: "delivery_limit", NewPartitions: "new_partitions",
-		NoCommittedOffset: "no_committed_offset", OffsetOutOfRange: "offset_out_of_range", OffsetsReused: "offsets_reused",
-		ClusterSwitch: "cluster_switch", UntranslatedOffsets: "untranslated_offsets",
+		CommittedBeforeProcessing: "committed_before_processing",
+		StoredBeforeProcessing:    "stored_before_processing",
+		ProcessingFailed:          "processing_failed",
+		DeliveryLimit:             "delivery_limit",
+		NewPartitions:             "new_partitions",
+		NoCommittedOffset:         "no_committed_offset",
+		OffsetOutOfRange:          "offset_out_of_range",
+		OffsetsReused:             "offsets_reused",
+		ClusterSwitch:             "cluster_switch",
+		UntranslatedOffsets:       "untranslated_offsets",
 
-		SentAgain: "sent_again", SentAgainToNewLeader: "sent_again_to_new_leader",
-		SentAgainDespiteIdempotence: "sent_again_despite_idempotence", RelayedAgain: "relayed_again", SeveralRoutes: "several_routes",
+		SentAgain:                   "sent_again",
+		SentAgainToNewLeader:        "sent_again_to_new_leader",
+		SentAgainDespiteIdempotence: "sent_again_despite_idempotence",
+		RelayedAgain:                "relayed_again",
+		SeveralRoutes:               "several_routes",
 
-		ConsumerCrash: "consumer_crash", PollIntervalExceeded: "poll_interval_exceeded", SessionExpired: "session_expired",
-		RebalanceTimeout: "rebalance_timeout", CoordinatorLost: "coordinator_lost",
-		Rebalance: "rebalance", RetryRewind: "retry_rewind", LockExpired: "lock_expired", ShareSessionClosed: "share_session_closed",
-		ShareLeaderChange: "share_leader_change", AcknowledgementLost: "acknowledgement_lost",
+		ConsumerCrash:        "consumer_crash",
+		PollIntervalExceeded: "poll_interval_exceeded",
+		SessionExpired:       "session_expired",
+		RebalanceTimeout:     "rebalance_timeout",
+		CoordinatorLost:      "coordinator_lost",
+		Rebalance:            "rebalance",
+		RetryRewind:          "retry_rewind",
+		LockExpired:          "lock_expired",
+		ShareSessionClosed:   "share_session_closed",
+		ShareLeaderChange:    "share_leader_change",
+		AcknowledgementLost:  "acknowledgement_lost",
 
-		ServiceError: "service_error", ServiceDown: "service_down", ThreadsExhausted: "threads_exhausted",
-		SlowService: "slow_service", PublishTimeout: "publish_timeout", PublishFailed: "publish_failed",
+		ServiceError:     "service_error",
+		ServiceDown:      "service_down",
+		ThreadsExhausted: "threads_exhausted",
+		SlowService:      "slow_service",
+		PublishTimeout:   "publish_timeout",
+		PublishFailed:    "publish_failed",
 	}
 }
 

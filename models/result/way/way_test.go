@@ -16,7 +16,8 @@ func TestEveryWayIsStoredUnderItsOwnName(t *testing.T) {
 		if err := gob.NewEncoder(&stored).Encode(Count{Way: w}); err != nil {
 			t.Fatal(err)
 		}
-		if !regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`).MatchString(w.String()) || !bytes.Contains(stored.Bytes(), []byte(w.String())) {
+		if !regexp.MustCompile(`^[a-z]+(_[a-z]+)*$`).MatchString(w.String()) ||
+			!bytes.Contains(stored.Bytes(), []byte(w.String())) {
 			t.Errorf("way %d has the name %q and is stored as %q", w, w, stored.Bytes())
 		}
 		var got Count
@@ -32,7 +33,12 @@ func TestEveryWayIsStoredUnderItsOwnName(t *testing.T) {
 func TestRoundedCountsAddUpAndKeepTheFirstTime(t *testing.T) {
 	t.Parallel()
 	c := Of(ZombieLeader, 0.25, 9*time.Second)
-	c.Merge(Counts{{DiskLoss, "", 0.5, 0}, {ZombieLeader, "", 0.25, time.Second}, {MachineLoss, "", 0.5, 0}, {FullBuffer, "", 0, 0}})
+	c.Merge(Counts{
+		{DiskLoss, "", 0.5, 0},
+		{ZombieLeader, "", 0.25, time.Second},
+		{MachineLoss, "", 0.5, 0},
+		{FullBuffer, "", 0, 0},
+	})
 	want := Counts{{ZombieLeader, "", 3, time.Second}, {DiskLoss, "", 4, 0}, {MachineLoss, "", 3, 0}}
 	if got := c.RoundedTo(10); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -17,24 +17,28 @@ import (
 // instead of extrapolated, such as a fault or an overload.
 type continuousSimulation struct {
 	*daySimulation
-	testbed                     *serviceTestbed
-	speedupStages               []speedupStage
-	appliedFaults               []*scenario.Fault
-	requestStats                []requestOutcomeStats
-	startedCountByRequestSource []float64 // estimated requests started per request source: the simulated count times the speedup
-	arrivalsInCurrentStage      float64   // number of requests and records simulated since the speedup last changed
-	lastDisruptionAt            sim.Time  // testbed time of the last backlog, fault change or produce stall
-	wrongResultsCorrection      float64   // negative of the wrong results that requests without a response in this tick would have had
-	hasBacklog                  bool
-	backlogFarExceedsTimeouts   bool  // whether the oldest queued request has waited twice as long as any request takes to time out
-	speedupHalvingCount         int   // times the speedup has been halved since the backlog began
-	speedupForNewBacklog        int64 // speedup factor to drop to when the next backlog begins
+	testbed       *serviceTestbed
+	speedupStages []speedupStage
+	appliedFaults []*scenario.Fault
+	requestStats  []requestOutcomeStats
+	// estimated requests started per request source: the simulated count times the speedup
+	startedCountByRequestSource []float64
+	arrivalsInCurrentStage      float64  // number of requests and records simulated since the speedup last changed
+	lastDisruptionAt            sim.Time // testbed time of the last backlog, fault change or produce stall
+	// negative of the wrong results that requests without a response in this tick would have had
+	wrongResultsCorrection float64
+	hasBacklog             bool
+	// whether the oldest queued request has waited twice as long as any request takes to time out
+	backlogFarExceedsTimeouts bool
+	speedupHalvingCount       int   // times the speedup has been halved since the backlog began
+	speedupForNewBacklog      int64 // speedup factor to drop to when the next backlog begins
 }
 
 // A speedupStage is a period of a continuous simulation in which one simulated second represents
 // speedup seconds of the day.
 type speedupStage struct {
-	testbedStart, dayStart sim.Time // start time of the stage on the accelerated testbed clock, and in the simulated day
+	// start time of the stage on the accelerated testbed clock, and in the simulated day
+	testbedStart, dayStart sim.Time
 	speedupFactor          int64
 }
 
@@ -61,7 +65,12 @@ const (
 // simulateUntilSettled simulates the services call by call until they have settled and keep up with
 // the load, or the day is over.
 func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
-	cs := &continuousSimulation{daySimulation: ds, requestStats: make([]requestOutcomeStats, len(ds.requestRateCurves)), startedCountByRequestSource: make([]float64, len(ds.requestRateCurves)), speedupForNewBacklog: 1}
+	cs := &continuousSimulation{
+		daySimulation:               ds,
+		requestStats:                make([]requestOutcomeStats, len(ds.requestRateCurves)),
+		startedCountByRequestSource: make([]float64, len(ds.requestRateCurves)),
+		speedupForNewBacklog:        1,
+	}
 	cs.warmUp()
 	from := ds.now
 	loadEnds := sim.Time(ds.spec.Duration)
@@ -104,7 +113,8 @@ func (cs *continuousSimulation) warmUp() {
 	if cs.now > 0 {
 		cs.applyFaultsActiveAt(cs.now - 1)
 		cs.applyActivityAt(cs.now - 1)
-		cs.testbed.runAtLoad(cs.meanArrivalRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
+		cs.testbed.runAtLoad(cs.meanArrivalRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now),
+			warmupTicks*cs.tickInterval)
 		cs.testbed.resetCounters()
 	}
 	cs.speedupStages = []speedupStage{{cs.testbed.now, cs.now, 1}}
@@ -148,7 +158,11 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	cs.applyFaultsActiveAt(cs.now)
 	cs.applyActivityAt(cs.now)
 	speedup := cs.speedupStages[len(cs.speedupStages)-1].speedupFactor
-	x := IntervalResult{From: cs.now, To: min(cs.now.Add(time.Duration(speedup)*cs.tickInterval), firstAfter(cs.sortedDisruptionTimes, cs.now), last)}
+	x := IntervalResult{
+		From: cs.now,
+		To: min(cs.now.Add(time.Duration(speedup)*cs.tickInterval), firstAfter(cs.sortedDisruptionTimes, cs.now),
+			last),
+	}
 	x.To = min(x.To, firstAfter(cs.sortedActivityChangeTimes, cs.now))
 	if loadEnds := sim.Time(cs.spec.Duration); cs.now < loadEnds {
 		x.To = min(x.To, loadEnds)
@@ -160,8 +174,10 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	x.AnsweredRequests = (cs.answeredRequestCount() - answered) * cs.scaleFactor
 	for i := range x.BusyThreadSecondsByService {
 		x.BusyThreadSecondsByService[i] *= float64(speedup)
-		x.PublishedRecordsByService = append(x.PublishedRecordsByService, cs.testbed.publishedRecordsByService[i]*float64(speedup)*cs.scaleFactor)
-		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] * float64(speedup) * cs.scaleFactor
+		x.PublishedRecordsByService = append(x.PublishedRecordsByService,
+			cs.testbed.publishedRecordsByService[i]*float64(speedup)*cs.scaleFactor)
+		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] *
+			float64(speedup) * cs.scaleFactor
 	}
 	for caller, n := range cs.testbed.startedCountByRequestSource {
 		cs.startedCountByRequestSource[caller] += n * float64(speedup)
@@ -215,8 +231,11 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
 	was := cs.hasBacklog
 	hadSettled := cs.testbed.now.Sub(cs.lastDisruptionAt) >= cs.settleTime
-	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool { return x.From <= cs.now && cs.now < x.ResumeAt })
-	cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed)
+	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool {
+		return x.From <= cs.now && cs.now < x.ResumeAt
+	})
+	cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog ||
+		cs.hasLagOnSharedService(cs.testbed)
 	if cs.hasBacklog || isStalled {
 		cs.lastDisruptionAt = cs.testbed.now
 	}
@@ -227,10 +246,13 @@ func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
 		cs.startSpeedupStage(cs.speedupForNewBacklog)
 		cs.speedupForNewBacklog = 2 * cs.speedupForNewBacklog
 		cs.speedupHalvingCount = 0
-	case cs.hasBacklog && wasDeep && !cs.backlogFarExceedsTimeouts && speedup > 1 && cs.speedupHalvingCount < maxSpeedupHalvings:
+	case cs.hasBacklog && wasDeep && !cs.backlogFarExceedsTimeouts && speedup > 1 &&
+		cs.speedupHalvingCount < maxSpeedupHalvings:
 		cs.speedupHalvingCount++
 		cs.changeSpeedupAndScaleBacklogs(speedup/2, cs.testbed.serviceRun.DoubleAbandonedBacklog)
-	case cs.arrivalsInCurrentStage >= minArrivalsPerSpeedupStage && cs.testbed.now.Sub(cs.speedupStages[len(cs.speedupStages)-1].testbedStart) >= cs.minSpeedupStageDuration(speedup) &&
+	case cs.arrivalsInCurrentStage >= minArrivalsPerSpeedupStage &&
+		cs.testbed.now.Sub(cs.speedupStages[len(cs.speedupStages)-1].testbedStart) >=
+			cs.minSpeedupStageDuration(speedup) &&
 		time.Duration(2*speedup)*cs.tickInterval <= cs.spec.Duration/minTicksPerDay:
 		cs.changeSpeedupAndScaleBacklogs(2*speedup, cs.testbed.serviceRun.HalveBacklog)
 	}
@@ -295,7 +317,12 @@ func (cs *continuousSimulation) toDayTime(at sim.Time) (speedup int64, day sim.T
 // A long-waiting request without a timeout is an exception. Its backlog may have been halved when
 // the speedup rose, so it also represents the removed requests. It is weighted by the speedup at
 // its end, and its latency is measured in time of day.
-func (cs *continuousSimulation) onRequestEnd(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count) {
+func (cs *continuousSimulation) onRequestEnd(
+	now, since sim.Time,
+	caller int,
+	outcome services.RequestOutcome,
+	failure way.Count,
+) {
 	weight, made := cs.toDayTime(since)
 	took := now.Sub(since)
 	if weight > 0 && cs.spec.Requests[cs.routes[caller].Source].Timeout == scenario.Forever && took > cs.tickInterval {
@@ -305,7 +332,9 @@ func (cs *continuousSimulation) onRequestEnd(now, since sim.Time, caller int, ou
 	}
 	if weight > 0 {
 		failure.First = made.Sub(0) + took
-		cs.requestStats[caller].addOutcome(outcome, took, weight, failure, answer{cs.testbed.serviceRun.AnsweredWait(), made.Add(took), now.Sub(since)})
+		cs.requestStats[caller].addOutcome(outcome, took, weight, failure, answer{
+			cs.testbed.serviceRun.AnsweredWait(), made.Add(took), now.Sub(since),
+		})
 	}
 	if weight > 0 && outcome != services.Answered && cs.results != nil {
 		_, ended := cs.toDayTime(now)

@@ -16,9 +16,10 @@ import (
 // simulated day.
 type DayInput struct {
 	*Model
-	Faults                []scenario.Fault // injected faults of all kinds, including the randomly timed ones
-	Seed                  uint64
-	AckLatenciesByService [][]time.Duration // sample of Kafka ack latencies per service; empty for a service that does not wait for acks
+	Faults []scenario.Fault // injected faults of all kinds, including the randomly timed ones
+	Seed   uint64
+	// sample of Kafka ack latencies per service; empty for a service that does not wait for acks
+	AckLatenciesByService [][]time.Duration
 	ProduceStalls         []ProduceStall
 	PublishSlowdowns      []PublishSlowdown
 	ActivityByGroup       [][]GroupActivity // each in time order; nil for groups that always run at their largest size
@@ -52,10 +53,11 @@ type IntervalResult struct {
 
 // A DayOutcome holds the services' results for one simulated day.
 type DayOutcome struct {
-	Intervals                         []IntervalResult // results of consecutive intervals of the day, in time order
-	RequestCounts                     []tally.RequestCounts
-	MeanTimeToPublish                 []time.Duration // mean time from a request to its published record, per service
-	PublishRatesMayDifferFromBaseline bool            // whether the publish rates may differ from those of a day without failed calls
+	Intervals         []IntervalResult // results of consecutive intervals of the day, in time order
+	RequestCounts     []tally.RequestCounts
+	MeanTimeToPublish []time.Duration // mean time from a request to its published record, per service
+	// whether the publish rates may differ from those of a day without failed calls
+	PublishRatesMayDifferFromBaseline bool
 	BacklogPeriods                    []BacklogPeriod
 
 	requestStats                   []requestOutcomeStats
@@ -72,12 +74,23 @@ type BacklogPeriod struct {
 
 // Simulate runs the services through the day.
 func (d *DayInput) Simulate(ctx context.Context) (*DayOutcome, error) {
-	out := &DayOutcome{requestStats: make([]requestOutcomeStats, len(d.requestRateCurves)), unfinishedCountByRequestSource: make([]float64, len(d.requestRateCurves)), totalSecondsToPublishByService: make([]float64, len(d.spec.Services))}
+	out := &DayOutcome{
+		requestStats:                   make([]requestOutcomeStats, len(d.requestRateCurves)),
+		unfinishedCountByRequestSource: make([]float64, len(d.requestRateCurves)),
+		totalSecondsToPublishByService: make([]float64, len(d.spec.Services)),
+	}
 	out.threadSecondsByRoute = make([]float64, len(d.routes))
-	ds := daySimulation{DayInput: d, outcome: out, sortedDisruptionTimes: d.disruptionTimes(), peakRequestAndRecordRates: d.peakArrivalRates()}
+	ds := daySimulation{
+		DayInput:                  d,
+		outcome:                   out,
+		sortedDisruptionTimes:     d.disruptionTimes(),
+		peakRequestAndRecordRates: d.peakArrivalRates(),
+	}
 	ds.sortedActivityChangeTimes = d.activityChangeTimes()
 	ds.startRollouts()
-	ds.intervalBoundaryTimes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.intervalBoundaries, ds.sortedDisruptionTimes, ds.sortedActivityChangeTimes))))
+	ds.intervalBoundaryTimes = slices.Compact(slices.Sorted(
+		slices.Values(slices.Concat(d.intervalBoundaries, ds.sortedDisruptionTimes, ds.sortedActivityChangeTimes)),
+	))
 	for ds.now < sim.Time(d.spec.Duration) {
 		steady, err := ds.currentSteadyState()
 		if err == nil && (!steady.keepsUpWithLoad || ds.isDisruptionNow()) {
@@ -100,7 +113,9 @@ func (d *DayInput) Simulate(ctx context.Context) (*DayOutcome, error) {
 
 // PublishRate returns the rate at which a service published records during the simulated day o.
 func (d *DayInput) PublishRate(o *DayOutcome, service int) *workload.Curve {
-	return d.stepCurveFromIntervals(o.Intervals, func(x *IntervalResult) float64 { return x.PublishedRecordsByService[service] })
+	return d.stepCurveFromIntervals(o.Intervals, func(x *IntervalResult) float64 {
+		return x.PublishedRecordsByService[service]
+	})
 }
 
 // disruptionTimes returns the sorted times at which service faults and publish slowdowns start or
@@ -156,11 +171,16 @@ func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 // loadAndFaultsBetween returns the rounded load and the active faults for an interval in which no
 // injected fault starts or ends.
 func (d *DayInput) loadAndFaultsBetween(from, to sim.Time, peaks []float64) *LoadState {
-	s := &LoadState{requestAndRecordRates: d.meanArrivalRates(from, to), faults: d.activeFaults(from), slowdowns: d.activeSlowdowns(from)}
+	s := &LoadState{
+		requestAndRecordRates: d.meanArrivalRates(from, to),
+		faults:                d.activeFaults(from),
+		slowdowns:             d.activeSlowdowns(from),
+	}
 	s.consumersByGroup = d.pacedConsumersAt(from)
 	for i := range s.requestAndRecordRates {
 		if i < len(d.routes) { // Round the rate of the whole source, so that a small share stays exact.
-			s.requestAndRecordRates[i] = roundUpToLoadLevel(d.RequestsBetween(i, from, to)/to.Sub(from).Seconds(), peaks[i]) * d.routeFraction(i, from)
+			s.requestAndRecordRates[i] = roundUpToLoadLevel(d.RequestsBetween(i, from, to)/to.Sub(from).Seconds(),
+				peaks[i]) * d.routeFraction(i, from)
 			continue
 		}
 		s.requestAndRecordRates[i] = roundUpToLoadLevel(s.requestAndRecordRates[i], peaks[i])
@@ -191,7 +211,9 @@ func (ds *daySimulation) finalizeOutcome(o *DayOutcome) {
 	round := func(v float64) int64 { return int64(v + 0.5) }
 	for caller := range o.requestStats {
 		e := &o.requestStats[caller]
-		r := tally.RequestCounts{Total: round(ds.routedBetween(caller, 0, sim.Time(ds.spec.Duration))), Latency: e.latency}
+		r := tally.RequestCounts{
+			Total: round(ds.routedBetween(caller, 0, sim.Time(ds.spec.Duration))), Latency: e.latency,
+		}
 		r.Failed = min(round(e.countByOutcome[services.Failed]), r.Total)
 		r.Dropped = min(round(e.countByOutcome[services.Dropped]), r.Total-r.Failed)
 		r.InFlight = min(round(o.unfinishedCountByRequestSource[caller]), r.Total-r.Failed-r.Dropped)
@@ -221,7 +243,8 @@ type daySimulation struct {
 	intervalBoundaryTimes      []sim.Time // precomputed interval boundaries, plus fault and stall times
 	peakRequestAndRecordRates  []float64
 	requestCountsBySteadyState []steadyStateRequestCounts
-	results                    []sourceResults // per request source; nil if the scenario has no rollout and no wrong results
+	// per request source; nil if the scenario has no rollout and no wrong results
+	results []sourceResults
 }
 
 // A steadyStateRequestCounts counts the requests that arrived while the services were in one steady
@@ -253,7 +276,8 @@ func (ds *daySimulation) currentSteadyState() (*SteadyState, error) {
 	if ds.hasBackloggedConsumersAt(ds.now) {
 		return &SteadyState{keepsUpWithLoad: false}, nil
 	}
-	return ds.CachedSteadyState(ds.loadAndFaultsBetween(ds.now, firstAfter(ds.intervalBoundaryTimes, ds.now), ds.peakRequestAndRecordRates))
+	return ds.CachedSteadyState(ds.loadAndFaultsBetween(ds.now, firstAfter(ds.intervalBoundaryTimes, ds.now),
+		ds.peakRequestAndRecordRates))
 }
 
 // extrapolateSteadyState advances to the end of the current interval without simulating calls. It
@@ -262,10 +286,14 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 	ds.validateUntil(firstAfter(ds.intervalBoundaryTimes, ds.now), s) // A rollback may end the interval early.
 	x := IntervalResult{From: ds.now, To: firstAfter(ds.intervalBoundaryTimes, ds.now)}
 	x.WrongResults = ds.countBadResults(x.From, x.To, s)
-	at := slices.IndexFunc(ds.requestCountsBySteadyState, func(r steadyStateRequestCounts) bool { return r.steadyState == s })
+	at := slices.IndexFunc(ds.requestCountsBySteadyState, func(r steadyStateRequestCounts) bool {
+		return r.steadyState == s
+	})
 	if at < 0 {
 		at = len(ds.requestCountsBySteadyState)
-		ds.requestCountsBySteadyState = append(ds.requestCountsBySteadyState, steadyStateRequestCounts{s, make([]float64, len(ds.requestRateCurves)), x.From})
+		ds.requestCountsBySteadyState = append(ds.requestCountsBySteadyState, steadyStateRequestCounts{
+			s, make([]float64, len(ds.requestRateCurves)), x.From,
+		})
 	}
 	for caller := range ds.requestRateCurves {
 		n := ds.routedBetween(caller, x.From, x.To)
@@ -280,7 +308,8 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 		records := 0.0
 		if ds.spec.Services[i].Publishes != nil {
 			records = s.publishedRecordsPerCall[i] * ds.totalCallsBetween(i, x.From, x.To)
-			ds.outcome.PublishRatesMayDifferFromBaseline = ds.outcome.PublishRatesMayDifferFromBaseline || s.publishedRecordsPerCall[i] != 1
+			ds.outcome.PublishRatesMayDifferFromBaseline = ds.outcome.PublishRatesMayDifferFromBaseline ||
+				s.publishedRecordsPerCall[i] != 1
 		}
 		x.BusyThreadSecondsByService = append(x.BusyThreadSecondsByService, s.threadSecondsPerArrival[i]*arrivals)
 		x.PublishedRecordsByService = append(x.PublishedRecordsByService, records)
@@ -296,8 +325,10 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 type ProcessingTime struct {
 	From                                                 sim.Time
 	SecondsPerRecordAlone, SecondsPerRecordAllBacklogged float64
-	FailedFraction                                       float64 // fraction of attempts that fail; 0 if the group repeats each call until it succeeds
-	SlowestService                                       int     // index of the service that the calls wait for longest if all consumers have a backlog
+	// fraction of attempts that fail; 0 if the group repeats each call until it succeeds
+	FailedFraction float64
+	// index of the service that the calls wait for longest if all consumers have a backlog
+	SlowestService int
 }
 
 // ProcessingTimes returns the processing times of a group that calls services, in time order and
@@ -337,7 +368,9 @@ func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 			}
 		}
 		n := len(all)
-		if n == 0 || all[n-1].FailedFraction != x.FailedFraction || all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone || all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
+		if n == 0 || all[n-1].FailedFraction != x.FailedFraction ||
+			all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone ||
+			all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
 			all = append(all, x)
 		}
 	}

@@ -22,7 +22,9 @@ type GroupActivity struct {
 func (d *DayInput) activityAt(group int, at sim.Time) GroupActivity {
 	if d.ActivityByGroup != nil {
 		all := d.ActivityByGroup[group]
-		next, _ := slices.BinarySearchFunc(all, at+1, func(x GroupActivity, at sim.Time) int { return cmp.Compare(x.From, at) })
+		next, _ := slices.BinarySearchFunc(all, at+1, func(x GroupActivity, at sim.Time) int {
+			return cmp.Compare(x.From, at)
+		})
 		if next > 0 {
 			return all[next-1]
 		}

@@ -101,5 +101,7 @@ func (all *latencyWaits) addScaled(other latencyWaits, factor float64, start sim
 
 // LatencyWaits returns the waits of the answered requests of one of services.Routes, in ascending order of latency.
 func (o *DayOutcome) LatencyWaits(route int) []LatencyWait {
-	return slices.DeleteFunc(slices.Clone(o.requestStats[route].waits), func(w LatencyWait) bool { return w.Requests == 0 })
+	return slices.DeleteFunc(slices.Clone(o.requestStats[route].waits), func(w LatencyWait) bool {
+		return w.Requests == 0
+	})
 }

@@ -30,18 +30,23 @@ import (
 // A Model holds the precomputed data about a scenario's services that all simulated days share. It
 // is read-only.
 type Model struct {
-	spec                       *scenario.Spec
-	routes                     []services.Route      // each is simulated like a request source with its own rate
-	validators                 []*services.Validator // per request source; set only in the copy that one day uses
-	requestRateCurves          []*workload.Curve     // per route, the rate of its request source
-	callsPerArrival            [][]float64           // calls to each service per request of each route, followed by those per record of each group
-	maxCallingConsumersByGroup []int                 // most consumers that call services at once, per group
-	sharesServiceByGroup       []bool                // per consumer group, whether it calls a service that has other callers too
-	tickInterval               time.Duration         // length of one simulation step, after which the queues are checked
-	maxTimeUntilRequestFails   time.Duration         // longest time until a request with a timeout finally fails
-	settleTime                 time.Duration         // time that the services need to return to a steady state after a fault or produce stall
-	intervalBoundaries         []sim.Time            // sorted times that divide the day into intervals of nearly constant load
-	publishLimits              []PublishLimit        // per service
+	spec              *scenario.Spec
+	routes            []services.Route      // each is simulated like a request source with its own rate
+	validators        []*services.Validator // per request source; set only in the copy that one day uses
+	requestRateCurves []*workload.Curve     // per route, the rate of its request source
+	// calls to each service per request of each route, followed by those per record of each group
+	callsPerArrival            [][]float64
+	maxCallingConsumersByGroup []int // most consumers that call services at once, per group
+	// per consumer group, whether it calls a service that has other callers too
+	sharesServiceByGroup []bool
+	// length of one simulation step, after which the queues are checked
+	tickInterval             time.Duration
+	maxTimeUntilRequestFails time.Duration // longest time until a request with a timeout finally fails
+	// time that the services need to return to a steady state after a fault or produce stall
+	settleTime time.Duration
+	// sorted times that divide the day into intervals of nearly constant load
+	intervalBoundaries []sim.Time
+	publishLimits      []PublishLimit // per service
 
 	scaleFactor       float64                  // number of real calls that one simulated call represents
 	simulatedServices []scenario.Service       // the scenario's services, scaled down by scaleFactor
@@ -65,11 +70,17 @@ const (
 // NewModel precomputes the data for simulating a scenario's services.
 func NewModel(spec *scenario.Spec) *Model {
 	m := &Model{
-		spec: spec, intervalBoundaries: []sim.Time{sim.Time(spec.Duration)}, publishLimits: make([]PublishLimit, len(spec.Services)),
-		routes: services.Routes(spec.Requests), scaleFactor: 1, simulatedServices: spec.Services, simulatedRequests: spec.Requests,
+		spec:               spec,
+		intervalBoundaries: []sim.Time{sim.Time(spec.Duration)},
+		publishLimits:      make([]PublishLimit, len(spec.Services)),
+		routes:             services.Routes(spec.Requests),
+		scaleFactor:        1,
+		simulatedServices:  spec.Services,
+		simulatedRequests:  spec.Requests,
 	}
 	for i := range spec.Services {
-		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // Make a simulation step at least four times as long as one call to every service.
+		// Make a simulation step at least four times as long as one call to every service.
+		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network)
 	}
 	m.tickInterval = max(m.tickInterval, time.Second)
 	for at := time.Duration(0); at < spec.Duration; at += max(spec.Duration/intervalsPerDay, m.tickInterval) {
@@ -78,19 +89,22 @@ func NewModel(spec *scenario.Spec) *Model {
 	m.intervalBoundaries = append(m.intervalBoundaries, m.stepTimes()...)
 	for i, route := range m.routes {
 		q := &spec.Requests[route.Source]
-		m.requestRateCurves, m.callsPerArrival = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)), append(m.callsPerArrival, spec.CallFanOut(route.Service))
+		m.requestRateCurves, m.callsPerArrival = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)),
+			append(m.callsPerArrival, spec.CallFanOut(route.Service))
 		m.intervalBoundaries = append(m.intervalBoundaries, m.requestRateCurves[i].Breakpoints()...)
 		attemptSeconds := q.Backoff.Seconds()
 		if q.Timeout != scenario.Forever {
 			attemptSeconds += q.Timeout.Seconds()
 		}
-		m.maxTimeUntilRequestFails = max(m.maxTimeUntilRequestFails, time.Duration(min(attemptSeconds*float64(q.Retries+1), spec.Duration.Seconds())*float64(time.Second)))
+		m.maxTimeUntilRequestFails = max(m.maxTimeUntilRequestFails,
+			time.Duration(min(attemptSeconds*float64(q.Retries+1), spec.Duration.Seconds())*float64(time.Second)))
 	}
 	m.settleTime = max(m.maxTimeUntilRequestFails, minTicksToDetectBacklog*m.tickInterval)
 	slices.Sort(m.intervalBoundaries)
 	m.intervalBoundaries = slices.Compact(m.intervalBoundaries)
 	for g := range spec.Groups {
-		m.maxCallingConsumersByGroup = append(m.maxCallingConsumersByGroup, countCallingConsumers(spec, &spec.Groups[g]))
+		m.maxCallingConsumersByGroup = append(m.maxCallingConsumersByGroup,
+			countCallingConsumers(spec, &spec.Groups[g]))
 		m.callsPerArrival = append(m.callsPerArrival, spec.CallFanOut(spec.Groups[g].Processing.Calls...))
 	}
 	for own := len(m.routes); own < len(m.callsPerArrival); own++ {
@@ -163,7 +177,9 @@ func (m *Model) BaselinePublishRate(service int) *workload.Curve {
 	for i := 1; i < len(m.intervalBoundaries); i++ {
 		all = append(all, IntervalResult{From: m.intervalBoundaries[i-1], To: m.intervalBoundaries[i]})
 	}
-	return m.stepCurveFromIntervals(all, func(x *IntervalResult) float64 { return m.totalCallsBetween(service, x.From, x.To) })
+	return m.stepCurveFromIntervals(all, func(x *IntervalResult) float64 {
+		return m.totalCallsBetween(service, x.From, x.To)
+	})
 }
 
 // stepCurveFromIntervals returns a piecewise constant rate curve. The rate in each interval is the
@@ -172,10 +188,13 @@ func (m *Model) stepCurveFromIntervals(all []IntervalResult, records func(*Inter
 	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
 	for i := range all {
 		x := &all[i]
-		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From))})
+		c.Points = append(c.Points, scenario.RatePoint{
+			At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From)),
+		})
 	}
 	end := m.spec.Duration
-	if n := len(all); n > 0 && all[n-1].To.Sub(0) > end+m.tickInterval { // Keep the records of a backlog that outlasts the load.
+	// Keep the records of a backlog that outlasts the load.
+	if n := len(all); n > 0 && all[n-1].To.Sub(0) > end+m.tickInterval {
 		end = all[n-1].To.Sub(0)
 	}
 	return workload.NewCurve(c, end)

@@ -46,7 +46,8 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 	for i := range m.spec.Services {
 		s := &m.spec.Services[i]
 		if calls[i] > 0 {
-			factor = min(factor, float64(s.Instances*s.Threads)*max(1.0/minReducedThreads, negligibleAddedWait.Seconds()/s.Time.Time.Seconds()))
+			factor = min(factor, float64(s.Instances*s.Threads)*
+				max(1.0/minReducedThreads, negligibleAddedWait.Seconds()/s.Time.Time.Seconds()))
 		}
 	}
 	m.scaleFactor = max(1, factor, sum(calls)/maxSimulatedCallRate)
@@ -70,7 +71,9 @@ func (m *Model) reduceServicesAndBuffers() {
 	}
 	m.reductionKey = fmt.Sprint(m.scaleFactor, separate)
 	for i := range m.simulatedServices {
-		r := services.NewReduction(&m.spec.Services[i], m.scaleFactor, func(n int) bool { return slices.Contains(separate, [2]int{i, n}) })
+		r := services.NewReduction(&m.spec.Services[i], m.scaleFactor, func(n int) bool {
+			return slices.Contains(separate, [2]int{i, n})
+		})
 		m.reductions = append(m.reductions, r)
 		m.simulatedServices[i].Instances = r.InstanceCount()
 	}
@@ -92,5 +95,6 @@ func (m *Model) reducedGroupSize(group, members int) (consumers, threads int) {
 	if consumers == 0 {
 		return 0, 0
 	}
-	return consumers, int(math.Ceil(exact / float64(consumers) * float64(max(1, m.spec.Groups[group].Processing.Threads))))
+	return consumers,
+		int(math.Ceil(exact / float64(consumers) * float64(max(1, m.spec.Groups[group].Processing.Threads))))
 }

@@ -37,7 +37,11 @@ func (ds *daySimulation) startRollouts() {
 		if q := &m.spec.Requests[i]; q.Rollout != nil {
 			m.validators[i] = services.NewValidator(q, ds.Seed)
 			steps := len(q.Rollout.Steps)
-			ds.results[i] = sourceResults{gapToNextMismatch: m.validators[i].Random.Exp(), wrongByStep: make([]float64, steps), unansweredByStep: make([]float64, steps)}
+			ds.results[i] = sourceResults{
+				gapToNextMismatch: m.validators[i].Random.Exp(),
+				wrongByStep:       make([]float64, steps),
+				unansweredByStep:  make([]float64, steps),
+			}
 		}
 	}
 	ds.Model = &m
@@ -94,8 +98,10 @@ func (ds *daySimulation) validateUntil(to sim.Time, s *SteadyState) {
 		if !v.IsWatching() || to <= from {
 			continue
 		}
-		equal := (1 - unansweredFraction(s, route)) * (1 - ds.wrongFraction(route, from)) * (1 - ds.wrongFraction(r.Source, from))
-		expected := float64(ds.routedBetween(route, from, to) * ds.spec.Requests[r.Source].Rollout.Validator.Sample * (1 - equal))
+		equal := (1 - unansweredFraction(s, route)) * (1 - ds.wrongFraction(route, from)) *
+			(1 - ds.wrongFraction(r.Source, from))
+		expected := float64(ds.routedBetween(route, from, to) * ds.spec.Requests[r.Source].Rollout.Validator.Sample *
+			(1 - equal))
 		for ; x.gapToNextMismatch < expected && v.IsWatching(); x.gapToNextMismatch += v.Random.Exp() {
 			v.AddMismatches(from.Sub(0)+1+time.Duration(x.gapToNextMismatch/expected*float64(to-from-1)), 1)
 		}
@@ -169,7 +175,8 @@ func (ds *daySimulation) fillRolloutCounts(counts []services.RouteCounts) {
 	for route, r := range ds.routes {
 		x := &ds.results[r.Source]
 		c := &counts[route]
-		random := rng.New(rng.DeriveSeed(ds.Seed, uint64(r.Path)), "requests/"+ds.spec.Requests[r.Source].Name, "wrong results")
+		random := rng.New(rng.DeriveSeed(ds.Seed, uint64(r.Path)), "requests/"+ds.spec.Requests[r.Source].Name,
+			"wrong results")
 		switch r.Path {
 		case services.OldPath:
 			c.Wrong = min(c.Answered, drawCount(&random, x.wrongOnOldPath))

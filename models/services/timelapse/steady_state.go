@@ -36,7 +36,9 @@ func (s *LoadState) CacheKey(acks [][]time.Duration) string {
 	}
 	for _, f := range s.faults {
 		effect := services.InstanceFaultOf(f) // The key also seeds the simulation, so its format must not change.
-		parts = append(parts, f.Target.Service, f.Target.Node, struct{ slowdown, errors, down any }{effect.SlowdownFactor, effect.ErrorRate, effect.Down})
+		parts = append(parts, f.Target.Service, f.Target.Node, struct{ slowdown, errors, down any }{
+			effect.SlowdownFactor, effect.ErrorRate, effect.Down,
+		})
 	}
 	for _, x := range s.slowdowns {
 		parts = append(parts, x.ServiceIndex, x.AddedLatencies, x.Limit)
@@ -77,7 +79,8 @@ func (st *requestOutcomeStats) total() float64 { return sum(st.countByOutcome[:]
 // times of o count from start.
 func (st *requestOutcomeStats) addScaled(o *requestOutcomeStats, requests float64, start sim.Time) {
 	if o.total() == 0 {
-		st.countByOutcome[services.Answered] += requests // No request was simulated at this low rate, so count all requests as answered.
+		// No request was simulated at this low rate, so count all requests as answered.
+		st.countByOutcome[services.Answered] += requests
 		return
 	}
 	for outcome, n := range o.countByOutcome {
@@ -116,12 +119,15 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	isCounting := false
 	seed := rng.New(m.spec.Seed, "services", s.CacheKey(nil))
 	var tb *serviceTestbed
-	tb = m.newTestbed(members, seed.Uint64(), func(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count) {
-		if isCounting {
-			failure.First = 0 // A steady state applies from its start.
-			out.requestStats[caller].addOutcome(outcome, now.Sub(since), 1, failure, answer{tb.serviceRun.AnsweredWait(), 0, now.Sub(since)})
-		}
-	})
+	tb = m.newTestbed(members, seed.Uint64(),
+		func(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count) {
+			if isCounting {
+				failure.First = 0 // A steady state applies from its start.
+				out.requestStats[caller].addOutcome(outcome, now.Sub(since), 1, failure, answer{
+					tb.serviceRun.AnsweredWait(), 0, now.Sub(since),
+				})
+			}
+		})
 	defer func() { out.Work = work.Units(tb.engine.FiredCount()) }()
 	tb.publishOutcome = func(_ sim.Time, service int) (time.Duration, PublishDelay, bool) {
 		return pickRandom(acks[service], &tb.random), UsualAck, true
@@ -143,7 +149,9 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	out.threadSecondsPerArrival = make([]float64, len(tb.busyThreadSeconds))
 	queued := make([]int, len(tb.consecutiveQueuedTicksByInstance))
 	ticks := 0
-	for ; ticks < minTicksToDetectBacklog || (ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor); ticks++ {
+	for ; ticks < minTicksToDetectBacklog ||
+		(ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*
+			(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor); ticks++ {
 		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
 		}
@@ -157,7 +165,8 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	// Treat the services as overloaded if any instance had waiting calls at 3/4 of the checks or
 	// more. An overloaded instance has waiting calls at nearly every check, however slowly its
 	// queue grows.
-	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb) && !tb.exceedsQuota(time.Duration(ticks)*m.tickInterval)
+	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb) &&
+		!tb.exceedsQuota(time.Duration(ticks)*m.tickInterval)
 	m.convertTotalsToAverages(out, tb, sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
 	return out
 }
@@ -165,7 +174,8 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 // convertTotalsToAverages converts a testbed's totals into averages per arrival, per call and per record.
 func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, arrivals float64) {
 	for route, seconds := range tb.routeThreadSeconds() {
-		out.threadSecondsPerRequest = append(out.threadSecondsPerRequest, seconds/max(1, tb.startedCountByRequestSource[route]))
+		out.threadSecondsPerRequest = append(out.threadSecondsPerRequest,
+			seconds/max(1, tb.startedCountByRequestSource[route]))
 	}
 	for i := range out.threadSecondsPerArrival {
 		calls := 0.0
@@ -173,12 +183,14 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 			calls += n * m.callsPerArrival[caller][i]
 		}
 		share := tb.publishedRecordsByService[i] / max(1, calls)
-		if calls == 0 || (share > 0.99 && share < 1.01) { // Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
+		// Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
+		if calls == 0 || (share > 0.99 && share < 1.01) {
 			share = 1
 		}
 		out.threadSecondsPerArrival[i] /= max(1, arrivals)
 		out.publishedRecordsPerCall = append(out.publishedRecordsPerCall, share)
-		out.meanSecondsToPublish = append(out.meanSecondsToPublish, tb.totalSecondsToPublishByService[i]/max(1, tb.publishedRecordsByService[i]))
+		out.meanSecondsToPublish = append(out.meanSecondsToPublish,
+			tb.totalSecondsToPublishByService[i]/max(1, tb.publishedRecordsByService[i]))
 	}
 }
 
@@ -195,7 +207,8 @@ func (m *Model) measureSecondsPerRecord(tb *serviceTestbed, s *LoadState) float6
 	tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	from := g.processedRecords
 	ticks := 0
-	for ; ticks < maxTicksPerSteadyState/minTicksToDetectBacklog && g.processedRecords-from < max(polls*poll, targetArrivalsPerSteadyState/minTicksToDetectBacklog); ticks++ {
+	for ; ticks < maxTicksPerSteadyState/minTicksToDetectBacklog &&
+		g.processedRecords-from < max(polls*poll, targetArrivalsPerSteadyState/minTicksToDetectBacklog); ticks++ {
 		tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	}
 	// When scaled down, a single consumer is limited by the latency per thread, and a whole group by
@@ -215,7 +228,13 @@ func (m *Model) hasLagOnSharedService(tb *serviceTestbed) bool {
 	})
 }
 
-func (st *requestOutcomeStats) addOutcome(outcome services.RequestOutcome, took time.Duration, weight int64, failure way.Count, a answer) {
+func (st *requestOutcomeStats) addOutcome(
+	outcome services.RequestOutcome,
+	took time.Duration,
+	weight int64,
+	failure way.Count,
+	a answer,
+) {
 	st.countByOutcome[outcome] += float64(weight)
 	if outcome == services.Answered {
 		st.latency.Add(int64(took), uint64(weight))

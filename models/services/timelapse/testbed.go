@@ -27,13 +27,17 @@ type serviceTestbed struct {
 	publishQueues   []publishQueue // per service
 	speedup         float64        // seconds of the day that one simulated second represents
 
-	startedCountByRequestSource      []float64     // number of requests started per request source since the last resetCounters
-	polledBacklogRecords             float64       // records that backlogged consumers polled since the last resetCounters
-	publishedRecordsByService        []float64     // records that requests made each service publish since the last resetCounters
-	totalSecondsToPublishByService   []float64     // total seconds from request to published record, per service
-	routeThreadSecondsAtReset        []float64     // cumulative thread time per route at the last resetCounters
-	busyThreadSeconds                []float64     // cumulative thread time per service, up to the last runAtLoad call
-	consecutiveQueuedTicksByInstance []int         // per instance, consecutive checks at which calls were waiting for a thread
+	// number of requests started per request source since the last resetCounters
+	startedCountByRequestSource []float64
+	// records that backlogged consumers polled since the last resetCounters
+	polledBacklogRecords float64
+	// records that requests made each service publish since the last resetCounters
+	publishedRecordsByService      []float64
+	totalSecondsToPublishByService []float64 // total seconds from request to published record, per service
+	routeThreadSecondsAtReset      []float64 // cumulative thread time per route at the last resetCounters
+	busyThreadSeconds              []float64 // cumulative thread time per service, up to the last runAtLoad call
+	// per instance, consecutive checks at which calls were waiting for a thread
+	consecutiveQueuedTicksByInstance []int
 	negligibleQueueWait              time.Duration // longest wait at which a queue still counts as empty
 	// publishOutcome returns the acknowledgement latency of a record that a service publishes, its cause,
 	// and whether publishing succeeds.
@@ -49,11 +53,13 @@ type arrivalSource struct {
 
 // A consumerGroup is a group of consumers that call services.
 type consumerGroup struct {
-	firstConsumer, consumerCount, nextConsumer int     // the group's first index and count in serviceTestbed.consumers, and its round-robin position
-	threadCount                                int     // threads per consumer
-	backloggedConsumers                        []int   // indexes in serviceTestbed.consumers of the additional consumers that setActivity uses
-	processedRecords                           float64 // total records that the group has processed
-	failedRecords                              float64 // those of processedRecords whose service calls failed
+	// the group's first index and count in serviceTestbed.consumers, and its round-robin position
+	firstConsumer, consumerCount, nextConsumer int
+	threadCount                                int // threads per consumer
+	// indexes in serviceTestbed.consumers of the additional consumers that setActivity uses
+	backloggedConsumers []int
+	processedRecords    float64 // total records that the group has processed
+	failedRecords       float64 // those of processedRecords whose service calls failed
 }
 
 // A consumer polls the available records, and polls again when it has processed all of them, as in
@@ -67,21 +73,36 @@ type consumer struct {
 
 // The kinds of testbed events.
 const (
-	evService     sim.Kind = iota
-	evArrival              // a request or record arrives; the event's entity is an index into arrivalSources
-	evPublishDone          // Kafka responds to a published record; the event's entity is 1 on success, and its argument identifies the call
+	evService sim.Kind = iota
+	evArrival          // a request or record arrives; the event's entity is an index into arrivalSources
+	// Kafka responds to a published record; the event's entity is 1 on success, and its argument identifies the call
+	evPublishDone
 )
 
 // newTestbed returns a testbed with the given number of consumers in each group.
-func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count)) *serviceTestbed {
-	const tickToNegligibleWaitRatio = 20 // Waits under 1/20 of a step are negligible. A 1 % overload reaches that wait during the warm-up.
+func (m *Model) newTestbed(
+	members []int,
+	seed uint64,
+	onRequestEnd func(now, since sim.Time, caller int, outcome services.RequestOutcome, failure way.Count),
+) *serviceTestbed {
+	// Waits under 1/20 of a step are negligible. A 1 % overload reaches that wait during the warm-up.
+	const tickToNegligibleWaitRatio = 20
 	spec := m.spec
 	tb := &serviceTestbed{
-		Model: m, speedup: 1, negligibleQueueWait: m.tickInterval / tickToNegligibleWaitRatio, random: rng.New(seed, "services", "lapse"), startedCountByRequestSource: make([]float64, len(m.routes)), routeThreadSecondsAtReset: make([]float64, len(m.routes)),
-		publishedRecordsByService: make([]float64, len(spec.Services)), totalSecondsToPublishByService: make([]float64, len(spec.Services)), busyThreadSeconds: make([]float64, len(spec.Services)),
+		Model:                          m,
+		speedup:                        1,
+		negligibleQueueWait:            m.tickInterval / tickToNegligibleWaitRatio,
+		random:                         rng.New(seed, "services", "lapse"),
+		startedCountByRequestSource:    make([]float64, len(m.routes)),
+		routeThreadSecondsAtReset:      make([]float64, len(m.routes)),
+		publishedRecordsByService:      make([]float64, len(spec.Services)),
+		totalSecondsToPublishByService: make([]float64, len(spec.Services)),
+		busyThreadSeconds:              make([]float64, len(spec.Services)),
 	}
 	for _, route := range m.routes {
-		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{isEvenlySpaced: spec.Requests[route.Source].Arrivals == scenario.EvenlySpacedArrivals})
+		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{
+			isEvenlySpaced: spec.Requests[route.Source].Arrivals == scenario.EvenlySpacedArrivals,
+		})
 	}
 	for _, l := range m.publishLimits {
 		tb.publishQueues = append(tb.publishQueues, publishQueue{PublishLimit: l})
@@ -93,7 +114,9 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 		skipsRetries[g] = !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 		count, threads := m.reducedGroupSize(g, members[g])
 		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{})
-		tb.groups = append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads})
+		tb.groups = append(tb.groups, consumerGroup{
+			firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads,
+		})
 		for range count {
 			tb.consumers = append(tb.consumers, consumer{group: g})
 		}
@@ -102,8 +125,18 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 		tb.arrivalSources[i].normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 	}
 	tb.serviceRun = services.New(services.Options{
-		Services: m.simulatedServices, Reductions: m.reductions, RequestSources: m.simulatedRequests, ServicesCalledByGroup: calls, SkipsRetriesByGroup: skipsRetries, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
-		Engine: &tb.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
+		Services:              m.simulatedServices,
+		Reductions:            m.reductions,
+		RequestSources:        m.simulatedRequests,
+		ServicesCalledByGroup: calls,
+		SkipsRetriesByGroup:   skipsRetries,
+		Seed:                  seed,
+		Environment:           tb,
+		OnRequestEnd:          onRequestEnd,
+		Engine:                &tb.engine,
+		EventKind:             evService,
+		WarmupEnd:             sim.Never,
+		End:                   sim.Never,
 	})
 	tb.consecutiveQueuedTicksByInstance = make([]int, tb.serviceRun.InstanceCount())
 	return tb
@@ -157,7 +190,8 @@ func (tb *serviceTestbed) scheduleNextArrival(now sim.Time, i int) {
 		s.normalizedGapToNextArrival -= rest
 		return
 	}
-	tb.engine.Schedule(min(tb.ratesValidUntil, now.Add(time.Duration(s.normalizedGapToNextArrival/s.rate*float64(time.Second)))), evArrival, sim.Entity(i), 0)
+	tb.engine.Schedule(min(tb.ratesValidUntil,
+		now.Add(time.Duration(s.normalizedGapToNextArrival/s.rate*float64(time.Second)))), evArrival, sim.Entity(i), 0)
 	s.normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 }
 
@@ -198,7 +232,8 @@ func (tb *serviceTestbed) processRecords(now sim.Time, i int) {
 		c.polledRecords = min(c.lag, recordsPerPoll(g))
 		c.lag -= c.polledRecords
 	}
-	for ; c.polledRecords > 0 && c.recordsInProgress < threads; c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
+	for ; c.polledRecords > 0 &&
+		c.recordsInProgress < threads; c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
 		tb.serviceRun.CallFromConsumer(now.Add(g.Processing.Time), c.group, int32(i), 0)
 	}
 }

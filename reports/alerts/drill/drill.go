@@ -33,26 +33,32 @@ import (
 // Options configures the simulations on which alert rules are tested.
 type Options struct {
 	DetectionDeadline time.Duration // time within which a failure must be detected
-	HealthyDayCount   int           // number of days without failures to simulate; 0 means a month, or less for a large cluster
-	RunsPerFailure    int           // number of times to simulate each failure, with different seeds
-	Cache             *models.Cache
-	ReportProgress    func(what string, done, total int) // receives the progress of each stage; it is never called concurrently and may be nil
+	// number of days without failures to simulate; 0 means a month, or less for a large cluster
+	HealthyDayCount int
+	RunsPerFailure  int // number of times to simulate each failure, with different seeds
+	Cache           *models.Cache
+	// receives the progress of each stage; it is never called concurrently and may be nil
+	ReportProgress func(what string, done, total int)
 }
 
 // A Drill holds the simulated failures of a cluster, against which alert rules can be evaluated.
 type Drill struct {
 	Options
-	userSpec          *scenario.Spec
-	faultFreeSpec     *scenario.Spec // the user's scenario without its faults
-	modelName         string         // default simulation model, "flow" or "batch"; failures that "flow" lacks use "batch"
-	faultFreeBaseline *failure       // simulation without any fault, against which the impact of failures is compared
+	userSpec      *scenario.Spec
+	faultFreeSpec *scenario.Spec // the user's scenario without its faults
+	// default simulation model, "flow" or "batch"; failures that "flow" lacks use "batch"
+	modelName         string
+	faultFreeBaseline *failure // simulation without any fault, against which the impact of failures is compared
 	failures          []*failure
 	skippedFailures   []string
 }
 
 // New simulates a standard set of failures on a scenario, which must have topics and producers.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, error) {
-	base, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{Overrides: append(slices.Clip(spec.Overrides), scenario.Override{Path: "faults", Value: "[]"}), ReadFile: parse.ReadFiles(spec.Files)})
+	base, problems := parse.Scenario(spec.Source, []byte(spec.Text), parse.Options{
+		Overrides: append(slices.Clip(spec.Overrides), scenario.Override{Path: "faults", Value: "[]"}),
+		ReadFile:  parse.ReadFiles(spec.Files),
+	})
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
@@ -81,10 +87,13 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 		if f.skipReason != "" {
 			d.skippedFailures = append(d.skippedFailures, f.name+": "+f.skipReason)
 		}
-		if f.meanLostRecordsPerRun <= 2*d.faultFreeBaseline.meanLostRecordsPerRun { // Ignore losses of up to twice those of the fault-free run, which may skip records too.
+		// Ignore losses of up to twice those of the fault-free run, which may skip records too.
+		if f.meanLostRecordsPerRun <= 2*d.faultFreeBaseline.meanLostRecordsPerRun {
 			f.meanLostRecordsPerRun = 0
 		}
-		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool { return slices.Contains(d.faultFreeBaseline.violatedObjectives, objective) })
+		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool {
+			return slices.Contains(d.faultFreeBaseline.violatedObjectives, objective)
+		})
 		return f.skipReason != ""
 	})
 	return d, nil
@@ -115,7 +124,8 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 // run order.
 func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) models.Options {
 	return models.Options{
-		Plane: model, Workers: 1, Cache: d.Cache, SamplesPerIncident: 1, // Simulate each incident once, which is the minimum for the flow model.
+		// Simulate each incident once, which is the minimum for the flow model.
+		Plane: model, Workers: 1, Cache: d.Cache, SamplesPerIncident: 1,
 		EvaluateAlerts: func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
 			*runs = append(*runs, run)
 			return nil, nil
@@ -138,9 +148,12 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 	for n, run := range f.scrapedRuns { // Trim each run to the period in which alert rules are evaluated.
 		spec := *run.Spec
 		spec.Duration = min(spec.Duration, f.startsAt+d.observationPeriod())
-		if len(spec.Faults) == 0 && f != d.faultFreeBaseline { // This failure only changes the load, so add a dummy fault to mark when it starts.
+		// This failure only changes the load, so add a dummy fault to mark when it starts.
+		if len(spec.Faults) == 0 && f != d.faultFreeBaseline {
 			spec.Faults = []scenario.Fault{{At: f.startsAt, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
-			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) { return d.faultFreeBaseline.scrapedRuns[n], nil }
+			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) {
+				return d.faultFreeBaseline.scrapedRuns[n], nil
+			}
 		}
 		run.Spec = &spec
 		run.ScrapeCount = min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
@@ -154,7 +167,8 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 		// A few runs rarely give a conclusive verdict on an objective. An objective on a duration
 		// therefore also counts as violated if the observed duration merely exceeds its limit.
 		objective := &f.spec.Objectives[i]
-		late := o.Unit == "s" && o.Observed > o.Limit && (objective.Op == scenario.OpLess || objective.Op == scenario.OpLessEqual)
+		late := o.Unit == "s" && o.Observed > o.Limit &&
+			(objective.Op == scenario.OpLess || objective.Op == scenario.OpLessEqual)
 		if objective.Alert == nil && (o.Verdict == result.Fail || late) {
 			f.violatedObjectives = append(f.violatedObjectives, o.Expression)
 		}
@@ -167,7 +181,8 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 func (f *failure) describeImpact() string {
 	var parts []string
 	if f.meanLostRecordsPerRun > 0 {
-		parts = append(parts, "loses "+format.Count(int(math.Ceil(format.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
+		parts = append(parts,
+			"loses "+format.Count(int(math.Ceil(format.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
 	}
 	if len(f.violatedObjectives) > 0 {
 		parts = append(parts, "violates "+strings.Join(f.violatedObjectives, ", "))
@@ -180,10 +195,16 @@ func (f *failure) isSignificant() bool { return f.isPermanent || f.describeImpac
 // forEachHealthyDay simulates the days without failures, numbered from first, and calls visit
 // concurrently with the scrapes of each day. The restarts and pauses injected on these days count
 // as maintenance, not as failures.
-func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, visit func(day int, run *scrape.Run) error) error {
+func (d *Drill) forEachHealthyDay(
+	ctx context.Context,
+	stage string,
+	first int,
+	visit func(day int, run *scrape.Run) error,
+) error {
 	return d.runParallel(stage, d.HealthyDayCount, func(day int) error {
 		var runs []*scrape.Run
-		if _, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs), first+day); err != nil {
+		if _, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs),
+			first+day); err != nil {
 			return fmt.Errorf("a healthy day: %w", err)
 		}
 		spec := *runs[0].Spec
@@ -197,14 +218,20 @@ func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, 
 // GenerateRules fits its thresholds.
 func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*quality.Quality, error) {
 	q := &quality.Quality{
-		Scenario: d.userSpec.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), HealthyDayCount: d.HealthyDayCount, HealthyDayDescription: d.describeHealthyDay(),
-		SkippedFailures: append([]string{}, d.skippedFailures...), Limitations: []string{},
+		Scenario:              d.userSpec.Name,
+		DetectionDeadline:     d.DetectionDeadline.Seconds(),
+		ScrapeInterval:        d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(),
+		HealthyDayCount:       d.HealthyDayCount,
+		HealthyDayDescription: d.describeHealthyDay(),
+		SkippedFailures:       append([]string{}, d.skippedFailures...),
+		Limitations:           []string{},
 	}
 	days := make([][]result.Alert, d.HealthyDayCount)
-	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDayCount+daysPerWeek-1)/daysPerWeek*daysPerWeek, func(day int, run *scrape.Run) (err error) {
-		days[day], err = rules.Evaluate(ctx, run)
-		return err
-	}); err != nil {
+	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDayCount+daysPerWeek-1)/daysPerWeek*daysPerWeek,
+		func(day int, run *scrape.Run) (err error) {
+			days[day], err = rules.Evaluate(ctx, run)
+			return err
+		}); err != nil {
 		return nil, err
 	}
 	q.AddHealthyDays(result.AggregateAlerts(days), float64(d.HealthyDayCount)*d.healthyDaySpec(0).Duration.Seconds())
@@ -227,7 +254,9 @@ func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*qualit
 				predictPendingFirings(&failureAlerts[k], d.DetectionDeadline)
 			}
 		}
-		q.AddFailure(quality.Failure{Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), RunCount: len(f.scrapedRuns)}, failureAlerts)
+		q.AddFailure(quality.Failure{
+			Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), RunCount: len(f.scrapedRuns),
+		}, failureAlerts)
 	}
 	q.FindRedundantRules()
 	return q, nil

@@ -31,7 +31,8 @@ func TestFittedRuleSeparatesDeploysFromFailures(t *testing.T) {
 		failure[k] = 1000 * float64(k)
 	}
 	x := &fittedRule{ruleTemplate: ruleTemplate{conditionKind: alertAboveThreshold}}
-	x.peaksByHealthyDay, x.peaksByFailureRun = []sustainedPeaks{x.computeSustainedPeaks(day, 0, len(day), rows)}, [][]sustainedPeaks{{x.computeSustainedPeaks(failure, 0, inTime, rows)}}
+	x.peaksByHealthyDay, x.peaksByFailureRun = []sustainedPeaks{x.computeSustainedPeaks(day, 0, len(day), rows)},
+		[][]sustainedPeaks{{x.computeSustainedPeaks(failure, 0, inTime, rows)}}
 	x.chooseForDurationAndThreshold([]failureRun{{0, 0}}, inTime)
 	// With a "for" duration of 5 scrapes or more, a threshold of 150 causes no false alarms. With a
 	// duration of up to 17 scrapes, the failure sustains a lag of at least (18 − 17) · 1,000, well
@@ -65,7 +66,9 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDayCount: 2, RunsPerFailure: 1, Cache: &models.Cache{}})
+	d, err := New(t.Context(), spec, Options{
+		DetectionDeadline: 4 * time.Minute, HealthyDayCount: 2, RunsPerFailure: 1, Cache: &models.Cache{},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,14 +77,17 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 		t.Fatal(err)
 	}
 	for _, f := range q.Failures {
-		isExplained := slices.ContainsFunc(q.Limitations, func(sentence string) bool { return strings.Contains(sentence, f.Name) })
+		isExplained := slices.ContainsFunc(q.Limitations, func(sentence string) bool {
+			return strings.Contains(sentence, f.Name)
+		})
 		brief := slices.ContainsFunc(d.failures, func(x *failure) bool { return x.name == f.Name && !x.isPermanent })
 		if (f.IsSignificant && f.DetectedInTime == isExplained) || (!brief && !f.DetectedInTime) {
 			t.Errorf("%s (%s): noticed is %v, and a sentence on it %v", f.Name, f.Impact, f.DetectedInTime, isExplained)
 		}
 	}
 	if q.FalseAlarmsPerMonth() > 0 || len(q.Failures) < 13 || len(q.Rules) != 10 {
-		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v", q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.SkippedFailures)
+		t.Errorf("%v false alarms a month by %d rules, %d failures; not simulated: %v",
+			q.FalseAlarmsPerMonth(), len(q.Rules), len(q.Failures), q.SkippedFailures)
 	}
 	checkNoAlertsDuringReassignment(t, text)
 
@@ -96,10 +102,14 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	deadConsumers := d.failures[slices.IndexFunc(d.failures, func(f *failure) bool {
 		return f.isPermanent && f.spec.Faults[0].Kind == scenario.ConsumerCrash
 	})]
-	dead := q.Failures[slices.IndexFunc(q.Failures, func(f quality.Failure) bool { return f.Name == deadConsumers.name })]
-	if !q.Rules[0].AlwaysFires || dead.DetectedInTime || q.Rules[1].FalseAlarmsPerMonth == 0 || len(q.RedundantRules) != 1 || !slices.Equal(q.RedundantRules[0], []string{"ByBroker", "ByPartition"}) ||
+	dead := q.Failures[slices.IndexFunc(q.Failures, func(f quality.Failure) bool {
+		return f.Name == deadConsumers.name
+	})]
+	if !q.Rules[0].AlwaysFires || dead.DetectedInTime || q.Rules[1].FalseAlarmsPerMonth == 0 ||
+		len(q.RedundantRules) != 1 || !slices.Equal(q.RedundantRules[0], []string{"ByBroker", "ByPartition"}) ||
 		math.IsNaN(float64(q.Failures[0].EarliestDetection.TimeToFire.P50)) {
-		t.Errorf("a rule that always fires tells of nothing, and two on the ISR say the same and fire at restarts; got %+v", q)
+		t.Errorf("a rule that always fires tells of nothing, "+
+			"and two on the ISR say the same and fire at restarts; got %+v", q)
 	}
 	if q.DetectsAnyFailure(3) {
 		t.Errorf("a rule that fires 20 min into any run is credited with a failure; got %+v", q.Failures)
@@ -113,7 +123,8 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.CommandContext(t.Context(), promtool, "check", "rules", "--lint-fatal", file).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), promtool, "check", "rules", "--lint-fatal",
+		file).CombinedOutput(); err != nil {
 		t.Errorf("promtool: %v\n%s", err, out)
 	}
 }
@@ -139,7 +150,9 @@ faults: [{at: 30 min, kind: reassign, topics: [orders], to: [2, 3, 4], throttle:
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 1, SamplesPerIncident: 1, EvaluateAlerts: rules.Evaluate})
+	set, err := models.Simulate(t.Context(), spec, models.Options{
+		Plane: "flow", Workers: 1, SamplesPerIncident: 1, EvaluateAlerts: rules.Evaluate,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

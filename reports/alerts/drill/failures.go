@@ -65,27 +65,50 @@ func (d *Drill) planFailures() {
 	d.faultFreeBaseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
 	d.planUserDefinedFailures()
 	const forever = scenario.Forever
-	add(failure{name: "a broker dies", expectedAlertName: brokerDownAlert}, peak, leaderFaultBuilder(scenario.BrokerCrash, forever))
-	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak, leaderFaultBuilder(scenario.BrokerPause, forever))
+	add(failure{name: "a broker dies", expectedAlertName: brokerDownAlert}, peak,
+		leaderFaultBuilder(scenario.BrokerCrash, forever))
+	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak,
+		leaderFaultBuilder(scenario.BrokerPause, forever))
 	add(failure{name: "two brokers die", expectedAlertName: underMinISRAlert}, peak, twoBrokerCrashFaults)
 	add(failure{name: "a rack is lost", expectedAlertName: underReplicatedAlert}, peak, rackLossFaults)
-	add(failure{name: "a leader is cut off from the other brokers and controllers", expectedAlertName: underReplicatedAlert}, peak, leaderIsolationFaults)
-	add(failure{name: "the controllers lose their quorum", expectedAlertName: noControllerAlert}, peak, quorumLossFaults)
-	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaultBuilder(scenario.BrokerCrash, 30*time.Second))
+	add(failure{
+		name: "a leader is cut off from the other brokers and controllers", expectedAlertName: underReplicatedAlert,
+	}, peak, leaderIsolationFaults)
+	add(failure{name: "the controllers lose their quorum", expectedAlertName: noControllerAlert}, peak,
+		quorumLossFaults)
+	add(failure{name: "a broker crashes and is back in 30 s"}, peak,
+		leaderFaultBuilder(scenario.BrokerCrash, 30*time.Second))
 	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaultBuilder(scenario.BrokerPause, 15*time.Second))
-	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaultBuilder(scenario.DiskLoss, 2*time.Minute))
-	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 1, time.Minute, 0))
-	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers handle only 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
-	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(allRateCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
-		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
+	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak,
+		leaderFaultBuilder(scenario.DiskLoss, 2*time.Minute))
+	add(failure{name: "a consumer crashes and is back in 1 min"}, peak,
+		consumerFaultBuilder(scenario.ConsumerCrash, 1, time.Minute, 0))
+	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak,
+		consumerFaultBuilder(scenario.SlowDownstream, 1, forever, 0.01))
+	add(failure{name: "consumers handle only 70 % of the load", expectedAlertName: lagHighAlert}, peak,
+		consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak,
+		consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
+	if slices.ContainsFunc(allRateCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool {
+		return trough(c) > 0 && peak(c) > 1.5*trough(c)
+	}) {
+		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough,
+			consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
 	}
-	noTraffic := &failure{name: "producers stop writing", expectedAlertName: topicSilentAlert, isPermanent: true, startsAt: at, spec: d.constantLoadSpec(at+d.observationPeriod(), peak)}
+	noTraffic := &failure{
+		name:              "producers stop writing",
+		expectedAlertName: topicSilentAlert,
+		isPermanent:       true,
+		startsAt:          at,
+		spec:              d.constantLoadSpec(at+d.observationPeriod(), peak),
+	}
 	for _, c := range allRateCurves(noTraffic.spec) {
-		*c = scenario.RateCurve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
+		*c = scenario.RateCurve{
+			Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}},
+		}
 	}
-	noTraffic.spec.Objectives = nil // Drop the scenario's objectives, which are meaningless once producers stop sending.
+	// Drop the scenario's objectives, which are meaningless once producers stop sending.
+	noTraffic.spec.Objectives = nil
 	d.failures = append(d.failures, noTraffic)
 }
 
@@ -95,7 +118,9 @@ const maxUserDefinedFailures = 6
 // planUserDefinedFailures turns the faults in the user's scenario into failures to simulate. Faults
 // that start close together form one failure. These failures run with the scenario's original load.
 func (d *Drill) planUserDefinedFailures() {
-	faults := slices.DeleteFunc(slices.Clone(d.userSpec.Faults), func(f scenario.Fault) bool { return f.Process != nil || f.At >= d.userSpec.Duration })
+	faults := slices.DeleteFunc(slices.Clone(d.userSpec.Faults), func(f scenario.Fault) bool {
+		return f.Process != nil || f.At >= d.userSpec.Duration
+	})
 	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	for len(faults) > 0 && len(d.failures) < maxUserDefinedFailures && d.userSpec.Duration <= daysPerWeek*day {
 		spec := *d.userSpec
@@ -106,7 +131,12 @@ func (d *Drill) planUserDefinedFailures() {
 		spec.Faults = faults[:n:n]
 		spec.Replications = d.RunsPerFailure
 		spec.Duration = max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
-		f := &failure{name: "the scenario's fault (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
+		f := &failure{
+			name:          "the scenario's fault (" + result.NewAbout(&spec).Faults[0].Describe(),
+			spec:          &spec,
+			startsAt:      faults[0].At,
+			isUserDefined: true,
+		}
 		if n > 1 {
 			f.name += fmt.Sprintf(", and %d more", n-1)
 		}
@@ -118,7 +148,13 @@ func (d *Drill) planUserDefinedFailures() {
 		faults = faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week", format.Count(len(faults), "fault"), maxUserDefinedFailures))
+		d.skippedFailures = append(
+			d.skippedFailures,
+			fmt.Sprintf(
+				"%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week",
+				format.Count(len(faults), "fault"), maxUserDefinedFailures,
+			),
+		)
 	}
 }
 
@@ -132,7 +168,9 @@ func (d *Drill) constantLoadSpec(duration time.Duration, level func(*scenario.Ra
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Autoscaler != nil {
 			const busy = 0.7
-			g.Members = g.ConsumersPerPod() * max(1, min(g.MaxPods(), max(g.InitialPodCount(), g.PodCountForConsumers(int(math.Ceil(busyConsumerCount(spec, g)/busy))))))
+			g.Members = g.ConsumersPerPod() *
+				max(1, min(g.MaxPods(),
+					max(g.InitialPodCount(), g.PodCountForConsumers(int(math.Ceil(busyConsumerCount(spec, g)/busy))))))
 		}
 	}
 	spec.Replications = d.RunsPerFailure
@@ -171,16 +209,22 @@ func offeredRecordsPerSecond(spec *scenario.Spec, topic int) (rate float64) {
 
 // faultsPerCluster builds faults for each cluster, targeting the leader of the first partition of
 // its busiest topic.
-func faultsPerCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault) (all []scenario.Fault) {
+func faultsPerCluster(
+	spec *scenario.Spec,
+	faults func(c *scenario.Cluster, leader scenario.Target) []scenario.Fault,
+) (all []scenario.Fault) {
 	for c := range spec.Clusters {
 		busiest := -1
 		for t := range spec.Topics {
-			if spec.Topics[t].Cluster == c && (busiest < 0 || offeredRecordsPerSecond(spec, t) > offeredRecordsPerSecond(spec, busiest)) {
+			if spec.Topics[t].Cluster == c &&
+				(busiest < 0 || offeredRecordsPerSecond(spec, t) > offeredRecordsPerSecond(spec, busiest)) {
 				busiest = t
 			}
 		}
 		if busiest >= 0 {
-			all = append(all, faults(&spec.Clusters[c], scenario.Target{Kind: scenario.TargetLeaderOf, Cluster: c, Topic: busiest})...)
+			all = append(all, faults(&spec.Clusters[c], scenario.Target{
+				Kind: scenario.TargetLeaderOf, Cluster: c, Topic: busiest,
+			})...)
 		}
 	}
 	return all
@@ -203,7 +247,10 @@ func twoBrokerCrashFaults(spec *scenario.Spec) []scenario.Fault {
 		}
 		follower := leader
 		follower.Kind = scenario.TargetFollowerOf
-		return []scenario.Fault{{Kind: scenario.BrokerCrash, Target: follower, Duration: scenario.Forever}, {Kind: scenario.BrokerCrash, Target: leader, Duration: scenario.Forever}}
+		return []scenario.Fault{
+			{Kind: scenario.BrokerCrash, Target: follower, Duration: scenario.Forever},
+			{Kind: scenario.BrokerCrash, Target: leader, Duration: scenario.Forever},
+		}
 	})
 }
 
@@ -212,7 +259,13 @@ func rackLossFaults(spec *scenario.Spec) []scenario.Fault {
 		if all := c.Racks(); len(all) < 2 || c.Brokers[0].Rack == "" {
 			return nil
 		}
-		return []scenario.Fault{{Kind: scenario.RackLoss, Target: scenario.Target{Kind: scenario.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack}, Duration: scenario.Forever}}
+		return []scenario.Fault{
+			{
+				Kind:     scenario.RackLoss,
+				Target:   scenario.Target{Kind: scenario.TargetRack, Cluster: leader.Cluster, Rack: c.Brokers[0].Rack},
+				Duration: scenario.Forever,
+			},
+		}
 	})
 }
 
@@ -228,9 +281,17 @@ func leaderIsolationFaults(spec *scenario.Spec) []scenario.Fault {
 			others = append(others, scenario.Target{Kind: scenario.TargetBroker, Cluster: leader.Cluster, Node: i + 1})
 		}
 		for i := range c.Controllers {
-			others = append(others, scenario.Target{Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i})
+			others = append(others, scenario.Target{
+				Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i,
+			})
 		}
-		return []scenario.Fault{{Kind: scenario.NetworkPartition, Between: [2][]scenario.Target{{leader}, others}, Duration: scenario.Forever}}
+		return []scenario.Fault{
+			{
+				Kind:     scenario.NetworkPartition,
+				Between:  [2][]scenario.Target{{leader}, others},
+				Duration: scenario.Forever,
+			},
+		}
 	})
 }
 
@@ -239,8 +300,12 @@ func leaderIsolationFaults(spec *scenario.Spec) []scenario.Fault {
 func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
 	return faultsPerCluster(spec, func(c *scenario.Cluster, leader scenario.Target) (all []scenario.Fault) {
 		for i := range (c.Controllers + 1) / 2 {
-			target := scenario.Target{Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i}
-			all = append(all, scenario.Fault{Kind: scenario.ControllerCrash, Target: target, Duration: scenario.Forever})
+			target := scenario.Target{
+				Kind: scenario.TargetController, Cluster: leader.Cluster, Node: scenario.FirstControllerID + i,
+			}
+			all = append(all, scenario.Fault{
+				Kind: scenario.ControllerCrash, Target: target, Duration: scenario.Forever,
+			})
 		}
 		return all
 	})
@@ -249,11 +314,20 @@ func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
 // consumerFaultBuilder returns a function that builds one fault per consumer group. The fault targets the
 // given member, or all members if member is 0. If capacityRatio is positive, the fault slows each
 // target until it can process only that fraction of its load.
-func consumerFaultBuilder(kind scenario.FaultKind, member int, duration time.Duration, capacityRatio float64) func(*scenario.Spec) []scenario.Fault {
+func consumerFaultBuilder(
+	kind scenario.FaultKind,
+	member int,
+	duration time.Duration,
+	capacityRatio float64,
+) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) (all []scenario.Fault) {
 		for i := range spec.Groups {
 			g := &spec.Groups[i]
-			f := scenario.Fault{Kind: kind, Target: scenario.Target{Kind: scenario.TargetGroupMember, Cluster: g.Cluster, Group: i, Node: member}, Duration: duration}
+			f := scenario.Fault{
+				Kind:     kind,
+				Target:   scenario.Target{Kind: scenario.TargetGroupMember, Cluster: g.Cluster, Group: i, Node: member},
+				Duration: duration,
+			}
 			partitions := 0
 			for _, t := range g.Topics {
 				partitions += spec.Topics[t].Partitions

@@ -48,8 +48,10 @@ func (s *ruleTemplate) computeSustainedPeaks(values []float64, from, to, length 
 // the simulated values of its expression.
 type fittedRule struct {
 	ruleTemplate
-	peaksByHealthyDay []sustainedPeaks   // for each day without failures, the highest values that the rule's expression sustained
-	peaksByFailureRun [][]sustainedPeaks // highest values sustained before the detection deadline, indexed by failure and run
+	// for each day without failures, the highest values that the rule's expression sustained
+	peaksByHealthyDay []sustainedPeaks
+	// highest values sustained before the detection deadline, indexed by failure and run
+	peaksByFailureRun [][]sustainedPeaks
 
 	forDurationInScrapes int     // the rule's "for" duration in scrapes; −1 if every duration causes false alarms
 	threshold            float64 // fitted alert threshold; stored as its reciprocal if the rule alerts on low values
@@ -64,7 +66,11 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 	var all []*fittedRule
 	var expressions []string
 	for _, s := range d.ruleTemplates() {
-		all = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDayCount), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))})
+		all = append(all, &fittedRule{
+			ruleTemplate:      s,
+			peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDayCount),
+			peaksByFailureRun: make([][]sustainedPeaks, len(d.failures)),
+		})
 		expressions = append(expressions, s.expr)
 	}
 	length := int(d.observationPeriod() / d.faultFreeSpec.Scrape.EffectiveInterval())
@@ -89,7 +95,8 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 			from := run.FirstScrapeAtOrAfter(f.startsAt) - 1
 			to := max(from+1, run.FirstScrapeAtOrAfter(f.startsAt+d.DetectionDeadline-run.ScrapeInterval)-1)
 			for i := range values {
-				all[i].peaksByFailureRun[n] = append(all[i].peaksByFailureRun[n], all[i].computeSustainedPeaks(values[i], from, to, length))
+				all[i].peaksByFailureRun[n] = append(all[i].peaksByFailureRun[n],
+					all[i].computeSustainedPeaks(values[i], from, to, length))
 			}
 		}
 		return nil
@@ -114,7 +121,8 @@ func (d *Drill) fitRules(all []*fittedRule) {
 		x.chooseForDurationAndThreshold(targets, int(d.DetectionDeadline/d.faultFreeSpec.Scrape.EffectiveInterval())-1)
 		for n, f := range d.failures {
 			for run := range f.scrapedRuns {
-				detected[failureRun{n, run}] = detected[failureRun{n, run}] || (x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold)
+				detected[failureRun{n, run}] = detected[failureRun{n, run}] ||
+					(x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold)
 			}
 		}
 	}
@@ -132,7 +140,8 @@ const minThresholdFactor, maxThresholdFactor = 1.5, 6
 func (x *fittedRule) minThresholdWithoutFalseAlarms(forScrapes int) float64 {
 	worst := 0.0
 	for _, p := range x.peaksByHealthyDay {
-		worst = max(worst, p[max(forScrapes-1, 0)]) // Use a window one scrape shorter, because the same spike may last longer on another day.
+		// Use a window one scrape shorter, because the same spike may last longer on another day.
+		worst = max(worst, p[max(forScrapes-1, 0)])
 	}
 	switch {
 	case x.conditionKind != booleanCondition:
@@ -159,7 +168,8 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 	mostDetected := -1
 	bestGap := 0.0
 	for forScrapes := range x.peaksByHealthyDay[0] {
-		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) || (forScrapes >= max(deadlineScrapes, 1) && len(best) > 0) {
+		if math.IsInf(x.minThresholdWithoutFalseAlarms(forScrapes), 1) ||
+			(forScrapes >= max(deadlineScrapes, 1) && len(best) > 0) {
 			continue
 		}
 		detected, gap := x.countDetectedFailureRuns(targets, forScrapes)
@@ -178,11 +188,14 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 		return
 	}
 	x.forDurationInScrapes = best[len(best)/2]
-	if x.conditionKind == booleanCondition && !slices.ContainsFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool { return p[0] > 0 }) { // If the condition never holds on healthy days, use the shortest "for" duration.
+	// If the condition never holds on healthy days, use the shortest "for" duration.
+	if x.conditionKind == booleanCondition &&
+		!slices.ContainsFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool { return p[0] > 0 }) {
 		x.forDurationInScrapes = best[0]
 	}
 	_, gap := x.countDetectedFailureRuns(targets, x.forDurationInScrapes)
-	x.threshold = x.minThresholdWithoutFalseAlarms(x.forDurationInScrapes) * min(math.Sqrt(gap), maxThresholdFactor/minThresholdFactor)
+	x.threshold = x.minThresholdWithoutFalseAlarms(x.forDurationInScrapes) *
+		min(math.Sqrt(gap), maxThresholdFactor/minThresholdFactor)
 }
 
 // countDetectedFailureRuns returns how many of the failure runs in targets the rule detects at the

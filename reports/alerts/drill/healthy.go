@@ -28,9 +28,10 @@ const (
 // These constants define the routine events of a day without failures, such as load noise, restarts
 // and GC pauses. Alert rules should not fire for them. docs/alerts.md lists the values.
 const (
-	loadChangeInterval           = 5 * time.Minute
-	relativeLoadStdDev           = 0.05 // standard deviation of the load, as a fraction of the load
-	loadNoiseAutocorrelation     = 0.7  // correlation between the random load variations of consecutive 5-minute intervals
+	loadChangeInterval = 5 * time.Minute
+	relativeLoadStdDev = 0.05 // standard deviation of the load, as a fraction of the load
+	// correlation between the random load variations of consecutive 5-minute intervals
+	loadNoiseAutocorrelation     = 0.7
 	brokerDowntime               = 30 * time.Second
 	delayBetweenBrokerRestarts   = time.Minute // time between consecutive broker restarts in a rolling restart
 	consumerDowntime             = 15 * time.Second
@@ -99,7 +100,8 @@ func (d *Drill) recordRatesOverDay(c *scenario.RateCurve) []unit.Rate {
 	for i := range levels {
 		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadChangeInterval))
 	}
-	if d.modelName == modelname.Flow && (d.faultFreeSpec.Duration >= 6*time.Hour || (c.Shape == scenario.DiurnalRate && c.Period >= time.Hour)) {
+	if d.modelName == modelname.Flow &&
+		(d.faultFreeSpec.Duration >= 6*time.Hour || (c.Shape == scenario.DiurnalRate && c.Period >= time.Hour)) {
 		return levels
 	}
 	level := curve.Rate(0)
@@ -121,9 +123,12 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		noisy := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}
 		noise := random.Norm()
 		for i, level := range d.recordRatesOverDay(c) {
-			noise = loadNoiseAutocorrelation*noise + math.Sqrt(1-loadNoiseAutocorrelation*loadNoiseAutocorrelation)*random.Norm()
+			noise = loadNoiseAutocorrelation*noise +
+				math.Sqrt(1-loadNoiseAutocorrelation*loadNoiseAutocorrelation)*random.Norm()
 			rate := level * unit.Rate(max(0, 1+relativeLoadStdDev*noise))
-			noisy.Points = append(noisy.Points, scenario.RatePoint{At: time.Duration(i) * loadChangeInterval, Rate: rate})
+			noisy.Points = append(noisy.Points, scenario.RatePoint{
+				At: time.Duration(i) * loadChangeInterval, Rate: rate,
+			})
 			noisy.Peak = max(noisy.Peak, level)
 		}
 		*c = noisy
@@ -134,10 +139,15 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		return time.Duration((from + (to-from)*random.Float64()) * float64(spec.Duration)).Truncate(time.Second)
 	}
 	for c := range spec.Clusters {
-		broker := scenario.Target{Kind: scenario.TargetBroker, Cluster: c, Node: 1 + random.IntN(len(spec.Clusters[c].Brokers))}
-		spec.Faults = append(spec.Faults, scenario.Fault{At: between(0.02, 0.2), Kind: scenario.BrokerPause, Target: broker, Duration: brokerGCPause, Topic: -1})
+		broker := scenario.Target{
+			Kind: scenario.TargetBroker, Cluster: c, Node: 1 + random.IntN(len(spec.Clusters[c].Brokers)),
+		}
+		spec.Faults = append(spec.Faults, scenario.Fault{
+			At: between(0.02, 0.2), Kind: scenario.BrokerPause, Target: broker, Duration: brokerGCPause, Topic: -1,
+		})
 		if number%daysPerWeek == 0 {
-			spec.Faults = append(spec.Faults, d.rollingRestartFault(scenario.Target{Kind: scenario.TargetEachBroker, Cluster: c}, between(0.3, 0.6)))
+			spec.Faults = append(spec.Faults,
+				d.rollingRestartFault(scenario.Target{Kind: scenario.TargetEachBroker, Cluster: c}, between(0.3, 0.6)))
 		}
 	}
 	for i := range spec.Groups {
@@ -146,7 +156,13 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		spec.Faults = append(spec.Faults, d.consumerDeploymentFaults(member, between(0.3, 0.7))...)
 		for _, from := range gcPauseWindowStarts()[:min(g.Members, 1)*len(gcPauseWindowStarts())] {
 			member.Node = 1 + random.IntN(g.Members)
-			spec.Faults = append(spec.Faults, scenario.Fault{At: between(from, from+0.1), Kind: scenario.ConsumerPause, Target: member, Duration: consumerGCPause, Topic: -1})
+			spec.Faults = append(spec.Faults, scenario.Fault{
+				At:       between(from, from+0.1),
+				Kind:     scenario.ConsumerPause,
+				Target:   member,
+				Duration: consumerGCPause,
+				Topic:    -1,
+			})
 		}
 	}
 	return spec
@@ -155,14 +171,22 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 // rollingRestartFault returns a rolling restart of brokers or of a group's members. It uses the timing
 // of the scenario's own rolling restart, if there is one.
 func (d *Drill) rollingRestartFault(target scenario.Target, at time.Duration) scenario.Fault {
-	f := scenario.Fault{At: at, Kind: scenario.RollingRestart, Target: target, Duration: brokerDowntime, Pause: delayBetweenBrokerRestarts, Topic: -1}
+	f := scenario.Fault{
+		At:       at,
+		Kind:     scenario.RollingRestart,
+		Target:   target,
+		Duration: brokerDowntime,
+		Pause:    delayBetweenBrokerRestarts,
+		Topic:    -1,
+	}
 	isGroup := target.Kind == scenario.TargetGroupMember
 	if isGroup {
 		f.Duration = consumerDowntime
 		f.Pause = delayBetweenConsumerRestarts
 	}
 	for _, userFault := range d.userSpec.Faults {
-		if userFault.Kind == f.Kind && userFault.Process == nil && (userFault.Target.Kind == scenario.TargetGroupMember) == isGroup && userFault.Target.Group == target.Group {
+		if userFault.Kind == f.Kind && userFault.Process == nil &&
+			(userFault.Target.Kind == scenario.TargetGroupMember) == isGroup && userFault.Target.Group == target.Group {
 			f.Duration = userFault.Duration
 			f.Pause = userFault.Pause
 		}
@@ -179,8 +203,11 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 	}
 	for m := range g.Members {
 		group.Node = m + 1
-		wave := time.Duration(g.PodOfConsumer(m)*deploymentBatchCount/g.InitialPodCount()) * (f.Duration + g.Startup + f.Pause)
-		all = append(all, scenario.Fault{At: at + wave, Kind: scenario.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
+		wave := time.Duration(g.PodOfConsumer(m)*deploymentBatchCount/g.InitialPodCount()) *
+			(f.Duration + g.Startup + f.Pause)
+		all = append(all, scenario.Fault{
+			At: at + wave, Kind: scenario.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1,
+		})
 	}
 	return all
 }
@@ -188,9 +215,11 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 func (d *Drill) describeHealthyDay() string {
 	text := fmt.Sprintf("traffic with %s noise, a deployment of each group, a GC pause of %s on one broker, and %d GC "+
 		"pauses of %s in each group; once a week, a rolling restart stops each broker for %s",
-		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts()), format.Duration(consumerGCPause), format.Duration(d.rollingRestartFault(scenario.Target{}, 0).Duration))
+		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts()),
+		format.Duration(consumerGCPause), format.Duration(d.rollingRestartFault(scenario.Target{}, 0).Duration))
 	if d.modelName == modelname.Batch {
-		text += "; all of this is compressed into " + format.Duration(batchModelDayLength) + ", because the flow model cannot run this scenario"
+		text += "; all of this is compressed into " + format.Duration(batchModelDayLength) +
+			", because the flow model cannot run this scenario"
 	}
 	return text
 }

@@ -34,14 +34,20 @@ func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, er
 		return "", nil, err
 	}
 	q.Limitations = append(q.Limitations, d.describeLimitations(all, q)...)
-	head := []string{yamlComment("Alert rules for " + q.Scenario + ", with thresholds fitted by kafkasim. In the simulation, " + render.SummarizeAlertQuality(q))}
+	head := []string{
+		yamlComment("Alert rules for " + q.Scenario + ", with thresholds fitted by kafkasim. In the simulation, " +
+			render.SummarizeAlertQuality(q)),
+	}
 	for _, sentence := range q.Limitations {
 		head = append(head, yamlComment("Limitation: "+sentence+"."))
 	}
 	for _, sentence := range q.SkippedFailures {
 		head = append(head, yamlComment("Not simulated: "+sentence+"."))
 	}
-	head = append(head, yamlComment("A healthy day has "+q.HealthyDayDescription+". Regenerate the rules when the load or the cluster changes."))
+	head = append(
+		head, yamlComment("A healthy day has "+q.HealthyDayDescription+
+			". Regenerate the rules when the load or the cluster changes."),
+	)
 	return strings.Join(head, "#\n") + text, q, nil
 }
 
@@ -91,7 +97,8 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 		}
 		expr := x.expr
 		if x.conditionKind != booleanCondition {
-			expr += map[conditionKind]string{alertAboveThreshold: " > ", alertBelowThreshold: " < "}[x.conditionKind] + format.Decimal(x.ruleThreshold())
+			expr += map[conditionKind]string{alertAboveThreshold: " > ", alertBelowThreshold: " < "}[x.conditionKind] +
+				format.Decimal(x.ruleThreshold())
 		}
 		fmt.Fprintf(&b, "      - alert: %s\n        expr: |-\n          %s\n", x.name, expr)
 		if x.forDurationInScrapes > 0 {
@@ -101,7 +108,8 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 		for _, l := range x.scopeLabels {
 			fmt.Fprintf(&b, "          %s: %q\n", l.Name, l.Value)
 		}
-		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n", x.summary, x.firstResponseAdvice)
+		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          description: %q\n",
+			x.summary, x.firstResponseAdvice)
 	}
 	return b.String()
 }
@@ -116,7 +124,8 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 			if f.describeImpact() != "" {
 				impact = ", which " + f.describeImpact() + ","
 			}
-			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s", f.name, impact, within, d.describeFalseAlarmsNeededToDetect(all, n)))
+			sentences = append(sentences, fmt.Sprintf("%q%s cannot be detected within %s without false alarms: %s",
+				f.name, impact, within, d.describeFalseAlarmsNeededToDetect(all, n)))
 		}
 	}
 	var omitted, late []string
@@ -132,14 +141,18 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 		}
 	}
 	if len(omitted) > 0 {
-		sentences = append(sentences, "no rule was generated for "+strings.Join(omitted, ", ")+", because any threshold would cause false alarms on healthy days")
+		sentences = append(sentences, "no rule was generated for "+strings.Join(omitted, ", ")+
+			", because any threshold would cause false alarms on healthy days")
 	}
 	if len(late) > 0 {
-		sentences = append(sentences, strings.Join(late, ", ")+" may take longer than "+within+", because the lag of a failure takes that long to stand out from normal lag")
+		sentences = append(sentences, strings.Join(late, ", ")+" may take longer than "+within+
+			", because the lag of a failure takes that long to stand out from normal lag")
 	}
 	if n := q.FalseAlarmsPerMonth(); n > 1 {
-		sentences = append(sentences, fmt.Sprintf("expect %s per month, because healthy days vary more than those used to fit the thresholds; try a larger --days",
-			format.Count(int(math.Ceil(n)), "false alarm")))
+		sentences = append(sentences,
+			fmt.Sprintf("expect %s per month, because healthy days vary more than those used to fit the thresholds; "+
+				"try a larger --days",
+				format.Count(int(math.Ceil(n)), "false alarm")))
 	}
 	return sentences
 }
@@ -149,7 +162,10 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 // consumer group.
 func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) bool {
 	for n, f := range d.failures {
-		if f.expectedAlertName == x.name && q.Failures[n].DetectedInTime && slices.ContainsFunc(x.peaksByFailureRun[n], func(p sustainedPeaks) bool { return p[0] > 0 && p[x.forDurationInScrapes] <= x.threshold }) {
+		if f.expectedAlertName == x.name &&
+			q.Failures[n].DetectedInTime && slices.ContainsFunc(x.peaksByFailureRun[n], func(p sustainedPeaks) bool {
+			return p[0] > 0 && p[x.forDurationInScrapes] <= x.threshold
+		}) {
 			return true
 		}
 	}
@@ -160,7 +176,8 @@ func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) 
 // failure in all of its runs. It reports on the rule that would have the fewest.
 func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
 	fewest := d.HealthyDayCount + 1
-	sentence := "it does not reliably show in any metric when scrapes are " + format.Duration(d.faultFreeSpec.Scrape.EffectiveInterval()) + " apart"
+	sentence := "it does not reliably show in any metric when scrapes are " +
+		format.Duration(d.faultFreeSpec.Scrape.EffectiveInterval()) + " apart"
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
 			level := math.Inf(1)
@@ -175,7 +192,8 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 			}
 			if level > x.minThreshold && noisy < fewest {
 				fewest = noisy
-				sentence = fmt.Sprintf("it looks like a restart, a deployment or a GC pause, so a %s rule that detects it would fire, or nearly fire, on %d of %s",
+				sentence = fmt.Sprintf("it looks like a restart, a deployment or a GC pause, "+
+					"so a %s rule that detects it would fire, or nearly fire, on %d of %s",
 					x.name, noisy, format.Count(d.HealthyDayCount, "healthy day"))
 			}
 		}

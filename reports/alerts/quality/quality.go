@@ -13,29 +13,35 @@ import (
 // A Quality is the rating of a set of alert rules. `kafkasim alerts --json` writes it as JSON.
 // Times are in seconds.
 type Quality struct {
-	Scenario              string     `json:"scenario"`
-	DetectionDeadline     float64    `json:"within"`          // time within which an alert must fire after a failure starts, in seconds
-	ScrapeInterval        float64    `json:"scrape_interval"` // seconds between scrapes, which limits the precision of detection times
-	HealthyDayCount       int        `json:"healthy_days"`
-	HealthyDayDescription string     `json:"healthy"` // description of the routine events, such as deployments, on a simulated day without failures
+	Scenario string `json:"scenario"`
+	// time within which an alert must fire after a failure starts, in seconds
+	DetectionDeadline float64 `json:"within"`
+	// seconds between scrapes, which limits the precision of detection times
+	ScrapeInterval  float64 `json:"scrape_interval"`
+	HealthyDayCount int     `json:"healthy_days"`
+	// description of the routine events, such as deployments, on a simulated day without failures
+	HealthyDayDescription string     `json:"healthy"`
 	Rules                 []Rule     `json:"rules"`
 	Failures              []Failure  `json:"failures"`
 	RedundantRules        [][]string `json:"same"`    // groups of rules that detect the same failures at the same time
 	SkippedFailures       []string   `json:"skipped"` // failures that were not simulated, with the reasons
-	Limitations           []string   `json:"limits"`  // sentences that explain where the generated rules cannot be both timely and free of false alarms
+	// sentences that explain where the generated rules cannot be both timely and free of false alarms
+	Limitations []string `json:"limits"`
 }
 
 // A Rule holds the false alarm rate and the errors of all alerting rules with one name, from
 // simulated days without failures.
 type Rule struct {
-	Name                string   `json:"rule"`
-	FalseAlarmsPerMonth float64  `json:"false_a_month"`
-	AlwaysFires         bool     `json:"always,omitempty"` // true if the rule fires more than half of the time on days without failures
-	UnknownSelectors    []string `json:"unknown,omitempty"`
-	LacksSeries         bool     `json:"blind,omitempty"`
-	Error               string   `json:"error,omitempty"`
+	Name                string  `json:"rule"`
+	FalseAlarmsPerMonth float64 `json:"false_a_month"`
+	// true if the rule fires more than half of the time on days without failures
+	AlwaysFires      bool     `json:"always,omitempty"`
+	UnknownSelectors []string `json:"unknown,omitempty"`
+	LacksSeries      bool     `json:"blind,omitempty"`
+	Error            string   `json:"error,omitempty"`
 
-	SimilarSeries map[string][]string `json:"nearest,omitempty"` // the most similar existing series for each of UnknownSelectors
+	// the most similar existing series for each of UnknownSelectors
+	SimilarSeries map[string][]string `json:"nearest,omitempty"`
 	// ReportedProblem is a phrase describing a real problem that the rule reports on days without a
 	// failure.
 	ReportedProblem string `json:"trouble,omitempty"`
@@ -43,13 +49,18 @@ type Rule struct {
 
 // A Failure is one kind of simulated failure and how the rules responded to it.
 type Failure struct {
-	Name              string      `json:"failure"`
-	Impact            string      `json:"harm"`    // description of the lost records and violated objectives; "" if there are none
-	IsSignificant     bool        `json:"matters"` // true if the failure has an impact or persists until an operator intervenes
-	RunCount          int         `json:"runs"`
-	DetectionsByRule  []Detection `json:"alerts"`  // how often and how soon each rule fired, in the order of Quality.Rules
-	EarliestDetection Detection   `json:"first"`   // timing of the first alert from any rule; Rule names the rule that fired most often, then soonest
-	DetectedInTime    bool        `json:"noticed"` // true if, in every run, some rule fired within the detection deadline
+	Name string `json:"failure"`
+	// description of the lost records and violated objectives; "" if there are none
+	Impact string `json:"harm"`
+	// true if the failure has an impact or persists until an operator intervenes
+	IsSignificant bool `json:"matters"`
+	RunCount      int  `json:"runs"`
+	// how often and how soon each rule fired, in the order of Quality.Rules
+	DetectionsByRule []Detection `json:"alerts"`
+	// timing of the first alert from any rule; Rule names the rule that fired most often, then soonest
+	EarliestDetection Detection `json:"first"`
+	// true if, in every run, some rule fired within the detection deadline
+	DetectedInTime bool `json:"noticed"`
 }
 
 // A Detection records how often and how soon a rule fired for a failure.
@@ -67,8 +78,14 @@ const DaysPerMonth = 30
 func (q *Quality) AddHealthyDays(healthy []result.Alert, seconds float64) {
 	for _, a := range result.MergeAlertsByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
-			Name: a.Rule, FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDayCount), AlwaysFires: float64(a.FalseTime) > seconds/2, UnknownSelectors: a.Unknown, LacksSeries: a.Blind, Error: a.Error,
-			SimilarSeries: a.Nearest, ReportedProblem: a.DescribeProblemsWithoutFault(),
+			Name:                a.Rule,
+			FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDayCount),
+			AlwaysFires:         float64(a.FalseTime) > seconds/2,
+			UnknownSelectors:    a.Unknown,
+			LacksSeries:         a.Blind,
+			Error:               a.Error,
+			SimilarSeries:       a.Nearest,
+			ReportedProblem:     a.DescribeProblemsWithoutFault(),
 		})
 	}
 }
@@ -90,13 +107,15 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 			detection.TimeToFire = named[at].After
 			result.KeepEarliestTimes(first, named[at].Times)
 		}
-		if detection.FiredRunCount > best.FiredRunCount || (detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50) {
+		if detection.FiredRunCount > best.FiredRunCount ||
+			(detection.FiredRunCount == best.FiredRunCount && detection.TimeToFire.P50 < best.TimeToFire.P50) {
 			best = detection
 		}
 		f.DetectionsByRule = append(f.DetectionsByRule, detection)
 	}
 	f.EarliestDetection = Detection{best.Rule, len(result.DropNaN(first)), result.SummarizeAlertDelays(first)}
-	f.DetectedInTime = f.EarliestDetection.FiredRunCount == f.RunCount && float64(f.EarliestDetection.TimeToFire.Max) <= q.DetectionDeadline
+	f.DetectedInTime = f.EarliestDetection.FiredRunCount == f.RunCount &&
+		float64(f.EarliestDetection.TimeToFire.Max) <= q.DetectionDeadline
 	q.Failures = append(q.Failures, f)
 }
 
@@ -110,7 +129,8 @@ func (q *Quality) FindRedundantRules() {
 		for k := i + 1; k < len(q.Rules) && !taken[i] && q.DetectsAnyFailure(i); k++ {
 			if !taken[k] && !slices.ContainsFunc(q.Failures, func(f Failure) bool {
 				a, b := &f.DetectionsByRule[i], &f.DetectionsByRule[k]
-				return a.FiredRunCount != b.FiredRunCount || math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
+				return a.FiredRunCount != b.FiredRunCount ||
+					math.Abs(float64(a.TimeToFire.P50-b.TimeToFire.P50)) > q.ScrapeInterval
 			}) {
 				redundant = append(redundant, q.Rules[k].Name)
 				taken[k] = true

@@ -15,7 +15,8 @@ import (
 // omits Strimzi's pod names, which a rule may use to select time series.
 func IsScenarioUnchanged(before, now *scenario.Spec) bool {
 	samePods := func(a, b scenario.Cluster) bool { return reflect.DeepEqual(a.Strimzi, b.Strimzi) }
-	return before.SHA256 == now.SHA256 && (len(now.Alerts) == 0 || slices.EqualFunc(before.Clusters, now.Clusters, samePods))
+	return before.SHA256 == now.SHA256 &&
+		(len(now.Alerts) == 0 || slices.EqualFunc(before.Clusters, now.Clusters, samePods))
 }
 
 // checkAlerts reports each alert that an injected fault triggered in the baseline but no longer
@@ -36,16 +37,19 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 			continue
 		}
 		f := Finding{Severity: SeverityInfo, Detail: fmt.Sprintf("it fired %s after the fault, in %d of %s",
-			format.SignificantQuantity(float64(was.After.P50), "s", 3), was.RunsWithFaultDetected(), format.Count(was.Faulted, "run"))}
+			format.SignificantQuantity(float64(was.After.P50), "s", 3), was.RunsWithFaultDetected(),
+			format.Count(was.Faulted, "run"))}
 		switch i, found := byRule[was.Rule]; {
 		case !found:
 			f.Severity = SeverityFailure
 			f.Message = "the alert " + was.Rule + " no longer has a rule"
-		case now[i].Blind && in.ComparisonScope == ScopePerTopic: // Do not fail the check, because the rule's time series may have moved to another scenario.
+		case now[i].Blind && in.ComparisonScope == ScopePerTopic:
+			// Do not fail the check, because the rule's time series may have moved to another scenario.
 			f.Message = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
 			f.Severity = SeverityFailure
-			f.Message = "the alert " + was.Rule + " is silenced: no series matches " + now[i].DescribeUnmatchedSelectors()
+			f.Message = "the alert " + was.Rule + " is silenced: no series matches " +
+				now[i].DescribeUnmatchedSelectors()
 		case now[i].RunsWithFaultDetected() > 0:
 			continue
 		case in.Baseline.Spec.EqualIgnoringAlerts(in.Current.Spec):

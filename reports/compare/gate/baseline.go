@@ -29,10 +29,11 @@ type Baseline struct {
 
 // A BaselineEntry is one scenario stored in a baseline.
 type BaselineEntry struct {
-	Name             string            `yaml:"scenario"`
-	ScenarioPath     string            `yaml:"source"`
-	Guarantees       []string          `yaml:"guarantees"`
-	Model            string            `yaml:"model,omitempty"` // of the key metrics; "" if it is models.ModelOfEarlierReleases
+	Name         string   `yaml:"scenario"`
+	ScenarioPath string   `yaml:"source"`
+	Guarantees   []string `yaml:"guarantees"`
+	// of the key metrics; "" if it is models.ModelOfEarlierReleases
+	Model            string            `yaml:"model,omitempty"`
 	KeyMetricsByName map[string]string `yaml:"figures"`
 	Overrides        []string          `yaml:"set"` // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
@@ -44,7 +45,14 @@ type BaselineEntry struct {
 
 // NewEntry returns the baseline entry for a scenario that was read from source.
 func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []KeyMetricValue) BaselineEntry {
-	e := BaselineEntry{Name: spec.Name, ScenarioPath: source, Guarantees: guarantees, ScenarioText: spec.Text, Files: spec.Files, KeyMetricsByName: map[string]string{}}
+	e := BaselineEntry{
+		Name:             spec.Name,
+		ScenarioPath:     source,
+		Guarantees:       guarantees,
+		ScenarioText:     spec.Text,
+		Files:            spec.Files,
+		KeyMetricsByName: map[string]string{},
+	}
 	e.HasDetectedClients = len(e.Files) > 0
 	for _, o := range spec.Overrides {
 		e.Overrides = append(e.Overrides, o.String())
@@ -86,7 +94,8 @@ func (b *Baseline) WithEntry(e BaselineEntry) *Baseline {
 func Read(source []byte) (*Baseline, error) {
 	source = bytes.TrimPrefix(source, []byte("\xef\xbb\xbf"))
 	if line := findConflictMarker(source); line > 0 {
-		return nil, fmt.Errorf("line %d is a merge conflict marker; resolve the conflict, or delete the file and recreate it with --update-baseline", line)
+		return nil, fmt.Errorf("line %d is a merge conflict marker; resolve the conflict, "+
+			"or delete the file and recreate it with --update-baseline", line)
 	}
 	if len(bytes.TrimSpace(source)) == 0 {
 		return nil, errors.New("the file is empty; delete it and recreate it with --update-baseline")
@@ -97,16 +106,21 @@ func Read(source []byte) (*Baseline, error) {
 	case !hasTopLevelKey(source, "baseline:"):
 		return nil, errors.New("this is not a baseline file; create one under another name with --update-baseline")
 	case (err == nil && b.FormatVersion != FormatVersion) || b.FormatVersion > FormatVersion:
-		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
+		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim",
+			b.FormatVersion, FormatVersion)
 	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
-		return nil, errors.New("the file is truncated; restore it from version control, or delete it and recreate it with --update-baseline")
+		return nil, errors.New("the file is truncated; restore it from version control, " +
+			"or delete it and recreate it with --update-baseline")
 	case err != nil:
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s; restore the file from version control, or delete it and recreate it with --update-baseline", first)
+		return nil, fmt.Errorf(
+			"%s; restore the file from version control, or delete it and recreate it with --update-baseline", first,
+		)
 	}
 	for i := range b.Scenarios {
 		if e := &b.Scenarios[i]; e.Name == "" || e.ScenarioText == "" {
-			return nil, fmt.Errorf("entry %d has no scenario or no text; restore the file from version control, or delete it and recreate it with --update-baseline", i+1)
+			return nil, fmt.Errorf("entry %d has no scenario or no text; restore the file from version control, "+
+				"or delete it and recreate it with --update-baseline", i+1)
 		}
 	}
 	return &b, nil
@@ -116,7 +130,8 @@ func Read(source []byte) (*Baseline, error) {
 // is none.
 func findConflictMarker(source []byte) int {
 	for i, line := range bytes.Split(source, []byte("\n")) {
-		if bytes.HasPrefix(line, []byte("<<<<<<< ")) || bytes.HasPrefix(line, []byte(">>>>>>> ")) || string(bytes.TrimRight(line, "\r")) == "=======" {
+		if bytes.HasPrefix(line, []byte("<<<<<<< ")) || bytes.HasPrefix(line, []byte(">>>>>>> ")) ||
+			string(bytes.TrimRight(line, "\r")) == "=======" {
 			return i + 1
 		}
 	}

@@ -13,10 +13,13 @@ import (
 func exampleBaseline() *Baseline {
 	return &Baseline{Scenarios: []BaselineEntry{
 		{
-			Name: "payments", ScenarioPath: "kafka/payments.yaml", Guarantees: []string{"app → events: 2 copies when a record is acknowledged"},
-			KeyMetricsByName: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Overrides: []string{"seed=7"},
-			ScenarioText: "scenario: payments\n\n# a comment with ünicode → and a \"quote\"\nduration: 1 min\n",
-			Files:        []scenario.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
+			Name:             "payments",
+			ScenarioPath:     "kafka/payments.yaml",
+			Guarantees:       []string{"app → events: 2 copies when a record is acknowledged"},
+			KeyMetricsByName: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"},
+			Overrides:        []string{"seed=7"},
+			ScenarioText:     "scenario: payments\n\n# a comment with ünicode → and a \"quote\"\nduration: 1 min\n",
+			Files:            []scenario.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
 		},
 		{Name: "42", ScenarioPath: "-", ScenarioText: "scenario: 42"},
 	}}
@@ -42,7 +45,8 @@ func TestBaselineRoundTrip(t *testing.T) {
 	for _, e := range want.Scenarios {
 		found := got.FindEntry(e.Name)
 		if found == nil || found.ScenarioText != e.ScenarioText || !reflect.DeepEqual(found.Files, e.Files) ||
-			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) || len(found.KeyMetricsByName) != len(e.KeyMetricsByName) {
+			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) ||
+			len(found.KeyMetricsByName) != len(e.KeyMetricsByName) {
 			t.Errorf("%s came back as %+v\n%s", e.Name, found, text)
 		}
 	}
@@ -79,14 +83,28 @@ func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 }
 
 func FuzzBaselineText(f *testing.F) {
-	for _, seed := range []string{"a\nb\n", " a", "a\n\n", "\ta", "a: |\n  b", "- x", "'", "a\r\nb", "# c\n", "a \n", "%", "\u2028", "---\n", "complete: true\n", "a\n \nb"} {
+	for _, seed := range []string{
+		"a\nb\n", " a", "a\n\n", "\ta", "a: |\n  b", "- x", "'", "a\r\nb", "# c\n", "a \n", "%", "\u2028", "---\n",
+		"complete: true\n", "a\n \nb",
+	} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if text == "" || strings.ToValidUTF8(text, "") != text || strings.Contains(text, "<<<<<<<") || strings.Contains(text, ">>>>>>>") || strings.Contains(text, "=======") {
+		if text == "" || strings.ToValidUTF8(text, "") != text || strings.Contains(text, "<<<<<<<") ||
+			strings.Contains(text, ">>>>>>>") || strings.Contains(text, "=======") {
 			t.Skip()
 		}
-		b := &Baseline{Scenarios: []BaselineEntry{{Name: "x" + text, ScenarioPath: text, ScenarioText: text, Files: []scenario.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
+		b := &Baseline{
+			Scenarios: []BaselineEntry{
+				{
+					Name:         "x" + text,
+					ScenarioPath: text,
+					ScenarioText: text,
+					Files:        []scenario.File{{Name: text, Text: text}},
+					Guarantees:   []string{text},
+				},
+			},
+		}
 		out := writeToString(t, b)
 		got, err := Read([]byte(out))
 		if err != nil {

@@ -42,7 +42,11 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 		return nil
 	}
 	first := to.links[0]
-	c := &ScenarioChange{StoredScenario: StoredScenario{first.baseline.baselineEntry, first.baseline.spec}, ComparisonScope: comparisonScopeOf(first), renames: first.renames}
+	c := &ScenarioChange{
+		StoredScenario:  StoredScenario{first.baseline.baselineEntry, first.baseline.spec},
+		ComparisonScope: comparisonScopeOf(first),
+		renames:         first.renames,
+	}
 	for _, l := range to.links {
 		c.MatchedBaselineNames = append(c.MatchedBaselineNames, l.baseline.baselineEntry.Name)
 		for _, change := range l.guaranteeDiff.Weaker {
@@ -59,10 +63,12 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 			for _, t := range l.topicPairs {
 				moved = append(moved, to.guaranteeSetup.TopicName(t.NewIndex))
 			}
-			c.Notes = append(c.Notes, "topics compared with "+origin+": "+format.CommaList(moved, maxListedNames, maxListedNames))
+			c.Notes = append(c.Notes,
+				"topics compared with "+origin+": "+format.CommaList(moved, maxListedNames, maxListedNames))
 		case l.baseline.baselineEntry.Name != to.spec.Name:
 			c.Notes = append(c.Notes, "renamed: compared with "+origin)
-		case path.Base(l.baseline.filePath) != path.Base(to.filePath): // Compare only the file names, because the directory depends on where `kafkasim check` runs.
+		case path.Base(l.baseline.filePath) != path.Base(to.filePath):
+			// Compare only the file names, because the directory depends on where `kafkasim check` runs.
 			c.Notes = append(c.Notes, "file renamed: compared with "+origin)
 		}
 		c.addRenameNotes(l)
@@ -101,7 +107,8 @@ func (c *ScenarioChange) addNote(verb, kind string, names []string) {
 		kind += "s"
 	}
 	if len(names) > 0 {
-		c.Notes = append(c.Notes, fmt.Sprintf("%s %s: %s", kind, verb, format.CommaList(names, maxListedNames, maxListedNames)))
+		c.Notes = append(c.Notes,
+			fmt.Sprintf("%s %s: %s", kind, verb, format.CommaList(names, maxListedNames, maxListedNames)))
 	}
 }
 
@@ -114,7 +121,8 @@ func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
 			switch successors, origins := names.newNamesByOldName[r.oldName], names.oldNamesByNewName[r.newName]; {
 			case len(successors) > 1:
 				if r.newName == successors[0] {
-					split = append(split, r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " + "))
+					split = append(split,
+						r.oldName+" into "+strings.Join(successors[:min(len(successors), maxListedNames)], " + "))
 				}
 			case len(origins) > 1:
 				if r.oldName != r.newName {
@@ -149,7 +157,8 @@ func addRemovalNotes(from *scenarioNode) {
 		faults += len(l.current.spec.Faults)
 	}
 	if n := len(from.spec.Faults) - faults; n > 0 {
-		c.Notes = append(c.Notes, format.Count(n, "fault")+" removed, so the objectives are tested against fewer failures")
+		c.Notes = append(c.Notes,
+			format.Count(n, "fault")+" removed, so the objectives are tested against fewer failures")
 	}
 }
 
@@ -175,7 +184,10 @@ func describeGuaranteeChange(c guarantee.Change) string {
 func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
 	c := ScenarioReport{Name: s.Entry.Name, Source: s.Entry.ScenarioPath}
 	for i := range s.Spec.Objectives {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "objective removed with its scenario: " + s.Spec.Objectives[i].Expression})
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityFailure,
+			Message:  "objective removed with its scenario: " + s.Spec.Objectives[i].Expression,
+		})
 	}
 	return c, len(c.Findings) > 0
 }

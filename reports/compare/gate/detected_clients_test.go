@@ -39,13 +39,15 @@ producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB, config: {file: ap
 		{"acks: 0", false, true},
 	} {
 		read := parse.ReadFiles([]scenario.File{
-			{Name: "app.yml", Text: "kafka: {producer: {" + c.settings + "}}"}, {Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
+			{Name: "app.yml", Text: "kafka: {producer: {" + c.settings + "}}"},
+			{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
 		})
 		current, stored := mustParseWith(read), StoredScenario{entry, mustParseWith(parse.ReadFiles(entry.Files))}
 		e := stored.EntryWithDetectedClients(current, mustParseWith(parse.WithoutDependencyFiles(read)))
 		before := mustParseWith(parse.ReadFiles(e.Files), e.Overrides...)
 		failures, _ := checkWithoutRuns([]CurrentScenario{{"s.yaml", before}}, []CurrentScenario{{"s.yaml", current}})
-		if before.Producers[0].Client != scenario.KafkaGo || IsScenarioUnchanged(before, current) != c.isUnchanged || (len(failures) > 0) != c.isWeaker {
+		if before.Producers[0].Client != scenario.KafkaGo || IsScenarioUnchanged(before, current) != c.isUnchanged ||
+			(len(failures) > 0) != c.isWeaker {
 			t.Errorf("%s: compared with %+v, the failures are %v", c.settings, e, failures)
 		}
 	}

@@ -41,9 +41,10 @@ type Input struct {
 	StrengthenedGuarantees, Notes []string
 	ComparisonScope               ComparisonScope
 	SignificanceLevel             float64 // significance level for comparing this scenario's metrics with the baseline
-	FailOnVersionDrift            bool    // whether to fail if an unchanged scenario gives different results with this kafkasim version
-	ReportOnly                    bool    // whether failed objectives are merely reported when there is no baseline
-	ViolatedGuarantee             string  // description of a guarantee that the simulated runs violated; "" if none
+	// whether to fail if an unchanged scenario gives different results with this kafkasim version
+	FailOnVersionDrift bool
+	ReportOnly         bool   // whether failed objectives are merely reported when there is no baseline
+	ViolatedGuarantee  string // description of a guarantee that the simulated runs violated; "" if none
 }
 
 // regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
@@ -56,7 +57,8 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.RunCount = in.Current.Set.Replications
 	c.IsNew = in.Baseline == nil
 	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
-	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0 // A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
+	// A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
+	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
 	c.Coverage = in.Current.Set.Years.DescribeCoverage()
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
@@ -74,7 +76,10 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 		}
 	}
 	if in.Current.Set.Partial {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before all runs had finished; raise --max-time"})
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityInconclusive,
+			Message:  "the time limit expired before all runs had finished; raise --max-time",
+		})
 	}
 	c.sortFindings()
 	return c, nil
@@ -85,7 +90,8 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 func EvaluateWithoutRuns(in *Input) ScenarioReport {
 	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.ScenarioPath}
 	for i := range in.Current.Spec.Warnings {
-		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // Skip warnings in ReportOnly mode, where they have already been printed.
+		// Skip warnings in ReportOnly mode, where they have already been printed.
+		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly {
 			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: w.Message, Line: w.Line})
 		}
 	}
@@ -104,7 +110,10 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 func EvaluateTimedOut(in *Input) ScenarioReport {
 	c := EvaluateWithoutRuns(in)
 	c.IsTimedOut = true
-	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before the first run had finished; raise --max-time"})
+	c.Findings = append(c.Findings, Finding{
+		Severity: SeverityInconclusive,
+		Message:  "the time limit expired before the first run had finished; raise --max-time",
+	})
 	c.sortFindings()
 	return c
 }
@@ -115,7 +124,9 @@ func (c *ScenarioReport) checkHardwareGuess(in *Input) {
 	c.HardwareGuess = in.Current.Set.HardwareGuess
 	if c.HardwareGuess != nil {
 		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive, Message: "the default hardware is the bottleneck", Detail: c.HardwareGuess.Words,
+			Severity: SeverityInconclusive,
+			Message:  "the default hardware is the bottleneck",
+			Detail:   c.HardwareGuess.Words,
 		})
 	}
 }
@@ -128,11 +139,21 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		if o.Verdict == result.Pass {
 			c.PassedObjectiveCount++
 			if o.Caveat != "" {
-				c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: o.Expression + " passes with a caveat", Detail: o.Caveat, Line: findObjectiveLine(in.Current.Spec.Text, o.Expression)})
+				c.Findings = append(c.Findings, Finding{
+					Severity: SeverityNotice,
+					Message:  o.Expression + " passes with a caveat",
+					Detail:   o.Caveat,
+					Line:     findObjectiveLine(in.Current.Spec.Text, o.Expression),
+				})
 			}
 			continue
 		}
-		f := Finding{Severity: SeverityFailure, Message: o.Expression + ": " + o.Verdict.String(), Detail: o.Words, Line: findObjectiveLine(in.Current.Spec.Text, o.Expression)}
+		f := Finding{
+			Severity: SeverityFailure,
+			Message:  o.Expression + ": " + o.Verdict.String(),
+			Detail:   o.Words,
+			Line:     findObjectiveLine(in.Current.Spec.Text, o.Expression),
+		}
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
 			if o.Observed == o.Observed { // Add the observed value unless it is NaN.
@@ -183,7 +204,9 @@ func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
 		return
 	}
 	f := Finding{
-		Severity: SeverityInfo, Message: "the scenario is unchanged, but this version of kafkasim gives different figures", Detail: strings.Join(differences, "; "),
+		Severity: SeverityInfo,
+		Message:  "the scenario is unchanged, but this version of kafkasim gives different figures",
+		Detail:   strings.Join(differences, "; "),
 	}
 	if in.FailOnVersionDrift {
 		f.Severity = SeverityFailure
@@ -204,21 +227,31 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	before := in.Baseline.Set.WithOmittedCountsAsZero()
 	after := in.Current.Set.WithOmittedCountsAsZero()
 	comparison, err := compare.Compare(compare.Input{Set: before}, compare.Input{Set: after}, compare.Options{
-		SignificanceLevel: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
+		SignificanceLevel: in.SignificanceLevel,
+		MetricPatterns:    metrics,
+		FailOnRegression:  true,
+		TolerancePercent:  regressionTolerancePercent,
 	})
-	if in.ComparisonScope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: "figures were not compared, because the baseline's totals cover other topics"})
+	if in.ComparisonScope == ScopePerTopic &&
+		(errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityNotice,
+			Message:  "figures were not compared, because the baseline's totals cover other topics",
+		})
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("comparing %s with the baseline: %w", in.Current.Spec.Name, err)
 	}
 	var better []string
-	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 && len(in.WeakenedGuarantees)+len(in.StrengthenedGuarantees) == 0
+	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 &&
+		len(in.WeakenedGuarantees)+len(in.StrengthenedGuarantees) == 0
 	for i := range comparison.Rows {
 		r := &comparison.Rows[i]
 		equal = equal && (r.Verdict == compare.Equal || r.Verdict == compare.NoData)
-		message := fmt.Sprintf("%s %s → %s", r.Title(), format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
+		message := fmt.Sprintf("%s %s → %s",
+			r.Title(), format.Quantity(float64(r.EstimateA.Value), r.Unit),
+			format.Quantity(float64(r.EstimateB.Value), r.Unit))
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(r):
 			c.Findings = append(c.Findings, Finding{
@@ -231,14 +264,20 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	}
 	if equal {
 		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInfo, Message: "the change has no effect on any figure", Detail: fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
+			Severity: SeverityInfo,
+			Message:  "the change has no effect on any figure",
+			Detail:   fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
 		})
 	}
 	if len(better) > 0 {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; ")})
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; "),
+		})
 	}
 	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData && comparison.HardwareGuess == nil {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's"})
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's",
+		})
 	}
 	return nil
 }
@@ -252,5 +291,6 @@ func isNegligibleDurabilityDrop(r *compare.Row) bool {
 	if !strings.HasPrefix(r.Metric, "durability.") {
 		return false
 	}
-	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance // A durability in nines is −log10 of the fraction of records lost.
+	// A durability in nines is −log10 of the fraction of records lost.
+	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance
 }

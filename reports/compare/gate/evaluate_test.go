@@ -18,7 +18,11 @@ func resultWithLosses(t *testing.T, lost float64, verdicts ...result.ObjectiveRe
 	t.Helper()
 	var runs []*resulttest.RunBuilder
 	for i := range 20 {
-		runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 10000).WithRecordCount("delivered", 9000).WithRecordCount("lost.acked", lost+float64(i%5)))
+		runs = append(
+			runs,
+			resulttest.NewRunBuilder().WithRecordCount("acked", 10000).WithRecordCount("delivered",
+				9000).WithRecordCount("lost.acked", lost+float64(i%5)),
+		)
 	}
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
 	set.Objectives = verdicts
@@ -42,41 +46,112 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 		in    Input
 		state CheckState
 	}{
-		{"a new scenario that holds", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Pass))}}, StateNew},
-		{"a new scenario that does not", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}}, StateRegressed},
-		{"what cannot be said yet", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Inconclusive))}}, StateInconclusive},
+		{
+			"a new scenario that holds",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Pass))}},
+			StateNew,
+		},
+		{
+			"a new scenario that does not",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}},
+			StateRegressed,
+		},
+		{
+			"what cannot be said yet",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 0, objectiveResult(none, result.Inconclusive))}},
+			StateInconclusive,
+		},
 		{
 			"a failure that the baseline has too",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Fail)), IsUnchanged: true},
+			Input{
+				Current:     ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
+				Baseline:    before(9, objectiveResult(none, result.Fail)),
+				IsUnchanged: true,
+			},
 			StateOK,
 		},
 		{
 			"a failure that it has not",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9, objectiveResult(none, result.Pass))},
+			Input{
+				Current:  ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
+				Baseline: before(9, objectiveResult(none, result.Pass)),
+			},
 			StateRegressed,
 		},
 		{
 			"a new objective that fails",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9), IsUnchanged: true},
+			Input{
+				Current:     ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
+				Baseline:    before(9),
+				IsUnchanged: true,
+			},
 			StateRegressed,
 		},
-		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), WeakenedGuarantees: []Finding{newFailure("1 copy, and not 2")}}, StateRegressed},
-		{"a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)}, StateRegressed},
-		{"a better figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)}, StateOK},
-		{"a change without an effect", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)}, StateOK},
-		{"hardly a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)}, StateOK},
+		{
+			"a lost guarantee",
+			Input{
+				Current:            ScenarioResult{spec, resultWithLosses(t, 0)},
+				Baseline:           before(0),
+				WeakenedGuarantees: []Finding{newFailure("1 copy, and not 2")},
+			},
+			StateRegressed,
+		},
+		{
+			"a worse figure",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)},
+			StateRegressed,
+		},
+		{
+			"a better figure",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)},
+			StateOK,
+		},
+		{
+			"a change without an effect",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)},
+			StateOK,
+		},
+		{
+			"hardly a worse figure",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)},
+			StateOK,
+		},
 		{
 			"another version of the program",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"}, CurrentKeyMetrics: []KeyMetricValue{{"records.lost.acked", "9"}}},
+			Input{
+				Current:            ScenarioResult{spec, resultWithLosses(t, 9)},
+				Baseline:           before(9),
+				IsUnchanged:        true,
+				BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"},
+				CurrentKeyMetrics:  []KeyMetricValue{{"records.lost.acked", "9"}},
+			},
 			StateOK,
 		},
 		{
 			"another version, for this repository",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"}, CurrentKeyMetrics: []KeyMetricValue{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
+			Input{
+				Current:            ScenarioResult{spec, resultWithLosses(t, 9)},
+				Baseline:           before(9),
+				IsUnchanged:        true,
+				BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"},
+				CurrentKeyMetrics:  []KeyMetricValue{{"records.lost.acked", "9"}},
+				FailOnVersionDrift: true,
+			},
 			StateRegressed,
 		},
-		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, ViolatedGuarantee: "records are lost"}, StateRegressed},
-		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, StateNew},
+		{
+			"a refuted guarantee",
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, ViolatedGuarantee: "records are lost"},
+			StateRegressed,
+		},
+		{
+			"a standard fault without a baseline",
+			Input{
+				Current:    ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))},
+				ReportOnly: true,
+			},
+			StateNew,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -125,12 +200,48 @@ objectives:
 		finding    Finding
 		want       string
 	}{
-		{"a setting of a file", text, "log.dirs=/data\n\nmin.insync.replicas=1\n", Finding{Severity: SeverityFailure, settingNames: []string{"min.insync.replicas"}}, "kafka/server.properties:3"},
-		{"one that is gone", text, "log.dirs=/data\n", Finding{Severity: SeverityFailure, Message: "1 copy"}, "kafka/server.properties:1"},
-		{"the setting that is spoken of", strings.Replace(text, "acks: all", "acks: 1", 1), "min.insync.replicas=1", Finding{Severity: SeverityFailure, settingNames: []string{"acks"}}, "kafka/payments.yaml:5"},
-		{"another key", strings.Replace(text, "10/s", "99/s", 1), safe, Finding{Severity: SeverityFailure, Message: "worse: lag.time", Line: 7}, "kafka/payments.yaml:5"},
-		{"a new objective", text + "  - max(lag.time) < 1 s\n", safe, Finding{Severity: SeverityFailure, Message: "max(lag.time) < 1 s does not hold", Line: 8}, ":8"},
-		{"what was known", text, "", Finding{Severity: SeverityPreexisting, Message: "records.lost.acked == 0 does not hold", Line: 7}, ":7"},
+		{
+			"a setting of a file",
+			text,
+			"log.dirs=/data\n\nmin.insync.replicas=1\n",
+			Finding{Severity: SeverityFailure, settingNames: []string{"min.insync.replicas"}},
+			"kafka/server.properties:3",
+		},
+		{
+			"one that is gone",
+			text,
+			"log.dirs=/data\n",
+			Finding{Severity: SeverityFailure, Message: "1 copy"},
+			"kafka/server.properties:1",
+		},
+		{
+			"the setting that is spoken of",
+			strings.Replace(text, "acks: all", "acks: 1", 1),
+			"min.insync.replicas=1",
+			Finding{Severity: SeverityFailure, settingNames: []string{"acks"}},
+			"kafka/payments.yaml:5",
+		},
+		{
+			"another key",
+			strings.Replace(text, "10/s", "99/s", 1),
+			safe,
+			Finding{Severity: SeverityFailure, Message: "worse: lag.time", Line: 7},
+			"kafka/payments.yaml:5",
+		},
+		{
+			"a new objective",
+			text + "  - max(lag.time) < 1 s\n",
+			safe,
+			Finding{Severity: SeverityFailure, Message: "max(lag.time) < 1 s does not hold", Line: 8},
+			":8",
+		},
+		{
+			"what was known",
+			text,
+			"",
+			Finding{Severity: SeverityPreexisting, Message: "records.lost.acked == 0 does not hold", Line: 7},
+			":7",
+		},
 	} {
 		one := ScenarioReport{Source: "kafka/payments.yaml", Findings: []Finding{c.finding}}
 		one.SetFindingLocations(before, parse(c.text, c.file))

@@ -76,7 +76,8 @@ func findUntestedFaults(from *scenarioNode) {
 			}
 			kept = true
 			if text := describeHiddenFault(l, kind, was, is); text != "" {
-				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults, newFailure(text))
+				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults,
+					newFailure(text))
 			}
 		}
 		if !kept {
@@ -100,7 +101,8 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 	random := was.hasRandomFaults && is.hasRandomFaults
 	switch {
 	case is.scheduledFaultCount < was.scheduledFaultCount && was.lastFaultStart >= after.Duration:
-		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against the %s fault at %s",
+		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against "+
+			"the %s fault at %s",
 			format.Duration(after.Duration), kind, format.Duration(was.lastFaultStart))
 	case random && isShorter(after.Duration, before.Duration):
 		return fmt.Sprintf("duration shortened from %s to %s: the objectives are tested against fewer random %s faults",
@@ -108,7 +110,8 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 	case !hasObjectiveExcludingWarmup(before) || !hasObjectiveExcludingWarmup(after):
 	case hides(was.startedInWarmupCount, is.startedInWarmupCount), hides(was.endedInWarmupCount, is.endedInWarmupCount),
 		random && isShorter(after.Duration-after.Warmup, before.Duration-before.Warmup):
-		return fmt.Sprintf("objectives loosened: the warmup of %s now hides a %s fault from the objectives on lag, latency and stalls",
+		return fmt.Sprintf("objectives loosened: the warmup of %s now hides a %s fault from the objectives on lag, "+
+			"latency and stalls",
 			format.Duration(after.Warmup), kind)
 	}
 	return ""

@@ -24,10 +24,11 @@ type testProject struct {
 type testScenarioFile struct {
 	path, name, comment                       string
 	rackCount, durationSeconds, warmupSeconds int
-	crashTimesSeconds                         []int // times at which a broker crashes, in seconds since the start of the run
-	objectives                                []string
-	topics                                    []*testTopic
-	isNotInBaseline                           bool
+	// times at which a broker crashes, in seconds since the start of the run
+	crashTimesSeconds []int
+	objectives        []string
+	topics            []*testTopic
+	isNotInBaseline   bool
 }
 
 type testTopic struct {
@@ -59,24 +60,48 @@ func (p *testProject) newName() string {
 const safeProducerConfig, safeCommitMode = "acks: all", "after_each_poll"
 
 func (p *testProject) newProducer(setting string) *testClient {
-	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 100, 200, 400), producerConfigOrCommitMode: setting}
+	return &testClient{
+		name: p.newName(), producerRateOrConsumerCount: pickOne(p, 100, 200, 400), producerConfigOrCommitMode: setting,
+	}
 }
 
 func (p *testProject) newGroup(commit string) *testClient {
-	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 2, 4), producerConfigOrCommitMode: commit, autoOffsetReset: "earliest", maxLagSeconds: 60}
+	return &testClient{
+		name:                        p.newName(),
+		producerRateOrConsumerCount: pickOne(p, 2, 4),
+		producerConfigOrCommitMode:  commit,
+		autoOffsetReset:             "earliest",
+		maxLagSeconds:               60,
+	}
 }
 
 func (p *testProject) newTopic() *testTopic {
 	return &testTopic{
-		name: p.newName(), partitions: pickOne(p, 6, 12), replicationFactor: 3, minISR: 2, retentionMS: pickOne(p, 86400000, 604800000), retentionBytes: pickOne(p, -1, 1<<30),
-		cleanupPolicy:  "delete",
-		producers:      []*testClient{p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1"))},
-		consumerGroups: []*testClient{p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing"))},
+		name:              p.newName(),
+		partitions:        pickOne(p, 6, 12),
+		replicationFactor: 3,
+		minISR:            2,
+		retentionMS:       pickOne(p, 86400000, 604800000),
+		retentionBytes:    pickOne(p, -1, 1<<30),
+		cleanupPolicy:     "delete",
+		producers: []*testClient{
+			p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1")),
+		},
+		consumerGroups: []*testClient{
+			p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing")),
+		},
 	}
 }
 
 func (p *testProject) addFile(topics ...*testTopic) *testScenarioFile {
-	f := &testScenarioFile{path: p.newName() + ".yaml", name: p.newName(), rackCount: 3, durationSeconds: 60, crashTimesSeconds: []int{20, 40}, topics: topics}
+	f := &testScenarioFile{
+		path:              p.newName() + ".yaml",
+		name:              p.newName(),
+		rackCount:         3,
+		durationSeconds:   60,
+		crashTimesSeconds: []int{20, 40},
+		topics:            topics,
+	}
 	f.objectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
 	p.files = append(p.files, f)
 	return f
@@ -96,23 +121,37 @@ func (f *testScenarioFile) toYAML() string {
 	}
 	objectives := slices.Clone(f.objectives)
 	for _, t := range f.topics {
-		topics = append(topics, fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t, cleanup.policy: %q}}",
-			t.name, t.partitions, t.replicationFactor, t.minISR, t.retentionMS, t.retentionBytes, t.uncleanElection, t.cleanupPolicy))
+		topics = append(topics,
+			fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, "+
+				"retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t, cleanup.policy: %q}}",
+				t.name, t.partitions, t.replicationFactor, t.minISR, t.retentionMS, t.retentionBytes, t.uncleanElection,
+				t.cleanupPolicy))
 		for _, c := range t.producers {
-			producers = append(producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode))
+			producers = append(
+				producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}",
+					c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode),
+			)
 		}
 		for _, c := range t.consumerGroups {
-			groups = append(groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, config: {auto.offset.reset: %s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode, c.autoOffsetReset))
+			groups = append(
+				groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, "+
+					"config: {auto.offset.reset: %s}}", c.name, t.name, c.producerRateOrConsumerCount,
+					c.producerConfigOrCommitMode, c.autoOffsetReset),
+			)
 			if c.maxLagSeconds > 0 {
 				objectives = append(objectives, fmt.Sprintf("max(lag.time{group=%s}) < %d s", c.name, c.maxLagSeconds))
 			}
 		}
 	}
 	const next = "\n  - "
-	return fmt.Sprintf("# %s\nscenario: %s\nduration: %d s\nwarmup: %d s\ncluster: {brokers: 6, racks: %d, controllers: 3}\n", f.comment, f.name, f.durationSeconds, f.warmupSeconds, f.rackCount) +
+	return fmt.Sprintf(
+		"# %s\nscenario: %s\nduration: %d s\nwarmup: %d s\ncluster: {brokers: 6, racks: %d, controllers: 3}\n",
+		f.comment, f.name, f.durationSeconds, f.warmupSeconds, f.rackCount,
+	) +
 		"faults: [" + strings.Join(faults, ", ") + "]\n" +
 		"topics:" + next + strings.Join(topics, next) + "\nproducers:" + next + strings.Join(producers, next) +
-		"\nconsumers:" + next + strings.Join(groups, next) + "\nobjectives:" + next + strings.Join(objectives, next) + "\n"
+		"\nconsumers:" + next + strings.Join(groups, next) + "\nobjectives:" + next + strings.Join(objectives, next) +
+		"\n"
 }
 
 func mustParse(t *testing.T, text string) *scenario.Spec {
@@ -139,13 +178,17 @@ func (p *testProject) parseScenarioFiles(t *testing.T, cache map[string]*scenari
 }
 
 func (p *testProject) pickFile() *testScenarioFile {
-	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testScenarioFile) bool { return f.isNotInBaseline })...)
+	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testScenarioFile) bool {
+		return f.isNotInBaseline
+	})...)
 }
 
 // pickTopic picks a random topic that existed in the baseline, or was split from a baseline topic.
 func (p *testProject) pickTopic() (*testScenarioFile, *testTopic) {
 	f := p.pickFile()
-	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool { return t.isNotInBaseline })...)
+	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool {
+		return t.isNotInBaseline
+	})...)
 }
 
 // pickClient picks a random producer or consumer group with the given setting. The client existed
@@ -237,7 +280,12 @@ func harmlessScenarioEdits() []projectEdit {
 		{"rename a file", func(p *testProject) { p.pickFile().path = "moved/" + p.newName() + ".yaml" }},
 		{"rename everything", (*testProject).renameAllEntitiesAndFiles},
 		{"rename and reorder everything", func(p *testProject) { p.renameAllEntitiesAndFiles(); p.reverseAllLists() }},
-		{"split producers", editOfAllTopics(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.splitClients(t.producers)...) })},
+		{
+			"split producers",
+			editOfAllTopics(func(p *testProject, t *testTopic) {
+				t.producers = append(t.producers, p.splitClients(t.producers)...)
+			}),
+		},
 		{"split and rename producers", editOfAllTopics(func(p *testProject, t *testTopic) {
 			t.producers = append(t.producers, p.splitClients(t.producers)...)
 			p.renameClients(t.producers)
@@ -254,16 +302,30 @@ func harmlessScenarioEdits() []projectEdit {
 			f.topics = append(f.topics, &half)
 		}},
 		{"split a file", (*testProject).moveTopicToNewFile},
-		{"split a file and rename everything", func(p *testProject) { p.moveTopicToNewFile(); p.renameAllEntitiesAndFiles() }},
+		{
+			"split a file and rename everything",
+			func(p *testProject) { p.moveTopicToNewFile(); p.renameAllEntitiesAndFiles() },
+		},
 		{"merge files", func(p *testProject) {
 			p.files[0].topics = append(p.files[0].topics, p.files[1].topics...)
 			p.files = p.files[:1]
 		}},
 		{"add a producer", editOfRandomTopic(func(p *testProject, t *testTopic) {
-			t.producers = append(t.producers, &testClient{name: p.newName(), producerRateOrConsumerCount: 30, producerConfigOrCommitMode: safeProducerConfig, isNotInBaseline: true})
+			t.producers = append(t.producers, &testClient{
+				name:                        p.newName(),
+				producerRateOrConsumerCount: 30,
+				producerConfigOrCommitMode:  safeProducerConfig,
+				isNotInBaseline:             true,
+			})
 		})},
 		{"add a group", editOfRandomTopic(func(p *testProject, t *testTopic) {
-			t.consumerGroups = append(t.consumerGroups, &testClient{name: p.newName(), producerRateOrConsumerCount: 1, producerConfigOrCommitMode: "after_processing", autoOffsetReset: "latest", isNotInBaseline: true})
+			t.consumerGroups = append(t.consumerGroups, &testClient{
+				name:                        p.newName(),
+				producerRateOrConsumerCount: 1,
+				producerConfigOrCommitMode:  "after_processing",
+				autoOffsetReset:             "latest",
+				isNotInBaseline:             true,
+			})
 		})},
 		{"add a weak topic", func(p *testProject) {
 			f := p.pickFile()
@@ -282,7 +344,10 @@ func harmlessScenarioEdits() []projectEdit {
 		{"move the faults", func(p *testProject) { p.pickFile().crashTimesSeconds = []int{25, 45} }},
 		{"a warm-up that ends before the faults", func(p *testProject) { p.pickFile().warmupSeconds = 10 }},
 		{"a shorter run with all faults", func(p *testProject) { p.pickFile().durationSeconds = 55 }},
-		{"tighten objectives", editOfAllTopics(func(_ *testProject, t *testTopic) { t.consumerGroups[0].maxLagSeconds = 30 })},
+		{
+			"tighten objectives",
+			editOfAllTopics(func(_ *testProject, t *testTopic) { t.consumerGroups[0].maxLagSeconds = 30 }),
+		},
 	}
 }
 
@@ -294,14 +359,22 @@ func guaranteeWeakeningEdits() []projectEdit {
 		{"acks=1", producer("acks: 1")},
 		{"acks=0", producer("acks: 0")},
 		{"no idempotence", producer("acks: all, enable.idempotence: false")},
-		{"a new producer with acks=0", editOfRandomTopic(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.newProducer("acks: 0")) })},
+		{
+			"a new producer with acks=0",
+			editOfRandomTopic(func(p *testProject, t *testTopic) {
+				t.producers = append(t.producers, p.newProducer("acks: 0"))
+			}),
+		},
 		{"fewer replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.replicationFactor = 2 })},
 		{"lower min.insync.replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.minISR = 1 })},
 		{"unclean elections", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.uncleanElection = true })},
 		{"shorter retention", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.retentionMS = 60000 })},
 		{"smaller retention", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.retentionBytes = 1 << 20 })},
 		{"compaction", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact" })},
-		{"compaction with deletion", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact,delete" })},
+		{
+			"compaction with deletion",
+			editOfRandomTopic(func(_ *testProject, t *testTopic) { t.cleanupPolicy = "compact,delete" }),
+		},
 		{"split off a topic that no group reads", func(p *testProject) {
 			f, t := p.pickTopic()
 			half := *t
@@ -322,7 +395,10 @@ func guaranteeWeakeningEdits() []projectEdit {
 			}
 		}},
 		{"fewer racks", func(p *testProject) { p.pickFile().rackCount = 2 }},
-		{"commit before processing", func(p *testProject) { p.pickClient(safeCommitMode).producerConfigOrCommitMode = "before_processing" }},
+		{
+			"commit before processing",
+			func(p *testProject) { p.pickClient(safeCommitMode).producerConfigOrCommitMode = "before_processing" },
+		},
 		{"auto.offset.reset=latest", func(p *testProject) { p.pickClient(safeCommitMode).autoOffsetReset = "latest" }},
 		{"remove an objective", func(p *testProject) { f := p.pickFile(); f.objectives = f.objectives[1:] }},
 		{"loosen an objective", func(p *testProject) {

@@ -34,7 +34,9 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 		if isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
 			continue
 		}
-		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return slices.Contains(f.settingNames, c.settingName) })
+		matchIndex := slices.IndexFunc(all, func(c changedLine) bool {
+			return slices.Contains(f.settingNames, c.settingName)
+		})
 		f.File = all[max(matchIndex, 0)].file
 		f.Line = all[max(matchIndex, 0)].lineNumber
 	}

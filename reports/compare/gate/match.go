@@ -32,12 +32,13 @@ type scenarioLink struct {
 
 // A scenarioNode is a stored or current scenario together with its links to matching scenarios.
 type scenarioNode struct {
-	filePath              string
-	baselineEntry         *BaselineEntry // the scenario's entry in the baseline file; nil for a current scenario
-	spec                  *scenario.Spec
-	guaranteeSetup        *guarantee.Setup
-	links                 []*scenarioLink // links to matching scenarios, with the closest match first
-	hasWholeScenarioMatch bool            // whether links[0] matches the entire scenario rather than only some moved topics
+	filePath       string
+	baselineEntry  *BaselineEntry // the scenario's entry in the baseline file; nil for a current scenario
+	spec           *scenario.Spec
+	guaranteeSetup *guarantee.Setup
+	links          []*scenarioLink // links to matching scenarios, with the closest match first
+	// whether links[0] matches the entire scenario rather than only some moved topics
+	hasWholeScenarioMatch bool
 	changeFromBaseline    *ScenarioChange // differences from the baseline; set only for a current scenario with a match
 }
 
@@ -48,16 +49,26 @@ type scenarioNode struct {
 //
 // It returns one ScenarioChange per current scenario, which is nil for a new scenario. It also
 // returns the deleted baseline scenarios, whose topics appear in no current scenario.
-func MatchWithBaseline(stored []StoredScenario, current []CurrentScenario) (changes []*ScenarioChange, deleted []StoredScenario) {
+func MatchWithBaseline(
+	stored []StoredScenario,
+	current []CurrentScenario,
+) (changes []*ScenarioChange, deleted []StoredScenario) {
 	before := make([]*scenarioNode, len(stored))
 	after := make([]*scenarioNode, len(current))
 	for i, s := range stored {
-		before[i] = &scenarioNode{filePath: s.Entry.ScenarioPath, baselineEntry: s.Entry, spec: s.Spec, guaranteeSetup: guarantee.NewSetup(s.Spec)}
+		before[i] = &scenarioNode{
+			filePath:       s.Entry.ScenarioPath,
+			baselineEntry:  s.Entry,
+			spec:           s.Spec,
+			guaranteeSetup: guarantee.NewSetup(s.Spec),
+		}
 	}
 	for i, c := range current {
 		after[i] = &scenarioNode{filePath: c.FilePath, spec: c.Spec, guaranteeSetup: guarantee.NewSetup(c.Spec)}
 	}
-	linkScenariosWhere(before, after, func(from, to *scenarioNode) bool { return from.baselineEntry.Name == to.spec.Name })
+	linkScenariosWhere(before, after, func(from, to *scenarioNode) bool {
+		return from.baselineEntry.Name == to.spec.Name
+	})
 	linkScenariosWhere(before, after, func(from, to *scenarioNode) bool { return from.filePath == to.filePath })
 	linkMostSimilarScenarios(before, after)
 	linkMovedTopics(before, after, guarantee.SameName)
@@ -96,7 +107,8 @@ func addScenarioLink(from, to *scenarioNode, topics []guarantee.Pair) {
 }
 
 func matchAllTopics(from, to *scenarioNode) []guarantee.Pair {
-	return guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, from.guaranteeSetup.AllTopicIndices(), to.guaranteeSetup.AllTopicIndices(), guarantee.AnySimilarity)
+	return guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, from.guaranteeSetup.AllTopicIndices(),
+		to.guaranteeSetup.AllTopicIndices(), guarantee.AnySimilarity)
 }
 
 // linkScenariosWhere links baseline and current scenarios one to one wherever isSame returns true. It
@@ -131,7 +143,9 @@ func linkMostSimilarScenarios(before, after []*scenarioNode) {
 	}
 	slices.SortStableFunc(candidates, func(a, b option) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, o := range candidates {
-		linkScenariosWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool { return len(matchAllTopics(from, to)) > 0 })
+		linkScenariosWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool {
+			return len(matchAllTopics(from, to)) > 0
+		})
 	}
 }
 
@@ -143,7 +157,9 @@ func textSimilarity(a, b *scenario.Spec) float64 {
 		for _, f := range s.Files {
 			texts = append(texts, f.Text)
 		}
-		return strings.FieldsFunc(strings.Join(texts, " "), func(r rune) bool { return strings.ContainsRune(" \t\r\n,:={}[]", r) })
+		return strings.FieldsFunc(strings.Join(texts, " "), func(r rune) bool {
+			return strings.ContainsRune(" \t\r\n,:={}[]", r)
+		})
 	}
 	first, second := words(a), words(b)
 	counts := map[string]int{}
@@ -174,7 +190,8 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 			if len(left) == 0 {
 				continue
 			}
-			topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(), evidence)
+			topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(),
+				evidence)
 			if len(topics) > 0 {
 				addScenarioLink(from, to, topics)
 			}
@@ -186,14 +203,16 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 // there. It adds a pair to the link for the original topic and each new topic.
 func (l *scenarioLink) addSplitTopics() {
 	unpaired := l.current.unpairedTopicIndexes()
-	if len(unpaired) == 0 || (l.baseline.hasWholeScenarioMatch && l == l.baseline.links[0]) { // Nothing is left to pair: either all topics are paired, or the whole-scenario match handled the splits.
+	// Nothing is left to pair: either all topics are paired, or the whole-scenario match handled the splits.
+	if len(unpaired) == 0 || (l.baseline.hasWholeScenarioMatch && l == l.baseline.links[0]) {
 		return
 	}
 	var from, to []int
 	for _, t := range l.topicPairs {
 		from, to = append(from, t.OldIndex), append(to, t.NewIndex)
 	}
-	for _, t := range guarantee.MatchTopics(l.baseline.guaranteeSetup, l.current.guaranteeSetup, from, append(to, unpaired...), guarantee.AnySimilarity) {
+	for _, t := range guarantee.MatchTopics(l.baseline.guaranteeSetup, l.current.guaranteeSetup, from,
+		append(to, unpaired...), guarantee.AnySimilarity) {
 		if slices.Contains(unpaired, t.NewIndex) {
 			l.topicPairs = append(l.topicPairs, t)
 		}

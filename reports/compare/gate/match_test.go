@@ -27,7 +27,9 @@ consumers:
 
 func checkScenarioTexts(t *testing.T, before, after string) (failures, notes string) {
 	t.Helper()
-	f, n := checkWithoutRuns([]CurrentScenario{{"shop.yaml", mustParse(t, before)}}, []CurrentScenario{{"shop.yaml", mustParse(t, after)}})
+	f, n := checkWithoutRuns([]CurrentScenario{{"shop.yaml", mustParse(t, before)}}, []CurrentScenario{
+		{"shop.yaml", mustParse(t, after)},
+	})
 	return strings.Join(f, "\n"), strings.Join(n, "\n")
 }
 
@@ -35,7 +37,13 @@ func TestEditsProduceExpectedFailuresAndNotes(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const audit = "consumers:\n  - {group: audit, topics: [orders], members: 1, processing: {time: 2 ms}%s}\n"
-	split := []string{"web, topic: orders", "web, topic: orders-eu", "  - {name: logs", "  - {name: orders-eu, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n  - {name: logs"}
+	split := []string{
+		"web, topic: orders",
+		"web, topic: orders-eu",
+		"  - {name: logs",
+		"  - {name: orders-eu, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
+			"  - {name: logs",
+	}
 	for _, c := range []struct {
 		name    string
 		replace []string
@@ -54,13 +62,21 @@ func TestEditsProduceExpectedFailuresAndNotes(t *testing.T) {
 		{"a group that leaves its topic", []string{"[orders]", "[logs]"}, true},
 		{"a removed group", []string{"consumers:", "#", "  - {group", "# "}, false},
 		{"a removed topic", []string{"  - {name: idle", "# "}, false},
-		{"an unrelated topic in its place", []string{"idle, partitions: 1, replication_factor: 3", "tmp, partitions: 4, replication_factor: 1"}, false},
+		{
+			"an unrelated topic in its place",
+			[]string{"idle, partitions: 1, replication_factor: 3", "tmp, partitions: 4, replication_factor: 1"},
+			false,
+		},
 		{"a merge into a weaker producer", []string{"  - {name: pay", "# ", "50/s", "150/s"}, true},
 		{"a new group", []string{"consumers:\n", fmt.Sprintf(audit, "")}, false},
 		{"a new group that skips", []string{"consumers:\n", fmt.Sprintf(audit, ", delivery: at_most_once")}, true},
 		{
 			"a group replaced by two",
-			[]string{"  - {group: billing,", "  - {group: billing-us, topics: [orders], members: 2, processing: {time: 1 ms}}\n  - {group: billing-eu,"},
+			[]string{
+				"  - {group: billing,",
+				"  - {group: billing-us, topics: [orders], members: 2, processing: {time: 1 ms}}\n" +
+					"  - {group: billing-eu,",
+			},
 			false,
 		},
 	} {
@@ -91,7 +107,12 @@ func TestRemovingOrHidingFaultFailsCheck(t *testing.T) {
 		{"a deleted fault", loss + crash, []string{crash, ""}, true},
 		{"a deleted fault without objectives", crash, []string{crash, ""}, false},
 		{"another kind of fault", loss + crash, []string{"broker_crash", "broker_stop"}, true},
-		{"another time, target and length", lag + crash, []string{"20 s", "40 s", "broker 1", "broker 2", "10 s", "1 s"}, false},
+		{
+			"another time, target and length",
+			lag + crash,
+			[]string{"20 s", "40 s", "broker 1", "broker 2", "10 s", "1 s"},
+			false,
+		},
 		{"a warm-up over the fault", lag + crash, []string{"faults:", "warmup: 40 s\nfaults:"}, true},
 		{"a warm-up over its start", lag + crash, []string{"faults:", "warmup: 25 s\nfaults:"}, true},
 		{"a warm-up over its rest", lag + crash + "warmup: 25 s\n", []string{"25 s", "30 s"}, true},
@@ -101,7 +122,8 @@ func TestRemovingOrHidingFaultFailsCheck(t *testing.T) {
 		{"a warm-up over random faults", lag + random, []string{"faults:", "warmup: 40 s\nfaults:"}, true},
 		{"less time for random faults", loss + random, []string{"duration: 1 min", "duration: 10 s"}, true},
 	} {
-		failures, _ := checkScenarioTexts(t, shopScenario+c.before, strings.NewReplacer(c.replace...).Replace(shopScenario+c.before))
+		failures, _ := checkScenarioTexts(t, shopScenario+c.before,
+			strings.NewReplacer(c.replace...).Replace(shopScenario+c.before))
 		if (failures != "") != c.fails {
 			t.Errorf("%s: got the failures %q", c.name, failures)
 		} else if c.fails {
@@ -127,7 +149,8 @@ func TestLoosenedObjectivesAreDetected(t *testing.T) {
 		{"produce.availability >= 99.9 %", "produce.availability >= 99 %", false},
 		{"durability.acked >= 0.999999999999", "durability.acked >= 0.99999999999", false},
 		{"max(lag.time) < 5 s", "max(lag.time) <= 5 s", false},
-		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // These are equivalent, because billing is the only consumer group.
+		// These are equivalent, because billing is the only consumer group.
+		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true},
 		{"max(lag.time) < 5 s", "mean(lag.time) < 5 s", false},
 		{"max(lag.time) < 30 s", "p99(lag.time{group=billing}) < 1 min", false},
 		{"p99(produce.latency) < 1 s", "p95(produce.latency) < 1 s", false},
@@ -155,12 +178,16 @@ func TestLoosenedObjectivesAreDetected(t *testing.T) {
 func TestPodRenameCountsAsChangeOnlyWithAlertRules(t *testing.T) {
 	t.Parallel()
 	spec := func(cluster string, ruleFiles int) *scenario.Spec {
-		return &scenario.Spec{Clusters: []scenario.Cluster{{Strimzi: &scenario.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenario.RuleFile, ruleFiles)}
+		return &scenario.Spec{
+			Clusters: []scenario.Cluster{{Strimzi: &scenario.StrimziNames{Cluster: cluster}}},
+			Alerts:   make([]scenario.RuleFile, ruleFiles),
+		}
 	}
 	if IsScenarioUnchanged(spec("prod", 1), spec("main", 1)) {
 		t.Error("renamed pods count as unchanged although there are alert rules")
 	}
-	if !IsScenarioUnchanged(spec("prod", 1), spec("prod", 1)) || !IsScenarioUnchanged(spec("prod", 0), spec("main", 0)) {
+	if !IsScenarioUnchanged(spec("prod", 1), spec("prod", 1)) ||
+		!IsScenarioUnchanged(spec("prod", 0), spec("main", 0)) {
 		t.Error("a scenario with the same results counts as changed")
 	}
 }
@@ -171,8 +198,10 @@ func TestApplyRenamesMakesBaselineEqualRenamedScenario(t *testing.T) {
 	t.Parallel()
 	text := shopScenario + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
 	before := mustParse(t, text)
-	now := mustParse(t, strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
-	changes, _ := MatchWithBaseline([]StoredScenario{{&BaselineEntry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
+	now := mustParse(t,
+		strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
+	changes, _ := MatchWithBaseline([]StoredScenario{{&BaselineEntry{Name: "shop"}, before}},
+		[]CurrentScenario{{Spec: now}})
 	aligned, renamed := changes[0].ApplyRenames(before, now)
 	if !renamed || !aligned.EqualIgnoringAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
 		t.Errorf("renamed: %t, aligned: %+v", renamed, aligned)

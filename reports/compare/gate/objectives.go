@@ -38,14 +38,16 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 	case scenario.AggregateMedian:
 		c.Aggregate = scenario.AggregateQuantile
 		c.Quantile = 0.5
-	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
+	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile,
+		scenario.AggregateProbability:
 	}
 	// Normalize equivalent objectives to one form. Metrics are never negative, so a mean of 0
 	// implies 0 in every run. Counts are integers, so a maximum below 1 is a maximum of 0.
 	if c.Op == scenario.OpEqual && c.Value == 0 {
 		c.Op = scenario.OpLessEqual
 	}
-	if c.Aggregate == scenario.AggregateMax && c.metricDefinition.Kind == scenario.CountMetric && c.Op == scenario.OpLess && c.Value == 1 {
+	if c.Aggregate == scenario.AggregateMax && c.metricDefinition.Kind == scenario.CountMetric &&
+		c.Op == scenario.OpLess && c.Value == 1 {
 		c.Op = scenario.OpLessEqual
 		c.Value = 0
 	}
@@ -104,7 +106,8 @@ func boundImplies(op scenario.ComparisonOp, value float64, otherOp scenario.Comp
 	switch {
 	case isAlmostEqual(value, other):
 		return op == otherOp || (inclusive && op == scenario.OpEqual) ||
-			(op == scenario.OpLess && otherOp == scenario.OpLessEqual) || (op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual)
+			(op == scenario.OpLess && otherOp == scenario.OpLessEqual) ||
+			(op == scenario.OpGreater && otherOp == scenario.OpGreaterEqual)
 	case value < other:
 		return isUpperBound(otherOp) && (isUpperBound(op) || op == scenario.OpEqual)
 	}
@@ -137,7 +140,8 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 	switch {
 	case c.Alert != nil && (c.Alert.Never || other.Alert.Never):
 		return c.Alert.Never == other.Alert.Never
-	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // Any objective implies "metric >= 0", because metrics are never negative.
+	case other.Op == scenario.OpGreaterEqual && other.Value == 0:
+		// Any objective implies "metric >= 0", because metrics are never negative.
 		return true
 	case !boundImplies(c.Op, c.Value, other.Op, other.Value):
 		return false
@@ -148,7 +152,8 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 	case isUpperBound(other.Op):
 		return c.aggregateAsQuantile() == 1 || c.aggregateAsQuantile() > other.aggregateAsQuantile()
 	}
-	return isLowerBound(other.Op) && (c.aggregateAsQuantile() == 0 || c.aggregateAsQuantile() < other.aggregateAsQuantile())
+	return isLowerBound(other.Op) &&
+		(c.aggregateAsQuantile() == 0 || c.aggregateAsQuantile() < other.aggregateAsQuantile())
 }
 
 // isEventAtLeastAsStrictAs compares the inner conditions of two probability objectives, such as
@@ -167,10 +172,13 @@ func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 	subset := func(a, b []scenario.Label) bool {
 		return !slices.ContainsFunc(a, func(l scenario.Label) bool { return !slices.Contains(b, l) })
 	}
-	if c.Alert != nil && !c.Alert.Never { // If an alert must fire, more labels make the objective stricter, because fewer alerts match.
+	// If an alert must fire, more labels make the objective stricter, because fewer alerts match.
+	if c.Alert != nil && !c.Alert.Never {
 		return subset(other.labels, c.labels)
 	}
-	wider := c.Alert != nil || c.limitsEveryObservation() || (c.metricDefinition.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability)
+	wider := c.Alert != nil ||
+		c.limitsEveryObservation() || (c.metricDefinition.Kind == scenario.CountMetric && isUpperBound(c.Op) &&
+		c.Aggregate != scenario.AggregateProbability)
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
@@ -179,7 +187,8 @@ func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 // for each topic. This is also true of other labels.
 func (c normalizedObjective) limitsEveryObservation() bool {
 	if c.metricDefinition.Kind == scenario.DistributionMetric {
-		return (c.aggregateAsQuantile() == 1 && isUpperBound(c.Op)) || (c.aggregateAsQuantile() == 0 && isLowerBound(c.Op))
+		return (c.aggregateAsQuantile() == 1 && isUpperBound(c.Op)) ||
+			(c.aggregateAsQuantile() == 0 && isLowerBound(c.Op))
 	}
 	return c.aggregateAsQuantile() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
@@ -202,9 +211,11 @@ func findWeakenedObjectives(from *scenarioNode) {
 		text := "objective removed: " + was.Expression
 		// Report the objective as loosened rather than removed if the current scenario has a new
 		// objective on the same metric or alert.
-		if j := slices.IndexFunc(current[k], func(is normalizedObjective) bool {
-			return is.metricOrAlertName == was.metricOrAlertName && !slices.ContainsFunc(from.spec.Objectives, func(o scenario.Objective) bool { return o.Expression == is.Expression })
-		}); j >= 0 {
+		j := slices.IndexFunc(current[k], func(is normalizedObjective) bool {
+			return is.metricOrAlertName == was.metricOrAlertName && !slices.ContainsFunc(from.spec.Objectives,
+				func(o scenario.Objective) bool { return o.Expression == is.Expression })
+		})
+		if j >= 0 {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
 		c := from.links[k].current.changeFromBaseline
@@ -222,12 +233,15 @@ func findLinkMissingObjective(from *scenarioNode, was normalizedObjective, curre
 	for k, l := range from.links {
 		switch required := requiredObjectives(l, was); {
 		case len(required) == 0:
-		case slices.ContainsFunc(required, func(r normalizedObjective) bool { return !isImpliedBy(r, current[k], l.current.spec) }):
+		case slices.ContainsFunc(required, func(r normalizedObjective) bool {
+			return !isImpliedBy(r, current[k], l.current.spec)
+		}):
 			lacking = append(lacking, k)
 		case was.Alert != nil:
 			return -1
 		default:
-			covered[-1] = true // Use the dummy key -1 to record that the objective was kept, even if no topics are paired.
+			// Use the dummy key -1 to record that the objective was kept, even if no topics are paired.
+			covered[-1] = true
 			for _, t := range l.topicPairs {
 				covered[t.OldIndex] = true
 			}
@@ -251,7 +265,8 @@ func findLinkMissingObjective(from *scenarioNode, was normalizedObjective, curre
 // topic or client needs its own objective. The result is empty if the current scenario does not
 // have that topic or client.
 func requiredObjectives(l *scenarioLink, stored normalizedObjective) []normalizedObjective {
-	isGroupMetric := slices.Contains(stored.metricDefinition.AllowedLabels, "group") && !slices.Contains(stored.metricDefinition.AllowedLabels, "producer")
+	isGroupMetric := slices.Contains(stored.metricDefinition.AllowedLabels, "group") &&
+		!slices.Contains(stored.metricDefinition.AllowedLabels, "producer")
 	if isGroupMetric && len(l.current.spec.Groups) == 0 && len(l.baseline.links) > 1 {
 		return nil
 	}
@@ -291,16 +306,18 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 		names := entityNamesOf(spec, kind)
 		r := required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
-		if at >= 0 && len(names) == 1 { // Try again without the label, which is redundant if there is only one topic, group or the like.
+		// Try again without the label, which is redundant if there is only one topic, group or the like.
+		if at >= 0 && len(names) == 1 {
 			r.labels = slices.Delete(slices.Clone(r.labels), at, at+1)
 			if implied(r) {
 				return true
 			}
 		}
-		if at < 0 && (len(names) == 1 || (len(names) > 1 && r.limitsEveryObservation())) && !slices.ContainsFunc(names, func(name string) bool {
-			r.labels = append(slices.Clone(required.labels), scenario.Label{Name: kind, Value: name})
-			return !implied(r)
-		}) {
+		if at < 0 && (len(names) == 1 || (len(names) > 1 && r.limitsEveryObservation())) &&
+			!slices.ContainsFunc(names, func(name string) bool {
+				r.labels = append(slices.Clone(required.labels), scenario.Label{Name: kind, Value: name})
+				return !implied(r)
+			}) {
 			return true
 		}
 	}

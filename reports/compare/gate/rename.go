@@ -27,7 +27,8 @@ func newEntityRenames(before, after []string, pairs []guarantee.Pair) entityRena
 		if r := (namePair{before[p.OldIndex], after[p.NewIndex]}); !seen[r] {
 			seen[r] = true
 			m.pairs = append(m.pairs, r)
-			m.newNamesByOldName[r.oldName], m.oldNamesByNewName[r.newName] = append(m.newNamesByOldName[r.oldName], r.newName), append(m.oldNamesByNewName[r.newName], r.oldName)
+			m.newNamesByOldName[r.oldName], m.oldNamesByNewName[r.newName] = append(m.newNamesByOldName[r.oldName],
+				r.newName), append(m.oldNamesByNewName[r.newName], r.oldName)
 		}
 	}
 	return m
@@ -37,7 +38,9 @@ func buildRenameTable(l *scenarioLink) renameTable {
 	before, after := l.baseline.spec, l.current.spec
 	var clusters []guarantee.Pair
 	for _, t := range l.topicPairs {
-		clusters = append(clusters, guarantee.Pair{OldIndex: before.Topics[t.OldIndex].Cluster, NewIndex: after.Topics[t.NewIndex].Cluster})
+		clusters = append(clusters, guarantee.Pair{
+			OldIndex: before.Topics[t.OldIndex].Cluster, NewIndex: after.Topics[t.NewIndex].Cluster,
+		})
 	}
 	out := renameTable{}
 	add := func(kind string, pairs []guarantee.Pair) {
@@ -112,7 +115,8 @@ func (m entityRenames) currentName(oldName string) string {
 			return newName
 		}
 	}
-	if len(m.oldNamesByNewName[oldName]) > 0 { // Another entity now has the old name, so add a suffix to keep the two distinct.
+	// Another entity now has the old name, so add a suffix to keep the two distinct.
+	if len(m.oldNamesByNewName[oldName]) > 0 {
 		return oldName + "~"
 	}
 	return oldName
@@ -158,7 +162,8 @@ func (c *ScenarioChange) ApplyRenames(before, now *scenario.Spec) (aligned *scen
 		}
 	}
 	if renamed {
-		s.SHA256 += "/" + now.SHA256 // Change the hash, so that caches do not confuse the renamed scenario with the original.
+		// Change the hash, so that caches do not confuse the renamed scenario with the original.
+		s.SHA256 += "/" + now.SHA256
 	}
 	return &s, renamed
 }

@@ -27,13 +27,21 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 		message := fmt.Sprintf("%s %s → %s", x.name, formatNines(was), formatNines(is))
 		switch {
 		case hasSignificantlyFewerNines(is, was):
-			c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
+			c.Findings = append(c.Findings, Finding{
+				Severity: SeverityFailure,
+				Message:  "worse: " + message,
+				Detail:   describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix),
+			})
 			return // Stop at the first finding, because the end-to-end durability would only repeat it.
 		case hasSignificantlyFewerNines(was, is):
 			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 			return
 		case is.Mean+ninesTolerance < was.Mean:
-			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "possibly worse: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
+			c.Findings = append(c.Findings, Finding{
+				Severity: SeverityInfo,
+				Message:  "possibly worse: " + message,
+				Detail:   describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix),
+			})
 			return
 		}
 	}
@@ -43,7 +51,8 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 // lies entirely below other's, and the means differ by more than ninesTolerance.
 func hasSignificantlyFewerNines(m, other *result.Metric) bool {
 	upperBound := m.CI95.High
-	return !math.IsNaN(upperBound) && !math.IsNaN(m.Mean) && upperBound < other.CI95.Low && m.Mean+ninesTolerance < other.Mean
+	return !math.IsNaN(upperBound) && !math.IsNaN(m.Mean) && upperBound < other.CI95.Low &&
+		m.Mean+ninesTolerance < other.Mean
 }
 
 func formatNines(m *result.Metric) string {
@@ -71,7 +80,8 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix st
 		}
 		if increase := p.Records - was; increase > largest {
 			largest = increase
-			message = fmt.Sprintf("%s: records.%s %s → %s per run", scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""))
+			message = fmt.Sprintf("%s: records.%s %s → %s per run",
+				scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""))
 		}
 	}
 	return message

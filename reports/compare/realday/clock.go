@@ -14,8 +14,9 @@ import (
 // A runClock maps timestamps to the local time of the simulated run. Prometheus timestamps, which
 // are in UTC, are converted to that local time.
 type runClock struct {
-	startTime            timeseries.ClockTime
-	hasExplicitStartTime bool          // whether the traffic trace or the user gave the start time; if not, midnight is assumed
+	startTime timeseries.ClockTime
+	// whether the traffic trace or the user gave the start time; if not, midnight is assumed
+	hasExplicitStartTime bool
 	utcOffset            time.Duration // how far local time is ahead of UTC
 	hasUserUTCOffset     bool          // whether the user specified the UTC offset
 	isOffsetAmbiguous    bool          // whether the UTC offset is needed but could not be inferred
@@ -33,7 +34,12 @@ func newRunClock(trace, user string) runClock {
 	if userStart.Date == 0 {
 		userStart.Date = traceStart.Date
 	}
-	return runClock{startTime: userStart, hasExplicitStartTime: true, utcOffset: userStart.UTCOffset, hasUserUTCOffset: userStart.HasZone}
+	return runClock{
+		startTime:            userStart,
+		hasExplicitStartTime: true,
+		utcOffset:            userStart.UTCOffset,
+		hasUserUTCOffset:     userStart.HasZone,
+	}
 }
 
 // localTime returns m in the run's local time, measured from 1970 if m has a date and from midnight
@@ -119,7 +125,8 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 	if c.hasExplicitStartTime {
 		add(&c.startTime, "the run")
 	}
-	var otherZone []*Measurements // files in which a time zone is present but missing from the run's start time, or vice versa
+	// files in which a time zone is present but missing from the run's start time, or vice versa
+	var otherZone []*Measurements
 	for i := range all {
 		if m := &all[i]; m.Times.IsWallClock {
 			add(&m.Times.ClockTime, m.fileName())
@@ -136,16 +143,20 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 		return ""
 	}
 	best, isConfident := bestFittingOffset(utcOffsets(), func(utcOffset time.Duration) float64 {
-		return run.trafficShapeError(&runClock{startTime: c.startTime, hasExplicitStartTime: true, utcOffset: utcOffset}, otherZone)
+		return run.trafficShapeError(&runClock{
+			startTime: c.startTime, hasExplicitStartTime: true, utcOffset: utcOffset,
+		}, otherZone)
 	})
 	switch {
 	case isConfident && best != declaredOffset:
 		c.utcOffset = best
-		return fmt.Sprintf("The times of %s are assumed to be at %s, which fits the traffic best. If that is wrong, set the run's start time, as in --starts %s+01:00.",
+		return fmt.Sprintf("The times of %s are assumed to be at %s, which fits the traffic best. If that is wrong, "+
+			"set the run's start time, as in --starts %s+01:00.",
 			joinNames(unzoned), format.UTCOffset(best), format.TimeOfDay(c.startTimeOfDay()))
 	case !isConfident && declaredOffset == 0:
 		c.isOffsetAmbiguous = true
-		return fmt.Sprintf("The times of %s are in UTC, but those of %s have no time zone. Set the run's start time and UTC offset, as in --starts %s+02:00.",
+		return fmt.Sprintf("The times of %s are in UTC, but those of %s have no time zone. "+
+			"Set the run's start time and UTC offset, as in --starts %s+02:00.",
 			joinNames(zoned), joinNames(unzoned), format.TimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
@@ -157,7 +168,8 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	if c.isOffsetAmbiguous { // Suggest nothing, because inferUTCOffset has already warned about misaligned clocks.
 		return ""
 	}
-	const quarter, minShift = 15 * time.Minute, 30 * time.Minute // Try only shifts of 30 minutes or more, the usual minimum between time zones.
+	// Try only shifts of 30 minutes or more, the usual minimum between time zones.
+	const quarter, minShift = 15 * time.Minute, 30 * time.Minute
 	var clocked []*Measurements
 	for i := range all {
 		if all[i].Times.IsWallClock {
@@ -183,7 +195,8 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 		return ""
 	}
 	begins := format.TimeOfDay(later(best).startTimeOfDay())
-	return fmt.Sprintf("The simulated traffic fits the measurements much better if the run starts at %s instead of %s. If that is right, add --starts %s.", begins, format.TimeOfDay(c.startTimeOfDay()), begins)
+	return fmt.Sprintf("The simulated traffic fits the measurements much better if the run starts at %s instead of "+
+		"%s. If that is right, add --starts %s.", begins, format.TimeOfDay(c.startTimeOfDay()), begins)
 }
 
 // dayMismatchWarning returns a warning if the measurements are from a different date than the run's
@@ -194,11 +207,14 @@ func (c *runClock) dayMismatchWarning(m *Measurements, end time.Duration) (warni
 	compared := c.localTime(t.ClockTime) - min(offset, 0)
 	switch left := t.At[len(t.At)-1] + offset - end; {
 	case t.Date != 0 && c.startTime.Date != 0 && format.Date(compared) != format.Date(c.localTime(c.startTime)):
-		return fmt.Sprintf("%s is from %s, but the run's traffic is from %s. They are compared by time of day.", m.fileName(), format.Date(compared), format.Date(c.localTime(c.startTime)))
+		return fmt.Sprintf("%s is from %s, but the run's traffic is from %s. They are compared by time of day.",
+			m.fileName(), format.Date(compared), format.Date(c.localTime(c.startTime)))
 	case !t.IsWallClock && left >= day:
-		return fmt.Sprintf("%s is longer than the run, so only its first %s are compared.", m.fileName(), format.Duration(end))
+		return fmt.Sprintf("%s is longer than the run, so only its first %s are compared.",
+			m.fileName(), format.Duration(end))
 	case t.Date != 0 && c.startTime.Date == 0 && left >= day:
-		return fmt.Sprintf("%s covers several days, and only the first (%s) is compared. To choose another, set the start time, as in --starts '%s %s'.",
+		return fmt.Sprintf("%s covers several days, and only the first (%s) is compared. To choose another, "+
+			"set the start time, as in --starts '%s %s'.",
 			m.fileName(), format.Date(compared), format.Date(compared+day), format.TimeOfDay(c.startTimeOfDay()))
 	}
 	return ""

@@ -61,7 +61,8 @@ func detectGaps(at []time.Duration) []bool {
 		slices.Sort(nearbySteps)
 		// Ignore the shortest and the longest nearby interval, which may be outliers themselves.
 		outliers := len(nearbySteps) / (2 * windowRadius)
-		all[i] = len(nearbySteps) >= windowRadius && at[i]-at[i-1] > 3*nearbySteps[len(nearbySteps)/2] && nearbySteps[len(nearbySteps)-1-outliers] <= 3*nearbySteps[outliers]/2
+		all[i] = len(nearbySteps) >= windowRadius && at[i]-at[i-1] > 3*nearbySteps[len(nearbySteps)/2] &&
+			nearbySteps[len(nearbySteps)-1-outliers] <= 3*nearbySteps[outliers]/2
 	}
 	return all
 }

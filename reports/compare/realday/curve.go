@@ -9,9 +9,10 @@ import (
 
 // A sampledSeries is a time series of values at increasing times.
 type sampledSeries struct {
-	times      []time.Duration
-	values     []float64
-	isStepwise bool // if true, each value is the mean since the previous time; if false, values are interpolated linearly
+	times  []time.Duration
+	values []float64
+	// if true, each value is the mean since the previous time; if false, values are interpolated linearly
+	isStepwise bool
 }
 
 // interpolate returns the series' value at a time between samples i-1 and i.

@@ -69,7 +69,10 @@ func normalizedMSE(a, b []float64) float64 {
 // bestFittingOffset returns the candidate time offset with the smallest error. It also reports
 // whether the fit is unambiguous. That is the case if all candidates an hour or more away have over
 // twice the smallest error.
-func bestFittingOffset(candidates []time.Duration, errorAt func(time.Duration) float64) (best time.Duration, isConfident bool) {
+func bestFittingOffset(
+	candidates []time.Duration,
+	errorAt func(time.Duration) float64,
+) (best time.Duration, isConfident bool) {
 	all := make([]float64, len(candidates))
 	minError := math.Inf(1)
 	for i, candidate := range candidates {

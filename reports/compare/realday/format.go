@@ -130,7 +130,8 @@ func (d *Comparison) Summary() string {
 	text := "The simulation matches the measurements within " + format.PercentInTenths(matchTolerance) + "."
 	if difference > matchTolerance {
 		series := &d.Series[worst]
-		text = "The simulation differs from the measurements, most of all in the " + series.RowLabel(&series.SummaryRows[0]) + "."
+		text = "The simulation differs from the measurements, most of all in the " +
+			series.RowLabel(&series.SummaryRows[0]) + "."
 	}
 	for i := range d.Series {
 		if series := &d.Series[i]; len(series.SummaryRows) > 0 {

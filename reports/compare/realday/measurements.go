@@ -152,7 +152,8 @@ func CheckNoDuplicateQuantities(all []Measurements) error {
 				if slices.ContainsFunc(all[k].Columns, func(other MeasuredColumn) bool {
 					return other.Quantity == column.Quantity && other.ConsumerGroup == column.ConsumerGroup
 				}) {
-					return fmt.Errorf("both %s and %s contain %s; omit one, or sum them in one file", all[k].FilePath, all[i].FilePath, column.Quantity)
+					return fmt.Errorf("both %s and %s contain %s; omit one, or sum them in one file",
+						all[k].FilePath, all[i].FilePath, column.Quantity)
 				}
 			}
 		}
@@ -168,9 +169,12 @@ func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
 		if t.HasLabeledSeries {
 			name, _, _ = strings.Cut(name, "{")
 		}
-		index := slices.IndexFunc(all, func(cols quantityColumns) bool { return t.HasLabeledSeries && cols.name == name })
+		index := slices.IndexFunc(all, func(cols quantityColumns) bool {
+			return t.HasLabeledSeries && cols.name == name
+		})
 		if index < 0 {
-			index, all = len(all), append(all, quantityColumns{name: name, quantity: quantityFromHeading(t.Headings[column])})
+			index, all = len(all),
+				append(all, quantityColumns{name: name, quantity: quantityFromHeading(t.Headings[column])})
 		}
 		all[index].columnIndexes = append(all[index].columnIndexes, column)
 	}
@@ -203,7 +207,11 @@ func inferTrafficFromCells(t *timeseries.Table, all []quantityColumns) {
 
 // selectComparableColumns returns the table columns that can be compared with a run, grouped by quantity, and
 // the names of the ignored columns.
-func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
+func (m *Measurements) selectComparableColumns(
+	t *timeseries.Table,
+	declaredQuantity Quantity,
+	groups []string,
+) (sets []quantityColumns, ignored []string, err error) {
 	all := groupColumnsByQuantity(t)
 	if len(all) == 0 {
 		return nil, nil, errors.New("the file has timestamps but no values")
@@ -212,9 +220,11 @@ func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuan
 		return m.selectColumnsOfQuantity(t, all, declaredQuantity, groups)
 	}
 	inferTrafficFromCells(t, all)
-	hasHeadings := t.HasLabeledSeries || slices.ContainsFunc(all, func(cols quantityColumns) bool { return cols.name != "" })
+	hasHeadings := t.HasLabeledSeries ||
+		slices.ContainsFunc(all, func(cols quantityColumns) bool { return cols.name != "" })
 	for i, cols := range all {
-		if !hasHeadings { // Without headings, assume that the columns are record rate, lag and consumer count, in that order.
+		// Without headings, assume that the columns are record rate, lag and consumer count, in that order.
+		if !hasHeadings {
 			cols.quantity = append([]Quantity{RecordRate, TotalLagRecords, ConsumerCount}, make([]Quantity, i)...)[i]
 			cols.name = "column " + strconv.Itoa(i+2)
 		} else {
@@ -224,7 +234,8 @@ func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuan
 			ignored = append(ignored, cols.name)
 			continue
 		}
-		if cols.quantity == LagTime && quantityFromKeywords(t.Headings[cols.columnIndexes[0]]) != LagTime { // Add a time unit to a heading that lacks one, such as EstimatedMaxTimeLag.
+		// Add a time unit to a heading that lacks one, such as EstimatedMaxTimeLag.
+		if cols.quantity == LagTime && quantityFromKeywords(t.Headings[cols.columnIndexes[0]]) != LagTime {
 			cols.prependQuantityToHeadings(t, LagTime)
 		}
 		sets = append(sets, cols)
@@ -236,20 +247,28 @@ func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuan
 	if t.HasLabeledSeries && all[0].name == "" {
 		problem = "the result of sum(...) or rate(...) has no metric name"
 	}
-	return nil, nil, fmt.Errorf("%s; name the metric, as in --with lag=%s, using %s", problem, m.FilePath, DescribeQuantityPrefixes())
+	return nil, nil, fmt.Errorf("%s; name the metric, as in --with lag=%s, using %s",
+		problem, m.FilePath, DescribeQuantityPrefixes())
 }
 
 // selectColumnsOfQuantity returns the table columns that match the quantity declared by the user,
 // and the names of the ignored columns.
-func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quantityColumns, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
+func (m *Measurements) selectColumnsOfQuantity(
+	t *timeseries.Table,
+	all []quantityColumns,
+	declaredQuantity Quantity,
+	groups []string,
+) (sets []quantityColumns, ignored []string, err error) {
 	matches := func(cols quantityColumns) bool {
 		return len(all) == 1 || cols.quantity.unitIndependentQuantity() == declaredQuantity.unitIndependentQuantity()
 	}
-	if !slices.ContainsFunc(all, matches) && declaredQuantity.isPerConsumerGroup() { // No heading names the quantity, so look for headings that name a consumer group.
+	// No heading names the quantity, so look for headings that name a consumer group.
+	if !slices.ContainsFunc(all, matches) && declaredQuantity.isPerConsumerGroup() {
 		matches = func(cols quantityColumns) bool { return consumerGroupNamedIn(cols.name, groups) != "" }
 	}
 	if !slices.ContainsFunc(all, matches) {
-		return nil, nil, fmt.Errorf("none of its %d columns is named %s; rename one, or remove the other value columns", len(all), declaredQuantity)
+		return nil, nil, fmt.Errorf("none of its %d columns is named %s; rename one, or remove the other value columns",
+			len(all), declaredQuantity)
 	}
 	for _, cols := range all {
 		if !matches(cols) {
@@ -258,7 +277,8 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 		}
 		// A column heading may refine the quantity that the user declared by giving a unit, such as
 		// lag in ms. Otherwise the declared quantity applies.
-		if cols.quantity != declaredQuantity && (cols.quantity.unitIndependentQuantity() != declaredQuantity || cols.quantity == 0) {
+		if cols.quantity != declaredQuantity &&
+			(cols.quantity.unitIndependentQuantity() != declaredQuantity || cols.quantity == 0) {
 			cols.prependQuantityToHeadings(t, declaredQuantity)
 			cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]])
 			if cols.quantity.unitIndependentQuantity() != declaredQuantity.unitIndependentQuantity() {
@@ -273,7 +293,11 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 
 // splitAllByConsumerGroup splits the columns of each measured quantity by consumer group. It drops
 // the columns that belong to no simulated consumer group, and returns their names.
-func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quantityColumns, groups []string) (all []quantityColumns, ignored []string, err error) {
+func (m *Measurements) splitAllByConsumerGroup(
+	t *timeseries.Table,
+	sets []quantityColumns,
+	groups []string,
+) (all []quantityColumns, ignored []string, err error) {
 	for _, cols := range sets {
 		perGroup := []quantityColumns{cols}
 		var others []string
@@ -283,14 +307,17 @@ func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quant
 		ignored = append(ignored, others...)
 		for _, next := range perGroup {
 			index := slices.IndexFunc(all, func(other quantityColumns) bool {
-				return other.quantity == next.quantity && (other.consumerGroup == "" || next.consumerGroup == "" || other.consumerGroup == next.consumerGroup)
+				return other.quantity == next.quantity && (other.consumerGroup == "" || next.consumerGroup == "" ||
+					other.consumerGroup == next.consumerGroup)
 			})
 			switch {
 			case index < 0:
 				all = append(all, next)
 			case all[index].consumerGroup == next.consumerGroup:
-				return nil, nil, fmt.Errorf("both %s and %s contain %s; remove one", all[index].name, next.name, next.quantity)
-			case next.consumerGroup == "": // Ignore the column without a consumer group, because another column names one.
+				return nil, nil,
+					fmt.Errorf("both %s and %s contain %s; remove one", all[index].name, next.name, next.quantity)
+			case next.consumerGroup == "":
+				// Ignore the column without a consumer group, because another column names one.
 				ignored = append(ignored, next.name)
 			default:
 				ignored = append(ignored, all[index].name)
@@ -304,7 +331,11 @@ func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quant
 // splitByConsumerGroup splits the columns of one quantity by simulated consumer group, and also
 // returns the names of the columns of groups that are not simulated. If no column belongs to a
 // simulated group, the columns are returned unsplit.
-func (m *Measurements) splitByConsumerGroup(t *timeseries.Table, combined quantityColumns, groups []string) (perGroup []quantityColumns, ignored []string) {
+func (m *Measurements) splitByConsumerGroup(
+	t *timeseries.Table,
+	combined quantityColumns,
+	groups []string,
+) (perGroup []quantityColumns, ignored []string) {
 	if !t.HasLabeledSeries {
 		combined.consumerGroup = consumerGroupNamedIn(combined.name, groups)
 		return []quantityColumns{combined}, nil
@@ -320,15 +351,19 @@ func (m *Measurements) splitByConsumerGroup(t *timeseries.Table, combined quanti
 		if index < 0 {
 			index = len(names)
 			names = append(names, name)
-			perGroup = append(perGroup, quantityColumns{name: combined.name + " of " + name, quantity: combined.quantity, consumerGroup: name})
+			perGroup = append(perGroup, quantityColumns{
+				name: combined.name + " of " + name, quantity: combined.quantity, consumerGroup: name,
+			})
 		}
 		perGroup[index].columnIndexes = append(perGroup[index].columnIndexes, column)
 	}
 	isSimulatedGroup := func(name string) bool { return slices.Contains(groups, name) }
 	if !slices.ContainsFunc(names, isSimulatedGroup) {
 		if len(names) > 1 && len(names) != len(groups) {
-			m.Warnings = append(m.Warnings, fmt.Sprintf("%s has the %s of %d groups that are not in the scenario, so they are summed: %s. Give the scenario's group the name of the real one.",
-				m.fileName(), combined.quantity, len(names), joinNames(names)))
+			m.Warnings = append(m.Warnings,
+				fmt.Sprintf("%s has the %s of %d groups that are not in the scenario, so they are summed: %s. "+
+					"Give the scenario's group the name of the real one.",
+					m.fileName(), combined.quantity, len(names), joinNames(names)))
 		}
 		return []quantityColumns{combined}, nil
 	}

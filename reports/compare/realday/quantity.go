@@ -44,7 +44,11 @@ func (q Quantity) names() quantityNames {
 			"Incoming records per second", "records/s", "records/s",
 		}
 	case ByteRate:
-		return quantityNames{"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s", "bytes/s"} // name: no metric counts the incoming bytes
+		// name: no metric counts the incoming bytes
+		return quantityNames{
+			"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s",
+			"bytes/s",
+		}
 	case TotalLagRecords:
 		return quantityNames{metricname.LagRecords, "lag", "lag", "lag", "Lag, in records", "records", "lag"}
 	case MaxPartitionLag:
@@ -97,7 +101,8 @@ func (q Quantity) unitIndependentQuantity() Quantity {
 // lag column with cells such as "45 s" is LagTime.
 func (q Quantity) withUnit(unit timeseries.Unit) Quantity {
 	switch {
-	case q.Unit() == "s" && unit == timeseries.Seconds, q == ByteRate && unit == timeseries.Bytes, q != LagTime && q != ByteRate && unit == timeseries.Records:
+	case q.Unit() == "s" && unit == timeseries.Seconds, q == ByteRate && unit == timeseries.Bytes,
+		q != LagTime && q != ByteRate && unit == timeseries.Records:
 		return q
 	case q == TotalLagRecords && unit == timeseries.Seconds:
 		return LagTime

@@ -38,10 +38,11 @@ type Comparison struct {
 // A SeriesComparison holds the simulated and measured values of one quantity at the run's sample times.
 // Missing values are NaN.
 type SeriesComparison struct {
-	Quantity                   Quantity
-	ConsumerGroup              string // name of the consumer group; "" for all groups combined
-	SampleTimes                []time.Duration
-	SimulatedValues            []float64 // mean over replications at each sample time; nil if the simulation lacks this series
+	Quantity      Quantity
+	ConsumerGroup string // name of the consumer group; "" for all groups combined
+	SampleTimes   []time.Duration
+	// mean over replications at each sample time; nil if the simulation lacks this series
+	SimulatedValues            []float64
 	SimulatedMin, SimulatedMax []float64 // minimum and maximum over replications at each sample time; nil if unknown
 	MeasuredValues             []float64
 	SummaryRows                []SummaryRow
@@ -49,9 +50,10 @@ type SeriesComparison struct {
 
 // A SummaryRow holds the simulated and measured values of one summary statistic.
 type SummaryRow struct {
-	Statistic                           Statistic
-	SimulatedValue, MeasuredValue       float64
-	SimulatedPeakTime, MeasuredPeakTime time.Duration // times of the simulated and measured peaks, as offsets into the run
+	Statistic                     Statistic
+	SimulatedValue, MeasuredValue float64
+	// times of the simulated and measured peaks, as offsets into the run
+	SimulatedPeakTime, MeasuredPeakTime time.Duration
 }
 
 // Statistic identifies how a time series is summarized: by its total, peak or average.
@@ -112,7 +114,11 @@ func (d *Comparison) addWarning(message string) {
 
 // alignMeasurementsWithRun shifts all measured columns onto the run's timeline, and narrows OverlapStart and
 // OverlapEnd to the period that all columns cover.
-func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, measured []Measurements) ([]MeasuredColumn, error) {
+func (d *Comparison) alignMeasurementsWithRun(
+	c *runClock,
+	step time.Duration,
+	measured []Measurements,
+) ([]MeasuredColumn, error) {
 	var columns []MeasuredColumn
 	end := d.OverlapEnd
 	for i := range measured {
@@ -127,14 +133,18 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 		for k := range m.Columns {
 			column := c.alignColumnWithRun(&m.Times, &m.Columns[k], end)
 			if len(m.Columns[k].times) < 2 {
-				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.FilePath, format.Count(len(m.Columns[k].times), "value"), column.Quantity)
+				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed",
+					m.FilePath, format.Count(len(m.Columns[k].times), "value"), column.Quantity)
 			}
 			if len(column.times) < 2 {
 				return nil, d.noOverlapError(m, end)
 			}
-			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // Average fine-grained rates over the simulation's step, or their peaks would be higher than the simulated ones.
+			// Average fine-grained rates over the simulation's step, or their peaks would be higher
+			// than the simulated ones.
+			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step {
 				column = column.downsample(step)
-				d.Notes = append(d.Notes, fmt.Sprintf("Rates are averaged over %s to match the simulation", format.Duration(step)))
+				d.Notes = append(d.Notes,
+					fmt.Sprintf("Rates are averaged over %s to match the simulation", format.Duration(step)))
 			}
 			d.OverlapStart = max(d.OverlapStart, column.times[0])
 			d.OverlapEnd = min(d.OverlapEnd, column.times[len(column.times)-1])
@@ -157,10 +167,12 @@ func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 	}
 	example := ""
 	if m.Times.HasZone {
-		example = fmt.Sprintf(", as in --starts %s+02:00 for a time zone 2 h ahead of UTC", format.TimeOfDay(d.StartTimeOfDay))
+		example = fmt.Sprintf(", as in --starts %s+02:00 for a time zone 2 h ahead of UTC",
+			format.TimeOfDay(d.StartTimeOfDay))
 	}
 	return fmt.Errorf("%s begins at %s, but the run lasts from %s to %s; set the run's start time with --starts%s",
-		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), format.TimeOfDay(d.StartTimeOfDay), format.TimeOfDay(d.StartTimeOfDay+end), example)
+		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), format.TimeOfDay(d.StartTimeOfDay),
+		format.TimeOfDay(d.StartTimeOfDay+end), example)
 }
 
 // warnOfMeasurementGaps warns about periods of the run for which the files have no measurements, such as

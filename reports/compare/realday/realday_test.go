@@ -16,8 +16,10 @@ import (
 // traceStartTime is the start time given in the run's traffic trace.
 func simulatedDay(traceStartTime string) *result.Set {
 	set := &result.Set{Header: result.Header{
-		Scenario: "day", Origin: result.Simulated,
-		Grid: result.Grid{Step: 15 * time.Minute, Count: 97}, About: result.About{Duration: day, Begins: traceStartTime, RecordSize: 100},
+		Scenario: "day",
+		Origin:   result.Simulated,
+		Grid:     result.Grid{Step: 15 * time.Minute, Count: 97},
+		About:    result.About{Duration: day, Begins: traceStartTime, RecordSize: 100},
 	}, Replications: 1}
 	var rate, lag, age, members []float64
 	for k := range set.Grid.Count {
@@ -36,8 +38,15 @@ func simulatedDay(traceStartTime string) *result.Set {
 	for _, s := range []struct {
 		name   string
 		values []float64
-	}{{"records.generated", rate}, {"lag.records{group=g}", lag}, {"lag.time{group=g}", age}, {"consumers.members{group=g}", members}} {
-		set.Series = append(set.Series, result.SeriesSummary{Name: s.name, Mean: s.values, Min: s.values, Max: s.values})
+	}{
+		{"records.generated", rate},
+		{"lag.records{group=g}", lag},
+		{"lag.time{group=g}", age},
+		{"consumers.members{group=g}", members},
+	} {
+		set.Series = append(set.Series, result.SeriesSummary{
+			Name: s.name, Mean: s.values, Min: s.values, Max: s.values,
+		})
 	}
 	return set
 }
@@ -50,7 +59,8 @@ func measuredCSV(layout string, from time.Time, duration, clockOffset time.Durat
 	for at := from; !at.After(from.Add(duration)); at = at.Add(5 * time.Minute) {
 		runTime := at.Add(-clockOffset)
 		rate, lag, members := measuredValuesAt(float64(runTime.Hour()) + float64(runTime.Minute())/60)
-		text += at.Format(layout) + strings.ReplaceAll(fmt.Sprintf(";%.1f;%.1f;0.5;%g\r\n", rate, lag, members), ".", ",")
+		text += at.Format(layout) +
+			strings.ReplaceAll(fmt.Sprintf(";%.1f;%.1f;0.5;%g\r\n", rate, lag, members), ".", ",")
 	}
 	return text
 }
@@ -95,21 +105,64 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		warns                               bool
 	}{
 		{"times of day", "", "", measuredCSV("15:04", march, day, 0), false},
-		{"from one afternoon to the next", "", "", measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), false},
+		{
+			"from one afternoon to the next",
+			"",
+			"",
+			measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0),
+			false,
+		},
 		{"a trace of the same file", "2026-03-31T00:00:00", "", measuredCSV(local, march, day, 0), false},
-		{"the run's day out of a week", "2026-03-31T00:00:00", "", measuredCSV(local, march.Add(-3*day), 7*day, 0), false},
+		{
+			"the run's day out of a week",
+			"2026-03-31T00:00:00",
+			"",
+			measuredCSV(local, march.Add(-3*day), 7*day, 0),
+			false,
+		},
 		{"the first day of a week", "", "", measuredCSV(local, march, 7*day, 0), true},
 		{"the first whole day", "", "", measuredCSV(local, march.Add(-10*time.Hour), 3*day, 0), true},
 		{"another Tuesday", "2026-03-24T00:00:00", "", measuredCSV(local, march, day, 0), true},
 		{"a day that the user says", "", "2026-04-01 00:00", measuredCSV(local, march, 7*day, 0), false},
 		{"both in UTC", "2026-03-31T00:00:00Z", "", measuredCSV(utc, march, day, 0), false},
-		{"Prometheus in Berlin", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), true},
-		{"Prometheus in New York", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(4*time.Hour), day, 4*time.Hour), true},
+		{
+			"Prometheus in Berlin",
+			"2026-03-31T00:00:00",
+			"",
+			measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour),
+			true,
+		},
+		{
+			"Prometheus in New York",
+			"2026-03-31T00:00:00",
+			"",
+			measuredCSV(utc, march.Add(4*time.Hour), day, 4*time.Hour),
+			true,
+		},
 		{"Prometheus in London", "2026-01-31T00:00:00", "", measuredCSV(utc, march.Add(-59*day), day, 0), false},
 		{"a trace of Prometheus", "2026-03-30T22:00:00Z", "", measuredCSV(local, march, day, 0), true},
-		{"a zone that the user says", "2026-03-31T00:00:00", "00:00+02:00", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), false},
-		{"a file of a server in India", "2026-03-31T00:00:00", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), true},
-		{"a zone that the file says", "2026-03-30T22:00:00Z", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0), false},
+		{
+			"a zone that the user says",
+			"2026-03-31T00:00:00",
+			"00:00+02:00",
+			measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour),
+			false,
+		},
+		{
+			"a file of a server in India",
+			"2026-03-31T00:00:00",
+			"",
+			measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day,
+				3*time.Hour+30*time.Minute),
+			true,
+		},
+		{
+			"a zone that the file says",
+			"2026-03-30T22:00:00Z",
+			"",
+			measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0),
+			false,
+		},
 	} {
 		d := mustCompare(t, simulatedDay(c.traceStartTime), c.file, c.userStartTime)
 		if (len(d.Warnings) > 0) != c.warns {
@@ -128,9 +181,11 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		// rate changes, interpolation is off by at most half of a 15-minute step.
 		want := 108e6
 		if !(math.Abs(total.SimulatedValue-want) <= 1000*900) || !(math.Abs(total.MeasuredValue-want) <= 1000*900) {
-			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.SimulatedValue, total.MeasuredValue, want)
+			t.Errorf("%s: %g records simulated, %g measured; want %g",
+				c.name, total.SimulatedValue, total.MeasuredValue, want)
 		}
-		if peak.SimulatedValue != 6000 || peak.MeasuredValue != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
+		if peak.SimulatedValue != 6000 || peak.MeasuredValue != 7500 ||
+			peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
 			t.Errorf("%s: the peaks are %+v", c.name, peak)
 		}
 		if members.SimulatedValue != 10 || !(math.Abs(members.MeasuredValue-8) <= 1e-9) {
@@ -155,12 +210,15 @@ func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 		t.Fatal("times of day that do not overlap are accepted")
 	}
 	messages.Check(t, "no overlap", err.Error())
-	for traceStartTime, userStartTime := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
+	for traceStartTime, userStartTime := range map[string]string{
+		"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30",
+	} {
 		set.About.Begins = traceStartTime
 		d := mustCompare(t, set, file, userStartTime)
 		r := d.Series[0].SummaryRows[0]
 		if r.MeasuredValue != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].MeasuredValues[1] != 1.5 {
-			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", traceStartTime, userStartTime, r, d.Series[0].MeasuredValues)
+			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v",
+				traceStartTime, userStartTime, r, d.Series[0].MeasuredValues)
 		}
 	}
 }
@@ -176,7 +234,8 @@ func TestAmbiguousMeasurementsProduceWarnings(t *testing.T) {
 		}
 		return text
 	}
-	without := func(from, to string) string { // The helper returns a day of measurements without the rows between two times of day.
+	// The helper returns a day of measurements without the rows between two times of day.
+	without := func(from, to string) string {
 		text := measuredCSV("15:04", march, day, 0)
 		return text[:strings.Index(text, "\n"+from)] + text[strings.Index(text, "\n"+to):]
 	}
@@ -251,7 +310,9 @@ func TestEachConsumerGroupIsComparedSeparately(t *testing.T) {
 	for k := range search {
 		search[k] = 500
 	}
-	set.Series = append(set.Series, result.SeriesSummary{Name: "lag.records{group=search}", Mean: search, Min: search, Max: search})
+	set.Series = append(set.Series, result.SeriesSummary{
+		Name: "lag.records{group=search}", Mean: search, Min: search, Max: search,
+	})
 	for heading, want := range map[string]float64{
 		"lag":        6500,
 		"lag g":      6000,
@@ -261,7 +322,8 @@ func TestEachConsumerGroupIsComparedSeparately(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.Columns[0].sampleInterval = 0 // Clear the interval, so that Compare does not resample the simulation at the file's three times.
+		// Clear the interval, so that Compare does not resample the simulation at the file's three times.
+		m.Columns[0].sampleInterval = 0
 		d, err := Compare(set, []Measurements{*m}, "")
 		if err != nil {
 			t.Fatal(err)

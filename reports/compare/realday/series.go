@@ -34,7 +34,9 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	measured := c.summarize(spans)
 	if run.times == nil {
 		if m, found := set.Metric(metricname.ConsumersMembers); found && series.Quantity == ConsumerCount {
-			series.SummaryRows = []SummaryRow{{Statistic: StatisticAverage, SimulatedValue: m.Mean, MeasuredValue: measured.mean}}
+			series.SummaryRows = []SummaryRow{
+				{Statistic: StatisticAverage, SimulatedValue: m.Mean, MeasuredValue: measured.mean},
+			}
 		}
 		return series
 	}
@@ -44,13 +46,17 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 		series.SimulatedMax = all[0].Max[:len(series.SampleTimes)]
 	}
 	simulated := run.summarize(spans)
-	if c.sampleInterval > 4*set.Grid.Step { // Sparse measurements miss peaks, so for fairness sample the simulated series at the same times.
+	// Sparse measurements miss peaks, so for fairness sample the simulated series at the same times.
+	if c.sampleInterval > 4*set.Grid.Step {
 		sampled := run.resample(c.times)
 		total := simulated.integral
 		simulated = sampled.summarize(spans)
 		simulated.integral = total
 		if len(c.times) < minSamplesForPeaks {
-			d.addWarning(fmt.Sprintf("The measurements are %s apart and may miss a peak. The simulation is sampled at the same times.", format.Duration(c.sampleInterval)))
+			d.addWarning(fmt.Sprintf(
+				"The measurements are %s apart and may miss a peak. The simulation is sampled at the same times.",
+				format.Duration(c.sampleInterval),
+			))
 		}
 	}
 	series.SummaryRows = series.buildSummaryRows(simulated, measured)
@@ -121,9 +127,11 @@ func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummar
 		c.values = append(c.values, value)
 	}
 	switch {
-	case kind == MaxPartitionLag && slices.Max(c.values) == 0: // Treat an all-zero series as missing, because the flow model does not track per-partition lag.
+	case kind == MaxPartitionLag && slices.Max(c.values) == 0:
+		// Treat an all-zero series as missing, because the flow model does not track per-partition lag.
 		return sampledSeries{}
-	case c.isStepwise && len(c.times) > 1: // Copy the second rate to the first sample, which has no preceding interval to average over.
+	case c.isStepwise && len(c.times) > 1:
+		// Copy the second rate to the first sample, which has no preceding interval to average over.
 		c.values[0] = c.values[1]
 	}
 	return c
@@ -136,7 +144,9 @@ func (s *SeriesComparison) buildSummaryRows(simulated, measured seriesSummary) [
 	average := SummaryRow{Statistic: StatisticAverage, SimulatedValue: simulated.mean, MeasuredValue: measured.mean}
 	switch {
 	case !s.Quantity.isPerConsumerGroup():
-		return []SummaryRow{{Statistic: StatisticTotal, SimulatedValue: simulated.integral, MeasuredValue: measured.integral}, peak}
+		return []SummaryRow{
+			{Statistic: StatisticTotal, SimulatedValue: simulated.integral, MeasuredValue: measured.integral}, peak,
+		}
 	case s.Quantity != ConsumerCount:
 		return []SummaryRow{peak, average}
 	case simulated.isSteady() && measured.isSteady():

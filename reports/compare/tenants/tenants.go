@@ -38,26 +38,28 @@ type ClusterRun struct {
 // A Table compares the results of all layouts. `kafkasim compare --tenants --json` writes it as
 // JSON.
 type Table struct {
-	Version          string                `json:"version"` // kafkasim version that produced the table
-	Scenario         string                `json:"scenario"`
-	HardwareGuess    *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
-	Model            string                `json:"plane"`
-	Replications     int                   `json:"replications"`
-	Seed             uint64                `json:"seed"`
-	ClusterLayouts   []ClusterLayoutResult `json:"ways"`
-	Notes            []string              `json:"notes"`
-	Warnings         []string              `json:"warnings"`
-	ScenarioWarnings []string              `json:"doubts,omitempty"` // scenario warnings shown before the results, without duplicates
+	Version        string                `json:"version"` // kafkasim version that produced the table
+	Scenario       string                `json:"scenario"`
+	HardwareGuess  *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	Model          string                `json:"plane"`
+	Replications   int                   `json:"replications"`
+	Seed           uint64                `json:"seed"`
+	ClusterLayouts []ClusterLayoutResult `json:"ways"`
+	Notes          []string              `json:"notes"`
+	Warnings       []string              `json:"warnings"`
+	// scenario warnings shown before the results, without duplicates
+	ScenarioWarnings []string `json:"doubts,omitempty"`
 
 	ScenarioText string `json:"-"` // source text of the scenario file
 }
 
 // A ClusterLayoutResult holds the size and cost of one cluster layout, and each tenant's results in it.
 type ClusterLayoutResult struct {
-	Name                     string         `json:"name"`
-	BrokerCount              int            `json:"brokers"`
-	DedicatedControllerCount int            `json:"controllers"` // number of controllers that run on their own instances
-	MonthlyPriceUSD          float64        `json:"price"`       // monthly price of the brokers; 0 if unknown
+	Name        string `json:"name"`
+	BrokerCount int    `json:"brokers"`
+	// number of controllers that run on their own instances
+	DedicatedControllerCount int            `json:"controllers"`
+	MonthlyPriceUSD          float64        `json:"price"` // monthly price of the brokers; 0 if unknown
 	Tenants                  []TenantResult `json:"tenants"`
 }
 
@@ -78,8 +80,14 @@ type TenantResult struct {
 func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
-		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
-		Notes: append([]string{}, notes...), Warnings: []string{}, ScenarioText: first.About.Text,
+		Version:      first.Version,
+		Scenario:     first.Scenario,
+		Model:        first.Plane,
+		Replications: first.Replications,
+		Seed:         first.Seed,
+		Notes:        append([]string{}, notes...),
+		Warnings:     []string{},
+		ScenarioText: first.About.Text,
 	}
 	for i := range runs {
 		run := &runs[i]
@@ -113,7 +121,13 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 
 func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 	unknown := result.Figure(math.NaN())
-	out := TenantResult{Name: x.Name, ClusterBrokerCount: len(run.Spec.Clusters[0].Brokers), ProduceLatencyP50: unknown, ProduceLatencyP99: unknown, MaxLagSeconds: unknown}
+	out := TenantResult{
+		Name:               x.Name,
+		ClusterBrokerCount: len(run.Spec.Clusters[0].Brokers),
+		ProduceLatencyP50:  unknown,
+		ProduceLatencyP99:  unknown,
+		MaxLagSeconds:      unknown,
+	}
 	updateMax := func(f *result.Figure, metric, column string) {
 		if v := meanOverRuns(run.Set, metric, column); !(v <= float64(*f)) && !math.IsNaN(v) {
 			*f = result.Figure(v)
@@ -163,7 +177,8 @@ const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 func (t *Table) Summary() string {
 	shared := &t.ClusterLayouts[0]
 	islands := &t.ClusterLayouts[len(t.ClusterLayouts)-1]
-	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.", format.Count(islands.BrokerCount, "broker"), shared.BrokerCount)
+	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.",
+		format.Count(islands.BrokerCount, "broker"), shared.BrokerCount)
 	summary := "No tenant does much worse on the shared cluster than on a dedicated one. "
 	worstRatio := noisyNeighborFactor
 	for _, f := range []struct {
@@ -178,11 +193,14 @@ func (t *Table) Summary() string {
 			figure := func(w *ClusterLayoutResult) string {
 				return format.RoundedSeconds(float64(f.value(&w.Tenants[k])))
 			}
-			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
-			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.
+			ratio := float64(f.value(&shared.Tenants[k])) /
+				max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
+			// Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.
+			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount {
 				continue
 			}
-			worstRatio, summary = ratio, "On the shared cluster, "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))+". "
+			worstRatio, summary = ratio,
+				"On the shared cluster, "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))+". "
 			if t.ClusterLayouts[1].Name == LayoutQuotas {
 				summary += "With quotas, that becomes " + figure(&t.ClusterLayouts[1]) + ". "
 			}

@@ -23,7 +23,8 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 	group, hasSuffix := strings.CutSuffix(key, ".autoscaler.kind")
 	name, hasPrefix := strings.CutPrefix(group, "consumers.")
 	i := slices.IndexFunc(spec.Groups, func(g scenario.Group) bool {
-		matches, _ := path.Match(name, g.Name) // Match with wildcards, which is how a consumer group declared with a count is addressed.
+		// Match with wildcards, which is how a consumer group declared with a count is addressed.
+		matches, _ := path.Match(name, g.Name)
 		return matches
 	})
 	if number, err := strconv.Atoi(name); err == nil && i < 0 && number < len(spec.Groups) {
@@ -35,13 +36,19 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 	g := &spec.Groups[i]
 	original := g.Autoscaler
 	if original == nil {
-		original = &autoscale.Config{Kind: "fixed", Min: 1, Max: max(1, partitionCount(spec, g)/g.ConsumersPerPod()), Interval: defaultAutoscalerInterval}
+		original = &autoscale.Config{
+			Kind:     "fixed",
+			Min:      1,
+			Max:      max(1, partitionCount(spec, g)/g.ConsumersPerPod()),
+			Interval: defaultAutoscalerInterval,
+		}
 	} else if original.Kind == kind {
 		return nil, ""
 	}
 	b := autoscalerBuilder{originalConfig: original, podRecordsPerSecond: podRecordsPerSecond(g)}
 	b.newKind, _ = autoscale.FindKind(kind)
-	if g.Startup > 0 { // Set the startup time on the group, because it may have come from the autoscaler being replaced.
+	// Set the startup time on the group, because it may have come from the autoscaler being replaced.
+	if g.Startup > 0 {
 		overrides = []string{group + ".startup=" + formatMetricValue(g.Startup.Seconds(), "lag_time")}
 	}
 	if kind == "fixed" {
@@ -52,7 +59,8 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 		b.addSetting("min", strconv.Itoa(maxPods))
 		b.settingsExplanation = "the group stays at its maximum size"
 		overrides = append(overrides, fmt.Sprintf("%s.members=%d", group, g.MembersKeyValueForPods(maxPods)))
-	} else if kind != "schedule" { // Add limits and a target, except to a scheduled autoscaler, which has only a timetable.
+	} else if kind != "schedule" {
+		// Add limits and a target, except to a scheduled autoscaler, which has only a timetable.
 		b.addCommonSettings()
 		b.addScalingTarget()
 	}
@@ -112,7 +120,10 @@ func (b *autoscalerBuilder) addCommonSettings() {
 	for _, t := range []struct {
 		key                 string
 		value, defaultValue time.Duration
-	}{{"interval", b.originalConfig.Interval, defaultAutoscalerInterval}, {"metric_delay", b.originalConfig.MetricDelay, 0}} {
+	}{
+		{"interval", b.originalConfig.Interval, defaultAutoscalerInterval},
+		{"metric_delay", b.originalConfig.MetricDelay, 0},
+	} {
 		if t.value != t.defaultValue {
 			b.addSetting(t.key, formatMetricValue(t.value.Seconds(), "lag_time"))
 		}
@@ -123,13 +134,16 @@ func (b *autoscalerBuilder) addCommonSettings() {
 // new kind can scale on the same metric.
 func (b *autoscalerBuilder) addScalingTarget() {
 	metric, target := scalingTarget(b.originalConfig)
-	key := slices.IndexFunc(b.newKind.ConfigKeys, func(k autoscale.ConfigKey) bool { return k.Name == b.newKind.TargetConfigKey })
+	key := slices.IndexFunc(b.newKind.ConfigKeys, func(k autoscale.ConfigKey) bool {
+		return k.Name == b.newKind.TargetConfigKey
+	})
 	switch {
 	case key < 0: // Add nothing, because this kind of autoscaler has no target setting.
 	case b.newKind.DefaultMetric != "" && metric == b.newKind.DefaultMetric:
 		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))
 	case b.newKind.DefaultMetric != "":
-		b.settingsExplanation = fmt.Sprintf("its default %s is %s", b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
+		b.settingsExplanation = fmt.Sprintf("its default %s is %s",
+			b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
 	default:
 		if target == 0 {
 			metric = "records_per_second"
@@ -137,11 +151,13 @@ func (b *autoscalerBuilder) addScalingTarget() {
 			if target == 0 {
 				return // Leave the target unset; the scenario parser will report that it is missing.
 			}
-			b.settingsExplanation = fmt.Sprintf("its target is %v %% of one consumer's capacity", 100*defaultTargetUtilization)
+			b.settingsExplanation = fmt.Sprintf("its target is %v %% of one consumer's capacity",
+				100*defaultTargetUtilization)
 		}
 		b.addSetting("metric", metric)
 		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))
-		if b.newKind.Name == "threshold" { // Scale down only below half the target, so that halving two consumers to one stays under the target.
+		// Scale down only below half the target, so that halving two consumers to one stays under the target.
+		if b.newKind.Name == "threshold" {
 			b.addSetting("scale_down_below", formatMetricValue(target/2, metric))
 		}
 	}
@@ -155,7 +171,8 @@ const defaultTargetUtilization = 0.7
 // is 0 if none is set.
 func scalingTarget(a *autoscale.Config) (metric string, target float64) {
 	key, target := a.TargetKeyAndValue()
-	if key == "target" && a.Metric == "cpu" { // Convert the CPU target from a fraction of the pod's CPU request to a fraction of busy time.
+	// Convert the CPU target from a fraction of the pod's CPU request to a fraction of busy time.
+	if key == "target" && a.Metric == "cpu" {
 		target /= a.CPUWhenBusy()
 	}
 	return a.Metric, target

@@ -24,7 +24,8 @@ func (t *Table) DescribeConstantColumns() []string {
 
 // looksConstant reports whether a column that no objective uses has the same text in all rows.
 func (t *Table) looksConstant(column int) bool {
-	return !t.Columns[column].IsUsedByObjective && !t.Columns[column].isAlwaysShown && len(t.rowsWhere(func(i int) bool { return t.FormatCell(i, column) != t.FormatCell(0, column) })) == 0
+	return !t.Columns[column].IsUsedByObjective && !t.Columns[column].isAlwaysShown &&
+		len(t.rowsWhere(func(i int) bool { return t.FormatCell(i, column) != t.FormatCell(0, column) })) == 0
 }
 
 // IsColumnShown reports whether a column appears in the human-readable table. A column is hidden if
@@ -33,9 +34,12 @@ func (t *Table) looksConstant(column int) bool {
 func (t *Table) IsColumnShown(column int) bool {
 	c := &t.Columns[column]
 	repeats := c.Name == metricname.RecordsLostAcked &&
-		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants }) &&
+		slices.ContainsFunc(t.Columns, func(c Column) bool {
+			return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants
+		}) &&
 		!slices.ContainsFunc(t.Rows, func(r Row) bool {
-			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
+			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords &&
+				!math.IsNaN(float64(r.Losses.SilentlyLostRecords))
 		})
 	return !t.looksConstant(column) && !repeats && c.Name != totalLostColumnName
 }
@@ -52,18 +56,26 @@ func (t *Table) DescribeLossColumns() string {
 		switch c := &t.Columns[k]; {
 		case !t.IsColumnShown(k):
 		case c.Name == silentlyLostColumn().Name:
-			sentences = append(sentences, "Silently lost: records "+t.RecordCountPeriod()+" that consumers never received, although producers saw no error.")
+			sentences = append(sentences, "Silently lost: records "+t.RecordCountPeriod()+
+				" that consumers never received, although producers saw no error.")
 		case c.Name == rejectedRecordsColumn().Name:
 			sentences = append(sentences, "Rejected: records "+t.RecordCountPeriod()+" that producers failed to send.")
-			if slices.ContainsFunc(t.Runs, func(run VariantRun) bool { return rejectsWritesToAvailablePartitions(&run) }) {
-				sentences = append(sentences, "This includes records for healthy partitions, because a full producer buffer rejects them too.")
+			if slices.ContainsFunc(t.Runs, func(run VariantRun) bool {
+				return rejectsWritesToAvailablePartitions(&run)
+			}) {
+				sentences = append(sentences,
+					"This includes records for healthy partitions, because a full producer buffer rejects them too.")
 			}
 		case c.Name == windowDelayColumn().Name:
-			sentences = append(sentences, "Result delay: the median time from the end of a window until its result is final.")
+			sentences = append(sentences,
+				"Result delay: the median time from the end of a window until its result is final.")
 		case c.Metric == metricname.DurabilityEndToEndNines:
 			sentences = append(sentences, "End-to-end nines: durability if rejected records count as lost.")
 		case c.Metric == metricname.ProduceStall && t.Runs[0].Set.Years != nil:
-			sentences = append(sentences, "Longest stall: the longest in any simulated year. It comes from rare incidents, so it varies widely by chance.")
+			sentences = append(
+				sentences, "Longest stall: the longest in any simulated year. It comes from rare incidents, "+
+					"so it varies widely by chance.",
+			)
 		}
 	}
 	return strings.Join(sentences, " ")

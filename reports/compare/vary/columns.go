@@ -20,7 +20,9 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
 		c := objectiveColumn(&runs[0].Spec.Objectives[i])
-		if !slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric && other.Unit == c.Unit }) {
+		if !slices.ContainsFunc(columns, func(other Column) bool {
+			return other.Metric == c.Metric && other.Unit == c.Unit
+		}) {
 			columns = append(columns, c)
 		}
 	}
@@ -85,7 +87,13 @@ func defaultColumns() []Column {
 		newMeanColumn(metricname.RolloutUsersAffected, "users affected"),
 		newMeanColumn(metricname.RolloutDetectionTime, "time to alarm"),
 		newMeanColumn(metricname.RolloutShadowOverhead, "cost of shadowing"),
-		withNaNForIncompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
+		withNaNForIncompleteLossCounts(Column{
+			Name:    totalLostColumnName,
+			Title:   "records lost",
+			Metric:  totalLostColumnName,
+			Unit:    "records",
+			valueOf: totalLostRecords,
+		}),
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
 		newMeanColumn(metricname.ProduceRate, "throughput"),
@@ -113,15 +121,27 @@ const consumerHoursTitle = "consumer-hours"
 const totalLostColumnName = "records.lost"
 
 func silentlyLostColumn() Column {
-	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *VariantRun) float64 {
-		return float64(lostRecordCountsOf(run).SilentlyLostRecords)
-	}}
+	return Column{
+		Name:   "lost.in_silence",
+		Title:  "silently lost",
+		Metric: "lost.in_silence",
+		Unit:   "records",
+		valueOf: func(run *VariantRun) float64 {
+			return float64(lostRecordCountsOf(run).SilentlyLostRecords)
+		},
+	}
 }
 
 func rejectedRecordsColumn() Column {
-	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *VariantRun) float64 {
-		return float64(lostRecordCountsOf(run).RejectedRecords)
-	}}
+	return Column{
+		Name:   "lost.seen_to_fail",
+		Title:  "rejected",
+		Metric: "lost.seen_to_fail",
+		Unit:   "records",
+		valueOf: func(run *VariantRun) float64 {
+			return float64(lostRecordCountsOf(run).RejectedRecords)
+		},
+	}
 }
 
 // PriceColumnName and LatencyColumnName name two columns that are not simulated metrics: the monthly price,
@@ -137,12 +157,24 @@ func yearlyModelColumns() []Column {
 	return []Column{
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
-		{Name: PriceColumnName, Title: "monthly price", Metric: PriceColumnName, Unit: "USD", valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
+		{
+			Name:    PriceColumnName,
+			Title:   "monthly price",
+			Metric:  PriceColumnName,
+			Unit:    "USD",
+			valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
+		},
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
 		newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
-		{Name: LatencyColumnName, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *VariantRun) float64 {
-			return nanIfZero(run.Set.Years.Latency.P99)
-		}},
+		{
+			Name:   LatencyColumnName,
+			Title:  "p99 latency",
+			Metric: "years.quiet_produce_latency",
+			Unit:   "s",
+			valueOf: func(run *VariantRun) float64 {
+				return nanIfZero(run.Set.Years.Latency.P99)
+			},
+		},
 		newMeanColumn(metricname.ProduceAvailability, "write availability"),
 		newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
 	}
@@ -163,7 +195,8 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 	case runs[0].Set.Years != nil:
 		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
-		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")}, defaultColumns()...), maxColumns
+		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")},
+			defaultColumns()...), maxColumns
 	}
 	return defaultColumns(), maxColumns
 }
@@ -182,12 +215,18 @@ func totalLostRecords(run *VariantRun) float64 {
 const noticeableDelaySeconds = 1
 
 func newMaxColumn(metric, title string) Column {
-	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minValueToShow: noticeableDelaySeconds, valueOf: func(run *VariantRun) float64 {
-		if m, found := run.Set.Metric(metric); found {
-			return run.Set.EstimateMax(m).Value
-		}
-		return math.NaN()
-	}}
+	return Column{
+		Name:           "max(" + metric + ")",
+		Title:          title,
+		Metric:         metric,
+		minValueToShow: noticeableDelaySeconds,
+		valueOf: func(run *VariantRun) float64 {
+			if m, found := run.Set.Metric(metric); found {
+				return run.Set.EstimateMax(m).Value
+			}
+			return math.NaN()
+		},
+	}
 }
 
 // newMedianColumn returns a column with the median of a distribution metric.
@@ -226,14 +265,20 @@ func newMeanColumn(metric, title string) Column {
 // objectiveColumn returns a column with the observed value of an objective.
 func objectiveColumn(o *scenario.Objective) Column {
 	name := objectiveStatistic(o)
-	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, IsUsedByObjective: true, valueOf: func(run *VariantRun) float64 {
-		for i := range run.Set.Objectives {
-			if i < len(run.Spec.Objectives) && objectiveStatistic(&run.Spec.Objectives[i]) == name {
-				return run.Set.Objectives[i].Observed
+	c := Column{
+		Name:              name,
+		Title:             columnTitle(name),
+		Metric:            o.Metric,
+		IsUsedByObjective: true,
+		valueOf: func(run *VariantRun) float64 {
+			for i := range run.Set.Objectives {
+				if i < len(run.Spec.Objectives) && objectiveStatistic(&run.Spec.Objectives[i]) == name {
+					return run.Set.Objectives[i].Observed
+				}
 			}
-		}
-		return math.NaN()
-	}}
+			return math.NaN()
+		},
+	}
 	if o.Aggregate == scenario.AggregateProbability {
 		c.Unit = "ratio"
 	}

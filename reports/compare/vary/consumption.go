@@ -12,14 +12,22 @@ import (
 // variesProtocolOrClient reports whether a key selects a group protocol or a client library. Those
 // choices trade throughput and lag against duplicates and ordering.
 func variesProtocolOrClient(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool { return strings.HasSuffix(key, ".protocol") || strings.HasSuffix(key, ".client") })
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return strings.HasSuffix(key, ".protocol") || strings.HasSuffix(key, ".client")
+	})
 }
 
 // consumptionColumns returns the columns of such a comparison. They are shown even if all variants
 // have the same value, because "no difference" is part of the answer.
 func consumptionColumns() []Column {
 	columns := []Column{
-		{Name: deliveryRateColumnName, Title: "throughput (records/s)", Metric: deliveryRateColumnName, Unit: "records", valueOf: deliveryRate},
+		{
+			Name:    deliveryRateColumnName,
+			Title:   "throughput (records/s)",
+			Metric:  deliveryRateColumnName,
+			Unit:    "records",
+			valueOf: deliveryRate,
+		},
 		newMaxColumn(metricname.LagTime, "peak lag"),
 		newMeanColumn(metricname.RecordsDuplicatedConsumed, "processed twice"),
 		newMeanColumn(metricname.RecordsOutOfOrder, "out of order"),

@@ -18,7 +18,9 @@ func TestThroughputIsShownForProtocolsAndClientsEvenIfEqual(t *testing.T) {
 		r.Set.Grid = result.Grid{Step: time.Second, Count: 5}
 		r.Set.Series = []result.SeriesSummary{{Name: "records.delivered", Mean: []float64{0, 7, 100, 200, 9000}}}
 	}
-	for key, want := range map[string]bool{"consumers.g.protocol": true, "producers.p.client": true, "consumers.g.members": false} {
+	for key, want := range map[string]bool{
+		"consumers.g.protocol": true, "producers.p.client": true, "consumers.g.members": false,
+	} {
 		table := NewTable([]string{key}, runs, nil)
 		k := slices.IndexFunc(table.Columns, func(c Column) bool { return c.Name == deliveryRateColumnName })
 		if got := k >= 0 && table.IsColumnShown(k) && table.FormatCell(0, k) == "150"; got != want {
@@ -35,7 +37,10 @@ func TestThroughputIsThatOfTheVariedGroup(t *testing.T) {
 		r.Spec.Duration = 2 * time.Second
 		r.Set.Grid = result.Grid{Step: time.Second, Count: 4}
 		r.Set.Metrics = []result.Metric{{Name: "records.delivered{topic=jobs}", Mean: 1200}}
-		r.Set.Series = []result.SeriesSummary{{Name: "lag.records{group=g}", Mean: []float64{0, 480, 960, 0}}, {Name: "records.delivered", Mean: []float64{0, 9000, 9000, 0}}}
+		r.Set.Series = []result.SeriesSummary{
+			{Name: "lag.records{group=g}", Mean: []float64{0, 480, 960, 0}},
+			{Name: "records.delivered", Mean: []float64{0, 9000, 9000, 0}},
+		}
 	}
 	columns := selectColumns([]string{"consumers.g.protocol"}, runs)
 	k := slices.IndexFunc(columns, func(c Column) bool { return c.Name == deliveryRateColumnName })

@@ -34,10 +34,15 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	rows := t.rowsWithCountedLosses()
 	lines := []SummaryLine{{"Silent loss", t.describeSilentLoss(row, rows)}}
 	if t.hasRecordsDeletedAfterReading(row) {
-		lines = append(lines, SummaryLine{"Old records", "Rare incidents can still destroy records that consumers have already read. These do not count as lost. To see how many, use `run --years 1`."})
+		lines = append(lines, SummaryLine{
+			"Old records",
+			"Rare incidents can still destroy records that consumers have already read. These do not count as lost. " +
+				"To see how many, use `run --years 1`.",
+		})
 	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
-		text := format.RoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
+		text := format.RoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." +
+			t.describeMainRejectionCause(row)
 		if t.Runs[row].Set.MeanOrZero(metricname.RecordsLostClientCrash) < rejected/2 {
 			text += " The application gets an error and can send these records again."
 		}
@@ -46,8 +51,10 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	latency := func(i int) float64 { return produceLatencyP99(&t.Runs[i]) }
 	fastest, _ := t.rowsWithMinAndMaxValue(rows, latency)
 	if latency(row) > latency(fastest)*(1+notableRelativeDifference) {
-		lines = append(lines, SummaryLine{"Latency", fmt.Sprintf("A write takes %s (p99). With the fastest option, it takes %s.",
-			formatColumnValue(latency(row), "s"), formatColumnValue(latency(fastest), "s"))})
+		lines = append(lines, SummaryLine{
+			"Latency", fmt.Sprintf("A write takes %s (p99). With the fastest option, it takes %s.",
+				formatColumnValue(latency(row), "s"), formatColumnValue(latency(fastest), "s")),
+		})
 	}
 	return lines
 }
@@ -112,8 +119,11 @@ func (t *Table) describeMainRejectionCause(row int) string {
 	}
 	for _, p := range parts {
 		if byCause[p.Cause] > total/2 {
-			text := " Main cause: " + scenario.FailureCauseTitle(p.Cause) + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
-			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool { return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun }) {
+			text := " Main cause: " + scenario.FailureCauseTitle(p.Cause) +
+				describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
+			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool {
+				return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun
+			}) {
 				text += " Such incidents are rare. In a typical year, the number is much lower."
 			} else if count := math.Round(p.Often); count > 1 {
 				text += " That happens about " + format.RoundedCount(count) + " times " + t.RecordCountPeriod() + "."

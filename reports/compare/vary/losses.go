@@ -49,7 +49,9 @@ func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
 // usesAcksZero reports whether any producer in the run uses acks=0, and therefore never learns of
 // its losses.
 func usesAcksZero(run *VariantRun) bool {
-	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone })
+	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool {
+		return p.Config.Acks == scenario.AcksNone
+	})
 }
 
 // HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
@@ -85,5 +87,6 @@ func withNaNForIncompleteLossCounts(c Column) Column {
 func rejectsWritesToAvailablePartitions(run *VariantRun) bool {
 	const minRatio = 1.5
 	unavailable := 1 - run.Set.MeanOrZero(metricname.ProduceAvailability)
-	return unavailable > 0 && run.Set.MeanOrZero(metricname.RecordsLostBuffer) > minRatio*unavailable*run.Set.MeanOrZero(metricname.RecordsGenerated)
+	return unavailable > 0 && run.Set.MeanOrZero(metricname.RecordsLostBuffer) > minRatio*unavailable*
+		run.Set.MeanOrZero(metricname.RecordsGenerated)
 }

@@ -21,7 +21,9 @@ func VariantNames(keys []string, values [][]string) []string {
 			return shortValueNames(all)
 		}
 		for i, name := range shortValueNames(all) {
-			settings[i] = append(settings[i], formatSetting(strings.Replace(key, "replication_factor", "RF", 1), name, all[i])) // Abbreviate the key to leave room for the table's other columns.
+			// Abbreviate the key to leave room for the table's other columns.
+			settings[i] = append(settings[i],
+				formatSetting(strings.Replace(key, "replication_factor", "RF", 1), name, all[i]))
 		}
 	}
 	names := make([]string, len(values))

@@ -36,11 +36,13 @@ const minRelativeCostDifference = 0.01
 // A rankingCriterion is a quantity, such as lost records, by which scenario variants are ranked.
 // Lower is better. It applies even if no objective refers to the quantity.
 type rankingCriterion struct {
-	valueFormat             string // format string that describes the value, such as "stalls writes for up to %s"
-	farWorsePhrase          string // what options that are much worse do, such as "reject far more records"
-	unit                    string
-	minComparedValue        float64  // floor for the better of two compared values, so that tiny values do not inflate their ratio
-	penaltyWeight           int      // ranking penalty for a variant that is much worse on this criterion; 0 means report only
+	valueFormat    string // format string that describes the value, such as "stalls writes for up to %s"
+	farWorsePhrase string // what options that are much worse do, such as "reject far more records"
+	unit           string
+	// floor for the better of two compared values, so that tiny values do not inflate their ratio
+	minComparedValue float64
+	// ranking penalty for a variant that is much worse on this criterion; 0 means report only
+	penaltyWeight           int
 	objectiveMetricPrefixes []string // prefixes of the metric names by which an objective can limit this criterion
 	valueOf                 func(*VariantRun) float64
 }
@@ -95,13 +97,16 @@ func produceLatencyP99(run *VariantRun) float64 {
 // isWorseByFactor reports whether the criterion's value is more than factor times as large in run a as in
 // run b.
 func (c *rankingCriterion) isWorseByFactor(a, b *VariantRun, factor float64) bool {
-	return c.valueOf(a) > factor*max(c.valueOf(b), c.minComparedValue) // The comparison is false if either value is NaN.
+	// The comparison is false if either value is NaN.
+	return c.valueOf(a) > factor*max(c.valueOf(b), c.minComparedValue)
 }
 
 // hasObjective reports whether the scenario has an objective that limits the criterion.
 func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-		return slices.ContainsFunc(c.objectiveMetricPrefixes, func(prefix string) bool { return strings.HasPrefix(o.Metric, prefix) })
+		return slices.ContainsFunc(c.objectiveMetricPrefixes, func(prefix string) bool {
+			return strings.HasPrefix(o.Metric, prefix)
+		})
 	})
 }
 
@@ -110,7 +115,9 @@ func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 func (t *Table) decisiveDrawbacks(row int) []rankingCriterion {
 	passing := t.rowsWithVerdict(result.Pass)
 	return slices.DeleteFunc(rankingCriteria(), func(c rankingCriterion) bool {
-		isFarBetter := func(other int) bool { return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio) }
+		isFarBetter := func(other int) bool {
+			return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio)
+		}
 		return c.penaltyWeight == 0 || c.hasObjective(t.Runs[row].Spec) || !slices.ContainsFunc(passing, isFarBetter)
 	})
 }
@@ -158,7 +165,8 @@ func (t *Table) describeRecommendationReason() string {
 	}
 	if passing := t.rowsWithVerdict(result.Pass); len(passing) > 1 {
 		others := slices.DeleteFunc(slices.Clone(passing), func(i int) bool { return i == chosen })
-		text = fmt.Sprintf("%d of %d options meet %s. %s", len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
+		text = fmt.Sprintf("%d of %d options meet %s. %s",
+			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
 	silentLoss := rankingCriteria()[0]
 	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
@@ -188,7 +196,9 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 			rank = "none has a cheaper cluster, so the first one is recommended"
 		default:
 			theirs := slices.DeleteFunc(t.decisiveDrawbacks(row), func(c rankingCriterion) bool {
-				return slices.ContainsFunc(own, func(o rankingCriterion) bool { return o.farWorsePhrase == c.farWorsePhrase })
+				return slices.ContainsFunc(own, func(o rankingCriterion) bool {
+					return o.farWorsePhrase == c.farWorsePhrase
+				})
 			})
 			if len(theirs) > 0 && !slices.Contains(drawbacks, theirs[0].farWorsePhrase) {
 				drawbacks = append(drawbacks, theirs[0].farWorsePhrase)
@@ -204,7 +214,8 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 		return "The other passing options would " + strings.Join(drawbacks, " or ") + "."
 	}
 	worse := slices.DeleteFunc(slices.Clone(others), func(row int) bool { return t.penalty(row) <= t.penalty(chosen) })
-	return "Of these, " + t.listOptions(worse) + " would " + strings.Join(drawbacks, " or ") + ". Among the other " + strconv.Itoa(len(others)+1-len(worse)) + ", " + rank + "."
+	return "Of these, " + t.listOptions(worse) + " would " + strings.Join(drawbacks, " or ") + ". Among the other " +
+		strconv.Itoa(len(others)+1-len(worse)) + ", " + rank + "."
 }
 
 // alternativeRows returns the other passing rows that the user may prefer. These are the best one on
@@ -221,7 +232,9 @@ func (t *Table) alternativeRows() (rows []int) {
 		}
 	}
 	for _, c := range rankingCriteria() {
-		better := slices.DeleteFunc(slices.Clone(passing), func(i int) bool { return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio) })
+		better := slices.DeleteFunc(slices.Clone(passing), func(i int) bool {
+			return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio)
+		})
 		if len(better) > 0 {
 			add(t.bestRowBy(better, append([]rankingCriterion{c}, rankingCriteria()...)...))
 		}
@@ -278,7 +291,8 @@ func (t *Table) describeAlternative(row int) string {
 		if c.unit == "records" {
 			value += " records " + t.RecordCountPeriod()
 		}
-		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " + formatColumnValue(c.valueOf(&t.Runs[chosen]), c.unit) + "."
+		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " +
+			formatColumnValue(c.valueOf(&t.Runs[chosen]), c.unit) + "."
 		if c.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], reportedDrawbackRatio) {
 			sentences = append(sentences, "It "+phrase)
 		} else if c.isWorseByFactor(&t.Runs[row], &t.Runs[chosen], reportedDrawbackRatio) {
@@ -305,7 +319,9 @@ func (t *Table) describeCostDifference(row, other int) (clause string) {
 	own := t.consumerSeconds(row)
 	reference := t.consumerSeconds(other)
 	if math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
-		clause += fmt.Sprintf(", with %s %s instead of %s", formatColumnValue(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(), formatColumnValue(reference, "member-seconds"))
+		clause += fmt.Sprintf(", with %s %s instead of %s",
+			formatColumnValue(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(),
+			formatColumnValue(reference, "member-seconds"))
 	}
 	return clause
 }

@@ -21,7 +21,9 @@ func yearlyRun(name, objective string, verdict result.Verdict, price, silent, re
 	run.MonthlyPriceUSD = price
 	run.Spec.Objectives = []scenario.Objective{{Metric: objective}}
 	run.Set.Years = &result.YearlyResult{Span: 1}
-	run.Set.Metrics = []result.Metric{{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected}}
+	run.Set.Metrics = []result.Metric{
+		{Name: "records.lost.acked", Mean: silent}, {Name: "records.lost.buffer", Mean: rejected},
+	}
 	return run
 }
 
@@ -42,7 +44,8 @@ func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 			yearlyRun("4", c.objective, result.Pass, 11000, 0, 5.5e6),
 		}, nil)
 		if *table.FirstPassingRowIndex != 1 || *table.RecommendedRowIndex != c.want {
-			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.FirstPassingRowIndex, *table.RecommendedRowIndex, c.want)
+			t.Errorf("%s: first %d, recommended %d; want 1 and %d",
+				name, *table.FirstPassingRowIndex, *table.RecommendedRowIndex, c.want)
 		}
 		messages.Check(t, name, table.Summary().String())
 		for i, column := range table.Columns {
@@ -63,7 +66,8 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 		runs := []VariantRun{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
 		for i := range 1 + random.IntN(5) {
 			verdict := []result.Verdict{result.Pass, result.Pass, result.Fail}[random.IntN(3)]
-			runs = append(runs, yearlyRun(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
+			runs = append(runs, yearlyRun(fmt.Sprint(i+1), "produce.availability", verdict,
+				500*float64(1+random.IntN(4)), figure(), figure()))
 		}
 		table := NewTable([]string{"k"}, runs, nil)
 		chosen := table.Rows[*table.RecommendedRowIndex]
@@ -79,7 +83,8 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 					phrases = append(phrases, fmt.Sprintf(c.valueFormat, formatColumnValue(value, c.unit)))
 				}
 			}
-			if len(phrases) > 0 && !slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(stated, p) }) {
+			if len(phrases) > 0 &&
+				!slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(stated, p) }) {
 				t.Errorf("seed %d: %q contains none of %q", seed, stated, phrases)
 			}
 		}
@@ -117,7 +122,8 @@ func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 		run.Set.Objectives[0].Unit = "s"
 		runs = append(runs, run)
 	}
-	messages.Check(t, "the third is closest", NewTable([]string{"consumers.g.autoscaler.max"}, runs, nil).Summary().String())
+	messages.Check(t, "the third is closest",
+		NewTable([]string{"consumers.g.autoscaler.max"}, runs, nil).Summary().String())
 }
 
 // A loose objective lets the least durable option win. The summary must state its loss, why it wins,
@@ -129,10 +135,17 @@ func TestSummaryOffersDurableAlternative(t *testing.T) {
 	for _, c := range []struct {
 		acks, factor            string
 		price, silent, rejected float64
-	}{{"1", "2", 6626, 302196, 42381}, {"1", "3", 7833, 26336, 65474}, {"all", "2", 6626, 0, 289e6}, {"all", "3", 7833, 0, 18.7e6}} {
+	}{
+		{"1", "2", 6626, 302196, 42381},
+		{"1", "3", 7833, 26336, 65474},
+		{"all", "2", 6626, 0, 289e6},
+		{"all", "3", 7833, 0, 18.7e6},
+	} {
 		run := yearlyRun("", "durability.acked.nines", result.Pass, c.price, c.silent, c.rejected)
 		run.VariedValues = []string{c.acks, c.factor}
-		run.Spec.Clusters = []scenario.Cluster{{Brokers: slices.Repeat([]scenario.Broker{{Hardware: &scenario.Hardware{Name: "m5.large"}}}, 3)}}
+		run.Spec.Clusters = []scenario.Cluster{
+			{Brokers: slices.Repeat([]scenario.Broker{{Hardware: &scenario.Hardware{Name: "m5.large"}}}, 3)},
+		}
 		runs = append(runs, run)
 	}
 	table := NewTable([]string{"producers.p.config.acks", "topics.t.replication_factor"}, runs, nil)
@@ -158,11 +171,14 @@ func TestSweepShowsWhatWindowSettingsCost(t *testing.T) {
 		run := runWithVerdicts(grace, verdict)
 		objectives := run.Set.Objectives
 		run.Set = resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
-			resulttest.NewRunBuilder().WithValue("windows.wrong", wrong).WithValue("windows.state", stateMiB*(1<<20)).WithDistribution("windows.delay", int64(delay)))
+			resulttest.NewRunBuilder().WithValue("windows.wrong", wrong).WithValue("windows.state", stateMiB*
+				(1<<20)).WithDistribution("windows.delay", int64(delay)))
 		run.Set.Objectives = objectives
 		return run
 	}
-	table := NewTable([]string{"grace"}, []VariantRun{option("2s", result.Fail, 900, 80, 2*time.Second), option("30s", result.Pass, 0, 120, 30*time.Second)}, nil)
+	table := NewTable([]string{"grace"}, []VariantRun{
+		option("2s", result.Fail, 900, 80, 2*time.Second), option("30s", result.Pass, 0, 120, 30*time.Second),
+	}, nil)
 	var cells []string
 	for k := range table.Columns {
 		if table.IsColumnShown(k) {

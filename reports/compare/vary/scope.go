@@ -34,7 +34,8 @@ type variedScope struct {
 func scopeOf(keys []string, spec *scenario.Spec) (scope variedScope) {
 	isOnlyOwner := func(list, name string) bool {
 		own := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !strings.HasPrefix(key, list) })
-		return len(own) > 0 && !slices.ContainsFunc(own, func(key string) bool { return !strings.HasPrefix(key, list+name+".") })
+		return len(own) > 0 &&
+			!slices.ContainsFunc(own, func(key string) bool { return !strings.HasPrefix(key, list+name+".") })
 	}
 	for i := range spec.Groups {
 		if name := spec.Groups[i].Name; len(spec.Groups) > 1 && isOnlyOwner("consumers.", name) {
@@ -72,7 +73,8 @@ func (s variedScope) notes(columns []Column) (notes []string) {
 	for i := 0; i < len(columns) && s.group != ""; i++ {
 		switch c := &columns[i]; {
 		case c.Name == deliveryRateColumnName:
-			notes = append(notes, "Throughput, lag, duplicates and ordering are those of group "+s.group+", unless an objective uses the column.")
+			notes = append(notes, "Throughput, lag, duplicates and ordering are those of group "+s.group+
+				", unless an objective uses the column.")
 		case c.Name == metricname.ConsumersTime && !c.IsSameInAllVariants:
 			notes = append(notes, "The "+c.Title+" include all groups.")
 		}
@@ -96,7 +98,8 @@ func (s variedScope) groupDeliveryRate(run *VariantRun) float64 {
 	}
 	for _, t := range run.Spec.Groups[i].Topics {
 		label := metricname.OfTopic(run.Spec.Topics[t].Name)
-		records += run.Set.MeanOrZero(metricname.RecordsDelivered+label) + run.Set.MeanOrZero(metricname.RecordsInFlightAtEnd+label)
+		records += run.Set.MeanOrZero(metricname.RecordsDelivered+label) +
+			run.Set.MeanOrZero(metricname.RecordsInFlightAtEnd+label)
 	}
 	return max(0, records) / run.Spec.Duration.Seconds()
 }

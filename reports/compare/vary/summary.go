@@ -31,7 +31,8 @@ func (t *Table) Summary() Summary {
 	if subject == nil {
 		subject = t.mostDurableRow()
 		if subject != nil {
-			s.Reason = strings.TrimSpace(s.Reason + " The most durable option is " + t.OptionName(*subject) + ", so the summary describes that one.")
+			s.Reason = strings.TrimSpace(s.Reason + " The most durable option is " + t.OptionName(*subject) +
+				", so the summary describes that one.")
 		}
 	}
 	if subject != nil {
@@ -43,7 +44,8 @@ func (t *Table) Summary() Summary {
 		s.Lines = append(s.Lines, SummaryLine{"Alternative", t.describeAlternative(row)})
 		s.hasPrice = s.hasPrice || t.differInPrice(row, *t.RecommendedRowIndex)
 	}
-	s.Lines = slices.Concat(s.Lines, t.summarizeFailures(), t.summarizeUndecidedObjectives(), t.summarizeUncountedLosses(), t.summarizeCoverage())
+	s.Lines = slices.Concat(s.Lines, t.summarizeFailures(), t.summarizeUndecidedObjectives(),
+		t.summarizeUncountedLosses(), t.summarizeCoverage())
 	return s
 }
 
@@ -80,12 +82,23 @@ func (t *Table) summarizeVerdict() Summary {
 	case t.Rows[0].Verdict == "":
 		return Summary{Headline: "There is no recommendation, because the scenario has no objectives."}
 	case t.RecommendedRowIndex != nil:
-		return Summary{Headline: "Recommended: " + t.OptionName(*t.RecommendedRowIndex) + ".", Reason: t.describeRecommendationReason()}
+		return Summary{
+			Headline: "Recommended: " + t.OptionName(*t.RecommendedRowIndex) + ".",
+			Reason:   t.describeRecommendationReason(),
+		}
 	case undecided == 1 && len(t.Rows) > 1:
 		row := t.rowsWhere(func(row int) bool { return t.Rows[row].Verdict != result.Fail.String() })[0]
-		return Summary{Headline: "The best option is " + t.OptionName(row) + ".", Reason: "It is the only one that fails no objective, but these runs cannot confirm that it meets " + t.objectivesPhrase() + "."}
+		return Summary{
+			Headline: "The best option is " + t.OptionName(row) + ".",
+			Reason: "It is the only one that fails no objective, but these runs cannot confirm that it meets " +
+				t.objectivesPhrase() + ".",
+		}
 	case undecided > 0:
-		return Summary{Headline: "No option can be recommended yet.", Reason: fmt.Sprintf("%d of %d options may meet %s, but the result is inconclusive.", undecided, len(t.Rows), t.objectivesPhrase())}
+		return Summary{
+			Headline: "No option can be recommended yet.",
+			Reason: fmt.Sprintf("%d of %d options may meet %s, but the result is inconclusive.",
+				undecided, len(t.Rows), t.objectivesPhrase()),
+		}
 	}
 	return Summary{Headline: "No option meets " + t.objectivesPhrase() + "."}
 }
@@ -133,8 +146,11 @@ func (t *Table) summarizeCluster(row int) []SummaryLine {
 		hardware = "based on " + hardware
 	}
 	text := fmt.Sprintf("%s (%s)%s. With storage, controllers and cross-zone traffic, the cluster costs %s per month.",
-		format.Count(len(brokers), "broker"), hardware, describeLoad(run.Spec), formatColumnValue(run.MonthlyPriceUSD, "USD"))
-	if slices.ContainsFunc(run.Spec.Faults, func(f scenario.Fault) bool { return f.Process != nil && f.Process.Cause != "" }) {
+		format.Count(len(brokers), "broker"), hardware, describeLoad(run.Spec),
+		formatColumnValue(run.MonthlyPriceUSD, "USD"))
+	if slices.ContainsFunc(run.Spec.Faults, func(f scenario.Fault) bool {
+		return f.Process != nil && f.Process.Cause != ""
+	}) {
 		text += " The simulation assumes typical failure rates, which are estimates."
 	}
 	return []SummaryLine{{"Cluster", text}}
@@ -175,7 +191,8 @@ func (t *Table) summarizeWindowCosts(row int) []SummaryLine {
 		valueOf := func(i int) float64 { return c.column.valueOf(&t.Runs[i]) }
 		least, _ := t.rowsWithMinAndMaxValue(t.rowsWhere(func(int) bool { return true }), valueOf)
 		if valueOf(row) > (1+notableRelativeDifference)*valueOf(least) {
-			sentences = append(sentences, fmt.Sprintf(c.format, formatColumnValue(valueOf(row), c.unit), formatColumnValue(valueOf(least), c.unit), t.OptionName(least)))
+			sentences = append(sentences, fmt.Sprintf(c.format, formatColumnValue(valueOf(row), c.unit),
+				formatColumnValue(valueOf(least), c.unit), t.OptionName(least)))
 		}
 	}
 	if len(sentences) == 0 {
@@ -195,12 +212,15 @@ func (t *Table) summarizeFailures() (lines []SummaryLine) {
 		switch len(rows) {
 		case 0:
 		case len(t.Rows):
-			lines = append(lines, SummaryLine{"Failed", "Every option fails " + o.Expression + "." + t.describeClosestOption(k)})
+			lines = append(lines, SummaryLine{
+				"Failed", "Every option fails " + o.Expression + "." + t.describeClosestOption(k),
+			})
 		case 1:
 			lines = append(lines, SummaryLine{"Failed", t.listOptions(rows) + " fails " + o.Expression + "."})
 		default:
 			text := t.listOptions(rows) + " fail " + o.Expression + "."
-			if len(rows) == 2 && len(t.VariedKeys) == 2 { // Names such as "acks=1 with RF=2" are hard to separate when joined by "and".
+			// Names such as "acks=1 with RF=2" are hard to separate when joined by "and".
+			if len(rows) == 2 && len(t.VariedKeys) == 2 {
 				text = "2 options fail " + o.Expression + ": " + strings.Join(t.optionNames(rows), "; ") + "."
 			}
 			lines = append(lines, SummaryLine{"Failed", text})
@@ -242,7 +262,8 @@ func (t *Table) describeClosestOption(k int) string {
 	}
 	row := slices.Index(gaps, slices.Min(gaps))
 	for i := range gaps { // Among options that are about as close, prefer one that loses clearly fewer records.
-		if gaps[i] <= threshold && totalLostRecords(&t.Runs[i])*(1+notableRelativeDifference) < totalLostRecords(&t.Runs[row]) {
+		if gaps[i] <= threshold &&
+			totalLostRecords(&t.Runs[i])*(1+notableRelativeDifference) < totalLostRecords(&t.Runs[row]) {
 			row = i
 		}
 	}
@@ -259,7 +280,8 @@ func (t *Table) describeClosestOption(k int) string {
 func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 	for k, o := range t.Rows[0].Objectives {
 		rows := t.rowsWhere(func(i int) bool {
-			isCandidate := t.Rows[i].Verdict != result.Fail.String() && (t.FirstPassingRowIndex == nil || i < *t.FirstPassingRowIndex)
+			isCandidate := t.Rows[i].Verdict != result.Fail.String() &&
+				(t.FirstPassingRowIndex == nil || i < *t.FirstPassingRowIndex)
 			return isCandidate && t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Inconclusive, result.NoData)
 		})
 		if len(rows) > 0 {
@@ -268,7 +290,8 @@ func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 			if nines, found := t.durabilityObjectiveNines(k); found {
 				goal = "your objective of " + format.Number(nines) + " nines"
 			}
-			text := "It is not yet clear whether " + t.listOptions(rows) + verb + goal + ". " + t.describeMissingEvidence(rows, k)
+			text := "It is not yet clear whether " + t.listOptions(rows) + verb + goal + ". " +
+				t.describeMissingEvidence(rows, k)
 			lines = append(lines, SummaryLine{"Inconclusive", text})
 		}
 	}
@@ -300,5 +323,10 @@ func (t *Table) summarizeUncountedLosses() []SummaryLine {
 	if len(rows) == 0 {
 		return nil
 	}
-	return []SummaryLine{{"Not counted", "The losses of " + t.listOptions(rows) + " are unknown, because acks=0 hides them from the producer."}}
+	return []SummaryLine{
+		{
+			"Not counted",
+			"The losses of " + t.listOptions(rows) + " are unknown, because acks=0 hides them from the producer.",
+		},
+	}
 }

@@ -35,8 +35,12 @@ func clientUpgradeNotes(before, after *scenario.Spec) []string {
 	for i := range min(len(before.Producers), len(after.Producers)) {
 		a, b := &before.Producers[i], &after.Producers[i]
 		if a.ClientVersion != b.ClientVersion && a.Config.Linger != b.Config.Linger {
-			return []string{fmt.Sprintf("Java clients are upgraded with the cluster, which changes the default linger.ms from %d to %d. "+
-				"To upgrade only the brokers, set the producers' client_version.", a.Config.Linger.Milliseconds(), b.Config.Linger.Milliseconds())}
+			return []string{
+				fmt.Sprintf("Java clients are upgraded with the cluster, "+
+					"which changes the default linger.ms from %d to %d. "+
+					"To upgrade only the brokers, set the producers' client_version.", a.Config.Linger.Milliseconds(),
+					b.Config.Linger.Milliseconds()),
+			}
 		}
 	}
 	return nil
@@ -44,17 +48,21 @@ func clientUpgradeNotes(before, after *scenario.Spec) []string {
 
 func clusterUpgradeNotes(before, after *scenario.Cluster) (notes []string) {
 	if after.ELR && !before.ELR {
-		notes = append(notes, fmt.Sprintf("Kafka %s has eligible leader replicas, as a new cluster does. An upgraded cluster gets them "+
-			"only when the feature is enabled; to leave them off, set features.eligible_leader_replicas to false.", after.Version))
+		notes = append(notes,
+			fmt.Sprintf("Kafka %s has eligible leader replicas, as a new cluster does. An upgraded cluster gets them "+
+				"only when the feature is enabled; to leave them off, set features.eligible_leader_replicas to false.",
+				after.Version))
 	}
 	switch was, is := before.Config.SessionTimeout, after.Config.SessionTimeout; {
 	case !before.UsesZooKeeper || after.Version.IsKafka3():
 	case was == is:
 		notes = append(notes, fmt.Sprintf("Kafka %s keeps the session timeout of the ZooKeeper cluster, %s. "+
-			"To include the migration to KRaft, also vary broker.session.timeout.ms.", after.Version, format.ExactDuration(is)))
+			"To include the migration to KRaft, also vary broker.session.timeout.ms.", after.Version,
+			format.ExactDuration(is)))
 	default:
 		notes = append(notes, fmt.Sprintf("Kafka %s includes the migration from ZooKeeper to KRaft, "+
-			"which changes the brokers' session timeout from %s to %s.", after.Version, format.ExactDuration(was), format.ExactDuration(is)))
+			"which changes the brokers' session timeout from %s to %s.", after.Version, format.ExactDuration(was),
+			format.ExactDuration(is)))
 	}
 	return notes
 }

@@ -16,7 +16,8 @@ func SplitValues(text string) ([]string, error) {
 	from := 0
 	for i, c := range text {
 		quoted := len(closers) > 0 && (closers[len(closers)-1] == '"' || closers[len(closers)-1] == '\'')
-		canOpenQuote := strings.TrimSpace(text[from:i]) == "" || len(closers) > 0 // A quote can open only at the start of a value or inside brackets, so "day's" opens none.
+		// A quote can open only at the start of a value or inside brackets, so "day's" opens none.
+		canOpenQuote := strings.TrimSpace(text[from:i]) == "" || len(closers) > 0
 		switch {
 		case len(closers) > 0 && c == closers[len(closers)-1]:
 			closers = closers[:len(closers)-1]
@@ -33,7 +34,8 @@ func SplitValues(text string) ([]string, error) {
 		}
 	}
 	if len(closers) > 0 {
-		return nil, fmt.Errorf("a %c is missing at the end of %s", closers[len(closers)-1], strings.TrimSpace(text[from:]))
+		return nil, fmt.Errorf("a %c is missing at the end of %s",
+			closers[len(closers)-1], strings.TrimSpace(text[from:]))
 	}
 	values = append(values, strings.TrimSpace(text[from:]))
 	if slices.Contains(values, "") {
@@ -41,7 +43,8 @@ func SplitValues(text string) ([]string, error) {
 	}
 	for i := 1; i < len(values); i++ {
 		if number := values[i-1] + "," + values[i]; strings.Contains(text, number) && isSplitNumber(number) {
-			return nil, fmt.Errorf("the comma in %s separates two values; write numbers without thousands separators", number)
+			return nil, fmt.Errorf("the comma in %s separates two values; write numbers without thousands separators",
+				number)
 		}
 	}
 	return values, nil
@@ -74,7 +77,9 @@ func shortValueNames(all []string) []string {
 		names[i] = fmt.Sprintf("value %d", i+1)
 	}
 	for _, candidates := range [][]string{kindEntriesOfMaps(values), distinguishingEntries(values), values} {
-		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool { return name == "" || len([]rune(name)) > maxValueNameLength }) {
+		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool {
+			return name == "" || len([]rune(name)) > maxValueNameLength
+		}) {
 			names = candidates
 		}
 	}
@@ -111,7 +116,9 @@ func distinguishingEntries(values []string) []string {
 	names := make([]string, 0, len(values))
 	for _, value := range values {
 		unique := slices.DeleteFunc(yamlMapEntries(value), func(e string) bool {
-			return !slices.ContainsFunc(values, func(other string) bool { return !slices.Contains(yamlMapEntries(other), e) })
+			return !slices.ContainsFunc(values, func(other string) bool {
+				return !slices.Contains(yamlMapEntries(other), e)
+			})
 		})
 		names = append(names, strings.Join(unique, ", "))
 	}

@@ -28,22 +28,28 @@ type VariantRun struct {
 // A Table compares the results of several variants of a scenario, one per row. `kafkasim compare
 // --vary --json` writes it as JSON.
 type Table struct {
-	Version              string                `json:"version"` // kafkasim version that produced the table
-	Scenario             string                `json:"scenario"`
-	HardwareGuess        *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
-	Model                string                `json:"plane"`
-	Replications         int                   `json:"replications"`
-	Seed                 uint64                `json:"seed"`
-	VariedKeys           []string              `json:"keys"`
-	Columns              []Column              `json:"columns"`
-	Rows                 []Row                 `json:"rows"`
-	FirstPassingRowIndex *int                  `json:"first"`       // index of the first row that meets all objectives; nil if none
-	RecommendedRowIndex  *int                  `json:"recommended"` // index of the best row that meets all objectives; nil if no row does
-	Notes                []string              `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
-	Warnings             []string              `json:"warnings"`
-	ScenarioWarnings     []string              `json:"doubts,omitempty"`  // warnings about the scenario itself, which are shown before the results
-	HasModelCaveat       bool                  `json:"-"`                 // whether one of ScenarioWarnings is a limit of the model
-	SkippedOptionCount   int                   `json:"skipped,omitempty"` // options that were not simulated because of an interrupt
+	Version       string                `json:"version"` // kafkasim version that produced the table
+	Scenario      string                `json:"scenario"`
+	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	Model         string                `json:"plane"`
+	Replications  int                   `json:"replications"`
+	Seed          uint64                `json:"seed"`
+	VariedKeys    []string              `json:"keys"`
+	Columns       []Column              `json:"columns"`
+	Rows          []Row                 `json:"rows"`
+	// index of the first row that meets all objectives; nil if none
+	FirstPassingRowIndex *int `json:"first"`
+	// index of the best row that meets all objectives; nil if no row does
+	RecommendedRowIndex *int `json:"recommended"`
+	// remarks for the user, such as which settings were derived from a varied value
+	Notes    []string `json:"notes"`
+	Warnings []string `json:"warnings"`
+	// warnings about the scenario itself, which are shown before the results
+	ScenarioWarnings []string `json:"doubts,omitempty"`
+	// whether one of ScenarioWarnings is a limit of the model
+	HasModelCaveat bool `json:"-"`
+	// options that were not simulated because of an interrupt
+	SkippedOptionCount int `json:"skipped,omitempty"`
 
 	Runs     []VariantRun `json:"-"`
 	rowNames []string
@@ -51,12 +57,13 @@ type Table struct {
 
 // A Column is one statistic that the comparison table shows for every scenario variant.
 type Column struct {
-	Name                string `json:"name"`   // name: the statistic in objective syntax, such as max(lag.time)
-	Title               string `json:"title"`  // column heading shown to the user
-	Metric              string `json:"metric"` // name: a metric with its labels, or a derived figure such as price
-	Unit                string `json:"unit"`
-	IsUsedByObjective   bool   `json:"objective"` // whether an objective refers to this statistic
-	IsSameInAllVariants bool   `json:"same"`      // whether all rows have the same value; always false for a column that an objective uses
+	Name              string `json:"name"`   // name: the statistic in objective syntax, such as max(lag.time)
+	Title             string `json:"title"`  // column heading shown to the user
+	Metric            string `json:"metric"` // name: a metric with its labels, or a derived figure such as price
+	Unit              string `json:"unit"`
+	IsUsedByObjective bool   `json:"objective"` // whether an objective refers to this statistic
+	// whether all rows have the same value; always false for a column that an objective uses
+	IsSameInAllVariants bool `json:"same"`
 	isAlwaysShown       bool
 
 	valueOf        func(*VariantRun) float64
@@ -85,8 +92,16 @@ type ObjectiveOutcome struct {
 func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
-		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
-		VariedKeys: keys, Rows: []Row{}, Notes: append([]string{}, notes...), Warnings: []string{}, Runs: runs,
+		Version:      first.Version,
+		Scenario:     first.Scenario,
+		Model:        first.Plane,
+		Replications: first.Replications,
+		Seed:         first.Seed,
+		VariedKeys:   keys,
+		Rows:         []Row{},
+		Notes:        append([]string{}, notes...),
+		Warnings:     []string{},
+		Runs:         runs,
 	}
 	t.Columns = selectColumns(keys, runs)
 	t.Notes = append(t.Notes, scopeOf(keys, runs[0].Spec).notes(t.Columns)...)
@@ -104,7 +119,9 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		}
 		for k := range run.Set.Objectives {
 			o := &run.Set.Objectives[k]
-			row.Objectives = append(row.Objectives, ObjectiveOutcome{o.Expression, o.Verdict.String(), result.Figure(o.Observed), o.Unit})
+			row.Objectives = append(row.Objectives, ObjectiveOutcome{
+				o.Expression, o.Verdict.String(), result.Figure(o.Observed), o.Unit,
+			})
 		}
 		if len(row.Objectives) > 0 {
 			verdict := combinedObjectiveVerdict(run)
@@ -117,7 +134,8 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		t.Rows = append(t.Rows, row)
 	}
 	t.RecommendedRowIndex = t.chooseRecommendedRow()
-	if t.Summary().hasPrice || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
+	if t.Summary().hasPrice ||
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
 	t.collectWarnings()
@@ -131,7 +149,8 @@ const priceNote = "Prices are list prices for brokers, volumes, controllers and 
 // objective on lost records but its model does not count all losses, a pass becomes NoData.
 func combinedObjectiveVerdict(run *VariantRun) result.Verdict {
 	verdict := worstVerdict(run.Set.Objectives)
-	if verdict == result.Pass && !HasCompleteLossCounts(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return isLossMetric(o.Metric) }) {
+	if verdict == result.Pass && !HasCompleteLossCounts(run) &&
+		slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return isLossMetric(o.Metric) }) {
 		return result.NoData
 	}
 	return verdict
@@ -166,7 +185,8 @@ func (t *Table) collectWarnings() {
 		t.HardwareGuess = cmp.Or(t.HardwareGuess, t.Runs[i].Set.HardwareGuess)
 		scenarioWarnings = append(scenarioWarnings, t.Runs[i].Set.About.Doubts...)
 		t.HasModelCaveat = t.HasModelCaveat || t.Runs[i].Set.HasModelCaveat()
-		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.singleReplicaWarnings(t.Runs[i].Spec), diag.Texts(t.Runs[i].Set.Warnings)) {
+		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.singleReplicaWarnings(t.Runs[i].Spec),
+			diag.Texts(t.Runs[i].Set.Warnings)) {
 			if rowsByWarning[w] == nil {
 				order = append(order, w)
 			}
@@ -188,10 +208,14 @@ func (t *Table) collectWarnings() {
 // singleReplicaWarnings warns about an option that lowers min.insync.replicas to 1. Its risk needs
 // failures in a rare order, so the table may not show it.
 func (t *Table) singleReplicaWarnings(spec *scenario.Spec) []string {
-	isVaried := slices.ContainsFunc(t.VariedKeys, func(key string) bool { return strings.HasSuffix(key, "min.insync.replicas") })
+	isVaried := slices.ContainsFunc(t.VariedKeys, func(key string) bool {
+		return strings.HasSuffix(key, "min.insync.replicas")
+	})
 	for i := range spec.Topics {
 		if topic := &spec.Topics[i]; isVaried && topic.ReplicationFactor > 1 && topic.EffectiveMinISR() == 1 {
-			return []string{"with min.insync.replicas=1, even acks=all can acknowledge a record that only the leader has"}
+			return []string{
+				"with min.insync.replicas=1, even acks=all can acknowledge a record that only the leader has",
+			}
 		}
 	}
 	return nil

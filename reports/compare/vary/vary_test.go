@@ -45,7 +45,11 @@ func TestLongValuesGetShortNames(t *testing.T) {
 			[]string{"lag_threshold: 500", "lag_threshold: 50"},
 		},
 		{
-			[]string{"{kind: keda, lag_threshold: 500}", "{kind: target_tracking, target: 1500/s}", "{kind: keda, lag_threshold: 500}"},
+			[]string{
+				"{kind: keda, lag_threshold: 500}",
+				"{kind: target_tracking, target: 1500/s}",
+				"{kind: keda, lag_threshold: 500}",
+			},
 			[]string{"keda", "target_tracking", "keda"},
 		},
 		{[]string{strings.Repeat("a", 30), strings.Repeat("b", 30)}, []string{"value 1", "value 2"}},
@@ -88,15 +92,39 @@ consumers: [{group: g, topics: [t], processing: {time: 0.4 ms}, `+groupConfig+`}
 func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ groupConfig, kind, want string }{
-		{"autoscaler: {kind: keda, lag_threshold: 900, max: 30}", "target_tracking", "{kind: target_tracking, min: 1, max: 30, metric: lag, target: 900}"},
-		{"autoscaler: {kind: target_tracking, metric: lag, target: 900, max: 30, interval: 1 min}", "keda", "{kind: keda, min: 1, max: 30, interval: 60 s, lag_threshold: 900}"},
-		{"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}", "keda", "{kind: keda, min: 1, max: 30}"},
-		{"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}", "threshold", "{kind: threshold, min: 1, max: 30, metric: cpu, scale_up_above: 60 %, scale_down_below: 30 %}"},
+		{
+			"autoscaler: {kind: keda, lag_threshold: 900, max: 30}",
+			"target_tracking",
+			"{kind: target_tracking, min: 1, max: 30, metric: lag, target: 900}",
+		},
+		{
+			"autoscaler: {kind: target_tracking, metric: lag, target: 900, max: 30, interval: 1 min}",
+			"keda",
+			"{kind: keda, min: 1, max: 30, interval: 60 s, lag_threshold: 900}",
+		},
+		{
+			"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}",
+			"keda",
+			"{kind: keda, min: 1, max: 30}",
+		},
+		{
+			"autoscaler: {kind: target_tracking, metric: cpu, target: 60 %, max: 30}",
+			"threshold",
+			"{kind: threshold, min: 1, max: 30, metric: cpu, scale_up_above: 60 %, scale_down_below: 30 %}",
+		},
 		{"autoscaler: {kind: keda, max: 30}", "fixed", "{kind: fixed, min: 30}"},
 		{"members: 6", "fixed", "{kind: fixed, min: 6}"},
 		{"startup: 20 s, autoscaler: {kind: keda, max: 30}", "fixed", "{kind: fixed, min: 30}"},
-		{"autoscaler: {kind: keda, max: 30, startup: 20 s}", "target_tracking", "{kind: target_tracking, min: 1, max: 30, metric: lag, target: 10}"},
-		{"members: 6", "target_tracking", "{kind: target_tracking, min: 1, max: 40, metric: records_per_second, target: 1750/s}"},
+		{
+			"autoscaler: {kind: keda, max: 30, startup: 20 s}",
+			"target_tracking",
+			"{kind: target_tracking, min: 1, max: 30, metric: lag, target: 10}",
+		},
+		{
+			"members: 6",
+			"target_tracking",
+			"{kind: target_tracking, min: 1, max: 40, metric: records_per_second, target: 1750/s}",
+		},
 	} {
 		changes, note := AutoscalerOverrides(scenarioWithGroup(t, c.groupConfig), "consumers.g.autoscaler.kind", c.kind)
 		last := "consumers.g.autoscaler=" + c.want
@@ -118,7 +146,9 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 		}
 	}
 	keda := scenarioWithGroup(t, "autoscaler: {kind: keda, lag_threshold: 900, max: 30}")
-	for key, value := range map[string]string{"consumers.g.autoscaler.kind": "keda", "consumers.g.members": "3", "consumers.h.autoscaler.kind": "fixed"} {
+	for key, value := range map[string]string{
+		"consumers.g.autoscaler.kind": "keda", "consumers.g.members": "3", "consumers.h.autoscaler.kind": "fixed",
+	} {
 		if changes, note := AutoscalerOverrides(keda, key, value); changes != nil || note != "" {
 			t.Errorf("%s=%s becomes %q", key, value, changes)
 		}
@@ -129,7 +159,9 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 func runWithVerdicts(value string, verdicts ...result.Verdict) VariantRun {
 	set := &result.Set{Header: result.Header{Plane: "batch"}, Replications: 1}
 	for _, v := range verdicts {
-		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v, Needs: map[result.Verdict]int{result.Inconclusive: 29}[v]})
+		set.Objectives = append(set.Objectives, result.ObjectiveResult{
+			Expression: "x < 1", Verdict: v, Needs: map[result.Verdict]int{result.Inconclusive: 29}[v],
+		})
 	}
 	return VariantRun{VariedValues: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
@@ -140,12 +172,15 @@ func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	var runs []VariantRun
-	for i, hours := range []float64{1, 9, 5, 7} { // The first variant needs the fewest consumer hours, but fails its objective.
+	// The first variant needs the fewest consumer hours, but fails its objective.
+	for i, hours := range []float64{1, 9, 5, 7} {
 		run := runWithVerdicts(string(rune('a'+i)), result.Pass)
 		if i == 0 {
 			run = runWithVerdicts("a", result.Fail)
 		}
-		run.Set.Metrics = []result.Metric{{Name: "consumers.time", Unit: "member-seconds", Kind: result.Gauge, Mean: 3600 * hours}}
+		run.Set.Metrics = []result.Metric{
+			{Name: "consumers.time", Unit: "member-seconds", Kind: result.Gauge, Mean: 3600 * hours},
+		}
 		runs = append(runs, run)
 	}
 	messages.Check(t, "c needs fewer hours than b", NewTable([]string{"k"}, runs, nil).Summary().String())
@@ -161,7 +196,11 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 	}{
 		{
 			"two pass",
-			[]VariantRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass, result.Pass)},
+			[]VariantRun{
+				runWithVerdicts("1", result.Pass, result.Fail),
+				runWithVerdicts("2", result.Pass, result.Pass),
+				runWithVerdicts("3", result.Pass, result.Pass),
+			},
 			1,
 		},
 		{
@@ -192,12 +231,20 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 	t.Parallel()
 	run := func(bound bool) VariantRun {
-		return VariantRun{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
+		return VariantRun{
+			Set: &result.Set{
+				Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}},
+			},
+		}
 	}
 	table := Table{
 		Columns: []Column{{Metric: "durability.acked.nines", Unit: "nines"}},
-		Rows:    []Row{{ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{result.Figure(math.NaN())}}},
-		Runs:    []VariantRun{run(true), run(false), run(true)},
+		Rows: []Row{
+			{ColumnValues: []result.Figure{8}},
+			{ColumnValues: []result.Figure{8}},
+			{ColumnValues: []result.Figure{result.Figure(math.NaN())}},
+		},
+		Runs: []VariantRun{run(true), run(false), run(true)},
 	}
 	if lossless, others := table.FormatCell(0, 0), table.FormatCell(1, 0); lossless != "≥ 8" || others != "8" {
 		t.Errorf("%q without a loss, %q with one", lossless, others)
@@ -214,15 +261,28 @@ func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) VariantRun {
-		spec := &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}}, Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
-		set := &result.Set{Years: &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{P99: latency}}, Metrics: []result.Metric{
-			{Name: "records.acked", Mean: 3.2e10}, {Name: "records.lost.acked", Mean: acked}, {Name: "records.lost.buffer", Mean: buffer},
-		}, Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}}}
+		spec := &scenario.Spec{
+			Producers:  []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}},
+			Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}},
+		}
+		set := &result.Set{
+			Years: &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{P99: latency}},
+			Metrics: []result.Metric{
+				{Name: "records.acked", Mean: 3.2e10},
+				{Name: "records.lost.acked", Mean: acked},
+				{Name: "records.lost.buffer", Mean: buffer},
+			},
+			Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}},
+		}
 		set.Plane = "years"
-		set.Years.Parts = []result.LossByCause{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
+		set.Years.Parts = []result.LossByCause{
+			{Cause: "the power", Lost: "lost.buffer", Records: 2e6},
+			{Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6},
+		}
 		return VariantRun{VariedValues: []string{value}, Spec: spec, Set: set}
 	}
-	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.08e6, 0.009)
+	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005),
+		run("all", scenario.AcksAll, 0, 2.08e6, 0.009)
 	for _, c := range []struct {
 		name  string
 		runs  []VariantRun

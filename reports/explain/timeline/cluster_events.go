@@ -58,8 +58,10 @@ func (tl *builder) addProcessEventSteps(p int32, w timeWindow) {
 func (tl *builder) addControllerSteps(p int32, w timeWindow) {
 	for i := range tl.Fencings {
 		if f := &tl.Fencings[i]; w.contains(f.At) && tl.isReplicaOrController(p, f.Broker) {
-			tl.addBackgroundStep(f.At, "the controller fences broker %d: its last heartbeat was at %s, and %s (%s) has expired",
-				tl.ServerID(f.Broker), format.DurationInSeconds(max(0, f.LastHeartbeat), 3), tl.clusterOf(p).SessionTimeoutSetting(),
+			tl.addBackgroundStep(f.At,
+				"the controller fences broker %d: its last heartbeat was at %s, and %s (%s) has expired",
+				tl.ServerID(f.Broker), format.DurationInSeconds(max(0, f.LastHeartbeat), 3),
+				tl.clusterOf(p).SessionTimeoutSetting(),
 				format.Duration(tl.clusterOf(p).Config.SessionTimeout))
 		}
 	}
@@ -68,7 +70,8 @@ func (tl *builder) addControllerSteps(p int32, w timeWindow) {
 		switch {
 		case !w.contains(b.At) || !tl.isReplicaOrController(p, b.Broker):
 		case b.Kind == eventlog.InControlledShutdown:
-			tl.addBackgroundStep(b.At, "the controller begins the controlled shutdown of broker %d", tl.ServerID(b.Broker))
+			tl.addBackgroundStep(b.At, "the controller begins the controlled shutdown of broker %d",
+				tl.ServerID(b.Broker))
 		case b.Kind == eventlog.Unfenced:
 			tl.addBackgroundStep(b.At, "broker %d is unfenced and can rejoin ISRs", tl.ServerID(b.Broker))
 		}
@@ -98,9 +101,13 @@ func (tl *builder) addLeadershipSteps(p int32, w timeWindow) {
 		switch {
 		case !w.contains(r.At):
 		case r.IsLeader && tl.wasLeaderInSameEpoch(i):
-			tl.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", tl.ServerID(r.Broker), name, r.LeaderEpoch, format.Int(r.LogEndOffset))
+			tl.addBackgroundStep(
+				r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); "+
+					"its log ends at offset %s", tl.ServerID(r.Broker), name, r.LeaderEpoch, format.Int(r.LogEndOffset),
+			)
 		case r.IsLeader:
-			tl.addBackgroundStep(r.At, "broker %d takes over as the leader of %s; its log ends at offset %s", tl.ServerID(r.Broker), name, format.Int(r.LogEndOffset))
+			tl.addBackgroundStep(r.At, "broker %d takes over as the leader of %s; its log ends at offset %s",
+				tl.ServerID(r.Broker), name, format.Int(r.LogEndOffset))
 		case led[r.Broker]:
 			tl.addBackgroundStep(r.At, "broker %d steps down as the leader of %s", tl.ServerID(r.Broker), name)
 		}
@@ -118,9 +125,11 @@ func (tl *builder) addTruncationSteps(p int32, w timeWindow, offset int64) {
 		lost := tl.describeTruncation(c, offset)
 		switch c.Reason {
 		case eventlog.DivergedFromLeader:
-			tl.addBackgroundStep(c.At, "broker %d truncates its log to match the leader's, dropping %s", tl.ServerID(c.Broker), lost)
+			tl.addBackgroundStep(c.At, "broker %d truncates its log to match the leader's, dropping %s",
+				tl.ServerID(c.Broker), lost)
 		case eventlog.UnsyncedDataLost:
-			tl.addBackgroundStep(c.At, "broker %d loses the unflushed data in its page cache: %s", tl.ServerID(c.Broker), lost)
+			tl.addBackgroundStep(c.At, "broker %d loses the unflushed data in its page cache: %s",
+				tl.ServerID(c.Broker), lost)
 		case eventlog.DisksLost:
 			tl.addBackgroundStep(c.At, "broker %d loses its disks, and with them %s", tl.ServerID(c.Broker), lost)
 		}
@@ -138,9 +147,11 @@ func (tl *builder) describeTruncation(c *eventlog.Truncation, offset int64) stri
 	case c.ToOffset-c.FromOffset == 1:
 		return fmt.Sprintf("the record at offset %s of %s", format.Int(c.FromOffset), name)
 	case includesRecord:
-		return fmt.Sprintf("%s of %s (offsets %s to %s), including this one", format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
+		return fmt.Sprintf("%s of %s (offsets %s to %s), including this one",
+			format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
 	}
-	return fmt.Sprintf("%s of %s (offsets %s to %s)", format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
+	return fmt.Sprintf("%s of %s (offsets %s to %s)",
+		format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
 }
 
 // wasLeaderInSameEpoch reports whether the broker in RoleChanges[i] had already led the partition
@@ -272,8 +283,10 @@ func (tl *builder) faultNeedsTimelineStep(p int32, f *eventlog.Fault) bool {
 	case scenario.AffectsObjectStore:
 		return int(tl.Partitions[p].Topic) < len(tl.Spec.Topics) && tl.Spec.IsEverTiered(int(tl.Partitions[p].Topic))
 	case scenario.AffectsBrokers:
-		return (spec.Kind == scenario.RollingRestart && spec.Target.Cluster == tl.clusterIndexOf(p)) || (!kind.StopsTarget && tl.isReplicaOrController(p, f.Node))
-	case scenario.AffectsControllers, scenario.AffectsClients, scenario.AffectsProducerRouting, scenario.AffectsServices:
+		return (spec.Kind == scenario.RollingRestart && spec.Target.Cluster == tl.clusterIndexOf(p)) ||
+			(!kind.StopsTarget && tl.isReplicaOrController(p, f.Node))
+	case scenario.AffectsControllers, scenario.AffectsClients, scenario.AffectsProducerRouting,
+		scenario.AffectsServices:
 	}
 	return false
 }
@@ -316,7 +329,8 @@ func (tl *builder) hasFaultEnded(i int, at time.Duration) bool {
 			return true
 		}
 	}
-	return kind == scenario.ConfigChange // Treat a config change as ended, because it is instantaneous and has no end event.
+	// Treat a config change as ended, because it is instantaneous and has no end event.
+	return kind == scenario.ConfigChange
 }
 
 // describeFaultEvent describes the start or the end of a fault.
@@ -330,9 +344,11 @@ func (tl *builder) describeFaultEvent(f *eventlog.Fault) string {
 	case scenario.NetworkPartition:
 		return name + ": network partition between " + tl.describeFaultSides(spec)
 	case scenario.NetworkDelay:
-		return fmt.Sprintf("%s: messages between %s are delayed by %s", name, tl.describeFaultSides(spec), format.Duration(spec.Delay))
+		return fmt.Sprintf("%s: messages between %s are delayed by %s",
+			name, tl.describeFaultSides(spec), format.Duration(spec.Delay))
 	case scenario.NetworkLoss:
-		return fmt.Sprintf("%s: %g %% of the packets between %s are lost", name, 100*spec.Loss, tl.describeFaultSides(spec))
+		return fmt.Sprintf("%s: %g %% of the packets between %s are lost",
+			name, 100*spec.Loss, tl.describeFaultSides(spec))
 	case scenario.SlowDisk:
 		return fmt.Sprintf("%s: the disk of %s takes %g times as long", name, tl.NodeName(f.Node), spec.Factor)
 	case scenario.ConfigChange:
@@ -340,7 +356,8 @@ func (tl *builder) describeFaultEvent(f *eventlog.Fault) string {
 		for _, c := range spec.Change {
 			changes = append(changes, c.Name+"="+c.Value)
 		}
-		return fmt.Sprintf("%s: topic %s is changed to %s", name, tl.Spec.Topics[spec.Topic].Name, strings.Join(changes, ", "))
+		return fmt.Sprintf("%s: topic %s is changed to %s",
+			name, tl.Spec.Topics[spec.Topic].Name, strings.Join(changes, ", "))
 	default:
 		return name + " begins"
 	}
@@ -414,14 +431,18 @@ func (tl *builder) describePartitionChange(e *eventlog.PartitionChange) string {
 		return fmt.Sprintf("broker %d is elected leader of %s (leader epoch %d) as %s; %s",
 			tl.ServerID(winner), p.Name, e.After.LeaderEpoch, tl.describeElectionReason(e), isr)
 	case eventlog.PreferredElection:
-		return fmt.Sprintf("broker %d, the preferred replica in %s, is elected leader of %s again (leader epoch %d); %s",
-			tl.ServerID(winner), p.FormatReplicaSet(^uint32(0)), p.Name, e.After.LeaderEpoch, isr)
+		return fmt.Sprintf(
+			"broker %d, the preferred replica in %s, is elected leader of %s again (leader epoch %d); %s",
+			tl.ServerID(winner), p.FormatReplicaSet(^uint32(0)), p.Name, e.After.LeaderEpoch, isr,
+		)
 	case eventlog.UncleanElection:
 		return fmt.Sprintf("broker %d wins an unclean election for %s (leader epoch %d): the whole ISR (%s) is down, "+
 			"unclean.leader.election.enable is true, and it is the first live replica in %s; %s",
-			tl.ServerID(winner), p.Name, e.After.LeaderEpoch, p.FormatReplicaSet(e.Before.ISR), p.FormatReplicaSet(^uint32(0)), isr)
+			tl.ServerID(winner), p.Name, e.After.LeaderEpoch, p.FormatReplicaSet(e.Before.ISR),
+			p.FormatReplicaSet(^uint32(0)), isr)
 	case eventlog.LastKnownLeaderElection:
-		return fmt.Sprintf("broker %d, the last known leader, is elected leader of %s (leader epoch %d) because the ISR and ELR are empty; %s",
+		return fmt.Sprintf("broker %d, the last known leader, is elected leader of %s (leader epoch %d) because the "+
+			"ISR and ELR are empty; %s",
 			tl.ServerID(winner), p.Name, e.After.LeaderEpoch, isr)
 	case eventlog.NoElection:
 	}
@@ -429,12 +450,15 @@ func (tl *builder) describePartitionChange(e *eventlog.PartitionChange) string {
 	case e.After.Leader == eventlog.NoIndex && e.Before.Leader != eventlog.NoIndex:
 		return fmt.Sprintf("%s goes offline: no eligible replica is alive; %s", p.Name, isr)
 	case e.Before.ISR&^e.After.ISR != 0:
-		return fmt.Sprintf("the ISR of %s shrinks, removing broker %s; %s", p.Name, p.FormatReplicaSet(e.Before.ISR&^e.After.ISR), isr)
+		return fmt.Sprintf("the ISR of %s shrinks, removing broker %s; %s",
+			p.Name, p.FormatReplicaSet(e.Before.ISR&^e.After.ISR), isr)
 	case e.After.ISR&^e.Before.ISR != 0:
-		return fmt.Sprintf("the ISR of %s expands, adding broker %s; %s", p.Name, p.FormatReplicaSet(e.After.ISR&^e.Before.ISR), isr)
+		return fmt.Sprintf("the ISR of %s expands, adding broker %s; %s",
+			p.Name, p.FormatReplicaSet(e.After.ISR&^e.Before.ISR), isr)
 	}
 	if out := e.Before.ELR &^ e.After.ELR; out != 0 {
-		return fmt.Sprintf("the ELR of %s drops broker %s, which registered after an unclean shutdown; %s", p.Name, p.FormatReplicaSet(out), isr)
+		return fmt.Sprintf("the ELR of %s drops broker %s, which registered after an unclean shutdown; %s",
+			p.Name, p.FormatReplicaSet(out), isr)
 	}
 	return fmt.Sprintf("the state of %s changes: %s", p.Name, isr)
 }
@@ -497,7 +521,8 @@ func (tl *builder) isClientOfPartition(node, p int32) bool {
 	case node >= tl.MemberNode(0):
 		return tl.groupReadsPartition(int(tl.Members[node-tl.MemberNode(0)].Group), p)
 	case node >= tl.ProducerNode(0):
-		return int32(tl.Spec.Producers[tl.Producers[node-tl.ProducerNode(0)].ScenarioProducerIndex].Topic) == tl.Partitions[p].Topic
+		return int32(tl.Spec.Producers[tl.Producers[node-tl.ProducerNode(0)].ScenarioProducerIndex].Topic) ==
+			tl.Partitions[p].Topic
 	}
 	return false
 }

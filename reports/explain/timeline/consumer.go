@@ -33,7 +33,8 @@ func (tl *builder) findGroupThatMissedRecord(id int32) (group int32, found bool)
 	partition := &tl.Partitions[tl.Batches[tl.Records[id].Batch].Partition]
 	for g := range tl.Spec.Groups {
 		spec := &tl.Spec.Groups[g]
-		retries := partition.RetrySourceTopic != nil && spec.Name == tl.producerOf(id).Name // true if this is the group's own retry topic, which the group always reads
+		// true if this is the group's own retry topic, which the group always reads
+		retries := partition.RetrySourceTopic != nil && spec.Name == tl.producerOf(id).Name
 		isDone := slices.ContainsFunc(done, func(member int32) bool { return tl.isMemberOf(member, int32(g)) })
 		if retries || (tl.matchesGroup(int32(g)) && slices.Contains(spec.Topics, int(partition.Topic)) && !isDone) {
 			return int32(g), true
@@ -118,7 +119,11 @@ func (tl *builder) addSkipSteps(id int32) {
 // findFirstDelivery returns the first poll that delivered an offset to a member of a consumer
 // group, or nil. It also returns when that member next changed state, for example by crashing, or
 // the end of the run if it never did.
-func (tl *builder) findFirstDelivery(group, p int32, offset int64, after time.Duration) (*eventlog.Poll, time.Duration) {
+func (tl *builder) findFirstDelivery(
+	group, p int32,
+	offset int64,
+	after time.Duration,
+) (*eventlog.Poll, time.Duration) {
 	for i := range tl.Polls {
 		x := &tl.Polls[i]
 		if x.At < after || x.Partition != p || offset < x.FromOffset || offset >= x.ToOffset ||
@@ -151,7 +156,11 @@ func (tl *builder) findCommitPastOffset(group, p int32, offset int64, until time
 
 // findPositionPastOffset returns the first event after the given time in which a group member
 // started reading a partition beyond an offset, or nil.
-func (tl *builder) findPositionPastOffset(group, p int32, offset int64, after time.Duration) *eventlog.ConsumerPositionChange {
+func (tl *builder) findPositionPastOffset(
+	group, p int32,
+	offset int64,
+	after time.Duration,
+) *eventlog.ConsumerPositionChange {
 	for i := range tl.ConsumerPositionChanges {
 		if x := &tl.ConsumerPositionChanges[i]; x.At >= after && x.Partition == p && x.Offset > offset &&
 			tl.Members[x.Member].Group == group {
@@ -188,7 +197,8 @@ func (tl *builder) addDuplicateProcessing() bool {
 	tl.addStep(first.At, "processed by %s: offset %s of %s", tl.MemberName(first.Member), format.Int(first.Offset),
 		tl.Partitions[first.Partition].Name)
 	if first.Record != again.Record {
-		tl.addStep(again.At, "processed again, by %s: offset %s of %s", tl.MemberName(again.Member), format.Int(again.Offset),
+		tl.addStep(again.At, "processed again, by %s: offset %s of %s",
+			tl.MemberName(again.Member), format.Int(again.Offset),
 			tl.Partitions[p].Name)
 		if before := tl.Members[first.Member].Group; before != group { // The group has failed over in between.
 			tl.addOffsetCommitSteps(before, first.Partition, again.At)
@@ -200,10 +210,12 @@ func (tl *builder) addDuplicateProcessing() bool {
 	config := &tl.Spec.Groups[group].Config
 	if poll := tl.findOverduePoll(first, again, config); poll != nil {
 		from = min(from, poll.At)
-		tl.addStep(poll.At, "%s polls %s", tl.MemberName(poll.Member), format.Count(tl.polledRecordCount(poll), "record"))
+		tl.addStep(poll.At, "%s polls %s",
+			tl.MemberName(poll.Member), format.Count(tl.polledRecordCount(poll), "record"))
 		tl.addStep(poll.At+config.MaxPollInterval,
 			"%s (%s) expires before the next poll, so %s leaves the group",
-			tl.Spec.Groups[group].Vocabulary().Name("max.poll.interval.ms"), format.Duration(config.MaxPollInterval), tl.MemberName(poll.Member))
+			tl.Spec.Groups[group].Vocabulary().Name("max.poll.interval.ms"), format.Duration(config.MaxPollInterval),
+			tl.MemberName(poll.Member))
 	}
 	tl.addOffsetCommitSteps(group, p, tl.rereadStartTime(again, first.At))
 	tl.addStep(again.At, "processed again, by %s, at offset %s", tl.MemberName(again.Member), format.Int(again.Offset))

@@ -12,13 +12,16 @@ import (
 
 // addExtraCopy adds the timeline of the first record that a forwarding group or a relay wrote again.
 func (tl *builder) addExtraCopy() bool {
-	id, count := tl.firstRecord(func(r *eventlog.Record) bool { return r.DuplicateWay != way.None && tl.matchesWay(r.DuplicateWay) })
+	id, count := tl.firstRecord(func(r *eventlog.Record) bool {
+		return r.DuplicateWay != way.None && tl.matchesWay(r.DuplicateWay)
+	})
 	if count == 0 {
 		return false
 	}
 	original := tl.OriginalOf(id)
 	tl.Title = fmt.Sprintf("%s was written again by %s: %s written more than once in this %s.",
-		format.Capitalize(tl.recordName(original)), tl.ProducerName(tl.Records[id].Producer), formatRecordCountPhrase(count), tl.runNoun())
+		format.Capitalize(tl.recordName(original)), tl.ProducerName(tl.Records[id].Producer),
+		formatRecordCountPhrase(count), tl.runNoun())
 	tl.addCopySteps(tl.twinOf(id), id)
 	return true
 }
@@ -72,7 +75,8 @@ func (tl *builder) addCopySteps(first, second int32) {
 // failover, it reads the mirror's copy, and writes with another producer.
 func (tl *builder) isForwardedAgain(first, second int32) bool {
 	a, b := tl.producerOf(first), tl.producerOf(second)
-	return tl.Records[first].IsCopy && a.Name == b.Name && (a != b || tl.Records[first].SourceID == tl.Records[second].SourceID)
+	return tl.Records[first].IsCopy && a.Name == b.Name &&
+		(a != b || tl.Records[first].SourceID == tl.Records[second].SourceID)
 }
 
 // addRereadSteps adds what happened to a forwarding group between two of its copies of the same record.

@@ -32,7 +32,8 @@ func (tl *builder) addStall() bool {
 		if count == 1 {
 			which = "the only record that waits"
 		}
-		tl.addStep(tl.Records[id].At, "the application produces %s. It is %s until the stall ends", tl.recordName(id), which)
+		tl.addStep(tl.Records[id].At, "the application produces %s. It is %s until the stall ends",
+			tl.recordName(id), which)
 		tl.addWriteSteps(&tl.Records[id], s.To)
 	}
 	tl.addClusterSteps(p, s.From, s.To, -1)
@@ -145,7 +146,9 @@ func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord
 		}
 		if b := &tl.Batches[r.Batch]; b.AppendCount > 0 && tl.groupReadsPartition(int(current), b.Partition) {
 			end := eventlog.Series{At: tl.EndTime, LastAt: tl.EndTime, Count: r.Count}
-			consider(eventlog.ProcessedRecord{Series: end, Member: eventlog.NoIndex, Record: int32(id), Partition: b.Partition})
+			consider(eventlog.ProcessedRecord{
+				Series: end, Member: eventlog.NoIndex, Record: int32(id), Partition: b.Partition,
+			})
 		}
 	}
 	return longest, longestAge > 0

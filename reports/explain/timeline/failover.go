@@ -66,10 +66,11 @@ func (tl *builder) addFailoverSteps(group int32, w timeWindow) {
 		tl.addStep(x.stopAt, "group %s leaves cluster %s (%s)", name, clusterOf(x.from), tl.faultName(x.fault))
 	}
 	if w.contains(x.resumeAt) {
-		tl.addStep(x.resumeAt, "group %s moves to cluster %s, with its offsets at %s", name, clusterOf(x.to), map[scenario.MirrorResumeOffsets]string{
-			scenario.TranslatedOffsets: "the mirror's last checkpoint, if there is one",
-			scenario.LatestOffsets:     "the end of the log",
-			scenario.EarliestOffsets:   "the start of the log",
-		}[tl.Spec.Faults[x.fault].Switch.Offsets])
+		tl.addStep(x.resumeAt, "group %s moves to cluster %s, with its offsets at %s",
+			name, clusterOf(x.to), map[scenario.MirrorResumeOffsets]string{
+				scenario.TranslatedOffsets: "the mirror's last checkpoint, if there is one",
+				scenario.LatestOffsets:     "the end of the log",
+				scenario.EarliestOffsets:   "the start of the log",
+			}[tl.Spec.Faults[x.fault].Switch.Offsets])
 	}
 }

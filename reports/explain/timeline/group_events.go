@@ -12,12 +12,14 @@ import (
 // failures and restarts, a failover, group state changes, and changes of the owner and the read position of
 // partition p.
 func (tl *builder) addConsumerGroupSteps(group, p int32, from, to time.Duration) {
-	w := timeWindow{max(from, 0), to} // Start the window no earlier than 0, so that the members' initial startup at time 0 is left out.
+	// Start the window no earlier than 0, so that the members' initial startup at time 0 is left out.
+	w := timeWindow{max(from, 0), to}
 	tl.addFailoverSteps(group, w)
 	tl.addGroupMemberSteps(group, w)
 	for i := range tl.GroupStateChanges {
 		if g := &tl.GroupStateChanges[i]; w.contains(g.At) && tl.isSameGroup(g.Group, group) {
-			tl.addBackgroundStep(g.At, "group %s is %s (generation %d)", tl.Spec.Groups[group].Name, g.State, g.Generation)
+			tl.addBackgroundStep(g.At, "group %s is %s (generation %d)",
+				tl.Spec.Groups[group].Name, g.State, g.Generation)
 		}
 	}
 	for i := range tl.AssignmentChanges {
@@ -33,7 +35,8 @@ func (tl *builder) addConsumerGroupSteps(group, p int32, from, to time.Duration)
 		x := &tl.ConsumerPositionChanges[i]
 		if w.contains(x.At) && x.Partition == p && tl.isMemberOf(x.Member, group) {
 			tl.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", tl.MemberName(x.Member),
-				tl.Partitions[p].Name, format.Int(x.Offset), tl.Spec.Groups[group].Vocabulary().Fill(describePositionSource(x.Source)))
+				tl.Partitions[p].Name, format.Int(x.Offset),
+				tl.Spec.Groups[group].Vocabulary().Fill(describePositionSource(x.Source)))
 		}
 	}
 }

@@ -81,7 +81,8 @@ func (tl *builder) addLogLossSteps(id int32) {
 			until = max(until, c.at)
 		}
 	}
-	if r.Way == way.NotMirrored || r.Way == way.UnreadInLostCluster { // A replica may still have had it when the cluster was destroyed.
+	// A replica may still have had it when the cluster was destroyed.
+	if r.Way == way.NotMirrored || r.Way == way.UnreadInLostCluster {
 		until = tl.EndTime
 	}
 	decidedAt := until
@@ -108,7 +109,10 @@ func (tl *builder) addLogLossSteps(id int32) {
 
 // findLeaderWithoutBatch returns the first broker that became the leader in a later epoch than that of an
 // append, although it did not have the batch. It returns nil if there is none.
-func (tl *builder) findLeaderWithoutBatch(a *eventlog.LeaderAppend, changes []batchReplicaChange) *eventlog.ReplicaRoleChange {
+func (tl *builder) findLeaderWithoutBatch(
+	a *eventlog.LeaderAppend,
+	changes []batchReplicaChange,
+) *eventlog.ReplicaRoleChange {
 	for i := range tl.ReplicaRoleChanges {
 		r := &tl.ReplicaRoleChanges[i]
 		if r.Partition == a.Partition && r.IsLeader && r.LeaderEpoch > a.LeaderEpoch &&
@@ -120,7 +124,12 @@ func (tl *builder) findLeaderWithoutBatch(a *eventlog.LeaderAppend, changes []ba
 }
 
 // addFollowerStep adds the fetch with which a follower replicated a batch, or its last one up to the given time.
-func (tl *builder) addFollowerStep(broker int32, a *eventlog.LeaderAppend, changes []batchReplicaChange, until time.Duration) {
+func (tl *builder) addFollowerStep(
+	broker int32,
+	a *eventlog.LeaderAppend,
+	changes []batchReplicaChange,
+	until time.Duration,
+) {
 	i := slices.IndexFunc(changes, func(c batchReplicaChange) bool { return c.broker == broker && c.wasAppended })
 	if i >= 0 {
 		tl.addStep(changes[i].at, "broker %d replicates it", tl.ServerID(broker))
@@ -155,14 +164,18 @@ func (tl *builder) addDropSteps(id int32) {
 	switch {
 	case drop.Reason == eventlog.RecordTooLarge:
 		name, limit := tl.producerOf(id).SendSizeLimit()
-		tl.addStep(drop.At, "rejected: it is larger than %s (%s) or the whole buffer", name, format.Bytes(float64(limit)))
+		tl.addStep(drop.At, "rejected: it is larger than %s (%s) or the whole buffer",
+			name, format.Bytes(float64(limit)))
 		return
 	case drop.Reason == eventlog.NoMetadata:
-		tl.addStep(drop.At, "dropped: the producer received no metadata within %s (%s)", format.Duration(blocked), maxBlock)
+		tl.addStep(drop.At, "dropped: the producer received no metadata within %s (%s)",
+			format.Duration(blocked), maxBlock)
 	case blocked > 0:
-		tl.addStep(drop.At, "dropped after the buffer stayed full for %s (%s); %s", format.Duration(blocked), maxBlock, held)
+		tl.addStep(drop.At, "dropped after the buffer stayed full for %s (%s); %s",
+			format.Duration(blocked), maxBlock, held)
 	default:
-		tl.addStep(drop.At, "dropped immediately, because the buffer is full and the application does not block; %s", held)
+		tl.addStep(drop.At, "dropped immediately, because the buffer is full and the application does not block; %s",
+			held)
 	}
 	oldest, count := tl.pendingRecords(drop.At, func(r *eventlog.Record) bool { return r.Producer == drop.Producer })
 	if count == 0 {
@@ -170,7 +183,8 @@ func (tl *builder) addDropSteps(id int32) {
 	}
 	r := &tl.Records[oldest]
 	p := tl.Batches[r.Batch].Partition
-	tl.addStep(r.At, "the oldest record in the buffer is produced, for %s; it waits for a response while the buffer fills up",
+	tl.addStep(r.At,
+		"the oldest record in the buffer is produced, for %s; it waits for a response while the buffer fills up",
 		tl.Partitions[p].Name)
 	tl.addClusterSteps(p, r.At, drop.At, -1)
 	tl.addSendSteps(r.Batch, drop.At)
@@ -209,7 +223,8 @@ func (tl *builder) addFailedSendSteps(id int32) {
 	tl.addClusterSteps(p, r.At, at, -1)
 	for _, gap := range tl.SequenceGaps {
 		if gap.Partition == p && gap.At >= r.At && gap.At <= at && tl.Batches[gap.Batch].Producer == r.Producer {
-			tl.addStep(gap.At, "broker %d has no state for the producer, and accepts a later batch first", tl.ServerID(gap.Broker))
+			tl.addStep(gap.At, "broker %d has no state for the producer, and accepts a later batch first",
+				tl.ServerID(gap.Broker))
 		}
 	}
 	tl.addStep(at, "%s", text)
@@ -222,7 +237,9 @@ func (tl *builder) findFailure(r *eventlog.Record) (at time.Duration, text strin
 	for _, x := range tl.TransactionTimeouts {
 		if batch.TransactionTimedOut && x.Producer == r.Producer && x.ProducerEpoch == batch.TransactionEpoch {
 			names := tl.Spec.Producers[tl.Producers[r.Producer].ScenarioProducerIndex].Vocabulary()
-			return x.At, names.Fill("the coordinator aborts the transaction, because <transaction.timeout.ms> has expired"), batch.Partition
+			return x.At, names.Fill(
+				"the coordinator aborts the transaction, because <transaction.timeout.ms> has expired",
+			), batch.Partition
 		}
 	}
 	for _, c := range tl.BatchCompletions {
@@ -281,7 +298,9 @@ func (tl *builder) addProducerCrashSteps(id int32) {
 	r := &tl.Records[id]
 	node := tl.ProducerNode(r.Producer)
 	died, down := tl.crashTimeOf(node, r.At)
-	tl.addBackgroundStep(died, "%s", tl.describeProcessEvent(&eventlog.ProcessEvent{At: died, Node: node, Kind: eventlog.Killed}))
+	tl.addBackgroundStep(died, "%s", tl.describeProcessEvent(&eventlog.ProcessEvent{
+		At: died, Node: node, Kind: eventlog.Killed,
+	}))
 	switch {
 	case down:
 		tl.addStep(r.At, "it cannot be sent, because %s has crashed", tl.ProducerName(r.Producer))

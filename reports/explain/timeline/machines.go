@@ -77,7 +77,8 @@ func describeNodeFailures(s *eventlog.Log, node int32) string {
 		if !f.IsStart {
 			continue
 		}
-		switch s.Spec.Faults[f.ScenarioFaultIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
+		//nolint:exhaustive // other faults show up as changes in the state of a process
+		switch s.Spec.Faults[f.ScenarioFaultIndex].Kind {
 		case scenario.NetworkPartition:
 			if isNodeIsolatedByFault(s, f, node) {
 				all = append(all, "cut off at "+format.Duration(f.At))

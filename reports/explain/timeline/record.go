@@ -154,16 +154,23 @@ type batchReplicaTracker struct {
 // trackBatchReplicas returns, in chronological order, every event in which a broker gained or lost
 // a batch.
 func (tl *builder) trackBatchReplicas(batch int32) []batchReplicaChange {
-	tracker := &batchReplicaTracker{builder: tl, partition: tl.Batches[batch].Partition, offsetsByBroker: make([][]int64, tl.BrokerCount)}
+	tracker := &batchReplicaTracker{
+		builder: tl, partition: tl.Batches[batch].Partition, offsetsByBroker: make([][]int64, tl.BrokerCount),
+	}
 	var updates []timedTrackerUpdate
 	for i := range tl.Truncations {
 		if cut := &tl.Truncations[i]; cut.Partition == tracker.partition {
-			updates = append(updates, timedTrackerUpdate{cut.At, func() { tracker.markBatchRemoved(cut.At, cut.Broker, cut.FromOffset, cut.ToOffset, cut.Reason) }})
+			updates = append(updates, timedTrackerUpdate{
+				cut.At,
+				func() { tracker.markBatchRemoved(cut.At, cut.Broker, cut.FromOffset, cut.ToOffset, cut.Reason) },
+			})
 		}
 	}
 	for i := range tl.LeaderAppends {
 		if a := &tl.LeaderAppends[i]; a.Batch == batch {
-			updates = append(updates, timedTrackerUpdate{a.At, func() { tracker.markBatchAppended(a.At, a.Broker, a.BaseOffset) }})
+			updates = append(updates, timedTrackerUpdate{
+				a.At, func() { tracker.markBatchAppended(a.At, a.Broker, a.BaseOffset) },
+			})
 		}
 	}
 	for i := range tl.FollowerAppends {
@@ -173,7 +180,9 @@ func (tl *builder) trackBatchReplicas(batch int32) []batchReplicaChange {
 	}
 	for i := range tl.RetentionDeletions {
 		if r := &tl.RetentionDeletions[i]; r.Partition == tracker.partition {
-			updates = append(updates, timedTrackerUpdate{r.At, func() { tracker.markBatchRemoved(r.At, r.Broker, r.FromOffset, r.ToOffset, 0) }})
+			updates = append(updates, timedTrackerUpdate{
+				r.At, func() { tracker.markBatchRemoved(r.At, r.Broker, r.FromOffset, r.ToOffset, 0) },
+			})
 		}
 	}
 	slices.SortStableFunc(updates, func(a, b timedTrackerUpdate) int { return cmp.Compare(a.at, b.at) })
@@ -195,7 +204,9 @@ func (tracker *batchReplicaTracker) markBatchAppended(at time.Duration, broker i
 		return
 	}
 	tracker.offsetsByBroker[broker] = append(tracker.offsetsByBroker[broker], offset)
-	tracker.changes = append(tracker.changes, batchReplicaChange{at: at, broker: broker, wasAppended: true, offset: offset})
+	tracker.changes = append(tracker.changes, batchReplicaChange{
+		at: at, broker: broker, wasAppended: true, offset: offset,
+	})
 }
 
 func (tracker *batchReplicaTracker) applyFollowerAppend(k *eventlog.FollowerAppend) {
@@ -209,7 +220,12 @@ func (tracker *batchReplicaTracker) applyFollowerAppend(k *eventlog.FollowerAppe
 	}
 }
 
-func (tracker *batchReplicaTracker) markBatchRemoved(at time.Duration, broker int32, from, to int64, kind eventlog.TruncationReason) {
+func (tracker *batchReplicaTracker) markBatchRemoved(
+	at time.Duration,
+	broker int32,
+	from, to int64,
+	kind eventlog.TruncationReason,
+) {
 	kept := tracker.offsetsByBroker[broker][:0]
 	for _, offset := range tracker.offsetsByBroker[broker] {
 		if offset >= from && offset < to {

@@ -109,7 +109,8 @@ func (tl *builder) sortAndTrim() {
 			return f.IsStart && f.At == tl.Steps[i].At && f.Node < tl.ProducerNode(0)
 		})
 	}
-	omitted := slices.DeleteFunc(background[maxBackgroundSteps/2:len(background)-maxBackgroundSteps/2], startsBrokerFault)
+	omitted := slices.DeleteFunc(background[maxBackgroundSteps/2:len(background)-maxBackgroundSteps/2],
+		startsBrokerFault)
 	if len(omitted) <= 1 {
 		return
 	}

@@ -25,7 +25,8 @@ func Files() fs.FS { return files }
 func InlineHTML(replay *playback.Replay) string {
 	imports := map[string]string{}
 	for _, name := range must(fs.Glob(files, "*.js")) {
-		source := strings.ReplaceAll(string(must(files.ReadFile(name))), `from "./`, `from "player/`) // A data URL cannot resolve a relative path.
+		// A data URL cannot resolve a relative path.
+		source := strings.ReplaceAll(string(must(files.ReadFile(name))), `from "./`, `from "player/`)
 		imports["player/"+name] = "data:text/javascript;base64," + base64.StdEncoding.EncodeToString([]byte(source))
 	}
 	// json.Marshal escapes "<", so a name in the replay cannot end the script element.

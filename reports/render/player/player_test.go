@@ -145,7 +145,8 @@ func checkScrubbingAndPlaying(t *testing.T, page *browser.Page, messages *golden
 	const spot = "header .spots rect:nth-child(20)"
 	page.Click(spot)
 	page.WaitUntil("Math.abs(parseFloat(" + page.WaitFor(spot) + ".textContent.slice(3)) - " + currentTime + ") < 0.2")
-	page.WaitUntil("Math.abs(" + page.WaitFor("header .replay-chart-cursor") + ".getBBox().x - " + page.WaitFor(spot) + ".getBBox().x) < 5")
+	page.WaitUntil("Math.abs(" + page.WaitFor("header .replay-chart-cursor") + ".getBBox().x - " + page.WaitFor(spot) +
+		".getBBox().x) < 5")
 }
 
 func checkSelection(t *testing.T, page *browser.Page) {

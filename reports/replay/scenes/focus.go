@@ -37,7 +37,9 @@ func focus(s *playback.Scene) string {
 	focusPartitions(s)
 	keptBrokers, brokers := focusNodes(s)
 	if len(s.Nodes)-keptBrokers > maxControllers {
-		s.Nodes = slices.DeleteFunc(s.Nodes, func(n playback.Node) bool { return n.IsControllerOnly && len(n.State)+len(n.ActiveController) == 0 })
+		s.Nodes = slices.DeleteFunc(s.Nodes, func(n playback.Node) bool {
+			return n.IsControllerOnly && len(n.State)+len(n.ActiveController) == 0
+		})
 	}
 	s.Producers = keepHighest(s.Producers, maxProducers, func(p *playback.Producer) []int64 {
 		return []int64{p.Down.Peak().Value, p.Buffered.Peak().Value}
@@ -47,10 +49,15 @@ func focus(s *playback.Scene) string {
 	members := 0
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		g.Members = slices.DeleteFunc(g.Members, func(m playback.Member) bool { return slices.Equal(m.State, playback.Track{{Value: playback.Absent}}) })
+		g.Members = slices.DeleteFunc(g.Members, func(m playback.Member) bool {
+			return slices.Equal(m.State, playback.Track{{Value: playback.Absent}})
+		})
 		members += len(g.Members)
 		g.Members = keepHighest(g.Members, maxMembers/len(s.Groups), func(m *playback.Member) []int64 {
-			return []int64{whileIn(m.State, playback.Down, playback.Paused, playback.CutOff, playback.Slow).Peak().Value, m.Lag.Peak().Value}
+			return []int64{
+				whileIn(m.State, playback.Down, playback.Paused, playback.CutOff, playback.Slow).Peak().Value,
+				m.Lag.Peak().Value,
+			}
 		})
 		keptMembers += len(g.Members)
 	}
@@ -64,7 +71,8 @@ func focus(s *playback.Scene) string {
 	if len(shown) == 0 {
 		return ""
 	}
-	return "The replay shows the most affected part: " + format.List(shown) + ". The timeline's totals cover everything."
+	return "The replay shows the most affected part: " + format.List(shown) +
+		". The timeline's totals cover everything."
 }
 
 // focusPartitions keeps two partitions of each of the most affected topics, so that a large topic
@@ -73,7 +81,9 @@ func focusPartitions(s *playback.Scene) {
 	const minPerTopic = 2
 	rank := func(p *playback.Partition) []int64 {
 		outage := timeWhileSet(p.BelowMinISR, s.End) + timeWhileSet(whileIn(p.Leader, 0), s.End)
-		return []int64{int64(outage), p.Lost.Last(), int64(len(p.Stalled)), int64(len(p.Leader)), int64(len(p.UnderReplicated))}
+		return []int64{
+			int64(outage), p.Lost.Last(), int64(len(p.Stalled)), int64(len(p.Leader)), int64(len(p.UnderReplicated)),
+		}
 	}
 	isReserved := map[*playback.Partition]int64{}
 	countByTopic := map[[2]string]int{}
@@ -142,8 +152,12 @@ func focusNodes(s *playback.Scene) (kept, total int) {
 	s.Zones = keepHighest(s.Zones, maxZones, func(z *playback.Zone) []int64 { return []int64{z.Down.Peak().Value} })
 	var nodes []playback.Node
 	for _, z := range s.Zones {
-		brokers := slices.DeleteFunc(slices.Clone(s.Nodes), func(n playback.Node) bool { return n.IsControllerOnly || n.Cluster != z.Cluster || n.Zone != z.Name })
-		nodes = append(nodes, keepHighest(brokers, maxBrokers/len(s.Zones), func(n *playback.Node) []int64 { return rankBroker(n, s.Partitions) })...)
+		brokers := slices.DeleteFunc(slices.Clone(s.Nodes), func(n playback.Node) bool {
+			return n.IsControllerOnly || n.Cluster != z.Cluster || n.Zone != z.Name
+		})
+		nodes = append(nodes, keepHighest(brokers, maxBrokers/len(s.Zones), func(n *playback.Node) []int64 {
+			return rankBroker(n, s.Partitions)
+		})...)
 	}
 	kept = len(nodes)
 	s.Nodes = append(nodes, slices.DeleteFunc(s.Nodes, func(n playback.Node) bool { return !n.IsControllerOnly })...)
@@ -161,7 +175,8 @@ func rankBroker(n *playback.Node, partitions []playback.Partition) []int64 {
 func countReplicas(n *playback.Node, partitions []playback.Partition) (led, hosted int64) {
 	for i := range partitions {
 		p := &partitions[i]
-		if p.Cluster == n.Cluster && slices.ContainsFunc(p.Replicas, func(r playback.Replica) bool { return r.Broker == n.ID }) {
+		if p.Cluster == n.Cluster &&
+			slices.ContainsFunc(p.Replicas, func(r playback.Replica) bool { return r.Broker == n.ID }) {
 			led += whileIn(p.Leader, int64(n.ID)).Peak().Value
 			hosted++
 		}

@@ -47,7 +47,8 @@ func (n *narrator) addGroup(g *playback.Group) {
 		}
 	}
 	if isDetailed {
-		n.addFlag(g.Rebalancing, effect("{} began a rebalance to redistribute partitions."), recovery("{} finished rebalancing."), "groups", "group "+g.Name)
+		n.addFlag(g.Rebalancing, effect("{} began a rebalance to redistribute partitions."),
+			recovery("{} finished rebalancing."), "groups", "group "+g.Name)
 	}
 }
 
@@ -55,7 +56,9 @@ func (n *narrator) addLagPeaks() {
 	const maxPeaks, minLagPeak = 2, 100
 	for _, g := range keepHighest(n.Scene.Groups, maxPeaks, rankGroup) {
 		if peak := g.Lag.Peak(); peak.Value >= minLagPeak {
-			n.addText(peak.At, playback.ChangeEvent, fmt.Sprintf("The backlog of %s reached about %s records.", g.Name, format.RoundedCount(float64(peak.Value))))
+			n.addText(peak.At,
+				playback.ChangeEvent, fmt.Sprintf("The backlog of %s reached about %s records.",
+					g.Name, format.RoundedCount(float64(peak.Value))))
 		}
 	}
 }

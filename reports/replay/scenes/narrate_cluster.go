@@ -27,12 +27,14 @@ func (n *narrator) addFaults() {
 		f := &n.Spec.Faults[i]
 		traits := f.Kind.Traits()
 		words := n.Spec.DescribeFault(f)
-		isVisible := traits.StopsTarget && !traits.DestroysData && f.At > 0 && f.Kind != scenario.RackLoss && f.Kind != scenario.GroupSwitchToMirror
+		isVisible := traits.StopsTarget && !traits.DestroysData && f.At > 0 && f.Kind != scenario.RackLoss &&
+			f.Kind != scenario.GroupSwitchToMirror
 		if isVisible || f.Process != nil {
 			continue
 		}
 		text := result.NewFault(n.Spec, f).Describe()
-		if (f.Move != nil && !traits.StopsTarget) || f.Kind == scenario.RollingRestart { // These are described as nouns.
+		// These are described as nouns.
+		if (f.Move != nil && !traits.StopsTarget) || f.Kind == scenario.RollingRestart {
 			text += " began"
 		}
 		n.addText(playback.MillisOf(f.At), playback.FaultEvent, format.Capitalize(text)+".")
@@ -56,10 +58,14 @@ func (n *narrator) addNode(node *playback.Node) {
 	}
 	for _, p := range changesOf(node.Fenced) {
 		if p.Value == 1 && hasMissedHeartbeats(node, p.At) {
-			n.add(p.At, effect("The controller fenced {} after "+n.sessionSettingOf(node)+" passed without a heartbeat."), "brokers", name)
+			n.add(
+				p.At, effect("The controller fenced {} after "+n.sessionSettingOf(node)+" passed without a heartbeat."),
+				"brokers", name,
+			)
 		}
 	}
-	n.addFlag(node.ActiveController, effect("{} became the active controller, which elects the partition leaders."), sentence{}, "nodes", name)
+	n.addFlag(node.ActiveController, effect("{} became the active controller, which elects the partition leaders."),
+		sentence{}, "nodes", name)
 }
 
 // hasMissedHeartbeats reports whether a fencing follows from a session timeout rather than from a
@@ -96,8 +102,10 @@ func (n *narrator) addPartition(p *playback.Partition) {
 	for before, x := range changesOf(p.Leader) {
 		n.add(x.At, describeElection(p, before, x), plural, name)
 	}
-	n.addFlag(p.UnderReplicated, effect("The ISR of {} shrank, so fewer replicas hold each new record."), recovery(isrRestored), plural, name)
-	n.addFlag(p.BelowMinISR, effect("The ISR of {} fell below min.insync.replicas, so acks=all writes fail and the high watermark stops."),
+	n.addFlag(p.UnderReplicated, effect("The ISR of {} shrank, so fewer replicas hold each new record."),
+		recovery(isrRestored), plural, name)
+	n.addFlag(p.BelowMinISR,
+		effect("The ISR of {} fell below min.insync.replicas, so acks=all writes fail and the high watermark stops."),
 		recovery("The ISR of {} reached min.insync.replicas again."), plural, name)
 	n.addFlag(p.Stalled, effect(stallBegan), recovery(stallEnded), plural, name)
 	for _, r := range p.Replicas {

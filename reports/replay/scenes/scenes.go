@@ -18,7 +18,8 @@ const (
 	maxPointsPerIncident = 5_000
 )
 
-const sampleNote = "This incident was simulated on a small copy of the cluster. Broker numbers, times and record counts " +
+const sampleNote = "This incident was simulated on a small copy of the cluster. Broker numbers, " +
+	"times and record counts " +
 	"are those of the copy. It shows the steps of the failover, not its full impact: a long outage is shortened, and " +
 	"losses and failed clients may be missing."
 

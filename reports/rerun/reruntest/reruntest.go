@@ -40,7 +40,13 @@ func (c *Case) With(tb testing.TB, flags ...string) *Case {
 	return simulate(tb, c.Spec.Text, c.Set.Plane, slices.Clone(c.Spec.Overrides), flags, c.cache)
 }
 
-func simulate(tb testing.TB, text, model string, overrides []scenario.Override, flags []string, cache *models.Cache) *Case {
+func simulate(
+	tb testing.TB,
+	text, model string,
+	overrides []scenario.Override,
+	flags []string,
+	cache *models.Cache,
+) *Case {
 	tb.Helper()
 	for _, flag := range flags {
 		o, err := parse.OverrideFlag(flag)

@@ -56,7 +56,9 @@ func TestHeavyPacketLossAgreesWithRealKafka(t *testing.T) {
 			t.Fatalf("%s is not the scenario that was measured", name)
 		}
 		spec, _ := scenarios.Parse(name, shipped.Source, []scenario.Override{{Path: "replications", Value: "10"}})
-		simulated, err := models.Simulate(t.Context(), spec, models.Options{Plane: "batch", Workers: runtime.GOMAXPROCS(0)})
+		simulated, err := models.Simulate(t.Context(), spec, models.Options{
+			Plane: "batch", Workers: runtime.GOMAXPROCS(0),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

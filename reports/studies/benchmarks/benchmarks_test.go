@@ -22,7 +22,8 @@ import (
 
 const (
 	pagePath    = "../../../docs/benchmarks.md"
-	tableHeader = "| Source | Case | Figure | Published | Predicted | Ratio | Flow ratio | Note |\n|---|---|---|--:|--:|--:|--:|---|\n"
+	tableHeader = "| Source | Case | Figure | Published | Predicted | Ratio | Flow ratio | Note |\n" +
+		"|---|---|---|--:|--:|--:|--:|---|\n"
 )
 
 // A benchmark is one entry of published.yaml.
@@ -105,7 +106,8 @@ func (f *figure) predict(spec *scenario.Spec, set *result.Set) (label string, va
 		seconds := set.EstimateQuantile(latency, 0.99).Value
 		return "p99, ms", 1e3 * seconds, f.Published <= 1e3*objectives.HighestRealLatency(set, seconds, true)
 	case "cores":
-		label, value = "busy cores", set.MeanOrZero("broker.utilization{resource=cpu}")*float64(spec.Clusters[0].Brokers[0].Hardware.Cores)
+		label, value = "busy cores",
+			set.MeanOrZero("broker.utilization{resource=cpu}")*float64(spec.Clusters[0].Brokers[0].Hardware.Cores)
 	case "sends":
 		label, value = "sends/s", set.MeanOrZero("records.acked")/spec.Duration.Seconds()
 	default: // Every cluster has three brokers.
@@ -132,7 +134,8 @@ func (b *benchmark) compare(t *testing.T) string {
 		label, value, meetsTarget := f.predict(spec, set)
 		_, flowValue, flowMeetsTarget := f.predict(flowSpec, flowSet)
 		if f.Statistic == "p99" && (!meetsTarget || !flowMeetsTarget) {
-			t.Errorf("the caveats on %.3g ms and %.3g ms do not both cover the published p99 of %g ms", value, flowValue, f.Published)
+			t.Errorf("the caveats on %.3g ms and %.3g ms do not both cover the published p99 of %g ms",
+				value, flowValue, f.Published)
 		}
 		var notes []string
 		if f.Fitted {
@@ -165,7 +168,8 @@ func (b *benchmark) explainMiss(t *testing.T, f *figure, predicted float64) stri
 	}
 	_, value, _ := f.predict(b.simulate(t, "batch", "cluster.hardware."+f.WhatIf))
 	if !(math.Abs(math.Log(value/f.Published)) < math.Abs(math.Log(predicted/f.Published))) {
-		t.Errorf("%s is %.4g with %s, which is no closer to the published %g than %.4g", f.Statistic, value, f.WhatIf, f.Published, predicted)
+		t.Errorf("%s is %.4g with %s, which is no closer to the published %g than %.4g",
+			f.Statistic, value, f.WhatIf, f.Published, predicted)
 	}
 	return fmt.Sprintf("%s: %.2f with `%s`", f.Miss, value/f.Published, f.WhatIf)
 }

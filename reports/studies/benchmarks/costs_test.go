@@ -58,7 +58,8 @@ func TestPartitionsCostCPUInEveryModel(t *testing.T) {
 	}
 	batch, flow, planned := added("batch"), added("flow"), added(planCommand)
 	if batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
-		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan", batch, flow, planned)
+		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan",
+			batch, flow, planned)
 	}
 }
 
@@ -71,7 +72,8 @@ func TestBacklogReadsStallProducersInBothModels(t *testing.T) {
 		for cache, want := range map[string][2]float64{"20 MB": {675, 1800}, "10 GB": {0, 20}} {
 			b := benchmark{Source: "StreamNative", Figures: []figure{{Statistic: "p99"}}, Set: []string{
 				"duration=120s", "producers.p.rate=100/s", "producers.p.record_size=40000 B", "topics.t.partitions=6",
-				"cluster.hardware.disk_read=8 MB/s", "cluster.hardware.page_cache=" + cache, "consumers.g.processing.time=10 ms",
+				"cluster.hardware.disk_read=8 MB/s", "cluster.hardware.page_cache=" + cache,
+				"consumers.g.processing.time=10 ms",
 				"faults=[{at: 10 s, kind: consumer_stop, target: members of g, duration: 50 s}]",
 			}}
 			if _, p99, _ := b.Figures[0].predict(b.simulate(t, model)); !(p99 >= want[0] && p99 <= want[1]) {
@@ -84,8 +86,12 @@ func TestBacklogReadsStallProducersInBothModels(t *testing.T) {
 // With 1 MiB segments, every tenth record of 100 kB waits for a roll.
 func TestAppendsWaitForSegmentRolls(t *testing.T) {
 	b := benchmark{Source: "StreamNative", Figures: []figure{{Statistic: "p99"}}, Set: []string{
-		"producers.p.rate=20/s", "producers.p.record_size=100000 B", "producers.p.config.acks=1", "topics.t.partitions=1",
-		"topics.t.config.segment.bytes=1048576", "cluster.hardware.segment_roll=40 ms",
+		"producers.p.rate=20/s",
+		"producers.p.record_size=100000 B",
+		"producers.p.config.acks=1",
+		"topics.t.partitions=1",
+		"topics.t.config.segment.bytes=1048576",
+		"cluster.hardware.segment_roll=40 ms",
 	}}
 	if _, p99, _ := b.Figures[0].predict(b.simulate(t, "batch")); !(p99 >= 40 && p99 <= 45) {
 		t.Errorf("p99 of %.1f ms, want the roll's 40 ms and the usual few ms", p99)

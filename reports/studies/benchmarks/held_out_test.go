@@ -92,7 +92,8 @@ func TestCaveatCoversMostHeldOutMeasurements(t *testing.T) {
 		if bound := objectives.HighestRealLatency(set, predicted, true); measured <= bound {
 			covered++
 		} else {
-			t.Logf("%s: the measured p99 of %.3g s exceeds the caveat's %.3g s on a prediction of %.3g s", name, measured, bound, predicted)
+			t.Logf("%s: the measured p99 of %.3g s exceeds the caveat's %.3g s on a prediction of %.3g s",
+				name, measured, bound, predicted)
 		}
 		if measured <= predicted {
 			coveredByControl++

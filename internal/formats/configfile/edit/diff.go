@@ -14,11 +14,14 @@ import (
 func isSensitive(lines []line, i int) bool {
 	namesSecret := func(text string) bool {
 		return diag.ContainsSecretSettingName(text) || regex.Cached(
-			`(?i)token|pass\b|pwd|[^a-z]pw\b|auth\b|authorization|[^a-z]pin\b|key["']?\s*[:=]|dsn|jdbc|connection.?string|webhook|[:/][^\s:/@,]+@|PRIVATE KEY|[\w+/]{40}`).MatchString(text)
+			`(?i)token|pass\b|pwd|[^a-z]pw\b|auth\b|authorization|[^a-z]pin\b|key["']?\s*[:=]|dsn|jdbc|connection.?string|webhook|[:/][^\s:/@,]+@|PRIVATE KEY|[\w+/]{40}`,
+		).MatchString(text)
 	}
 	text := lines[i].text
-	isContinuation := i > 0 && (strings.HasPrefix(strings.TrimSpace(text), "value") || (!strings.ContainsAny(text, ":=") && strings.TrimSpace(text) != "") ||
-		strings.HasSuffix(strings.TrimSpace(lines[i-1].text), `\`))
+	isContinuation := i > 0 &&
+		(strings.HasPrefix(strings.TrimSpace(text), "value") ||
+			(!strings.ContainsAny(text, ":=") && strings.TrimSpace(text) != "") ||
+			strings.HasSuffix(strings.TrimSpace(lines[i-1].text), `\`))
 	return namesSecret(text) || (isContinuation && namesSecret(lines[i-1].text))
 }
 
@@ -80,7 +83,8 @@ func writeHunk(out *bytes.Buffer, lines []line, h hunk) {
 		}
 		return n
 	}
-	fmt.Fprintf(out, "@@ -%d,%d +%d,%d @@\n", countOriginal(lines[:h.start])+1, countOriginal(lines[h.start:h.end]), h.start+1, h.end-h.start)
+	fmt.Fprintf(out, "@@ -%d,%d +%d,%d @@\n",
+		countOriginal(lines[:h.start])+1, countOriginal(lines[h.start:h.end]), h.start+1, h.end-h.start)
 	write := func(mark, text string) {
 		out.WriteString(mark + text)
 		if !strings.HasSuffix(text, "\n") {

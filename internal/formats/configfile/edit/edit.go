@@ -106,8 +106,10 @@ func (f *Files) Replace(at configfile.Location, name, value string, copiesIn []s
 // settingPattern returns a regular expression for the ends of the keys under which files write a setting.
 func settingPattern(name string) string {
 	keys := map[string]string{
-		"replication_factor": `(?:^|[^.\w])replicas|replication|factor|\brf`, "offsets.topic.replication.factor": `offsets[\w.-]*factor`,
-		"min.insync.replicas": `sync[._-]?replicas|in[._-]?sync|isr`, "unclean.leader.election.enable": `unclean[\w.-]*`,
+		"replication_factor":               `(?:^|[^.\w])replicas|replication|factor|\brf`,
+		"offsets.topic.replication.factor": `offsets[\w.-]*factor`,
+		"min.insync.replicas":              `sync[._-]?replicas|in[._-]?sync|isr`,
+		"unclean.leader.election.enable":   `unclean[\w.-]*`,
 	}
 	return cmp.Or(keys[name], keyPattern(name))
 }
@@ -136,7 +138,8 @@ func (f *Files) ReplaceWord(at configfile.Location, column int, old, word string
 	text := f.lineAt(at)
 	found := regexp.MustCompile(`\b`+regexp.QuoteMeta(old)+`\b`).FindAllStringIndex(text, -1)
 	for _, span := range found {
-		if column > 0 && (span[0] == column || (span[0] == column+1 && strings.ContainsAny(text[column:span[0]], `"'`))) {
+		if column > 0 &&
+			(span[0] == column || (span[0] == column+1 && strings.ContainsAny(text[column:span[0]], `"'`))) {
 			found = [][]int{span}
 		}
 	}
@@ -150,8 +153,10 @@ func (f *Files) ReplaceWord(at configfile.Location, column int, old, word string
 // replaceLiteral replaces the first value that follows a key. key and literal are regular expressions.
 func (f *Files) replaceLiteral(at configfile.Location, key, literal, value string, copiesIn []string) bool {
 	old := f.lineAt(at)
-	pattern := regexp.MustCompile(`(?i)^([^#]*?(?:` + key + `)["'\]]*\s*(?:,\s*value\s*)?[:= ]\s*["']?(?:\$\{[\w.-]+:-?)?(?:sarama\.|kafka\.)?)` +
-		`(` + literal + `)(\s*(?:["',;#})\]\\&]|//|/\*.*\*/\s*(?:[,})\]]|$)|--|-D|$))`) // Only a literal is replaced, never part of an expression.
+	pattern := regexp.MustCompile(`(?i)^([^#]*?(?:` + key +
+		`)["'\]]*\s*(?:,\s*value\s*)?[:= ]\s*["']?(?:\$\{[\w.-]+:-?)?(?:sarama\.|kafka\.)?)` +
+		// Only a literal is replaced, never part of an expression.
+		`(` + literal + `)(\s*(?:["',;#})\]\\&]|//|/\*.*\*/\s*(?:[,})\]]|$)|--|-D|$))`)
 	parts := pattern.FindStringSubmatch(old)
 	if parts == nil {
 		return false
@@ -196,7 +201,8 @@ func formatLike(old, value, before, file string) string {
 // could serve as a model.
 func (f *Files) Insert(anchor configfile.Property, name, value string, copiesIn []string) bool {
 	key := strings.ReplaceAll(regexp.QuoteMeta(anchor.Name), `\.`, `[._]`)
-	parts := regexp.MustCompile(`(?i)^([^#]*?)(` + key + `)(["']?\s*[:=]\s*)(["']?)([^\r\n]*)(\r?\n?)$`).FindStringSubmatch(f.lineAt(anchor.Location))
+	parts := regexp.MustCompile(`(?i)^([^#]*?)(` + key +
+		`)(["']?\s*[:=]\s*)(["']?)([^\r\n]*)(\r?\n?)$`).FindStringSubmatch(f.lineAt(anchor.Location))
 	if parts == nil {
 		return false
 	}
@@ -213,14 +219,17 @@ func (f *Files) Insert(anchor configfile.Property, name, value string, copiesIn 
 		name = strings.ToUpper(name)
 	}
 	assignment := name + separator + quote + value + quote
-	if (value == "false" || value == "true") && strings.HasSuffix(anchor.File, ".json") && !slices.Contains(copiesIn, anchor.File) {
+	if (value == "false" || value == "true") && strings.HasSuffix(anchor.File, ".json") &&
+		!slices.Contains(copiesIn, anchor.File) {
 		assignment = name + separator + value
 	}
-	if opening := strings.IndexAny(before, `"'`); opening >= 0 && !strings.ContainsAny(separator, `"'`) { // The quotes enclose the whole assignment.
+	// The quotes enclose the whole assignment.
+	if opening := strings.IndexAny(before, `"'`); opening >= 0 && !strings.ContainsAny(separator, `"'`) {
 		assignment += before[opening : opening+1]
 	}
 	if start := strings.LastIndexAny(before, "{[,"); start >= 0 { // The anchor is in a flow collection.
-		text := before + assignment + ", " + strings.TrimLeft(before[start+1:], " ") + oldName + separator + quote + rest + parts[6]
+		text := before + assignment + ", " + strings.TrimLeft(before[start+1:], " ") + oldName + separator + quote +
+			rest + parts[6]
 		f.forEachCopy(anchor.Location, copiesIn, func(path string, i int) { f.lines[path][i].text = text })
 		return true
 	}
@@ -237,7 +246,8 @@ func (f *Files) Insert(anchor configfile.Property, name, value string, copiesIn 
 // environment variable, or a line of its server.properties, has copies.
 func (f *Files) forEachCopy(at configfile.Location, copiesIn []string, visit func(path string, index int)) {
 	text := f.lines[at.File][at.Line-1].text
-	if !slices.Contains(copiesIn, at.File) || (!strings.Contains(text, "KAFKA_") && !strings.HasSuffix(at.File, ".properties")) {
+	if !slices.Contains(copiesIn, at.File) ||
+		(!strings.Contains(text, "KAFKA_") && !strings.HasSuffix(at.File, ".properties")) {
 		visit(at.File, at.Line-1)
 		return
 	}

@@ -41,8 +41,11 @@ type Scope struct {
 // NewScope returns the scope of one or more settings, given by Kafka's names.
 func NewScope(names ...string) *Scope {
 	spellings := map[string]string{
-		ReplicationFactors: `replication[._-]?factor|(?:replication|factor|\brf|_rf)(?: |$)`, MinimumISRs: `in[._-]?sync|isr(?: |$)`,
-		"unclean.leader.election.enable": `unclean`, "enable.idempotence": `idempoten`, "retries": `retr[iy]|attempts`,
+		ReplicationFactors:                      `replication[._-]?factor|(?:replication|factor|\brf|_rf)(?: |$)`,
+		MinimumISRs:                             `in[._-]?sync|isr(?: |$)`,
+		"unclean.leader.election.enable":        `unclean`,
+		"enable.idempotence":                    `idempoten`,
+		"retries":                               `retr[iy]|attempts`,
 		"max.in.flight.requests.per.connection": `in[._-]?flight|open[._-]?requests`,
 	}
 	s := &Scope{}
@@ -50,7 +53,8 @@ func NewScope(names ...string) *Scope {
 	for _, name := range names {
 		family := FamilyOf(name)
 		if !s.Includes(name) {
-			s.families, patterns = append(s.families, family), append(patterns, cmp.Or(spellings[family], keyPattern(name)))
+			s.families, patterns = append(s.families, family),
+				append(patterns, cmp.Or(spellings[family], keyPattern(name)))
 		}
 	}
 	s.keys = regexp.MustCompile(`(?i)` + strings.Join(patterns, "|"))
@@ -60,7 +64,8 @@ func NewScope(names ...string) *Scope {
 // Includes reports whether a setting belongs to the scope.
 func (s *Scope) Includes(name string) bool { return slices.Contains(s.families, FamilyOf(name)) }
 
-// Explains reports whether two texts without variables, such as rendered manifests, differ only in the scope's settings.
+// Explains reports whether two texts without variables, such as rendered manifests, differ only in
+// the scope's settings.
 func (s *Scope) Explains(before, after string) bool {
 	offsets, isAligned := s.findReplacedValues(before, after)
 	return isAligned && !slices.ContainsFunc(offsets, func(offset int) bool { return !s.isAt(placeOf(after, offset)) })
@@ -69,7 +74,8 @@ func (s *Scope) Explains(before, after string) bool {
 // HasOtherUses reports whether the edit of a file may reach anything else through an alias or a variable. texts holds
 // the files that may refer to a variable, by their paths.
 func (s *Scope) HasOtherUses(file, before, after string, texts map[string]string) bool {
-	if regex.Cached(`[\s\[{,]&[\w-]+\s`).MatchString(before) && !s.Explains(expandAliases(file, before), expandAliases(file, after)) {
+	if regex.Cached(`[\s\[{,]&[\w-]+\s`).MatchString(before) &&
+		!s.Explains(expandAliases(file, before), expandAliases(file, after)) {
 		return true
 	}
 	offsets, _ := s.findReplacedValues(before, after)
@@ -78,7 +84,9 @@ func (s *Scope) HasOtherUses(file, before, after string, texts map[string]string
 		isHCL := isTerraform(file)
 		names := strings.Fields(p.key)
 		if isHCL { // A map may have a value for each environment.
-			names = append(names, slices.DeleteFunc(slices.Clone(p.context), func(word string) bool { return !s.keys.MatchString(word) })...)
+			names = append(names, slices.DeleteFunc(slices.Clone(p.context), func(word string) bool {
+				return !s.keys.MatchString(word)
+			})...)
 		}
 		isNamed := s.isAt(p) || slices.ContainsFunc(names, s.keys.MatchString)
 		if !isHCL && p.key == "replicas" && isNamed { // It is a field of a topic.
@@ -127,7 +135,8 @@ func findReferences(text, name string, isHCL bool) (offsets []int) {
 		i, from = from+i, from+i+len(name)
 		line := text[lineStart(text, i):i]
 		span := start.FindStringIndex(line)
-		if span != nil && !regex.Cached(`^(?:\w|"? *=[^=])`).MatchString(text[from:]) && !regex.Cached(`^\s*(?:#|//)`).MatchString(line) {
+		if span != nil && !regex.Cached(`^(?:\w|"? *=[^=])`).MatchString(text[from:]) &&
+			!regex.Cached(`^\s*(?:#|//)`).MatchString(line) {
 			offsets = append(offsets, i-len(line)+span[0])
 		}
 	}
@@ -150,8 +159,10 @@ type place struct {
 
 func (s *Scope) isAt(p place) bool {
 	isTopic := regex.Cached(`(?i)topics?(?:\b|_)`).MatchString
-	return s.keys.MatchString(p.key) || (s.Includes("replication_factor") && regex.Cached(`(?i)replicas(?: |$)`).MatchString(p.key) &&
-		!strings.Contains(strings.ToLower(p.key), "sync") && (isTopic(p.key) || slices.ContainsFunc(p.context, isTopic)))
+	return s.keys.MatchString(p.key) ||
+		(s.Includes("replication_factor") && regex.Cached(`(?i)replicas(?: |$)`).MatchString(p.key) &&
+			!strings.Contains(strings.ToLower(p.key), "sync") &&
+			(isTopic(p.key) || slices.ContainsFunc(p.context, isTopic)))
 }
 
 const wordPattern = `-?\w[\w.-]*`
@@ -177,10 +188,14 @@ func placeOf(text string, offset int) place {
 	case "value", "default":
 		key = last(`\b(?:(?:name|key|path)["']? *[:=] *["']?|variable ")([\w./-]+)`, before)
 	}
-	return place{strings.TrimSpace(key + " " + placeholder), regex.Cached(wordPattern).FindAllString(line+"\n"+enclosingLines(text, offset), -1)}
+	return place{
+		strings.TrimSpace(key + " " + placeholder),
+		regex.Cached(wordPattern).FindAllString(line+"\n"+enclosingLines(text, offset), -1),
+	}
 }
 
-// enclosingLines returns the first lines of the indented blocks around an offset, and the line with the resource's kind.
+// enclosingLines returns the first lines of the indented blocks around an offset, and the line with
+// the resource's kind.
 func enclosingLines(text string, offset int) string {
 	var out strings.Builder
 	start := strings.LastIndexByte(text[:offset], '\n') + 1
@@ -259,7 +274,8 @@ func TrimHash(text string) string {
 	if rest := strings.TrimRight(text, "0123456789abcdef"); len(text)-len(rest) >= checksumDigits {
 		return rest
 	}
-	if rest := strings.TrimRight(text, suffixDigits); len(text)-len(rest) == suffixLength && strings.HasSuffix(rest, "-") {
+	rest := strings.TrimRight(text, suffixDigits)
+	if len(text)-len(rest) == suffixLength && strings.HasSuffix(rest, "-") {
 		return rest
 	}
 	return text

@@ -39,7 +39,13 @@ type chartLoader struct {
 
 func newChartLoader(job *HelmJob, texts map[string]string, archives archiveCache) *chartLoader {
 	archives.retain(texts)
-	l := &chartLoader{job: job, texts: texts, archives: archives, names: slices.Sorted(maps.Keys(texts)), sources: map[*chart.File]string{}}
+	l := &chartLoader{
+		job:      job,
+		texts:    texts,
+		archives: archives,
+		names:    slices.Sorted(maps.Keys(texts)),
+		sources:  map[*chart.File]string{},
+	}
 	if l.isArchive(job.Chart) {
 		l.vendored = []VendoredChart{{Path: job.Chart}}
 	}
@@ -78,7 +84,8 @@ func (l *chartLoader) load(name string, depth int) (*chart.Chart, *Failure) {
 		l.addDependency(c, sub, subchart)
 	}
 	for _, d := range c.Metadata.Dependencies {
-		if !slices.Contains(l.missing, d.Name) && !slices.ContainsFunc(c.Dependencies(), func(sub *chart.Chart) bool { return sub.Name() == d.Name }) {
+		if !slices.Contains(l.missing, d.Name) &&
+			!slices.ContainsFunc(c.Dependencies(), func(sub *chart.Chart) bool { return sub.Name() == d.Name }) {
 			l.missing = append(l.missing, d.Name)
 		}
 	}
@@ -99,11 +106,13 @@ func (l *chartLoader) loadArchive(name string) (*chart.Chart, *Failure) {
 	return c, nil
 }
 
-// withoutDuplicates keeps the first of the dependencies with the same name or alias. Only older versions of Helm accept the others.
+// withoutDuplicates keeps the first of the dependencies with the same name or alias. Only older
+// versions of Helm accept the others.
 func withoutDuplicates(all []*chart.Dependency) (distinct []*chart.Dependency) {
 	key := func(d *chart.Dependency) string { return cmp.Or(d.Alias, d.Name) }
 	for _, d := range all {
-		if d != nil && !slices.ContainsFunc(distinct, func(other *chart.Dependency) bool { return key(other) == key(d) }) {
+		if d != nil &&
+			!slices.ContainsFunc(distinct, func(other *chart.Dependency) bool { return key(other) == key(d) }) {
 			distinct = append(distinct, d)
 		}
 	}
@@ -151,7 +160,8 @@ func (l *chartLoader) list(folder string) (files []*loader.BufferedFile, subchar
 
 // withValidVersions replaces the placeholders that a release pipeline fills in a Chart.yaml.
 func withValidVersions(metadata string) string {
-	metadata = regex.Cached(`(?m)^(version|appVersion):[ "']*(?:[{@%$]|[A-Z_<]).*$`).ReplaceAllString(metadata, "$1: 0.0.0")
+	metadata = regex.Cached(`(?m)^(version|appVersion):[ "']*(?:[{@%$]|[A-Z_<]).*$`).ReplaceAllString(metadata,
+		"$1: 0.0.0")
 	if !strings.Contains("\n"+metadata, "\nversion:") {
 		metadata += "\nversion: 0.0.0\n"
 	}
@@ -191,8 +201,10 @@ func (l *chartLoader) addDependency(parent, sub *chart.Chart, subPath string) {
 			continue
 		}
 		key = cmp.Or(d.Alias, key)
-		isVendored = isVendored || (d.Repository != "" && !strings.HasPrefix(d.Repository, "file:") && path.Base(path.Dir(subPath)) == "charts" &&
-			!slices.ContainsFunc(l.job.LinkedCharts, func(link LinkedChart) bool { return link.Folder == subPath }))
+		isVendored = isVendored ||
+			(d.Repository != "" && !strings.HasPrefix(d.Repository, "file:") &&
+				path.Base(path.Dir(subPath)) == "charts" &&
+				!slices.ContainsFunc(l.job.LinkedCharts, func(link LinkedChart) bool { return link.Folder == subPath }))
 		if !l.isArchive(subPath) && !chartutil.IsCompatibleRange(d.Version, sub.Metadata.Version) {
 			d.Version = sub.Metadata.Version
 		}

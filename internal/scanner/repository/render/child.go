@@ -138,12 +138,15 @@ func isRelevant(text string) bool {
 	case len(text) > maxDocumentBytes:
 		return clue.MayDecideDurability(text)
 	default:
-		return kind == "StorageClass" || IsGitOpsManifest(text) || inventory.IsRelevant(inventory.File{Path: "manifest.yaml", Text: text})
+		return kind == "StorageClass" || IsGitOpsManifest(text) ||
+			inventory.IsRelevant(inventory.File{Path: "manifest.yaml", Text: text})
 	}
 }
 
 func isIrrelevantKind(kind string) bool {
-	return slices.Contains([]string{"CustomResourceDefinition", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "ServiceAccount"}, kind)
+	return slices.Contains([]string{
+		"CustomResourceDefinition", "ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding", "ServiceAccount",
+	}, kind)
 }
 
 // IsGitOpsManifest reports whether a text may contain a resource of Flux or Argo CD.

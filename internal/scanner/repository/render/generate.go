@@ -8,7 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
-// GenerateFile returns a YAML file for a map. Each value is on a line of its own, whose origin is the position of the value.
+// GenerateFile returns a YAML file for a map. Each value is on a line of its own, whose origin is
+// the position of the value.
 func GenerateFile(name string, n *yamltree.Node) File {
 	g := &generator{}
 	if len(n.Keys()) > 0 {

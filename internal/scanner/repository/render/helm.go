@@ -85,7 +85,9 @@ func (j *HelmJob) run(texts map[string]string, archives archiveCache, progress i
 	h.collectTemplates(root, own, l.sources)
 	root.Templates = append(root.Templates, &chart.File{Name: "templates/_kafkasim.tpl", Data: []byte(valuesTemplate)})
 	if len(l.missing) > 0 {
-		root.Templates = append(root.Templates, &chart.File{Name: "templates/_kafkasim-stubs.tpl", Data: defineStubs(root)})
+		root.Templates = append(root.Templates, &chart.File{
+			Name: "templates/_kafkasim-stubs.tpl", Data: defineStubs(root),
+		})
 	}
 	result := h.render()
 	result.Vendored = l.vendored
@@ -151,12 +153,16 @@ func (h *helmRun) collectTemplates(c *chart.Chart, values chartutil.Values, sour
 
 func mayConcernKafka(c *chart.Chart, values chartutil.Values) bool {
 	own := maps.Clone(values)
-	if !slices.ContainsFunc(c.Templates, func(f *chart.File) bool { return clue.ContainsAny(string(f.Data), "global.env", "global.extraEnv") }) {
+	if !slices.ContainsFunc(c.Templates, func(f *chart.File) bool {
+		return clue.ContainsAny(string(f.Data), "global.env", "global.extraEnv")
+	}) {
 		delete(own, chartutil.GlobalKey)
 	}
 	text, _ := own.YAML() // The values were read from YAML.
 	return strings.Contains(c.Name(), "zookeeper") || clue.ConcernsKafka(c.Name()+text) ||
-		slices.ContainsFunc(slices.Concat(c.Templates, c.Files), func(f *chart.File) bool { return clue.ConcernsKafka(string(f.Data)) })
+		slices.ContainsFunc(slices.Concat(c.Templates, c.Files), func(f *chart.File) bool {
+			return clue.ConcernsKafka(string(f.Data))
+		})
 }
 
 // execute renders some of the templates. The others are empty, so that they can still be included.
@@ -265,7 +271,8 @@ func (h *helmRun) explain(err error) string {
 }
 
 func (h *helmRun) describeMissingDependencies() string {
-	return "it may need a dependency that is not vendored (" + strings.Join(h.missing, ", ") + "); run `helm dependency build`"
+	return "it may need a dependency that is not vendored (" + strings.Join(h.missing, ", ") +
+		"); run `helm dependency build`"
 }
 
 // locate returns the line that an error of the engine names, in the given source or, if that is "", in any.

@@ -58,7 +58,8 @@ func (j *HelmfileJob) run(texts map[string]string) response {
 	h := &helmfileRun{HelmfileJob: j, texts: texts}
 	h.root = gotemplate.New(j.File).Funcs(h.functions()).Option("missingkey=error")
 	if h.parse() != nil {
-		return failed(configfile.Location{}, "the syntax of the template is invalid") // The parser's message may quote a secret.
+		// The parser's message may quote a secret.
+		return failed(configfile.Location{}, "the syntax of the template is invalid")
 	}
 	data := h.data()
 	changesValues := regex.Cached(`\b(?:set|unset|setValueAtPath|\w*[mM]erge\w*) `).MatchString(j.Text)
@@ -171,7 +172,9 @@ func guardOperands(pipe *parse.PipeNode) {
 }
 
 func pipeOf(operands ...parse.Node) *parse.PipeNode {
-	return &parse.PipeNode{NodeType: parse.NodePipe, Cmds: []*parse.CommandNode{{NodeType: parse.NodeCommand, Args: operands}}}
+	return &parse.PipeNode{
+		NodeType: parse.NodePipe, Cmds: []*parse.CommandNode{{NodeType: parse.NodeCommand, Args: operands}},
+	}
 }
 
 func unknownPipe() *parse.PipeNode {
@@ -235,7 +238,8 @@ func (w *stepWriter) Write(p []byte) (int, error) {
 // filterResult returns what an action writes. The value of an environment variable without a default is unknown.
 // An unknown block of YAML is skipped.
 func (w *stepWriter) filterResult(text, source string) string {
-	if strings.Trim(text, `"'`) == "" && regex.Cached(`[{( ]env "`).MatchString(source) && !strings.Contains(source, "default") {
+	if strings.Trim(text, `"'`) == "" && regex.Cached(`[{( ]env "`).MatchString(source) &&
+		!strings.Contains(source, "default") {
 		text = release.UnknownOutput
 	}
 	if text == release.UnknownOutput && !strings.Contains(w.lastLine(), "#") &&

@@ -27,11 +27,18 @@ func (h *helmfileRun) functions() gotemplate.FuncMap {
 		return replacement != name
 	})
 	maps.Copy(all, gotemplate.FuncMap{
-		guardFunction: requireKnown, "get": getAtPath, "toYaml": toYAML, "fromYaml": fromYAML, "readFile": h.readFile, "sprigGet": all["get"],
-		"env":      func(string) string { return "" },
-		"keys":     func(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) },
-		"getOrNil": func(key string, from any) (any, error) { return getAtPath(key, nil, from) },
-		"include":  func(name string, data any) (string, error) { return h.executeNested(h.root.Lookup(name), data) },
+		guardFunction: requireKnown,
+		"get":         getAtPath,
+		"toYaml":      toYAML,
+		"fromYaml":    fromYAML,
+		"readFile":    h.readFile,
+		"sprigGet":    all["get"],
+		"env":         func(string) string { return "" },
+		"keys":        func(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) },
+		"getOrNil":    func(key string, from any) (any, error) { return getAtPath(key, nil, from) },
+		"include": func(name string, data any) (string, error) {
+			return h.executeNested(h.root.Lookup(name), data)
+		},
 		"isFile": func(name string) bool {
 			_, err := h.readFile(name)
 			return err == nil

@@ -62,7 +62,9 @@ func KustomizationNames() []string {
 func ReadKustomization(text string) (k Kustomization, err error) {
 	decoded, root, err := decodeKustomization(text)
 	if err != nil {
-		for word := range strings.FieldsFuncSeq(text, func(c rune) bool { return strings.ContainsRune(" \t\r\n,[]{}\"'", c) }) {
+		for word := range strings.FieldsFuncSeq(text, func(c rune) bool {
+			return strings.ContainsRune(" \t\r\n,[]{}\"'", c)
+		}) {
 			k.References = append(k.References, Reference{Path: word})
 		}
 		return k, err
@@ -71,7 +73,9 @@ func ReadKustomization(text string) (k Kustomization, err error) {
 	k.HasPatches = len(decoded.Patches)+len(decoded.PatchesStrategicMerge)+len(decoded.PatchesJson6902)+
 		len(decoded.Replicas)+len(decoded.Replacements)+len(decoded.Transformers)+len(decoded.Components) > 0
 	for _, c := range decoded.HelmCharts {
-		k.HelmCharts = append(k.HelmCharts, HelmChart{c.Name, fmt.Sprint(c.ValuesInline), append(c.AdditionalValuesFiles, c.ValuesFile)})
+		k.HelmCharts = append(k.HelmCharts, HelmChart{
+			c.Name, fmt.Sprint(c.ValuesInline), append(c.AdditionalValuesFiles, c.ValuesFile),
+		})
 	}
 	lines := map[string]int{}
 	indexLines(root, lines)
@@ -106,7 +110,8 @@ func indexLines(n *yaml.Node, lines map[string]int) {
 	}
 }
 
-// spendOnExpansion returns what remains of a number of bytes after the aliases of a node are expanded. It stops below 0.
+// spendOnExpansion returns what remains of a number of bytes after the aliases of a node are
+// expanded. It stops below 0.
 func spendOnExpansion(n *yaml.Node, remaining int) int {
 	const bytesPerNode = 64
 	remaining -= bytesPerNode + len(n.Value)
@@ -124,7 +129,8 @@ const maxExpandedBytes = 8 << 20
 
 func parseMap(text string) (*yaml.Node, error) {
 	var file yaml.Node
-	if yaml.Unmarshal([]byte(text), &file) != nil || (len(file.Content) > 0 && file.Content[0].Kind != yaml.MappingNode) {
+	if yaml.Unmarshal([]byte(text), &file) != nil ||
+		(len(file.Content) > 0 && file.Content[0].Kind != yaml.MappingNode) {
 		return nil, errors.New("the file is not a valid YAML map")
 	}
 	if len(file.Content) == 0 {
@@ -153,7 +159,8 @@ func filterReferences(k *types.Kustomization, keep func(r Reference, written str
 		if _, file, hasKey := strings.Cut(written, "="); hasKey && (role == ConfigData || role == SecretData) {
 			r.Path = file
 		}
-		isInline := (role == Patch || role == Extension) && (strings.Contains(written, "\n") || strings.HasPrefix(written, "{"))
+		isInline := (role == Patch || role == Extension) &&
+			(strings.Contains(written, "\n") || strings.HasPrefix(written, "{"))
 		return written != "" && !isInline && !keep(r, written)
 	}
 	filter := func(role Role, lists ...*[]string) {
@@ -165,11 +172,15 @@ func filterReferences(k *types.Kustomization, keep func(r Reference, written str
 	filter(Component, &k.Components)
 	filter(Patch, &k.Crds, &k.Configurations)
 	filter(Extension, &k.Generators, &k.Transformers)
-	k.PatchesStrategicMerge = slices.DeleteFunc(k.PatchesStrategicMerge, func(p types.PatchStrategicMerge) bool { return isRejected(Patch, string(p)) })
+	k.PatchesStrategicMerge = slices.DeleteFunc(k.PatchesStrategicMerge, func(p types.PatchStrategicMerge) bool {
+		return isRejected(Patch, string(p))
+	})
 	for _, list := range []*[]types.Patch{&k.PatchesJson6902, &k.Patches} {
 		*list = slices.DeleteFunc(*list, func(p types.Patch) bool { return isRejected(Patch, p.Path) })
 	}
-	k.Replacements = slices.DeleteFunc(k.Replacements, func(r types.ReplacementField) bool { return isRejected(Patch, r.Path) })
+	k.Replacements = slices.DeleteFunc(k.Replacements, func(r types.ReplacementField) bool {
+		return isRejected(Patch, r.Path)
+	})
 	for i := range k.ConfigMapGenerator {
 		filter(ConfigData, &k.ConfigMapGenerator[i].FileSources, &k.ConfigMapGenerator[i].EnvSources)
 	}
@@ -189,7 +200,8 @@ func IsPlugin(r Reference, text string) bool {
 
 // Resolve returns the path that a reference in a folder names, or "" if it is a URL or an absolute path.
 func (r Reference) Resolve(folder string) string {
-	if clue.ContainsAny(r.Path, "://", "git@", "git::", "?ref=") || strings.HasPrefix(r.Path, "github.com") || path.IsAbs(r.Path) {
+	if clue.ContainsAny(r.Path, "://", "git@", "git::", "?ref=") || strings.HasPrefix(r.Path, "github.com") ||
+		path.IsAbs(r.Path) {
 		return ""
 	}
 	return path.Join(folder, r.Path)

@@ -116,7 +116,9 @@ func (j *KustomizeJob) run(texts map[string]string) response {
 		_ = r.SetOrigin(nil) // The annotation does no harm if it stays.
 		text, err := r.AsYAML()
 		if err != nil {
-			result.Failures = append(result.Failures, Failure{configfile.Location{File: d.Source}, "Kustomize cannot write the resource"})
+			result.Failures = append(result.Failures, Failure{
+				configfile.Location{File: d.Source}, "Kustomize cannot write the resource",
+			})
 			continue
 		}
 		d.Text = string(text)
@@ -218,8 +220,13 @@ func (k *kustomizeRun) restrict(name string) string {
 		own.Replicas = nil
 		own.Replacements = nil
 		own.Vars = nil
-		at := configfile.Location{File: k.sources[name], Line: cmp.Or(field(root, "replicas").Line, field(root, "replacements").Line, field(root, "vars").Line)}
-		k.ignored = append(k.ignored, Failure{at, "replicas, replacements and vars are ignored, because they may refer to resources that were not built"})
+		at := configfile.Location{
+			File: k.sources[name],
+			Line: cmp.Or(field(root, "replicas").Line, field(root, "replacements").Line, field(root, "vars").Line),
+		}
+		k.ignored = append(k.ignored, Failure{
+			at, "replicas, replacements and vars are ignored, because they may refer to resources that were not built",
+		})
 	}
 	text, _ := json.Marshal(own) // The fields were read from JSON.
 	return string(text)
@@ -239,13 +246,16 @@ func (k *kustomizeRun) allowMissingTargets(own *types.Kustomization, folder stri
 			own.Patches = append(own.Patches, patch)
 			continue
 		}
-		for decoder := yaml.NewDecoder(strings.NewReader(cmp.Or(k.fs.files[path.Join(folder, patch.Path)], patch.Patch))); ; {
+		for decoder := yaml.NewDecoder(
+			strings.NewReader(cmp.Or(k.fs.files[path.Join(folder, patch.Path)], patch.Patch)),
+		); ; {
 			var resource yaml.Node
 			if decoder.Decode(&resource) != nil {
 				break
 			}
 			target := &types.Selector{}
-			target.Kind, target.Name = field(resource.Content[0], "kind").Value, regexp.QuoteMeta(field(field(resource.Content[0], "metadata"), "name").Value)
+			target.Kind, target.Name = field(resource.Content[0], "kind").Value,
+				regexp.QuoteMeta(field(field(resource.Content[0], "metadata"), "name").Value)
 			if body, err := yaml.Marshal(&resource); err == nil && target.Kind != "" {
 				own.Patches = append(own.Patches, types.Patch{Patch: string(body), Target: target})
 			}

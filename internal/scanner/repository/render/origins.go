@@ -55,16 +55,24 @@ type target struct {
 
 func newTracer(job Job, documents []document) *tracer {
 	t := &tracer{
-		job: job, documents: documents, lines: readDocuments(documents), origins: map[*line]*line{},
-		fileIndex: map[string]int{}, isSource: make([]bool, len(job.Files)), copiesValues: job.Helm != nil || job.Kustomize.Variables != "",
-		byValue: map[[2]string][]*line{}, byFile: map[keyInFile][]*line{}, byLiteral: map[string][]site{},
+		job:          job,
+		documents:    documents,
+		lines:        readDocuments(documents),
+		origins:      map[*line]*line{},
+		fileIndex:    map[string]int{},
+		isSource:     make([]bool, len(job.Files)),
+		copiesValues: job.Helm != nil || job.Kustomize.Variables != "",
+		byValue:      map[[2]string][]*line{},
+		byFile:       map[keyInFile][]*line{},
+		byLiteral:    map[string][]site{},
 	}
 	for i, f := range job.Files {
 		t.fileIndex[f.Path] = i
 		if f.IsUntraced || path.Ext(f.Path) == ".tgz" {
 			continue
 		}
-		t.copiesValues = t.copiesValues || clue.ContainsAny(f.Text, "replacements:", "ReplacementTransformer", "objref:")
+		t.copiesValues = t.copiesValues ||
+			clue.ContainsAny(f.Text, "replacements:", "ReplacementTransformer", "objref:")
 		for _, l := range readLines(i, f.Text) {
 			t.byFile[keyInFile{l.key, i}] = append(t.byFile[keyInFile{l.key, i}], l)
 			if l.value != "" {
@@ -136,7 +144,8 @@ func (t *tracer) isOtherResource(in, out *line, source int) bool {
 	case in.file != source:
 		return kind != "ConfigMap" || t.job.Helm != nil
 	default:
-		return (kind != out.resource.kind && !strings.Contains(kind, "{")) || (!strings.Contains(out.resource.name, name) && !strings.Contains(name, "{"))
+		return (kind != out.resource.kind && !strings.Contains(kind, "{")) ||
+			(!strings.Contains(out.resource.name, name) && !strings.Contains(name, "{"))
 	}
 }
 
@@ -149,7 +158,8 @@ const (
 	weightOfContext    = 10
 )
 
-// findSimilar returns the line that most resembles an output line, among those of its source and some others. It may return nil.
+// findSimilar returns the line that most resembles an output line, among those of its source and
+// some others. It may return nil.
 func (t *tracer) findSimilar(out *line, others []*line) (best *line) {
 	source := t.sourceOf(out.file)
 	bestScore := 0
@@ -157,13 +167,16 @@ func (t *tracer) findSimilar(out *line, others []*line) (best *line) {
 		isEqual := in.value == out.value
 		hasAction := strings.Contains(in.value, "{")
 		isPlausible := isEqual || hasAction || len(out.literals) == 0
-		if !isPlausible || (in.label != out.label && !strings.Contains(in.label, "{")) || t.isOtherResource(in, out, source) {
+		if !isPlausible || (in.label != out.label && !strings.Contains(in.label, "{")) ||
+			t.isOtherResource(in, out, source) {
 			continue
 		}
-		score := in.words.countShared(&out.words) + weigh(isEqual, weightOfEqualValue) + weigh(in.file == source, weightOfSource) +
+		score := in.words.countShared(&out.words) + weigh(isEqual, weightOfEqualValue) +
+			weigh(in.file == source, weightOfSource) +
 			weigh(hasAction && !isEqual, weightOfAction) + weigh(in.path == out.path, weightOfContext) +
 			weigh(in.resource.name == out.resource.name, weightOfContext)
-		if best == nil || score > bestScore || (score == bestScore && in.file > best.file) { // A later file has precedence.
+			// A later file has precedence.
+		if best == nil || score > bestScore || (score == bestScore && in.file > best.file) {
 			best = in
 			bestScore = score
 		}
@@ -190,8 +203,10 @@ func isSetting(l *line) bool {
 	}
 	text := strings.ToLower(l.label + l.text)
 	return !clue.ContainsAny(l.path, "Probe", ".securityContext") && clue.ContainsAny(text,
-		"replica", "partition", "acks", "insync", "in.sync", "isr", "unclean", "idempot", "retries", "commit", "retention", "flight", "linger",
-		"batch", "poll", "timeout.ms", "timeout_ms", "timeout-ms", "auto.create", "auto_create", "size:", "storage", "ephemeral")
+		"replica", "partition", "acks", "insync", "in.sync", "isr", "unclean", "idempot", "retries", "commit",
+		"retention", "flight", "linger",
+		"batch", "poll", "timeout.ms", "timeout_ms", "timeout-ms", "auto.create", "auto_create", "size:", "storage",
+		"ephemeral")
 }
 
 // identify calls visit for each line with literals, with an ID that stays the same when the literals change.
@@ -223,7 +238,8 @@ func (t *tracer) findCandidates(out *line) (best []site) {
 				continue
 			}
 			score := s.words.countShared(&words) + weigh(s.key == out.key && s.label == out.label, 2)
-			i, _ := slices.BinarySearchFunc(scores, score, func(a, b int) int { return cmp.Compare(b, a) }) // A later file wins a tie.
+			// A later file wins a tie.
+			i, _ := slices.BinarySearchFunc(scores, score, func(a, b int) int { return cmp.Compare(b, a) })
 			if i < maxCandidates {
 				scores, best = slices.Insert(scores, i, score), slices.Insert(best, i, s)
 				scores = scores[:min(len(scores), maxCandidates)]
@@ -270,7 +286,8 @@ func hasField(in, out *line) bool {
 	return in.path == out.path && in.key == out.key && in.label == out.label && in.value == out.value
 }
 
-// mayPatch reports whether an input line may set an output line. In a strategic merge patch, it must be at the same path.
+// mayPatch reports whether an input line may set an output line. In a strategic merge patch, it
+// must be at the same path.
 func mayPatch(in, out *line) bool {
 	if strings.HasPrefix(in.path, ".spec") && !strings.Contains(in.text, "{") && in.path != out.path {
 		return false
@@ -306,7 +323,9 @@ func (t *tracer) confirm(render func(Job) response) {
 		}
 		changed := map[string]*line{}
 		identify(result.Documents, readDocuments(result.Documents), func(id string, l *line) { changed[id] = l })
-		targets = slices.DeleteFunc(targets, func(target target) bool { return t.confirmTarget(target, changed[target.id], changes) })
+		targets = slices.DeleteFunc(targets, func(target target) bool {
+			return t.confirmTarget(target, changed[target.id], changes)
+		})
 	}
 }
 
@@ -335,7 +354,9 @@ func (t *tracer) apply(changes map[site]string) Job {
 	job := t.job
 	job.Files = slices.Clone(job.Files)
 	for i := range job.Files {
-		slices.SortFunc(sites[i], func(a, b site) int { return cmp.Compare(a.offset+a.literal.offset, b.offset+b.literal.offset) })
+		slices.SortFunc(sites[i], func(a, b site) int {
+			return cmp.Compare(a.offset+a.literal.offset, b.offset+b.literal.offset)
+		})
 		var out strings.Builder
 		text := job.Files[i].Text
 		from := 0

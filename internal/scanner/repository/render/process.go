@@ -18,8 +18,9 @@ import (
 
 // This file is the parent's side of the child process.
 
-// A chart or template may take baseTime, and timePerByte for its input, up to maxTime. A kustomization has no loops, but
-// takes seconds for a thousand resources, so it always gets maxTime.
+// A chart or template may take baseTime, and timePerByte for its input, up to maxTime. A
+// kustomization has no loops, but takes seconds for a thousand resources, so it always gets
+// maxTime.
 const (
 	baseTime    = 5 * time.Second
 	timePerByte = 10 * time.Microsecond
@@ -38,7 +39,8 @@ func startChild() (*child, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(executable, childFlag) //nolint:gosec,noctx // It is this program, and it outlives the context of one job.
+	//nolint:gosec,noctx // It is this program, and it outlives the context of one job.
+	cmd := exec.Command(executable, childFlag)
 	cmd.Env = []string{}
 	cmd.Dir = filepath.Dir(executable)
 	stdin, inErr := cmd.StdinPipe()
@@ -74,7 +76,8 @@ func (w *worker) render(ctx context.Context, job Job, builds *buildCache) *Outpu
 		out.Text, out.Origins = t.output()
 	}
 	if ctx.Err() != nil {
-		out = failed(configfile.Location{}, "the time for rendering is used up; audit the repository's folders one at a time").Output
+		out = failed(configfile.Location{},
+			"the time for rendering is used up; audit the repository's folders one at a time").Output
 	}
 	return &out
 }

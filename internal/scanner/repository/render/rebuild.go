@@ -62,7 +62,8 @@ func (b *completeBuild) update(job Job, render func(Job) response) (result respo
 		return result, false
 	}
 	after := render(Job{Files: newFiles, Kustomize: &strict})
-	if len(after.Failures) > 0 || after.OtherDigest != before.OtherDigest || !slices.EqualFunc(before.Documents, after.Documents, isSameResource) {
+	if len(after.Failures) > 0 || after.OtherDigest != before.OtherDigest ||
+		!slices.EqualFunc(before.Documents, after.Documents, isSameResource) {
 		return result, false
 	}
 	result = response{slices.Clone(b.result.Documents), b.result.Output}
@@ -102,7 +103,8 @@ func (b *completeBuild) selectFiles(files []File) (before, after []File) {
 		}
 	}
 	for i, f := range files {
-		if !isResource[f.Path] || f.Text != b.files[i].Text || slices.ContainsFunc(resourcesIn(f.Text), func(r resource) bool { return isNamed[r.name] }) {
+		if !isResource[f.Path] || f.Text != b.files[i].Text ||
+			slices.ContainsFunc(resourcesIn(f.Text), func(r resource) bool { return isNamed[r.name] }) {
 			before, after = append(before, b.files[i]), append(after, f)
 		}
 	}

@@ -12,12 +12,22 @@ import (
 // newLargeOverlay returns a job whose base has many topics, and a Deployment that refers to a ConfigMap.
 func newLargeOverlay(overlay string) Job {
 	files := []File{
-		{Path: "base/app.yaml", Text: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: app\nspec:\n  replicas: 1\n  template:\n    spec:\n" +
-			"      containers:\n      - name: c\n        envFrom:\n        - configMapRef:\n            name: settings\n"},
-		{Path: "base/settings.yaml", Text: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  KAFKA_ACKS: one\n"},
+		{
+			Path: "base/app.yaml",
+			Text: "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: app\nspec:\n  replicas: 1\n" +
+				"  template:\n    spec:\n" +
+				"      containers:\n      - name: c\n        envFrom:\n        - configMapRef:\n" +
+				"            name: settings\n",
+		},
+		{
+			Path: "base/settings.yaml",
+			Text: "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings\ndata:\n  KAFKA_ACKS: one\n",
+		},
 	}
 	for i := range 2 * minSkippedFiles {
-		text := fmt.Sprintf("apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata:\n  name: t%d\nspec:\n  replicas: 1\n", i)
+		text := fmt.Sprintf(
+			"apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata:\n  name: t%d\nspec:\n  replicas: 1\n", i,
+		)
 		files = append(files, File{Path: fmt.Sprintf("base/t%d.yaml", i), Text: text})
 	}
 	var names []string
@@ -31,8 +41,10 @@ func newLargeOverlay(overlay string) Job {
 
 func TestRebuildEqualsCompleteBuild(t *testing.T) {
 	const (
-		patch  = "patches:\n- patch: |\n    apiVersion: kafka.strimzi.io/v1\n    kind: KafkaTopic\n    metadata:\n      name: t1\n    spec:\n      replicas: 1\n"
-		copied = "replacements:\n- source: {name: t0, fieldPath: spec.replicas}\n  targets:\n  - {select: {kind: KafkaTopic}, fieldPaths: [spec.replicas]}\n"
+		patch = "patches:\n- patch: |\n    apiVersion: kafka.strimzi.io/v1\n    kind: KafkaTopic\n    metadata:\n" +
+			"      name: t1\n    spec:\n      replicas: 1\n"
+		copied = "replacements:\n- source: {name: t0, fieldPath: spec.replicas}\n  targets:\n" +
+			"  - {select: {kind: KafkaTopic}, fieldPaths: [spec.replicas]}\n"
 	)
 	for _, c := range []struct {
 		name, overlay, file, from, to string

@@ -1,5 +1,5 @@
-// Package render runs Helm, Kustomize and Helmfile's templates on a user's files, and traces each line of the output to the line
-// that the user would edit.
+// Package render runs Helm, Kustomize and Helmfile's templates on a user's files, and traces each
+// line of the output to the line that the user would edit.
 //
 // Templates are untrusted programs, so the tools run in child processes of the same executable. A child has
 // an empty environment and limits on time and memory, and receives all file contents from its parent. Every
@@ -30,7 +30,8 @@ type Job struct {
 	Helm      *HelmJob
 	Kustomize *KustomizeJob
 	Helmfile  *HelmfileJob
-	// IsUnconfirmed reports that a setting is traced only to its template, which saves up to seven further runs of the tool.
+	// IsUnconfirmed reports that a setting is traced only to its template, which saves up to seven
+	// further runs of the tool.
 	IsUnconfirmed bool
 }
 

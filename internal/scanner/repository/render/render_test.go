@@ -44,7 +44,9 @@ func TestPlainPatchIsTracedWithoutAnotherBuild(t *testing.T) {
 		return serve(changed, archiveCache{}, nil)
 	})
 	text, origins := tracer.output()
-	for key, want := range map[string]configfile.Location{"partitions": {File: "topic.yaml", Line: 6}, "replicas": {File: "patch.yaml", Line: 6}} {
+	for key, want := range map[string]configfile.Location{
+		"partitions": {File: "topic.yaml", Line: 6}, "replicas": {File: "patch.yaml", Line: 6},
+	} {
 		if before, _, _ := strings.Cut(text, key); origins[strings.Count(before, "\n")] != want {
 			t.Errorf("%s is not from %s: %v", key, want, origins)
 		}
@@ -54,9 +56,11 @@ func TestPlainPatchIsTracedWithoutAnotherBuild(t *testing.T) {
 // FuzzReaders checks this package's own readers, some of which run in the parent process.
 func FuzzReaders(f *testing.F) {
 	f.Add(topicJob("replicas: 1").Files[0].Text)
-	f.Add("<<: {resources: &all [a, 'https://b']}\nComponents: *all\nconfigMapGenerator: [{env: c, files: [k=d]}]\nopenapi: {path: e}\n")
+	f.Add("<<: {resources: &all [a, 'https://b']}\nComponents: *all\nconfigMapGenerator: [{env: c, files: [k=d]}]\n" +
+		"openapi: {path: e}\n")
 	f.Add("a: &a [*a]\n")
-	f.Add("{{- define \"a\" }}{{ required (keys .) (values .) | now }}{{ end }}\nlabels:\n  " + stubOutput + "\n- name: v\n  emptyDir: {}\nacks: ${A:=1}\n")
+	f.Add("{{- define \"a\" }}{{ required (keys .) (values .) | now }}{{ end }}\nlabels:\n  " + stubOutput +
+		"\n- name: v\n  emptyDir: {}\nacks: ${A:=1}\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		if got := rewriteFunctions(text); strings.Count(got, "\n") != strings.Count(text, "\n") {
 			t.Errorf("the line numbers differ in %q", got)
@@ -66,9 +70,12 @@ func FuzzReaders(f *testing.F) {
 		parseImageOverride(text)
 		newSubstitution("A: 2")(text)
 
-		run := &kustomizeRun{fs: &memoryFS{files: map[string]string{"kustomization.yaml": text}}, leniency: withoutReplacements}
+		run := &kustomizeRun{
+			fs: &memoryFS{files: map[string]string{"kustomization.yaml": text}}, leniency: withoutReplacements,
+		}
 		if _, err := ReadKustomization(text); err == nil {
-			if k, err := ReadKustomization(run.restrict("kustomization.yaml")); err == nil && len(k.References) > 0 && !strings.Contains(text, ".") {
+			if k, err := ReadKustomization(run.restrict("kustomization.yaml")); err == nil && len(k.References) > 0 &&
+				!strings.Contains(text, ".") {
 				t.Errorf("references to missing files remain: %v", k.References)
 			}
 		}

@@ -70,7 +70,8 @@ func (t *tracer) findSwitches(volumes []volume) (switches []site) {
 	for _, s := range slices.Concat(t.byLiteral["false"], t.byLiteral["true"]) {
 		name := strings.ToLower(s.path + "." + s.key)
 		isEphemeral := clue.ContainsAny(name, "ephemeral", "emptydir")
-		isOff := (isEphemeral && s.value == "true") || (!isEphemeral && s.value == "false" && clue.ContainsAny(name, "persist", "storage", "pvc"))
+		isOff := (isEphemeral && s.value == "true") ||
+			(!isEphemeral && s.value == "false" && clue.ContainsAny(name, "persist", "storage", "pvc"))
 		if isOff && !t.isSource[s.file] {
 			switches = append(switches, s)
 		}
@@ -80,7 +81,8 @@ func (t *tracer) findSwitches(volumes []volume) (switches []site) {
 		words = words.with(v.lines[0].resource.name)
 	}
 	slices.SortStableFunc(switches, func(a, b site) int {
-		return cmp.Or(cmp.Compare(b.words.countShared(&words), a.words.countShared(&words)), cmp.Compare(b.file, a.file))
+		return cmp.Or(cmp.Compare(b.words.countShared(&words), a.words.countShared(&words)),
+			cmp.Compare(b.file, a.file))
 	})
 	return switches[:min(len(switches), maxSwitches)]
 }

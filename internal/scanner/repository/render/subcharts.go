@@ -85,9 +85,10 @@ func isDisabled(root *chart.Chart, name string, values map[string]any) (found bo
 		if !isSet {
 			value, _ = lookUp(root.Values, first)
 		}
-		if isEnabled, isBool := value.(bool); d.Alias != "" || !isBool || isEnabled || slices.ContainsFunc(all, func(other *chart.Dependency) bool {
-			return other != nil && other != d && strings.Contains(other.Condition, name+".")
-		}) {
+		if isEnabled, isBool := value.(bool); d.Alias != "" || !isBool || isEnabled ||
+			slices.ContainsFunc(all, func(other *chart.Dependency) bool {
+				return other != nil && other != d && strings.Contains(other.Condition, name+".")
+			}) {
 			return false
 		}
 		found = true

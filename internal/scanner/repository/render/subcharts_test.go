@@ -15,9 +15,11 @@ func brokerArchive(t *testing.T, replicas string) string {
 	t.Helper()
 	files := fstest.MapFS{}
 	for name, text := range map[string]string{
-		"Chart.yaml":                    "{apiVersion: v2, name: kafka, version: 1.0.0, dependencies: [{name: ui, version: 1.0.0, condition: ui.enabled}]}",
-		"values.yaml":                   "{broker: {replicas: " + replicas + "}, ui: {enabled: false}}",
-		"templates/kafka.yaml":          "kafka: {{ .Values.broker.replicas }}{{ $_ := set .Values.broker `replicas` 0 }}",
+		"Chart.yaml": "{apiVersion: v2, name: kafka, version: 1.0.0, dependencies: [{name: ui, " +
+			"version: 1.0.0, condition: ui.enabled}]}",
+		"values.yaml": "{broker: {replicas: " + replicas + "}, ui: {enabled: false}}",
+		"templates/kafka.yaml": "kafka: {{ .Values.broker.replicas }}{{ $_ := set .Values.broker " +
+			"`replicas` 0 }}",
 		"charts/ui/Chart.yaml":          "{apiVersion: v2, name: ui, version: 1.0.0}",
 		"charts/ui/values.yaml":         "port: 80",
 		"charts/ui/templates/page.yaml": "kafka-ui: {{ .Values.port }}",

@@ -19,7 +19,8 @@ import (
 func rewriteFunctions(text string) string {
 	tokens := regex.Cached("(?s)\"(?:[^\"\\\\]|\\\\.)*\"|`[^`]*`|/\\*.*?\\*/|values\\.|[$.]?\\w+|[()|]|\\s*-?\\}\\}")
 	return replaceActions(text, func(action string) string {
-		if !clue.ContainsAny(action, "now", "rand", "uuid", "gen", "keys", "values ", "shuffle", "crypt", "htpasswd", "ago", "required") {
+		if !clue.ContainsAny(action, "now", "rand", "uuid", "gen", "keys", "values ", "shuffle", "crypt", "htpasswd",
+			"ago", "required") {
 			return action
 		}
 		// what follows the current command at each depth
@@ -74,16 +75,19 @@ func replacementFor(token string) (text, filter string) {
 		return "include `kafkasim.values`", " | mustFromJson"
 	case "required": // Unlike `default`, it accepts 0 and false.
 		const replacement = " `[\"" + missingValue + "\"]`"
-		return "list", " | rest | toJson | replace `[null]`" + replacement + " | replace `[\"\"]`" + replacement + " | mustFromJson | first"
+		return "list", " | rest | toJson | replace `[null]`" + replacement + " | replace `[\"\"]`" + replacement +
+			" | mustFromJson | first"
 	case "now":
 		return "(toDate `2006` `2020`)", ""
 	case "uuidv4":
 		return "(print `00000000-0000-4000-8000-000000000000`)", ""
 	case "randInt": // It returns its lower bound.
 		return "min", ""
-	case "randAlpha", "randAlphaNum", "randAscii", "randNumeric", "randBytes", "shuffle", "ago", "bcrypt", "htpasswd", "encryptAES", "genPrivateKey":
+	case "randAlpha", "randAlphaNum", "randAscii", "randNumeric", "randBytes", "shuffle", "ago", "bcrypt", "htpasswd",
+		"encryptAES", "genPrivateKey":
 		return "or `generated`", ""
-	case "genCA", "genCAWithKey", "genSelfSignedCert", "genSelfSignedCertWithKey", "genSignedCert", "genSignedCertWithKey":
+	case "genCA", "genCAWithKey", "genSelfSignedCert", "genSelfSignedCertWithKey", "genSignedCert",
+		"genSignedCertWithKey":
 		return "dict `Cert` `generated` `Key` `generated`", ""
 	}
 	return token, ""
@@ -97,7 +101,8 @@ func definitionsIn(text []byte) []byte {
 	var out []byte
 	depth := 0
 	start := -1
-	for _, at := range regex.Cached(`(?s)\{\{-?\s*(define|block|if|range|with|end)\b.*?\}\}`).FindAllSubmatchIndex(text, -1) {
+	for _, at := range regex.Cached(`(?s)\{\{-?\s*(define|block|if|range|with|end)\b.*?\}\}`).FindAllSubmatchIndex(text,
+		-1) {
 		switch keyword := string(text[at[2]:at[3]]); {
 		case keyword == "define" && depth == 0:
 			depth = 1
@@ -137,7 +142,8 @@ func defineStubs(root *chart.Chart) (stubs []byte) {
 	}
 	for _, name := range used {
 		if !isDefined[name] && !strings.Contains(name, "/templates/") {
-			isDefined[name], stubs = true, fmt.Appendf(stubs, `{{define "%s"}}%s{{end}}`, name, stubFor(strings.ToLower(name)))
+			isDefined[name], stubs = true,
+				fmt.Appendf(stubs, `{{define "%s"}}%s{{end}}`, name, stubFor(strings.ToLower(name)))
 		}
 	}
 	return stubs
@@ -152,7 +158,9 @@ func stubFor(name string) string {
 		return `{{if and (kindIs "map" .) .Release}}{{.Release.Name}}{{else}}unnamed{{end}}`
 	case strings.HasSuffix(name, "kubeversion"):
 		return "1." + kubernetesMinor + ".0"
-	case regex.Cached(`^common\.(labels\.|affinities\.|images\.\w*pullsecrets$|storage\.class$|validations\.|errors\.|warnings\.)`).MatchString(name):
+	case regex.Cached(
+		`^common\.(labels\.|affinities\.|images\.\w*pullsecrets$|storage\.class$|validations\.|errors\.|warnings\.)`,
+	).MatchString(name):
 		return "" // These templates of Bitnami's library do not affect Kafka.
 	}
 	return stubOutput
@@ -174,7 +182,8 @@ func removePlaceholderLines(text string) (rest, placeholder string) {
 		out.WriteString(text[from:l.offset])
 		from = l.offset + len(l.text)
 		if !clue.ContainsAny(strings.ToLower(l.path),
-			"labels", ".annotations", ".selector", ".tolerations", ".affinity", "securitycontext", "pullsecrets", ".resources", "probe") {
+			"labels", ".annotations", ".selector", ".tolerations", ".affinity", "securitycontext", "pullsecrets",
+			".resources", "probe") {
 			placeholder = cmp.Or(placeholder, found[1])
 		}
 	}

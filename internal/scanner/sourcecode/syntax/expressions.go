@@ -9,7 +9,8 @@ func (p *parser) expression() *Node {
 	start := p.next
 	n := p.conditional()
 	// Words before a name are modifiers or its type.
-	isDeclared := n.Kind == Name && p.next > start+1 && p.at(p.next-1).text == n.Text && !p.at(start).isOneOf("return await throw yield * & ... (")
+	isDeclared := n.Kind == Name && p.next > start+1 && p.at(p.next-1).text == n.Text &&
+		!p.at(start).isOneOf("return await throw yield * & ... (")
 	if p.mode == statements && !p.inValue && (n.Kind == Name || n.Kind == Member) {
 		isDeclared = p.skipRestOfDeclaration() || isDeclared
 	}
@@ -32,7 +33,8 @@ func (p *parser) skipRestOfDeclaration() bool {
 func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 	operator := p.peek()
 	n := &Node{Kind: Assign, Text: "=", Left: target, Line: target.Line}
-	n.IsDeclaration = target.Kind == Name && (isDeclared || operator.isOneOf(":=") || (p.is(Python) && operator.isOneOf("=")))
+	n.IsDeclaration = target.Kind == Name &&
+		(isDeclared || operator.isOneOf(":=") || (p.is(Python) && operator.isOneOf("=")))
 	switch {
 	case p.accept("= := ??= ||="), isDeclared && p.accept("=> by"):
 	case p.accept("+= ++= |="):
@@ -90,12 +92,16 @@ func (p *parser) precedence() int {
 	switch {
 	case p.isActorOperator():
 		return 2
-	case t.startsLine && p.mode == statements && (t.kind == wordToken || t.isOneOf("* & - ++ <-")), t.isOneOf("?:") && !p.is(Kotlin):
+	case t.startsLine && p.mode == statements && (t.kind == wordToken || t.isOneOf("* & - ++ <-")),
+		t.isOneOf("?:") && !p.is(Kotlin):
 		return 0
-	case t.isOneOf("to") && !p.is(Kotlin), t.isOneOf("or and") && !p.is(Python), t.isOneOf("++") && !p.is(Scala), t.isOneOf("is") && p.is(Go):
+	case t.isOneOf("to") && !p.is(Kotlin), t.isOneOf("or and") && !p.is(Python), t.isOneOf("++") && !p.is(Scala),
+		t.isOneOf("is") && p.is(Go):
 		return 0
 	}
-	for i, operators := range []string{"to ->", "|| ?? ?: or", "&& and", "== != === !== < > <= >= in is instanceof", "+ - ++ | &", "* / % << **"} {
+	for i, operators := range []string{
+		"to ->", "|| ?? ?: or", "&& and", "== != === !== < > <= >= in is instanceof", "+ - ++ | &", "* / % << **",
+	} {
 		if t.isOneOf(operators) {
 			return i + 1
 		}
@@ -108,7 +114,8 @@ func (p *parser) precedence() int {
 func (p *parser) isActorOperator() bool {
 	t := p.peek()
 	following := p.at(p.next + 1)
-	return p.is(Scala) && t.isOneOf("! ?") && !t.startsLine && following.kind != endToken && (following.startsLine || following.column > t.column+1)
+	return p.is(Scala) && t.isOneOf("! ?") && !t.startsLine && following.kind != endToken &&
+		(following.startsLine || following.column > t.column+1)
 }
 
 func (p *parser) binary(minPrecedence int) *Node {
@@ -120,7 +127,9 @@ func (p *parser) binary(minPrecedence int) *Node {
 		case operator == "->" && p.is(Kotlin): // a lambda, or a branch of when
 			return p.body()
 		case operator == "!" || operator == "?":
-			method := p.add(&Node{Kind: Member, Text: map[string]string{"!": "tell", "?": "ask"}[operator], Left: n, Line: n.Line})
+			method := p.add(&Node{
+				Kind: Member, Text: map[string]string{"!": "tell", "?": "ask"}[operator], Left: n, Line: n.Line,
+			})
 			n = p.add(&Node{Kind: Call, Left: method, Line: n.Line, Items: []*Node{p.binary(rank + 1)}})
 		case rank == 1:
 			n = p.add(&Node{Kind: Pair, Left: n, Line: n.Line, Right: p.binary(rank + 1)})
@@ -140,8 +149,10 @@ func (p *parser) operand() *Node {
 		n := p.prefixed()
 		t := p.peek()
 		first := p.at(start)
-		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index || (first.isOneOf("( [") && p.next == p.after(start))
-		isOperand := (t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0) || t.kind == numberToken || t.kind == stringToken ||
+		isPrefix := n.Kind == Name || n.Kind == Member || n.Kind == Index ||
+			(first.isOneOf("( [") && p.next == p.after(start))
+		isOperand := (t.kind == wordToken && !t.isOneOf("if else for by then") && p.precedence() == 0) ||
+			t.kind == numberToken || t.kind == stringToken ||
 			(n.Kind == Name && HasWord("const let var default", n.Text) && t.isOneOf("{")) || t.isOneOf("@")
 		if !isPrefix || !isOperand || t.startsLine || p.next == start {
 			return n
@@ -157,7 +168,9 @@ func (p *parser) prefixed() *Node {
 	prefix := ""
 	for {
 		t := p.peek()
-		keywords := [...]string{Go: "go defer", Python: "del", JavaScript: "void delete", TypeScript: "void delete", CSharp: ""}[p.language]
+		keywords := [...]string{
+			Go: "go defer", Python: "del", JavaScript: "void delete", TypeScript: "void delete", CSharp: "",
+		}[p.language]
 		hasOperand := p.at(p.next+1).kind == wordToken && !p.at(p.next+1).startsLine
 		if p.accept("await async") || ((hasOperand || p.is(Go)) && p.accept(keywords)) {
 			prefix = t.text
@@ -180,7 +193,8 @@ func (p *parser) unary() *Node {
 	case p.peek().isOneOf("<-"):
 		before := p.at(p.next - 1)
 		operator := "<-"
-		if !p.peek().startsLine && ((before.kind == wordToken && !before.isOneOf("case return")) || before.isOneOf(") ]")) {
+		if !p.peek().startsLine &&
+			((before.kind == wordToken && !before.isOneOf("case return")) || before.isOneOf(") ]")) {
 			operator = "send"
 		}
 		p.next++
@@ -269,7 +283,9 @@ func (p *parser) goCollectionType() *Node {
 	items := p.group(members)
 	for i, item := range items {
 		if item.Kind == List {
-			elementType := p.add(&Node{Kind: Member, Text: name, Line: item.Line, Left: p.add(&Node{Kind: Name, Text: qualifier})})
+			elementType := p.add(&Node{
+				Kind: Member, Text: name, Line: item.Line, Left: p.add(&Node{Kind: Name, Text: qualifier}),
+			})
 			items[i] = p.add(&Node{Kind: Call, Left: elementType, Line: item.Line, Right: item})
 		}
 	}
@@ -296,7 +312,9 @@ func (p *parser) postfixed(n *Node, isNew bool) *Node {
 		case t.isOneOf("("):
 			n = p.call(n)
 		case t.isOneOf("[") && !(n.Kind == Name && HasWord("const let var", n.Text)):
-			n = p.add(&Node{Kind: Index, Left: n, Line: t.line, Right: p.add(&Node{Kind: List, Items: p.group(arguments)})})
+			n = p.add(&Node{
+				Kind: Index, Left: n, Line: t.line, Right: p.add(&Node{Kind: List, Items: p.group(arguments)}),
+			})
 		case !p.skipSuffix():
 			return n
 		}
@@ -314,7 +332,8 @@ func (p *parser) skipSuffix() bool {
 			p.next++
 		}
 		p.next = p.afterTypeArguments(p.next)
-	case p.is(CSharp) && p.peek().isOneOf("?") && p.at(p.next+1).kind == wordToken && !p.inValue && (p.isClassBody || p.at(p.next+2).isOneOf("= ;")):
+	case p.is(CSharp) && p.peek().isOneOf("?") && p.at(p.next+1).kind == wordToken && !p.inValue &&
+		(p.isClassBody || p.at(p.next+2).isOneOf("= ;")):
 		p.next++
 	default:
 		return false
@@ -323,7 +342,8 @@ func (p *parser) skipSuffix() bool {
 }
 
 func (p *parser) call(function *Node) *Node {
-	isSuper := (function.Text == "super" && !p.is(Python)) || (function.Text == "__init__" && function.Left.Name() == "super")
+	isSuper := (function.Text == "super" && !p.is(Python)) ||
+		(function.Text == "__init__" && function.Left.Name() == "super")
 	if isSuper && p.base != "" {
 		function = p.add(&Node{Kind: Name, Text: p.base})
 	}

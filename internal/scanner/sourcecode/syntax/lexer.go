@@ -214,7 +214,8 @@ func countWords(before int, t chroma.Token) int {
 // isOpenComment reports whether a token starts a comment without an end. Each of those costs a search
 // through the rest of the file.
 func (l *lexer) isOpenComment(t chroma.Token, start int, isString bool) bool {
-	return !isString && t.Value == "/" && strings.HasPrefix(l.text[start:], "/*") && !strings.Contains(l.text[start:], "*/")
+	return !isString && t.Value == "/" && strings.HasPrefix(l.text[start:], "/*") &&
+		!strings.Contains(l.text[start:], "*/")
 }
 
 // flush converts the text up to end, which is either one string or code.
@@ -241,7 +242,13 @@ func (l *lexer) flush(end int, isString bool) {
 }
 
 func (l *lexer) add(kind tokenKind, end int) {
-	l.tokens = append(l.tokens, token{kind: kind, text: l.text[l.offset:end], line: l.line, column: l.offset - l.lineStart, startsLine: l.line != l.lastLine})
+	l.tokens = append(l.tokens, token{
+		kind:       kind,
+		text:       l.text[l.offset:end],
+		line:       l.line,
+		column:     l.offset - l.lineStart,
+		startsLine: l.line != l.lastLine,
+	})
 	l.advance(end)
 	l.lastLine = l.line
 }
@@ -262,7 +269,8 @@ func isWordByte(c byte) bool {
 }
 
 func lengthOfWord(text string, isNumber bool) (n int) {
-	for n < len(text) && (isWordByte(text[n]) || (isNumber && text[n] == '.' && n+1 < len(text) && isDigit(text[n+1]))) {
+	for n < len(text) &&
+		(isWordByte(text[n]) || (isNumber && text[n] == '.' && n+1 < len(text) && isDigit(text[n+1]))) {
 		n++
 	}
 	return n
@@ -271,7 +279,8 @@ func lengthOfWord(text string, isNumber bool) (n int) {
 func lengthOfSymbol(text string) int {
 	for _, n := range []int{len("==="), len("==")} {
 		if len(text) >= n && !strings.Contains(text[:n], " ") &&
-			HasWord("=== !== ... ??= ||= ++= == != <= >= && || ?? ?: ?. :: := += -= *= /= |= -> => <- ++ -- ** << !!", text[:n]) {
+			HasWord("=== !== ... ??= ||= ++= == != <= >= && || ?? ?: ?. :: := += -= *= /= |= -> => <- ++ -- ** << !!",
+				text[:n]) {
 			return n
 		}
 	}

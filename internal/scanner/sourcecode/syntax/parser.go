@@ -75,7 +75,8 @@ func (p *parser) skippedCalls() map[string]int {
 	}
 	p.end = len(p.tokens)
 	for i, t := range slices.Backward(p.tokens) {
-		isCall := t.kind == wordToken && p.at(p.afterTypeArguments(i+1)).text == "(" && (!p.is(Go) || p.at(i-1).text == ".")
+		isCall := t.kind == wordToken && p.at(p.afterTypeArguments(i+1)).text == "(" &&
+			(!p.is(Go) || p.at(i-1).text == ".")
 		if isCall && !isParsed[place{t.text, t.line}] {
 			skipped[t.text] = t.line
 		}
@@ -239,7 +240,8 @@ func (p *parser) element() *Node {
 		return p.add(pair)
 	case second.isOneOf("=") && !isScript, second.isOneOf(":") && !p.is(Python, Scala):
 		p.next += 2
-		return p.nameFunction(p.add(&Node{Kind: Pair, Text: first.text, Line: first.line, Right: p.expression()}), first.text)
+		return p.nameFunction(p.add(&Node{Kind: Pair, Text: first.text, Line: first.line, Right: p.expression()}),
+			first.text)
 	}
 	n := p.expression()
 	switch {
@@ -274,7 +276,8 @@ func (p *parser) declaration() *Node {
 	tag := -1
 	pattern := -1
 	isNamed := false
-	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; =") && (p.next == start || !p.is(Go) || !p.peek().startsLine); {
+	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; =") &&
+		(p.next == start || !p.is(Go) || !p.peek().startsLine); {
 		switch t := p.peek(); {
 		case t.kind == wordToken && !isNamed:
 			name = p.next
@@ -327,7 +330,9 @@ func (p *parser) destructure(pattern []*Node, source *Node) {
 		if pair.Kind != Pair || pair.Text == "" || pair.Right.Kind != Name {
 			continue
 		}
-		value := p.add(&Node{Kind: Member, Text: pair.Text, Line: pair.Line, Left: p.add(&Node{Kind: List, Items: []*Node{source}})})
+		value := p.add(&Node{
+			Kind: Member, Text: pair.Text, Line: pair.Line, Left: p.add(&Node{Kind: List, Items: []*Node{source}}),
+		})
 		if pair.Left != nil {
 			value = p.add(&Node{Kind: Binary, Text: "??", Left: value, Right: pair.Left})
 		}
@@ -362,7 +367,8 @@ func (p *parser) afterTypeArguments(i int) int {
 
 // skipType skips the type of a declaration.
 func (p *parser) skipType() {
-	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; = by") && (p.next == start || !p.peek().startsLine); {
+	for start := p.next; p.peek().kind != endToken && !p.peek().isOneOf(", ; = by") &&
+		(p.next == start || !p.peek().startsLine); {
 		p.next = max(p.after(p.next), p.afterTypeArguments(p.next))
 	}
 }

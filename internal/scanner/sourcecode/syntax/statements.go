@@ -36,7 +36,8 @@ func (p *parser) isUsingDirective() bool {
 	for p.at(last).kind == wordToken && p.at(last+1).isOneOf(". ::") {
 		last += 2
 	}
-	return p.at(p.next+1).isOneOf("using static") || (p.peek().text == "using" && p.at(last).kind == wordToken && p.at(last+1).isOneOf("; ="))
+	return p.at(p.next+1).isOneOf("using static") ||
+		(p.peek().text == "using" && p.at(last).kind == wordToken && p.at(last+1).isOneOf("; ="))
 }
 
 // caseLabel starts the branch for a case of a switch. Go's may send to a channel or receive from one.
@@ -152,12 +153,22 @@ func (p *parser) loopStatement() *Node {
 }
 
 func (p *parser) isSwitch(t *token) bool {
-	return (t.isOneOf("switch") && !p.is(Python)) || (p.is(Kotlin) && t.isOneOf("when")) || (p.is(Go) && t.isOneOf("select")) ||
+	return (t.isOneOf("switch") && !p.is(Python)) || (p.is(Kotlin) && t.isOneOf("when")) ||
+		(p.is(Go) && t.isOneOf("select")) ||
 		(p.is(Python) && t.isOneOf("case") && t.startsLine && !p.at(p.next+1).isOneOf("= ."))
 }
 
 func (p *parser) isFunctionKeyword(t *token) bool {
-	return t.text == [...]string{Kotlin: "fun", Scala: "def", Go: "func", Python: "def", JavaScript: "function", TypeScript: "function", CSharp: ""}[p.language]
+	return t.text ==
+		[...]string{
+			Kotlin:     "fun",
+			Scala:      "def",
+			Go:         "func",
+			Python:     "def",
+			JavaScript: "function",
+			TypeScript: "function",
+			CSharp:     "",
+		}[p.language]
 }
 
 func (p *parser) isClassKeyword(t *token) bool {
@@ -238,7 +249,8 @@ func (p *parser) header() (last *Node) {
 // startsBody reports whether a token is the brace after a header of Go or Python, and not that of a literal.
 func (p *parser) startsBody(i int) bool {
 	following := p.at(p.after(i))
-	return p.at(i).isImplied || (p.is(Go) && p.at(i).isOneOf("{") && (following.startsLine || following.isOneOf("else ;")))
+	return p.at(i).isImplied ||
+		(p.is(Go) && p.at(i).isOneOf("{") && (following.startsLine || following.isOneOf("else ;")))
 }
 
 func (p *parser) goType() *Node {
@@ -286,7 +298,8 @@ func (p *parser) isMethod() bool {
 		return false
 	}
 	following := p.at(p.after(open))
-	return (p.isClassBody && !p.inValue) || (following.isOneOf("{") && ((p.is(CSharp) && !p.inValue) || (!following.startsLine && !p.is(CSharp))))
+	return (p.isClassBody && !p.inValue) ||
+		(following.isOneOf("{") && ((p.is(CSharp) && !p.inValue) || (!following.startsLine && !p.is(CSharp))))
 }
 
 // function parses the parameters and the body of a function. A constructor gets the name of its class.
@@ -331,7 +344,8 @@ func (p *parser) skipToBody(starts string) {
 		before := p.at(p.next - 1)
 		switch {
 		case t.isOneOf("{") && (before.isOneOf("interface struct") || (p.is(TypeScript) && before.isOneOf(": | &"))):
-		case t.kind == endToken, t.isOneOf(starts) && (!p.is(Python) || t.isImplied), t.isOneOf(";"), t.isOneOf(",") && p.mode != statements:
+		case t.kind == endToken, t.isOneOf(starts) && (!p.is(Python) || t.isImplied), t.isOneOf(";"),
+			t.isOneOf(",") && p.mode != statements:
 			return
 		case t.startsLine && !t.isOneOf(": throws where extends implements with") && !before.isOneOf(", :"):
 			return

@@ -26,7 +26,16 @@ const (
 
 // lexerName returns the name of the language in Chroma and in inventory.LanguageOf.
 func (l Language) lexerName() string {
-	return [...]string{Java: "java", Kotlin: "kotlin", Scala: "scala", Go: "go", Python: "python", JavaScript: "js", TypeScript: "ts", CSharp: "c#"}[l]
+	return [...]string{
+		Java:       "java",
+		Kotlin:     "kotlin",
+		Scala:      "scala",
+		Go:         "go",
+		Python:     "python",
+		JavaScript: "js",
+		TypeScript: "ts",
+		CSharp:     "c#",
+	}[l]
 }
 
 // LanguageOf returns the language of a file, judging by its name.
@@ -55,21 +64,23 @@ type Kind uint8
 
 // The kinds of nodes.
 const (
-	Unknown  Kind = iota // an expression that is not followed; Go's Text is <- for receiving Left, and send for sending it
-	Name                 // Text
-	Number               // Text
-	String               // Text, without quotes
-	Member               // Left.Text
-	Index                // Left[Right]
-	Call                 // Left(Items), with Right as the initializer or trailing block
-	List                 // the Items of a list, map or object
-	Pair                 // Left: Right, or Text: Right if the key is an identifier
-	Spread               // Python's **Left
-	Binary               // Left Text Right
-	Assign               // Left Text Right; Right is nil in a declaration without a value, and Items may hold a zero value of Go
-	Block                // the statements in Items; Text names the parameter of a Kotlin lambda
-	Choice               // Items holds alternatives, of which at most one runs
-	Function             // Text(Items) Right; also a lambda, or a class with Left as its superclass
+	// an expression that is not followed; Go's Text is <- for receiving Left, and send for sending it
+	Unknown Kind = iota
+	Name         // Text
+	Number       // Text
+	String       // Text, without quotes
+	Member       // Left.Text
+	Index        // Left[Right]
+	Call         // Left(Items), with Right as the initializer or trailing block
+	List         // the Items of a list, map or object
+	Pair         // Left: Right, or Text: Right if the key is an identifier
+	Spread       // Python's **Left
+	Binary       // Left Text Right
+	// Left Text Right; Right is nil in a declaration without a value, and Items may hold a zero value of Go
+	Assign
+	Block    // the statements in Items; Text names the parameter of a Kotlin lambda
+	Choice   // Items holds alternatives, of which at most one runs
+	Function // Text(Items) Right; also a lambda, or a class with Left as its superclass
 )
 
 // A Node is an expression or a statement.
