@@ -43,6 +43,7 @@ type runMetrics struct {
 	lagPeakByGroup      []lagPeakTracker // tracks each consumer group's peak lag and the time to catch up
 	ackedRecords        int64
 	timeSeries          timeSeries
+	activity            activityMeter
 	// per service caller: time from a request to the processing of its record (view.age)
 	viewAgeByCaller []stats.Sketch
 	readWaits       readWaitMeters
@@ -310,6 +311,9 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 		}
 	}
 	v.PartitionHealth = status.Health()
+	if v.UnderReplicated {
+		c.metrics.activity.hasNewUnderReplication = true
+	}
 	c.traceOutage(now, p)
 	v.underMinISRPeriod.startOrEnd(now, v.UnderMinISR, c.topology.clusterOfPartition(p).maxFollowerLag())
 }

@@ -116,6 +116,7 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 		Index:       index,
 		Fingerprint: w.engine.Fingerprint(),
 		Series:      w.cluster.metrics.timeSeries.series,
+		Activity:    w.cluster.metrics.activity.Activity,
 		Decisions:   scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup),
 		Operator:    w.injector.operatorLog(),
 	}

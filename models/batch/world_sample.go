@@ -42,10 +42,12 @@ func (w *world) onSamplingTick(now sim.Time) {
 	w.scraper.onSamplingTick(w, now)
 	w.throughputMeter.onSamplingTick(now)
 	w.logServiceSaturation(now)
+	consumers := 0
 	for declared := range w.topology.originalSpec.Groups {
 		g := w.cluster.presentGroup(declared)
 		w.clients.scanPartitions(now, g)
 		up := w.cluster.runningMemberCount(g)
+		consumers += int(up)
 		w.cluster.noteAssignment(now, g, up)
 		if now >= sim.Time(prologueDuration) {
 			o.memberUptimeByGroup[g] += time.Duration(up) * metricSampleInterval
@@ -54,6 +56,7 @@ func (w *world) onSamplingTick(now sim.Time) {
 			o.groupSize[g].Add(int64(up), uint64(metricSampleInterval))
 		}
 	}
+	w.sampleActivity(now, consumers)
 	if o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
 		w.checkInvariantsAtTick(now)
 	}

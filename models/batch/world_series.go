@@ -170,7 +170,6 @@ func (w *world) samplePartitionHealth() {
 	s := &w.cluster.metrics.timeSeries
 	at := s.pointCount
 	leaderless := 0
-	under := 0
 	underMin := 0
 	for b := range s.previousTraffic {
 		s.series[s.layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[at] = 0
@@ -180,9 +179,6 @@ func (w *world) samplePartitionHealth() {
 		for p := topic.firstPartition; p < topic.firstPartition+kafka.PartitionID(w.createdPartitionCountByTopic[t]) &&
 			!topic.internal; p++ {
 			v := &w.cluster.metrics.partitions[p]
-			if v.UnderReplicated {
-				under++
-			}
 			if v.UnderMinISR {
 				underMin++
 			}
@@ -197,7 +193,7 @@ func (w *world) samplePartitionHealth() {
 		}
 	}
 	s.series[tally.LeaderlessSeriesIndex].Values[at] = float64(leaderless)
-	s.series[tally.UnderReplicatedSeriesIndex].Values[at] = float64(under)
+	s.series[tally.UnderReplicatedSeriesIndex].Values[at] = float64(w.countUnderReplicated())
 	s.series[s.layout.UnderMinISRSeriesIndex()].Values[at] = float64(underMin)
 }
 

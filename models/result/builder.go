@@ -26,6 +26,7 @@ type Builder struct {
 	// final index in Set.Metrics of each metric; observed metrics come first, then derived ones
 	sortedMetricPositions []int
 	seriesAccumulators    []seriesAccumulator
+	activity              Activity
 	runFingerprints       []uint64
 	runWarnings           warningCollector
 	overloads             []Overload
@@ -120,6 +121,7 @@ func (b *Builder) Add(r Replication) error {
 	for i := range r.Series {
 		b.seriesAccumulators[i].add(r.Series[i].Values)
 	}
+	b.activity = highestActivity(&b.activity, &r.Activity)
 	b.runFingerprints = append(b.runFingerprints, r.Fingerprint)
 	b.runWarnings.add(r.TypedWarnings)
 	for _, o := range r.Overloads {
@@ -373,6 +375,7 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 		Header:       b.header,
 		Replications: b.runCount,
 		Warnings:     slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)),
+		Activity:     b.activity,
 		Decisions:    b.scalingDecisions,
 		Operator:     b.operatorLog,
 		Reassignment: b.reassignment,

@@ -71,6 +71,7 @@ type (
 		Objectives           []objectiveJSON                    `json:"objectives"`
 		RecordCounts         orderedJSONObject[recordCountJSON] `json:"ledger"`
 		Series               orderedJSONObject[seriesJSON]      `json:"series"`
+		Activity             Activity                           `json:"activity,omitzero"`
 		RunFingerprints      []string                           `json:"fingerprints"`
 		Warnings             []string                           `json:"warnings"`
 		WarningKinds         []diag.Kind                        `json:"warning_kinds,omitzero"`
@@ -219,6 +220,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	}
 	f.decodeRecordCounts(s, errs)
 	f.decodeSeries(s, errs)
+	s.Activity = f.Activity
 	f.decodeFingerprints(s, errs)
 	s.Decisions, s.Operator, s.Reassignment = f.decodeScalingDecisions(errs), f.decodeOperatorLog(errs), f.Reassignment
 	s.Guarantees = f.Guarantees

@@ -27,6 +27,7 @@ type Set struct {
 	Objectives    []ObjectiveResult
 	Ledger        []RecordCountSummary
 	Series        []SeriesSummary // time series aggregated over all runs, sorted by name
+	Activity      Activity        // events and peaks between the samples of Series
 	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
 	Warnings      []diag.Warning
 	Overloads     []Overload           // those of all runs, without duplicates; not stored in JSON

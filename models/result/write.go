@@ -76,6 +76,7 @@ func (s *Set) toJSON() *resultJSON {
 	for i := range s.Decisions {
 		f.ScalingDecisions = append(f.ScalingDecisions, s.Decisions[i].toJSON())
 	}
+	f.Activity = s.Activity
 	f.OperatorLog = encodeOperatorLog(s.Operator)
 	f.Reassignment = s.Reassignment
 	f.encodeWarnings(s.Warnings)

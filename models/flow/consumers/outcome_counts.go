@@ -39,3 +39,8 @@ func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatesByTopic []w
 	g.failing.addResults(g, out.ConsumptionByTopic)
 	return out
 }
+
+// RebalanceTimes returns when the group completed each of its rebalances during the run.
+func (o Outcome) RebalanceTimes() []sim.Time {
+	return o.group.membership.RebalanceTimes[o.group.metrics.initialRebalanceCount:]
+}

@@ -42,6 +42,7 @@ type Log struct {
 	topicResults       []tally.Topic
 	stallWaitsByTopic  []wait.Recorder // nil until a stall is explained
 	unhealthyPeriods   []UnhealthyPartitionPeriod
+	uncleanElections   []Elections
 	impactsByPartition [][]PartitionImpact
 }
 

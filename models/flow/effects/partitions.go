@@ -55,3 +55,17 @@ func (log *Log) RecordImpact(p int32, at sim.Time, o *impact.Outcome) {
 
 // ImpactsByPartition returns the outcomes of the incidents that affected each partition, or nil if they are not kept.
 func (log *Log) ImpactsByPartition() [][]PartitionImpact { return log.impactsByPartition }
+
+// Elections is a number of leader elections at one time.
+type Elections struct {
+	At    sim.Time
+	Count int
+}
+
+// RecordUncleanElections records when the unclean elections of an incident take place.
+func (log *Log) RecordUncleanElections(incident *PartitionImpact, count int) {
+	log.uncleanElections = append(log.uncleanElections, Elections{incident.ElectionTime(), count})
+}
+
+// UncleanElections returns the elections that RecordUncleanElections has added.
+func (log *Log) UncleanElections() []Elections { return log.uncleanElections }

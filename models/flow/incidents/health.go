@@ -40,8 +40,12 @@ func (st *Stage) countUnhealthyPartitions(at sim.Time, class *partitionClass, o 
 	if o.FailoverTime > 0 {
 		st.Effects.CountFailovers(class.topicIndex, o.FailoverTime, count)
 	}
+	unclean := rounding.ToInt(o.UncleanElections * n)
+	if unclean > 0 {
+		st.Effects.RecordUncleanElections(&effects.PartitionImpact{At: at, Outcome: *o}, int(unclean))
+	}
 	st.Effects.CountReplicaChanges(class.topicIndex, effects.ReplicaChanges{
-		CleanElections: rounding.ToInt(o.CleanElections * n), UncleanElections: rounding.ToInt(o.UncleanElections * n),
+		CleanElections: rounding.ToInt(o.CleanElections * n), UncleanElections: unclean,
 		ISRShrinks: rounding.ToInt(o.ISRShrinks * n), ISRExpands: rounding.ToInt(o.ISRExpands * n),
 	})
 	st.Effects.RecordUnhealthyPartitions(tally.LeaderlessSeriesIndex, at, o.LeaderlessTime, count)

@@ -49,6 +49,8 @@ type Group struct {
 	memberEffects []groups.MemberEffect
 	groupEffects  []groups.GroupEffect // reusable buffer for the effects that the coordinator returns
 
+	RebalanceTimes []sim.Time // when each rebalance was completed, including those of FormGroup
+
 	IsForming bool // FormGroup is running, and the clock is not yet simulation time
 	// AssignStreamsTasks is the task assignor of a Kafka Streams group. It must be set before FormGroup is
 	// called for such a group.
@@ -555,6 +557,9 @@ func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, comm
 // applyGroupEffects executes the effects that the coordinator's state machine has returned.
 func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
 	g.groupEffects = effects
+	for len(g.RebalanceTimes) < g.RebalanceCount() {
+		g.RebalanceTimes = append(g.RebalanceTimes, g.now())
+	}
 	for k := range effects {
 		e := &effects[k]
 		switch e.Kind {

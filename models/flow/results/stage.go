@@ -82,6 +82,7 @@ func (st *Stage) Replication(number int) (result.Replication, error) {
 		Index:        number,
 		Observations: counts.MetricObservations(),
 		Series:       series,
+		Activity:     st.activity(),
 		Ways:         counts.Ways(),
 		Paths:        counts.Paths,
 		Decisions:    st.Consumers.ScalingDecisions(),
