@@ -118,11 +118,16 @@ func (ch *timeChart) attachPanel(f *Figure, p *plot.Plot, tooltips func(*plot.Pl
 		p.Draw(body)
 		area := p.DataCanvas(body)
 		lane.draw(area)
-		f.timeAxis = fmt.Sprintf("%g %g %.5g %.5g", p.X.Min, p.X.Max, area.Min.X.Points(), area.Max.X.Points())
+		f.setTimeAxis(p, area)
 	}
 	f.tooltips = func(c draw.Canvas) []tooltip {
 		return tooltips(p, p.DataCanvas(draw.Crop(c, 0, 0, 0, -lane.height())))
 	}
+}
+
+// setTimeAxis records where the time axis of p was drawn.
+func (f *Figure) setTimeAxis(p *plot.Plot, area draw.Canvas) {
+	f.timeAxis = fmt.Sprintf("%g %g %.5g %.5g", p.X.Min, p.X.Max, area.Min.X.Points(), area.Max.X.Points())
 }
 
 // yAxisUnitAndMax returns the display unit of the y axis and the largest value drawn. A line's

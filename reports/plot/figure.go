@@ -18,14 +18,15 @@ import (
 
 // A Figure is a chart that can be written as SVG or PNG.
 type Figure struct {
-	Name          string // file name without extension, such as "leader.failover"
-	Title         string
-	Subtitle      string // smaller text below the title; may be empty
-	HTMLCaption   string // caption shown with the figure on an HTML page; may be empty
-	width, height vg.Length
-	legendEntries []legendEntry
-	draw          func(draw.Canvas)           // draws the area below the title and legend
-	tooltips      func(draw.Canvas) []tooltip // returns the tooltips for the drawn area; may be nil
+	Name           string // file name without extension, such as "leader.failover"
+	Title          string
+	Subtitle       string // smaller text below the title; may be empty
+	HTMLCaption    string // caption shown with the figure on an HTML page; may be empty
+	ShowsOnlyInput bool   // whether all curves merely follow the load that the scenario specifies
+	width, height  vg.Length
+	legendEntries  []legendEntry
+	draw           func(draw.Canvas)           // draws the area below the title and legend
+	tooltips       func(draw.Canvas) []tooltip // returns the tooltips for the drawn area; may be nil
 	// after drawing a time chart: the first and last time in seconds, and their x coordinates
 	timeAxis string
 }

@@ -70,6 +70,9 @@ func shortfallChart(
 	// Cut off the spike after a stall, because it would flatten the shortfall.
 	ch.yLimit = 1.6 * maxOrZero(offered.meanValues)
 	f := ch.toLeadFigure(set, title)
+	if f != nil {
+		f.ShowsOnlyInput = !hasVisibleShortfall(offered, served)
+	}
 	if peak := maxOrZero(served.meanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
 		f.HTMLCaption = "After the stall, the rate briefly reaches " +
 			formatChartValue(format.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
@@ -147,18 +150,13 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	}
 	ch := newLeadChart(set, "s", line)
 	peak := maxOrZero(line.meanValues)
-	for i := range set.Objectives {
-		// Omit a limit far above the lag, because it would flatten the curve.
-		o := &set.Objectives[i]
-		if (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
-			ch.lines = append(ch.lines, chartLine{
-				timeSeries:  line.constantLike(o.Limit),
-				label:       "objective",
-				colour:      orange(),
-				dashPattern: []vg.Length{5, 2},
-			})
-			break
-		}
+	if limit := visibleLagLimit(set, name, peak); limit > 0 {
+		ch.lines = append(ch.lines, chartLine{
+			timeSeries:  line.constantLike(limit),
+			label:       "objective",
+			colour:      orange(),
+			dashPattern: []vg.Length{5, 2},
+		})
 	}
 	if at, found := CatchUpTime(set, label); found {
 		ch.addEvent(at.Seconds(), "caught up", green())
@@ -169,6 +167,43 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 			formatChartValue(format.RoundSeconds(worst), "s") + "."
 	}
 	return f
+}
+
+// visibleLagLimit returns the limit of an objective on the named lag, or 0. It ignores a limit far above the peak,
+// which would flatten the curve.
+func visibleLagLimit(set *result.Set, name string, peak float64) float64 {
+	for i := range set.Objectives {
+		o := &set.Objectives[i]
+		if (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
+			return o.Limit
+		}
+	}
+	return 0
+}
+
+// DistributionLeadChart plots the distribution of a metric with the limits of its objectives. It returns nil if the
+// metric is always 0 or does not vary.
+func DistributionLeadChart(set *result.Set, name string) *Figure {
+	if set.MeanOrZero(name) == 0 {
+		return nil
+	}
+	f := distributionFigure(set, name)
+	if f != nil {
+		f.Name = "lead"
+	}
+	return f
+}
+
+// hasVisibleShortfall reports whether the served rate is ever noticeably below the offered rate.
+func hasVisibleShortfall(offered, served *timeSeries) bool {
+	const minFractionOfPeak = 0.03
+	least := minFractionOfPeak * maxOrZero(offered.meanValues)
+	for i := range min(len(offered.meanValues), len(served.meanValues)) {
+		if offered.meanValues[i]-served.meanValues[i] > least {
+			return true
+		}
+	}
+	return false
 }
 
 // CatchUpTime returns the first time after its peak at which the mean lag of the group that label

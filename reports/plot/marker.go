@@ -145,14 +145,17 @@ const (
 	labelPadding   = 3
 )
 
-// newLabelLane places the labels of the markers of a panel that is as wide as a figure. It works
-// from right to left and prefers a row above all labels in the way, so that a marker's line does
-// not cross the labels below its own.
+// newLabelLane places the labels of the markers of a panel that is as wide as a figure.
 func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
 	area := p.DataCanvas(draw.Canvas{
 		Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}},
 	})
-	width := area.Size().X
+	return newLabelLaneOfWidth(p, markers, area.Size().X)
+}
+
+// newLabelLaneOfWidth places labels above a plot area of the given width. It works from right to left and prefers a
+// row above all labels in the way, so that a marker's line does not cross the labels below its own.
+func newLabelLaneOfWidth(p *plot.Plot, markers []marker, width vg.Length) *labelLane {
 	style := textStyle(tickFontSize, textColour(), false)
 	var labels []placedLabel
 	for i := range markers {

@@ -212,18 +212,25 @@ func ResultDistributions(set *result.Set) []*Figure {
 		metricname.LagRecords, metricname.LagTime,
 		metricname.ProduceStall, metricname.LagDrain, metricname.RebalancePause, metricname.LeaderlessTime,
 	} {
-		m, found := set.Metric(name)
-		if !found {
-			continue
+		if f := distributionFigure(set, name); f != nil {
+			figures = append(figures, f)
 		}
-		d := distributionOf(set, m)
-		if d == nil {
-			continue
-		}
-		d.addLimitLines(set, m)
-		figures = append(figures, d.toFigure(set, m))
 	}
 	return figures
+}
+
+// distributionFigure plots the distribution of the named metric. It returns nil if there is none to show.
+func distributionFigure(set *result.Set, name string) *Figure {
+	m, found := set.Metric(name)
+	if !found {
+		return nil
+	}
+	d := distributionOf(set, m)
+	if d == nil {
+		return nil
+	}
+	d.addLimitLines(set, m)
+	return d.toFigure(set, m)
 }
 
 // distributionOf returns the distribution to plot for a metric, or nil if the plot would be

@@ -1,0 +1,238 @@
+package plot
+
+import (
+	"fmt"
+	"math"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// The layout of a DayChart, in points.
+const (
+	dayTitleHeight  = 13
+	dayCurveHeight  = 34
+	dayEventsHeight = 9
+	dayPanelHeight  = dayTitleHeight + dayCurveHeight + dayEventsHeight
+	dayAxisHeight   = 26
+	dayLeftMargin   = 36
+	dayRightMargin  = 4
+)
+
+// A dayChart draws panels one below the other, on one time axis.
+type dayChart struct {
+	*timeChart // has the time axis and the markers
+	grid       result.Grid
+	panels     []dayPanel
+	scale      *plot.Plot // maps times to positions, and is not drawn
+	lane       *labelLane
+}
+
+// DayChart plots the traffic, consumers, lag and under-replicated partitions of a long run, and marks its faults,
+// rebalances and unclean elections. It shows the highest value of any run, as the key figures do. lagLabel selects a
+// group, as in "{group=billing}". DayChart returns nil for a short run, and for a result without time series.
+func DayChart(set *result.Set, lagLabel string) *Figure {
+	if set.About.Duration < result.MinLongRun || set.Grid.Count < 2 {
+		return nil
+	}
+	ch := &dayChart{timeChart: newTimeChart(&set.About, ""), grid: set.Grid, panels: dayPanels(set, lagLabel)}
+	if len(ch.panels) == 0 {
+		return nil
+	}
+	ch.scale = plot.New()
+	ch.scale.X.Min = 0
+	ch.scale.X.Max = ch.timeOf(set.Grid.Count - 1)
+	ch.lane = newLabelLaneOfWidth(ch.scale, ch.markers, figureWidth-2*marginPoints-dayLeftMargin-dayRightMargin)
+	caption := "Steps of " + format.RoundedDuration(set.Grid.Step)
+	if set.Replications > 1 {
+		caption += ", each with the highest value of " + format.Count(set.Replications, runNoun(set))
+	}
+	f := &Figure{
+		Name:        "day",
+		Title:       "Traffic, consumers, lag and replication",
+		Subtitle:    caption,
+		HTMLCaption: caption,
+		width:       figureWidth,
+		tooltips:    ch.tooltipsOfSteps,
+	}
+	f.height = f.titleHeight() + 2*marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
+	f.draw = func(c draw.Canvas) {
+		area := ch.areaOfPanels(c)
+		ch.draw(area)
+		f.setTimeAxis(ch.scale, area)
+	}
+	return f
+}
+
+func (ch *dayChart) panelsHeight() vg.Length { return dayPanelHeight * vg.Length(len(ch.panels)) }
+
+func (ch *dayChart) areaOfPanels(c draw.Canvas) draw.Canvas {
+	area := draw.Crop(c, dayLeftMargin, -dayRightMargin, 0, -ch.lane.height())
+	area.Min.Y = area.Max.Y - ch.panelsHeight()
+	return area
+}
+
+// timeOf returns the time of a point of the grid, in seconds.
+func (ch *dayChart) timeOf(point int) float64 { return max(0, ch.grid.At(point).Seconds()) }
+
+func (ch *dayChart) xOf(c draw.Canvas, point int) vg.Length {
+	return c.X(ch.scale.X.Norm(ch.timeOf(point)))
+}
+
+func (ch *dayChart) draw(area draw.Canvas) {
+	ch.drawTimeAxis(area)
+	for i := range ch.markers {
+		ch.markers[i].Plot(area, ch.scale)
+	}
+	ch.lane.draw(area)
+	for i := range ch.panels {
+		c := area
+		c.Max.Y -= dayPanelHeight*vg.Length(i) + dayTitleHeight
+		c.Min.Y = c.Max.Y - dayCurveHeight
+		ch.drawPanel(c, &ch.panels[i])
+	}
+}
+
+func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
+	style := textStyle(tickFontSize, mutedColour(), false)
+	style.XAlign = draw.XCenter
+	for _, tick := range ch.xAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
+		x := area.X(ch.scale.X.Norm(tick.Value))
+		area.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
+		area.FillText(style, vg.Point{X: min(x, figureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
+	}
+	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 13}, ch.xAxis.label)
+}
+
+// drawPanel draws a panel's curve in c, its title above c and its events below c.
+func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
+	top := max(maxOrZero(p.values), p.limit)
+	drawValueAxis(c, top, p.unit)
+	titleEnd := c.Max.X
+	if p.limit > 0 {
+		y := c.Y(p.limit / top)
+		line := draw.LineStyle{Color: orange(), Width: 1, Dashes: []vg.Length{5, 2}}
+		c.StrokeLine2(line, c.Min.X, y, c.Max.X, y)
+		key := drawPanelKey(c, "objective "+format.Seconds(p.limit))
+		c.StrokeLine2(line, key.X-10, key.Y, key.X+2, key.Y)
+		titleEnd = key.X - 14
+	}
+	if top > 0 {
+		ch.drawCurve(c, p, top)
+	}
+	if len(p.events.counts) > 0 {
+		key := drawPanelKey(c, p.events.name)
+		p.events.drawSymbol(c, key)
+		titleEnd = key.X - 8
+	}
+	for i, count := range p.events.counts {
+		if count > 0 && i < ch.grid.Count {
+			p.events.drawSymbol(c, vg.Point{X: (ch.xOf(c, i-1) + ch.xOf(c, i)) / 2, Y: c.Min.Y - dayEventsHeight/2.})
+		}
+	}
+	title := textStyle(labelFontSize, textColour(), true)
+	at := vg.Point{X: c.Min.X - dayLeftMargin, Y: c.Max.Y + dayTitleHeight - 1}
+	drawLabel(c, title, at, p.title)
+	at.X += title.Width(p.title) + 5
+	note := textStyle(labelFontSize, mutedColour(), false)
+	drawLabel(c, note, at, ellipsize(note, p.note, titleEnd-at.X))
+}
+
+// drawValueAxis labels the bottom of a panel with 0, and its top with the given value.
+func drawValueAxis(c draw.Canvas, top float64, unit string) {
+	style := textStyle(tickFontSize, mutedColour(), false)
+	style.XAlign = draw.XRight
+	c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
+	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Min.Y + tickFontSize - 2}, "0")
+	if top == 0 {
+		return
+	}
+	label := format.WholeNumber(top)
+	switch {
+	case unit == "s":
+		label = format.ApproximateQuantity(top, unit)
+	case unit == "records/s" && format.RoundSignificant(top, 2) >= 1e6:
+		label = format.Significant(top/1e6, 2) + " M"
+	case unit == "records/s":
+		label = format.Significant(top, 2)
+	}
+	c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
+	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y + 1}, label)
+}
+
+// drawPanelKey writes text at the right end of a panel's title, and returns the place for its symbol.
+func drawPanelKey(c draw.Canvas, text string) vg.Point {
+	style := textStyle(tickFontSize, textColour(), false)
+	at := vg.Point{X: c.Max.X - style.Width(text), Y: c.Max.Y + dayTitleHeight - 2}
+	drawLabel(c, style, at, text)
+	return vg.Point{X: at.X - 6, Y: at.Y - tickFontSize/2 - 1}
+}
+
+// drawCurve draws the values of a panel as a line above a shaded area. top is the value at the top of c.
+func (ch *dayChart) drawCurve(c draw.Canvas, p *dayPanel, top float64) {
+	var points []vg.Point
+	for i, v := range p.values {
+		if math.IsNaN(v) {
+			continue
+		}
+		if p.isStepped {
+			points = append(points, vg.Point{X: ch.xOf(c, i-1), Y: c.Y(v / top)})
+		}
+		points = append(points, vg.Point{X: ch.xOf(c, i), Y: c.Y(v / top)})
+	}
+	shade := p.colour
+	shade.A = 0x33
+	base := []vg.Point{{X: points[len(points)-1].X, Y: c.Min.Y}, {X: points[0].X, Y: c.Min.Y}}
+	c.FillPolygon(shade, append(base, points...))
+	c.StrokeLines(draw.LineStyle{Color: p.colour, Width: 1.2}, points)
+}
+
+func (e *dayEvents) drawSymbol(c draw.Canvas, at vg.Point) {
+	if e.isRare {
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: orange(), Radius: 4.5, Shape: draw.PyramidGlyph{}}, at)
+		return
+	}
+	c.StrokeLine2(draw.LineStyle{Color: textColour(), Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
+}
+
+// tooltipsOfSteps divides the chart into vertical strips, and returns a tooltip with the peaks and events of each.
+func (ch *dayChart) tooltipsOfSteps(c draw.Canvas) (all []tooltip) {
+	area := ch.areaOfPanels(c)
+	last := ch.grid.Count - 1
+	stride := (last + maxTooltips - 1) / maxTooltips
+	for from := 0; from < last; from += stride {
+		to := min(from+stride, last)
+		box := area.Rectangle
+		box.Min.X = ch.xOf(area, from)
+		box.Max.X = ch.xOf(area, to)
+		all = append(all, tooltip{box, ch.describeSteps(from, to)})
+	}
+	return all
+}
+
+// describeSteps returns the tooltip for the time between two points.
+func (ch *dayChart) describeSteps(from, to int) string {
+	start, end := ch.timeOf(from), ch.timeOf(to)
+	text := ch.xAxis.formatTime(start) + " to " + ch.xAxis.formatTime(end)
+	for i := range ch.panels {
+		p := &ch.panels[i]
+		text += fmt.Sprintf("\n%s: %s", p.title, formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
+		count := 0
+		for k := from + 1; k <= to && k < len(p.events.counts); k++ {
+			count += p.events.counts[k]
+		}
+		if count > 0 {
+			text += fmt.Sprintf("\n%s: up to %s", format.Capitalize(p.events.name), format.Int(count))
+		}
+	}
+	for i := range ch.markers {
+		if event := ch.markers[i].describeEventAt(end, end-start, ch.xAxis.formatTime); event != "" {
+			text += "\n" + event
+		}
+	}
+	return text
+}
