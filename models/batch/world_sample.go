@@ -47,7 +47,7 @@ func (w *world) onSamplingTick(now sim.Time) {
 		g := w.cluster.presentGroup(declared)
 		w.clients.scanPartitions(now, g)
 		up := w.cluster.runningMemberCount(g)
-		consumers += int(up)
+		consumers += up
 		w.cluster.noteAssignment(now, g, up)
 		if now >= sim.Time(prologueDuration) {
 			o.memberUptimeByGroup[g] += time.Duration(up) * metricSampleInterval

@@ -5,20 +5,24 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
+// TruncatedAfterReading returns the mean number of acknowledged records that were removed from the log after every
+// group had read them. They do not count as lost.
+func (s *Set) TruncatedAfterReading() float64 {
+	truncated := s.MeanOrZero(metricname.RecordsTruncated)
+	alreadyRead := truncated - s.MeanOrZero(metricname.RecordsLostAcked)
+	// Ignore a tiny difference, because the means of two equal counts may differ by rounding.
+	if alreadyRead <= 1e-9*truncated {
+		return 0
+	}
+	return alreadyRead
+}
+
 // DescribeTruncatedRecords returns text to append to a sentence about lost records. It mentions the
 // records that were truncated from the log but do not count as lost, because every group had
 // already read them. It returns "" if there are none.
 func (s *Set) DescribeTruncatedRecords() string {
-	truncated, found := s.Metric(metricname.RecordsTruncated)
-	if !found {
-		return ""
-	}
-	alreadyRead := truncated.Mean
-	if lost, found := s.Metric(metricname.RecordsLostAcked); found && lost.Mean > 0 {
-		alreadyRead -= lost.Mean
-	}
-	// Ignore a tiny difference, because the means of two equal counts may differ by rounding.
-	if !(alreadyRead > 1e-9*truncated.Mean) {
+	alreadyRead := s.TruncatedAfterReading()
+	if alreadyRead == 0 {
 		return ""
 	}
 	count := format.Number(alreadyRead)
@@ -41,7 +45,7 @@ func (s *Set) DescribeTruncatedRecords() string {
 		text += " per run"
 	}
 	lead := ". In addition, "
-	if alreadyRead < truncated.Mean {
+	if s.MeanOrZero(metricname.RecordsLostAcked) > 0 {
 		lead = ". Another "
 	}
 	return lead + text + rest

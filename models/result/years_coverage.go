@@ -40,8 +40,15 @@ func (y *YearlyResult) DescribeCoverage() string {
 	case len(y.Covered) == 0:
 		return "The estimate covers no failures."
 	}
-	return "The estimate covers " + describeFailureScopes(y.Covered) + ". It leaves out " +
-		describeFailureScopes(y.LeftOut) + "."
+	return "The estimate covers " + describeFailureScopes(y.Covered) + ". " + y.DescribeOmittedFailures()
+}
+
+// DescribeOmittedFailures returns the second sentence of DescribeCoverage, or "".
+func (y *YearlyResult) DescribeOmittedFailures() string {
+	if y == nil || len(y.LeftOut) == 0 {
+		return ""
+	}
+	return "It leaves out " + describeFailureScopes(y.LeftOut) + "."
 }
 
 // describeFailureScopes returns a list such as "the loss of a whole region, and disk and zone failures in west". It

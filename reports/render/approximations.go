@@ -60,18 +60,14 @@ func describeBasis(sets ...*result.Set) string {
 
 // missingEvidenceFootnote returns the footnote that lists the words of result.ListUnmeasured.
 func missingEvidenceFootnote(unmeasured []string) block {
-	if len(unmeasured) == 0 {
-		return faintParagraph("")
-	}
-	return faintParagraph("Not checked on real Kafka: " + format.List(unmeasured) + ".")
+	return faintParagraph(describeMissingEvidence(unmeasured))
 }
 
-// approximationFootnote is the terminal's version of describeApproximations.
-func approximationFootnote(set *result.Set) string {
-	if text := describeApproximations(set); text != "" {
-		return text + " Add --full to see why."
+func describeMissingEvidence(unmeasured []string) string {
+	if len(unmeasured) == 0 {
+		return ""
 	}
-	return ""
+	return "Not checked on real Kafka: " + format.List(unmeasured) + "."
 }
 
 // describeApproximations returns a sentence that lists what the flow model only approximates. Metrics

@@ -77,10 +77,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			})
 			continue
 		}
-		least, most := decisions[0].From, decisions[0].From
-		for i := range decisions {
-			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
-		}
+		least, most := groupSizeRange(decisions)
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
 			group, format.Times(changes)+whichRun, format.Number(float64(least)),
 			decisions[0].DescribeGroupSize(most))})
@@ -89,6 +86,15 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 		}
 	}
 	return all
+}
+
+// groupSizeRange returns the smallest and largest size in the decisions for one group. There must be at least one.
+func groupSizeRange(decisions []result.Decision) (least, most int) {
+	least, most = decisions[0].From, decisions[0].From
+	for i := range decisions {
+		least, most = min(least, decisions[i].To), max(most, decisions[i].To)
+	}
+	return least, most
 }
 
 // autoscalerSection returns a collapsed section for each autoscaled group, with the autoscaler's

@@ -17,16 +17,17 @@ type document struct {
 	description string // the report's subject in a sentence; not shown in the terminal
 	verdict     verdict
 	// where the figures come from and which are approximate; only on the first screen of an HTML page
-	basis      string
-	breakdowns breakdownList       // not shown in the terminal, where the lead has the first of them
-	keyFigures []keyFigure         // not shown in the terminal, where the details fit on the same screen
-	chart      func() *plot.Figure // builds the chart on the first screen of an HTML page; may be nil or return nil
-	lead       []block             // what follows from the verdict, such as the cause and the fix
-	caveats    []string            // warnings that the result may not apply, such as unread settings
-	sections   []section
-	metadata   []string // how the result was produced, such as the model, run count and seed
-	stylesheet string   // CSS that only some blocks of the sections need
-	hasPaths   bool     // the terminal does not split a word that is longer than a line, so that paths can be clicked
+	basis             string
+	breakdowns        breakdownList       // not shown in the terminal, where the lead has the first of them
+	keyFigures        []keyFigure         // not shown in the terminal, where the details fit on the same screen
+	chart             func() *plot.Figure // builds the chart on the first screen of an HTML page; may be nil or return nil
+	lead              []block             // what follows from the verdict, such as the cause and the fix
+	caveats           []string            // warnings that the result may not apply, such as unread settings
+	sections          []section
+	metadata          []string // how the result was produced, such as the model, run count and seed
+	hasBreakdownsLast bool     // an HTML page shows the breakdowns after the lead, which leaves room for a tall chart
+	stylesheet        string   // CSS that only some blocks of the sections need
+	hasPaths          bool     // the terminal does not split a word that is longer than a line, so that paths can be clicked
 }
 
 // A verdict answers the user's question.

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -22,6 +21,7 @@ import (
 type finding struct {
 	clause               string   // the outcome in the present tense, such as "writes stall for up to 30 s"
 	nextSentence         string   // a sentence that qualifies the clause; may be empty
+	remedy               string   // the end of nextSentence, if that is advice
 	metrics              []string // unlabelled names of the metrics whose objectives the finding explains
 	labels               string   // labels of the metric that the clause reports, such as "{group=billing}"
 	style                style
@@ -29,16 +29,32 @@ type finding struct {
 	isAboutOfflineTopics bool
 	isAboutWindows       bool
 	isMinor              bool // whether the verdict omits the finding
+	hasOutcomeLine       bool // whether a short report has a line with the same facts
+	isOnlyForHeadline    bool // whether the verdict omits the finding unless it is the answer
+	isYearly             bool // whether the finding is about the year beside the result
 	figures              []keyFigure
 	// whether the second figure also precedes those of other findings
 	hasTwoMainFigures bool
-	chart             func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
+	chart             chartBuilder // builds the chart that shows the outcome; may be nil
 }
 
 // explains reports whether the finding states why an objective fails.
 func (f *finding) explains(o result.ObjectiveResult) bool {
 	name, labels := result.SplitMetricName(o.Metric)
-	return slices.Contains(f.metrics, name) && (labels == "" || labels == f.labels)
+	return slices.Contains(f.metrics, name) && ((labels == "" && !f.isYearly) || labels == f.labels)
+}
+
+// mainFigures returns the key figures that precede the further figures of all findings.
+func (f *finding) mainFigures() []keyFigure {
+	if len(f.figures) == 0 {
+		return nil
+	}
+	figures := slices.Clone(f.figures)
+	figures[0].style = f.style
+	if f.hasTwoMainFigures {
+		return figures
+	}
+	return figures[:1]
 }
 
 // collectFindings returns a result's findings, most important first. Those that explain a failed
@@ -46,7 +62,7 @@ func (f *finding) explains(o result.ObjectiveResult) bool {
 func collectFindings(set *result.Set) []finding {
 	all := slices.Concat(regionFindings(set), windowFindings(set), lossFindings(set), rolloutFindings(set),
 		requestFindings(set), operationFindings(set), offlineFindings(set), delayFindings(set), compactionFindings(set),
-		riskFindings(set), duplicateFindings(set))
+		riskFindings(set), duplicateFindings(set), failedYearlyFindings(set))
 	if set.Years != nil {
 		all = yearlyFindings(set)
 	}
@@ -94,10 +110,15 @@ func lossFindings(set *result.Set) (all []finding) {
 		}
 		topics := formatTopicNames(set, set.TopicsWithLoss(kind.metricName))
 		f := finding{
-			clause:      kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs,
-			style:       styleError,
-			isAboutLoss: true,
-			metrics:     []string{kind.metricName, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines},
+			clause:         kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs,
+			style:          styleError,
+			isAboutLoss:    true,
+			hasOutcomeLine: true,
+			metrics: []string{
+				kind.metricName,
+				metricname.DurabilityEndToEnd,
+				metricname.DurabilityEndToEndNines,
+			},
 			figures: []keyFigure{
 				{
 					kind.title,
@@ -148,6 +169,7 @@ func riskFindings(set *result.Set) []finding {
 		if value == "1" {
 			f.clause = "1 acknowledged record is " + event + " after consumers have read it"
 		}
+		f.hasOutcomeLine = true
 		f.metrics = []string{metricname.RecordsTruncated}
 		f.figures = []keyFigure{{
 			title, value,
@@ -170,6 +192,7 @@ func riskFindings(set *result.Set) []finding {
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") +
 			", but in the worst case " + value + " records could be lost." + remedy
+		f.remedy = strings.TrimSpace(remedy)
 		f.metrics = []string{metricname.LossBoundAcked}
 		f.figures = []keyFigure{{
 			"Records at risk", value,
@@ -231,7 +254,7 @@ func operationFindings(set *result.Set) (all []finding) {
 		{metricname.ReassignTime, move},
 		{metricname.RestartTime, "rolling restart"},
 	} {
-		f := finding{metrics: []string{op.metric}}
+		f := finding{metrics: []string{op.metric}, hasOutcomeLine: true}
 		switch m, found := set.Metric(op.metric); {
 		case found && !math.IsNaN(m.Mean):
 			duration := format.ApproximateQuantity(m.Mean, "s")
@@ -260,7 +283,7 @@ func delayFindings(set *result.Set) (all []finding) {
 		topics := formatTopicNames(set, set.StalledTopics())
 		all = append(all, finding{
 			clause:  "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value,
-			metrics: []string{metricname.ProduceStall}, style: styleWarning,
+			metrics: []string{metricname.ProduceStall}, style: styleWarning, hasOutcomeLine: true,
 			figures: []keyFigure{{"Longest write stall", value, topics, styleWarning}}, chart: plot.WritesLeadChart,
 		})
 	}
@@ -293,15 +316,12 @@ func reportedLagLabel(set *result.Set) string {
 
 func lagFinding(set *result.Set, label string) finding {
 	value := format.ApproximateQuantity(set.MaxOrZero(metricname.LagTime+label), "s")
-	when := ""
-	peak, isPeakKnown := timeOfPeakLag(set, label)
-	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
-		when = " at " + clock.Format(peak)
-	}
+	when := peakLagTimeSuffix(set, label)
 	group, _ := result.LabelValue(label, "group")
 	f := finding{
 		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when,
 		metrics: []string{metricname.LagTime}, labels: label, style: styleWarning,
+		hasOutcomeLine: label == mostLaggingGroupLabel(set),
 		figures: []keyFigure{
 			{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning},
 		},
@@ -329,7 +349,7 @@ func lagFinding(set *result.Set, label string) finding {
 	return f
 }
 
-func lagChart(label string) func(*result.Set) *plot.Figure {
+func lagChart(label string) chartBuilder {
 	return func(set *result.Set) *plot.Figure { return plot.LagLeadChart(set, label) }
 }
 
@@ -338,9 +358,10 @@ func duplicateFindings(set *result.Set) (all []finding) {
 		if n := set.MeanOrZero(d.metric); n >= 1.5 { // Leave a single duplicate to the details.
 			value := format.ApproximateQuantity(n, "records")
 			all = append(all, finding{
-				clause:  "about " + value + " records are " + d.verb + " twice",
-				metrics: []string{d.metric},
-				style:   styleWarning,
+				clause:         "about " + value + " records are " + d.verb + " twice",
+				metrics:        []string{d.metric},
+				hasOutcomeLine: true,
+				style:          styleWarning,
 				figures: []keyFigure{
 					{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))},
 				},
@@ -350,48 +371,35 @@ func duplicateFindings(set *result.Set) (all []finding) {
 	return all
 }
 
-// leadChart returns the chart of the most important finding that has one, or else a chart of the
-// load. It returns nil if the result has no time series.
-func leadChart(set *result.Set, findings []finding) *plot.Figure {
-	for i := range findings {
-		if findings[i].chart == nil {
-			continue
-		}
-		if chart := findings[i].chart(set); chart != nil {
-			return chart
-		}
-	}
-	if chart := plot.RequestsLeadChart(set); chart != nil {
-		return chart
-	}
-	return plot.WritesLeadChart(set)
-}
-
 // resultKeyFigures returns the key figures of a result: a failed objective that no finding explains,
 // the main figure of each finding, their further figures, and general figures to fill the row.
 func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
-	var main, further []keyFigure
+	if isDay(set) {
+		return dayKeyFigures(set, findings)
+	}
+	main := unexplainedObjectiveFigures(set, findings)
+	var further []keyFigure
+	for i := range findings {
+		first := findings[i].mainFigures()
+		main = append(main, first...)
+		further = append(further, findings[i].figures[len(first):]...)
+	}
+	all := slices.Concat(main, further, generalKeyFigures(set, findings))
+	yearly := yearlyKeyFigures(set)
+	return append(all[:min(len(all), maxKeyFigures-len(yearly))], yearly...)
+}
+
+// unexplainedObjectiveFigures returns the observed values of up to two failed objectives that no finding explains.
+func unexplainedObjectiveFigures(set *result.Set, findings []finding) (figures []keyFigure) {
 	for _, o := range objectivesWithVerdict(set, result.Fail) {
 		isExplained := slices.ContainsFunc(findings, func(f finding) bool { return f.explains(o) })
 		statistic, condition := splitObjective(o.Expression)
-		if !isExplained && !math.IsNaN(o.Observed) && len(main) < 2 {
-			main = append(main, keyFigure{statistic, formatObserved(&o), "objective: " + condition, styleError})
+		if !isExplained && !math.IsNaN(o.Observed) && len(figures) < 2 {
+			note := joinNonEmpty([]string{describePeriodOfNines(set, &o), "objective: " + condition}, "; ")
+			figures = append(figures, keyFigure{statistic, formatObserved(&o), note, styleError})
 		}
 	}
-	for i := range findings {
-		if f := &findings[i]; len(f.figures) > 0 {
-			first := f.figures[0]
-			first.style = f.style
-			main = append(main, first)
-			if f.hasTwoMainFigures {
-				main = append(main, f.figures[1:]...)
-			} else {
-				further = append(further, f.figures[1:]...)
-			}
-		}
-	}
-	all := slices.Concat(main, further, generalKeyFigures(set, findings))
-	return all[:min(len(all), maxKeyFigures)]
+	return figures
 }
 
 // noLossLabel is the label of the key figure of a result that loses nothing.

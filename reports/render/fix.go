@@ -16,20 +16,16 @@ const tradeOffLabel = "Trade-off"
 
 // causeAndFixBlocks returns the summary of the cause and its fixes. If a fix has several steps, pages
 // leave the trade-offs and flags to the root cause section, so that all steps fit on the first screen.
-// Pages also leave out the lines on waits, because they show bars or tables instead.
+// Pages start with the short form, because their later sections have the rest.
 func causeAndFixBlocks(set *result.Set) []block {
 	all := buildSummary(set, causeLineBuilders())
 	hasSteps := set.Cause != nil &&
 		slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
-	if !hasSteps && len(explainedWaits(set)) == 0 {
-		return []block{all}
-	}
 	var brief summaryList
 	isDetail := false
-	for _, line := range all {
+	for _, line := range buildSummary(set, shortCauseLineBuilders()) {
 		if line.label != "" { // A line without a label continues the previous one.
-			isDetail = line.label == waitLabel ||
-				(hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel))
+			isDetail = hasSteps && (line.label == tradeOffLabel || line.label == suggestedFlagLabel)
 		}
 		if !isDetail {
 			brief = append(brief, line)

@@ -16,6 +16,11 @@ func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
 	d.chart = nil
 	d.lead = nil
+	// Leave out the hint at --nines, because the page has no command line.
+	d.keyFigures = slices.DeleteFunc(
+		d.keyFigures,
+		func(f keyFigure) bool { return set.Yearly == nil && slices.Contains(yearlyKeyFigures(set), f) },
+	)
 	if previous != nil {
 		d.keyFigures = addPreviousValues(d.keyFigures, set, previous)
 		d.verdict = leadWithOutcome(d.verdict, set, previous)
@@ -53,6 +58,10 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 // addPreviousValues returns the key figures of set as changes from previous. A kind of loss that no
 // longer occurs follows the first figure.
 func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigure {
+	limit := maxKeyFigures
+	if isDay(set) {
+		limit = maxDayKeyFigures
+	}
 	for _, kind := range recordLossKinds() {
 		isShown := slices.ContainsFunc(figures, func(f keyFigure) bool { return f.label == kind.title })
 		if !isShown && previous.MeanOrZero(kind.metricName) > 0 && set.MeanOrZero(kind.metricName) == 0 {
@@ -66,7 +75,7 @@ func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigu
 			figures[i].value = value + " → " + f.value
 		}
 	}
-	return figures[:min(len(figures), maxKeyFigures)]
+	return figures[:min(len(figures), limit)]
 }
 
 // keyFigureValues returns a result's figures by label, including those that its report omits.
@@ -80,6 +89,9 @@ func keyFigureValues(set *result.Set) map[string]string {
 	figures := generalKeyFigures(set, nil)
 	for _, f := range collectFindings(set) {
 		figures = append(figures, f.figures...)
+	}
+	if isDay(set) {
+		figures = append(figures, dayKeyFigures(set, collectFindings(set))...)
 	}
 	for _, f := range figures {
 		values[f.label] = f.value

@@ -115,7 +115,9 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	h.writeElement("p", "normal", d.verdict.details)
 	h.writeElement("p", "basis", d.basis)
 	h.writef("</div>\n")
-	d.breakdowns.writeHTML(h)
+	if !d.hasBreakdownsLast {
+		d.breakdowns.writeHTML(h)
+	}
 	layout := "with-text"
 	if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
 		layout = "chart-only"
@@ -133,6 +135,9 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	section{blocks: d.lead}.writeHTML(h)
 	h.writef("</div>\n")
+	if d.hasBreakdownsLast {
+		d.breakdowns.writeHTML(h)
+	}
 }
 
 // colourVariablesCSS returns the CSS rules that define the chart colours for the light and dark

@@ -24,7 +24,14 @@ func summarizeLag(set *result.Set) []summaryLine {
 		set.FindOmission(metricname.LagTime) == nil {
 		lines[0].text = "lag stayed below 1 s while the groups were reading"
 	}
-	return append(lines, summaryLine{"Stranded", describeStrandedGroups(&set.About), styleError})
+	return append(lines, summarizeStrandedGroups(set)...)
+}
+
+func summarizeStrandedGroups(set *result.Set) []summaryLine {
+	if len(set.About.StrandedGroups) == 0 {
+		return nil
+	}
+	return []summaryLine{{"Stranded", describeStrandedGroups(&set.About), styleError}}
 }
 
 // describeStrandedGroups names the groups that depend on a lost cluster, with one clause for each cluster.
@@ -168,4 +175,13 @@ func lagShorterThanOutageNote(set *result.Set, lag float64) string {
 		return ""
 	}
 	return ". Lag excludes records that producers failed to write"
+}
+
+// peakLagTimeSuffix returns a phrase such as " at 12:01", or "" if the peak has no time on a clock.
+func peakLagTimeSuffix(set *result.Set, label string) string {
+	peak, isKnown := timeOfPeakLag(set, label)
+	if clock := set.About.Clock(); isKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
+		return " at " + clock.Format(peak)
+	}
+	return ""
 }

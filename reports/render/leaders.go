@@ -69,6 +69,7 @@ func offlineFindings(set *result.Set) []finding {
 		clause:               "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
 		metrics:              []string{metricname.LeaderlessTime, metricname.LeaderFailover},
 		style:                styleWarning,
+		hasOutcomeLine:       true,
 		isAboutOfflineTopics: true,
 		figures:              []keyFigure{{"Longest time offline", value, names, styleWarning}},
 	}}

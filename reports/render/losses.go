@@ -195,7 +195,7 @@ func describeLossProbability(set *result.Set) string {
 
 // describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
 func describeDurabilityNines(set *result.Set) string {
-	const subject = "The durability of acknowledged records is "
+	subject := "The durability of acknowledged records " + describePeriod(set) + " is "
 	switch m, found := set.Metric(metricname.DurabilityAckedNines); {
 	case !found || math.IsNaN(m.Mean):
 		return ""

@@ -154,8 +154,12 @@ func baseMetricNames(set *result.Set) []string {
 }
 
 func durabilityTable(set *result.Set) *table {
+	period := "per run"
+	if set.Years != nil {
+		period = describeYearlyPeriod(set)
+	}
 	t := &table{
-		title:   "durability",
+		title:   "durability " + period,
 		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
 	}
 	for _, baseName := range []string{

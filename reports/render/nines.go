@@ -1,11 +1,14 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // ninesSection shows the yearly result that `run --nines` has added to a result. It repeats no warning of that result.
@@ -19,37 +22,116 @@ func ninesSection(set *result.Set) section {
 	tables := yearlyModelSection(yearly)
 	tables.visibility = inFullOutputAndPages
 	tables.isCollapsed = true
-	warnings := slices.DeleteFunc(slices.Clone(yearly.Warnings), func(w diag.Warning) bool {
-		isAboutMainResult := w.Kind == diag.ScheduledFaultsIgnored || w.Kind == diag.RecoveryNotReported ||
-			w.Kind == diag.WindowsNotReported
-		return isAboutMainResult || slices.Contains(diag.Texts(set.Warnings), w.Text)
-	})
-	basis := "These figures come from random failures, without the scheduled faults."
-	if hasGroupFailover(set) {
-		basis += " Groups do not fail over in the yearly model, but wait for their own cluster."
-	}
+	basis := "These figures come from random failures, without the scheduled faults." + groupFailoverNote(set)
 	s.blocks = []block{
 		plainParagraph(joinNonEmpty([]string{v.headline, v.details}, " ")),
 		buildSummary(yearly, []summaryLineBuilder{summarizeYearlyModelResult}),
-		bullets(styleWarning, diag.Texts(warnings)...),
+		bullets(styleWarning, yearlyWarnings(set)...),
 		faintParagraph(basis),
 		tables,
+		section{
+			title:       "Root cause",
+			visibility:  inPagesOnly,
+			isCollapsed: true,
+			blocks:      rootCauseBlocks(yearly.WithCauseInScenarioTerms()),
+		},
 	}
 	return s
 }
 
-// withYearlyNines returns the key figures of a result, followed by the durability of its yearly result if it has one.
-func withYearlyNines(set *result.Set, figures []keyFigure) []keyFigure {
+// yearlyWarnings returns the warnings of the year beside a result, except those that are about that result.
+func yearlyWarnings(set *result.Set) []string {
 	if set.Yearly == nil {
-		return figures
+		return nil
+	}
+	warnings := slices.DeleteFunc(slices.Clone(set.Yearly.Warnings), func(w diag.Warning) bool {
+		isAboutMainResult := w.Kind == diag.ScheduledFaultsIgnored || w.Kind == diag.RecoveryNotReported ||
+			w.Kind == diag.WindowsNotReported
+		return isAboutMainResult || slices.Contains(diag.Texts(set.Warnings), w.Text)
+	})
+	return diag.Texts(warnings)
+}
+
+func groupFailoverNote(set *result.Set) string {
+	if !hasGroupFailover(set) {
+		return ""
+	}
+	return " Groups do not fail over in the yearly model, but wait for their own cluster."
+}
+
+const ninesHint = "for the nines per year, run with --nines"
+
+// yearlyKeyFigures returns the durability of the year beside a result, if it is known. For a day without a year, the
+// figure explains how to get it.
+func yearlyKeyFigures(set *result.Set) []keyFigure {
+	if set.Yearly == nil {
+		if isDay(set) && set.Origin == result.Simulated {
+			return []keyFigure{{label: "Durability", value: "not estimated", note: ninesHint}}
+		}
+		return nil
 	}
 	hasAckedProducers, _ := set.Yearly.ProducerAckModes()
 	nines, isKnown := ninesKeyFigure(set.Yearly)
 	if !isKnown || !hasAckedProducers {
-		return figures
+		return nil
 	}
-	nines.note += ", over a year" + describeOmittedRegionLoss(set.Yearly.Years)
-	return append(figures[:min(len(figures), maxKeyFigures-1)], nines)
+	nines.note += describeOmittedRegionLoss(set.Yearly.Years)
+	nines.style = styleOfObjectives(set, set.Yearly, metricname.DurabilityAckedNines)
+	return []keyFigure{nines}
+}
+
+// failedYearlyFindings returns the findings of the year beside a result that explain a failed objective.
+func failedYearlyFindings(set *result.Set) (all []finding) {
+	if set.Yearly == nil {
+		return nil
+	}
+	for _, f := range yearlyFindings(set.Yearly) {
+		for _, o := range objectivesWithVerdict(set, result.Fail) {
+			if source, name := set.Source(o.Metric); source != set.Yearly || !slices.Contains(f.metrics, name) {
+				continue
+			}
+			_, f.labels = result.SplitMetricName(o.Metric)
+			f.isYearly = true
+			f.figures = f.mainFigures()
+			f.chart = nil // It would be built from the wrong result.
+			all = append(all, f)
+			break
+		}
+	}
+	return all
+}
+
+// summarizeYearlyCause returns the lines on why the year beside a result misses an objective, and on the fix.
+func summarizeYearlyCause(set *result.Set) []summaryLine {
+	if set.Yearly == nil || set.Yearly.Cause == nil {
+		return nil
+	}
+	yearly := set.Yearly.WithCauseInScenarioTerms()
+	text := "in one simulated incident, " + cmp.Or(yearly.Cause.Why, "the cause is unknown")
+	if causes := describeLargestYearlyCauses(yearly); causes != "" {
+		text += ". Share of the year's losses: " + causes
+	}
+	return append([]summaryLine{{label: "Why (year)", text: text}}, summarizeFixes(yearly, yearly.Cause)...)
+}
+
+// describePeriod returns the period that the nines of a result cover, as in "per year" or "over the simulated 24 h".
+func describePeriod(set *result.Set) string {
+	switch {
+	case set.Years != nil:
+		return describeYearlyPeriod(set)
+	case set.About.Duration == 0:
+		return "per run"
+	}
+	return "over the " + string(set.Origin) + " " + format.DurationInTwoUnits(set.About.Duration)
+}
+
+// describePeriodOfNines returns the period of an objective on nines, or "" for any other objective.
+func describePeriodOfNines(set *result.Set, o *result.ObjectiveResult) string {
+	if o.Unit != "nines" {
+		return ""
+	}
+	source, _ := set.Source(o.Metric)
+	return describePeriod(source)
 }
 
 // describeOmittedRegionLoss returns a phrase for nines that leave out the loss of a region, or else "". They can appear

@@ -28,7 +28,7 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 		return []summaryLine{{label: "Why", text: "these runs miss the limit of " + o.Expression + ". Cause: " + why}}
 	}
 	isOneOfSeveralLosses := c.Metric == metricname.RecordsLostSkipped && set.MeanOrZero(metricname.RecordsLostAcked) > 0
-	if (len(set.Objectives) > 0 || isOneOfSeveralLosses) && len(objectivesWithVerdict(set, result.Fail)) == 0 {
+	if (len(set.Objectives) > 0 || isOneOfSeveralLosses) && !failsObjectiveOn(set, set) {
 		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
@@ -49,22 +49,31 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 		return nil
 	}
 	isWaitShown := set.Cause.Subject == "" || isExplainedByFirstWait(set, set.Cause.Subject, set.Cause.Wait)
-	for i := range set.Cause.Others {
-		other := &set.Cause.Others[i]
-		fixes := summarizeFixes(set, other.AsCause())
-		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) ||
-			(isPartOfRootCause(set, other) && len(fixes) == 0) {
-			continue
-		}
+	for _, other := range reportedOtherCauses(set) {
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
 		lines = append(lines, summarizeFaultsLeftOut(set, other.AsCause())...)
 		if !isWaitShown && isExplainedByFirstWait(set, other.Subject, other.Wait) {
 			lines = append(lines, summarizeFirstWait(set)...)
 			isWaitShown = true
 		}
-		lines = append(lines, fixes...)
+		lines = append(lines, summarizeFixes(set, other.AsCause())...)
 	}
 	return lines
+}
+
+// reportedOtherCauses returns the other causes that add something to summarizeMainCauses.
+func reportedOtherCauses(set *result.Set) (others []*result.OtherCause) {
+	if set.Cause == nil {
+		return nil
+	}
+	for i := range set.Cause.Others {
+		other := &set.Cause.Others[i]
+		isRepeated := isPartOfRootCause(set, other) && len(summarizeFixes(set, other.AsCause())) == 0
+		if i != indexOfLeadingLoss(set) && !isAboutLessLaggingGroup(set, other) && !isRepeated {
+			others = append(others, other)
+		}
+	}
+	return others
 }
 
 // isPartOfRootCause reports whether the root cause ends with another cause, as that of dropped records ends with the
@@ -89,7 +98,7 @@ func hasObjectiveOnLag(set *result.Set) bool {
 // loss that is at least as large as the root cause's, if no objective fails.
 func indexOfLeadingLoss(set *result.Set) int {
 	c, losses := set.Cause, result.LostRecordMetricNames()
-	if !slices.Contains(losses, c.Metric) || c.Objective != 0 || len(objectivesWithVerdict(set, result.Fail)) > 0 {
+	if !slices.Contains(losses, c.Metric) || c.Objective != 0 || failsObjectiveOn(set, set) {
 		return -1
 	}
 	return slices.IndexFunc(c.Others, func(other result.OtherCause) bool {
@@ -145,4 +154,12 @@ func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 		return problem + ". In one simulated example, " + cause
 	}
 	return problem + ". Cause: " + cause
+}
+
+// failsObjectiveOn reports whether an objective fails on a metric of source, which is set or its yearly result.
+func failsObjectiveOn(set, source *result.Set) bool {
+	return slices.ContainsFunc(objectivesWithVerdict(set, result.Fail), func(o result.ObjectiveResult) bool {
+		from, _ := set.Source(o.Metric)
+		return from == source
+	})
 }

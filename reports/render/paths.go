@@ -25,7 +25,7 @@ func pathSection(set *result.Set) section {
 	}
 	more := section{id: "more-paths", title: "More paths", visibility: inFullOutputAndPages, isCollapsed: true}
 	for i := range paths[:min(len(paths), maxPathsInReport)] {
-		view := section{blocks: []block{pathView{Path: mergeSimilarTopics(paths[i]), isWorst: i == 0}}}
+		view := section{blocks: []block{pathView{Path: mergeSimilarTopics(paths[i])}}}
 		if i < maxPathsInSummary {
 			s.blocks = append(s.blocks, view)
 		} else {
@@ -44,13 +44,28 @@ func pathSection(set *result.Set) section {
 		s.title = "Where records can be lost or duplicated"
 	}
 	notes := []block{faintParagraph(note)}
-	if len(paths) > maxPathsInSummary {
-		hint := faintParagraph("These are the worst " + format.Int(maxPathsInSummary) + " of " +
-			format.Count(len(paths), "path") + ". For more, add --full.")
-		notes = append(notes, section{visibility: inShortOutputOnly, blocks: []block{hint}})
-	}
 	s.blocks = append(s.blocks, more, section{blocks: notes})
 	return s
+}
+
+// worstPathSection is the short form of pathSection.
+func worstPathSection(set *result.Set) section {
+	paths := shownPaths(set)
+	if len(paths) == 0 {
+		return section{}
+	}
+	note := explainUnknownCounts(paths[:1])
+	if !paths[0].IsCounted() {
+		note = ""
+	}
+	if len(paths) > 1 {
+		note += "This is the worst of " + format.Count(len(paths), "path") + ". "
+	}
+	note += "Add --full for the reasons, and for what \"no\" assumes."
+	return section{
+		title:  pathSection(set).title,
+		blocks: []block{pathView{mergeSimilarTopics(paths[0])}, faintParagraph(note)},
+	}
 }
 
 // explainUnknownCounts returns a sentence and a space if a step has a count that is unknown, and otherwise "".
@@ -135,7 +150,6 @@ func areSimilarTopics(a, b *result.PathStep) bool {
 // A pathView is a block with the table of one path. HTML also draws the path.
 type pathView struct {
 	result.Path
-	isWorst bool // whether the short terminal output lists the reasons of the path
 }
 
 func formatPathCount(count result.Figure) string {
@@ -213,14 +227,14 @@ func (t *table) deleteColumns(from, to int) {
 	}
 }
 
-// reasons lists why steps can lose or duplicate records and, if includesSafeSteps is set, why the others cannot.
-func (v pathView) reasons(includesSafeSteps bool) (lines summaryList) {
+// reasons lists why steps can lose or duplicate records, and why the others cannot.
+func (v pathView) reasons() (lines summaryList) {
 	for i := range v.Steps {
 		s := &v.Steps[i]
 		add := func(isPossible bool, verb, reason string) {
 			if isPossible {
 				lines = append(lines, summaryLine{label: s.Name, text: "can " + verb + ": " + reason})
-			} else if includesSafeSteps {
+			} else {
 				lines = append(lines, summaryLine{label: s.Name, text: "cannot " + verb + ": " + reason})
 			}
 		}
@@ -234,8 +248,8 @@ func (v pathView) reasons(includesSafeSteps bool) (lines summaryList) {
 
 func (v pathView) writeTerminal(out *terminalWriter) {
 	v.table(false).writeTerminal(out)
-	if v.isWorst || out.ShowAllTables {
-		reasons := editCopy(v.reasons(out.ShowAllTables), func(line *summaryLine) {
+	if out.ShowAllTables {
+		reasons := editCopy(v.reasons(), func(line *summaryLine) {
 			line.label = elideMiddle(line.label, out.Width/3)
 		})
 		section{blocks: []block{reasons}}.writeTerminal(out)
@@ -244,7 +258,7 @@ func (v pathView) writeTerminal(out *terminalWriter) {
 
 func (v pathView) writeMarkdown(m *markdownWriter) {
 	v.table(false).writeMarkdown(m)
-	v.reasons(true).writeMarkdown(m)
+	v.reasons().writeMarkdown(m)
 }
 
 func (v pathView) writeHTML(h *htmlWriter) {

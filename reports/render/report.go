@@ -14,11 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// WriteTerminal writes a result as text: the verdict, the cause and the fix, the objectives, the
-// details and the warnings. With options.ShowAllTables it also writes the tables of all metrics.
+// WriteTerminal writes a result as text: the verdict, the outcomes, the objectives, the cause with its best fix,
+// and the warnings. With options.ShowAllTables it writes all findings and the tables of all metrics.
 // Table columns that do not fit in options.Width are omitted, least important first, and row names
 // are shortened only as a last resort. It fails only if writing to w fails.
 func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
+	if !options.ShowAllTables {
+		return shortReport(set).writeTerminal(w, options)
+	}
 	return resultReport(set).writeTerminal(w, options)
 }
 
@@ -32,7 +35,11 @@ func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).wr
 
 // ReportFigures returns the charts in a result's report.
 func ReportFigures(set *result.Set) []*plot.Figure {
-	return slices.Concat(waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set))
+	var overview []*plot.Figure
+	if f := dayChart(set); f != nil {
+		overview = append(overview, f)
+	}
+	return slices.Concat(overview, waitCharts(set), plot.ResultTimeCharts(set), plot.ResultDistributions(set))
 }
 
 // resultReport builds the report document for a result.
@@ -40,27 +47,23 @@ func resultReport(set *result.Set) *document {
 	findings := collectFindings(set)
 	useTerms := set.About.UseScenarioTerms()
 	d := &document{
-		title:       set.Scenario,
-		description: set.About.Description,
-		metadata:    runMetadata(set),
-		basis:       describeBasis(set),
-		verdict:     resultVerdict(set, findings),
-		breakdowns:  mainBreakdowns(set),
-		keyFigures:  withYearlyNines(set, resultKeyFigures(set, findings)),
-		chart:       func() *plot.Figure { return leadChart(set, findings) },
-		lead:        replaceText(useTerms, causeAndFixBlocks(set)...),
+		title:             set.Scenario,
+		description:       set.About.Description,
+		metadata:          runMetadata(set),
+		basis:             describeBasis(set),
+		verdict:           resultVerdict(set, findings),
+		breakdowns:        mainBreakdowns(set),
+		keyFigures:        resultKeyFigures(set, findings),
+		hasBreakdownsLast: isDay(set),
+		chart:             func() *plot.Figure { return leadChart(set, findings) },
+		lead:              replaceText(useTerms, causeAndFixBlocks(set)...),
 	}
-	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
-	d.leadWithHardwareGuess(set.HardwareGuess)
-	if set.Partial {
-		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +
-			". " + d.verdict.notice)
-	}
+	d.qualifyVerdict(set)
 	if len(set.Paths) > 0 {
 		d.stylesheet = pathStylesheet
 	}
 	d.sections = slices.Concat([]section{
-		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
+		{id: "objectives", title: "Objectives", blocks: []block{objectiveOutcomes(set.Objectives)}},
 		exactSection(set),
 		replaySection(set),
 		{
@@ -79,6 +82,7 @@ func resultReport(set *result.Set) *document {
 			visibility: inPagesOnly,
 			blocks:     replaceText(useTerms, rootCauseBlocks(set)...),
 		},
+		furtherCausesSection(set),
 		lossSection(set),
 		alertSection(set),
 	}, timeChartSections(set), []section{
@@ -101,6 +105,16 @@ func resultReport(set *result.Set) *document {
 	return d
 }
 
+// qualifyVerdict adds the reasons why the verdict may not apply: warnings, guessed hardware and unfinished runs.
+func (d *document) qualifyVerdict(set *result.Set) {
+	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
+	d.leadWithHardwareGuess(set.HardwareGuess)
+	if set.Partial {
+		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") +
+			". " + d.verdict.notice)
+	}
+}
+
 // runMetadata returns the origin (simulated or measured), model, run count, seed, scenario hash and
 // kafkasim version of a result. Unknown items are empty.
 func runMetadata(s *result.Set) []string {
@@ -110,35 +124,24 @@ func runMetadata(s *result.Set) []string {
 	}
 }
 
-// objectiveBlocks returns the verdict and evidence of each objective. Short terminal output omits the
-// confidence interval of an objective that has an explanation.
-func objectiveBlocks(set *result.Set) []block {
-	short := slices.Clone(set.Objectives)
-	for i := range short {
-		if short[i].Words != "" {
-			short[i].CI95 = result.UnknownInterval()
-		}
-	}
-	return []block{
-		section{visibility: inShortOutputOnly, blocks: []block{objectiveOutcomes(short)}},
-		section{visibility: inFullOutputAndPages, blocks: []block{objectiveOutcomes(set.Objectives)}},
-	}
+// objectivesByUrgency returns the objectives with those that did not pass first.
+func objectivesByUrgency(objectives []result.ObjectiveResult) []result.ObjectiveResult {
+	order := []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass}
+	return slices.SortedStableFunc(slices.Values(objectives), func(a, b result.ObjectiveResult) int {
+		return slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
+	})
 }
 
 // objectiveOutcomes lists objectives with their verdicts. Those that did not pass come first.
 func objectiveOutcomes(objectives []result.ObjectiveResult) (list outcomeList) {
-	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass} {
-		for i := range objectives {
-			if o := &objectives[i]; o.Verdict == v {
-				list = append(list, outcome{
-					label:        v.String(),
-					style:        verdictStyle(v),
-					name:         o.Expression,
-					isExpression: true,
-					evidence:     describeEvidence(o) + prefixIfAny("; caveat: ", o.Caveat),
-				})
-			}
-		}
+	for _, o := range objectivesByUrgency(objectives) {
+		list = append(list, outcome{
+			label:        o.Verdict.String(),
+			style:        verdictStyle(o.Verdict),
+			name:         o.Expression,
+			isExpression: true,
+			evidence:     describeEvidence(&o) + prefixIfAny("; caveat: ", o.Caveat),
+		})
 	}
 	return list
 }
@@ -238,13 +241,13 @@ func distributionSection(set *result.Set) section {
 	}}
 }
 
-// assumptionBlocks returns the footnotes on a result's approximations, compression and settings.
+// assumptionBlocks returns the footnotes on a result's evidence, compression and settings.
 func assumptionBlocks(set *result.Set) []block {
-	blocks := []block{
-		missingEvidenceFootnote(result.ListUnmeasured(set)),
-		section{visibility: inShortOutputOnly, blocks: []block{faintParagraph(approximationFootnote(set))}},
-		faintParagraph(set.About.Compression),
-	}
+	return append([]block{missingEvidenceFootnote(result.ListUnmeasured(set))}, settingsFootnotes(set)...)
+}
+
+func settingsFootnotes(set *result.Set) []block {
+	blocks := []block{faintParagraph(set.About.Compression)}
 	if set.About.Settings != "" {
 		blocks = append(blocks, faintParagraph("Settings: "+set.About.Settings+"."))
 	}

@@ -18,24 +18,37 @@ type summaryLineBuilder func(*result.Set) []summaryLine
 
 // causeLineBuilders returns the functions that produce the lines directly below the verdict.
 func causeLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
+	return []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
 }
 
 // detailLineBuilders returns the functions that produce the lines of the Details section, in output
-// order. To add a line to the summary, add a function here.
+// order.
 func detailLineBuilders(set *result.Set) []summaryLineBuilder {
 	if set.Years != nil {
 		return []summaryLineBuilder{
 			summarizeYearlyModelResult, summarizeCompaction, summarizeTieredStorage, summarizeZoneLossAssumption,
 		}
 	}
+	return slices.Concat(leadingFeatureLineBuilders(), []summaryLineBuilder{
+		summarizeLosses, summarizeDuplicates, summarizeWriteStalls, summarizeUncleanElections, summarizeLag,
+		summarizeAutoscalers, summarizeConsumerCost,
+	}, trailingFeatureLineBuilders())
+}
+
+// leadingFeatureLineBuilders returns the builders of the lines that precede the losses in short and in full reports.
+// Each is about a feature that only some scenarios use.
+func leadingFeatureLineBuilders() []summaryLineBuilder {
 	return []summaryLineBuilder{
-		summarizeRegions, summarizeWindows,
-		summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeRollout, summarizeLosses,
-		summarizeDuplicates, summarizeProcessingFailures,
-		summarizeWriteStalls, summarizeUncleanElections, summarizeLeaderImbalance, summarizeLag, summarizeCompaction,
-		summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes,
-		summarizeConsumerCost, summarizeAlerts, summarizeZoneLossAssumption,
+		summarizeRegions, summarizeWindows, summarizeOperations, summarizeProduceRate, summarizeServiceRequests,
+		summarizeRollout,
+	}
+}
+
+// trailingFeatureLineBuilders is like leadingFeatureLineBuilders, for the last lines.
+func trailingFeatureLineBuilders() []summaryLineBuilder {
+	return []summaryLineBuilder{
+		summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
+		summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
 	}
 }
 
@@ -93,29 +106,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	if !known || generated.Mean == 0 {
 		return nil
 	}
-	var lost []summaryLine
-	for _, l := range recordLossKinds() {
-		m, found := set.Metric(l.metricName)
-		if !found || !(m.Mean > 0) {
-			continue
-		}
-		phrase := l.pluralDescription
-		if m.Mean == 1 {
-			phrase = l.singularDescription
-		}
-		text := format.RoundedQuantity(m.Mean, "records") + " " + phrase.perRun(set) + " (" +
-			format.Share(m.Mean/generated.Mean) + ")"
-		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
-			text = "up to " + format.RoundedQuantity(worst, "records") + " " +
-				map[bool]nounPhrase{true: l.singularDescription, false: l.pluralDescription}[worst == 1].String()
-		}
-		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
-		if n := countNonZeroRuns(m); n < set.Replications {
-			text += fmt.Sprintf(". The loss occurred in %s of %s",
-				format.Number(float64(n)), format.Count(set.Replications, "run"))
-		}
-		lost = append(lost, summaryLine{"Lost", text, styleError})
-	}
+	lost := summarizeEachLoss(set, format.RoundedQuantity)
 	if len(lost) > 0 {
 		lost[0].text += set.DescribeTruncatedRecords()
 		if lacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
@@ -126,6 +117,46 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		}
 		return lost
 	}
+	if unknown := summarizeUnknownLoss(set); unknown != nil {
+		return unknown
+	}
+	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
+		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
+	}
+	return []summaryLine{{label: "Lost", text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
+}
+
+// summarizeEachLoss returns a line for each kind of loss that occurred.
+func summarizeEachLoss(set *result.Set, formatQuantity func(value float64, unit string) string) []summaryLine {
+	generated := set.MeanOrZero(metricname.RecordsGenerated)
+	var lost []summaryLine
+	for _, l := range recordLossKinds() {
+		m, found := set.Metric(l.metricName)
+		if !found || !(m.Mean > 0) {
+			continue
+		}
+		phrase := l.pluralDescription
+		if formatQuantity(m.Mean, "records") == "1" {
+			phrase = l.singularDescription
+		}
+		text := formatQuantity(m.Mean, "records") + " " + phrase.perRun(set) + " (" +
+			format.Share(m.Mean/generated) + ")"
+		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
+			text = "up to " + formatQuantity(worst, "records") + " " +
+				map[bool]nounPhrase{true: l.singularDescription, false: l.pluralDescription}[worst == 1].String()
+		}
+		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
+		if n := countNonZeroRuns(m); n < set.Replications {
+			text += fmt.Sprintf(". The loss occurred in %s of %s",
+				format.Number(float64(n)), format.Count(set.Replications, "run"))
+		}
+		lost = append(lost, summaryLine{"Lost", text, styleError})
+	}
+	return lost
+}
+
+// summarizeUnknownLoss returns a line if the model did not compute every kind of loss.
+func summarizeUnknownLoss(set *result.Set) []summaryLine {
 	if set.HasUnsimulatedOverload() {
 		return []summaryLine{
 			{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning},
@@ -134,10 +165,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil {
 		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
 	}
-	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
-		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
-	}
-	return []summaryLine{{label: "Lost", text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
+	return nil
 }
 
 // rootCauseStartTimeSuffix returns a phrase such as ", starting at 15 s", which gives the time at which

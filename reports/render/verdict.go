@@ -35,7 +35,7 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	} else {
 		sentences, s = describeFindings(set, findings)
 		if len(set.Objectives) > 0 && set.HardwareGuess == nil {
-			sentences, s = addUnfailedObjectives(set, sentences, s)
+			sentences, s = addUnfailedObjectives(set, findings, sentences, s)
 		}
 	}
 	if coverage := set.Years.DescribeCoverage(); coverage != "" {
@@ -45,23 +45,36 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	return verdict{headline: useTerms(sentences[0]), details: useTerms(strings.Join(sentences[1:], " ")), style: s}
 }
 
-// addUnfailedObjectives adds the sentence on objectives of which none failed to a verdict. It comes
-// first, unless the verdict states that the cluster survives an outage, or describes an outage for
-// which the objectives give no answer.
-func addUnfailedObjectives(set *result.Set, sentences []string, s style) ([]string, style) {
+// addUnfailedObjectives adds the sentence on objectives of which none failed to the result of describeFindings. It
+// comes first, unless the verdict states that the cluster survives an outage, or describes an outage for which the
+// objectives give no answer.
+func addUnfailedObjectives(set *result.Set, findings []finding, sentences []string, s style) ([]string, style) {
 	sentence, objectivesStyle := describeUnfailedObjectives(set)
 	if set.Years != nil && objectivesStyle == styleSuccess { // The first sentence gives the durability.
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		return sentences, objectivesStyle
 	}
 	outage, _ := set.DescribeOnlyOutage()
-	if set.SurvivedFault() == "" && (outage == "" || objectivesStyle == styleSuccess) {
+	if set.SurvivedFault() != "" || (outage != "" && objectivesStyle != styleSuccess) {
+		return colourByObjectives(set, sentences, s)
+	}
+	if len(findings) > 0 && findings[0].isOnlyForHeadline {
+		sentences = findingSentences(findings)
+	}
+	return slices.Insert(sentences, 0, sentence), objectivesStyle
+}
+
+// colourByObjectives adds the sentence on objectives of which none failed to a verdict in style s, and returns their
+// style. If they are met although the headline reports a problem, that sentence becomes the headline.
+func colourByObjectives(set *result.Set, sentences []string, s style) ([]string, style) {
+	if len(set.Objectives) == 0 {
+		return sentences, s
+	}
+	sentence, objectivesStyle := describeUnfailedObjectives(set)
+	if objectivesStyle == styleSuccess && s != styleSuccess {
 		return slices.Insert(sentences, 0, sentence), objectivesStyle
 	}
-	if s == styleSuccess {
-		s = objectivesStyle
-	}
-	return append(sentences, sentence), s
+	return append(sentences, sentence), objectivesStyle
 }
 
 // describeUnsurvivedFault returns a headline with the write stall findings[stall], followed by
@@ -73,9 +86,8 @@ func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]
 	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail."))
 		s = styleError
-	} else if len(set.Objectives) > 0 {
-		sentence, _ := describeUnfailedObjectives(set)
-		sentences = append(sentences, sentence)
+	} else {
+		sentences, s = colourByObjectives(set, sentences, s)
 	}
 	return append(sentences, findingSentences(slices.Delete(slices.Clone(findings), stall, stall+1))...), s
 }
@@ -121,7 +133,7 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 		return describeObjectiveCount(noData, total, "has", "have") + " no data.", styleWarning
 	}
 	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Caveat != "" }) {
-		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat on latency.", styleSuccess
+		return describeObjectiveCount(total, total, "is", "are") + " met, with a caveat.", styleSuccess
 	}
 	return describeObjectiveCount(total, total, "is", "are") + " met.", styleSuccess
 }
@@ -157,7 +169,7 @@ func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, 
 		headline = format.SignificantPercent(lost, 2) + " of the records are lost, and " + strings.ToLower(headline)
 	}
 	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
-		return append([]string{headline + describeObservedValue(&failed[0]) + "."}, findingSentences(findings)...)
+		return append([]string{headline + describeObservedValue(set, &failed[0]) + "."}, findingSentences(findings)...)
 	}
 	headline += findings[0].clause
 	if survived == "" {
@@ -188,12 +200,12 @@ func splitObjective(expression string) (statistic, condition string) {
 }
 
 // describeObservedValue returns a clause such as "max(rebalances) is 44, but must be < 10".
-func describeObservedValue(o *result.ObjectiveResult) string {
+func describeObservedValue(set *result.Set, o *result.ObjectiveResult) string {
 	statistic, condition := splitObjective(o.Expression)
 	if math.IsNaN(o.Observed) || condition == "" {
 		return o.Expression
 	}
-	return statistic + " is " + formatObserved(o) + ", but must be " +
+	return statistic + " is " + formatObserved(o) + prefixIfAny(" ", describePeriodOfNines(set, o)) + ", but must be " +
 		strings.TrimSpace(strings.TrimPrefix(condition, "=="))
 }
 
@@ -246,7 +258,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 func findingSentences(findings []finding) (sentences []string) {
 	const maxSentences = 2
 	for i := range findings {
-		if f := &findings[i]; !f.isMinor && (len(sentences) < maxSentences ||
+		if f := &findings[i]; !f.isMinor && !f.isOnlyForHeadline && (len(sentences) < maxSentences ||
 			slices.Contains(f.metrics, metricname.LossBoundAcked)) {
 			sentences = append(sentences, format.Capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
 		}
@@ -259,7 +271,7 @@ func findingSentences(findings []finding) (sentences []string) {
 func faultClause(set *result.Set, f *finding) string {
 	fault, end := set.About.OnlyFault()
 	c := set.Cause
-	if fault == nil || c == nil || !slices.Contains(f.metrics, c.Metric) {
+	if fault == nil || c == nil || f.isYearly || !slices.Contains(f.metrics, c.Metric) {
 		return ""
 	}
 	matters := len(c.Faults) > 0

@@ -146,12 +146,5 @@ func describeWindowVerdict(set *result.Set, findings []finding) ([]string, style
 	first := &findings[0]
 	s := findings[0].style
 	sentences := sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings)
-	if len(set.Objectives) > 0 {
-		sentence, objectivesStyle := describeUnfailedObjectives(set)
-		sentences = append(sentences, sentence)
-		if s == styleSuccess {
-			s = objectivesStyle
-		}
-	}
-	return sentences, s
+	return colourByObjectives(set, sentences, s)
 }

@@ -63,7 +63,8 @@ func yearlyFindings(set *result.Set) []finding {
 		value := format.ApproximateQuantity(unavailableSeconds(set, m.Mean), "s")
 		all = append(all, finding{
 			clause: "an average partition is unavailable for " + value + " " + period, metrics: []string{m.Name},
-			figures: []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
+			hasOutcomeLine: true,
+			figures:        []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
 		})
 	}
 	return all
@@ -125,7 +126,11 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 	if m.Bound {
 		nines = "≥ " + nines
 	}
-	return keyFigure{label: "Durability", value: nines, note: "of acknowledged records"}, true
+	return keyFigure{
+		label: "Durability " + describeYearlyPeriod(set),
+		value: nines,
+		note:  "of acknowledged records",
+	}, true
 }
 
 // lossByCauseChart plots the kinds of incident that lose the most records, with their frequency. It
@@ -179,17 +184,10 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	if text := describeYearlyTruncation(set); text != "" {
 		lines = slices.Insert(lines, 2, summaryLine{label: "Deleted", text: text})
 	}
-	switch {
-	case hasAcksZeroProducers && !hasAckedProducers:
+	if hasAcksZeroProducers && !hasAckedProducers {
 		lines = []summaryLine{{"Durability", "unknown: " + acksZeroNote, styleWarning}}
-	case hasAcksZeroProducers:
-		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
 	}
-	if groups := set.Years.UncountedDuplicates; len(groups) > 0 {
-		text := "the duplicates of " + format.List(groups) +
-			", because the yearly model does not follow exactly-once transactions"
-		lines = append(lines, summaryLine{"Not counted", text, styleWarning})
-	}
+	lines = append(lines, summarizeUncountedRecords(set)...)
 	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
 		interval := result.Interval{
 			Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low),
@@ -204,15 +202,33 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	return lines
 }
 
+// summarizeUncountedRecords returns lines on the losses and duplicates that the figures of a yearly result omit.
+func summarizeUncountedRecords(set *result.Set) (lines []summaryLine) {
+	if hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes(); hasAckedProducers && hasAcksZeroProducers {
+		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
+	}
+	if groups := set.Years.UncountedDuplicates; len(groups) > 0 {
+		text := "the duplicates of " + format.List(groups) +
+			", because the yearly model does not follow exactly-once transactions"
+		lines = append(lines, summaryLine{"Not counted", text, styleWarning})
+	}
+	return lines
+}
+
 func describeNinesMetric(set *result.Set, name, recordsDescription string) string {
 	m, found := set.Metric(name)
 	switch {
 	case !found || math.IsNaN(m.Mean):
 		return "no loss of " + recordsDescription
 	case m.Bound:
-		return fmt.Sprintf("at least %s nines for %s", format.RoundedQuantity(m.Mean, ""), recordsDescription)
+		return fmt.Sprintf(
+			"at least %s nines %s for %s",
+			format.RoundedQuantity(m.Mean, ""),
+			describePeriod(set),
+			recordsDescription,
+		)
 	}
-	text := format.RoundedQuantity(m.Mean, "") + " nines for " + recordsDescription
+	text := format.RoundedQuantity(m.Mean, "") + " nines " + describePeriod(set) + " for " + recordsDescription
 	if format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
 		return text
 	}
@@ -285,8 +301,8 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	}
 	text := "producer error metrics would show no loss"
 	if failed > 0 {
-		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines",
-			format.Number(math.Round(-100*math.Log10(failed/generated))/100))
+		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines %s",
+			format.Number(math.Round(-100*math.Log10(failed/generated))/100), describePeriod(set))
 	}
 	if missed >= 1 {
 		text += ". They count only failed sends, not acknowledged records that are lost later"
@@ -327,7 +343,7 @@ func yearlyModelTables(set *result.Set) []*table {
 		})
 	}
 	sensitivity := &table{
-		title: "sensitivity",
+		title: "sensitivity, " + describeYearlyPeriod(set),
 		headers: []columnHeader{
 			{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2},
 		},
