@@ -287,15 +287,15 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not free producer buffer space when records expire",
 			file:        "models/flow/producers/buffer.go",
-			old:         "earliestStallStart(stalls), buf.client.Spec.Config.DeliveryTimeout",
-			new:         "earliestStallStart(stalls), scenario.Forever",
+			old:         "timeout := buf.client.Spec.Config.DeliveryTimeout\n\trefused",
+			new:         "timeout := scenario.Forever\n\trefused",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "two-racks-die$",
 		},
 		{
 			description: "the flow model lets a paused consumer keep partitions that were assigned to other members",
 			file:        "models/flow/consumers/ownership.go",
-			old:         "if v.IsAssignment && x.ownerIndex != noOwner && (",
-			new:         "if !v.IsAssignment && x.ownerIndex != noOwner && (",
+			old:         "if v.IsAssignment && x.ownerIndex != noOwner &&",
+			new:         "if !v.IsAssignment && x.ownerIndex != noOwner &&",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "java-member-frozen$",
 		},
 		{

@@ -85,8 +85,8 @@ func TestPlantedBottlenecks(t *testing.T) {
 				c.checkFix(set)
 				sets = append(sets, set)
 			}
-			c.model = bothModels
-			if len(sets) == 2 { // name: a row of the tally
+			c.model = bothModels // name: a row of the tally
+			if len(sets) == 2 {
 				c.checkShares(sets[0], sets[1])
 			}
 		})

@@ -93,6 +93,11 @@ func f(m Metric, label string) {
 	Get("lag.tim" + label) // want
 	Get(LagTime + "{gruop=g}") // want
 	Get("made.up") // name: an unknown metric
+	Get("made.up") // want
+	// name: an unknown metric
+	Get(
+		"made.up",
+	)
 	mean(misspelt())
 	read := func(name string) { mean(name + label) }
 	read("records.lost") // want
@@ -140,7 +145,7 @@ func f(m Metric, label string) {
 
 // findBadNames returns a "FILE:LINE:COL: message" finding for each constant that is used as a name and is
 // not one. Outside tests, it also reports a valid name that is written as a literal. It skips the constants
-// and variables on lines that end in a "name:" comment.
+// and variables on lines with a "name:" comment.
 func findBadNames(t *testing.T, p *program, flow *dataFlow, rule nameRule) []string {
 	t.Helper()
 	c := nameCheck{
@@ -267,7 +272,7 @@ func (c *nameCheck) checkConstant(e ast.Expr, text string, path []token.Pos) {
 	if !slices.ContainsFunc(c.names, func(n string) bool {
 		return n == name || (isIncomplete && strings.HasPrefix(n, name))
 	}) {
-		report("there is no %s %q; if that is intended, end the line in // name: and the reason", c.noun, name)
+		report("there is no %s %q; if that is intended, add // name: and the reason", c.noun, name)
 	}
 	literal, isLiteral := e.(*ast.BasicLit)
 	if isLiteral && slices.Contains(c.names, name) && strings.Contains(literal.Value, name) &&

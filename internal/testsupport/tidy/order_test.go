@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -55,6 +56,12 @@ func f(m map[string]int, a ages, s []int) (n int) {
 }
 func g[M ~map[string]int](m M) (n int) {
 	for range m { n++ }
+	// order: a count has none
+	for range m {
+		for range m { n++ }
+	}
+	for range m { n++ } // order: a count has none
+	for range m { n++ }
 	return n
 }
 `
@@ -63,21 +70,31 @@ func g[M ~map[string]int](m M) (n int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got := strings.Join(findNondeterminism(t, fset, importer.Default(), "kafkasim/models/batch", []*ast.File{file}), "\n")
-	for _, line := range []string{"bad.go:4:", "bad.go:5:", "bad.go:8:", "bad.go:9:", "bad.go:13:"} {
-		if !strings.Contains(got, line) {
-			t.Errorf("nothing said of %s", line)
+	got := strings.Join(
+		findNondeterminism(t, fset, importer.Default(), "kafkasim/models/batch", []*ast.File{file}),
+		"\n",
+	)
+	want := []int{4, 5, 8, 9, 13, 16, 19}
+	for _, line := range want {
+		if !strings.Contains(got, fmt.Sprintf("bad.go:%d:", line)) {
+			t.Errorf("line %d is not reported", line)
 		}
 	}
-	if n := strings.Count(got, "bad.go"); n != 5 {
-		t.Errorf("%d findings, want 5:\n%s", n, got)
+	if n := strings.Count(got, "bad.go"); n != len(want) {
+		t.Errorf("%d findings, want %d:\n%s", n, len(want), got)
 	}
 }
 
 // findNondeterminism returns a "FILE:LINE:COL: message" finding for each go statement in a package,
 // and for each range over a map that lacks an "order:" comment. The packages models and
 // models/impact may start goroutines, because they execute simulation runs in parallel.
-func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importer, path string, files []*ast.File) []string {
+func findNondeterminism(
+	t *testing.T,
+	fset *token.FileSet,
+	imports types.Importer,
+	path string,
+	files []*ast.File,
+) []string {
 	t.Helper()
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
 	config := types.Config{Importer: imports}
@@ -94,12 +111,17 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 			switch node := node.(type) {
 			case *ast.RangeStmt:
 				if isMap(info.TypeOf(node.X)) && !exempt[fset.Position(node.Pos()).Line] {
-					// order: and the reason")
-					report(node, "range over a map, whose order is random: sort the keys, or end the line in
+					report(
+						node,
+						"range over a map, whose order is random: sort the keys, or add // order: and the reason",
+					)
 				}
 			case *ast.GoStmt:
 				if path != modulePath+"/models" && path != modulePath+"/models/impact" {
-					report(node, "a goroutine in the core: only the packages models and models/impact run replications in parallel")
+					report(
+						node,
+						"a goroutine in the core: only the packages models and models/impact run replications in parallel",
+					)
 				}
 			}
 			return true
@@ -108,19 +130,48 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 	return findings
 }
 
-// exemptLines returns the numbers of the lines that end in a comment such as "// order: a sum has none".
-// The comment names a check and explains why it does not apply to that line.
+// exemptLines returns the numbers of the lines that have a comment such as "// order: a sum has none".
+// The comment names a check and explains why it does not apply. At the end of a line, it covers that line. On a line
+// of its own, it covers the statement or element below, but not the body of a loop, a condition or a function.
 func exemptLines(fset *token.FileSet, file *ast.File, check string) map[int]bool {
 	exemption := regexp.MustCompile(`^// ?` + check + `: \S`)
 	lines := map[int]bool{}
 	for _, group := range file.Comments {
-		for _, comment := range group.List {
-			if exemption.MatchString(comment.Text) {
-				lines[fset.Position(comment.Pos()).Line] = true
-			}
+		if !slices.ContainsFunc(group.List, func(c *ast.Comment) bool { return exemption.MatchString(c.Text) }) {
+			continue
+		}
+		line := fset.Position(group.End()).Line
+		lines[line] = true
+		if endOfCodeAt(fset, file, line) > 0 {
+			continue
+		}
+		for below := endOfCodeAt(fset, file, line+1); below > line; below-- {
+			lines[below] = true
 		}
 	}
 	return lines
+}
+
+// endOfCodeAt returns the last line of the code that starts on a line, up to its first block. It returns 0 if the
+// line has no code.
+func endOfCodeAt(fset *token.FileSet, file *ast.File, line int) int {
+	end := 0
+	for node := range ast.Preorder(file) {
+		first := fset.Position(node.Pos()).Line
+		last := fset.Position(node.End()).Line
+		switch node.(type) {
+		case *ast.CommentGroup, *ast.Comment:
+			continue
+		case *ast.BlockStmt:
+			if line <= first && first <= end {
+				return first
+			}
+		}
+		if first == line || last == line {
+			end = max(end, last)
+		}
+	}
+	return end
 }
 
 // isMap reports whether t is a map, or a type parameter that may be one.
