@@ -15,8 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -35,7 +35,7 @@ func collectExamples(t *testing.T) (all []example) {
 	archiveInScript := regexp.MustCompile(`(?ms)^(?:read|files)[^\n]*\n(-- .*?)^----$`)
 	addArchive := func(name, text string) { all = append(all, example{name, filesOf(text)}) }
 	for _, root := range []string{
-		"../../internal/scanner/inventory/testdata", "../../internal/scanner/draft/testdata", "testdata",
+		"../../internal/formats/inventory/testdata", "../../internal/scanner/draft/testdata", "testdata",
 	} {
 		err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() || strings.Contains(path, "messages") {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 )
 
 // labelByInstallers takes the files out of production that only a developer's tools install, and the overlays that

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 )
 
 const weakProducer = "bootstrap.servers=kafka:9092\nacks=0\n"

@@ -6,7 +6,7 @@ package syntax
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 )
 
 // A Language is a programming language. The zero value stands for any other.

@@ -116,7 +116,7 @@ func TestArrayThatIncludesItselfIsNotExpanded(t *testing.T) {
 // can refer to each other.
 func FuzzRead(f *testing.F) {
 	scripts, _ := filepath.Glob("testdata/*") // The patterns are valid.
-	repositories, _ := filepath.Glob("../draft/testdata/repositories/*.txtar")
+	repositories, _ := filepath.Glob("../../scanner/draft/testdata/repositories/*.txtar")
 	for _, name := range slices.Concat(scripts, repositories) {
 		text, _ := os.ReadFile(name) // A folder has no seeds.
 		for test := range strings.SplitSeq(string(text), "\nread\n") {
