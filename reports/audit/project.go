@@ -46,7 +46,7 @@ type Project struct {
 	IsBrief bool
 
 	files   []inventory.File // as resolved without edits
-	clients parse.ClientCache
+	clients draft.ClientCache
 	sims    *simulations // of the last Run
 }
 

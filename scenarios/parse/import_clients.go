@@ -72,7 +72,7 @@ func ApplicationClients(
 		f.owner.identifyingNames = []string{cmp.Or(channel, "default")}
 		c, isConfigured := f.client(channel)
 		c.ShareGroup, c.EarlyCommit = f.findShareGroupEvidence(&c), f.findEarlyCommit(channel)
-		c.addLibraryDefaults(scope)
+		c.AddLibraryDefaults(scope)
 		p, found := findAcksOfUnknownProfile(skipped)
 		if found && profile == "" && scope == kafkaconfig.ProducerScope {
 			c.doubt("acks", p.Location, "the profile "+p.Profile+" sets acks; select the profile with --profile")
@@ -91,9 +91,9 @@ func isLibrdkafkaAssignor(p property) bool {
 	return strings.HasSuffix(p.name, "partition.assignment.strategy") && p.value == "cooperative-sticky"
 }
 
-// addLibraryDefaults adds the defaults of a framework among the dependencies, and marks acks as uncertain
+// AddLibraryDefaults adds the defaults of a framework among the dependencies, and marks acks as uncertain
 // if their default depends on a guess.
-func (c *ApplicationClient) addLibraryDefaults(scope kafkaconfig.SettingScope) {
+func (c *ApplicationClient) AddLibraryDefaults(scope kafkaconfig.SettingScope) {
 	isSet := func(name, value string) bool {
 		return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool {
 			return s.Name == name && (value == "" || s.Value == value)
@@ -189,7 +189,7 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
 	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName ||
-		(len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic)
+		(len(c.Topics) > 0 && c.Topics[0].Name == ExplicitTopic)
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		written := h.property
 		f.expand(&h.property)
@@ -262,7 +262,7 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 
 // Names of the properties in ApplicationClient.Topics.
 const (
-	explicitTopic = "topic"        // the property sets the topic of this kind of client
+	ExplicitTopic = "topic"        // the property sets the topic of this kind of client
 	LikelyTopic   = "likelyTopic"  // the property names a topic, but not who writes or reads it
 	DefaultTopic  = "defaultTopic" // source code uses the topic unless a deployment names another
 )
@@ -281,7 +281,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 			})]
 			h.value = c.Channel
 		}
-		c.Topics = f.splitTopics(h.property, explicitTopic)
+		c.Topics = f.splitTopics(h.property, ExplicitTopic)
 		return
 	}
 	own := regex.Cached(`default.?topic|produc|publish|out(put|bound|going)?\b|sink|target`)
@@ -302,7 +302,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 		switch name := strings.ToLower(normalizePropertyName(p.name)); {
 		case !isTopic.MatchString(name) || isOtherKey.MatchString(name) || other.MatchString(name):
 		case own.MatchString(name):
-			c.Topics = append(c.Topics, f.splitTopics(p, explicitTopic)...)
+			c.Topics = append(c.Topics, f.splitTopics(p, ExplicitTopic)...)
 		default:
 			likely = append(likely, f.splitTopics(p, LikelyTopic)...)
 		}
@@ -361,4 +361,37 @@ func lookupProperty(all []property) func(name string) (string, bool) {
 		source, found := findPlaceholderSource(all, name)
 		return source.value, found
 	}
+}
+
+// findEarlyCommit returns the setting that makes a channel of SmallRye leave its commits to Kafka's client. The
+// client then commits the records that SmallRye has only buffered (KafkaCommitHandler.Strategy.IGNORE).
+func (f *applicationFile) findEarlyCommit(channel string) (early inventory.EarlyCommit) {
+	prefix := "mp.messaging.incoming." + channel + "."
+	for _, p := range f.all {
+		if p.name == prefix+"commit-strategy" && p.value != "ignore" {
+			return inventory.EarlyCommit{}
+		}
+		if p.name == prefix+"enable.auto.commit" && p.value == "true" {
+			early = inventory.EarlyCommit{
+				Location:  p.exported("").Location,
+				IsCertain: true,
+				Cause:     "automatic commits of records that SmallRye has only buffered",
+				Fix:       "Remove enable.auto.commit, and use commit-strategy=throttled.",
+			}
+		}
+	}
+	return early
+}
+
+// FindSetting returns the setting with the given Kafka name, or nil.
+func (c *ApplicationClient) FindSetting(name string) *ClientSetting {
+	if i := slices.IndexFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name }); i >= 0 {
+		return &c.Settings[i]
+	}
+	return nil
+}
+
+// ToKafkaValue converts the value of a setting from the units of a framework or the spelling of librdkafka.
+func ToKafkaValue(name, value string) string {
+	return translateLibrdkafkaValue(name, convertToKafkaUnit(name, value))
 }

@@ -301,7 +301,7 @@ func (b *builder) clientInContainers(
 	own := slices.DeleteFunc(slices.Clone(inFiles), func(s source) bool { return isForeign(s.application) })
 	without := func(isIgnored func(*inventory.Application) bool) parse.ApplicationClient {
 		kept := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return isIgnored(s.application) })
-		return parse.CodeClient(code, p, resolver.Without(isIgnored), settingsOfProgram(p, kept))
+		return importCodeClient(code, p, resolver.Without(isIgnored), settingsOfProgram(p, kept))
 	}
 	c := without(isForeign)
 	containers := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return !mayRunClient(s.application) })

@@ -31,7 +31,7 @@ type Options struct {
 	// ReadFile reads a file by the name that Reference returned.
 	ReadFile parse.ReadFile
 	// Cache saves work if several drafts have the same applications. It may be nil.
-	Cache *parse.ClientCache
+	Cache *ClientCache
 }
 
 // A Draft is a generated scenario.

@@ -1,4 +1,4 @@
-package parse
+package draft
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -22,22 +23,22 @@ const (
 
 // A codeImporter converts one client in source code.
 type codeImporter struct {
-	ApplicationClient
+	parse.ApplicationClient
 	code     *inventory.CodeClient
 	resolver *inventory.Resolver
 	catalog  *kafkaconfig.ClientCatalog
-	files    *ApplicationClient // nil if the settings files configure no such client
-	unread   []string           // the settings whose values are unknown, but do not affect durability
+	files    *parse.ApplicationClient // nil if the settings files configure no such client
+	unread   []string                 // the settings whose values are unknown, but do not affect durability
 }
 
-// CodeClient returns a producer or consumer group that a program creates. files is the client that the program's
+// importCodeClient returns a producer or consumer group that a program creates. files is the client that the program's
 // settings files configure, or nil. It supplies what the code takes from places that cannot be followed.
-func CodeClient(
+func importCodeClient(
 	code *inventory.CodeClient,
 	p *inventory.Program,
 	r *inventory.Resolver,
-	files *ApplicationClient,
-) ApplicationClient {
+	files *parse.ApplicationClient,
+) parse.ApplicationClient {
 	c := codeImporter{code: code, resolver: r, files: files}
 	c.Location = code.Location
 	c.Framework = code.Framework
@@ -56,8 +57,8 @@ func CodeClient(
 		c.inherit()
 	}
 	for pair := range strings.FieldsSeq(code.Defaults) {
-		if name, value, _ := strings.Cut(pair, "="); c.catalog.IsModelled(name) && c.find(name) == nil {
-			c.Settings = append(c.Settings, ClientSetting{
+		if name, value, _ := strings.Cut(pair, "="); c.catalog.IsModelled(name) && c.FindSetting(name) == nil {
+			c.Settings = append(c.Settings, parse.ClientSetting{
 				Property: configfile.Property{Name: name, Value: value}, IsDefault: true,
 			})
 		}
@@ -65,10 +66,10 @@ func CodeClient(
 	if code.Source == inventory.UnknownSource && files == nil {
 		c.doubtDefaults()
 	}
-	c.addLibraryDefaults(code.Scope)
+	c.AddLibraryDefaults(code.Scope)
 	c.importEarlyCommit()
 	// It may come from a settings file.
-	c.HasEarlyAutoCommit = c.commitsEarly() && !slices.ContainsFunc(c.Settings, func(s ClientSetting) bool {
+	c.HasEarlyAutoCommit = c.commitsEarly() && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool {
 		return (s.Name == autoCommitSetting || s.Name == offsetStoreSetting) && s.Value == "false"
 	})
 	if len(c.unread) > 0 {
@@ -76,13 +77,6 @@ func CodeClient(
 		c.Ignored = append(c.Ignored, inventory.Note{Location: c.Location, Text: text, IsUnread: true})
 	}
 	return c.ApplicationClient
-}
-
-func (c *ApplicationClient) find(name string) *ClientSetting {
-	if i := slices.IndexFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name }); i >= 0 {
-		return &c.Settings[i]
-	}
-	return nil
 }
 
 func (c *codeImporter) noteUnknownCommit(at configfile.Location, text string) {
@@ -95,17 +89,17 @@ func (c *codeImporter) noteUnknownCommit(at configfile.Location, text string) {
 func (c *codeImporter) importSetting(s *inventory.CodeSetting) {
 	name, _ := c.catalog.Canonical(s.Name, "")
 	values, isKnown := c.valuesOf(s, name)
-	var inFiles *ClientSetting
-	if c.files != nil && c.files.find(name) != nil && !c.files.find(name).IsDefault {
-		inFiles = c.files.find(name)
+	var inFiles *parse.ClientSetting
+	if c.files != nil && c.files.FindSetting(name) != nil && !c.files.FindSetting(name).IsDefault {
+		inFiles = c.files.FindSetting(name)
 	}
-	c.Settings = slices.DeleteFunc(c.Settings, func(earlier ClientSetting) bool { return earlier.Name == name })
+	c.Settings = slices.DeleteFunc(c.Settings, func(earlier parse.ClientSetting) bool { return earlier.Name == name })
 	switch {
 	case !c.catalog.IsModelled(name):
 	case inFiles != nil && (!isKnown || s.IsOverridable):
 		c.Settings = append(c.Settings, *inFiles)
 	case isKnown && len(values) > 0:
-		c.Settings = append(c.Settings, ClientSetting{Property: values[0]})
+		c.Settings = append(c.Settings, parse.ClientSetting{Property: values[0]})
 	case !isKnown:
 		c.addUnknown(name, s.Location, "its value cannot be determined from the code")
 	}
@@ -157,7 +151,7 @@ func (c *codeImporter) toKafkaValue(ownName, name, value string) string {
 	case c.catalog.Library.HasOwnNames():
 		_, value = c.catalog.Canonical(ownName, value)
 	default:
-		value = translateLibrdkafkaValue(name, convertToKafkaUnit(name, value))
+		value = parse.ToKafkaValue(name, value)
 	}
 	rule, hasRule := kafkaconfig.FindRule(c.catalog.Rules, name)
 	if hasRule && name != "partition.assignment.strategy" && rule.Set(value) != nil {
@@ -206,7 +200,7 @@ func (c *codeImporter) importEarlyCommit() {
 		return
 	}
 	if early.NeedsAutoCommit {
-		setting := c.find(autoCommitSetting)
+		setting := c.FindSetting(autoCommitSetting)
 		storesItself := c.defaultOf(offsetStoreSetting) != "false" && c.code.Library == kafkaconfig.Librdkafka
 		if (setting != nil && setting.Value == "false") ||
 			(c.defaultOf(autoCommitSetting) == "false" && setting == nil) || storesItself {
@@ -225,26 +219,6 @@ func (c *codeImporter) importEarlyCommit() {
 		c.noteUnknownCommit(early.Location,
 			"this consumer may have "+early.Cause+", so check whether a crash can skip records")
 	}
-}
-
-// findEarlyCommit returns the setting that makes a channel of SmallRye leave its commits to Kafka's client. The
-// client then commits the records that SmallRye has only buffered (KafkaCommitHandler.Strategy.IGNORE).
-func (f *applicationFile) findEarlyCommit(channel string) (early inventory.EarlyCommit) {
-	prefix := "mp.messaging.incoming." + channel + "."
-	for _, p := range f.all {
-		if p.name == prefix+"commit-strategy" && p.value != "ignore" {
-			return inventory.EarlyCommit{}
-		}
-		if p.name == prefix+autoCommitSetting && p.value == "true" {
-			early = inventory.EarlyCommit{
-				Location:  p.exported("").Location,
-				IsCertain: true,
-				Cause:     "automatic commits of records that SmallRye has only buffered",
-				Fix:       "Remove enable.auto.commit, and use commit-strategy=throttled.",
-			}
-		}
-	}
-	return early
 }
 
 // addUnknown reports a setting as unread. If a rule would judge its default, a guess takes its place.
@@ -270,7 +244,7 @@ func (c *codeImporter) addUnknown(name string, at configfile.Location, reason st
 		}
 	}
 	if guess != "" {
-		c.Settings = append(c.Settings, ClientSetting{
+		c.Settings = append(c.Settings, parse.ClientSetting{
 			Property: configfile.Property{Name: name, Value: guess, Location: at}, Doubt: reason,
 		})
 	}
@@ -282,13 +256,13 @@ func (c *codeImporter) doubtDefaults() {
 	const reason = "some of the settings come from code or files that cannot be followed"
 	switch {
 	case c.code.Scope == kafkaconfig.ConsumerScope:
-		if c.find(autoCommitSetting) == nil && c.find(offsetStoreSetting) == nil {
+		if c.FindSetting(autoCommitSetting) == nil && c.FindSetting(offsetStoreSetting) == nil {
 			c.addUnknown(autoCommitSetting, c.Location, reason)
 		}
-	case c.find("acks") != nil && !c.find("acks").IsDefault,
-		c.find("enable.idempotence") != nil && c.find("enable.idempotence").Value == "true":
+	case c.FindSetting("acks") != nil && !c.FindSetting("acks").IsDefault,
+		c.FindSetting("enable.idempotence") != nil && c.FindSetting("enable.idempotence").Value == "true":
 	case !c.resolver.HasKafkaSettings() || c.defaultOf("acks") != "all":
-		c.Settings = slices.DeleteFunc(c.Settings, func(s ClientSetting) bool { return s.Name == "acks" })
+		c.Settings = slices.DeleteFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" })
 		c.addUnknown("acks", c.Location, reason)
 	}
 }
@@ -296,7 +270,7 @@ func (c *codeImporter) doubtDefaults() {
 // inherit adds what the settings files give the client, unless the code sets it.
 func (c *codeImporter) inherit() {
 	for _, s := range c.files.Settings {
-		if c.find(s.Name) == nil && c.catalog.IsModelled(s.Name) && !s.IsDefault {
+		if c.FindSetting(s.Name) == nil && c.catalog.IsModelled(s.Name) && !s.IsDefault {
 			c.Settings = append(c.Settings, s)
 		}
 	}
@@ -311,9 +285,9 @@ func (c *codeImporter) importTopicsAndGroup() {
 	const maxTopics = 20
 	for _, p := range c.code.Topics {
 		for _, name := range c.resolver.TopicNames([]configfile.Property{p}) {
-			name.Name = explicitTopic
+			name.Name = parse.ExplicitTopic
 			if name.Location == p.Location && name.Value != p.Value {
-				name.Name = DefaultTopic
+				name.Name = parse.DefaultTopic
 			}
 			c.Topics = append(c.Topics, name)
 		}

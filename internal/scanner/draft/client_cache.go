@@ -1,4 +1,4 @@
-package parse
+package draft
 
 import (
 	"reflect"
@@ -8,9 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// A ClientCache remembers the results of ApplicationClients. Most applications are the same in every
+// A ClientCache remembers the results of parse.ApplicationClients. Most applications are the same in every
 // environment, and in every attempt of a patch. The zero value is an empty cache, and nil remembers nothing.
 // It is safe for concurrent use.
 type ClientCache struct {
@@ -26,17 +27,17 @@ type clientCacheKey struct {
 
 type cachedClients struct {
 	application inventory.Application
-	clients     func() []ApplicationClient
+	clients     func() []parse.ApplicationClient
 }
 
-// ApplicationClients is like the function of that name. The caller may change the result.
+// ApplicationClients is like parse.ApplicationClients. The caller may change the result.
 func (c *ClientCache) ApplicationClients(
 	scope kafkaconfig.SettingScope,
 	a *inventory.Application,
 	profile string,
-) []ApplicationClient {
+) []parse.ApplicationClient {
 	if c == nil {
-		return ApplicationClients(scope, a, profile)
+		return parse.ApplicationClients(scope, a, profile)
 	}
 	clients := slices.Clone(c.find(scope, *a, profile)())
 	for k := range clients {
@@ -53,7 +54,7 @@ func (c *ClientCache) find(
 	scope kafkaconfig.SettingScope,
 	a inventory.Application,
 	profile string,
-) func() []ApplicationClient {
+) func() []parse.ApplicationClient {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.versions == nil {
@@ -68,7 +69,7 @@ func (c *ClientCache) find(
 		i = len(c.versions[key])
 		a.Properties = slices.Clone(a.Properties)
 		c.versions[key] = append(c.versions[key], cachedClients{
-			a, sync.OnceValue(func() []ApplicationClient { return ApplicationClients(scope, &a, profile) }),
+			a, sync.OnceValue(func() []parse.ApplicationClient { return parse.ApplicationClients(scope, &a, profile) }),
 		})
 	}
 	return c.versions[key][i].clients

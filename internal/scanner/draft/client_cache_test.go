@@ -1,4 +1,4 @@
-package parse
+package draft
 
 import (
 	"reflect"
@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 func TestClientCacheFollowsEditsAndIgnoresChangesToItsResults(t *testing.T) {
@@ -18,7 +19,7 @@ func TestClientCacheFollowsEditsAndIgnoresChangesToItsResults(t *testing.T) {
 	for _, acks := range []string{"1", "all", "1"} {
 		a.Properties[0].Value = acks
 		got := cache.ApplicationClients(kafkaconfig.ProducerScope, a, "")
-		want := ApplicationClients(kafkaconfig.ProducerScope, a, "")
+		want := parse.ApplicationClients(kafkaconfig.ProducerScope, a, "")
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("acks=%s: got %v, want %v", acks, got, want)
 		}
