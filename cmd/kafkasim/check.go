@@ -14,7 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -113,17 +117,6 @@ func (o *checkOptions) validate() error {
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
 
-// A checkedScenario is a scenario that `kafkasim check` evaluates, together with its version in the
-// baseline.
-type checkedScenario struct {
-	text scenarioText
-	spec *scenario.Spec
-	// earlier version of the scenario from the baseline file; nil if there is none
-	baselineSpec *scenario.Spec
-	// how the scenario differs from its version in the baseline file; nil if it has none
-	changeFromBaseline *gate.ScenarioChange
-}
-
 // runCheck evaluates the named scenarios, compares them with the baseline if there is one, and
 // writes the report to every requested output.
 func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions) error {
@@ -162,7 +155,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if err != nil {
 		return err
 	}
-	entries, err := s.evaluateScenarios(ctx, candidates, o, report)
+	entries, err := checker.Evaluate(ctx, candidates, s.checkerOptions(o), report)
 	if err != nil {
 		// After an interrupt, report the finished scenarios but do not update the baseline.
 		if ctx.Err() != nil && len(report.Scenarios) > 0 {
@@ -174,9 +167,9 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 		return err
 	}
 	if o.updateBaseline {
-		return s.updateBaseline(removed.namesToDropFromBaseline, entries, o, report, out)
+		return s.updateBaseline(removed.NamesToDrop, entries, o, report, out)
 	}
-	removed.addToReport(report)
+	removed.AddToReport(report)
 	if o.baselinePath != "" && report.CountScenariosInState(gate.StateRegressed) > 0 {
 		report.Notes = append(report.Notes,
 			"If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
@@ -189,7 +182,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 // for the terminal, to messages.
 func parseCheckedScenarios(
 	texts []scenarioText,
-) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
+) (candidates []checker.Scenario, invalid []gate.ScenarioReport, messages string) {
 	fileByName := map[string]string{}
 	for _, t := range texts {
 		spec, problems := t.parseWithAllRuns()
@@ -214,49 +207,55 @@ func parseCheckedScenarios(
 			continue
 		}
 		fileByName[spec.Name] = t.name
-		candidates = append(candidates, checkedScenario{text: t, spec: spec})
+		candidates = append(candidates, checker.Scenario{
+			Path: t.name, Spec: spec, ReadFile: t.readFile, ParseWith: t.parseWithFiles,
+		})
 	}
 	return candidates, invalid, messages
 }
 
-// evaluateScenarios evaluates the scenarios in order, adds their results to report, and returns the
-// entries to store in the baseline file.
-func (s *session) evaluateScenarios(
-	ctx context.Context,
-	candidates []checkedScenario,
-	o *checkOptions,
-	report *gate.Report,
-) ([]gate.BaselineEntry, error) {
-	changed := 0
-	for i := range candidates {
-		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsScenarioUnchanged(b.baselineSpec, b.spec) {
-			changed++
-		}
+// parseWithFiles is like parseWithAllRuns, but reads the referenced files with read and drops the problems.
+func (t scenarioText) parseWithFiles(read parse.ReadFile) *scenario.Spec {
+	t.readFile = read
+	spec, _ := t.parseWithAllRuns()
+	return spec
+}
+
+func (s *session) checkerOptions(o *checkOptions) *checker.Options {
+	return &checker.Options{
+		HasBaselineFile:    o.baselinePath != "",
+		UpdatesBaseline:    o.updateBaseline,
+		UsesStandardFaults: o.faultSetName == "standard",
+		GuaranteesOnly:     o.guaranteesOnly,
+		FailOnVersionDrift: o.failOnVersionDrift,
+		ModelName:          o.modelName,
+		MaxTime:            o.maxTime,
+		Now:                time.Now,
+		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
+			return s.simulateForCheck(ctx, run, o)
+		},
 	}
-	ck := scenarioChecker{
-		session:           s,
-		opts:              o,
-		deadline:          time.Now().Add(o.maxTime),
-		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
+}
+
+// simulateForCheck runs a simulation with a progress display, and gives its errors their exit codes.
+func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, o *checkOptions) (*result.Set, error) {
+	if err := checkModelSupport([]*scenario.Spec{run.Spec}, run.ModelName); err != nil {
+		return nil, err
 	}
-	var entries []gate.BaselineEntry
-	for i := range candidates {
-		ck.remainingEvaluationCount = len(candidates) - i
-		ck.remainingScenarioCount = len(candidates) - i - 1
-		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
-		if err != nil {
-			return nil, err
-		}
-		b := &candidates[i]
-		for i := range reports { // Mark a scenario as new only if a baseline file was given.
-			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.baselinePath != ""
-			reports[i].SetFindingLocations(b.baselineSpec, b.spec)
-		}
-		report.Scenarios = append(report.Scenarios, reports...)
-		entries = append(entries, entry)
+	limited, cancel := context.WithDeadline(ctx, run.Deadline)
+	defer cancel()
+	displayed := *run.Spec
+	displayed.Name = run.DisplayName
+	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism}
+	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
+		func(o *models.Options) { o.DesiredRunCount = run.NextRunCount })
+	switch {
+	case ctx.Err() != nil:
+		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
+	case err != nil && !errors.Is(err, context.DeadlineExceeded):
+		return nil, fmt.Errorf("%s: %w", run.DisplayName, err)
 	}
-	report.Notes = append(report.Notes, ck.reportNotes...)
-	return entries, nil
+	return set, nil
 }
 
 // checkOutputs holds the output files of `kafkasim check`, which are created before the simulation
@@ -315,7 +314,7 @@ func (s *session) updateBaseline(
 		if err != nil {
 			return err
 		}
-		next = mergeBaseline(current, removed, entries)
+		next = checker.MergeBaseline(current, removed, entries)
 		return out.baselineFile.commitWith(next.Write)
 	}); err != nil {
 		return err

@@ -134,18 +134,3 @@ func parseStoredSpec(name, source string, overrides []string, files []scenario.F
 	}
 	return spec, nil
 }
-
-// mergeBaseline returns a copy of b with the entries added or replaced and the removed scenarios
-// dropped. The baseline b may be nil.
-func mergeBaseline(b *gate.Baseline, removed []string, entries []gate.BaselineEntry) *gate.Baseline {
-	out := &gate.Baseline{}
-	if b != nil {
-		out.Scenarios = slices.DeleteFunc(slices.Clone(b.Scenarios), func(e gate.BaselineEntry) bool {
-			return slices.Contains(removed, e.Name)
-		})
-	}
-	for _, e := range entries {
-		out = out.WithEntry(e)
-	}
-	return out
-}

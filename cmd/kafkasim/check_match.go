@@ -10,143 +10,30 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/reports/compare/gate/checker"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
-// A scenarioFileState describes whether the source file of a scenario in the baseline still exists,
-// was moved or was deleted. `kafkasim check` needs it for baseline entries whose name matches none
-// of the scenarios being checked.
-type scenarioFileState uint8
-
-const (
-	fileNotInArguments scenarioFileState = iota // the scenario file exists, but is not among the command's arguments
-	// the file and its folder are missing; the baseline may have been written in another directory
-	fileNotFound
-	// the file is missing, but the scenario may have moved to a file outside the arguments
-	filePossiblyMoved
-	// the scenario was deleted: it is in none of the checked files, which cover its old location
-	fileDeleted
-)
-
-// removedScenarios lists the baseline's scenarios that no longer exist under their stored name.
-type removedScenarios struct {
-	namesToDropFromBaseline []string              // scenarios to remove when the baseline file is updated
-	deletedNames            []string              // scenarios that were deleted rather than renamed
-	notFoundNames           []string              // scenarios whose file was not found; it may be in another directory
-	deletedScenarioReports  []gate.ScenarioReport // reports for deleted scenarios that had objectives
-}
-
-func (r *removedScenarios) addToReport(report *gate.Report) {
-	report.Scenarios = append(report.Scenarios, r.deletedScenarioReports...)
-	if len(r.deletedNames) > 0 {
-		report.Notes = append(report.Notes, "In the baseline, but not compared because they were deleted or renamed: "+
-			strings.Join(r.deletedNames, ", "))
-	}
-	if len(r.notFoundNames) > 0 {
-		report.Notes = append(report.Notes,
-			"In the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
-	}
-}
-
-// matchBaseline pairs each scenario being checked with its earlier version in the baseline file. It
-// returns the baseline's scenarios that have been removed or renamed. The args are the command's
+// matchBaseline pairs each scenario with its version in the baseline file. The args are the command's
 // positional arguments.
 func (s *session) matchBaseline(
 	baseline *gate.Baseline,
 	o *checkOptions,
 	args []string,
-	candidates []checkedScenario,
-) (*removedScenarios, error) {
-	r := &removedScenarios{}
-	if baseline == nil {
-		return r, nil
+	candidates []checker.Scenario,
+) (*checker.Removed, error) {
+	matcher := checker.Matcher{
+		UpdatesBaseline: o.updateBaseline,
+		ParseEntry:      baselineEntrySpec,
+		FindFile: func(e *gate.BaselineEntry, current []gate.CurrentScenario) checker.FileState {
+			return s.baselineFileState(e, o.baselinePath, args, current)
+		},
 	}
-	current := make([]gate.CurrentScenario, len(candidates))
-	for i := range candidates {
-		current[i] = gate.CurrentScenario{FilePath: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
+	removed, err := matcher.Match(baseline, candidates)
+	if err != nil {
+		return nil, usageError(fmt.Errorf("%s: %w", o.baselinePath, err))
 	}
-	var stored []gate.StoredScenario
-	// file state of each baseline entry that matches no checked scenario, keyed by scenario name
-	states := map[string]scenarioFileState{}
-	for i := range baseline.Scenarios {
-		e := &baseline.Scenarios[i]
-		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
-		if !nameMatches {
-			states[e.Name] = s.baselineFileState(e, o.baselinePath, args, current)
-			if states[e.Name] == fileNotInArguments {
-				continue
-			}
-		}
-		spec, err := baselineEntrySpec(e)
-		switch {
-		case err == nil:
-			stored = append(stored, withDetectedClients(gate.StoredScenario{Entry: e, Spec: spec}, candidates))
-		case nameMatches && !o.updateBaseline:
-			// An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
-			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
-		}
-	}
-	changes, deleted := gate.MatchWithBaseline(stored, current)
-	hasSuccessor := attachBaselineChanges(candidates, changes)
-	for i := range baseline.Scenarios {
-		name := baseline.Scenarios[i].Name
-		r.addScenario(name, states[name], hasSuccessor[name])
-	}
-	for _, removed := range deleted {
-		if c, fails := gate.ReportDeleted(removed); fails && states[removed.Entry.Name] == fileDeleted {
-			r.deletedScenarioReports = append(r.deletedScenarioReports, c)
-		}
-	}
-	return r, nil
-}
-
-// withDetectedClients updates a scenario that was stored before dependency files selected client libraries.
-func withDetectedClients(stored gate.StoredScenario, candidates []checkedScenario) gate.StoredScenario {
-	i := slices.IndexFunc(candidates, func(c checkedScenario) bool { return c.spec.Name == stored.Entry.Name })
-	if i < 0 || stored.Entry.HasDetectedClients || len(stored.Entry.Files) == 0 {
-		return stored
-	}
-	text := candidates[i].text
-	text.readFile = parse.WithoutDependencyFiles(text.readFile)
-	undetected, _ := text.parseWithAllRuns()
-	if undetected == nil {
-		return stored
-	}
-	e := stored.EntryWithDetectedClients(candidates[i].spec, undetected)
-	if spec, err := baselineEntrySpec(e); err == nil {
-		return gate.StoredScenario{Entry: e, Spec: spec}
-	}
-	return stored
-}
-
-// attachBaselineChanges stores changes[i], the difference from the baseline, in candidates[i]. It
-// returns the names of the baseline scenarios that some current scenario was matched with.
-func attachBaselineChanges(candidates []checkedScenario, changes []*gate.ScenarioChange) map[string]bool {
-	hasSuccessor := map[string]bool{}
-	for i, c := range changes {
-		if c != nil {
-			candidates[i].changeFromBaseline = c
-			candidates[i].baselineSpec = c.Spec
-			for _, name := range c.MatchedBaselineNames {
-				hasSuccessor[name] = true
-			}
-		}
-	}
-	return hasSuccessor
-}
-
-func (r *removedScenarios) addScenario(name string, state scenarioFileState, hasSuccessor bool) {
-	switch {
-	case state == fileNotInArguments:
-	case hasSuccessor:
-		r.namesToDropFromBaseline = append(r.namesToDropFromBaseline, name)
-	case state == fileNotFound:
-		r.notFoundNames = append(r.notFoundNames, name)
-	default:
-		r.namesToDropFromBaseline = append(r.namesToDropFromBaseline, name)
-		r.deletedNames = append(r.deletedNames, name)
-	}
+	return removed, nil
 }
 
 // baselineFileState determines whether the scenario file of a baseline entry still exists, was
@@ -158,7 +45,7 @@ func (s *session) baselineFileState(
 	baseline string,
 	args []string,
 	current []gate.CurrentScenario,
-) scenarioFileState {
+) checker.FileState {
 	source := filepath.FromSlash(e.ScenarioPath)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
@@ -172,19 +59,19 @@ func (s *session) baselineFileState(
 	sibling := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
 	switch {
 	case found >= 0 && isCoveredByArguments(paths[found], args):
-		return fileDeleted // The file exists and is being checked, so the scenario must have been removed from it.
+		return checker.FileDeleted // The file exists and is being checked, so the scenario must have been removed from it.
 	case found >= 0 || embedded:
-		return fileNotInArguments
+		return checker.FileNotInArguments
 	case pathExists(sibling) && !isCoveredByArguments(sibling, args):
-		return fileNotInArguments
+		return checker.FileNotInArguments
 	case slices.ContainsFunc(paths, func(path string) bool { return isCoveredByArguments(path, args) }):
-		return fileDeleted
+		return checker.FileDeleted
 	case !pathExists(filepath.Dir(source)):
-		return fileNotFound
+		return checker.FileNotFound
 	case s.areAllScenariosInFolderChecked(filepath.Dir(source), current):
-		return fileDeleted
+		return checker.FileDeleted
 	}
-	return filePossiblyMoved
+	return checker.FilePossiblyMoved
 }
 
 // isCoveredByArguments reports whether path is one of the command's arguments, or is inside a

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
@@ -32,22 +31,4 @@ func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *co
 			common)
 	}
 	o.modelName = common
-}
-
-// chooseModelForCheck returns the model for a scenario and its version in the baseline. A baseline keeps its model
-// until it is updated, if that model supports the scenario.
-func (ck *scenarioChecker) chooseModelForCheck(b *checkedScenario, isPaired bool) string {
-	current := *b.spec
-	stored := ""
-	specs := []*scenario.Spec{&current}
-	if b.baselineSpec != nil && !ck.opts.updateBaseline {
-		stored = cmp.Or(b.changeFromBaseline.Entry.Model, models.ModelOfEarlierReleases(b.baselineSpec))
-	}
-	if isPaired {
-		current.Replications = max(current.Replications, minPairedRuns)
-		before := *b.baselineSpec
-		before.Replications = current.Replications // as in simulateBaseline
-		specs = append(specs, &before)
-	}
-	return models.ChooseCommonModel(specs, ck.opts.modelName, stored)
 }

@@ -1,10 +1,9 @@
-package main
+package checker
 
 import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/standard"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
@@ -17,21 +16,21 @@ import (
 // cause no failure.
 func (ck *scenarioChecker) evaluateStandardFaults(
 	ctx context.Context,
-	b *checkedScenario,
+	b *Scenario,
 	in *gate.Input,
 ) ([]gate.ScenarioReport, error) {
 	out := []gate.ScenarioReport{gate.EvaluateWithoutRuns(in)}
-	cases, skipped := standard.FaultCasesFor(b.spec, b.text.readFile)
+	cases, skipped := standard.FaultCasesFor(b.Spec, b.ReadFile)
 	var baselineCases []standard.FaultCase
 	if b.baselineSpec != nil {
 		baselineCases, _ = standard.FaultCasesFor(b.baselineSpec, parse.ReadFiles(b.changeFromBaseline.Entry.Files))
 	}
 	for _, c := range skipped {
-		ck.reportNotes = append(ck.reportNotes, b.spec.Name+": skipped "+c.String())
+		ck.reportNotes = append(ck.reportNotes, b.Spec.Name+": skipped "+c.String())
 	}
 	for i, c := range cases {
-		start := time.Now()
-		variant := checkedScenario{text: b.text, spec: c.Spec, changeFromBaseline: b.changeFromBaseline}
+		start := ck.opts.Now()
+		variant := Scenario{Spec: c.Spec, changeFromBaseline: b.changeFromBaseline}
 		if k := slices.IndexFunc(baselineCases, func(o standard.FaultCase) bool { return o.Name == c.Name }); k >= 0 {
 			variant.baselineSpec = baselineCases[k].Spec
 		}
@@ -57,8 +56,8 @@ func (ck *scenarioChecker) evaluateStandardFaults(
 				return nil, err
 			}
 		}
-		outcome.Name = b.spec.Name + ": " + c.Description
-		outcome.ElapsedSeconds = time.Since(start).Seconds()
+		outcome.Name = b.Spec.Name + ": " + c.Description
+		outcome.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
 		out = append(out, outcome)
 	}
 	return out, nil

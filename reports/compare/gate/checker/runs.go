@@ -1,24 +1,17 @@
-package main
+package checker
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"path/filepath"
-	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// familywiseAlpha is the family-wise significance level of `kafkasim check`: the accepted
-// probability of falsely reporting a regression in at least one metric of any checked scenario.
-const familywiseAlpha = 0.05
 
 // minPairedRuns is the minimum number of runs used to compare two versions of a scenario with the
 // same random seeds. The significance level is divided among all comparisons. With ten scenarios
@@ -28,77 +21,13 @@ const minPairedRuns = 16
 // errMaxTimeExceeded reports that --max-time expired before a scenario's first run finished.
 var errMaxTimeExceeded = errors.New("the time limit expired before the first run finished")
 
-// A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
-type scenarioChecker struct {
-	*session
-	opts              *checkOptions
-	deadline          time.Time
-	significanceLevel float64
-	// simulations left that share the time limit (one per scenario or standard fault), including the current one
-	remainingEvaluationCount int
-	remainingScenarioCount   int // number of scenarios after the one being evaluated
-	reportNotes              []string
-	modelName                string // for both versions of the scenario being evaluated
-}
-
-// evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
-// baseline file. The entry is empty if not all runs finished.
-func (ck *scenarioChecker) evaluateScenario(
-	ctx context.Context,
-	b *checkedScenario,
-) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
-	start := time.Now()
-	in := gate.Input{
-		ScenarioPath:       b.text.name,
-		Current:            gate.ScenarioResult{Spec: b.spec},
-		SignificanceLevel:  ck.significanceLevel,
-		FailOnVersionDrift: ck.opts.failOnVersionDrift,
-	}
-	if b.baselineSpec != nil {
-		in.WeakenedGuarantees = b.changeFromBaseline.WeakenedGuarantees
-		in.StrengthenedGuarantees = b.changeFromBaseline.StrengthenedGuarantees
-		in.Notes = b.changeFromBaseline.Notes
-		in.ComparisonScope = b.changeFromBaseline.ComparisonScope
-		in.IsUnchanged = gate.IsScenarioUnchanged(b.baselineSpec, b.spec)
-		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
-		// Treat injected faults that are no longer tested as a regression, unless --faults standard
-		// replaces them anyway.
-		if ck.opts.faultSetName != "standard" {
-			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
-		}
-	}
-	if ck.opts.guaranteesOnly {
-		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
-	}
-	if ck.opts.faultSetName == "standard" {
-		reports, err := ck.evaluateStandardFaults(ctx, b, &in)
-		return reports, gate.BaselineEntry{}, err
-	}
-	if err := ck.simulateCurrentAndBaseline(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
-		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.BaselineEntry{}, nil
-	} else if err != nil {
-		return nil, gate.BaselineEntry{}, err
-	}
-	c, err := gate.Evaluate(&in)
-	c.ElapsedSeconds = time.Since(start).Seconds()
-	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
-	if in.Current.Set.Partial {
-		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
-	}
-	entry := gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentKeyMetrics)
-	if model := in.Current.Set.Plane; model != models.ModelOfEarlierReleases(b.spec) {
-		entry.Model = model
-	}
-	return []gate.ScenarioReport{c}, entry, err
-}
-
 // simulateCurrentAndBaseline simulates a scenario and stores the results in the in parameter. If
 // the scenario's version in the baseline file differs, that version is also simulated, with the
 // same number of runs.
-func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *checkedScenario, in *gate.Input) error {
+func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Scenario, in *gate.Input) error {
 	paired := b.baselineSpec != nil && !in.IsUnchanged
-	ck.modelName = ck.chooseModelForCheck(b, paired)
-	set, first, err := ck.simulateUntilConclusive(ctx, b.spec, paired)
+	ck.modelName = ck.chooseModel(b, paired)
+	set, first, err := ck.simulateUntilConclusive(ctx, b.Spec, paired)
 	if err != nil {
 		return err
 	}
@@ -106,7 +35,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 	if b.baselineSpec == nil {
 		return nil
 	}
-	aligned, renamed := b.changeFromBaseline.ApplyRenames(b.baselineSpec, b.spec)
+	aligned, renamed := b.changeFromBaseline.ApplyRenames(b.baselineSpec, b.Spec)
 	before := set
 	if paired {
 		if before, err = ck.simulateBaseline(ctx, b, aligned, renamed, set.Replications); err != nil {
@@ -122,15 +51,15 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 // versions get the same random numbers.
 func (ck *scenarioChecker) simulateBaseline(
 	ctx context.Context,
-	b *checkedScenario,
+	b *Scenario,
 	aligned *scenario.Spec,
 	renamed bool,
 	runs int,
 ) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
-		spec.Seed = b.spec.Seed
+		spec.Seed = b.Spec.Seed
 		spec.Replications = runs
-		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" (baseline)", nil)
+		return ck.simulateWithDeadline(ctx, &spec, b.Spec.Name+" (baseline)", nil)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)
@@ -166,9 +95,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 	spec *scenario.Spec,
 	paired bool,
 ) (set, first *result.Set, err error) {
-	start := time.Now()
+	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
-	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount))
+	deadline := start.Add(ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount))
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
@@ -182,11 +111,11 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		// Estimate how long doubling the number of runs would take: as long as the runs so far. In
 		// a comparison with the baseline, the baseline version must then do the doubled number of
 		// runs too, so the total is three times the elapsed time.
-		extraTime := time.Since(start)
+		extraTime := ck.opts.Now().Sub(start)
 		if paired {
 			extraTime *= 3
 		}
-		if n >= minPairedRuns && time.Now().Add(extraTime).After(deadline) {
+		if n >= minPairedRuns && ck.opts.Now().Add(extraTime).After(deadline) {
 			return n
 		}
 		return 2 * n
@@ -222,23 +151,36 @@ func (ck *scenarioChecker) simulateWithDeadline(
 	displayName string,
 	nextRunCount func(*result.Set) int,
 ) (*result.Set, error) {
-	if err := checkModelSupport([]*scenario.Spec{spec}, ck.modelName); err != nil {
+	set, err := ck.opts.Simulate(ctx, Simulation{
+		Spec:         spec,
+		DisplayName:  displayName,
+		ModelName:    ck.modelName,
+		Deadline:     ck.deadline,
+		NextRunCount: nextRunCount,
+	})
+	if err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithDeadline(ctx, ck.deadline)
-	defer cancel()
-	displayed := *spec
-	displayed.Name = displayName
-	options := kafkasim.Options{Plane: ck.modelName, Workers: ck.opts.parallelism}
-	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet),
-		func(o *models.Options) { o.DesiredRunCount = nextRunCount })
-	switch {
-	case ctx.Err() != nil:
-		return nil, &exitError{exitInterrupted, errors.New("interrupted")}
-	case err != nil && !errors.Is(err, context.DeadlineExceeded):
-		return nil, fmt.Errorf("%s: %w", displayName, err)
-	case set == nil || set.Replications == 0:
+	if set == nil || set.Replications == 0 {
 		return nil, errMaxTimeExceeded
 	}
 	return set, nil
+}
+
+// chooseModel returns the model for a scenario and its version in the baseline. A baseline keeps its model
+// until it is updated, if that model supports the scenario.
+func (ck *scenarioChecker) chooseModel(b *Scenario, isPaired bool) string {
+	current := *b.Spec
+	stored := ""
+	specs := []*scenario.Spec{&current}
+	if b.baselineSpec != nil && !ck.opts.UpdatesBaseline {
+		stored = cmp.Or(b.changeFromBaseline.Entry.Model, models.ModelOfEarlierReleases(b.baselineSpec))
+	}
+	if isPaired {
+		current.Replications = max(current.Replications, minPairedRuns)
+		before := *b.baselineSpec
+		before.Replications = current.Replications // as in simulateBaseline
+		specs = append(specs, &before)
+	}
+	return models.ChooseCommonModel(specs, ck.opts.ModelName, stored)
 }

@@ -1,0 +1,163 @@
+// Package checker runs the simulations of `kafkasim check`. A Matcher pairs each scenario with its
+// version in the baseline. Evaluate then simulates both versions until the verdicts are conclusive
+// or the time is spent, and passes the results to package gate, which decides what is a regression.
+package checker
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Options configure Evaluate. Now and Simulate are required.
+type Options struct {
+	HasBaselineFile    bool // only then is a scenario reported as new
+	UpdatesBaseline    bool
+	UsesStandardFaults bool // inject the built-in faults instead of each scenario's own
+	GuaranteesOnly     bool // compare the guarantees with the baseline, without simulating
+	FailOnVersionDrift bool
+	ModelName          string
+	MaxTime            time.Duration // for all scenarios together
+
+	Now func() time.Time
+	// Simulate returns the runs that finish before the deadline, which may be none. A missed deadline is not an error.
+	Simulate func(context.Context, Simulation) (*result.Set, error)
+}
+
+// A Simulation is a request to simulate one version of a scenario and to evaluate its objectives.
+type Simulation struct {
+	Spec         *scenario.Spec
+	DisplayName  string
+	ModelName    string
+	Deadline     time.Time
+	NextRunCount func(*result.Set) int // see models.Options.DesiredRunCount; may be nil
+}
+
+// A Scenario is a scenario that `kafkasim check` evaluates, together with its version in the
+// baseline.
+type Scenario struct {
+	Path     string
+	Spec     *scenario.Spec
+	ReadFile parse.ReadFile // reads the files that the scenario references
+	// ParseWith parses the scenario again with another ReadFile. It returns nil if that fails.
+	ParseWith func(parse.ReadFile) *scenario.Spec
+
+	// earlier version of the scenario from the baseline file; nil if there is none
+	baselineSpec *scenario.Spec
+	// how the scenario differs from its version in the baseline file; nil if it has none
+	changeFromBaseline *gate.ScenarioChange
+}
+
+// Evaluate evaluates the scenarios in order, adds their results to report, and returns the
+// entries to store in the baseline file.
+func Evaluate(
+	ctx context.Context,
+	candidates []Scenario,
+	o *Options,
+	report *gate.Report,
+) ([]gate.BaselineEntry, error) {
+	changed := 0
+	for i := range candidates {
+		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsScenarioUnchanged(b.baselineSpec, b.Spec) {
+			changed++
+		}
+	}
+	ck := scenarioChecker{
+		opts:              o,
+		deadline:          o.Now().Add(o.MaxTime),
+		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
+	}
+	var entries []gate.BaselineEntry
+	for i := range candidates {
+		ck.remainingEvaluationCount = len(candidates) - i
+		ck.remainingScenarioCount = len(candidates) - i - 1
+		reports, entry, err := ck.evaluateScenario(ctx, &candidates[i])
+		if err != nil {
+			return nil, err
+		}
+		b := &candidates[i]
+		for i := range reports { // Mark a scenario as new only if a baseline file was given.
+			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.HasBaselineFile
+			reports[i].SetFindingLocations(b.baselineSpec, b.Spec)
+		}
+		report.Scenarios = append(report.Scenarios, reports...)
+		entries = append(entries, entry)
+	}
+	report.Notes = append(report.Notes, ck.reportNotes...)
+	return entries, nil
+}
+
+// familywiseAlpha is the family-wise significance level of `kafkasim check`: the accepted
+// probability of falsely reporting a regression in at least one metric of any checked scenario.
+const familywiseAlpha = 0.05
+
+// A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
+type scenarioChecker struct {
+	opts              *Options
+	deadline          time.Time
+	significanceLevel float64
+	// simulations left that share the time limit (one per scenario or standard fault), including the current one
+	remainingEvaluationCount int
+	remainingScenarioCount   int // number of scenarios after the one being evaluated
+	reportNotes              []string
+	modelName                string // for both versions of the scenario being evaluated
+}
+
+// evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
+// baseline file. The entry is empty if not all runs finished.
+func (ck *scenarioChecker) evaluateScenario(
+	ctx context.Context,
+	b *Scenario,
+) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
+	start := ck.opts.Now()
+	in := gate.Input{
+		ScenarioPath:       b.Path,
+		Current:            gate.ScenarioResult{Spec: b.Spec},
+		SignificanceLevel:  ck.significanceLevel,
+		FailOnVersionDrift: ck.opts.FailOnVersionDrift,
+	}
+	if b.baselineSpec != nil {
+		in.WeakenedGuarantees = b.changeFromBaseline.WeakenedGuarantees
+		in.StrengthenedGuarantees = b.changeFromBaseline.StrengthenedGuarantees
+		in.Notes = b.changeFromBaseline.Notes
+		in.ComparisonScope = b.changeFromBaseline.ComparisonScope
+		in.IsUnchanged = gate.IsScenarioUnchanged(b.baselineSpec, b.Spec)
+		in.BaselineKeyMetrics = b.changeFromBaseline.Entry.KeyMetricsByName
+		// Treat injected faults that are no longer tested as a regression, unless --faults standard
+		// replaces them anyway.
+		if !ck.opts.UsesStandardFaults {
+			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
+		}
+	}
+	if ck.opts.GuaranteesOnly {
+		return []gate.ScenarioReport{gate.EvaluateWithoutRuns(&in)}, gate.BaselineEntry{}, nil
+	}
+	if ck.opts.UsesStandardFaults {
+		reports, err := ck.evaluateStandardFaults(ctx, b, &in)
+		return reports, gate.BaselineEntry{}, err
+	}
+	if err := ck.simulateCurrentAndBaseline(ctx, b, &in); errors.Is(err, errMaxTimeExceeded) {
+		return []gate.ScenarioReport{gate.EvaluateTimedOut(&in)}, gate.BaselineEntry{}, nil
+	} else if err != nil {
+		return nil, gate.BaselineEntry{}, err
+	}
+	c, err := gate.Evaluate(&in)
+	c.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
+	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
+	if in.Current.Set.Partial {
+		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
+	}
+	entry := gate.NewEntry(filepath.ToSlash(b.Path), b.Spec, gate.GuaranteeLines(b.Spec), in.CurrentKeyMetrics)
+	if model := in.Current.Set.Plane; model != models.ModelOfEarlierReleases(b.Spec) {
+		entry.Model = model
+	}
+	return []gate.ScenarioReport{c}, entry, err
+}
