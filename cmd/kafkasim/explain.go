@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -85,12 +84,7 @@ func (s *session) explainAndTrace(
 		if err != nil {
 			return err
 		}
-		useTerms := replayer.Results.About.UseScenarioTerms()
-		lines := strings.Split(string(text), "\n")
-		for i := range lines {
-			lines[i] = useTerms(lines[i])
-		}
-		if err := s.print([]byte(strings.Join(lines, "\n"))); err != nil {
+		if err := s.print(text); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func TestAllGuaranteesHoldInSafeSetup(t *testing.T) {
 	}
 	for i := range all {
 		g := &all[i]
-		if _, kept := g.Summary(); !kept || g.Words == "" || len(g.Settings) == 0 {
+		if _, kept := g.Summary("rack"); !kept || g.Words == "" || len(g.Settings) == 0 {
 			t.Errorf("%+v", *g)
 		}
 	}

@@ -39,8 +39,8 @@ func (g *Guarantee) DescribeScope() string {
 // DescribeSettings returns the settings that the guarantee follows from, separated by commas.
 func (g *Guarantee) DescribeSettings() string { return strings.Join(g.Settings, ", ") }
 
-// Summary returns the guarantee as a short clause and reports whether it holds.
-func (g *Guarantee) Summary() (promise string, holds bool) {
+// Summary returns the guarantee as a short clause and reports whether it holds. rackNoun is "rack" or "zone".
+func (g *Guarantee) Summary(rackNoun string) (promise string, holds bool) {
 	countOf := func(noun string) string {
 		switch g.Level {
 		case 0:
@@ -55,11 +55,11 @@ func (g *Guarantee) Summary() (promise string, holds bool) {
 	case "copies":
 		return fmt.Sprintf("each acknowledged record has %d replicas", max(2, g.Level)), g.Level > 1
 	case "racks.lost":
-		return "acknowledged records survive the loss of " + countOf("rack"), holds
+		return "acknowledged records survive the loss of " + countOf(rackNoun), holds
 	case "brokers.away":
 		return "writes continue with " + countOf("broker") + " down", holds
 	case "racks.away":
-		return "writes continue with " + countOf("rack") + " down", holds
+		return "writes continue with " + countOf(rackNoun) + " down", holds
 	case "on_disk":
 		return "acknowledged records survive a power failure on one machine", g.Level > 1
 	case "clean_leaders":

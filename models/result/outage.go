@@ -73,7 +73,7 @@ func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 	if prefix == "" {
 		return "", 0
 	}
-	return prefix + fault.lostPart(), (end - fault.At).Seconds()
+	return prefix + fault.WithRackNoun(s.About.RackNoun()).lostPart(), (end - fault.At).Seconds()
 }
 
 // StalledTopics returns the topics whose longest stall is at least half of the longest overall.

@@ -3,22 +3,50 @@ package result
 import (
 	"regexp"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// UseScenarioTerms returns a function that replaces the word "rack" with "zone" in text for people,
-// if the scenario calls its racks zones. Otherwise the function returns the text unchanged. Stored
-// results always use "rack". Keys and settings, such as broker.rack, are not replaced.
-func (a *About) UseScenarioTerms() func(text string) string {
-	if !a.callsRacksZones() {
-		return func(text string) string { return text }
+// The two nouns for a group of machines that fail together.
+const (
+	storedRackNoun = "rack"
+	zoneNoun       = "zone"
+)
+
+// RackNoun returns the noun that reports use for racks: "zone" if the scenario uses it, and otherwise "rack".
+func (a *About) RackNoun() string {
+	if a.callsRacksZones() {
+		return zoneNoun
 	}
-	word := regexp.MustCompile(`(^|[ (])rack(s?(?:[ ,;)]|\.? |\.?$))`)
-	return func(text string) string {
-		if rest, found := strings.CutPrefix(text, "Rack "); found {
-			text = "Zone " + rest
+	return storedRackNoun
+}
+
+// WithRackNoun returns a copy of the fault whose kind and targets use the given noun for racks.
+func (f *Fault) WithRackNoun(noun string) *Fault {
+	worded := *f
+	if f.Kind == scenario.RackLoss {
+		worded.Words = strings.Replace(f.Words, storedRackNoun, noun, 1)
+	}
+	for _, name := range f.rackNames() {
+		rename := strings.NewReplacer(storedRackNoun+" "+name, noun+" "+name)
+		worded.Target = rename.Replace(worded.Target)
+		worded.Peers = rename.Replace(worded.Peers)
+		worded.Words = rename.Replace(worded.Words)
+	}
+	return &worded
+}
+
+// rackNames returns the racks among the fault's targets, which have the syntax of scenario files.
+func (f *Fault) rackNames() (names []string) {
+	if f.Kind == scenario.AddPartitions || f.Kind == scenario.Reassign { // Their targets start with a topic's name.
+		return nil
+	}
+	for target := range strings.SplitSeq(f.Target+", "+f.Peers, ", ") {
+		if name, isRack := strings.CutPrefix(target, storedRackNoun+" "); isRack {
+			names = append(names, name)
 		}
-		return word.ReplaceAllString(text, "${1}zone${2}")
 	}
+	return names
 }
 
 // callsRacksZones reports whether the scenario's source uses the word zone, and no fault uses rack.

@@ -29,9 +29,9 @@ type timeChart struct {
 // the load.
 func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
 	faults := slices.Clone(about.Faults)
-	useTerms := about.UseScenarioTerms()
+	rackNoun := about.RackNoun()
 	for i := range faults {
-		faults[i].Words = useTerms(faults[i].Words)
+		faults[i] = *faults[i].WithRackNoun(rackNoun)
 	}
 	return &timeChart{
 		unit:    unit,

@@ -48,7 +48,7 @@ func rootCauseBlocks(set *result.Set) []block {
 		fixes = append(fixes, paragraphs...)
 	}
 	return []block{
-		plainParagraph(intro), groupMachinesByRack(c.Machines), steps,
+		plainParagraph(intro), groupMachinesByRack(c.Machines, set.About.RackNoun()), steps,
 		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
 		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
 	}
@@ -89,7 +89,7 @@ func describePredictionInterval(e *result.FixEffect) string {
 }
 
 // groupMachinesByRack groups machines by rack, in order of first appearance.
-func groupMachinesByRack(machines []result.Machine) rackDiagram {
+func groupMachinesByRack(machines []result.Machine, rackNoun string) rackDiagram {
 	var racks rackDiagram
 	indexByRack := map[string]int{}
 	for _, m := range machines {
@@ -97,7 +97,7 @@ func groupMachinesByRack(machines []result.Machine) rackDiagram {
 		if !found {
 			i = len(racks)
 			indexByRack[m.Rack] = i
-			racks = append(racks, diagramRack{title: cmp.Or(prefixIfAny("rack ", m.Rack), "no rack")})
+			racks = append(racks, diagramRack{title: cmp.Or(prefixIfAny(rackNoun+" ", m.Rack), "no "+rackNoun)})
 		}
 		racks[i].machines = append(racks[i].machines, m)
 	}

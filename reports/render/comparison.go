@@ -104,7 +104,7 @@ func summarizeComparedResults(c *compare.Comparison) summaryList {
 	var faults [2]string
 	for i, s := range []*compare.ResultDescription{&c.A, &c.B} {
 		if s.About != nil {
-			faults[i] = s.About.UseScenarioTerms()(describeFaults(s.About))
+			faults[i] = describeFaults(s.About)
 		}
 	}
 	switch {

@@ -17,11 +17,12 @@ const maxSummaryFaults = 3
 // the scheduled faults that have the given indexes.
 func describeFaults(about *result.About, first ...int) string {
 	var leading, all []string
-	for _, text := range about.Random {
+	rackNoun := about.RackNoun()
+	for _, text := range about.DescribeRandomFaults(rackNoun) {
 		all = append(all, strings.Replace(text, ": ", ", ", 1))
 	}
 	for i := range about.Faults {
-		f := &about.Faults[i]
+		f := about.Faults[i].WithRackNoun(rackNoun)
 		text := f.Describe() + " at " + about.Clock().Format(f.At)
 		switch {
 		case f.Until == result.NoEndTime:

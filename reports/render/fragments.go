@@ -45,8 +45,8 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 		sentences = append([]string{headline}, findingSentences(findings)...)
 	}
 	objectives, _ := describeUnfailedObjectives(set)
-	useTerms := set.About.UseScenarioTerms()
-	v.headline, v.details = useTerms(sentences[0]), useTerms(strings.Join(append(sentences[1:], objectives), " "))
+	v.headline = sentences[0]
+	v.details = strings.Join(append(sentences[1:], objectives), " ")
 	return v
 }
 
@@ -123,10 +123,5 @@ func SuggestedFix(set *result.Set) []result.Fix {
 	if first < 0 {
 		return nil
 	}
-	steps := slices.Clone(fixes[first : lastStepIndex(fixes, first)+1])
-	useTerms := set.About.UseScenarioTerms()
-	for i := range steps {
-		steps[i].Setting, steps[i].Improvement = useTerms(steps[i].Setting), useTerms(steps[i].Improvement)
-	}
-	return steps
+	return set.About.CauseWording().Fixes(fixes[first : lastStepIndex(fixes, first)+1])
 }

@@ -15,7 +15,8 @@ import (
 // guaranteeSection states the guarantees, such as no duplicates, that the Kafka configuration gives to
 // all clients, and those that it does not give. The terminal has a summary, and pages have the full list.
 func guaranteeSection(set *result.Set) section {
-	met, unmet := summarizeGuarantees(set.Guarantees)
+	rackNoun := set.About.RackNoun()
+	met, unmet := summarizeGuarantees(set.Guarantees, rackNoun)
 	var summary []block
 	if len(met) > 0 {
 		sentences := []string{"The settings guarantee that " + met[0]}
@@ -36,10 +37,10 @@ func guaranteeSection(set *result.Set) section {
 		title:       "Guarantees of the settings",
 		visibility:  inFullOutputAndPages,
 		isCollapsed: true,
-		blocks: replaceText(set.About.UseScenarioTerms(),
+		blocks: []block{
 			section{visibility: inTerminalOnly, blocks: summary},
-			section{visibility: inPagesOnly, blocks: guaranteeBlocks(set)},
-		),
+			section{visibility: inPagesOnly, blocks: guaranteeBlocks(set, rackNoun)},
+		},
 	}
 }
 
@@ -51,17 +52,17 @@ const maxListedGuarantees = 4
 // on those that it does not meet. If clients differ in a guarantee, only the weakest entry is used; the
 // input lists that entry first. Unmet guarantees share a sentence if the same settings cause them. It
 // names the affected clients, unless all clients are affected.
-func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
+func summarizeGuarantees(all []result.Guarantee, rackNoun string) (met, unmet []string) {
 	type reason struct{ settings, scope string }
 	var reasons []reason
 	// True if a record may exist on only one replica. The rack and power loss guarantees are then omitted.
 	singleReplica := false
 	for i := range all {
-		g := &all[i]
+		g := all[i].WithRackNoun(rackNoun)
 		if i > 0 && all[i-1].Kind == g.Kind {
 			continue
 		}
-		text, holds := g.Summary()
+		text, holds := g.Summary(rackNoun)
 		switch {
 		case holds:
 			met = append(met, text)
@@ -93,13 +94,13 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 
 // guaranteeBlocks lists each guarantee of the Kafka configuration with the settings that determine
 // it. Unmet guarantees come first.
-func guaranteeBlocks(set *result.Set) []block {
+func guaranteeBlocks(set *result.Set, rackNoun string) []block {
 	var met, unmet bulletList
 	for i := range set.Guarantees {
-		g := &set.Guarantees[i]
+		g := set.Guarantees[i].WithRackNoun(rackNoun)
 		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() +
 			"."
-		if _, holds := g.Summary(); holds {
+		if _, holds := g.Summary(rackNoun); holds {
 			met = append(met, bullet{text: text})
 		} else {
 			unmet = append(unmet, bullet{text, styleWarning})

@@ -253,3 +253,12 @@ func (v pathView) writeHTML(h *htmlWriter) {
 	v.table(true).writeHTML(h)
 	h.writef("</div>\n")
 }
+
+// editCopy returns a copy of list in which edit has been applied to each item.
+func editCopy[S ~[]E, E any](list S, edit func(*E)) S {
+	list = slices.Clone(list)
+	for i := range list {
+		edit(&list[i])
+	}
+	return list
+}

@@ -37,8 +37,8 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
+	set = set.WithCauseInScenarioTerms()
 	findings := collectFindings(set)
-	useTerms := set.About.UseScenarioTerms()
 	d := &document{
 		title:       set.Scenario,
 		description: set.About.Description,
@@ -48,7 +48,7 @@ func resultReport(set *result.Set) *document {
 		breakdowns:  mainBreakdowns(set),
 		keyFigures:  withYearlyNines(set, resultKeyFigures(set, findings)),
 		chart:       func() *plot.Figure { return leadChart(set, findings) },
-		lead:        replaceText(useTerms, causeAndFixBlocks(set)...),
+		lead:        causeAndFixBlocks(set),
 	}
 	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
 	d.leadWithHardwareGuess(set.HardwareGuess)
@@ -68,7 +68,7 @@ func resultReport(set *result.Set) *document {
 			title:  "Waits over time",
 			blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
 		},
-		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},
+		{id: "details", title: "Details", blocks: []block{buildSummary(set, detailLineBuilders(set))}},
 		pathSection(set),
 		ninesSection(set),
 		yearlyModelSection(set),
@@ -77,7 +77,7 @@ func resultReport(set *result.Set) *document {
 			id:         "cause",
 			title:      "Root cause",
 			visibility: inPagesOnly,
-			blocks:     replaceText(useTerms, rootCauseBlocks(set)...),
+			blocks:     rootCauseBlocks(set),
 		},
 		lossSection(set),
 		alertSection(set),

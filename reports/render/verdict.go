@@ -41,8 +41,7 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	if coverage := set.Years.DescribeCoverage(); coverage != "" {
 		sentences = slices.Insert(sentences, 1, coverage)
 	}
-	useTerms := set.About.UseScenarioTerms()
-	return verdict{headline: useTerms(sentences[0]), details: useTerms(strings.Join(sentences[1:], " ")), style: s}
+	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
 }
 
 // addUnfailedObjectives adds the sentence on objectives of which none failed to a verdict. It comes
@@ -272,7 +271,7 @@ func faultClause(set *result.Set, f *finding) string {
 	if !matters {
 		return ""
 	}
-	if present := fault.DescribeInPresent(); present != "" {
+	if present := fault.WithRackNoun(set.About.RackNoun()).DescribeInPresent(); present != "" {
 		return " when " + present
 	}
 	return ""

@@ -40,7 +40,7 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 		}
 		e.Fixes = r.fixesOf(set, &subject)
 		fmt.Fprintf(&text, "\n%s, run %d of %d\n", baseName(subject.Metric), run, r.Results.Replications)
-		if err := explain.Write(&text, e, width); err != nil {
+		if err := r.writeExplanation(&text, e, width); err != nil {
 			return nil, err
 		}
 	}
@@ -55,6 +55,17 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 	}
 	writeMetricsThatDidNotOccur(&text, missing, q.RunNumber, r.Results)
 	return text.Bytes(), nil
+}
+
+// writeExplanation writes an explanation in the same terms as the report. It modifies e.
+func (r *Replayer) writeExplanation(text *bytes.Buffer, e *explain.Explanation, width int) error {
+	wording := r.Results.About.CauseWording()
+	e.Why = wording.Text(e.Why)
+	e.Fixes = wording.Fixes(e.Fixes)
+	for i := range e.Steps {
+		e.Steps[i].Description = wording.Text(e.Steps[i].Description)
+	}
+	return explain.Write(text, e, width)
 }
 
 // resultOfRun returns a result that has only the run with the given index. A result of several runs is
@@ -115,7 +126,7 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 		e.Fixes = r.fixesOf(set, &e.Subject)
 	}
 	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.AutoscalerPseudoMetric, n, r.Results.Replications)
-	return explain.Write(text, e, width)
+	return r.writeExplanation(text, e, width)
 }
 
 // writeUnexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.

@@ -38,7 +38,7 @@ func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest, wi
 			missing = append(missing, group)
 			continue
 		}
-		if err := writeIncidentExplanation(&text, incident, metric, width); err != nil {
+		if err := r.writeIncidentExplanation(&text, incident, metric, width); err != nil {
 			return nil, err
 		}
 	}
@@ -96,16 +96,21 @@ func failsObjective(set *result.Set, metric string) bool {
 	})
 }
 
-func writeIncidentExplanation(text *bytes.Buffer, x *models.RecordedIncident, metric string, width int) error {
+func (r *Replayer) writeIncidentExplanation(
+	text *bytes.Buffer,
+	x *models.RecordedIncident,
+	metric string,
+	width int,
+) error {
 	fmt.Fprintf(text, "\n%s, main cause: %s\nOne such incident (%s expected per run):\n",
-		metric, x.Cause.Description, format.Number(x.Cause.ExpectedCountPerRun))
+		metric, r.Results.About.CauseWording().Text(x.Cause.Description), format.Number(x.Cause.ExpectedCountPerRun))
 	e := explain.SampledIncident(x.Log, x.Results, metric)
 	if e == nil {
 		_, err := fmt.Fprintln(text,
 			"It did not occur in this incident, because it is rare or takes longer to develop.")
 		return err
 	}
-	return explain.Write(text, e, width)
+	return r.writeExplanation(text, e, width)
 }
 
 // findYearlyRootCause explains the worst outcome of the yearly model and each one that fails an objective, by one

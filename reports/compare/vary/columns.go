@@ -19,7 +19,7 @@ const maxColumns, maxYearlyColumns = 7, 10
 func selectColumns(keys []string, runs []VariantRun) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
-		c := objectiveColumn(&runs[0].Spec.Objectives[i])
+		c := objectiveColumn(&runs[0].Spec.Objectives[i], runs[0].Set.ConsumerHoursUnit())
 		if !slices.ContainsFunc(columns, func(other Column) bool {
 			return other.Metric == c.Metric && other.Unit == c.Unit
 		}) {
@@ -48,7 +48,6 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	}
 	for i := range columns {
 		columns[i].setUnitFromMetric(runs)
-		columns[i].Title = strings.Replace(columns[i].Title, consumerHoursTitle, runs[0].Set.ConsumerHoursUnit(), 1)
 	}
 	return columns
 }
@@ -77,7 +76,8 @@ func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 
 // defaultColumns returns the columns that are useful for any scenario that has their metrics: window
 // results and rollouts with their costs, lost records, producer stalls, consumer lag and consumer cost.
-func defaultColumns() []Column {
+// hoursUnit is the title of consumers.time.
+func defaultColumns(hoursUnit string) []Column {
 	return []Column{
 		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
 		newMeanColumn(metricname.WindowsMissing, "missing window results"),
@@ -101,7 +101,7 @@ func defaultColumns() []Column {
 		newMeanColumn(metricname.RestartTime, "restart"),
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
 		newMaxColumn(metricname.LagTime, "peak lag"),
-		newMeanColumn(metricname.ConsumersTime, consumerHoursTitle),
+		newMeanColumn(metricname.ConsumersTime, hoursUnit),
 		newMaxColumn(metricname.NodesWait, "node wait"),
 		newMeanColumn(metricname.NodesTime, "node-hours"),
 		newMeanColumn(metricname.Rebalances, "rebalances"),
@@ -112,9 +112,6 @@ func defaultColumns() []Column {
 func windowStateColumn() Column { return newMeanColumn(metricname.WindowsState, "window state") }
 
 func windowDelayColumn() Column { return newMedianColumn(metricname.WindowsDelay, "result delay") }
-
-// consumerHoursTitle is the title of consumers.time, unless the result counts pods.
-const consumerHoursTitle = "consumer-hours"
 
 // totalLostColumnName names the column that sums silently lost and rejected records. It appears
 // only in the JSON output.
@@ -191,14 +188,15 @@ func nanIfZero(x float64) float64 {
 // candidateColumns returns the columns that may be shown for the runs, in order of priority, and
 // the maximum number to show.
 func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
+	hoursUnit := runs[0].Set.ConsumerHoursUnit()
 	switch {
 	case runs[0].Set.Years != nil:
-		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
+		return slices.Concat(yearlyModelColumns(), defaultColumns(hoursUnit)), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
 		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")},
-			defaultColumns()...), maxColumns
+			defaultColumns(hoursUnit)...), maxColumns
 	}
-	return defaultColumns(), maxColumns
+	return defaultColumns(hoursUnit), maxColumns
 }
 
 func totalLostRecords(run *VariantRun) float64 {
@@ -263,11 +261,11 @@ func newMeanColumn(metric, title string) Column {
 }
 
 // objectiveColumn returns a column with the observed value of an objective.
-func objectiveColumn(o *scenario.Objective) Column {
+func objectiveColumn(o *scenario.Objective, hoursUnit string) Column {
 	name := objectiveStatistic(o)
 	c := Column{
 		Name:              name,
-		Title:             columnTitle(name),
+		Title:             columnTitle(name, hoursUnit),
 		Metric:            o.Metric,
 		IsUsedByObjective: true,
 		valueOf: func(run *VariantRun) float64 {
@@ -296,8 +294,8 @@ func objectiveStatistic(o *scenario.Objective) string {
 }
 
 // columnTitle returns the human-readable heading for a column name.
-func columnTitle(name string) string {
-	for _, c := range slices.Concat(defaultColumns(), yearlyModelColumns()) {
+func columnTitle(name, hoursUnit string) string {
+	for _, c := range slices.Concat(defaultColumns(hoursUnit), yearlyModelColumns()) {
 		if c.Name == name {
 			return c.Title
 		}
@@ -318,6 +316,6 @@ func columnTitle(name string) string {
 		metricname.RequestsWrong, "wrong results",
 		metricname.ProduceStall, "stall", metricname.LagTime, "lag", metricname.ViewAge, "staleness",
 		metricname.ReassignTime, "reassignment", metricname.RestartTime, "restart",
-		metricname.ConsumersTime, consumerHoursTitle, metricname.NodesTime, "node-hours", "(", " ", ")", "", "{", " {",
+		metricname.ConsumersTime, hoursUnit, metricname.NodesTime, "node-hours", "(", " ", ")", "", "{", " {",
 	).Replace(name)
 }

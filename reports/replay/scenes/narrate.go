@@ -18,8 +18,9 @@ const longRun playback.Millis = 3_600_000
 // A narrator derives the events of a scene from the changes in its tracks, so it works for every model.
 type narrator struct {
 	*models.Recording
-	clock   result.Clock
-	changes []change
+	clock    result.Clock
+	rackNoun string
+	changes  []change
 }
 
 // A sentence describes one kind of change. In its text, {} stands for the subjects, and {was} for "was"
@@ -38,8 +39,8 @@ type change struct {
 	at      playback.Millis
 }
 
-func narrate(run *models.Recording, clock result.Clock) []playback.Event {
-	n := &narrator{Recording: run, clock: clock}
+func narrate(run *models.Recording, clock result.Clock, rackNoun string) []playback.Event {
+	n := &narrator{Recording: run, clock: clock, rackNoun: rackNoun}
 	for _, e := range n.Scene.Events {
 		n.addText(e.At, e.Kind, e.Text)
 	}

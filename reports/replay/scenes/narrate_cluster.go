@@ -26,20 +26,20 @@ func (n *narrator) addFaults() {
 	for i := range n.Spec.Faults {
 		f := &n.Spec.Faults[i]
 		traits := f.Kind.Traits()
-		words := n.Spec.DescribeFault(f)
 		isVisible := traits.StopsTarget && !traits.DestroysData && f.At > 0 && f.Kind != scenario.RackLoss &&
 			f.Kind != scenario.GroupSwitchToMirror
 		if isVisible || f.Process != nil {
 			continue
 		}
-		text := result.NewFault(n.Spec, f).Describe()
+		worded := result.NewFault(n.Spec, f).WithRackNoun(n.rackNoun)
+		text := worded.Describe()
 		// These are described as nouns.
 		if (f.Move != nil && !traits.StopsTarget) || f.Kind == scenario.RollingRestart {
 			text += " began"
 		}
 		n.addText(playback.MillisOf(f.At), playback.FaultEvent, format.Capitalize(text)+".")
 		if !traits.StopsTarget && f.Duration > 0 && f.Duration != scenario.Forever {
-			n.addText(playback.MillisOf(f.At+f.Duration), playback.RecoveryEvent, "The fault “"+words+"” ended.")
+			n.addText(playback.MillisOf(f.At+f.Duration), playback.RecoveryEvent, "The fault “"+worded.Words+"” ended.")
 		}
 	}
 }

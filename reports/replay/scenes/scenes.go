@@ -39,11 +39,7 @@ func Build(run *models.Recording, about *result.About, title, note string) playb
 		slices.SortStableFunc(s.Zones, func(a, b playback.Zone) int { return strings.Compare(a.Name, b.Name) })
 	}
 	addTotals(s)
-	s.Events = narrate(run, clock)
-	useTerms := about.UseScenarioTerms()
-	for i := range s.Events {
-		s.Events[i].Text = useTerms(s.Events[i].Text)
-	}
+	s.Events = narrate(run, clock, about.RackNoun())
 	if run.IsSample {
 		removeIdleBrokers(s)
 	}
