@@ -34,7 +34,6 @@ linters:
     # Boundaries and determinism.
     - depguard
     - forbidigo
-    - gochecknoglobals
     - gochecknoinits
     # Readability.
     - revive
@@ -173,8 +172,6 @@ linters:
       - {path: '^(cmd/kafkasim|harness/clients/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go and package folder. memory.go reads system files.
       - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
-      # A read-only table that is slow to build may be built once, on first use.
-      - {linters: [gochecknoglobals], source: '^var \w+ = sync\.OnceValue\('}
       # The browser driver is test code.
       - {path: ^internal/testsupport/browser/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.

@@ -16,10 +16,10 @@ import (
 //	1.2.1-dev.g40f4ff0        commit 40f4ff0, after that tag (0.0.0-dev.g40f4ff0 before any tag)
 //	1.2.1-dev.g40f4ff0.dirty  the same with uncommitted changes
 //	0.0.0-dev                 a build without this information
-var Version = findVersion() //nolint:gochecknoglobals // set once, from the build
+var Version = findVersion()
 
 // linkedVersion overrides Go's build information. Release builds set it with -ldflags=-X.
-var linkedVersion string //nolint:gochecknoglobals // only the linker sets it
+var linkedVersion string
 
 const (
 	modulePath     = "github.com/kafkasim/kafkasim"

@@ -17,7 +17,6 @@ func registerDifferenceTableFlag() *string {
 	return flag.String("day.table", "", "a file for a table of the differences that TestFlowModelAccuracy finds")
 }
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var differenceTableFlag = registerDifferenceTableFlag()
 
 // A modelDifference is the error of the flow model's mean for one metric and scenario, and the

@@ -23,7 +23,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var accuracyRunsFlag = flag.Int("day.runs", 0,
 	"runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
 

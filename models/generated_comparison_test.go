@@ -57,7 +57,7 @@ func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
 		templates.Write(text)
 	}
 	generated := faultKindsSupportedByBothModels()
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		inTemplate := regexp.MustCompile(`(kind: |")` + kind.String() + `\b`) // The quote matches an argument of pick.
 		// Exempt cluster evacuation, because it needs two clusters. TestModelsFailOverProducer in
 		// package agreement compares it.

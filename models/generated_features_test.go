@@ -176,7 +176,7 @@ func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bo
 // faultKindsSupportedByBothModels returns the kinds of faults that addFaultSupportedByBothModels can add.
 func faultKindsSupportedByBothModels() []scenario.FaultKind {
 	var kinds []scenario.FaultKind
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		if addFaultSupportedByBothModels(newScenarioDraft("kinds", 0), kind) {
 			kinds = append(kinds, kind)
 		}

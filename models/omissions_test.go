@@ -230,7 +230,7 @@ func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 		"faults=[{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]")
 	spec, yearly := simulateOmissionScenario(t, "years", acksOne, "duration=365 d",
 		"faults=[{kind: broker_crash, each: broker, process: exponential, mtbf: 1000 h, duration: 20 s}]")
-	for _, metric := range scenario.Metrics() {
+	for _, metric := range scenario.Metrics {
 		m, found := flow.Metric(metric.Name)
 		got := evaluateAtMost(spec, yearly, metric.Name, 0)
 		isQuoted := func(o result.Omission) bool { return strings.Contains(got.Words, o.Reason) }
@@ -252,7 +252,7 @@ func TestProducerMetricsOfAForwardedTopicHaveNoData(t *testing.T) {
 	for _, model := range []string{"batch", "flow"} {
 		spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s",
 			"consumers.g.forward={topic: copies}")
-		for _, metric := range scenario.Metrics() {
+		for _, metric := range scenario.Metrics {
 			if !slices.Contains(metric.AllowedLabels, "producer") || metric.Name == "records.generated" {
 				continue
 			}

@@ -288,7 +288,7 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 	if code != 0 || len(spec.Objectives) == 0 || acceptsLoss {
 		return
 	}
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
 			t.Errorf("all objectives are met, and %s is %g", name, m.Mean)
 		}

@@ -14,7 +14,6 @@ import (
 
 func registerYearlyTestFlag(name, usage string) *int { return flag.Int("years."+name, 0, usage) }
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	batchRunCountFlag = registerYearlyTestFlag("runs",
 		"runs of the truth model in TestYearlyModelMatchesBatchModel; 0: it is skipped")

@@ -38,17 +38,15 @@ func (e *EmbeddedScenario) Description() string {
 	return ""
 }
 
-// embeddedFolders returns the folders of embedded scenarios in listing order.
-func embeddedFolders() []string {
-	return []string{
-		"seeds", "services", "verify", "capacity", "autoscaling", "operations", "tenants", "regions", "durability",
-	}
+// embeddedFolders lists the folders of embedded scenarios in listing order.
+var embeddedFolders = []string{
+	"seeds", "services", "verify", "capacity", "autoscaling", "operations", "tenants", "regions", "durability",
 }
 
 // Embedded returns all embedded scenarios, sorted by folder and then by name.
 func Embedded() []EmbeddedScenario {
 	var all []EmbeddedScenario
-	for _, folder := range embeddedFolders() {
+	for _, folder := range embeddedFolders {
 		var inFolder []EmbeddedScenario
 		files, err := embeddedFiles.ReadDir(folder)
 		if err != nil {

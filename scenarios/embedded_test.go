@@ -16,11 +16,11 @@ import (
 
 // Each scenario must be listed under one of Questions, and each question must have a scenario.
 func TestEveryScenarioIsListedUnderAKnownQuestion(t *testing.T) {
-	unanswered := Questions()
+	unanswered := slices.Clone(Questions)
 	for _, e := range Embedded() {
-		if !slices.Contains(Questions(), e.Question) {
+		if !slices.Contains(Questions, e.Question) {
 			t.Errorf("%s/%s.yaml: the first line must be %q and one of %q",
-				e.Folder, e.Name, questionCommentPrefix, Questions())
+				e.Folder, e.Name, questionCommentPrefix, Questions)
 		}
 		unanswered = slices.DeleteFunc(unanswered, func(q string) bool { return q == e.Question })
 	}
@@ -55,7 +55,7 @@ func TestDescriptionMatchesFullParse(t *testing.T) {
 // The table in a folder's README must have exactly one row for each scenario in the folder.
 func TestFolderReadmesListTheirScenarios(t *testing.T) {
 	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|")
-	for _, folder := range embeddedFolders() {
+	for _, folder := range embeddedFolders {
 		readme, err := os.ReadFile(filepath.Join(folder, "README.md"))
 		if err != nil {
 			t.Fatal(err)

@@ -74,7 +74,7 @@ func (s *session) completeOverridePaths(
 // completeMetrics completes the value of --metric with metric names and their descriptions.
 func completeMetrics(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	var names []string
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		names = append(names, m.Name+"\t"+m.Description)
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp

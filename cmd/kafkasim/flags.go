@@ -26,18 +26,16 @@ func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
 }
 
 // flagAliases maps the alternative names of flags to the names that the help shows.
-func flagAliases() map[string]string {
-	return map[string]string{
-		"replications":       "runs",
-		"replication":        "run",
-		"rf":                 "copies",
-		"replication-factor": "copies",
-	}
+var flagAliases = map[string]string{
+	"replications":       "runs",
+	"replication":        "run",
+	"rf":                 "copies",
+	"replication-factor": "copies",
 }
 
 // normalizeFlagName resolves an alias to the name of its flag.
 func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	return pflag.NormalizedName(cmp.Or(flagAliases()[name], name))
+	return pflag.NormalizedName(cmp.Or(flagAliases[name], name))
 }
 
 // addFullOutputFlag registers --full, which every subcommand that prints a result has.
@@ -94,7 +92,7 @@ func unknownFlagError(cmd *cobra.Command, unknown *pflag.NotExistError) error {
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	for _, alias := range slices.Sorted(maps.Keys(flagAliases())) {
+	for _, alias := range slices.Sorted(maps.Keys(flagAliases)) {
 		if cmd.Flags().Lookup(alias) != nil {
 			names = append(names, alias)
 		}

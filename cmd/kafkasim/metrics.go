@@ -50,7 +50,7 @@ func (s *session) metricsCommand() *cobra.Command {
 
 func listMetrics() []metricListing {
 	var all []metricListing
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		all = append(all, metricListing{m.Name, m.Unit, m.Kind.String(), m.AllowedLabels, m.Description})
 	}
 	return all

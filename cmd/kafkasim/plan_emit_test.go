@@ -46,7 +46,7 @@ func generateDeployment(random *rng.Stream) deployment {
 		return picked
 	}
 	return deployment{
-		version: scenario.Versions()[random.IntN(len(scenario.Versions()))].String(),
+		version: scenario.Versions[random.IntN(len(scenario.Versions))].String(),
 		broker: pick(
 			`auto.create.topics.enable=true broker.session.timeout.ms=12000 group.min.session.timeout.ms=3000 log.retention.hours=12|96
 			log.roll.hours=6 log.segment.bytes=268435456 log.segment.delete.delay.ms=1000 message.max.bytes=2000000 min.insync.replicas=1|2

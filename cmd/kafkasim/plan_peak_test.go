@@ -24,7 +24,6 @@ import (
 // blackFridayScenario has a burst on its second day. The tests keep only the first, which is an ordinary day.
 const blackFridayScenario = "../../reports/fixes/testdata/black-friday.yaml"
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	firstPeakSeed = flag.Int("peak.from", 1, "the first seed of TestFirstChangeMakesGeneratedClustersHold")
 	peakSeedCount = flag.Int("peak.count", 0, "the number of its seeds")

@@ -78,10 +78,10 @@ func (o *planOptions) validateCostFlags() error {
 		named[i] = "aws"
 	}
 	for _, name := range named {
-		check(name == "all" || slices.Contains(hardware.Providers(), name), "provider",
-			"%q is not valid; use %s or all", name, strings.Join(hardware.Providers(), ", "))
+		check(name == "all" || slices.Contains(hardware.Providers, name), "provider",
+			"%q is not valid; use %s or all", name, strings.Join(hardware.Providers, ", "))
 	}
-	o.providers = slices.DeleteFunc(hardware.Providers(), func(name string) bool {
+	o.providers = slices.DeleteFunc(slices.Clone(hardware.Providers), func(name string) bool {
 		return !slices.Contains(named, name) && !slices.Contains(named, "all")
 	})
 	check(len(named) == 0 || o.cataloguePath == "", "provider",

@@ -70,9 +70,9 @@ func syntheticLeaderCrashRun(spec *scenario.Spec, seed uint64, i int, sessionTim
 		latency.Add(int64(1e9*max(baseLatency*math.Exp(0.3*s.Norm()), wait-float64(k)/50)), 1)
 	}
 	r := result.Replication{Index: i}
-	for _, name := range result.RecordCountMetricNames() {
+	for _, name := range result.RecordCountMetricNames {
 		o := result.Observation{Name: name, Observed: true}
-		if slices.Contains(result.RecordCountMetricNames()[:3], name) {
+		if slices.Contains(result.RecordCountMetricNames[:3], name) {
 			o.Value = generated
 		}
 		r.Observations = append(r.Observations, o)

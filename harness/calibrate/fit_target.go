@@ -80,9 +80,9 @@ func fitTargets(spec *scenario.Spec) []fitTarget {
 	})
 }
 
-// latencyStatisticNames returns the statistics of a latency distribution that are compared, in display
+// latencyStatisticNames lists the statistics of a latency distribution that are compared, in display
 // order.
-func latencyStatisticNames() []string { return []string{"p50", "mean", "p90", "p99"} }
+var latencyStatisticNames = []string{"p50", "mean", "p90", "p99"}
 
 func latencyFitTargets(metric string) []fitTarget {
 	quantile := func(p float64) func(*result.Set) float64 {
@@ -115,7 +115,7 @@ func latencyFitTargets(metric string) []fitTarget {
 	// run-to-run variation of the 90th percentile as the geometric mean of the variations of the
 	// median and the 99th percentile.
 	p90Scatter := func(set *result.Set) float64 { return math.Sqrt(scatterOf("p50")(set) * scatterOf("p99")(set)) }
-	kinds := latencyStatisticNames()
+	kinds := latencyStatisticNames
 	return []fitTarget{
 		{metric, kinds[0], 0.05, 0.5, quantile(0.5), scatterOf("p50")},
 		{metric, kinds[1], 0.08, 0.5, mean, scatterOf("mean")},

@@ -11,7 +11,7 @@ import (
 // there are no measurements.
 func (p *Profile) Plot() *plot.Figure {
 	var pairs []plot.CalibrationPoint
-	for _, s := range latencyStatisticNames() {
+	for _, s := range latencyStatisticNames {
 		for i := range p.MetricComparisons {
 			q := &p.MetricComparisons[i]
 			if q.Statistic != s || q.Metric == coresInUseMetric {

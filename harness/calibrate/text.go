@@ -50,7 +50,7 @@ func (p *Profile) WriteText(w io.Writer) error {
 // relativeErrorTable returns a table of the measured values and the fitted profile's relative
 // errors, with one row per metric of each measurement.
 func (p *Profile) relativeErrorTable() [][]string {
-	kinds := latencyStatisticNames()
+	kinds := latencyStatisticNames
 	head := []string{"measured, simulation error"}
 	for _, k := range kinds {
 		head = append(head, k, "")

@@ -122,7 +122,7 @@ func (c *Cluster) clientRequest(command []string, file string) testcontainers.Co
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.NetworkMode = container.NetworkMode(c.networks[0].ID)
 			h.LogConfig = container.LogConfig{Type: "none"}
-			h.Sysctls = sysctls()
+			h.Sysctls = sysctls
 			h.Binds = []string{filepath.Dir(file) + ":" + filepath.Dir(file)}
 		},
 	}

@@ -164,7 +164,7 @@ func TestStartRejectsUnsupportedClusters(t *testing.T) {
 
 func TestDefaultKafkaVersionMatchesScenarioMinorVersion(t *testing.T) {
 	t.Parallel()
-	for _, v := range scenario.Versions() {
+	for _, v := range scenario.Versions {
 		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, v.String()+".") {
 			t.Errorf("a scenario of Kafka %s is run with %s", v, got)
 		}

@@ -115,7 +115,7 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 		h.CapAdd = []string{"NET_ADMIN"}
 		h.LogConfig = readableLogConfig()
 		h.NetworkMode = container.NetworkMode(c.networks[0].ID)
-		h.Sysctls = sysctls()
+		h.Sysctls = sysctls
 	}
 	request.EndpointSettingsModifier = func(all map[string]*dockernet.EndpointSettings) {
 		all[c.networks[0].ID] = endpointSettings(c.layout.clientSubnet, n)
@@ -142,10 +142,8 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 // example, ignores packet loss, and keeps the round-trip time from before a delay for 10 s.
 const congestionControl = "reno"
 
-// sysctls returns the kernel settings of a container's network namespace.
-func sysctls() map[string]string {
-	return map[string]string{"net.ipv4.tcp_congestion_control": congestionControl}
-}
+// sysctls holds the kernel settings of a container's network namespace.
+var sysctls = map[string]string{"net.ipv4.tcp_congestion_control": congestionControl}
 
 // publishedPorts returns the container ports of a broker that are published to clients on the host.
 func (c *Cluster) publishedPorts() []dockernet.Port {

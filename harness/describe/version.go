@@ -40,7 +40,7 @@ func detectVersion(software string, metadata int16) (version scenario.Version, w
 // nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
 // two differ.
 func nearestModelledVersion(release string) (version scenario.Version, remark string) {
-	modelled := scenario.Versions()
+	modelled := scenario.Versions
 	if i := slices.IndexFunc(modelled, func(v scenario.Version) bool { return v.String() == release }); i >= 0 {
 		return modelled[i], ""
 	}

@@ -86,7 +86,7 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 func (run *randomRunGenerator) checkInvariants(seed uint64, got analysisResultChecker) {
 	run.Helper()
 	value := func(name string) float64 { return got.metricByName(name).Value }
-	for _, name := range append(result.LostRecordMetricNames(), "records.generated", "records.delivered",
+	for _, name := range append(slices.Clip(result.LostRecordMetricNames), "records.generated", "records.delivered",
 		"records.in_flight_at_end", "records.acked", "records.truncated", "records.phantom",
 		"records.duplicated.produced") {
 		byTopic := value(name+"{topic=a}") + value(name+"{topic=b}")

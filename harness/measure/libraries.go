@@ -35,7 +35,7 @@ func runsInProgram(library scenario.Client) bool { return len(image.LibraryRelea
 
 // missingLibrary returns the name of a library that the scenario uses and the image lacks, or "".
 func missingLibrary(spec *scenario.Spec, found *image.Image) string {
-	for _, library := range kafkaconfig.ClientLibraries() {
+	for _, library := range kafkaconfig.ClientLibraries {
 		if spec.UsesClient(library) && !found.Programs.CanRun(library) {
 			return library.Name()
 		}

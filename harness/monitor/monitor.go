@@ -78,11 +78,11 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 		to          *map[string][]float64
 	}{
 		{
-			"the traffic of topics", trafficMetrics(), q.BrokerCount, rateQuery, coarse, q.Topics,
+			"the traffic of topics", trafficMetrics, q.BrokerCount, rateQuery, coarse, q.Topics,
 			&history.RecordRateByTopic,
 		},
-		{"the members of groups", memberCountMetrics(), 1, "%s", coarse, q.Groups, &history.MemberCountByGroup},
-		{"the lag of groups", lagMetrics(), 1, "%s", fine, q.Groups, &history.LagByGroup},
+		{"the members of groups", memberCountMetrics, 1, "%s", coarse, q.Groups, &history.MemberCountByGroup},
+		{"the lag of groups", lagMetrics, 1, "%s", fine, q.Groups, &history.LagByGroup},
 	} {
 		best, found, err := mostCompleteMetric(item.metrics, func(m exporterMetric) (map[string][]float64, error) {
 			return p.queryMetric(ctx, item.times, m, item.queryFormat, q.LabelMatchers, item.knownNames)

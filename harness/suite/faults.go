@@ -16,7 +16,7 @@ const networkFaultWeight = 4
 // faultKinds returns one or two kinds of faults that can be injected into containers.
 func (g *generator) faultKinds() []scenario.FaultKind {
 	var all []scenario.FaultKind
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		switch traits := kind.Traits(); {
 		case traits.RealKafkaUnsupportedReason != "":
 		case traits.Scope == scenario.AffectsNetwork:

@@ -87,10 +87,10 @@ func TestSeriesCoversWhatTheHarnessSupports(t *testing.T) {
 		"protocol consumer", "protocol share",
 		"network_loss of clients", "network_delay of clients",
 	}
-	for _, library := range kafkaconfig.ClientLibraries() {
+	for _, library := range kafkaconfig.ClientLibraries {
 		want = append(want, "producer "+library.Name(), "consumer "+library.Name())
 	}
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		traits := kind.Traits()
 		// Routing needs two clusters.
 		if traits.RealKafkaUnsupportedReason == "" && traits.Scope != scenario.AffectsProducerRouting {

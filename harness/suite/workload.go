@@ -12,7 +12,7 @@ import (
 // client returns the keys that select a client library and one of its releases in the image. The Java client
 // is three times as likely as each other library, because several features need it.
 func (g *generator) client() string {
-	library := pick(g, append(kafkaconfig.ClientLibraries(), scenario.Java, scenario.Java)...)
+	library := pick(g, append(slices.Clip(kafkaconfig.ClientLibraries), scenario.Java, scenario.Java)...)
 	if releases := image.LibraryReleases(library); len(releases) > 1 {
 		return fmt.Sprintf("client: %s, client_version: %q", library.Name(), pick(g, releases...).Version)
 	}

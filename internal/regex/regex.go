@@ -7,7 +7,6 @@ import (
 	"sync"
 )
 
-//nolint:gochecknoglobals // A compiled expression is immutable and depends only on its key, so the cache cannot affect a result.
 var compiled sync.Map
 
 // Cached is like regexp.MustCompile, but returns the same value for the same pattern. The cache never

@@ -173,7 +173,7 @@ func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
 	for _, name := range metrics {
 		m, ok := set.Metric(name)
 		if !ok {
-			if !slices.ContainsFunc(scenario.Metrics(), func(m scenario.Metric) bool { return m.Name == name }) {
+			if !slices.ContainsFunc(scenario.Metrics, func(m scenario.Metric) bool { return m.Name == name }) {
 				panic("agreement: unknown metric " + name)
 			}
 			continue

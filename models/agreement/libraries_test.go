@@ -128,7 +128,7 @@ topics:
 `
 	noneFail := bound{metricname.RecordsLostExpired, 0, 0}
 	noneWait := bound{metricname.RecordsInFlightAtEnd, 0, 0}
-	for _, library := range kafkaconfig.ClientLibraries() {
+	for _, library := range kafkaconfig.ClientLibraries {
 		check := func(feature, text string, bounds ...bound) {
 			checkBothModels(t, library.Name()+"/"+feature, cluster+strings.ReplaceAll(text, "LIBRARY", library.Name()),
 				bounds...)

@@ -17,7 +17,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	firstSeed    = flag.Int("ordinary.from", 0, "first seed of the ordinary scenarios and pipelines")
 	seedCount    = flag.Int("ordinary.count", 0, "number of ordinary scenarios or pipelines; 0 follows the test mode")

@@ -71,7 +71,7 @@ func pipelineFigures(spec *scenario.Spec) (all []pipelineFigure) {
 		all = append(all,
 			pipelineFigure{
 				"lost" + to,
-				result.LostRecordMetricNames(),
+				result.LostRecordMetricNames,
 				negligibleRecords,
 				func(r *result.Replication) float64 { return r.Paths[i].Lost() },
 			},
@@ -179,7 +179,7 @@ func (s *pipelineStudy) differences(approximations []result.Approximation) (foun
 
 // unconservedRuns describes the runs in which not every record has exactly one outcome.
 func unconservedRuns(model string, runs []result.Replication) (messages []string) {
-	outcomes := append(result.LostRecordMetricNames(), "records.delivered", "records.in_flight_at_end")
+	outcomes := append(slices.Clip(result.LostRecordMetricNames), "records.delivered", "records.in_flight_at_end")
 	for i := range runs {
 		generated := sumOf(&runs[i], "records.generated")
 		accounted := sumOf(&runs[i], outcomes...)

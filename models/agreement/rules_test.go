@@ -45,7 +45,7 @@ func (s *study) brokenRules() (messages []string) {
 // checkTopicConservation checks that each topic gets the records that its producers' rates imply, that
 // each record has exactly one outcome, and that the topics add up to the total.
 func (s *study) checkTopicConservation(r report, spec *scenario.Spec, set *result.Set) {
-	outcomes := append(result.LostRecordMetricNames(), "records.delivered", "records.in_flight_at_end")
+	outcomes := append(slices.Clip(result.LostRecordMetricNames), "records.delivered", "records.in_flight_at_end")
 	for t, l := range topicLabels(spec) {
 		generated := s.perRun(set, l, "records.generated")
 		accounted := s.perRun(set, l, outcomes...)
@@ -151,7 +151,7 @@ func (s *study) lastSample(set *result.Set, name string, until time.Duration) (v
 }
 
 func (s *study) checkNothingIsLost(r report, healthy *result.Set) {
-	for _, name := range append(result.LostRecordMetricNames(), "records.duplicated.produced",
+	for _, name := range append(slices.Clip(result.LostRecordMetricNames), "records.duplicated.produced",
 		"records.duplicated.consumed") {
 		if n := s.perRun(healthy, "", name)[0]; n != 0 {
 			r.addf("%s is %.0f", name, n)

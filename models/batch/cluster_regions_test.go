@@ -144,7 +144,7 @@ func TestRandomScenariosRunInSecondCluster(t *testing.T) {
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		for _, metric := range explain.ExplainableMetrics() {
+		for _, metric := range explain.ExplainableMetrics {
 			for _, match := range brokerNumber.FindAllStringSubmatch(fmt.Sprintf("%+v",
 				explainRun(t, log, rep, metric)), -1) {
 				if id, _ := strconv.Atoi(match[1]); id > len(spec.Clusters[1].Brokers) {

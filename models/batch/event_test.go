@@ -4,7 +4,7 @@ import "testing"
 
 func TestEveryEventKindHasHandler(t *testing.T) {
 	t.Parallel()
-	rules := eventDispatchRules()
+	rules := eventDispatchRules
 	for kind := evMessageArrival; kind < eventKindCount; kind++ {
 		if rules[kind].handle == nil {
 			t.Errorf("nothing happens at an event of kind %d (event.go)", kind)

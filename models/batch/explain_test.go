@@ -22,7 +22,7 @@ func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	maxSeeds := effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
 	all := func() bool {
-		return !slices.ContainsFunc(explain.ExplainableMetrics(), func(metric string) bool {
+		return !slices.ContainsFunc(explain.ExplainableMetrics, func(metric string) bool {
 			return countExplanations(counts, metric) == 0
 		})
 	}
@@ -49,7 +49,7 @@ func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) 
 		t.Errorf("seed %d: %v", seed, err)
 		return
 	}
-	for _, metric := range explain.ExplainableMetrics() {
+	for _, metric := range explain.ExplainableMetrics {
 		explanation := explainRun(t, eventLog, rep, metric)
 		value := runResult{t, rep}.metricObservation(metric).Value
 		counted := value > 0 && (metric != "produce.stall" || value >= explain.MinReportedDelay.Seconds())

@@ -59,7 +59,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 		return all
 	}
 	baseline := observe(t, "")
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		scope := kind.Traits().Scope
 		// Skip producer routing faults, which need the flow model, and reassignments, which
 		// fault_reassign_test.go covers.

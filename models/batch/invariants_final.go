@@ -115,7 +115,7 @@ func (w *world) markEventMessages() {
 }
 
 func (w *world) markEventMessage(e *sim.Event) {
-	if w.preparedScenario.eventRules[e.Kind].carriesMessage {
+	if eventDispatchRules[e.Kind].carriesMessage {
 		w.markReferenced(msgID(e.Arg))
 	}
 }

@@ -291,7 +291,7 @@ func TestPathsAgreeWithMetrics(t *testing.T) {
 		if strings.Count(s.consumersYAML, "topics: [a]") > 1 { // The producer's copies take both routes of a diamond.
 			created += path.Steps[0].Duplicated
 		}
-		for _, name := range result.LostRecordMetricNames() {
+		for _, name := range result.LostRecordMetricNames {
 			lostByProducer += r.metricValue(name)
 		}
 		endsInGroup := r.paths[0].Steps[len(path.Steps)-1].Kind == scenario.GroupStep

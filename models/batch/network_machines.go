@@ -221,13 +221,11 @@ func (m *machines) drawMetadataApplyTime(b int) time.Duration {
 	return m.metadataApplyRNGs[b].LognormalDuration(latency.Median, latency.P99)
 }
 
-// resourceNames returns the resource labels of the broker.utilization metric.
-func resourceNames() []string { return []string{"cpu", "network", "disk"} }
+// resourceNames lists the resource labels of the broker.utilization metric.
+var resourceNames = []string{"cpu", "network", "disk"}
 
 // resourceIndexes maps each host resource to its index in resourceNames.
-func resourceIndexes() []int {
-	return []int{host.CPU: 0, host.NetworkIn: 1, host.NetworkOut: 1, host.DiskBusyTime: 2}
-}
+var resourceIndexes = []int{host.CPU: 0, host.NetworkIn: 1, host.NetworkOut: 1, host.DiskBusyTime: 2}
 
 // powerOffMachine powers off the machine of broker b and returns the byte position up to which its
 // appended data survives.

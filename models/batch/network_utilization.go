@@ -49,7 +49,7 @@ func (m *utilizationMeter) sampleUsage(now sim.Time, machines *host.Machines, br
 
 // utilizationBetween returns the utilization between two readings of a machine's cumulative usage.
 func utilizationBetween(usage, earlier host.Usage) (u utilizationByResource) {
-	for r, index := range resourceIndexes() {
+	for r, index := range resourceIndexes {
 		u[index] = max(u[index], usage.Utilization(host.Resource(r), earlier))
 	}
 	return u
@@ -81,7 +81,7 @@ func (m *utilizationMeter) writeToCounts(s *tally.Counts) {
 		mean, peak = mean.elementwiseMax(brokerMean), peak.elementwiseMax(brokerPeak)
 	}
 	s.MeanUtilization, s.PeakUtilization = mean.busiestResourceUtilization(), peak.busiestResourceUtilization()
-	for i, name := range resourceNames() {
+	for i, name := range resourceNames {
 		s.UtilizationByResource = append(s.UtilizationByResource, tally.ResourceUtilization{
 			Name:            name,
 			MeanUtilization: tally.Utilization{BusyFraction: mean[i], Known: true},

@@ -32,7 +32,7 @@ type lossKey struct {
 // newLossTally returns a tally with extra room for the counts that no step can combine.
 func newLossTally(partitions int) lossTally {
 	return lossTally{
-		counts: map[lossKey]int64{}, maxCounts: maxLossCounts + 2*partitions*len(eventlog.LossOutcomes()), step: 1,
+		counts: map[lossKey]int64{}, maxCounts: maxLossCounts + 2*partitions*len(eventlog.LossOutcomes), step: 1,
 	}
 }
 
@@ -63,7 +63,7 @@ func (t *lossTally) addTo(scene *playback.Scene, end playback.Millis) {
 			byPartition[key.partition].Add(min(key.at, end), float64(n))
 		}
 	}
-	for _, outcome := range eventlog.LossOutcomes() {
+	for _, outcome := range eventlog.LossOutcomes {
 		if lost := byOutcome[outcome]; len(lost) > 0 {
 			scene.Losses = append(scene.Losses, playback.Loss{Metric: outcome.MetricName(), Records: lost.Accumulate()})
 		}

@@ -80,7 +80,7 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 			ends[r.Outcome] += int(r.Count)
 		}
 	}
-	for _, e := range append(eventlog.LossOutcomes(), eventlog.Delivered, eventlog.InFlight) {
+	for _, e := range append(slices.Clip(eventlog.LossOutcomes), eventlog.Delivered, eventlog.InFlight) {
 		if want := int(o.metricValue(e.MetricName())); ends[e] != want {
 			t.Errorf("the story has %d records that ended as %s, the ledger %d", ends[e], e.MetricName(), want)
 		}

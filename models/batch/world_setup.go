@@ -13,8 +13,7 @@ import (
 
 // A preparedScenario holds the read-only data that all simulation runs of a scenario share.
 type preparedScenario struct {
-	topology   *topology
-	eventRules *[eventKindCount]eventDispatchRule
+	topology *topology
 	// one-way network delays by sender and receiver; all clients count as one machine
 	networkDelayTables          []oneWayDelayTables
 	threadWakeupDelayByBroker   []latencyQuantileTable // thread wake-up latency, by broker
@@ -46,7 +45,7 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		}
 	}
 	s := &preparedScenario{
-		topology: p, eventRules: eventDispatchRules(),
+		topology:           p,
 		networkDelayTables: newOneWayDelayTables(p),
 		timeSeriesGrid:     newSeriesGrid(spec),
 		recordsPerRange:    recordsPerRange(spec),

@@ -35,7 +35,7 @@ func (l *useList) addIf(isUsed bool, kind, words string) {
 
 func usesOf(spec *scenario.Spec) []use {
 	var l useList
-	words := faultWords()
+	words := faultWords
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		name := f.Kind.String()
@@ -166,41 +166,39 @@ func (l *useList) addClusters(spec *scenario.Spec) {
 	l.addIf(spec.HasRollout(), "rollouts", "rollouts")
 }
 
-// faultWords returns the phrase for each fault kind whose name does not read well before "faults".
-func faultWords() map[scenario.FaultKind]string {
-	return map[scenario.FaultKind]string{
-		scenario.BrokerCrash:         "broker crashes",
-		scenario.BrokerStop:          "broker shutdowns",
-		scenario.BrokerPause:         "paused brokers",
-		scenario.MachineLoss:         "machine failures",
-		scenario.DiskLoss:            "disk failures",
-		scenario.RackLoss:            "zone outages",
-		scenario.NetworkPartition:    "network partitions",
-		scenario.NetworkDelay:        "network delays",
-		scenario.NetworkLoss:         "packet loss",
-		scenario.SlowDisk:            "slow disks",
-		scenario.SlowCPU:             "slow CPUs",
-		scenario.SlowDownstream:      "downstream slowdowns",
-		scenario.ControllerCrash:     "controller crashes",
-		scenario.ProducerCrash:       "producer crashes",
-		scenario.ConsumerCrash:       "consumer crashes",
-		scenario.ConsumerPause:       "paused consumers",
-		scenario.ConsumerStop:        "consumer shutdowns",
-		scenario.ConsumerHang:        "hung consumers",
-		scenario.NodeLoss:            "node failures",
-		scenario.ConfigChange:        "changes of topic settings",
-		scenario.AddPartitions:       "adding partitions",
-		scenario.RollingRestart:      "rolling restarts",
-		scenario.Reassign:            "reassignments",
-		scenario.AddBrokers:          "adding brokers",
-		scenario.RemoveBroker:        "removing brokers",
-		scenario.ReplaceBroker:       "replacing brokers",
-		scenario.ClusterEvacuation:   "evacuations",
-		scenario.GroupSwitchToMirror: "failovers of groups",
-		scenario.ServiceSlow:         "service slowdowns",
-		scenario.ServiceCrash:        "service crashes",
-		scenario.ServiceErrors:       "service errors",
-		scenario.ServiceWrong:        "wrong answers of services",
-		scenario.ObjectStoreOutage:   "object store outages",
-	}
+// faultWords holds the phrase for each fault kind whose name does not read well before "faults".
+var faultWords = map[scenario.FaultKind]string{
+	scenario.BrokerCrash:         "broker crashes",
+	scenario.BrokerStop:          "broker shutdowns",
+	scenario.BrokerPause:         "paused brokers",
+	scenario.MachineLoss:         "machine failures",
+	scenario.DiskLoss:            "disk failures",
+	scenario.RackLoss:            "zone outages",
+	scenario.NetworkPartition:    "network partitions",
+	scenario.NetworkDelay:        "network delays",
+	scenario.NetworkLoss:         "packet loss",
+	scenario.SlowDisk:            "slow disks",
+	scenario.SlowCPU:             "slow CPUs",
+	scenario.SlowDownstream:      "downstream slowdowns",
+	scenario.ControllerCrash:     "controller crashes",
+	scenario.ProducerCrash:       "producer crashes",
+	scenario.ConsumerCrash:       "consumer crashes",
+	scenario.ConsumerPause:       "paused consumers",
+	scenario.ConsumerStop:        "consumer shutdowns",
+	scenario.ConsumerHang:        "hung consumers",
+	scenario.NodeLoss:            "node failures",
+	scenario.ConfigChange:        "changes of topic settings",
+	scenario.AddPartitions:       "adding partitions",
+	scenario.RollingRestart:      "rolling restarts",
+	scenario.Reassign:            "reassignments",
+	scenario.AddBrokers:          "adding brokers",
+	scenario.RemoveBroker:        "removing brokers",
+	scenario.ReplaceBroker:       "replacing brokers",
+	scenario.ClusterEvacuation:   "evacuations",
+	scenario.GroupSwitchToMirror: "failovers of groups",
+	scenario.ServiceSlow:         "service slowdowns",
+	scenario.ServiceCrash:        "service crashes",
+	scenario.ServiceErrors:       "service errors",
+	scenario.ServiceWrong:        "wrong answers of services",
+	scenario.ObjectStoreOutage:   "object store outages",
 }

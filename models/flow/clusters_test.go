@@ -13,7 +13,7 @@ import (
 )
 
 // incidentSampleCache lets tests with similar scenarios reuse sampled incidents.
-var incidentSampleCache impact.Cache //nolint:gochecknoglobals // tests can share the cache only through a global
+var incidentSampleCache impact.Cache
 
 // runScenario parses a scenario and runs its first replication in the flow model.
 func runScenario(t *testing.T, text string, set ...scenario.Override) result.Replication {

@@ -82,16 +82,14 @@ func unknownTerm(subject string) Term {
 	return Term{Name: "no bound", Of: subject, Formula: "not calculated", Inputs: []Input{}, None: needsRunReason}
 }
 
-// BoundAssumptions returns the assumptions under which the results of Bounds hold, as sentences for
+// BoundAssumptions lists the assumptions under which the results of Bounds hold, as sentences for
 // a report.
-func BoundAssumptions() []string {
-	return []string{
-		"Before the first fault, the cluster is healthy and keeps up with its load: all replicas are in sync, " +
-			"and a write is acknowledged within linger.ms plus 1 s.",
-		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, " +
-			"or committing a metadata record and propagating it to all brokers.",
-		"Clients spread records without keys evenly over partitions.",
-	}
+var BoundAssumptions = []string{
+	"Before the first fault, the cluster is healthy and keeps up with its load: all replicas are in sync, " +
+		"and a write is acknowledged within linger.ms plus 1 s.",
+	"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, " +
+		"or committing a metadata record and propagating it to all brokers.",
+	"Clients spread records without keys evenly over partitions.",
 }
 
 // A FaultEpisode is one server fault, or several overlapping ones, together with the time at which

@@ -24,7 +24,7 @@ func (c *Change) SettingNames() (names []string) {
 		name, _, _ := strings.Cut(setting, "=")
 		names = append(names, name)
 	}
-	return append(names, unlistedSettingsByKind()[c.Kind]...)
+	return append(names, unlistedSettingsByKind[c.Kind]...)
 }
 
 // A Diff is the result of comparing two setups.
@@ -63,7 +63,7 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 	c.compareProducerGuarantees()
 	c.compareGroupGuarantees()
 	c.compareSubscriptions(slices.Concat(topics, c.movedProducerTopicPairs))
-	order := append(allGuaranteeKinds(), Subscription, Compaction, RetentionTime, RetentionBytes)
+	order := append(slices.Clip(allGuaranteeKinds), Subscription, Compaction, RetentionTime, RetentionBytes)
 	slices.SortStableFunc(c.deltas, func(a, b guaranteeDelta) int {
 		return cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind))
 	})

@@ -32,19 +32,15 @@ const (
 	OffsetReset      = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )
 
-// allGuaranteeKinds returns the kinds of guarantees in the order in which they are listed.
-func allGuaranteeKinds() []string {
-	return []string{
-		AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections,
-		NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset,
-	}
+// allGuaranteeKinds lists the kinds of guarantees in the order in which they are listed.
+var allGuaranteeKinds = []string{
+	AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections,
+	NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset,
 }
 
-// unlistedSettingsByKind returns the settings that a kind of guarantee always depends on, although
+// unlistedSettingsByKind holds the settings that a kind of guarantee always depends on, although
 // Guarantee.Settings omits them at their usual values. For example, it lists retries only if that is 0.
-func unlistedSettingsByKind() map[string][]string {
-	return map[string][]string{NoDuplicates: {"retries"}, OrderedRetries: {"retries"}}
-}
+var unlistedSettingsByKind = map[string][]string{NoDuplicates: {"retries"}, OrderedRetries: {"retries"}}
 
 // ForScenario returns the guarantees of a scenario's initial setup, sorted by kind and with the
 // weakest of each kind first.
@@ -168,7 +164,7 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
 
 // sorted returns all guarantees, ordered by kind and level.
 func (l *guaranteeListBuilder) sorted() []Guarantee {
-	order := allGuaranteeKinds()
+	order := allGuaranteeKinds
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
 		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)),
 			cmp.Compare(a.Level, b.Level))

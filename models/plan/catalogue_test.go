@@ -37,7 +37,7 @@ func TestParseCatalogueHandlesWindowsEncodings(t *testing.T) {
 
 func TestBuiltInCataloguesEqualTheirFilesAsUserInput(t *testing.T) {
 	t.Parallel()
-	for _, provider := range hardware.Providers() {
+	for _, provider := range hardware.Providers {
 		parsed, err := ParseCatalogue(hardware.CatalogueYAML(provider))
 		if err != nil {
 			t.Fatal(err)

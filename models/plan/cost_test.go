@@ -147,7 +147,7 @@ func TestCommitmentAppliesOnlyToOwnInstances(t *testing.T) {
 // a skipped step may each cost 1 % more.
 func TestSavingStepsReachCheapestCombination(t *testing.T) {
 	t.Parallel()
-	for _, provider := range hardware.Providers() {
+	for _, provider := range hardware.Providers {
 		c := ProviderCatalogue(provider)
 		req := &SizingRequest{
 			Demand: *typicalDemand(), HighLoadFactor: 1, UncompressedShare: 1, CompressionRatio: 2, CanAutoscale: true,
@@ -197,7 +197,7 @@ func TestExpressPlansStayWithinPublishedLimits(t *testing.T) {
 
 func TestEveryInstanceTypeIsHardware(t *testing.T) {
 	t.Parallel()
-	for _, provider := range hardware.Providers() {
+	for _, provider := range hardware.Providers {
 		for _, m := range ProviderCatalogue(provider).Machines {
 			h, found := scenario.HardwareByName(m.Name)
 			if !found || ProviderOf(h) != provider || h.Cores != m.Cores || h.LocalDiskSize() != m.LocalDiskSize {

@@ -90,7 +90,7 @@ func (c *Catalogue) TieringRaisesRetention(d Demand) bool {
 
 // kafkaVersion returns the version of a cluster that replaces was, which may be nil.
 func (c *Catalogue) kafkaVersion(was *scenario.Cluster) scenario.Version {
-	all := scenario.Versions()
+	all := scenario.Versions
 	version := all[len(all)-1]
 	if was != nil {
 		version = was.Version

@@ -37,13 +37,11 @@ type AlertInstance struct {
 	Trouble string `json:"trouble,omitempty"`
 }
 
-// FalseAlarmCauses returns the causes of false alarms, the most informative first.
-func FalseAlarmCauses() []AlertCause {
-	return []AlertCause{FiresWithoutFault, PendingBeforeFault, FiredWhileHealthy}
-}
+// FalseAlarmCauses lists the causes of false alarms, the most informative first.
+var FalseAlarmCauses = []AlertCause{FiresWithoutFault, PendingBeforeFault, FiredWhileHealthy}
 
 // IsFalseAlarm reports whether the alert fired without a fault or another real problem.
-func (c AlertCause) IsFalseAlarm() bool { return slices.Contains(FalseAlarmCauses(), c) }
+func (c AlertCause) IsFalseAlarm() bool { return slices.Contains(FalseAlarmCauses, c) }
 
 // FalseAlarmReason returns a clause that explains why a firing is a false alarm, or "" if it is not one.
 func (c AlertCause) FalseAlarmReason() string {

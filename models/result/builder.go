@@ -147,7 +147,7 @@ func (b *Builder) Add(r Replication) error {
 // reports.
 func (b *Builder) initAccumulators(r Replication) error {
 	catalogue := map[string]scenario.Metric{}
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		catalogue[m.Name] = m
 	}
 	columns := make([]metricAccumulator, 0, len(r.Observations))
@@ -442,7 +442,7 @@ func (b *Builder) buildMetrics(forEach ForEachFunc) []Metric {
 // records.generated, in the order of RecordCountMetricNames.
 func summarizeRecordCounts(s *Set) []RecordCountSummary {
 	var entries []RecordCountSummary
-	for _, name := range RecordCountMetricNames() {
+	for _, name := range RecordCountMetricNames {
 		m, found := s.Metric(name)
 		if !found {
 			continue

@@ -164,8 +164,8 @@ func TestRecordCountsHaveMeansAndTotals(t *testing.T) {
 			}
 		}
 	}
-	if len(s.Ledger) != len(result.RecordCountMetricNames()) {
-		t.Errorf("%d entries of %d", len(s.Ledger), len(result.RecordCountMetricNames()))
+	if len(s.Ledger) != len(result.RecordCountMetricNames) {
+		t.Errorf("%d entries of %d", len(s.Ledger), len(result.RecordCountMetricNames))
 	}
 }
 

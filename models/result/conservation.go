@@ -16,7 +16,7 @@ func CheckRecordConservation(r Replication) error {
 	if err != nil {
 		return err
 	}
-	outcomes := append([]string{metricname.RecordsDelivered}, LostRecordMetricNames()...)
+	outcomes := append([]string{metricname.RecordsDelivered}, LostRecordMetricNames...)
 	outcomes = append(outcomes, metricname.RecordsInFlightAtEnd)
 	sum := 0.0
 	parts := make([]string, 0, len(outcomes))

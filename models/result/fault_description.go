@@ -31,7 +31,7 @@ func (f *Fault) describe(t tense) string {
 	if f.TargetForm == GroupMembers || f.TargetForm == AllBrokers || f.TargetForm == AllClients {
 		verb = t.are
 	}
-	if participle, ok := participleByFaultKind()[f.Kind]; ok {
+	if participle, ok := participleByFaultKind[f.Kind]; ok {
 		return subject + verb + participle
 	}
 	switch f.Kind { //nolint:exhaustive // the other kinds have a participle or no tense
@@ -148,17 +148,15 @@ func (f *Fault) describeWithoutTense(subject string) string {
 	}
 }
 
-// participleByFaultKind returns the verb that describes each simple kind of fault, as in "broker 1
+// participleByFaultKind holds the verb that describes each simple kind of fault, as in "broker 1
 // was killed".
-func participleByFaultKind() map[scenario.FaultKind]string {
-	return map[scenario.FaultKind]string{
-		scenario.BrokerCrash: "killed", scenario.ControllerCrash: "killed", scenario.ConsumerCrash: "killed",
-		scenario.ProducerCrash: "killed", scenario.ServiceCrash: "killed",
-		scenario.BrokerPause: "paused", scenario.ConsumerPause: "paused",
-		scenario.BrokerStop: "stopped", scenario.ConsumerStop: "stopped",
-		scenario.RackLoss: "lost", scenario.NodeLoss: "lost",
-		scenario.ServiceSlow: "slow", scenario.ReplaceBroker: "replaced",
-	}
+var participleByFaultKind = map[scenario.FaultKind]string{
+	scenario.BrokerCrash: "killed", scenario.ControllerCrash: "killed", scenario.ConsumerCrash: "killed",
+	scenario.ProducerCrash: "killed", scenario.ServiceCrash: "killed",
+	scenario.BrokerPause: "paused", scenario.ConsumerPause: "paused",
+	scenario.BrokerStop: "stopped", scenario.ConsumerStop: "stopped",
+	scenario.RackLoss: "lost", scenario.NodeLoss: "lost",
+	scenario.ServiceSlow: "slow", scenario.ReplaceBroker: "replaced",
 }
 
 // joinLastWithAnd replaces the last comma in a comma-separated list with "and".

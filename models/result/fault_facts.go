@@ -17,12 +17,10 @@ type FaultFacts struct {
 	SetsUncleanElection bool   `json:"sets_unclean_election,omitempty"`
 }
 
-// targetFormNames returns the stored name of each TargetForm, indexed by its value.
-func targetFormNames() []string {
-	return []string{
-		NamedTarget: "", RoleHolder: "role", GroupMembers: "group_members", RandomBroker: "random_broker",
-		AllBrokers: "all_brokers", AllClients: "all_clients", FailureDomain: "failure_domain",
-	}
+// targetFormNames lists the stored name of each TargetForm, indexed by its value.
+var targetFormNames = []string{
+	NamedTarget: "", RoleHolder: "role", GroupMembers: "group_members", RandomBroker: "random_broker",
+	AllBrokers: "all_brokers", AllClients: "all_clients", FailureDomain: "failure_domain",
 }
 
 // Facts returns the fields of f for storing, or nil if its kind is unknown.
@@ -32,7 +30,7 @@ func (f *Fault) Facts() *FaultFacts {
 	}
 	return &FaultFacts{
 		Kind: f.Kind.String(), Target: f.Target, Peers: f.Peers, Severity: f.Severity,
-		TargetForm:     targetFormNames()[f.TargetForm],
+		TargetForm:     targetFormNames[f.TargetForm],
 		IsTargetPlural: f.IsTargetPlural, SetsUncleanElection: f.SetsUncleanElection,
 	}
 }
@@ -47,14 +45,14 @@ func (f *Fault) SetFacts(facts *FaultFacts) {
 	f.Target = facts.Target
 	f.Peers = facts.Peers
 	f.Severity = facts.Severity
-	f.TargetForm = TargetForm(max(0, slices.Index(targetFormNames(), facts.TargetForm)))
+	f.TargetForm = TargetForm(max(0, slices.Index(targetFormNames, facts.TargetForm)))
 	f.IsTargetPlural = facts.IsTargetPlural
 	f.SetsUncleanElection = facts.SetsUncleanElection
 }
 
 // faultKindByName returns the kind with the given name in scenario files, or 0 if there is none.
 func faultKindByName(name string) scenario.FaultKind {
-	return scenario.FaultKind(1 + slices.IndexFunc(scenario.AllFaultTraits(), func(t scenario.FaultTraits) bool {
+	return scenario.FaultKind(1 + slices.IndexFunc(scenario.AllFaultTraits, func(t scenario.FaultTraits) bool {
 		return t.Name == name
 	}))
 }

@@ -78,7 +78,7 @@ func (g *Guarantee) Summary(rackNoun string) (promise string, holds bool) {
 
 // CitesAcks reports whether the guarantee rests on a level of acks, in the spelling of any client library.
 func (g *Guarantee) CitesAcks(acks kafkaconfig.Acks) bool {
-	return slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool {
+	return slices.ContainsFunc(kafkaconfig.ClientLibraries, func(l kafkaconfig.ClientLibrary) bool {
 		name, value := l.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
 		return slices.Contains(g.Settings, name+"="+value)
 	})

@@ -232,7 +232,7 @@ func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 	}
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, Grid: result.Grid{Step: time.Second, Count: 2}})
 	r := result.Replication{}
-	for _, name := range result.RecordCountMetricNames() {
+	for _, name := range result.RecordCountMetricNames {
 		r.Observations = append(r.Observations, result.Observation{Name: name, Observed: true})
 	}
 	for i := range 3000 { // Create enough metrics that the aggregation is split into several chunks.

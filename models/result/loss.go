@@ -35,7 +35,7 @@ type durabilityScope struct {
 // total and its lost record counts. index maps metric names to positions in columns.
 func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []durabilityScope {
 	var scopes []durabilityScope
-	lostNames := LostRecordMetricNames()
+	lostNames := LostRecordMetricNames
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
 		s := durabilityScope{

@@ -129,7 +129,7 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
 	if merged.Count() == 0 {
 		return
 	}
-	levels := pooledQuantileLevels()
+	levels := pooledQuantileLevels
 	m.Quantiles = make([]Quantile, len(levels))
 	for i, value := range merged.Quantiles(levels) {
 		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.sketchUnitsPerMetricUnit}
@@ -146,10 +146,8 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
 	}
 }
 
-// pooledQuantileLevels returns the quantile levels that are reported for a distribution metric.
-func pooledQuantileLevels() []float64 {
-	return []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9999, 1}
-}
+// pooledQuantileLevels lists the quantile levels that are reported for a distribution metric.
+var pooledQuantileLevels = []float64{0, 0.01, 0.05, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9999, 1}
 
 // quantilesOfRunValues returns the quantiles of values, which has one element per run. The
 // P-quantile is the smallest value that a fraction P of the runs do not exceed.

@@ -20,28 +20,24 @@ func SplitMetricName(name string) (base, labels string) {
 // ninesMetricSuffix turns the name of a durability into the name of its value in nines.
 const ninesMetricSuffix = ".nines"
 
-// LostRecordMetricNames returns the names of the metrics that count lost records, one for each kind of loss.
-func LostRecordMetricNames() []string { return MetricNamesWithPrefix("records.lost.") }
+// LostRecordMetricNames lists the names of the metrics that count lost records, one for each kind of loss.
+var LostRecordMetricNames = MetricNamesWithPrefix("records.lost.")
 
-// RecordCountMetricNames returns the names of the record counts that every run reports, in display
+// RecordCountMetricNames lists the names of the record counts that every run reports, in display
 // order. Generated records and their outcomes come first. Counts that overlap with the outcomes,
 // such as duplicates, come last.
-func RecordCountMetricNames() []string {
-	return slices.DeleteFunc(MetricNamesWithPrefix("records."), func(name string) bool {
-		// Only groups with windows drop late records.
-		return name == metricname.RecordsLate || slices.Contains(ProcessingFailureMetricNames(), name)
-	})
-}
+var RecordCountMetricNames = slices.DeleteFunc(MetricNamesWithPrefix("records."), func(name string) bool {
+	// Only groups with windows drop late records.
+	return name == metricname.RecordsLate || slices.Contains(ProcessingFailureMetricNames, name)
+})
 
-// ProcessingFailureMetricNames returns the names of the metrics that count records whose processing
+// ProcessingFailureMetricNames lists the names of the metrics that count records whose processing
 // failed. They have values only in runs where processing can fail.
-func ProcessingFailureMetricNames() []string {
-	return []string{metricname.RecordsRetried, metricname.RecordsDeadLettered}
-}
+var ProcessingFailureMetricNames = []string{metricname.RecordsRetried, metricname.RecordsDeadLettered}
 
 // MetricNamesWithPrefix returns the names of the metrics in the catalogue that have one of the prefixes.
 func MetricNamesWithPrefix(prefixes ...string) (names []string) {
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(m.Name, prefix) }) {
 			names = append(names, m.Name)
 		}

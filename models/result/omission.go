@@ -91,7 +91,7 @@ func (s *Set) SetOmissions(omissions []Omission) {
 	for i := range s.Paths {
 		s.withholdOmittedZeros(&s.Paths[i])
 	}
-	outcomes := append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered,
+	outcomes := append(slices.Clip(LostRecordMetricNames), metricname.RecordsAcked, metricname.RecordsDelivered,
 		metricname.RecordsInFlightAtEnd)
 	for i := range s.Metrics {
 		m := &s.Metrics[i]

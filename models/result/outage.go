@@ -31,7 +31,7 @@ func (s *Set) SurvivedFault() string {
 	const maxLostFraction = 0.001
 	outage, seconds := s.DescribeOnlyOutage()
 	lost := s.MeanOrZero(metricname.RecordsTruncated)
-	for _, name := range LostRecordMetricNames() {
+	for _, name := range LostRecordMetricNames {
 		lost = max(lost, s.MeanOrZero(name))
 	}
 	interruption := max(s.MaxOrZero(metricname.ProduceStall), s.MaxOrZero(metricname.LagTime))

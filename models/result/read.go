@@ -315,7 +315,7 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 		limit = float64(*o.Threshold)
 	}
 	withheld, _ := parseVerdict(o.Withheld)
-	basis := VerdictBasis(max(0, slices.Index(verdictBasisNames(), o.Basis)))
+	basis := VerdictBasis(max(0, slices.Index(verdictBasisNames, o.Basis)))
 	if o.Basis == "" {
 		basis = parseStoredBasis(o.Explanation)
 	}
@@ -328,7 +328,7 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 }
 
 func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
-	names := RecordCountMetricNames()
+	names := RecordCountMetricNames
 	for _, name := range names {
 		if e, found := f.RecordCounts.lookup(name); found {
 			s.Ledger = append(s.Ledger, RecordCountSummary{

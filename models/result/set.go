@@ -261,9 +261,12 @@ const (
 	ByProof                             // the settings, whatever the runs show
 )
 
-// verdictBasisNames returns the stored name of each VerdictBasis, indexed by its value.
-func verdictBasisNames() []string {
-	return []string{ByEstimate: "estimate", ByRuns: "runs", ByExceedingRuns: "exceeding_runs", ByProof: "proof"}
+// verdictBasisNames lists the stored name of each VerdictBasis, indexed by its value.
+var verdictBasisNames = []string{
+	ByEstimate:      "estimate",
+	ByRuns:          "runs",
+	ByExceedingRuns: "exceeding_runs",
+	ByProof:         "proof",
 }
 
 // IsMissed reports whether the figures miss the objective, even if that verdict is withheld.

@@ -179,7 +179,7 @@ func (o *ObjectiveResult) toJSON() objectiveJSON {
 		RunsNeeded:    o.Needs,
 		Caveat:        o.Caveat,
 		Withheld:      withheld,
-		Basis:         verdictBasisNames()[o.Basis],
+		Basis:         verdictBasisNames[o.Basis],
 	}
 }
 

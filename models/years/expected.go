@@ -60,7 +60,7 @@ func (s *Study) setExpectedMetricValue(m *result.Metric) {
 // given labels.
 func (t *metricTable) totalLostRecordsMeasure(labels string) impactMeasure {
 	var columns []int
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		columns = append(columns, t.indexOf(name+labels))
 	}
 	return impactMeasure{

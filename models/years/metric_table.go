@@ -183,7 +183,7 @@ func (t *metricTable) toObservations(run metricValues) []result.Observation {
 			o.Value = c.fixedValue
 		case base == metricname.RecordsDelivered:
 			o.Value = values[metricname.RecordsGenerated+labels]
-			for _, lost := range result.LostRecordMetricNames() {
+			for _, lost := range result.LostRecordMetricNames {
 				o.Value -= values[lost+labels]
 			}
 			o.Value = max(0, o.Value)

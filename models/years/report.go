@@ -27,7 +27,7 @@ func (s *Study) Report() *result.YearlyResult {
 	}
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		for _, name := range result.LostRecordMetricNames() {
+		for _, name := range result.LostRecordMetricNames {
 			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
 			e := s.impactPerIncident(k, q)
 			// Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
@@ -50,7 +50,7 @@ func (s *Study) Report() *result.YearlyResult {
 			})
 		}
 	}
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		if lost := s.metrics.faultFreeValueOf(name); lost > 0 {
 			y.Parts = append(y.Parts, result.LossByCause{
 				Cause:   "normal load, without a failure",

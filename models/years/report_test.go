@@ -15,7 +15,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
 	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Duration: scenario.Year}}}
 	s.metrics.columns = []metricColumn{{metricname.RecordsGenerated, aggregateSum, 0}}
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		s.metrics.columns = append(s.metrics.columns, metricColumn{name, aggregateSum, 0})
 	}
 	s.metrics.faultFreeValues = make(metricValues, len(s.metrics.columns))

@@ -29,7 +29,7 @@ func (t *metricTable) measureOfColumn(i int) impactMeasure {
 	return impactMeasure{
 		valueOf: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricname.RecordsLostAcked,
 		isOnlyAckedLoss:   base == metricname.RecordsLostAcked,
-		countsLostRecords: slices.Contains(result.LostRecordMetricNames(), base), metricLabels: labels,
+		countsLostRecords: slices.Contains(result.LostRecordMetricNames, base), metricLabels: labels,
 	}
 }
 

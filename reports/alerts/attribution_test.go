@@ -119,7 +119,7 @@ func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
 		var got []string
 		for _, a := range result.MergeAlertsByName(x.set.Alerts) {
 			line := fmt.Sprintf("%s caught=%d due=%d", a.Rule, a.RunsWithFaultDetected(), len(result.DropNaN(a.Due)))
-			for _, cause := range append(result.FalseAlarmCauses(), result.CausedByOtherProblem, result.CausedByFault) {
+			for _, cause := range append(slices.Clip(result.FalseAlarmCauses), result.CausedByOtherProblem, result.CausedByFault) {
 				for _, name := range a.InstanceNames(cause) {
 					name, _, _ = strings.Cut(name, ",lag=")
 					line += fmt.Sprintf(" %s:%s", name, cause)

@@ -196,7 +196,7 @@ func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, 
 			}
 			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedTimeAtEval(from)-ev.queryOffset <= t.To &&
 				ev.elapsedTimeAtEval(to) >= t.From &&
-				!slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
+				!slices.ContainsFunc(scrape.ConsumerGroupLabelNames, namesOtherGroup)
 		case clusterOverloaded:
 			reports = s.includesOtherClusterMetrics
 		}
@@ -257,7 +257,7 @@ func (s *monitoredComponents) addConsumerGroups(
 ) {
 	for g := range spec.Groups {
 		excludes := func(m *labels.Matcher) bool {
-			return slices.Contains(scrape.ConsumerGroupLabelNames(), m.Name) && !m.Matches(spec.Groups[g].Name)
+			return slices.Contains(scrape.ConsumerGroupLabelNames, m.Name) && !m.Matches(spec.Groups[g].Name)
 		}
 		if hasSeries(g) && !slices.ContainsFunc(v.LabelMatchers, excludes) {
 			s.consumerGroups[g] = true

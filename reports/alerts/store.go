@@ -153,7 +153,7 @@ func newSeriesStore(run *scrape.Run, epoch, past time.Duration) *seriesStore {
 	return &seriesStore{
 		Querier:               storage.NoopQuerier(),
 		exposition:            scrape.NewExposition(run),
-		metricFamilies:        scrape.MetricFamilies(),
+		metricFamilies:        scrape.MetricFamilies,
 		aliasFamilies:         scrape.AliasFamilies(),
 		scrapeTimes:           timeGrid{(epoch + run.FirstScrapeAt).Milliseconds(), run.ScrapeInterval.Milliseconds()},
 		firstScrapeIndex:      1 - int(past/run.ScrapeInterval),

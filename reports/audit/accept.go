@@ -222,7 +222,7 @@ func (a *acceptor) noteUnusedEntries() {
 
 func describeUnknownRule(at configfile.Location, id string) string {
 	var ids []string
-	for _, r := range Rules() {
+	for _, r := range Rules {
 		ids = append(ids, r.ID)
 	}
 	hint := RulesURL + " lists the rules"

@@ -255,7 +255,7 @@ producers:
   - {name: single, topic: one, rate: 5/s, record_size: 1 KiB, %[1]s, config: {%[2]s}}
 consumers: [{group: g, topics: [one], members: 2, processing: 1 ms, %[1]s}]
 `
-	for _, library := range kafkaconfig.ClientLibraries() {
+	for _, library := range kafkaconfig.ClientLibraries {
 		for _, version := range append(library.ReleasesWithNewDefaults(), kafkaconfig.LibraryVersion{},
 			kafkaconfig.LibraryVersion{0, 1}) {
 			t.Run(fmt.Sprint(library.Name(), version), func(t *testing.T) {

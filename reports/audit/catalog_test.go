@@ -15,7 +15,7 @@ func TestEachRuleHasASectionInTheManual(t *testing.T) {
 	) {
 		sections = append(sections, parts[1])
 	}
-	for _, r := range Rules() {
+	for _, r := range Rules {
 		ids = append(ids, r.ID)
 	}
 	slices.Sort(sections)

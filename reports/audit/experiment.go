@@ -246,10 +246,8 @@ func (t *trial) nodeOverrides(c *scenario.Cluster) (values []string) {
 	return values
 }
 
-// lossMetrics returns the metrics of records that are lost although no send failed.
-func lossMetrics() []string {
-	return []string{metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed}
-}
+// lossMetrics lists the metrics of records that are lost although no send failed.
+var lossMetrics = []string{metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed}
 
 // harm returns the measures of a trial's outcome, with the most serious first.
 func (t *trial) harm(set *result.Set) []float64 {

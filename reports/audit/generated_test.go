@@ -94,7 +94,7 @@ func TestEveryImporterWorksWithEveryRule(t *testing.T) {
 		if started.Load() < int64(len(examples)) { // -run has selected some.
 			return
 		}
-		for _, rule := range Rules() {
+		for _, rule := range Rules {
 			needsSimulation := slices.Contains([]string{"simulated-loss", "object-store-outage", DiskSpaceRule},
 				rule.ID)
 			if _, isReached := reached.Load(rule.ID); !isReached && !needsSimulation {

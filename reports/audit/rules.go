@@ -61,7 +61,7 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 	owner := "topics." + t.Name
 	replicas := base.replicas
 	minISR := base.minISR
-	f := Finding{Severity: Critical, noun: "topic", symptoms: lossMetrics()}
+	f := Finding{Severity: Critical, noun: "topic", symptoms: lossMetrics}
 	setting := "replication_factor"
 	failure := followersThenDiskLoss(replicas)
 	switch {
@@ -116,7 +116,7 @@ func (in *inspector) addUncleanElection(t *scenario.Topic, base trial) {
 		statement += ", which is MSK's default"
 	}
 	in.add(Finding{
-		Severity: Warning, Rule: "unclean-election", noun: "topic", statement: statement, symptoms: lossMetrics(),
+		Severity: Warning, Rule: "unclean-election", noun: "topic", statement: statement, symptoms: lossMetrics,
 		Fix:     "Set " + in.toType(c) + ". A partition then stays offline until an in-sync replica returns.",
 		changes: []change{c}, experiment: &experiment{staleReplicaReturnsFirst(base.replicas), base, fixed},
 	}, t.Name, owner, uncleanSetting)

@@ -48,7 +48,7 @@ func (in *inspector) checkSingleBroker() {
 	in.add(Finding{
 		Severity:   Critical,
 		Rule:       "single-broker",
-		symptoms:   lossMetrics(),
+		symptoms:   lossMetrics,
 		experiment: &experiment{diskLoss(), base, base.replicated()},
 		statement: format.Capitalize(in.clusterTitle()) +
 			" has only one broker, so a restart stops all writes and a lost disk loses all records",
@@ -216,7 +216,7 @@ func (in *inspector) checkUnusedDefault() {
 	f := Finding{
 		Severity: Warning, Rule: "single-replica", statement: "only one replica", changes: []change{c},
 		Fix:      "Set " + in.toType(c) + "." + in.describeUnknownBrokers(safeReplicationFactor),
-		symptoms: lossMetrics(), experiment: &experiment{diskLoss(), base, fixed},
+		symptoms: lossMetrics, experiment: &experiment{diskLoss(), base, fixed},
 	}
 	in.describeAsDefault(&f)
 	in.add(f, in.clusterName(), owner, draft.DefaultReplicationSetting)
@@ -231,7 +231,7 @@ func (in *inspector) checkStorage() {
 	f := Finding{
 		Severity: Critical,
 		Rule:     "ephemeral-storage",
-		symptoms: lossMetrics(),
+		symptoms: lossMetrics,
 		Fix:      "Keep the brokers' logs on persistent volumes.",
 		statement: format.Capitalize(in.clusterTitle()) +
 			" has no persistent storage, so a broker that is replaced starts without its records",

@@ -60,7 +60,7 @@ func (c client) checkAcks(p *scenario.Producer, e *experiment) {
 		experiment: e,
 		statement: c.assignment("acks", p.Config.Acks.SettingValue()) + c.origin("acks") +
 			" and can lose records without noticing",
-		symptoms: lossMetrics(),
+		symptoms: lossMetrics,
 	}
 	if p.Config.Librdkafka.SocketTimeout >= time.Minute {
 		f.Fix += " Records then wait for failed followers too, so also lower socket.timeout.ms, " +

@@ -40,7 +40,7 @@ func outcomeOf(set *result.Set, scale float64) Outcome {
 		return sum
 	}
 	o := Outcome{
-		LostRecords:  mean(lossMetrics()...),
+		LostRecords:  mean(lossMetrics...),
 		FailedSends:  mean(metricname.RecordsLostBuffer, metricname.RecordsLostExpired),
 		StallSeconds: highest(set, metricname.ProduceStall), LagSeconds: highest(set, metricname.LagTime),
 		HasRules: len(set.Alerts) > 0,

@@ -38,7 +38,7 @@ func Compute(spec *scenario.Spec) Report {
 		Scenario:                spec.Name,
 		SpecSHA256:              spec.SHA256,
 		InputWarnings:           spec.AmbiguityWarnings(),
-		Assumptions:             guarantee.BoundAssumptions(),
+		Assumptions:             slices.Clone(guarantee.BoundAssumptions),
 		FaultEpisodes:           guarantee.FaultEpisodes(spec),
 		UpperBounds:             guarantee.Bounds(spec),
 		BrokerTrafficAndStorage: plan.TrafficBounds(spec),

@@ -82,7 +82,7 @@ func (p *PeakPage) JSON() PeakJSON {
 			continue
 		}
 		figures := map[string]result.Figure{}
-		for _, f := range outageFigures() {
+		for _, f := range outageFigures {
 			figures[f.key] = result.Figure(f.valueIn(o.Trial.Results))
 		}
 		j.Outages = append(j.Outages, OutageJSON{

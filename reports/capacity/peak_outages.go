@@ -21,18 +21,16 @@ type outageFigure struct {
 	metrics          []string
 }
 
-func outageFigures() []outageFigure {
-	return []outageFigure{
-		{"longest write stall", "stall_seconds", "s", []string{metricname.ProduceStall}},
-		{
-			"records that producers drop",
-			"dropped_records",
-			"",
-			[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
-		},
-		{"acknowledged records lost", "lost_records", "", []string{metricname.RecordsLostAcked}},
-		{"highest consumer lag", "lag_seconds", "s", []string{metricname.LagTime}},
-	}
+var outageFigures = []outageFigure{
+	{"longest write stall", "stall_seconds", "s", []string{metricname.ProduceStall}},
+	{
+		"records that producers drop",
+		"dropped_records",
+		"",
+		[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
+	},
+	{"acknowledged records lost", "lost_records", "", []string{metricname.RecordsLostAcked}},
+	{"highest consumer lag", "lag_seconds", "s", []string{metricname.LagTime}},
 }
 
 // valueIn returns the figure in the worst run, or NaN if it was not computed.
@@ -93,7 +91,7 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 	}
 	row(cluster, outageName)
 	row("downtime", func(o *peak.Outage) string { return format.Duration(o.Duration) })
-	for _, f := range outageFigures() {
+	for _, f := range outageFigures {
 		row(f.label, func(o *peak.Outage) string { return f.format(o.Trial.Results) })
 	}
 	row("replicas catch up in", p.describeResync)
@@ -101,7 +99,7 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 		&s, "The catch-up time is calculated for constant peak load. Writes can be slower than usual until then, "+
 			"and the simulated figures may leave that out.",
 	)
-	for _, f := range outageFigures() {
+	for _, f := range outageFigures {
 		for i := range outages {
 			if o := outages[i].Trial.Results.FindOmission(f.metrics...); o != nil {
 				addNotef(&s, "The figure for %s is incomplete, because %s.", f.label, o.Reason)

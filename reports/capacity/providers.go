@@ -207,16 +207,14 @@ type costCategory struct {
 	items []string
 }
 
-func costCategories() []costCategory {
-	return []costCategory{
-		{"brokers", []string{plan.CostBrokers, plan.CostControllers}},
-		{"storage", []string{plan.CostVolumes, plan.CostObjectStorage, plan.CostStorage, plan.CostIngest}},
-		{plan.CostZoneTransfer, []string{plan.CostZoneTransfer}},
-		{
-			"standby region",
-			[]string{plan.CostStandby, plan.CostMirror, plan.CostStandbyZoneTransfer, plan.CostRegionTransfer},
-		},
-	}
+var costCategories = []costCategory{
+	{"brokers", []string{plan.CostBrokers, plan.CostControllers}},
+	{"storage", []string{plan.CostVolumes, plan.CostObjectStorage, plan.CostStorage, plan.CostIngest}},
+	{plan.CostZoneTransfer, []string{plan.CostZoneTransfer}},
+	{
+		"standby region",
+		[]string{plan.CostStandby, plan.CostMirror, plan.CostStandbyZoneTransfer, plan.CostRegionTransfer},
+	},
 }
 
 func hasCostItem(plans []plan.Plan, item string) bool {
@@ -228,7 +226,7 @@ func hasCostItem(plans []plan.Plan, item string) bool {
 // costRows returns an indented row for each item that is on the bill of any plan, and then a row for
 // the consumers' machines.
 func costRows(plans []plan.Plan) (rows [][]string) {
-	for _, category := range costCategories() {
+	for _, category := range costCategories {
 		for _, item := range category.items {
 			if hasCostItem(plans, item) {
 				rows = append(rows, tableRow("  "+item, plans, func(x *plan.Plan) string {
@@ -256,7 +254,7 @@ func costChart(plans []plan.Plan) *plot.StackedBarChart {
 		})
 	}
 	chart.Rows[0].Emphasis = plot.EmphasisRecommended
-	for _, category := range costCategories() {
+	for _, category := range costCategories {
 		if !slices.ContainsFunc(category.items, func(item string) bool { return hasCostItem(plans, item) }) {
 			continue
 		}

@@ -129,7 +129,7 @@ type selectedMetric struct {
 // form of a metric comes before its labeled forms.
 func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 	var out []selectedMetric
-	for _, definition := range scenario.Metrics() {
+	for _, definition := range scenario.Metrics {
 		all := p.metricNamesWithLabels(definition.Name)
 		for _, name := range all {
 			m := selectedMetric{name, definition, statisticNamesOf(definition)}

@@ -45,7 +45,9 @@ const (
 )
 
 // comparedMetrics leaves out requests.latency, from which the flow model does not exclude the warm-up.
-func comparedMetrics() []comparedMetric {
+var comparedMetrics = buildComparedMetrics()
+
+func buildComparedMetrics() []comparedMetric {
 	const p99 wait.Statistic = 0.99
 	of := func(name string, statistic wait.Statistic, trivial float64) comparedMetric {
 		return comparedMetric{Measure: rerun.Measure{Metric: name, Statistic: statistic}, trivial: trivial}
@@ -57,7 +59,7 @@ func comparedMetrics() []comparedMetric {
 		of(metricname.ProduceLatency, p99, trivialLatencySeconds),
 		of(metricname.DeliveryLatency, p99, trivialLatencySeconds),
 	}
-	for _, name := range append(result.LostRecordMetricNames(), metricname.RecordsTruncated,
+	for _, name := range append(slices.Clip(result.LostRecordMetricNames), metricname.RecordsTruncated,
 		metricname.RecordsDuplicatedProduced,
 		metricname.RecordsDuplicatedConsumed, metricname.RequestsFailed, metricname.RequestsDropped) {
 		all = append(all, comparedMetric{
@@ -95,7 +97,7 @@ func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*r
 	}
 	var before *result.Set
 	var all figures
-	for _, m := range comparedMetrics() {
+	for _, m := range comparedMetrics {
 		f := figure{math.NaN(), set.FindOmission(m.Metric) != nil}
 		if _, found := set.Metric(m.Metric); found && m.kind == countFigure {
 			f.value = m.InOrZero(rerun.Run{Set: set})
@@ -142,7 +144,7 @@ func limitedTo(spec *scenario.Spec, period span) *scenario.Spec {
 // compareFigures returns the figures of a window's trials by metric. It leaves out metrics that no model has observed.
 func compareFigures(trials []*trial) map[string]result.ExactFigures {
 	byName := map[string]result.ExactFigures{}
-	for i, m := range comparedMetrics() {
+	for i, m := range comparedMetrics {
 		var flow, control, batch []float64
 		isComputed := false
 		for _, t := range trials {

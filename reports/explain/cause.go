@@ -160,7 +160,7 @@ func (s situation) topicsWithSameCause() (topics []string) {
 	base := s.baseMetric()
 	lacksReplicas := base == metricname.ProduceStall && s.wait != nil &&
 		slices.Contains([]wait.Event{wait.TooFewReplicas, wait.NoReplica}, largestEvent(s.wait))
-	if !lacksReplicas && (len(s.subject.Ways) == 0 || !slices.Contains(LossMetrics(), base)) {
+	if !lacksReplicas && (len(s.subject.Ways) == 0 || !slices.Contains(LossMetrics, base)) {
 		return nil
 	}
 	isListed := map[string]bool{}

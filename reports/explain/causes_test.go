@@ -156,7 +156,7 @@ func TestObjectiveOnAnyMetricHasCause(t *testing.T) {
 	spec, set := simulate(t, "zone-loss", "batch",
 		"consumers=[{group: g, topics: [clicks], members: 3, zones: all, processing: 1 ms}]")
 	messages := golden.NewMessages(t)
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		for _, op := range []scenario.ComparisonOp{scenario.OpLess, scenario.OpGreater} {
 			spec.Objectives = []scenario.Objective{{Metric: m.Name, Op: op, Value: 1}}
 			set.Objectives = []result.ObjectiveResult{{Metric: m.Name, Verdict: result.Fail}}

@@ -34,7 +34,7 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 			subjects = append(subjects, result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w})
 		}
 	}
-	for _, w := range way.All() {
+	for _, w := range way.All {
 		if _, isOfRequest := requestWays()[w]; !isOfRequest {
 			ways := way.Counts{{Way: w, Where: "billing", Records: 1}}
 			subjects = append(subjects, result.Subject{
@@ -43,7 +43,7 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 		}
 	}
 	dotted := regexp.MustCompile(`<?\b[a-z]+(\.[a-z]+)+`)
-	for _, l := range kafkaconfig.ClientLibraries() {
+	for _, l := range kafkaconfig.ClientLibraries {
 		if !l.HasOwnNames() {
 			continue
 		}
@@ -68,7 +68,7 @@ func TestLibrariesGetTheirOwnNames(t *testing.T) {
 func TestWaysThatDependOnTheLibrary(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for _, l := range kafkaconfig.ClientLibraries() {
+	for _, l := range kafkaconfig.ClientLibraries {
 		if !l.HasOwnNames() {
 			continue
 		}

@@ -63,9 +63,9 @@ func recordMappings() []mappingRow {
 		},
 		{
 			names(metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines, metricname.RegionsLost),
-			mapping{explainedBy: LossMetrics()},
+			mapping{explainedBy: LossMetrics},
 		},
-		{names(metricname.RecordsDelivered), mapping{explainedBy: append(LossMetrics(), lag)}},
+		{names(metricname.RecordsDelivered), mapping{explainedBy: append(slices.Clip(LossMetrics), lag)}},
 		{names(metricname.RecordsAcked, metricname.ProduceSuccess), mapping{explainedBy: failedSends}},
 		{names(metricname.RecordsPhantom), mapping{explainedBy: names(stall), intro: "producers gave up on " +
 			"records that a leader had written"}},
@@ -81,7 +81,7 @@ func recordMappings() []mappingRow {
 			"longer than delete.retention.ms"}},
 		{
 			names(metricname.RequestsAvailability, metricname.RequestsAnswered, metricname.RolloutUsersAffected),
-			mapping{explainedBy: UnansweredRequestMetrics(), describe: situation.describeRequests},
+			mapping{explainedBy: UnansweredRequestMetrics, describe: situation.describeRequests},
 		},
 		{
 			names(metricname.RequestsInFlightAtEnd, metricname.ServiceBusy),

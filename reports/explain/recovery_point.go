@@ -143,7 +143,7 @@ func (s situation) describeLagBelowPeak() (text string) {
 				longest = seconds
 				text = fmt.Sprintf("; %s was about %s behind when its cluster failed, "+
 					"and had spent the largest part of that time %s",
-					g.Name, format.RoundedSeconds(seconds), activities()[reason])
+					g.Name, format.RoundedSeconds(seconds), activities[reason])
 			}
 		}
 	}

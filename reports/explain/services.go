@@ -113,7 +113,7 @@ func (s situation) describeRequests() string {
 		}
 		return joinSentences(text, s.describeValidator(q, f.At))
 	}
-	return cmp.Or(s.causeOf(MetricWithLargestMean(s.set, UnansweredRequestMetrics())).why, s.describeBusiestService())
+	return cmp.Or(s.causeOf(MetricWithLargestMean(s.set, UnansweredRequestMetrics)).why, s.describeBusiestService())
 }
 
 // describeValidator explains what delayed or prevented the rollback after a fault.
@@ -139,7 +139,7 @@ func (s situation) describeWindows() string {
 	s = s.worst()
 	label := metricname.OfGroup(s.group.Name)
 	value := func(metric string) float64 { return s.set.MeanOrZero(metric + label) }
-	loss := MetricWithLargestMean(s.set, LossMetrics())
+	loss := MetricWithLargestMean(s.set, LossMetrics)
 	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost),
 		value(metricname.WindowsWrongDuplicated)
 	// A lost record and a late one can both split a session, remove its stop event or empty a window.

@@ -13,31 +13,31 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// LossMetrics returns the names of the metrics that count lost records, the most severe first.
-func LossMetrics() (names []string) {
-	for _, outcome := range eventlog.LossOutcomes() {
+// LossMetrics holds the names of the metrics that count lost records, the most severe first.
+var LossMetrics = buildLossMetrics()
+
+func buildLossMetrics() (names []string) {
+	for _, outcome := range eventlog.LossOutcomes {
 		names = append(names, outcome.MetricName())
 	}
 	return names
 }
 
-// DuplicateMetrics returns the names of the metrics that count duplicated records.
-func DuplicateMetrics() []string {
-	return []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}
-}
+// DuplicateMetrics lists the names of the metrics that count duplicated records.
+var DuplicateMetrics = []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}
 
-// UnansweredRequestMetrics returns the names of the metrics that count requests without a response.
-func UnansweredRequestMetrics() []string {
-	return []string{metricname.RequestsDropped, metricname.RequestsFailed}
-}
+// UnansweredRequestMetrics lists the names of the metrics that count requests without a response.
+var UnansweredRequestMetrics = []string{metricname.RequestsDropped, metricname.RequestsFailed}
 
-// WindowMetrics returns the names of the metrics that count wrong and missing window results.
-func WindowMetrics() []string { return []string{metricname.WindowsWrong, metricname.WindowsMissing} }
+// WindowMetrics lists the names of the metrics that count wrong and missing window results.
+var WindowMetrics = []string{metricname.WindowsWrong, metricname.WindowsMissing}
 
-// ExplainableMetrics returns the names of the loss, duplicate, stall and lag metrics.
-func ExplainableMetrics() []string {
-	return slices.Concat(LossMetrics(), DuplicateMetrics(), []string{metricname.ProduceStall, metricname.LagTime})
-}
+// ExplainableMetrics lists the names of the loss, duplicate, stall and lag metrics.
+var ExplainableMetrics = slices.Concat(
+	LossMetrics,
+	DuplicateMetrics,
+	[]string{metricname.ProduceStall, metricname.LagTime},
+)
 
 // MetricWithLargestMean returns the name in metrics whose mean over all runs is largest, or "" if no mean is
 // positive.
@@ -71,8 +71,8 @@ func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
 		}
 	}
 	add(metricname.RecordsLostAcked)
-	add(MetricWithLargestMean(set, LossMetrics()))
-	for _, metric := range slices.Concat(LossMetrics(), []string{metricname.ProduceStall}, DuplicateMetrics(),
+	add(MetricWithLargestMean(set, LossMetrics))
+	for _, metric := range slices.Concat(LossMetrics, []string{metricname.ProduceStall}, DuplicateMetrics,
 		[]string{metricname.LagTime}) {
 		add(metric)
 	}
@@ -107,17 +107,20 @@ const minLagToStallRatio = 3
 // before the loss of acknowledged records, because neither causes an error in the application.
 func isSkipTheMainLoss(set *result.Set) bool {
 	const minRatio = 10
-	others := slices.DeleteFunc(LossMetrics(), func(name string) bool { return name == metricname.RecordsLostSkipped })
+	others := slices.DeleteFunc(
+		slices.Clone(LossMetrics),
+		func(name string) bool { return name == metricname.RecordsLostSkipped },
+	)
 	return set.MeanOrZero(metricname.RecordsLostSkipped) > minRatio*set.MeanOrZero(MetricWithLargestMean(set, others))
 }
 
 // metricsByPriority returns the metrics of a result without a failed objective, the most important first.
 func metricsByPriority(set *result.Set) []string {
-	metrics := []string{MetricWithLargestMean(set, WindowMetrics())}
+	metrics := []string{MetricWithLargestMean(set, WindowMetrics)}
 	if isSkipTheMainLoss(set) {
 		metrics = append(metrics, metricname.RecordsLostSkipped)
 	}
-	metrics = slices.Concat(metrics, LossMetrics(), UnansweredRequestMetrics(), []string{metricname.RequestsWrong})
+	metrics = slices.Concat(metrics, LossMetrics, UnansweredRequestMetrics, []string{metricname.RequestsWrong})
 	if set.IsCleanerBehind() {
 		metrics = append(metrics, metricname.CompactionBacklog)
 	}
@@ -128,7 +131,7 @@ func metricsByPriority(set *result.Set) []string {
 	if set.MaxOrZero(metricname.LagTime) > minLagToStallRatio*set.MaxOrZero(metricname.ProduceStall) {
 		metrics = append(metrics, metricname.LagTime)
 	}
-	return slices.Concat(metrics, []string{metricname.ProduceStall}, DuplicateMetrics(), []string{metricname.LagTime})
+	return slices.Concat(metrics, []string{metricname.ProduceStall}, DuplicateMetrics, []string{metricname.LagTime})
 }
 
 // SubjectOf returns the subject for the peak of a wait, for a count or for another figure. A metric without
@@ -353,7 +356,7 @@ func WorstRuns(set *result.Set) (runs []int) {
 	for _, i := range objectivesBeyondLimit(set) {
 		add(set.Objectives[i].Metric)
 	}
-	for _, metric := range slices.Concat(ExplainableMetrics(), UnansweredRequestMetrics()) {
+	for _, metric := range slices.Concat(ExplainableMetrics, UnansweredRequestMetrics) {
 		if set.MaxOrZero(metric) > 0 {
 			add(metric)
 		}

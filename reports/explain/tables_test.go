@@ -65,12 +65,12 @@ func TestEveryEventHasSentence(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	for _, e := range declaredEvents(t) {
-		if _, found := eventTable()[e]; !found || activities()[e.Reason()] == "" {
+		if _, found := eventTable[e]; !found || activities[e.Reason()] == "" {
 			t.Errorf("%s has no row in events.go, or its reason has no activity", e)
 			continue
 		}
 		side := wait.Producer
-		reasons := wait.Reasons()
+		reasons := wait.Reasons
 		if slices.Index(reasons, e.Reason()) >= slices.Index(reasons, wait.RemoteStorage) {
 			side = wait.Consumer
 		}
@@ -130,7 +130,7 @@ func TestSentencesThatDependOnConditions(t *testing.T) {
 func TestEveryWayHasSentence(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for _, w := range way.All() {
+	for _, w := range way.All {
 		if _, found := wayTable()[w]; !found {
 			t.Errorf("%s has no row in ways.go", w)
 			continue

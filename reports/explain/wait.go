@@ -39,7 +39,7 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	}
 	d := description{kind: string(first.Reason), startsWithName: startsWithGroup}
 	cause, rules := s.describeEvent(first.Events[0].State)
-	d.add(opening+" "+activities()[first.Reason]+s.giveCause(cause), rules)
+	d.add(opening+" "+activities[first.Reason]+s.giveCause(cause), rules)
 	d.causes = []string{cause}
 
 	rest := slices.DeleteFunc(parts[1:], func(p wait.ReasonPart) bool {
@@ -53,7 +53,7 @@ func (s situation) describeWait(only []wait.Reason, withSecond bool) description
 	}
 	second := &rest[max(0, eviction)]
 	text := "another " + format.WholePercent(s.wait.ShareOf(second.Seconds)) + " is spent " +
-		activities()[second.Reason]
+		activities[second.Reason]
 	cause, rules = s.describeEvent(second.Events[0].State)
 	d.add(text+textIf(eviction >= 0 || len(d.why) <= maxLengthForDetails, s.giveCause(cause)), rules)
 	return d
@@ -115,7 +115,7 @@ func isEviction(p wait.ReasonPart) bool {
 
 // describeEvent returns the clause that gives the cause of an event, and its rules.
 func (s situation) describeEvent(state wait.State) (string, []rule) {
-	row := eventTable()[state.Event]
+	row := eventTable[state.Event]
 	s = s.on(state.Side)
 	return row.because(s), s.forClients(row.rules...)
 }
@@ -171,33 +171,31 @@ func statisticName(s wait.Statistic) string {
 	return s.String()
 }
 
-// activities returns the words that complete "the time is spent" for each reason.
-func activities() map[wait.Reason]string {
-	return map[wait.Reason]string{
-		wait.NoProducer:     "in the outbox",
-		wait.Linger:         "waiting for batches to fill",
-		wait.Transaction:    "waiting for transactions",
-		wait.Connection:     "behind earlier requests",
-		wait.Link:           "on the network",
-		wait.DeadConnection: "waiting for an unresponsive broker",
-		wait.Quota:          "being throttled",
-		wait.NoLeader:       "waiting for a leader",
-		wait.MinISR:         "waiting for in-sync replicas",
-		wait.Replication:    "waiting for replication",
-		wait.BrokerCPU:      "waiting for a broker's CPU",
-		wait.BrokerDisk:     "waiting for a broker's disk",
-		wait.BrokerNetwork:  "waiting for a broker's network",
-		wait.RemoteStorage:  "reading from the object store",
-		wait.Rebalance:      "in rebalances",
-		wait.DeadMember:     "waiting for an unresponsive consumer",
-		wait.NoMember:       "without a consumer",
-		wait.Restore:        "restoring state",
-		wait.RecordLocks:    "waiting for record locks",
-		wait.FetchWait:      "waiting for fetches",
-		wait.Processing:     "processing records",
-		wait.Downstream:     "waiting for a dependency",
-		wait.Commit:         "waiting for commits",
-		wait.RetryBackoff:   "waiting for retries",
-		wait.Reprocessing:   "processing records again",
-	}
+// activities holds the words that complete "the time is spent" for each reason.
+var activities = map[wait.Reason]string{
+	wait.NoProducer:     "in the outbox",
+	wait.Linger:         "waiting for batches to fill",
+	wait.Transaction:    "waiting for transactions",
+	wait.Connection:     "behind earlier requests",
+	wait.Link:           "on the network",
+	wait.DeadConnection: "waiting for an unresponsive broker",
+	wait.Quota:          "being throttled",
+	wait.NoLeader:       "waiting for a leader",
+	wait.MinISR:         "waiting for in-sync replicas",
+	wait.Replication:    "waiting for replication",
+	wait.BrokerCPU:      "waiting for a broker's CPU",
+	wait.BrokerDisk:     "waiting for a broker's disk",
+	wait.BrokerNetwork:  "waiting for a broker's network",
+	wait.RemoteStorage:  "reading from the object store",
+	wait.Rebalance:      "in rebalances",
+	wait.DeadMember:     "waiting for an unresponsive consumer",
+	wait.NoMember:       "without a consumer",
+	wait.Restore:        "restoring state",
+	wait.RecordLocks:    "waiting for record locks",
+	wait.FetchWait:      "waiting for fetches",
+	wait.Processing:     "processing records",
+	wait.Downstream:     "waiting for a dependency",
+	wait.Commit:         "waiting for commits",
+	wait.RetryBackoff:   "waiting for retries",
+	wait.Reprocessing:   "processing records again",
 }

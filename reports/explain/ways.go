@@ -108,7 +108,7 @@ func wayTable() map[way.Way]wayRow {
 		all[w] = row
 	}
 	for _, more := range []map[way.Way]wayRow{
-		clusterLossWays(), producerWays(), skipWays(), redeliveryWays(), requestWays(),
+		clusterLossWays, producerWays(), skipWays, redeliveryWays(), requestWays(),
 	} {
 		maps.Copy(all, more)
 	}
@@ -175,22 +175,20 @@ func logWays() map[way.Way]wayRow {
 	}
 }
 
-func clusterLossWays() map[way.Way]wayRow {
-	return map[way.Way]wayRow{
-		way.NotMirrored: how(situation.describeUnmirrored, mirrorRule).afterBacklog(),
-		way.UnreadInLostCluster: how(func(s situation) string {
-			return "all brokers lost their data before " + cmp.Or(s.group.Name, "a lagging group") +
-				" had read the records"
-		}, pageCacheRule).afterBacklog(),
-		way.RetentionTime: how(func(s situation) string {
-			return setting("retention.ms", duration(s.topic.Config.RetentionTime)) + " deleted unread records of " +
-				s.topic.Name
-		}, retentionRule).afterLag(),
-		way.RetentionSize: how(func(s situation) string {
-			return setting("retention.bytes", size(s.topic.Config.RetentionBytes)) + " deleted unread records of " +
-				s.topic.Name
-		}, retentionRule).afterLag(),
-	}
+var clusterLossWays = map[way.Way]wayRow{
+	way.NotMirrored: how(situation.describeUnmirrored, mirrorRule).afterBacklog(),
+	way.UnreadInLostCluster: how(func(s situation) string {
+		return "all brokers lost their data before " + cmp.Or(s.group.Name, "a lagging group") +
+			" had read the records"
+	}, pageCacheRule).afterBacklog(),
+	way.RetentionTime: how(func(s situation) string {
+		return setting("retention.ms", duration(s.topic.Config.RetentionTime)) + " deleted unread records of " +
+			s.topic.Name
+	}, retentionRule).afterLag(),
+	way.RetentionSize: how(func(s situation) string {
+		return setting("retention.bytes", size(s.topic.Config.RetentionBytes)) + " deleted unread records of " +
+			s.topic.Name
+	}, retentionRule).afterLag(),
 }
 
 func producerWays() map[way.Way]wayRow {
@@ -262,33 +260,31 @@ func ofGroup(text string) func(situation) string {
 	}
 }
 
-func skipWays() map[way.Way]wayRow {
-	return map[way.Way]wayRow{
-		way.CommittedBeforeProcessing: how(situation.describeEarlyCommit, resumeRule),
-		way.StoredBeforeProcessing:    how(situation.describeBackgroundCommit, offsetStoreRule, resumeRule),
-		way.ProcessingFailed:          how(ofGroup("$group skips the records that it fails to process"), resumeRule),
-		way.DeliveryLimit: how(func(s situation) string {
-			return fmt.Sprintf("share group %s archives a record that is not accepted within %s deliveries",
-				s.group.Name, setting("share.delivery.count.limit", format.Int(s.group.Config.Share.DeliveryLimit)))
-		}, lockRule),
-		way.NewPartitions: how(func(s situation) string {
-			return fmt.Sprintf("producers wrote to the new partitions before %s discovered them, which takes up "+
-				"to %s. It then skipped those records because of %s",
-				s.group.Name, s.metadataMaxAge(), s.describeReset())
-		}, newPartitionRule, offsetResetRule).like(wait.UnknownPartition),
-		way.NoCommittedOffset: how(ofGroup("$group had no committed offset for a partition, so $reset decided "+
-			"where it started"), offsetResetRule),
-		way.OffsetOutOfRange: how(ofGroup("the position of $group was no longer in the log, so $reset moved it"),
-			offsetResetRule),
-		way.OffsetsReused: how(ofGroup("after a log was truncated, new records got offsets that $group had "+
-			"already passed"), reusedOffsetRule),
-		way.ClusterSwitch: how(ofGroup("$group switched to another cluster, and resumed there at offsets that differ "+
-			"from its position"),
-			offsetTranslationRule),
-		way.UntranslatedOffsets: how(ofGroup("$group switched to another cluster without translated offsets, and "+
-			"started at one end of the log"),
-			offsetTranslationRule, offsetResetRule),
-	}
+var skipWays = map[way.Way]wayRow{
+	way.CommittedBeforeProcessing: how(situation.describeEarlyCommit, resumeRule),
+	way.StoredBeforeProcessing:    how(situation.describeBackgroundCommit, offsetStoreRule, resumeRule),
+	way.ProcessingFailed:          how(ofGroup("$group skips the records that it fails to process"), resumeRule),
+	way.DeliveryLimit: how(func(s situation) string {
+		return fmt.Sprintf("share group %s archives a record that is not accepted within %s deliveries",
+			s.group.Name, setting("share.delivery.count.limit", format.Int(s.group.Config.Share.DeliveryLimit)))
+	}, lockRule),
+	way.NewPartitions: how(func(s situation) string {
+		return fmt.Sprintf("producers wrote to the new partitions before %s discovered them, which takes up "+
+			"to %s. It then skipped those records because of %s",
+			s.group.Name, s.metadataMaxAge(), s.describeReset())
+	}, newPartitionRule, offsetResetRule).like(wait.UnknownPartition),
+	way.NoCommittedOffset: how(ofGroup("$group had no committed offset for a partition, so $reset decided "+
+		"where it started"), offsetResetRule),
+	way.OffsetOutOfRange: how(ofGroup("the position of $group was no longer in the log, so $reset moved it"),
+		offsetResetRule),
+	way.OffsetsReused: how(ofGroup("after a log was truncated, new records got offsets that $group had "+
+		"already passed"), reusedOffsetRule),
+	way.ClusterSwitch: how(ofGroup("$group switched to another cluster, and resumed there at offsets that differ "+
+		"from its position"),
+		offsetTranslationRule),
+	way.UntranslatedOffsets: how(ofGroup("$group switched to another cluster without translated offsets, and "+
+		"started at one end of the log"),
+		offsetTranslationRule, offsetResetRule),
 }
 
 func redeliveryWays() map[way.Way]wayRow {

@@ -48,7 +48,7 @@ func (c *change) valueAt(rung int) value { return c.values[min(rung, len(c.value
 
 // findCandidates returns the candidates for the problem at some sites, the most promising first.
 func findCandidates(sites []*site, g *goal) (all []*candidate) {
-	table := settings()
+	table := settings
 	for i := range table {
 		c := &candidate{setting: &table[i], row: i, class: table[i].class(), hasTarget: map[string]bool{}}
 		for _, s := range sites {
@@ -109,7 +109,7 @@ func (c *candidate) addSite(s *site, g *goal) {
 		return
 	}
 	c.share = cmp.Or(c.share, min(1, total))
-	for _, side := range sides() {
+	for _, side := range sides {
 		if s.shareOf(c.setting, side) < minShare*total {
 			continue
 		}

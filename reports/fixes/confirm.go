@@ -198,7 +198,7 @@ func countIn(run rerun.Run, metrics ...string) (total float64) {
 // lossIn returns the lost records and the unanswered requests of a run.
 func lossIn(run rerun.Run) float64 {
 	return countIn(run,
-		append(result.LostRecordMetricNames(), metricname.RequestsFailed, metricname.RequestsDropped)...)
+		append(slices.Clip(result.LostRecordMetricNames), metricname.RequestsFailed, metricname.RequestsDropped)...)
 }
 
 // movesProblem reports whether a change only trades the problem for lost records, for another kind of loss, or for

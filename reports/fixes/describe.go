@@ -454,7 +454,7 @@ func describeDelayed(m rerun.Measure) string {
 // returns "" unless the fix prevents at least half of the loss.
 func describePreventedLoss(st *step, m rerun.Measure) string {
 	var before, after float64
-	for _, loss := range result.LostRecordMetricNames() {
+	for _, loss := range result.LostRecordMetricNames {
 		count := rerun.MeasureOf(loss, wait.Mean)
 		before, after = before+st.round.from.estimate(count), after+st.variant.estimate(count)
 	}

@@ -14,7 +14,7 @@ import (
 
 // findCreatorsOfDuplicates replaces the groups and producers of a site with those that created its duplicates.
 func (s *site) findCreatorsOfDuplicates() {
-	if len(s.ways) == 0 || !hasPrefix(s.metric, explain.DuplicateMetrics()...) {
+	if len(s.ways) == 0 || !hasPrefix(s.metric, explain.DuplicateMetrics...) {
 		return
 	}
 	name, hasGroup := result.LabelValue(s.metric, "group")

@@ -61,7 +61,7 @@ func (s *search) measureEffect(st *step, m rerun.Measure) *result.FixEffect {
 	for _, run := range v.runs {
 		sets = append(sets, run.Set)
 	}
-	for _, loss := range result.LostRecordMetricNames() {
+	for _, loss := range result.LostRecordMetricNames {
 		limit := rerun.Limit{Measure: rerun.MeasureOf(loss, wait.Mean)}
 		mean := v.estimate(limit.Measure)
 		if mean == 0 {

@@ -82,7 +82,7 @@ func isFixEffectReproduced(t *testing.T, c *reruntest.Case, fix *result.Fix, see
 
 // worstProblem returns the first kind of loss that a result has, or else a stall or lag of at least a second.
 func worstProblem(set *result.Set) string {
-	for _, metric := range result.LostRecordMetricNames() {
+	for _, metric := range result.LostRecordMetricNames {
 		if set.MeanOrZero(metric) > 0 {
 			return metric
 		}

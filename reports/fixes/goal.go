@@ -117,7 +117,7 @@ func (g *goal) problemIn(run rerun.Run) string {
 		return g.reported.Metric
 	}
 	_, labels := result.SplitMetricName(g.reported.Metric)
-	return slices.MaxFunc(result.LostRecordMetricNames(), func(a, b string) int {
+	return slices.MaxFunc(result.LostRecordMetricNames, func(a, b string) int {
 		return cmp.Compare(run.Set.MeanOrZero(a+labels), run.Set.MeanOrZero(b+labels))
 	}) + labels
 }
@@ -167,7 +167,7 @@ func (s *search) nextGoal(v *variant, met *goal) *goal {
 			return &goal{Limit: limit, isObjective: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
 		}
 	}
-	for _, loss := range result.LostRecordMetricNames() {
+	for _, loss := range result.LostRecordMetricNames {
 		m := rerun.MeasureOf(loss, wait.Mean)
 		if isLoss(met.reported.Metric) && loss != met.reported.Name() && v.estimate(m) > 0 {
 			return goalWithoutObjective(m, v)

@@ -15,7 +15,7 @@ import (
 func TestEveryLibraryAcceptsItsFixes(t *testing.T) {
 	t.Parallel()
 	clients := []string{"kafka-python, client_version: 2.0.2", "kafka-python, client_version: 2.2.0"}
-	for _, l := range kafkaconfig.ClientLibraries() {
+	for _, l := range kafkaconfig.ClientLibraries {
 		clients = append(clients, l.Name())
 	}
 	for _, client := range clients {
@@ -39,7 +39,7 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, client: %[1]s}
 				ofBusyGroup:    group,
 			}
 			checked := 0
-			for _, row := range settings() {
+			for _, row := range settings {
 				if x := targets[row.scope]; x != nil {
 					x.maxDelay = unlimited
 					c := &candidate{setting: &row, hasTarget: map[string]bool{}}

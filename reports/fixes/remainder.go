@@ -31,7 +31,7 @@ func (r *round) describeRemainder(c *candidate, changed *scenario.Spec, run reru
 // and the change.
 func (r *round) describeLaterFullDisk(changed *scenario.Spec) string {
 	s := r.sites[0]
-	disks := &setting{events: fullDisks(), metrics: diskMetrics(), scope: ofCluster}
+	disks := &setting{events: fullDisks, metrics: diskMetrics, scope: ofCluster}
 	cluster := s.clusterOn(wait.Producer)
 	at, fills := parse.TimeUntilDiskIsFull(changed, cluster)
 	if !fills || at < changed.Duration { // The run itself shows whether a disk fills earlier.

@@ -268,7 +268,7 @@ func adviceFor(s *site) string {
 		return "keep acknowledged records at their source for a few seconds, and send them again after a failover. " +
 			"The loss is under 1 s of traffic, and even groups and mirrors that keep up have records in transit"
 	}
-	for _, a := range applicationAdvice() {
+	for _, a := range applicationAdvice {
 		if len(s.ways) > 0 && slices.Contains(a.ways, s.ways[0].Way) {
 			return a.text
 		}

@@ -63,21 +63,19 @@ type setting struct {
 	losesRecords bool
 }
 
-// settings returns the table. Among rows of the same class that govern equally large parts of a problem, the
+// settings lists the table. Among rows of the same class that govern equally large parts of a problem, the
 // earlier one is tried first.
-func settings() []setting {
-	return slices.Concat(
-		batchingSettings(), socketSettings(), quotaSettings(), durabilitySettings(),
-		libraryProducerSettings(), producerTimeoutSettings(), producerBufferSettings(), outboxSettings(),
-		transactionSettings(), failoverSettings(), availabilitySettings(), replicationSettings(), operationSettings(),
-		groupSwitchSettings(), operatorSettings(), windowSettings(), libraryCommitSettings(), libraryGroupSettings(),
-		pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
-		pipelineSettings(), failingRecordSettings(), stateSettings(), shareSettings(),
-		autoscalerLimitSettings(), autoscalerSpeedSettings(), groupSizeSettings(), podSettings(), parallelismSettings(),
-		brokerLoadSettings(), hardwareSettings(), cleanerSettings(), tieredSettings(), retentionSettings(),
-		serviceSettings(), callerSettings(), rolloutSettings(),
-	)
-}
+var settings = slices.Concat(
+	batchingSettings, socketSettings(), quotaSettings(), durabilitySettings(),
+	libraryProducerSettings(), producerTimeoutSettings, producerBufferSettings(), outboxSettings(),
+	transactionSettings(), failoverSettings(), availabilitySettings, replicationSettings, operationSettings(),
+	groupSwitchSettings(), operatorSettings(), windowSettings(), libraryCommitSettings, libraryGroupSettings(),
+	pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
+	pipelineSettings(), failingRecordSettings(), stateSettings(), shareSettings(),
+	autoscalerLimitSettings(), autoscalerSpeedSettings(), groupSizeSettings(), podSettings(), parallelismSettings(),
+	brokerLoadSettings(), hardwareSettings(), cleanerSettings(), tieredSettings(), retentionSettings(),
+	serviceSettings(), callerSettings, rolloutSettings(),
+)
 
 // An advice is for ways that no setting of a scenario prevents completely.
 type advice struct {
@@ -85,31 +83,29 @@ type advice struct {
 	text string
 }
 
-func applicationAdvice() []advice {
-	return []advice{
-		{
-			ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction},
-			"keep each record in durable storage, such as an outbox table, until it is acknowledged. " +
-				"No Kafka setting protects records that a crashed producer had not sent",
+var applicationAdvice = []advice{
+	{
+		ways{way.ProducerCrash, way.ProducerDown, way.AbandonedTransaction},
+		"keep each record in durable storage, such as an outbox table, until it is acknowledged. " +
+			"No Kafka setting protects records that a crashed producer had not sent",
+	},
+	{
+		ways{way.SeveralRoutes},
+		"forward the records on only one route, or deduplicate them by their ID where the routes meet",
+	},
+	{ways{way.NoLeader}, "resend the record from the application, or use a client library that waits for a leader"},
+	{ways{way.NonRetriableError}, "resend the record from the application. No producer setting retries this error"},
+	{
+		ways{
+			way.SentAgainDespiteIdempotence,
+			way.RelayedAgain,
+			way.ConsumerCrash,
+			way.RetryRewind,
+			way.AcknowledgementLost,
 		},
-		{
-			ways{way.SeveralRoutes},
-			"forward the records on only one route, or deduplicate them by their ID where the routes meet",
-		},
-		{ways{way.NoLeader}, "resend the record from the application, or use a client library that waits for a leader"},
-		{ways{way.NonRetriableError}, "resend the record from the application. No producer setting retries this error"},
-		{
-			ways{
-				way.SentAgainDespiteIdempotence,
-				way.RelayedAgain,
-				way.ConsumerCrash,
-				way.RetryRewind,
-				way.AcknowledgementLost,
-			},
-			"make processing idempotent, for example by deduplicating records by their ID. " +
-				"At-least-once delivery repeats records after a failure",
-		},
-	}
+		"make processing idempotent, for example by deduplicating records by their ID. " +
+			"At-least-once delivery repeats records after a failure",
+	},
 }
 
 // A value is a setting's value: a number in base units, or else a text.

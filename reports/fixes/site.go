@@ -288,12 +288,12 @@ func sideOf(w way.Way) wait.Side {
 	return wait.Producer
 }
 
-// sides returns the clients for which a record can wait.
-func sides() []wait.Side { return []wait.Side{wait.Producer, wait.Consumer, wait.Forwarder} }
+// sides lists the clients for which a record can wait.
+var sides = []wait.Side{wait.Producer, wait.Consumer, wait.Forwarder}
 
 // totalShareOf is like shareOf, for all sides together.
 func (s *site) totalShareOf(row *setting) (total float64) {
-	for _, side := range sides() {
+	for _, side := range sides {
 		total += s.shareOf(row, side)
 	}
 	return total

@@ -329,47 +329,45 @@ func healthyResponseTime(spec *scenario.Spec, service int) (total float64) {
 	return total
 }
 
-func callerSettings() []setting {
-	return []setting{
-		{
-			ways: ways{
-				way.ServiceError,
-				way.ServiceDown,
-				way.SlowService,
-				way.ThreadsExhausted,
-				way.PublishTimeout,
-				way.PublishFailed,
-			},
-			scope:    ofCaller,
-			key:      "retries",
-			current:  func(t *target) float64 { return float64(t.caller.Retries) },
-			ladder:   up(2, 5).first(1),
-			action:   "allow {to} retries for the requests of {name}",
-			tradeOff: "more calls to a slow service, which can keep it from recovering",
+var callerSettings = []setting{
+	{
+		ways: ways{
+			way.ServiceError,
+			way.ServiceDown,
+			way.SlowService,
+			way.ThreadsExhausted,
+			way.PublishTimeout,
+			way.PublishFailed,
 		},
-		{
-			ways:    ways{way.SlowService, way.ThreadsExhausted},
-			scope:   ofCaller,
-			key:     "timeout",
-			unit:    duration,
-			current: func(t *target) float64 { return t.caller.Timeout.Seconds() },
-			ladder: func(t *target, from float64, u valueUnit) []value {
-				return up(u.round(2*healthyResponseTime(t.spec, t.caller.To)))(t, from, u)
-			},
-			action:   "set a timeout of {to} for the requests of {name} instead of {from}",
-			tradeOff: "callers wait longer for a response that may never come",
+		scope:    ofCaller,
+		key:      "retries",
+		current:  func(t *target) float64 { return float64(t.caller.Retries) },
+		ladder:   up(2, 5).first(1),
+		action:   "allow {to} retries for the requests of {name}",
+		tradeOff: "more calls to a slow service, which can keep it from recovering",
+	},
+	{
+		ways:    ways{way.SlowService, way.ThreadsExhausted},
+		scope:   ofCaller,
+		key:     "timeout",
+		unit:    duration,
+		current: func(t *target) float64 { return t.caller.Timeout.Seconds() },
+		ladder: func(t *target, from float64, u valueUnit) []value {
+			return up(u.round(2*healthyResponseTime(t.spec, t.caller.To)))(t, from, u)
 		},
-		{
-			metrics:  metrics{metricname.RequestsDropped},
-			scope:    ofCaller,
-			when:     func(t *target) bool { return t.caller.Retries > 0 },
-			key:      "buffer",
-			current:  func(t *target) float64 { return max(1, float64(t.caller.Buffer)) },
-			ladder:   times(3, 10, 30),
-			action:   "buffer {to} requests of {name} for retry instead of {from}",
-			tradeOff: "more memory, and a burst of retries when the services recover",
-		},
-	}
+		action:   "set a timeout of {to} for the requests of {name} instead of {from}",
+		tradeOff: "callers wait longer for a response that may never come",
+	},
+	{
+		metrics:  metrics{metricname.RequestsDropped},
+		scope:    ofCaller,
+		when:     func(t *target) bool { return t.caller.Retries > 0 },
+		key:      "buffer",
+		current:  func(t *target) float64 { return max(1, float64(t.caller.Buffer)) },
+		ladder:   times(3, 10, 30),
+		action:   "buffer {to} requests of {name} for retry instead of {from}",
+		tradeOff: "more memory, and a burst of retries when the services recover",
+	},
 }
 
 func rolloutSettings() []setting {

@@ -91,92 +91,90 @@ func failoverSettings() []setting {
 	}
 }
 
-func availabilitySettings() []setting {
-	return []setting{
-		{
-			events:   events{wait.NoReplica, wait.TooFewReplicas},
-			metrics:  metrics{metricname.UnderMinISRTime},
-			scope:    ofTopic,
-			when:     hasAutomaticAssignment,
-			key:      "replication_factor",
-			current:  replicationFactor,
-			ladder:   moreReplicas,
-			with:     brokersFor,
-			action:   "raise replication_factor of {target} from {from} to {to}",
-			benefit:  "enough replicas then remain when brokers are down",
-			tradeOff: extraReplica,
+var availabilitySettings = []setting{
+	{
+		events:   events{wait.NoReplica, wait.TooFewReplicas},
+		metrics:  metrics{metricname.UnderMinISRTime},
+		scope:    ofTopic,
+		when:     hasAutomaticAssignment,
+		key:      "replication_factor",
+		current:  replicationFactor,
+		ladder:   moreReplicas,
+		with:     brokersFor,
+		action:   "raise replication_factor of {target} from {from} to {to}",
+		benefit:  "enough replicas then remain when brokers are down",
+		tradeOff: extraReplica,
+	},
+	{
+		events: events{wait.NoReplica, wait.TooFewReplicas}, scope: ofCluster,
+		when: func(t *target) bool {
+			return t.spec.Duration.Seconds() >= hour || t.cluster.FullLogs // Only large logs take long to recover.
 		},
-		{
-			events: events{wait.NoReplica, wait.TooFewReplicas}, scope: ofCluster,
-			when: func(t *target) bool {
-				return t.spec.Duration.Seconds() >= hour || t.cluster.FullLogs // Only large logs take long to recover.
+		key: "config.num.recovery.threads.per.data.dir", ladder: times(2, 4),
+		benefit: "a crashed broker recovers its logs sooner", tradeOff: "more disk traffic while a broker starts",
+	},
+	{
+		events: events{wait.TooFewReplicas},
+		scope:  ofTopic,
+		when:   func(t *target) bool { return t.topic.NeedsAllReplicasForMinISR() },
+		choices: []setting{
+			{
+				when: func(t *target) bool { return t.topic.ReplicationFactor < safeReplicationFactor },
+				key:  "replication_factor", current: replicationFactor, ladder: up(safeReplicationFactor),
+				action: "raise replication_factor of {target} to {to}",
 			},
-			key: "config.num.recovery.threads.per.data.dir", ladder: times(2, 4),
-			benefit: "a crashed broker recovers its logs sooner", tradeOff: "more disk traffic while a broker starts",
-		},
-		{
-			events: events{wait.TooFewReplicas},
-			scope:  ofTopic,
-			when:   func(t *target) bool { return t.topic.NeedsAllReplicasForMinISR() },
-			choices: []setting{
-				{
-					when: func(t *target) bool { return t.topic.ReplicationFactor < safeReplicationFactor },
-					key:  "replication_factor", current: replicationFactor, ladder: up(safeReplicationFactor),
-					action: "raise replication_factor of {target} to {to}",
-				},
-				{
-					key:     "config.min.insync.replicas",
-					current: replicationFactor,
-					action:  "lower min.insync.replicas of {target} by 1",
-					ladder:  func(_ *target, from float64, _ valueUnit) []value { return []value{{number: from - 1}} },
-				},
+			{
+				key:     "config.min.insync.replicas",
+				current: replicationFactor,
+				action:  "lower min.insync.replicas of {target} by 1",
+				ladder:  func(_ *target, from float64, _ valueUnit) []value { return []value{{number: from - 1}} },
 			},
-			weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
-			tradeOff:     extraReplica,
-			losesRecords: true,
 		},
-		{
-			events:       events{wait.TooFewReplicas},
-			metrics:      metrics{metricname.UnderMinISRTime},
-			scope:        ofTopic,
-			key:          "config.min.insync.replicas",
-			current:      func(t *target) float64 { return float64(t.topic.EffectiveMinISR()) },
-			ladder:       down(4, 3, 2, 1).first(2),
-			benefit:      "writes continue with fewer replicas",
-			losesRecords: true,
-			weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
+		weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
+		tradeOff:     extraReplica,
+		losesRecords: true,
+	},
+	{
+		events:       events{wait.TooFewReplicas},
+		metrics:      metrics{metricname.UnderMinISRTime},
+		scope:        ofTopic,
+		key:          "config.min.insync.replicas",
+		current:      func(t *target) float64 { return float64(t.topic.EffectiveMinISR()) },
+		ladder:       down(4, 3, 2, 1).first(2),
+		benefit:      "writes continue with fewer replicas",
+		losesRecords: true,
+		weakens:      "writes are acknowledged with fewer replicas, so they are easier to lose",
+	},
+	{
+		events: events{wait.NoReplica},
+		scope:  ofTopic,
+		when: func(t *target) bool {
+			return !t.topic.Config.UncleanElection && t.topic.ReplicationFactor > 1
 		},
-		{
-			events: events{wait.NoReplica},
-			scope:  ofTopic,
-			when: func(t *target) bool {
-				return !t.topic.Config.UncleanElection && t.topic.ReplicationFactor > 1
-			},
-			key:          "config.unclean.leader.election.enable",
-			ladder:       to("true"),
-			benefit:      "any live replica can then become the leader",
-			weakens:      "records that the new leader lacks are lost, even if they were acknowledged",
-			losesRecords: true,
+		key:          "config.unclean.leader.election.enable",
+		ladder:       to("true"),
+		benefit:      "any live replica can then become the leader",
+		weakens:      "records that the new leader lacks are lost, even if they were acknowledged",
+		losesRecords: true,
+	},
+	{
+		events: events{wait.SilentFollower, wait.FollowerFetch, wait.TooFewReplicas, wait.ReplicaCatchUp},
+		scope:  ofProducer,
+		when: func(t *target) bool {
+			return t.producer.Config.Acks == scenario.AcksAll && !t.producer.Config.Transactional
 		},
-		{
-			events: events{wait.SilentFollower, wait.FollowerFetch, wait.TooFewReplicas, wait.ReplicaCatchUp},
-			scope:  ofProducer,
-			when: func(t *target) bool {
-				return t.producer.Config.Acks == scenario.AcksAll && !t.producer.Config.Transactional
-			},
-			key:    "config.acks",
-			ladder: to("1"),
-			with: func(t *target, _ value) overrides {
-				if kafkaconfig.HasSetting(t.producer.Settings, "enable.idempotence") || t.rejects("acks", "1") {
-					return overrides{t.set("config.enable.idempotence", "false")}
-				}
-				return nil
-			},
-			benefit:      "writes no longer wait for followers",
-			losesRecords: true,
-			weakens:      "acknowledged records are lost if the leader dies before they are replicated",
+		key:    "config.acks",
+		ladder: to("1"),
+		with: func(t *target, _ value) overrides {
+			if kafkaconfig.HasSetting(t.producer.Settings, "enable.idempotence") || t.rejects("acks", "1") {
+				return overrides{t.set("config.enable.idempotence", "false")}
+			}
+			return nil
 		},
-	}
+		benefit:      "writes no longer wait for followers",
+		losesRecords: true,
+		weakens:      "acknowledged records are lost if the leader dies before they are replicated",
+	},
 }
 
 func hasAutomaticAssignment(t *target) bool { return t.topic.Assignment == nil }
@@ -208,61 +206,59 @@ func brokersFor(t *target, replicas value) overrides {
 	return append(all, t.brokers().set("racks", "["+strings.Join(racks, ",")+"]"))
 }
 
-func replicationSettings() []setting {
-	return []setting{
-		{
-			events:   events{wait.SilentFollower, wait.FollowerFetch},
-			ways:     ways{way.LaggingFollower},
-			scope:    ofCluster,
-			key:      "config.replica.lag.time.max.ms",
-			unit:     millis,
-			ladder:   down(15*second, 10*second, 5*second),
-			benefit:  "a follower that falls behind leaves the ISR sooner",
-			tradeOff: "slow followers drop out of the ISR more often",
-		},
-		{
-			events: events{wait.SilentFollower, wait.FollowerFetch}, scope: ofCluster,
-			when: func(t *target) bool { return len(t.spec.Faults) > 0 },
-			key:  "config.replica.fetch.backoff.ms", unit: millis, ladder: down(100 * ms),
-			benefit: "a follower finds a new leader sooner", tradeOff: "followers retry failed fetches more often",
-		},
-		{
-			events:   events{wait.FollowerFetch},
-			scope:    ofCluster,
-			key:      "config.replica.fetch.min.bytes",
-			unit:     bytes,
-			ladder:   down(1),
-			benefit:  "the leader answers its followers at once",
-			tradeOff: "more fetch requests",
-		},
-		{
-			events:   events{wait.FollowerFetch, wait.ReplicaCatchUp},
-			scope:    ofCluster,
-			metrics:  metrics{metricname.UnderReplicatedTime, metricname.ReassignTime, metricname.RestartTime},
-			key:      "config.num.replica.fetchers",
-			ladder:   up(2, 4, 8),
-			benefit:  "followers fetch more partitions in parallel",
-			tradeOff: "more threads and connections on each broker",
-		},
-		{
-			events:   events{wait.FollowerFetch},
-			scope:    ofCluster,
-			key:      "config.replica.fetch.max.bytes",
-			unit:     bytes,
-			ladder:   up(1*mib, 4*mib, 8*mib),
-			benefit:  "each fetch of a follower carries more of a busy partition",
-			tradeOff: "more memory in the brokers",
-		},
-		{
-			events:   events{wait.ReplicaCatchUp},
-			scope:    ofCluster,
-			key:      "config.replica.fetch.response.max.bytes",
-			unit:     bytes,
-			ladder:   down(1 * mib),
-			benefit:  "new records wait behind less old data",
-			tradeOff: "more fetch requests, and a restarted broker catches up more slowly",
-		},
-	}
+var replicationSettings = []setting{
+	{
+		events:   events{wait.SilentFollower, wait.FollowerFetch},
+		ways:     ways{way.LaggingFollower},
+		scope:    ofCluster,
+		key:      "config.replica.lag.time.max.ms",
+		unit:     millis,
+		ladder:   down(15*second, 10*second, 5*second),
+		benefit:  "a follower that falls behind leaves the ISR sooner",
+		tradeOff: "slow followers drop out of the ISR more often",
+	},
+	{
+		events: events{wait.SilentFollower, wait.FollowerFetch}, scope: ofCluster,
+		when: func(t *target) bool { return len(t.spec.Faults) > 0 },
+		key:  "config.replica.fetch.backoff.ms", unit: millis, ladder: down(100 * ms),
+		benefit: "a follower finds a new leader sooner", tradeOff: "followers retry failed fetches more often",
+	},
+	{
+		events:   events{wait.FollowerFetch},
+		scope:    ofCluster,
+		key:      "config.replica.fetch.min.bytes",
+		unit:     bytes,
+		ladder:   down(1),
+		benefit:  "the leader answers its followers at once",
+		tradeOff: "more fetch requests",
+	},
+	{
+		events:   events{wait.FollowerFetch, wait.ReplicaCatchUp},
+		scope:    ofCluster,
+		metrics:  metrics{metricname.UnderReplicatedTime, metricname.ReassignTime, metricname.RestartTime},
+		key:      "config.num.replica.fetchers",
+		ladder:   up(2, 4, 8),
+		benefit:  "followers fetch more partitions in parallel",
+		tradeOff: "more threads and connections on each broker",
+	},
+	{
+		events:   events{wait.FollowerFetch},
+		scope:    ofCluster,
+		key:      "config.replica.fetch.max.bytes",
+		unit:     bytes,
+		ladder:   up(1*mib, 4*mib, 8*mib),
+		benefit:  "each fetch of a follower carries more of a busy partition",
+		tradeOff: "more memory in the brokers",
+	},
+	{
+		events:   events{wait.ReplicaCatchUp},
+		scope:    ofCluster,
+		key:      "config.replica.fetch.response.max.bytes",
+		unit:     bytes,
+		ladder:   down(1 * mib),
+		benefit:  "new records wait behind less old data",
+		tradeOff: "more fetch requests, and a restarted broker catches up more slowly",
+	},
 }
 
 // operationSettings returns the rows for planned operations, which scenarios list as faults.
@@ -304,7 +300,7 @@ func operationSettings() []setting {
 		},
 		{
 			events:  events{wait.ReplicaCatchUp},
-			reasons: brokerResources(),
+			reasons: brokerResources,
 			scope:   ofFault,
 			when:    moves,
 			key:     "throttle",
@@ -319,7 +315,7 @@ func operationSettings() []setting {
 			tradeOff: "the reassignment takes longer",
 		},
 		{
-			metrics:  copyMetrics(),
+			metrics:  copyMetrics,
 			scope:    ofFault,
 			when:     moves,
 			key:      "throttle",
@@ -401,7 +397,7 @@ func operatorSettings() []setting {
 	const responseTime = 2 * minute // for an alert to fire, and for an operator or a script to act
 	return []setting{
 		{
-			reasons: append(brokerResources(), wait.Replication, wait.Link),
+			reasons: append(slices.Clip(brokerResources), wait.Replication, wait.Link),
 			scope:   ofSlowBroker,
 			unit:    duration,
 			with:    stopBroker,
@@ -414,7 +410,7 @@ func operatorSettings() []setting {
 				"and its partitions have one replica fewer until it has caught up",
 		},
 		{
-			metrics:  copyMetrics(),
+			metrics:  copyMetrics,
 			scope:    ofCluster,
 			when:     func(t *target) bool { return t.cluster.HasAutomaticBrokerReplacement() },
 			key:      "operator.throttle",

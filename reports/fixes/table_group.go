@@ -46,14 +46,14 @@ func pollSettings() []setting {
 	largerBatch.key = recordsPerCallKey // The smaller of the two keys applies.
 	return []setting{
 		{
-			events: append(evictions(), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
+			events: append(slices.Clip(evictions), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling,
 				wait.RebalanceAfterFailure),
 			ways: ways{way.PollIntervalExceeded}, scope: ofGroup,
 			key: "config.max.poll.records", current: recordsPerPoll, ladder: down(100, 20, 5, 1).first(2),
 			benefit: "each poll then finishes sooner", tradeOff: "more polls and commits",
 		},
 		{
-			events:   evictions(),
+			events:   evictions,
 			ways:     ways{way.PollIntervalExceeded, way.RebalanceTimeout},
 			scope:    ofGroup,
 			key:      "config.max.poll.interval.ms",

@@ -103,7 +103,7 @@ func libraryProducerSettings() []setting {
 	}
 }
 
-func evictions() events { return events{wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction} }
+var evictions = events{wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction}
 
 func heartbeatsBetweenRecords(t *target) bool { return consumerRules(t).HeartbeatsBetweenRecords }
 
@@ -112,62 +112,60 @@ func commitsEarlyByDefault(t *target) bool { return t.group.Config.Library.AutoO
 
 func commitsInEachCall(t *target) bool { return t.group.Config.Library.CommitsEachCall }
 
-func libraryCommitSettings() []setting {
-	return []setting{
-		{
-			events: events{wait.SyncCommit},
-			scope:  ofGroup,
-			when:   commitsInEachCall,
-			key:    "config.auto.commit.interval.ms",
-			unit:   millis,
-			ladder: up(1 * second),
-			with: func(t *target, _ value) overrides {
-				if t.group.SkipsRecordsByDefault() { // Otherwise a crash would skip more records than before.
-					return overrides{t.set("commit", "after_each_poll")}
-				}
-				return nil
-			},
-			actionFor: func(t *target) string {
-				if t.group.SkipsRecordsByDefault() {
-					return "in {target}, set {key} to {to}, " + t.vocabulary().ManualCommitHint()
-				}
-				return "set {key} to {to} for {target}"
-			},
-			namedKeys: []string{"commit"},
-			benefit:   "commits are then sent in the background",
-			tradeOff:  "a crash repeats the records since the last commit",
+var libraryCommitSettings = []setting{
+	{
+		events: events{wait.SyncCommit},
+		scope:  ofGroup,
+		when:   commitsInEachCall,
+		key:    "config.auto.commit.interval.ms",
+		unit:   millis,
+		ladder: up(1 * second),
+		with: func(t *target, _ value) overrides {
+			if t.group.SkipsRecordsByDefault() { // Otherwise a crash would skip more records than before.
+				return overrides{t.set("commit", "after_each_poll")}
+			}
+			return nil
 		},
-		{
-			events: events{wait.SyncCommit}, scope: ofGroup,
-			when: func(t *target) bool {
-				return t.group.Commit == scenario.CommitAfterEachPoll && consumerRules(t).ProcessesFetchedBatches
-			},
-			key: "config.enable.auto.commit", ladder: to("true"),
-			with:    func(t *target, _ value) overrides { return overrides{t.set("commit", "after_processing")} },
-			benefit: "the library then commits once per fetched batch", tradeOff: "a crash repeats up to one batch",
+		actionFor: func(t *target) string {
+			if t.group.SkipsRecordsByDefault() {
+				return "in {target}, set {key} to {to}, " + t.vocabulary().ManualCommitHint()
+			}
+			return "set {key} to {to} for {target}"
 		},
-		{
-			ways:   ways{way.CommittedBeforeProcessing, way.StoredBeforeProcessing},
-			scope:  ofGroup,
-			when:   commitsEarlyByDefault,
-			ladder: to("after_each_poll"),
-			with: func(t *target, v value) overrides {
-				if t.group.Delivery == scenario.AtMostOnce {
-					return overrides{t.set("delivery", "at_least_once")}
-				}
-				return overrides{t.override("commit", count, v)}
-			},
-			actionFor: func(t *target) string { return "in {target}, " + t.vocabulary().ManualCommitHint() },
-			tradeOff:  repeatsUncommitted,
+		namedKeys: []string{"commit"},
+		benefit:   "commits are then sent in the background",
+		tradeOff:  "a crash repeats the records since the last commit",
+	},
+	{
+		events: events{wait.SyncCommit}, scope: ofGroup,
+		when: func(t *target) bool {
+			return t.group.Commit == scenario.CommitAfterEachPoll && consumerRules(t).ProcessesFetchedBatches
 		},
-	}
+		key: "config.enable.auto.commit", ladder: to("true"),
+		with:    func(t *target, _ value) overrides { return overrides{t.set("commit", "after_processing")} },
+		benefit: "the library then commits once per fetched batch", tradeOff: "a crash repeats up to one batch",
+	},
+	{
+		ways:   ways{way.CommittedBeforeProcessing, way.StoredBeforeProcessing},
+		scope:  ofGroup,
+		when:   commitsEarlyByDefault,
+		ladder: to("after_each_poll"),
+		with: func(t *target, v value) overrides {
+			if t.group.Delivery == scenario.AtMostOnce {
+				return overrides{t.set("delivery", "at_least_once")}
+			}
+			return overrides{t.override("commit", count, v)}
+		},
+		actionFor: func(t *target) string { return "in {target}, " + t.vocabulary().ManualCommitHint() },
+		tradeOff:  repeatsUncommitted,
+	},
 }
 
 func libraryGroupSettings() []setting {
 	rebalanceTimeout := func(t *target) float64 { return t.group.Config.Library.RebalanceTimeout.Seconds() }
 	return []setting{
 		{
-			events: evictions(),
+			events: evictions,
 			ways:   ways{way.SessionExpired},
 			scope:  ofGroup,
 			when:   heartbeatsBetweenRecords,

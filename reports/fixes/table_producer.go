@@ -27,99 +27,97 @@ const (
 	largerBuffer     = "more memory per instance, and more records to lose if the producer crashes"
 )
 
-func batchingSettings() []setting {
-	return []setting{
-		{
-			events: events{wait.Lingering}, ways: ways{way.ProducerCrash}, scope: ofProducer,
-			key: "config.linger.ms", unit: millis, ladder: down(500*ms, 100*ms, 20*ms, 5*ms),
-			benefit: "batches are sent sooner", tradeOff: "smaller batches and more requests",
+var batchingSettings = []setting{
+	{
+		events: events{wait.Lingering}, ways: ways{way.ProducerCrash}, scope: ofProducer,
+		key: "config.linger.ms", unit: millis, ladder: down(500*ms, 100*ms, 20*ms, 5*ms),
+		benefit: "batches are sent sooner", tradeOff: "smaller batches and more requests",
+	},
+	// A mirror holds its records while it lingers. Up to the 100 ms of Kafka Streams, its round
+	// trips take about as long.
+	{
+		ways:     ways{way.NotMirrored},
+		scope:    ofProducer,
+		when:     func(t *target) bool { return t.producer.Config.Linger > 100*time.Millisecond },
+		key:      "config.linger.ms",
+		unit:     millis,
+		ladder:   down(100*ms, 20*ms, 5*ms),
+		benefit:  "records reach the other cluster sooner",
+		tradeOff: "smaller batches and more requests",
+	},
+	{
+		events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
+		key: "config.linger.ms", unit: millis,
+		ladder: up(20*ms, 50*ms, 100*ms, 200*ms).where(func(t *target, n float64) bool {
+			return n <= t.maxDelay/2
+		}),
+		benefit: "each request then carries more records", tradeOff: "each record waits longer for its batch",
+	},
+	{
+		events:   events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch},
+		scope:    ofProducer,
+		key:      "config.batch.size",
+		unit:     bytes,
+		ladder:   up(16*kib, 64*kib, 256*kib, 512*kib),
+		benefit:  "each request then carries more records",
+		tradeOff: "more memory in the producers",
+	},
+	{
+		events:   events{wait.EarlierRequests, wait.RoundTrip},
+		scope:    ofProducer,
+		when:     func(t *target) bool { return t.producer.Config.Idempotence && !t.rejects(maxInFlight, "5") },
+		key:      "config." + maxInFlight,
+		ladder:   up(5),
+		benefit:  "requests no longer wait for each other's round trips",
+		tradeOff: "more requests to repeat after an error",
+	},
+	{
+		events:  events{wait.EarlierRequests, wait.RoundTrip},
+		scope:   ofProducer,
+		when:    func(t *target) bool { return !t.producer.Config.Idempotence },
+		key:     "config." + maxInFlight,
+		ladder:  up(5),
+		benefit: "requests no longer wait for each other's round trips",
+		weakens: "without idempotence, a retry can reorder records",
+	},
+	{
+		reasons: reasons{wait.Connection, wait.Link},
+		metrics: metrics{metricname.ProduceRate},
+		scope:   ofProducer,
+		when: func(t *target) bool {
+			return t.producer.Rate.Shape != 0 || t.producer.Arrivals == scenario.SendAfterAck
 		},
-		// A mirror holds its records while it lingers. Up to the 100 ms of Kafka Streams, its round
-		// trips take about as long.
-		{
-			ways:     ways{way.NotMirrored},
-			scope:    ofProducer,
-			when:     func(t *target) bool { return t.producer.Config.Linger > 100*time.Millisecond },
-			key:      "config.linger.ms",
-			unit:     millis,
-			ladder:   down(100*ms, 20*ms, 5*ms),
-			benefit:  "records reach the other cluster sooner",
-			tradeOff: "smaller batches and more requests",
+		key:      "instances",
+		current:  func(t *target) float64 { return float64(t.producer.Instances) },
+		ladder:   times(2, 4, 8),
+		action:   "run {to} instances of {target} instead of {from}",
+		benefit:  "each has its own connections",
+		tradeOff: "more instances to run",
+		isPaid:   true,
+	},
+	{
+		events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica},
+		scope:  ofProducer,
+		when: func(t *target) bool {
+			return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable &&
+				!t.producer.Client.HasOwnNames() // Those libraries have no partitioner that observes the brokers.
 		},
-		{
-			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
-			key: "config.linger.ms", unit: millis,
-			ladder: up(20*ms, 50*ms, 100*ms, 200*ms).where(func(t *target, n float64) bool {
-				return n <= t.maxDelay/2
-			}),
-			benefit: "each request then carries more records", tradeOff: "each record waits longer for its batch",
-		},
-		{
-			events:   events{wait.EarlierRequests, wait.RoundTrip, wait.PacketLoss, wait.FollowerFetch},
-			scope:    ofProducer,
-			key:      "config.batch.size",
-			unit:     bytes,
-			ladder:   up(16*kib, 64*kib, 256*kib, 512*kib),
-			benefit:  "each request then carries more records",
-			tradeOff: "more memory in the producers",
-		},
-		{
-			events:   events{wait.EarlierRequests, wait.RoundTrip},
-			scope:    ofProducer,
-			when:     func(t *target) bool { return t.producer.Config.Idempotence && !t.rejects(maxInFlight, "5") },
-			key:      "config." + maxInFlight,
-			ladder:   up(5),
-			benefit:  "requests no longer wait for each other's round trips",
-			tradeOff: "more requests to repeat after an error",
-		},
-		{
-			events:  events{wait.EarlierRequests, wait.RoundTrip},
-			scope:   ofProducer,
-			when:    func(t *target) bool { return !t.producer.Config.Idempotence },
-			key:     "config." + maxInFlight,
-			ladder:  up(5),
-			benefit: "requests no longer wait for each other's round trips",
-			weakens: "without idempotence, a retry can reorder records",
-		},
-		{
-			reasons: reasons{wait.Connection, wait.Link},
-			metrics: metrics{metricname.ProduceRate},
-			scope:   ofProducer,
-			when: func(t *target) bool {
-				return t.producer.Rate.Shape != 0 || t.producer.Arrivals == scenario.SendAfterAck
-			},
-			key:      "instances",
-			current:  func(t *target) float64 { return float64(t.producer.Instances) },
-			ladder:   times(2, 4, 8),
-			action:   "run {to} instances of {target} instead of {from}",
-			benefit:  "each has its own connections",
-			tradeOff: "more instances to run",
-			isPaid:   true,
-		},
-		{
-			events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica},
-			scope:  ofProducer,
-			when: func(t *target) bool {
-				return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable &&
-					!t.producer.Client.HasOwnNames() // Those libraries have no partitioner that observes the brokers.
-			},
-			key:      "partitioner",
-			ladder:   to("avoid_unavailable"),
-			action:   "use the avoid_unavailable partitioner for {target}",
-			benefit:  "records without a key go to responsive partitions",
-			tradeOff: "uneven load on the partitions",
-		},
-		{
-			reasons: reasons{wait.Processing, wait.BrokerDisk, wait.BrokerCPU, wait.Link},
-			scope:   ofProducer,
-			when:    canSpreadRecords,
-			key:     "keys",
-			ladder:  to("none"),
-			action:  "remove the record keys of {target}",
-			benefit: "records then avoid hot and slow partitions",
-			weakens: "related records lose their order",
-		},
-	}
+		key:      "partitioner",
+		ladder:   to("avoid_unavailable"),
+		action:   "use the avoid_unavailable partitioner for {target}",
+		benefit:  "records without a key go to responsive partitions",
+		tradeOff: "uneven load on the partitions",
+	},
+	{
+		reasons: reasons{wait.Processing, wait.BrokerDisk, wait.BrokerCPU, wait.Link},
+		scope:   ofProducer,
+		when:    canSpreadRecords,
+		key:     "keys",
+		ladder:  to("none"),
+		action:  "remove the record keys of {target}",
+		benefit: "records then avoid hot and slow partitions",
+		weakens: "related records lose their order",
+	},
 }
 
 // canSpreadRecords reports whether a producer has keys that tie its records to hot or slow partitions, and that no
@@ -138,99 +136,97 @@ func canSpreadRecords(t *target) bool {
 		slices.ContainsFunc(t.spec.Faults, func(f scenario.Fault) bool { return !f.Target.IsSpecificClient() }))
 }
 
-func producerTimeoutSettings() []setting {
-	return []setting{
-		{
-			events: events{wait.RequestTimeout, wait.StaleMetadata}, scope: ofProducer,
-			key: "config.request.timeout.ms", unit: millis, ladder: down(10*second, 5*second, 2*second).first(2),
-			benefit: "it stops waiting for an unresponsive broker sooner", tradeOff: retriesDuplicate,
+var producerTimeoutSettings = []setting{
+	{
+		events: events{wait.RequestTimeout, wait.StaleMetadata}, scope: ofProducer,
+		key: "config.request.timeout.ms", unit: millis, ladder: down(10*second, 5*second, 2*second).first(2),
+		benefit: "it stops waiting for an unresponsive broker sooner", tradeOff: retriesDuplicate,
+	},
+	{
+		events:   events{wait.RequestTimeout, wait.StaleMetadata},
+		scope:    ofProducer,
+		key:      "config.socket.connection.setup.timeout.ms",
+		unit:     millis,
+		ladder:   down(2 * second),
+		benefit:  "it gives up connecting to a dead broker sooner",
+		tradeOff: "connections over a slow network fail more often",
+	},
+	{
+		events:   events{wait.StaleMetadata, wait.LeaderFailover},
+		scope:    ofProducer,
+		when:     hasSetting("metadata_min_age"),
+		key:      "client_options.metadata_min_age",
+		unit:     duration,
+		ladder:   down(1*second, 250*ms),
+		current:  func(t *target) float64 { return t.producer.Config.MetadataMinAge.Seconds() },
+		benefit:  "it finds a new leader sooner",
+		tradeOff: "more metadata requests during an outage",
+	},
+	{
+		events: events{wait.StaleMetadata}, scope: ofProducer,
+		key: "config.retry.backoff.max.ms", unit: millis, ladder: down(1*second, 250*ms).first(1),
+		benefit: "it tries the new leader sooner", tradeOff: "more retries during an outage",
+	},
+	{
+		ways:     ways{way.SentAgain, way.SentAgainDespiteIdempotence},
+		scope:    ofProducer,
+		key:      "config.request.timeout.ms",
+		unit:     millis,
+		ladder:   up(10*second, 30*second, 60*second),
+		benefit:  "slow requests are not retried",
+		tradeOff: "the producer takes longer to detect an unresponsive broker",
+	},
+	{
+		ways:     ways{way.RetriesExhausted},
+		scope:    ofProducer,
+		when:     hasDeliveryTimeout,
+		key:      "config.retries",
+		ladder:   up(math.MaxInt32),
+		action:   "leave <retries> unlimited for {target}",
+		benefit:  "the delivery timeout is then the only limit",
+		tradeOff: "failures are reported later, and the producer's buffer can fill up in the meantime",
+	},
+	{ // An upgrade is more work than a setting, so it follows the row for retries.
+		ways:  ways{way.RetriesExhausted, way.DeliveryTimeout},
+		scope: ofProducer,
+		when: func(t *target) bool {
+			return t.producer.Client == scenario.KafkaPython && t.lacks("config.delivery.timeout.ms")
 		},
-		{
-			events:   events{wait.RequestTimeout, wait.StaleMetadata},
-			scope:    ofProducer,
-			key:      "config.socket.connection.setup.timeout.ms",
-			unit:     millis,
-			ladder:   down(2 * second),
-			benefit:  "it gives up connecting to a dead broker sooner",
-			tradeOff: "connections over a slow network fail more often",
-		},
-		{
-			events:   events{wait.StaleMetadata, wait.LeaderFailover},
-			scope:    ofProducer,
-			when:     hasSetting("metadata_min_age"),
-			key:      "client_options.metadata_min_age",
-			unit:     duration,
-			ladder:   down(1*second, 250*ms),
-			current:  func(t *target) float64 { return t.producer.Config.MetadataMinAge.Seconds() },
-			benefit:  "it finds a new leader sooner",
-			tradeOff: "more metadata requests during an outage",
-		},
-		{
-			events: events{wait.StaleMetadata}, scope: ofProducer,
-			key: "config.retry.backoff.max.ms", unit: millis, ladder: down(1*second, 250*ms).first(1),
-			benefit: "it tries the new leader sooner", tradeOff: "more retries during an outage",
-		},
-		{
-			ways:     ways{way.SentAgain, way.SentAgainDespiteIdempotence},
-			scope:    ofProducer,
-			key:      "config.request.timeout.ms",
-			unit:     millis,
-			ladder:   up(10*second, 30*second, 60*second),
-			benefit:  "slow requests are not retried",
-			tradeOff: "the producer takes longer to detect an unresponsive broker",
-		},
-		{
-			ways:     ways{way.RetriesExhausted},
-			scope:    ofProducer,
-			when:     hasDeliveryTimeout,
-			key:      "config.retries",
-			ladder:   up(math.MaxInt32),
-			action:   "leave <retries> unlimited for {target}",
-			benefit:  "the delivery timeout is then the only limit",
-			tradeOff: "failures are reported later, and the producer's buffer can fill up in the meantime",
-		},
-		{ // An upgrade is more work than a setting, so it follows the row for retries.
-			ways:  ways{way.RetriesExhausted, way.DeliveryTimeout},
-			scope: ofProducer,
-			when: func(t *target) bool {
-				return t.producer.Client == scenario.KafkaPython && t.lacks("config.delivery.timeout.ms")
-			},
-			key:      "client_version",
-			ladder:   to("2.2.0"),
-			action:   "upgrade kafka-python to {to} or later for {target}",
-			benefit:  "it then retries for delivery_timeout_ms",
-			tradeOff: "failures are reported later, and records accumulate in the producer's memory until then",
-		},
-		{
-			events:  events{wait.OutOfOrderBatches},
-			ways:    ways{way.OutOfOrderSequence},
-			metrics: metrics{metricname.RecordsOutOfOrder},
-			// Only retries reorder batches.
-			scope:    ofProducer,
-			when:     func(t *target) bool { return len(t.spec.Faults) > 0 },
-			key:      "config." + maxInFlight,
-			ladder:   down(1),
-			benefit:  "batches then cannot overtake each other",
-			tradeOff: "lower throughput, especially with long round trips",
-		},
-		{
-			ways:     ways{way.FalseDuplicate},
-			scope:    ofProducer,
-			key:      "config.delivery.timeout.ms",
-			unit:     millis,
-			ladder:   up(24 * hour),
-			benefit:  "batches then do not expire, so their sequence numbers are not reused",
-			tradeOff: "the producer's buffer must hold all records for the whole outage",
-		},
-		{
-			metrics: metrics{metricname.RTOProducers, metricname.RTOConsumers}, events: events{wait.RelayDown},
-			ways: ways{way.FullBuffer, way.DeliveryTimeout}, scope: ofProducer,
-			when: func(t *target) bool { return t.producer.Standby != nil },
-			key:  "standby.after", unit: duration, ladder: down(60*second, 30*second, 15*second),
-			current: func(t *target) float64 { return t.producer.Standby.After.Seconds() },
-			benefit: "it fails over sooner", tradeOff: "a short stall also moves the traffic to the standby",
-		},
-	}
+		key:      "client_version",
+		ladder:   to("2.2.0"),
+		action:   "upgrade kafka-python to {to} or later for {target}",
+		benefit:  "it then retries for delivery_timeout_ms",
+		tradeOff: "failures are reported later, and records accumulate in the producer's memory until then",
+	},
+	{
+		events:  events{wait.OutOfOrderBatches},
+		ways:    ways{way.OutOfOrderSequence},
+		metrics: metrics{metricname.RecordsOutOfOrder},
+		// Only retries reorder batches.
+		scope:    ofProducer,
+		when:     func(t *target) bool { return len(t.spec.Faults) > 0 },
+		key:      "config." + maxInFlight,
+		ladder:   down(1),
+		benefit:  "batches then cannot overtake each other",
+		tradeOff: "lower throughput, especially with long round trips",
+	},
+	{
+		ways:     ways{way.FalseDuplicate},
+		scope:    ofProducer,
+		key:      "config.delivery.timeout.ms",
+		unit:     millis,
+		ladder:   up(24 * hour),
+		benefit:  "batches then do not expire, so their sequence numbers are not reused",
+		tradeOff: "the producer's buffer must hold all records for the whole outage",
+	},
+	{
+		metrics: metrics{metricname.RTOProducers, metricname.RTOConsumers}, events: events{wait.RelayDown},
+		ways: ways{way.FullBuffer, way.DeliveryTimeout}, scope: ofProducer,
+		when: func(t *target) bool { return t.producer.Standby != nil },
+		key:  "standby.after", unit: duration, ladder: down(60*second, 30*second, 15*second),
+		current: func(t *target) float64 { return t.producer.Standby.After.Seconds() },
+		benefit: "it fails over sooner", tradeOff: "a short stall also moves the traffic to the standby",
+	},
 }
 
 func outboxSettings() []setting {
@@ -382,7 +378,7 @@ func durabilitySettings() []setting {
 	return []setting{
 		{
 			ways:         leaderLoss,
-			metrics:      lossRisk(),
+			metrics:      lossRisk,
 			scope:        ofProducer,
 			when:         func(t *target) bool { return len(durableWrites(t, value{})) > 0 },
 			ladder:       to("all"),
@@ -395,7 +391,7 @@ func durabilitySettings() []setting {
 		},
 		{
 			ways:     ways{way.UncleanElection, way.OffsetsReused},
-			metrics:  lossRisk(),
+			metrics:  lossRisk,
 			scope:    ofTopic,
 			when:     func(t *target) bool { return t.topic.Config.UncleanElection },
 			key:      "config.unclean.leader.election.enable",
@@ -413,7 +409,7 @@ func durabilitySettings() []setting {
 			tradeOff: "an fsync for each append on every replica",
 		},
 		{
-			ways: ways{way.MachineLoss, way.DiskLoss, way.LastKnownLeader}, metrics: lossRisk(), scope: ofTopic,
+			ways: ways{way.MachineLoss, way.DiskLoss, way.LastKnownLeader}, metrics: lossRisk, scope: ofTopic,
 			when: hasAutomaticAssignment, key: "replication_factor", current: replicationFactor, ladder: moreReplicas,
 			with: func(t *target, v value) overrides {
 				return append(brokersFor(t, v),
@@ -545,4 +541,4 @@ func transactionSettings() []setting {
 	}
 }
 
-func lossRisk() metrics { return metrics{metricname.LossProbability, metricname.LossBoundAcked} }
+var lossRisk = metrics{metricname.LossProbability, metricname.LossBoundAcked}

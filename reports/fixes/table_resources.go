@@ -13,18 +13,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-func brokerResources() reasons { return reasons{wait.BrokerCPU, wait.BrokerDisk, wait.BrokerNetwork} }
+var brokerResources = reasons{wait.BrokerCPU, wait.BrokerDisk, wait.BrokerNetwork}
 
-func fullDisks() events { return events{wait.LeaderDiskFull, wait.ReplicaDiskFull} }
+var fullDisks = events{wait.LeaderDiskFull, wait.ReplicaDiskFull}
 
-func loadMetrics() metrics {
-	return metrics{metricname.BrokerUtilization, metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite}
+var loadMetrics = metrics{
+	metricname.BrokerUtilization,
+	metricname.NetworkIn,
+	metricname.NetworkOut,
+	metricname.DiskWrite,
 }
 
-func diskMetrics() metrics { return metrics{metricname.DiskUsed, metricname.DiskFullAfter} }
+var diskMetrics = metrics{metricname.DiskUsed, metricname.DiskFullAfter}
 
-// copyMetrics returns the metrics that grow if re-replication is slow.
-func copyMetrics() metrics { return metrics{metricname.ReassignTime, metricname.UnderReplicatedTime} }
+// copyMetrics lists the metrics that grow if re-replication is slow.
+var copyMetrics = metrics{metricname.ReassignTime, metricname.UnderReplicatedTime}
 
 // brokerLoadSettings returns the rows that reduce the load on the brokers, or use their hardware better.
 func brokerLoadSettings() []setting {
@@ -33,12 +36,12 @@ func brokerLoadSettings() []setting {
 		"so data that is already compressed gains nothing"
 	return []setting{
 		{
-			reasons: brokerResources(), metrics: append(loadMetrics(), metricname.NetworkCrossZone),
+			reasons: brokerResources, metrics: append(slices.Clip(loadMetrics), metricname.NetworkCrossZone),
 			scope: ofBusyProducer, when: isCompressible, key: "config.compression.type", ladder: to("lz4", "zstd"),
 			benefit: "the brokers then handle fewer bytes", tradeOff: compression,
 		},
 		{
-			reasons: brokerResources(),
+			reasons: brokerResources,
 			scope:   ofNeighbour,
 			key:     "config.producer_byte_rate",
 			unit:    byteRate,
@@ -51,7 +54,7 @@ func brokerLoadSettings() []setting {
 			tradeOff: "its own records wait, and it must be able to buffer them",
 		},
 		{
-			reasons: brokerResources(), scope: ofBusyGroup, key: "config.consumer_byte_rate", unit: byteRate,
+			reasons: brokerResources, scope: ofBusyGroup, key: "config.consumer_byte_rate", unit: byteRate,
 			current: func(t *target) float64 { return float64(min(t.hardware().NetworkBase, t.hardware().DiskRead)) },
 			ladder:  times(0.5, 0.25, 0.1), action: "limit {target} to {to} per broker with a quota",
 			benefit: "its reads then leave room for others", tradeOff: "that group catches up more slowly",
@@ -114,11 +117,11 @@ func threadsUpToCores() ladder {
 
 func hardwareSettings() []setting {
 	const morePay = "larger machines to pay for"
-	load := slices.Concat(loadMetrics(), copyMetrics())
+	load := slices.Concat(loadMetrics, copyMetrics)
 	return []setting{
 		{
-			events:   fullDisks(),
-			metrics:  diskMetrics(),
+			events:   fullDisks,
+			metrics:  diskMetrics,
 			scope:    ofCluster,
 			key:      "hardware.disk",
 			unit:     diskSize,
@@ -131,7 +134,7 @@ func hardwareSettings() []setting {
 		},
 		{
 			events:  events{wait.DiskBusy},
-			metrics: append(copyMetrics(), metricname.CompactionBacklog, metricname.CleanerUtilization),
+			metrics: append(slices.Clip(copyMetrics), metricname.CompactionBacklog, metricname.CleanerUtilization),
 			scope:   ofCluster,
 			key:     "hardware.disk_write",
 			unit:    byteRate,
@@ -164,7 +167,7 @@ func hardwareSettings() []setting {
 		},
 		{
 			events:  events{wait.NetworkBusy},
-			metrics: copyMetrics(),
+			metrics: copyMetrics,
 			scope:   ofCluster,
 			when: func(t *target) bool {
 				return isCustom(t, func(h *scenario.Hardware) float64 { return float64(h.NetworkBase) })
@@ -178,7 +181,7 @@ func hardwareSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			reasons:  brokerResources(),
+			reasons:  brokerResources,
 			metrics:  load,
 			scope:    ofCluster,
 			key:      "hardware.profile",
@@ -188,9 +191,9 @@ func hardwareSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			reasons:  brokerResources(),
-			events:   fullDisks(),
-			metrics:  slices.Concat(load, diskMetrics()),
+			reasons:  brokerResources,
+			events:   fullDisks,
+			metrics:  slices.Concat(load, diskMetrics),
 			scope:    ofCluster,
 			key:      "brokers",
 			current:  func(t *target) float64 { return float64(len(t.cluster.InitialBrokers())) },
@@ -249,10 +252,10 @@ func moreBrokers(t *target, from float64, _ valueUnit) (values []value) {
 }
 
 func cleanerSettings() []setting {
-	backlog := append(diskMetrics(), metricname.CompactionSize, metricname.CompactionBacklog,
+	backlog := append(slices.Clip(diskMetrics), metricname.CompactionSize, metricname.CompactionBacklog,
 		metricname.CleanerUtilization,
 		metricname.CleanerPasses, metricname.CleanerRead, metricname.CleanerWritten)
-	restoresAndDisks := append(fullDisks(), wait.UncleanedRestore)
+	restoresAndDisks := append(slices.Clip(fullDisks), wait.UncleanedRestore)
 	compacts := func(t *target) bool { return t.spec.HasCompactedTopic() && t.cluster.Config.Cleaner.IsRunning() }
 	isCompacted := func(t *target) bool { return t.topic.Config.IsCompacted() }
 	dirtyRatio := func(t *target) float64 { return t.topic.Config.Compaction.MinDirtyRatio }
@@ -311,8 +314,8 @@ func cleanerSettings() []setting {
 			tradeOff: "more CPU time, disk traffic and heap on each broker",
 		},
 		{
-			events:  fullDisks(),
-			metrics: append(diskMetrics(), metricname.CompactionSize),
+			events:  fullDisks,
+			metrics: append(slices.Clip(diskMetrics), metricname.CompactionSize),
 			scope:   ofLargeTopic,
 			when:    isCompacted,
 			key:     "config.min.cleanable.dirty.ratio",
@@ -350,7 +353,7 @@ func cleanerSettings() []setting {
 
 func tieredSettings() []setting {
 	remoteRead := events{wait.RemoteRead}
-	uploads := append(diskMetrics(), metricname.TieredUploadLag)
+	uploads := append(slices.Clip(diskMetrics), metricname.TieredUploadLag)
 	isEnabled := func(t *target) bool { return t.spec.HasTieredStorage() }
 	const competes = "the transfers compete more with live traffic"
 	return []setting{
@@ -383,11 +386,11 @@ func tieredSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events: fullDisks(), metrics: uploads, scope: ofCluster, when: isEnabled,
+			events: fullDisks, metrics: uploads, scope: ofCluster, when: isEnabled,
 			key: "config.remote.log.manager.copy.max.bytes.per.second", ladder: times(2, 4, 10), tradeOff: competes,
 		},
 		{
-			events: fullDisks(), metrics: uploads, scope: ofCluster, when: isEnabled,
+			events: fullDisks, metrics: uploads, scope: ofCluster, when: isEnabled,
 			key: "config.remote.log.manager.copier.thread.pool.size", ladder: times(2, 4), tradeOff: competes,
 		},
 	}
@@ -417,8 +420,8 @@ func retentionSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events:   fullDisks(),
-			metrics:  diskMetrics(),
+			events:   fullDisks,
+			metrics:  diskMetrics,
 			scope:    ofLargeTopic,
 			when:     func(t *target) bool { return t.topic.Config.IsTiered() },
 			key:      "config.local.retention.ms",
@@ -429,7 +432,7 @@ func retentionSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events: fullDisks(), metrics: diskMetrics(), scope: ofLargeTopic,
+			events: fullDisks, metrics: diskMetrics, scope: ofLargeTopic,
 			when: func(t *target) bool {
 				return !t.topic.Config.IsTiered() && t.topic.Config.Compaction.Policy != kafkaconfig.CleanupCompact
 			},

@@ -14,15 +14,13 @@ import (
 // maxGrowth is the largest factor by which one change multiplies the consumers of a group.
 const maxGrowth = 16
 
-// busyConsumers returns the events that more consumers share among them.
-func busyConsumers() events {
-	return events{
-		wait.ProcessingRecords,
-		wait.DownstreamCall,
-		wait.SyncCommit,
-		wait.ReprocessingAfterFailure,
-		wait.ReprocessingAfterFailover,
-	}
+// busyConsumers lists the events that more consumers share among them.
+var busyConsumers = events{
+	wait.ProcessingRecords,
+	wait.DownstreamCall,
+	wait.SyncCommit,
+	wait.ReprocessingAfterFailure,
+	wait.ReprocessingAfterFailover,
 }
 
 func isAutoscaled(t *target) bool { return t.group.Autoscaler != nil }
@@ -48,12 +46,12 @@ func autoscalerLimitSettings() []setting {
 	const atPeak = "more consumers to run at peak load"
 	return []setting{
 		{
-			events: busyConsumers(), scope: ofGroup, when: isAutoscaled, key: "autoscaler.max", ladder: morePods,
+			events: busyConsumers, scope: ofGroup, when: isAutoscaled, key: "autoscaler.max", ladder: morePods,
 			current: func(t *target) float64 { return float64(t.group.Autoscaler.Max) },
 			action:  "raise {key} of {name} from {from} to {members}", tradeOff: atPeak, isPaid: true,
 		},
 		{
-			events: busyConsumers(), scope: ofGroup, when: scalesOnLag, key: "autoscaler.lag_threshold",
+			events: busyConsumers, scope: ofGroup, when: scalesOnLag, key: "autoscaler.lag_threshold",
 			current: func(t *target) float64 { return t.group.Autoscaler.Parameters["lag_threshold"] },
 			ladder: times(0.5, 0.2, 0.1).where(func(t *target, n float64) bool {
 				// The uncommitted records of a healthy pod must stay below the threshold.
@@ -65,7 +63,7 @@ func autoscalerLimitSettings() []setting {
 			tradeOff: "more consumers to run, even at low load", isPaid: true,
 		},
 		{
-			events:   busyConsumers(),
+			events:   busyConsumers,
 			scope:    ofGroup,
 			key:      "autoscaler.ensure_even_distribution_of_partitions",
 			ladder:   to("true"),
@@ -76,7 +74,7 @@ func autoscalerLimitSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events:  busyConsumers(),
+			events:  busyConsumers,
 			scope:   ofGroup,
 			when:    scalesOnLag,
 			key:     "autoscaler.tolerance",
@@ -91,7 +89,7 @@ func autoscalerLimitSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events:   busyConsumers(),
+			events:   busyConsumers,
 			scope:    ofGroup,
 			key:      "autoscaler.allow_idle_consumers",
 			ladder:   to("true"),
@@ -102,7 +100,7 @@ func autoscalerLimitSettings() []setting {
 			isPaid:   true,
 		},
 		{
-			events:   busyConsumers(),
+			events:   busyConsumers,
 			scope:    ofGroup,
 			key:      "autoscaler.target",
 			ladder:   times(0.75, 0.5),
@@ -118,11 +116,17 @@ func autoscalerLimitSettings() []setting {
 
 func autoscalerSpeedSettings() []setting {
 	usesHPA := func(t *target) bool { return isAutoscaled(t) && autoscalerKeyNames()[t.group.Autoscaler.Kind] != nil }
-	scaling := append(busyConsumers(), wait.RebalanceAfterScaling, wait.MembersDown, wait.MemberStarting, wait.NoNode,
-		wait.StateRestore)
+	scaling := append(
+		slices.Clip(busyConsumers),
+		wait.RebalanceAfterScaling,
+		wait.MembersDown,
+		wait.MemberStarting,
+		wait.NoNode,
+		wait.StateRestore,
+	)
 	cooldown := func(key string) setting {
 		return setting{
-			events:   busyConsumers(),
+			events:   busyConsumers,
 			scope:    ofGroup,
 			when:     isAutoscaled,
 			key:      "autoscaler." + key,
@@ -135,7 +139,7 @@ func autoscalerSpeedSettings() []setting {
 	}
 	return []setting{
 		{
-			events: busyConsumers(), scope: ofGroup, ladder: to("100%"), with: doublingPolicy,
+			events: busyConsumers, scope: ofGroup, ladder: to("100%"), with: doublingPolicy,
 			when: func(t *target) bool { return usesHPA(t) && len(doublingPolicy(t, value{})) > 0 },
 			action: "change the scaleUp rules of {name} so that the pod count may double every 15 s, " +
 				"without a stabilization window",
@@ -202,8 +206,14 @@ func doublingPolicy(t *target, _ value) (all overrides) {
 
 func groupSizeSettings() []setting {
 	members := setting{
-		events: append(busyConsumers(), wait.MembersDown, wait.StateRestore, wait.SocketBuffer, wait.RoundTrip,
-			wait.FailedRecord),
+		events: append(
+			slices.Clip(busyConsumers),
+			wait.MembersDown,
+			wait.StateRestore,
+			wait.SocketBuffer,
+			wait.RoundTrip,
+			wait.FailedRecord,
+		),
 		ways:     ways{way.NotMirrored, way.UnreadInLostCluster},
 		scope:    ofGroup,
 		when:     func(t *target) bool { return !isAutoscaled(t) },
@@ -221,7 +231,7 @@ func groupSizeSettings() []setting {
 	return []setting{
 		members, forwarders,
 		{
-			events: busyConsumers(), scope: ofGroup, with: morePartitions,
+			events: busyConsumers, scope: ofGroup, with: morePartitions,
 			ladder: func(_ *target, from float64, _ valueUnit) []value {
 				return []value{{number: 2 * from}, {number: 3 * from}, {number: 4 * from}, {number: 6 * from}}
 			},
@@ -286,7 +296,7 @@ func podSettings() []setting {
 			tradeOff: "other groups wait for nodes more often",
 		},
 		{
-			events:   append(noNode, busyConsumers()...),
+			events:   append(noNode, busyConsumers...),
 			metrics:  nodeWait,
 			scope:    ofGroup,
 			when:     hasNodes,

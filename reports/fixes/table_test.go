@@ -20,12 +20,12 @@ func TestEveryEventHasASetting(t *testing.T) {
 		t.Fatal(err)
 	}
 	declared := regexp.MustCompile(`Event = "([^"]+)"`).FindAllStringSubmatch(string(source), -1)
-	if len(declared) < len(wait.Reasons()) {
+	if len(declared) < len(wait.Reasons) {
 		t.Fatalf("found only %d events", len(declared))
 	}
 	for _, match := range declared {
 		e := wait.Event(match[1])
-		if !slices.ContainsFunc(settings(), func(s setting) bool {
+		if !slices.ContainsFunc(settings, func(s setting) bool {
 			return s.governs(e.On(wait.Producer)) || s.governs(e.On(wait.Consumer))
 		}) {
 			t.Errorf("no setting governs %s", e)
@@ -35,9 +35,9 @@ func TestEveryEventHasASetting(t *testing.T) {
 
 func TestEveryWayHasASettingOrAdvice(t *testing.T) {
 	t.Parallel()
-	for _, w := range way.All() {
-		if !slices.ContainsFunc(settings(), func(s setting) bool { return slices.Contains(s.ways, w) }) &&
-			!slices.ContainsFunc(applicationAdvice(), func(a advice) bool { return slices.Contains(a.ways, w) }) {
+	for _, w := range way.All {
+		if !slices.ContainsFunc(settings, func(s setting) bool { return slices.Contains(s.ways, w) }) &&
+			!slices.ContainsFunc(applicationAdvice, func(a advice) bool { return slices.Contains(a.ways, w) }) {
 			t.Errorf("%s has neither a setting nor advice that states why none helps", w)
 		}
 	}
@@ -52,7 +52,7 @@ func TestEveryRowIsComplete(t *testing.T) {
 		rules = append(rules, scope.NamesAndRules().Rules()...)
 	}
 	rules = append(rules, kafkaconfig.Librdkafka.Rules(kafkaconfig.ConsumerScope)...)
-	for i, s := range settings() {
+	for i, s := range settings {
 		name := s.key + s.action
 		lacksChange := func(s setting) bool {
 			return s.ladder == nil || (s.key == "" && (s.with == nil || (s.action == "" && s.actionFor == nil)))

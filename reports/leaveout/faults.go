@@ -72,7 +72,7 @@ func (s *study) nameOf(entry int) string {
 func (s *study) namesOf(entry int) [3]string {
 	f := &s.spec.Faults[s.entries[entry][0]]
 	facts := result.NewFault(s.spec, f)
-	noun := faultNouns()[f.Kind]
+	noun := faultNouns[f.Kind]
 	when := " at " + format.TimeInRun(f.At, s.spec.Duration)
 	switch {
 	case len(s.entries[entry]) > 1:
@@ -95,41 +95,39 @@ func (s *study) namesOf(entry int) [3]string {
 	return [...]string{"the " + noun, "the " + noun + when, "the " + noun + " (" + targets + ")" + when}
 }
 
-// faultNouns returns the noun phrase for each kind of fault, without an article.
-func faultNouns() map[scenario.FaultKind]string {
-	return map[scenario.FaultKind]string{
-		scenario.BrokerCrash:         "broker crash",
-		scenario.BrokerStop:          "broker stop",
-		scenario.BrokerPause:         "broker pause",
-		scenario.MachineLoss:         "machine loss",
-		scenario.DiskLoss:            "disk loss",
-		scenario.NetworkPartition:    "network partition",
-		scenario.NetworkDelay:        "network delay",
-		scenario.NetworkLoss:         "packet loss",
-		scenario.SlowDisk:            "slow disk",
-		scenario.RackLoss:            "rack loss",
-		scenario.ControllerCrash:     "controller crash",
-		scenario.ConsumerCrash:       "consumer crash",
-		scenario.ConsumerPause:       "consumer pause",
-		scenario.ProducerCrash:       "producer crash",
-		scenario.SlowDownstream:      "slow dependency",
-		scenario.ConfigChange:        "config change",
-		scenario.RollingRestart:      "rolling restart",
-		scenario.ConsumerStop:        "consumer stop",
-		scenario.AddPartitions:       "new partitions",
-		scenario.ClusterEvacuation:   "cluster evacuation",
-		scenario.SlowCPU:             "slow CPU",
-		scenario.ServiceSlow:         "service slowdown",
-		scenario.ServiceCrash:        "service crash",
-		scenario.ServiceErrors:       "service errors",
-		scenario.NodeLoss:            "node loss",
-		scenario.Reassign:            "reassignment",
-		scenario.AddBrokers:          "new brokers",
-		scenario.RemoveBroker:        "broker removal",
-		scenario.ReplaceBroker:       "broker replacement",
-		scenario.GroupSwitchToMirror: "switch to the mirror",
-		scenario.ConsumerHang:        "hung consumer",
-		scenario.ServiceWrong:        "wrong service results",
-		scenario.ObjectStoreOutage:   "object store outage",
-	}
+// faultNouns holds the noun phrase for each kind of fault, without an article.
+var faultNouns = map[scenario.FaultKind]string{
+	scenario.BrokerCrash:         "broker crash",
+	scenario.BrokerStop:          "broker stop",
+	scenario.BrokerPause:         "broker pause",
+	scenario.MachineLoss:         "machine loss",
+	scenario.DiskLoss:            "disk loss",
+	scenario.NetworkPartition:    "network partition",
+	scenario.NetworkDelay:        "network delay",
+	scenario.NetworkLoss:         "packet loss",
+	scenario.SlowDisk:            "slow disk",
+	scenario.RackLoss:            "rack loss",
+	scenario.ControllerCrash:     "controller crash",
+	scenario.ConsumerCrash:       "consumer crash",
+	scenario.ConsumerPause:       "consumer pause",
+	scenario.ProducerCrash:       "producer crash",
+	scenario.SlowDownstream:      "slow dependency",
+	scenario.ConfigChange:        "config change",
+	scenario.RollingRestart:      "rolling restart",
+	scenario.ConsumerStop:        "consumer stop",
+	scenario.AddPartitions:       "new partitions",
+	scenario.ClusterEvacuation:   "cluster evacuation",
+	scenario.SlowCPU:             "slow CPU",
+	scenario.ServiceSlow:         "service slowdown",
+	scenario.ServiceCrash:        "service crash",
+	scenario.ServiceErrors:       "service errors",
+	scenario.NodeLoss:            "node loss",
+	scenario.Reassign:            "reassignment",
+	scenario.AddBrokers:          "new brokers",
+	scenario.RemoveBroker:        "broker removal",
+	scenario.ReplaceBroker:       "broker replacement",
+	scenario.GroupSwitchToMirror: "switch to the mirror",
+	scenario.ConsumerHang:        "hung consumer",
+	scenario.ServiceWrong:        "wrong service results",
+	scenario.ObjectStoreOutage:   "object store outage",
 }

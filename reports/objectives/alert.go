@@ -114,7 +114,7 @@ func describeUnrelatedAlertFiring(a *result.Alert) string {
 	if names := a.InstanceNames(result.CausedByOtherProblem); len(names) > 0 {
 		return a.InstanceTitle(names[0]) + " " + a.DescribeProblemsWithoutFault()
 	}
-	for _, cause := range result.FalseAlarmCauses() {
+	for _, cause := range result.FalseAlarmCauses {
 		if names := a.InstanceNames(cause); len(names) > 0 {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.FalseAlarmReason()
 		}

@@ -12,7 +12,7 @@ import (
 // which the metric follows. A failure stands if what was left out could only make it worse.
 func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOutcome {
 	name, label := result.SplitMetricName(ev.metric.Name)
-	losses := slices.DeleteFunc(result.LostRecordMetricNames(), func(loss string) bool {
+	losses := slices.DeleteFunc(slices.Clone(result.LostRecordMetricNames), func(loss string) bool {
 		return !isReducedBy(name, loss) && name != metricname.RecordsDelivered && name != metricname.RegionsLost &&
 			(name != metricname.LossProbability || loss != metricname.RecordsLostAcked)
 	})

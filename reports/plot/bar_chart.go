@@ -93,10 +93,10 @@ func (b *BarChart) Figure() *Figure {
 	return f
 }
 
-func barHeadingStyle() draw.TextStyle { return textStyle(tickFontSize, mutedColour(), true) }
+func barHeadingStyle() draw.TextStyle { return textStyle(tickFontSize, mutedColour, true) }
 
 func barNameStyle(row BarRow) draw.TextStyle {
-	return textStyle(labelFontSize, textColour(), row.Emphasis == EmphasisRecommended)
+	return textStyle(labelFontSize, textColour, row.Emphasis == EmphasisRecommended)
 }
 
 // fitColumns keeps the first n columns and lays them out. It reports whether every word of their
@@ -152,7 +152,7 @@ func (l *barLayout) draw(c draw.Canvas) {
 	for i, row := range l.Rows {
 		top := c.Max.Y - l.rowOffset(i)
 		style := barNameStyle(row)
-		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.6}, c.Min.X, top, c.Max.X, top)
+		c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.6}, c.Min.X, top, c.Max.X, top)
 		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, ellipsize(style, row.Name, c.Size().X))
 	}
 	for k := range l.Columns {
@@ -167,7 +167,7 @@ func (l *barLayout) draw(c draw.Canvas) {
 
 // drawBars draws the bars of one column. Each has a baseline at zero and its value at its end.
 func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
-	style := textStyle(tickFontSize, textColour(), false)
+	style := textStyle(tickFontSize, textColour, false)
 	scale := column.FullScale
 	labelWidth := vg.Length(0)
 	for _, bar := range column.Bars {
@@ -187,7 +187,7 @@ func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
 				Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5},
 			}, l.Rows[i].Emphasis.colour())
 		}
-		c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
+		c.StrokeLine2(draw.LineStyle{Color: mutedColour, Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
 		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3},
 			ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
 	}
@@ -212,12 +212,12 @@ func (b Bar) draw(c draw.Canvas, box vg.Rectangle, colour color.NRGBA) {
 func (e Emphasis) colour() color.NRGBA {
 	switch e {
 	case EmphasisRecommended:
-		return green()
+		return green
 	case EmphasisRejected:
-		return mutedColour()
+		return mutedColour
 	case EmphasisNone:
 	}
-	return blue()
+	return blue
 }
 
 // tooltips returns a tooltip for each row, with its full name and its values.

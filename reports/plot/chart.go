@@ -250,7 +250,7 @@ func formatChartValue(v float64, unit string) string {
 
 // drawLabel draws text on a translucent background, so that it stays legible on top of lines.
 func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
-	c.SetColor(labelBackground())
+	c.SetColor(labelBackground)
 	c.Fill(vg.Rectangle{
 		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size},
 		Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},

@@ -63,7 +63,7 @@ func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure 
 		about.Faults = nil
 	}
 	ch := newTimeChart(&about, unit,
-		chartLine{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange()},
-		chartLine{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue()})
+		chartLine{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange},
+		chartLine{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue})
 	return ch.toFigure("comparison-"+name, title, "mean of all runs")
 }

@@ -217,7 +217,7 @@ func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
 func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 	p := d.basePanel(a, "share [%]")
 	p.X.Label.Text = ""
-	b := &histogramBars{colour: blue()}
+	b := &histogramBars{colour: blue}
 	for _, e := range d.binEdges {
 		b.binEdges = append(b.binEdges, a.coordinateOf(e))
 	}
@@ -257,13 +257,13 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 		}
 	}
 	line = append(line, plotter.XY{X: a.maxCoordinate, Y: 100})
-	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}})
+	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue, Width: 1.6}})
 	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
 			x:        a.coordinateOf(q.Value),
 			label:    percentileName(q.P) + " " + format.Quantity(q.Value, d.unit),
 			labelRow: i - len(d.markedQuantiles()),
-			style:    draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
+			style:    draw.LineStyle{Color: mutedColour, Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
 	d.drawLimitLines(a, p, false)
@@ -278,7 +278,7 @@ func (d *distribution) drawLimitLines(a *valueAxis, p *plot.Plot, withLabels boo
 		}
 		p.Add(&verticalLine{
 			x: a.coordinateOf(l.value), label: text, labelRow: i,
-			style: draw.LineStyle{Color: orange(), Width: 1.1, Dashes: []vg.Length{5, 2}},
+			style: draw.LineStyle{Color: orange, Width: 1.1, Dashes: []vg.Length{5, 2}},
 		})
 	}
 }

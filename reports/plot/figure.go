@@ -71,15 +71,15 @@ const (
 // render draws the optional title, the legend and the body of the figure, and returns its tooltips.
 func (f *Figure) render(canvas vg.CanvasSizer, withTitle bool) []tooltip {
 	c := draw.New(canvas)
-	c.SetColor(backgroundColour())
+	c.SetColor(backgroundColour)
 	c.Fill(c.Rectangle.Path())
 	c = draw.Crop(c, marginPoints, -marginPoints, marginPoints, -marginPoints)
 	top := c.Max.Y
 	if withTitle {
-		c.FillText(textStyle(titleFontSize, textColour(), true), vg.Point{X: c.Min.X, Y: top}, f.Title)
+		c.FillText(textStyle(titleFontSize, textColour, true), vg.Point{X: c.Min.X, Y: top}, f.Title)
 		top -= titleFontSize + 5
 		if f.Subtitle != "" {
-			c.FillText(textStyle(subtitleFontSize, mutedColour(), false), vg.Point{X: c.Min.X, Y: top}, f.Subtitle)
+			c.FillText(textStyle(subtitleFontSize, mutedColour, false), vg.Point{X: c.Min.X, Y: top}, f.Subtitle)
 			top -= subtitleFontSize + 7
 		}
 	}
@@ -114,7 +114,7 @@ type legendPosition struct {
 
 // layOutLegend places the legend entries side by side, wrapping as needed.
 func (f *Figure) layOutLegend() []legendPosition {
-	style := textStyle(labelFontSize, textColour(), false)
+	style := textStyle(labelFontSize, textColour, false)
 	width := f.width - 2*marginPoints
 	var positions []legendPosition
 	var next legendPosition
@@ -143,7 +143,7 @@ func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
 		f.legendEntries[i].drawSymbol(c, vg.Rectangle{
 			Min: vg.Point{X: x, Y: y - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: y},
 		})
-		c.FillText(textStyle(labelFontSize, textColour(), false), vg.Point{X: x + 22, Y: y}, at.text)
+		c.FillText(textStyle(labelFontSize, textColour, false), vg.Point{X: x + 22, Y: y}, at.text)
 	}
 	return top - f.extraLegendHeight()
 }
@@ -159,30 +159,32 @@ func textStyle(size vg.Length, colour color.Color, bold bool) draw.TextStyle {
 
 // The color palette is from Okabe and Ito, Color Universal Design (2008). The grays are specific to
 // kafkasim.
-func blue() color.NRGBA { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // color of predicted values
+var blue = color.NRGBA{0x00, 0x72, 0xb2, 0xff} // color of predicted values
 
 // fill color of prediction intervals and ranges.
-func translucentBlue() color.NRGBA { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} }
-func orange() color.NRGBA          { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // color of measured values
-// color of recoveries and recommendations.
-func green() color.NRGBA            { return color.NRGBA{0x00, 0x9e, 0x73, 0xff} }
-func violet() color.NRGBA           { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // color of fault markers
-func faultShade() color.NRGBA       { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
-func textColour() color.NRGBA       { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
-func mutedColour() color.NRGBA      { return color.NRGBA{0x66, 0x66, 0x66, 0xff} }
-func gridColour() color.NRGBA       { return color.NRGBA{0xe2, 0xe2, 0xe2, 0xff} }
-func backgroundColour() color.NRGBA { return color.NRGBA{0xff, 0xff, 0xff, 0xff} }
+var (
+	translucentBlue = color.NRGBA{0x56, 0xb4, 0xe9, 0x50}
+	orange          = color.NRGBA{0xd5, 0x5e, 0x00, 0xff} // color of measured values
+	// color of recoveries and recommendations.
+	green            = color.NRGBA{0x00, 0x9e, 0x73, 0xff}
+	violet           = color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} // color of fault markers
+	faultShade       = color.NRGBA{0xcc, 0x79, 0xa7, 0x28} // shading while a fault lasts
+	textColour       = color.NRGBA{0x22, 0x22, 0x22, 0xff}
+	mutedColour      = color.NRGBA{0x66, 0x66, 0x66, 0xff}
+	gridColour       = color.NRGBA{0xe2, 0xe2, 0xe2, 0xff}
+	backgroundColour = color.NRGBA{0xff, 0xff, 0xff, 0xff}
+)
 
 // translucent background behind labels.
-func labelBackground() color.NRGBA { return color.NRGBA{0xff, 0xff, 0xff, 0xb0} }
-func warmupShade() color.NRGBA     { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
-// fill color of the range of measured values.
-func translucentOrange() color.NRGBA { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} }
+var (
+	labelBackground = color.NRGBA{0xff, 0xff, 0xff, 0xb0}
+	warmupShade     = color.NRGBA{0x66, 0x66, 0x66, 0x18} // shading of the warm-up period
+	// fill color of the range of measured values.
+	translucentOrange = color.NRGBA{0xd5, 0x5e, 0x00, 0x38}
+)
 
-func seriesPalette() []color.NRGBA {
-	return []color.NRGBA{
-		blue(), orange(), green(), {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff},
-	}
+var seriesPalette = []color.NRGBA{
+	blue, orange, green, {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff},
 }
 
 // lineLegend returns a legend entry for a line.
@@ -211,16 +213,16 @@ func dotLegend(text string, style draw.GlyphStyle) legendEntry {
 // newPanel returns an empty plot in the style shared by all figures, with thin axes and no frame.
 func newPanel() *plot.Plot {
 	p := plot.New()
-	p.Title.TextStyle = textStyle(labelFontSize+0.5, textColour(), true)
+	p.Title.TextStyle = textStyle(labelFontSize+0.5, textColour, true)
 	p.Title.TextStyle.XAlign = draw.XCenter
 	p.Title.Padding = 4
 	for _, a := range []*plot.Axis{&p.X, &p.Y} {
-		a.Label.TextStyle.Font = textStyle(labelFontSize, textColour(), false).Font
-		a.Label.TextStyle.Color = textColour()
-		a.Tick.Label.Font = textStyle(tickFontSize, textColour(), false).Font
-		a.Tick.Label.Color = mutedColour()
-		a.Color = mutedColour()
-		a.Tick.Color = mutedColour()
+		a.Label.TextStyle.Font = textStyle(labelFontSize, textColour, false).Font
+		a.Label.TextStyle.Color = textColour
+		a.Tick.Label.Font = textStyle(tickFontSize, textColour, false).Font
+		a.Tick.Label.Color = mutedColour
+		a.Color = mutedColour
+		a.Tick.Color = mutedColour
 		a.LineStyle.Width = 0.5
 		a.Tick.LineStyle.Width = 0.5
 		a.Tick.Length = 3

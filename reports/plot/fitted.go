@@ -58,11 +58,11 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 			XYs: []plotter.XYs{
 				{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}},
 			},
-			Color: translucentBlue(),
+			Color: translucentBlue,
 		},
 		&plotter.Line{
 			XYs:       plotter.XYs{{X: low, Y: low}, {X: high, Y: high}},
-			LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8},
+			LineStyle: draw.LineStyle{Color: mutedColour, Width: 0.8},
 		},
 	)
 	// Restore the axis ranges, because adding the 10 % band widened them.
@@ -72,7 +72,7 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint
 	p.Y.Max = high
 	f := &Figure{
 		Name: "fitted", Title: title, Subtitle: subtitle, width: 560, height: 560,
-		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue())},
+		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue)},
 		draw:          func(c draw.Canvas) { p.Draw(c) },
 	}
 	for i, g := range groups {
@@ -100,7 +100,7 @@ func categoryMarkerStyle(i int) draw.GlyphStyle {
 		draw.RingGlyph{},
 		draw.CrossGlyph{},
 	}
-	colours := seriesPalette()
+	colours := seriesPalette
 	return draw.GlyphStyle{Color: colours[i%len(colours)], Radius: 3, Shape: shapes[(i+i/len(colours))%len(shapes)]}
 }
 

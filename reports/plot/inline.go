@@ -68,7 +68,7 @@ func addTextLengths(svg string) string {
 		if err != nil || len(part[4]) < 2 {
 			return element
 		}
-		width := textStyle(vg.Length(size), textColour(), part[2] == "bold").Width(html.UnescapeString(part[4]))
+		width := textStyle(vg.Length(size), textColour, part[2] == "bold").Width(html.UnescapeString(part[4]))
 		return fmt.Sprintf(`<text textLength="%.4g" lengthAdjust="spacingAndGlyphs" %s>%s</text>`,
 			width.Points(), part[1], part[4])
 	})
@@ -86,7 +86,7 @@ func inlineStyleReplacer() *strings.Replacer {
 	}
 	// vgsvg may write a translucent color slightly darker, so replace that form too.
 	for _, c := range []color.NRGBA{
-		warmupShade(), translucentOrange(), translucentBlue(), faultShade(), labelBackground(),
+		warmupShade, translucentOrange, translucentBlue, faultShade, labelBackground,
 	} {
 		for _, v := range CSSVariables() {
 			if v.LightThemeColour == hexColour(c.R, c.G, c.B) {
@@ -121,17 +121,17 @@ func CSSVariables() []CSSVariable {
 		light color.NRGBA
 		dark  string
 	}{
-		{"paper", backgroundColour(), "#15181C"},
-		{"ink", textColour(), "#E8E8E8"},
-		{"faint", mutedColour(), "#A9AEB5"},
-		{"hair", gridColour(), "#343A42"},
-		{"blue", blue(), "#5BB0F0"},
-		{"sky", translucentBlue(), "#56B4E9"},
-		{"orange", orange(), "#FF8C42"},
-		{"violet", violet(), "#D69AC3"},
-		{"mauve", faultShade(), "#CC79A7"},
-		{"green", green(), "#2BC79A"},
-		{"yellow", seriesPalette()[4], "#F0B93A"},
+		{"paper", backgroundColour, "#15181C"},
+		{"ink", textColour, "#E8E8E8"},
+		{"faint", mutedColour, "#A9AEB5"},
+		{"hair", gridColour, "#343A42"},
+		{"blue", blue, "#5BB0F0"},
+		{"sky", translucentBlue, "#56B4E9"},
+		{"orange", orange, "#FF8C42"},
+		{"violet", violet, "#D69AC3"},
+		{"mauve", faultShade, "#CC79A7"},
+		{"green", green, "#2BC79A"},
+		{"yellow", seriesPalette[4], "#F0B93A"},
 	} {
 		light := hexColour(v.light.R, v.light.G, v.light.B)
 		if !slices.ContainsFunc(out, func(o CSSVariable) bool { return o.LightThemeColour == light }) {

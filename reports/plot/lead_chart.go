@@ -59,12 +59,12 @@ func shortfallChart(
 	at, found := shortfallEnd(offered, served, set.About.Duration.Seconds())
 	if found && len(set.About.Faults) > 0 {
 		if at < minFullRecoverySeconds {
-			ch.addEvent(at, "most "+recoveryLabel, green())
+			ch.addEvent(at, "most "+recoveryLabel, green)
 			at, found = smallShortfallEnd(offered, served, minFullRecoverySeconds, set.About.Duration.Seconds())
 			recoveryLabel = "all " + recoveryLabel
 		}
 		if found {
-			ch.addEvent(at, recoveryLabel, green())
+			ch.addEvent(at, recoveryLabel, green)
 		}
 	}
 	// Cut off the spike after a stall, because it would flatten the shortfall.
@@ -137,12 +137,12 @@ func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSecond
 // of its objective. It returns nil if the result has no such series.
 func LagLeadChart(set *result.Set, label string) *Figure {
 	name := metricname.LagTime + label
-	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, lineLabel(name, "group"), blue())
+	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, lineLabel(name, "group"), blue)
 	if line.timeSeries == nil || !line.hasValues() {
 		return nil
 	}
 	if set.Replications > 1 {
-		line.bandColour = translucentBlue()
+		line.bandColour = translucentBlue
 		line.bandLegendNoun = runNoun(set) + "s"
 	}
 	ch := newLeadChart(set, "s", line)
@@ -154,14 +154,14 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 			ch.lines = append(ch.lines, chartLine{
 				timeSeries:  line.constantLike(o.Limit),
 				label:       "objective",
-				colour:      orange(),
+				colour:      orange,
 				dashPattern: []vg.Length{5, 2},
 			})
 			break
 		}
 	}
 	if at, found := CatchUpTime(set, label); found {
-		ch.addEvent(at.Seconds(), "caught up", green())
+		ch.addEvent(at.Seconds(), "caught up", green)
 	}
 	f := ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
 	if worst := set.MaxOrZero(name); f != nil && set.Replications > 1 && worst > 1.2*peak {
@@ -256,7 +256,7 @@ func endOfDecline(lag []float64, i int) int {
 func newLeadChart(set *result.Set, unit string, lines ...chartLine) *timeChart {
 	ch := newTimeChart(&set.About, unit, lines...)
 	if faults := set.About.Faults; len(faults) == 1 && faults[0].Until > faults[0].At {
-		ch.markers = append(ch.markers, instantMarker(faults[0].Until.Seconds(), "fault ends", violet()))
+		ch.markers = append(ch.markers, instantMarker(faults[0].Until.Seconds(), "fault ends", violet))
 	}
 	return ch
 }

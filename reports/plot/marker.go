@@ -32,9 +32,9 @@ func instantMarker(atSeconds float64, label string, colour color.NRGBA) marker {
 func faultMarkers(faults []result.Fault) []marker {
 	var markers []marker
 	for _, f := range faults {
-		m := instantMarker(f.At.Seconds(), f.Words, violet())
+		m := instantMarker(f.At.Seconds(), f.Words, violet)
 		m.description = f.Words
-		m.shade = faultShade()
+		m.shade = faultShade
 		if len(faults) > 1 {
 			m.label = f.ShortName()
 		}
@@ -51,11 +51,11 @@ func faultMarkers(faults []result.Fault) []marker {
 func phaseMarkers(about *result.About) (markers []marker) {
 	if about.Warmup > 0 {
 		markers = append(markers, marker{
-			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour(), shade: warmupShade(),
+			endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour, shade: warmupShade,
 		})
 	}
 	if about.Duration > 0 {
-		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", mutedColour()))
+		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", mutedColour))
 	}
 	return markers
 }
@@ -76,7 +76,7 @@ func alertMarkers(set *result.Set) (markers []marker) {
 	})
 	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
 	for _, a := range fired[:min(len(fired), maxAlertMarkers)] {
-		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, textColour())
+		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, textColour)
 		m.description = "the alert " + a.Rule
 		markers = append(markers, m)
 	}
@@ -153,7 +153,7 @@ func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
 		Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}},
 	})
 	width := area.Size().X
-	style := textStyle(tickFontSize, textColour(), false)
+	style := textStyle(tickFontSize, textColour, false)
 	var labels []placedLabel
 	for i := range markers {
 		m := &markers[i]
@@ -209,7 +209,7 @@ func (lane *labelLane) draw(area draw.Canvas) {
 		l := &lane.labels[i]
 		left := area.Min.X + l.left + labelPadding
 		right := area.Min.X + l.right - labelPadding
-		area.SetColor(backgroundColour())
+		area.SetColor(backgroundColour)
 		area.Fill(vg.Rectangle{
 			Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)},
 		}.Path())

@@ -14,9 +14,9 @@ func TestMarkerLabelsDoNotOverlap(t *testing.T) {
 	p.Y.Max = 1
 	var markers []marker
 	for _, at := range []float64{0, 10, 11, 12, 50, 51, 97, 98, 99} {
-		markers = append(markers, instantMarker(at, "broker crash", violet()))
+		markers = append(markers, instantMarker(at, "broker crash", violet))
 	}
-	lane := newLabelLane(p, append(markers, instantMarker(60, strings.Repeat("long ", 50), violet())))
+	lane := newLabelLane(p, append(markers, instantMarker(60, strings.Repeat("long ", 50), violet)))
 	if len(lane.labels) != len(markers)+1 {
 		t.Fatalf("%d labels are placed, want %d", len(lane.labels), len(markers)+1)
 	}

@@ -57,8 +57,8 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
 		width: figureWidth, height: 270,
 		legendEntries: []legendEntry{
-			lineLegend("predicted", blue()),
-			areaLegend("95 % interval for one repetition", translucentBlue()),
+			lineLegend("predicted", blue),
+			areaLegend("95 % interval for one repetition", translucentBlue),
 			dotLegend("measured", measuredDotStyle()),
 		},
 	}
@@ -70,7 +70,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 	pooled := pooledPercentilePanel(s.PlotData, first.Metric)
 	if pooled != nil {
 		f.height = 570
-		f.legendEntries = append(f.legendEntries, lineLegend("measured, pooled", orange(), 5, 2))
+		f.legendEntries = append(f.legendEntries, lineLegend("measured, pooled", orange, 5, 2))
 	}
 	f.draw = func(c draw.Canvas) {
 		below := c

@@ -31,8 +31,8 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
 		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
 		legendEntries: []legendEntry{
-			areaLegend("95 % interval for one repetition", translucentBlue()),
-			lineLegend("predicted median", blue()),
+			areaLegend("95 % interval for one repetition", translucentBlue),
+			lineLegend("predicted median", blue),
 			dotLegend("measured, inside", insideIntervalDotStyle()),
 			dotLegend("outside", outsideIntervalDotStyle()),
 			dotLegend("off scale", offScaleDotStyle()),
@@ -52,15 +52,15 @@ type overviewChart struct {
 }
 
 func insideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: textColour(), Radius: 2.2, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: textColour, Radius: 2.2, Shape: draw.CircleGlyph{}}
 }
 
 func outsideIntervalDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange(), Radius: 2.8, Shape: draw.BoxGlyph{}}
+	return draw.GlyphStyle{Color: orange, Radius: 2.8, Shape: draw.BoxGlyph{}}
 }
 
 func offScaleDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange(), Radius: 3.6, Shape: draw.PyramidGlyph{}}
+	return draw.GlyphStyle{Color: orange, Radius: 3.6, Shape: draw.PyramidGlyph{}}
 }
 
 // overviewAxisLimitInHalfWidths is how far the overview figure's axis extends on each side of a
@@ -70,13 +70,13 @@ const overviewAxisLimitInHalfWidths = 3.0
 // draw draws each row's name and values, and below them its prediction interval with a dot for each
 // measurement.
 func (o *overviewChart) draw(c draw.Canvas) {
-	name := textStyle(labelFontSize, textColour(), false)
-	figure := textStyle(labelFontSize-0.5, mutedColour(), false)
+	name := textStyle(labelFontSize, textColour, false)
+	figure := textStyle(labelFontSize-0.5, mutedColour, false)
 	x := func(v float64) vg.Length {
 		return c.Min.X +
 			(c.Max.X-c.Min.X)*vg.Length((v+overviewAxisLimitInHalfWidths)/(2*overviewAxisLimitInHalfWidths))
 	}
-	head := textStyle(labelFontSize-0.5, mutedColour(), true)
+	head := textStyle(labelFontSize-0.5, mutedColour, true)
 	head.XAlign = draw.XRight
 	c.FillText(head, vg.Point{X: c.Max.X, Y: c.Max.Y}, "interval → measured median")
 	top := c.Max.Y - overviewRowHeight/2
@@ -90,11 +90,11 @@ func (o *overviewChart) draw(c draw.Canvas) {
 		c.FillText(right, vg.Point{X: c.Max.X, Y: y}, text)
 		middle := y - labelFontSize - 8
 		for v := -overviewAxisLimitInHalfWidths; v <= overviewAxisLimitInHalfWidths; v++ {
-			c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, x(v), middle-5, x(v), middle+5)
+			c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, x(v), middle-5, x(v), middle+5)
 		}
 		o.drawRow(c, r, x, middle)
 	}
-	foot := textStyle(tickFontSize, mutedColour(), false)
+	foot := textStyle(tickFontSize, mutedColour, false)
 	foot.XAlign = draw.XCenter
 	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3},
 		"Each row is scaled to the width of its interval.")
@@ -122,9 +122,9 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 		}
 		return math.Copysign(math.Inf(1), v-middle)
 	}
-	c.SetColor(translucentBlue())
+	c.SetColor(translucentBlue)
 	c.Fill(vg.Rectangle{Min: vg.Point{X: x(-1), Y: y - 4.5}, Max: vg.Point{X: x(1), Y: y + 4.5}}.Path())
-	c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
+	c.StrokeLine2(draw.LineStyle{Color: blue, Width: 1.6}, x(position(float64(r.PredictedMedian))), y-4.5,
 		x(position(float64(r.PredictedMedian))), y+4.5)
 	for _, v := range measuredValues(r) {
 		at := position(v)

@@ -31,11 +31,11 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 			continue // Skip the chart, because a result with many brokers has no per-broker series.
 		}
 		ch := newTimeChart(&set.About, limit.Unit,
-			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue()},
+			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue},
 			chartLine{
 				timeSeries:  busiest.constantLike(limit.Capacity),
 				label:       "sustained capacity",
-				colour:      orange(),
+				colour:      orange,
 				dashPattern: []vg.Length{3, 2},
 			})
 		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {

@@ -35,7 +35,7 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 		p.Title.Text = fmt.Sprintf("%d of %d inside", row.ValuesInsideInterval, row.MeasuredValueCount)
 	}
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
-		p.Title.TextStyle.Color = orange()
+		p.Title.TextStyle.Color = orange
 	}
 	p.X.Min = slices.Min(all) * m.conversionFactor
 	p.X.Max = slices.Max(all) * m.conversionFactor
@@ -43,7 +43,7 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	padAxis(&p.X, 0.04)
 	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor,
 		p.X.Max-p.X.Min), newGrid())
-	p.Add(cdfLine(row.Quantiles, m.conversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
+	p.Add(cdfLine(row.Quantiles, m.conversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: blue, Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
@@ -66,7 +66,7 @@ func measuredValues(row *verify.MetricRow) []float64 {
 }
 
 func measuredDotStyle() draw.GlyphStyle {
-	return draw.GlyphStyle{Color: orange(), Radius: 2.6, Shape: draw.CircleGlyph{}}
+	return draw.GlyphStyle{Color: orange, Radius: 2.6, Shape: draw.CircleGlyph{}}
 }
 
 // A verticalBand fills the plot between two x values.
@@ -82,7 +82,7 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: translucentBlue()}}
+	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: translucentBlue}}
 }
 
 // Plot implements plot.Plotter.
@@ -99,7 +99,7 @@ func (b *verticalBand) Plot(c draw.Canvas, p *plot.Plot) {
 // newGrid returns the light background grid of a panel.
 func newGrid() *plotter.Grid {
 	g := plotter.NewGrid()
-	g.Vertical = draw.LineStyle{Color: gridColour(), Width: 0.4}
+	g.Vertical = draw.LineStyle{Color: gridColour, Width: 0.4}
 	g.Horizontal = g.Vertical
 	return g
 }
@@ -153,17 +153,17 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 				append(percentileCurve(d.QuantileLevels, d.High, scale),
 					reverseInPlace(percentileCurve(d.QuantileLevels, d.Low, scale))...),
 			},
-			Color: translucentBlue(),
+			Color: translucentBlue,
 		})
 	}
 	p.Add(
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Predicted, scale),
-			LineStyle: draw.LineStyle{Color: blue(), Width: 1.6},
+			LineStyle: draw.LineStyle{Color: blue, Width: 1.6},
 		},
 		&plotter.Line{
 			XYs:       percentileCurve(d.QuantileLevels, d.Measured, scale),
-			LineStyle: draw.LineStyle{Color: orange(), Width: 1.6, Dashes: []vg.Length{5, 2}},
+			LineStyle: draw.LineStyle{Color: orange, Width: 1.6, Dashes: []vg.Length{5, 2}},
 		},
 	)
 	if !logarithmic {

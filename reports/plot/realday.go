@@ -34,18 +34,18 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 			simulated := chartLine{
 				timeSeries:     timeSeriesFromComparison(l, l.SimulatedValues),
 				label:          "simulated",
-				colour:         blue(),
+				colour:         blue,
 				bandLegendNoun: "runs",
 			}
 			if l.SimulatedMin != nil {
 				simulated.minValues = l.SimulatedMin
 				simulated.maxValues = l.SimulatedMax
-				simulated.bandColour = translucentBlue()
+				simulated.bandColour = translucentBlue
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
 		ch.lines = append(ch.lines, chartLine{
-			timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange(),
+			timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange,
 		})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
 		if f := ch.toFigure(name, l.Title(), d.Scenario+"; simulated and measured"); f != nil {

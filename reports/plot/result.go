@@ -23,7 +23,7 @@ func ResultTimeCharts(set *result.Set) []*Figure {
 	builder := timeChartBuilder{set: set}
 	builder.addChart("time-records", "Records per second", "records/s",
 		append(builder.writeLines(),
-			builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green(), 4, 2))...)
+			builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green, 4, 2))...)
 	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
 	if set.MeanOrZero(metricname.RequestsWrong) > 0 {
 		builder.addChart("time-wrong-results", "Wrong results per second", "requests/s", builder.wrongResultsLine())
@@ -34,9 +34,9 @@ func ResultTimeCharts(set *result.Set) []*Figure {
 		"Consumer lag (age of the oldest unprocessed record)", "s")
 	builder.addChartByLabel(metricname.ConsumersMembers, "group", "time-members", "Consumer group size", "members")
 	builder.addChart("time-partitions", "Unhealthy partitions", "partitions",
-		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", seriesPalette()[4]),
-		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", blue(), 4, 2),
-		builder.chartLineForSeries(metricname.Leaderless, "no leader", orange()))
+		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", seriesPalette[4]),
+		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", blue, 4, 2),
+		builder.chartLineForSeries(metricname.Leaderless, "no leader", orange))
 	builder.addChartByLabel(metricname.Leaders, "broker", "time-leaders", "Partition leaders by broker", "partitions")
 	builder.addChartByLabel(metricname.NetworkIn, "broker", "time-network-in", "Network in by broker", "bytes/s")
 	builder.addChartByLabel(metricname.NetworkOut, "broker", "time-network-out", "Network out by broker", "bytes/s")
@@ -66,24 +66,24 @@ func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.N
 // writeLines returns the rates of produced and of acknowledged records.
 func (b *timeChartBuilder) writeLines() []chartLine {
 	return []chartLine{
-		b.chartLineForSeries(metricname.RecordsGenerated, "produced", orange()),
-		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", blue()),
+		b.chartLineForSeries(metricname.RecordsGenerated, "produced", orange),
+		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", blue),
 	}
 }
 
 // requestLines returns the rates of sent and of answered requests.
 func (b *timeChartBuilder) requestLines() []chartLine {
 	return []chartLine{
-		b.chartLineForSeries(metricname.RequestsTotal, "sent", orange()),
-		b.chartLineForSeries(metricname.RequestsAnswered, "answered", blue()),
+		b.chartLineForSeries(metricname.RequestsTotal, "sent", orange),
+		b.chartLineForSeries(metricname.RequestsAnswered, "answered", blue),
 	}
 }
 
 // wrongResultsLine returns the rate of wrong results, with its range over the runs.
 func (b *timeChartBuilder) wrongResultsLine() chartLine {
-	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", orange())
+	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", orange)
 	if b.set.Replications > 1 {
-		line.bandColour = translucentOrange()
+		line.bandColour = translucentOrange
 		line.bandLegendNoun = runNoun(b.set) + "s"
 	}
 	return line
@@ -108,7 +108,7 @@ const maxLinesPerChart = 24
 // too many lines, only those with the highest peaks are shown.
 func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
 	var lines []chartLine
-	colours := seriesPalette()
+	colours := seriesPalette
 	all := b.seriesWithLabel(base, key)
 	for n, s := range seriesWithHighestPeaks(all) {
 		l := b.chartLineForSeries(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
@@ -119,7 +119,7 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 		lines = append(lines, l)
 	}
 	if len(lines) == 1 && b.set.Replications > 1 {
-		lines[0].bandColour = translucentBlue()
+		lines[0].bandColour = translucentBlue
 		lines[0].bandLegendNoun = runNoun(b.set) + "s"
 	}
 	f := b.addChart(name, title, unit, lines...)

@@ -30,7 +30,7 @@ func (s *StackedBarChart) Figure() *Figure {
 	}
 	f := &Figure{Name: "stacked-bars", Title: s.Title, width: figureWidth, draw: s.draw, tooltips: s.tooltips}
 	for i, name := range s.Parts {
-		f.legendEntries = append(f.legendEntries, areaLegend(name, seriesPalette()[i]))
+		f.legendEntries = append(f.legendEntries, areaLegend(name, seriesPalette[i]))
 	}
 	f.height = f.titleHeight() + 2*marginPoints + labelFontSize + 13 + f.extraLegendHeight() +
 		vg.Length(stackedRowHeight*len(s.Rows))
@@ -38,7 +38,7 @@ func (s *StackedBarChart) Figure() *Figure {
 }
 
 func (s *StackedBarChart) draw(c draw.Canvas) {
-	style := textStyle(tickFontSize, textColour(), false)
+	style := textStyle(tickFontSize, textColour, false)
 	scale := 0.0
 	labelWidth := vg.Length(0)
 	for _, row := range s.Rows {
@@ -53,7 +53,7 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 		for k, part := range row.Parts {
 			if part.Value > 0 {
 				right := left + (c.Size().X-labelWidth-2*barColumnInset)*vg.Length(part.Value/scale)
-				c.SetColor(seriesPalette()[k])
+				c.SetColor(seriesPalette[k])
 				c.Fill(vg.Rectangle{
 					Min: vg.Point{X: left, Y: top - barRowHeight + 4}, Max: vg.Point{X: right, Y: top},
 				}.Path())

@@ -31,15 +31,15 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 			chartLine{
 				timeSeries:     seriesFromBand(s.PlotData, &l.Predicted),
 				label:          "predicted mean",
-				colour:         blue(),
-				bandColour:     translucentBlue(),
+				colour:         blue,
+				bandColour:     translucentBlue,
 				bandLegendNoun: "runs",
 			},
 			chartLine{
 				timeSeries:     seriesFromBand(s.PlotData, &l.Measured),
 				label:          "measured mean",
-				colour:         orange(),
-				bandColour:     translucentOrange(),
+				colour:         orange,
+				bandColour:     translucentOrange,
 				bandLegendNoun: "repetitions",
 			})
 		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name); f != nil {

@@ -34,7 +34,7 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 // them.
 func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	ch := newTimeChart(&t.Runs[0].Set.About, unit)
-	colours := seriesPalette()
+	colours := seriesPalette
 	differ := false
 	for i := range t.Runs[:min(len(t.Runs), maxLinesPerChart)] {
 		set := t.Runs[i].Set

@@ -33,7 +33,7 @@ func WaitChart(about *result.About, t *wait.Timeline, name, title, caption strin
 		return nil
 	}
 	f := &Figure{Name: name, Title: title, HTMLCaption: caption, width: figureWidth, height: timeChartHeight}
-	f.Subtitle = ellipsize(textStyle(subtitleFontSize, mutedColour(), false), caption, figureWidth-2*marginPoints)
+	f.Subtitle = ellipsize(textStyle(subtitleFontSize, mutedColour, false), caption, figureWidth-2*marginPoints)
 	for i := range stack.bands {
 		f.legendEntries = append(f.legendEntries, numberedLegend(i+1, stack.bands[i].label, stack.bands[i].colour))
 	}
@@ -137,7 +137,7 @@ func drawBandNumbers(c draw.Canvas, bands [][]vg.Rectangle) {
 		}
 		isNear := func(p vg.Point) bool { return max(p.X-at.X, at.X-p.X, p.Y-at.Y, at.Y-p.Y) < bandNumberSize }
 		if spike.Size().Y > bandNumberSize && !slices.ContainsFunc(taken, isNear) {
-			style := textStyle(tickFontSize, textColour(), false)
+			style := textStyle(tickFontSize, textColour, false)
 			text := strconv.Itoa(b + 1)
 			drawLabel(c, style, vg.Point{X: at.X - style.Width(text)/2, Y: at.Y + tickFontSize/2}, text)
 			taken = append(taken, at)

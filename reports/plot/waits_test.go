@@ -23,7 +23,7 @@ func TestEveryReasonHasItsOwnLabelAndColour(t *testing.T) {
 	for _, v := range plot.CSSVariables() { // A page would replace these colors in the chart, but not in the bar.
 		taken = append(taken, v.LightThemeColour)
 	}
-	for _, r := range wait.Reasons() {
+	for _, r := range wait.Reasons {
 		style := plot.StyleOfReason(r)
 		if slices.Contains(taken, style.Label) || slices.Contains(taken, style.CSSColour()) {
 			t.Errorf("%s needs a label and a color of its own in StyleOfReason", r)

@@ -22,7 +22,7 @@ type keyComparisonMetric struct{ metricName, statistic, title string }
 // consumers.time.
 func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 	var losses []keyComparisonMetric
-	for _, l := range recordLossKinds() {
+	for _, l := range recordLossKinds {
 		losses = append(losses, keyComparisonMetric{l.metricName, "value", strings.ToLower(l.title)})
 	}
 	return slices.Concat([]keyComparisonMetric{

@@ -41,7 +41,7 @@ func exactSection(set *result.Set) section {
 
 // exactMetricsWith returns the metrics of a window that have an outcome, in the order of the catalogue.
 func exactMetricsWith(w *result.ExactWindow, outcome result.ExactOutcome) (names []string) {
-	catalogue := scenario.Metrics()
+	catalogue := scenario.Metrics
 	for i := range catalogue {
 		if w.Metrics[catalogue[i].Name].Outcome == outcome {
 			names = append(names, catalogue[i].Name)
@@ -109,7 +109,7 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 		return append(blocks, paragraph{"Not simulated: ", styleWarning, period + ". " + w.Skipped.Words})
 	}
 	t := &table{title: period, headers: []columnHeader{{"flow", 0}, {"batch", 0}, {"batch is", 0}}}
-	catalogue := scenario.Metrics()
+	catalogue := scenario.Metrics
 	for i := range catalogue {
 		m := &catalogue[i]
 		f, found := w.Metrics[m.Name]

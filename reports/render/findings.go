@@ -76,7 +76,7 @@ func collectFindings(set *result.Set) []finding {
 
 // lossFindings returns a finding for each kind of record loss that occurred.
 func lossFindings(set *result.Set) (all []finding) {
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		m, found := set.Metric(kind.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
@@ -334,7 +334,7 @@ func lagChart(label string) func(*result.Set) *plot.Figure {
 }
 
 func duplicateFindings(set *result.Set) (all []finding) {
-	for _, d := range duplicateKinds() {
+	for _, d := range duplicateKinds {
 		if n := set.MeanOrZero(d.metric); n >= 1.5 { // Leave a single duplicate to the details.
 			value := format.ApproximateQuantity(n, "records")
 			all = append(all, finding{

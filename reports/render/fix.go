@@ -18,7 +18,7 @@ const tradeOffLabel = "Trade-off"
 // leave the trade-offs and flags to the root cause section, so that all steps fit on the first screen.
 // Pages also leave out the lines on waits, because they show bars or tables instead.
 func causeAndFixBlocks(set *result.Set) []block {
-	all := buildSummary(set, causeLineBuilders())
+	all := buildSummary(set, causeLineBuilders)
 	hasSteps := set.Cause != nil &&
 		slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
 	if !hasSteps && len(explainedWaits(set)) == 0 {
@@ -152,7 +152,7 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 		return ""
 	}
 	var all []string
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		for _, loss := range fix.Effect.RemainingLosses {
 			if loss.Metric != kind.metricName {
 				continue
@@ -223,7 +223,7 @@ func causeTopicsSuffix(set *result.Set) string {
 		return ""
 	}
 	isDestroyed := c.Metric == metricname.RecordsLostAcked && set.HasDestroyedPrimary()
-	if isDestroyed || (len(topics) == 0 && slices.Contains(result.LostRecordMetricNames(), c.Metric)) {
+	if isDestroyed || (len(topics) == 0 && slices.Contains(result.LostRecordMetricNames, c.Metric)) {
 		topics = set.TopicsWithLoss(c.Metric)
 	}
 	if names := formatTopicNames(set, topics); names != "" {

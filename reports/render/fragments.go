@@ -36,7 +36,7 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 	}
 	sentences, _ := describeFindings(set, findings)
 	isLossless := set.MeanOrZero(metricname.RecordsGenerated) > 0 && lostFraction(set) == 0 &&
-		set.FindOmission(result.LostRecordMetricNames()...) == nil
+		set.FindOmission(result.LostRecordMetricNames...) == nil
 	if isLossless && lostFraction(previous) > 0 {
 		headline := "No records are lost."
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }) { // A loss is still possible.
@@ -53,7 +53,7 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 // addPreviousValues returns the key figures of set as changes from previous. A kind of loss that no
 // longer occurs follows the first figure.
 func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigure {
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		isShown := slices.ContainsFunc(figures, func(f keyFigure) bool { return f.label == kind.title })
 		if !isShown && previous.MeanOrZero(kind.metricName) > 0 && set.MeanOrZero(kind.metricName) == 0 {
 			figures = slices.DeleteFunc(figures, func(f keyFigure) bool { return f.label == noLossLabel })
@@ -72,7 +72,7 @@ func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigu
 // keyFigureValues returns a result's figures by label, including those that its report omits.
 func keyFigureValues(set *result.Set) map[string]string {
 	values := map[string]string{}
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		if set.MeanOrZero(kind.metricName) == 0 {
 			values[kind.title] = "0"
 		}

@@ -31,65 +31,63 @@ func (p nounPhrase) perRun(set *result.Set) string {
 	return nounPhrase{p.noun + perRunSuffix(set), p.clause}.String()
 }
 
-// recordLossKinds returns all kinds of record loss, most severe first.
-func recordLossKinds() []recordLossKind {
-	return []recordLossKind{
-		{
-			metricname.RecordsLostAcked, "Acknowledged records lost",
-			nounPhrase{"acknowledged record", ""},
-			nounPhrase{"acknowledged records", ""},
-			"%[1]s acknowledged %[2]s %[3]s lost",
-			"The producer received an acknowledgement, but the next leader did not have the records. In general, " +
-				"this can happen with acks=1, " +
-				"after an unclean leader election, or when a machine loses power before it has flushed the records " +
-				"to disk.",
-		},
-		{
-			metricname.RecordsLostBuffer, "Records dropped by full buffers",
-			nounPhrase{"record", "that a full producer buffer dropped"},
-			nounPhrase{"records", "that a full producer buffer dropped"},
-			"full producer buffers drop %[1]s %[2]s",
-			"Writes stalled or were too slow until the producer's buffer was full. " +
-				"The application dropped records that found no space within max.block.ms.",
-		},
-		{
-			metricname.RecordsLostExpired, "Records expired or rejected",
-			nounPhrase{"record", "that its producer gave up on"},
-			nounPhrase{"records", "that producers gave up on"},
-			"producers give up on %[1]s %[2]s",
-			"The producer reached delivery.timeout.ms or received a non-retriable error, " +
-				"and the records are not in the log.",
-		},
-		{
-			metricname.RecordsLostUnconfirmed, "Records lost with acks=0",
-			nounPhrase{"record", "that was sent with acks=0"},
-			nounPhrase{"records", "that were sent with acks=0"},
-			"%[1]s %[2]s sent with acks=0 %[3]s lost",
-			"The records did not reach the log. With acks=0, the producer cannot detect this.",
-		},
-		{
-			metricname.RecordsLostClientCrash, "Unsent records lost",
-			nounPhrase{"record", "that was still unsent when its producer crashed"},
-			nounPhrase{"records", "that were still unsent when their producers crashed"},
-			"some producer instances go down and lose %[1]s unsent %[2]s",
-			"The producer crashed with these records in memory, or was down when the application generated them.",
-		},
-		{
-			metricname.RecordsLostRetention, "Records deleted unread",
-			nounPhrase{"record", "that was deleted before it was read"},
-			nounPhrase{"records", "that were deleted before they were read"},
-			"retention deletes %[1]s unread %[2]s",
-			"Retention deleted these records before a consumer group had read them.",
-		},
-		{
-			metricname.RecordsLostSkipped, "Records skipped by consumers",
-			nounPhrase{"record", "that a group never processed"},
-			nounPhrase{"records", "that a group never processed"},
-			"consumers skip %[1]s %[2]s",
-			"A consumer committed its offsets before processing these records, " +
-				"and then crashed or lost the partition. The next consumer started after them.",
-		},
-	}
+// recordLossKinds lists all kinds of record loss, most severe first.
+var recordLossKinds = []recordLossKind{
+	{
+		metricname.RecordsLostAcked, "Acknowledged records lost",
+		nounPhrase{"acknowledged record", ""},
+		nounPhrase{"acknowledged records", ""},
+		"%[1]s acknowledged %[2]s %[3]s lost",
+		"The producer received an acknowledgement, but the next leader did not have the records. In general, " +
+			"this can happen with acks=1, " +
+			"after an unclean leader election, or when a machine loses power before it has flushed the records " +
+			"to disk.",
+	},
+	{
+		metricname.RecordsLostBuffer, "Records dropped by full buffers",
+		nounPhrase{"record", "that a full producer buffer dropped"},
+		nounPhrase{"records", "that a full producer buffer dropped"},
+		"full producer buffers drop %[1]s %[2]s",
+		"Writes stalled or were too slow until the producer's buffer was full. " +
+			"The application dropped records that found no space within max.block.ms.",
+	},
+	{
+		metricname.RecordsLostExpired, "Records expired or rejected",
+		nounPhrase{"record", "that its producer gave up on"},
+		nounPhrase{"records", "that producers gave up on"},
+		"producers give up on %[1]s %[2]s",
+		"The producer reached delivery.timeout.ms or received a non-retriable error, " +
+			"and the records are not in the log.",
+	},
+	{
+		metricname.RecordsLostUnconfirmed, "Records lost with acks=0",
+		nounPhrase{"record", "that was sent with acks=0"},
+		nounPhrase{"records", "that were sent with acks=0"},
+		"%[1]s %[2]s sent with acks=0 %[3]s lost",
+		"The records did not reach the log. With acks=0, the producer cannot detect this.",
+	},
+	{
+		metricname.RecordsLostClientCrash, "Unsent records lost",
+		nounPhrase{"record", "that was still unsent when its producer crashed"},
+		nounPhrase{"records", "that were still unsent when their producers crashed"},
+		"some producer instances go down and lose %[1]s unsent %[2]s",
+		"The producer crashed with these records in memory, or was down when the application generated them.",
+	},
+	{
+		metricname.RecordsLostRetention, "Records deleted unread",
+		nounPhrase{"record", "that was deleted before it was read"},
+		nounPhrase{"records", "that were deleted before they were read"},
+		"retention deletes %[1]s unread %[2]s",
+		"Retention deleted these records before a consumer group had read them.",
+	},
+	{
+		metricname.RecordsLostSkipped, "Records skipped by consumers",
+		nounPhrase{"record", "that a group never processed"},
+		nounPhrase{"records", "that a group never processed"},
+		"consumers skip %[1]s %[2]s",
+		"A consumer committed its offsets before processing these records, " +
+			"and then crashed or lost the partition. The next consumer started after them.",
+	},
 }
 
 // clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes any
@@ -103,7 +101,7 @@ func (k *recordLossKind) clause(qualifier string, count float64) string {
 }
 
 func hasLostRecords(set *result.Set) bool {
-	return slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool {
+	return slices.ContainsFunc(result.LostRecordMetricNames, func(name string) bool {
 		return set.MeanOrZero(name) > 0
 	})
 }
@@ -122,7 +120,7 @@ func lossSection(set *result.Set) section {
 		},
 	}
 	var explanations []block
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		m, found := set.Metric(kind.metricName)
 		if !found || !(m.Mean > 0) {
 			continue

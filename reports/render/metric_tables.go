@@ -35,7 +35,7 @@ func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 	if m, found := set.Metric(metricname.RecordsGenerated); found {
 		generated = m.Mean
 	}
-	for _, name := range slices.Concat(result.RecordCountMetricNames(), result.ProcessingFailureMetricNames(),
+	for _, name := range slices.Concat(result.RecordCountMetricNames, result.ProcessingFailureMetricNames,
 		[]string{metricname.RecordsLate}) {
 		m, found := set.Metric(name)
 		shortName := strings.TrimPrefix(name, "records.")
@@ -145,7 +145,7 @@ func formatQuantile(m *result.Metric, q float64) string {
 // in which scenario.Metrics lists them.
 func baseMetricNames(set *result.Set) []string {
 	var out []string
-	for _, known := range scenario.Metrics() {
+	for _, known := range scenario.Metrics {
 		if _, found := set.Metric(known.Name); found || len(set.LabelledMetrics(known.Name)) > 0 {
 			out = append(out, known.Name)
 		}

@@ -88,7 +88,7 @@ func hasObjectiveOnLag(set *result.Set) bool {
 // indexOfLeadingLoss returns the index of the other cause that is shown before the root cause, or -1. That is the first
 // loss that is at least as large as the root cause's, if no objective fails.
 func indexOfLeadingLoss(set *result.Set) int {
-	c, losses := set.Cause, result.LostRecordMetricNames()
+	c, losses := set.Cause, result.LostRecordMetricNames
 	if !slices.Contains(losses, c.Metric) || c.Objective != 0 || len(objectivesWithVerdict(set, result.Fail)) > 0 {
 		return -1
 	}
@@ -126,7 +126,7 @@ func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 	if set.Years != nil && problem != "" {
 		problem = "during some incidents, " + problem
 	}
-	if problem == "" && slices.Contains(result.LostRecordMetricNames(), metric) {
+	if problem == "" && slices.Contains(result.LostRecordMetricNames, metric) {
 		problem = map[bool]string{
 			true:  "some incidents lose acknowledged records",
 			false: "during some incidents, producers fail to send records",

@@ -313,7 +313,7 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.Row) []string {
 	a := -float64(betweenRegions.EstimateA.Value)
 	b := -float64(betweenRegions.EstimateB.Value)
-	kinds := recordLossKinds()
+	kinds := recordLossKinds
 	lostByKind := make([][2]float64, len(kinds))
 	for k := range kinds {
 		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {

@@ -53,7 +53,7 @@ type sarifSuppression struct {
 // results, and the unknowns are notifications.
 func WriteAuditSARIF(w io.Writer, r *audit.Report) error {
 	var rules []sarifRule
-	for _, rule := range audit.Rules() {
+	for _, rule := range audit.Rules {
 		help := audit.HelpURL(rule.ID)
 		rules = append(rules, sarifRule{
 			rule.ID, sarifText{rule.Summary}, sarifText{rule.Summary + ". See " + help}, help,

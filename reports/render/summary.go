@@ -16,10 +16,8 @@ import (
 // A summaryLineBuilder returns any number of summary lines about one aspect of a result.
 type summaryLineBuilder func(*result.Set) []summaryLine
 
-// causeLineBuilders returns the functions that produce the lines directly below the verdict.
-func causeLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
-}
+// causeLineBuilders lists the functions that produce the lines directly below the verdict.
+var causeLineBuilders = []summaryLineBuilder{summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
 
 // detailLineBuilders returns the functions that produce the lines of the Details section, in output
 // order. To add a line to the summary, add a function here.
@@ -94,7 +92,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		return nil
 	}
 	var lost []summaryLine
-	for _, l := range recordLossKinds() {
+	for _, l := range recordLossKinds {
 		m, found := set.Metric(l.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
@@ -131,7 +129,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 			{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning},
 		}
 	}
-	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil {
+	if o := set.FindOmission(result.LostRecordMetricNames...); o != nil {
 		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
 	}
 	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
@@ -202,18 +200,16 @@ func recordsAtRiskSuffix(set *result.Set) string {
 // A duplicateKind is a metric of duplicated records, and the verb that describes them.
 type duplicateKind struct{ metric, verb string }
 
-func duplicateKinds() []duplicateKind {
-	return []duplicateKind{
-		{metricname.RecordsDuplicatedProduced, "written"},
-		{metricname.RecordsDuplicatedConsumed, "processed"},
-	}
+var duplicateKinds = []duplicateKind{
+	{metricname.RecordsDuplicatedProduced, "written"},
+	{metricname.RecordsDuplicatedConsumed, "processed"},
 }
 
 // summarizeDuplicates returns a summary line with the number of records that were written or
 // processed more than once.
 func summarizeDuplicates(set *result.Set) []summaryLine {
 	var parts []string
-	for _, d := range duplicateKinds() {
+	for _, d := range duplicateKinds {
 		if n := set.MeanOrZero(d.metric); n > 0 {
 			count := withNoun(format.ApproximateQuantity(n, "records"), "record")
 			parts = append(parts, count+" "+d.verb+" twice"+perRunSuffix(set)+divideAmongGroups(set, d.metric))

@@ -17,7 +17,7 @@ import (
 func summaryAsOneLine(set *result.Set) string {
 	var all []string
 	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)),
-		buildSummary(set, causeLineBuilders())) {
+		buildSummary(set, causeLineBuilders)) {
 		all = append(all, s.label+": "+s.text)
 	}
 	return strings.Join(all, ". ")
@@ -53,7 +53,7 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 		outcomes := map[string]float64{
 			"records.generated": 1000, "records.delivered": 1000 - c.lost, "records.lost.acked": c.lost,
 		}
-		for _, name := range result.RecordCountMetricNames() {
+		for _, name := range result.RecordCountMetricNames {
 			observations = append(observations, observation(name, outcomes[name]))
 		}
 		if err := b.Add(result.Replication{Observations: observations}); err != nil {
@@ -81,7 +81,7 @@ func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 	})
 	b.AddWarnings([]diag.Warning{{Text: inputWarning}, {Text: otherWarning}})
 	var observations []result.Observation
-	for _, name := range result.RecordCountMetricNames() {
+	for _, name := range result.RecordCountMetricNames {
 		observations = append(observations, result.Observation{Name: name, Observed: true})
 	}
 	if err := b.Add(result.Replication{Observations: observations}); err != nil {

@@ -138,7 +138,7 @@ func areAboutLagOrLatency(objectives []result.ObjectiveResult) bool {
 // lostFraction returns the fraction of the generated records that were lost in any way.
 func lostFraction(set *result.Set) float64 {
 	lost := 0.0
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		lost += set.MeanOrZero(kind.metricName)
 	}
 	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
@@ -214,7 +214,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
 	}
-	o := set.FindOmission(result.LostRecordMetricNames()...)
+	o := set.FindOmission(result.LostRecordMetricNames...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
 		caveat = len(findings)
 		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})

@@ -13,14 +13,12 @@ import (
 // A wrongResultCause is a metric that counts wrong window results, and the cause in words.
 type wrongResultCause struct{ metric, text string }
 
-func wrongResultCauses() []wrongResultCause {
-	return []wrongResultCause{
-		{metricname.WindowsWrongLost, "a record never reached the group"},
-		{metricname.WindowsWrongLate, "a record was dropped as late"},
-		{metricname.WindowsWrongDuplicated, "a record was counted twice"},
-		{metricname.WindowsWrongTimeout, "the stop event never arrived"},
-		{metricname.WindowsWrongSplit, "the session was split"},
-	}
+var wrongResultCauses = []wrongResultCause{
+	{metricname.WindowsWrongLost, "a record never reached the group"},
+	{metricname.WindowsWrongLate, "a record was dropped as late"},
+	{metricname.WindowsWrongDuplicated, "a record was counted twice"},
+	{metricname.WindowsWrongTimeout, "the stop event never arrived"},
+	{metricname.WindowsWrongSplit, "the session was split"},
 }
 
 func hasWindowResults(set *result.Set) bool {
@@ -56,7 +54,7 @@ func windowFindings(set *result.Set) []finding {
 	if set.MaxOrZero(metricname.ProduceStall) < minNoticeableSeconds {
 		f.chart = lagChart(mostLaggingGroupLabel(set))
 	}
-	for _, c := range wrongResultCauses() {
+	for _, c := range wrongResultCauses {
 		f.metrics = append(f.metrics, c.metric)
 	}
 	f.clause = "about " + format.ApproximateQuantity(missing, "records") + " window results are missing"
@@ -92,7 +90,7 @@ func summarizeWindows(set *result.Set) []summaryLine {
 	}
 	if set.MeanOrZero(metricname.WindowsWrong) > 0 {
 		var causes []string
-		for _, c := range wrongResultCauses() {
+		for _, c := range wrongResultCauses {
 			if set.MeanOrZero(c.metric) > 0 {
 				causes = append(causes, count(c.metric)+" because "+c.text)
 			}

@@ -94,7 +94,7 @@ func yearlyLossFinding(set *result.Set) finding {
 	}
 	switch {
 	case probability >= 0.5:
-		f.clause = recordLossKinds()[0].clause("about ", mean) + " " + period
+		f.clause = recordLossKinds[0].clause("about ", mean) + " " + period
 		f.style = styleError
 	case probability > 0:
 		f.clause = "the chance of losing acknowledged records is " + format.Probability(probability) + " " + period

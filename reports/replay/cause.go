@@ -77,7 +77,7 @@ const (
 // parts has no record of its work and must get the same answer.
 func isWorthExtraRuns(spec *scenario.Spec, set *result.Set) bool {
 	isFailed := func(o result.ObjectiveResult) bool { return o.IsMissed() || o.IsBeyondLimit() }
-	losses := slices.Concat(result.LostRecordMetricNames(), explain.UnansweredRequestMetrics())
+	losses := slices.Concat(result.LostRecordMetricNames, explain.UnansweredRequestMetrics)
 	if set.Plane != modelname.Batch || slices.ContainsFunc(set.Objectives, isFailed) ||
 		explain.MetricWithLargestMean(set, losses) != "" {
 		return true

@@ -136,7 +136,7 @@ func (r *Replayer) writeUnexplainedMetricHints(
 	set *result.Set,
 	skippedRuns int,
 ) {
-	for _, metric := range slices.Concat(explain.LossMetrics(), explain.DuplicateMetrics()) {
+	for _, metric := range slices.Concat(explain.LossMetrics, explain.DuplicateMetrics) {
 		isExplained := slices.ContainsFunc(explained, func(s result.Subject) bool {
 			return baseName(s.Metric) == metric
 		})
@@ -164,13 +164,13 @@ func writeMetricsThatDidNotOccur(text *bytes.Buffer, missing [][]string, replica
 	fmt.Fprintln(text)
 	for _, group := range missing {
 		switch {
-		case slices.Equal(group, explain.WindowMetrics()):
+		case slices.Equal(group, explain.WindowMetrics):
 			if set.MeanOrZero(metricname.WindowsTotal) > 0 {
 				fmt.Fprintf(text, "No window result was wrong or missing in %s.\n", where)
 			}
-		case slices.Equal(group, explain.LossMetrics()):
+		case slices.Equal(group, explain.LossMetrics):
 			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.DescribeTruncatedRecords())
-		case slices.Equal(group, explain.DuplicateMetrics()):
+		case slices.Equal(group, explain.DuplicateMetrics):
 			fmt.Fprintf(text, "No record was written or processed twice in %s.\n", where)
 		case slices.Contains(group, metricname.ProduceStall):
 			fmt.Fprintf(text, "No partition stalled for a second or more in %s.\n", where)

@@ -84,7 +84,7 @@ func runToPlay(spec *scenario.Spec, set *result.Set) int {
 // recordYearlyPlayback records a typical incident of the kind that contributes most to loss or stalls.
 func (r *Replayer) recordYearlyPlayback(ctx context.Context) error {
 	for _, group := range withFailedObjectivesFirst(r.Results, [][]string{
-		explain.LossMetrics(), {metricname.ProduceStall},
+		explain.LossMetrics, {metricname.ProduceStall},
 	}) {
 		metric := explain.MetricWithLargestMean(r.Results, group)
 		if metric == "" || r.yearlyIncidents == nil {

@@ -46,7 +46,7 @@ func recordPlayback(t *testing.T, spec *scenario.Spec, model string) *result.Set
 	for _, l := range set.Replay.Main.Losses {
 		shown[l.Metric] = l.Records.At(set.Replay.Main.End)
 	}
-	for _, metric := range explain.LossMetrics() {
+	for _, metric := range explain.LossMetrics {
 		if float64(shown[metric]) != set.MeanOrZero(metric) {
 			t.Errorf("%s is %d in the replay and %g in the result", metric, shown[metric], set.MeanOrZero(metric))
 		}

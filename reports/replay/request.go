@@ -40,25 +40,25 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		return nil, nil
 	case SelectWorstMetrics:
 		return [][]string{
-			explain.WindowMetrics(), explain.LossMetrics(), explain.DuplicateMetrics(), {metricname.ProduceStall},
+			explain.WindowMetrics, explain.LossMetrics, explain.DuplicateMetrics, {metricname.ProduceStall},
 		}, nil
 	}
 	var groups [][]string
 	for name := range strings.SplitSeq(q.MetricNames, ",") { // name: a word of --explain
 		switch name {
 		case selectAllMetrics:
-			for _, metric := range explain.ExplainableMetrics() {
+			for _, metric := range explain.ExplainableMetrics {
 				groups = append(groups, []string{metric})
 			}
 			continue
 		case "loss":
-			groups = append(groups, explain.LossMetrics())
+			groups = append(groups, explain.LossMetrics)
 			continue
 		case "duplicate":
-			groups = append(groups, explain.DuplicateMetrics())
+			groups = append(groups, explain.DuplicateMetrics)
 			continue
 		case "requests":
-			groups = append(groups, explain.UnansweredRequestMetrics())
+			groups = append(groups, explain.UnansweredRequestMetrics)
 			continue
 		case "stall":
 			name = metricname.ProduceStall
@@ -68,12 +68,12 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 			continue // Skip "autoscaler", which is not a metric; writeScalingExplanation handles it.
 		}
 		metric := name
-		if !slices.Contains(explain.ExplainableMetrics(), metric) {
+		if !slices.Contains(explain.ExplainableMetrics, metric) {
 			metric = "records." + name
 		}
-		if !slices.Contains(explain.ExplainableMetrics(), metric) {
+		if !slices.Contains(explain.ExplainableMetrics, metric) {
 			return nil, fmt.Errorf("--explain=%s is not recognized; use all, loss, duplicate, stall, lag, requests, "+
-				"autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
+				"autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics, ", "))
 		}
 		groups = append(groups, []string{metric})
 	}

@@ -67,7 +67,7 @@ func (r *Replayer) firstIncidentLog(ctx context.Context, q ExplainRequest) (*eve
 func (q ExplainRequest) yearlyMetricGroups(set *result.Set) ([][]string, error) {
 	groups, err := q.metricGroups()
 	if err == nil && len(groups) == 0 {
-		groups = [][]string{explain.LossMetrics()}
+		groups = [][]string{explain.LossMetrics}
 	}
 	return withFailedObjectivesFirst(set, groups), err
 }
@@ -119,7 +119,7 @@ func (r *Replayer) writeIncidentExplanation(
 func (r *Replayer) findYearlyRootCause(ctx context.Context) error {
 	set := r.Results
 	groups := [][]string{
-		explain.LossMetrics(), {metricname.ProduceStall}, explain.DuplicateMetrics(), {metricname.LagTime},
+		explain.LossMetrics, {metricname.ProduceStall}, explain.DuplicateMetrics, {metricname.LagTime},
 	}
 	for _, group := range withFailedObjectivesFirst(set, groups) {
 		metric := explain.MetricWithLargestMean(set, group)

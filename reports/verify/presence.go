@@ -14,7 +14,7 @@ import (
 // skipped.
 func observationRateMismatchNotes(in *ScenarioInput) []string {
 	var out []string
-	for _, metric := range scenario.Metrics() {
+	for _, metric := range scenario.Metrics {
 		column := comparedStatisticNames(metric.Kind)[0]
 		measured, found := in.Measured.Metric(metric.Name)
 		if !found || metric.VerificationRole == scenario.RoleNotCompared {

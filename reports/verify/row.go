@@ -41,7 +41,7 @@ func comparedStatisticNames(kind result.Kind) []string {
 func buildMetricRows(in *ScenarioInput) ([]*metricRowState, []UnobservedMetric) {
 	var rows []*metricRowState
 	var absent []UnobservedMetric
-	for _, metric := range scenario.Metrics() {
+	for _, metric := range scenario.Metrics {
 		if metric.VerificationRole == scenario.RoleNotCompared {
 			continue
 		}

@@ -106,23 +106,21 @@ type metricGroup struct {
 	metrics []string
 }
 
-func seriesMetricGroups() []metricGroup {
-	return []metricGroup{
-		{"losses", false, []string{
-			metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
-			metricname.RecordsLostUnconfirmed,
-			metricname.RecordsLostClientCrash, metricname.RecordsLostRetention, metricname.RecordsLostSkipped,
-		}},
-		{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
-		{"stalls", true, []string{metricname.ProduceStall, metricname.RebalancePause}},
-		{"lags", true, []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted}},
-	}
+var seriesMetricGroups = []metricGroup{
+	{"losses", false, []string{
+		metricname.RecordsLostAcked, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
+		metricname.RecordsLostUnconfirmed,
+		metricname.RecordsLostClientCrash, metricname.RecordsLostRetention, metricname.RecordsLostSkipped,
+	}},
+	{"duplicates", false, []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed}},
+	{"stalls", true, []string{metricname.ProduceStall, metricname.RebalancePause}},
+	{"lags", true, []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted}},
 }
 
 // Score sets the coverage and the misses from the scenarios' predictions and measurements. Unlike a verdict, it
 // includes the scenarios with a single repetition.
 func (s *Series) Score(inputs []ScenarioInput) {
-	for _, metrics := range seriesMetricGroups() {
+	for _, metrics := range seriesMetricGroups {
 		group := SeriesGroup{Name: metrics.name}
 		for i := range inputs {
 			for _, name := range metrics.metrics {

@@ -32,7 +32,7 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 			continue
 		}
 		c.pooledNullDistribution.add(s.coverageNullDistribution)
-		for _, metric := range scenario.Metrics() {
+		for _, metric := range scenario.Metrics {
 			if nullDist, observed := s.nullDistributionByMetric[metric.Name]; observed {
 				if _, ok := c.nullDistributionByMetric[metric.Name]; !ok {
 					c.nullDistributionByMetric[metric.Name] = newNullDistribution(alpha, resamples)
@@ -46,7 +46,7 @@ func (c *comparison) buildVerification(resamples int) *Verification {
 		c.pooledNullDistribution, pooledSignificanceLevel)
 	v.OverallSummary.CoverageWithoutDisturbedRuns = coverageWithoutDisturbedRuns(c.scenarios)
 	v.AccuracyGoals = evaluateAccuracyGoals(&v.OverallSummary)
-	for _, metric := range scenario.Metrics() {
+	for _, metric := range scenario.Metrics {
 		if nullDist, observed := c.nullDistributionByMetric[metric.Name]; observed {
 			rows := rowsCountedInVerdict(c.scenarios, func(r *metricRowState) bool {
 				return r.baseMetricName == metric.Name

@@ -7,27 +7,25 @@ import (
 
 // clutchAutoscalerKind describes Clutch, the CPU-based autoscaler of Mantis (Netflix/mantis,
 // io.mantisrx.control.clutch).
-func clutchAutoscalerKind() Kind {
-	return Kind{
-		Name:             "clutch",
-		SupportedMetrics: []string{"cpu"},
-		DefaultMetric:    "cpu",
-		TargetConfigKey:  "set_point",
-		UsesOffsets:      true,
-		ConfigKeys: []ConfigKey{
-			newConfigKey("set_point", FractionValue, "target CPU usage (default: 60 %)", "60 %"),
-			newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 0 %)", "0 %"),
-			newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 25 %)", "25 %"),
-			newConfigKey("kp", NumberValue,
-				"proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
-			newConfigKey("kd", NumberValue, "derivative gain (default: 0.01)", "0.01"),
-			newConfigKey("max_adjustment", NumberValue,
-				"maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-				"300 s"),
-		},
-		newScaler: newClutchScaler,
-	}
+var clutchAutoscalerKind = Kind{
+	Name:             "clutch",
+	SupportedMetrics: []string{"cpu"},
+	DefaultMetric:    "cpu",
+	TargetConfigKey:  "set_point",
+	UsesOffsets:      true,
+	ConfigKeys: []ConfigKey{
+		newConfigKey("set_point", FractionValue, "target CPU usage (default: 60 %)", "60 %"),
+		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 0 %)", "0 %"),
+		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 25 %)", "25 %"),
+		newConfigKey("kp", NumberValue,
+			"proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
+		newConfigKey("kd", NumberValue, "derivative gain (default: 0.01)", "0.01"),
+		newConfigKey("max_adjustment", NumberValue,
+			"maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+			"300 s"),
+	},
+	newScaler: newClutchScaler,
 }
 
 // clutchScaler is the CPU-based autoscaler of Mantis. It integrates the output of a PD controller into a

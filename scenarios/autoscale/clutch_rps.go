@@ -6,31 +6,29 @@ import (
 )
 
 // clutchRPSAutoscalerKind describes the Mantis autoscaler that is based on records per second per member.
-func clutchRPSAutoscalerKind() Kind {
-	return Kind{
-		Name:             "clutch_rps",
-		SupportedMetrics: []string{"records_per_second"},
-		DefaultMetric:    "records_per_second",
-		UsesOffsets:      true,
-		ConfigKeys: []ConfigKey{
-			newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 30 %)", "30 %"),
-			newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 0 %)", "0 %"),
-			newConfigKey("integral_decay", FractionValue,
-				"fraction of the accumulated error that is dropped at each evaluation (default: 0.1)", "0.1"),
-			newConfigKey("scale_up_above_pct", FractionValue,
-				"smallest relative increase that triggers a scale-up (default: 0 %)", "0 %"),
-			newConfigKey("scale_down_below_pct", FractionValue,
-				"smallest relative decrease that triggers a scale-down (default: 0 %)", "0 %"),
-			newConfigKey("scale_up_multiplier", NumberValue, "factor applied to each scale-up step (default: 1)", "1"),
-			newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step (default: 1)",
-				"1"),
-			newConfigKey("learn", DurationValue,
-				"how long the autoscaler observes the rate before it first scales (default: 10 min)", "10 min"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-				"300 s"),
-		},
-		newScaler: newClutchRPSScaler,
-	}
+var clutchRPSAutoscalerKind = Kind{
+	Name:             "clutch_rps",
+	SupportedMetrics: []string{"records_per_second"},
+	DefaultMetric:    "records_per_second",
+	UsesOffsets:      true,
+	ConfigKeys: []ConfigKey{
+		newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 30 %)", "30 %"),
+		newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 0 %)", "0 %"),
+		newConfigKey("integral_decay", FractionValue,
+			"fraction of the accumulated error that is dropped at each evaluation (default: 0.1)", "0.1"),
+		newConfigKey("scale_up_above_pct", FractionValue,
+			"smallest relative increase that triggers a scale-up (default: 0 %)", "0 %"),
+		newConfigKey("scale_down_below_pct", FractionValue,
+			"smallest relative decrease that triggers a scale-down (default: 0 %)", "0 %"),
+		newConfigKey("scale_up_multiplier", NumberValue, "factor applied to each scale-up step (default: 1)", "1"),
+		newConfigKey("scale_down_multiplier", NumberValue, "factor applied to each scale-down step (default: 1)",
+			"1"),
+		newConfigKey("learn", DurationValue,
+			"how long the autoscaler observes the rate before it first scales (default: 10 min)", "10 min"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+			"300 s"),
+	},
+	newScaler: newClutchRPSScaler,
 }
 
 // clutchRPSScaler is the Mantis autoscaler that is based on records per second per member. It learns its

@@ -60,23 +60,23 @@ type ScheduleStep struct {
 // A MetricInfo names and describes a metric that an autoscaler can track.
 type MetricInfo struct{ Name, Doc string }
 
-// SupportedMetrics returns all metrics that an autoscaler can track.
-func SupportedMetrics() []MetricInfo {
-	return []MetricInfo{
-		{"lag", "lag in records, per consumer (for keda and hpa, of the whole group)"},
-		{"lag_time", "age of the oldest unprocessed record"},
-		{"records_per_second", "records that one consumer processes per second"},
-		{"cpu", "fraction of the time that a consumer computes, without its waits"},
-		{"total_lag", "lag of the whole group in records"},
-		{"max_lag", "lag of the worst partition in records"},
-		{"average_lag", "mean lag per partition in records"},
-	}
+// SupportedMetrics lists all metrics that an autoscaler can track.
+var SupportedMetrics = []MetricInfo{
+	{"lag", "lag in records, per consumer (for keda and hpa, of the whole group)"},
+	{"lag_time", "age of the oldest unprocessed record"},
+	{"records_per_second", "records that one consumer processes per second"},
+	{"cpu", "fraction of the time that a consumer computes, without its waits"},
+	{"total_lag", "lag of the whole group in records"},
+	{"max_lag", "lag of the worst partition in records"},
+	{"average_lag", "mean lag per partition in records"},
 }
 
-// SupportedMetricNames returns the names of all metrics that an autoscaler can track.
-func SupportedMetricNames() []string {
+// SupportedMetricNames holds the names of all metrics that an autoscaler can track.
+var SupportedMetricNames = buildSupportedMetricNames()
+
+func buildSupportedMetricNames() []string {
 	var names []string
-	for _, s := range SupportedMetrics() {
+	for _, s := range SupportedMetrics {
 		names = append(names, s.Name)
 	}
 	return names

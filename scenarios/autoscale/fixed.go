@@ -3,11 +3,9 @@ package autoscale
 import "time"
 
 // fixedAutoscalerKind describes an autoscaler that never scales and keeps the configured group size.
-func fixedAutoscalerKind() Kind {
-	return Kind{
-		Name:      "fixed",
-		newScaler: newFixedScaler,
-	}
+var fixedAutoscalerKind = Kind{
+	Name:      "fixed",
+	newScaler: newFixedScaler,
 }
 
 // fixedScaler keeps a consumer group at a constant size.

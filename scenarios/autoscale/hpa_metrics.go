@@ -6,19 +6,17 @@ import (
 )
 
 // hpaAutoscalerKind describes a standalone Kubernetes HorizontalPodAutoscaler.
-func hpaAutoscalerKind() Kind {
-	return Kind{
-		Name: "hpa", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target", UsesHPA: true,
-		ConfigKeys: append([]ConfigKey{
-			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-			withOmitDefault(newConfigKey("metric_type",
-				EnumValue, "average_value divides the metric among the pods; "+
-					"value multiplies the pod count by metric/target (default: average_value, "+
-					"or value for a metric that cannot be divided among pods)", "average_value", "average_value",
-				"value")),
-		}, hpaConfigKeys()...),
-		newScaler: newPodAutoscaler,
-	}
+var hpaAutoscalerKind = Kind{
+	Name: "hpa", SupportedMetrics: SupportedMetricNames, TargetConfigKey: "target", UsesHPA: true,
+	ConfigKeys: append([]ConfigKey{
+		newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
+		withOmitDefault(newConfigKey("metric_type",
+			EnumValue, "average_value divides the metric among the pods; "+
+				"value multiplies the pod count by metric/target (default: average_value, "+
+				"or value for a metric that cannot be divided among pods)", "average_value", "average_value",
+			"value")),
+	}, hpaConfigKeys...),
+	newScaler: newPodAutoscaler,
 }
 
 // podAutoscaler is a standalone HorizontalPodAutoscaler that scales on pod metrics or external

@@ -7,51 +7,52 @@ import (
 )
 
 // kedaAutoscalerKind describes a ScaledObject of KEDA 2.20.
-func kedaAutoscalerKind() Kind {
-	return Kind{
-		Name:              "keda",
-		SupportedMetrics:  slices.DeleteFunc(SupportedMetricNames(), func(name string) bool { return name == "cpu" }),
-		DefaultMetric:     "lag",
-		TargetConfigKey:   "lag_threshold",
-		CanScaleToZero:    true,
-		DefaultMaxMembers: 100,
-		UsesHPA:           true,
-		ConfigKeys: append([]ConfigKey{
-			newConfigKey("lag_threshold", PositiveMetricUnitValue,
-				"target lag per consumer in records, or the target of another metric in its unit (default: 10)", "10"),
-			newConfigKey("activation_lag_threshold", MetricUnitValue,
-				"lag above which the group scales up from zero (default: 0)", "0"),
-			newConfigKey("polling_interval", IntervalValue,
-				"how often KEDA reads the lag to decide on scaling from or to zero (default: 30 s)", "30 s"),
-			newConfigKey("cooldown_period", DurationValue, "how long to wait before scaling to zero (default: 300 s)",
-				"300 s"),
-			newConfigKey("exclude_persistent_lag", BoolValue,
-				"ignore partitions whose committed offset does not advance (default: false)", "false"),
-			newConfigKey("ensure_even_distribution_of_partitions", BoolValue,
-				"scale only to divisors of the partition count (default: false)", "false"),
-			newConfigKey("allow_idle_consumers", BoolValue, "allow more consumers than partitions (default: false)",
-				"false"),
-			newConfigKey("limit_to_partitions_with_lag", BoolValue,
-				"run at most one consumer per partition that has lag (default: false)", "false"),
-			newConfigKey("scale_to_zero_on_invalid_offset", BoolValue,
-				"count a partition without a committed offset as having no lag (default: false)", "false"),
-			newConfigKey("offset_reset_policy",
-				EnumValue, "lag of a partition without a committed offset: 1 record with latest, "+
-					"the whole log with earliest (default: latest)", "latest", "latest", "earliest"),
-			withOmitDefault(newConfigKey("metric_type",
-				EnumValue, "average_value divides the lag among the pods; "+
-					"value multiplies the pod count by lag/threshold (default: average_value)", "average_value",
-				"average_value", "value")),
-			withOmitDefault(newConfigKey("use_cached_metrics", BoolValue,
-				"give the HPA the value from KEDA's last poll (default: false)", "false")),
-			withOmitDefault(newConfigKey("idle_replica_count", IntValue,
-				"number of consumers while there is no lag; min applies once there is lag", "")),
-			withOmitDefault(newConfigKey("version",
-				EnumValue, "KEDA version; from 2.21 on, the lag of a group without committed offsets counts from "+
-					"the log start offset (default: 2.20)", "2.20", "2.20", "2.21")),
-		}, hpaConfigKeys()...),
-		newScaler: newKedaScaler,
-	}
+var kedaAutoscalerKind = Kind{
+	Name: "keda",
+	SupportedMetrics: slices.DeleteFunc(
+		slices.Clone(SupportedMetricNames),
+		func(name string) bool { return name == "cpu" },
+	),
+	DefaultMetric:     "lag",
+	TargetConfigKey:   "lag_threshold",
+	CanScaleToZero:    true,
+	DefaultMaxMembers: 100,
+	UsesHPA:           true,
+	ConfigKeys: append([]ConfigKey{
+		newConfigKey("lag_threshold", PositiveMetricUnitValue,
+			"target lag per consumer in records, or the target of another metric in its unit (default: 10)", "10"),
+		newConfigKey("activation_lag_threshold", MetricUnitValue,
+			"lag above which the group scales up from zero (default: 0)", "0"),
+		newConfigKey("polling_interval", IntervalValue,
+			"how often KEDA reads the lag to decide on scaling from or to zero (default: 30 s)", "30 s"),
+		newConfigKey("cooldown_period", DurationValue, "how long to wait before scaling to zero (default: 300 s)",
+			"300 s"),
+		newConfigKey("exclude_persistent_lag", BoolValue,
+			"ignore partitions whose committed offset does not advance (default: false)", "false"),
+		newConfigKey("ensure_even_distribution_of_partitions", BoolValue,
+			"scale only to divisors of the partition count (default: false)", "false"),
+		newConfigKey("allow_idle_consumers", BoolValue, "allow more consumers than partitions (default: false)",
+			"false"),
+		newConfigKey("limit_to_partitions_with_lag", BoolValue,
+			"run at most one consumer per partition that has lag (default: false)", "false"),
+		newConfigKey("scale_to_zero_on_invalid_offset", BoolValue,
+			"count a partition without a committed offset as having no lag (default: false)", "false"),
+		newConfigKey("offset_reset_policy",
+			EnumValue, "lag of a partition without a committed offset: 1 record with latest, "+
+				"the whole log with earliest (default: latest)", "latest", "latest", "earliest"),
+		withOmitDefault(newConfigKey("metric_type",
+			EnumValue, "average_value divides the lag among the pods; "+
+				"value multiplies the pod count by lag/threshold (default: average_value)", "average_value",
+			"average_value", "value")),
+		withOmitDefault(newConfigKey("use_cached_metrics", BoolValue,
+			"give the HPA the value from KEDA's last poll (default: false)", "false")),
+		withOmitDefault(newConfigKey("idle_replica_count", IntValue,
+			"number of consumers while there is no lag; min applies once there is lag", "")),
+		withOmitDefault(newConfigKey("version",
+			EnumValue, "KEDA version; from 2.21 on, the lag of a group without committed offsets counts from "+
+				"the log start offset (default: 2.20)", "2.20", "2.20", "2.21")),
+	}, hpaConfigKeys...),
+	newScaler: newKedaScaler,
 }
 
 // kedaScaler models a KEDA ScaledObject. The KEDA operator polls the trigger and scales the group

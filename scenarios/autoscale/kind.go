@@ -26,19 +26,17 @@ type Kind struct {
 	newScaler   func(config *Config, c ticker) Scaler
 }
 
-// Kinds returns all kinds of autoscaler, in the order in which they are presented to users.
-func Kinds() []Kind {
-	return []Kind{
-		fixedAutoscalerKind(), thresholdAutoscalerKind(), kedaAutoscalerKind(), targetTrackingAutoscalerKind(),
-		clutchAutoscalerKind(), clutchRPSAutoscalerKind(), flinkAutoscalerKind(), managedFlinkAutoscalerKind(),
-		pidAutoscalerKind(), hpaAutoscalerKind(),
-		scheduleAutoscalerKind(),
-	}
+// Kinds lists all kinds of autoscaler, in the order in which they are presented to users.
+var Kinds = []Kind{
+	fixedAutoscalerKind, thresholdAutoscalerKind, kedaAutoscalerKind, targetTrackingAutoscalerKind,
+	clutchAutoscalerKind, clutchRPSAutoscalerKind, flinkAutoscalerKind, managedFlinkAutoscalerKind,
+	pidAutoscalerKind, hpaAutoscalerKind,
+	scheduleAutoscalerKind,
 }
 
 // FindKind returns the autoscaler kind with the given name, and whether it exists.
 func FindKind(name string) (Kind, bool) {
-	all := Kinds()
+	all := Kinds
 	i := slices.IndexFunc(all, func(k Kind) bool { return k.Name == name })
 	if i < 0 {
 		return Kind{}, false

@@ -4,13 +4,11 @@ import "time"
 
 // managedFlinkAutoscalerKind describes the autoscaler of Amazon Managed Service for Apache Flink, which has
 // no settings (docs.aws.amazon.com, managed-flink, how-scaling-auto).
-func managedFlinkAutoscalerKind() Kind {
-	return Kind{
-		Name:             "managed_flink",
-		SupportedMetrics: []string{"cpu"},
-		DefaultMetric:    "cpu",
-		newScaler:        newManagedFlinkScaler,
-	}
+var managedFlinkAutoscalerKind = Kind{
+	Name:             "managed_flink",
+	SupportedMetrics: []string{"cpu"},
+	DefaultMetric:    "cpu",
+	newScaler:        newManagedFlinkScaler,
 }
 
 // managedFlinkScaler doubles the group size after 15 minutes of high CPU usage, and halves it after six

@@ -8,13 +8,11 @@ const day = 24 * time.Hour
 
 // scheduleAutoscalerKind describes an autoscaler that sets the group size by time of day, according to
 // Config.Steps.
-func scheduleAutoscalerKind() Kind {
-	return Kind{
-		Name: "schedule",
-		newScaler: func(config *Config, evaluationTicker ticker) Scaler {
-			return &scheduleScaler{nextEvaluationAt: evaluationTicker.nextDueAt, steps: config.Steps}
-		},
-	}
+var scheduleAutoscalerKind = Kind{
+	Name: "schedule",
+	newScaler: func(config *Config, evaluationTicker ticker) Scaler {
+		return &scheduleScaler{nextEvaluationAt: evaluationTicker.nextDueAt, steps: config.Steps}
+	},
 }
 
 // scheduleScaler sets the group size according to the time of day.

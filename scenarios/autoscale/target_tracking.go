@@ -6,26 +6,24 @@ import (
 )
 
 // targetTrackingAutoscalerKind describes target tracking in AWS Application Auto Scaling.
-func targetTrackingAutoscalerKind() Kind {
-	return Kind{
-		Name: "target_tracking", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target",
-		ConfigKeys: []ConfigKey{
-			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
-			newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)",
-				"300 s"),
-			newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)",
-				"300 s"),
-			newConfigKey("high_points", PositiveIntValue,
-				"consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
-			newConfigKey("low_points", PositiveIntValue,
-				"consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
-			newConfigKey("low_at", FractionValue,
-				"fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
-			withOmitDefault(newConfigKey("point", IntervalValue,
-				"period over which each data point is averaged (default: 1 min)", "1 min")),
-		},
-		newScaler: newTargetTrackingScaler,
-	}
+var targetTrackingAutoscalerKind = Kind{
+	Name: "target_tracking", SupportedMetrics: SupportedMetricNames, TargetConfigKey: "target",
+	ConfigKeys: []ConfigKey{
+		newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
+		newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)",
+			"300 s"),
+		newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)",
+			"300 s"),
+		newConfigKey("high_points", PositiveIntValue,
+			"consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
+		newConfigKey("low_points", PositiveIntValue,
+			"consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
+		newConfigKey("low_at", FractionValue,
+			"fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
+		withOmitDefault(newConfigKey("point", IntervalValue,
+			"period over which each data point is averaged (default: 1 min)", "1 min")),
+	},
+	newScaler: newTargetTrackingScaler,
 }
 
 // targetTrackingScaler keeps a per-member metric at a target, as AWS Application Auto Scaling does. A

@@ -3,28 +3,26 @@ package autoscale
 import "time"
 
 // thresholdAutoscalerKind describes the rule-based scaling of Mantis (docs/operate/autoscalingstrategies.md).
-func thresholdAutoscalerKind() Kind {
-	return Kind{
-		Name: "threshold", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "scale_up_above",
-		ConfigKeys: []ConfigKey{
-			newConfigKey("scale_up_above", MetricUnitValue,
-				"scale up above this value per consumer, in the metric's unit", ""),
-			newConfigKey("scale_down_below", MetricUnitValue,
-				"scale down below this value per consumer, in the metric's unit", ""),
-			newConfigKey("increment", IntValue, "number of consumers added per step (default: 1)", "1"),
-			newConfigKey("decrement", IntValue, "number of consumers removed per step (default: 1)", "1"),
-			newConfigKey("points", PositiveIntValue,
-				"how many of the last of_points data points must cross the threshold (default: 1)", "1"),
-			newConfigKey("of_points", PositiveIntValue, "number of recent data points to consider (default: 1)", "1"),
-			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
-				"300 s"),
-			withOmitDefault(newConfigKey("cooldown_up", DurationValue,
-				"minimum time between any scaling action and a scale-up (default: cooldown)", "")),
-			withOmitDefault(newConfigKey("cooldown_down", DurationValue,
-				"minimum time between any scaling action and a scale-down (default: cooldown)", "")),
-		},
-		newScaler: newThresholdScaler,
-	}
+var thresholdAutoscalerKind = Kind{
+	Name: "threshold", SupportedMetrics: SupportedMetricNames, TargetConfigKey: "scale_up_above",
+	ConfigKeys: []ConfigKey{
+		newConfigKey("scale_up_above", MetricUnitValue,
+			"scale up above this value per consumer, in the metric's unit", ""),
+		newConfigKey("scale_down_below", MetricUnitValue,
+			"scale down below this value per consumer, in the metric's unit", ""),
+		newConfigKey("increment", IntValue, "number of consumers added per step (default: 1)", "1"),
+		newConfigKey("decrement", IntValue, "number of consumers removed per step (default: 1)", "1"),
+		newConfigKey("points", PositiveIntValue,
+			"how many of the last of_points data points must cross the threshold (default: 1)", "1"),
+		newConfigKey("of_points", PositiveIntValue, "number of recent data points to consider (default: 1)", "1"),
+		newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)",
+			"300 s"),
+		withOmitDefault(newConfigKey("cooldown_up", DurationValue,
+			"minimum time between any scaling action and a scale-up (default: cooldown)", "")),
+		withOmitDefault(newConfigKey("cooldown_down", DurationValue,
+			"minimum time between any scaling action and a scale-down (default: cooldown)", "")),
+	},
+	newScaler: newThresholdScaler,
 }
 
 // thresholdScaler adds a fixed number of members when the metric is above one threshold, and

@@ -16,20 +16,18 @@ import (
 // overrides do not affect the results and never appear in a message, report or output file.
 const RedactedPlaceholder = "********"
 
-// secretKeywords returns the substrings that identify the name of a secret setting. They match all
+// secretKeywords lists the substrings that identify the name of a secret setting. They match all
 // settings of Kafka's type PASSWORD (ConfigDef), their librdkafka equivalents, and serializer
 // credentials.
-func secretKeywords() []string {
-	return []string{
-		"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential",
-		"user.info", "api.key", "api_key",
-	}
+var secretKeywords = []string{
+	"passw", "passphrase", "secret", "jaas", "keystore.key", "private.key", "private_key", "key.pem", "credential",
+	"user.info", "api.key", "api_key",
 }
 
 // ContainsSecretSettingName reports whether text is or contains the name of a secret setting, such as a password.
 func ContainsSecretSettingName(text string) bool {
 	lower := strings.ToLower(text)
-	return slices.ContainsFunc(secretKeywords(), func(word string) bool { return strings.Contains(lower, word) })
+	return slices.ContainsFunc(secretKeywords, func(word string) bool { return strings.Contains(lower, word) })
 }
 
 // RedactLines hides secrets in plain text. On each line, it finds the first secret setting whose
@@ -38,7 +36,7 @@ func RedactLines(text string) string {
 	if !ContainsSecretSettingName(text) {
 		return text
 	}
-	words := strings.ReplaceAll(strings.Join(secretKeywords(), "|"), ".", `\.`)
+	words := strings.ReplaceAll(strings.Join(secretKeywords, "|"), ".", `\.`)
 	name := regex.Cached(`(?i)(?:` + words + `)[\w.-]*["']?[ \t]*[:=][ \t]*`)
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {

@@ -31,11 +31,11 @@ func ProfileNames() []string {
 func ProfileYAML(name string) ([]byte, error) { return profileFiles.ReadFile(name + ".yaml") }
 
 // Providers lists the providers that have a catalogue, starting with the default.
-func Providers() []string { return []string{"aws", "msk", "msk-express", "gcp", "azure"} }
+var Providers = []string{"aws", "msk", "msk-express", "gcp", "azure"}
 
 // ProvidersIn returns the providers that run in a cloud, such as "AWS".
 func ProvidersIn(cloud string) []string {
-	return slices.DeleteFunc(Providers(), func(p string) bool {
+	return slices.DeleteFunc(slices.Clone(Providers), func(p string) bool {
 		return !strings.Contains(string(CatalogueYAML(p)), "\ncloud: "+cloud)
 	})
 }
@@ -59,7 +59,7 @@ func (e Entry) HasThroughputQuota() bool { return strings.Contains(e.YAML, " ing
 // InstanceTypes returns the instance types of all providers. It is much faster than decoding the
 // catalogues.
 func InstanceTypes() (all []Entry) {
-	for _, provider := range Providers() {
+	for _, provider := range Providers {
 		all = append(all, listEntries(provider, "machines")...)
 	}
 	return all

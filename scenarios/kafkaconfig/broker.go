@@ -377,10 +377,12 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 		brokerTieredSettingRules(&c.Tiered))
 }
 
-// rejectedBrokerSettings returns the broker settings that affect results but are not modelled.
+// rejectedBrokerSettings holds the broker settings that affect results but are not modelled.
 // Setting one to anything but its default is an error. To model one, move its row to
 // BrokerSettingRules.
-func rejectedBrokerSettings() []RejectedSetting {
+var rejectedBrokerSettings = buildRejectedBrokerSettings()
+
+func buildRejectedBrokerSettings() []RejectedSetting {
 	const (
 		connecting = "it changes how long brokers take to reconnect to each other after a fault"
 		quorum     = "it changes how long a controller failover takes"

@@ -244,10 +244,10 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 		}
 	}
 	c.Status = NoEffectOnResults
-	group, e := findUnusedSetting(HarmlessSettingGroups(), s, name)
+	group, e := findUnusedSetting(HarmlessSettingGroups, s, name)
 	if group == nil {
 		c.Status = NotModelled
-		group, e = findUnusedSetting(UnmodelledSettingGroups(), s, name)
+		group, e = findUnusedSetting(UnmodelledSettingGroups, s, name)
 		if group == nil {
 			return c, false
 		}

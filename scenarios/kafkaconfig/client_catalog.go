@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,6 +44,7 @@ func (l ClientLibrary) Catalog(scope SettingScope, version LibraryVersion) *Clie
 		return c.IsInOtherVersionsOnly(rule.Name) || (l == FranzGo && scope.FranzGoReplacementHint(rule.Name) != "")
 	})
 	if !c.SupportsProtocol(Cooperative) {
+		c.dialect.assignors = maps.Clone(c.dialect.assignors)
 		delete(c.dialect.assignors, cooperativeSticky)
 	}
 	if l == FranzGo && scope == ProducerScope {
@@ -240,7 +242,7 @@ func (c *ClientCatalog) CheckValue(name, value string) error {
 	switch number, numberErr := strconv.ParseFloat(normalizeLiteral(value), 64); {
 	case numberErr == nil && number != 0 && !c.Scope.DefinesSetting(name) && c.TakesGoDuration(canonicalName):
 		// Go would read it as nanoseconds.
-		return fmt.Errorf("%q has no unit; use %s", value, goDuration().description)
+		return fmt.Errorf("%q has no unit; use %s", value, goDuration.description)
 	case canonicalName == "enable.auto.commit":
 		err = BindBool(new(bool)).Set(canonicalValue)
 	case !hasRule:
@@ -261,7 +263,7 @@ func (c *ClientCatalog) checkAssignors(value string) error {
 		return err
 	}
 	var own []string
-	for _, name := range assignorProtocolNames() {
+	for _, name := range assignorProtocolNames {
 		if c.dialect.assignors[name] != "" {
 			own = append(own, c.dialect.assignors[name])
 		}
@@ -300,7 +302,7 @@ func (c *ClientCatalog) ClassifyUnused(name, value string) (classification Setti
 	// The second is Python's spelling of Kafka's name.
 	for _, spelling := range []string{name, strings.ReplaceAll(name, ".", "_")} {
 		if group, e := findUnusedSetting(c.unmodelled, c.Scope, spelling); group != nil {
-			millis := goDuration().toKafka
+			millis := goDuration.toKafka
 			if e.MatchesAssumedValue(value) || millis(value) == millis(e.AssumedValues) {
 				return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
 			}
@@ -310,7 +312,7 @@ func (c *ClientCatalog) ClassifyUnused(name, value string) (classification Setti
 	if group, _ := findUnusedSetting(c.harmless, c.Scope, name); group != nil {
 		return SettingClassification{Status: NoEffectOnResults, Reason: group.Explanation}, true
 	}
-	kafkaGroup, _ := findUnusedSetting(HarmlessSettingGroups(), c.Scope, name)
+	kafkaGroup, _ := findUnusedSetting(HarmlessSettingGroups, c.Scope, name)
 	if kafkaGroup == nil && !IsPluginSetting(name) {
 		return classification, false
 	}
@@ -384,7 +386,7 @@ func (c *ClientCatalog) suggestName(name string) string {
 // findInOtherLibraries returns the first library that has name as its own name for a setting of Kafka, and
 // that setting. It returns 0 and nil if there is none.
 func findInOtherLibraries(scope SettingScope, name string) (ClientLibrary, *commonSetting) {
-	for _, l := range ClientLibraries() {
+	for _, l := range ClientLibraries {
 		if s := findByOwnName(l.catalogOfNames(scope).spellings, name); s != nil && s.kafkaName != name {
 			return l, s
 		}

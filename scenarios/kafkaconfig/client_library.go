@@ -36,19 +36,19 @@ func (l ClientLibrary) definition() clientDefinition {
 			finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
 		}
 	case Sarama:
-		return definitionFromTables(l.Name(), saramaProducer(), saramaConsumer())
+		return definitionFromTables(l.Name(), saramaProducer, saramaConsumer)
 	case KafkaGo:
-		return definitionFromTables(l.Name(), kafkaGoProducer(), kafkaGoConsumer())
+		return definitionFromTables(l.Name(), kafkaGoProducer, kafkaGoConsumer)
 	case KafkaJS:
-		return definitionFromTables(l.Name(), kafkaJSProducer(), kafkaJSConsumer())
+		return definitionFromTables(l.Name(), kafkaJSProducer, kafkaJSConsumer)
 	case KafkaPython:
-		return definitionFromTables(l.Name(), kafkaPythonProducer(), kafkaPythonConsumer())
+		return definitionFromTables(l.Name(), kafkaPythonProducer, kafkaPythonConsumer)
 	case AIOKafka:
-		return definitionFromTables(l.Name(), aiokafkaProducer(), aiokafkaConsumer())
+		return definitionFromTables(l.Name(), aiokafkaProducer, aiokafkaConsumer)
 	case Java:
 	}
 	return clientDefinition{
-		producerRules: ProducerSettingRules, consumerRules: ConsumerSettingRules, earlier: earlierJavaDefaults(),
+		producerRules: ProducerSettingRules, consumerRules: ConsumerSettingRules, earlier: earlierJavaDefaults,
 		producerDefaults: func(*ProducerConfig) {}, consumerDefaults: func(*ConsumerConfig) {},
 		finalizeProducer: finalizeJavaProducerConfig, finalizeConsumer: finalizeJavaConsumerConfig,
 	}

@@ -17,14 +17,12 @@ const (
 	AIOKafka
 )
 
-// ClientLibraries returns all modelled client libraries.
-func ClientLibraries() []ClientLibrary {
-	return []ClientLibrary{Java, FranzGo, Librdkafka, Sarama, KafkaGo, KafkaJS, KafkaPython, AIOKafka}
-}
+// ClientLibraries lists all modelled client libraries.
+var ClientLibraries = []ClientLibrary{Java, FranzGo, Librdkafka, Sarama, KafkaGo, KafkaJS, KafkaPython, AIOKafka}
 
 // ClientLibraryNamed returns the library that a value of the client key selects, or 0.
 func ClientLibraryNamed(name string) ClientLibrary {
-	for _, l := range ClientLibraries() {
+	for _, l := range ClientLibraries {
 		if l.Name() == name {
 			return l
 		}
@@ -43,7 +41,7 @@ func SuggestClientLibrary(name string) ClientLibrary {
 	case name == "kgo":
 		return FranzGo
 	}
-	for _, l := range ClientLibraries() {
+	for _, l := range ClientLibraries {
 		if strings.HasSuffix(name, squeeze(l.Name())) {
 			return l
 		}

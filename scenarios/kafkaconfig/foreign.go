@@ -15,51 +15,49 @@ type pluginSettingGroup struct {
 	reason       string
 }
 
-// pluginSettingGroups returns the name prefixes of known plugin settings, with their status, in the
+// pluginSettingGroups lists the name prefixes of known plugin settings, with their status, in the
 // order in which they are matched.
-func pluginSettingGroups() []pluginSettingGroup {
-	return []pluginSettingGroup{
-		{
-			`ssl. sasl. security. config.providers. authorizer. principal. basic.auth. bearer.auth. strimzi.authorization.
+var pluginSettingGroups = []pluginSettingGroup{
+	{
+		`ssl. sasl. security. config.providers. authorizer. principal. basic.auth. bearer.auth. strimzi.authorization.
 			confluent.authorizer. confluent.security. confluent.metadata. confluent.license`,
-			NoEffectOnResults,
-			"It configures authentication, authorization or a license, and simulated clients are always authorized",
-		},
-		{
-			`cruise.control.metrics. strimzi.metrics. confluent.metrics. confluent.monitoring. confluent.support. confluent.telemetry.
+		NoEffectOnResults,
+		"It configures authentication, authorization or a license, and simulated clients are always authorized",
+	},
+	{
+		`cruise.control.metrics. strimzi.metrics. confluent.metrics. confluent.monitoring. confluent.support. confluent.telemetry.
 			confluent.reporters. confluent.http.`,
-			NoEffectOnResults,
-			"It configures a monitoring or administration plugin",
-		},
-		{
-			`schema.registry. auto.register.schemas use.latest. use.schema. normalize.schemas latest.compatibility. key.subject.
+		NoEffectOnResults,
+		"It configures a monitoring or administration plugin",
+	},
+	{
+		`schema.registry. auto.register.schemas use.latest. use.schema. normalize.schemas latest.compatibility. key.subject.
 			value.subject. specific. avro. json. protobuf. apicurio. spring.json. spring.deserializer. confluent.schema.registry.`,
-			NoEffectOnResults,
-			"It configures a serializer, and the scenario gives the serialized record size",
-		},
-		{
-			"rsm.config. rlmm.config.",
-			NoEffectOnResults, tieredPluginExplanation,
-		},
-		{
-			"confluent. cruise.control. strimzi.",
-			NotModelled,
-			"The simulation covers Apache Kafka without vendor extensions. Features such as self-balancing, replica " +
-				"placement and tiering change load, disk usage and recovery",
-		},
-		{
-			"listener.name.",
-			NotModelled,
-			"Each simulated broker has one listener, so settings for a single listener are ignored. They change " +
-				"which connections it accepts and how fast it serves them",
-		},
-	}
+		NoEffectOnResults,
+		"It configures a serializer, and the scenario gives the serialized record size",
+	},
+	{
+		"rsm.config. rlmm.config.",
+		NoEffectOnResults, tieredPluginExplanation,
+	},
+	{
+		"confluent. cruise.control. strimzi.",
+		NotModelled,
+		"The simulation covers Apache Kafka without vendor extensions. Features such as self-balancing, replica " +
+			"placement and tiering change load, disk usage and recovery",
+	},
+	{
+		"listener.name.",
+		NotModelled,
+		"Each simulated broker has one listener, so settings for a single listener are ignored. They change " +
+			"which connections it accepts and how fast it serves them",
+	},
 }
 
 // findPluginSettingGroup returns the first group of plugin settings with a prefix that matches
 // name, or nil.
 func findPluginSettingGroup(name string) *pluginSettingGroup {
-	families := pluginSettingGroups()
+	families := pluginSettingGroups
 	for i := range families {
 		for prefix := range strings.FieldsSeq(families[i].namePrefixes) {
 			if strings.HasPrefix(name, prefix) {
@@ -95,7 +93,7 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	case !client || !IsLibrdkafkaSetting(name):
 		return c, false
 	}
-	group, e := findUnusedSetting(unmodelledLibrdkafkaSettings(), s, name)
+	group, e := findUnusedSetting(unmodelledLibrdkafkaSettings, s, name)
 	switch {
 	case group == nil:
 		return SettingClassification{
@@ -128,29 +126,27 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 		(c.Status == ValueAssumedByModels && BrokerScope.rejectionMessage(setting) == ""))
 }
 
-// unmodelledLibrdkafkaSettings returns the librdkafka settings that can change the results and have no
+// unmodelledLibrdkafkaSettings lists the librdkafka settings that can change the results and have no
 // equivalent in Kafka's Java clients. The defaults come from librdkafka's CONFIGURATION.md.
-func unmodelledLibrdkafkaSettings() []UnusedSettingGroup {
-	return []UnusedSettingGroup{
-		{
-			Explanation: "Only librdkafka has this name for a socket buffer. Set client: librdkafka, " +
-				"or write send.buffer.bytes or receive.buffer.bytes",
-			clientSettings: "socket.receive.buffer.bytes=0 socket.send.buffer.bytes=0",
-		},
-		{
-			Explanation: "The simulated client is not librdkafka. These settings change its throughput, " +
-				"or how soon it notices " +
-				"a fault and recovers",
-			clientSettings: `compression.level=-1 receive.message.max.bytes=100000000+ socket.max.fails=1 socket.nagle.disable=true
+var unmodelledLibrdkafkaSettings = []UnusedSettingGroup{
+	{
+		Explanation: "Only librdkafka has this name for a socket buffer. Set client: librdkafka, " +
+			"or write send.buffer.bytes or receive.buffer.bytes",
+		clientSettings: "socket.receive.buffer.bytes=0 socket.send.buffer.bytes=0",
+	},
+	{
+		Explanation: "The simulated client is not librdkafka. These settings change its throughput, " +
+			"or how soon it notices " +
+			"a fault and recovers",
+		clientSettings: `compression.level=-1 receive.message.max.bytes=100000000+ socket.max.fails=1 socket.nagle.disable=true
 				topic.blacklist topic.metadata.propagation.max.ms=30000`,
-		},
-	}
+	},
 }
 
 // IsLibrdkafkaSetting reports whether name is a setting that exists only in librdkafka. It returns
 // false for librdkafka's aliases of Kafka settings.
 func IsLibrdkafkaSetting(name string) bool {
-	if group, _ := findUnusedSetting(unmodelledLibrdkafkaSettings(), ProducerScope, name); group != nil {
+	if group, _ := findUnusedSetting(unmodelledLibrdkafkaSettings, ProducerScope, name); group != nil {
 		return true
 	}
 	return containsName(librdkafkaPlumbingSettings, name)

@@ -88,7 +88,7 @@ func franzGoConsumerRules(protocol RebalanceProtocol, c *ConsumerConfig) []Setti
 // applies franz-go's narrower ranges.
 func (s SettingScope) adaptRulesToFranzGo(rules []SettingRule) []SettingRule {
 	for i, rule := range rules {
-		r, narrower := franzGoSettingRanges()[rule.Name]
+		r, narrower := franzGoSettingRanges[rule.Name]
 		if alternative := s.FranzGoReplacementHint(rule.Name); alternative != "" {
 			rules[i].Set = func(string) error { return errors.New(alternative) }
 		} else if narrower {
@@ -98,17 +98,15 @@ func (s SettingScope) adaptRulesToFranzGo(rules []SettingRule) []SettingRule {
 	return rules
 }
 
-// franzGoSettingRanges returns the valid ranges of the settings for which franz-go is stricter than the
+// franzGoSettingRanges holds the valid ranges of the settings for which franz-go is stricter than the
 // Java client.
-func franzGoSettingRanges() map[string]IntRange {
-	return map[string]IntRange{
-		"auto.commit.interval.ms": intRangeAtLeast(100),
-		"batch.size":              {512, 1 << 30},
-		"fetch.max.wait.ms":       intRangeAtLeast(10),
-		"linger.ms":               {0, time.Minute.Milliseconds()},
-		"metadata.max.age.ms":     {10, time.Hour.Milliseconds()},
-		"session.timeout.ms":      intRangeAtLeast(100),
-	}
+var franzGoSettingRanges = map[string]IntRange{
+	"auto.commit.interval.ms": intRangeAtLeast(100),
+	"batch.size":              {512, 1 << 30},
+	"fetch.max.wait.ms":       intRangeAtLeast(10),
+	"linger.ms":               {0, time.Minute.Milliseconds()},
+	"metadata.max.age.ms":     {10, time.Hour.Milliseconds()},
+	"session.timeout.ms":      intRangeAtLeast(100),
 }
 
 // FranzGoReplacementHint returns advice on what to use instead of a setting that franz-go lacks, or ""

@@ -61,29 +61,27 @@ func WithKafka3Defaults(settings, unused []Setting, source string) []Setting {
 	return settings
 }
 
-// kafka3SettingGroups returns the unmodelled broker settings that have another default or effect in Kafka 3.x.
-func kafka3SettingGroups() []UnusedSettingGroup {
-	return []UnusedSettingGroup{
-		{
-			Explanation: "Simulated offset commits wait for all in-sync replicas. " +
-				"With fewer acknowledgements they are faster, and " +
-				"a broker failure can lose them",
-			brokerSettings: "offsets.commit.required.acks:short=-1",
-		},
-		{
-			Explanation: "Kafka 3.x is simulated without its preview features",
-			brokerSettings: `eligible.leader.replicas.enable:bool=false group.coordinator.new.enable:bool=false
+// kafka3SettingGroups lists the unmodelled broker settings that have another default or effect in Kafka 3.x.
+var kafka3SettingGroups = []UnusedSettingGroup{
+	{
+		Explanation: "Simulated offset commits wait for all in-sync replicas. " +
+			"With fewer acknowledgements they are faster, and " +
+			"a broker failure can lose them",
+		brokerSettings: "offsets.commit.required.acks:short=-1",
+	},
+	{
+		Explanation: "Kafka 3.x is simulated without its preview features",
+		brokerSettings: `eligible.leader.replicas.enable:bool=false group.coordinator.new.enable:bool=false
 				group.consumer.migration.policy:anycase(disabled,downgrade,upgrade,bidirectional)=disabled|bidirectional`,
-		},
-		{
-			Explanation:    "Only the new group coordinator reads it, which is off by default in Kafka 3.x",
-			brokerSettings: "group.coordinator.append.linger.ms:int(0,)=0+ group.coordinator.threads:int(1,)=1+",
-		},
-		{
-			Explanation:    "In Kafka 3.x, it is the default of " + copierPoolSetting,
-			brokerSettings: sharedTieredPoolSetting + ":int(1,)=1+",
-		},
-	}
+	},
+	{
+		Explanation:    "Only the new group coordinator reads it, which is off by default in Kafka 3.x",
+		brokerSettings: "group.coordinator.append.linger.ms:int(0,)=0+ group.coordinator.threads:int(1,)=1+",
+	},
+	{
+		Explanation:    "In Kafka 3.x, it is the default of " + copierPoolSetting,
+		brokerSettings: sharedTieredPoolSetting + ":int(1,)=1+",
+	},
 }
 
 // ClassifyKafka3Setting classifies a broker setting for Kafka 3.x. ok is false if the setting is
@@ -98,7 +96,7 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 	case name == "group.coordinator.rebalance.protocols" && value == "classic":
 		return SettingClassification{Status: ValueAssumedByModels, Reason: "It is the default in Kafka 3.x"}, true
 	}
-	group, e := findUnusedSetting(kafka3SettingGroups(), BrokerScope, name)
+	group, e := findUnusedSetting(kafka3SettingGroups, BrokerScope, name)
 	if group == nil {
 		return c, false
 	}
@@ -112,16 +110,14 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 	return c, true
 }
 
-// earlierJavaDefaults returns the defaults of earlier Java producers and consumers. Version 3.0 changed
+// earlierJavaDefaults lists the defaults of earlier Java producers and consumers. Version 3.0 changed
 // acks and idempotence (KIP-679) and the session timeout (KIP-735), and 4.0 changed linger.ms (KIP-1030).
-func earlierJavaDefaults() [2][]earlierDefaults {
-	return [2][]earlierDefaults{
-		{
-			{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
-			{before: LibraryVersion{4}, settings: "linger.ms=0"},
-		},
-		{{before: LibraryVersion{3}, settings: "session.timeout.ms=10000"}},
-	}
+var earlierJavaDefaults = [2][]earlierDefaults{
+	{
+		{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
+		{before: LibraryVersion{4}, settings: "linger.ms=0"},
+	},
+	{{before: LibraryVersion{3}, settings: "session.timeout.ms=10000"}},
 }
 
 // asksForIdempotence reports whether a producer's settings enable idempotence or transactions, which

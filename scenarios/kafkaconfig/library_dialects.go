@@ -1,6 +1,7 @@
 package kafkaconfig
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -47,25 +48,27 @@ type settingLifetime struct {
 func (l ClientLibrary) dialect(scope SettingScope) dialect {
 	switch l {
 	case FranzGo:
-		return franzGoDialect()
+		return franzGoDialect
 	case Librdkafka:
 		return librdkafkaDialect(scope)
 	case Sarama:
-		return saramaDialect()
+		return saramaDialect
 	case KafkaGo:
 		return kafkaGoDialect(scope)
 	case KafkaJS:
-		return kafkaJSDialect()
+		return kafkaJSDialect
 	case KafkaPython:
-		return kafkaPythonDialect()
+		return kafkaPythonDialect
 	case AIOKafka:
-		return aiokafkaDialect()
+		return aiokafkaDialect
 	case Java:
 	}
 	return dialect{displayName: "the Java client", newestMajor: 4}
 }
 
-func franzGoDialect() dialect {
+var franzGoDialect = buildFranzGoDialect()
+
+func buildFranzGoDialect() dialect {
 	duration := valueSyntax{
 		toKafka: func(text string) string {
 			if d, err := quantity.ParseDuration(text); err == nil {
@@ -113,7 +116,7 @@ func librdkafkaDialect(scope SettingScope) dialect {
 		toOwn:   mapInteger(func(v int64) string { return strconv.FormatInt(max(1, v/bytesPerKiB), 10) }),
 	}
 	wholeMillis := sameSyntax()
-	wholeMillis.toKafka = func(text string) string { return goDuration().toKafka(text + "ms") }
+	wholeMillis.toKafka = func(text string) string { return goDuration.toKafka(text + "ms") }
 	d := dialect{displayName: "librdkafka", newestMajor: 2, counterparts: []commonSetting{
 		{"auto.offset.reset", "auto.offset.reset", "", namedValues(
 			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning",
@@ -134,7 +137,9 @@ func librdkafkaDialect(scope SettingScope) dialect {
 	return d
 }
 
-func saramaDialect() dialect {
+var saramaDialect = buildSaramaDialect()
+
+func buildSaramaDialect() dialect {
 	never := strconv.Itoa(math.MaxInt32)
 	return dialect{
 		displayName: "Sarama", newestMajor: 1, caveats: saramaCaveats,
@@ -147,9 +152,9 @@ func saramaDialect() dialect {
 			"Metadata.RefreshFrequency=0": never, "Metadata.RefreshFrequency=0s": never,
 		},
 		counterparts: []commonSetting{
-			{"Consumer.Group.Rebalance.Timeout", RebalanceTimeoutSetting, "", goDuration()},
+			{"Consumer.Group.Rebalance.Timeout", RebalanceTimeoutSetting, "", goDuration},
 			{"Metadata.Retry.Max", LookupRetriesSetting, "", sameSyntax()},
-			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration()},
+			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration},
 		},
 		assignors: map[string]string{
 			"range":           "NewBalanceStrategyRange",
@@ -191,7 +196,7 @@ func kafkaGoDialect(scope SettingScope) dialect {
 	if scope == ProducerScope { // A WriterConfig has a Dialer and a CompressionCodec, and a Writer has a Transport.
 		synonyms = slices.Insert(synonyms, 0,
 			commonSetting{"Transport.TLS", "security.protocol", "nil", tls},
-			commonSetting{"Dialer.Timeout", "socket.connection.setup.timeout.ms", "", goDuration()},
+			commonSetting{"Dialer.Timeout", "socket.connection.setup.timeout.ms", "", goDuration},
 			commonSetting{"CompressionCodec", "compression.type", "", namedValues(
 				"Gzip.Codec", "gzip", "Snappy.Codec", "snappy", "Lz4.Codec", "lz4", "Zstd.Codec", "zstd")})
 	}
@@ -206,8 +211,8 @@ func kafkaGoDialect(scope SettingScope) dialect {
 		},
 		counterparts: []commonSetting{
 			{"BatchSize", BatchRecordsSetting, "", sameSyntax()},
-			{"RebalanceTimeout", RebalanceTimeoutSetting, "", goDuration()},
-			{"WriteTimeout", "request.timeout.ms", "", goDuration()},
+			{"RebalanceTimeout", RebalanceTimeoutSetting, "", goDuration},
+			{"WriteTimeout", "request.timeout.ms", "", goDuration},
 		},
 		substitutes:      map[string]string{"max.request.size": "batch.size"},
 		manualCommitHint: "read with FetchMessage and call CommitMessages after processing",
@@ -222,42 +227,40 @@ func kafkaGoDialect(scope SettingScope) dialect {
 	}
 }
 
-func kafkaJSDialect() dialect {
-	return dialect{
-		displayName: "KafkaJS", newestMajor: 2,
-		synonyms: []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
-		valueAliases: map[string]string{
-			"compression=0": "none",
-			"compression=1": "gzip",
-			"compression=2": "snappy",
-			"compression=3": "lz4",
-			"compression=4": "zstd",
-		},
-		counterparts: []commonSetting{
-			{"rebalanceTimeout", RebalanceTimeoutSetting, "", sameSyntax()},
-			{"requestTimeout", "request.timeout.ms", "", sameSyntax()},
-		},
-		substitutes: map[string]string{LookupRetriesSetting: "retries"},
-		assignors:   map[string]string{"roundrobin": "roundRobin"},
-		hints: map[string]string{
-			"batch.size":           "it sends each call of send() at once, so remove it",
-			"delivery.timeout.ms":  "it gives up after retry.retries retries, so set that instead",
-			"linger.ms":            "it sends each call of send() at once, so remove it",
-			"max.poll.interval.ms": "a slow record delays its heartbeats, so set sessionTimeout instead",
-		},
-	}
+var kafkaJSDialect = dialect{
+	displayName: "KafkaJS", newestMajor: 2,
+	synonyms: []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
+	valueAliases: map[string]string{
+		"compression=0": "none",
+		"compression=1": "gzip",
+		"compression=2": "snappy",
+		"compression=3": "lz4",
+		"compression=4": "zstd",
+	},
+	counterparts: []commonSetting{
+		{"rebalanceTimeout", RebalanceTimeoutSetting, "", sameSyntax()},
+		{"requestTimeout", "request.timeout.ms", "", sameSyntax()},
+	},
+	substitutes: map[string]string{LookupRetriesSetting: "retries"},
+	assignors:   map[string]string{"roundrobin": "roundRobin"},
+	hints: map[string]string{
+		"batch.size":           "it sends each call of send() at once, so remove it",
+		"delivery.timeout.ms":  "it gives up after retry.retries retries, so set that instead",
+		"linger.ms":            "it sends each call of send() at once, so remove it",
+		"max.poll.interval.ms": "a slow record delays its heartbeats, so set sessionTimeout instead",
+	},
 }
 
-func pythonAssignors() map[string]string {
-	return map[string]string{
-		"range":      "RangePartitionAssignor",
-		"roundrobin": "RoundRobinPartitionAssignor",
-		"sticky":     "StickyPartitionAssignor",
-	}
+var pythonAssignors = map[string]string{
+	"range":      "RangePartitionAssignor",
+	"roundrobin": "RoundRobinPartitionAssignor",
+	"sticky":     "StickyPartitionAssignor",
 }
 
-func kafkaPythonDialect() dialect {
-	assignors := pythonAssignors()
+var kafkaPythonDialect = buildKafkaPythonDialect()
+
+func buildKafkaPythonDialect() dialect {
+	assignors := maps.Clone(pythonAssignors)
 	transactions := LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
 	return dialect{
@@ -300,7 +303,9 @@ func kafkaPythonCaveats(c *ClientCatalog, settings []Setting) []diag.Warning {
 	}
 }
 
-func aiokafkaDialect() dialect {
+var aiokafkaDialect = buildAiokafkaDialect()
+
+func buildAiokafkaDialect() dialect {
 	const retryHint = "it retries a batch for request_timeout_ms, so set that instead"
 	return dialect{
 		displayName:  "aiokafka",
@@ -309,7 +314,7 @@ func aiokafkaDialect() dialect {
 			"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms",
 		},
 		manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
-		assignors:        pythonAssignors(),
+		assignors:        pythonAssignors,
 		lifetimes:        []settingLifetime{{kafkaName: "client.rack", added: LibraryVersion{0, 14}}},
 		hints:            map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
 	}

@@ -82,10 +82,8 @@ func isNullLiteral(text string) bool {
 	return slices.Contains([]string{"None", "null", "nil", "undefined"}, text)
 }
 
-// assignorProtocolNames returns the protocol names of the assignors that are modelled.
-func assignorProtocolNames() []string {
-	return []string{"range", "roundrobin", cooperativeSticky, "sticky"}
-}
+// assignorProtocolNames lists the protocol names of the assignors that are modelled.
+var assignorProtocolNames = []string{"range", "roundrobin", cooperativeSticky, "sticky"}
 
 const cooperativeSticky = "cooperative-sticky"
 
@@ -93,7 +91,7 @@ const cooperativeSticky = "cooperative-sticky"
 // names. It returns text unchanged if it does not recognize one of them.
 func toAssignorProtocolNames(text string) string {
 	var names []string
-	known := assignorProtocolNames()
+	known := assignorProtocolNames
 	for _, item := range splitListValue(strings.Trim(text, "(){} ")) {
 		i := slices.IndexFunc(known, func(name string) bool {
 			keyword, _, _ := strings.Cut(name, "-")

@@ -18,8 +18,10 @@ type Incompatibility struct {
 	IsOnlyIn400              bool // Kafka 4.0.1 restored the request version (KAFKA-19444)
 }
 
-// incompatibilities returns the table. For each library, the oldest releases come first.
-func incompatibilities() []Incompatibility {
+// incompatibilities holds the table. For each library, the oldest releases come first.
+var incompatibilities = buildIncompatibilities()
+
+func buildIncompatibilities() []Incompatibility {
 	const oldFormat = "it writes and reads only the old record format, with Produce v2 and Fetch v3 or earlier"
 	type version = LibraryVersion
 	return []Incompatibility{
@@ -64,7 +66,7 @@ func incompatibilities() []Incompatibility {
 // Incompatibilities returns the reasons why Kafka 4 rejects a client of the library, oldest first. isBefore
 // reports whether the client is older than a release. isKafka40 includes those that only Kafka 4.0.0 has.
 func (l ClientLibrary) Incompatibilities(isBefore func(release LibraryVersion) bool, isKafka40 bool) []Incompatibility {
-	return slices.DeleteFunc(incompatibilities(), func(row Incompatibility) bool {
+	return slices.DeleteFunc(slices.Clone(incompatibilities), func(row Incompatibility) bool {
 		return row.library != l || !isBefore(row.FixedIn) || (row.IsOnlyIn400 && !isKafka40)
 	})
 }

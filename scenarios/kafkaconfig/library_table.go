@@ -97,25 +97,23 @@ func namedValues(pairs ...string) valueSyntax {
 }
 
 // goDuration is for a time.Duration, such as 250ms or 10s, that Kafka counts in milliseconds.
-func goDuration() valueSyntax {
-	return valueSyntax{
-		description: "a duration such as 250ms or 10s",
-		toKafka: func(text string) string {
-			if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil {
-				if d > 0 { // A short duration must not become 0, which has a special meaning.
-					d = max(d, time.Millisecond)
-				}
-				return strconv.FormatInt(d.Round(time.Millisecond).Milliseconds(), 10)
+var goDuration = valueSyntax{
+	description: "a duration such as 250ms or 10s",
+	toKafka: func(text string) string {
+		if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil {
+			if d > 0 { // A short duration must not become 0, which has a special meaning.
+				d = max(d, time.Millisecond)
 			}
-			return text
-		},
-		toOwn: func(text string) string {
-			if millis, err := strconv.ParseInt(text, 10, 32); err == nil {
-				return strings.Replace((time.Duration(millis) * time.Millisecond).String(), "m0s", "m", 1)
-			}
-			return text
-		},
-	}
+			return strconv.FormatInt(d.Round(time.Millisecond).Milliseconds(), 10)
+		}
+		return text
+	},
+	toOwn: func(text string) string {
+		if millis, err := strconv.ParseInt(text, 10, 32); err == nil {
+			return strings.Replace((time.Duration(millis) * time.Millisecond).String(), "m0s", "m", 1)
+		}
+		return text
+	},
 }
 
 // attemptCount is for a limit that counts the first attempt as well as the retries.
@@ -129,7 +127,7 @@ func attemptCount() valueSyntax {
 // bindGoDuration binds a setting that is written as a time.Duration, or in milliseconds.
 func bindGoDuration(field *time.Duration) Binding {
 	millis := bindMillis(intRangeAtLeast(1), field)
-	syntax := goDuration()
+	syntax := goDuration
 	return Binding{
 		Set: func(text string) error {
 			if millis.Set(syntax.toKafka(text)) != nil {

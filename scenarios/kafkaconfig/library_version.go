@@ -77,7 +77,7 @@ func (l ClientLibrary) earlierDefaultsFor(
 	if version == (LibraryVersion{}) {
 		return nil
 	}
-	return slices.DeleteFunc(l.definition().earlier[scope-ProducerScope], func(e earlierDefaults) bool {
+	return slices.DeleteFunc(slices.Clone(l.definition().earlier[scope-ProducerScope]), func(e earlierDefaults) bool {
 		return !version.IsBefore(e.before) ||
 			(e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings))
 	})

@@ -10,20 +10,18 @@ import (
 
 // librdkafkaSynonyms maps each second name that librdkafka accepts for a setting to the name under
 // which kafkasim reports it.
-func librdkafkaSynonyms() map[string]string {
-	return map[string]string{
-		"request.required.acks": "acks", "message.send.max.retries": "retries", "queue.buffering.max.ms": "linger.ms",
-		"compression.codec": "compression.type", "max.in.flight": "max.in.flight.requests.per.connection",
-		"delivery.timeout.ms": "message.timeout.ms", "fetch.message.max.bytes": "max.partition.fetch.bytes",
-	}
+var librdkafkaSynonyms = map[string]string{
+	"request.required.acks": "acks", "message.send.max.retries": "retries", "queue.buffering.max.ms": "linger.ms",
+	"compression.codec": "compression.type", "max.in.flight": "max.in.flight.requests.per.connection",
+	"delivery.timeout.ms": "message.timeout.ms", "fetch.message.max.bytes": "max.partition.fetch.bytes",
 }
 
 // CanonicalLibrdkafkaName returns the name under which kafkasim reports a librdkafka setting.
-func CanonicalLibrdkafkaName(name string) string { return cmp.Or(librdkafkaSynonyms()[name], name) }
+func CanonicalLibrdkafkaName(name string) string { return cmp.Or(librdkafkaSynonyms[name], name) }
 
 // LibrdkafkaSynonymOf returns the second name that librdkafka accepts for a setting, or "".
 func LibrdkafkaSynonymOf(name string) string {
-	for synonym, canonical := range librdkafkaSynonyms() { // order: a setting has at most one synonym
+	for synonym, canonical := range librdkafkaSynonyms { // order: a setting has at most one synonym
 		if canonical == name {
 			return synonym
 		}
@@ -45,61 +43,58 @@ func (l ClientLibrary) SettingName(scope SettingScope, javaName string) string {
 	return javaName
 }
 
-// harmlessLibrdkafkaSettings returns the settings of librdkafka that do not affect the results.
-func harmlessLibrdkafkaSettings() []UnusedSettingGroup {
-	return []UnusedSettingGroup{
-		{
-			Explanation: "It configures names, addresses, logging, callbacks or version negotiation",
-			clientSettings: librdkafkaPlumbingSettings +
-				` allow.auto.create.topics bootstrap.servers check.crcs client.dns.lookup client.id
+// harmlessLibrdkafkaSettings lists the settings of librdkafka that do not affect the results.
+var harmlessLibrdkafkaSettings = []UnusedSettingGroup{
+	{
+		Explanation: "It configures names, addresses, logging, callbacks or version negotiation",
+		clientSettings: librdkafkaPlumbingSettings +
+			` allow.auto.create.topics bootstrap.servers check.crcs client.dns.lookup client.id
 				dr_cb dr_msg_cb enable.metrics.push enable.sasl.oauthbearer.unsecure.jwt event_cb group.id group.protocol.type https.ca.location
 				https.ca.pem offset_commit_cb produce.offset.report rebalance_cb throttle_cb`,
-		},
-		{
-			Explanation: "Only librdkafka's legacy consumer reads it",
-			clientSettings: "auto.commit.enable consume.callback.max.messages offset.store.method offset.store.path " +
-				"offset.store.sync.interval.ms",
-		},
-	}
+	},
+	{
+		Explanation: "Only librdkafka's legacy consumer reads it",
+		clientSettings: "auto.commit.enable consume.callback.max.messages offset.store.method offset.store.path " +
+			"offset.store.sync.interval.ms",
+	},
 }
 
-// ignoredLibrdkafkaSettings returns the settings of librdkafka that can change the results but are
+// ignoredLibrdkafkaSettings lists the settings of librdkafka that can change the results but are
 // not modelled.
-func ignoredLibrdkafkaSettings() []UnusedSettingGroup {
-	return []UnusedSettingGroup{
-		{
-			Explanation: "The simulation hashes keys with CRC32 and spreads records without a key. " +
-				"The partitioner random ignores keys, and " +
-				"consistent, murmur2 and fnv1a send all records without a key to one partition",
-			clientSettings: "partitioner=consistent_random|murmur2_random|fnv1a_random",
-		},
-		{
-			Explanation: "The simulation uses librdkafka's default. Another value changes the client's throughput, " +
-				"or how soon it " +
-				"notices a fault and recovers",
-			clientSettings: `compression.level=-1 connections.max.idle.ms=0 coordinator.query.interval.ms=600000
+var ignoredLibrdkafkaSettings = []UnusedSettingGroup{
+	{
+		Explanation: "The simulation hashes keys with CRC32 and spreads records without a key. " +
+			"The partitioner random ignores keys, and " +
+			"consistent, murmur2 and fnv1a send all records without a key to one partition",
+		clientSettings: "partitioner=consistent_random|murmur2_random|fnv1a_random",
+	},
+	{
+		Explanation: "The simulation uses librdkafka's default. Another value changes the client's throughput, " +
+			"or how soon it " +
+			"notices a fault and recovers",
+		clientSettings: `compression.level=-1 connections.max.idle.ms=0 coordinator.query.interval.ms=600000
 				enable.gapless.guarantee=false metadata.max.age.ms=900000+ metadata.recovery.rebootstrap.trigger.ms=300000
 				metadata.recovery.strategy=rebootstrap queue.buffering.backpressure.threshold=1 queuing.strategy=fifo
 				receive.message.max.bytes=100000000+ socket.max.fails=1 socket.nagle.disable=true topic.blacklist
 				topic.metadata.propagation.max.ms=30000 topic.metadata.refresh.fast.interval.ms=100`,
-		},
-	}
+	},
 }
 
-// librdkafkaShareSettingTypes returns the types of the settings that librdkafka accepts for every client,
+// librdkafkaShareSettingTypes holds the types of the settings that librdkafka accepts for every client,
 // but reads only in a share consumer (CONFIGURATION.md of 2.15.0, rdkafka_fetcher.c).
-func librdkafkaShareSettingTypes() map[string]string {
-	return map[string]string{"max.poll.records": "int(1,)", ShareAcknowledgementMode: "anycase(implicit,explicit)"}
+var librdkafkaShareSettingTypes = map[string]string{
+	"max.poll.records":       "int(1,)",
+	ShareAcknowledgementMode: "anycase(implicit,explicit)",
 }
 
 // LibrdkafkaSettingNames returns all names that librdkafka's producer and consumer accept, apart
 // from those of TLS, SASL and the share consumer.
 func LibrdkafkaSettingNames() []string {
-	names := append(slices.Sorted(maps.Keys(librdkafkaSynonyms())), "enable.auto.commit", "group.protocol")
+	names := append(slices.Sorted(maps.Keys(librdkafkaSynonyms)), "enable.auto.commit", "group.protocol")
 	for _, rule := range append(Librdkafka.Rules(ProducerScope), Librdkafka.Rules(ConsumerScope)...) {
 		names = append(names, rule.Name)
 	}
-	for _, group := range append(harmlessLibrdkafkaSettings(), ignoredLibrdkafkaSettings()...) {
+	for _, group := range append(slices.Clip(harmlessLibrdkafkaSettings), ignoredLibrdkafkaSettings...) {
 		for e := range group.SettingsForScope(ProducerScope) {
 			names = append(names, e.Name)
 		}
@@ -110,16 +105,16 @@ func LibrdkafkaSettingNames() []string {
 // classifyUnusedLibrdkafkaSetting classifies a setting for which the scope's librdkafka client has
 // no rule. known is false if librdkafka has no such setting.
 func (s SettingScope) classifyUnusedLibrdkafkaSetting(name, value string) (c SettingClassification, known bool) {
-	if group, e := findUnusedSetting(ignoredLibrdkafkaSettings(), s, name); group != nil {
+	if group, e := findUnusedSetting(ignoredLibrdkafkaSettings, s, name); group != nil {
 		if e.MatchesAssumedValue(strings.TrimSpace(value)) {
 			return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
 		}
 		return SettingClassification{Status: NotModelled, Reason: group.Explanation}, true
 	}
-	if group, _ := findUnusedSetting(harmlessLibrdkafkaSettings(), s, name); group != nil {
+	if group, _ := findUnusedSetting(harmlessLibrdkafkaSettings, s, name); group != nil {
 		return SettingClassification{Status: NoEffectOnResults, Reason: group.Explanation}, true
 	}
-	if valueType := librdkafkaShareSettingTypes()[name]; valueType != "" {
+	if valueType := librdkafkaShareSettingTypes[name]; valueType != "" {
 		if want := UnmetValueRequirement(valueType, strings.TrimSpace(value)); want != "" {
 			return InvalidValueClassification(want), true
 		}
@@ -159,7 +154,7 @@ func (s SettingScope) explainUnknownLibrdkafkaSetting(name string) string {
 
 // WriteLibrdkafkaReference writes the Markdown reference of librdkafka's settings.
 func WriteLibrdkafkaReference(out *strings.Builder) {
-	synonyms := librdkafkaSynonyms()
+	synonyms := librdkafkaSynonyms
 	for _, scope := range []SettingScope{ProducerScope, ConsumerScope} {
 		fmt.Fprintf(out, "| Setting of a %s | Default | Description |\n|---|---|---|\n", scope)
 		for _, rule := range Librdkafka.Rules(scope) {
@@ -176,5 +171,5 @@ func WriteLibrdkafkaReference(out *strings.Builder) {
 	}
 	out.WriteString("These settings are not modelled. A value other than the one in parentheses causes a warning " +
 		"before the result:\n\n| Settings | Effect |\n|---|---|\n")
-	writeSettingGroupRows(out, ProducerScope, ignoredLibrdkafkaSettings(), UnusedSetting.formatWithAssumedValues)
+	writeSettingGroupRows(out, ProducerScope, ignoredLibrdkafkaSettings, UnusedSetting.formatWithAssumedValues)
 }

@@ -69,8 +69,8 @@ func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 			"maximum bytes that the producer buffers",
 			BindInt(longRangeAtLeast(0), &c.BufferMemory),
 		},
-		{"compression.type", "none", "the compression codec for batches", bindEnum(compressionTypes(), func(i int) {
-			c.CompressionRatio = assumedCompressionRatio(compressionTypes()[i])
+		{"compression.type", "none", "the compression codec for batches", bindEnum(compressionTypes, func(i int) {
+			c.CompressionRatio = assumedCompressionRatio(compressionTypes[i])
 		})},
 		{
 			"delivery.timeout.ms",
@@ -190,24 +190,22 @@ func bindAcks(field *Acks) Binding {
 	return b
 }
 
-func rejectedProducerSettings() []RejectedSetting {
-	return []RejectedSetting{
-		{
-			"partitioner.class",
-			"",
-			"a custom class chooses the partitions (the partitioner key lists the supported ones)",
-		},
-		{
-			"partitioner.ignore.keys",
-			"false",
-			"records with a key are distributed like records without one (use keys: none for the same effect)",
-		},
-		{
-			"transaction.two.phase.commit.enable",
-			"false",
-			"a transaction that its producer leaves open is never aborted",
-		},
-	}
+var rejectedProducerSettings = []RejectedSetting{
+	{
+		"partitioner.class",
+		"",
+		"a custom class chooses the partitions (the partitioner key lists the supported ones)",
+	},
+	{
+		"partitioner.ignore.keys",
+		"false",
+		"records with a key are distributed like records without one (use keys: none for the same effect)",
+	},
+	{
+		"transaction.two.phase.commit.enable",
+		"false",
+		"a transaction that its producer leaves open is never aborted",
+	},
 }
 
 // DefaultJavaProducerConfig returns the config of a Java producer without explicit settings.
@@ -234,7 +232,7 @@ func DecodeProducerConfig(client ClientLibrary, settings, options []Setting) (Pr
 	return config, client.definition().finalizeProducer(&config, settings, options)
 }
 
-func compressionTypes() []string { return []string{"none", "gzip", "snappy", "lz4", "zstd"} }
+var compressionTypes = []string{"none", "gzip", "snappy", "lz4", "zstd"}
 
 // assumedCompressionRatio returns the assumed ratio of compressed to raw size for batches of JSON. The
 // values are the middle of the ranges seen in practice: 0.5–0.7 for lz4 and snappy, and 0.3–0.5 for

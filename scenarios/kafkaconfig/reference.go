@@ -49,9 +49,9 @@ func writeUnusedSettings(out *strings.Builder, scope SettingScope) {
 	out.WriteString("\nThese settings are not modelled. A value other than the one in parentheses causes a warning " +
 		"before the result:\n\n| " +
 		"Settings | Effect in Kafka |\n|---|---|\n")
-	writeSettingGroupRows(out, scope, UnmodelledSettingGroups(), UnusedSetting.formatWithAssumedValues)
+	writeSettingGroupRows(out, scope, UnmodelledSettingGroups, UnusedSetting.formatWithAssumedValues)
 	out.WriteString("\nThese settings do not affect the results:\n\n| Settings | Reason |\n|---|---|\n")
-	writeSettingGroupRows(out, scope, HarmlessSettingGroups(), func(e UnusedSetting) string {
+	writeSettingGroupRows(out, scope, HarmlessSettingGroups, func(e UnusedSetting) string {
 		return "`" + e.Name + "`"
 	})
 }

@@ -31,11 +31,11 @@ type RejectedSetting struct {
 func (s SettingScope) RejectedSettings() []RejectedSetting {
 	switch s {
 	case BrokerScope:
-		return rejectedBrokerSettings()
+		return rejectedBrokerSettings
 	case TopicScope:
-		return rejectedTopicSettings()
+		return rejectedTopicSettings
 	case ProducerScope:
-		return rejectedProducerSettings()
+		return rejectedProducerSettings
 	case ConsumerScope:
 	}
 	return nil

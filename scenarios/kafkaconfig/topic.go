@@ -104,7 +104,9 @@ func TopicSettingRules(c *TopicConfig) []SettingRule {
 	}, compactionSettingRules(&c.Compaction), topicTieredSettingRules(&c.Tiered))
 }
 
-func rejectedTopicSettings() []RejectedSetting {
+var rejectedTopicSettings = buildRejectedTopicSettings()
+
+func buildRejectedTopicSettings() []RejectedSetting {
 	const throttled = "replication of these partitions is throttled"
 	return []RejectedSetting{
 		{"compression.type", "producer", recompressionEffectMessage},
@@ -162,11 +164,13 @@ type configSynonym struct {
 	IntRange                                  // valid range of the broker setting; used only if timeUnit is set
 }
 
-// configSynonyms returns the broker synonyms of the modelled topic settings
+// configSynonyms holds the broker synonyms of the modelled topic settings
 // (ServerTopicConfigSynonyms). If a topic setting has several, Kafka uses the first one that is set
 // (KafkaConfig.logRetentionTimeMillis, logRollTimeMillis, logFlushIntervalMs). The others are
 // validated but have no effect.
-func configSynonyms() []configSynonym {
+var configSynonyms = buildConfigSynonyms()
+
+func buildConfigSynonyms() []configSynonym {
 	same := func(topic, broker string) configSynonym {
 		return configSynonym{topicSetting: topic, brokerSetting: broker}
 	}
@@ -204,7 +208,7 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []SettingRule {
 	}
 	used := TopicSettingRules(c)
 	discarded := TopicSettingRules(new(TopicConfig))
-	for _, s := range configSynonyms() {
+	for _, s := range configSynonyms {
 		candidates := used
 		if slices.Contains(overridden, s.brokerSetting) {
 			candidates = discarded
@@ -232,7 +236,7 @@ func topicDefaultRules(settings []Setting, c *TopicConfig) []SettingRule {
 // BrokerSynonyms returns the broker-level names of a topic setting, highest precedence first.
 func BrokerSynonyms(topicSetting string) []string {
 	var names []string
-	for _, s := range configSynonyms() {
+	for _, s := range configSynonyms {
 		if s.topicSetting == topicSetting {
 			names = append(names, s.brokerSetting)
 		}
@@ -250,7 +254,7 @@ func LowerPrecedenceSynonyms(name string) []string {
 // topicSynonym returns the topic setting whose default a broker setting supplies, or "" if there is
 // none.
 func topicSynonym(brokerSetting string) string {
-	for _, s := range configSynonyms() {
+	for _, s := range configSynonyms {
 		if s.brokerSetting == brokerSetting {
 			return s.topicSetting
 		}

@@ -143,10 +143,10 @@ func (s *jsonSchema) describeType() string {
 		add(variant.describeType())
 	}
 	for _, kind := range []quantity.Dimension{
-		quantity.DurationDimension(),
-		quantity.SizeDimension(),
-		quantity.EventRateDimension(),
-		quantity.ByteRateDimension(),
+		quantity.DurationDimension,
+		quantity.SizeDimension,
+		quantity.EventRateDimension,
+		quantity.ByteRateDimension,
 	} {
 		if s.Pattern != "" && strings.Contains(s.Pattern, kind.SchemaRegexp) {
 			add(kind.DisplayName)
@@ -183,10 +183,10 @@ func referenceAppendix(path string) string {
 	if path == "" {
 		out.WriteString("\n### Units\n\n| Value | Units | Example |\n|---|---|---|\n")
 		for _, kind := range []quantity.Dimension{
-			quantity.DurationDimension(),
-			quantity.SizeDimension(),
-			quantity.EventRateDimension(),
-			quantity.ByteRateDimension(),
+			quantity.DurationDimension,
+			quantity.SizeDimension,
+			quantity.EventRateDimension,
+			quantity.ByteRateDimension,
 		} {
 			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.ExampleValue)
 		}
@@ -203,7 +203,7 @@ func referenceAppendix(path string) string {
 // settingTables returns the tables of the Kafka settings that a config key accepts, or "" for any other key.
 func settingTables(path string) string {
 	var out strings.Builder
-	for _, p := range configSections() {
+	for _, p := range configSections {
 		if configPath := p.key + ".config"; path == "" || path == configPath {
 			fmt.Fprintf(&out, "\n### Kafka settings in `%s`\n\n", configPath)
 			kafkaconfig.WriteSettingsReference(&out, p.scope)
@@ -212,7 +212,7 @@ func settingTables(path string) string {
 	if path == "" || path == "producers.config" || path == "consumers.config" {
 		out.WriteString("\n### Settings of `client: librdkafka`\n\n")
 		kafkaconfig.WriteLibrdkafkaReference(&out)
-		for _, library := range kafkaconfig.ClientLibraries() {
+		for _, library := range kafkaconfig.ClientLibraries {
 			if library.HasOwnNames() {
 				fmt.Fprintf(&out, "\n### Settings of `client: %s`\n\n", library.Name())
 				kafkaconfig.WriteLibraryReference(&out, library)
@@ -224,7 +224,7 @@ func settingTables(path string) string {
 
 func writeFaultKindTable(out *strings.Builder) {
 	out.WriteString("\n### Kinds of faults\n\n| `kind` | Effect | Targets | Required keys |\n|---|---|---|---|\n")
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		traits := kind.Traits()
 		rule := traits.YAMLSyntax
 		var targets []string
@@ -245,7 +245,7 @@ func writeFaultKindTable(out *strings.Builder) {
 // writeMetricTable writes a Markdown table of the metrics that objectives can use.
 func writeMetricTable(out *strings.Builder) {
 	out.WriteString("\n### Metrics\n\n| Metric | Unit | Kind | Description |\n|---|---|---|---|\n")
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, m.Kind, m.Description)
 	}
 }
@@ -266,11 +266,11 @@ func writeHardwareTable(out *strings.Builder) {
 	fmt.Fprintf(
 		out, "\nYou can also use any instance type that `kafkasim plan` offers. It has its local disks, "+
 			"or a 1 TiB volume (gp3 on AWS) with baseline throughput: `%s`.\n",
-		strings.Join(scenario.HardwareNames()[len(hardware.ProfileNames()):], "`, `"),
+		strings.Join(scenario.HardwareNames[len(hardware.ProfileNames()):], "`, `"),
 	)
 	fmt.Fprintf(
 		out, "\nA map overrides values of a profile, as in `{profile: m7g.xlarge, disk: 2 TB, disk_write: 500 MB/s, "+
 			"disk_read: 500 MB/s}`. Its keys are `%s`.\n",
-		strings.Join(scenario.HardwareKeys(), "`, `"),
+		strings.Join(scenario.HardwareKeys, "`, `"),
 	)
 }

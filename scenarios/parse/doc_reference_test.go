@@ -47,7 +47,7 @@ func TestReferenceLooksUpKeysByPath(t *testing.T) {
 		_, err := Reference(path)
 		checkError(t, messages, path, err)
 	}
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		if kind.Traits().Description == "" {
 			t.Errorf("nobody says what %s does", kind)
 		}

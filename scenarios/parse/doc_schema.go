@@ -68,7 +68,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 	if len(out.Required) == 0 && len(s.fields) > 0 {
 		out.essentialKeys = []string{s.fields[0].key}
 	}
-	for _, alias := range keyAliases() {
+	for _, alias := range keyAliases {
 		if property := out.Properties[alias[2]]; property != nil && alias[0] == s.displayName {
 			aliased := *property
 			aliased.Description = AliasDescriptionPrefix + alias[2]

@@ -32,14 +32,17 @@ type rawAutoscaler struct {
 	yamlNode      *node
 }
 
-// implementedAutoscalerKinds returns the kinds that the schema, the reference and error messages list.
-func implementedAutoscalerKinds() []autoscale.Kind {
-	return slices.DeleteFunc(autoscale.Kinds(), func(k autoscale.Kind) bool { return !k.IsImplemented() })
-}
+// implementedAutoscalerKinds lists the kinds that the schema, the reference and error messages list.
+var implementedAutoscalerKinds = slices.DeleteFunc(
+	slices.Clone(autoscale.Kinds),
+	func(k autoscale.Kind) bool { return !k.IsImplemented() },
+)
 
-func autoscalerKindNames() []string {
+var autoscalerKindNames = buildAutoscalerKindNames()
+
+func buildAutoscalerKindNames() []string {
 	var names []string
-	for _, k := range implementedAutoscalerKinds() {
+	for _, k := range implementedAutoscalerKinds {
 		names = append(names, k.Name)
 	}
 	return names
@@ -48,7 +51,7 @@ func autoscalerKindNames() []string {
 // commonAutoscalerFields returns the keys that every kind of autoscaler accepts.
 func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 	kinds := make([]enumChoice[string], 0, 8)
-	for _, name := range autoscalerKindNames() {
+	for _, name := range autoscalerKindNames {
 		kinds = append(kinds, enumChoice[string]{name, name})
 	}
 	// Older files with such a kind must still parse.
@@ -65,7 +68,7 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 		},
 		{
 			"kind",
-			"the type of autoscaler, one of " + strings.Join(autoscalerKindNames(), ", "),
+			"the type of autoscaler, one of " + strings.Join(autoscalerKindNames, ", "),
 			!f.manifestPath.isSet(),
 			enumDecoder(&f.kind, kinds...),
 		},
@@ -199,7 +202,7 @@ func autoscalerJSONSchema() *jsonSchema {
 	s := mapSchema{
 		"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...),
 	}.toJSONSchema()
-	for _, kind := range implementedAutoscalerKinds() {
+	for _, kind := range implementedAutoscalerKinds {
 		for _, p := range kind.ConfigKeys {
 			doc := kind.Name + ": " + p.Description
 			if other := s.Properties[p.Name]; other != nil {
@@ -253,7 +256,7 @@ func extraMetricSchema(f *rawExtraMetric) mapSchema {
 
 func autoscalerMetricDecoder(dst *yamlValue[string]) decoder {
 	var words []enumChoice[string]
-	for _, name := range autoscale.SupportedMetricNames() {
+	for _, name := range autoscale.SupportedMetricNames {
 		words = append(words, enumChoice[string]{name, name})
 	}
 	return enumDecoder(dst, words...)

@@ -222,7 +222,7 @@ func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 
 func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
 	var choices []enumChoice[scenario.Client]
-	for _, l := range kafkaconfig.ClientLibraries() {
+	for _, l := range kafkaconfig.ClientLibraries {
 		choices = append(choices, enumChoice[scenario.Client]{l.Name(), l})
 	}
 	known := enumDecoder(dst, choices...)
@@ -504,7 +504,7 @@ func processingSchema(f *rawProcessing) mapSchema {
 			"what happens when a record or its service call fails: block the partition and retry, skip the record, " +
 				"or send it to a dead letter or retry topic (default: block)",
 			false,
-			enumDecoder(&f.onFailure, onFailureChoices()...),
+			enumDecoder(&f.onFailure, onFailureChoices...),
 		},
 		{
 			"retries",

@@ -8,9 +8,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func onFailureChoices() []enumChoice[scenario.FailureAction] {
-	return enumChoices(scenario.BlockAndRetry, scenario.SkipRecord, scenario.DeadLetter, scenario.RetryTopic)
-}
+var onFailureChoices = enumChoices(
+	scenario.BlockAndRetry,
+	scenario.SkipRecord,
+	scenario.DeadLetter,
+	scenario.RetryTopic,
+)
 
 type rawProcessingFailures struct {
 	failingFraction yamlValue[float64]
@@ -69,7 +72,7 @@ func retriesSchema(f *rawRetries) mapSchema {
 			"then",
 			"what happens to a record after the last retry fails",
 			true,
-			enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...),
+			enumDecoder(&f.onExhausted, onFailureChoices[:scenario.RetryTopic-1]...),
 		},
 	}}
 }

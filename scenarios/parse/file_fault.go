@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -98,7 +99,7 @@ func faultSchema(f *rawFault) mapSchema {
 			"group_switch: where the group resumes: at the offsets translated by MirrorMaker 2, " +
 				"at latest or at earliest (default: translated)",
 			false,
-			enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...),
+			enumDecoder(&f.failoverOffsetMode, offsetModeChoices...),
 		},
 		{
 			"every",
@@ -183,7 +184,7 @@ func faultSchema(f *rawFault) mapSchema {
 			"process",
 			"random faults: the distribution of the time between failures",
 			false,
-			enumDecoder(&f.failureDistribution, faultDistributionChoices()...),
+			enumDecoder(&f.failureDistribution, faultDistributionChoices...),
 		},
 		{
 			"mtbf",
@@ -220,7 +221,7 @@ func faultSchema(f *rawFault) mapSchema {
 			"each",
 			"random faults: the type of component that fails independently: " + failingComponentListText(),
 			false,
-			enumDecoder(&f.failingComponentKind, failingComponentChoices()...),
+			enumDecoder(&f.failingComponentKind, failingComponentChoices...),
 		},
 		{
 			"together",
@@ -249,7 +250,7 @@ func faultSchema(f *rawFault) mapSchema {
 // faultKindDecoder decodes the kind of a fault. If the name describes the loss of a region or cluster,
 // the error shows how to write that fault.
 func faultKindDecoder(dst *yamlValue[scenario.FaultKind]) decoder {
-	d := enumDecoder(dst, append(faultKindChoices(), faultKindAliases()...)...)
+	d := enumDecoder(dst, append(slices.Clip(faultKindChoices), faultKindAliases...)...)
 	decode := d.decode
 	d.decode = func(r *parser, label string, n *node) {
 		scope, _, _ := strings.Cut(n.Text, "_")
@@ -266,9 +267,10 @@ func faultKindDecoder(dst *yamlValue[scenario.FaultKind]) decoder {
 	return d
 }
 
-// faultKindAliases returns the alternative names of fault kinds.
-func faultKindAliases() []enumChoice[scenario.FaultKind] {
-	return []enumChoice[scenario.FaultKind]{{"zone_loss", scenario.RackLoss}, {"consumer_stuck", scenario.ConsumerHang}}
+// faultKindAliases lists the alternative names of fault kinds.
+var faultKindAliases = []enumChoice[scenario.FaultKind]{
+	{"zone_loss", scenario.RackLoss},
+	{"consumer_stuck", scenario.ConsumerHang},
 }
 
 // correlatedFailuresDecoder decodes the together key: a number of brokers, a percentage of the
@@ -314,13 +316,13 @@ func fleetSchema(f *rawFleetFailures) mapSchema {
 			"fleet",
 			"adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)",
 			true,
-			enumDecoder(&f.machineKind, machineKindChoices()...),
+			enumDecoder(&f.machineKind, machineKindChoices...),
 		},
 		{
 			"rates",
 			"which estimate of the failure rates to use (default: likely)",
 			false,
-			enumDecoder(&f.failureRateLevel, failureRateChoices()...),
+			enumDecoder(&f.failureRateLevel, failureRateChoices...),
 		},
 		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
 	}}
@@ -358,46 +360,40 @@ func lognormalSchema(f *rawLognormal) mapSchema {
 	}}
 }
 
-func failingComponentChoices() []enumChoice[string] {
-	return []enumChoice[string]{
-		{"broker", "broker"},
-		{"disk", "disk"},
-		{"machine", "machine"},
-		{"rack", "rack"},
-		{"zone", "rack"},
-		{"cluster", "cluster"},
-		{"controller", "controller"},
-		{"client", "client"},
-	}
+var failingComponentChoices = []enumChoice[string]{
+	{"broker", "broker"},
+	{"disk", "disk"},
+	{"machine", "machine"},
+	{"rack", "rack"},
+	{"zone", "rack"},
+	{"cluster", "cluster"},
+	{"controller", "controller"},
+	{"client", "client"},
 }
 
 func failingComponentListText() string {
 	return "broker, disk, machine, rack (or zone), cluster, controller or client"
 }
 
-func machineKindChoices() []enumChoice[scenario.MachineKind] {
+var machineKindChoices = buildMachineKindChoices()
+
+func buildMachineKindChoices() []enumChoice[scenario.MachineKind] {
 	var words []enumChoice[scenario.MachineKind]
-	for _, m := range scenario.AllMachineKinds() {
+	for _, m := range scenario.AllMachineKinds {
 		words = append(words, enumChoice[scenario.MachineKind]{m.Name(), m})
 	}
 	return words
 }
 
-func failureRateChoices() []enumChoice[scenario.FailureRateLevel] {
-	return []enumChoice[scenario.FailureRateLevel]{
-		{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates},
-	}
+var failureRateChoices = []enumChoice[scenario.FailureRateLevel]{
+	{"low", scenario.LowFailureRates}, {"likely", scenario.LikelyFailureRates}, {"high", scenario.HighFailureRates},
 }
 
-func faultDistributionChoices() []enumChoice[scenario.FaultDistribution] {
-	return enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults,
-		scenario.TraceFileFaults)
-}
+var faultDistributionChoices = enumChoices(scenario.ExponentialFaults, scenario.WeibullFaults, scenario.LognormalFaults,
+	scenario.TraceFileFaults)
 
-func offsetModeChoices() []enumChoice[scenario.MirrorResumeOffsets] {
-	return []enumChoice[scenario.MirrorResumeOffsets]{
-		{"translated", scenario.TranslatedOffsets},
-		{"latest", scenario.LatestOffsets},
-		{"earliest", scenario.EarliestOffsets},
-	}
+var offsetModeChoices = []enumChoice[scenario.MirrorResumeOffsets]{
+	{"translated", scenario.TranslatedOffsets},
+	{"latest", scenario.LatestOffsets},
+	{"earliest", scenario.EarliestOffsets},
 }

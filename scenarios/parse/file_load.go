@@ -48,8 +48,8 @@ func isByteRate(text string) bool {
 
 // recordRateDecoder decodes a rate in records per second or in bytes per second.
 func recordRateDecoder(dst *yamlValue[unit.Rate], meanRecordSize unit.Bytes) decoder {
-	both := quantity.EventRateDimension()
-	both.SchemaRegexp = "(" + both.SchemaRegexp + "|" + quantity.ByteRateDimension().SchemaRegexp + ")"
+	both := quantity.EventRateDimension
+	both.SchemaRegexp = "(" + both.SchemaRegexp + "|" + quantity.ByteRateDimension.SchemaRegexp + ")"
 	return scalarDecoder(dst, func(text string) (unit.Rate, error) {
 		v, err := parseRecordRate(text, meanRecordSize)
 		return unit.Rate(v), err

@@ -24,7 +24,7 @@ func parseVersion(text string) (scenario.Version, error) {
 	major := found[1]
 	n, err := strconv.Atoi(found[2])
 	var names []string
-	for _, v := range scenario.Versions() {
+	for _, v := range scenario.Versions {
 		names = append(names, v.String())
 		if v.String() == major+"."+strconv.Itoa(n) {
 			return v, nil

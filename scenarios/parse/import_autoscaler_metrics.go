@@ -30,8 +30,10 @@ const (
 	perGroup // the metric has one value for a whole consumer group or topic
 )
 
-// knownMonitoringMetrics returns the table of recognized metrics, grouped by exporter.
-func knownMonitoringMetrics() []monitoringMetric {
+// knownMonitoringMetrics holds the table of recognized metrics, grouped by exporter.
+var knownMonitoringMetrics = buildKnownMonitoringMetrics()
+
+func buildKnownMonitoringMetrics() []monitoringMetric {
 	all := []monitoringMetric{
 		// Metrics of kafka_exporter (README.md). Strimzi's Kafka Exporter and Amazon's managed
 		// collector use the same names.
@@ -132,7 +134,7 @@ func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
 			normalized = strings.TrimSuffix(normalized, statistic)
 		}
 	}
-	all := knownMonitoringMetrics()
+	all := knownMonitoringMetrics
 	i := slices.IndexFunc(all, func(s monitoringMetric) bool { return normalizeMetricName(s.name) == normalized })
 	if i < 0 {
 		return monitoringMetric{}, false

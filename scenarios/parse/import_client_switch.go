@@ -128,7 +128,7 @@ func (s *clientSwitch) dropUnsupportedKeys() {
 // An imported file may have selected that library, and an override may precede the one of the client.
 func (s *clientSwitch) sourceOf(e mapEntry) *kafkaconfig.ClientCatalog {
 	for _, library := range append([]kafkaconfig.ClientLibrary{s.catalogWhenSet(e.Value).Library, s.target.Library},
-		kafkaconfig.ClientLibraries()...) {
+		kafkaconfig.ClientLibraries...) {
 		if c := s.catalogOf(library, s.target.Scope, kafkaconfig.LibraryVersion{}); c.Has(e.Key) {
 			return c
 		}

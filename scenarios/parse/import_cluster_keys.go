@@ -10,16 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// quorumSettingNames returns the Kafka settings about controllers and ZooKeeper that a scenario
+// quorumSettingNames lists the Kafka settings about controllers and ZooKeeper that a scenario
 // expresses as cluster keys.
-func quorumSettingNames() []string {
-	return []string{
-		"process.roles",
-		"controller.quorum.voters",
-		"controller.quorum.bootstrap.servers",
-		"zookeeper.connect",
-		kafkaconfig.ZooKeeperSessionSetting,
-	}
+var quorumSettingNames = []string{
+	"process.roles",
+	"controller.quorum.voters",
+	"controller.quorum.bootstrap.servers",
+	"zookeeper.connect",
+	kafkaconfig.ZooKeeperSessionSetting,
 }
 
 // deriveClusterKeys converts a cluster's controller and ZooKeeper settings into scenario keys,
@@ -29,7 +27,7 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	if cluster.Kind != mapNode || config == nil {
 		return
 	}
-	defer config.Delete(quorumSettingNames()...)
+	defer config.Delete(quorumSettingNames...)
 	if zookeeper := config.Use("zookeeper.connect"); zookeeper != nil {
 		version := cluster.Use("kafka")
 		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper),

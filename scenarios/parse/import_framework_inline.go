@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// frameworkKeyValues returns the values of a group's framework key.
-func frameworkKeyValues() []string { return []string{"streams", "connect", "spring"} }
+// frameworkKeyValues lists the values of a group's framework key.
+var frameworkKeyValues = []string{"streams", "connect", "spring"}
 
 // translateInlineFrameworkNames gives the entries of a group's config: map that use a framework's own
 // names the meaning that they have in the framework's file. It leaves Kafka's names unchanged.
@@ -60,7 +60,7 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 
 // suggestFramework rejects a setting that a framework defines, in a group without a framework key.
 func (r *parser) suggestFramework(config *node, e mapEntry) {
-	for _, value := range frameworkKeyValues() {
+	for _, value := range frameworkKeyValues {
 		f := frameworkByName(value)
 		h, ok := f.matchInlineName(e)
 		if ok && h.wildcardText == "" && h.kafkaName != noEffectMarker &&

@@ -11,7 +11,7 @@ import (
 // knownFrameworks returns the frameworks that have their own names for the settings of a scope.
 func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 	if scope == kafkaconfig.BrokerScope {
-		return []clientFramework{brokerEnvVarFramework()}
+		return []clientFramework{brokerEnvVarFramework}
 	}
 	return clientFrameworks()
 }
@@ -21,9 +21,9 @@ var clientFrameworks = sync.OnceValue(func() []clientFramework {
 	return []clientFramework{
 		springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(),
 		springCloudStreamFramework("*"),
-		springStreamsFramework(), springBootFramework(), smallRyeFramework(), quarkusStreamsFramework(),
-		micronautFramework(), mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework(),
-		kafkaStreamsFramework(),
+		springStreamsFramework(), springBootFramework, smallRyeFramework(), quarkusStreamsFramework,
+		micronautFramework, mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework,
+		kafkaStreamsFramework,
 	}
 })
 
@@ -55,34 +55,30 @@ func clientPrefixMappings(prefix string) []settingMapping {
 // brokerEnvVarFramework describes the environment variables of a broker container: the Apache and
 // Confluent images (KafkaDockerWrapper.scala) and the Bitnami image
 // (kafka_configure_from_environment_variables).
-func brokerEnvVarFramework() clientFramework {
-	return clientFramework{
-		name:                "Kafka",
-		identifyingPatterns: []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
-		settingMappings: []settingMapping{
-			{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""},
-		},
-		ignoredNamePrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
+var brokerEnvVarFramework = clientFramework{
+	name:                "Kafka",
+	identifyingPatterns: []settingMapping{{"KAFKA_*", kafkaconfig.BrokerScope, ""}},
+	settingMappings: []settingMapping{
+		{"kafka.**", kafkaconfig.BrokerScope, ""}, {"kafka.cfg.**", kafkaconfig.BrokerScope, ""},
+	},
+	ignoredNamePrefixes: `opts heap.opts jvm log4j gc.log.opts jmx tools version home user uid gid data volume base.dir conf.dir certs.dir mounted extra.flags
 			rest. connect. kraft.cluster.id cluster.id enable.kraft client.users client.passwords inter.broker.user inter.broker.password controller.user
 			controller.password tls certificate interbroker initscripts.dir skip.kraft.storage.init`,
-	}
 }
 
 // springBootFramework describes the properties of Spring Boot 3 and 4 (KafkaProperties.java). Its listeners
 // commit after each poll (KafkaMessageListenerContainer.determineAutoCommit, AckMode.BATCH).
-func springBootFramework() clientFramework {
-	return clientFramework{
-		name:             SpringBootName,
-		optionalPrefixes: []string{"spring.kafka.", "spring.kafka.consumer.", "spring.kafka.listener."},
-		identifyingPatterns: []settingMapping{
-			{"spring.kafka.producer.*", kafkaconfig.ProducerScope, ""},
-			{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, ""},
-			{"spring.kafka.listener.*", kafkaconfig.ConsumerScope, ""},
-			{"spring.kafka.*", 0, ""},
-		},
-		settingMappings: springBootSettingMappings(),
-		defaultSettings: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
-	}
+var springBootFramework = clientFramework{
+	name:             SpringBootName,
+	optionalPrefixes: []string{"spring.kafka.", "spring.kafka.consumer.", "spring.kafka.listener."},
+	identifyingPatterns: []settingMapping{
+		{"spring.kafka.producer.*", kafkaconfig.ProducerScope, ""},
+		{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, ""},
+		{"spring.kafka.listener.*", kafkaconfig.ConsumerScope, ""},
+		{"spring.kafka.*", 0, ""},
+	},
+	settingMappings: springBootSettingMappings(),
+	defaultSettings: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
 }
 
 func springBootSettingMappings() []settingMapping {
@@ -311,22 +307,20 @@ func smallRyeFramework() clientFramework {
 // micronautFramework describes Micronaut's KafkaProducerConfiguration and
 // KafkaConsumerConfiguration. Settings under a client ID or group name override the shared kafka.*
 // settings. A client without such settings uses the ones under "default".
-func micronautFramework() clientFramework {
-	return clientFramework{
-		name: micronautName,
-		identifyingPatterns: []settingMapping{
-			{"kafka.producers.*", kafkaconfig.ProducerScope, ""},
-			{"kafka.consumers.*", kafkaconfig.ConsumerScope, ""},
-			{"micronaut.*", 0, ""},
-		},
-		settingMappings: []settingMapping{
-			{"kafka.**", 0, ""},
-			{"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""},
-			{"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""},
-		},
-		ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. " +
-			"health-timeout producers. consumers. schema.",
-	}
+var micronautFramework = clientFramework{
+	name: micronautName,
+	identifyingPatterns: []settingMapping{
+		{"kafka.producers.*", kafkaconfig.ProducerScope, ""},
+		{"kafka.consumers.*", kafkaconfig.ConsumerScope, ""},
+		{"micronaut.*", 0, ""},
+	},
+	settingMappings: []settingMapping{
+		{"kafka.**", 0, ""},
+		{"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""},
+		{"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""},
+	},
+	ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. " +
+		"health-timeout producers. consumers. schema.",
 }
 
 // kafkaConnectFramework describes the settings of a Kafka Connect worker or connector
@@ -462,17 +456,13 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 	return f
 }
 
-func kafkaStreamsFramework() clientFramework {
-	return kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee",
-		"default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
-		"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
-}
+var kafkaStreamsFramework = kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee",
+	"default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
+	"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
 
 // quarkusStreamsFramework describes Kafka Streams in Quarkus, whose KafkaStreamsProducer passes on all
 // kafka-streams.* properties.
-func quarkusStreamsFramework() clientFramework {
-	return kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
-}
+var quarkusStreamsFramework = kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
 
 // springStreamsFramework describes a Spring Boot application whose only Kafka client is Kafka Streams.
 func springStreamsFramework() clientFramework {
@@ -485,21 +475,19 @@ func springStreamsFramework() clientFramework {
 // flinkFramework describes the configuration of Flink and the options of its Kafka table connector. At each
 // checkpoint, sources commit their offsets and sinks commit their transaction
 // (KafkaSourceReader.notifyCheckpointComplete, KafkaConnectorOptions).
-func flinkFramework() clientFramework {
-	return clientFramework{
-		name: "Flink",
-		identifyingPatterns: []settingMapping{
-			{"execution.checkpointing.*", 0, ""},
-			{"jobmanager.*", 0, ""},
-			{"taskmanager.*", 0, ""},
-			{"sink.delivery-guarantee", 0, ""},
-		},
-		settingMappings: []settingMapping{
-			{"*", 0, noEffectMarker},
-			{"properties.**", 0, ""},
-			{"parallelism.default", kafkaconfig.ConsumerScope, membersKey},
-			{"execution.checkpointing.interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
-			{"sink.delivery-guarantee=exactly-once", kafkaconfig.ConsumerScope, "processing.guarantee=exactly_once"},
-		},
-	}
+var flinkFramework = clientFramework{
+	name: "Flink",
+	identifyingPatterns: []settingMapping{
+		{"execution.checkpointing.*", 0, ""},
+		{"jobmanager.*", 0, ""},
+		{"taskmanager.*", 0, ""},
+		{"sink.delivery-guarantee", 0, ""},
+	},
+	settingMappings: []settingMapping{
+		{"*", 0, noEffectMarker},
+		{"properties.**", 0, ""},
+		{"parallelism.default", kafkaconfig.ConsumerScope, membersKey},
+		{"execution.checkpointing.interval", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
+		{"sink.delivery-guarantee=exactly-once", kafkaconfig.ConsumerScope, "processing.guarantee=exactly_once"},
+	},
 }

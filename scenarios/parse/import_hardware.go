@@ -59,7 +59,7 @@ func (r *parser) lookupBaseProfile(n *node) *scenario.Hardware {
 	h, found := scenario.HardwareByName(n.Text)
 	if !found {
 		r.errorf(n.Position, "profile: unknown profile %s; %s",
-			quantity.Quote(n.Text), didYouMean(n.Text, scenario.HardwareNames(), "profiles"))
+			quantity.Quote(n.Text), didYouMean(n.Text, scenario.HardwareNames, "profiles"))
 		return new(scenario.Hardware)
 	}
 	return h

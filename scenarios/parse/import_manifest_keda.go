@@ -204,7 +204,7 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 		"metricType": m.copyToKeyHandler("metricType"), "useCachedMetrics": m.copyToKeyHandler("useCachedMetrics"),
 		"metadata": func(metadata *node) {
 			handlers := map[string]keyHandler{"topic": func(n *node) { m.lagTopic = n.Text }}
-			for _, key := range keda.TriggerSettings() {
+			for _, key := range keda.TriggerSettings {
 				handlers[key] = m.copyToKeyHandler(key)
 			}
 			for _, connection := range []string{

@@ -78,18 +78,18 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 			pos: name.Position,
 			text: quantity.Quote(name.Text) +
 				" is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " +
-				strings.Join(autoscale.SupportedMetricNames(), ", ") + ")",
+				strings.Join(autoscale.SupportedMetricNames, ", ") + ")",
 		})
 		return s, false
 	}
-	for _, candidate := range autoscale.SupportedMetrics() {
+	for _, candidate := range autoscale.SupportedMetrics {
 		if candidate.Name == guess.measuredQuantity {
 			r.caveats = append(r.caveats, positionedMessage{
 				pos: name.Position,
 				text: quantity.Quote(name.Text) + " is not a recognized metric and is assumed to mean: " +
 					candidate.Doc +
 					". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " +
-					strings.Join(autoscale.SupportedMetricNames(), ", ") + ")",
+					strings.Join(autoscale.SupportedMetricNames, ", ") + ")",
 			})
 		}
 	}

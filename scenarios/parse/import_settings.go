@@ -198,11 +198,11 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 func frameworkByName(name string) clientFramework {
 	switch name {
 	case "streams":
-		return kafkaStreamsFramework()
+		return kafkaStreamsFramework
 	case "connect":
 		return kafkaConnectFramework()
 	case "spring":
-		return springBootFramework()
+		return springBootFramework
 	}
 	return clientFramework{}
 }

@@ -31,12 +31,12 @@ func classificationsBySetting(scope kafkaconfig.SettingScope) map[string][]strin
 	for _, u := range scope.RejectedSettings() {
 		tables[u.Name] = append(tables[u.Name], "rejected")
 	}
-	for _, g := range kafkaconfig.HarmlessSettingGroups() {
+	for _, g := range kafkaconfig.HarmlessSettingGroups {
 		for e := range g.SettingsForScope(scope) {
 			tables[e.Name] = append(tables[e.Name], "harmless")
 		}
 	}
-	for _, g := range kafkaconfig.UnmodelledSettingGroups() {
+	for _, g := range kafkaconfig.UnmodelledSettingGroups {
 		for e := range g.SettingsForScope(scope) {
 			tables[e.Name] = append(tables[e.Name], "not modelled")
 		}
@@ -97,7 +97,7 @@ func TestUnmodelledSettingsAtAssumedValuesGiveNoWarning(t *testing.T) {
 		for _, u := range scope.RejectedSettings() {
 			settings = append(settings, fmt.Sprintf("%s: %q", u.Name, u.Default))
 		}
-		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
+		for _, g := range kafkaconfig.UnmodelledSettingGroups {
 			for e := range g.SettingsForScope(scope) {
 				if value, _, _ := strings.Cut(e.AssumedValues, "|"); value != "" {
 					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, strings.TrimSuffix(value, "+")))
@@ -129,7 +129,7 @@ func TestEveryUnmodelledSettingGetsWarning(t *testing.T) {
 	for _, scope := range allSettingScopes() {
 		var settings []string
 		want := make(map[string]string)
-		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
+		for _, g := range kafkaconfig.UnmodelledSettingGroups {
 			for e := range g.SettingsForScope(scope) {
 				if !g.MattersOnlyIfCompacted {
 					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, nonAssumedSettingValue(e)))

@@ -30,7 +30,7 @@ func newSettingFilter(scope kafkaconfig.SettingScope) settingFilter {
 	switch scope {
 	case kafkaconfig.BrokerScope:
 		f.modelledSettings = append(append(f.modelledSettings, "num.partitions", "default.replication.factor"),
-			quorumSettingNames()...)
+			quorumSettingNames...)
 	case kafkaconfig.ConsumerScope:
 		f.modelledSettings = append(f.modelledSettings, "enable.auto.commit", "group.protocol", "processing.guarantee")
 	case kafkaconfig.TopicScope, kafkaconfig.ProducerScope:

@@ -35,7 +35,7 @@ func (r *parser) recordIgnoredSetting(
 	// their values are redacted.
 	// librdkafka's consumer checks it against fetch.max.bytes.
 	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes"
-	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool {
+	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries, func(l kafkaconfig.ClientLibrary) bool {
 		return l.BrokerVersionSetting() == s.Name
 	})
 	if (!isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name))) ||

@@ -278,7 +278,7 @@ func TestSwitchCarriesSettingsBetweenAllLibraries(t *testing.T) {
 	for _, source := range switchSources() {
 		original := mustParseClients(t, source[0], source[1])
 		timeouts := ""
-		for _, library := range kafkaconfig.ClientLibraries() {
+		for _, library := range kafkaconfig.ClientLibraries {
 			s := mustParseClients(t, source[0], source[1], "producers.p.client="+library.Name(),
 				"consumers.g.client="+library.Name())
 			p := &s.Producers[0]
@@ -315,7 +315,7 @@ func TestSwitchNamesWhatItChanges(t *testing.T) {
 	} {
 		s := mustParseClients(t, sources[c.source][0], sources[c.source][1], "producers.p."+c.override,
 			"consumers.g."+c.override)
-		checkProblems(t, messages, fmt.Sprint(kafkaconfig.ClientLibraries()[c.source].Name(), " to ", c.override),
+		checkProblems(t, messages, fmt.Sprint(kafkaconfig.ClientLibraries[c.source].Name(), " to ", c.override),
 			caveatsOf(s))
 	}
 	if c := mustParseClients(t, "config: {enable.idempotence: true}", "",

@@ -164,7 +164,7 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 		}
 	case !ok:
 		s.errorf(pos, "hardware: unknown profile %s; %s",
-			quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames(), "profiles"),
+			quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames, "profiles"),
 				"Valid forms: "+
 					hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{Kind: emptyNode})))
 		return nil

@@ -115,18 +115,16 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	}
 }
 
-// kindSpecificFaultKeys returns the keys that only some fault kinds accept.
-func kindSpecificFaultKeys() []string {
-	return []string{
-		"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions",
-		"pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every", "moves_per_broker",
-	}
+// kindSpecificFaultKeys lists the keys that only some fault kinds accept.
+var kindSpecificFaultKeys = []string{
+	"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions",
+	"pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every", "moves_per_broker",
 }
 
 // checkFaultKeys checks that a fault has the required keys of its kind and no keys of other kinds.
 func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSyntax) {
 	kind := f.kind.val
-	for _, key := range kindSpecificFaultKeys() {
+	for _, key := range kindSpecificFaultKeys {
 		given := n.Use(key)
 		switch {
 		case given == nil && key == "between" && f.target.isSet():
@@ -172,7 +170,7 @@ func faultKeyExample(key string) string {
 // describeKindsWithKey returns a hint that lists the fault kinds that accept a key.
 func describeKindsWithKey(key string) string {
 	var kinds []string
-	for _, w := range faultKindChoices() {
+	for _, w := range faultKindChoices {
 		rule := w.val.Traits().YAMLSyntax
 		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) ||
 			(key == "between" && rule.AllowsBetweenKey) {
@@ -409,10 +407,12 @@ func faultKindWithArticle(k scenario.FaultKind) string {
 	return "a " + word
 }
 
-// faultKindChoices returns all fault kinds with their names in a scenario file.
-func faultKindChoices() []enumChoice[scenario.FaultKind] {
+// faultKindChoices holds all fault kinds with their names in a scenario file.
+var faultKindChoices = buildFaultKindChoices()
+
+func buildFaultKindChoices() []enumChoice[scenario.FaultKind] {
 	var words []enumChoice[scenario.FaultKind]
-	for i, t := range scenario.AllFaultTraits() {
+	for i, t := range scenario.AllFaultTraits {
 		words = append(words, enumChoice[scenario.FaultKind]{t.Name, scenario.FaultKind(i + 1)})
 	}
 	return words

@@ -37,11 +37,15 @@ func (s *resolver) parseObjectiveList(
 	return objectives
 }
 
-// comparisonOperators returns the operators, longest first, so that <= is not parsed as <.
-func comparisonOperators() []enumChoice[scenario.ComparisonOp] {
-	return enumChoices(scenario.OpLessEqual, scenario.OpGreaterEqual, scenario.OpEqual, scenario.OpNotEqual,
-		scenario.OpLess, scenario.OpGreater)
-}
+// comparisonOperators lists the operators, longest first, so that <= is not parsed as <.
+var comparisonOperators = enumChoices(
+	scenario.OpLessEqual,
+	scenario.OpGreaterEqual,
+	scenario.OpEqual,
+	scenario.OpNotEqual,
+	scenario.OpLess,
+	scenario.OpGreater,
+)
 
 // splitAtComparison splits text at its first comparison operator outside braces.
 func splitAtComparison(text string) (left string, op scenario.ComparisonOp, right string, err error) {
@@ -56,7 +60,7 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 		if braces > 0 {
 			continue
 		}
-		for _, w := range comparisonOperators() {
+		for _, w := range comparisonOperators {
 			if strings.HasPrefix(text[i:], w.text) {
 				return strings.TrimSpace(text[:i]), w.val, strings.TrimSpace(text[i+len(w.text):]), nil
 			}
@@ -340,7 +344,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	m, ok := scenario.MetricByName(name)
 	if !ok {
 		var names []string
-		for _, other := range scenario.Metrics() {
+		for _, other := range scenario.Metrics {
 			names = append(names, other.Name)
 		}
 		if name == "" {
@@ -448,9 +452,9 @@ func (s *resolver) hasLabelValue(label, name string) bool {
 	case "step":
 		found = slices.Contains(s.rolloutStepNumbers(), name)
 	case "traffic":
-		found = slices.Contains(scenario.TrafficKinds(), name)
+		found = slices.Contains(scenario.TrafficKinds, name)
 	case "resource":
-		found = slices.Contains(resourceLabelValues(), name)
+		found = slices.Contains(resourceLabelValues, name)
 	case "broker":
 		id, err := strconv.Atoi(name)
 		found = err == nil && id >= 1 &&
@@ -477,9 +481,9 @@ func (s *resolver) labelValues(label string) []string {
 	case "step":
 		return s.rolloutStepNumbers()
 	case "traffic":
-		return scenario.TrafficKinds()
+		return scenario.TrafficKinds
 	case "resource":
-		return resourceLabelValues()
+		return resourceLabelValues
 	case "broker":
 		return candidateNames(s.spec.Clusters[0].Brokers, func(b *scenario.Broker) string { return strconv.Itoa(b.ID) })
 	}
@@ -519,5 +523,5 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 	return o, fmt.Errorf("an alert objective needs a deadline or none; write %[1]s < 5 min, or %[1]s == none", o.Metric)
 }
 
-// resourceLabelValues returns the valid values of the resource label.
-func resourceLabelValues() []string { return []string{"cpu", "network", "disk"} }
+// resourceLabelValues lists the valid values of the resource label.
+var resourceLabelValues = []string{"cpu", "network", "disk"}

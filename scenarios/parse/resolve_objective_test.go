@@ -137,7 +137,7 @@ func TestRejectsInvalidObjectives(t *testing.T) {
 func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 	t.Parallel()
 	seen := make(map[string]bool)
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		if seen[m.Name] {
 			t.Errorf("%s appears twice", m.Name)
 		}
@@ -169,7 +169,7 @@ func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 // The autoscaler tables hold their defaults as scenario text, so each default must parse.
 func TestAutoscalerDefaultsParse(t *testing.T) {
 	t.Parallel()
-	for _, kind := range autoscale.Kinds() {
+	for _, kind := range autoscale.Kinds {
 		for _, k := range kind.ConfigKeys {
 			if k.Default == "" {
 				continue

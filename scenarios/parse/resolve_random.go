@@ -165,7 +165,7 @@ func faultKindsWithCorrelationKey(key string) string {
 		return scenario.MachineLoss.String()
 	}
 	var kinds []string
-	for _, w := range faultKindChoices() {
+	for _, w := range faultKindChoices {
 		if slices.Contains(w.val.Traits().YAMLSyntax.AllowedFailureUnits, "cluster") {
 			kinds = append(kinds, w.text)
 		}

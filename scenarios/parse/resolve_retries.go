@@ -76,9 +76,9 @@ func (s *resolver) resolveBackoffModes() {
 			})
 		}
 		switch {
-		case uses(springBootFramework()):
+		case uses(springBootFramework):
 			f.Backoff = scenario.SleepBetweenPolls
-		case uses(kafkaStreamsFramework()):
+		case uses(kafkaStreamsFramework):
 			f.Backoff = scenario.SleepInProcessing
 		}
 	}

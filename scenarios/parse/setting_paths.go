@@ -13,13 +13,11 @@ type configSection struct {
 	scope kafkaconfig.SettingScope
 }
 
-func configSections() []configSection {
-	return []configSection{
-		{"cluster", kafkaconfig.BrokerScope},
-		{"topics", kafkaconfig.TopicScope},
-		{"producers", kafkaconfig.ProducerScope},
-		{"consumers", kafkaconfig.ConsumerScope},
-	}
+var configSections = []configSection{
+	{"cluster", kafkaconfig.BrokerScope},
+	{"topics", kafkaconfig.TopicScope},
+	{"producers", kafkaconfig.ProducerScope},
+	{"consumers", kafkaconfig.ConsumerScope},
 }
 
 // settingAtEndOf returns the longest suffix of a dotted path that is the name of a Kafka setting, or "".
@@ -34,7 +32,7 @@ func settingAtEndOf(path string) string {
 // a setting. entryPath returns the path of an entry of a section.
 func settingPathHint(name string, entryPath func(section string) string) string {
 	var paths []string
-	for _, section := range configSections() {
+	for _, section := range configSections {
 		if section.scope.DefinesSetting(name) {
 			paths = append(paths, entryPath(section.key)+".config."+name)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addableListKeys returns the top-level lists that another file can add to a scenario.
-func addableListKeys() []string { return []string{"topics", "producers", "consumers", "users"} }
+// addableListKeys lists the top-level lists that another file can add to a scenario.
+var addableListKeys = []string{"topics", "producers", "consumers", "users"}
 
 // mergeAddedFile appends the topics, clients and users of another file to the scenario. Other
 // scenario keys in that file are ignored.
@@ -25,12 +25,12 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 	addedAny := false
 	for _, e := range extra.Entries {
 		switch existing := root.Use(e.Key); {
-		case !slices.Contains(addableListKeys(), e.Key):
+		case !slices.Contains(addableListKeys, e.Key):
 			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool {
 				return f.key == e.Key
 			}) {
 				r.errorf(e.Position, "%s",
-					kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys()))
+					kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys))
 			}
 		case e.Value.Kind != listNode:
 			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, describeNode(e.Value))

@@ -189,7 +189,7 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 			err = fmt.Errorf("is too short; the minimum is %s", format.ExactDuration(low))
 		}
 		return v, err
-	}, quantityJSONSchema(quantity.DurationDimension()))
+	}, quantityJSONSchema(quantity.DurationDimension))
 }
 
 // phaseDecoder decodes the phase of a diurnal rate. It may be negative, so that the caller can reject it
@@ -208,7 +208,7 @@ func phaseDecoder(dst *yamlValue[time.Duration]) decoder {
 			v = -v
 		}
 		return v, err
-	}, quantityJSONSchema(quantity.DurationDimension()))
+	}, quantityJSONSchema(quantity.DurationDimension))
 }
 
 // sizeDecoder decodes a data size with a unit, from 1 byte to high.
@@ -219,7 +219,7 @@ func sizeDecoder(dst *yamlValue[unit.Bytes], high unit.Bytes) decoder {
 			err = fmt.Errorf("is out of range; write a size from 1 B to %s", format.ExactBytes(high))
 		}
 		return unit.Bytes(v), err
-	}, quantityJSONSchema(quantity.SizeDimension()))
+	}, quantityJSONSchema(quantity.SizeDimension))
 }
 
 // throughputDecoder decodes a rate in bytes per second, such as 200 MB/s.
@@ -230,7 +230,7 @@ func throughputDecoder(dst *yamlValue[unit.ByteRate]) decoder {
 			err = errors.New("is out of range; it must be " + scenario.ValidThroughputRangeText)
 		}
 		return v, err
-	}, quantityJSONSchema(quantity.ByteRateDimension()))
+	}, quantityJSONSchema(quantity.ByteRateDimension))
 }
 
 // boolDecoder decodes true or false.

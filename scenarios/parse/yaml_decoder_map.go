@@ -164,23 +164,21 @@ func describeMap(name, label string) string {
 	return name
 }
 
-// keyAliases returns the alternative spellings of scenario keys. Each element holds the display
+// keyAliases lists the alternative spellings of scenario keys. Each element holds the display
 // name of the enclosing map, the alias and the canonical key.
-func keyAliases() [][3]string {
-	return [][3]string{
-		{"the scenario", "replications", "runs"},
-		{"a cluster", "zones", "racks"},
-		{"a topic", "replicas", "replication_factor"},
-		{"a broker", "zone", "rack"},
-		{"a broker", "az", "rack"},
-		{"a controller", "zone", "rack"},
-		{"a controller", "az", "rack"},
-	}
+var keyAliases = [][3]string{
+	{"the scenario", "replications", "runs"},
+	{"a cluster", "zones", "racks"},
+	{"a topic", "replicas", "replication_factor"},
+	{"a broker", "zone", "rack"},
+	{"a broker", "az", "rack"},
+	{"a controller", "zone", "rack"},
+	{"a controller", "az", "rack"},
 }
 
 // misspelledAliasHint returns a hint if an unknown key is closer to an alias than to the map's keys.
 func (s mapSchema) misspelledAliasHint(key string) string {
-	for _, alias := range keyAliases() {
+	for _, alias := range keyAliases {
 		if alias[0] == s.displayName && closestName(key, append(s.keyNames(), alias[1])) == alias[1] {
 			return "did you mean " + alias[1] + "?"
 		}
@@ -190,7 +188,7 @@ func (s mapSchema) misspelledAliasHint(key string) string {
 
 // lookupField finds a field by its key or an alias.
 func (s mapSchema) lookupField(key string) (mapField, bool) {
-	for _, alias := range keyAliases() {
+	for _, alias := range keyAliases {
 		if alias[0] == s.displayName && alias[1] == key {
 			key = alias[2]
 		}

@@ -47,7 +47,7 @@ func exportTree(n *node) *yamltree.Node {
 }
 
 func areAliases(a, b string) bool {
-	return slices.ContainsFunc(keyAliases(), func(k [3]string) bool {
+	return slices.ContainsFunc(keyAliases, func(k [3]string) bool {
 		return (k[1] == a && k[2] == b) || (k[1] == b && k[2] == a)
 	})
 }
@@ -61,7 +61,7 @@ func expandOverriddenCopies(root *node) {
 		topicPatterns[entryName(topic)] = topic.Get("count") != nil
 		expandsAll = expandsAll || len(annotationOf(topic).overriddenCopies) > 0
 	}
-	for _, key := range addableListKeys() {
+	for _, key := range addableListKeys {
 		list := cmp.Or(root.Get(key), &node{})
 		var items []*node
 		for _, item := range list.Items {

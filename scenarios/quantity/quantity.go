@@ -56,55 +56,53 @@ type Dimension struct {
 }
 
 // DurationDimension describes durations and their units.
-func DurationDimension() Dimension {
-	return Dimension{
-		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min (or m), h, d, w",
-		SchemaRegexp: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
-		units: []Unit{
-			{"ns", 1},
-			{"us", 1e3},
-			{"µs", 1e3},
-			{"μs", 1e3},
-			{"ms", 1e6},
-			{"s", 1e9},
-			{"min", 60e9},
-			{"m", 60e9},
-			{"h", 3600e9},
-			{"d", 86400e9},
-			{"w", 7 * 86400e9},
-		},
-	}
+var DurationDimension = Dimension{
+	DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min (or m), h, d, w",
+	SchemaRegexp: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
+	units: []Unit{
+		{"ns", 1},
+		{"us", 1e3},
+		{"µs", 1e3},
+		{"μs", 1e3},
+		{"ms", 1e6},
+		{"s", 1e9},
+		{"min", 60e9},
+		{"m", 60e9},
+		{"h", 3600e9},
+		{"d", 86400e9},
+		{"w", 7 * 86400e9},
+	},
 }
 
 // SizeDimension describes amounts of data and their units.
-func SizeDimension() Dimension {
-	return Dimension{
-		DisplayName:  "a size",
-		ExampleValue: "1 KiB",
-		UnitListText: "B, KB, MB, GB, TB (powers of 1,000); KiB, MiB, GiB, TiB (powers of 1,024)",
-		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B`,
-		units: []Unit{
-			{"B", 1},
-			{"KB", 1e3},
-			{"MB", 1e6},
-			{"GB", 1e9},
-			{"TB", 1e12},
-			{"KiB", 1 << 10},
-			{"MiB", 1 << 20},
-			{"GiB", 1 << 30},
-			{"TiB", 1 << 40},
-		},
-	}
+var SizeDimension = Dimension{
+	DisplayName:  "a size",
+	ExampleValue: "1 KiB",
+	UnitListText: "B, KB, MB, GB, TB (powers of 1,000); KiB, MiB, GiB, TiB (powers of 1,024)",
+	SchemaRegexp: numberPattern + ` *([KMGT]i?)?B`,
+	units: []Unit{
+		{"B", 1},
+		{"KB", 1e3},
+		{"MB", 1e6},
+		{"GB", 1e9},
+		{"TB", 1e12},
+		{"KiB", 1 << 10},
+		{"MiB", 1 << 20},
+		{"GiB", 1 << 30},
+		{"TiB", 1 << 40},
+	},
 }
 
 // ByteRateDimension describes throughputs and their units.
-func ByteRateDimension() Dimension {
+var ByteRateDimension = buildByteRateDimension()
+
+func buildByteRateDimension() Dimension {
 	dimension := Dimension{
 		DisplayName:  "a throughput",
 		ExampleValue: "40 MB/s",
 		UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
 		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B */ *s`,
-		units:        SizeDimension().units,
+		units:        slices.Clone(SizeDimension.units),
 	}
 	for i := range dimension.units {
 		dimension.units[i].Name += "/s"
@@ -113,7 +111,9 @@ func ByteRateDimension() Dimension {
 }
 
 // EventRateDimension describes frequencies and their units.
-func EventRateDimension() Dimension {
+var EventRateDimension = buildEventRateDimension()
+
+func buildEventRateDimension() Dimension {
 	dimension := Dimension{
 		DisplayName:  "a rate",
 		ExampleValue: "2000/s",
@@ -319,7 +319,7 @@ func DecodeDuration(text string) (time.Duration, error) {
 		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s",
 			format.RoundedDecimalSeconds(1/rate))
 	}
-	dimension := DurationDimension()
+	dimension := DurationDimension
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
 	var total time.Duration
 	smallest := math.Inf(1)
@@ -361,9 +361,9 @@ func peekRate(text string) float64 {
 	if !strings.Contains(unitName, "/") && unitName != "rps" {
 		return 0
 	}
-	rate, err := EventRateDimension().parseToBaseUnits(number + unitName)
+	rate, err := EventRateDimension.parseToBaseUnits(number + unitName)
 	if err != nil {
-		rate, _ = EventRateDimension().parseToBaseUnits(number + suggestUnit(unitName)) // The rate is 0 after an error.
+		rate, _ = EventRateDimension.parseToBaseUnits(number + suggestUnit(unitName)) // The rate is 0 after an error.
 	}
 	return rate
 }
@@ -381,7 +381,7 @@ func baseUnitMultiplierOf(dimension Dimension, part string) float64 {
 
 // DecodeBytes parses a size such as 1 KiB and returns it in bytes.
 func DecodeBytes(text string) (int64, error) {
-	value, err := SizeDimension().parseToBaseUnits(strings.TrimSpace(text))
+	value, err := SizeDimension.parseToBaseUnits(strings.TrimSpace(text))
 	switch {
 	case err != nil:
 		return 0, err
@@ -395,7 +395,7 @@ func DecodeBytes(text string) (int64, error) {
 
 // DecodeByteRate parses a throughput such as 40 MB/s and returns it in bytes per second.
 func DecodeByteRate(text string) (float64, error) {
-	value, err := ByteRateDimension().parseToBaseUnits(strings.TrimSpace(text))
+	value, err := ByteRateDimension.parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxSizeBytes {
 		return 0, errors.New("is too high; the maximum is 1024 TiB/s")
 	}
@@ -404,12 +404,12 @@ func DecodeByteRate(text string) (float64, error) {
 
 // DecodeRate parses a rate such as 2000/s, 1M/s or 120/min and returns it in events per second.
 func DecodeRate(text string) (float64, error) {
-	value, err := EventRateDimension().parseToBaseUnits(strings.TrimSpace(text))
+	value, err := EventRateDimension.parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxRatePerSecond {
 		return 0, errors.New("is too high; the maximum is 1G/s")
 	}
 	if err != nil {
-		interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text))
+		interval, durationErr := DurationDimension.parseToBaseUnits(strings.TrimSpace(text))
 		if durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
 			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s",
 				text, format.RoundedDecimal(1e9/interval))

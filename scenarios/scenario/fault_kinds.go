@@ -80,9 +80,11 @@ type FaultTraits struct {
 	YAMLSyntax                 FaultSyntax
 }
 
-// AllFaultKinds returns all fault kinds in numeric order, starting at 1.
-func AllFaultKinds() []FaultKind {
-	all := make([]FaultKind, len(AllFaultTraits()))
+// AllFaultKinds holds all fault kinds in numeric order, starting at 1.
+var AllFaultKinds = buildAllFaultKinds()
+
+func buildAllFaultKinds() []FaultKind {
+	all := make([]FaultKind, len(AllFaultTraits))
 	for i := range all {
 		all[i] = FaultKind(i + 1)
 	}
@@ -92,11 +94,10 @@ func AllFaultKinds() []FaultKind {
 // Traits returns the name, scope and other properties of the fault kind. It panics for an unknown
 // kind, so that such a fault is never silently ignored.
 func (k FaultKind) Traits() FaultTraits {
-	table := AllFaultTraits()
-	if k == 0 || int(k) > len(table) {
+	if k == 0 || int(k) > len(AllFaultTraits) {
 		panic(fmt.Sprintf("scenario: %d is no kind of fault", k))
 	}
-	return table[k-1]
+	return AllFaultTraits[k-1]
 }
 
 // AffectsServers reports whether faults of this kind affect brokers, controllers or the network
@@ -123,8 +124,10 @@ type FaultSyntax struct {
 	AllowedFailureUnits []string
 }
 
-// AllFaultTraits returns the traits of every fault kind, in the order of the FaultKind constants.
-func AllFaultTraits() []FaultTraits {
+// AllFaultTraits holds the traits of every fault kind, in the order of the FaultKind constants.
+var AllFaultTraits = buildAllFaultTraits()
+
+func buildAllFaultTraits() []FaultTraits {
 	brokers := []TargetKind{
 		TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker, TargetEachBroker, TargetRack, TargetCluster,
 	}

@@ -18,8 +18,8 @@ const (
 	OnPremisesHDD                        // on-premises machines with hard disks in one data centre room
 )
 
-// AllMachineKinds returns every machine kind whose failure rates are known.
-func AllMachineKinds() []MachineKind { return []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD} }
+// AllMachineKinds lists every machine kind whose failure rates are known.
+var AllMachineKinds = []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}
 
 // Name returns the kind's name as a scenario file writes it, or "" for the zero value.
 func (m MachineKind) Name() string {
@@ -145,7 +145,7 @@ func (c *Cluster) ReReplicationRate() unit.ByteRate {
 func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 	c := &s.Clusters[cluster]
 	var all []Fault
-	for _, row := range failureModes() {
+	for _, row := range failureModes {
 		if !slices.Contains(row.machineKinds, c.Fleet.MachineKind) {
 			continue
 		}

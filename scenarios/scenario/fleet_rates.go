@@ -66,234 +66,222 @@ const (
 	correlatedFailureWindow   = 120 * time.Second
 )
 
-// failureModes returns every kind of random failure that a failure preset can contain.
-func failureModes() []failureMode {
-	return slices.Concat(processFailureModes(), machineFailureModes(), diskFailureModes(), outageFailureModes(),
-		operationalFailureModes())
+// failureModes lists every kind of random failure that a failure preset can contain.
+var failureModes = slices.Concat(processFailureModes, machineFailureModes, diskFailureModes, outageFailureModes,
+	operationalFailureModes)
+
+var processFailureModes = []failureMode{
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
+		causeDescription:     "a process crashes",
+		failingComponentType: "broker",
+		faultKind:            BrokerCrash,
+		failuresPerYear:      annualRatesFromMTBFHours(17_500, 4_400, 1_000),
+		downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations: "no published figure; servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford]); " +
+			"downtime: [Strimzi], [MSK]",
+	},
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
+		causeDescription:     "a broker freezes",
+		failingComponentType: "broker",
+		faultKind:            BrokerPause,
+		failuresPerYear:      annualRatesFromMTBFHours(88_000, 17_500, 2_200),
+		downtime:             downtimeDistribution{20 * time.Second, 5 * time.Minute},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "no published figure; assumed as frequent as a reboot; downtime: [frozen]",
+	},
 }
 
-func processFailureModes() []failureMode {
-	return []failureMode{
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
-			causeDescription:     "a process crashes",
-			failingComponentType: "broker",
-			faultKind:            BrokerCrash,
-			failuresPerYear:      annualRatesFromMTBFHours(17_500, 4_400, 1_000),
-			downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations: "no published figure; servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford]); " +
-				"downtime: [Strimzi], [MSK]",
-		},
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
-			causeDescription:     "a broker freezes",
-			failingComponentType: "broker",
-			faultKind:            BrokerPause,
-			failuresPerYear:      annualRatesFromMTBFHours(88_000, 17_500, 2_200),
-			downtime:             downtimeDistribution{20 * time.Second, 5 * time.Minute},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "no published figure; assumed as frequent as a reboot; downtime: [frozen]",
-		},
-	}
+var machineFailureModes = []failureMode{
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS},
+		causeDescription:     "a machine reboots",
+		failingComponentType: "machine",
+		faultKind:            MachineLoss,
+		failuresPerYear:      annualRatesFromMTBFHours(35_000, 17_500, 4_400),
+		hasCorrelatedBursts:  true,
+		downtime:             downtimeDistribution{5 * time.Minute, time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford])",
+	},
+	{
+		machineKinds:         []MachineKind{OnPremisesHDD},
+		causeDescription:     "a machine reboots",
+		failingComponentType: "machine",
+		faultKind:            MachineLoss,
+		failuresPerYear:      annualRatesFromMTBFHours(17_500, 8_800, 3_100),
+		hasCorrelatedBursts:  true,
+		downtime:             downtimeDistribution{15 * time.Minute, 4 * time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford])",
+	},
+	{
+		machineKinds:         []MachineKind{AWSNVMe},
+		causeDescription:     "a machine is gone",
+		failingComponentType: "machine",
+		faultKind:            DiskLoss,
+		failuresPerYear:      annualRatesFromMTBFHours(440_000, 88_000, 22_000),
+		hasCorrelatedBursts:  true,
+		downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
+		rateEvidenceLevel:    evidenceQuotedSecondhand,
+		citations:            "0.8 % per month at [Yahoo], more at [LinkedIn]; time to replace: [Percival]",
+	},
+	{
+		machineKinds:         []MachineKind{AWSEBS},
+		causeDescription:     "a machine is gone",
+		failingComponentType: "machine",
+		faultKind:            MachineLoss,
+		failuresPerYear:      annualRatesFromMTBFHours(440_000, 88_000, 22_000),
+		hasCorrelatedBursts:  true,
+		downtime:             downtimeDistribution{8 * time.Minute, time.Hour},
+		rateEvidenceLevel:    evidenceQuotedSecondhand,
+		citations:            "0.8 % per month at [Yahoo]; the replacement reuses the volume: [Zalando]",
+	},
+	{
+		machineKinds:         []MachineKind{OnPremisesHDD},
+		causeDescription:     "a machine is gone",
+		failingComponentType: "machine",
+		faultKind:            DiskLoss,
+		failuresPerYear:      annualRatesFromMTBFHours(175_000, 88_000, 22_000),
+		hasCorrelatedBursts:  true,
+		downtime:             downtimeDistribution{6 * time.Hour, 5 * Day},
+		rateEvidenceLevel:    evidenceQuotedSecondhand,
+		citations:            "0.8 % per month at [Yahoo]; downtime: [Los Alamos]",
+	},
 }
 
-func machineFailureModes() []failureMode {
-	return []failureMode{
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS},
-			causeDescription:     "a machine reboots",
-			failingComponentType: "machine",
-			faultKind:            MachineLoss,
-			failuresPerYear:      annualRatesFromMTBFHours(35_000, 17_500, 4_400),
-			hasCorrelatedBursts:  true,
-			downtime:             downtimeDistribution{5 * time.Minute, time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford])",
-		},
-		{
-			machineKinds:         []MachineKind{OnPremisesHDD},
-			causeDescription:     "a machine reboots",
-			failingComponentType: "machine",
-			faultKind:            MachineLoss,
-			failuresPerYear:      annualRatesFromMTBFHours(17_500, 8_800, 3_100),
-			hasCorrelatedBursts:  true,
-			downtime:             downtimeDistribution{15 * time.Minute, 4 * time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "servers fail 0.6 ([Dean]) to 2.8 times a year ([Ford])",
-		},
-		{
-			machineKinds:         []MachineKind{AWSNVMe},
-			causeDescription:     "a machine is gone",
-			failingComponentType: "machine",
-			faultKind:            DiskLoss,
-			failuresPerYear:      annualRatesFromMTBFHours(440_000, 88_000, 22_000),
-			hasCorrelatedBursts:  true,
-			downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
-			rateEvidenceLevel:    evidenceQuotedSecondhand,
-			citations:            "0.8 % per month at [Yahoo], more at [LinkedIn]; time to replace: [Percival]",
-		},
-		{
-			machineKinds:         []MachineKind{AWSEBS},
-			causeDescription:     "a machine is gone",
-			failingComponentType: "machine",
-			faultKind:            MachineLoss,
-			failuresPerYear:      annualRatesFromMTBFHours(440_000, 88_000, 22_000),
-			hasCorrelatedBursts:  true,
-			downtime:             downtimeDistribution{8 * time.Minute, time.Hour},
-			rateEvidenceLevel:    evidenceQuotedSecondhand,
-			citations:            "0.8 % per month at [Yahoo]; the replacement reuses the volume: [Zalando]",
-		},
-		{
-			machineKinds:         []MachineKind{OnPremisesHDD},
-			causeDescription:     "a machine is gone",
-			failingComponentType: "machine",
-			faultKind:            DiskLoss,
-			failuresPerYear:      annualRatesFromMTBFHours(175_000, 88_000, 22_000),
-			hasCorrelatedBursts:  true,
-			downtime:             downtimeDistribution{6 * time.Hour, 5 * Day},
-			rateEvidenceLevel:    evidenceQuotedSecondhand,
-			citations:            "0.8 % per month at [Yahoo]; downtime: [Los Alamos]",
-		},
-	}
+var diskFailureModes = []failureMode{
+	{
+		machineKinds:         []MachineKind{AWSNVMe},
+		causeDescription:     "a disk dies",
+		failingComponentType: "disk",
+		faultKind:            DiskLoss,
+		failuresPerYear:      annualRatesFromPercent(0.2, 1, 2.7),
+		downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "0.2 % per year at [NetApp], 1 to 2.6 % at [Google]",
+	},
+	{
+		machineKinds:         []MachineKind{AWSEBS},
+		causeDescription:     "a disk dies",
+		failingComponentType: "disk",
+		faultKind:            DiskLoss,
+		failuresPerYear:      annualRatesFromPercent(0.1, 0.15, 0.5),
+		downtime:             downtimeDistribution{8 * time.Minute, time.Hour},
+		rateEvidenceLevel:    evidencePublished,
+		citations:            "designed for 0.1 to 0.2 % per year: [EBS]",
+	},
+	{
+		machineKinds:         []MachineKind{OnPremisesHDD},
+		causeDescription:     "a disk dies",
+		failingComponentType: "disk",
+		faultKind:            DiskLoss,
+		failuresPerYear:      annualRatesFromPercent(0.5, 1.4, 6.3),
+		downtime:             downtimeDistribution{6 * time.Hour, 5 * Day},
+		rateEvidenceLevel:    evidenceQuotedSecondhand,
+		citations:            "1.36 % per year, and 6.3 % for the worst model: [Backblaze]",
+	},
 }
 
-func diskFailureModes() []failureMode {
-	return []failureMode{
-		{
-			machineKinds:         []MachineKind{AWSNVMe},
-			causeDescription:     "a disk dies",
-			failingComponentType: "disk",
-			faultKind:            DiskLoss,
-			failuresPerYear:      annualRatesFromPercent(0.2, 1, 2.7),
-			downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "0.2 % per year at [NetApp], 1 to 2.6 % at [Google]",
-		},
-		{
-			machineKinds:         []MachineKind{AWSEBS},
-			causeDescription:     "a disk dies",
-			failingComponentType: "disk",
-			faultKind:            DiskLoss,
-			failuresPerYear:      annualRatesFromPercent(0.1, 0.15, 0.5),
-			downtime:             downtimeDistribution{8 * time.Minute, time.Hour},
-			rateEvidenceLevel:    evidencePublished,
-			citations:            "designed for 0.1 to 0.2 % per year: [EBS]",
-		},
-		{
-			machineKinds:         []MachineKind{OnPremisesHDD},
-			causeDescription:     "a disk dies",
-			failingComponentType: "disk",
-			faultKind:            DiskLoss,
-			failuresPerYear:      annualRatesFromPercent(0.5, 1.4, 6.3),
-			downtime:             downtimeDistribution{6 * time.Hour, 5 * Day},
-			rateEvidenceLevel:    evidenceQuotedSecondhand,
-			citations:            "1.36 % per year, and 6.3 % for the worst model: [Backblaze]",
-		},
-	}
+var outageFailureModes = []failureMode{
+	{
+		machineKinds:         []MachineKind{OnPremisesHDD},
+		causeDescription:     "a rack is out",
+		failingComponentType: "rack",
+		faultKind:            RackLoss,
+		failuresPerYear:      lowLikelyHighEstimates{0.1, 0.2, 0.7},
+		downtime:             downtimeDistribution{150 * time.Minute, 6 * time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "from once in 10 years ([Ford]) to 0.7 times a year, for 1 to 6 h ([Dean])",
+	},
+	{
+		machineKinds:             []MachineKind{AWSNVMe},
+		causeDescription:         "a zone is out",
+		failingComponentType:     "rack",
+		faultKind:                MachineLoss,
+		failuresPerYear:          lowLikelyHighEstimates{0.005, 0.03, 0.1},
+		totalDataLossProbability: 0.05,
+		affectedBrokerFraction:   lowLikelyHighEstimates{0.1, 0.5, 1},
+		dataLossBrokerFraction:   lowLikelyHighEstimates{0.005, 0.01, 0.1},
+		downtime:                 downtimeDistribution{282 * time.Minute, Day},
+		rateEvidenceLevel:        evidenceEstimated,
+		citations: "public incidents such as [2011], [2016], [2021]; " +
+			"machines that never return: [Yahoo], [Netflix]",
+	},
+	{
+		machineKinds:             []MachineKind{AWSEBS},
+		causeDescription:         "a zone is out",
+		failingComponentType:     "rack",
+		faultKind:                MachineLoss,
+		failuresPerYear:          lowLikelyHighEstimates{0.005, 0.03, 0.1},
+		totalDataLossProbability: 0.05,
+		affectedBrokerFraction:   lowLikelyHighEstimates{0.1, 0.5, 1},
+		dataLossBrokerFraction:   lowLikelyHighEstimates{0.001, 0.005, 0.02},
+		downtime:                 downtimeDistribution{282 * time.Minute, Day},
+		rateEvidenceLevel:        evidenceEstimated,
+		citations:                "public incidents such as [2011], [2016], [2021]",
+	},
+	{
+		machineKinds:           []MachineKind{OnPremisesHDD},
+		causeDescription:       "the room is out",
+		failingComponentType:   "cluster",
+		faultKind:              MachineLoss,
+		failuresPerYear:        lowLikelyHighEstimates{0.05, 0.3, 1},
+		affectedBrokerFraction: lowLikelyHighEstimates{1, 1, 1},
+		dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.01},
+		downtime:               downtimeDistribution{6 * time.Hour, 60 * time.Hour},
+		rateEvidenceLevel:      evidenceEstimated,
+		citations: "a power failure every year and overheating every other year: [Dean]; " +
+			"machines that never return: [Yahoo]",
+	},
 }
 
-func outageFailureModes() []failureMode {
-	return []failureMode{
-		{
-			machineKinds:         []MachineKind{OnPremisesHDD},
-			causeDescription:     "a rack is out",
-			failingComponentType: "rack",
-			faultKind:            RackLoss,
-			failuresPerYear:      lowLikelyHighEstimates{0.1, 0.2, 0.7},
-			downtime:             downtimeDistribution{150 * time.Minute, 6 * time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "from once in 10 years ([Ford]) to 0.7 times a year, for 1 to 6 h ([Dean])",
-		},
-		{
-			machineKinds:             []MachineKind{AWSNVMe},
-			causeDescription:         "a zone is out",
-			failingComponentType:     "rack",
-			faultKind:                MachineLoss,
-			failuresPerYear:          lowLikelyHighEstimates{0.005, 0.03, 0.1},
-			totalDataLossProbability: 0.05,
-			affectedBrokerFraction:   lowLikelyHighEstimates{0.1, 0.5, 1},
-			dataLossBrokerFraction:   lowLikelyHighEstimates{0.005, 0.01, 0.1},
-			downtime:                 downtimeDistribution{282 * time.Minute, Day},
-			rateEvidenceLevel:        evidenceEstimated,
-			citations: "public incidents such as [2011], [2016], [2021]; " +
-				"machines that never return: [Yahoo], [Netflix]",
-		},
-		{
-			machineKinds:             []MachineKind{AWSEBS},
-			causeDescription:         "a zone is out",
-			failingComponentType:     "rack",
-			faultKind:                MachineLoss,
-			failuresPerYear:          lowLikelyHighEstimates{0.005, 0.03, 0.1},
-			totalDataLossProbability: 0.05,
-			affectedBrokerFraction:   lowLikelyHighEstimates{0.1, 0.5, 1},
-			dataLossBrokerFraction:   lowLikelyHighEstimates{0.001, 0.005, 0.02},
-			downtime:                 downtimeDistribution{282 * time.Minute, Day},
-			rateEvidenceLevel:        evidenceEstimated,
-			citations:                "public incidents such as [2011], [2016], [2021]",
-		},
-		{
-			machineKinds:           []MachineKind{OnPremisesHDD},
-			causeDescription:       "the room is out",
-			failingComponentType:   "cluster",
-			faultKind:              MachineLoss,
-			failuresPerYear:        lowLikelyHighEstimates{0.05, 0.3, 1},
-			affectedBrokerFraction: lowLikelyHighEstimates{1, 1, 1},
-			dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.01},
-			downtime:               downtimeDistribution{6 * time.Hour, 60 * time.Hour},
-			rateEvidenceLevel:      evidenceEstimated,
-			citations: "a power failure every year and overheating every other year: [Dean]; " +
-				"machines that never return: [Yahoo]",
-		},
-	}
-}
-
-func operationalFailureModes() []failureMode {
-	return []failureMode{
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS},
-			causeDescription:     "a planned restart",
-			failingComponentType: "broker",
-			faultKind:            BrokerStop,
-			failuresPerYear:      annualRatesFromMonthlyRates(0.3, 2, 8),
-			downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "machines run for at most 21 days on [EKS]; downtime: [Strimzi], [MSK]",
-		},
-		{
-			machineKinds:         []MachineKind{OnPremisesHDD},
-			causeDescription:     "a planned restart",
-			failingComponentType: "broker",
-			faultKind:            BrokerStop,
-			failuresPerYear:      annualRatesFromMonthlyRates(0.3, 1, 4),
-			downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "less frequent than in a cloud; downtime: [Strimzi], [MSK]",
-		},
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
-			causeDescription:     "a bad roll-out",
-			failingComponentType: "cluster",
-			faultKind:            BrokerStop,
-			failuresPerYear:      lowLikelyHighEstimates{0.1, 0.5, 2},
-			correlatedFailure:    CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow},
-			downtime:             downtimeDistribution{25 * time.Minute, time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "70 % of outages are caused by a change: [SRE]",
-		},
-		{
-			machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
-			causeDescription:     "a mistake destroys copies",
-			failingComponentType: "cluster",
-			faultKind:            DiskLoss,
-			failuresPerYear:      lowLikelyHighEstimates{0.0005, 0.003, 0.02},
-			isHumanError:         true,
-			correlatedFailure:    CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
-			downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
-			rateEvidenceLevel:    evidenceEstimated,
-			citations:            "at least one public incident ([Honeycomb])",
-		},
-	}
+var operationalFailureModes = []failureMode{
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS},
+		causeDescription:     "a planned restart",
+		failingComponentType: "broker",
+		faultKind:            BrokerStop,
+		failuresPerYear:      annualRatesFromMonthlyRates(0.3, 2, 8),
+		downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "machines run for at most 21 days on [EKS]; downtime: [Strimzi], [MSK]",
+	},
+	{
+		machineKinds:         []MachineKind{OnPremisesHDD},
+		causeDescription:     "a planned restart",
+		failingComponentType: "broker",
+		faultKind:            BrokerStop,
+		failuresPerYear:      annualRatesFromMonthlyRates(0.3, 1, 4),
+		downtime:             downtimeDistribution{2 * time.Minute, 15 * time.Minute},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "less frequent than in a cloud; downtime: [Strimzi], [MSK]",
+	},
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
+		causeDescription:     "a bad roll-out",
+		failingComponentType: "cluster",
+		faultKind:            BrokerStop,
+		failuresPerYear:      lowLikelyHighEstimates{0.1, 0.5, 2},
+		correlatedFailure:    CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow},
+		downtime:             downtimeDistribution{25 * time.Minute, time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "70 % of outages are caused by a change: [SRE]",
+	},
+	{
+		machineKinds:         []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD},
+		causeDescription:     "a mistake destroys copies",
+		failingComponentType: "cluster",
+		faultKind:            DiskLoss,
+		failuresPerYear:      lowLikelyHighEstimates{0.0005, 0.003, 0.02},
+		isHumanError:         true,
+		correlatedFailure:    CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
+		downtime:             downtimeDistribution{10 * time.Minute, 2 * time.Hour},
+		rateEvidenceLevel:    evidenceEstimated,
+		citations:            "at least one public incident ([Honeycomb])",
+	},
 }
 
 // reReplicationRatesByDiskType returns a broker's estimated re-replication rate at the low, likely and high
@@ -310,7 +298,7 @@ func reReplicationRatesByDiskType() (rates struct{ nvme, ebs, hdd [3]unit.ByteRa
 // at the likely failure rates.
 func DataLossesPerYear(m MachineKind) float64 {
 	sum := 0.0
-	for _, row := range failureModes() {
+	for _, row := range failureModes {
 		if row.faultKind == DiskLoss && slices.Contains(row.machineKinds, m) &&
 			(row.failingComponentType == "machine" || row.failingComponentType == "disk") {
 			sum += row.failuresPerYear[LikelyFailureRates-1]

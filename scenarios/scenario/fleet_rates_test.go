@@ -47,11 +47,11 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 func failureModeMarkdownTable() string {
 	var b strings.Builder
 	b.WriteString("| Failure | Fleet | Times per year | Effect | Downtime | Evidence |\n|---|---|---|---|---|---|\n")
-	for _, r := range failureModes() {
+	for _, r := range failureModes {
 		where := "all"
-		if len(r.machineKinds) < len(AllMachineKinds()) {
+		if len(r.machineKinds) < len(AllMachineKinds) {
 			var names []string
-			for _, m := range AllMachineKinds() {
+			for _, m := range AllMachineKinds {
 				if slices.Contains(r.machineKinds, m) {
 					names = append(names, "`"+m.Name()+"`")
 				}
@@ -66,7 +66,7 @@ func failureModeMarkdownTable() string {
 	b.WriteString("\nOutages can also destroy the data of the brokers that go down:\n\n")
 	b.WriteString("| Failure | Fleet | Affected brokers that lose their data in a typical outage | Share of outages " +
 		"in which every affected broker loses its data |\n|---|---|---|---|\n")
-	for _, r := range failureModes() {
+	for _, r := range failureModes {
 		if r.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
 			fmt.Fprintf(&b, "| %s | `%s` | %s | %g %% |\n",
 				FailureCauseTitle(r.causeDescription), r.machineKinds[0].Name(),
@@ -98,7 +98,7 @@ func (m *failureMode) describeEffect() string {
 func reReplicationRateMarkdownTable() string {
 	var b strings.Builder
 	b.WriteString("| | low | **likely** | high |\n|---|---|---|---|\n")
-	for _, m := range AllMachineKinds() {
+	for _, m := range AllMachineKinds {
 		fmt.Fprintf(&b, "| `%s` |", m.Name())
 		for rates := LowFailureRates; rates <= HighFailureRates; rates++ {
 			c := Cluster{Fleet: FailurePreset{MachineKind: m, FailureRateLevel: rates}}

@@ -56,9 +56,11 @@ func mustParseCatalogRate(text string) unit.ByteRate {
 	return rate
 }
 
-// HardwareNames returns all valid values of the hardware key: the embedded profiles and the
+// HardwareNames holds all valid values of the hardware key: the embedded profiles and the
 // instance types in the providers' catalogs.
-func HardwareNames() []string {
+var HardwareNames = buildHardwareNames()
+
+func buildHardwareNames() []string {
 	names := hardware.ProfileNames()
 	for _, m := range hardware.InstanceTypes() {
 		if !slices.Contains(names, m.Name) {

@@ -84,8 +84,10 @@ func hardwareRules(h *Hardware) []kafkaconfig.SettingRule {
 	}
 }
 
-// HardwareKeys returns the keys that override the values of a hardware profile.
-func HardwareKeys() (names []string) {
+// HardwareKeys holds the keys that override the values of a hardware profile.
+var HardwareKeys = buildHardwareKeys()
+
+func buildHardwareKeys() (names []string) {
 	for _, r := range hardwareRules(new(Hardware)) {
 		names = append(names, r.Name)
 	}
@@ -97,7 +99,7 @@ func describeUnknownHardwareKey(name string) string {
 	if slices.Contains([]string{"disk_throughput", "disk_bandwidth", "disk_speed", "disk_rate", "disk_iops"}, name) {
 		return "unknown " + what + "; set disk_write and disk_read, as in disk_write: 500 MB/s"
 	}
-	return kafkaconfig.UnknownKeyMessage(what, name, HardwareKeys())
+	return kafkaconfig.UnknownKeyMessage(what, name, HardwareKeys)
 }
 
 func floatSettingRule(name string, low, high float64, field *float64) kafkaconfig.SettingRule {

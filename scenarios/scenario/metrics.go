@@ -110,13 +110,13 @@ type KafkaMetricName struct {
 
 // MetricByName returns the metric with the given name, without labels, and reports whether it
 // exists.
-func MetricByName(name string) (Metric, bool) { return findMetric(Metrics(), name) }
+func MetricByName(name string) (Metric, bool) { return findMetric(Metrics, name) }
 
 // TimelineMetricByName returns the metric that a time series in a result shows, and reports whether
 // it exists. The name must have no labels. It searches both Metrics and the metrics that exist only
 // as time series.
 func TimelineMetricByName(name string) (Metric, bool) {
-	return findMetric(append(timelineOnlyMetrics(), Metrics()...), name)
+	return findMetric(append(timelineOnlyMetrics(), Metrics...), name)
 }
 
 func findMetric(all []Metric, name string) (Metric, bool) {
@@ -126,13 +126,11 @@ func findMetric(all []Metric, name string) (Metric, bool) {
 	return Metric{}, false
 }
 
-// Metrics returns the catalog of all result metrics, in the order in which reports list them
+// Metrics lists the catalog of all result metrics, in the order in which reports list them
 // (docs/contract.md).
-func Metrics() []Metric {
-	return slices.Concat(recordCountMetrics(), durabilityMetrics(), latencyAndClusterMetrics(), serviceMetrics(),
-		clusterOperationMetrics(), compactionMetrics(), tieredStorageMetrics(), regionMetrics(), windowMetrics(),
-		rolloutMetrics())
-}
+var Metrics = slices.Concat(recordCountMetrics(), durabilityMetrics(), latencyAndClusterMetrics(), serviceMetrics(),
+	clusterOperationMetrics(), compactionMetrics(), tieredStorageMetrics(), regionMetrics(), windowMetrics(),
+	rolloutMetrics())
 
 const replicaManagerMetricPrefix = "kafka_server_replicamanager_"
 

@@ -56,5 +56,5 @@ func (g *Group) ReadReplicaLease() time.Duration {
 	return cmp.Or(g.Client.FixedReadReplicaLease(), g.Config.MetadataMaxAge)
 }
 
-// TrafficKinds returns the values of the label "traffic" of network.cross_zone.
-func TrafficKinds() []string { return []string{"producers", "replication", "consumers"} }
+// TrafficKinds lists the values of the label "traffic" of network.cross_zone.
+var TrafficKinds = []string{"producers", "replication", "consumers"}

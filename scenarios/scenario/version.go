@@ -55,8 +55,8 @@ func (v Version) JavaClientVersion() kafkaconfig.LibraryVersion {
 	return kafkaconfig.LibraryVersion{major, minor}
 }
 
-// Versions returns the modelled release lines, oldest first.
-func Versions() []Version { return []Version{V37, V38, V39, V40, V41, V42, V43} }
+// Versions lists the modelled release lines, oldest first.
+var Versions = []Version{V37, V38, V39, V40, V41, V42, V43}
 
 // LegacyVersionOverrides returns overrides that turn the scenario's 3.x clusters into 4.0 clusters.
 // Earlier releases of kafkasim both simulated and measured them as 4.0.

@@ -33,16 +33,14 @@ type namedUnit[T time.Duration | unit.Bytes] struct {
 	size T
 }
 
-// durationUnits returns the units of a duration in a scenario file, from the largest to the smallest.
-func durationUnits() []namedUnit[time.Duration] {
-	return []namedUnit[time.Duration]{
-		{"h", time.Hour},
-		{"min", time.Minute},
-		{"s", time.Second},
-		{"ms", time.Millisecond},
-		{"us", time.Microsecond},
-		{"ns", time.Nanosecond},
-	}
+// durationUnits lists the units of a duration in a scenario file, from the largest to the smallest.
+var durationUnits = []namedUnit[time.Duration]{
+	{"h", time.Hour},
+	{"min", time.Minute},
+	{"s", time.Second},
+	{"ms", time.Millisecond},
+	{"us", time.Microsecond},
+	{"ns", time.Nanosecond},
 }
 
 // ExactDuration formats a non-negative duration as a sum of whole units, as in "1 min 30 s".
@@ -51,7 +49,7 @@ func ExactDuration(d time.Duration) string {
 		return "0 s"
 	}
 	var parts []string
-	for _, u := range durationUnits() {
+	for _, u := range durationUnits {
 		if n := int64(d / u.size); n > 0 {
 			parts = append(parts, strconv.FormatInt(n, 10)+" "+u.name)
 			d %= u.size
@@ -83,7 +81,7 @@ func RoundedDecimalSeconds(seconds float64) string {
 // DurationInLargestUnit formats a duration with three significant digits of the largest unit that fits
 // into it, as in "1.5 min". Less than a microsecond is "0 s".
 func DurationInLargestUnit(d time.Duration) string {
-	for _, u := range durationUnits() {
+	for _, u := range durationUnits {
 		if d >= max(u.size, time.Microsecond) {
 			return fmt.Sprintf("%.3g %s", float64(d)/float64(u.size), u.name)
 		}

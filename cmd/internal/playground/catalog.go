@@ -35,7 +35,7 @@ func newCatalog(config *Config) (c catalog) {
 		}
 	}
 	embedded := scenarios.Embedded()
-	for _, question := range scenarios.Questions() {
+	for _, question := range scenarios.Questions {
 		for _, e := range embedded {
 			if e.Question == question && e.Folder != "verify" {
 				c.Scenarios = append(c.Scenarios, listing{e.Name, question, string(e.Source)})

@@ -261,7 +261,7 @@ func (f *Finder) project(folder string) *project {
 	p := &project{}
 	f.projects[folder] = p
 	texts := map[string]string{}
-	for _, form := range formats() {
+	for _, form := range formats {
 		for _, name := range form.namesIn(path.Base(folder), f.namesByFolder[folder]) {
 			if _, isRead := texts[name]; !isRead {
 				texts[name] = f.read(path.Join(folder, name))

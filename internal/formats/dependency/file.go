@@ -50,7 +50,7 @@ func formatsOf(name string) []format {
 		return nil
 	}
 	inFolder := path.Base(path.Dir(name)) + "/" + base
-	return slices.DeleteFunc(formats(), func(f format) bool {
+	return slices.DeleteFunc(slices.Clone(formats), func(f format) bool {
 		return !strings.Contains(f.names, path.Ext(base)) || (!f.matches(base) && !f.matches(inFolder))
 	})
 }

@@ -52,7 +52,7 @@ const (
 // extensions returns those of all formats. It spares most files the search of the table.
 var extensions = sync.OnceValue(func() map[string]bool {
 	isKnown := map[string]bool{}
-	for _, f := range formats() {
+	for _, f := range formats {
 		for glob := range strings.FieldsSeq(f.names) {
 			isKnown[path.Ext(glob)] = true
 		}
@@ -60,8 +60,10 @@ var extensions = sync.OnceValue(func() map[string]bool {
 	return isKnown
 })
 
-// formats returns the supported files.
-func formats() []format {
+// formats holds the supported files.
+var formats = buildFormats()
+
+func buildFormats() []format {
 	const pythonTools = `^\[+(dependency-groups|dev-packages|tool\.poetry\.(dev-|group\.(dev|test|lint|doc))|tool\.([a-oq-z]|p[^o])).*\n([^\[\n].*\n?|\n)*`
 	const pythonKeys = `^[ \t]*(name|keywords|dev|tests?|tests_require) *= *("[^"]*"|'[^']*'|\[(\[.*?\]|[^\]])*\])`
 	return []format{

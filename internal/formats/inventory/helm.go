@@ -139,12 +139,12 @@ func chartNamed(remote *RemoteChart) *knownChart {
 	isHighVersion := dependency.ParseRange(remote.Version).Min[0] >= 10
 	switch {
 	case remote.Name == "cp-kafka" || remote.Name == confluentUmbrella:
-		return confluentChart()
+		return confluentChart
 	case remote.Name != "kafka":
 	case strings.Contains(remote.Repository, "bitnami") || isHighVersion:
-		return bitnamiChart()
+		return bitnamiChart
 	case strings.Contains(remote.Repository, "incubator"):
-		return incubatorChart()
+		return incubatorChart
 	}
 	return nil
 }
@@ -226,7 +226,7 @@ func recognizeValues(n *yamltree.Node, isNamedKafka bool) *chartValues {
 	}
 	v := &chartValues{values: n, pin: configfile.LocationOf(n)}
 	has := func(path string) bool { return v.at(path) != nil }
-	charts := []*knownChart{bitnamiChart(), confluentChart(), incubatorChart()}
+	charts := []*knownChart{bitnamiChart, confluentChart, incubatorChart}
 	i := v.findMarked(charts)
 	v.hasDefaults = i >= 0
 	if i < 0 && (isNamedKafka || image != "") {

@@ -70,7 +70,9 @@ type kafkaOfChart struct {
 // bitnamiChart follows the history of bitnami/kafka (Chart.yaml, values.yaml and the templates) in
 // github.com/bitnami/charts up to commit 5165628ae0, which has chart version 32.4.4. Of the defaults of the
 // settings, it has those that decide replication.
-func bitnamiChart() *knownChart {
+var bitnamiChart = buildBitnamiChart()
+
+func buildBitnamiChart() *knownChart {
 	v22 := chartVersion{22}
 	v24 := chartVersion{24}
 	v32 := chartVersion{32}
@@ -99,7 +101,7 @@ func bitnamiChart() *knownChart {
 			"deleteTopicEnable", "autoCreateTopicsEnable", "metrics.jmx.enabled", "externalZookeeper",
 			"logRetentionHours", "numPartitions",
 		},
-		kafkaVersions: bitnamiKafkaVersions(),
+		kafkaVersions: bitnamiKafkaVersions,
 		keys: slices.Concat(bitnamiLayoutKeys(v22, v24, v32), []chartKey{
 			one("defaultReplicationFactor", "default.replication.factor", chartVersion{1, 4}, "1"),
 			one("offsetsTopicReplicationFactor", "offsets.topic.replication.factor", chartVersion{1, 9}, "1"),
@@ -173,49 +175,45 @@ func bitnamiLayoutKeys(v22, v24, v32 chartVersion) []chartKey {
 
 // confluentChart follows charts/cp-kafka in github.com/confluentinc/cp-helm-charts at its last commit, 89e8c36,
 // which installs Confluent Platform 6.1.
-func confluentChart() *knownChart {
-	return &knownChart{
-		title:         "Confluent's cp-kafka chart",
-		image:         "confluentinc/cp-server",
-		kafkaVersions: []kafkaOfChart{{kafka: "2.7"}},
-		marks:         []string{"persistence.disksPerBroker", "nodeport.firstListenerPort"},
-		weakMarks:     []string{"brokers", "customEnv", "cp-zookeeper.servers"},
-		keys: []chartKey{
-			{path: "brokers", role: roleNodes, fallback: "3"},
-			{role: roleKRaft, fallback: "false"},
-			{path: "cp-zookeeper.enabled", role: roleHasZooKeeper},
-			{path: "cp-zookeeper.servers", role: roleZooKeepers, fallback: "3"},
-			{path: "imageTag", role: roleImageTag},
-			{path: "persistence.enabled", role: roleIsPersistent},
-			{path: "persistence.size", role: roleDiskSize},
-			{path: "configurationOverrides", role: roleSettings},
-			{path: "customEnv", role: roleVariables},
-		},
-	}
+var confluentChart = &knownChart{
+	title:         "Confluent's cp-kafka chart",
+	image:         "confluentinc/cp-server",
+	kafkaVersions: []kafkaOfChart{{kafka: "2.7"}},
+	marks:         []string{"persistence.disksPerBroker", "nodeport.firstListenerPort"},
+	weakMarks:     []string{"brokers", "customEnv", "cp-zookeeper.servers"},
+	keys: []chartKey{
+		{path: "brokers", role: roleNodes, fallback: "3"},
+		{role: roleKRaft, fallback: "false"},
+		{path: "cp-zookeeper.enabled", role: roleHasZooKeeper},
+		{path: "cp-zookeeper.servers", role: roleZooKeepers, fallback: "3"},
+		{path: "imageTag", role: roleImageTag},
+		{path: "persistence.enabled", role: roleIsPersistent},
+		{path: "persistence.size", role: roleDiskSize},
+		{path: "configurationOverrides", role: roleSettings},
+		{path: "customEnv", role: roleVariables},
+	},
 }
 
 // incubatorChart follows incubator/kafka in the archived github.com/helm/charts at commit 0032f75be3.
-func incubatorChart() *knownChart {
-	return &knownChart{
-		title:         "the chart incubator/kafka",
-		image:         "confluentinc/cp-kafka",
-		kafkaVersions: []kafkaOfChart{{kafka: "2.0"}},
-		marks:         []string{"kafkaHeapOptions", "external.firstListenerPort"},
-		weakMarks:     []string{"envOverrides", "configurationOverrides"},
-		keys: []chartKey{
-			{path: "replicas", role: roleNodes, fallback: "3"},
-			{role: roleKRaft, fallback: "false"},
-			{path: "zookeeper.enabled", role: roleHasZooKeeper},
-			{path: "zookeeper.replicaCount", role: roleZooKeepers},
-			{path: "imageTag", role: roleImageTag},
-			{path: "persistence.enabled", role: roleIsPersistent},
-			{path: "persistence.size", role: roleDiskSize},
-			{path: "topics", role: roleTopics},
-			{role: roleSetting, setting: "offsets.topic.replication.factor", fallback: brokerCountFallback},
-			{path: "configurationOverrides", role: roleSettings},
-			{path: "envOverrides", role: roleVariables},
-		},
-	}
+var incubatorChart = &knownChart{
+	title:         "the chart incubator/kafka",
+	image:         "confluentinc/cp-kafka",
+	kafkaVersions: []kafkaOfChart{{kafka: "2.0"}},
+	marks:         []string{"kafkaHeapOptions", "external.firstListenerPort"},
+	weakMarks:     []string{"envOverrides", "configurationOverrides"},
+	keys: []chartKey{
+		{path: "replicas", role: roleNodes, fallback: "3"},
+		{role: roleKRaft, fallback: "false"},
+		{path: "zookeeper.enabled", role: roleHasZooKeeper},
+		{path: "zookeeper.replicaCount", role: roleZooKeepers},
+		{path: "imageTag", role: roleImageTag},
+		{path: "persistence.enabled", role: roleIsPersistent},
+		{path: "persistence.size", role: roleDiskSize},
+		{path: "topics", role: roleTopics},
+		{role: roleSetting, setting: "offsets.topic.replication.factor", fallback: brokerCountFallback},
+		{path: "configurationOverrides", role: roleSettings},
+		{path: "envOverrides", role: roleVariables},
+	},
 }
 
 // unknownChart has the keys that mean the same in most charts for Kafka brokers, and no defaults. settings holds
@@ -242,29 +240,27 @@ func unknownChart(settings []chartKey) *knownChart {
 	})}
 }
 
-// bitnamiKafkaVersions returns the first version of the chart that has each version of Kafka.
-func bitnamiKafkaVersions() []kafkaOfChart {
-	return []kafkaOfChart{
-		{chartVersion{0, 0, 1}, "1.1"},
-		{chartVersion{0, 0, 9}, "2.0"},
-		{chartVersion{1, 2, 1}, "2.1"},
-		{chartVersion{1, 8, 2}, "2.2"},
-		{chartVersion{3, 0, 10}, "2.3"},
-		{chartVersion{7, 0, 5}, "2.4"},
-		{chartVersion{10, 2, 2}, "2.5"},
-		{chartVersion{11, 7, 3}, "2.6"},
-		{chartVersion{12, 4, 1}, "2.7"},
-		{chartVersion{12, 17, 4}, "2.8"},
-		{chartVersion{15}, "3.0"},
-		{chartVersion{15, 0, 1}, "3.1"},
-		{chartVersion{17}, "3.2"},
-		{chartVersion{19}, "3.3"},
-		{chartVersion{20, 1}, "3.4"},
-		{chartVersion{23}, "3.5"},
-		{chartVersion{26}, "3.6"},
-		{chartVersion{27}, "3.7"},
-		{chartVersion{30}, "3.8"},
-		{chartVersion{31}, "3.9"},
-		{chartVersion{32}, "4.0"},
-	}
+// bitnamiKafkaVersions lists the first version of the chart that has each version of Kafka.
+var bitnamiKafkaVersions = []kafkaOfChart{
+	{chartVersion{0, 0, 1}, "1.1"},
+	{chartVersion{0, 0, 9}, "2.0"},
+	{chartVersion{1, 2, 1}, "2.1"},
+	{chartVersion{1, 8, 2}, "2.2"},
+	{chartVersion{3, 0, 10}, "2.3"},
+	{chartVersion{7, 0, 5}, "2.4"},
+	{chartVersion{10, 2, 2}, "2.5"},
+	{chartVersion{11, 7, 3}, "2.6"},
+	{chartVersion{12, 4, 1}, "2.7"},
+	{chartVersion{12, 17, 4}, "2.8"},
+	{chartVersion{15}, "3.0"},
+	{chartVersion{15, 0, 1}, "3.1"},
+	{chartVersion{17}, "3.2"},
+	{chartVersion{19}, "3.3"},
+	{chartVersion{20, 1}, "3.4"},
+	{chartVersion{23}, "3.5"},
+	{chartVersion{26}, "3.6"},
+	{chartVersion{27}, "3.7"},
+	{chartVersion{30}, "3.8"},
+	{chartVersion{31}, "3.9"},
+	{chartVersion{32}, "4.0"},
 }

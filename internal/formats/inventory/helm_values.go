@@ -330,7 +330,7 @@ func (v *chartValues) findIneffective(c *Cluster) (found []IneffectiveSetting) {
 	keys := v.keys
 	seen := map[string]bool{}
 	if v.isNamed || v.hasDefaults {
-		keys = slices.Concat(keys, bitnamiChart().keys, confluentChart().keys, incubatorChart().keys,
+		keys = slices.Concat(keys, bitnamiChart.keys, confluentChart.keys, incubatorChart.keys,
 			settingKeysOf(v.values))
 	}
 	for _, k := range keys {

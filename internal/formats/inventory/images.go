@@ -28,23 +28,22 @@ const (
 	bitnamiPrefix = "KAFKA_CFG_"
 )
 
-func brokerImages() []brokerImage {
-	return []brokerImage{
-		// KafkaDockerWrapper.scala, prepareServerConfigs: any variable replaces the whole sample file.
-		{names: "apache/kafka apache/kafka-native", prefix: kafkaPrefix, logDir: "/tmp/kafka-logs"},
-		// "Docker Image Configuration Reference for Confluent Platform".
-		{
-			names:  "confluentinc/cp-kafka confluentinc/cp-server confluentinc/cp-enterprise-kafka",
-			prefix: kafkaPrefix,
-			logDir: "/var/lib/kafka/data",
-		},
-		// libkafka.sh in bitnami/containers: kafka_create_alias_environment_variables and kafka_initialize.
-		{
-			names:           "bitnami/kafka bitnamilegacy/kafka bitnamisecure/kafka",
-			prefix:          bitnamiPrefix,
-			hasSampleConfig: true,
-			logDir:          "/bitnami/kafka/data",
-			aliases: `ADVERTISED_LISTENERS AUTO_CREATE_TOPICS_ENABLE BROKER_ID CONTROLLER_QUORUM_VOTERS DEFAULT_REPLICATION_FACTOR
+var brokerImages = []brokerImage{
+	// KafkaDockerWrapper.scala, prepareServerConfigs: any variable replaces the whole sample file.
+	{names: "apache/kafka apache/kafka-native", prefix: kafkaPrefix, logDir: "/tmp/kafka-logs"},
+	// "Docker Image Configuration Reference for Confluent Platform".
+	{
+		names:  "confluentinc/cp-kafka confluentinc/cp-server confluentinc/cp-enterprise-kafka",
+		prefix: kafkaPrefix,
+		logDir: "/var/lib/kafka/data",
+	},
+	// libkafka.sh in bitnami/containers: kafka_create_alias_environment_variables and kafka_initialize.
+	{
+		names:           "bitnami/kafka bitnamilegacy/kafka bitnamisecure/kafka",
+		prefix:          bitnamiPrefix,
+		hasSampleConfig: true,
+		logDir:          "/bitnami/kafka/data",
+		aliases: `ADVERTISED_LISTENERS AUTO_CREATE_TOPICS_ENABLE BROKER_ID CONTROLLER_QUORUM_VOTERS DEFAULT_REPLICATION_FACTOR
 				DELETE_TOPIC_ENABLE INTER_BROKER_LISTENER_NAME LISTENERS LISTENER_SECURITY_PROTOCOL_MAP LOG_DIRS LOGS_DIRS=LOG_DIRS
 				LOG_FLUSH_INTERVAL_MESSAGES LOG_FLUSH_INTERVAL_MS LOG_MESSAGE_FORMAT_VERSION LOG_RETENTION_BYTES LOG_RETENTION_HOURS
 				LOG_SEGMENT_BYTES SEGMENT_BYTES=LOG_SEGMENT_BYTES MESSAGE_MAX_BYTES MAX_MESSAGE_BYTES=MESSAGE_MAX_BYTES NODE_ID
@@ -52,12 +51,11 @@ func brokerImages() []brokerImage {
 				PROCESS_ROLES SOCKET_RECEIVE_BUFFER_BYTES SOCKET_REQUEST_MAX_BYTES SOCKET_SEND_BUFFER_BYTES
 				SSL_ENDPOINT_IDENTIFICATION_ALGORITHM TRANSACTION_STATE_LOG_MIN_ISR TRANSACTION_STATE_LOG_REPLICATION_FACTOR
 				ZOOKEEPER_CONNECT ZOOKEEPER_CONNECTION_TIMEOUT_MS ZOOKEEPER_CONNECT_TIMEOUT_MS=ZOOKEEPER_CONNECTION_TIMEOUT_MS`,
-		},
-		// start-kafka.sh in wurstmeister/kafka-docker edits the sample file.
-		{names: "wurstmeister/kafka", prefix: kafkaPrefix, hasSampleConfig: true, logDir: "/kafka"},
-		// Without its operator, Strimzi's image runs only the given command.
-		{names: "strimzi/kafka"},
-	}
+	},
+	// start-kafka.sh in wurstmeister/kafka-docker edits the sample file.
+	{names: "wurstmeister/kafka", prefix: kafkaPrefix, hasSampleConfig: true, logDir: "/kafka"},
+	// Without its operator, Strimzi's image runs only the given command.
+	{names: "strimzi/kafka"},
 }
 
 // repositoryOf returns an image reference without its tag and digest.
@@ -71,7 +69,7 @@ func repositoryOf(image string) string {
 // findImage returns the description of an image, which may be in any registry.
 func findImage(reference string) (image brokerImage, isKnown bool) {
 	repository := "/" + repositoryOf(reference)
-	for _, image := range brokerImages() {
+	for _, image := range brokerImages {
 		for name := range strings.FieldsSeq(image.names) {
 			if strings.HasSuffix(repository, "/"+name) {
 				image.names = name

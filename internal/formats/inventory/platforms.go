@@ -37,12 +37,10 @@ type platform struct {
 }
 
 // strimziOperator lists those of KafkaClusterSpec.FORBIDDEN_PREFIXES that no version makes an exception for.
-func strimziOperator() platform {
-	return platform{
-		name: Strimzi,
-		managed: `advertised.listeners broker.id broker.rack controller.quorum.voters inter.broker.listener.name
+var strimziOperator = platform{
+	name: Strimzi,
+	managed: `advertised.listeners broker.id broker.rack controller.quorum.voters inter.broker.listener.name
 		listeners log.dir log.dirs node.id process.roles zookeeper.connect`,
-	}
 }
 
 // confluentOperator derives the replication from the number of brokers. Its documentation does not give the values
@@ -57,15 +55,11 @@ func confluentOperator(brokers Property) platform {
 
 // confluentCloud enforces 3 replicas ("Configuration Reference for Topics in Confluent Cloud", and "Optimize
 // Confluent Cloud Clients for Durability").
-func confluentCloud() platform {
-	return platform{name: "Confluent Cloud", fixed: "default.replication.factor=3", hasUnknownDefaults: true}
-}
+var confluentCloud = platform{name: "Confluent Cloud", fixed: "default.replication.factor=3", hasUnknownDefaults: true}
 
 // googleManagedKafka has the defaults in the section on availability of "Managed Service for Apache Kafka overview".
-func googleManagedKafka() platform {
-	return platform{
-		name: "Google Managed Service for Apache Kafka", defaults: "default.replication.factor=3 min.insync.replicas=2",
-	}
+var googleManagedKafka = platform{
+	name: "Google Managed Service for Apache Kafka", defaults: "default.replication.factor=3 min.insync.replicas=2",
 }
 
 // amazonMSK returns the settings in which MSK differs from Kafka (MSK Developer Guide, "Default Amazon

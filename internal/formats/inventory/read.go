@@ -115,7 +115,7 @@ func newReader(files []File) *reader {
 		files:         slices.Clone(files),
 		patterns:      compilePatterns(),
 		ledger:        newLedger(),
-		topicFormats:  topicFormats(),
+		topicFormats:  topicFormats,
 		imported:      map[string]bool{},
 		isNoted:       map[Note]bool{},
 		filesByPath:   map[string]File{},

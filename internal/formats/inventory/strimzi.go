@@ -55,7 +55,7 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 
 		EphemeralStorage: strimziEphemeralStorage(kafka),
 	}
-	c.applyPlatform(strimziOperator(), configfile.Flatten(kafka.Get("config")))
+	c.applyPlatform(strimziOperator, configfile.Flatten(kafka.Get("config")))
 	if n.Get("metadata", "annotations", "strimzi.io/kraft").TrimmedText() != "enabled" {
 		c.ZooKeeper = c.Controllers
 	}

@@ -151,9 +151,9 @@ func (r *reader) importTerraformBlock(m *terraformModule, b *hclsyntax.Block) {
 	case kind == "aiven_kafka":
 		r.importAivenService(m, b)
 	case kind == "confluent_kafka_cluster":
-		r.importHostedCluster(m, b, confluentCloud())
+		r.importHostedCluster(m, b, confluentCloud)
 	case kind == "google_managed_kafka_cluster":
-		r.importHostedCluster(m, b, googleManagedKafka())
+		r.importHostedCluster(m, b, googleManagedKafka)
 	case isVirtualMachine(b):
 		r.importVirtualMachines(m, b)
 	case definesBrokerInstances(b):

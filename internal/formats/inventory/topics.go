@@ -41,9 +41,11 @@ const (
 	topicSettingsKeys = "config configs configuration settings options additionalConfig topic_config"
 )
 
-// topicFormats returns the formats. The first that matches applies.
-func topicFormats() []topicFormat {
-	google := googleManagedKafka()
+// topicFormats holds the formats. The first that matches applies.
+var topicFormats = buildTopicFormats()
+
+func buildTopicFormats() []topicFormat {
+	google := googleManagedKafka
 	redpanda := platform{usesMajority: true}
 	return []topicFormat{
 		// Config.ApplyDefaults in nais/liberator.
@@ -62,7 +64,7 @@ func topicFormats() []topicFormat {
 			kinds:     "KafkaTopic Topic",
 			terraform: "confluent_kafka_topic",
 			fields:    "spec/forProvider",
-			platform:  confluentCloud(),
+			platform:  confluentCloud,
 		},
 		{
 			group:     "managedkafka.cnrm",

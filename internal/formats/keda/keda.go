@@ -30,13 +30,11 @@ func IsKafkaTrigger(trigger *yamltree.Node) bool {
 	return kind.HasText("kafka") || kind.HasText("apache-kafka")
 }
 
-// TriggerSettings returns the keys in the metadata of a Kafka trigger that are also keys of a scenario's autoscaler.
-func TriggerSettings() []string {
-	return []string{
-		"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers",
-		"scaleToZeroOnInvalidOffset",
-		"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
-	}
+// TriggerSettings lists the keys in the metadata of a Kafka trigger that are also keys of a scenario's autoscaler.
+var TriggerSettings = []string{
+	"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers",
+	"scaleToZeroOnInvalidOffset",
+	"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
 }
 
 // Settings returns the values in the spec of a ScaledObject and in its first Kafka trigger, under the keys of a
@@ -57,7 +55,7 @@ func Settings(spec *yamltree.Node) (all []yamltree.Entry) {
 	triggers := spec.Get("triggers").ItemsOrNil()
 	if i := slices.IndexFunc(triggers, IsKafkaTrigger); i >= 0 {
 		add(triggers[i], "metricType", "useCachedMetrics")
-		add(triggers[i].Get("metadata"), TriggerSettings()...)
+		add(triggers[i].Get("metadata"), TriggerSettings...)
 	}
 	return all
 }

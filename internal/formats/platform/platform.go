@@ -78,7 +78,10 @@ func (p *Platform) Validate() error {
 }
 
 func (p *Platform) offeredVersions() []scenario.Version {
-	return slices.DeleteFunc(scenario.Versions(), func(v scenario.Version) bool { return p.Versions[v.String()] == "" })
+	return slices.DeleteFunc(
+		slices.Clone(scenario.Versions),
+		func(v scenario.Version) bool { return p.Versions[v.String()] == "" },
+	)
 }
 
 // NearestVersion returns the oldest offered version that is not older than v, or else the newest one.

@@ -96,7 +96,7 @@ func (s *resolution) isKustomization(name string) bool {
 
 // kustomizationIn returns the kustomization file of a folder, or "".
 func (s *resolution) kustomizationIn(folder string) string {
-	for _, base := range render.KustomizationNames() {
+	for _, base := range render.KustomizationNames {
 		if name := path.Join(folder, base); folder != "" && s.Exists(name) && s.isKustomization(name) {
 			return name
 		}

@@ -86,21 +86,19 @@ type library struct {
 	setsAcksInSend bool
 }
 
-// libraries returns all tables. A framework comes before the library that it wraps.
-func libraries() []library {
-	return slices.Concat(jvmLibraries(), goLibraries(), pythonLibraries(), nodeLibraries(), []library{{
-		client:   kafkaconfig.Librdkafka,
-		platform: syntax.CSharp,
-		imports:  `Confluent\.Kafka`,
-		sharedBy: "Confluent.Kafka",
-		patterns: []pattern{
-			{role: producer, names: "ProducerBuilder", parameters: "*"},
-			{role: consumer, names: "ConsumerBuilder", parameters: "*"},
-			{role: topic, names: "TopicSpecification"},
-			{role: other, names: "AdminClientBuilder"},
-		},
-	}})
-}
+// libraries lists all tables. A framework comes before the library that it wraps.
+var libraries = slices.Concat(jvmLibraries(), goLibraries, pythonLibraries(), nodeLibraries(), []library{{
+	client:   kafkaconfig.Librdkafka,
+	platform: syntax.CSharp,
+	imports:  `Confluent\.Kafka`,
+	sharedBy: "Confluent.Kafka",
+	patterns: []pattern{
+		{role: producer, names: "ProducerBuilder", parameters: "*"},
+		{role: consumer, names: "ConsumerBuilder", parameters: "*"},
+		{role: topic, names: "TopicSpecification"},
+		{role: other, names: "AdminClientBuilder"},
+	},
+}})
 
 func jvmLibraries() []library {
 	const java, commits = kafkaconfig.Java, "enable.auto.commit=false"
@@ -196,86 +194,84 @@ func jvmLibraries() []library {
 	}
 }
 
-func goLibraries() []library {
-	return []library{
-		{
-			client:    kafkaconfig.Sarama,
-			platform:  syntax.Go,
-			imports:   `(IBM|Shopify)/sarama[.\w]*"`,
-			goPackage: "sarama",
-			patterns: []pattern{
-				{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
-				{role: producer, names: "NewSyncProducerFromClient NewAsyncProducerFromClient", parameters: "*"},
-				{role: consumer, names: "NewConsumerGroup", parameters: "- groupId *"},
-				{role: consumer, names: "NewConsumerGroupFromClient", parameters: "groupId *"},
-				{role: topic, names: "admin.CreateTopic", parameters: "topic *"},
-				{role: other, names: "NewConsumer NewClient NewClusterAdmin", parameters: "- *"},
+var goLibraries = []library{
+	{
+		client:    kafkaconfig.Sarama,
+		platform:  syntax.Go,
+		imports:   `(IBM|Shopify)/sarama[.\w]*"`,
+		goPackage: "sarama",
+		patterns: []pattern{
+			{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
+			{role: producer, names: "NewSyncProducerFromClient NewAsyncProducerFromClient", parameters: "*"},
+			{role: consumer, names: "NewConsumerGroup", parameters: "- groupId *"},
+			{role: consumer, names: "NewConsumerGroupFromClient", parameters: "groupId *"},
+			{role: topic, names: "admin.CreateTopic", parameters: "topic *"},
+			{role: other, names: "NewConsumer NewClient NewClusterAdmin", parameters: "- *"},
+		},
+	},
+	{
+		client:    kafkaconfig.Sarama,
+		platform:  syntax.Go,
+		imports:   `watermill-kafka.*/kafka"`,
+		goPackage: "kafka",
+		sections:  "overwritesaramaconfig",
+		patterns: []pattern{
+			{role: producer, names: "NewPublisher", parameters: "*"},
+			{role: consumer, names: "NewSubscriber", parameters: "*"},
+		},
+	},
+	{
+		client:    kafkaconfig.Sarama,
+		platform:  syntax.Go,
+		imports:   `gocloud\.dev/pubsub/kafkapubsub"`,
+		goPackage: "kafkapubsub",
+		patterns: []pattern{
+			{role: producer, names: "OpenTopic", parameters: "- * topic"},
+			{role: consumer, names: "OpenSubscription", parameters: "- * groupId topic"},
+		},
+	},
+	{
+		name:      "kafka.NewWriter",
+		client:    kafkaconfig.KafkaGo,
+		platform:  syntax.Go,
+		imports:   `segmentio/kafka-go"`,
+		goPackage: "kafka",
+		patterns: []pattern{
+			{role: producer, names: "Writer", traits: builder},
+			// writer.go replaces 0 with all.
+			{role: producer, names: "NewWriter", parameters: "*", traits: builder, defaults: "acks=all"},
+			{role: consumer, names: "NewReader", parameters: "*", traits: needsGroup},
+			{role: topic, names: "TopicConfig"},
+			{role: other, names: "Dial DialContext Client"},
+		},
+	},
+	{
+		client:    kafkaconfig.Librdkafka,
+		platform:  syntax.Go,
+		imports:   `confluent-kafka-go.*/kafka"`,
+		goPackage: "kafka",
+		patterns: []pattern{
+			{role: producer, names: "NewProducer", parameters: "*"},
+			{role: consumer, names: "NewConsumer", parameters: "*"},
+			{role: topic, names: "TopicSpecification"},
+			{role: other, names: "NewAdminClient", parameters: "*"},
+		},
+	},
+	{
+		client: kafkaconfig.FranzGo, platform: syntax.Go, imports: `franz-go/pkg/k(go|adm)"`, goPackage: "kgo",
+		keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms " +
+			"RecordRetries=retries " +
+			"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms " +
+			"AutoCommitInterval=auto.commit.interval.ms",
+		patterns: []pattern{
+			{role: producer | consumer, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
+			{
+				role:       topic,
+				names:      "adm|client.CreateTopic adm|client.CreateTopics",
+				parameters: "- partitions replicas * topic...",
 			},
 		},
-		{
-			client:    kafkaconfig.Sarama,
-			platform:  syntax.Go,
-			imports:   `watermill-kafka.*/kafka"`,
-			goPackage: "kafka",
-			sections:  "overwritesaramaconfig",
-			patterns: []pattern{
-				{role: producer, names: "NewPublisher", parameters: "*"},
-				{role: consumer, names: "NewSubscriber", parameters: "*"},
-			},
-		},
-		{
-			client:    kafkaconfig.Sarama,
-			platform:  syntax.Go,
-			imports:   `gocloud\.dev/pubsub/kafkapubsub"`,
-			goPackage: "kafkapubsub",
-			patterns: []pattern{
-				{role: producer, names: "OpenTopic", parameters: "- * topic"},
-				{role: consumer, names: "OpenSubscription", parameters: "- * groupId topic"},
-			},
-		},
-		{
-			name:      "kafka.NewWriter",
-			client:    kafkaconfig.KafkaGo,
-			platform:  syntax.Go,
-			imports:   `segmentio/kafka-go"`,
-			goPackage: "kafka",
-			patterns: []pattern{
-				{role: producer, names: "Writer", traits: builder},
-				// writer.go replaces 0 with all.
-				{role: producer, names: "NewWriter", parameters: "*", traits: builder, defaults: "acks=all"},
-				{role: consumer, names: "NewReader", parameters: "*", traits: needsGroup},
-				{role: topic, names: "TopicConfig"},
-				{role: other, names: "Dial DialContext Client"},
-			},
-		},
-		{
-			client:    kafkaconfig.Librdkafka,
-			platform:  syntax.Go,
-			imports:   `confluent-kafka-go.*/kafka"`,
-			goPackage: "kafka",
-			patterns: []pattern{
-				{role: producer, names: "NewProducer", parameters: "*"},
-				{role: consumer, names: "NewConsumer", parameters: "*"},
-				{role: topic, names: "TopicSpecification"},
-				{role: other, names: "NewAdminClient", parameters: "*"},
-			},
-		},
-		{
-			client: kafkaconfig.FranzGo, platform: syntax.Go, imports: `franz-go/pkg/k(go|adm)"`, goPackage: "kgo",
-			keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms " +
-				"RecordRetries=retries " +
-				"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms " +
-				"AutoCommitInterval=auto.commit.interval.ms",
-			patterns: []pattern{
-				{role: producer | consumer, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
-				{
-					role:       topic,
-					names:      "adm|client.CreateTopic adm|client.CreateTopics",
-					parameters: "- partitions replicas * topic...",
-				},
-			},
-		},
-	}
+	},
 }
 
 func pythonLibraries() []library {
@@ -302,7 +298,7 @@ func pythonLibraries() []library {
 			imports:  `^from faststream\.kafka\b`,
 			sharedBy: "faststream.kafka",
 			keys:     "auto_commit=enable_auto_commit ack_policy=enable_auto_commit",
-			patterns: faststreamPatterns(),
+			patterns: faststreamPatterns,
 		},
 		{
 			client:   kafkaconfig.Librdkafka,
@@ -310,7 +306,7 @@ func pythonLibraries() []library {
 			imports:  `^from faststream\.confluent\b`,
 			sharedBy: "faststream.confluent",
 			keys:     "auto_commit=enable.auto.commit ack_policy=enable.auto.commit",
-			patterns: faststreamPatterns(),
+			patterns: faststreamPatterns,
 		},
 		{
 			client:   kafkaconfig.AIOKafka,
@@ -355,11 +351,9 @@ func pythonLibraries() []library {
 	}
 }
 
-func faststreamPatterns() []pattern {
-	return []pattern{
-		{role: producer, names: "^$|faststream.KafkaBroker", traits: needsSend},
-		{role: consumer, names: "broker|router.subscriber", parameters: "topic...", traits: needsGroup},
-	}
+var faststreamPatterns = []pattern{
+	{role: producer, names: "^$|faststream.KafkaBroker", traits: needsSend},
+	{role: consumer, names: "broker|router.subscriber", parameters: "topic...", traits: needsGroup},
 }
 
 func nodeLibraries() []library {
@@ -524,7 +518,7 @@ func isLibraryPackage(file *syntax.File, qualifier string) bool {
 		return false
 	}
 	return syntax.HasWord("os fmt strings strconv time errors context json yaml", qualifier) ||
-		slices.ContainsFunc(goLibraries(), func(l library) bool {
+		slices.ContainsFunc(goLibraries, func(l library) bool {
 			return l.importOf(file) != "" && l.packageIn(file) == qualifier
 		})
 }

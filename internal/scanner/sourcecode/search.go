@@ -33,7 +33,7 @@ type site struct {
 // run spends the limited work on the files that construct clients first, then on those that use them, and last
 // on tests and examples.
 func (s *search) run() {
-	all := slices.DeleteFunc(libraries(), func(l library) bool {
+	all := slices.DeleteFunc(slices.Clone(libraries), func(l library) bool {
 		return l.sharedBy != "" && len(s.sourcesWith(l.sharedBy)) == 0
 	})
 	var constructing, using, tests []*source

@@ -108,7 +108,7 @@ func (r *Reader) Read(ctx context.Context, files []inventory.File, roots []strin
 	s.roots = roots
 	s.run()
 	s.noteWeakLines(files)
-	s.noteImportsWithoutClient(libraries())
+	s.noteImportsWithoutClient(libraries)
 	var found []inventory.File
 	for _, f := range files {
 		f.Code = s.code[f.Path]

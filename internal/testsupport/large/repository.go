@@ -34,9 +34,7 @@ func Repository(seed uint64, fileCount int) iter.Seq2[string, string] {
 	}
 }
 
-func environments() []string {
-	return []string{"dev", "test", "qa", "uat", "perf", "staging", "prod-eu", "prod-us", "prod-ap", "prod-sa"}
-}
+var environments = []string{"dev", "test", "qa", "uat", "perf", "staging", "prod-eu", "prod-us", "prod-ap", "prod-sa"}
 
 type repository struct {
 	random    *rand.Rand
@@ -234,7 +232,7 @@ func (g *repository) addKustomize(clients []string) {
 		resources = append(resources, "topics/"+name+".yaml", "apps/"+name+".yaml")
 	}
 	g.add("deploy/base/kustomization.yaml", strings.Join(resources, "\n  - ")+"\n")
-	for i, name := range environments() {
+	for i, name := range environments {
 		folder := "deploy/overlays/" + name + "/"
 		g.add(folder+"kustomization.yaml",
 			"namespace: "+name+"\nresources:\n  - ../../base\npatches:\n  - path: kafka.yaml\n")
@@ -250,7 +248,7 @@ func (g *repository) addChart() {
 	g.add("charts/gateway/values.yaml", "replicas: 2\nacks: all\n")
 	g.add("charts/gateway/templates/deployment.yaml", fmt.Sprintf(deployment, "gateway", "{{ .Values.replicas }}",
 		"            - name: SPRING_KAFKA_PRODUCER_ACKS\n              value: {{ .Values.acks | quote }}\n"))
-	for i, name := range environments() {
+	for i, name := range environments {
 		g.add("charts/gateway/values-"+name+".yaml",
 			fmt.Sprintf("replicas: %d\nacks: %s\n", 1+i, service{isWeak: i%3 == 0}.choose("1", "all")))
 	}
@@ -269,7 +267,7 @@ resource "kafka_topic" "shared" {
 }
 `)
 	topics := g.repeat(30, "  %s-%s = { partitions = 3, days = 7 }\n")
-	for i, name := range environments() {
+	for i, name := range environments {
 		g.add("terraform/"+name+".tfvars",
 			fmt.Sprintf("replication_factor = %d\ntopics = {\n%s}\n", min(3, 1+i), topics))
 	}

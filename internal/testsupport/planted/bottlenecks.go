@@ -70,168 +70,158 @@ const (
 		p2.client=java; p2.instances=12; p2.record_size=500 KB; p2.rate=0.2/s; p2.config.acks=1;`
 )
 
-func bottlenecks() []bottleneck {
-	return slices.Concat(producerBottlenecks(), connectionBottlenecks(), availabilityBottlenecks(),
-		resourceBottlenecks(),
-		rebalanceBottlenecks(), memberBottlenecks(), fetchBottlenecks(), processingBottlenecks(),
-		repeatedWorkBottlenecks(),
-		outboxBottlenecks())
+var bottlenecks = slices.Concat(producerBottlenecks, connectionBottlenecks, availabilityBottlenecks,
+	resourceBottlenecks(),
+	rebalanceBottlenecks, memberBottlenecks, fetchBottlenecks, processingBottlenecks,
+	repeatedWorkBottlenecks,
+	outboxBottlenecks)
+
+var outboxBottlenecks = []bottleneck{{
+	name:   "relay-in-one-zone",
+	reason: wait.NoProducer,
+	goal:   objective{"max", metricname.ProduceLatency + metricname.OfTopic("t0"), "25 s"},
+	setup: "p0.client=java; p0.source=outbox; p0.instances=3; p0.config.acks=all; " +
+		"p0.config.request.timeout.ms=5000",
+	settings: "p0.zones=[2]",
+	fault:    "kind: rack_loss, target: rack 2, at: $(5..10) s, duration: $(40..45) s",
+	fix:      "p0.zones=all",
+}}
+
+var producerBottlenecks = []bottleneck{
+	{
+		name: "long-linger", reason: wait.Linger, goal: produceLatencyBelow("300 ms"),
+		setup:    javaProducer + "p0.record_size=200 B",
+		settings: "p0.config.linger.ms=$(800..1500)", fix: "p0.config.linger.ms=5",
+	},
+	{
+		name: "linger-delays-delivery", reason: wait.Linger, goal: deliveryLatencyBelow("1 s"),
+		setup:    "p0.client=librdkafka",
+		settings: "p0.config.linger.ms=$(2500..4000)", fix: "p0.config.linger.ms=5",
+	},
+	{
+		name: "long-transactions", reason: wait.Transaction, goal: deliveryLatencyBelow("3 s"),
+		setup: javaProducer + javaConsumer +
+			"p0.config.acks=all; p0.transactions.every=500 ms; g0.config.isolation.level=read_committed",
+		settings: "p0.transactions.every=$(8..15) s", fix: "p0.transactions.every=500 ms",
+	},
+	{
+		name: "producer-quota", reason: wait.Quota, goal: noSlowWrite(),
+		setup:    javaProducer + "cluster.brokers=3; p0.rate=30/s; p0.record_size=10 KB",
+		settings: "p0.config.producer_byte_rate=$(50..65)000", fix: "p0.config.producer_byte_rate=300000",
+	},
+	{
+		name: "consumer-quota", reason: wait.Quota, goal: lagBelow("8 s"),
+		setup: onePartition + javaConsumer +
+			"p0.rate=30/s; p0.record_size=10 KB; g0.config.max.partition.fetch.bytes=100000",
+		settings: "g0.config.consumer_byte_rate=$(120..170)000", fix: "g0.config.consumer_byte_rate=600000",
+	},
 }
 
-func outboxBottlenecks() []bottleneck {
-	return []bottleneck{{
-		name:   "relay-in-one-zone",
-		reason: wait.NoProducer,
-		goal:   objective{"max", metricname.ProduceLatency + metricname.OfTopic("t0"), "25 s"},
-		setup: "p0.client=java; p0.source=outbox; p0.instances=3; p0.config.acks=all; " +
-			"p0.config.request.timeout.ms=5000",
-		settings: "p0.zones=[2]",
-		fault:    "kind: rack_loss, target: rack 2, at: $(5..10) s, duration: $(40..45) s",
-		fix:      "p0.zones=all",
-	}}
-}
-
-func producerBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "long-linger", reason: wait.Linger, goal: produceLatencyBelow("300 ms"),
-			setup:    javaProducer + "p0.record_size=200 B",
-			settings: "p0.config.linger.ms=$(800..1500)", fix: "p0.config.linger.ms=5",
-		},
-		{
-			name: "linger-delays-delivery", reason: wait.Linger, goal: deliveryLatencyBelow("1 s"),
-			setup:    "p0.client=librdkafka",
-			settings: "p0.config.linger.ms=$(2500..4000)", fix: "p0.config.linger.ms=5",
-		},
-		{
-			name: "long-transactions", reason: wait.Transaction, goal: deliveryLatencyBelow("3 s"),
-			setup: javaProducer + javaConsumer +
-				"p0.config.acks=all; p0.transactions.every=500 ms; g0.config.isolation.level=read_committed",
-			settings: "p0.transactions.every=$(8..15) s", fix: "p0.transactions.every=500 ms",
-		},
-		{
-			name: "producer-quota", reason: wait.Quota, goal: noSlowWrite(),
-			setup:    javaProducer + "cluster.brokers=3; p0.rate=30/s; p0.record_size=10 KB",
-			settings: "p0.config.producer_byte_rate=$(50..65)000", fix: "p0.config.producer_byte_rate=300000",
-		},
-		{
-			name: "consumer-quota", reason: wait.Quota, goal: lagBelow("8 s"),
-			setup: onePartition + javaConsumer +
-				"p0.rate=30/s; p0.record_size=10 KB; g0.config.max.partition.fetch.bytes=100000",
-			settings: "g0.config.consumer_byte_rate=$(120..170)000", fix: "g0.config.consumer_byte_rate=600000",
-		},
-	}
-}
-
-func connectionBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "small-requests", reason: wait.Connection, goal: produceLatencyBelow("1 s"),
-			setup: onePartition + distantRacks + `p0.client=librdkafka; p0.instances=1; p0.rate=$(70..90)/s
+var connectionBottlenecks = []bottleneck{
+	{
+		name: "small-requests", reason: wait.Connection, goal: produceLatencyBelow("1 s"),
+		setup: onePartition + distantRacks + `p0.client=librdkafka; p0.instances=1; p0.rate=$(70..90)/s
 				p0.config.acks=all; p0.config.linger.ms=200; run.duration=30 s`,
-			settings: "p0.config.linger.ms=$(0|1)", fix: "p0.config.linger.ms=200",
-		},
-		{
-			name: "one-request-in-flight", reason: wait.Connection, goal: produceLatencyBelow("1 s"),
-			setup: onePartition + distantRacks + javaProducer + `p0.rate=$(70..90)/s; p0.record_size=1 KB
+		settings: "p0.config.linger.ms=$(0|1)", fix: "p0.config.linger.ms=200",
+	},
+	{
+		name: "one-request-in-flight", reason: wait.Connection, goal: produceLatencyBelow("1 s"),
+		setup: onePartition + distantRacks + javaProducer + `p0.rate=$(70..90)/s; p0.record_size=1 KB
 				p0.config.acks=1; p0.config.max.in.flight.requests.per.connection=1; run.duration=30 s`,
-			settings: "p0.config.batch.size=$(512|1024)", fix: "p0.config.batch.size=16384",
-		},
-		{
-			name: "small-send-buffer", reason: wait.Link, goal: produceLatencyBelow("250 ms"),
-			setup: onePartition + distantRacks + javaProducer + rareRecords +
-				`p0.record_size=$(600..800) KB; p0.config.acks=1
+		settings: "p0.config.batch.size=$(512|1024)", fix: "p0.config.batch.size=16384",
+	},
+	{
+		name: "small-send-buffer", reason: wait.Link, goal: produceLatencyBelow("250 ms"),
+		setup: onePartition + distantRacks + javaProducer + rareRecords +
+			`p0.record_size=$(600..800) KB; p0.config.acks=1
 				p0.config.send.buffer.bytes=-1; cluster.config.socket.receive.buffer.bytes=-1
 				cluster.config.socket.send.buffer.bytes=-1; cluster.config.replica.socket.receive.buffer.bytes=-1`,
-			settings: "p0.config.send.buffer.bytes=16384", fix: "p0.config.send.buffer.bytes=1048576",
-		},
-		{
-			name: "small-receive-buffer", reason: wait.Link, goal: lagBelow("8 s"),
-			setup: onePartition + javaConsumer +
-				"p0.rate=20/s; p0.record_size=100 KB; cluster.config.socket.send.buffer.bytes=-1",
-			fault: "kind: network_delay, target: members of g0, delay: $(60..90) ms, at: 5 s",
-			fix:   "g0.config.receive.buffer.bytes=4194304",
-		},
-		{
-			name: "small-fetches", reason: wait.Link, goal: lagBelow("8 s"),
-			setup: onePartition + javaConsumer +
-				"p0.client=java; p0.rate=30/s; p0.record_size=2 KB; g0.config.max.partition.fetch.bytes=4096",
-			fault: "kind: network_delay, target: members of g0, delay: $(80..120) ms, at: 5 s",
-			fix:   "g0.config.max.partition.fetch.bytes=1048576",
-		},
-		{
-			// The partition has a new leader after 9 s, and the producer waits for its timeout for much longer.
-			name: "paused-leader", reason: wait.DeadConnection, goal: stallBelow("25 s"),
-			setup: onePartition + javaProducer + "p0.config.request.timeout.ms=$(40..50)000",
-			fault: "kind: broker_pause, target: leader of t0-0, at: $(5..10) s, duration: 60 s",
-			fix:   "p0.config.request.timeout.ms=5000",
-		},
-		{
-			name: "lost-leader-machine", reason: wait.DeadConnection, goal: stallBelow("25 s"),
-			setup: onePartition + javaProducer + "p0.config.request.timeout.ms=$(40..50)000",
-			fault: "kind: machine_loss, target: leader of t0-0, at: $(5..10) s",
-			fix:   "p0.config.request.timeout.ms=5000",
-		},
-	}
+		settings: "p0.config.send.buffer.bytes=16384", fix: "p0.config.send.buffer.bytes=1048576",
+	},
+	{
+		name: "small-receive-buffer", reason: wait.Link, goal: lagBelow("8 s"),
+		setup: onePartition + javaConsumer +
+			"p0.rate=20/s; p0.record_size=100 KB; cluster.config.socket.send.buffer.bytes=-1",
+		fault: "kind: network_delay, target: members of g0, delay: $(60..90) ms, at: 5 s",
+		fix:   "g0.config.receive.buffer.bytes=4194304",
+	},
+	{
+		name: "small-fetches", reason: wait.Link, goal: lagBelow("8 s"),
+		setup: onePartition + javaConsumer +
+			"p0.client=java; p0.rate=30/s; p0.record_size=2 KB; g0.config.max.partition.fetch.bytes=4096",
+		fault: "kind: network_delay, target: members of g0, delay: $(80..120) ms, at: 5 s",
+		fix:   "g0.config.max.partition.fetch.bytes=1048576",
+	},
+	{
+		// The partition has a new leader after 9 s, and the producer waits for its timeout for much longer.
+		name: "paused-leader", reason: wait.DeadConnection, goal: stallBelow("25 s"),
+		setup: onePartition + javaProducer + "p0.config.request.timeout.ms=$(40..50)000",
+		fault: "kind: broker_pause, target: leader of t0-0, at: $(5..10) s, duration: 60 s",
+		fix:   "p0.config.request.timeout.ms=5000",
+	},
+	{
+		name: "lost-leader-machine", reason: wait.DeadConnection, goal: stallBelow("25 s"),
+		setup: onePartition + javaProducer + "p0.config.request.timeout.ms=$(40..50)000",
+		fault: "kind: machine_loss, target: leader of t0-0, at: $(5..10) s",
+		fix:   "p0.config.request.timeout.ms=5000",
+	},
 }
 
-func availabilityBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "slow-failover", reason: wait.NoLeader, goal: stallBelow("15 s"),
-			setup:    onePartition,
-			settings: "cluster.config.broker.session.timeout.ms=$(28..40)000",
-			fault:    "kind: broker_crash, target: leader of t0-0, at: $(5..15) s",
-			fix:      "cluster.config.broker.session.timeout.ms=6000",
-		},
-		{
-			name: "single-replica", reason: wait.NoLeader, goal: stallBelow("15 s"),
-			setup:    "t0.config.min.insync.replicas=1",
-			settings: "t0.replication_factor=1",
-			fault:    "kind: broker_stop, target: leader of t0-0, at: $(5..15) s, duration: $(25..35) s",
-			fix:      "t0.replication_factor=3",
-		},
-		{
-			name: "single-controller", reason: wait.NoLeader, goal: stallBelow("22 s"),
-			setup:    onePartition + "cluster.controllers=0",
-			settings: "cluster.voters=1",
-			fault:    "kind: broker_crash, target: broker 1, at: $(5..10) s, duration: $(35..45) s",
-			fix:      "cluster.voters=3",
-		},
-		{
-			name: "two-replicas", reason: wait.MinISR, goal: stallBelow("15 s"),
-			setup:    "p0.config.acks=all",
-			settings: "t0.replication_factor=2",
-			fault:    "kind: broker_stop, target: follower of t0-0, at: $(5..15) s, duration: $(25..35) s",
-			fix:      "t0.replication_factor=3",
-		},
-		{
-			name: "all-replicas-required", reason: wait.MinISR, goal: stallBelow("15 s"),
-			setup:    "p0.config.acks=all",
-			settings: "t0.config.min.insync.replicas=3",
-			fault:    "kind: broker_stop, target: follower of t0-0, at: $(5..15) s, duration: $(25..35) s",
-			fix:      "t0.config.min.insync.replicas=2",
-		},
-		{
-			name: "cut-off-follower", reason: wait.Replication, goal: stallBelow("15 s"),
-			setup: onePartition + "p0.config.acks=all",
-			fault: "kind: partition, between: [[broker 1], [broker $(2|3)]], at: $(5..15) s, duration: $(24..28) s",
-			fix:   "cluster.config.replica.lag.time.max.ms=5000",
-		},
-		{
-			name: "crashed-follower", reason: wait.Replication, goal: stallBelow("12 s"),
-			setup:    onePartition + "p0.config.acks=all",
-			settings: "cluster.config.broker.session.timeout.ms=$(22..27)000",
-			fault:    "kind: broker_crash, target: follower of t0-0, at: $(5..15) s",
-			fix:      "cluster.config.broker.session.timeout.ms=6000",
-		},
-		{
-			name: "distant-follower", reason: wait.Replication, goal: produceLatencyBelow("150 ms"),
-			setup: onePartition + rareRecords + "p0.config.acks=all",
-			fault: "kind: network_delay, between: [[broker 1], [broker $(2|3)]], delay: $(150..220) ms, at: $(3..10) s",
-			fix:   "p0.config.acks=1",
-		},
-	}
+var availabilityBottlenecks = []bottleneck{
+	{
+		name: "slow-failover", reason: wait.NoLeader, goal: stallBelow("15 s"),
+		setup:    onePartition,
+		settings: "cluster.config.broker.session.timeout.ms=$(28..40)000",
+		fault:    "kind: broker_crash, target: leader of t0-0, at: $(5..15) s",
+		fix:      "cluster.config.broker.session.timeout.ms=6000",
+	},
+	{
+		name: "single-replica", reason: wait.NoLeader, goal: stallBelow("15 s"),
+		setup:    "t0.config.min.insync.replicas=1",
+		settings: "t0.replication_factor=1",
+		fault:    "kind: broker_stop, target: leader of t0-0, at: $(5..15) s, duration: $(25..35) s",
+		fix:      "t0.replication_factor=3",
+	},
+	{
+		name: "single-controller", reason: wait.NoLeader, goal: stallBelow("22 s"),
+		setup:    onePartition + "cluster.controllers=0",
+		settings: "cluster.voters=1",
+		fault:    "kind: broker_crash, target: broker 1, at: $(5..10) s, duration: $(35..45) s",
+		fix:      "cluster.voters=3",
+	},
+	{
+		name: "two-replicas", reason: wait.MinISR, goal: stallBelow("15 s"),
+		setup:    "p0.config.acks=all",
+		settings: "t0.replication_factor=2",
+		fault:    "kind: broker_stop, target: follower of t0-0, at: $(5..15) s, duration: $(25..35) s",
+		fix:      "t0.replication_factor=3",
+	},
+	{
+		name: "all-replicas-required", reason: wait.MinISR, goal: stallBelow("15 s"),
+		setup:    "p0.config.acks=all",
+		settings: "t0.config.min.insync.replicas=3",
+		fault:    "kind: broker_stop, target: follower of t0-0, at: $(5..15) s, duration: $(25..35) s",
+		fix:      "t0.config.min.insync.replicas=2",
+	},
+	{
+		name: "cut-off-follower", reason: wait.Replication, goal: stallBelow("15 s"),
+		setup: onePartition + "p0.config.acks=all",
+		fault: "kind: partition, between: [[broker 1], [broker $(2|3)]], at: $(5..15) s, duration: $(24..28) s",
+		fix:   "cluster.config.replica.lag.time.max.ms=5000",
+	},
+	{
+		name: "crashed-follower", reason: wait.Replication, goal: stallBelow("12 s"),
+		setup:    onePartition + "p0.config.acks=all",
+		settings: "cluster.config.broker.session.timeout.ms=$(22..27)000",
+		fault:    "kind: broker_crash, target: follower of t0-0, at: $(5..15) s",
+		fix:      "cluster.config.broker.session.timeout.ms=6000",
+	},
+	{
+		name: "distant-follower", reason: wait.Replication, goal: produceLatencyBelow("150 ms"),
+		setup: onePartition + rareRecords + "p0.config.acks=all",
+		fault: "kind: network_delay, between: [[broker 1], [broker $(2|3)]], delay: $(150..220) ms, at: $(3..10) s",
+		fix:   "p0.config.acks=1",
+	},
 }
 
 func resourceBottlenecks() []bottleneck {
@@ -277,194 +267,184 @@ func resourceBottlenecks() []bottleneck {
 	}
 }
 
-func rebalanceBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "initial-rebalance-delay", reason: wait.Rebalance, goal: lagBelow("12 s"),
-			setup:    "g0.members=1; g0.config.auto.offset.reset=earliest",
-			settings: "cluster.config.group.initial.rebalance.delay.ms=$(35..44)000",
-			fix:      "cluster.config.group.initial.rebalance.delay.ms=3000",
-		},
-		{
-			name: "slow-reconciliation", reason: wait.Rebalance, goal: lagBelow("6 s"),
-			setup: javaConsumer +
-				`g0.protocol=consumer; g0.members=6; t0.partitions=12; run.duration=100 s; run.warmup=40 s
+var rebalanceBottlenecks = []bottleneck{
+	{
+		name: "initial-rebalance-delay", reason: wait.Rebalance, goal: lagBelow("12 s"),
+		setup:    "g0.members=1; g0.config.auto.offset.reset=earliest",
+		settings: "cluster.config.group.initial.rebalance.delay.ms=$(35..44)000",
+		fix:      "cluster.config.group.initial.rebalance.delay.ms=3000",
+	},
+	{
+		name: "slow-reconciliation", reason: wait.Rebalance, goal: lagBelow("6 s"),
+		setup: javaConsumer +
+			`g0.protocol=consumer; g0.members=6; t0.partitions=12; run.duration=100 s; run.warmup=40 s
 				p0.rate=15/s; cluster.config.group.consumer.min.heartbeat.interval.ms=500`,
-			settings: "cluster.config.group.consumer.heartbeat.interval.ms=$(13..15)000",
-			fault:    "kind: rolling_restart, target: members of g0, at: $(45..50) s",
-			fix:      "cluster.config.group.consumer.heartbeat.interval.ms=1000",
-		},
-		{
-			name: "rare-heartbeats", reason: wait.Rebalance, goal: lagBelow("6 s"),
-			setup:    javaConsumer + "g0.protocol=eager; g0.members=6; g0.config.auto.commit.interval.ms=60000",
-			settings: "g0.config.heartbeat.interval.ms=$(13..15)000",
-			fault:    "kind: rolling_restart, target: members of g0, at: $(5..10) s",
-			fix:      "g0.config.heartbeat.interval.ms=1000",
-		},
-		{
-			name: "large-state", reason: wait.Restore, goal: lagBelow("12 s"),
-			setup: javaConsumer +
-				"g0.members=2; g0.state.size=$(2500..3500) MB; g0.state.restore=50 MB/s; g0.state.checkpoint=5 s",
-			fault: "kind: consumer_stop, target: member 1 of g0, at: $(5..15) s",
-			fix:   "g0.state.restore=500 MB/s",
-		},
-	}
+		settings: "cluster.config.group.consumer.heartbeat.interval.ms=$(13..15)000",
+		fault:    "kind: rolling_restart, target: members of g0, at: $(45..50) s",
+		fix:      "cluster.config.group.consumer.heartbeat.interval.ms=1000",
+	},
+	{
+		name: "rare-heartbeats", reason: wait.Rebalance, goal: lagBelow("6 s"),
+		setup:    javaConsumer + "g0.protocol=eager; g0.members=6; g0.config.auto.commit.interval.ms=60000",
+		settings: "g0.config.heartbeat.interval.ms=$(13..15)000",
+		fault:    "kind: rolling_restart, target: members of g0, at: $(5..10) s",
+		fix:      "g0.config.heartbeat.interval.ms=1000",
+	},
+	{
+		name: "large-state", reason: wait.Restore, goal: lagBelow("12 s"),
+		setup: javaConsumer +
+			"g0.members=2; g0.state.size=$(2500..3500) MB; g0.state.restore=50 MB/s; g0.state.checkpoint=5 s",
+		fault: "kind: consumer_stop, target: member 1 of g0, at: $(5..15) s",
+		fix:   "g0.state.restore=500 MB/s",
+	},
 }
 
-func memberBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "crashed-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
-			fault: "kind: consumer_crash, target: member $(1|2) of g0, at: $(5..12) s",
-			fix:   "g0.config.session.timeout.ms=10000",
-		},
-		{
-			name: "paused-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
-			fault: "kind: consumer_pause, target: member $(1|2) of g0, at: $(5..12) s, duration: $(32..40) s",
-			fix:   "g0.config.session.timeout.ms=10000",
-		},
-		{
-			name: "hung-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
-			setup: javaConsumer,
-			fault: "kind: consumer_hang, target: member $(1|2) of g0, at: $(5..12) s, duration: $(32..45) s",
-			fix:   "g0.config.max.poll.interval.ms=10000",
-		},
-		{
-			name: "only-member-stops", reason: wait.NoMember, goal: lagBelow("15 s"),
-			settings: "g0.members=1",
-			fault:    "kind: consumer_stop, target: member 1 of g0, at: $(5..15) s, duration: $(25..35) s",
-			fix:      "g0.members=2",
-		},
-		{
-			name: "slow-startup", reason: wait.NoMember, goal: lagBelow("15 s"),
-			settings: "g0.startup=$(25..35) s",
-			fault:    "kind: consumer_stop, target: members of g0, at: $(5..15) s, duration: 1 s",
-			fix:      "g0.startup=2 s",
-		},
-		{
-			name: "no-spare-node", reason: wait.NoMember, goal: lagBelow("20 s"),
-			setup: "g0.config.session.timeout.ms=6000; g0.nodes.members=4; g0.nodes.start=$(35..45) s",
-			fault: "kind: node_loss, target: node of g0, at: $(5..10) s",
-			fix:   "g0.nodes.spare=1",
-		},
-	}
+var memberBottlenecks = []bottleneck{
+	{
+		name: "crashed-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
+		fault: "kind: consumer_crash, target: member $(1|2) of g0, at: $(5..12) s",
+		fix:   "g0.config.session.timeout.ms=10000",
+	},
+	{
+		name: "paused-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
+		fault: "kind: consumer_pause, target: member $(1|2) of g0, at: $(5..12) s, duration: $(32..40) s",
+		fix:   "g0.config.session.timeout.ms=10000",
+	},
+	{
+		name: "hung-member", reason: wait.DeadMember, goal: lagBelow("20 s"),
+		setup: javaConsumer,
+		fault: "kind: consumer_hang, target: member $(1|2) of g0, at: $(5..12) s, duration: $(32..45) s",
+		fix:   "g0.config.max.poll.interval.ms=10000",
+	},
+	{
+		name: "only-member-stops", reason: wait.NoMember, goal: lagBelow("15 s"),
+		settings: "g0.members=1",
+		fault:    "kind: consumer_stop, target: member 1 of g0, at: $(5..15) s, duration: $(25..35) s",
+		fix:      "g0.members=2",
+	},
+	{
+		name: "slow-startup", reason: wait.NoMember, goal: lagBelow("15 s"),
+		settings: "g0.startup=$(25..35) s",
+		fault:    "kind: consumer_stop, target: members of g0, at: $(5..15) s, duration: 1 s",
+		fix:      "g0.startup=2 s",
+	},
+	{
+		name: "no-spare-node", reason: wait.NoMember, goal: lagBelow("20 s"),
+		setup: "g0.config.session.timeout.ms=6000; g0.nodes.members=4; g0.nodes.start=$(35..45) s",
+		fault: "kind: node_loss, target: node of g0, at: $(5..10) s",
+		fix:   "g0.nodes.spare=1",
+	},
 }
 
-func fetchBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "large-minimum-fetch", reason: wait.FetchWait, goal: deliveryLatencyBelow("1500 ms"),
-			setup:    javaConsumer + "g0.config.fetch.max.wait.ms=$(4..8)000",
-			settings: "g0.config.fetch.min.bytes=1000000", fix: "g0.config.fetch.min.bytes=1",
-		},
-		{
-			name: "long-fetch-wait", reason: wait.FetchWait, goal: lagBelow("2 s"),
-			setup:    javaConsumer + "g0.config.fetch.min.bytes=1000000",
-			settings: "g0.config.fetch.max.wait.ms=$(6..10)000", fix: "g0.config.fetch.max.wait.ms=500",
-		},
-		{
-			// A short stop moves the group behind the local log. Remote reads are then slower than the producer.
-			name: "slow-remote-reads", reason: wait.RemoteStorage, goal: lagBelow("25 s"),
-			setup: onePartition + javaConsumer + `run.duration=90 s; p0.rate=20/s; p0.record_size=50 KB
+var fetchBottlenecks = []bottleneck{
+	{
+		name: "large-minimum-fetch", reason: wait.FetchWait, goal: deliveryLatencyBelow("1500 ms"),
+		setup:    javaConsumer + "g0.config.fetch.max.wait.ms=$(4..8)000",
+		settings: "g0.config.fetch.min.bytes=1000000", fix: "g0.config.fetch.min.bytes=1",
+	},
+	{
+		name: "long-fetch-wait", reason: wait.FetchWait, goal: lagBelow("2 s"),
+		setup:    javaConsumer + "g0.config.fetch.min.bytes=1000000",
+		settings: "g0.config.fetch.max.wait.ms=$(6..10)000", fix: "g0.config.fetch.max.wait.ms=500",
+	},
+	{
+		// A short stop moves the group behind the local log. Remote reads are then slower than the producer.
+		name: "slow-remote-reads", reason: wait.RemoteStorage, goal: lagBelow("25 s"),
+		setup: onePartition + javaConsumer + `run.duration=90 s; p0.rate=20/s; p0.record_size=50 KB
 				cluster.config.remote.log.storage.system.enable=true; cluster.config.remote.log.manager.task.interval.ms=1000
 				cluster.config.log.retention.check.interval.ms=1000; cluster.object_store.latency=$(200..300) ms
 				t0.config.remote.storage.enable=true; t0.config.local.retention.ms=2000; t0.config.segment.ms=2000`,
-			settings: "g0.config.max.partition.fetch.bytes=65536",
-			fault:    "kind: consumer_stop, target: members of g0, at: $(5..10) s, duration: 8 s",
-			fix:      "g0.config.max.partition.fetch.bytes=4194304",
-		},
-		{
-			// After a burst, one poll takes all record locks of the partition, and the other members are idle.
-			name: "few-record-locks", reason: wait.RecordLocks, goal: lagBelow("12 s"),
-			setup: onePartition + javaConsumer + `g0.protocol=share; g0.members=8; g0.processing.batch=
+		settings: "g0.config.max.partition.fetch.bytes=65536",
+		fault:    "kind: consumer_stop, target: members of g0, at: $(5..10) s, duration: 8 s",
+		fix:      "g0.config.max.partition.fetch.bytes=4194304",
+	},
+	{
+		// After a burst, one poll takes all record locks of the partition, and the other members are idle.
+		name: "few-record-locks", reason: wait.RecordLocks, goal: lagBelow("12 s"),
+		setup: onePartition + javaConsumer + `g0.protocol=share; g0.members=8; g0.processing.batch=
 				g0.processing.time=$(70..90) ms
 				g0.config.share.partition.max.record.locks=100; g0.config.max.poll.records=5
 				p0.rate={shape: constant, rate: 30/s, bursts: [{at: $(3..8) s, factor: 8, hold: 1 s}]}`,
-			settings: "g0.config.max.poll.records=100", fix: "g0.config.max.poll.records=5",
-		},
-	}
+		settings: "g0.config.max.poll.records=100", fix: "g0.config.max.poll.records=5",
+	},
 }
 
-func processingBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "few-members", reason: wait.Processing, goal: lagBelow("8 s"),
-			setup:    "t0.partitions=12; g0.members=2",
-			settings: "g0.processing.time=$load(150..200)", fix: "g0.members=12",
-		},
-		{
-			name: "few-partitions", reason: wait.Processing, goal: lagBelow("8 s"),
-			setup:    "t0.partitions=12; g0.members=6; g0.processing.time=$load(50..60)",
-			settings: "t0.partitions=2", fix: "t0.partitions=12",
-		},
-		{
-			name: "traffic-burst", reason: wait.Processing, goal: lagBelow("8 s"),
-			setup:    "t0.partitions=12; g0.members=2; p0.rate=15/s; g0.processing.time=$load(45..55)",
-			settings: "p0.rate={shape: constant, rate: 15/s, bursts: [{at: $(5..15) s, factor: 4, hold: $(20..25) s}]}",
-			fix:      "g0.members=12",
-		},
-		{
-			name: "slow-dependency", reason: wait.Downstream, goal: lagBelow("8 s"),
-			setup: "t0.partitions=12; g0.members=2; g0.processing.time=$load(18..22)",
-			fault: "kind: slow_downstream, target: members of g0, factor: $(10..12), at: $(5..15) s, " +
-				"duration: $(35..40) s",
-			fix: "g0.members=12",
-		},
-		{
-			name: "slow-service", reason: wait.Downstream, goal: lagBelow("8 s"),
-			setup: `t0.partitions=12; g0.members=2; g0.processing.calls=[db]
+var processingBottlenecks = []bottleneck{
+	{
+		name: "few-members", reason: wait.Processing, goal: lagBelow("8 s"),
+		setup:    "t0.partitions=12; g0.members=2",
+		settings: "g0.processing.time=$load(150..200)", fix: "g0.members=12",
+	},
+	{
+		name: "few-partitions", reason: wait.Processing, goal: lagBelow("8 s"),
+		setup:    "t0.partitions=12; g0.members=6; g0.processing.time=$load(50..60)",
+		settings: "t0.partitions=2", fix: "t0.partitions=12",
+	},
+	{
+		name: "traffic-burst", reason: wait.Processing, goal: lagBelow("8 s"),
+		setup:    "t0.partitions=12; g0.members=2; p0.rate=15/s; g0.processing.time=$load(45..55)",
+		settings: "p0.rate={shape: constant, rate: 15/s, bursts: [{at: $(5..15) s, factor: 4, hold: $(20..25) s}]}",
+		fix:      "g0.members=12",
+	},
+	{
+		name: "slow-dependency", reason: wait.Downstream, goal: lagBelow("8 s"),
+		setup: "t0.partitions=12; g0.members=2; g0.processing.time=$load(18..22)",
+		fault: "kind: slow_downstream, target: members of g0, factor: $(10..12), at: $(5..15) s, " +
+			"duration: $(35..40) s",
+		fix: "g0.members=12",
+	},
+	{
+		name: "slow-service", reason: wait.Downstream, goal: lagBelow("8 s"),
+		setup: `t0.partitions=12; g0.members=2; g0.processing.calls=[db]
 				run.services={db: {instances: 2, threads: 32, time: 2 ms}}`,
-			settings: "run.services={db: {instances: 2, threads: 32, time: $load(150..200)}}", fix: "g0.members=12",
-		},
-		{
-			name: "commit-after-each-record", reason: wait.Commit, goal: lagBelow("8 s"),
-			setup: distantRacks + javaConsumer + `g0.members=1; g0.processing.time=1 ms; g0.processing.batch=
+		settings: "run.services={db: {instances: 2, threads: 32, time: $load(150..200)}}", fix: "g0.members=12",
+	},
+	{
+		name: "commit-after-each-record", reason: wait.Commit, goal: lagBelow("8 s"),
+		setup: distantRacks + javaConsumer + `g0.members=1; g0.processing.time=1 ms; g0.processing.batch=
 				g0.commit=after_each_poll; p0.rate=$(35..45)/s`,
-			settings: "g0.config.max.poll.records=1", fix: "g0.config.max.poll.records=100",
-		},
-		{
-			name: "manual-commits", reason: wait.Commit, goal: lagBelow("8 s"),
-			setup: distantRacks + `g0.client=librdkafka; g0.members=1; g0.processing.time=1 ms; g0.processing.batch=1
+		settings: "g0.config.max.poll.records=1", fix: "g0.config.max.poll.records=100",
+	},
+	{
+		name: "manual-commits", reason: wait.Commit, goal: lagBelow("8 s"),
+		setup: distantRacks + `g0.client=librdkafka; g0.members=1; g0.processing.time=1 ms; g0.processing.batch=1
 				p0.rate=$(35..45)/s`,
-			settings: "g0.config.enable.auto.commit=false", fix: "g0.config.enable.auto.commit=true",
-		},
-	}
+		settings: "g0.config.enable.auto.commit=false", fix: "g0.config.enable.auto.commit=true",
+	},
 }
 
-func repeatedWorkBottlenecks() []bottleneck {
-	return []bottleneck{
-		{
-			name: "blocking-retries", reason: wait.RetryBackoff, goal: lagBelow("8 s"),
-			setup: javaConsumer,
-			settings: `g0.processing.failures={share: 1 %, lasts: forever}
+var repeatedWorkBottlenecks = []bottleneck{
+	{
+		name: "blocking-retries", reason: wait.RetryBackoff, goal: lagBelow("8 s"),
+		setup: javaConsumer,
+		settings: `g0.processing.failures={share: 1 %, lasts: forever}
 				g0.processing.retries={after: [$(5..7) s, $(10..14) s], then: dead_letter}`,
-			fix: "g0.processing.retries={after: [100 ms], then: dead_letter}",
-		},
-		{
-			name: "long-backoff", reason: wait.RetryBackoff, goal: lagBelow("8 s"),
-			setup: javaConsumer + `g0.processing.failures={share: 1 %, lasts: 100 ms}
+		fix: "g0.processing.retries={after: [100 ms], then: dead_letter}",
+	},
+	{
+		name: "long-backoff", reason: wait.RetryBackoff, goal: lagBelow("8 s"),
+		setup: javaConsumer + `g0.processing.failures={share: 1 %, lasts: 100 ms}
 				g0.processing.retries={after: [200 ms], then: dead_letter}`,
-			settings: "g0.processing.retries={after: [$(15..20) s], then: dead_letter}",
-			fix:      "g0.processing.retries={after: [200 ms], then: dead_letter}",
-		},
-		{
-			// The member returns after its session of 6 s, and then repeats about 30 s of work.
-			name: "rare-commits", reason: wait.Reprocessing, goal: lagBelow("20 s"),
-			setup: javaConsumer + `run.duration=110 s; p0.rate=15/s; g0.members=1; g0.processing.time=$load(50..60)
+		settings: "g0.processing.retries={after: [$(15..20) s], then: dead_letter}",
+		fix:      "g0.processing.retries={after: [200 ms], then: dead_letter}",
+	},
+	{
+		// The member returns after its session of 6 s, and then repeats about 30 s of work.
+		name: "rare-commits", reason: wait.Reprocessing, goal: lagBelow("20 s"),
+		setup: javaConsumer + `run.duration=110 s; p0.rate=15/s; g0.members=1; g0.processing.time=$load(50..60)
 				g0.config.session.timeout.ms=6000; g0.config.auto.offset.reset=earliest
 				cluster.config.group.initial.rebalance.delay.ms=0`,
-			settings: "g0.config.auto.commit.interval.ms=3600000",
-			fault:    "kind: consumer_crash, target: member 1 of g0, at: $(55..65) s, duration: 1 s",
-			fix:      "g0.config.auto.commit.interval.ms=1000",
-		},
-		{
-			// After a burst, a full poll takes slightly longer than its limit. Its commit fails, so it is repeated.
-			name: "poll-exceeds-limit", reason: wait.Reprocessing, goal: lagBelow("30 s"),
-			setup: onePartition + javaConsumer + `run.duration=90 s; g0.commit=after_each_poll; g0.processing.batch=
+		settings: "g0.config.auto.commit.interval.ms=3600000",
+		fault:    "kind: consumer_crash, target: member 1 of g0, at: $(55..65) s, duration: 1 s",
+		fix:      "g0.config.auto.commit.interval.ms=1000",
+	},
+	{
+		// After a burst, a full poll takes slightly longer than its limit. Its commit fails, so it is repeated.
+		name: "poll-exceeds-limit", reason: wait.Reprocessing, goal: lagBelow("30 s"),
+		setup: onePartition + javaConsumer + `run.duration=90 s; g0.commit=after_each_poll; g0.processing.batch=
 				g0.processing.time=$(32..35) ms; g0.config.max.poll.records=300; p0.record_size=200 B
 				cluster.config.group.initial.rebalance.delay.ms=0
 				p0.rate={shape: constant, rate: 10/s, bursts: [{at: $(5..10) s, factor: 450, hold: 100 ms}]}`,
-			settings: "g0.config.max.poll.interval.ms=9000", fix: "g0.config.max.poll.records=100",
-		},
-	}
+		settings: "g0.config.max.poll.interval.ms=9000", fix: "g0.config.max.poll.records=100",
+	},
 }

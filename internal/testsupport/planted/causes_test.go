@@ -18,7 +18,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	firstSeed   = flag.Int("planted.from", 0, "first seed of TestPlantedBottlenecks")
 	seedCount   = flag.Int("planted.count", 0, "number of scenarios in TestPlantedBottlenecks; 0 follows the test mode")
@@ -231,7 +230,7 @@ func (c *trial) checkShares(batch, flow *result.Set) {
 		return set.Waits[i].Parts.Of(reason) / set.Waits[i].Parts.Total()
 	}
 	var different []string
-	for _, reason := range wait.Reasons() {
+	for _, reason := range wait.Reasons {
 		if a, b := shareIn(batch, reason), shareIn(flow, reason); !(math.Abs(a-b) <= shareTolerance) {
 			different = append(different, fmt.Sprintf("%s %.0f %% and %.0f %%", reason, 100*a, 100*b))
 		}

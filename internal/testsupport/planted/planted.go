@@ -35,16 +35,16 @@ type Scenario struct {
 }
 
 // KindCount returns the number of kinds of bottleneck. That many consecutive seeds include each kind once.
-func KindCount() int { return len(bottlenecks()) }
+func KindCount() int { return len(bottlenecks) }
 
 // Generate returns the scenario with the given seed, which must not be negative.
 func Generate(seed int) Scenario {
-	all := bottlenecks()
+	all := bottlenecks
 	b := all[seed%len(all)]
 	g := &generator{random: rng.New(uint64(seed), "planted", "scenario"), parts: map[string]object{}}
 	g.addHealthyScenario()
 	g.apply(b.setup)
-	harmless := g.expand(harmlessFaults()[g.random.IntN(len(harmlessFaults()))] + ", at: $(5..25) s")
+	harmless := g.expand(harmlessFaults[g.random.IntN(len(harmlessFaults))] + ", at: $(5..25) s")
 	header := fmt.Sprintf("scenario: planted-%d-%s\nseed: %d\nruns: %d\nobjectives: [\"%s(%s) < %s\"]\n",
 		seed, b.name, seed+1, b.goal.runCount(), b.goal.statistic, b.goal.metric, b.goal.limit)
 	faults := []string{harmless}
@@ -65,17 +65,15 @@ func Generate(seed int) Scenario {
 	return s
 }
 
-// harmlessFaults returns faults that cannot affect t0 or its clients, without their start times.
-func harmlessFaults() []string {
-	return []string{
-		"kind: consumer_crash, target: member 1 of g1, duration: $(5..15) s",
-		"kind: consumer_stop, target: members of g1, duration: $(5..15) s",
-		"kind: consumer_pause, target: member 1 of g1, duration: $(5..15) s",
-		"kind: slow_downstream, target: members of g1, factor: $(5..20), duration: $(5..15) s",
-		"kind: rolling_restart, target: members of g1",
-		"kind: producer_crash, target: producer p1, duration: $(2..5) s",
-		"kind: config_change, topic: t1, config: {retention.ms: 3600000}",
-	}
+// harmlessFaults lists faults that cannot affect t0 or its clients, without their start times.
+var harmlessFaults = []string{
+	"kind: consumer_crash, target: member 1 of g1, duration: $(5..15) s",
+	"kind: consumer_stop, target: members of g1, duration: $(5..15) s",
+	"kind: consumer_pause, target: member 1 of g1, duration: $(5..15) s",
+	"kind: slow_downstream, target: members of g1, factor: $(5..20), duration: $(5..15) s",
+	"kind: rolling_restart, target: members of g1",
+	"kind: producer_crash, target: producer p1, duration: $(2..5) s",
+	"kind: config_change, topic: t1, config: {retention.ms: 3600000}",
 }
 
 // An object is a YAML map. Its values are strings of YAML, or objects.

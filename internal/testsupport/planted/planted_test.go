@@ -35,7 +35,7 @@ func TestEveryReasonIsPlanted(t *testing.T) {
 	for seed := range KindCount() {
 		isPlanted[Generate(seed).Reason] = true
 	}
-	for _, reason := range wait.Reasons() {
+	for _, reason := range wait.Reasons {
 		if !isPlanted[reason] {
 			t.Errorf("no bottleneck has the reason %s", reason)
 		}

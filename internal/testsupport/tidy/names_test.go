@@ -31,7 +31,7 @@ type nameRule struct {
 
 func moduleNameRules() []nameRule {
 	labels := []string{"partition"} // Only the time series of lag.committed have this label.
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		labels = append(labels, m.AllowedLabels...)
 	}
 	return []nameRule{

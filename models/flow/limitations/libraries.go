@@ -14,9 +14,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// failedSendMetrics returns the metrics that count the sends which a producer gives up.
-func failedSendMetrics() []string {
-	return []string{metricname.RecordsLostExpired, metricname.RequestsFailed, metricname.RequestsAvailability}
+// failedSendMetrics lists the metrics that count the sends which a producer gives up.
+var failedSendMetrics = []string{
+	metricname.RecordsLostExpired,
+	metricname.RequestsFailed,
+	metricname.RequestsAvailability,
 }
 
 // givesUpAfterTimeouts reports whether a producer can run out of retries while a broker is merely slow or unreachable.
@@ -63,14 +65,14 @@ func (s scopeQuery) failedSendOmissions() []omission {
 	hasPartition := s.HasFault(classify.IsPartitionFault)
 	return []omission{
 		{
-			(hasPartition || s.HasFault(classify.StopsBrokers)) && s.hasProducer(isUncounted), failedSendMetrics(),
+			(hasPartition || s.HasFault(classify.StopsBrokers)) && s.hasProducer(isUncounted), failedSendMetrics,
 			"the flow model does not count the exhausted retries of a producer that has transactions, waits for each " +
 				"acknowledgement or switches clusters",
 		},
 		{
 			(hasPartition || s.HasFault(s.mayCauseRetries) || s.HasFault(timesOutConnects)) &&
 				s.hasProducer(givesUpAfterTimeouts),
-			failedSendMetrics(),
+			failedSendMetrics,
 			"the flow model does not count the sends that run out of retries on a slow, lossy or partitioned network",
 		},
 	}

@@ -125,7 +125,7 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 	})
 	if len(failing) > 0 {
 		list = append(list, result.Omission{
-			Metrics: failedSendMetrics(),
+			Metrics: failedSendMetrics,
 			Reason:  "brokers are overloaded, and the flow model assumes that no producer runs out of retries",
 			OnlyFor: labelsDownstreamOf(spec, failing),
 		})

@@ -143,7 +143,7 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 			withoutOutage | when(!expiresInFailover, serverFaults),
 		},
 		{ // A sample often has no request in flight at the critical moment.
-			"exhausted retries", failedSendMetrics(),
+			"exhausted retries", failedSendMetrics,
 			anyKnownFault &^ when(s.mayGiveUpInSlowdown(), serverSlowdown) &^
 				when(s.hasProducer(clientrules.LosesFailedRequests), serverFaults),
 		},

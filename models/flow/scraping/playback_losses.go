@@ -25,7 +25,7 @@ func (s *SceneRecorder) recordProducersAndLosses(observations []result.Observati
 		times[eventlog.LostToRetention].AddTrack(s.samplers[i].deleted)
 	}
 	s.addIncidentLosses(&times)
-	for _, outcome := range eventlog.LossOutcomes() {
+	for _, outcome := range eventlog.LossOutcomes {
 		i := slices.IndexFunc(observations, func(o result.Observation) bool { return o.Name == outcome.MetricName() })
 		if i < 0 || observations[i].Value <= 0 {
 			continue

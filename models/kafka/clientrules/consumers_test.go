@@ -265,7 +265,7 @@ func TestUnsupportedProtocolsAreRejected(t *testing.T) {
 
 // Package kafkaconfig cannot import the rules, so it has its own copy of this fact.
 func TestSettingsAndRulesAgreeOnFetchTimeouts(t *testing.T) {
-	for _, library := range kafkaconfig.ClientLibraries() {
+	for _, library := range kafkaconfig.ClientLibraries {
 		r := clientrules.OfConsumer(library)
 		if library.HasFixedFetchTimeout() == (r.AddsWaitToFetchTimeout || r.TimesOutAtMaxWait) {
 			t.Errorf("%s has a fixed fetch timeout: %t, but its rules say otherwise",

@@ -159,7 +159,7 @@ func NewMember(cfg MemberConfig) *Member {
 // Init is NewMember for a zero Member that the caller has allocated.
 func (m *Member) Init(cfg MemberConfig) {
 	switch {
-	case !slices.Contains(kafkaconfig.ClientLibraries(), cfg.Client):
+	case !slices.Contains(kafkaconfig.ClientLibraries, cfg.Client):
 		panic(fmt.Sprintf("groups: no client %d", cfg.Client))
 	case cfg.Protocol < scenario.Eager || cfg.Protocol > scenario.ConsumerProtocol:
 		panic(fmt.Sprintf("groups: no group protocol %d", cfg.Protocol))

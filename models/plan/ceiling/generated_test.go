@@ -22,7 +22,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	firstSeed = flag.Int("clusters.from", 601, "first seed of the generated clusters")
 	seedCount = flag.Int("clusters.count", 0, "number of generated clusters; 0 selects it by the test mode")

@@ -163,12 +163,10 @@ const (
 	LostSkipped
 )
 
-// LossOutcomes returns the record outcomes that count as losses, in the order in which reports list
+// LossOutcomes lists the record outcomes that count as losses, in the order in which reports list
 // them.
-func LossOutcomes() []RecordOutcome {
-	return []RecordOutcome{
-		LostAcked, LostToFullBuffer, LostExpired, LostUnconfirmed, LostToClientCrash, LostToRetention, LostSkipped,
-	}
+var LossOutcomes = []RecordOutcome{
+	LostAcked, LostToFullBuffer, LostExpired, LostUnconfirmed, LostToClientCrash, LostToRetention, LostSkipped,
 }
 
 // MetricName returns the name of the metric that counts records with this outcome, or "" if there is

@@ -81,10 +81,10 @@ func (r *RunBuilder) Build(index int) result.Replication {
 		out.AddWarnings(diag.Unclassified.Warning(text))
 	}
 	generated := r.recordCountByName[metricname.RecordsDelivered] + r.recordCountByName[metricname.RecordsInFlightAtEnd]
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		generated += r.recordCountByName[name]
 	}
-	for _, name := range result.RecordCountMetricNames() {
+	for _, name := range result.RecordCountMetricNames {
 		v, isSet := r.recordCountByName[name]
 		if name == metricname.RecordsGenerated && !isSet {
 			v = generated

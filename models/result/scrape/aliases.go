@@ -42,14 +42,12 @@ func gaugeMBeans() []mbean {
 	}
 }
 
-func meterMBeans() []mbean {
-	return []mbean{
-		{"kafka_server_ReplicaManager", "IsrShrinksPerSec"},
-		{"kafka_server_ReplicaManager", "IsrExpandsPerSec"},
-		{"kafka_server_BrokerTopicMetrics", "MessagesInPerSec"},
-		{"kafka_server_BrokerTopicMetrics", "BytesInPerSec"},
-		{"kafka_controller_ControllerStats", "UncleanLeaderElectionsPerSec"},
-	}
+var meterMBeans = []mbean{
+	{"kafka_server_ReplicaManager", "IsrShrinksPerSec"},
+	{"kafka_server_ReplicaManager", "IsrExpandsPerSec"},
+	{"kafka_server_BrokerTopicMetrics", "MessagesInPerSec"},
+	{"kafka_server_BrokerTopicMetrics", "BytesInPerSec"},
+	{"kafka_controller_ControllerStats", "UncleanLeaderElectionsPerSec"},
 }
 
 // HandlerIdleTimeMetricName is the name under which Strimzi's metrics reporter counts the idle
@@ -66,7 +64,7 @@ const HandlerIdleTimeMetricName = "kafka_server_kafkarequesthandlerpool_requesth
 //   - Strimzi's metrics reporter exports a meter as a counter and keeps "persec"
 //     (YammerCollector.java): kafka_server_brokertopicmetrics_messagesinpersec_total.
 func AliasFamilies() (all []MetricFamily) {
-	families := MetricFamilies()
+	families := MetricFamilies
 	find := func(name string) MetricFamily {
 		i := slices.IndexFunc(families, func(f MetricFamily) bool { return strings.EqualFold(f.Name, name) })
 		if i < 0 {
@@ -78,7 +76,7 @@ func AliasFamilies() (all []MetricFamily) {
 		f := find(m.domainAndType + "_" + m.name)
 		all = append(append(all, f.withName(m.domainAndType+"_"+m.name)), m.attributeMetricFamilies("Value", f)...)
 	}
-	for _, m := range meterMBeans() {
+	for _, m := range meterMBeans {
 		short := m.domainAndType + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
 		count := find(short)
 		all = append(all, count.withName(short), count.withName(strings.ToLower(m.domainAndType+"_"+m.name)+"_total"))

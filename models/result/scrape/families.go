@@ -18,53 +18,49 @@ type MetricFamily struct {
 	buildRows             func(*Exposition) []metricRow
 }
 
-// ConsumerGroupLabelNames returns the label names that exporters use for a consumer group.
-func ConsumerGroupLabelNames() []string {
-	return []string{"consumergroup", "group", "consumer_group", "group_id", "groupId"}
-}
+// ConsumerGroupLabelNames lists the label names that exporters use for a consumer group.
+var ConsumerGroupLabelNames = []string{"consumergroup", "group", "consumer_group", "group_id", "groupId"}
 
 // ResourceLabelNames returns the names of the labels that identify the cluster, topic, consumer
 // group or client that an alert concerns. Broker and partition labels are excluded, because they
 // only show where the symptom appears.
 func ResourceLabelNames(spec *scenario.Spec) []string {
-	all := append(ConsumerGroupLabelNames(), "topic", "topic_name", "client_id")
+	all := append(slices.Clip(ConsumerGroupLabelNames), "topic", "topic_name", "client_id")
 	if len(spec.Clusters) > 1 {
 		all = append(all, "cluster")
 	}
 	return all
 }
 
-// MetricFamilies returns all metric families that alerting rules can query.
-func MetricFamilies() []MetricFamily {
-	return slices.Concat(
-		[]MetricFamily{
-			{
-				Name: "up",
-				Description: "1 if the scrape succeeded; 0 for a broker that is down or paused, " +
-					"and for kafka_exporter while it hangs",
-				buildRows: (*Exposition).upMetricRows,
-			},
+// MetricFamilies lists all metric families that alerting rules can query.
+var MetricFamilies = slices.Concat(
+	[]MetricFamily{
+		{
+			Name: "up",
+			Description: "1 if the scrape succeeded; 0 for a broker that is down or paused, " +
+				"and for kafka_exporter while it hangs",
+			buildRows: (*Exposition).upMetricRows,
 		},
-		withJob(scenario.JobKafka, brokerFamilies()), withJob(scenario.JobKafka, controllerFamilies()),
-		withJob(scenario.JobKafkaExporter, maskFailedExporterScrapes(exporterFamilies())),
-		withJob(scenario.JobBurrow, burrowFamilies()), withJob(scenario.JobKMinion, kminionFamilies()),
-		withJob(scenario.JobKubelet, kubeletFamilies()),
-		withJob(scenario.JobClients, []MetricFamily{
-			{
-				Name:        kafkaMetricName(metricname.RecordsAcked, "producer") + "_total",
-				LabelNames:  []string{"client_id"},
-				Description: "records acknowledged to a producer",
-				buildRows:   (*Exposition).ackedRecordMetricRows,
-			},
-		}),
-	)
-}
+	},
+	withJob(scenario.JobKafka, brokerFamilies()), withJob(scenario.JobKafka, controllerFamilies()),
+	withJob(scenario.JobKafkaExporter, maskFailedExporterScrapes(exporterFamilies())),
+	withJob(scenario.JobBurrow, burrowFamilies()), withJob(scenario.JobKMinion, kminionFamilies()),
+	withJob(scenario.JobKubelet, kubeletFamilies()),
+	withJob(scenario.JobClients, []MetricFamily{
+		{
+			Name:        kafkaMetricName(metricname.RecordsAcked, "producer") + "_total",
+			LabelNames:  []string{"client_id"},
+			Description: "records acknowledged to a producer",
+			buildRows:   (*Exposition).ackedRecordMetricRows,
+		},
+	}),
+)
 
 func withJob(job string, families []MetricFamily) []MetricFamily {
 	for i := range families {
 		families[i].Job = job
 		families[i].HasConsumerGroupLabel = slices.ContainsFunc(families[i].LabelNames, func(l string) bool {
-			return slices.Contains(ConsumerGroupLabelNames(), l)
+			return slices.Contains(ConsumerGroupLabelNames, l)
 		})
 	}
 	return families

@@ -25,7 +25,7 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 	want, _, _ := strings.Cut(string(text), mark)
 	want += mark
 	job := "none"
-	for _, f := range scrape.MetricFamilies() {
+	for _, f := range scrape.MetricFamilies {
 		if f.Job != job {
 			heading := "Job `" + f.Job + "`"
 			job = f.Job
@@ -43,9 +43,9 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 // name that `run --metrics` writes.
 func TestExportedMetricsAreAvailableToAlertRules(t *testing.T) {
 	t.Parallel()
-	for _, m := range scenario.Metrics() {
+	for _, m := range scenario.Metrics {
 		for _, k := range m.KafkaNames {
-			if !slices.ContainsFunc(scrape.MetricFamilies(), func(f scrape.MetricFamily) bool {
+			if !slices.ContainsFunc(scrape.MetricFamilies, func(f scrape.MetricFamily) bool {
 				return strings.TrimSuffix(f.Name, "_total") == k.Name
 			}) {
 				t.Errorf("no family is called %s", k.Name)

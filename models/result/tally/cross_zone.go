@@ -27,6 +27,6 @@ func (c *Counts) addCrossZoneMetrics(l *metricValueList) {
 	}
 	add("", t.Producers+t.Replication+t.Consumers)
 	for i, bytes := range []float64{t.Producers, t.Replication, t.Consumers} {
-		add(metricname.OfTraffic(scenario.TrafficKinds()[i]), bytes)
+		add(metricname.OfTraffic(scenario.TrafficKinds[i]), bytes)
 	}
 }

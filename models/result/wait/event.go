@@ -51,14 +51,12 @@ const (
 	Reprocessing   Reason = "reprocessing"
 )
 
-// Reasons returns all reasons, in the order in which a record meets them.
-func Reasons() []Reason {
-	return []Reason{
-		NoProducer, Linger, Transaction, Connection, Link, DeadConnection, Quota,
-		NoLeader, MinISR, Replication, BrokerCPU, BrokerDisk, BrokerNetwork, RemoteStorage,
-		Rebalance, DeadMember, NoMember, Restore, RecordLocks, FetchWait,
-		Processing, Downstream, Commit, RetryBackoff, Reprocessing,
-	}
+// Reasons lists all reasons, in the order in which a record meets them.
+var Reasons = []Reason{
+	NoProducer, Linger, Transaction, Connection, Link, DeadConnection, Quota,
+	NoLeader, MinISR, Replication, BrokerCPU, BrokerDisk, BrokerNetwork, RemoteStorage,
+	Rebalance, DeadMember, NoMember, Restore, RecordLocks, FetchWait,
+	Processing, Downstream, Commit, RetryBackoff, Reprocessing,
 }
 
 // An Event is what a queue is waiting for or doing. Its value is the reason, a slash, and the

@@ -113,7 +113,7 @@ func (r *Recorder) Timeline() *Timeline {
 			t.Series[s].Seconds[i] += part.Seconds
 		}
 	}
-	order := Reasons()
+	order := Reasons
 	slices.SortFunc(t.Series, func(a, b ReasonSeries) int {
 		return slices.Index(order, a.Reason) - slices.Index(order, b.Reason)
 	})

@@ -51,7 +51,7 @@ func (c *testCase) parse(t *testing.T) *scenario.Spec {
 
 func hasWays(metric string) bool {
 	base, _ := result.SplitMetricName(metric)
-	return slices.Contains(append(result.LostRecordMetricNames(), metricname.RecordsTruncated,
+	return slices.Contains(append(slices.Clip(result.LostRecordMetricNames), metricname.RecordsTruncated,
 		metricname.RequestsFailed,
 		metricname.RequestsDropped, metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed), base)
 }

@@ -120,82 +120,82 @@ const (
 	end
 )
 
-// names returns the stored name of each way.
-func names() [end]string {
-	return [end]string{
-		UnreplicatedTail:    "unreplicated_tail",
-		LaggingFollower:     "lagging_follower",
-		PlannedLeaderChange: "planned_leader_change",
-		ZombieLeader:        "zombie_leader",
-		UncleanElection:     "unclean_election",
-		LastKnownLeader:     "last_known_leader",
-		MachineLoss:         "machine_loss",
-		DiskLoss:            "disk_loss",
-		NotMirrored:         "not_mirrored",
-		UnreadInLostCluster: "unread_in_lost_cluster",
-		FalseDuplicate:      "false_duplicate",
-		NeverAppended:       "never_appended",
+// names lists the stored name of each way.
+var names = [end]string{
+	UnreplicatedTail:    "unreplicated_tail",
+	LaggingFollower:     "lagging_follower",
+	PlannedLeaderChange: "planned_leader_change",
+	ZombieLeader:        "zombie_leader",
+	UncleanElection:     "unclean_election",
+	LastKnownLeader:     "last_known_leader",
+	MachineLoss:         "machine_loss",
+	DiskLoss:            "disk_loss",
+	NotMirrored:         "not_mirrored",
+	UnreadInLostCluster: "unread_in_lost_cluster",
+	FalseDuplicate:      "false_duplicate",
+	NeverAppended:       "never_appended",
 
-		FullBuffer: "full_buffer",
-		NoMetadata: "no_metadata",
+	FullBuffer: "full_buffer",
+	NoMetadata: "no_metadata",
 
-		DeliveryTimeout:    "delivery_timeout",
-		OutOfOrderSequence: "out_of_order_sequence",
-		RetriesExhausted:   "retries_exhausted",
-		NoLeader:           "no_leader",
-		RecordTooLarge:     "record_too_large",
-		BatchTooLarge:      "batch_too_large",
-		NonRetriableError:  "non_retriable_error",
-		TransactionTimeout: "transaction_timeout",
-		FailedTransaction:  "failed_transaction",
+	DeliveryTimeout:    "delivery_timeout",
+	OutOfOrderSequence: "out_of_order_sequence",
+	RetriesExhausted:   "retries_exhausted",
+	NoLeader:           "no_leader",
+	RecordTooLarge:     "record_too_large",
+	BatchTooLarge:      "batch_too_large",
+	NonRetriableError:  "non_retriable_error",
+	TransactionTimeout: "transaction_timeout",
+	FailedTransaction:  "failed_transaction",
 
-		ProducerCrash:        "producer_crash",
-		ProducerDown:         "producer_down",
-		AbandonedTransaction: "abandoned_transaction",
+	ProducerCrash:        "producer_crash",
+	ProducerDown:         "producer_down",
+	AbandonedTransaction: "abandoned_transaction",
 
-		RetentionTime: "retention_time",
-		RetentionSize: "retention_size",
+	RetentionTime: "retention_time",
+	RetentionSize: "retention_size",
 
-		CommittedBeforeProcessing: "committed_before_processing",
-		StoredBeforeProcessing:    "stored_before_processing",
-		ProcessingFailed:          "processing_failed",
-		DeliveryLimit:             "delivery_limit",
-		NewPartitions:             "new_partitions",
-		NoCommittedOffset:         "no_committed_offset",
-		OffsetOutOfRange:          "offset_out_of_range",
-		OffsetsReused:             "offsets_reused",
-		ClusterSwitch:             "cluster_switch",
-		UntranslatedOffsets:       "untranslated_offsets",
+	CommittedBeforeProcessing: "committed_before_processing",
+	StoredBeforeProcessing:    "stored_before_processing",
+	ProcessingFailed:          "processing_failed",
+	DeliveryLimit:             "delivery_limit",
+	NewPartitions:             "new_partitions",
+	NoCommittedOffset:         "no_committed_offset",
+	OffsetOutOfRange:          "offset_out_of_range",
+	OffsetsReused:             "offsets_reused",
+	ClusterSwitch:             "cluster_switch",
+	UntranslatedOffsets:       "untranslated_offsets",
 
-		SentAgain:                   "sent_again",
-		SentAgainToNewLeader:        "sent_again_to_new_leader",
-		SentAgainDespiteIdempotence: "sent_again_despite_idempotence",
-		RelayedAgain:                "relayed_again",
-		SeveralRoutes:               "several_routes",
+	SentAgain:                   "sent_again",
+	SentAgainToNewLeader:        "sent_again_to_new_leader",
+	SentAgainDespiteIdempotence: "sent_again_despite_idempotence",
+	RelayedAgain:                "relayed_again",
+	SeveralRoutes:               "several_routes",
 
-		ConsumerCrash:        "consumer_crash",
-		PollIntervalExceeded: "poll_interval_exceeded",
-		SessionExpired:       "session_expired",
-		RebalanceTimeout:     "rebalance_timeout",
-		CoordinatorLost:      "coordinator_lost",
-		Rebalance:            "rebalance",
-		RetryRewind:          "retry_rewind",
-		LockExpired:          "lock_expired",
-		ShareSessionClosed:   "share_session_closed",
-		ShareLeaderChange:    "share_leader_change",
-		AcknowledgementLost:  "acknowledgement_lost",
+	ConsumerCrash:        "consumer_crash",
+	PollIntervalExceeded: "poll_interval_exceeded",
+	SessionExpired:       "session_expired",
+	RebalanceTimeout:     "rebalance_timeout",
+	CoordinatorLost:      "coordinator_lost",
+	Rebalance:            "rebalance",
+	RetryRewind:          "retry_rewind",
+	LockExpired:          "lock_expired",
+	ShareSessionClosed:   "share_session_closed",
+	ShareLeaderChange:    "share_leader_change",
+	AcknowledgementLost:  "acknowledgement_lost",
 
-		ServiceError:     "service_error",
-		ServiceDown:      "service_down",
-		ThreadsExhausted: "threads_exhausted",
-		SlowService:      "slow_service",
-		PublishTimeout:   "publish_timeout",
-		PublishFailed:    "publish_failed",
-	}
+	ServiceError:     "service_error",
+	ServiceDown:      "service_down",
+	ThreadsExhausted: "threads_exhausted",
+	SlowService:      "slow_service",
+	PublishTimeout:   "publish_timeout",
+	PublishFailed:    "publish_failed",
 }
 
-// All returns every way except None.
-func All() (all []Way) {
+// All holds every way except None.
+var All = buildAll()
+
+func buildAll() (all []Way) {
 	for w := None + 1; w < end; w++ {
 		all = append(all, w)
 	}
@@ -203,7 +203,7 @@ func All() (all []Way) {
 }
 
 // String returns the way's stable name, such as unclean_election. That of None is empty.
-func (w Way) String() string { return names()[w] }
+func (w Way) String() string { return names[w] }
 
 // OfEarlyCommit returns how a group's committed offset gets ahead of its processing.
 func OfEarlyCommit(g *scenario.Group) Way {
@@ -224,7 +224,7 @@ func (w Way) MarshalText() ([]byte, error) { return []byte(w.String()), nil }
 
 // UnmarshalText sets w to the way with the given name. The name of a way that a later release has added becomes None.
 func (w *Way) UnmarshalText(name []byte) error {
-	all := names()
+	all := names
 	*w = Way(max(0, slices.Index(all[:], string(name))))
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 
 func TestEveryWayIsStoredUnderItsOwnName(t *testing.T) {
 	t.Parallel()
-	for _, w := range All() {
+	for _, w := range All {
 		var stored bytes.Buffer
 		if err := gob.NewEncoder(&stored).Encode(Count{Way: w}); err != nil {
 			t.Fatal(err)

@@ -158,7 +158,7 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 		run.Spec = &spec
 		run.ScrapeCount = min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
 	}
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
 			f.meanLostRecordsPerRun += m.Mean
 		}

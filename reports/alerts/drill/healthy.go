@@ -44,9 +44,9 @@ const (
 	deploymentBatchCount, maxPodsForOneByOneRestart = 4, 16
 )
 
-// gcPauseWindowStarts returns the starts, as fractions of a day, of the windows in which one member of
+// gcPauseWindowStarts lists the starts, as fractions of a day, of the windows in which one member of
 // each group has a GC pause. Each window is a tenth of a day long.
-func gcPauseWindowStarts() []float64 { return []float64{0.02, 0.15, 0.78, 0.89} }
+var gcPauseWindowStarts = []float64{0.02, 0.15, 0.78, 0.89}
 
 // defaultHealthyDays returns how many days without failures to simulate. The result is a month, or
 // less for a large cluster, so that the simulation takes about as long as a month with 150
@@ -154,7 +154,7 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		g := &spec.Groups[i]
 		member := scenario.Target{Kind: scenario.TargetGroupMember, Cluster: g.Cluster, Group: i}
 		spec.Faults = append(spec.Faults, d.consumerDeploymentFaults(member, between(0.3, 0.7))...)
-		for _, from := range gcPauseWindowStarts()[:min(g.Members, 1)*len(gcPauseWindowStarts())] {
+		for _, from := range gcPauseWindowStarts[:min(g.Members, 1)*len(gcPauseWindowStarts)] {
 			member.Node = 1 + random.IntN(g.Members)
 			spec.Faults = append(spec.Faults, scenario.Fault{
 				At:       between(from, from+0.1),
@@ -215,7 +215,7 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 func (d *Drill) describeHealthyDay() string {
 	text := fmt.Sprintf("traffic with %s noise, a deployment of each group, a GC pause of %s on one broker, and %d GC "+
 		"pauses of %s in each group; once a week, a rolling restart stops each broker for %s",
-		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts()),
+		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts),
 		format.Duration(consumerGCPause), format.Duration(d.rollingRestartFault(scenario.Target{}, 0).Duration))
 	if d.modelName == modelname.Batch {
 		text += "; all of this is compressed into " + format.Duration(batchModelDayLength) +

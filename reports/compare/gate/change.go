@@ -73,7 +73,7 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 		}
 		c.addRenameNotes(l)
 	}
-	for _, kind := range entityKinds() {
+	for _, kind := range entityKinds {
 		var known []string
 		for _, l := range to.links {
 			for _, r := range l.renames[kind].pairs {
@@ -99,8 +99,8 @@ func comparisonScopeOf(l *scenarioLink) ComparisonScope {
 	return ScopeNone
 }
 
-// entityKinds returns the kinds of named entities to which guarantees apply.
-func entityKinds() []string { return []string{"topic", "producer", "group"} }
+// entityKinds lists the kinds of named entities to which guarantees apply.
+var entityKinds = []string{"topic", "producer", "group"}
 
 func (c *ScenarioChange) addNote(verb, kind string, names []string) {
 	if len(names) > 1 {
@@ -114,7 +114,7 @@ func (c *ScenarioChange) addNote(verb, kind string, names []string) {
 
 // addRenameNotes adds notes about the topics, producers and groups that were renamed, split or merged.
 func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
-	for _, kind := range entityKinds() {
+	for _, kind := range entityKinds {
 		var renamed, split, merged []string
 		names := l.renames[kind]
 		for _, r := range names.pairs {
@@ -143,7 +143,7 @@ func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
 // scenarios has.
 func addRemovalNotes(from *scenarioNode) {
 	c := from.links[0].current.changeFromBaseline
-	for _, kind := range entityKinds() {
+	for _, kind := range entityKinds {
 		var kept []string
 		for _, l := range from.links {
 			for _, r := range l.renames[kind].pairs {

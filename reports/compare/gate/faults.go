@@ -63,7 +63,7 @@ func findUntestedFaults(from *scenarioNode) {
 	if len(from.spec.Objectives) == 0 {
 		return
 	}
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		was := faultCoverageOf(from.spec, kind)
 		if !was.hasFaults() {
 			continue

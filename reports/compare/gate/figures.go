@@ -20,42 +20,40 @@ type metricStatistic struct {
 	quantileName string  // name of the quantile in the title, such as "p99"
 }
 
-// keyMetricStatistics returns the statistics that a baseline file stores for each scenario: lost
+// keyMetricStatistics lists the statistics that a baseline file stores for each scenario: lost
 // and duplicated records, window results, producer stalls, latency, consumer lag and consumer cost.
-func keyMetricStatistics() []metricStatistic {
-	return []metricStatistic{
-		{metricname.RecordsGenerated, 0, ""},
-		{metricname.RecordsLostAcked, 0, ""},
-		{metricname.RecordsLostBuffer, 0, ""},
-		{metricname.RecordsLostExpired, 0, ""},
-		{metricname.RecordsLostUnconfirmed, 0, ""},
-		{metricname.RecordsLostClientCrash, 0, ""},
-		{metricname.RecordsLostRetention, 0, ""},
-		{metricname.RecordsLostSkipped, 0, ""},
-		{metricname.RecordsDuplicatedProduced, 0, ""},
-		{metricname.RecordsDuplicatedConsumed, 0, ""},
-		{metricname.RecordsOutOfOrder, 0, ""},
-		{metricname.RecordsLate, 0, ""},
-		{metricname.WindowsWrong, 0, ""},
-		{metricname.WindowsMissing, 0, ""},
-		{metricname.WindowsState, 0, ""},
-		{metricname.WindowsDelay, 0.99, "p99"},
-		{metricname.DurabilityAcked, 0, ""},
-		{metricname.DurabilityEndToEnd, 0, ""},
-		{metricname.ProduceAvailability, 0, ""},
-		{metricname.ProduceStall, 0, ""},
-		{metricname.ProduceLatency, 0.99, "p99"},
-		{metricname.DeliveryLatency, 0.99, "p99"},
-		{metricname.LagTime, 1, "max"},
-		{metricname.LagDrain, 0, ""},
-		{metricname.ConsumersTime, 0, ""},
-	}
+var keyMetricStatistics = []metricStatistic{
+	{metricname.RecordsGenerated, 0, ""},
+	{metricname.RecordsLostAcked, 0, ""},
+	{metricname.RecordsLostBuffer, 0, ""},
+	{metricname.RecordsLostExpired, 0, ""},
+	{metricname.RecordsLostUnconfirmed, 0, ""},
+	{metricname.RecordsLostClientCrash, 0, ""},
+	{metricname.RecordsLostRetention, 0, ""},
+	{metricname.RecordsLostSkipped, 0, ""},
+	{metricname.RecordsDuplicatedProduced, 0, ""},
+	{metricname.RecordsDuplicatedConsumed, 0, ""},
+	{metricname.RecordsOutOfOrder, 0, ""},
+	{metricname.RecordsLate, 0, ""},
+	{metricname.WindowsWrong, 0, ""},
+	{metricname.WindowsMissing, 0, ""},
+	{metricname.WindowsState, 0, ""},
+	{metricname.WindowsDelay, 0.99, "p99"},
+	{metricname.DurabilityAcked, 0, ""},
+	{metricname.DurabilityEndToEnd, 0, ""},
+	{metricname.ProduceAvailability, 0, ""},
+	{metricname.ProduceStall, 0, ""},
+	{metricname.ProduceLatency, 0.99, "p99"},
+	{metricname.DeliveryLatency, 0.99, "p99"},
+	{metricname.LagTime, 1, "max"},
+	{metricname.LagDrain, 0, ""},
+	{metricname.ConsumersTime, 0, ""},
 }
 
 // comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
 func comparedRowTitles() []string {
-	titles := make([]string, 0, len(keyMetricStatistics()))
-	for _, f := range keyMetricStatistics() {
+	titles := make([]string, 0, len(keyMetricStatistics))
+	for _, f := range keyMetricStatistics {
 		titles = append(titles, f.title())
 	}
 	return titles
@@ -64,8 +62,8 @@ func comparedRowTitles() []string {
 // perTopicRowPatterns returns wildcard patterns that select the per-topic form of each key metric
 // for a comparison.
 func perTopicRowPatterns() []string {
-	titles := make([]string, 0, len(keyMetricStatistics()))
-	for _, f := range keyMetricStatistics() {
+	titles := make([]string, 0, len(keyMetricStatistics))
+	for _, f := range keyMetricStatistics {
 		f.metric += "{*topic=*}"
 		titles = append(titles, f.title())
 	}
@@ -83,7 +81,7 @@ func (f metricStatistic) title() string {
 // Unobserved metrics and zero counts are omitted.
 func KeyMetricValues(set *result.Set) []KeyMetricValue {
 	var all []KeyMetricValue
-	for _, f := range keyMetricStatistics() {
+	for _, f := range keyMetricStatistics {
 		m, found := set.Metric(f.metric)
 		if !found {
 			continue
@@ -122,7 +120,7 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 		now[f.Name] = f.Value
 	}
 	var descriptions []string
-	for _, f := range keyMetricStatistics() {
+	for _, f := range keyMetricStatistics {
 		name := f.title()
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
 			descriptions = append(descriptions, name+" "+was+" → "+is)

@@ -302,7 +302,7 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 	if implied(required) || required.Alert != nil {
 		return implied(required)
 	}
-	for _, kind := range append(entityKinds(), "cluster") {
+	for _, kind := range append(slices.Clip(entityKinds), "cluster") {
 		names := entityNamesOf(spec, kind)
 		r := required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })

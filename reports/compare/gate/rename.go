@@ -136,7 +136,7 @@ func (c *ScenarioChange) ApplyRenames(before, now *scenario.Spec) (aligned *scen
 	s.Clusters = slices.Clone(s.Clusters)
 	s.Services = slices.Clone(s.Services)
 	s.Requests = slices.Clone(s.Requests)
-	for _, kind := range append(entityKinds(), "cluster", "service", "caller") {
+	for _, kind := range append(slices.Clip(entityKinds), "cluster", "service", "caller") {
 		for _, name := range entityNamePointers(&s, kind) {
 			current := c.renames[kind].currentName(*name)
 			renamed, *name = renamed || current != *name, current

@@ -112,15 +112,13 @@ func (q Quantity) withUnit(unit timeseries.Unit) Quantity {
 	return 0
 }
 
-func allQuantities() []Quantity {
-	return []Quantity{RecordRate, ByteRate, TotalLagRecords, MaxPartitionLag, LagTime, ConsumerCount}
-}
+var allQuantities = []Quantity{RecordRate, ByteRate, TotalLagRecords, MaxPartitionLag, LagTime, ConsumerCount}
 
 // DescribeQuantityPrefixes returns the list of prefixes, such as "lag=", with which the --with flag
 // can declare what a file measures. The list is used in help and error messages.
 func DescribeQuantityPrefixes() string {
 	var names []string
-	for _, q := range allQuantities() {
+	for _, q := range allQuantities {
 		if name := q.names().flagAbbreviation; name != "" {
 			names = append(names, name+"=")
 		}
@@ -134,7 +132,7 @@ func DescribeQuantityPrefixes() string {
 func CutQuantityPrefix(argument string) (Quantity, string) {
 	name, path, _ := strings.Cut(argument, "=")
 	name = strings.ReplaceAll(strings.ToLower(name), "_", ".")
-	for _, q := range allQuantities() {
+	for _, q := range allQuantities {
 		if w := q.names(); path != "" && (name == w.metricName || name == w.flagAbbreviation) {
 			return q, path
 		}

@@ -138,7 +138,7 @@ func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 		updateMax(&out.ProduceLatencyP50, metricname.ProduceLatency+label, "p50")
 		updateMax(&out.ProduceLatencyP99, metricname.ProduceLatency+label, "p99")
 		updateMax(&out.ThrottledSeconds, metricname.ThrottledTime+label, "value")
-		for _, name := range result.LostRecordMetricNames() {
+		for _, name := range result.LostRecordMetricNames {
 			if lost := meanOverRuns(run.Set, name+label, "value"); lost > 0 {
 				out.LostRecords += result.Figure(lost)
 			}

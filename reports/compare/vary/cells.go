@@ -35,7 +35,7 @@ func (t *Table) IsColumnShown(column int) bool {
 	c := &t.Columns[column]
 	repeats := c.Name == metricname.RecordsLostAcked &&
 		slices.ContainsFunc(t.Columns, func(c Column) bool {
-			return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants
+			return c.Name == silentlyLostColumn.Name && !c.IsSameInAllVariants
 		}) &&
 		!slices.ContainsFunc(t.Rows, func(r Row) bool {
 			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords &&
@@ -46,7 +46,7 @@ func (t *Table) IsColumnShown(column int) bool {
 
 // IsLoss reports whether the column counts silently lost or rejected records.
 func (c *Column) IsLoss() bool {
-	return c.Name == silentlyLostColumn().Name || c.Name == rejectedRecordsColumn().Name
+	return c.Name == silentlyLostColumn.Name || c.Name == rejectedRecordsColumn.Name
 }
 
 // DescribeLossColumns returns sentences that define the columns on losses and delays, or "" if the table shows none.
@@ -55,10 +55,10 @@ func (t *Table) DescribeLossColumns() string {
 	for k := range t.Columns {
 		switch c := &t.Columns[k]; {
 		case !t.IsColumnShown(k):
-		case c.Name == silentlyLostColumn().Name:
+		case c.Name == silentlyLostColumn.Name:
 			sentences = append(sentences, "Silently lost: records "+t.RecordCountPeriod()+
 				" that consumers never received, although producers saw no error.")
-		case c.Name == rejectedRecordsColumn().Name:
+		case c.Name == rejectedRecordsColumn.Name:
 			sentences = append(sentences, "Rejected: records "+t.RecordCountPeriod()+" that producers failed to send.")
 			if slices.ContainsFunc(t.Runs, func(run VariantRun) bool {
 				return rejectsWritesToAvailablePartitions(&run)
@@ -66,7 +66,7 @@ func (t *Table) DescribeLossColumns() string {
 				sentences = append(sentences,
 					"This includes records for healthy partitions, because a full producer buffer rejects them too.")
 			}
-		case c.Name == windowDelayColumn().Name:
+		case c.Name == windowDelayColumn.Name:
 			sentences = append(sentences,
 				"Result delay: the median time from the end of a window until its result is final.")
 		case c.Metric == metricname.DurabilityEndToEndNines:

@@ -81,8 +81,8 @@ func defaultColumns(hoursUnit string) []Column {
 	return []Column{
 		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
 		newMeanColumn(metricname.WindowsMissing, "missing window results"),
-		windowStateColumn(),
-		windowDelayColumn(),
+		windowStateColumn,
+		windowDelayColumn,
 		newMeanColumn(metricname.RequestsWrong, "wrong results"),
 		newMeanColumn(metricname.RolloutUsersAffected, "users affected"),
 		newMeanColumn(metricname.RolloutDetectionTime, "time to alarm"),
@@ -94,8 +94,8 @@ func defaultColumns(hoursUnit string) []Column {
 			Unit:    "records",
 			valueOf: totalLostRecords,
 		}),
-		silentlyLostColumn(),
-		rejectedRecordsColumn(),
+		silentlyLostColumn,
+		rejectedRecordsColumn,
 		newMeanColumn(metricname.ProduceRate, "throughput"),
 		newMeanColumn(metricname.ReassignTime, "reassignment"),
 		newMeanColumn(metricname.RestartTime, "restart"),
@@ -109,36 +109,32 @@ func defaultColumns(hoursUnit string) []Column {
 	}
 }
 
-func windowStateColumn() Column { return newMeanColumn(metricname.WindowsState, "window state") }
+var windowStateColumn = newMeanColumn(metricname.WindowsState, "window state")
 
-func windowDelayColumn() Column { return newMedianColumn(metricname.WindowsDelay, "result delay") }
+var windowDelayColumn = newMedianColumn(metricname.WindowsDelay, "result delay")
 
 // totalLostColumnName names the column that sums silently lost and rejected records. It appears
 // only in the JSON output.
 const totalLostColumnName = "records.lost"
 
-func silentlyLostColumn() Column {
-	return Column{
-		Name:   "lost.in_silence",
-		Title:  "silently lost",
-		Metric: "lost.in_silence",
-		Unit:   "records",
-		valueOf: func(run *VariantRun) float64 {
-			return float64(lostRecordCountsOf(run).SilentlyLostRecords)
-		},
-	}
+var silentlyLostColumn = Column{
+	Name:   "lost.in_silence",
+	Title:  "silently lost",
+	Metric: "lost.in_silence",
+	Unit:   "records",
+	valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).SilentlyLostRecords)
+	},
 }
 
-func rejectedRecordsColumn() Column {
-	return Column{
-		Name:   "lost.seen_to_fail",
-		Title:  "rejected",
-		Metric: "lost.seen_to_fail",
-		Unit:   "records",
-		valueOf: func(run *VariantRun) float64 {
-			return float64(lostRecordCountsOf(run).RejectedRecords)
-		},
-	}
+var rejectedRecordsColumn = Column{
+	Name:   "lost.seen_to_fail",
+	Title:  "rejected",
+	Metric: "lost.seen_to_fail",
+	Unit:   "records",
+	valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).RejectedRecords)
+	},
 }
 
 // PriceColumnName and LatencyColumnName name two columns that are not simulated metrics: the monthly price,
@@ -148,33 +144,31 @@ const (
 	LatencyColumnName = "p99(quiet_produce_latency)"
 )
 
-// yearlyModelColumns returns the columns for results of the yearly model: durability, availability,
+// yearlyModelColumns lists the columns for results of the yearly model: durability, availability,
 // latency and cost.
-func yearlyModelColumns() []Column {
-	return []Column{
-		silentlyLostColumn(),
-		rejectedRecordsColumn(),
-		{
-			Name:    PriceColumnName,
-			Title:   "monthly price",
-			Metric:  PriceColumnName,
-			Unit:    "USD",
-			valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
+var yearlyModelColumns = []Column{
+	silentlyLostColumn,
+	rejectedRecordsColumn,
+	{
+		Name:    PriceColumnName,
+		Title:   "monthly price",
+		Metric:  PriceColumnName,
+		Unit:    "USD",
+		valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
+	},
+	newMaxColumn(metricname.ProduceStall, "longest stall"),
+	newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
+	{
+		Name:   LatencyColumnName,
+		Title:  "p99 latency",
+		Metric: "years.quiet_produce_latency",
+		Unit:   "s",
+		valueOf: func(run *VariantRun) float64 {
+			return nanIfZero(run.Set.Years.Latency.P99)
 		},
-		newMaxColumn(metricname.ProduceStall, "longest stall"),
-		newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
-		{
-			Name:   LatencyColumnName,
-			Title:  "p99 latency",
-			Metric: "years.quiet_produce_latency",
-			Unit:   "s",
-			valueOf: func(run *VariantRun) float64 {
-				return nanIfZero(run.Set.Years.Latency.P99)
-			},
-		},
-		newMeanColumn(metricname.ProduceAvailability, "write availability"),
-		newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
-	}
+	},
+	newMeanColumn(metricname.ProduceAvailability, "write availability"),
+	newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
 }
 
 // nanIfZero returns NaN if x is 0, and x otherwise. It is for values in which 0 means unknown.
@@ -191,7 +185,7 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 	hoursUnit := runs[0].Set.ConsumerHoursUnit()
 	switch {
 	case runs[0].Set.Years != nil:
-		return slices.Concat(yearlyModelColumns(), defaultColumns(hoursUnit)), maxYearlyColumns
+		return slices.Concat(yearlyModelColumns, defaultColumns(hoursUnit)), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
 		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")},
 			defaultColumns(hoursUnit)...), maxColumns
@@ -201,7 +195,7 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 
 func totalLostRecords(run *VariantRun) float64 {
 	sum := 0.0
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
 			sum += m.Mean
 		}
@@ -295,7 +289,7 @@ func objectiveStatistic(o *scenario.Objective) string {
 
 // columnTitle returns the human-readable heading for a column name.
 func columnTitle(name, hoursUnit string) string {
-	for _, c := range slices.Concat(defaultColumns(hoursUnit), yearlyModelColumns()) {
+	for _, c := range slices.Concat(defaultColumns(hoursUnit), yearlyModelColumns) {
 		if c.Name == name {
 			return c.Title
 		}

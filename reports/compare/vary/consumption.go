@@ -47,7 +47,7 @@ func withConsumptionColumns(candidates []Column, keys []string, spec *scenario.S
 		for i := range columns {
 			columns[i].isAlwaysShown = columns[i].Name == deliveryRateColumnName
 		}
-		columns = slices.Insert(columns, 0, silentlyLostColumn(), rejectedRecordsColumn())
+		columns = slices.Insert(columns, 0, silentlyLostColumn, rejectedRecordsColumn)
 	}
 	return append(columns, candidates...)
 }

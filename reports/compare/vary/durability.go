@@ -18,7 +18,7 @@ func (t *Table) mostDurableRow() *int {
 	if t.Runs[0].Set.Years == nil || len(rows) == 0 {
 		return nil
 	}
-	return new(t.bestRowBy(rows, rankingCriteria()...))
+	return new(t.bestRowBy(rows, rankingCriteria...))
 }
 
 func (t *Table) rowsWithCountedLosses() []int {
@@ -112,7 +112,7 @@ func (t *Table) describeMainRejectionCause(row int) string {
 	total := 0.0
 	parts := t.Runs[row].Set.Years.Parts
 	for _, p := range parts {
-		if slices.Contains(rejectedLossMetrics(), "records."+p.Lost) {
+		if slices.Contains(rejectedLossMetrics, "records."+p.Lost) {
 			byCause[p.Cause] += p.Records
 			total += p.Records
 		}

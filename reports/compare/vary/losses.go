@@ -23,9 +23,11 @@ type LostRecordCounts struct {
 	RejectedRecords result.Figure `json:"seen_to_fail"`
 }
 
-// rejectedLossMetrics returns the metrics of losses that are visible to the producing application.
-func rejectedLossMetrics() []string {
-	return []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostClientCrash}
+// rejectedLossMetrics lists the metrics of losses that are visible to the producing application.
+var rejectedLossMetrics = []string{
+	metricname.RecordsLostBuffer,
+	metricname.RecordsLostExpired,
+	metricname.RecordsLostClientCrash,
 }
 
 func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
@@ -33,11 +35,11 @@ func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
 		return LostRecordCounts{result.Figure(math.NaN()), result.Figure(math.NaN())}
 	}
 	l := LostRecordCounts{}
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		m, found := run.Set.Metric(name)
 		switch {
 		case !found || !(m.Mean > 0):
-		case slices.Contains(rejectedLossMetrics(), name):
+		case slices.Contains(rejectedLossMetrics, name):
 			l.RejectedRecords += result.Figure(m.Mean)
 		default:
 			l.SilentlyLostRecords += result.Figure(m.Mean)

@@ -47,44 +47,42 @@ type rankingCriterion struct {
 	valueOf                 func(*VariantRun) float64
 }
 
-// rankingCriteria returns the criteria by which options are ranked, most important first. Silently
+// rankingCriteria lists the criteria by which options are ranked, most important first. Silently
 // lost records weigh more than all other criteria together.
-func rankingCriteria() []rankingCriterion {
-	return []rankingCriterion{
-		{
-			"silently loses %s", "silently lose far more records", "records", 0.1, 4,
-			[]string{metricname.RecordsLostAcked, "durability."},
-			silentlyLostColumn().valueOf,
-		},
-		{
-			"rejects %s", "reject far more records", "records", 1, 1,
-			[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.ProduceSuccess},
-			rejectedRecordsColumn().valueOf,
-		},
-		{
-			"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1,
-			[]string{metricname.ProduceStall},
-			newMaxColumn(metricname.ProduceStall, "").valueOf,
-		},
-		{
-			"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1,
-			[]string{"lag.", metricname.DeliveryLatency},
-			newMaxColumn(metricname.LagTime, "").valueOf,
-		},
-		{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsDuplicatedConsumed, "").valueOf},
-		{"reorders %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsOutOfOrder, "").valueOf},
-		{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
-		{"keeps %s of window state", "", "bytes", 1, 0, nil, windowStateColumn().valueOf},
-		{"delays window results by %s", "", "s", noticeableDelaySeconds, 0, nil, windowDelayColumn().valueOf},
-		{
-			"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil,
-			newMeanColumn(metricname.ReassignTime, "").valueOf,
-		},
-		{
-			"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil,
-			newMeanColumn(metricname.RestartTime, "").valueOf,
-		},
-	}
+var rankingCriteria = []rankingCriterion{
+	{
+		"silently loses %s", "silently lose far more records", "records", 0.1, 4,
+		[]string{metricname.RecordsLostAcked, "durability."},
+		silentlyLostColumn.valueOf,
+	},
+	{
+		"rejects %s", "reject far more records", "records", 1, 1,
+		[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.ProduceSuccess},
+		rejectedRecordsColumn.valueOf,
+	},
+	{
+		"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1,
+		[]string{metricname.ProduceStall},
+		newMaxColumn(metricname.ProduceStall, "").valueOf,
+	},
+	{
+		"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1,
+		[]string{"lag.", metricname.DeliveryLatency},
+		newMaxColumn(metricname.LagTime, "").valueOf,
+	},
+	{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsDuplicatedConsumed, "").valueOf},
+	{"reorders %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsOutOfOrder, "").valueOf},
+	{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
+	{"keeps %s of window state", "", "bytes", 1, 0, nil, windowStateColumn.valueOf},
+	{"delays window results by %s", "", "s", noticeableDelaySeconds, 0, nil, windowDelayColumn.valueOf},
+	{
+		"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil,
+		newMeanColumn(metricname.ReassignTime, "").valueOf,
+	},
+	{
+		"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil,
+		newMeanColumn(metricname.RestartTime, "").valueOf,
+	},
 }
 
 func produceLatencyP99(run *VariantRun) float64 {
@@ -114,7 +112,7 @@ func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 // on each than another passing row, and no objective limits it.
 func (t *Table) decisiveDrawbacks(row int) []rankingCriterion {
 	passing := t.rowsWithVerdict(result.Pass)
-	return slices.DeleteFunc(rankingCriteria(), func(c rankingCriterion) bool {
+	return slices.DeleteFunc(slices.Clone(rankingCriteria), func(c rankingCriterion) bool {
 		isFarBetter := func(other int) bool {
 			return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio)
 		}
@@ -168,7 +166,7 @@ func (t *Table) describeRecommendationReason() string {
 		text = fmt.Sprintf("%d of %d options meet %s. %s",
 			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
-	silentLoss := rankingCriteria()[0]
+	silentLoss := rankingCriteria[0]
 	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
 		return silentLoss.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
 	}) {
@@ -231,12 +229,12 @@ func (t *Table) alternativeRows() (rows []int) {
 			rows = append(rows, row)
 		}
 	}
-	for _, c := range rankingCriteria() {
+	for _, c := range rankingCriteria {
 		better := slices.DeleteFunc(slices.Clone(passing), func(i int) bool {
 			return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio)
 		})
 		if len(better) > 0 {
-			add(t.bestRowBy(better, append([]rankingCriterion{c}, rankingCriteria()...)...))
+			add(t.bestRowBy(better, append([]rankingCriterion{c}, rankingCriteria...)...))
 		}
 	}
 	add(*t.FirstPassingRowIndex)
@@ -286,7 +284,7 @@ func (t *Table) describeAlternative(row int) string {
 	chosen := *t.RecommendedRowIndex
 	sentences := []string{t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."}
 	var drawbacks []string
-	for _, c := range rankingCriteria() {
+	for _, c := range rankingCriteria {
 		value := formatColumnValue(c.valueOf(&t.Runs[row]), c.unit)
 		if c.unit == "records" {
 			value += " records " + t.RecordCountPeriod()

@@ -75,7 +75,7 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 			t.Fatalf("seed %d: the recommended row does not pass", seed)
 		}
 		stated := table.Summary().String()
-		for _, c := range rankingCriteria() {
+		for _, c := range rankingCriteria {
 			var phrases []string // the values of the passing options that are far better
 			for i := range runs {
 				value := c.valueOf(&runs[i])

@@ -185,8 +185,8 @@ func (t *Table) summarizeWindowCosts(row int) []SummaryLine {
 		format, unit string
 		column       Column
 	}{
-		{"The window state takes up to %s, compared with %s for %s.", "bytes", windowStateColumn()},
-		{"A result is final %s after its window ends, compared with %s for %s.", "s", windowDelayColumn()},
+		{"The window state takes up to %s, compared with %s for %s.", "bytes", windowStateColumn},
+		{"A result is final %s after its window ends, compared with %s for %s.", "s", windowDelayColumn},
 	} {
 		valueOf := func(i int) float64 { return c.column.valueOf(&t.Runs[i]) }
 		least, _ := t.rowsWithMinAndMaxValue(t.rowsWhere(func(int) bool { return true }), valueOf)

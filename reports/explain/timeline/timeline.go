@@ -56,7 +56,7 @@ func Of(log *eventlog.Log, q Query) (Timeline, bool) {
 
 // stepsOf returns the function that builds the timeline of a metric, or nil.
 func stepsOf(metric string) func(*builder) bool {
-	for _, outcome := range eventlog.LossOutcomes() {
+	for _, outcome := range eventlog.LossOutcomes {
 		if outcome.MetricName() == metric {
 			return func(tl *builder) bool { return tl.addLoss(outcome) }
 		}

@@ -50,12 +50,10 @@ type HelmChart struct {
 }
 
 // IsKustomization reports whether a file has one of the names that Kustomize looks for.
-func IsKustomization(name string) bool { return slices.Contains(KustomizationNames(), path.Base(name)) }
+func IsKustomization(name string) bool { return slices.Contains(KustomizationNames, path.Base(name)) }
 
-// KustomizationNames returns the names that Kustomize looks for in a folder.
-func KustomizationNames() []string {
-	return []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
-}
+// KustomizationNames lists the names that Kustomize looks for in a folder.
+var KustomizationNames = []string{"kustomization.yaml", "kustomization.yml", "Kustomization"}
 
 // ReadKustomization parses a kustomization file. If Kustomize rejects the file, the error comes with a reference
 // for each word in it, so that the caller can still find out what the file concerns.

@@ -200,7 +200,7 @@ func (k *kustomizeRun) restrict(name string) string {
 	filterReferences(&own, func(r Reference, _ string) bool {
 		target := r.Resolve(path.Dir(name))
 		text, isFile := k.fs.files[target]
-		isKept := (isFile && !IsPlugin(r, text)) || slices.ContainsFunc(KustomizationNames(), func(base string) bool {
+		isKept := (isFile && !IsPlugin(r, text)) || slices.ContainsFunc(KustomizationNames, func(base string) bool {
 			_, found := k.fs.files[target+"/"+base]
 			return found
 		})
