@@ -29,9 +29,9 @@ type timeChart struct {
 // the load.
 func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
 	faults := slices.Clone(about.Faults)
-	useTerms := about.UseScenarioTerms()
+	rackNoun := about.RackNoun()
 	for i := range faults {
-		faults[i].Words = useTerms(faults[i].Words)
+		faults[i] = *faults[i].WithRackNoun(rackNoun)
 	}
 	return &timeChart{
 		unit:    unit,
@@ -255,7 +255,7 @@ func formatChartValue(v float64, unit string) string {
 
 // drawLabel draws text on a translucent background, so that it stays legible on top of lines.
 func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
-	c.SetColor(labelBackground())
+	c.SetColor(labelBackground)
 	c.Fill(vg.Rectangle{
 		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size},
 		Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},

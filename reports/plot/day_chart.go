@@ -98,11 +98,11 @@ func (ch *dayChart) draw(area draw.Canvas) {
 }
 
 func (ch *dayChart) drawTimeAxis(area draw.Canvas) {
-	style := textStyle(tickFontSize, mutedColour(), false)
+	style := textStyle(tickFontSize, mutedColour, false)
 	style.XAlign = draw.XCenter
 	for _, tick := range ch.xAxis.ticker.Ticks(ch.scale.X.Min, ch.scale.X.Max) {
 		x := area.X(ch.scale.X.Norm(tick.Value))
-		area.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
+		area.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, x, area.Min.Y, x, area.Max.Y)
 		area.FillText(style, vg.Point{X: min(x, figureWidth-style.Width(tick.Label)/2), Y: area.Min.Y - 1}, tick.Label)
 	}
 	area.FillText(style, vg.Point{X: area.Center().X, Y: area.Min.Y - 13}, ch.xAxis.label)
@@ -115,7 +115,7 @@ func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
 	titleEnd := c.Max.X
 	if p.limit > 0 {
 		y := c.Y(p.limit / top)
-		line := draw.LineStyle{Color: orange(), Width: 1, Dashes: []vg.Length{5, 2}}
+		line := draw.LineStyle{Color: orange, Width: 1, Dashes: []vg.Length{5, 2}}
 		c.StrokeLine2(line, c.Min.X, y, c.Max.X, y)
 		key := drawPanelKey(c, "objective "+format.Seconds(p.limit))
 		c.StrokeLine2(line, key.X-10, key.Y, key.X+2, key.Y)
@@ -134,19 +134,19 @@ func (ch *dayChart) drawPanel(c draw.Canvas, p *dayPanel) {
 			p.events.drawSymbol(c, vg.Point{X: (ch.xOf(c, i-1) + ch.xOf(c, i)) / 2, Y: c.Min.Y - dayEventsHeight/2.})
 		}
 	}
-	title := textStyle(labelFontSize, textColour(), true)
+	title := textStyle(labelFontSize, textColour, true)
 	at := vg.Point{X: c.Min.X - dayLeftMargin, Y: c.Max.Y + dayTitleHeight - 1}
 	drawLabel(c, title, at, p.title)
 	at.X += title.Width(p.title) + 5
-	note := textStyle(labelFontSize, mutedColour(), false)
+	note := textStyle(labelFontSize, mutedColour, false)
 	drawLabel(c, note, at, ellipsize(note, p.note, titleEnd-at.X))
 }
 
 // drawValueAxis labels the bottom of a panel with 0, and its top with the given value.
 func drawValueAxis(c draw.Canvas, top float64, unit string) {
-	style := textStyle(tickFontSize, mutedColour(), false)
+	style := textStyle(tickFontSize, mutedColour, false)
 	style.XAlign = draw.XRight
-	c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
+	c.StrokeLine2(draw.LineStyle{Color: mutedColour, Width: 0.5}, c.Min.X, c.Min.Y, c.Max.X, c.Min.Y)
 	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Min.Y + tickFontSize - 2}, "0")
 	if top == 0 {
 		return
@@ -160,13 +160,13 @@ func drawValueAxis(c draw.Canvas, top float64, unit string) {
 	case unit == "records/s":
 		label = format.Significant(top, 2)
 	}
-	c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
+	c.StrokeLine2(draw.LineStyle{Color: gridColour, Width: 0.4}, c.Min.X, c.Max.Y, c.Max.X, c.Max.Y)
 	c.FillText(style, vg.Point{X: c.Min.X - 3, Y: c.Max.Y + 1}, label)
 }
 
 // drawPanelKey writes text at the right end of a panel's title, and returns the place for its symbol.
 func drawPanelKey(c draw.Canvas, text string) vg.Point {
-	style := textStyle(tickFontSize, textColour(), false)
+	style := textStyle(tickFontSize, textColour, false)
 	at := vg.Point{X: c.Max.X - style.Width(text), Y: c.Max.Y + dayTitleHeight - 2}
 	drawLabel(c, style, at, text)
 	return vg.Point{X: at.X - 6, Y: at.Y - tickFontSize/2 - 1}
@@ -193,10 +193,10 @@ func (ch *dayChart) drawCurve(c draw.Canvas, p *dayPanel, top float64) {
 
 func (e *dayEvents) drawSymbol(c draw.Canvas, at vg.Point) {
 	if e.isRare {
-		c.DrawGlyphNoClip(draw.GlyphStyle{Color: orange(), Radius: 4.5, Shape: draw.PyramidGlyph{}}, at)
+		c.DrawGlyphNoClip(draw.GlyphStyle{Color: orange, Radius: 4.5, Shape: draw.PyramidGlyph{}}, at)
 		return
 	}
-	c.StrokeLine2(draw.LineStyle{Color: textColour(), Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
+	c.StrokeLine2(draw.LineStyle{Color: textColour, Width: 0.5}, at.X, at.Y-2.5, at.X, at.Y+2.5)
 }
 
 // tooltipsOfSteps divides the chart into vertical strips, and returns a tooltip with the peaks and events of each.

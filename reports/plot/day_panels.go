@@ -41,7 +41,7 @@ func dayPanels(set *result.Set, lagLabel string) []dayPanel {
 		title:  "Traffic",
 		note:   "peak " + format.ApproximateQuantity(maxOrZero(traffic), "records") + " records/s",
 		unit:   "records/s",
-		colour: mutedColour(),
+		colour: mutedColour,
 		values: traffic,
 	}}
 	if consumers := consumersPanel(set); maxOrZero(consumers.values) > 0 {
@@ -91,7 +91,7 @@ func consumersPanel(set *result.Set) dayPanel {
 		title:  "Consumers",
 		note:   note,
 		unit:   "members",
-		colour: green(),
+		colour: green,
 		values: total,
 		events: dayEvents{name: "rebalances", counts: set.Activity.Rebalances},
 	}
@@ -104,7 +104,7 @@ func lagPanel(set *result.Set, label string) dayPanel {
 		title:     "Consumer lag",
 		note:      "peak " + format.ApproximateQuantity(peak, "s"),
 		unit:      "s",
-		colour:    blue(),
+		colour:    blue,
 		values:    highestValues(set, name, nil),
 		isStepped: true,
 	}
@@ -124,7 +124,7 @@ func underReplicatedPanel(set *result.Set) dayPanel {
 		title:     "Under-replicated partitions",
 		note:      "none",
 		unit:      "partitions",
-		colour:    seriesPalette()[4],
+		colour:    seriesPalette[4],
 		values:    highestValues(set, metricname.UnderReplicated, set.Activity.UnderReplicated),
 		isStepped: true,
 		events:    dayEvents{name: "unclean elections", counts: set.Activity.UncleanElections, isRare: true},

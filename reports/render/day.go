@@ -61,7 +61,7 @@ func mainFigureOf(findings []finding, metric string, fallback keyFigure) keyFigu
 // dayLossFigures returns the loss of acknowledged records with its bound, and the records that were truncated after
 // being read, if any.
 func dayLossFigures(set *result.Set, findings []finding) []keyFigure {
-	none := keyFigure{label: recordLossKinds()[0].title, value: "0", note: strings.TrimSpace(runCountSuffix(set))}
+	none := keyFigure{label: recordLossKinds[0].title, value: "0", note: strings.TrimSpace(runCountSuffix(set))}
 	if set.HasUnsimulatedOverload() || set.FindOmission(metricname.RecordsLostAcked) != nil {
 		none.value = "unknown"
 		none.note = "not fully simulated"

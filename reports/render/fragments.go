@@ -41,7 +41,7 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 	}
 	sentences, _ := describeFindings(set, findings)
 	isLossless := set.MeanOrZero(metricname.RecordsGenerated) > 0 && lostFraction(set) == 0 &&
-		set.FindOmission(result.LostRecordMetricNames()...) == nil
+		set.FindOmission(result.LostRecordMetricNames...) == nil
 	if isLossless && lostFraction(previous) > 0 {
 		headline := "No records are lost."
 		if slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }) { // A loss is still possible.
@@ -50,8 +50,8 @@ func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
 		sentences = append([]string{headline}, findingSentences(findings)...)
 	}
 	objectives, _ := describeUnfailedObjectives(set)
-	useTerms := set.About.UseScenarioTerms()
-	v.headline, v.details = useTerms(sentences[0]), useTerms(strings.Join(append(sentences[1:], objectives), " "))
+	v.headline = sentences[0]
+	v.details = strings.Join(append(sentences[1:], objectives), " ")
 	return v
 }
 
@@ -62,7 +62,7 @@ func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigu
 	if isDay(set) {
 		limit = maxDayKeyFigures
 	}
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		isShown := slices.ContainsFunc(figures, func(f keyFigure) bool { return f.label == kind.title })
 		if !isShown && previous.MeanOrZero(kind.metricName) > 0 && set.MeanOrZero(kind.metricName) == 0 {
 			figures = slices.DeleteFunc(figures, func(f keyFigure) bool { return f.label == noLossLabel })
@@ -81,7 +81,7 @@ func addPreviousValues(figures []keyFigure, set, previous *result.Set) []keyFigu
 // keyFigureValues returns a result's figures by label, including those that its report omits.
 func keyFigureValues(set *result.Set) map[string]string {
 	values := map[string]string{}
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		if set.MeanOrZero(kind.metricName) == 0 {
 			values[kind.title] = "0"
 		}
@@ -135,10 +135,5 @@ func SuggestedFix(set *result.Set) []result.Fix {
 	if first < 0 {
 		return nil
 	}
-	steps := slices.Clone(fixes[first : lastStepIndex(fixes, first)+1])
-	useTerms := set.About.UseScenarioTerms()
-	for i := range steps {
-		steps[i].Setting, steps[i].Improvement = useTerms(steps[i].Setting), useTerms(steps[i].Improvement)
-	}
-	return steps
+	return set.About.CauseWording().Fixes(fixes[first : lastStepIndex(fixes, first)+1])
 }

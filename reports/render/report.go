@@ -44,8 +44,8 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
+	set = set.WithCauseInScenarioTerms()
 	findings := collectFindings(set)
-	useTerms := set.About.UseScenarioTerms()
 	d := &document{
 		title:             set.Scenario,
 		description:       set.About.Description,
@@ -56,7 +56,7 @@ func resultReport(set *result.Set) *document {
 		keyFigures:        resultKeyFigures(set, findings),
 		hasBreakdownsLast: isDay(set),
 		chart:             func() *plot.Figure { return leadChart(set, findings) },
-		lead:              replaceText(useTerms, causeAndFixBlocks(set)...),
+		lead:              causeAndFixBlocks(set),
 	}
 	d.qualifyVerdict(set)
 	if len(set.Paths) > 0 {
@@ -71,7 +71,7 @@ func resultReport(set *result.Set) *document {
 			title:  "Waits over time",
 			blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}},
 		},
-		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},
+		{id: "details", title: "Details", blocks: []block{buildSummary(set, detailLineBuilders(set))}},
 		pathSection(set),
 		ninesSection(set),
 		yearlyModelSection(set),
@@ -80,7 +80,7 @@ func resultReport(set *result.Set) *document {
 			id:         "cause",
 			title:      "Root cause",
 			visibility: inPagesOnly,
-			blocks:     replaceText(useTerms, rootCauseBlocks(set)...),
+			blocks:     rootCauseBlocks(set),
 		},
 		furtherCausesSection(set),
 		lossSection(set),

@@ -7,11 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// shortCauseLineBuilders returns the functions that produce the causes and fixes of a short report, and of the first
+// shortCauseLineBuilders lists the functions that produce the causes and fixes of a short report, and of the first
 // screen of a page.
-func shortCauseLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, listRootCause, listMajorCauses}
-}
+var shortCauseLineBuilders = []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, listRootCause, listMajorCauses}
 
 // listRootCause returns the lines on the root cause and its best fix.
 func listRootCause(set *result.Set) []summaryLine {

@@ -23,9 +23,9 @@ func outcomeLineBuilders(set *result.Set, findings []finding) []summaryLineBuild
 		return slices.Concat(listLag(set, findings), listConsumers(set), listWriteStalls(set, findings))
 	}
 	return slices.Concat(
-		[]summaryLineBuilder{listYearlyDurability}, leadingFeatureLineBuilders(),
+		[]summaryLineBuilder{listYearlyDurability}, leadingFeatureLineBuilders,
 		[]summaryLineBuilder{listLosses, listTruncation, delays, listUncleanElections, summarizeDuplicates},
-		trailingFeatureLineBuilders(),
+		trailingFeatureLineBuilders,
 	)
 }
 

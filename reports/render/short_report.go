@@ -22,7 +22,7 @@ func shortReport(set *result.Set) *document {
 	d.qualifyVerdict(set)
 	d.sections = []section{
 		{title: "Objectives", blocks: []block{shortObjectiveOutcomes(set)}},
-		{blocks: []block{buildSummary(set, shortCauseLineBuilders())}},
+		{blocks: []block{buildSummary(set, shortCauseLineBuilders)}},
 		exactSection(set),
 		worstPathSection(set),
 		warningSection(slices.Concat(diag.Texts(set.WarningsWithoutCaveats()), yearlyWarnings(set)), nil),

@@ -46,7 +46,7 @@ func yearlyFootnote(set *result.Set) string {
 	if n := yearly.TruncatedAfterReading(); n > 0 {
 		uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" records deleted after being read")
 	}
-	for _, kind := range recordLossKinds()[1:] {
+	for _, kind := range recordLossKinds[1:] {
 		if n := yearly.MeanOrZero(kind.metricName); n >= 1.5 {
 			uncounted = append(uncounted, format.ApproximateQuantity(n, "records")+" "+kind.pluralDescription.String())
 		}

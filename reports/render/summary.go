@@ -16,10 +16,8 @@ import (
 // A summaryLineBuilder returns any number of summary lines about one aspect of a result.
 type summaryLineBuilder func(*result.Set) []summaryLine
 
-// causeLineBuilders returns the functions that produce the lines directly below the verdict.
-func causeLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
-}
+// causeLineBuilders lists the functions that produce the lines directly below the verdict.
+var causeLineBuilders = []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
 
 // detailLineBuilders returns the functions that produce the lines of the Details section, in output
 // order.
@@ -29,28 +27,24 @@ func detailLineBuilders(set *result.Set) []summaryLineBuilder {
 			summarizeYearlyModelResult, summarizeCompaction, summarizeTieredStorage, summarizeZoneLossAssumption,
 		}
 	}
-	return slices.Concat(leadingFeatureLineBuilders(), []summaryLineBuilder{
+	return slices.Concat(leadingFeatureLineBuilders, []summaryLineBuilder{
 		summarizeLosses, summarizeDuplicates, summarizeWriteStalls, summarizeUncleanElections, summarizeLag,
 		summarizeAutoscalers, summarizeConsumerCost,
-	}, trailingFeatureLineBuilders())
+	}, trailingFeatureLineBuilders)
 }
 
-// leadingFeatureLineBuilders returns the builders of the lines that precede the losses in short and in full reports.
+// leadingFeatureLineBuilders lists the builders of the lines that precede the losses in short and in full reports.
 // Each is about a feature that only some scenarios use.
-func leadingFeatureLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{
+var leadingFeatureLineBuilders = []summaryLineBuilder{
 		summarizeRegions, summarizeWindows, summarizeOperations, summarizeProduceRate, summarizeServiceRequests,
 		summarizeRollout,
 	}
-}
 
 // trailingFeatureLineBuilders is like leadingFeatureLineBuilders, for the last lines.
-func trailingFeatureLineBuilders() []summaryLineBuilder {
-	return []summaryLineBuilder{
+var trailingFeatureLineBuilders = []summaryLineBuilder{
 		summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
 		summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
 	}
-}
 
 // buildSummary returns the lines of all builders, or nil if no run finished.
 func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines summaryList) {
@@ -130,7 +124,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 func summarizeEachLoss(set *result.Set, formatQuantity func(value float64, unit string) string) []summaryLine {
 	generated := set.MeanOrZero(metricname.RecordsGenerated)
 	var lost []summaryLine
-	for _, l := range recordLossKinds() {
+	for _, l := range recordLossKinds {
 		m, found := set.Metric(l.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
@@ -162,7 +156,7 @@ func summarizeUnknownLoss(set *result.Set) []summaryLine {
 			{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning},
 		}
 	}
-	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil {
+	if o := set.FindOmission(result.LostRecordMetricNames...); o != nil {
 		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
 	}
 	return nil
@@ -230,18 +224,16 @@ func recordsAtRiskSuffix(set *result.Set) string {
 // A duplicateKind is a metric of duplicated records, and the verb that describes them.
 type duplicateKind struct{ metric, verb string }
 
-func duplicateKinds() []duplicateKind {
-	return []duplicateKind{
-		{metricname.RecordsDuplicatedProduced, "written"},
-		{metricname.RecordsDuplicatedConsumed, "processed"},
-	}
+var duplicateKinds = []duplicateKind{
+	{metricname.RecordsDuplicatedProduced, "written"},
+	{metricname.RecordsDuplicatedConsumed, "processed"},
 }
 
 // summarizeDuplicates returns a summary line with the number of records that were written or
 // processed more than once.
 func summarizeDuplicates(set *result.Set) []summaryLine {
 	var parts []string
-	for _, d := range duplicateKinds() {
+	for _, d := range duplicateKinds {
 		if n := set.MeanOrZero(d.metric); n > 0 {
 			count := withNoun(format.ApproximateQuantity(n, "records"), "record")
 			parts = append(parts, count+" "+d.verb+" twice"+perRunSuffix(set)+divideAmongGroups(set, d.metric))

@@ -41,8 +41,7 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	if coverage := set.Years.DescribeCoverage(); coverage != "" {
 		sentences = slices.Insert(sentences, 1, coverage)
 	}
-	useTerms := set.About.UseScenarioTerms()
-	return verdict{headline: useTerms(sentences[0]), details: useTerms(strings.Join(sentences[1:], " ")), style: s}
+	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
 }
 
 // addUnfailedObjectives adds the sentence on objectives of which none failed to the result of describeFindings. It
@@ -151,7 +150,7 @@ func areAboutLagOrLatency(objectives []result.ObjectiveResult) bool {
 // lostFraction returns the fraction of the generated records that were lost in any way.
 func lostFraction(set *result.Set) float64 {
 	lost := 0.0
-	for _, kind := range recordLossKinds() {
+	for _, kind := range recordLossKinds {
 		lost += set.MeanOrZero(kind.metricName)
 	}
 	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
@@ -227,7 +226,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
 	}
-	o := set.FindOmission(result.LostRecordMetricNames()...)
+	o := set.FindOmission(result.LostRecordMetricNames...)
 	if o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
 		caveat = len(findings)
 		findings = append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
@@ -284,7 +283,7 @@ func faultClause(set *result.Set, f *finding) string {
 	if !matters {
 		return ""
 	}
-	if present := fault.DescribeInPresent(); present != "" {
+	if present := fault.WithRackNoun(set.About.RackNoun()).DescribeInPresent(); present != "" {
 		return " when " + present
 	}
 	return ""

@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/internal/regex"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -31,7 +31,7 @@ type Options struct {
 	// ReadFile reads a file by the name that Reference returned.
 	ReadFile parse.ReadFile
 	// Cache saves work if several drafts have the same applications. It may be nil.
-	Cache *parse.ClientCache
+	Cache *ClientCache
 }
 
 // A Draft is a generated scenario.

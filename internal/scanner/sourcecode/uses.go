@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -269,7 +269,7 @@ func (s *search) acksName(l *library) string {
 
 // libraryOf returns the first client library that a file imports, or 0.
 func libraryOf(f *syntax.File) kafkaconfig.ClientLibrary {
-	all := libraries()
+	all := libraries
 	if i := slices.IndexFunc(all, func(l library) bool { return l.importOf(f) != "" }); i >= 0 {
 		return all[i].client
 	}

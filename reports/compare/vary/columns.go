@@ -19,7 +19,7 @@ const maxColumns, maxYearlyColumns = 7, 10
 func selectColumns(keys []string, runs []VariantRun) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
-		c := objectiveColumn(&runs[0].Spec.Objectives[i])
+		c := objectiveColumn(&runs[0].Spec.Objectives[i], runs[0].Set.ConsumerHoursUnit())
 		if !slices.ContainsFunc(columns, func(other Column) bool {
 			return other.Metric == c.Metric && other.Unit == c.Unit
 		}) {
@@ -48,7 +48,6 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	}
 	for i := range columns {
 		columns[i].setUnitFromMetric(runs)
-		columns[i].Title = strings.Replace(columns[i].Title, consumerHoursTitle, runs[0].Set.ConsumerHoursUnit(), 1)
 	}
 	return columns
 }
@@ -77,12 +76,13 @@ func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 
 // defaultColumns returns the columns that are useful for any scenario that has their metrics: window
 // results and rollouts with their costs, lost records, producer stalls, consumer lag and consumer cost.
-func defaultColumns() []Column {
+// hoursUnit is the title of consumers.time.
+func defaultColumns(hoursUnit string) []Column {
 	return []Column{
 		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
 		newMeanColumn(metricname.WindowsMissing, "missing window results"),
-		windowStateColumn(),
-		windowDelayColumn(),
+		windowStateColumn,
+		windowDelayColumn,
 		newMeanColumn(metricname.RequestsWrong, "wrong results"),
 		newMeanColumn(metricname.RolloutUsersAffected, "users affected"),
 		newMeanColumn(metricname.RolloutDetectionTime, "time to alarm"),
@@ -94,14 +94,14 @@ func defaultColumns() []Column {
 			Unit:    "records",
 			valueOf: totalLostRecords,
 		}),
-		silentlyLostColumn(),
-		rejectedRecordsColumn(),
+		silentlyLostColumn,
+		rejectedRecordsColumn,
 		newMeanColumn(metricname.ProduceRate, "throughput"),
 		newMeanColumn(metricname.ReassignTime, "reassignment"),
 		newMeanColumn(metricname.RestartTime, "restart"),
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
 		newMaxColumn(metricname.LagTime, "peak lag"),
-		newMeanColumn(metricname.ConsumersTime, consumerHoursTitle),
+		newMeanColumn(metricname.ConsumersTime, hoursUnit),
 		newMaxColumn(metricname.NodesWait, "node wait"),
 		newMeanColumn(metricname.NodesTime, "node-hours"),
 		newMeanColumn(metricname.Rebalances, "rebalances"),
@@ -109,39 +109,32 @@ func defaultColumns() []Column {
 	}
 }
 
-func windowStateColumn() Column { return newMeanColumn(metricname.WindowsState, "window state") }
+var windowStateColumn = newMeanColumn(metricname.WindowsState, "window state")
 
-func windowDelayColumn() Column { return newMedianColumn(metricname.WindowsDelay, "result delay") }
-
-// consumerHoursTitle is the title of consumers.time, unless the result counts pods.
-const consumerHoursTitle = "consumer-hours"
+var windowDelayColumn = newMedianColumn(metricname.WindowsDelay, "result delay")
 
 // totalLostColumnName names the column that sums silently lost and rejected records. It appears
 // only in the JSON output.
 const totalLostColumnName = "records.lost"
 
-func silentlyLostColumn() Column {
-	return Column{
-		Name:   "lost.in_silence",
-		Title:  "silently lost",
-		Metric: "lost.in_silence",
-		Unit:   "records",
-		valueOf: func(run *VariantRun) float64 {
-			return float64(lostRecordCountsOf(run).SilentlyLostRecords)
-		},
-	}
+var silentlyLostColumn = Column{
+	Name:   "lost.in_silence",
+	Title:  "silently lost",
+	Metric: "lost.in_silence",
+	Unit:   "records",
+	valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).SilentlyLostRecords)
+	},
 }
 
-func rejectedRecordsColumn() Column {
-	return Column{
-		Name:   "lost.seen_to_fail",
-		Title:  "rejected",
-		Metric: "lost.seen_to_fail",
-		Unit:   "records",
-		valueOf: func(run *VariantRun) float64 {
-			return float64(lostRecordCountsOf(run).RejectedRecords)
-		},
-	}
+var rejectedRecordsColumn = Column{
+	Name:   "lost.seen_to_fail",
+	Title:  "rejected",
+	Metric: "lost.seen_to_fail",
+	Unit:   "records",
+	valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).RejectedRecords)
+	},
 }
 
 // PriceColumnName and LatencyColumnName name two columns that are not simulated metrics: the monthly price,
@@ -151,33 +144,31 @@ const (
 	LatencyColumnName = "p99(quiet_produce_latency)"
 )
 
-// yearlyModelColumns returns the columns for results of the yearly model: durability, availability,
+// yearlyModelColumns lists the columns for results of the yearly model: durability, availability,
 // latency and cost.
-func yearlyModelColumns() []Column {
-	return []Column{
-		silentlyLostColumn(),
-		rejectedRecordsColumn(),
-		{
-			Name:    PriceColumnName,
-			Title:   "monthly price",
-			Metric:  PriceColumnName,
-			Unit:    "USD",
-			valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
+var yearlyModelColumns = []Column{
+	silentlyLostColumn,
+	rejectedRecordsColumn,
+	{
+		Name:    PriceColumnName,
+		Title:   "monthly price",
+		Metric:  PriceColumnName,
+		Unit:    "USD",
+		valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
+	},
+	newMaxColumn(metricname.ProduceStall, "longest stall"),
+	newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
+	{
+		Name:   LatencyColumnName,
+		Title:  "p99 latency",
+		Metric: "years.quiet_produce_latency",
+		Unit:   "s",
+		valueOf: func(run *VariantRun) float64 {
+			return nanIfZero(run.Set.Years.Latency.P99)
 		},
-		newMaxColumn(metricname.ProduceStall, "longest stall"),
-		newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
-		{
-			Name:   LatencyColumnName,
-			Title:  "p99 latency",
-			Metric: "years.quiet_produce_latency",
-			Unit:   "s",
-			valueOf: func(run *VariantRun) float64 {
-				return nanIfZero(run.Set.Years.Latency.P99)
-			},
-		},
-		newMeanColumn(metricname.ProduceAvailability, "write availability"),
-		newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
-	}
+	},
+	newMeanColumn(metricname.ProduceAvailability, "write availability"),
+	newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
 }
 
 // nanIfZero returns NaN if x is 0, and x otherwise. It is for values in which 0 means unknown.
@@ -191,19 +182,20 @@ func nanIfZero(x float64) float64 {
 // candidateColumns returns the columns that may be shown for the runs, in order of priority, and
 // the maximum number to show.
 func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
+	hoursUnit := runs[0].Set.ConsumerHoursUnit()
 	switch {
 	case runs[0].Set.Years != nil:
-		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
+		return slices.Concat(yearlyModelColumns, defaultColumns(hoursUnit)), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
 		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")},
-			defaultColumns()...), maxColumns
+			defaultColumns(hoursUnit)...), maxColumns
 	}
-	return defaultColumns(), maxColumns
+	return defaultColumns(hoursUnit), maxColumns
 }
 
 func totalLostRecords(run *VariantRun) float64 {
 	sum := 0.0
-	for _, name := range result.LostRecordMetricNames() {
+	for _, name := range result.LostRecordMetricNames {
 		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
 			sum += m.Mean
 		}
@@ -263,11 +255,11 @@ func newMeanColumn(metric, title string) Column {
 }
 
 // objectiveColumn returns a column with the observed value of an objective.
-func objectiveColumn(o *scenario.Objective) Column {
+func objectiveColumn(o *scenario.Objective, hoursUnit string) Column {
 	name := objectiveStatistic(o)
 	c := Column{
 		Name:              name,
-		Title:             columnTitle(name),
+		Title:             columnTitle(name, hoursUnit),
 		Metric:            o.Metric,
 		IsUsedByObjective: true,
 		valueOf: func(run *VariantRun) float64 {
@@ -296,8 +288,8 @@ func objectiveStatistic(o *scenario.Objective) string {
 }
 
 // columnTitle returns the human-readable heading for a column name.
-func columnTitle(name string) string {
-	for _, c := range slices.Concat(defaultColumns(), yearlyModelColumns()) {
+func columnTitle(name, hoursUnit string) string {
+	for _, c := range slices.Concat(defaultColumns(hoursUnit), yearlyModelColumns) {
 		if c.Name == name {
 			return c.Title
 		}
@@ -318,6 +310,6 @@ func columnTitle(name string) string {
 		metricname.RequestsWrong, "wrong results",
 		metricname.ProduceStall, "stall", metricname.LagTime, "lag", metricname.ViewAge, "staleness",
 		metricname.ReassignTime, "reassignment", metricname.RestartTime, "restart",
-		metricname.ConsumersTime, consumerHoursTitle, metricname.NodesTime, "node-hours", "(", " ", ")", "", "{", " {",
+		metricname.ConsumersTime, hoursUnit, metricname.NodesTime, "node-hours", "(", " ", ")", "", "{", " {",
 	).Replace(name)
 }
