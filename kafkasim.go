@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
@@ -46,6 +47,12 @@ type Options struct {
 
 	// SkipSearch keeps the root cause, but skips the runs that test its faults and fixes.
 	SkipSearch bool
+	// Analyses lists further analyses to run even if no objective needs them.
+	Analyses []scenario.Analysis
+	// SkipAnalyses runs no further analysis, so the objectives that need one have no data.
+	SkipAnalyses bool
+	// AnalysisSimulator, if set, replaces models.Simulate in the further analyses.
+	AnalysisSimulator models.Simulator
 	// Cache, if set, lets several calls of Run reuse each other's incident simulations.
 	Cache *models.Cache
 	// Simulator, if set, is called once instead of models.Simulate.
@@ -59,6 +66,9 @@ type Options struct {
 // that precision is reached or max_time has elapsed. A failed objective is not an error: its
 // verdict is in the result.
 //
+// If an objective has the label period=year, Run also simulates a year of random faults, and stores it
+// in the result's Yearly field.
+//
 // The spec must come from [Load] and must not be modified. Pass overrides to Load instead.
 //
 // If ctx is done or a run fails, Run returns the error along with the result of the runs that had
@@ -68,6 +78,11 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return nil, errors.New("the scenario is nil or was not parsed; read one with Load")
 	}
 	o = o.withDefaults()
+	if !o.SkipAnalyses {
+		if err := analyses.Check(spec, o.Analyses...); err != nil {
+			return nil, err
+		}
+	}
 	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache, SkipSearch: o.SkipSearch}
 	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
@@ -77,7 +92,16 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return set, err
 	}
 	o.Replayer.Results = set
-	objectives.Evaluate(set, spec)
+	if err != nil || o.SkipAnalyses {
+		objectives.Evaluate(set, spec)
+	} else {
+		err = analyses.Add(ctx, spec, set, analyses.Options{
+			Requested: o.Analyses,
+			Simulator: o.AnalysisSimulator,
+			Model:     models.Options{Workers: o.Workers, Version: Version, Cache: o.Cache},
+			SkipCause: o.SkipCause,
+		})
+	}
 	if err != nil {
 		return set, err
 	}
@@ -111,6 +135,9 @@ func (o Options) withDefaults() Options {
 	}
 	if o.Simulator == nil {
 		o.Simulator = models.Simulate
+	}
+	if o.AnalysisSimulator == nil {
+		o.AnalysisSimulator = models.Simulate
 	}
 	if o.Replayer == nil {
 		o.Replayer = &replay.Replayer{}

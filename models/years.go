@@ -104,7 +104,7 @@ func simulateYearlyModelWithSamples(
 	sampleCount int,
 ) (*result.Set, error) {
 	const shareOfStudy = 0.9 // The sensitivity analysis reuses most of its incidents.
-	ctx = progress.BeginPhase(ctx, simulationPhase)
+	ctx = progress.BeginPhase(ctx, "simulating years")
 	study, err := newYearlyStudy(progress.Part(ctx, shareOfStudy), spec, options, sampleCount, nil)
 	if err != nil {
 		return nil, err

@@ -13,8 +13,8 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -179,7 +179,9 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		}
 		if side.spec != nil {
 			side.Files = side.spec.Files
-			objectives.Evaluate(side.Set, side.spec)
+			if err := s.addComparedAnalyses(ctx, side, sides, o); err != nil {
+				return err
+			}
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
@@ -251,10 +253,14 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
 }
 
-// checkModelSupport returns an error if the given model cannot simulate one of the specs.
-func checkModelSupport(specs []*scenario.Spec, model string) error {
+// checkModelSupport returns an error if the given model cannot simulate one of the specs, or if one of
+// their further analyses cannot run.
+func checkModelSupport(specs []*scenario.Spec, model string, requested ...scenario.Analysis) error {
 	for _, spec := range specs {
 		if _, err := models.ChooseModel(spec, model); err != nil {
+			return &exitError{exitInvalidInput, err}
+		}
+		if err := analyses.Check(spec, requested...); err != nil {
 			return &exitError{exitInvalidInput, err}
 		}
 	}

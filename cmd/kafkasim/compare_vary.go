@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -270,7 +269,7 @@ func (s *session) parseScenarioVariants(
 		if len(problems) == 0 {
 			err := o.yearsToSimulate.applyToSpec(&spec)
 			if err == nil {
-				_, err = models.ChooseModel(spec, o.modelName)
+				err = checkModelSupport([]*scenario.Spec{spec}, o.modelName)
 			}
 			if err != nil {
 				messages[i] = err.Error() + "\n"

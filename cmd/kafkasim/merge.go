@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -70,7 +72,12 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	}
 	models.MarkExceededQuotas(set, spec)
 	models.MarkHardwareGuess(set, spec)
-	objectives.Evaluate(set, spec)
+	addAnalyses := func(ctx context.Context) error {
+		return analyses.Add(ctx, spec, set, s.analysisOptions(runtime.GOMAXPROCS(0)))
+	}
+	if err := s.showLaterPhases(ctx, spec, o.quiet, addAnalyses); err != nil {
+		return err
+	}
 	replayer := replay.Replayer{
 		Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
 	}

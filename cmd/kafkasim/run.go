@@ -135,10 +135,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err := o.yearsToSimulate.applyToSpecs(specs); err != nil {
 		return err
 	}
-	if err := checkModelSupport(specs, o.modelName); err != nil {
-		return err
-	}
-	if err := checkNinesSupport(specs, &o); err != nil {
+	if err := checkModelSupport(specs, o.modelName, o.requestedAnalyses()...); err != nil {
 		return err
 	}
 	s.warnIfRunCountChoosesModel(specs, &o)
@@ -208,6 +205,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	var replayer replay.Replayer
 	options := kafkasim.Options{
 		Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay(),
+		Analyses: o.requestedAnalyses(),
 	}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
@@ -218,8 +216,11 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
 	var additionError error // The result is written even if an addition does not finish.
-	if !interrupted {
-		additionError = s.addRequestedResults(ctx, spec, set, &o)
+	if !interrupted && o.isExact {
+		additionError = s.addExactWindows(ctx, spec, set, &o)
+	}
+	if !interrupted && o.addsNines {
+		s.noteUnusedNinesFlag(set)
 	}
 	if err := s.writeRunOutputs(set, &o, out); err != nil || additionError != nil {
 		return exitRuntimeError, cmp.Or(err, additionError)
@@ -234,22 +235,6 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		}
 	}
 	return objectives.ExitCode(set.Objectives), nil
-}
-
-// addRequestedResults runs the further simulations of --exact and --nines.
-func (s *session) addRequestedResults(
-	ctx context.Context,
-	spec *scenario.Spec,
-	set *result.Set,
-	o *runOptions,
-) (err error) {
-	if o.isExact {
-		err = s.addExactWindows(ctx, spec, set, o)
-	}
-	if o.addsNines && err == nil {
-		err = s.addNines(ctx, spec, set, o)
-	}
-	return err
 }
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {

@@ -25,6 +25,7 @@ func (s *session) simulateWithProgress(
 	o.Alerts = loadAlerts
 	o.Cache = &s.incidentCache
 	o.SkipSearch = s.skipSearch
+	o.AnalysisSimulator = s.simulate
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.SamplingProgress = p.setIncidentProgress
 		if adjust != nil {

@@ -18,7 +18,8 @@ func faultIndependentObjectives(spec *scenario.Spec) []string {
 		o := &spec.Objectives[i]
 		name, _ := result.SplitMetricName(o.Metric)
 		m, known := scenario.MetricByName(name)
-		if known && isRecordIntegrityMetric(name) && objectiveRequiresGoodOutcome(o, m.Direction) {
+		if known && scenario.IsOfOwnRuns(o.Metric) && isRecordIntegrityMetric(name) &&
+			objectiveRequiresGoodOutcome(o, m.Direction) {
 			kept = append(kept, strconv.Quote(o.Expression))
 		}
 	}

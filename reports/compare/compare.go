@@ -42,7 +42,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)
-	if len(chosen) == 0 && len(o.MetricPatterns) > 0 {
+	furtherRows := p.rowsOfFurtherAnalyses(&o)
+	if len(chosen)+len(furtherRows) == 0 && len(o.MetricPatterns) > 0 {
 		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them",
 			ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
@@ -84,8 +85,11 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		c.testTotalLoss(rows)
 	}
 	c.addWarnings(&p, rows)
+	for _, r := range furtherRows {
+		c.Rows = append(c.Rows, r.Row)
+	}
 	if o.FailOnRegression {
-		c.checkRegressions(rows, o.TolerancePercent)
+		c.checkRegressions(slices.Concat(rows, furtherRows), o.TolerancePercent)
 	}
 	return c, nil
 }
@@ -96,7 +100,7 @@ func (in *Input) toResultDescription() ResultDescription {
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
 		About: &s.About, Alerts: s.Alerts, Objectives: s.Objectives, ConsumerHoursUnit: s.ConsumerHoursUnit(),
-		Years: s.Years,
+		Years: cmp.Or(s.Yearly, s).Years,
 	}
 }
 

@@ -55,7 +55,11 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 		if r.betterDirection == scenario.NoDirection || r.DuplicateOf != "" || r.unlabeledMetricName == ungatedMetric {
 			continue
 		}
-		hasEnoughRuns = hasEnoughRuns || r.minAttainablePValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
+		// The many runs of a year do not make up for too few runs of the scenario itself, whose rows come first.
+		if scenario.IsOfOwnRuns(r.Metric) == scenario.IsOfOwnRuns(rows[0].Metric) {
+			hasEnoughRuns = hasEnoughRuns ||
+				r.minAttainablePValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
+		}
 		if r.Verdict == Worse && 100*r.relativeRegression() > percent {
 			c.Rows[i].IsRegression = true
 			g.Regressions = append(g.Regressions, r.Title())

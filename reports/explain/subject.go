@@ -90,9 +90,11 @@ func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
 func objectivesBeyondLimit(set *result.Set) (indexes []int) {
 	var inconclusive []int
 	for i := range set.Objectives {
-		if o := &set.Objectives[i]; o.IsMissed() {
+		switch o := &set.Objectives[i]; {
+		case !scenario.IsOfOwnRuns(o.Metric): // The result of its analysis has the cause.
+		case o.IsMissed():
 			indexes = append(indexes, i)
-		} else if o.IsBeyondLimit() {
+		case o.IsBeyondLimit():
 			inconclusive = append(inconclusive, i)
 		}
 	}

@@ -23,7 +23,7 @@ const (
 	maxInFlight = "max.in.flight.requests.per.connection"
 
 	retriesDuplicate = "slow requests time out and are retried, which can cause duplicates without idempotence"
-	waitsForReplicas = "each acknowledgement waits for the slowest in-sync replica"
+	waitsForReplicas = "a failed follower stalls writes too, and each write waits for the slowest in-sync replica"
 	largerBuffer     = "more memory per instance, and more records to lose if the producer crashes"
 )
 

@@ -38,20 +38,54 @@ import (
 )
 
 // Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
-// It stores the verdicts in the result's Objectives field and returns them.
+// Each is judged on the result of its analysis. Evaluate stores the verdicts in the result's
+// Objectives field and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	ev := objectiveEvaluator{
-		results: set, ignoreMinRunCount: set.Origin == result.Measured, approximations: set.Approximations,
-	}
-	set.Objectives = ev.evaluateAll(spec, spec.Objectives)
-	guesses := spec.DecisiveGuesses()
-	for i := range set.Objectives {
-		withholdGuessedPass(&set.Objectives[i], guesses)
-		withholdOnDefaultHardware(&set.Objectives[i], set.HardwareGuess)
-		withholdAboveQuota(&set.Objectives[i], set)
-		addLatencyCaveat(&set.Objectives[i], &spec.Objectives[i], set, spec)
+	set.Objectives = make([]result.ObjectiveResult, len(spec.Objectives))
+	judges := map[scenario.Analysis]judge{}
+	for i, o := range spec.Objectives {
+		analysis, name := scenario.AnalysisOf(o.Metric)
+		if judges[analysis] == nil {
+			judges[analysis] = newJudge(set, spec, analysis)
+		}
+		o.Metric = name
+		verdict := judges[analysis](&o)
+		verdict.Metric = analysis.Label(verdict.Metric)
+		if analysis == scenario.OwnRuns {
+			addPeriodOfNines(&verdict, &o, set, spec)
+		}
+		set.Objectives[i] = verdict
 	}
 	return set.Objectives
+}
+
+// A judge returns the verdict on an objective, whose metric has no label of an analysis.
+type judge func(*scenario.Objective) result.ObjectiveResult
+
+// newJudge returns the judge for the objectives of one analysis of a scenario.
+func newJudge(whole *result.Set, spec *scenario.Spec, analysis scenario.Analysis) judge {
+	set := whole.OfAnalysis(analysis)
+	if set == nil || (set == whole && !spec.IsAnalysis(analysis)) {
+		return func(o *scenario.Objective) result.ObjectiveResult {
+			return objectiveOutcome{reason: describeMissingYear(whole)}.toResult(o, "")
+		}
+	}
+	spec = spec.ForAnalysis(analysis)
+	ev := objectiveEvaluator{
+		results:           set,
+		ignoreMinRunCount: set.Origin == result.Measured,
+		approximations:    set.Approximations,
+		trafficCoverage:   new(newTrafficCoverage(set, spec)),
+	}
+	guesses := spec.DecisiveGuesses()
+	return func(o *scenario.Objective) result.ObjectiveResult {
+		verdict := ev.evaluate(o)
+		withholdGuessedPass(&verdict, guesses)
+		withholdOnDefaultHardware(&verdict, set.HardwareGuess)
+		withholdAboveQuota(&verdict, set)
+		addLatencyCaveat(&verdict, o, set, spec)
+		return verdict
+	}
 }
 
 // EvaluateExpectations evaluates a scenario's expectations: checks that its author wrote to verify
@@ -59,23 +93,18 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 // expectation passes if it holds in every run, however few runs there are, and needs no margin for
 // approximations.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	ev := objectiveEvaluator{results: set, ignoreMinRunCount: true}
-	return ev.evaluateAll(spec, spec.Expectations)
+	ev := objectiveEvaluator{results: set, ignoreMinRunCount: true, trafficCoverage: new(newTrafficCoverage(set, spec))}
+	verdicts := make([]result.ObjectiveResult, len(spec.Expectations))
+	for i := range spec.Expectations {
+		verdicts[i] = ev.evaluate(&spec.Expectations[i])
+	}
+	return verdicts
 }
 
-func (ev *objectiveEvaluator) evaluateAll(
-	spec *scenario.Spec,
-	objectives []scenario.Objective,
-) []result.ObjectiveResult {
-	results := make([]result.ObjectiveResult, 0, len(objectives))
-	covered := newTrafficCoverage(ev.results, spec)
-	for i := range objectives {
-		own := *ev
-		own.trafficCoverage = &covered
-		own.objective = &objectives[i]
-		results = append(results, own.withholdLagOfStrandedGroups(evaluateObjective(&own)))
-	}
-	return results
+func (ev *objectiveEvaluator) evaluate(o *scenario.Objective) result.ObjectiveResult {
+	own := *ev
+	own.objective = o
+	return own.withholdLagOfStrandedGroups(evaluateObjective(&own))
 }
 
 // Exit codes of a run with objectives (docs/contract.md).

@@ -5,12 +5,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A sharedObjective is an objective that both compared results have, with its two verdicts.
 type sharedObjective struct {
-	expression string
-	inA, inB   result.Verdict
+	expression          string
+	inA, inB            result.Verdict
+	isOfFurtherAnalysis bool
 }
 
 func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
@@ -19,7 +21,9 @@ func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
 			return b.Expression == a.Expression
 		})
 		if i >= 0 {
-			all = append(all, sharedObjective{a.Expression, a.Verdict, c.B.Objectives[i].Verdict})
+			all = append(all, sharedObjective{
+				a.Expression, a.Verdict, c.B.Objectives[i].Verdict, !scenario.IsOfOwnRuns(a.Metric),
+			})
 		}
 	}
 	return all
@@ -59,7 +63,8 @@ func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTo
 	return sentences, false
 }
 
-// summarizeComparedObjectives returns a line for each shared objective that either result fails.
+// summarizeComparedObjectives returns a line for each shared objective that either result fails, or
+// that the compared runs do not answer.
 func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
 	verbs := map[result.Verdict]string{
 		result.Pass:         "passes",
@@ -68,7 +73,7 @@ func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
 		result.NoData:       "has no data",
 	}
 	for _, o := range sharedObjectives(c) {
-		if o.inA == result.Fail || o.inB == result.Fail {
+		if o.inA == result.Fail || o.inB == result.Fail || o.isOfFurtherAnalysis {
 			lines = append(lines, summaryLine{
 				label: "Objective", text: o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B",
 			})

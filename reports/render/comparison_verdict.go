@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -40,6 +41,9 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 		{metricname.RequestsDropped, "value", "dropped requests"},
 		{metricname.RequestsFailed, "value", "failed requests"},
 	}, losses, []keyComparisonMetric{
+		{scenario.OneYear.Label(metricname.DurabilityAckedNines), "value", "nines per year"},
+		{scenario.OneYear.Label(metricname.DurabilityEndToEndNines), "value", "end-to-end nines per year"},
+		{scenario.OneYear.Label(metricname.RecordsLostAcked), "value", "acknowledged records lost per year"},
 		{metricname.RolloutUsersAffected, "value", "users affected"},
 		{metricname.RolloutDetectionTime, "value", "time to alarm"},
 		{metricname.RolloutShadowOverhead, "value", "cost of shadowing"},
@@ -63,6 +67,7 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 		{metricname.NetworkCrossZone, "value", "cross-zone traffic"},
 		{metricname.DeliveryLatency, "p50", "median end-to-end latency"},
 		{metricname.ConsumersTime, "value", consumerHours},
+		{metricname.Rebalances, "value", "rebalances"},
 		{metricname.NodesWait, "value", "longest wait for a node"},
 		{metricname.NodesTime, "value", "node-hours"},
 	})
@@ -91,7 +96,8 @@ func keyRows(c *compare.Comparison) (rows []difference) {
 
 // isSmallSideEffect reports whether a metric that almost any change affects differs by less than 10 %.
 func isSmallSideEffect(r *compare.Row) bool {
-	return (r.Metric == metricname.NetworkCrossZone || r.Metric == metricname.DeliveryLatency) &&
+	return (r.Metric == metricname.NetworkCrossZone || r.Metric == metricname.DeliveryLatency ||
+		r.Metric == metricname.Rebalances) &&
 		!difference{Row: r}.differsByFactor(1.1)
 }
 

@@ -92,7 +92,8 @@ func withFailedObjectivesFirst(set *result.Set, groups [][]string) [][]string {
 
 func failsObjective(set *result.Set, metric string) bool {
 	return slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.IsBeyondLimit() && explain.AffectsObjective(metric, o.Metric)
+		source, name := set.Source(o.Metric)
+		return source == set && o.IsBeyondLimit() && explain.AffectsObjective(metric, name)
 	})
 }
 

@@ -143,7 +143,7 @@ func LimitOf(o *scenario.Objective) (Limit, bool) {
 	}
 	isUpperBound := op == scenario.OpLess || op == scenario.OpLessEqual || (op == scenario.OpEqual && value == 0)
 	switch {
-	case o.Alert != nil:
+	case o.Alert != nil, !scenario.IsOfOwnRuns(o.Metric):
 		return l, false
 	case isUpperBound:
 	case definition.Unit == "ratio":

@@ -47,6 +47,7 @@ type rawScenario struct {
 	services                       yamlValue[[]namedValue[rawService]]
 	requestSources                 yamlValue[[]yamlValue[rawRequestSource]]
 	faults                         yamlValue[[]yamlValue[rawFault]]
+	year                           yamlValue[rawYear]
 	objectives, expectations       yamlValue[[]yamlValue[string]]
 	alertRuleFiles                 yamlValue[[]yamlValue[string]]
 	scrapeConfig                   yamlValue[rawScrapeConfig]
@@ -138,6 +139,12 @@ func scenarioSchema(f *rawScenario) mapSchema {
 				faultDecoder).withExample("[{at: 30 s, kind: broker_crash, target: broker 1}]"),
 		},
 		{
+			"year",
+			"the year on which objectives with the label period=year are judged, such as {faults: [{fleet: aws_ebs}]}",
+			false,
+			mapDecoder(&f.year, yearSchema),
+		},
+		{
 			"alerts",
 			"Prometheus rule files to evaluate in each run, such as [rules.yaml]",
 			false,
@@ -151,7 +158,7 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		},
 		{
 			"objectives",
-			"conditions that must hold, such as durability.acked.nines >= 5",
+			"conditions that must hold, such as durability.acked.nines{period=year} >= 5",
 			false,
 			listDecoder(&f.objectives, maxListEntries, stringDecoder),
 		},
@@ -162,6 +169,26 @@ func scenarioSchema(f *rawScenario) mapSchema {
 			listDecoder(&f.expectations, maxListEntries, stringDecoder),
 		},
 	}}
+}
+
+type rawYear struct {
+	faults yamlValue[[]yamlValue[rawFault]]
+}
+
+func yearSchema(f *rawYear) mapSchema {
+	faults := listDecoder(&f.faults, maxListEntries, func(fault *yamlValue[rawFault]) decoder {
+		d := faultDecoder(fault)
+		// The keys are documented once, under the scenario's own faults.
+		d.schema = func() *jsonSchema { return &jsonSchema{Type: "object"} }
+		return d
+	})
+	return mapSchema{"year", []mapField{{
+		"faults",
+		"the fleet and the random faults of the year, written like the entries of faults (default: the scenario's " +
+			"random faults, or else the fleet of its hardware)",
+		true,
+		faults.withExample("[{fleet: aws_ebs}]"),
+	}}}
 }
 
 type rawPrecisionTarget struct {

@@ -73,6 +73,7 @@ func (s *resolver) resolve() {
 	s.resolveFaults()
 	s.checkTieredTopics()
 	s.resolveLinks()
+	s.resolveYear()
 	s.resolveAlerts()
 	s.resolveObjectives()
 }
@@ -100,6 +101,9 @@ func (s *resolver) resolvePrecision() {
 	}
 	if f.val.metric.valid {
 		ref, err := s.parseMetricRef(f.val.metric.val)
+		if err == nil && !scenario.IsOfOwnRuns(ref.canonicalText) {
+			err = errors.New("precision applies to the scenario's own runs; remove period=year, and run with --years 1")
+		}
 		if err != nil {
 			s.errorf(f.val.metric.node.Position, "metric: %v", err)
 		}

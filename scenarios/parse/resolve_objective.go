@@ -396,11 +396,14 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		case !ok || name == "":
 			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}",
 				quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
-		case !slices.Contains(ref.metric.AllowedLabels, label):
+		case label != scenario.PeriodLabel && !slices.Contains(ref.metric.AllowedLabels, label):
 			return ref, fmt.Errorf("%s has no label %s; %s",
 				ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "labels"))
 		case values[label] != "":
 			return ref, fmt.Errorf("the label %s appears twice; keep one", label)
+		case label == scenario.PeriodLabel:
+			values[label] = name
+			continue
 		}
 		if !s.hasLabelValue(label, name) && s.invalidNames[name] {
 			return ref, errAlreadyReported
@@ -424,8 +427,12 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		return ref, fmt.Errorf("%s accepts only one label besides cluster; keep one of %s",
 			ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
-	ref.canonicalText = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
-	return ref, nil
+	if len(parts) > 0 {
+		ref.canonicalText += "{" + strings.Join(parts, ",") + "}"
+	}
+	analysis, err := parsePeriod(&ref.metric, values[scenario.PeriodLabel])
+	ref.canonicalText = analysis.Label(ref.canonicalText)
+	return ref, err
 }
 
 // hasLabelValue reports whether the scenario contains the topic, group or other entity that a label

@@ -71,7 +71,8 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 		}
 	}
 	for i := range s.spec.Objectives {
-		name, labels, _ := strings.Cut(s.spec.Objectives[i].Metric, "{")
+		_, metric := scenario.AnalysisOf(s.spec.Objectives[i].Metric)
+		name, labels, _ := strings.Cut(metric, "{")
 		switch name {
 		case metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 			metricname.LossProbability, metricname.LossBoundAcked:

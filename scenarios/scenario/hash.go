@@ -27,6 +27,7 @@ func (s *Spec) ComputeHash() string {
 	for i := range canonical.Faults {
 		canonical.Faults[i].Line = 0
 	}
+	canonical.YearFaults = s.YearFaults.withoutLines()
 	canonical.Clusters, canonical.Topics = s.canonicalClustersAndTopics()
 	canonical.Producers = slices.Clone(s.Producers)
 	for i := range canonical.Producers {

@@ -16,7 +16,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
-	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Spec is one scenario, complete and valid.
@@ -47,6 +46,7 @@ type Spec struct {
 	Services     []Service       `json:",omitempty"`
 	Requests     []RequestSource `json:",omitempty"`
 	Faults       []Fault
+	YearFaults   *YearFaults `json:",omitempty"` // nil without the key year
 	Objectives   []Objective
 	Expectations []Objective `json:"-"` // conditions that the scenario's author expects to hold; only tests check them
 	Alerts       []RuleFile  `json:",omitempty"`
@@ -157,34 +157,6 @@ func (s *Spec) Caveats() []diag.Warning {
 		}
 	}
 	return all
-}
-
-// minYearlyModelRuns is the minimum number of runs, each with its own seed, of the yearly model.
-// The runs are very cheap, and many are needed to distinguish a bad year from a typical one.
-const minYearlyModelRuns = 200
-
-// ExtendedToYears returns the scenario extended to n years of 8,760 hours with unchanged load. It
-// keeps the scenario's random faults. If there are none, it adds the default failure preset for the
-// scenario's hardware. Faults with a fixed time are dropped with a warning.
-func (s *Spec) ExtendedToYears(n int) *Spec {
-	yearly := *s
-	yearly.Duration = time.Duration(n) * 8760 * time.Hour
-	yearly.Replications = max(s.Replications, minYearlyModelRuns)
-	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
-	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool {
-		// The yearly model always fills the logs.
-		return p.Kind == diag.RareRandomFault || p.Kind == diag.LogsStartEmpty
-	})
-	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
-		yearly.Warnings = append(yearly.Warnings, Problem{
-			Kind: diag.ScheduledFaultsIgnored,
-			Message: format.Count(dropped, "fault") +
-				" with a fixed start time ignored, because a simulation over years uses only random faults",
-		})
-	}
-	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings()...)
-	yearly.SHA256 = yearly.ComputeHash()
-	return yearly.WithDefaultFailurePreset()
 }
 
 // HasFaultOfKind reports whether any fault has one of the given kinds.

@@ -262,7 +262,7 @@ func Requests(spec *scenario.Spec, metric string) (all []Request) {
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		switch base, _, _ := strings.Cut(o.Metric, "{"); {
-		case base != metric, base == metricname.LagTime && StatisticOf(o) == Max:
+		case base != metric, !scenario.IsOfOwnRuns(o.Metric), base == metricname.LagTime && StatisticOf(o) == Max:
 		case o.Metric == metricname.LagTime:
 			for g := range spec.Groups {
 				add(o.Metric+metricname.OfGroup(spec.Groups[g].Name), StatisticOf(o))

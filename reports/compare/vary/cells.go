@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -83,8 +84,10 @@ func (t *Table) DescribeLossColumns() string {
 
 // RecordCountPeriod returns the period to which record counts refer: "per run", "per year" or a
 // phrase such as "in 10 years".
-func (t *Table) RecordCountPeriod() string {
-	y := t.Runs[0].Set.Years
+func (t *Table) RecordCountPeriod() string { return describePeriod(t.Runs[0].Set) }
+
+func describePeriod(set *result.Set) string {
+	y := set.Years
 	switch {
 	case y == nil:
 		return "per run"
@@ -107,7 +110,7 @@ func (t *Table) FormatCell(row, column int) string {
 // IsLowerBound reports whether the value in a row and column is only a lower bound. An objective that
 // was proved from the configuration has no value, and so no bound.
 func (t *Table) IsLowerBound(row, column int) bool {
-	m, found := t.Runs[row].Set.Metric(t.Columns[column].Metric)
+	m, found := t.Runs[row].Set.SourceMetric(t.Columns[column].Metric)
 	return found && m.Bound && !math.IsNaN(float64(t.Rows[row].ColumnValues[column]))
 }
 

@@ -31,6 +31,9 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	if variesProtocolOrClient(keys) && len(runs[0].Spec.Groups) > 0 && runs[0].Set.Years == nil {
 		candidates = withConsumptionColumns(candidates, keys, runs[0].Spec)
 	}
+	if variesGroupSize(keys) && runs[0].Set.Years == nil {
+		candidates = slices.Concat(scalingColumns(runs[0].Set.ConsumerHoursUnit()), candidates)
+	}
 	for _, c := range candidates {
 		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
 		isRelevant := slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) >= c.minValueToShow })
@@ -48,14 +51,22 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	}
 	for i := range columns {
 		columns[i].setUnitFromMetric(runs)
+		columns[i].addPeriodToTitle(runs[0].Set)
 	}
 	return columns
+}
+
+// addPeriodToTitle states the period of nines, and of a figure that does not come from the scenario's own runs.
+func (c *Column) addPeriodToTitle(set *result.Set) {
+	if source, _ := set.Source(c.Metric); source != set || c.Unit == "nines" {
+		c.Title += " " + describePeriod(source)
+	}
 }
 
 // setUnitFromMetric sets a column's unit from its metric if the column has none.
 func (c *Column) setUnitFromMetric(runs []VariantRun) {
 	for k := range runs {
-		if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
+		if m, found := runs[k].Set.SourceMetric(c.Metric); found && c.Unit == "" {
 			c.Unit = m.Unit
 		}
 	}
@@ -162,7 +173,7 @@ func yearlyModelColumns() []Column {
 			valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) },
 		},
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
-		newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
+		newMeanColumn(metricname.DurabilityAckedNines, "nines"),
 		{
 			Name:   LatencyColumnName,
 			Title:  "p99 latency",
@@ -265,7 +276,7 @@ func objectiveColumn(o *scenario.Objective, hoursUnit string) Column {
 	name := objectiveStatistic(o)
 	c := Column{
 		Name:              name,
-		Title:             columnTitle(name, hoursUnit),
+		Title:             objectiveColumnTitle(o, hoursUnit),
 		Metric:            o.Metric,
 		IsUsedByObjective: true,
 		valueOf: func(run *VariantRun) float64 {
@@ -291,6 +302,16 @@ func objectiveStatistic(o *scenario.Objective) string {
 	}
 	call, _, _ := strings.Cut(o.Expression, ")")
 	return call + ")"
+}
+
+// objectiveColumnTitle returns the heading of an objective's column, without the label of its analysis.
+func objectiveColumnTitle(o *scenario.Objective, hoursUnit string) string {
+	name := objectiveStatistic(o)
+	analysis, metric := scenario.AnalysisOf(o.Metric)
+	if analysis != scenario.OwnRuns {
+		name = strings.Replace(name, o.Metric, metric, 1)
+	}
+	return columnTitle(name, hoursUnit)
 }
 
 // columnTitle returns the human-readable heading for a column name.

@@ -17,11 +17,10 @@ func variesProtocolOrClient(keys []string) bool {
 	})
 }
 
-// consumptionColumns returns the columns of such a comparison. They are shown even if all variants
-// have the same value, because "no difference" is part of the answer.
+// consumptionColumns returns the columns of such a comparison.
 func consumptionColumns() []Column {
-	columns := []Column{
-		{
+	return alwaysShown(
+		Column{
 			Name:    deliveryRateColumnName,
 			Title:   "throughput (records/s)",
 			Metric:  deliveryRateColumnName,
@@ -31,12 +30,7 @@ func consumptionColumns() []Column {
 		newMaxColumn(metricname.LagTime, "peak lag"),
 		newMeanColumn(metricname.RecordsDuplicatedConsumed, "processed twice"),
 		newMeanColumn(metricname.RecordsOutOfOrder, "out of order"),
-	}
-	for i := range columns {
-		columns[i].minValueToShow = 0
-		columns[i].isAlwaysShown = true
-	}
-	return columns
+	)
 }
 
 // withConsumptionColumns puts consumptionColumns before the other candidates. If only producers vary,

@@ -1,6 +1,7 @@
 package vary
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -40,6 +41,7 @@ func (t *Table) Summary() Summary {
 		s.hasPrice = len(cluster) > 0
 		s.Lines = slices.Concat(cluster, t.summarizeYear(*subject), t.summarizeWindowCosts(*subject))
 	}
+	s.Lines = slices.Concat(s.Lines, t.summarizeScaling(), t.summarizeAcks())
 	for _, row := range t.alternativeRows() {
 		s.Lines = append(s.Lines, SummaryLine{"Alternative", t.describeAlternative(row)})
 		s.hasPrice = s.hasPrice || t.differInPrice(row, *t.RecommendedRowIndex)
@@ -51,7 +53,10 @@ func (t *Table) Summary() Summary {
 
 // summarizeCoverage returns a line for each distinct set of failures that the options' yearly results cover.
 func (t *Table) summarizeCoverage() (lines []SummaryLine) {
-	coverage := func(row int) string { return t.Runs[row].Set.Years.DescribeCoverage() }
+	coverage := func(row int) string {
+		set := t.Runs[row].Set
+		return cmp.Or(set.Yearly, set).Years.DescribeCoverage()
+	}
 	for i := range t.Runs {
 		text := coverage(i)
 		rows := t.rowsWhere(func(k int) bool { return coverage(k) == text })
@@ -306,8 +311,9 @@ func (t *Table) describeMissingEvidence(rows []int, k int) string {
 	for _, i := range rows {
 		runsNeeded = max(runsNeeded, t.Runs[i].Set.Objectives[k].Needs)
 	}
-	switch m, found := set.Metric(o.Metric); {
-	case set.Years != nil && found && m.Bound && o.Unit == "nines" && len(rows) == 1:
+	source, name := set.Source(o.Metric)
+	switch m, found := source.Metric(name); {
+	case source.Years != nil && found && m.Bound && o.Unit == "nines" && len(rows) == 1:
 		return "It lost no acknowledged records, but too few failures were simulated to be sure."
 	case runsNeeded > 0:
 		return fmt.Sprintf("Use --runs %d to find out.", runsNeeded)

@@ -1,0 +1,68 @@
+// Package analyses adds to a result what the scenario's own runs cannot answer, such as its durability over a year.
+//
+// A new kind of objective needs a value of scenario.Analysis, a place for its result in result.Set.OfAnalysis, and a
+// case in Check and Add. Verdicts, comparisons and the CI check find its metrics through result.Set.Source.
+package analyses
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// Options configure Add.
+type Options struct {
+	// Requested lists the analyses to run even if no objective needs them.
+	Requested []scenario.Analysis
+	// Simulator is called for each simulation, with a copy of Model.
+	Simulator models.Simulator
+	Model     models.Options
+	// SkipCause skips the explanation of failed objectives.
+	SkipCause bool
+}
+
+// Check returns an error if a further analysis of the scenario cannot run.
+func Check(spec *scenario.Spec, requested ...scenario.Analysis) error {
+	for _, analysis := range spec.FurtherAnalyses(requested...) {
+		switch analysis {
+		case scenario.OwnRuns:
+		case scenario.OneYear:
+			if _, err := models.ChooseModel(spec.ForAnalysis(analysis), modelname.Yearly); err != nil {
+				return fmt.Errorf("cannot simulate the year for period=year or --nines: %w", err)
+			}
+		}
+	}
+	return nil
+}
+
+// Supported returns those of the wanted analyses that can run for a scenario.
+func Supported(spec *scenario.Spec, wanted []scenario.Analysis) []scenario.Analysis {
+	return slices.DeleteFunc(slices.Clone(wanted), func(a scenario.Analysis) bool { return Check(spec, a) != nil })
+}
+
+// Add runs the further analyses of a scenario, stores their results in set, and evaluates all objectives. After an
+// error, the objectives of the unfinished analyses have no data.
+func Add(ctx context.Context, spec *scenario.Spec, set *result.Set, o Options) error {
+	defer objectives.Evaluate(set, spec)
+	if set.HardwareGuess != nil { // A year of overload takes minutes to simulate, and describes no real cluster.
+		return nil
+	}
+	for _, analysis := range spec.FurtherAnalyses(o.Requested...) {
+		var err error
+		switch analysis {
+		case scenario.OwnRuns:
+		case scenario.OneYear:
+			set.Yearly, err = simulateYear(ctx, spec.ForAnalysis(analysis), &o)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package vary
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// variesGroupSize reports whether a key selects or configures an autoscaler. That choice trades the cost of consumers
+// against lag and rebalances.
+func variesGroupSize(keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return slices.Contains(strings.Split(key, "."), "autoscaler")
+	})
+}
+
+// scalingColumns returns the columns of such a comparison, which are shown even if they do not differ.
+func scalingColumns(hoursUnit string) []Column {
+	return alwaysShown(
+		newMaxColumn(metricname.LagTime, "peak lag"),
+		newMeanColumn(metricname.ConsumersTime, hoursUnit),
+		newMeanColumn(metricname.Rebalances, "rebalances"),
+	)
+}
+
+// alwaysShown marks columns to be shown whatever their values, because "no difference" is part of the answer.
+func alwaysShown(columns ...Column) []Column {
+	for i := range columns {
+		columns[i].minValueToShow = 0
+		columns[i].isAlwaysShown = true
+	}
+	return columns
+}
+
+// summarizeScaling returns a line that compares the options with the fewest and the most consumer-hours, if
+// autoscalers are compared.
+func (t *Table) summarizeScaling() []SummaryLine {
+	leanest, largest := t.rowsWithMinAndMaxValue(t.rowsWhere(func(int) bool { return true }), t.consumerSeconds)
+	if !variesGroupSize(t.VariedKeys) || leanest == largest || t.Runs[0].Set.Years != nil {
+		return nil
+	}
+	describe := func(row int) string {
+		run := &t.Runs[row]
+		return fmt.Sprintf("%s uses %s %s, with %s and a peak lag of %s.",
+			t.OptionName(row), formatColumnValue(t.consumerSeconds(row), "member-seconds"), run.Set.ConsumerHoursUnit(),
+			format.Count(int(math.Round(run.Set.MeanOrZero(metricname.Rebalances))), "rebalance"),
+			formatColumnValue(newMaxColumn(metricname.LagTime, "").valueOf(run), "s"))
+	}
+	return []SummaryLine{{"Trade-off", describe(leanest) + " " + describe(largest)}}
+}
+
+// AcksAllTradeOff states the main price of acks=all. A comparison shows it even if its faults spare the followers.
+const AcksAllTradeOff = "With acks=all, a failed follower stalls writes too, until it leaves the ISR. " +
+	"Otherwise only a failed leader does."
+
+// summarizeAcks returns a line on the price of acks=all, if a producer has that setting in only some options.
+func (t *Table) summarizeAcks() []SummaryLine {
+	waitsAlike := func(a, b scenario.Producer) bool {
+		return (a.Config.Acks == scenario.AcksAll) == (b.Config.Acks == scenario.AcksAll)
+	}
+	first := t.Runs[0].Spec.Producers
+	for i := range t.Runs {
+		producers := t.Runs[i].Spec.Producers
+		if len(producers) == len(first) && !slices.EqualFunc(first, producers, waitsAlike) {
+			return []SummaryLine{{"Trade-off", AcksAllTradeOff}}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,41 @@
+package objectives
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// describeMissingYear explains why a result has no year.
+func describeMissingYear(set *result.Set) string {
+	switch {
+	case set.Origin == result.Measured:
+		return "a year cannot be measured; kafkasim run simulates it"
+	case set.HardwareGuess != nil:
+		return "the year was not simulated, because the default hardware is the bottleneck; name your hardware first"
+	}
+	return "the year was not simulated"
+}
+
+// addPeriodOfNines states that a verdict on nines covers only the scenario's duration, because nines are usually
+// quoted per year. A pass gets a caveat if the year was simulated too and misses the limit.
+func addPeriodOfNines(r *result.ObjectiveResult, o *scenario.Objective, set *result.Set, spec *scenario.Spec) {
+	if r.Unit != "nines" || r.Verdict == result.NoData || set.Years != nil {
+		return
+	}
+	if r.Words != "" {
+		r.Words += "; "
+	}
+	r.Words += "covers this run of " + format.ExactDuration(spec.Duration) + ", not a year"
+	if r.Verdict != result.Pass {
+		return
+	}
+	inYear := newJudge(set, spec, scenario.OneYear)(o)
+	isOnlyLowerBound := math.IsNaN(inYear.CI95.High)
+	if inYear.IsBeyondLimit() && !isOnlyLowerBound {
+		r.Caveat = "the year misses this limit, with " + format.Significant(inYear.Observed, 3) +
+			" nines. To judge the year, write " + scenario.OneYear.Label(o.Metric)
+	}
+}

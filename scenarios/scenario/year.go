@@ -1,0 +1,77 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// simulatedYear is the duration of a scenario that is extended to one year.
+const simulatedYear = 8760 * time.Hour
+
+// YearFaults holds the failures that replace a scenario's random faults when it is extended to years.
+type YearFaults struct {
+	Random []Fault         // without those of the fleets
+	Fleets []FailurePreset // indexed like Spec.Clusters
+}
+
+// withoutLines returns the form of y that is hashed. y may be nil.
+func (y *YearFaults) withoutLines() *YearFaults {
+	if y == nil {
+		return nil
+	}
+	canonical := YearFaults{Random: slices.Clone(y.Random), Fleets: slices.Clone(y.Fleets)}
+	for i := range canonical.Random {
+		canonical.Random[i].Line = 0
+	}
+	for i := range canonical.Fleets {
+		canonical.Fleets[i].SourceLine = 0
+	}
+	return &canonical
+}
+
+// minYearlyModelRuns is the minimum number of runs, each with its own seed, of the yearly model.
+// The runs are very cheap, and many are needed to distinguish a bad year from a typical one.
+const minYearlyModelRuns = 200
+
+// ExtendedToYears returns the scenario extended to n years of 8,760 hours with unchanged load. It
+// has the faults of the key year, or else the scenario's random faults. If there are none, it adds
+// the default failure preset for the scenario's hardware. Faults with a fixed time are dropped with a warning.
+func (s *Spec) ExtendedToYears(n int) *Spec {
+	yearly := *s
+	yearly.Duration = time.Duration(n) * simulatedYear
+	yearly.Replications = max(s.Replications, minYearlyModelRuns)
+	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
+	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool {
+		// The yearly model always fills the logs.
+		return p.Kind == diag.RareRandomFault || p.Kind == diag.LogsStartEmpty
+	})
+	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
+		yearly.Warnings = append(yearly.Warnings, Problem{
+			Kind: diag.ScheduledFaultsIgnored,
+			Message: format.Count(dropped, "fault") +
+				" with a fixed start time ignored, because a simulation over years uses only random faults",
+		})
+	}
+	yearly.applyYearFaults()
+	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings()...)
+	yearly.SHA256 = yearly.ComputeHash()
+	return yearly.WithDefaultFailurePreset()
+}
+
+// applyYearFaults replaces the faults and fleets of s with those of the key year, if it has that key.
+func (s *Spec) applyYearFaults() {
+	year := s.YearFaults
+	if year == nil {
+		return
+	}
+	s.YearFaults = nil
+	s.Faults = slices.Clone(year.Random)
+	s.Clusters = slices.Clone(s.Clusters)
+	for i := range s.Clusters {
+		s.Clusters[i].Fleet = year.Fleets[i]
+		s.Faults = append(s.Faults, s.FailurePresetFaults(i)...)
+	}
+}
