@@ -246,7 +246,7 @@ func (s *session) simulateForCheck(ctx context.Context, run checker.Simulation, 
 	defer cancel()
 	displayed := *run.Spec
 	displayed.Name = run.DisplayName
-	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism}
+	options := kafkasim.Options{Plane: run.ModelName, Workers: o.parallelism, Analyses: run.Analyses}
 	set, err := s.simulateForVerdicts(limited, run.Spec, options, s.newProgressDisplay(&displayed, o.quiet),
 		func(o *models.Options) { o.DesiredRunCount = run.NextRunCount })
 	switch {

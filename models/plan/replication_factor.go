@@ -85,5 +85,8 @@ func requiredDurabilityNines(objectives []scenario.Objective) float64 {
 }
 
 // IsDurabilityMetric reports whether a metric measures how rare losses are over years, which a
-// simulated day cannot determine.
-func IsDurabilityMetric(metric string) bool { return strings.HasPrefix(metric, "durability.") }
+// simulated day cannot determine. Every metric with the label period=year counts as one.
+func IsDurabilityMetric(metric string) bool {
+	analysis, _ := scenario.AnalysisOf(metric)
+	return analysis == scenario.OneYear || strings.HasPrefix(metric, "durability.")
+}

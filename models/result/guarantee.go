@@ -96,3 +96,13 @@ func (s *Set) ProducerAckModes() (withAcks, withoutAcks bool) {
 	}
 	return withAcks, withoutAcks
 }
+
+// CountWritesWithAcksAll returns how many of the guarantees on the replicas of a write rest on acks=all.
+func (s *Set) CountWritesWithAcksAll() (count int) {
+	for _, g := range s.Guarantees {
+		if g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksAll) {
+			count++
+		}
+	}
+	return count
+}

@@ -1,5 +1,11 @@
 package result
 
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
 // YearlyResult holds the additional results of the yearly model, which estimates durability from
 // how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
@@ -154,4 +160,16 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		})
 	}
 	return y
+}
+
+// DescribePeriod returns the period to which counts refer, such as "per year" or "in 10 years". It returns "per run"
+// if y is nil.
+func (y *YearlyResult) DescribePeriod() string {
+	switch {
+	case y == nil || y.Span < 0.99:
+		return "per run"
+	case math.Round(y.Span) > 1:
+		return "in " + format.WholeNumber(y.Span) + " years"
+	}
+	return "per year"
 }

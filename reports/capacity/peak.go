@@ -116,7 +116,7 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 		case metricname.RecordsLostAcked:
 			isCovered = isHealthy
 		}
-		if !isCovered {
+		if !isCovered || !scenario.IsOfOwnRuns(o.Metric) {
 			expressions = append(expressions, o.Expression)
 		}
 	}

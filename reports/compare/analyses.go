@@ -11,6 +11,9 @@ import (
 // rowsOfFurtherAnalyses compares the metrics that do not come from the results' own runs, such as those of their
 // years. These are the metrics of the objectives, and the durability and the loss of each analysis that they need.
 func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples) {
+	if o.OnlyOwnRuns {
+		return nil
+	}
 	for _, metric := range p.metricsOfFurtherAnalyses() {
 		isSelected := func(pattern string) bool { return matchesPattern(pattern, metric) }
 		if len(o.MetricPatterns) > 0 && !slices.ContainsFunc(o.MetricPatterns, isSelected) {

@@ -23,6 +23,7 @@ type Input struct {
 
 // Options configures Compare.
 type Options struct {
+	OnlyOwnRuns       bool // whether to leave out further analyses, such as the year
 	KafkasimVersion   string
 	SignificanceLevel float64 // significance level of the statistical tests, usually 0.05
 	// wildcard patterns that select the metrics to compare; empty selects the default metrics
@@ -59,6 +60,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		GeometricMeans:        []GeometricMean{},
 		Warnings:              []string{},
 		ChangedSettings:       changedSettings(&a, &b),
+		DiffersInAcksAll:      a.Set.CountWritesWithAcksAll() != b.Set.CountWritesWithAcksAll(),
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {

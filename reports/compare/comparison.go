@@ -11,6 +11,8 @@ import (
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
 // it as JSON.
 type Comparison struct {
+	DiffersInAcksAll bool `json:"-"` // whether some records are written with acks=all in only one result
+
 	// kafkasim version that made the comparison
 	Version       string                `json:"version"`
 	HardwareGuess *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one

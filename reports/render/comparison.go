@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -55,7 +56,8 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 		title: nameA + " vs. " + nameB, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
 		chart: func() *plot.Figure { return comparisonChart(c, leading) },
 		lead: []block{
-			slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c)),
+			slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c),
+				summarizeComparedAcks(c)),
 		},
 		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
 	}
@@ -411,4 +413,12 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 		}
 	}
 	return out
+}
+
+// summarizeComparedAcks returns a line on the price of acks=all, if only one result pays it.
+func summarizeComparedAcks(c *compare.Comparison) summaryList {
+	if !c.DiffersInAcksAll {
+		return nil
+	}
+	return summaryList{{label: "Trade-off", text: vary.AcksAllTradeOff}}
 }

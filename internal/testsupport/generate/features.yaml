@@ -86,6 +86,8 @@ features:
   precision: # needs a producer, because a metric that is zero never reaches a relative error
     precision: {metric: records.generated, relative_error: 50 %, max_time: 2 min}
     producers: {app: {}}
+  year:
+    year: {faults: [{process: exponential, each: broker, mtbf: 4000 h, kind: broker_crash, duration: 2 min}]}
   alerts:
     alerts: [rules.yaml]
     scrape: {interval: 30 s, jobs: {kafka: brokers}, labels: {env: prod}}

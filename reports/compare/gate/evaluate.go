@@ -1,14 +1,11 @@
 package gate
 
 import (
-	"errors"
-	"fmt"
-	"math"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -47,6 +44,17 @@ type Input struct {
 	ViolatedGuarantee  string // description of a guarantee that the simulated runs violated; "" if none
 }
 
+// IsUnfinished reports whether the time limit cut short the scenario's runs, or a further analysis of either version.
+func (in *Input) IsUnfinished() bool {
+	return in.Current.Set.Partial || in.Current.lacksAnalysis() || (in.Baseline != nil && in.Baseline.lacksAnalysis())
+}
+
+// lacksAnalysis reports whether an analysis that the objectives need was started but has no result.
+func (r *ScenarioResult) lacksAnalysis() bool {
+	isMissing := func(a scenario.Analysis) bool { return r.Set.OfAnalysis(a) == nil }
+	return r.Set.HardwareGuess == nil && slices.ContainsFunc(r.Spec.FurtherAnalyses(), isMissing)
+}
+
 // regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
 // value, that still passes.
 const regressionTolerancePercent = 5
@@ -59,7 +67,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
 	// A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
 	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
-	c.Coverage = in.Current.Set.Years.DescribeCoverage()
+	c.Coverage = cmp.Or(in.Current.Set.Yearly, in.Current.Set).Years.DescribeCoverage()
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}
@@ -75,7 +83,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 			return c, err
 		}
 	}
-	if in.Current.Set.Partial {
+	if in.IsUnfinished() {
 		c.Findings = append(c.Findings, Finding{
 			Severity: SeverityInconclusive,
 			Message:  "the time limit expired before all runs had finished; raise --max-time",
@@ -196,7 +204,7 @@ func findObjectiveLine(text, expression string) int {
 // checkKafkasimVersionDrift reports key metric values that differ from those in the baseline file although
 // the scenario is unchanged. Such differences are caused by a different kafkasim version.
 func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
-	if in.BaselineKeyMetrics == nil || in.Current.Set.Partial {
+	if in.BaselineKeyMetrics == nil || in.IsUnfinished() {
 		return
 	}
 	differences := describeChangedKeyMetrics(in.BaselineKeyMetrics, in.CurrentKeyMetrics)
@@ -212,85 +220,4 @@ func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
 		f.Severity = SeverityFailure
 	}
 	c.Findings = append(c.Findings, f)
-}
-
-// compareKeyMetrics compares the key metrics of the current and baseline scenarios in paired runs,
-// and adds findings for regressions and improvements.
-func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
-	metrics := comparedRowTitles()
-	if in.ComparisonScope == ScopePerTopic {
-		metrics = perTopicRowPatterns()
-	} else if in.Baseline.Set.Years != nil && in.Current.Set.Years != nil {
-		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
-		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
-	}
-	before := in.Baseline.Set.WithOmittedCountsAsZero()
-	after := in.Current.Set.WithOmittedCountsAsZero()
-	comparison, err := compare.Compare(compare.Input{Set: before}, compare.Input{Set: after}, compare.Options{
-		SignificanceLevel: in.SignificanceLevel,
-		MetricPatterns:    metrics,
-		FailOnRegression:  true,
-		TolerancePercent:  regressionTolerancePercent,
-	})
-	if in.ComparisonScope == ScopePerTopic &&
-		(errors.Is(err, compare.ErrNoMetric) || (err == nil && len(comparison.Rows) == 0)) {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityNotice,
-			Message:  "figures were not compared, because the baseline's totals cover other topics",
-		})
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("comparing %s with the baseline: %w", in.Current.Spec.Name, err)
-	}
-	var better []string
-	equal := len(comparison.Rows) > 0 && len(in.Current.Set.Alerts)+len(in.Baseline.Set.Alerts) == 0 &&
-		len(in.WeakenedGuarantees)+len(in.StrengthenedGuarantees) == 0
-	for i := range comparison.Rows {
-		r := &comparison.Rows[i]
-		equal = equal && (r.Verdict == compare.Equal || r.Verdict == compare.NoData)
-		message := fmt.Sprintf("%s %s → %s",
-			r.Title(), format.Quantity(float64(r.EstimateA.Value), r.Unit),
-			format.Quantity(float64(r.EstimateB.Value), r.Unit))
-		switch {
-		case r.IsRegression && !isNegligibleDurabilityDrop(r):
-			c.Findings = append(c.Findings, Finding{
-				Severity: SeverityFailure, Message: "worse: " + message,
-				Detail: fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
-			})
-		case r.Verdict == compare.Better && r.DuplicateOf == "":
-			better = append(better, message)
-		}
-	}
-	if equal {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInfo,
-			Message:  "the change has no effect on any figure",
-			Detail:   fmt.Sprintf("%d runs of each, with the same random numbers", in.Current.Set.Replications),
-		})
-	}
-	if len(better) > 0 {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; "),
-		})
-	}
-	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData && comparison.HardwareGuess == nil {
-		c.Findings = append(c.Findings, Finding{
-			Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's",
-		})
-	}
-	return nil
-}
-
-// ninesTolerance is the drop in durability, in nines, below which a change is ignored.
-const ninesTolerance = 0.1
-
-// isNegligibleDurabilityDrop reports whether r is a durability row that fell by less than
-// ninesTolerance.
-func isNegligibleDurabilityDrop(r *compare.Row) bool {
-	if !strings.HasPrefix(r.Metric, "durability.") {
-		return false
-	}
-	// A durability in nines is −log10 of the fraction of records lost.
-	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance
 }

@@ -63,26 +63,39 @@ func findUntestedFaults(from *scenarioNode) {
 	if len(from.spec.Objectives) == 0 {
 		return
 	}
+	findUntestedFaultsOf(from, scenario.OwnRuns)
+	for _, analysis := range from.spec.FurtherAnalyses() {
+		findUntestedFaultsOf(from, analysis)
+	}
+}
+
+// findUntestedFaultsOf is findUntestedFaults for the faults of one analysis.
+func findUntestedFaultsOf(from *scenarioNode, analysis scenario.Analysis) {
+	before := from.spec.ForAnalysis(analysis)
 	for _, kind := range scenario.AllFaultKinds() {
-		was := faultCoverageOf(from.spec, kind)
+		was := faultCoverageOf(before, kind)
 		if !was.hasFaults() {
 			continue
 		}
 		kept := false
 		for _, l := range from.links {
-			is := faultCoverageOf(l.current.spec, kind)
+			is := faultCoverageOf(l.current.spec.ForAnalysis(analysis), kind)
 			if !is.hasFaults() {
 				continue
 			}
 			kept = true
-			if text := describeHiddenFault(l, kind, was, is); text != "" {
+			if text := describeHiddenFault(l, kind, was, is); text != "" && analysis == scenario.OwnRuns {
 				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults,
 					newFailure(text))
 			}
 		}
 		if !kept {
 			c := from.links[0].current.changeFromBaseline
-			text := fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind)
+			objectives := "objectives"
+			if analysis != scenario.OwnRuns {
+				objectives += " with " + analysis.Label("")
+			}
+			text := fmt.Sprintf("fault removed: the %s are no longer tested against any %s fault", objectives, kind)
 			c.UntestedFaults = append(c.UntestedFaults, newFailure(text))
 		}
 	}

@@ -2,8 +2,10 @@ package gate
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -52,6 +54,14 @@ func keyMetricStatistics() []metricStatistic {
 	}
 }
 
+// storedStatistics returns the key statistics, and those that a baseline stores if the scenario has a year.
+func storedStatistics() []metricStatistic {
+	return slices.Concat(keyMetricStatistics(), []metricStatistic{
+		{metric: scenario.OneYear.Label(metricname.DurabilityAckedNines)},
+		{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
+	})
+}
+
 // comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
 func comparedRowTitles() []string {
 	titles := make([]string, 0, len(keyMetricStatistics()))
@@ -83,8 +93,11 @@ func (f metricStatistic) title() string {
 // Unobserved metrics and zero counts are omitted.
 func KeyMetricValues(set *result.Set) []KeyMetricValue {
 	var all []KeyMetricValue
-	for _, f := range keyMetricStatistics() {
-		m, found := set.Metric(f.metric)
+	for _, f := range storedStatistics() {
+		if set.Yearly == nil && !scenario.IsOfOwnRuns(f.metric) {
+			continue // The figures of a scenario that is itself a year have no label.
+		}
+		m, found := set.SourceMetric(f.metric)
 		if !found {
 			continue
 		}
@@ -122,7 +135,7 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 		now[f.Name] = f.Value
 	}
 	var descriptions []string
-	for _, f := range keyMetricStatistics() {
+	for _, f := range storedStatistics() {
 		name := f.title()
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
 			descriptions = append(descriptions, name+" "+was+" → "+is)

@@ -15,7 +15,8 @@ type normalizedObjective struct {
 	scenario.Objective
 	metricOrAlertName string // metric name without labels, or alert(RULE)
 	labels            []scenario.Label
-	metricDefinition  scenario.Metric // the metric's catalogue entry; zero for an objective on an alert
+	analysis          scenario.Analysis // its label is not among labels
+	metricDefinition  scenario.Metric   // the metric's catalogue entry; zero for an objective on an alert
 }
 
 func normalizeObjective(o *scenario.Objective) normalizedObjective {
@@ -24,7 +25,9 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 		c.metricOrAlertName, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels // name: an alert in place of a metric
 		return c
 	}
-	subject, labels := result.SplitMetricName(o.Metric)
+	analysis, metric := scenario.AnalysisOf(o.Metric)
+	c.analysis = analysis
+	subject, labels := result.SplitMetricName(metric)
 	c.metricOrAlertName = subject
 	c.metricDefinition, _ = scenario.MetricByName(subject)
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
@@ -59,13 +62,13 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 
 func (c normalizedObjective) metricWithLabels() string {
 	if len(c.labels) == 0 {
-		return c.metricOrAlertName
+		return c.analysis.Label(c.metricOrAlertName)
 	}
 	parts := make([]string, len(c.labels))
 	for i, l := range c.labels {
 		parts[i] = l.Name + "=" + l.Value
 	}
-	return c.metricOrAlertName + "{" + strings.Join(parts, ",") + "}"
+	return c.analysis.Label(c.metricOrAlertName + "{" + strings.Join(parts, ",") + "}")
 }
 
 // entityKindOf returns the kind of entity, such as "topic", that a metric label refers to.
@@ -131,7 +134,8 @@ func (c normalizedObjective) aggregateAsQuantile() float64 {
 
 // implies reports whether c is at least as strict as other.
 func (c normalizedObjective) implies(other normalizedObjective) bool {
-	return c.metricOrAlertName == other.metricOrAlertName && c.coversLabelsOf(other) && c.isAsStrictAs(other)
+	return c.metricOrAlertName == other.metricOrAlertName && c.analysis == other.analysis && c.coversLabelsOf(other) &&
+		c.isAsStrictAs(other)
 }
 
 // isAsStrictAs reports whether the aggregate and limit of c are at least as strict as those of

@@ -14,7 +14,7 @@ import (
 // compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
 // The yearly model computes expected losses, so it reveals losses that are too rare to appear in
 // most runs. A regression is reported together with the cause whose losses grew most.
-func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
+func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set, analysis scenario.Analysis) {
 	for _, x := range []struct{ name, lossPrefix string }{
 		{metricname.DurabilityAckedNines, "lost.acked"},
 		{metricname.DurabilityEndToEndNines, "lost."},
@@ -24,7 +24,7 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 		if was == nil || is == nil {
 			continue
 		}
-		message := fmt.Sprintf("%s %s → %s", x.name, formatNines(was), formatNines(is))
+		message := fmt.Sprintf("%s %s → %s", analysis.Label(x.name), formatNines(was), formatNines(is))
 		switch {
 		case hasSignificantlyFewerNines(is, was):
 			c.Findings = append(c.Findings, Finding{
@@ -80,8 +80,9 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix st
 		}
 		if increase := p.Records - was; increase > largest {
 			largest = increase
-			message = fmt.Sprintf("%s: records.%s %s → %s per run",
-				scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""))
+			message = fmt.Sprintf("%s: records.%s %s → %s %s",
+				scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""),
+				now.DescribePeriod())
 		}
 	}
 	return message

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -84,18 +83,7 @@ func (t *Table) DescribeLossColumns() string {
 
 // RecordCountPeriod returns the period to which record counts refer: "per run", "per year" or a
 // phrase such as "in 10 years".
-func (t *Table) RecordCountPeriod() string { return describePeriod(t.Runs[0].Set) }
-
-func describePeriod(set *result.Set) string {
-	y := set.Years
-	switch {
-	case y == nil:
-		return "per run"
-	case math.Round(y.Span) > 1:
-		return "in " + format.WholeNumber(y.Span) + " years"
-	}
-	return "per year"
-}
+func (t *Table) RecordCountPeriod() string { return t.Runs[0].Set.Years.DescribePeriod() }
 
 // FormatCell formats the rounded value in a row and column. A value that is only a lower bound, such
 // as the durability of a run that lost no records, is prefixed with "≥".

@@ -59,7 +59,7 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 // addPeriodToTitle states the period of nines, and of a figure that does not come from the scenario's own runs.
 func (c *Column) addPeriodToTitle(set *result.Set) {
 	if source, _ := set.Source(c.Metric); source != set || c.Unit == "nines" {
-		c.Title += " " + describePeriod(source)
+		c.Title += " " + source.Years.DescribePeriod()
 	}
 }
 

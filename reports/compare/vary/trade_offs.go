@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -58,15 +57,10 @@ func (t *Table) summarizeScaling() []SummaryLine {
 const AcksAllTradeOff = "With acks=all, a failed follower stalls writes too, until it leaves the ISR. " +
 	"Otherwise only a failed leader does."
 
-// summarizeAcks returns a line on the price of acks=all, if a producer has that setting in only some options.
+// summarizeAcks returns a line on the price of acks=all, if the options differ in where they use it.
 func (t *Table) summarizeAcks() []SummaryLine {
-	waitsAlike := func(a, b scenario.Producer) bool {
-		return (a.Config.Acks == scenario.AcksAll) == (b.Config.Acks == scenario.AcksAll)
-	}
-	first := t.Runs[0].Spec.Producers
 	for i := range t.Runs {
-		producers := t.Runs[i].Spec.Producers
-		if len(producers) == len(first) && !slices.EqualFunc(first, producers, waitsAlike) {
+		if t.Runs[i].Set.CountWritesWithAcksAll() != t.Runs[0].Set.CountWritesWithAcksAll() {
 			return []SummaryLine{{"Trade-off", AcksAllTradeOff}}
 		}
 	}

@@ -37,6 +37,7 @@ type Simulation struct {
 	Spec         *scenario.Spec
 	DisplayName  string
 	ModelName    string
+	Analyses     []scenario.Analysis // to run even if no objective of Spec needs them
 	Deadline     time.Time
 	NextRunCount func(*result.Set) int // see models.Options.DesiredRunCount; may be nil
 }
@@ -101,6 +102,7 @@ const familywiseAlpha = 0.05
 
 // A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
 type scenarioChecker struct {
+	analyses          []scenario.Analysis // for both versions of the scenario being evaluated
 	opts              *Options
 	deadline          time.Time
 	significanceLevel float64
@@ -152,7 +154,7 @@ func (ck *scenarioChecker) evaluateScenario(
 	c, err := gate.Evaluate(&in)
 	c.ElapsedSeconds = ck.opts.Now().Sub(start).Seconds()
 	// Return no baseline entry, because metrics from a partial set of runs are not reproducible.
-	if in.Current.Set.Partial {
+	if in.IsUnfinished() {
 		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
 	}
 	entry := gate.NewEntry(filepath.ToSlash(b.Path), b.Spec, gate.GuaranteeLines(b.Spec), in.CurrentKeyMetrics)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,6 +28,7 @@ var errMaxTimeExceeded = errors.New("the time limit expired before the first run
 func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *Scenario, in *gate.Input) error {
 	paired := b.baselineSpec != nil && !in.IsUnchanged
 	ck.modelName = ck.chooseModel(b, paired)
+	ck.analyses = b.Spec.FurtherAnalyses()
 	set, first, err := ck.simulateUntilConclusive(ctx, b.Spec, paired)
 	if err != nil {
 		return err
@@ -128,6 +130,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		set = last
 		first = last
 	}
+	first.Yearly = last.Yearly // The year is simulated once, after the last round.
 	return set, first, nil
 }
 
@@ -155,6 +158,7 @@ func (ck *scenarioChecker) simulateWithDeadline(
 		Spec:         spec,
 		DisplayName:  displayName,
 		ModelName:    ck.modelName,
+		Analyses:     analyses.Supported(spec, ck.analyses),
 		Deadline:     ck.deadline,
 		NextRunCount: nextRunCount,
 	})
