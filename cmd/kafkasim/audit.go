@@ -88,9 +88,7 @@ func (s *session) auditCommand() *cobra.Command {
 	flags.Lookup("report").Usage = "write the findings as an HTML page to `FILE`"
 	flags.StringVar(&o.scenarioPath, "write", "", "save the scenario of the first production environment to `FILE`")
 	flags.StringVar(&o.patchPath, "patch", "", "write the fixes to `FILE` as a diff for git apply or patch -p1")
-	flags.StringVar(&o.formats.jsonPath, "json", "", "write the findings as JSON to `FILE`, or - for stdout")
-	flags.StringVar(&o.formats.markdownPath, "markdown", "",
-		"write the findings as Markdown to `FILE`, or - for stdout")
+	o.formats.addFlags(cmd, "the findings")
 	flags.StringVar(&o.sarifPath, "sarif", "", "write the findings as SARIF 2.1.0 to `FILE`")
 	flags.BoolVar(&s.printAllTables, "full", false,
 		"show all findings in detail, and all failures, assumptions and notes")

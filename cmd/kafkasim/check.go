@@ -45,15 +45,16 @@ func (s *session) checkCommand() *cobra.Command {
 	var traffic trafficFlags
 	cmd := &cobra.Command{
 		Use:   "check FILE|NAME|FOLDER...",
-		Short: "Fail a CI build if a change increases loss, stalls or lag",
-		Long: "Check scenarios in a pull request. The command evaluates each scenario's objectives. With " +
+		Short: "Fail a CI build if nines, loss, stalls or lag get worse",
+		Long: "Check scenarios in a pull request. The command evaluates each scenario's objectives, such as " +
+			"`durability.acked.nines{period=year} >= 5`. With " +
 			"--baseline, it also detects regressions caused by a change to a scenario or to the configuration " +
 			"files that it imports. Guarantees are compared without simulating. Metrics are compared by running " +
 			"the old and the new version with the same random numbers.\n\n" +
 			"Exit codes: 0 no regression; 98 inconclusive; 99 a regression, or an objective that passed before " +
 			"now fails; 104 invalid scenario.",
 		Example: "  kafkasim check kafka/ --baseline kafka/baseline.yaml --update-baseline\n" +
-			"  kafkasim check kafka/ --baseline kafka/baseline.yaml --summary summary.md\n" +
+			"  kafkasim check kafka/ --baseline kafka/baseline.yaml --markdown summary.md\n" +
 			"  kafkasim check payments.yaml --baseline kafka/baseline.yaml --guarantees",
 		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -73,8 +74,8 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.StringVar(&o.baselinePath, "baseline", "", "compare with the baseline in `FILE`")
 	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "save the current results as the new baseline")
 	flags.StringVar(&o.junitPath, "junit", "", "write the result as JUnit XML to `FILE`")
-	flags.StringVar(&o.summaryPath, "summary", "",
-		"write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
+	flags.StringVar(&o.summaryPath, "markdown", "",
+		"write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"; also --summary")
 	flags.StringVar(&o.faultSetName, "faults", "own",
 		"the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
@@ -98,7 +99,7 @@ func (o *checkOptions) validate() error {
 		return usageError(fmt.Errorf("--faults %s is not valid; use own or standard", o.faultSetName))
 	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
 		return usageError(errors.New(
-			"--baseline, --junit and --summary cannot use stdout, which shows the text report; give a file name",
+			"--baseline, --junit and --markdown cannot use stdout, which shows the text report; give a file name",
 		))
 	case o.maxTime <= 0:
 		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime))

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,32 +29,36 @@ func TestCommandsPage(t *testing.T) {
 
 func commandReferenceMarkdown(root *cobra.Command) string {
 	var list, out strings.Builder
-	for _, c := range root.Commands() {
-		if !c.IsAvailableCommand() || c.Name() == "help" {
-			continue
+	for _, section := range commandSections(root) {
+		task := section.title
+		for _, c := range section.items {
+			fmt.Fprintf(&list, "| %s | [%s](#%[2]s) | %s |\n", task, c.Name(), c.Short)
+			task = ""
+			out.WriteString(commandMarkdown(c))
 		}
-		fmt.Fprintf(&list, "| [%s](#%[1]s) | %s |\n", c.Name(), c.Short)
-		about := c.Long
-		if about == "" {
-			about = c.Short + "."
-		}
-		fmt.Fprintf(&out, "\n## %s\n\n`%s`\n\n%s\n", c.Name(), strings.TrimSuffix(c.UseLine(), " [flags]"), about)
-		heading := "\n| Flag | Description |\n|---|---|\n"
-		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if f.Hidden || f.Name == "help" {
-				return
-			}
-			value, description := pflag.UnquoteUsage(f)
-			// Omit empty defaults, and the default of --parallel, which depends on the machine.
-			if f.DefValue != "" && f.DefValue != "0s" && f.DefValue != "false" && f.DefValue != "0" &&
-				f.DefValue != "[]" && f.Name != "parallel" {
-				description += " (default `" + f.DefValue + "`)"
-			}
-			fmt.Fprintf(&out, "%s| `%s` | %s |\n",
-				heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)),
-				strings.ReplaceAll(description, "|", `\|`))
-			heading = ""
-		})
 	}
-	return "\n| Command | Description |\n|---|---|\n" + list.String() + out.String()
+	return "\n| Task | Command | Description |\n|---|---|---|\n" + list.String() + out.String()
+}
+
+func commandMarkdown(c *cobra.Command) string {
+	var out strings.Builder
+	usage := strings.TrimSuffix(c.UseLine(), " [flags]")
+	fmt.Fprintf(&out, "\n## %s\n\n`%s`\n\n%s\n", c.Name(), usage, cmp.Or(c.Long, c.Short+"."))
+	for _, section := range flagSections(c) {
+		fmt.Fprintf(&out, "\n| %s | Description |\n|---|---|\n", section.title)
+		for _, f := range section.items {
+			out.WriteString(flagMarkdownRow(f))
+		}
+	}
+	return out.String()
+}
+
+func flagMarkdownRow(f *pflag.Flag) string {
+	value, description := pflag.UnquoteUsage(f)
+	// Omit empty defaults, and the default of --parallel, which depends on the machine.
+	if !slices.Contains([]string{"", "0s", "false", "0", "[]"}, f.DefValue) && f.Name != "parallel" {
+		description += " (default `" + f.DefValue + "`)"
+	}
+	escape := strings.NewReplacer("|", `\|`).Replace
+	return fmt.Sprintf("| `%s` | %s |\n", escape(strings.TrimSpace("--"+f.Name+" "+value)), escape(description))
 }

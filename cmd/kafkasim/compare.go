@@ -51,8 +51,8 @@ const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in 
 	"same time of day.\n\n" +
 	"With --tenants, compare how each tenant of scenario A performs on a shared cluster, on a shared " +
 	"cluster with quotas, and on a dedicated cluster.\n\n" +
-	"Exit codes: 0 success; 104 invalid scenario. With --fail-on-regression: 99 a metric got worse; 98 " +
-	"too little data to decide."
+	"To fail a CI build on a regression, use `kafkasim check`.\n\n" +
+	"Exit codes: 0 success; 104 invalid scenario."
 
 func (s *session) compareCommand() *cobra.Command {
 	var o compareOptions
@@ -62,12 +62,10 @@ func (s *session) compareCommand() *cobra.Command {
 		Use:   "compare A B",
 		Short: "Compare two scenarios or results, or try several settings",
 		Long:  compareHelp,
-		Example: "  kafkasim compare leader-crash-acks-1 leader-crash-acks-all\n" +
+		Example: "  kafkasim compare mine.yaml --vary consumers.readers.members=4,8,16\n" +
 			"  kafkasim compare mine.yaml --set-b producers.playback.config.acks=all\n" +
-			"  kafkasim compare baseline.json mine.yaml --fail-on-regression=5 \\\n" +
-			"      --metric 'records.lost.*' --metric produce.stall\n" +
-			"  kafkasim compare day.json --with measured.csv --report day.html\n" +
-			"  kafkasim compare mine.yaml --vary consumers.readers.members=4,8,16",
+			"  kafkasim compare leader-crash-acks-1 leader-crash-acks-all\n" +
+			"  kafkasim compare day.json --with measured.csv --report day.html",
 		Args: argCountBetween(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := traffic.appendOverrides(&o.overrides); err != nil {
@@ -117,10 +115,10 @@ func (s *session) compareCommand() *cobra.Command {
 	flags.Float64Var(&o.significanceLevel, "alpha", 0.05,
 		"significance `LEVEL`: the accepted probability of reporting a difference that does not exist")
 	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "",
-		"exit with 99 if a metric is worse in B, optionally by more than `PERCENT`")
+		"exit with 99 if a metric is worse in B, optionally by more than `PERCENT`, "+
+			"and with 98 if there is too little data to decide")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
-	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE` (- for stdout)")
-	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE` (- for stdout)")
+	o.formatPaths.addFlags(cmd, "the comparison")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),

@@ -42,13 +42,15 @@ func (o *replayOptions) addFlags(cmd *cobra.Command) {
 func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metricsToExplain != "" }
 
 // validate returns a usage error if the replay flags conflict with each other, the scenario names
-// or --json.
-func (o *replayOptions) validate(disk *folder.Root, names []string, jsonPath string) error {
+// or the output formats.
+func (o *replayOptions) validate(disk *folder.Root, names []string, formats formatPaths) error {
 	switch {
 	case o.tracePath != "" && len(names) > 1:
 		return usageError(errors.New("--trace supports only one scenario; run them one at a time"))
-	case o.metricsToExplain != "" && jsonPath == "-":
+	case o.metricsToExplain != "" && formats.jsonPath == "-":
 		return usageError(errors.New("--explain and --json - cannot both write to stdout; use --json FILE"))
+	case o.metricsToExplain != "" && formats.markdownPath == "-":
+		return usageError(errors.New("--explain and --markdown - cannot both write to stdout; use --markdown FILE"))
 	case o.tracePath == "-":
 		return usageError(errors.New("--trace cannot write to stdout; use a file, as in --trace run.trace.json"))
 	case o.runNumber != 0 && !o.isRequested():

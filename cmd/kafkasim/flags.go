@@ -25,19 +25,31 @@ func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
 	cmd.Flags().BoolVar(quiet, "quiet", false, "hide progress messages")
 }
 
-// flagAliases maps the alternative names of flags to the names that the help shows.
-func flagAliases() map[string]string {
-	return map[string]string{
+// flagAliases maps the alternative names of a command's flags to the names that the help shows.
+func flagAliases(cmd *cobra.Command) map[string]string {
+	aliases := map[string]string{
 		"replications":       "runs",
 		"replication":        "run",
 		"rf":                 "copies",
 		"replication-factor": "copies",
 	}
+	switch cmd.Name() {
+	case "check":
+		aliases["summary"] = "markdown"
+	case "report":
+		aliases["html"] = "report"
+	}
+	return aliases
 }
 
-// normalizeFlagName resolves an alias to the name of its flag.
-func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	return pflag.NormalizedName(cmp.Or(flagAliases()[name], name))
+// registerFlagAliases makes every subcommand accept the aliases of its flags.
+func registerFlagAliases(root *cobra.Command) {
+	for _, c := range root.Commands() {
+		aliases := flagAliases(c)
+		c.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+			return pflag.NormalizedName(cmp.Or(aliases[name], name))
+		})
+	}
 }
 
 // addFullOutputFlag registers --full, which every subcommand that prints a result has.
@@ -94,7 +106,7 @@ func unknownFlagError(cmd *cobra.Command, unknown *pflag.NotExistError) error {
 	}
 	var names []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	for _, alias := range slices.Sorted(maps.Keys(flagAliases())) {
+	for _, alias := range slices.Sorted(maps.Keys(flagAliases(cmd))) {
 		if cmd.Flags().Lookup(alias) != nil {
 			names = append(names, alias)
 		}

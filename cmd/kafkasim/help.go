@@ -1,28 +1,29 @@
 package main
 
 import (
+	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
-// arrangeCommandsInHelp lists the named commands first in the help, because new users need them most.
-// It also installs the usage template, which ends with the exit codes.
-func arrangeCommandsInHelp(root *cobra.Command, first ...string) {
-	root.AddGroup(&cobra.Group{ID: "first", Title: "Getting started:"}, &cobra.Group{
-		ID: "more", Title: "Other commands:",
-	})
-	for _, c := range root.Commands() {
-		c.GroupID = "more"
-		for _, name := range first {
-			if c.Name() == name {
-				c.GroupID = "first"
-			}
-		}
-	}
-	root.SetHelpCommandGroupID("more")
-	root.SetUsageTemplate(usageTemplate)
-}
+// rootHelp is the description that `kafkasim --help` prints.
+const rootHelp = `Kafkasim estimates how much data an Apache Kafka cluster can lose and how far
+its consumers lag. It simulates a day of traffic with broker failures,
+under-replicated partitions, unclean elections and autoscaler rebalances.
+
+Describe the cluster and its objectives in a scenario file, for example:
+
+  objectives:
+    - durability.acked.nines{period=year} >= 5
+    - max(lag.time) < 2 min`
+
+const rootExamples = `  kafkasim run frozen-leader                   # try a built-in scenario
+  kafkasim init mine.yaml                      # start your own
+  kafkasim run mine.yaml --report report.html  # get verdicts and charts
+  kafkasim check mine.yaml                     # guard the objectives in CI`
 
 // helpColumns is the width to which help text is wrapped: that of the narrowest common terminal.
 const helpColumns = 80
@@ -58,24 +59,39 @@ func wrapParagraph(paragraph string) string {
 	return text.String()
 }
 
-// usageTemplate is cobra's usage template, changed to show examples before commands and to omit the
-// headings of empty sections.
-const usageTemplate = `Usage: {{if .Runnable}}{{.UseLine}}{{end}}{{if .HasAvailableSubCommands}}{{if .HasParent}}{{.CommandPath}} COMMAND{{else}} COMMAND{{end}}{{end}}
-{{- if .HasExample}}
+// writeUsage prints the part of the help that follows the description: the usage line, the
+// examples, and the commands and flags in their groups.
+func writeUsage(cmd *cobra.Command) error {
+	var text strings.Builder
+	usage := cmd.UseLine()
+	if cmd.HasAvailableSubCommands() {
+		usage = cmd.CommandPath() + " COMMAND"
+	}
+	fmt.Fprintf(&text, "Usage: %s\n", usage)
+	if cmd.HasExample() {
+		fmt.Fprintf(&text, "\nExamples:\n%s\n", cmd.Example)
+	}
+	for _, section := range commandSections(cmd) {
+		fmt.Fprintf(&text, "\n%s:\n", section.title)
+		for _, c := range section.items {
+			fmt.Fprintf(&text, "  %-*s %s\n", c.NamePadding(), c.Name(), c.Short)
+		}
+	}
+	for _, section := range flagSections(cmd) {
+		var flags pflag.FlagSet // The zero value keeps the order in which flags are added.
+		for _, f := range section.items {
+			flags.AddFlag(f)
+		}
+		fmt.Fprintf(&text, "\n%s:\n%s", section.title, flags.FlagUsagesWrapped(helpColumns))
+	}
+	if !cmd.HasParent() {
+		text.WriteString(rootHelpFooter)
+	}
+	_, err := io.WriteString(cmd.OutOrStderr(), text.String())
+	return err
+}
 
-Examples:
-{{.Example}}{{end}}
-{{- if .HasAvailableSubCommands}}{{$commands := .Commands}}
-{{- range $group := .Groups}}
-
-{{.Title}}{{range $commands}}{{if and (eq .GroupID $group.ID) (or .IsAvailableCommand (eq .Name "help"))}}
-  {{rpad .Name .NamePadding}} {{.Short}}{{end}}{{end}}{{end}}{{end}}
-{{- if .HasAvailableLocalFlags}}
-
-Flags:
-{{.LocalFlags.FlagUsagesWrapped 80 | trimTrailingWhitespaces}}{{end}}
-{{- if not .HasParent}}
-
+const rootHelpFooter = `
 Exit codes:
     0  success, and no objective failed
     1  runtime error
@@ -85,5 +101,5 @@ Exit codes:
   104  the scenario is invalid
   130  interrupted
 
-Run "kafkasim help COMMAND" for a command's flags and examples.{{end}}
+Run "kafkasim help COMMAND" for a command's flags and examples.
 `

@@ -46,7 +46,7 @@ type measureOptions struct {
 	seed        uint64
 	repetitions int
 	image       string
-	jsonPath    string
+	formats     formatPaths
 	report      reportFlag
 	artifactDir string
 	quiet       bool
@@ -80,7 +80,7 @@ func (s *session) measureCommand() *cobra.Command {
 		"use `N` as the random seed for arrivals and keys instead of the scenario's seed")
 	flags.IntVar(&o.repetitions, "repetitions", 3, "run the scenario `N` times")
 	flags.StringVar(&o.image, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
+	o.formats.addFlags(cmd, "the result")
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.artifactDir, "keep", "",
 		"save the client journals, metadata logs, and broker and controller logs in `DIR`")
@@ -100,7 +100,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 		return err
 	}
 	spec := specs[0]
-	file, err := s.files.createOutput(o.jsonPath)
+	files, err := s.createFormatOutputs(o.formats)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	}
 	objectives.Evaluate(set, spec)
 	s.files.setResultPartial(set.Partial)
-	err = errors.Join(s.writeResult(set, o.jsonPath, file), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
+	err = errors.Join(s.writeResult(set, o.formats, files), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 	switch {
 	case err != nil:
 		return errors.Join(runError, err)

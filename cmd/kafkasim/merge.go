@@ -34,7 +34,7 @@ func (s *session) mergeCommand() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
+	o.formatPaths.addFlags(cmd, "the result")
 	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")

@@ -6,12 +6,21 @@ import (
 	"errors"
 	"io"
 
+	"github.com/spf13/cobra"
+
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
 // formatPaths holds the values of --json and --markdown. Each is a file, "-" for stdout, or "" if
 // the format was not requested.
 type formatPaths struct{ jsonPath, markdownPath string }
+
+// addFlags registers --json and --markdown. The subject names their content, as in "the result".
+func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
+	flags := cmd.Flags()
+	flags.StringVar(&o.jsonPath, "json", "", "write "+subject+" as JSON to `FILE` (- for stdout)")
+	flags.StringVar(&o.markdownPath, "markdown", "", "write "+subject+" as Markdown to `FILE` (- for stdout)")
+}
 
 // sharesStdout reports whether both formats go to stdout.
 func (o formatPaths) sharesStdout() bool { return o.jsonPath == "-" && o.markdownPath == "-" }
@@ -20,6 +29,9 @@ var errSharedStdout = errors.New("--json and --markdown cannot both write to std
 
 // createFormatOutputs creates the files for --json and --markdown and returns them keyed by path.
 func (s *session) createFormatOutputs(o formatPaths) (out map[string]*outputFile, err error) {
+	if o.sharesStdout() {
+		return nil, usageError(errSharedStdout)
+	}
 	out = map[string]*outputFile{}
 	for _, path := range []string{o.jsonPath, o.markdownPath} {
 		if out[path], err = s.files.createOutput(path); err != nil {

@@ -49,6 +49,9 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 	case o.report.path != "":
 		return usageError(errors.New("--report needs the complete result and cannot be combined with --part; " +
 			"pass --report to `kafkasim merge`"))
+	case o.markdownPath != "":
+		return usageError(errors.New("--markdown needs the complete result and cannot be combined with --part; " +
+			"pass --markdown to `kafkasim merge`"))
 	case o.openMetricsOutput.path != "":
 		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; " +
 			"pass --metrics to `kafkasim merge`"))
@@ -117,7 +120,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	if o.jsonPath == "-" {
 		err = write(s.stdout)
 	} else {
-		err = out.jsonFile.commitWith(write)
+		err = out.formatFiles[o.jsonPath].commitWith(write)
 	}
 	switch {
 	case err != nil:

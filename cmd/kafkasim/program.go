@@ -125,13 +125,10 @@ func (s *session) print(text []byte) error {
 // rootCommand builds the top-level kafkasim command with all its subcommands.
 func (s *session) rootCommand() *cobra.Command {
 	root := &cobra.Command{
-		Use:   "kafkasim",
-		Short: "Predict data loss, write stalls and consumer lag in a Kafka cluster",
-		Long: "Kafkasim simulates failures in an Apache Kafka cluster. From a scenario file, it\n" +
-			"predicts how many records are lost, how long writes stall and how far consumers\n" +
-			"lag.",
-		Example: "  kafkasim run frozen-leader                          # run a built-in scenario\n" +
-			"  kafkasim init mine.yaml && kafkasim run mine.yaml   # start your own",
+		Use:                   "kafkasim",
+		Short:                 "Predict data loss, write stalls and consumer lag in a Kafka cluster",
+		Long:                  rootHelp,
+		Example:               rootExamples,
 		SilenceErrors:         true,
 		SilenceUsage:          true,
 		DisableFlagsInUseLine: true,
@@ -156,10 +153,10 @@ func (s *session) rootCommand() *cobra.Command {
 		s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
 		s.mcpCommand(), s.mcpCallCommand(), s.clientProcessCommand(),
 	)
-	root.SetGlobalNormalizationFunc(normalizeFlagName)
+	registerFlagAliases(root)
 	s.registerCompletions(root)
 	wrapHelp(root)
-	arrangeCommandsInHelp(root, "audit", "run", "serve", "compare", "list", "init")
+	root.SetUsageFunc(writeUsage)
 	return root
 }
 

@@ -20,7 +20,7 @@ import (
 
 // reportOptions holds the flags of `kafkasim report`.
 type reportOptions struct {
-	htmlPath     string // output file for --html; "" if not requested
+	page         reportFlag
 	markdownPath string // output file for --markdown; "-" for stdout, "" if not requested
 	pngDir       string // output directory for PNG figures (--png); "" if not requested
 	quiet        bool
@@ -32,10 +32,10 @@ func (s *session) reportCommand() *cobra.Command {
 		Use:   "report RESULT.json",
 		Short: "Create a report from a saved result",
 		Long: "Create a report from the JSON that `kafkasim run`, `measure` or `verify` saved. The JSON contains " +
-			"all the data, so the HTML page is identical to the one from --report. Without flags, the result is " +
+			"all the data, so the HTML page is identical to the one that they write. Without flags, the result is " +
 			"printed as it was after the run.",
 		Example: "  kafkasim run leader-crash-acks-1 --json result.json --quiet\n" +
-			"  kafkasim report result.json --html report.html --png figures\n" +
+			"  kafkasim report result.json --report report.html --png figures\n" +
 			"  kafkasim report result.json --markdown - >> review.md",
 		Args: argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -43,7 +43,7 @@ func (s *session) reportCommand() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.htmlPath, "html", "", "write an HTML page with charts to `FILE`")
+	flags.StringVar(&o.page.path, "report", "", "write an HTML report with charts to `FILE`; also --html")
 	flags.StringVar(&o.markdownPath, "markdown", "", "write Markdown to `FILE` (- for stdout)")
 	flags.StringVar(&o.pngDir, "png", "", "write the charts as PNG files to `DIR`")
 	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
@@ -81,11 +81,7 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	page := reportFlag{path: o.htmlPath}
-	if o.htmlPath == "-" {
-		return usageError(errors.New("--html cannot write to stdout; use --html FILE"))
-	}
-	if err := page.createFile(s); err != nil {
+	if err := o.page.createFile(s); err != nil {
 		return err
 	}
 	markdown, err := s.files.createOutput(o.markdownPath)
@@ -93,7 +89,7 @@ func (s *session) runReport(ctx context.Context, name string, o *reportOptions) 
 		return err
 	}
 	steps.setStep("writing the report")
-	writeErr := page.write(s, o.quiet, r.writeHTML)
+	writeErr := o.page.write(s, o.quiet, r.writeHTML)
 	if markdown != nil {
 		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.writeMarkdown))
 	}
@@ -132,7 +128,7 @@ func (s *session) printReport(o *reportOptions, r *reportRenderers) error {
 		if err := r.writeMarkdown(&text); err != nil {
 			return err
 		}
-	case o.htmlPath == "" && o.markdownPath == "" && o.pngDir == "":
+	case o.page.path == "" && o.markdownPath == "" && o.pngDir == "":
 		if err := r.writeTerminal(&text, s.terminalOptions()); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -26,12 +25,12 @@ import (
 
 // runOptions holds the flags of `kafkasim run`.
 type runOptions struct {
-	overrides         []string
-	seed              uint64
-	runCount          int
-	modelName         string
-	runRange          runRangeFlag
-	jsonPath          string // output file for --json; "-" for stdout, "" if not requested
+	overrides []string
+	seed      uint64
+	runCount  int
+	modelName string
+	runRange  runRangeFlag
+	formatPaths
 	openMetricsOutput metricsFlag
 	report            reportFlag
 	quiet             bool
@@ -47,15 +46,18 @@ func (s *session) runCommand() *cobra.Command {
 	var traffic trafficFlags
 	cmd := &cobra.Command{
 		Use:   "run FILE|NAME...",
-		Short: "Simulate scenarios and report loss, stalls and lag",
+		Short: "Simulate scenarios and report nines, loss, stalls and lag",
 		Long: "Simulate one or more scenarios and print the results. A scenario is a file or a built-in name from " +
 			"`kafkasim list`.\n\n" +
+			"To get durability nines per year, add an objective to the scenario: " +
+			"`durability.acked.nines{period=year} >= 5`. A year of random failures is then simulated too.\n\n" +
 			"Results go to stdout. Progress and errors go to stderr. With --json -, stdout contains only the " +
 			"JSON.\n\n" +
 			"Hours or days of traffic are simulated as rates. To check the figures around each fault by simulating " +
 			"every request, add --exact.\n\n" +
 			"To split the runs of a scenario across machines, use --part and see `kafkasim help merge`.",
 		Example: "  kafkasim run leader-crash-acks-1\n" +
+			"  kafkasim run mine.yaml --report report.html\n" +
 			"  kafkasim run mine.yaml --set producers.playback.config.acks=all",
 		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -81,7 +83,7 @@ func (s *session) runCommand() *cobra.Command {
 	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
 	flags.IntVar(&o.runCount, "replications", 0,
 		"simulate `N` runs, each with different random numbers (default: the scenario's runs)")
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
+	o.formatPaths.addFlags(cmd, "the result")
 	o.runRange.addFlags(cmd)
 	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
@@ -94,7 +96,7 @@ func (s *session) runCommand() *cobra.Command {
 		"in a long scenario, also simulate every request in the minutes around each scheduled fault, "+
 			"and compare the figures; may take minutes")
 	flags.BoolVar(&o.addsNines, "nines", false,
-		"also simulate a year, as --years 1 does, and add its durability to the result")
+		"also simulate a year and report its durability, even if no objective has {period=year}")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -113,6 +115,9 @@ func (o *runOptions) validate(scenarioCount int) error {
 	if o.jsonPath != "" && scenarioCount > 1 {
 		return usageError(errors.New("--json supports only one scenario; run them one at a time"))
 	}
+	if o.markdownPath != "" && scenarioCount > 1 {
+		return usageError(errors.New("--markdown supports only one scenario; run them one at a time"))
+	}
 	if err := o.runRange.validate(o); err != nil {
 		return err
 	}
@@ -125,7 +130,8 @@ func (o *runOptions) needsReplay() bool { return o.jsonPath != "" || o.report.pa
 // runScenarios reads all named scenarios and then runs them in order. If any is invalid, nothing is
 // run or written.
 func (s *session) runScenarios(ctx context.Context, names []string, o runOptions) error {
-	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(s.files.root, names, o.jsonPath)); err != nil {
+	err := errors.Join(o.validate(len(names)), o.replayFlags.validate(s.files.root, names, o.formatPaths))
+	if err != nil {
 		return err
 	}
 	specs, err := s.readScenariosToRun(names, &o)
@@ -185,12 +191,15 @@ func (s *session) readScenariosToRun(names []string, o *runOptions) ([]*scenario
 }
 
 // runOutputs holds the output files of `kafkasim run`. A file is nil if it was not requested.
-type runOutputs struct{ jsonFile, traceFile *outputFile }
+type runOutputs struct {
+	formatFiles map[string]*outputFile // files of --json and --markdown, keyed by path
+	traceFile   *outputFile
+}
 
 // createRunOutputs creates the output files up front, so that an unwritable path is reported before
 // a long simulation.
 func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
-	if out.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
+	if out.formatFiles, err = s.createFormatOutputs(o.formatPaths); err != nil {
 		return out, err
 	}
 	if out.traceFile, err = s.files.createOutput(o.replayFlags.tracePath); err != nil {
@@ -273,7 +282,7 @@ func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs
 	if !set.Partial {
 		defer s.useInterruptPolicy(awaitOutput)()
 	}
-	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set),
+	return errors.Join(s.writeResult(set, o.formatPaths, out.formatFiles), o.openMetricsOutput.write(set),
 		o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 
@@ -288,21 +297,21 @@ func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	return render.WriteTerminal(w, set, options)
 }
 
-// writeResult prints the result as a table, or as JSON if jsonPath is "-". It also writes the JSON
-// to file if file is not nil. If one output fails, the other output is still written.
-func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile) error {
-	if jsonPath == "-" {
-		return set.WriteJSON(s.stdout)
+// writeResult is writeFormats for a result. Its JSON can be large, so it is streamed, and a JSON
+// file is written concurrently with the other formats.
+func (s *session) writeResult(set *result.Set, paths formatPaths, files map[string]*outputFile) error {
+	writers := formatWriters{
+		writeMarkdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
+		writeTable:    func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
+	}
+	if paths.jsonPath == "-" {
+		return errors.Join(set.WriteJSON(s.stdout), files[paths.markdownPath].commitWith(writers.writeMarkdown))
 	}
 	jsonErr := make(chan error, 1)
-	go func() { // Write the JSON concurrently, because a large file takes longer than the table.
-		jsonErr <- bug.Catch(func() error { return file.commitWith(set.WriteJSON) })
+	go func() {
+		jsonErr <- bug.Catch(func() error { return files[paths.jsonPath].commitWith(set.WriteJSON) })
 	}()
-	var table bytes.Buffer
-	if err := s.renderResult(&table, set); err != nil {
-		return errors.Join(<-jsonErr, fmt.Errorf("cannot format the result: %w", err))
-	}
-	_, err := s.stdout.Write(table.Bytes())
+	err := s.writeFormats(formatPaths{markdownPath: paths.markdownPath}, files, writers)
 	return errors.Join(<-jsonErr, err)
 }
 

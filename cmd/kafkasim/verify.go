@@ -39,7 +39,7 @@ type verifyOptions struct {
 	savedMeasurementDir string // directory of measurements saved by --keep; "" to measure on real Kafka
 	// --pooled: percentage of measured values that must lie in their prediction intervals; "" if not set
 	requiredCoveragePercent string
-	jsonPath                string // output file for --json; "-" for stdout, "" if not requested
+	formats                 formatPaths
 	report                  reportFlag
 	plotDir                 string // output directory for --plots; "" if not requested
 	artifactDir             string // directory in which --keep saves the raw results; "" to discard them
@@ -116,7 +116,7 @@ func (s *session) verifyCommand() *cobra.Command {
 		"", "check only overall coverage: at least `PERCENT` of all measured values must be within their intervals "+
 			"(default 95)")
 	flags.Lookup("pooled").NoOptDefVal = "95"
-	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE` (- for stdout)")
+	o.formats.addFlags(cmd, "the verification")
 	o.report.addFlags(cmd)
 	flags.StringVar(&o.plotDir, "plots", "", "write SVG and PNG charts of predictions and measurements to `DIR`")
 	flags.StringVar(&o.artifactDir, "keep", "", "save the predictions, measurements and raw data in `DIR`")

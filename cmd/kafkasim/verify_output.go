@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +17,8 @@ import (
 // verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
 // so that an unwritable path is reported before the long measurement starts.
 type verifyOutputs struct {
-	jsonFile *outputFile // output file for --json; nil if the flag is not set or is "-"
+	paths formatPaths
+	files map[string]*outputFile // keyed by path
 }
 
 func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) {
@@ -30,15 +30,15 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 			return nil, err
 		}
 	}
-	path := o.jsonPath
-	if o.artifactDir != "" && filepath.Clean(path) == filepath.Join(o.artifactDir, "verification.json") {
-		path = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
+	paths := o.formats
+	if o.artifactDir != "" && filepath.Clean(paths.jsonPath) == filepath.Join(o.artifactDir, "verification.json") {
+		paths.jsonPath = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
 	}
-	jsonFile, err := s.files.createOutput(path)
+	files, err := s.createFormatOutputs(paths)
 	if err != nil {
 		return nil, err
 	}
-	return &verifyOutputs{jsonFile}, o.report.createFile(s)
+	return &verifyOutputs{paths, files}, o.report.createFile(s)
 }
 
 // writeReport compares the predictions with the measurements collected so far, writes every
@@ -67,21 +67,14 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
 	v.files.setResultPartial(compared.Partial)
 	writeErr = errors.Join(writeErr, v.options.report.write(v.session, v.options.quiet, writePage))
-	var table, asJSON bytes.Buffer
-	if err := compared.WriteJSON(&asJSON); err != nil {
-		return exitRuntimeError, err
-	}
-	if v.options.jsonPath == "-" {
-		_, err := v.stdout.Write(asJSON.Bytes())
-		return compared.ExitCode(), errors.Join(writeErr, err)
-	}
-	writeErr = errors.Join(writeErr, out.jsonFile.commit(asJSON.Bytes()))
-	if err := render.WriteVerification(&table, compared, render.TerminalOptions{
-		Width: v.outputWidth(), UseColour: v.shouldUseColour(),
-	}); err != nil {
-		return exitRuntimeError, err
-	}
-	_, err = v.stdout.Write(table.Bytes())
+	err = v.writeFormats(out.paths, out.files, formatWriters{
+		writeJSON:     compared.WriteJSON,
+		writeMarkdown: func(w io.Writer) error { return render.WriteVerificationMarkdown(w, compared) },
+		writeTable: func(w io.Writer, o render.TerminalOptions) error {
+			o.Footer = "" // verify has no --full.
+			return render.WriteVerification(w, compared, o)
+		},
+	})
 	return compared.ExitCode(), errors.Join(writeErr, err)
 }
 
