@@ -72,7 +72,7 @@ func findUntestedFaults(from *scenarioNode) {
 // findUntestedFaultsOf is findUntestedFaults for the faults of one analysis.
 func findUntestedFaultsOf(from *scenarioNode, analysis scenario.Analysis) {
 	before := from.spec.ForAnalysis(analysis)
-	for _, kind := range scenario.AllFaultKinds() {
+	for _, kind := range scenario.AllFaultKinds {
 		was := faultCoverageOf(before, kind)
 		if !was.hasFaults() {
 			continue

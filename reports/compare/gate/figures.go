@@ -22,50 +22,46 @@ type metricStatistic struct {
 	quantileName string  // name of the quantile in the title, such as "p99"
 }
 
-// keyMetricStatistics returns the statistics that a baseline file stores for each scenario: lost
+// keyMetricStatistics lists the statistics that a baseline file stores for each scenario: lost
 // and duplicated records, window results, producer stalls, latency, consumer lag and consumer cost.
-func keyMetricStatistics() []metricStatistic {
-	return []metricStatistic{
-		{metricname.RecordsGenerated, 0, ""},
-		{metricname.RecordsLostAcked, 0, ""},
-		{metricname.RecordsLostBuffer, 0, ""},
-		{metricname.RecordsLostExpired, 0, ""},
-		{metricname.RecordsLostUnconfirmed, 0, ""},
-		{metricname.RecordsLostClientCrash, 0, ""},
-		{metricname.RecordsLostRetention, 0, ""},
-		{metricname.RecordsLostSkipped, 0, ""},
-		{metricname.RecordsDuplicatedProduced, 0, ""},
-		{metricname.RecordsDuplicatedConsumed, 0, ""},
-		{metricname.RecordsOutOfOrder, 0, ""},
-		{metricname.RecordsLate, 0, ""},
-		{metricname.WindowsWrong, 0, ""},
-		{metricname.WindowsMissing, 0, ""},
-		{metricname.WindowsState, 0, ""},
-		{metricname.WindowsDelay, 0.99, "p99"},
-		{metricname.DurabilityAcked, 0, ""},
-		{metricname.DurabilityEndToEnd, 0, ""},
-		{metricname.ProduceAvailability, 0, ""},
-		{metricname.ProduceStall, 0, ""},
-		{metricname.ProduceLatency, 0.99, "p99"},
-		{metricname.DeliveryLatency, 0.99, "p99"},
-		{metricname.LagTime, 1, "max"},
-		{metricname.LagDrain, 0, ""},
-		{metricname.ConsumersTime, 0, ""},
-	}
+var keyMetricStatistics = []metricStatistic{
+	{metricname.RecordsGenerated, 0, ""},
+	{metricname.RecordsLostAcked, 0, ""},
+	{metricname.RecordsLostBuffer, 0, ""},
+	{metricname.RecordsLostExpired, 0, ""},
+	{metricname.RecordsLostUnconfirmed, 0, ""},
+	{metricname.RecordsLostClientCrash, 0, ""},
+	{metricname.RecordsLostRetention, 0, ""},
+	{metricname.RecordsLostSkipped, 0, ""},
+	{metricname.RecordsDuplicatedProduced, 0, ""},
+	{metricname.RecordsDuplicatedConsumed, 0, ""},
+	{metricname.RecordsOutOfOrder, 0, ""},
+	{metricname.RecordsLate, 0, ""},
+	{metricname.WindowsWrong, 0, ""},
+	{metricname.WindowsMissing, 0, ""},
+	{metricname.WindowsState, 0, ""},
+	{metricname.WindowsDelay, 0.99, "p99"},
+	{metricname.DurabilityAcked, 0, ""},
+	{metricname.DurabilityEndToEnd, 0, ""},
+	{metricname.ProduceAvailability, 0, ""},
+	{metricname.ProduceStall, 0, ""},
+	{metricname.ProduceLatency, 0.99, "p99"},
+	{metricname.DeliveryLatency, 0.99, "p99"},
+	{metricname.LagTime, 1, "max"},
+	{metricname.LagDrain, 0, ""},
+	{metricname.ConsumersTime, 0, ""},
 }
 
-// storedStatistics returns the key statistics, and those that a baseline stores if the scenario has a year.
-func storedStatistics() []metricStatistic {
-	return slices.Concat(keyMetricStatistics(), []metricStatistic{
-		{metric: scenario.OneYear.Label(metricname.DurabilityAckedNines)},
-		{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
-	})
-}
+// storedStatistics lists the key statistics, and those that a baseline stores if the scenario has a year.
+var storedStatistics = slices.Concat(keyMetricStatistics, []metricStatistic{
+	{metric: scenario.OneYear.Label(metricname.DurabilityAckedNines)},
+	{metric: scenario.OneYear.Label(metricname.DurabilityEndToEndNines)},
+})
 
 // comparedRowTitles returns the titles of the comparison rows that are checked for regressions.
 func comparedRowTitles() []string {
-	titles := make([]string, 0, len(keyMetricStatistics()))
-	for _, f := range keyMetricStatistics() {
+	titles := make([]string, 0, len(keyMetricStatistics))
+	for _, f := range keyMetricStatistics {
 		titles = append(titles, f.title())
 	}
 	return titles
@@ -74,8 +70,8 @@ func comparedRowTitles() []string {
 // perTopicRowPatterns returns wildcard patterns that select the per-topic form of each key metric
 // for a comparison.
 func perTopicRowPatterns() []string {
-	titles := make([]string, 0, len(keyMetricStatistics()))
-	for _, f := range keyMetricStatistics() {
+	titles := make([]string, 0, len(keyMetricStatistics))
+	for _, f := range keyMetricStatistics {
 		f.metric += "{*topic=*}"
 		titles = append(titles, f.title())
 	}
@@ -93,7 +89,7 @@ func (f metricStatistic) title() string {
 // Unobserved metrics and zero counts are omitted.
 func KeyMetricValues(set *result.Set) []KeyMetricValue {
 	var all []KeyMetricValue
-	for _, f := range storedStatistics() {
+	for _, f := range storedStatistics {
 		if set.Yearly == nil && !scenario.IsOfOwnRuns(f.metric) {
 			continue // The figures of a scenario that is itself a year have no label.
 		}
@@ -135,7 +131,7 @@ func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue)
 		now[f.Name] = f.Value
 	}
 	var descriptions []string
-	for _, f := range storedStatistics() {
+	for _, f := range storedStatistics {
 		name := f.title()
 		if was, is := cmp.Or(before[name], "0"), cmp.Or(now[name], "0"); was != is {
 			descriptions = append(descriptions, name+" "+was+" → "+is)
