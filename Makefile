@@ -2,7 +2,7 @@
 # module proxy on first use.
 
 # The scenario that `make run` runs: a file, or a name from `kafkasim list`.
-SCENARIO ?= docs/examples/orders.yaml
+SCENARIO ?= docs/examples/day.yaml
 # How long each fuzz target runs in `make fuzz`.
 FUZZTIME ?= 30s
 # The benchmarks that `make bench` runs, as a regular expression.
@@ -32,13 +32,13 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build dist check test real long lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy benchmarks
+.PHONY: help run build dist check test real long lint fmt lint-web fmt-web lint-python bench fuzz golden guide kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-run: bin/kafkasim ## run the README's scenario or SCENARIO, and write out/report.html
+run: bin/kafkasim ## simulate the example day or SCENARIO, and write out/report.html
 	@mkdir -p out
 	@bin/kafkasim run $(SCENARIO) --report out/report.html || [ $$? = 99 ] # a failed objective is a valid result
 
@@ -119,6 +119,9 @@ golden: ## regenerate the golden files; review the diff afterwards
 	GOLDEN=update go test $$(go list ./... | grep -vxF "$$scripted") && \
 	{ [ -z "$$scripted" ] || GOLDEN=update go test $$scripted -rewrite; }
 	@git diff --stat
+
+guide: ## regenerate the output and pictures of docs/guide.md (needs Chromium)
+	KAFKASIM_LONG=1 GOLDEN=update PAGES='$(CURDIR)/docs/images' go test -vet=off -count=1 ./cmd/kafkasim -run '^TestDocs$$/docs/guide.md'
 
 kafka-image: ## build the test image of KAFKA_VERSION (needs root on Debian)
 	@harness/image/build.sh '$(KAFKA_VERSION)'

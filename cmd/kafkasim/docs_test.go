@@ -40,6 +40,9 @@ func TestDocs(t *testing.T) {
 		}
 		t.Run(p.name, func(t *testing.T) {
 			effort.SkipIfShort(t)
+			if p.name == "docs/guide.md" { // It simulates a dozen days and years at full size.
+				effort.SkipUnlessLong(t, "TestMainExample")
+			}
 			t.Parallel()
 			for _, problem := range p.runCommandsAndCheckOutput(t, golden.IsUpdating()) {
 				t.Error(problem)
@@ -114,6 +117,8 @@ func commandStubs() []commandStub {
 			"mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/",
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
+		{`^make run +#`, "TestMainExample runs its scenario, and .ci/run the target", ""},
+		{`^make test +#`, "this test is part of it", ""},
 		{
 			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,
 			"TestRealYourCluster does that to a cluster, which wrote this",
@@ -192,10 +197,15 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	}
 	dir := p.newWorkDir(t)
 	runInShell(t, dir, all)
+	if update {
+		p.updatePictures(t, dir)
+	}
 	for _, c := range all {
 		// Exit codes 99 (an objective failed) and 98 (too few runs to decide an objective) are
 		// valid outcomes for a documented command.
-		isVerdict := regexp.MustCompile(`kafkasim (run|verify|audit|plan .* --traffic) `).MatchString(c.text) &&
+		isVerdict := regexp.MustCompile(`kafkasim (run|verify|audit|plan .* --traffic|check .* --set) `).MatchString(
+			c.text,
+		) &&
 			(c.exitCode == "99" || c.exitCode == "98")
 		if c.exitCode != "0" && !isVerdict {
 			addProblem(c.lineNumber, "%s\nends with %s: %s%s",

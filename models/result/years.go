@@ -165,11 +165,16 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 // DescribePeriod returns the period to which counts refer, such as "per year" or "in 10 years". It returns "per run"
 // if y is nil.
 func (y *YearlyResult) DescribePeriod() string {
-	switch {
-	case y == nil || y.Span < 0.99:
+	if y == nil {
 		return "per run"
-	case math.Round(y.Span) > 1:
-		return "in " + format.WholeNumber(y.Span) + " years"
 	}
-	return "per year"
+	years := y.Span
+	// Round to whole years, because a year may be given as 8,760 or 8,766 hours.
+	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole {
+		years = whole
+	}
+	if years == 1 {
+		return "per year"
+	}
+	return "in " + format.Number(years) + " years"
 }

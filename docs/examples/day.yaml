@@ -1,0 +1,34 @@
+# A day of traffic with a failure at the peak. Copy this file, and enter your own figures.
+scenario: day
+duration: 24 h
+runs: 8
+cluster: {brokers: 9, controllers: 3, zones: [a, b, c], hardware: i3en.3xlarge}
+topics:
+  - name: events
+    partitions: 180
+    replication_factor: 3
+    # Prefer availability: one replica is enough to write, and any replica may become the leader.
+    config: {min.insync.replicas: 1, unclean.leader.election.enable: true, retention.ms: 21600000}
+producers:
+  - name: playback
+    topic: events
+    instances: 40
+    rate: {shape: diurnal, peak: 400000/s, peak_to_trough: 5} # peaks at 12:00
+    record_size: 500 B
+    partitioner: avoid_under_replicated
+    # Never block the application: drop records once the buffer of 32 MiB is full.
+    config: {acks: 1, linger.ms: 20, buffer.memory: 33554432, max.block.ms: 0}
+consumers:
+  - group: history
+    topics: [events]
+    processing: 0.2 ms # per record
+    protocol: cooperative
+    autoscaler: {kind: target_tracking, metric: records_per_second, target: 3000/s, min: 24, max: 180}
+faults: # Broker 1 is cut off from its followers, its ISRs shrink to itself, and then it crashes.
+  - {at: 12 h, kind: partition, duration: 1 min,
+     between: [[broker 1], [broker 2, broker 3, broker 5, broker 6, broker 8, broker 9]]}
+  - {at: 12 h 1 min, kind: broker_crash, target: broker 1, duration: 10 min}
+year: {faults: [{fleet: aws_nvme}]} # typical failures of this hardware, for period=year
+objectives:
+  - durability.acked.nines{period=year} >= 5
+  - max(lag.time) < 2 min

@@ -1,0 +1,80 @@
+package kafkasim_test
+
+import (
+	"math"
+	"slices"
+	"testing"
+
+	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+func mustMean(t *testing.T, set *result.Set, name string) float64 {
+	t.Helper()
+	m, found := set.SourceMetric(name)
+	if !found || math.IsNaN(m.Mean) {
+		t.Fatalf("the result has no value of %s", name)
+	}
+	return m.Mean
+}
+
+func mustRunWithoutCause(t *testing.T, path string, overrides ...string) *result.Set {
+	t.Helper()
+	spec, err := kafkasim.Load(path, overrides...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{SkipCause: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
+// TestMainExample checks what the comments in the scenario of `make run` promise.
+func TestMainExample(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	set := mustRunWithoutCause(t, "docs/examples/day.yaml")
+	if len(set.Objectives) != 2 || set.Yearly == nil {
+		t.Fatalf("got %d objectives and the year %v, want two and a year", len(set.Objectives), set.Yearly)
+	}
+	for _, o := range set.Objectives {
+		if o.Verdict != result.Pass {
+			t.Errorf("%s: %s: %s", o.Expression, o.Verdict, o.Words)
+		}
+	}
+	for _, name := range []string{"elections.unclean", "records.truncated", "under_replicated.time", "rebalances"} {
+		m, found := set.Metric(name)
+		if !found || !(slices.Min(set.Values(m)) > 0) {
+			t.Errorf("%s is not positive in every run", name)
+		}
+	}
+	if truncated, bound := mustMean(t, set, "records.truncated"),
+		mustMean(t, set, "loss.bound.acked"); truncated > bound {
+		t.Errorf("%v records were truncated, but the bound is %v", truncated, bound)
+	}
+}
+
+func TestYearHasItsOwnFaults(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	const path = "testdata/day-and-year.yaml"
+	day := mustRunWithoutCause(t, path, "year=null", "objectives=[]")
+	both := mustRunWithoutCause(t, path)
+	if day.Yearly != nil || !slices.Equal(day.Fingerprints, both.Fingerprints) {
+		t.Error("the year changes the scenario's own runs, or is simulated without an objective")
+	}
+	// Each of 3 brokers crashes once in 876 h, and is fenced each time. The mean of 200 years with 30 crashes each
+	// has a standard error of 0.4, and the tolerance is 4 of those. The scenario's own random fault would add 300.
+	if got := mustMean(t, both, "fencings{period=year}"); !(math.Abs(got-30) < 1.6) {
+		t.Errorf("got %v fencings per year, want 30", got)
+	}
+	want := []result.Verdict{result.Pass, result.Fail, result.Pass}
+	for i, verdict := range want {
+		if o := both.Objectives[i]; o.Verdict != verdict {
+			t.Errorf("%s: got %s (%s), want %s", o.Expression, o.Verdict, o.Words, verdict)
+		}
+	}
+}
