@@ -13,8 +13,8 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/compare"
-	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -51,8 +51,8 @@ const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in 
 	"same time of day.\n\n" +
 	"With --tenants, compare how each tenant of scenario A performs on a shared cluster, on a shared " +
 	"cluster with quotas, and on a dedicated cluster.\n\n" +
-	"Exit codes: 0 success; 104 invalid scenario. With --fail-on-regression: 99 a metric got worse; 98 " +
-	"too little data to decide."
+	"To fail a CI build on a regression, use `kafkasim check`.\n\n" +
+	"Exit codes: 0 success; 104 invalid scenario."
 
 func (s *session) compareCommand() *cobra.Command {
 	var o compareOptions
@@ -62,12 +62,10 @@ func (s *session) compareCommand() *cobra.Command {
 		Use:   "compare A B",
 		Short: "Compare two scenarios or results, or try several settings",
 		Long:  compareHelp,
-		Example: "  kafkasim compare leader-crash-acks-1 leader-crash-acks-all\n" +
+		Example: "  kafkasim compare mine.yaml --vary consumers.readers.members=4,8,16\n" +
 			"  kafkasim compare mine.yaml --set-b producers.playback.config.acks=all\n" +
-			"  kafkasim compare baseline.json mine.yaml --fail-on-regression=5 \\\n" +
-			"      --metric 'records.lost.*' --metric produce.stall\n" +
-			"  kafkasim compare day.json --with measured.csv --report day.html\n" +
-			"  kafkasim compare mine.yaml --vary consumers.readers.members=4,8,16",
+			"  kafkasim compare leader-crash-acks-1 leader-crash-acks-all\n" +
+			"  kafkasim compare day.json --with measured.csv --report day.html",
 		Args: argCountBetween(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := traffic.appendOverrides(&o.overrides); err != nil {
@@ -117,10 +115,10 @@ func (s *session) compareCommand() *cobra.Command {
 	flags.Float64Var(&o.significanceLevel, "alpha", 0.05,
 		"significance `LEVEL`: the accepted probability of reporting a difference that does not exist")
 	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "",
-		"exit with 99 if a metric is worse in B, optionally by more than `PERCENT`")
+		"exit with 99 if a metric is worse in B, optionally by more than `PERCENT`, "+
+			"and with 98 if there is too little data to decide")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
-	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE` (- for stdout)")
-	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE` (- for stdout)")
+	o.formatPaths.addFlags(cmd, "the comparison")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0),
@@ -179,7 +177,9 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		}
 		if side.spec != nil {
 			side.Files = side.spec.Files
-			objectives.Evaluate(side.Set, side.spec)
+			if err := s.addComparedAnalyses(ctx, side, sides, o); err != nil {
+				return err
+			}
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
@@ -251,10 +251,14 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
 }
 
-// checkModelSupport returns an error if the given model cannot simulate one of the specs.
-func checkModelSupport(specs []*scenario.Spec, model string) error {
+// checkModelSupport returns an error if the given model cannot simulate one of the specs, or if one of
+// their further analyses cannot run.
+func checkModelSupport(specs []*scenario.Spec, model string, requested ...scenario.Analysis) error {
 	for _, spec := range specs {
 		if _, err := models.ChooseModel(spec, model); err != nil {
+			return &exitError{exitInvalidInput, err}
+		}
+		if err := analyses.Check(spec, requested...); err != nil {
 			return &exitError{exitInvalidInput, err}
 		}
 	}

@@ -1,5 +1,11 @@
 package result
 
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
 // YearlyResult holds the additional results of the yearly model, which estimates durability from
 // how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
@@ -154,4 +160,21 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		})
 	}
 	return y
+}
+
+// DescribePeriod returns the period to which counts refer, such as "per year" or "in 10 years". It returns "per run"
+// if y is nil.
+func (y *YearlyResult) DescribePeriod() string {
+	if y == nil {
+		return "per run"
+	}
+	years := y.Span
+	// Round to whole years, because a year may be given as 8,760 or 8,766 hours.
+	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole {
+		years = whole
+	}
+	if years == 1 {
+		return "per year"
+	}
+	return "in " + format.Number(years) + " years"
 }

@@ -23,6 +23,7 @@ type Input struct {
 
 // Options configures Compare.
 type Options struct {
+	OnlyOwnRuns       bool // whether to leave out further analyses, such as the year
 	KafkasimVersion   string
 	SignificanceLevel float64 // significance level of the statistical tests, usually 0.05
 	// wildcard patterns that select the metrics to compare; empty selects the default metrics
@@ -42,7 +43,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)
-	if len(chosen) == 0 && len(o.MetricPatterns) > 0 {
+	furtherRows := p.rowsOfFurtherAnalyses(&o)
+	if len(chosen)+len(furtherRows) == 0 && len(o.MetricPatterns) > 0 {
 		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them",
 			ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
@@ -58,6 +60,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		GeometricMeans:        []GeometricMean{},
 		Warnings:              []string{},
 		ChangedSettings:       changedSettings(&a, &b),
+		DiffersInAcksAll:      a.Set.CountWritesWithAcksAll() != b.Set.CountWritesWithAcksAll(),
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {
@@ -84,8 +87,11 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		c.testTotalLoss(rows)
 	}
 	c.addWarnings(&p, rows)
+	for _, r := range furtherRows {
+		c.Rows = append(c.Rows, r.Row)
+	}
 	if o.FailOnRegression {
-		c.checkRegressions(rows, o.TolerancePercent)
+		c.checkRegressions(slices.Concat(rows, furtherRows), o.TolerancePercent)
 	}
 	return c, nil
 }
@@ -96,7 +102,7 @@ func (in *Input) toResultDescription() ResultDescription {
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
 		About: &s.About, Alerts: s.Alerts, Objectives: s.Objectives, ConsumerHoursUnit: s.ConsumerHoursUnit(),
-		Years: s.Years,
+		Years: cmp.Or(s.Yearly, s).Years,
 	}
 }
 

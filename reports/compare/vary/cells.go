@@ -83,16 +83,7 @@ func (t *Table) DescribeLossColumns() string {
 
 // RecordCountPeriod returns the period to which record counts refer: "per run", "per year" or a
 // phrase such as "in 10 years".
-func (t *Table) RecordCountPeriod() string {
-	y := t.Runs[0].Set.Years
-	switch {
-	case y == nil:
-		return "per run"
-	case math.Round(y.Span) > 1:
-		return "in " + format.WholeNumber(y.Span) + " years"
-	}
-	return "per year"
-}
+func (t *Table) RecordCountPeriod() string { return t.Runs[0].Set.Years.DescribePeriod() }
 
 // FormatCell formats the rounded value in a row and column. A value that is only a lower bound, such
 // as the durability of a run that lost no records, is prefixed with "≥".
@@ -107,7 +98,7 @@ func (t *Table) FormatCell(row, column int) string {
 // IsLowerBound reports whether the value in a row and column is only a lower bound. An objective that
 // was proved from the configuration has no value, and so no bound.
 func (t *Table) IsLowerBound(row, column int) bool {
-	m, found := t.Runs[row].Set.Metric(t.Columns[column].Metric)
+	m, found := t.Runs[row].Set.SourceMetric(t.Columns[column].Metric)
 	return found && m.Bound && !math.IsNaN(float64(t.Rows[row].ColumnValues[column]))
 }
 
