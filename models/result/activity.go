@@ -8,19 +8,19 @@ const MinLongRun = time.Hour
 // Activity holds what the time series of a long run miss, because their samples are minutes apart. In a Set, each
 // value is the highest of any run. A short run leaves it empty.
 type Activity struct {
-	Rebalances       StepCounts `json:"rebalances,omitempty"` // completed by all groups
-	UncleanElections StepCounts `json:"unclean_elections,omitempty"`
+	Rebalances       GridCounts `json:"rebalances,omitempty"` // completed by all groups
+	UncleanElections GridCounts `json:"unclean_elections,omitempty"`
 	// UnderReplicated is the peak number of such partitions, in the steps in which a partition became one.
-	UnderReplicated StepCounts `json:"under_replicated,omitempty"`
+	UnderReplicated GridCounts `json:"under_replicated,omitempty"`
 	// Consumers is the peak number of consumers in all groups. It is empty if they have time series.
-	Consumers StepCounts `json:"consumers,omitempty"`
+	Consumers GridCounts `json:"consumers,omitempty"`
 }
 
-// StepCounts holds a count for the step that ends at each point of a Grid. Missing counts at the end are 0.
-type StepCounts []int
+// GridCounts holds a count for the step that ends at each point of a Grid. Missing counts at the end are 0.
+type GridCounts []int
 
 // Add adds n to the count of the step that contains the given time.
-func (c *StepCounts) Add(grid Grid, at time.Duration, n int) {
+func (c *GridCounts) Add(grid Grid, at time.Duration, n int) {
 	if i := grid.PointAtOrAfter(at); n > 0 && i < grid.Count {
 		c.extendTo(i + 1)
 		(*c)[i] += n
@@ -28,14 +28,14 @@ func (c *StepCounts) Add(grid Grid, at time.Duration, n int) {
 }
 
 // Raise makes the count of the step that contains the given time at least n.
-func (c *StepCounts) Raise(grid Grid, at time.Duration, n int) {
+func (c *GridCounts) Raise(grid Grid, at time.Duration, n int) {
 	if i := grid.PointAtOrAfter(at); n > 0 && i < grid.Count {
 		c.extendTo(i + 1)
 		(*c)[i] = max((*c)[i], n)
 	}
 }
 
-func (c *StepCounts) extendTo(length int) {
+func (c *GridCounts) extendTo(length int) {
 	for len(*c) < length {
 		*c = append(*c, 0)
 	}
@@ -59,7 +59,7 @@ func highestActivity(a, b *Activity) Activity {
 	}
 }
 
-func highestCounts(a, b StepCounts) (highest StepCounts) {
+func highestCounts(a, b GridCounts) (highest GridCounts) {
 	highest = append(highest, a...)
 	highest.extendTo(len(b))
 	for i, n := range b {

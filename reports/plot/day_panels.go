@@ -24,7 +24,7 @@ type dayPanel struct {
 // dayEvents are marked along the bottom of a panel.
 type dayEvents struct {
 	name   string
-	counts result.StepCounts
+	counts result.GridCounts
 	isRare bool // whether each event gets a prominent symbol instead of a tick
 }
 
@@ -58,7 +58,7 @@ func dayPanels(set *result.Set, lagLabel string) []dayPanel {
 
 // highestValues returns the highest value of any run at each point of a series, or the peak of that step if it is
 // higher. Missing values are 0.
-func highestValues(set *result.Set, name string, peaks result.StepCounts) []float64 {
+func highestValues(set *result.Set, name string, peaks result.GridCounts) []float64 {
 	values := make([]float64, set.Grid.Count)
 	series, found := set.SeriesByName(name)
 	for i := range values {

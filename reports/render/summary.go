@@ -17,7 +17,12 @@ import (
 type summaryLineBuilder func(*result.Set) []summaryLine
 
 // causeLineBuilders lists the functions that produce the lines directly below the verdict.
-var causeLineBuilders = []summaryLineBuilder{summarizeYearlyCause, summarizeFaults, summarizeRootCauseWithWait, summarizeOtherCauses}
+var causeLineBuilders = []summaryLineBuilder{
+	summarizeYearlyCause,
+	summarizeFaults,
+	summarizeRootCauseWithWait,
+	summarizeOtherCauses,
+}
 
 // detailLineBuilders returns the functions that produce the lines of the Details section, in output
 // order.
@@ -36,15 +41,15 @@ func detailLineBuilders(set *result.Set) []summaryLineBuilder {
 // leadingFeatureLineBuilders lists the builders of the lines that precede the losses in short and in full reports.
 // Each is about a feature that only some scenarios use.
 var leadingFeatureLineBuilders = []summaryLineBuilder{
-		summarizeRegions, summarizeWindows, summarizeOperations, summarizeProduceRate, summarizeServiceRequests,
-		summarizeRollout,
-	}
+	summarizeRegions, summarizeWindows, summarizeOperations, summarizeProduceRate, summarizeServiceRequests,
+	summarizeRollout,
+}
 
 // trailingFeatureLineBuilders is like leadingFeatureLineBuilders, for the last lines.
 var trailingFeatureLineBuilders = []summaryLineBuilder{
-		summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
-		summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
-	}
+	summarizeProcessingFailures, summarizeLeaderImbalance, summarizeCompaction, summarizeThrottling,
+	summarizeWaitsForNodes, summarizeAlerts, summarizeZoneLossAssumption,
+}
 
 // buildSummary returns the lines of all builders, or nil if no run finished.
 func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines summaryList) {

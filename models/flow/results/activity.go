@@ -26,7 +26,7 @@ func (st *Stage) activity() (a result.Activity) {
 	return a
 }
 
-func (st *Stage) underReplicatedPeaks() (peaks result.StepCounts) {
+func (st *Stage) underReplicatedPeaks() (peaks result.GridCounts) {
 	changes := map[sim.Time]int{}
 	for _, x := range st.Effects.UnhealthyPeriods() {
 		if x.SeriesIndex == tally.UnderReplicatedSeriesIndex {
