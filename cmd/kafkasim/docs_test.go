@@ -150,7 +150,7 @@ func commandStubs() []commandStub {
 			"",
 		},
 		{
-			`^bin/kafkasim run payments-across-regions --nines `,
+			`^bin/kafkasim run payments-across-regions --report `,
 			"it takes half a minute; pipeline_job.txtar writes the page at a low rate",
 			"",
 		},

@@ -11,4 +11,5 @@ producers:
 faults: # per broker: two crashes and one freeze per year
   - {process: exponential, each: broker, mtbf: 4380 h, kind: broker_crash, duration: 2 min}
   - {process: exponential, each: broker, mtbf: 8760 h, kind: broker_pause, duration: 20 s}
-objectives: [durability.acked.nines >= 7]
+objectives:
+  - durability.acked.nines{period=year} >= 7
