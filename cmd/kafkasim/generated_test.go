@@ -23,6 +23,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -122,7 +123,7 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 			if len(spec.Producers) > 0 {
 				err = new(plan.Demand).SetLoadFromScenario(spec)
 			}
-			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
+			return cmp.Or(err, planning.CheckSameHardware(&spec.Clusters[0]))
 		}}
 	}
 	return &scenarioTester{modelName: name, featureCatalog: catalog, generatorTarget: target}

@@ -13,8 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -140,13 +139,11 @@ func (s *session) planCommand() *cobra.Command {
 	return cmd
 }
 
-// A capacityPlanningState is a capacity.Planner together with the scenario file that defines the
+// A capacityPlanningState is a planning.Provider together with the scenario file that defines the
 // workload to plan for.
 type capacityPlanningState struct {
-	capacity.Planner
+	planning.Provider
 	workloadScenario *scenarioText // scenario that defines the workload; nil if the workload is given by flags
-	// sets the exit code if this provider is recommended; it is returned after all outputs are written
-	exitErr error
 }
 
 // runPlan finds the cheapest clusters for the load, verifies them by simulation and writes the
@@ -193,30 +190,30 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*capacity
 	if err != nil {
 		return err
 	}
-	if p := providers[0]; p.BestPlan() == nil {
+	var shortlist []*planning.Provider
+	states := map[*planning.Provider]*capacityPlanningState{}
+	for _, p := range providers {
+		shortlist = append(shortlist, &p.Provider)
+		states[&p.Provider] = p
+	}
+	planning.Shortlist(shortlist)
+	if p := shortlist[0]; p.BestPlan() == nil {
 		return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), silentExitError(exitObjectiveFailed))
 	}
-	if err := s.checkEmitDirectory(providers[0], o); err != nil {
+	if err := s.checkEmitDirectory(shortlist[0], o); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
-	defer cancel()
-	p, err := s.chooseProvider(ctx, providers, o)
+	p, err := s.planRunner(o).Recommend(ctx, shortlist)
 	if err != nil {
 		return err
 	}
-	if exitCode(p.exitErr) != exitInterrupted && p.ExceededGroupLimit() != nil {
-		p.exitErr = silentExitError(exitObjectiveFailed)
-	}
-	if p.exitErr, err = s.verifyYearlyObjectives(ctx, p, o, p.exitErr); err != nil {
-		return err
-	}
-	if err := s.compareSafetyOptions(ctx, p, o); err != nil {
-		return err
-	}
-	s.files.setResultPartial(exitCode(p.exitErr) == exitInterrupted)
-	return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), s.writePlannedScenario(scenarioFile, p),
-		s.emitDeployment(p, o), p.exitErr)
+	s.files.setResultPartial(p.Status.Outcome == planning.Interrupted)
+	return errors.Join(
+		s.writeCapacityReport(o, out, p.Report(), p.JSON()),
+		s.writePlannedScenario(scenarioFile, states[p]),
+		s.emitDeployment(p, o),
+		planExitError(p.Status),
+	)
 }
 
 // validate returns a usage error if a flag is invalid for planning a new cluster, that is, without
@@ -346,7 +343,7 @@ func (o *planOptions) planRequestFromFlags() (q *plan.SizingRequest, l plan.Dail
 	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTroughRatio, Retention: retention}
 	l.LocalRetention, err = o.parseLocalRetention()
 	errs.add("local-retention", err)
-	required, err := parseObjectives(o.objectives, o.consumerGroupCount)
+	required, err := planning.ParseObjectives(o.objectives, o.consumerGroupCount)
 	errs.add("objective", err)
 	if len(errs) > 0 {
 		return nil, l, "", errors.Join(errs...)
@@ -388,17 +385,9 @@ func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.SizingRequ
 	if len(errs) > 0 {
 		return nil, errors.Join(errs...)
 	}
-	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
-		return nil, fmt.Errorf("%s: %w", spec.Name, err)
+	if err := planning.SetWorkload(q, spec, local); err != nil {
+		return nil, err
 	}
-	if q.Demand.ReplicationFactor < 2 { // Plan for no failures, because data with a single replica cannot survive any.
-		q.Demand.ToleratedFailure = plan.Healthy
-	}
-	q.Demand.ApplyObjectives(spec.Objectives)
-	if local > 0 {
-		q.Demand.SetLocalRetention(local)
-	}
-	q.UncompressedShare = plan.UncompressedShare(spec)
 	if o.readFrom == "" {
 		q.Demand.FetchesFromFollowers = plan.AllGroupsFetchFromFollowers(spec)
 	}
@@ -432,33 +421,6 @@ func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *
 			fmt.Errorf("%g is out of range; it must be above 0 and at most 1000", o.monthlyGrowthPercent))
 	}
 	return q
-}
-
-// parseObjectives parses the --objective values by embedding them in a minimal scenario. That
-// scenario has the same topic, producer and group names as the one that `kafkasim plan` generates.
-// Objectives can therefore refer to those names.
-func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
-	if len(list) == 0 {
-		return nil, nil
-	}
-	source := "scenario: planned\nduration: 24 h\ncluster: {brokers: 3}\ntopics: [{name: events, partitions: 1, " +
-		"replication_factor: 3}]\n" +
-		"producers: [{name: apps, topic: events, rate: 1/s, record_size: 1 KiB}]\n"
-	if groups > 0 {
-		source += fmt.Sprintf(
-			"consumers: [{group: readers-*, count: %d, topics: [events], members: 1, processing: {time: 1 ms}}]\n",
-			groups,
-		)
-	}
-	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
-	if len(problems) > 0 {
-		errs := make([]error, len(problems))
-		for i := range problems {
-			errs[i] = errors.New(problems[i].MessageWithoutKey())
-		}
-		return nil, errors.Join(errs...)
-	}
-	return spec.Objectives, nil
 }
 
 // parseRateRange parses a rate such as "200MB/s", a range such as "150..250MB/s", or a record rate
@@ -538,4 +500,19 @@ func parseFailureToSurvive(text string) (plan.ClusterState, error) {
 		return plan.ZoneLost, nil
 	}
 	return plan.Healthy, fmt.Errorf("%s is not valid; use nothing, broker or zone", text)
+}
+
+// parsePlannedScenario parses the scenario generated for a capacity plan. If the workload came from
+// a scenario file, referenced files are resolved relative to that file.
+func (p *capacityPlanningState) parsePlannedScenario(
+	source []byte,
+	overrides ...scenario.Override,
+) (*scenario.Spec, error) {
+	planned := scenarioText{name: "the planned scenario", source: source}
+	if p.workloadScenario != nil {
+		planned.name = p.workloadScenario.name
+		planned.readFile = p.workloadScenario.readFile
+		planned.overrides = p.workloadScenario.overrides
+	}
+	return planned.parseWithOverrides(overrides...)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -43,7 +44,7 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 			return err
 		}
 	}
-	if err := checkSameHardware(c); err != nil {
+	if err := planning.CheckSameHardware(c); err != nil {
 		return usageError(err)
 	}
 	catalogues, err := s.loadCatalogues(o, providerOf(spec))
@@ -77,10 +78,17 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 		return s.reportCeiling(ctx, l.scenarioText, cluster, out, o)
 	}
 	if traffic != nil {
-		return s.reportPeak(ctx, newPeakSearch(l, cluster, catalogues, *traffic),
+		search := planning.NewPeakSearch(l.scenarioText.parseWithOverrides, cluster, catalogues, *traffic)
+		return s.reportPeak(ctx, search,
 			&capacity.PeakPage{Cluster: cluster, RunCommand: o.peakRunCommand(l.overrides)}, out, o)
 	}
-	return s.reportTodaysCapacity(newPeakSearch(l, cluster, catalogues, scenario.Traffic{Factor: 1}), cluster, out, o)
+	search := planning.NewPeakSearch(
+		l.scenarioText.parseWithOverrides,
+		cluster,
+		catalogues,
+		scenario.Traffic{Factor: 1},
+	)
+	return s.reportTodaysCapacity(search, cluster, out, o)
 }
 
 // reportTodaysCapacity writes the report on a cluster. Only its JSON needs the search for changes.
@@ -121,14 +129,4 @@ func parseDiskSize(text string) (unit.Bytes, error) {
 		return 0, usageError(fmt.Errorf("--disk %s is not valid; use a size such as 2TB", text))
 	}
 	return size, nil
-}
-
-// checkSameHardware returns an error if the brokers of a cluster differ in their hardware.
-func checkSameHardware(c *scenario.Cluster) error {
-	for i := range c.Brokers {
-		if *c.Brokers[i].Hardware != *c.Brokers[0].Hardware {
-			return errors.New("plan needs the same hardware for all brokers; use `kafkasim run` for a mixed cluster")
-		}
-	}
-	return nil
 }

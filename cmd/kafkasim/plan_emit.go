@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/reports/deploy"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -62,15 +63,10 @@ func (o *emitFlags) checkEmitFormat(catalogues []*plan.Catalogue) error {
 }
 
 // deploymentFiles returns the files of the best plan with their paths, and the work that they leave.
-func (o *emitFlags) deploymentFiles(p *capacityPlanningState) (files []deploy.File, remainingWork []string, err error) {
-	c := deploy.Cluster{
-		Plan: p.BestPlan(), Demand: p.Request.Demand.Scaled(p.Request.HighLoadFactor), Notes: p.PlatformNotes(),
-	}
-	if c.Spec, err = p.SpecForPlan(c.Plan); err != nil {
+func (o *emitFlags) deploymentFiles(p *planning.Provider) (files []deploy.File, remainingWork []string, err error) {
+	c, err := p.Deployment()
+	if err != nil {
 		return nil, nil, err
-	}
-	for i := range p.AppliedSavings {
-		c.AddsCompression = c.AddsCompression || p.AppliedSavings[i].Kind == plan.Compression
 	}
 	if o.emitFormat == emitTerraform {
 		files = c.Terraform()
@@ -85,7 +81,7 @@ func (o *emitFlags) deploymentFiles(p *capacityPlanningState) (files []deploy.Fi
 
 // checkEmitDirectory creates the folder of --out before the simulation starts. It returns an error if
 // a file would be replaced that kafkasim has not generated, such as the user's own main.tf.
-func (s *session) checkEmitDirectory(p *capacityPlanningState, o *planOptions) error {
+func (s *session) checkEmitDirectory(p *planning.Provider, o *planOptions) error {
 	if o.emitFormat == "" {
 		return nil
 	}
@@ -107,11 +103,11 @@ func (s *session) checkEmitDirectory(p *capacityPlanningState, o *planOptions) e
 }
 
 // emitDeployment writes the files of --emit, unless the plan failed or the command was interrupted.
-func (s *session) emitDeployment(p *capacityPlanningState, o *planOptions) error {
+func (s *session) emitDeployment(p *planning.Provider, o *planOptions) error {
 	if o.emitFormat == "" {
 		return nil
 	}
-	if code := exitCode(p.exitErr); code == exitObjectiveFailed || code == exitInterrupted {
+	if p.Status.Outcome == planning.Failed || p.Status.Outcome == planning.Interrupted {
 		s.logf("kafkasim: nothing was written to %s, because the plan has not passed its checks", o.emitDirectory)
 		return nil
 	}

@@ -1,69 +1,16 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"math"
-	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
-	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
-	"github.com/kafkasim/kafkasim/sim/format"
-	"github.com/kafkasim/kafkasim/sim/work"
 )
-
-// maxWorkPerPeakTrial limits the runs of one simulation of `plan --traffic`. The first run is always simulated.
-const maxWorkPerPeakTrial = 4 * work.PerCPUSecond
-
-// newPeakSearch returns a search that only calculates. The first catalogue is that of the cluster.
-func newPeakSearch(
-	w *planWorkload,
-	cluster *capacity.Cluster,
-	catalogues []*plan.Catalogue,
-	traffic scenario.Traffic,
-) *peak.Search {
-	search := &peak.Search{
-		Traffic: traffic, Demand: cluster.PlanningRequest.Demand, Catalogue: catalogues[0], Others: catalogues[1:],
-	}
-	if size := cluster.BrokerCapacity.DiskSize; size != w.spec.Clusters[0].Brokers[0].Hardware.Disk {
-		search.Overrides = []scenario.Override{
-			{Path: w.spec.Clusters[0].OverridePath() + ".hardware.disk", Value: format.ExactBinaryBytes(size)},
-		}
-	}
-	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(w.spec)...)
-	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
-		text := w.scenarioText
-		text.overrides = slices.Concat(text.overrides, overrides)
-		spec, problems := text.parse()
-		if len(problems) > 0 {
-			return nil, &exitError{exitInvalidInput, errors.New(problems[0].Message)}
-		}
-		return spec, nil
-	}
-	search.Limits = func(spec *scenario.Spec, b *plan.BrokerCapacity) []plan.Limit {
-		guessed := *spec
-		guessed.Guesses = w.spec.Guesses // The rewritten source may have lost its comments.
-		return (&capacity.Cluster{
-			Spec:             &guessed,
-			BrokerCapacity:   b,
-			LoadAssumption:   cluster.LoadAssumption,
-			HasAssumedGroups: cluster.HasAssumedGroups,
-		}).Limits(traffic.For)
-	}
-	return search
-}
 
 // reportPeak implements `kafkasim plan --cluster FILE --traffic FACTOR`.
 func (s *session) reportPeak(
@@ -73,40 +20,14 @@ func (s *session) reportPeak(
 	out map[string]*outputFile,
 	o *planOptions,
 ) error {
-	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
-	defer cancel()
-	if !o.skipSimulation {
-		search.Simulate = func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePeak(ctx, spec) }
-		search.FindFix = func(spec *scenario.Spec, set *result.Set) []scenario.Override {
-			return s.findSafeFix(ctx, spec, set)
-		}
-	}
 	_, stop := s.showSteps(ctx, "plan", "simulating the peak", o.quiet || o.skipSimulation)
-	answer, err := search.Run()
+	status, err := s.planRunner(o).AnswerPeak(ctx, search, page)
 	stop()
 	if err != nil {
 		return err
 	}
-	page.Answer = answer
-	exitErr := error(nil)
-	switch {
-	case errors.Is(ctx.Err(), context.Canceled):
-		page.NotSimulatedReason, exitErr = "the command was interrupted",
-			earlyStopError(ctx, "not all simulations have finished")
-		s.files.setResultPartial(true)
-	case answer.Err != nil && ctx.Err() != nil:
-		page.NotSimulatedReason = fmt.Sprintf("it takes longer than %v; allow more with --max-time %.0fm",
-			o.maxTime, math.Ceil(10*o.maxTime.Minutes()))
-	case answer.Err != nil:
-		page.NotSimulatedReason = answer.Err.Error()
-	}
-	code := map[result.Verdict]int{
-		result.Fail: exitObjectiveFailed, result.Inconclusive: exitInconclusive,
-	}[page.Verdict()]
-	if code != exitOK {
-		exitErr = cmp.Or(exitErr, silentExitError(code))
-	}
-	return errors.Join(s.writeCapacityReport(o, out, page.Report(), page.JSON()), exitErr)
+	s.files.setResultPartial(status.Outcome == planning.Interrupted)
+	return errors.Join(s.writeCapacityReport(o, out, page.Report(), page.JSON()), planExitError(status))
 }
 
 // peakRunCommand returns the command that simulates today's cluster at the requested traffic.
@@ -122,115 +43,4 @@ func (o *planOptions) peakRunCommand(overrides []scenario.Override) string {
 		words[i] = result.ShellQuote(words[i])
 	}
 	return strings.Join(words, " ")
-}
-
-// simulatePeak simulates a scenario in the model that `kafkasim run` would choose, with as many of its runs as fit
-// into maxWorkPerPeakTrial. It is safe for concurrent use.
-func (s *session) simulatePeak(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
-	model, err := models.ChooseModel(spec, modelname.Auto)
-	if err != nil {
-		return nil, err
-	}
-	if model == modelname.Flow && canSkipBaselines(spec) {
-		return s.simulatePeakWithoutBaselines(ctx, spec)
-	}
-	simulate := func(runs int) (*result.Set, error) {
-		fewer := *spec
-		fewer.Replications = runs
-		set, err := s.simulateForVerdicts(ctx, &fewer, kafkasim.Options{Plane: model}, silentProgress(), nil)
-		return set, cmp.Or(err, ctx.Err())
-	}
-	if model == modelname.Yearly {
-		return simulate(spec.Replications)
-	}
-	first, err := simulate(1)
-	if err != nil {
-		return nil, err
-	}
-	perRun := first.Work.Total()
-	if len(spec.Faults) == 0 { // Further runs need no new samples.
-		perRun = first.Work.Own()
-	}
-	if runs := min(spec.Replications, int(maxWorkPerPeakTrial/max(1, perRun))); runs > 1 {
-		return simulate(runs)
-	}
-	return first, nil
-}
-
-// canSkipBaselines reports whether the latency and lag of healthy clients cannot change the verdict of any objective.
-// Sampling them takes nearly all the time of the flow model.
-func canSkipBaselines(spec *scenario.Spec) bool {
-	const minLagSeconds = 30 // A group that keeps up lags by far less than minLagSeconds.
-	return !slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-		switch name, _ := result.SplitMetricName(o.Metric); name {
-		case metricname.LagTime, metricname.ProduceStall:
-			return o.Aggregate != scenario.AggregateMax || o.Value < minLagSeconds
-		case metricname.DiskUsed, metricname.RecordsLostAcked:
-			return o.Aggregate == scenario.AggregateProbability
-		default: // After a fault, only a complete run detects producers that queue up behind recovering replicas.
-			return len(spec.Faults) > 0 || !strings.HasPrefix(name, "records.lost.")
-		}
-	})
-}
-
-// simulatePeakWithoutBaselines returns the first run that misses an objective, or else the first run.
-func (s *session) simulatePeakWithoutBaselines(
-	ctx context.Context,
-	spec *scenario.Spec,
-) (first *result.Set, err error) {
-	var meter work.Meter
-	for run, spent := 0, work.Units(0); run < spec.Replications && spent < maxWorkPerPeakTrial; run++ {
-		set, err := models.RerunCountsOnly(ctx, spec,
-			models.Options{Plane: modelname.Flow, Workers: 1, Cache: &s.incidentCache}, run)
-		if err = cmp.Or(err, ctx.Err()); err != nil {
-			return nil, err
-		}
-		peak.MarkOmissions(set, spec)
-		objectives.Evaluate(set, spec)
-		for i := range set.Objectives { // Without baselines, only a group that falls behind has any lag.
-			o := &set.Objectives[i]
-			name, _ := result.SplitMetricName(o.Metric)
-			if name == metricname.LagTime && o.Verdict == result.NoData && len(spec.Groups) > 0 &&
-				set.FindOmission(o.Metric) == nil {
-				o.Verdict = result.Pass
-			}
-		}
-		if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }) {
-			return set, nil
-		}
-		first, spent = cmp.Or(first, set), spent+meter.Add(set.Work)
-	}
-	return first, nil
-}
-
-// findSafeFix returns the overrides of the first fix for a failed simulation that neither deletes data nor weakens a
-// guarantee, with the later steps of its series. It returns nil if there is none.
-func (s *session) findSafeFix(
-	ctx context.Context,
-	spec *scenario.Spec,
-	set *result.Set,
-) (overrides []scenario.Override) {
-	if set.Plane == modelname.Yearly {
-		return nil
-	}
-	fewer := *spec
-	fewer.Replications = set.Replications
-	fewer.Precision = nil
-	set, err := s.simulateWithProgress(ctx, &fewer, kafkasim.Options{Plane: set.Plane, SkipReplay: true},
-		silentProgress(), nil)
-	if err != nil || set.Cause == nil {
-		return nil
-	}
-	var texts []string
-	for _, fix := range set.Cause.Cures {
-		if fix.Class != result.WeakeningFix && (texts == nil || fix.StepNumber > 1) {
-			texts = fix.Overrides
-		}
-	}
-	for _, text := range texts {
-		if o, err := parse.OverrideFlag(text); err == nil {
-			overrides = append(overrides, o)
-		}
-	}
-	return overrides
 }

@@ -2,10 +2,8 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -179,29 +178,7 @@ func (s *session) loadCatalogues(o *planOptions, defaultProvider string) (all []
 	return all, nil
 }
 
-// filterInstanceTypes keeps the instance types that match --machines, and the catalogues that have any.
-func filterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Catalogue, error) {
-	if _, err := path.Match(glob, ""); err != nil {
-		return nil, fmt.Errorf("--machines %s: %w", glob, err)
-	}
-	var names []string
-	for _, c := range catalogues {
-		c.Machines = slices.DeleteFunc(c.Machines, func(m plan.InstanceType) bool {
-			names = append(names, m.Name)
-			matches, _ := path.Match(glob, m.Name)
-			matchesBase, _ := path.Match(glob, plan.BaseTypeName(m.Name))
-			return !matches && !matchesBase
-		})
-	}
-	catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 })
-	if len(catalogues) == 0 {
-		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s",
-			glob, strings.Join(names, ", "))
-	}
-	return catalogues, nil
-}
-
-// planProviders calculates the plans of each requested provider, and returns them cheapest first.
+// planProviders calculates the plans of each requested provider.
 func (s *session) planProviders(
 	isFlagSet func(flag string) bool,
 	args []string,
@@ -211,7 +188,7 @@ func (s *session) planProviders(
 	if err != nil {
 		return nil, err
 	}
-	catalogues, err = filterInstanceTypes(catalogues, o.instanceTypeGlob)
+	catalogues, err = planning.FilterInstanceTypes(catalogues, o.instanceTypeGlob)
 	if err = cmp.Or(err, o.checkEmitFormat(catalogues)); err != nil {
 		return nil, usageError(err)
 	}
@@ -221,65 +198,31 @@ func (s *session) planProviders(
 	}
 	for _, c := range catalogues {
 		p := new(request)
-		p.InstanceCatalogue = c
 		p.OutputPath = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath)
 		p.ParseScenario = p.parsePlannedScenario
 		if o.emitFormat != "" {
 			c.UseDefaultPlatform()
 		}
-		p.Request = new(*request.Request)
-		p.Request.Demand = c.AdaptDemand(p.Request.Demand)
-		p.Recommendation = c.Recommend(p.Request)
+		p.Calculate(c)
 		if o.optimizes {
 			p.ApplySavings()
 			if err := s.compressWorkload(p); err != nil {
 				return nil, err
 			}
 		}
-		p.rejectInvalidPlan()
-		if len(catalogues) > 1 && p.BestPlan() != nil {
-			// There is time to simulate only one plan per provider.
-			p.Recommendation.Plans, p.RunnersUp = p.Recommendation.Plans[:1], p.Recommendation.Plans[1:]
-		}
 		all = append(all, p)
 	}
-	rankProviders(all)
 	return all, nil
-}
-
-// rejectInvalidPlan withdraws the plans if the scenario cannot run without the version or the settings that
-// the platform does not accept.
-func (p *capacityPlanningState) rejectInvalidPlan() {
-	if p.Spec == nil || len(p.PlatformNotes()) == 0 {
-		return
-	}
-	if _, err := p.ParseScenario([]byte(p.ScenarioYAML(p.BestPlan()))); err != nil {
-		p.Request.Demand.Conflict = fmt.Sprintf("%s cannot run this scenario. %s The scenario is then invalid: %v.",
-			p.InstanceCatalogue.Platform.Name, strings.Join(p.PlatformNotes(), " "), err)
-		p.Recommendation = plan.Recommendation{}
-	}
-}
-
-func rankProviders(all []*capacityPlanningState) {
-	slices.SortStableFunc(all, func(a, b *capacityPlanningState) int { return a.CompareRank(&b.Planner) })
 }
 
 // compressWorkload makes the producers of a scenario compress, if the plan counts on that.
 func (s *session) compressWorkload(p *capacityPlanningState) error {
-	if p.Spec == nil ||
-		!slices.ContainsFunc(p.AppliedSavings, func(x plan.SavingStep) bool { return x.Kind == plan.Compression }) {
+	overrides, isNeeded := p.CompressionOverrides()
+	if !isNeeded {
 		return nil
 	}
 	w := planWorkload{scenarioText: *p.workloadScenario}
-	for i := range p.Spec.Producers {
-		if x := &p.Spec.Producers[i]; plan.IsCompressible(x) {
-			w.scenarioText.overrides = append(slices.Clip(w.scenarioText.overrides),
-				scenario.Override{Path: "producers." + x.Name + ".config.compression.type", Value: "zstd"},
-				scenario.Override{
-					Path: "producers." + x.Name + ".compression_ratio", Value: fmt.Sprint(p.Request.CompressionRatio),
-				})
-		}
-	}
+	w.scenarioText.overrides = slices.Concat(w.scenarioText.overrides, overrides)
 	if err := w.parse(s); err != nil {
 		return err
 	}
@@ -288,71 +231,4 @@ func (s *session) compressWorkload(p *capacityPlanningState) error {
 	p.ScenarioSource = w.scenarioText.source
 	p.Spec = w.spec
 	return err
-}
-
-// chooseProvider simulates the plans of each provider, cheapest first, and returns the best provider.
-func (s *session) chooseProvider(
-	ctx context.Context,
-	all []*capacityPlanningState,
-	o *planOptions,
-) (best *capacityPlanningState, err error) {
-	for _, p := range all {
-		if p.BestPlan() != nil && !o.skipSimulation {
-			if err = s.verifyProvider(ctx, p, o); err != nil {
-				return nil, err
-			}
-		}
-	}
-	rankProviders(all)
-	best = all[0]
-	if len(all) > 1 {
-		for _, p := range all {
-			best.Providers = append(best.Providers, &p.Planner)
-		}
-		if errors.Is(ctx.Err(), context.Canceled) {
-			best.exitErr = earlyStopError(ctx, "not all providers were simulated")
-		}
-	}
-	return best, nil
-}
-
-// verifyProvider simulates a provider's plans. --safety allows the time to try a second instance type.
-func (s *session) verifyProvider(ctx context.Context, p *capacityPlanningState, o *planOptions) (err error) {
-	second := *p
-	p.exitErr, err = s.verifyPlans(ctx, p, o)
-	if err != nil || !o.comparesSafety || p.CheaperRunnerUp() == nil {
-		return err
-	}
-	second.Recommendation.Plans = []plan.Plan{*p.CheaperRunnerUp()}
-	second.Recommendation.Alternatives = slices.Clone(p.Recommendation.Alternatives)
-	second.exitErr, err = s.verifyPlans(ctx, &second, o)
-	if err == nil && second.exitErr == nil && second.CompareRank(&p.Planner) < 0 {
-		*p = second
-	}
-	return err
-}
-
-// compareSafetyOptions prices and simulates the options for --safety and --standby.
-func (s *session) compareSafetyOptions(ctx context.Context, p *capacityPlanningState, o *planOptions) error {
-	if !o.comparesSafety && !o.hasStandby {
-		return nil
-	}
-	if err := p.PlanSafetyOptions(o.comparesSafety); err != nil || o.skipSimulation {
-		return err
-	}
-	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (set *result.Set, err error) {
-		if ctx.Err() == nil {
-			set, err = s.simulatePlan(ctx, spec, o.quiet)
-		}
-		if ctx.Err() != nil {
-			return nil, errors.New("the simulation was interrupted or exceeded --max-time")
-		}
-		return set, err
-	}, o.comparesSafety)
-	if errors.Is(ctx.Err(), context.Canceled) {
-		p.exitErr = earlyStopError(ctx, "not all safety options were simulated")
-	} else if !isComplete {
-		p.exitErr = cmp.Or(p.exitErr, silentExitError(exitInconclusive))
-	}
-	return nil
 }

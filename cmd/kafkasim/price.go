@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -42,7 +43,7 @@ func addAuditCost(r *audit.Report, in *auditInput) {
 		return
 	}
 	q, err := o.planRequestFromSpec(spec)
-	if err = cmp.Or(err, checkSameHardware(c)); err != nil {
+	if err = cmp.Or(err, planning.CheckSameHardware(c)); err != nil {
 		r.Notes = append(r.Notes, "The cost is not shown: "+err.Error())
 		return
 	}

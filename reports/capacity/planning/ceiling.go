@@ -1,0 +1,52 @@
+package planning
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/kafkasim/kafkasim/models/plan/ceiling"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// FindCeiling searches for the highest load at which a cluster meets its objectives. parseWith parses
+// the cluster's scenario with further overrides.
+func (r *Runner) FindCeiling(
+	ctx context.Context,
+	cluster *capacity.Cluster,
+	parseWith func(...scenario.Override) (*scenario.Spec, error),
+) (ceiling.Result, Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
+	defer cancel()
+	search := ceiling.Search{
+		Spec: cluster.Spec, Demand: &cluster.PlanningRequest.Demand, Capacity: cluster.BrokerCapacity,
+	}
+	if c := &cluster.Spec.Clusters[0]; c.FullLogs {
+		// If this scenario is invalid, the trials use the original's model.
+		search.WithEmptyLogs, _ = parseWith(scenario.Override{Path: c.OverridePath() + ".logs", Value: "empty"})
+	}
+	search.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
+		bytes := 0.0
+		for i := range spec.Producers {
+			p := &spec.Producers[i]
+			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
+		}
+		spec.Name = format.ByteRate(bytes, 3)
+		set, err := r.Simulate(ctx, spec, Simulation{ModelName: model, SamplesPerIncident: simulatedIncidentsPerPlan})
+		return set, cmp.Or(err, ctx.Err())
+	}
+	found, err := search.Run()
+	var status Status
+	switch {
+	case err != nil && ctx.Err() == nil:
+		return found, status, err
+	case !found.IsFound || errors.Is(ctx.Err(), context.Canceled):
+		status = earlyStopStatus(ctx, "the ceiling is a lower bound")
+	case found.Factor == 0:
+		status = Status{Outcome: Failed}
+	}
+	return found, status, nil
+}

@@ -1,0 +1,183 @@
+package planning
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/deploy"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A Provider holds the plans for one provider's catalogue, and the status of their verification.
+type Provider struct {
+	capacity.Planner
+	Status Status
+}
+
+// Calculate sizes the clusters of a catalogue. It adapts a copy of the request, which providers may share.
+func (p *Provider) Calculate(c *plan.Catalogue) {
+	p.InstanceCatalogue = c
+	p.Request = new(*p.Request)
+	p.Request.Demand = c.AdaptDemand(p.Request.Demand)
+	p.Recommendation = c.Recommend(p.Request)
+}
+
+// CompressionOverrides returns the overrides that make the scenario's producers compress. isNeeded
+// is false if there is no scenario, or if the plan does not count on compression.
+func (p *Provider) CompressionOverrides() (overrides []scenario.Override, isNeeded bool) {
+	if p.Spec == nil || !p.addsCompression() {
+		return nil, false
+	}
+	ratio := fmt.Sprint(p.Request.CompressionRatio)
+	for i := range p.Spec.Producers {
+		if x := &p.Spec.Producers[i]; plan.IsCompressible(x) {
+			overrides = append(overrides,
+				scenario.Override{Path: "producers." + x.Name + ".config.compression.type", Value: "zstd"},
+				scenario.Override{Path: "producers." + x.Name + ".compression_ratio", Value: ratio})
+		}
+	}
+	return overrides, true
+}
+
+func (p *Provider) addsCompression() bool {
+	return slices.ContainsFunc(p.AppliedSavings, func(x plan.SavingStep) bool { return x.Kind == plan.Compression })
+}
+
+// Deployment returns the best plan as a cluster to deploy.
+func (p *Provider) Deployment() (*deploy.Cluster, error) {
+	spec, err := p.SpecForPlan(p.BestPlan())
+	if err != nil {
+		return nil, err
+	}
+	return &deploy.Cluster{
+		Plan:            p.BestPlan(),
+		Spec:            spec,
+		Demand:          p.Request.Demand.Scaled(p.Request.HighLoadFactor),
+		Notes:           p.PlatformNotes(),
+		AddsCompression: p.addsCompression(),
+	}, nil
+}
+
+// Shortlist keeps the plans that are worth simulating, and sorts the providers cheapest first.
+func Shortlist(all []*Provider) {
+	for _, p := range all {
+		p.rejectInvalidPlan()
+		if len(all) > 1 && p.BestPlan() != nil {
+			// There is time to simulate only one plan per provider.
+			p.RunnersUp = p.Recommendation.Plans[1:]
+			p.Recommendation.Plans = p.Recommendation.Plans[:1]
+		}
+	}
+	rankProviders(all)
+}
+
+// rejectInvalidPlan withdraws the plans if the scenario cannot run without the version or the settings that
+// the platform does not accept.
+func (p *Provider) rejectInvalidPlan() {
+	if p.Spec == nil || len(p.PlatformNotes()) == 0 {
+		return
+	}
+	if _, err := p.ParseScenario([]byte(p.ScenarioYAML(p.BestPlan()))); err != nil {
+		p.Request.Demand.Conflict = fmt.Sprintf("%s cannot run this scenario. %s The scenario is then invalid: %v.",
+			p.InstanceCatalogue.Platform.Name, strings.Join(p.PlatformNotes(), " "), err)
+		p.Recommendation = plan.Recommendation{}
+	}
+}
+
+func rankProviders(all []*Provider) {
+	slices.SortStableFunc(all, func(a, b *Provider) int { return a.CompareRank(&b.Planner) })
+}
+
+// Recommend simulates the shortlisted plans and returns the best provider, with its yearly objectives
+// and safety options evaluated. The first provider must have a plan.
+func (r *Runner) Recommend(ctx context.Context, all []*Provider) (*Provider, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.MaxTime)
+	defer cancel()
+	p, err := r.chooseProvider(ctx, all)
+	if err != nil {
+		return nil, err
+	}
+	if p.Status.Outcome != Interrupted && p.ExceededGroupLimit() != nil {
+		p.Status = Status{Outcome: Failed}
+	}
+	if err := r.verifyYearlyObjectives(ctx, p); err != nil {
+		return nil, err
+	}
+	if err := r.compareSafetyOptions(ctx, p); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// chooseProvider simulates the plans of each provider, cheapest first, and returns the best provider.
+func (r *Runner) chooseProvider(
+	ctx context.Context,
+	all []*Provider,
+) (best *Provider, err error) {
+	for _, p := range all {
+		if p.BestPlan() != nil && !r.SkipsSimulation {
+			if err = r.verifyProvider(ctx, p); err != nil {
+				return nil, err
+			}
+		}
+	}
+	rankProviders(all)
+	best = all[0]
+	if len(all) > 1 {
+		for _, p := range all {
+			best.Providers = append(best.Providers, &p.Planner)
+		}
+		if errors.Is(ctx.Err(), context.Canceled) {
+			best.Status = earlyStopStatus(ctx, "not all providers were simulated")
+		}
+	}
+	return best, nil
+}
+
+// verifyProvider simulates a provider's plans. --safety allows the time to try a second instance type.
+func (r *Runner) verifyProvider(ctx context.Context, p *Provider) (err error) {
+	second := *p
+	p.Status, err = r.verifyPlans(ctx, p)
+	if err != nil || !r.ComparesSafety || p.CheaperRunnerUp() == nil {
+		return err
+	}
+	second.Recommendation.Plans = []plan.Plan{*p.CheaperRunnerUp()}
+	second.Recommendation.Alternatives = slices.Clone(p.Recommendation.Alternatives)
+	second.Status, err = r.verifyPlans(ctx, &second)
+	if err == nil && second.Status.Outcome == Passed && second.CompareRank(&p.Planner) < 0 {
+		*p = second
+	}
+	return err
+}
+
+// compareSafetyOptions prices and simulates the options for --safety and --standby.
+func (r *Runner) compareSafetyOptions(ctx context.Context, p *Provider) error {
+	if !r.ComparesSafety && !r.HasStandby {
+		return nil
+	}
+	if err := p.PlanSafetyOptions(r.ComparesSafety); err != nil || r.SkipsSimulation {
+		return err
+	}
+	isComplete := p.SimulateSafetyOptions(func(spec *scenario.Spec) (set *result.Set, err error) {
+		if ctx.Err() == nil {
+			set, err = r.simulatePlan(ctx, spec)
+		}
+		if ctx.Err() != nil {
+			return nil, errors.New("the simulation was interrupted or exceeded --max-time")
+		}
+		return set, err
+	}, r.ComparesSafety)
+	if errors.Is(ctx.Err(), context.Canceled) {
+		p.Status = earlyStopStatus(ctx, "not all safety options were simulated")
+	} else if !isComplete {
+		p.Status = cmp.Or(p.Status, Status{Outcome: Inconclusive})
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+package planning
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// SetWorkload sets the load and the objectives of a request to those of a scenario. A localRetention
+// of 0 keeps the scenario's.
+func SetWorkload(q *plan.SizingRequest, spec *scenario.Spec, localRetention time.Duration) error {
+	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
+		return fmt.Errorf("%s: %w", spec.Name, err)
+	}
+	if q.Demand.ReplicationFactor < 2 { // Plan for no failures, because data with a single replica cannot survive any.
+		q.Demand.ToleratedFailure = plan.Healthy
+	}
+	q.Demand.ApplyObjectives(spec.Objectives)
+	if localRetention > 0 {
+		q.Demand.SetLocalRetention(localRetention)
+	}
+	q.UncompressedShare = plan.UncompressedShare(spec)
+	return nil
+}
+
+// ParseObjectives parses the --objective values by embedding them in a minimal scenario. That
+// scenario has the same topic, producer and group names as the one that `kafkasim plan` generates.
+// Objectives can therefore refer to those names.
+func ParseObjectives(list []string, groups int) ([]scenario.Objective, error) {
+	if len(list) == 0 {
+		return nil, nil
+	}
+	source := "scenario: planned\nduration: 24 h\ncluster: {brokers: 3}\ntopics: [{name: events, partitions: 1, " +
+		"replication_factor: 3}]\n" +
+		"producers: [{name: apps, topic: events, rate: 1/s, record_size: 1 KiB}]\n"
+	if groups > 0 {
+		source += fmt.Sprintf(
+			"consumers: [{group: readers-*, count: %d, topics: [events], members: 1, processing: {time: 1 ms}}]\n",
+			groups,
+		)
+	}
+	spec, problems := scenarios.Parse("", []byte(source+plan.ObjectivesYAML(list)), nil)
+	if len(problems) > 0 {
+		errs := make([]error, len(problems))
+		for i := range problems {
+			errs[i] = errors.New(problems[i].MessageWithoutKey())
+		}
+		return nil, errors.Join(errs...)
+	}
+	return spec.Objectives, nil
+}
+
+// FilterInstanceTypes keeps the instance types that match --machines, and the catalogues that have any.
+func FilterInstanceTypes(catalogues []*plan.Catalogue, glob string) ([]*plan.Catalogue, error) {
+	if _, err := path.Match(glob, ""); err != nil {
+		return nil, fmt.Errorf("--machines %s: %w", glob, err)
+	}
+	var names []string
+	for _, c := range catalogues {
+		c.Machines = slices.DeleteFunc(c.Machines, func(m plan.InstanceType) bool {
+			names = append(names, m.Name)
+			matches, _ := path.Match(glob, m.Name)
+			matchesBase, _ := path.Match(glob, plan.BaseTypeName(m.Name))
+			return !matches && !matchesBase
+		})
+	}
+	catalogues = slices.DeleteFunc(catalogues, func(c *plan.Catalogue) bool { return len(c.Machines) == 0 })
+	if len(catalogues) == 0 {
+		return nil, fmt.Errorf("--machines %s matches no instance type; choose from %s",
+			glob, strings.Join(names, ", "))
+	}
+	return catalogues, nil
+}
+
+// CheckSameHardware returns an error if the brokers of a cluster differ in their hardware.
+func CheckSameHardware(c *scenario.Cluster) error {
+	for i := range c.Brokers {
+		if *c.Brokers[i].Hardware != *c.Brokers[0].Hardware {
+			return errors.New("plan needs the same hardware for all brokers; use `kafkasim run` for a mixed cluster")
+		}
+	}
+	return nil
+}
