@@ -15,13 +15,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // verifyOptions holds the flags of `kafkasim verify`.
@@ -251,13 +251,14 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("calibration: %w", err))
 	}
-	v := &predictionVerifier{session: s, options: o, hardware: hardware, savedMeasurements: saved}
+	v := s.newPredictionVerifier(o, hardware)
+	v.savedMeasurements = saved
 	for _, spec := range specs {
-		if err = v.predictAndMeasure(ctx, spec); err != nil {
+		if err = v.Add(ctx, spec); err != nil {
 			break
 		}
 	}
-	if len(v.predictionsAndMeasurements) == 0 {
+	if len(v.Inputs()) == 0 {
 		return wrapIfInterrupted(ctx, err)
 	}
 	defer s.useInterruptPolicy(awaitOutput)() // The measurements may have taken hours.
@@ -339,39 +340,29 @@ func (s *session) checkVerifiable(specs []*scenario.Spec) error {
 	return nil
 }
 
-// A predictionVerifier simulates the scenarios of one `kafkasim verify` invocation, measures them
-// on real Kafka and collects the results.
+// A predictionVerifier connects a verifier.Verifier to the session's simulator, testbed and files.
 type predictionVerifier struct {
 	*session
+	verifier.Verifier
 	options  *verifyOptions
 	hardware *calibratedHardware
 	// measurements read from the --measured directory, keyed by scenario name; nil without that flag
-	savedMeasurements          map[string]*result.Set
-	specs                      []*scenario.Spec // specs[i] is the scenario of predictionsAndMeasurements[i]
-	predictionsAndMeasurements []verify.ScenarioInput
-	series                     *verify.Series // nil unless the scenarios were generated
+	savedMeasurements map[string]*result.Set
+	series            *verify.Series // nil unless the scenarios were generated
 }
 
-// predictAndMeasure simulates one scenario, measures it on real Kafka and appends both results to
-// v.predictionsAndMeasurements. A measurement cut short by an interrupt is appended too.
-func (v *predictionVerifier) predictAndMeasure(ctx context.Context, spec *scenario.Spec) error {
-	predicted, err := v.predict(ctx, spec)
-	if err != nil {
-		return err
+func (s *session) newPredictionVerifier(o *verifyOptions, hardware *calibratedHardware) *predictionVerifier {
+	coverage, _ := o.requiredIntervalCoverage() // validate has reported any error.
+	v := &predictionVerifier{session: s, options: o, hardware: hardware}
+	v.Verifier = verifier.Verifier{
+		Predict:     v.predict,
+		Measure:     v.measureOrReuse,
+		MinCoverage: coverage,
+		Calibration: hardware.provenance,
+		Image:       o.kafkaImage,
 	}
-	measured, err := v.measureOrReuse(ctx, spec)
-	if measured == nil || measured.Replications == 0 {
-		if err == nil {
-			err = errors.New("nothing was measured")
-		}
-		return fmt.Errorf("%s: %w", spec.Name, err)
-	}
-	v.specs = append(v.specs, spec)
-	v.predictionsAndMeasurements = append(v.predictionsAndMeasurements, verify.NewInput(predicted, measured))
-	if err != nil {
-		return fmt.Errorf("%s: %w", spec.Name, err)
-	}
-	return nil
+	v.Calibration.HardwareProfileCount = len(hardware.hardwareSamples)
+	return v
 }
 
 // measureOrReuse runs a scenario on real Kafka, or returns its saved measurement if --measured is
@@ -392,8 +383,7 @@ func (o *verifyOptions) realKafkaOptions(s *session, spec *scenario.Spec) realKa
 		maxRetries:  o.maxRetries,
 		artifactDir: joinOptionalDir(o.artifactDir, sanitizeFileName(spec.Name)),
 		progressLog: s.stderr,
-		// Give the measurement a seed that differs from that of every simulated run.
-		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64),
+		seed:        verifier.MeasurementSeed(spec),
 	}
 	if o.quiet {
 		kafka.progressLog = io.Discard

@@ -29,7 +29,7 @@ type calibratedHardware struct {
 	// hardwareSamples holds hardware configurations that are equally likely given the calibration
 	// measurements. It has one element if the hardware profile is treated as exact.
 	hardwareSamples []scenario.Hardware
-	// origin of the hardware profile; its HardwareProfileCount is set when the report is written
+	// origin of the hardware profile; its HardwareProfileCount is set by newPredictionVerifier
 	provenance verify.Calibration
 }
 

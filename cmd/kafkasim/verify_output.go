@@ -6,10 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 
-	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -45,23 +42,11 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 // requested output and returns the exit code. If one output fails, the remaining outputs are still
 // written.
 func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) (code int, err error) {
-	compared, err := v.compareWithMeasurements()
+	compared, err := v.Compare(scenarioCount)
 	if err != nil {
 		return exitRuntimeError, err
 	}
-	compared.Version = kafkasim.Version
 	compared.Series = v.series
-	compared.Partial = compared.Partial || len(v.predictionsAndMeasurements) < scenarioCount
-	provenance := v.hardware.provenance
-	provenance.HardwareProfileCount = len(v.hardware.hardwareSamples)
-	compared.Calibration = &provenance
-	compared.Environment = &verify.Environment{Image: v.options.kafkaImage}
-	for _, spec := range v.specs {
-		release := image.DefaultKafkaVersion(spec.Clusters[0].Version)
-		if !slices.Contains(compared.Environment.KafkaVersions, release) {
-			compared.Environment.KafkaVersions = append(compared.Environment.KafkaVersions, release)
-		}
-	}
 
 	writePage := func(w io.Writer) error { return render.WriteVerificationHTML(w, compared) }
 	writeErr := errors.Join(v.saveArtifacts(compared), v.writePlots(compared))
@@ -85,28 +70,14 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	return compared.ExitCode(), errors.Join(writeErr, err)
 }
 
-// compareWithMeasurements evaluates the predictions against the measurements. If --pooled is set,
-// the verdict depends only on the overall fraction of measured values that lie in their prediction
-// intervals.
-func (v *predictionVerifier) compareWithMeasurements() (*verify.Verification, error) {
-	coverage, err := v.options.requiredIntervalCoverage()
-	switch {
-	case err != nil:
-		return nil, err
-	case coverage > 0:
-		return verify.CompareWithMinCoverage(v.predictionsAndMeasurements, coverage)
-	}
-	return verify.Compare(v.predictionsAndMeasurements)
-}
-
 // saveArtifacts writes the measured results, the predicted results and the verification to the
 // --keep directory.
 func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error {
 	if v.options.artifactDir == "" {
 		return nil
 	}
-	for i := range v.predictionsAndMeasurements {
-		in := &v.predictionsAndMeasurements[i]
+	for i := range v.Inputs() {
+		in := &v.Inputs()[i]
 		dir := filepath.Join(v.options.artifactDir, sanitizeFileName(in.Measured.Scenario))
 		if err := makeOutputDir(dir); err != nil {
 			return err
@@ -138,8 +109,8 @@ func (v *predictionVerifier) writePlots(compared *verify.Verification) error {
 	if v.options.plotDir == "" {
 		return nil
 	}
-	for i := range v.predictionsAndMeasurements {
-		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.predictionsAndMeasurements[i].Measured.Scenario))
+	for i := range v.Inputs() {
+		dir := filepath.Join(v.options.plotDir, sanitizeFileName(v.Inputs()[i].Measured.Scenario))
 		if err := makeOutputDir(dir); err != nil {
 			return err
 		}

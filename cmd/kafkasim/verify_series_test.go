@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/harness/verifier"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -138,7 +139,8 @@ func TestSeriesWritesMissesAndIsScoredAgain(t *testing.T) {
 	kafka.attempts = nil
 	series := parseVerification(t,
 		executeSeries(t.Context(), 9, kafka, "--measured", dir, "--keep", dir, "--json", "-").stdout).Series
-	if len(kafka.attempts) > 0 || len(series.NotCompared) != 1 || len(series.Discarded) != maxFailuresPerScenario ||
+	if len(kafka.attempts) > 0 || len(series.NotCompared) != 1 ||
+		len(series.Discarded) != verifier.MaxFailuresPerScenario ||
 		len(series.Misses) > 0 {
 		t.Errorf("the corrected model measured %v, and scored %+v", kafka.attempts, series)
 	}

@@ -1,4 +1,4 @@
-package main
+package verifier
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -23,8 +22,8 @@ import (
 )
 
 const (
-	// maxFailuresPerScenario is how often one invocation lets a scenario fail before it goes on to the next.
-	maxFailuresPerScenario = 2
+	// MaxFailuresPerScenario is how often one invocation lets a scenario fail before it goes on to the next.
+	MaxFailuresPerScenario = 2
 	// typicalRepetitionTime is the estimate for the time left until the first repetition has finished.
 	typicalRepetitionTime = 75 * time.Second
 )
@@ -57,11 +56,11 @@ func (c *seriesScenario) countDiscarded(kind verify.DiscardKind) (n int) {
 }
 
 // loadAttempts reads the repetitions and the discarded runs that c does not have yet.
-func (x *series) loadAttempts(c *seriesScenario) error {
+func (x *Series) loadAttempts(c *seriesScenario) error {
 	readAll := func(nextPath func() string, add func(path string, text []byte) error) error {
 		for {
 			path := nextPath()
-			text, err := x.files.readUnprotected(path)
+			text, err := x.ReadFile(path)
 			if errors.Is(err, fs.ErrNotExist) {
 				return nil
 			}
@@ -83,49 +82,40 @@ func (x *series) loadAttempts(c *seriesScenario) error {
 	}))
 }
 
-// measure runs the repetitions that are missing. Scenarios that failed in an earlier invocation come last.
-func (x *series) measure(ctx context.Context) error {
-	defer x.useInterruptPolicy(awaitCleanup)()
+// Measure runs the repetitions that are missing. Scenarios that failed in an earlier invocation come last.
+// If ctx is done, Measure saves the finished repetitions and returns nil.
+func (x *Series) Measure(ctx context.Context) error {
 	ordered := slices.Clone(x.scenarios)
 	slices.SortStableFunc(ordered, func(a, b *seriesScenario) int {
 		return cmp.Compare(a.countDiscarded(verify.RunFailed), b.countDiscarded(verify.RunFailed))
 	})
-	x.options.logProgress(x.session, "keeping the series in %s; the same command resumes it", x.dir)
-	p := &seriesProgress{series: x, began: time.Now(), doneBefore: x.finishedRepetitions()}
+	x.LogProgress("keeping the series in %s; the same command resumes it", x.Dir)
+	p := &seriesProgress{Series: x, began: time.Now(), doneBefore: x.FinishedRepetitions()}
 	p.report()
 	for _, c := range ordered {
 		if err := errors.Join(x.measureScenario(ctx, c, p), x.saveMeasurement(c)); err != nil {
 			return err
 		}
 	}
-	if ctx.Err() == nil {
-		return nil
-	}
-	return &exitError{
-		exitInterrupted,
-		fmt.Errorf("interrupted after %d of %d repetitions; repeat the command to resume, or score them with: %s",
-			x.finishedRepetitions(),
-			x.plannedRepetitions(), x.commandFor("--suite", generatedSuite, "--seed",
-				strconv.FormatUint(x.options.seed, 10), "--measured", x.dir)),
-	}
+	return nil
 }
 
 // measureScenario runs a scenario's missing repetitions, and records its failures as discarded runs. It returns an
 // error only if no other scenario could be measured or saved either.
-func (x *series) measureScenario(ctx context.Context, c *seriesScenario, p *seriesProgress) error {
-	for failures := 0; failures < maxFailuresPerScenario && len(c.repetitions) < x.options.measuredRepetitions &&
+func (x *Series) measureScenario(ctx context.Context, c *seriesScenario, p *seriesProgress) error {
+	for failures := 0; failures < MaxFailuresPerScenario && len(c.repetitions) < x.Repetitions &&
 		ctx.Err() == nil; failures++ {
 		err := bug.Catch(func() error { return x.runRepetitions(ctx, c, p) })
 		switch {
-		case errors.As(err, new(testbedError)) && ctx.Err() == nil:
+		case x.IsFatal(err) && ctx.Err() == nil:
 			return err
-		case err == nil || len(c.repetitions) >= x.options.measuredRepetitions:
+		case err == nil || len(c.repetitions) >= x.Repetitions:
 			// The next cluster removes what this one has left behind.
 			return nil
 		case ctx.Err() != nil:
 			err = x.discard(c, verify.RunInterrupted, "the series was stopped")
 		default:
-			x.logf("%s: %v", c.name, err)
+			x.LogError("%s: %v", c.name, err)
 			err = x.discard(c, verify.RunFailed, err.Error())
 		}
 		if err != nil {
@@ -135,24 +125,23 @@ func (x *series) measureScenario(ctx context.Context, c *seriesScenario, p *seri
 	return nil
 }
 
-func (x *series) runRepetitions(ctx context.Context, c *seriesScenario, p *seriesProgress) error {
-	spec, problems := scenarioText{name: c.scenarioPath(), source: c.text}.parse()
+func (x *Series) runRepetitions(ctx context.Context, c *seriesScenario, p *seriesProgress) error {
+	spec, problems := x.Parse(c.scenarioPath(), c.text)
 	if len(problems) > 0 {
 		return errors.New(problems[0].Message)
 	}
-	kafka := x.options.realKafkaOptions(x.session, spec)
-	kafka.firstRepetition = len(c.repetitions)
-	kafka.maxRetries = max(0, kafka.maxRetries-c.countDiscarded(verify.RunDisturbed))
-	kafka.onDisturbance = func(w diag.Warning) error { return x.discard(c, verify.RunDisturbed, w.Detail) }
-	kafka.onRepetition = func(header result.Header, r result.Replication) error {
-		defer p.report()
-		return x.saveRepetition(c, spec, header, r)
-	}
-	_, err := x.measureOnRealKafka(ctx, spec, kafka)
-	return err
+	return x.RunOnKafka(ctx, spec, Attempt{
+		FirstRepetition: len(c.repetitions),
+		MaxRetries:      max(0, x.MaxRetries-c.countDiscarded(verify.RunDisturbed)),
+		OnDisturbance:   func(w diag.Warning) error { return x.discard(c, verify.RunDisturbed, w.Detail) },
+		OnRepetition: func(header result.Header, r result.Replication) error {
+			defer p.report()
+			return x.saveRepetition(c, spec, header, r)
+		},
+	})
 }
 
-func (x *series) saveRepetition(
+func (x *Series) saveRepetition(
 	c *seriesScenario,
 	spec *scenario.Spec,
 	header result.Header,
@@ -163,20 +152,20 @@ func (x *series) saveRepetition(
 		err = recorder.Add(r)
 	}
 	if err == nil {
-		err = x.writeFile(c.nextRepetitionPath(), func(w io.Writer) error { return recorder.Write(w, "") })
+		err = x.WriteFile(c.nextRepetitionPath(), func(w io.Writer) error { return recorder.Write(w, "") })
 	}
 	return cmp.Or(err, x.loadAttempts(c))
 }
 
-func (x *series) discard(c *seriesScenario, kind verify.DiscardKind, reason string) error {
+func (x *Series) discard(c *seriesScenario, kind verify.DiscardKind, reason string) error {
 	d := verify.DiscardedRun{Scenario: c.name, Repetition: len(c.repetitions) + 1, Kind: kind, Reason: reason}
-	err := x.writeFile(c.nextDiscardedPath(), func(w io.Writer) error { return json.NewEncoder(w).Encode(d) })
+	err := x.WriteFile(c.nextDiscardedPath(), func(w io.Writer) error { return json.NewEncoder(w).Encode(d) })
 	return cmp.Or(err, x.loadAttempts(c))
 }
 
 // saveMeasurement combines a scenario's repetitions into the file that --measured reads. Unlike simulated runs, they
 // can come from different versions of kafkasim.
-func (x *series) saveMeasurement(c *seriesScenario) error {
+func (x *Series) saveMeasurement(c *seriesScenario) error {
 	if len(c.repetitions) == 0 {
 		return nil
 	}
@@ -184,32 +173,34 @@ func (x *series) saveMeasurement(c *seriesScenario) error {
 	if err != nil {
 		return err
 	}
-	return x.writeFile(filepath.Join(c.dir, "measured.json"), set.WriteJSON)
+	return x.WriteFile(filepath.Join(c.dir, "measured.json"), set.WriteJSON)
 }
 
-func (x *series) plannedRepetitions() int { return len(x.scenarios) * x.options.measuredRepetitions }
+// PlannedRepetitions returns the number of repetitions of all scenarios together.
+func (x *Series) PlannedRepetitions() int { return len(x.scenarios) * x.Repetitions }
 
-func (x *series) finishedRepetitions() (n int) {
+// FinishedRepetitions returns how many of the planned repetitions are saved.
+func (x *Series) FinishedRepetitions() (n int) {
 	for _, c := range x.scenarios {
-		n += min(len(c.repetitions), x.options.measuredRepetitions)
+		n += min(len(c.repetitions), x.Repetitions)
 	}
 	return n
 }
 
 // A seriesProgress estimates the time left from the repetitions that this invocation has finished.
 type seriesProgress struct {
-	*series
+	*Series
 	began      time.Time
 	doneBefore int
 }
 
 func (p *seriesProgress) report() {
-	done := p.finishedRepetitions()
+	done := p.FinishedRepetitions()
 	measured := time.Duration(done - p.doneBefore)
 	perRepetition := (time.Since(p.began) + typicalRepetitionTime) / (measured + 1)
-	if left := p.plannedRepetitions() - done; left > 0 {
-		p.options.logProgress(p.session, "series: %d of %d repetitions are done, about %s left",
-			done, p.plannedRepetitions(),
+	if left := p.PlannedRepetitions() - done; left > 0 {
+		p.LogProgress("series: %d of %d repetitions are done, about %s left",
+			done, p.PlannedRepetitions(),
 			format.DurationInTwoUnits(max(time.Minute, (time.Duration(left)*perRepetition).Round(time.Minute))))
 	}
 }
