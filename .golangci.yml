@@ -108,23 +108,28 @@ linters:
             - {pkg: crypto/rand, desc: draw from a named rng stream}
         scenarios:
           list-mode: original
-          files: ["**/scenarios/**/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
+          files: ["**/scenarios/**/*.go", "**/internal/formats/**/*.go", "**/internal/regex/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml, go.yaml.in/yaml/v3, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty]
+          deny: *noOutside
+        scanner:
+          list-mode: original
+          files: ["**/internal/scanner/**/*.go", "!**/internal/scanner/repository/**", "!**/internal/scanner/folder/*.go", "!$test"]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/hashicorp/hcl/v2, github.com/zclconf/go-cty, github.com/alecthomas/chroma/v2, github.com/bmatcuk/doublestar]
           deny: *noOutside
         models:
           list-mode: original
           files: ["**/models/**/*.go", "!**/models/plan/catalogue.go", "!**/kafkatest/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum]
           deny: *noOutside
         catalogue:
           list-mode: original
           files: ["**/models/plan/catalogue.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/goccy/go-yaml]
           deny: *noOutside
         reports:
           list-mode: original
           files: ["**/reports/**/*.go", "!**/reports/alerts/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
+          allow: [$gostd, github.com/kafkasim/kafkasim/sim, github.com/kafkasim/kafkasim/internal/regex, github.com/kafkasim/kafkasim/internal/formats, github.com/kafkasim/kafkasim/scenarios, github.com/kafkasim/kafkasim/internal/scanner, github.com/kafkasim/kafkasim/reports, github.com/kafkasim/kafkasim/models, gonum.org/v1/gonum, gonum.org/v1/plot, github.com/goccy/go-yaml, github.com/jedib0t/go-pretty]
           deny: *noOutside
         harness:
           list-mode: original
@@ -140,7 +145,7 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/prometheus/prometheus, github.com/prometheus/common/model, go.yaml.in/yaml/v3]
         command:
           list-mode: original
-          files: ["**/cmd/**/*.go", "!**/internal/scanner/repository/render/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
+          files: ["**/cmd/**/*.go", "**/internal/scanner/repository/*.go", "**/internal/scanner/folder/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/bmatcuk/doublestar]
         assistant:
           list-mode: original
@@ -150,9 +155,9 @@ linters:
           list-mode: original
           files: ["**/internal/scanner/repository/render/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, helm.sh/helm/v3/pkg/chart, helm.sh/helm/v3/pkg/engine, sigs.k8s.io/kustomize, github.com/Masterminds/sprig/v3, go.yaml.in/yaml/v3]
-        tidy:
+        test-support:
           list-mode: original
-          files: ["**/internal/**/*.go", "!**/internal/scanner/repository/**/*.go", "!**/internal/scanner/repository/*.go", "!**/cmd/internal/assistant/*.go"]
+          files: ["**/internal/testsupport/**/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml, github.com/rogpeppe/go-internal/txtar]
         # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
@@ -167,8 +172,8 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/google/go-cmp, github.com/cockroachdb/datadriven, github.com/rogpeppe/go-internal, github.com/goccy/go-yaml, github.com/santhosh-tekuri/jsonschema, github.com/modelcontextprotocol/go-sdk/mcp, github.com/spf13/cobra, github.com/spf13/pflag, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
   exclusions:
     rules:
-      # The command line and the harness are the impure shell: they read the clock and the environment.
-      - {path: ^(cmd|harness)/, linters: [forbidigo], text: (wall clock|environment)}
+      # The command line, the harness and the reader of repositories are the impure shell: they read the clock and the environment.
+      - {path: ^(cmd|harness|internal/scanner/repository)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: '^(cmd/kafkasim|harness/clients/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go and package folder. memory.go reads system files.
       - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}

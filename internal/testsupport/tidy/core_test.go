@@ -17,7 +17,7 @@ func isDeterministicCorePackage(pkg string) bool {
 		return false
 	}
 	layer := layerIndexOf(pkg)
-	return layer >= 0 && layer <= layerIndexOf(modulePath)
+	return layer >= 0 && layer <= libraryLayer
 }
 
 // forbiddenCoreImports returns the packages that would give the core access to the network or to

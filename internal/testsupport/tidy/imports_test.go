@@ -1,33 +1,62 @@
 package tidy
 
 import (
-	"slices"
+	"path"
 	"strings"
 	"testing"
 )
 
-// architectureLayers returns the top-level folders from the lowest import layer to the highest. The
-// empty name is the root package.
-func architectureLayers() []string {
-	return []string{"sim", "scenarios", "models", "reports", "", "harness", "cmd"}
+// The import layers, from the lowest to the highest.
+const (
+	engineLayer = iota
+	scenarioLayer
+	modelLayer
+	scannerLayer
+	reportLayer
+	libraryLayer
+	harnessLayer
+	commandLayer
+	testSupportLayer
+)
+
+// layerByFolder gives the layer of a folder, and of all folders below it that have no entry.
+var layerByFolder = map[string]int{
+	"sim":                  engineLayer,
+	"internal/regex":       scenarioLayer,
+	"internal/formats":     scenarioLayer,
+	"scenarios":            scenarioLayer,
+	"models":               modelLayer,
+	"internal/scanner":     scannerLayer,
+	"reports":              reportLayer,
+	"harness":              harnessLayer,
+	"cmd":                  commandLayer,
+	"internal/testsupport": testSupportLayer,
+
+	// These parts of the scanner read the disk and start processes.
+	"internal/scanner/folder":     commandLayer,
+	"internal/scanner/repository": commandLayer,
 }
 
-// layerIndexOf returns the index in architectureLayers of the layer that contains a package, or -1
-// if the package belongs to no layer.
+// layerIndexOf returns the layer that contains a package, or -1 if it belongs to none.
 func layerIndexOf(importPath string) int {
-	if importPath != modulePath && !strings.HasPrefix(importPath, modulePath+"/") {
+	if importPath == modulePath {
+		return libraryLayer
+	}
+	folder, isInModule := strings.CutPrefix(importPath, modulePath+"/")
+	if !isInModule {
 		return -1
 	}
-	folder, _, _ := strings.Cut(strings.TrimPrefix(importPath[len(modulePath):], "/"), "/")
-	return slices.Index(architectureLayers(), folder)
+	for ; folder != "."; folder = path.Dir(folder) {
+		if layer, found := layerByFolder[folder]; found {
+			return layer
+		}
+	}
+	return -1
 }
 
 func TestNoPackageImportsAHigherLayer(t *testing.T) {
 	t.Parallel()
 	for _, p := range listModulePackages(t) {
-		if strings.HasPrefix(p.ImportPath, modulePath+"/internal/") {
-			continue // Skip internal packages, which support tests and may import any layer.
-		}
 		layer := layerIndexOf(p.ImportPath)
 		if layer < 0 {
 			t.Errorf("%s belongs to no layer", p.ImportPath)
@@ -38,5 +67,29 @@ func TestNoPackageImportsAHigherLayer(t *testing.T) {
 				t.Errorf("%s imports %s, which is in a higher layer", p.ImportPath, imported)
 			}
 		}
+	}
+}
+
+// The layers alone would allow the root package to reach the scanner through a report.
+func TestLibraryDoesNotLinkTheScanner(t *testing.T) {
+	t.Parallel()
+	packages := listModulePackages(t)
+	byPath := indexByImportPath(packages)
+	for _, p := range packages {
+		if layerIndexOf(p.ImportPath) != scannerLayer {
+			continue
+		}
+		if chain := shortestImportChain(byPath, modulePath, p.ImportPath); chain != nil {
+			t.Errorf("the library reaches the scanner: %s", strings.Join(chain, " -> "))
+		}
+	}
+}
+
+// This test also covers the test support that lies beside its subject, such as models/kafka/kafkatest.
+func TestCommandDoesNotLinkTestSupport(t *testing.T) {
+	t.Parallel()
+	packages := indexByImportPath(listModulePackages(t))
+	if chain := shortestImportChain(packages, modulePath+"/cmd/kafkasim", "testing"); chain != nil {
+		t.Errorf("the command reaches test support: %s", strings.Join(chain, " -> "))
 	}
 }

@@ -1,5 +1,6 @@
 // Package tidy tests the project rules that no linter checks:
 //   - A package imports only from its own layer and lower layers.
+//   - The root package does not link the scanner, and the command does not link test support.
 //   - Core packages do not import network or process packages, even through third-party modules.
 //   - No result depends on map iteration order.
 //   - A single simulation run starts no goroutine.
