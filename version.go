@@ -36,6 +36,8 @@ func findVersion() string {
 	return unknownVersion
 }
 
+var pseudoVersionRegex = regex.Lazy(`^([\d.]+)-(?:.*\.)?\d{14}-([0-9a-f]{7})[0-9a-f]{5}(\+dirty)?$`)
+
 // versionOfBuild returns the version of this module, which is a dependency if another program
 // imports it. Go derives it from the git tag or commit; see https://go.dev/ref/mod#pseudo-versions.
 // The snapshot template in .goreleaser.yaml has the same format.
@@ -53,7 +55,7 @@ func versionOfBuild(info *debug.BuildInfo) string {
 	if !isKnown {
 		return unknownVersion
 	}
-	found := regex.Cached(`^([\d.]+)-(?:.*\.)?\d{14}-([0-9a-f]{7})[0-9a-f]{5}(\+dirty)?$`).FindStringSubmatch(version)
+	found := pseudoVersionRegex().FindStringSubmatch(version)
 	if found != nil {
 		return found[1] + "-dev.g" + found[2] + strings.Replace(found[3], "+", ".", 1)
 	}

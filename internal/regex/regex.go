@@ -1,5 +1,5 @@
-// Package regex compiles each of the program's regular expressions once, on first use. Compiling one
-// takes longer than reading a typical file with it, and compiling all at start-up would delay every command.
+// Package regex declares regular expressions that are compiled on first use. Compiling one takes longer
+// than reading a typical file with it, and compiling all at start-up would delay every command.
 package regex
 
 import (
@@ -7,14 +7,10 @@ import (
 	"sync"
 )
 
-var compiled sync.Map
+// A Pattern returns its compiled expression. It is safe for concurrent use.
+type Pattern func() *regexp.Regexp
 
-// Cached is like regexp.MustCompile, but returns the same value for the same pattern. The cache never
-// shrinks, so the pattern must not contain any of the user's input.
-func Cached(pattern string) *regexp.Regexp {
-	found, ok := compiled.Load(pattern)
-	if !ok {
-		found, _ = compiled.LoadOrStore(pattern, regexp.MustCompile(pattern))
-	}
-	return found.(*regexp.Regexp)
+// Lazy returns the pattern for a package variable. If the expression is invalid, using the pattern panics.
+func Lazy(expression string) Pattern {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expression) })
 }

@@ -180,13 +180,17 @@ func (a *acceptor) lineAt(at configfile.Location) string {
 	return ""
 }
 
+var (
+	ignoreDirectiveRegex = regex.Lazy(`kafkasim:ignore\s+([\w-]+):?(.*?)(?:\*/[ -]*(?:\}\})?|-->|#\})?\s*$`)
+	commentLineRegex     = regex.Lazy(`^\s*(?:[#;!*]|//|/\*|<!--|--\s|\{#|\{\{[- ]*/\*)`)
+)
+
 // commentsAt returns the ignore comments on a line, and those directly above it that have a line of
 // their own. A finding about a whole file is accepted on its first line.
 func (a *acceptor) commentsAt(at configfile.Location) (found []auditconfig.Acceptance) {
-	ignore := regex.Cached(`kafkasim:ignore\s+([\w-]+):?(.*?)(?:\*/[ -]*(?:\}\})?|-->|#\})?\s*$`)
-	own, commentLine := max(at.Line, 1), regex.Cached(`^\s*(?:[#;!*]|//|/\*|<!--|--\s|\{#|\{\{[- ]*/\*)`)
+	own, commentLine := max(at.Line, 1), commentLineRegex()
 	for at.Line = own; at.Line >= 1; at.Line-- {
-		switch parts := ignore.FindStringSubmatch(a.lineAt(at)); {
+		switch parts := ignoreDirectiveRegex().FindStringSubmatch(a.lineAt(at)); {
 		case at.Line < own && (parts == nil || !commentLine.MatchString(a.lineAt(at))):
 			return found
 		case parts == nil:

@@ -138,10 +138,12 @@ func (c *change) advice(files []inventory.File) []string {
 	return nil
 }
 
+var kafkaTopicKindRegex = regex.Lazy(`kind"?: *["']?KafkaTopic\b`)
+
 // editsKafkaTopic reports whether a file has a KafkaTopic resource, and the change is to it or to one of its inputs.
 func (c *change) editsKafkaTopic(f inventory.File) bool {
 	isEdited := f.Path == c.at.File || (f.Rendering != nil && slices.Contains(f.Rendering.Inputs, c.at.File))
-	return isEdited && regex.Cached(`kind"?: *["']?KafkaTopic\b`).MatchString(f.Text)
+	return isEdited && kafkaTopicKindRegex().MatchString(f.Text)
 }
 
 // findSideEffect compares the cluster and the topics with those before an edit. It returns the reason why a

@@ -129,6 +129,8 @@ func mergeNotes(notes []inventory.Note, isSelected func(inventory.Note) bool) (m
 	return merged
 }
 
+var wordRegex = regex.Lazy(`[\w.-]+`)
+
 // withoutReported removes the notes about a weak value that a critical finding already reports: at the same line, or
 // for a topic that the lines around it name. lines returns the lines of a file.
 func withoutReported(notes []inventory.Note, findings []Finding, lines func(file string) []string) []inventory.Note {
@@ -143,7 +145,7 @@ func withoutReported(notes []inventory.Note, findings []Finding, lines func(file
 			return false
 		}
 		rule := map[string]string{clue.Acks: "acks", clue.ReplicationFactor: "single-replica"}[weak[0].Name]
-		words := regex.Cached(`[\w.-]+`).FindAllString(
+		words := wordRegex().FindAllString(
 			strings.Join(all[max(0, n.Line-1-distance):min(len(all), n.Line+distance)], "\n"), -1,
 		)
 		return slices.ContainsFunc(findings, func(f Finding) bool {

@@ -30,17 +30,18 @@ func ContainsSecretSettingName(text string) bool {
 	return slices.ContainsFunc(secretKeywords, func(word string) bool { return strings.Contains(lower, word) })
 }
 
+var secretKeyRegex = regex.Lazy(`(?i)(?:` + strings.ReplaceAll(strings.Join(secretKeywords, "|"), ".", `\.`) +
+	`)[\w.-]*["']?[ \t]*[:=][ \t]*`)
+
 // RedactLines hides secrets in plain text. On each line, it finds the first secret setting whose
 // value is not yet redacted, and replaces that value and the rest of the line with the placeholder.
 func RedactLines(text string) string {
 	if !ContainsSecretSettingName(text) {
 		return text
 	}
-	words := strings.ReplaceAll(strings.Join(secretKeywords, "|"), ".", `\.`)
-	name := regex.Cached(`(?i)(?:` + words + `)[\w.-]*["']?[ \t]*[:=][ \t]*`)
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		for _, at := range name.FindAllStringIndex(line, -1) {
+		for _, at := range secretKeyRegex().FindAllStringIndex(line, -1) {
 			value := strings.Trim(line[at[1]:], "\r\" ")
 			if value != "" && !strings.HasPrefix(value, RedactedPlaceholder) {
 				lines[i] = line[:at[1]] + RedactedPlaceholder

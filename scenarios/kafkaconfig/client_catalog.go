@@ -126,13 +126,15 @@ func (c *ClientCatalog) OwnName(name string) string {
 	return ownName
 }
 
+var kafkaSettingNameRegex = regex.Lazy(`\b\w+(\.\w+)+|\backs\b`)
+
 // InOwnNames replaces Kafka's setting names in a message with the library's. It keeps the word retries,
 // which rarely means the setting.
 func (c *ClientCatalog) InOwnNames(message string) string {
 	if !c.Library.HasOwnNames() {
 		return message
 	}
-	return regex.Cached(`\b\w+(\.\w+)+|\backs\b`).ReplaceAllStringFunc(message, c.OwnName)
+	return kafkaSettingNameRegex().ReplaceAllStringFunc(message, c.OwnName)
 }
 
 // SelectsDefault reports whether a value, such as Python's None, leaves one of the library's settings at

@@ -283,12 +283,12 @@ func setOffsetReset(c *ConsumerConfig, text string) error {
 	}
 }
 
+var isoDurationRegex = regex.Lazy(`^(?i)P(?:(\d+)D)?(T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{0,9})?)S)?)?$`)
+
 // ParseISODuration parses a duration like java.time.Duration.parse: days, hours, minutes and
 // seconds, as in P1DT2H30M5.5S.
 func ParseISODuration(text string) (time.Duration, error) {
-	parts := regex.Cached(`^(?i)P(?:(\d+)D)?(T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{0,9})?)S)?)?$`).FindStringSubmatch(
-		text,
-	)
+	parts := isoDurationRegex().FindStringSubmatch(text)
 	if parts == nil || strings.EqualFold(parts[2], "T") || len(text) < len("P1D") {
 		return 0, fmt.Errorf(
 			"%q is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D", text,

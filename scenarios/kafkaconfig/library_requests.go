@@ -82,9 +82,11 @@ func (l ClientLibrary) BrokerVersionSetting() string {
 	return map[ClientLibrary]string{Sarama: "Version", KafkaPython: "api_version"}[l]
 }
 
+var oldRecordFormatRegex = regex.Lazy(`^\D*0\D+(8|9|10)(\D|$)`)
+
 // FindOldRecordFormat returns the BrokerVersionSetting among settings if it names a release before 0.11,
 // as in V0_10_2_0 or (0, 10). The library then uses the old record format, which Kafka 4 rejects.
 func (l ClientLibrary) FindOldRecordFormat(settings []Setting) (s Setting, found bool) {
 	s, found = FindSetting(settings, l.BrokerVersionSetting())
-	return s, found && regex.Cached(`^\D*0\D+(8|9|10)(\D|$)`).MatchString(s.Value)
+	return s, found && oldRecordFormatRegex().MatchString(s.Value)
 }

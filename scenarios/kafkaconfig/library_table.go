@@ -210,16 +210,15 @@ func (l ClientLibrary) ToOwnSetting(scope SettingScope, kafkaName, kafkaValue st
 	return l.catalogOfNames(scope).Own(kafkaName, kafkaValue)
 }
 
+var settingPrefixRegex = regex.Lazy(
+	`^(?:Consumer\.Offsets\.(AutoCommit)|(?:Producer|Consumer(?:\.Group)?|Net|Transport)\.)`,
+)
+
 // ShortSettingName returns the part of a library's setting name that an application's settings file
 // is likely to have, such as Retry.Max for Sarama's Producer.Retry.Max.
 func ShortSettingName(name string) string {
 	if strings.EqualFold(strings.TrimPrefix(name, "Producer."), "timeout") { // The word alone is too general.
 		return "Producer.Timeout"
 	}
-	return regex.Cached(
-		`^(?:Consumer\.Offsets\.(AutoCommit)|(?:Producer|Consumer(?:\.Group)?|Net|Transport)\.)`,
-	).ReplaceAllString(
-		name,
-		"$1",
-	)
+	return settingPrefixRegex().ReplaceAllString(name, "$1")
 }

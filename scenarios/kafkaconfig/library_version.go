@@ -15,13 +15,13 @@ import (
 // for the newest release.
 type LibraryVersion [3]int
 
+var libraryVersionRegex = regex.Lazy(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`)
+
 // ParseLibraryVersion parses a version such as 2.0.2, v1.46 or 3. It ignores a suffix such as -rc1.
 // A version of Confluent Platform, such as 7.5.0-ccs, becomes that of the Kafka release which it contains.
 func ParseLibraryVersion(text string) (LibraryVersion, error) {
 	var v LibraryVersion
-	parts := regex.Cached(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`).FindStringSubmatch(
-		strings.TrimSpace(text),
-	)
+	parts := libraryVersionRegex().FindStringSubmatch(strings.TrimSpace(text))
 	for i := 1; i < len(parts); i++ {
 		if len(parts[i]) > 1 && parts[i][0] == '0' { // 2.02 is more likely 2.0.2 than 2.2.
 			return LibraryVersion{}, errors.New(`has a number with a leading zero; write it as in "2.0.2"`)

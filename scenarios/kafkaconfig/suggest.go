@@ -93,9 +93,11 @@ func completionCost(words, candidate []string, hasTimeUnit bool) (cost int, ok b
 	return cost, true
 }
 
+var camelCaseBoundaryRegex = regex.Lazy(`([a-z])([A-Z])`)
+
 // splitSettingName returns the lower-case words of a name in any style, such as linger_ms or LingerMs.
 func splitSettingName(name string) []string {
-	name = strings.ToLower(regex.Cached(`([a-z])([A-Z])`).ReplaceAllString(name, "$1.$2"))
+	name = strings.ToLower(camelCaseBoundaryRegex().ReplaceAllString(name, "$1.$2"))
 	var words []string
 	for _, word := range strings.FieldsFunc(name, isSettingSeparator) {
 		expanded := map[string]string{

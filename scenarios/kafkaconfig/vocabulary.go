@@ -95,13 +95,15 @@ func (v Vocabulary) Cite(setting string) string {
 	return name + "=" + value
 }
 
+var settingPlaceholderRegex = regex.Lazy(`<[a-z.]+(=\w+)?>`)
+
 // Fill replaces the placeholders of a template, such as <linger.ms> and <acks=all>, as Cite does. It leaves those of
 // settings that belong only to the other scope.
 func (v Vocabulary) Fill(template string) string {
 	if !strings.Contains(template, "<") {
 		return template
 	}
-	return regex.Cached(`<[a-z.]+(=\w+)?>`).ReplaceAllStringFunc(template, func(placeholder string) string {
+	return settingPlaceholderRegex().ReplaceAllStringFunc(template, func(placeholder string) string {
 		setting := strings.Trim(placeholder, "<>")
 		if name, _, _ := strings.Cut(setting, "="); !v.Scope.DefinesSetting(name) {
 			return placeholder

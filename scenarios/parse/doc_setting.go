@@ -9,13 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var quotedSettingRegex = regex.Lazy("(?:^|[|,:] )`([^`=]+)")
+
 // describeSetting reduces the Markdown of settingTables to the rows about one setting. Each keeps its heading, the
 // introduction of its table and the table's header.
 func describeSetting(tables, name string) (string, error) {
 	var blocks, known []string
 	isListed := func(text string) bool {
 		isFound := false
-		for _, match := range regex.Cached("(?:^|[|,:] )`([^`=]+)").FindAllStringSubmatch(text, -1) {
+		for _, match := range quotedSettingRegex().FindAllStringSubmatch(text, -1) {
 			// A name such as ssl.* is a pattern. An invalid one matches nothing.
 			isMatch, _ := path.Match(match[1], name)
 			known = append(known, match[1])

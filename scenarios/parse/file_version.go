@@ -14,10 +14,12 @@ import (
 // production-ready (see the 3.3 release notes).
 const oldestKRaftMinor = 3
 
+var kafkaVersionRegex = regex.Lazy(`^(\d)\.(\d+)([.-].+)?$`)
+
 // parseVersion returns the modelled Kafka version for a version string. Versions 3.3 to 3.6 map to
 // 3.7. Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
 func parseVersion(text string) (scenario.Version, error) {
-	found := regex.Cached(`^(\d)\.(\d+)([.-].+)?$`).FindStringSubmatch(strings.TrimSpace(text))
+	found := kafkaVersionRegex().FindStringSubmatch(strings.TrimSpace(text))
 	if found == nil {
 		return 0, errors.New(`is not a version of Kafka; write it as in "4.3"`)
 	}
@@ -62,6 +64,8 @@ func versionDecoder(dst *yamlValue[scenario.Version]) decoder {
 	})
 }
 
+var metadataVersionRegex = regex.Lazy(`^\d\.\d+([.-].+)?$`)
+
 // metadataVersionDecoder decodes a metadata.version, given by name or by level, into whether it
 // enables eligible leader replicas. They are enabled from 4.1-IV0, which is level 26
 // (MetadataVersion.java, EligibleLeaderReplicasVersion.java).
@@ -70,7 +74,7 @@ func metadataVersionDecoder(dst *yamlValue[bool]) decoder {
 		if level, err := strconv.Atoi(text); err == nil {
 			return level >= 26, nil
 		}
-		if !regex.Cached(`^\d\.\d+([.-].+)?$`).MatchString(text) {
+		if !metadataVersionRegex().MatchString(text) {
 			return false, errors.New(`is not a metadata.version; write it as in "4.1-IV0"`)
 		}
 		return text >= "4.1", nil

@@ -233,6 +233,8 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	return nil
 }
 
+var manifestKindRegex = regex.Lazy(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
+
 // loadManifests parses the YAML documents of a file for which wanted returns true, and reports any
 // errors. The remaining documents may use YAML that the parser rejects, so only their Kubernetes
 // kinds are returned.
@@ -242,10 +244,9 @@ func (r *parser) loadManifests(
 	source []byte,
 	wanted func(document string, kinds []string) bool,
 ) (roots []*node, otherKinds []string, ok bool) {
-	find := regex.Cached(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
 	for i, document := range splitDocuments(textfile.Decode(source)) {
 		var kinds []string
-		for _, kind := range find.FindAllStringSubmatch(document.text, -1) {
+		for _, kind := range manifestKindRegex().FindAllStringSubmatch(document.text, -1) {
 			kinds = append(kinds, kind[1])
 		}
 		if !wanted(document.text, kinds) {

@@ -115,6 +115,8 @@ func buildKnownMonitoringMetrics() []monitoringMetric {
 	return all
 }
 
+var kedaMetricPrefixRegex = regex.Lazy(`^s\d+-(apache-)?kafka-`)
+
 // lookupMonitoringMetric finds a metric by name. It ignores case and separators, which differ
 // between monitoring systems.
 func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
@@ -123,7 +125,7 @@ func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
 		name = parts[1]
 	}
 	// KEDA names its HPA's lag metric this way (GenerateMetricNameWithIndex).
-	if regex.Cached(`^s\d+-(apache-)?kafka-`).MatchString(name) {
+	if kedaMetricPrefixRegex().MatchString(name) {
 		return monitoringMetric{name, "lag", "", perGroup}, true
 	}
 	normalized := normalizeMetricName(name)

@@ -43,22 +43,25 @@ func isJavaApplication(all []property) bool {
 		slices.ContainsFunc(all, func(p property) bool { return strings.Contains(p.value, "org.apache.kafka.") })
 }
 
+var (
+	dotNetSettingRegex = regex.Lazy(
+		`(^|[.:]|__)(BootstrapServers|Acks|AutoOffsetReset|EnableAutoCommit|EnableIdempotence|LingerMs)$|^Kafka([.:]|__).*GroupId$`,
+	)
+	librdkafkaSettingRegex = regex.Lazy(
+		`queuebufferingmax|queued(minmessages|maxmessageskbytes)|batchnummessages|enableautooffsetstore|requestrequiredacks|` +
+			`messagesendmaxretries|stickypartitioninglinger|topicmetadatarefresh|fetch(queue|error)backoff|enablepartitioneof|metadatabrokerlist|rdkafka|` +
+			`(^|kafka|producer|consumer)(messagetimeoutms|fetchwaitmaxms|sockettimeoutms|sslcalocation|saslmechanisms)$`,
+	)
+)
+
 // findLibrdkafkaEvidence returns a property that only librdkafka has, or that is spelled as in its
 // .NET binding. A Java framework or serializer class rules librdkafka out.
 func findLibrdkafkaEvidence(all []property) (evidence property, found bool) {
 	if isJavaApplication(all) {
 		return property{}, false
 	}
-	dotNet := regex.Cached(
-		`(^|[.:]|__)(BootstrapServers|Acks|AutoOffsetReset|EnableAutoCommit|EnableIdempotence|LingerMs)$|^Kafka([.:]|__).*GroupId$`,
-	)
-	ownName := regex.Cached(
-		`queuebufferingmax|queued(minmessages|maxmessageskbytes)|batchnummessages|enableautooffsetstore|requestrequiredacks|` +
-			`messagesendmaxretries|stickypartitioninglinger|topicmetadatarefresh|fetch(queue|error)backoff|enablepartitioneof|metadatabrokerlist|rdkafka|` +
-			`(^|kafka|producer|consumer)(messagetimeoutms|fetchwaitmaxms|sockettimeoutms|sslcalocation|saslmechanisms)$`,
-	)
 	i := slices.IndexFunc(all, func(p property) bool {
-		return dotNet.MatchString(p.name) || ownName.MatchString(stripSeparators(p.name))
+		return dotNetSettingRegex().MatchString(p.name) || librdkafkaSettingRegex().MatchString(stripSeparators(p.name))
 	})
 	if i < 0 {
 		return property{}, false

@@ -153,13 +153,15 @@ func (p property) exported(name string) configfile.Property {
 	return configfile.Property{Name: name, Value: p.value, Location: configfile.Location{File: p.file, Line: p.line}}
 }
 
+var outputChannelRegex = regex.Lazy(`(?i)out(put)?\b|produc`)
+
 // channels returns the names of the application's clients of this kind, or "" for its only one.
 func (f *applicationFile) channels() []string {
 	all, configured := f.owner.candidateChannels(f.classified.knownProperties, f.valueOf)
 	all = slices.DeleteFunc(all, func(channel string) bool {
 		_, scope := splitChannelName(channel)
 		isProducer := f.valueOf(channel, "group.id") == "" &&
-			regex.Cached(`(?i)out(put)?\b|produc`).MatchString(channel)
+			outputChannelRegex().MatchString(channel)
 		return scope == 0 && !slices.Contains(configured, channel) &&
 			isProducer != (f.owner.scope == kafkaconfig.ProducerScope)
 	})
@@ -267,6 +269,22 @@ const (
 	DefaultTopic  = "defaultTopic" // source code uses the topic unless a deployment names another
 )
 
+const (
+	producerKeyPattern = `default.?topic|produc|publish|out(put|bound|going)?\b|sink|target`
+	consumerKeyPattern = `consum|listen|subscri|in(put|bound|coming)\b|source|^(spec\.)?(config\.)?topics$`
+)
+
+var (
+	producerKeyRegex        = regex.Lazy(producerKeyPattern)
+	kafkaGoProducerKeyRegex = regex.Lazy(producerKeyPattern + "|" + kafkaGoProducerName)
+	consumerKeyRegex        = regex.Lazy(consumerKeyPattern)
+	kafkaGoConsumerKeyRegex = regex.Lazy(consumerKeyPattern + "|" + kafkaGoConsumerName)
+	topicKeyRegex           = regex.Lazy(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
+	topicOptionKeyRegex     = regex.Lazy(
+		`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`,
+	)
+)
+
 // linkClient finds the group and the topics of a client.
 func (f *applicationFile) linkClient(c *ApplicationClient) {
 	isConsumer := f.owner.scope == kafkaconfig.ConsumerScope
@@ -284,23 +302,17 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 		c.Topics = f.splitTopics(h.property, ExplicitTopic)
 		return
 	}
-	own := regex.Cached(`default.?topic|produc|publish|out(put|bound|going)?\b|sink|target`)
-	other := regex.Cached(`consum|listen|subscri|in(put|bound|coming)\b|source|^(spec\.)?(config\.)?topics$`)
+	own, other := producerKeyRegex(), consumerKeyRegex()
 	if f.filter.library == kafkaconfig.KafkaGo {
-		own, other = regex.Cached(own.String()+"|"+kafkaGoProducerName),
-			regex.Cached(other.String()+"|"+kafkaGoConsumerName)
+		own, other = kafkaGoProducerKeyRegex(), kafkaGoConsumerKeyRegex()
 	}
 	if isConsumer {
 		own, other = other, own
 	}
-	isTopic := regex.Cached(`topics?(\.?names?)?$|topics?\.[\w-]+(\.name)?$`)
-	isOtherKey := regex.Cached(
-		`storage|schema|history|partition|replica|prefix|regex|pattern|creat|retention|enabled|polic|dlq|dead`,
-	)
 	var likely []configfile.Property
 	for _, p := range f.all {
 		switch name := strings.ToLower(normalizePropertyName(p.name)); {
-		case !isTopic.MatchString(name) || isOtherKey.MatchString(name) || other.MatchString(name):
+		case !topicKeyRegex().MatchString(name) || topicOptionKeyRegex().MatchString(name) || other.MatchString(name):
 		case own.MatchString(name):
 			c.Topics = append(c.Topics, f.splitTopics(p, ExplicitTopic)...)
 		default:
@@ -312,14 +324,15 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	}
 }
 
+var groupKeyRegex = regex.Lazy(`(groupid|consumergroup|consumergroupname|streamsapplicationid|^applicationid)$`)
+
 func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Property) {
 	if h, found := f.channelProperty(c.Channel, "group.id"); found && c.Channel != "" {
 		group = h.exported("group")
 	}
-	pattern := regex.Cached(`(groupid|consumergroup|consumergroupname|streamsapplicationid|^applicationid)$`)
 	for _, p := range slices.Backward(f.all) {
 		if group.Value == "" && c.Channel == "" && c.Framework != kafkaConnectName && !isBoolean(p.value) &&
-			pattern.MatchString(stripSeparators(p.name)) {
+			groupKeyRegex().MatchString(stripSeparators(p.name)) {
 			group = p.exported("group")
 		}
 	}
@@ -331,13 +344,15 @@ func isBoolean(value string) bool {
 	return strings.EqualFold(value, "true") || strings.EqualFold(value, "false")
 }
 
+var importedTopicNameRegex = regex.Lazy(`^[A-Za-z][\w.-]{0,200}$`)
+
 // splitTopics returns the valid topic names in a comma-separated property.
 func (f *applicationFile) splitTopics(p property, name string) (topics []configfile.Property) {
 	list, _ := configfile.ExpandPlaceholders(p.value, lookupProperty(f.all))
-	valid := regex.Cached(`^[A-Za-z][\w.-]{0,200}$`)
 	for topic := range strings.SplitSeq(list, ",") {
 		p.value = strings.TrimSpace(topic)
-		if valid.MatchString(p.value) && !isBoolean(p.value) && !diag.ContainsSecretSettingName(p.name) {
+		if importedTopicNameRegex().MatchString(p.value) && !isBoolean(p.value) &&
+			!diag.ContainsSecretSettingName(p.name) {
 			topics = append(topics, p.exported(name))
 		}
 	}

@@ -27,12 +27,14 @@ func ReadFiles(files []scenario.File) ReadFile {
 	}
 }
 
+var springKafkaLineRegex = regex.Lazy(`(?m)^spring\.kafka\.`)
+
 // upgradeStoredSpringFile keeps the meaning of a Spring configuration file that an older kafkasim
 // release stored with a result. That release simulated Spring listeners with periodic auto-commit,
 // so the function adds enable-auto-commit=true if the file does not set it.
 func upgradeStoredSpringFile(text string) string {
 	const commits = "spring.kafka.consumer.enable-auto-commit"
-	if !regex.Cached(`(?m)^spring\.kafka\.`).MatchString(text) || strings.Contains(text, commits) {
+	if !springKafkaLineRegex().MatchString(text) || strings.Contains(text, commits) {
 		return text
 	}
 	return text + commits + "=true\n"

@@ -218,10 +218,12 @@ func (c *settingsOwner) candidateChannels(
 	return all, configured
 }
 
+var bindingNameRegex = regex.Lazy(`^(.+)-(in|out)(-\d+)?$`)
+
 // splitChannelName splits a channel name such as orders-out or orders-out-0. The numbered form is a
 // Spring Cloud Stream function binding, which also determines the client type.
 func splitChannelName(channel string) (function string, scope kafkaconfig.SettingScope) {
-	parts := regex.Cached(`^(.+)-(in|out)(-\d+)?$`).FindStringSubmatch(channel)
+	parts := bindingNameRegex().FindStringSubmatch(channel)
 	switch {
 	case parts == nil:
 		return "", 0
@@ -233,6 +235,11 @@ func splitChannelName(channel string) (function string, scope kafkaconfig.Settin
 	return parts[1], kafkaconfig.ProducerScope
 }
 
+var (
+	durationValueRegex = regex.Lazy(`^(?i)(\d+) ?(ms|s|min|m|h|d)$`)
+	sizeValueRegex     = regex.Lazy(`^(\d{1,9})([KMG]?)B$`)
+)
+
 // convertToKafkaUnit converts a framework value such as 3s, PT3S or 16KB to milliseconds or bytes
 // (Spring's DurationStyle and DataSize).
 func convertToKafkaUnit(kafkaName, value string) string {
@@ -243,7 +250,7 @@ func convertToKafkaUnit(kafkaName, value string) string {
 		if d, err := kafkaconfig.ParseISODuration(value); err == nil {
 			return strconv.FormatInt(d.Milliseconds(), 10)
 		}
-		if parts := regex.Cached(`^(?i)(\d+) ?(ms|s|min|m|h|d)$`).FindStringSubmatch(value); parts != nil {
+		if parts := durationValueRegex().FindStringSubmatch(value); parts != nil {
 			unit := map[string]time.Duration{
 				"ms":  time.Millisecond,
 				"s":   time.Second,
@@ -256,19 +263,23 @@ func convertToKafkaUnit(kafkaName, value string) string {
 			return strconv.FormatInt(int64(kafkaconfig.ScaleDuration(number, unit)/time.Millisecond), 10)
 		}
 	}
-	if parts := regex.Cached(`^(\d{1,9})([KMG]?)B$`).FindStringSubmatch(value); parts != nil {
+	if parts := sizeValueRegex().FindStringSubmatch(value); parts != nil {
 		number, _ := strconv.ParseInt(parts[1], 10, 64)
 		return strconv.FormatInt(number<<(10*strings.Index(" KMG", parts[2])), 10)
 	}
 	return value
 }
 
+var (
+	consumerRoleRegex = regex.Lazy(`(?i)consumer|listener|subscriber`)
+	producerRoleRegex = regex.Lazy(`(?i)producer|publisher`)
+)
+
 // findSettingsInCustomProperties finds Kafka settings in application-specific names such as
 // app.kafka.producer.acks. Settings that may or may not belong to this client are returned as
 // ambiguous.
 func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, ambiguous []settingMatch) {
-	otherRole := regex.Cached(`(?i)consumer|listener|subscriber`)
-	role := regex.Cached(`(?i)producer|publisher`)
+	role, otherRole := producerRoleRegex(), consumerRoleRegex()
 	if c.scope == kafkaconfig.ConsumerScope {
 		otherRole, role = role, otherRole
 	}
@@ -314,20 +325,20 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 	}), ambiguous
 }
 
+var roleSectionRegex = regex.Lazy(`^(producer|consumer)(settings|config|configuration|options)?$`)
+
 // isOnlyRole reports whether a prefix names nothing but a kind of client, as ProducerSettings does.
 func isOnlyRole(prefix string) bool {
-	return regex.Cached(`^(producer|consumer)(settings|config|configuration|options)?$`).MatchString(
-		stripSeparators(prefix),
-	)
+	return roleSectionRegex().MatchString(stripSeparators(prefix))
 }
+
+var acksPropertyRegex = regex.Lazy(`(?i:(^|[^a-z]|required|producer|kafka)(acks|acknowledge?ments?|ack$))|[a-z]Acks`)
 
 // IsWeakAcksProperty reports whether a property looks like acks=0 or acks=1 under any name, such as
 // AcksSetting or required_acks.
 func IsWeakAcksProperty(name, value string) bool {
 	return strings.Contains(strings.ToLower(name), "ack") && clue.IsWeakAcks(configfile.WithDefaults(value)) &&
-		regex.Cached(`(?i:(^|[^a-z]|required|producer|kafka)(acks|acknowledge?ments?|ack$))|[a-z]Acks`).MatchString(
-			name,
-		)
+		acksPropertyRegex().MatchString(name)
 }
 
 // listsBrokers reports whether the properties under a prefix include the addresses of Kafka brokers.
@@ -338,10 +349,12 @@ func listsBrokers(all []property, prefix string) bool {
 	})
 }
 
+var genericSettingRegex = regex.Lazy(`^(batch|compression|heartbeat|isolation|re\w+|s[ae]\w+)\b`)
+
 // isKafkaSpecific reports whether a setting name is unlikely to be used by anything other than
 // Kafka.
 func isKafkaSpecific(name string) bool {
-	return !regex.Cached(`^(batch|compression|heartbeat|isolation|re\w+|s[ae]\w+)\b`).MatchString(name)
+	return !genericSettingRegex().MatchString(name)
 }
 
 // A settingNameIndex maps setting names without separators to their Kafka spelling.

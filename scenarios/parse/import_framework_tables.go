@@ -3,7 +3,6 @@ package parse
 import (
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -13,19 +12,17 @@ func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 	if scope == kafkaconfig.BrokerScope {
 		return []clientFramework{brokerEnvVarFramework}
 	}
-	return clientFrameworks()
+	return clientFrameworks
 }
 
-// clientFrameworks returns the shared table of the frameworks for clients, in the order in which they are tried.
-var clientFrameworks = sync.OnceValue(func() []clientFramework {
-	return []clientFramework{
-		springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(),
-		springCloudStreamFramework("*"),
-		springStreamsFramework(), springBootFramework, smallRyeFramework(), quarkusStreamsFramework,
-		micronautFramework, mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework,
-		kafkaStreamsFramework,
-	}
-})
+// clientFrameworks lists the frameworks for clients, in the order in which they are tried.
+var clientFrameworks = []clientFramework{
+	springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(),
+	springCloudStreamFramework("*"),
+	springStreamsFramework(), springBootFramework, smallRyeFramework(), quarkusStreamsFramework,
+	micronautFramework, mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework,
+	kafkaStreamsFramework,
+}
 
 // plainKafkaFramework describes a file that uses Kafka's own names. A file shared by several
 // clients may prefix them with the client type, as StreamsConfig.getClientPropsWithPrefix expects.

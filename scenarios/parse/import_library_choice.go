@@ -74,18 +74,22 @@ func librdkafkaShownBy(p property) LibraryChoice {
 	}
 }
 
+var (
+	sharedSettingRegex = regex.Lazy(
+		`(queuebufferingmax(ms|messages)|batchnummessages|requestrequiredacks|messagesendmaxretries|topicmetadatarefreshintervalms|` +
+			`metadatabrokerlist|fetchwaitmaxms|sockettimeoutms)$`,
+	)
+	classNameRegex = regex.Lazy(`^([a-z]\w*\.){2,}[A-Z]\w+$`)
+)
+
 // doubtSharedName reconsiders a choice of librdkafka that rests only on a name which the Scala clients of Kafka 0.8 had
 // too. Settings for ZooKeeper or a Java class show such a client. Without them, the library is a guess.
 func (c *LibraryChoice) doubtSharedName(all []property) {
 	if c.Library != kafkaconfig.Librdkafka || c.Package != "" {
 		return
 	}
-	shared := regex.Cached(
-		`(queuebufferingmax(ms|messages)|batchnummessages|requestrequiredacks|messagesendmaxretries|topicmetadatarefreshintervalms|` +
-			`metadatabrokerlist|fetchwaitmaxms|sockettimeoutms)$`,
-	)
 	others := slices.DeleteFunc(slices.Clone(all), func(p property) bool {
-		return shared.MatchString(stripSeparators(p.name))
+		return sharedSettingRegex().MatchString(stripSeparators(p.name))
 	})
 	if _, isCertain := findLibrdkafkaEvidence(others); isCertain {
 		return
@@ -93,7 +97,7 @@ func (c *LibraryChoice) doubtSharedName(all []property) {
 	c.Doubt = "only the name of a setting in " + c.Location.String() + " suggests it, and no dependency file lists it"
 	if slices.ContainsFunc(all, func(p property) bool {
 		return strings.Contains(strings.ToLower(p.name), "zookeeper") ||
-			regex.Cached(`^([a-z]\w*\.){2,}[A-Z]\w+$`).MatchString(p.value)
+			classNameRegex().MatchString(p.value)
 	}) {
 		*c = LibraryChoice{}
 	}

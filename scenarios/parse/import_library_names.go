@@ -113,6 +113,8 @@ func (f settingFilter) isForOtherKafkaGoClient(prefix string) bool {
 	return f.fileNames.Library == kafkaconfig.KafkaGo && strings.Contains(strings.ToLower(prefix), other)
 }
 
+var acksLevelRegex = regex.Lazy(`^(?:waitfor|require)?(?:(none|noresponse)|(one|local|leader)|(all))$`)
+
 // toKafkaValue converts the value of a matched property from the syntax of the filter's library.
 func (f settingFilter) toKafkaValue(h settingMatch) string {
 	if f.fileNames == nil {
@@ -126,8 +128,7 @@ func (f settingFilter) toKafkaValue(h settingMatch) string {
 		return h.value // Kafka's retries do not count the first attempt, unlike kafka-go's MaxAttempts.
 	}
 	_, value := f.fileNames.Canonical(f.fileNames.OwnName(h.kafkaName), h.value)
-	levels := regex.Cached(`^(?:waitfor|require)?(?:(none|noresponse)|(one|local|leader)|(all))$`)
-	if acks := levels.FindStringSubmatch(stripSeparators(value)); acks != nil && h.kafkaName == "acks" {
+	if acks := acksLevelRegex().FindStringSubmatch(stripSeparators(value)); acks != nil && h.kafkaName == "acks" {
 		return []string{"0", "1", "all"}[slices.IndexFunc(acks[1:], func(s string) bool { return s != "" })]
 	}
 	resets := map[string]string{"oldest": "earliest", "first": "earliest", "newest": "latest", "last": "latest"}

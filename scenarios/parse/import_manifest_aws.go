@@ -103,6 +103,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	}
 }
 
+var metricQuotientRegex = regex.Lazy(`^\s*(\w+)\s*/\s*(\w+)\s*$`)
+
 // parseAWSMetricMath returns the metric of a CloudWatch metric math expression, and whether the
 // expression divides it by the number of members, like "backlog per instance" in the AWS
 // documentation. Any other expression is itself returned as the metric name.
@@ -129,7 +131,7 @@ func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
 		}
 		return returned, false
 	}
-	parts := regex.Cached(`^\s*(\w+)\s*/\s*(\w+)\s*$`).FindStringSubmatch(expression.Text)
+	parts := metricQuotientRegex().FindStringSubmatch(expression.Text)
 	if parts == nil || metrics[parts[1]] == nil || metrics[parts[2]] == nil {
 		return expression, false
 	}

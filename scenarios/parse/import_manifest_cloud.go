@@ -10,13 +10,15 @@ import (
 // AWS scaling policies are often part of a template. CloudFormation templates use YAML tags that
 // must be removed before parsing.
 
+var cloudFormationTagRegex = regex.Lazy(`([\s\[,])![A-Z]\w+(\s)`)
+
 // stripCloudFormationTags replaces tags such as !Ref and !Sub with spaces, which preserves column
 // numbers.
 func stripCloudFormationTags(text string) string {
 	if !strings.Contains(text, "AWS::") {
 		return text
 	}
-	return regex.Cached(`([\s\[,])![A-Z]\w+(\s)`).ReplaceAllStringFunc(text, func(tag string) string {
+	return cloudFormationTagRegex().ReplaceAllStringFunc(text, func(tag string) string {
 		return tag[:1] + strings.Repeat(" ", len(tag)-2) + tag[len(tag)-1:]
 	})
 }

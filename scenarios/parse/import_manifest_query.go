@@ -9,6 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var (
+	queryTokenRegex      = regex.Lazy(`[A-Za-z_:][\w:.]*\s*\(?|\S`)
+	queryIdentifierRegex = regex.Lazy(`^[A-Za-z_:]`)
+)
+
 // parseMetricQuery returns the single metric that a query selects and how it is aggregated over
 // partitions. It accepts PromQL, as in sum(kafka_consumergroup_lag{consumergroup="billing"}), and
 // Datadog queries, as in avg:kafka.consumer_lag{consumer_group:billing}. ok is false for more
@@ -16,7 +21,7 @@ import (
 func parseMetricQuery(query string) (name string, aggregation partitionAggregation, ok bool) {
 	var open, closed []partitionAggregation // aggregation of each parenthesis, or 0; closed has the innermost first
 	isRate := false
-	for _, word := range regex.Cached(`[A-Za-z_:][\w:.]*\s*\(?|\S`).FindAllString(simplifyQuery(query), -1) {
+	for _, word := range queryTokenRegex().FindAllString(simplifyQuery(query), -1) {
 		function, isCall := strings.CutSuffix(word, "(")
 		function = strings.TrimSpace(function)
 		if isCall {
@@ -39,7 +44,7 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 			"ceil", "floor", "round", "scalar", "vector", "clamp_min", "max_over_time", "avg_over_time",
 			"last_over_time", "default_zero",
 		}, function):
-		case !isCall && name == "" && regex.Cached(`^[A-Za-z_:]`).MatchString(word):
+		case !isCall && name == "" && queryIdentifierRegex().MatchString(word):
 			name = function
 		default:
 			return "", 0, false

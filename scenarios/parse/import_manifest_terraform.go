@@ -17,10 +17,12 @@ import (
 // A Terraform file with a scaling policy is converted to CloudFormation's structure, so that one
 // translation serves both formats.
 
+var terraformScalingPolicyRegex = regex.Lazy(`(?m)^\s*resource\s+"aws_(app)?autoscaling_policy"`)
+
 // isTerraform reports whether text contains an autoscaling policy in Terraform syntax. The file's name
 // cannot decide this, because a result stores the converted YAML under the same name.
 func isTerraform(text string) bool {
-	return regex.Cached(`(?m)^\s*resource\s+"aws_(app)?autoscaling_policy"`).MatchString(text)
+	return terraformScalingPolicyRegex().MatchString(text)
 }
 
 // convertTerraform returns the blocks of a Terraform file as a tree with CloudFormation's structure.

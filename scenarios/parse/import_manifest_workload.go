@@ -9,17 +9,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
+var (
+	yamlAnchorRegex = regex.Lazy(`([:-] +)&\w+`)
+	yamlAliasRegex  = regex.Lazy(`([:-] +)\*(\w+)`)
+)
+
 // importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
 // autoscaler targets, if it is in the same file. Documents that cannot be parsed are skipped.
 func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
 	if m.hasKey("requests") || target == nil || target.Use("name") == nil {
 		return
 	}
-	anchors := regex.Cached(`([:-] +)&\w+`)
-	aliases := regex.Cached(`([:-] +)\*(\w+)`)
 	for i, document := range splitDocuments(textfile.Decode(source)) {
 		inner := &parser{fileName: file}
-		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
+		text := yamlAliasRegex().ReplaceAllString(yamlAnchorRegex().ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), position{})
 		if root == nil || len(inner.problems) > 0 || !isWorkload(root, target.Use("name").Text) {
 			continue

@@ -21,10 +21,12 @@ func (r *parser) readOptionalFile(name string, maxBytes int) string {
 	return textfile.Decode(source)
 }
 
+var storedFileStartRegex = regex.Lazy(`^(broker|topic|producer|consumer)\b[^/=\n]*/`)
+
 // isStoredFile reports whether a text is the reduced form in which a result stores an application's file.
 func isStoredFile(text string) bool {
 	return text == formatProperties(nil) ||
-		regex.Cached(`^(broker|topic|producer|consumer)\b[^/=\n]*/`).MatchString(text)
+		storedFileStartRegex().MatchString(text)
 }
 
 // readWithProfileFiles returns the properties of a file together with those that its application

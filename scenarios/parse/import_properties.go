@@ -20,16 +20,17 @@ type property struct {
 	file        string
 }
 
+var binderEnvironmentRegex = regex.Lazy(`^spring\.cloud\.stream\.binders\.[^.]+\.environment\.`)
+
 // toProperties converts the properties of a file. It strips the prefix of a named Spring Cloud
 // Stream binder, and converts the variables of .NET, such as Kafka__Acks, to dotted names.
 func toProperties(from []configfile.Property) []property {
-	binder := regex.Cached(`^spring\.cloud\.stream\.binders\.[^.]+\.environment\.`)
 	all := make([]property, len(from))
 	for i, p := range from {
 		if strings.Contains(p.Name, "__") && (!configfile.IsEnvVarName(p.Name) || strings.Contains(p.Name, "KAFKA__")) {
 			p.Name = strings.ReplaceAll(p.Name, "__", ".")
 		}
-		all[i] = property{binder.ReplaceAllString(p.Name, ""), p.Value, p.Line, p.File}
+		all[i] = property{binderEnvironmentRegex().ReplaceAllString(p.Name, ""), p.Value, p.Line, p.File}
 	}
 	return all
 }

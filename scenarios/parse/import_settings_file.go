@@ -128,13 +128,14 @@ func (s *settingsImporter) positionOf(p property) position {
 	return pos
 }
 
+var storedClientPrefixRegex = regex.Lazy(`^(broker|topic|producer|consumer)\b[^/]*/`)
+
 // storedSettings returns the client's settings from a file that was stored with a simulation
 // result. In such a file, each setting name has a prefix that identifies its client. ok is false
 // for any other file.
 func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
-	clientPrefix := regex.Cached(`^(broker|topic|producer|consumer)\b[^/]*/`)
 	for _, p := range s.view.properties {
-		if !clientPrefix.MatchString(p.name) {
+		if !storedClientPrefixRegex().MatchString(p.name) {
 			return nil, false
 		}
 		clientKey, name, _ := strings.Cut(p.name, "/")

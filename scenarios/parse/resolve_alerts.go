@@ -11,6 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
+var labelNameRegex = regex.Lazy(`^[a-zA-Z][a-zA-Z0-9_]*$`)
+
 // resolveAlerts reads the Prometheus rule files and the scrape configuration.
 func (s *resolver) resolveAlerts() {
 	for _, name := range s.file.alertRuleFiles.val {
@@ -30,7 +32,7 @@ func (s *resolver) resolveAlerts() {
 			format.ExactDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
-		if !regex.Cached(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) ||
+		if !labelNameRegex().MatchString(l.Name) ||
 			slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
 			s.errorf(position{Line: l.Line, Column: l.Column},
 				"labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs",
@@ -72,15 +74,20 @@ func (s *resolver) loadRuleFile(name string, pos position) {
 	s.spec.Alerts = append(s.spec.Alerts, scenario.RuleFile{Name: name, Text: f.text})
 }
 
+var (
+	documentSeparatorRegex = regex.Lazy(`(?m)^---`)
+	documentKindRegex      = regex.Lazy(`(?m)^kind: *["']?(\w+)`)
+)
+
 // stripNonRuleDocuments blanks the YAML documents that contain no Prometheus rules, preserving line
 // numbers. They are removed because the text is saved with the results, and they may be Kubernetes
 // Secrets.
 func stripNonRuleDocuments(text string) string {
 	var out strings.Builder
 	from := 0
-	for _, cut := range append(regex.Cached(`(?m)^---`).FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
+	for _, cut := range append(documentSeparatorRegex().FindAllStringIndex(text, -1), []int{len(text), len(text)}) {
 		document := text[from:cut[0]]
-		kind := regex.Cached(`(?m)^kind: *["']?(\w+)`).FindStringSubmatch(document)
+		kind := documentKindRegex().FindStringSubmatch(document)
 		if kind != nil && kind[1] != "PrometheusRule" && !strings.HasSuffix(kind[1], "List") {
 			document = strings.Repeat("\n", strings.Count(document, "\n"))
 		}

@@ -50,8 +50,10 @@ func pointInTimeDecoder(dst *yamlValue[time.Duration], isDaily bool) decoder {
 	}
 }
 
+var clockTimeRegex = regex.Lazy(clockTimePattern)
+
 func isClockTime(n *node) bool {
-	return strings.Contains(n.Text, ":") && regex.Cached(clockTimePattern).MatchString(n.Text)
+	return strings.Contains(n.Text, ":") && clockTimeRegex().MatchString(n.Text)
 }
 
 // resolveClockValues converts each wall-clock time to a time since the start of the run. A time

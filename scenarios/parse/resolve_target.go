@@ -23,6 +23,8 @@ var errNotATarget = errors.New("is not a valid target; use one of broker 2, cont
 	"active controller, member 1 of GROUP, members of GROUP, node of GROUP, producer NAME, instance 1 of SERVICE, " +
 	"rack NAME, zone NAME, cluster NAME, clients, random or each")
 
+var targetPrefixRegex = regex.Lazy(`^([a-z]+)[-_:=]? *`)
+
 // suggestTarget returns the valid target that a bare name or number most likely means, such as zone a for
 // a, or "" if there is none. If allowed is nil, every kind of target is valid.
 func (s *resolver) suggestTarget(text string, cluster int, allowed []scenario.TargetKind, prefersZone bool) string {
@@ -31,7 +33,7 @@ func (s *resolver) suggestTarget(text string, cluster int, allowed []scenario.Ta
 		rack = "zone %s"
 	}
 	// As in broker-1.
-	candidates := []string{regex.Cached(`^([a-z]+)[-_:=]? *`).ReplaceAllString(strings.ToLower(text), "$1 ")}
+	candidates := []string{targetPrefixRegex().ReplaceAllString(strings.ToLower(text), "$1 ")}
 	for _, format := range []string{
 		rack, "broker %s", "controller %s", "cluster %s", "members of %s", "node of %s", "producer %s", "service %s",
 		"leader of %s", "leader of %s-0",

@@ -331,13 +331,15 @@ func referenceDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) { return text, nil }, namePatternDecoder(dst).schema)
 }
 
+var thousandsSeparatorRegex = regex.Lazy(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`)
+
 // warnAboutThousandsSeparator warns about a number such as 1.000, which is parsed as 1 but may be
 // meant as one thousand.
 func (r *parser) warnAboutThousandsSeparator(n *node) {
 	if !strings.Contains(n.Text, ".") {
 		return // Skip the costly regular expression for text without a period.
 	}
-	parts := regex.Cached(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.Text)
+	parts := thousandsSeparatorRegex().FindStringSubmatch(n.Text)
 	if parts != nil && n.Kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
 		r.minorWarnings = append(r.minorWarnings, positionedMessage{

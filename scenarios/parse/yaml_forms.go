@@ -2,6 +2,7 @@ package parse
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -123,7 +124,7 @@ func (s *jsonSchema) acceptsScalar(text string) bool {
 		return err == nil && (s.Type == "number" || strings.Trim(text, "0123456789") == "") &&
 			(s.Minimum == nil || v >= *s.Minimum) && (s.Maximum == nil || v <= *s.Maximum)
 	}
-	return regex.Cached(s.Pattern).MatchString(text)
+	return regexp.MustCompile(s.Pattern).MatchString(text)
 }
 
 // formExamples returns a value in each form of a key. Where possible, the values contain what the user
@@ -194,10 +195,12 @@ func (s *jsonSchema) exampleValue(description string) string {
 	return "NAME"
 }
 
+var descriptionExampleRegex = regex.Lazy(`such as ([^,;(\[{]+?)(?:[,;]| or | \(|$)`)
+
 // examplesInDescription returns the values that a key's description offers: the text after each
 // "such as", and every list and map.
 func examplesInDescription(description string) (examples []string) {
-	for _, match := range regex.Cached(`such as ([^,;(\[{]+?)(?:[,;]| or | \(|$)`).FindAllStringSubmatch(description,
+	for _, match := range descriptionExampleRegex().FindAllStringSubmatch(description,
 		-1) {
 		examples = append(examples, match[1])
 	}

@@ -291,6 +291,8 @@ func (r *parser) redactSecrets(message string) string {
 	return strings.ReplaceAll(diag.RedactLines(message), colon, ":")
 }
 
+var yamlKeyRegex = regex.Lazy(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
+
 // redactedLines returns the lines of a possibly invalid file with secrets hidden. Because the end
 // of a secret may be unclear, it also hides the lines after a secret key up to the next key.
 func redactedLines(source string) []string {
@@ -298,14 +300,13 @@ func redactedLines(source string) []string {
 	if !diag.ContainsSecretSettingName(source) {
 		return lines
 	}
-	key := regex.Cached(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
 	inSecret := false
 	for i, line := range lines {
 		before, after, has := strings.Cut(line, diag.RedactedPlaceholder+`"`)
 		if has && after != "" && !strings.ContainsRune(",}] ", rune(after[0])) {
 			lines[i] = before + diag.RedactedPlaceholder
 		}
-		if match := key.FindStringSubmatch(line); match != nil {
+		if match := yamlKeyRegex().FindStringSubmatch(line); match != nil {
 			inSecret = diag.ContainsSecretSettingName(match[1])
 		} else if inSecret && strings.TrimSpace(line) != "" {
 			lines[i] = diag.RedactedPlaceholder

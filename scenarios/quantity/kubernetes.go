@@ -42,11 +42,13 @@ func DecodeKubernetes(text string) (float64, error) {
 	return v * factor, nil
 }
 
+var kubernetesSizeRegex = regex.Lazy(`^\d{1,7}(\.\d+)?[MGT]i?$`)
+
 // KubernetesMebibytes converts the size of a volume, such as 2Ti or 500G, to whole mebibytes. It accepts
 // only sizes in M, G or T and their binary forms, from 1Mi and with at most seven whole digits.
 func KubernetesMebibytes(text string) (n int, ok bool) {
 	bytes, err := DecodeKubernetes(text)
-	if err != nil || !regex.Cached(`^\d{1,7}(\.\d+)?[MGT]i?$`).MatchString(text) {
+	if err != nil || !kubernetesSizeRegex().MatchString(text) {
 		return 0, false
 	}
 	return int(math.Round(bytes / (1 << 20))), bytes >= 1<<20

@@ -16,31 +16,40 @@ import (
 // NamesKafka reports whether a name, such as that of a key, a file or a chart, contains "kafka" in any case.
 func NamesKafka(name string) bool { return strings.Contains(strings.ToLower(name), "kafka") }
 
+var kafkaPhrases = []phrase{
+	{"bootstrap", regex.Lazy(`bootstrap[._-]?servers`)},
+	{"msk", regex.Lazy(`(?:^|[^a-z0-9+/]|aws|/)msk[^a-z0-9+]`)},
+}
+
 // ConcernsKafka reports whether a text names Kafka, or a setting that only Kafka has. A replication factor is not
 // enough, because Cassandra, Loki and others have one too.
 func ConcernsKafka(text string) bool {
 	lower := strings.ToLower(text)
-	return ContainsAny(lower, "kafka", "insync", "connector.class") || hasAny(lower, []phrase{
-		{"bootstrap", `bootstrap[._-]?servers`},
-		{"msk", `(?:^|[^a-z0-9+/]|aws|/)msk[^a-z0-9+]`},
-	}) || (strings.Contains(lower, "acks") &&
-		slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks }))
+	return ContainsAny(lower, "kafka", "insync", "connector.class") || hasAny(lower, kafkaPhrases) ||
+		(strings.Contains(lower, "acks") &&
+			slices.ContainsFunc(Settings(text), func(s Setting) bool { return s.Name == Acks }))
+}
+
+const notComment = `(?m)^[^#\n]*`
+
+var kafkaResourcePhrases = []phrase{
+	{"kafka", regex.Lazy(notComment +
+		`(?:kind"?: *"?kafka(?:topic|nodepool)?"?,?\s*$|kafka\.nais\.io|kafka_topic"\s*[:"]|` +
+		`image"?: *"?[\w./-]*kafka[:@"\s]|kafka-topics.* --(?:create|alter))`)},
+}
+
+var otherResourcePhrases = []phrase{
+	{"msk", regex.Lazy(notComment + `(?:"aws_msk_\w+"|aws::msk::)`)},
+	{"roles", regex.Lazy(notComment + `process[._]roles` + assignment)},
+	{"partitioncount", regex.Lazy(`partitioncount: ?\d`)},
 }
 
 // DefinesResource reports whether a text seems to define a Kafka cluster or a topic.
 func DefinesResource(text string) bool {
-	const notComment = `(?m)^[^#\n]*`
-	const resource = notComment +
-		`(?:kind"?: *"?kafka(?:topic|nodepool)?"?,?\s*$|kafka\.nais\.io|kafka_topic"\s*[:"]|` +
-		`image"?: *"?[\w./-]*kafka[:@"\s]|kafka-topics.* --(?:create|alter))`
 	lower := strings.ToLower(text)
 	// A dashboard has "kafka" on thousands of lines, but none of these words, one of which the pattern needs.
 	mayMatch := ContainsAny(lower, "kind", "kafka.nais", `kafka_topic"`, "image", "kafka-topics")
-	return (mayMatch && hasAny(lower, []phrase{{"kafka", resource}})) || hasAny(lower, []phrase{
-		{"msk", notComment + `(?:"aws_msk_\w+"|aws::msk::)`},
-		{"roles", notComment + `process[._]roles` + assignment},
-		{"partitioncount", `partitioncount: ?\d`},
-	})
+	return (mayMatch && hasAny(lower, kafkaResourcePhrases)) || hasAny(lower, otherResourcePhrases)
 }
 
 // MayDecideDurability reports whether a text seems to define a cluster or a topic, or has any of the Settings.
@@ -81,22 +90,27 @@ func search(ctx context.Context, file io.Reader, matches func(text string) bool)
 	return false
 }
 
+var clientPhrases = []phrase{
+	{"bootstrap", regex.Lazy(`bootstrap[._-]?servers?` + assignment)},
+	{"brokers", regex.Lazy(`kafka[._-]?brokers` + assignment)},
+	{"connector.class", regex.Lazy(`connector\.class` + assignment)},
+	{"zookeeper", regex.Lazy(`zookeeper[._]connect` + assignment)},
+	{"apiversion", regex.Lazy(`apiversion["']?\s*:\s*["']?[\w.]*(?:kafka|confluent)`)},
+}
+
 // DefinesClient reports whether a text seems to configure a client, or another resource that belongs to a cluster.
 func DefinesClient(text string) bool {
-	return hasAny(strings.ToLower(text), []phrase{
-		{"bootstrap", `bootstrap[._-]?servers?` + assignment},
-		{"brokers", `kafka[._-]?brokers` + assignment},
-		{"connector.class", `connector\.class` + assignment},
-		{"zookeeper", `zookeeper[._]connect` + assignment},
-		{"apiversion", `apiversion["']?\s*:\s*["']?[\w.]*(?:kafka|confluent)`},
-	})
+	return hasAny(strings.ToLower(text), clientPhrases)
 }
 
 // assignment matches the start of a value on the same line, or in the value field of a container's variable.
 const assignment = `["'\]\\]*(?:[ \t]*[:=,][ \t]*[\\"'\[]*[-\w${]|[,\s]*"?value"?:)`
 
 // A phrase is a pattern that is tried only around a word, which is much faster. Both are in lower case.
-type phrase struct{ word, pattern string }
+type phrase struct {
+	word    string
+	pattern regex.Pattern
+}
 
 // margin is how far a phrase or a setting extends from its word, in bytes.
 const margin = 96
@@ -112,7 +126,7 @@ func hasAny(lower string, phrases []phrase) bool {
 			from := max(0, at-margin)
 			from += strings.LastIndexByte(lower[from:at], '\n') + 1
 			around := lower[from:min(len(lower), at+margin)]
-			if regex.Cached(p.pattern).MatchString(around) {
+			if p.pattern().MatchString(around) {
 				return true
 			}
 		}

@@ -49,12 +49,13 @@ func (s Setting) MayBeCritical() bool {
 // IsWeakAcks reports whether a value, as any library spells it, stands for acks=0 or acks=1.
 func IsWeakAcks(value string) bool { return AcksOf(value) == "0" || AcksOf(value) == "1" }
 
+var acksValueRegex = regex.Lazy(
+	`^(?:waitfor|require)?(?:(0|none|zero|noresponse|noack)|(1|one|local|leader|leaderack)|(-1|all|allisracks))$`,
+)
+
 // AcksOf converts a value of acks from any library's spelling to 0, 1 or all. It returns "" for any other text.
 func AcksOf(value string) string {
-	parts := regex.Cached(
-		`^(?:waitfor|require)?(?:(0|none|zero|noresponse|noack)|(1|one|local|leader|leaderack)|(-1|all|allisracks))$`,
-	).
-		FindStringSubmatch(strings.ReplaceAll(strings.ToLower(value), "_", ""))
+	parts := acksValueRegex().FindStringSubmatch(strings.ReplaceAll(strings.ToLower(value), "_", ""))
 	if parts == nil {
 		return ""
 	}
@@ -118,70 +119,93 @@ func isKeyByte(c byte) bool {
 		c == '-'
 }
 
+const keySuffix = `(?i:[._-]?(?:config|mode|level))?$`
+
+var (
+	acksKeyRegex = regex.Lazy(
+		`(?:(?:^|^-D|[._-])(?i:(?:required?|producer|kafka)?acks)|[a-z]Acks)` + keySuffix,
+	)
+	replicationFactorKeyRegex = regex.Lazy(`(?i)replication[._-]?factor` + keySuffix)
+	minISRKeyRegex            = regex.Lazy(`(?i)min(?:imum)?[._-]?in[._-]?sync[._-]?replicas` + keySuffix)
+	uncleanElectionKeyRegex   = regex.Lazy(`(?i)unclean[._-]?leader[._-]?election(?:[._-]?enabled?)?` + keySuffix)
+)
+
 // SettingNamed returns the setting that a key ends with, or "".
 func SettingNamed(key string) string {
 	if len(key) > 2*margin || !hasSettingWord(key) {
 		return ""
 	}
-	const suffix = `(?i:[._-]?(?:config|mode|level))?$`
 	switch lower := strings.ToLower(key); {
 	case !ContainsAny(lower, "acks", "replication", "sync", "unclean"): // such as replicas
-	case regex.Cached(`(?:(?:^|^-D|[._-])(?i:(?:required?|producer|kafka)?acks)|[a-z]Acks)` + suffix).MatchString(key):
+	case acksKeyRegex().MatchString(key):
 		return Acks
-	case regex.Cached(`(?i)replication[._-]?factor` + suffix).MatchString(key):
+	case replicationFactorKeyRegex().MatchString(key):
 		return ReplicationFactor
-	case regex.Cached(`(?i)min(?:imum)?[._-]?in[._-]?sync[._-]?replicas` + suffix).MatchString(key):
+	case minISRKeyRegex().MatchString(key):
 		return MinISR
-	case regex.Cached(`(?i)unclean[._-]?leader[._-]?election(?:[._-]?enabled?)?` + suffix).MatchString(key):
+	case uncleanElectionKeyRegex().MatchString(key):
 		return UncleanElection
 	}
 	return ""
 }
 
+var (
+	likelyReplicasKeyRegex = regex.Lazy(`(?i)kafka[._-]?(?:(?:default|num|topics?)[._-]?)*replicas$`)
+	likelyAcksKeyRegex     = regex.Lazy(`(?i)kafka.*acks[._-]?(?:required|policy|value)$`)
+)
+
 // settingSuggestedBy returns the setting that an application's own key for Kafka probably stands for, or "".
 func settingSuggestedBy(key string) string {
 	switch {
 	case len(key) > 2*margin || !hasSettingWord(key) || !NamesKafka(key):
-	case regex.Cached(`(?i)kafka[._-]?(?:(?:default|num|topics?)[._-]?)*replicas$`).MatchString(key):
+	case likelyReplicasKeyRegex().MatchString(key):
 		return ReplicationFactor
-	case regex.Cached(`(?i)kafka.*acks[._-]?(?:required|policy|value)$`).MatchString(key):
+	case likelyAcksKeyRegex().MatchString(key):
 		return Acks
 	}
 	return ""
 }
 
+const (
+	valueField         = `["']?[,\s]*["']?(?i:value(?:From)?)["']?[ \t]*[:=]|"?>\s*(?:<value>)?` // Kubernetes, ECS and XML
+	assignmentOperator = `[\\"'\]]*[ \t]*(?::[ \t]*\w+\??[ \t]+=|[:?]?=>?|->|:-?|\(|to )`
+)
+
+var separatorRegex = regex.Lazy(`^(?:` + valueField + `|` + assignmentOperator + `|\\?["'][ \t]*,)[ \t]*`)
+
+const (
+	sentenceStart = `\b(?:with|using|uses?|when|if|unless|for|and|or|is|has|have|the|of|than)[ \t]+\W?$`
+	messageStart  = `^\s*(?:(?:\w+\.)?_?log(?:ger|ging)?\.|console\.|fmt\.Print|System\.out\.|print(?:ln)?\(|throw |raise )[^;]*$`
+)
+
+var (
+	dockerVariableRegex    = regex.Lazy(`^\s*(?:ENV|ARG) +$`)
+	blankSeparatorRegex    = regex.Lazy(`^[ \t,]+`)
+	sentenceOrMessageRegex = regex.Lazy(`(?i)` + sentenceStart + `|` + messageStart)
+	literalValueRegex      = regex.Lazy(`^(?:\(short\) *)?[\\"'\[:]*(?:\$\{[\w.-]+:[-=]?)?(?:\w+(?:\.|::))*(-?\w+)(.*)`)
+	placeholderValueRegex  = regex.Lazy(`^[\\"']*(?:[$%<@]|\{\{)`)
+	trailingProseRegex     = regex.Lazy(`^ +[a-z]+(?:[ ,.]+[A-Za-z]+){2}`)
+)
+
 // valueOf returns the value that follows a key, and how many lines later. ok is false if the key is only mentioned.
 func valueOf(before, key, after string) (value string, lines int, ok bool) {
-	const (
-		field     = `["']?[,\s]*["']?(?i:value(?:From)?)["']?[ \t]*[:=]|"?>\s*(?:<value>)?` // Kubernetes, ECS and XML
-		operator  = `[\\"'\]]*[ \t]*(?::[ \t]*\w+\??[ \t]+=|[:?]?=>?|->|:-?|\(|to )`
-		separator = `^(?:` + field + `|` + operator + `|\\?["'][ \t]*,)[ \t]*`
-	)
-	end := len(regex.Cached(separator).FindString(after))
-	isOption := strings.HasPrefix(key, "--") || regex.Cached(`^\s*(?:ENV|ARG) +$`).MatchString(before)
+	end := len(separatorRegex().FindString(after))
+	isOption := strings.HasPrefix(key, "--") || dockerVariableRegex().MatchString(before)
 	if end == 0 && (isOption || strings.HasSuffix(key, "_CONFIG")) {
-		end = len(regex.Cached(`^[ \t,]+`).FindString(after))
+		end = len(blankSeparatorRegex().FindString(after))
 	}
-	const (
-		sentence = `\b(?:with|using|uses?|when|if|unless|for|and|or|is|has|have|the|of|than)[ \t]+\W?$`
-		message  = `^\s*(?:(?:\w+\.)?_?log(?:ger|ging)?\.|console\.|fmt\.Print|System\.out\.|print(?:ln)?\(|throw |raise )[^;]*$`
-	)
-	if end == 0 || regex.Cached(`(?i)`+sentence+`|`+message).MatchString(before) {
+	if end == 0 || sentenceOrMessageRegex().MatchString(before) {
 		return "", 0, strings.Contains(key, ".Values.")
 	}
 	rest, _, _ := strings.Cut(after[end:], "\n")
 	lines = strings.Count(after[:end], "\n")
 	// A literal may have a cast, quotes, a placeholder whose default it is, and the package of its constant.
-	parts := regex.Cached(
-		`^(?:\(short\) *)?[\\"'\[:]*(?:\$\{[\w.-]+:[-=]?)?(?:\w+(?:\.|::))*(-?\w+)(.*)`,
-	).FindStringSubmatch(
-		rest,
-	)
+	parts := literalValueRegex().FindStringSubmatch(rest)
 	switch {
 	case parts == nil:
 		return "", lines, strings.Contains(after[:end], "From") ||
-			regex.Cached(`^[\\"']*(?:[$%<@]|\{\{)`).MatchString(rest)
-	case regex.Cached(`^ +[a-z]+(?:[ ,.]+[A-Za-z]+){2}`).MatchString(parts[2]): // A sentence continues.
+			placeholderValueRegex().MatchString(rest)
+	case trailingProseRegex().MatchString(parts[2]): // A sentence continues.
 		return "", 0, false
 	}
 	return strings.ToLower(parts[1]), lines, true

@@ -27,6 +27,10 @@ func TwoReplicaSettings(name, text string) []Setting {
 	}))
 }
 
+var internalTopicRegex = regex.Lazy(
+	`(?i)offset|transaction|storage|share.?coord|confluent|license|metric|checkpoint|heartbeat|sync|dead.?letter`,
+)
+
 func withoutUnrelated(name, text string, all []Setting) []Setting {
 	if len(all) == 0 {
 		return nil
@@ -49,16 +53,13 @@ func withoutUnrelated(name, text string, all []Setting) []Setting {
 					(strings.Contains(near, "topic") && strings.Contains(near, "partition")))
 		}
 	}
-	internal := regex.Cached(
-		`(?i)offset|transaction|storage|share.?coord|confluent|license|metric|checkpoint|heartbeat|sync|dead.?letter`,
-	)
 	return slices.DeleteFunc(all, func(s Setting) bool {
 		if s.Name == ReplicationFactor && SettingNamed(s.Key) == "" &&
 			!ContainsAny(around(s, linesAfter, linesAfter), "topic", "partition") {
 			return true // The replicas may be pods.
 		}
 		return (s.Name == Acks && isManual[s.Line]) ||
-			(s.Name == ReplicationFactor && (!isNear[s.Line] || internal.MatchString(s.Key)))
+			(s.Name == ReplicationFactor && (!isNear[s.Line] || internalTopicRegex().MatchString(s.Key)))
 	})
 }
 
@@ -74,19 +75,24 @@ func (s Setting) UnreadText() string {
 		", but it is unclear what uses it; correct it, or exclude the file in .kafkasim.yaml"
 }
 
+const proseExtensions = `md|mdx|markdown|rst|adoc|asciidoc|txt|org|tex|html?|feature|ipynb|puml|drawio|po|csv|tsv|jsonl|log|out|snap|golden|` +
+	`diff|patch|sarif|lock|sum|map|css|scss|svg|png|jpe?g|gif|ico|webp|pdf|woff2?|ttf|eot|mp[34]|jar|class|zip|t?gz|dll|so|exe|pyc`
+
+var proseFileRegex = regex.Lazy(`(?i)\.(?:` + proseExtensions +
+	`)$|^(?:readme|change(?:log|s)|licen[sc]e|notice|news|todo)$`)
+
 // IsProse reports whether the name of a file shows that it is written for people, is recorded output, or is not text.
 func IsProse(name string) bool {
-	const extensions = `md|mdx|markdown|rst|adoc|asciidoc|txt|org|tex|html?|feature|ipynb|puml|drawio|po|csv|tsv|jsonl|log|out|snap|golden|` +
-		`diff|patch|sarif|lock|sum|map|css|scss|svg|png|jpe?g|gif|ico|webp|pdf|woff2?|ttf|eot|mp[34]|jar|class|zip|t?gz|dll|so|exe|pyc`
-	return regex.Cached(`(?i)\.(?:`+extensions+
-		`)$|^(?:readme|change(?:log|s)|licen[sc]e|notice|news|todo)$`).MatchString(path.Base(name)) ||
+	return proseFileRegex().MatchString(path.Base(name)) ||
 		isTranslation(name)
 }
+
+var translationPathRegex = regex.Lazy(
+	`(^|/)(locales?|i18n|l10n|translations)/([^/]*[._-])?[a-z]{2}([_-][A-Z]{2})?\.json$`,
+)
 
 // isTranslation reports whether a path is like locales/de.json or i18n/messages-pt_BR.json.
 func isTranslation(name string) bool {
 	return path.Ext(name) == ".json" &&
-		regex.Cached(`(^|/)(locales?|i18n|l10n|translations)/([^/]*[._-])?[a-z]{2}([_-][A-Z]{2})?\.json$`).MatchString(
-			name,
-		)
+		translationPathRegex().MatchString(name)
 }

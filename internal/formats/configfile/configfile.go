@@ -81,6 +81,8 @@ func Read(text string, start Location) ([]Property, error) {
 	return readEmbedded(start.File, text, start, newBudget(), 0)
 }
 
+var propertiesSeparatorRegex = regex.Lazy(`(?m)^[#!]---[ \t]*$`)
+
 // readEmbedded is like Read for a text that may be part of another file. name determines the syntax,
 // and depth is the number of enclosing files.
 func readEmbedded(name, text string, start Location, remaining *budget, depth int) ([]Property, error) {
@@ -93,7 +95,7 @@ func readEmbedded(name, text string, start Location, remaining *budget, depth in
 	}
 	documents := []string{text}
 	if strings.Contains(text, "---") {
-		documents = regex.Cached(`(?m)^[#!]---[ \t]*$`).Split(text, -1)
+		documents = propertiesSeparatorRegex().Split(text, -1)
 	}
 	var lists [][]Property
 	for _, document := range documents {
@@ -119,6 +121,8 @@ func limitProperties(all []Property) ([]Property, error) {
 	return all, nil
 }
 
+var yamlBlockRegex = regex.Lazy(`(?m)^( *)[\w"'%][^\s:=]*:[ \t]*(#.*)?\n(\s*(#.*)?\n)*( *- |( +)[\w"'%][^\s=]*:)`)
+
 // IsYAML reports whether a file is YAML or JSON. The extension alone is not enough: an
 // application.yml that was saved with a simulation result keeps its name, but is in .properties
 // format.
@@ -143,7 +147,5 @@ func IsYAML(name, text string) bool {
 	case strings.HasSuffix(lower, ".yaml"), strings.HasSuffix(lower, ".yml"), strings.HasSuffix(lower, ".json"):
 		return strings.Contains(text, ":")
 	}
-	return regex.Cached(`(?m)^( *)[\w"'%][^\s:=]*:[ \t]*(#.*)?\n(\s*(#.*)?\n)*( *- |( +)[\w"'%][^\s=]*:)`).MatchString(
-		text,
-	)
+	return yamlBlockRegex().MatchString(text)
 }

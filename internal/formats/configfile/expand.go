@@ -9,7 +9,7 @@ import (
 
 // An Expander replaces the placeholders of one syntax in a single pass.
 type Expander struct {
-	Pattern string // a fixed regular expression that matches a placeholder
+	Pattern regex.Pattern // matches a placeholder
 	// Lookup returns the value of a placeholder, given the submatches of Pattern. If ok is false,
 	// the placeholder stays.
 	Lookup func(match []string) (value Property, ok bool)
@@ -21,7 +21,7 @@ type Expander struct {
 // Expand replaces the placeholders in a value. If the value is just one placeholder, it gets the location of
 // the replacement.
 func (e *Expander) Expand(p Property) Property {
-	pattern := regex.Cached(e.Pattern)
+	pattern := e.Pattern()
 	whole := p.Value
 	p.Value = pattern.ReplaceAllStringFunc(whole, func(match string) string {
 		value, ok := e.Lookup(pattern.FindStringSubmatch(match))

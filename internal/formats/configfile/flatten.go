@@ -116,25 +116,31 @@ func (f *flattener) visitScalar(name, key string, n *yamltree.Node) {
 	f.addArguments(n)
 }
 
+var propertyArgumentRegex = regex.Lazy(`(?:^|[\s="'])(?:--|-D)((?:spring|kafka|mp|quarkus)\.[\w.\[\]-]+)=([^\s"']+)`)
+
 // addArguments adds the properties that a scalar sets as --NAME=VALUE or -DNAME=VALUE, as in a
 // container's args or in JAVA_TOOL_OPTIONS.
 func (f *flattener) addArguments(n *yamltree.Node) {
 	if !strings.Contains(n.Text, "--") && !strings.Contains(n.Text, "-D") {
 		return
 	}
-	argument := regex.Cached(`(?:^|[\s="'])(?:--|-D)((?:spring|kafka|mp|quarkus)\.[\w.\[\]-]+)=([^\s"']+)`)
 	for i, line := range strings.Split(n.Text, "\n") {
 		at := LocationOf(n)
 		if n.IsBlock {
 			at.Line += i + 1
 		}
-		for _, parts := range argument.FindAllStringSubmatch(line, -1) {
+		for _, parts := range propertyArgumentRegex().FindAllStringSubmatch(line, -1) {
 			f.properties = append(f.properties, Property{
 				Name: parts[1], Value: parts[2], Location: at, IsArgument: true,
 			})
 		}
 	}
 }
+
+var (
+	configExtensionRegex = regex.Lazy(`(?i)\.(properties|ya?ml|json|conf|toml|cfg|config|env)(\.(template|tpl|tmpl))?$`)
+	configSuffixRegex    = regex.Lazy(`(?i)(config|configuration|properties|settings)$`)
+)
 
 // isEmbeddedFile reports whether the scalar under key holds a whole configuration file.
 func isEmbeddedFile(key string, n *yamltree.Node) bool {
@@ -144,10 +150,8 @@ func isEmbeddedFile(key string, n *yamltree.Node) bool {
 	if !n.IsBlock && !strings.ContainsAny(n.Text, "\n=") {
 		return false
 	}
-	return regex.Cached(`(?i)\.(properties|ya?ml|json|conf|toml|cfg|config|env)(\.(template|tpl|tmpl))?$`).MatchString(
-		key,
-	) ||
-		(n.IsBlock && regex.Cached(`(?i)(config|configuration|properties|settings)$`).MatchString(key))
+	return configExtensionRegex().MatchString(key) ||
+		(n.IsBlock && configSuffixRegex().MatchString(key))
 }
 
 // ReadEmbedded returns the properties of the file that a scalar holds. name determines the syntax.
@@ -172,6 +176,8 @@ func readScalarAsFile(n *yamltree.Node, name string, remaining *budget, depth in
 	return WithProfileOfFile(all, name), err
 }
 
+var shellVariableRegex = regex.Lazy(`\$(\w+)|\$\{(\w+)(:?[-?])?([^{}]*)\}`)
+
 // Interpolate replaces $NAME, ${NAME}, ${NAME:-DEFAULT} and ${NAME-DEFAULT} with the variable's
 // value, as Compose does. Without a value, a default is rewritten in Spring's syntax,
 // ${NAME:DEFAULT}, which is the only syntax for placeholders in a Property.
@@ -180,7 +186,7 @@ func Interpolate(text string, variables []Property) string {
 		return text
 	}
 	expander := Expander{
-		Pattern: `\$(\w+)|\$\{(\w+)(:?[-?])?([^{}]*)\}`,
+		Pattern: shellVariableRegex,
 		Budget:  MaxSubstitutedBytes,
 		Lookup: func(match []string) (Property, bool) {
 			variable, found := Find(variables, match[1]+match[2])
@@ -194,6 +200,8 @@ func Interpolate(text string, variables []Property) string {
 	return expander.ExpandText(text)
 }
 
+var springPlaceholderRegex = regex.Lazy(`\$\{([^${}:]+)(?::([^{}]*))?\}`)
+
 // ExpandPlaceholders replaces each placeholder such as ${KAFKA_ACKS:all} with the value that lookup
 // returns for its name, or else with its default. It stops at a placeholder that has neither, or
 // whose value is too long.
@@ -201,10 +209,9 @@ func ExpandPlaceholders(text string, lookup func(name string) (string, bool)) (e
 	if !strings.Contains(text, "${") {
 		return text, false
 	}
-	reference := regex.Cached(`\$\{([^${}:]+)(?::([^{}]*))?\}`)
 	inserted := 0
 	for range 10 { // Placeholders can be nested or repeated.
-		parts := reference.FindStringSubmatch(text)
+		parts := springPlaceholderRegex().FindStringSubmatch(text)
 		if parts == nil {
 			break
 		}

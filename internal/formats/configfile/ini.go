@@ -6,20 +6,23 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var (
+	sectionHeaderRegex = regex.Lazy(`(?m)^[ \t]*\[([\w .:-]+)\][ \t]*(?:[#;].*)?$`)
+	iniCommentRegex    = regex.Lazy(`(?m)(^|[ \t]);.*$`)
+)
+
 // readSections parses a .properties or INI file. A property gets the name of its INI section as a
 // prefix, unless the section is [default] or [kafka]. Java ignores such headers in a .properties file.
 func readSections(name, text string, start Location) (all []Property, err error) {
 	if !strings.Contains(text, "[") || strings.HasSuffix(name, ".properties") {
 		return ReadProperties(text, start)
 	}
-	header := regex.Cached(`(?m)^[ \t]*\[([\w .:-]+)\][ \t]*(?:[#;].*)?$`)
-	headers := header.FindAllStringSubmatch(text, -1)
+	headers := sectionHeaderRegex().FindAllStringSubmatch(text, -1)
 	if len(headers) == 0 || len(headers) > maxPropertiesPerDocument {
 		return ReadProperties(text, start)
 	}
-	comment := regex.Cached(`(?m)(^|[ \t]);.*$`)
-	for i, body := range header.Split(text, -1) {
-		found, err := ReadProperties(comment.ReplaceAllString(body, ""), start)
+	for i, body := range sectionHeaderRegex().Split(text, -1) {
+		found, err := ReadProperties(iniCommentRegex().ReplaceAllString(body, ""), start)
 		if err != nil {
 			return nil, err
 		}

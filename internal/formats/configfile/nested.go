@@ -7,15 +7,18 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var (
+	nestedSyntaxRegex        = regex.Lazy(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`)
+	shellOrTemplateLineRegex = regex.Lazy(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`)
+)
+
 // isNested reports whether a file is TOML or HOCON. Files in other syntaxes end with .conf too, but have no blocks.
 func isNested(name, text string) bool {
 	extension := strings.ToLower(path.Ext(name))
 	return extension == ".toml" || extension == ".hocon" ||
 		(extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
-			regex.Cached(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`).MatchString(
-				text,
-			) &&
-			!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text))
+			nestedSyntaxRegex().MatchString(text) &&
+			!shellOrTemplateLineRegex().MatchString(text))
 }
 
 // A nestedReader reads what TOML and HOCON have in common: tables, blocks, dotted keys, strings and lists of scalars.
@@ -31,10 +34,13 @@ type nestedReader struct {
 	indexes  map[string]int // in all, by name
 }
 
+var nestedTokenRegex = regex.Lazy(
+	`(?s:""".*?"""|'''.*?''')|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:#|//).*|\$\{[^}\n]*\}|[{}\[\],=:\n]|[^\s{}\[\],=:#"]+(?:://[^\s,}\]]*)?`,
+)
+
 func readNested(text string, start Location) []Property {
-	const token = `(?s:""".*?"""|'''.*?''')|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:#|//).*|\$\{[^}\n]*\}|[{}\[\],=:\n]|[^\s{}\[\],=:#"]+(?:://[^\s,}\]]*)?`
 	r := nestedReader{at: start, prefixes: []string{""}, indexes: map[string]int{}}
-	for _, t := range regex.Cached(token).FindAllString(text+"\n", -1) {
+	for _, t := range nestedTokenRegex().FindAllString(text+"\n", -1) {
 		if len(r.all) > maxPropertiesPerDocument || len(r.prefixes) > maxDepth {
 			break
 		}

@@ -177,10 +177,12 @@ func (p Property) HasProfile(list string) bool {
 	})
 }
 
+var negatedProductionRegex = regex.Lazy(`(?i)!\s*(prod|prd|live)`)
+
 // IsNonProductionProfile reports whether the name of a profile, or an expression, shows that it is not for production.
 func IsNonProductionProfile(name string) bool {
 	if s, ok := stage.OfName(name); ok {
-		return s.Kind != stage.Production || regex.Cached(`(?i)!\s*(prod|prd|live)`).MatchString(name)
+		return s.Kind != stage.Production || negatedProductionRegex().MatchString(name)
 	}
 	return slices.ContainsFunc(stage.Words(name), func(word string) bool {
 		return word == "docker" || word == "compose"

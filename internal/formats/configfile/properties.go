@@ -14,13 +14,14 @@ import (
 // settings.
 const maxPropertiesPerDocument = 2_000
 
+var exportPrefixRegex = regex.Lazy(`^(export|declare -x)\s+`)
+
 // ReadProperties parses text like java.util.Properties.load. It also accepts the assignments of a
 // shell script or a .env file. If a name appears twice, the last value wins.
 func ReadProperties(text string, start Location) ([]Property, error) {
 	var all []Property
 	lines := strings.Split(text, "\n")
 	lastLine := map[string]int{}
-	exportPrefix := regex.Cached(`^(export|declare -x)\s+`)
 	for i := 0; i < len(lines); i++ {
 		text := strings.TrimLeft(lines[i], " \t\f")
 		line := start.Line + i
@@ -37,7 +38,7 @@ func ReadProperties(text string, start Location) ([]Property, error) {
 			}
 		}
 		text = strings.Join(parts, "") + text
-		exported := exportPrefix.FindString(text)
+		exported := exportPrefixRegex().FindString(text)
 		p := splitProperty(text[len(exported):])
 		p.Location = (Location{start.File, line})
 		if exported != "" || IsEnvVarName(p.Name) {

@@ -48,15 +48,21 @@ func ReadYAML(text string, start Location) ([]*yamltree.Node, error) {
 	return readYAML(text, start, newBudget())
 }
 
+var (
+	jsonStartRegex        = regex.Lazy(`\A\s*(\{\s*["/]|/[/*])`)
+	mavenPlaceholderRegex = regex.Lazy(`(?m)(:\s+)(@[\w.-]+@)[ \t]*$`)
+	templateSyntaxRegex   = regex.Lazy(`(?m)^\s*(- )?\{[{%]|^[^#"'\n]*: +\{\{`)
+)
+
 func readYAML(text string, start Location, remaining *budget) (documents []*yamltree.Node, err error) {
-	isJSON := regex.Cached(`\A\s*(\{\s*["/]|/[/*])`).MatchString(text)
+	isJSON := jsonStartRegex().MatchString(text)
 	source := text
 	if isJSON {
 		text = stripJSONComments(text)
 	}
 	isJSON = isJSON || strings.HasSuffix(strings.ToLower(start.File), ".json")
 	if strings.Count(text, "@") > 1 { // Maven's placeholders are not valid YAML.
-		text = regex.Cached(`(?m)(:\s+)(@[\w.-]+@)[ \t]*$`).ReplaceAllString(text, `$1"$2"`)
+		text = mavenPlaceholderRegex().ReplaceAllString(text, `$1"$2"`)
 	}
 	decoder := yaml.NewDecoder(strings.NewReader(text))
 	c := converter{start: start, remaining: remaining}
@@ -67,7 +73,7 @@ func readYAML(text string, start Location, remaining *budget) (documents []*yaml
 			return nil, ErrTemplate
 		case errors.Is(syntaxErr, io.EOF):
 			return documents, nil
-		case syntaxErr != nil && regex.Cached(`(?m)^\s*(- )?\{[{%]|^[^#"'\n]*: +\{\{`).MatchString(source):
+		case syntaxErr != nil && templateSyntaxRegex().MatchString(source):
 			return nil, ErrTemplate
 		case syntaxErr != nil:
 			if p, found := yamltree.FindJSONError(stripJSONComments(text)); found && isJSON {
@@ -84,8 +90,10 @@ func readYAML(text string, start Location, remaining *budget) (documents []*yaml
 	}
 }
 
+var yamlErrorRegex = regex.Lazy(`line (\d+): ([a-z ]+[a-z])`)
+
 func describeSyntaxError(err error, start Location) error {
-	parts := regex.Cached(`line (\d+): ([a-z ]+[a-z])`).FindStringSubmatch(err.Error())
+	parts := yamlErrorRegex().FindStringSubmatch(err.Error())
 	if parts == nil {
 		return errors.New("invalid YAML; check its anchors, brackets and characters")
 	}
@@ -94,12 +102,14 @@ func describeSyntaxError(err error, start Location) error {
 		start.Line+line-1, parts[2])
 }
 
+var jsonStringOrCommentRegex = regex.Lazy(`"(?:[^"\\\n]|\\.)*"|//[^\n]*|/\*(?s:.*?)\*/|\t`)
+
 // stripJSONComments blanks comments and replaces tabs. It keeps strings and line numbers.
 func stripJSONComments(text string) string {
 	if !strings.ContainsAny(text, "/\t") {
 		return text
 	}
-	return regex.Cached(`"(?:[^"\\\n]|\\.)*"|//[^\n]*|/\*(?s:.*?)\*/|\t`).ReplaceAllStringFunc(text,
+	return jsonStringOrCommentRegex().ReplaceAllStringFunc(text,
 		func(match string) string {
 			if match[0] == '"' {
 				return strings.ReplaceAll(match, `\/`, "/")

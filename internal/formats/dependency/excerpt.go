@@ -10,7 +10,8 @@ import (
 // Other files are returned whole.
 func Excerpt(name, text string) string {
 	forms := formatsOf(name)
-	if len(forms) == 0 || slices.ContainsFunc(forms, func(f format) bool { return f.kind != lock || f.ignored != "" }) {
+	if len(forms) == 0 ||
+		slices.ContainsFunc(forms, func(f format) bool { return f.kind != lock || f.ignored != nil }) {
 		return text
 	}
 	// A package's name starts shortly before the word. Its version follows it directly, or as a field. In

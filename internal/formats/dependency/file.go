@@ -46,7 +46,7 @@ func IsFile(name string) bool { return len(formatsOf(name)) > 0 }
 
 func formatsOf(name string) []format {
 	base := path.Base(name)
-	if !extensions()[path.Ext(base)] {
+	if !extensions[path.Ext(base)] {
 		return nil
 	}
 	inFolder := path.Base(path.Dir(name)) + "/" + base
@@ -88,24 +88,24 @@ func isForDevelopment(name string) bool {
 
 // effectiveText returns the text without the parts that the format ignores. Lines keep their numbers.
 func (f *file) effectiveText() string {
-	if f.ignored == "" {
+	if f.ignored == nil {
 		return f.text
 	}
-	return regex.Cached(`(?m)`+f.ignored).ReplaceAllStringFunc(f.text, lineBreaksOf)
+	return f.ignored().ReplaceAllStringFunc(f.text, lineBreaksOf)
 }
 
 func lineBreaksOf(text string) string { return strings.Repeat("\n", strings.Count(text, "\n")) }
 
-// expressions compiles the format's patterns for the packages of its ecosystem.
-func (f *format) expressions() (all []*regexp.Regexp) {
+// compilePatterns compiles a format's patterns for the packages of its ecosystem.
+func compilePatterns(e ecosystem, patterns []string) (all []*regexp.Regexp) {
 	var names []string
-	for _, p := range packagesOf(f.ecosystem) {
+	for _, p := range packagesOf(e) {
 		names = append(names, strings.ReplaceAll(regexp.QuoteMeta(p.name), "-", "[-_.]"))
 	}
-	for _, pattern := range f.patterns {
+	for _, pattern := range patterns {
 		pattern = strings.ReplaceAll(pattern, "PACKAGE", `(?P<package>`+strings.Join(names, "|")+`)`)
 		pattern = strings.ReplaceAll(pattern, "(V:", "(?P<version>")
-		all = append(all, regex.Cached(`(?im)`+pattern))
+		all = append(all, regexp.MustCompile(`(?im)`+pattern))
 	}
 	return all
 }
@@ -158,20 +158,18 @@ func mentionsPackage(text string) bool {
 	})
 }
 
-// variablePattern matches the definition of a variable that may hold the version of a known package,
+// variableRegex matches the definition of a variable that may hold the version of a known package,
 // as an XML element or as an assignment.
-func variablePattern() *regexp.Regexp {
-	return regex.Cached(
-		`(?i)([\w.-]*(?:kafka|boot)(?:[._-]?clients?)?(?:[._-]?version)?)(?:>\s*|["']?\]?[ \t]*[=,][ \t]*["']?)(\d+\.[\w.+-]*)\W?`,
-	)
-}
+var variableRegex = regex.Lazy(
+	`(?i)([\w.-]*(?:kafka|boot)(?:[._-]?clients?)?(?:[._-]?version)?)(?:>\s*|["']?\]?[ \t]*[=,][ \t]*["']?)(\d+\.[\w.+-]*)\W?`,
+)
 
 // variable returns the value of a variable that the file defines, or "".
 func (f *file) variable(name string) string {
 	if f.ecosystem != jvm && f.ecosystem != dotNet {
 		return ""
 	}
-	for _, parts := range variablePattern().FindAllStringSubmatch(f.effectiveText(), -1) {
+	for _, parts := range variableRegex().FindAllStringSubmatch(f.effectiveText(), -1) {
 		if parts[1] == name || parts[1] == "ext."+name {
 			return parts[2]
 		}
@@ -186,9 +184,9 @@ func Redact(name, text string) string {
 		text = (&file{format: form, text: text}).effectiveText()
 	}
 	for _, form := range formatsOf(name) {
-		patterns := form.expressions()
+		patterns := slices.Clip(form.expressions())
 		if form.ecosystem == jvm || form.ecosystem == dotNet {
-			patterns = append(patterns, variablePattern())
+			patterns = append(patterns, variableRegex())
 		}
 		for _, pattern := range patterns {
 			spans = append(spans, pattern.FindAllStringIndex(text, -1)...)

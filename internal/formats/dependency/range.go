@@ -77,12 +77,14 @@ func ParseRange(text string) (r Range) {
 	return r
 }
 
+var intervalRegex = regex.Lazy(`^[\[(]([\w. ]*),([\w. ]*)([\])])$`)
+
 // toComparisons rewrites npm's "1.2 - 1.4" and Maven's "[1.2,1.5)" with comparison operators.
 func toComparisons(text string) string {
 	if low, high, found := strings.Cut(text, " - "); found {
 		return ">=" + low + " <=" + high
 	}
-	parts := regex.Cached(`^[\[(]([\w. ]*),([\w. ]*)([\])])$`).FindStringSubmatch(text)
+	parts := intervalRegex().FindStringSubmatch(text)
 	switch {
 	case parts == nil:
 		return text
@@ -92,11 +94,12 @@ func toComparisons(text string) string {
 	return ">=" + parts[1] + ", <" + parts[2]
 }
 
+var constraintRegex = regex.Lazy(`([<>=~^!]*) *v?(\d{1,6}(?:\.\d{1,6}){0,2})(-ccs|-ce)?[\w.*+-]*`)
+
 // parseConstraints returns the versions that meet all comparisons. A version without its last parts,
 // such as 2.2 or 2.2.*, stands for all that start with it.
 func parseConstraints(text string) (r Range) {
-	constraint := regex.Cached(`([<>=~^!]*) *v?(\d{1,6}(?:\.\d{1,6}){0,2})(-ccs|-ce)?[\w.*+-]*`)
-	for _, parts := range constraint.FindAllStringSubmatch(text, -1) {
+	for _, parts := range constraintRegex().FindAllStringSubmatch(text, -1) {
 		// It fails only for version 0, which sets no limit.
 		v, _ := kafkaconfig.ParseLibraryVersion(parts[2] + parts[3])
 		n := strings.Count(parts[2], ".") + 1

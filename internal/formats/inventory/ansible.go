@@ -33,7 +33,7 @@ func (r *reader) importAnsible(f File, n *yamltree.Node) bool {
 		c.Version = firstPresent(configfile.ValueAt(scope, "kafka_version"), c.Version)
 	}
 	groups := yamlGroups(n, isInventoryPath(f.Path))
-	if !isBrokerConfig(all) && findGroup(groups, brokerGroupPattern).count().Value == "" {
+	if !isBrokerConfig(all) && findGroup(groups, brokerGroupRegex).count().Value == "" {
 		return hasContainers
 	}
 	c.describeSettings([]node{{Location: c.Location, settings: r.resolveAll(brokerSettings(all))}})

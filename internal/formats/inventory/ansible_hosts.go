@@ -41,9 +41,14 @@ func (g hostGroup) count() Property {
 	return countAt(len(g.hosts), g.at)
 }
 
+var inventoryPathRegex = regex.Lazy(`hosts|inventor(y|ies)|(^|/)(production|staging)$`)
+
 func isInventoryPath(name string) bool {
-	return regex.Cached(`hosts|inventor(y|ies)|(^|/)(production|staging)$`).MatchString(name)
+	return inventoryPathRegex().MatchString(name)
 }
+
+var ansibleFileRegex = regex.Lazy(`(^|/)((hosts|inventory)([._-](prod|stag|dev|test|qa|uat)\w*)?|production|staging|` +
+	`(inventory|inventories|hosts)/[a-z\d_-]+|group_vars/([\w-]+/)?[\w-]+)$`)
 
 // isAnsibleFileWithoutExtension reports whether a name is one of those in Ansible's "Sample Ansible setup", or similar.
 func isAnsibleFileWithoutExtension(name string) bool {
@@ -51,12 +56,11 @@ func isAnsibleFileWithoutExtension(name string) bool {
 	if path.Ext(base) != "" && !strings.HasPrefix(base, "hosts") && !strings.HasPrefix(base, "inventory") {
 		return false
 	}
-	return regex.Cached(`(^|/)((hosts|inventory)([._-](prod|stag|dev|test|qa|uat)\w*)?|production|staging|` +
-		`(inventory|inventories|hosts)/[a-z\d_-]+|group_vars/([\w-]+/)?[\w-]+)$`).MatchString(name)
+	return ansibleFileRegex().MatchString(name)
 }
 
 // IsAnsibleInventory reports whether a file is an inventory with a group of brokers.
-func IsAnsibleInventory(f File) bool { return findGroup(groupsOf(f), brokerGroupPattern).name != "" }
+func IsAnsibleInventory(f File) bool { return findGroup(groupsOf(f), brokerGroupRegex).name != "" }
 
 // groupsOf returns the groups of a file if it is an inventory that mentions Kafka.
 func groupsOf(f File) []hostGroup {
@@ -89,6 +93,12 @@ func (r *reader) collectInventory(f File) {
 	}
 }
 
+var (
+	iniGroupHeaderRegex   = regex.Lazy(`^\[([\w.-]+)(?::(\w+))?\]\s*(?:[#;].*)?$`)
+	iniAssignmentRegex    = regex.Lazy(`^[\w.-]+\s*=`)
+	allOrBrokerGroupRegex = regex.Lazy(`^(?:all|` + brokerGroupPattern + `)$`)
+)
+
 // readINIInventory returns the groups of an inventory in INI format, and the variables of those that include brokers.
 func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 	if extension := path.Ext(f.Path); extension == ".toml" || IsScript(f.Path) {
@@ -99,18 +109,18 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 	for line := range strings.Lines(f.Text) {
 		at.Line++
 		line = strings.TrimSpace(line)
-		switch parts := regex.Cached(`^\[([\w.-]+)(?::(\w+))?\]\s*(?:[#;].*)?$`).FindStringSubmatch(line); {
+		switch parts := iniGroupHeaderRegex().FindStringSubmatch(line); {
 		case parts != nil:
 			section = parts
 			if parts[2] != "vars" {
 				groups = append(groups, hostGroup{name: parts[1], at: at})
 			}
 		case line == "" || line[0] == '#' || line[0] == ';':
-		case section[2] == "" && !regex.Cached(`^[\w.-]+\s*=`).MatchString(line): // Otherwise the file has settings.
+		case section[2] == "" && !iniAssignmentRegex().MatchString(line): // Otherwise the file has settings.
 			groups[len(groups)-1].hosts = appendHosts(groups[len(groups)-1].hosts, strings.Fields(line)[0])
 		case section[2] == "children":
 			groups[len(groups)-1].children = append(groups[len(groups)-1].children, strings.Fields(line)[0])
-		case section[2] == "vars" && regex.Cached(`^(?:all|`+brokerGroupPattern+`)$`).MatchString(section[1]):
+		case section[2] == "vars" && allOrBrokerGroupRegex().MatchString(section[1]):
 			name, value, _ := strings.Cut(line, "=")
 			variables = append(variables, Property{
 				Name: strings.TrimSpace(name), Value: strings.Trim(value, ` "'`), Location: at,
@@ -119,6 +129,8 @@ func readINIInventory(f File) (groups []hostGroup, variables []Property) {
 	}
 	return withChildren(groups), variables
 }
+
+var groupNameRegex = regex.Lazy(`^[\w.-]+$`)
 
 // yamlGroups returns the groups of an inventory in YAML. A single host may be a scalar, but only in a file that is
 // named like an inventory, because applications list their brokers that way too.
@@ -140,7 +152,7 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 				g.hosts = appendHosts(g.hosts, name)
 			}
 			host := list.TrimmedText()
-			if isInventory && e.Value.Get("vars") != nil && regex.Cached(`^[\w.-]+$`).MatchString(host) {
+			if isInventory && e.Value.Get("vars") != nil && groupNameRegex().MatchString(host) {
 				g.hosts = []string{host}
 			}
 			if len(g.hosts)+len(g.children) > 0 {
@@ -153,9 +165,11 @@ func yamlGroups(n *yamltree.Node, isInventory bool) []hostGroup {
 	return withChildren(groups)
 }
 
+var hostRangeRegex = regex.Lazy(`^([^\[]*)\[(?:(\d{1,3}):(\d{1,3})|([a-z]):([a-z]))\]([^\[]*)$`)
+
 // appendHosts appends a host, or each host of a range such as kafka[01:03] or kafka-[a:c].
 func appendHosts(hosts []string, name string) []string {
-	parts := regex.Cached(`^([^\[]*)\[(?:(\d{1,3}):(\d{1,3})|([a-z]):([a-z]))\]([^\[]*)$`).FindStringSubmatch(name)
+	parts := hostRangeRegex().FindStringSubmatch(name)
 	if parts == nil || len(hosts) > maxHosts {
 		return append(hosts, name)
 	}
@@ -202,15 +216,21 @@ func withChildren(groups []hostGroup) []hostGroup {
 	return groups
 }
 
+var (
+	brokerGroupRegex     = regex.Lazy("^(?:" + brokerGroupPattern + ")$")
+	controllerGroupRegex = regex.Lazy("^(?:" + controllerGroupPattern + ")$")
+	zooKeeperGroupRegex  = regex.Lazy("^(?:" + zooKeeperGroupPattern + ")$")
+)
+
 // findGroup returns the group whose name matches a pattern. Of several, it prefers one that is named after brokers,
 // and then the largest, which usually includes the others.
-func findGroup(groups []hostGroup, pattern string) (found hostGroup) {
+func findGroup(groups []hostGroup, pattern regex.Pattern) (found hostGroup) {
 	rank := func(g hostGroup) []int {
 		return []int{min(1, len(g.hosts)), strings.Count(g.name, "broker"), len(g.hosts)}
 	}
 	for _, g := range groups {
 		if clue.ContainsAny(g.name, "kafka", "kraft", "zookeeper", "zk") &&
-			regex.Cached("^(?:"+pattern+")$").MatchString(g.name) &&
+			pattern().MatchString(g.name) &&
 			(found.name == "" || slices.Compare(rank(g), rank(found)) > 0) {
 			found = g
 		}
@@ -221,12 +241,12 @@ func findGroup(groups []hostGroup, pattern string) (found hostGroup) {
 // describeHosts counts the brokers, and the controllers or ZooKeeper servers, of an inventory. Controllers on the hosts
 // of brokers fail together with them, as in combined mode.
 func (c *Cluster) describeHosts(groups []hostGroup) {
-	brokers := findGroup(groups, brokerGroupPattern)
-	zooKeepers := firstPresent(findGroup(groups, zooKeeperGroupPattern).count())
+	brokers := findGroup(groups, brokerGroupRegex)
+	zooKeepers := firstPresent(findGroup(groups, zooKeeperGroupRegex).count())
 	c.Brokers = firstPresent(brokers.count())
 	c.hosts = brokers.hosts
 	c.Controllers, c.ZooKeeper = firstPresent(zooKeepers, c.Controllers), zooKeepers
-	if controllers := findGroup(groups, controllerGroupPattern); controllers.count().Value != "" {
+	if controllers := findGroup(groups, controllerGroupRegex); controllers.count().Value != "" {
 		c.setControllers(controllers.count(), slices.Contains(brokers.hosts, controllers.hosts[0]))
 		c.ZooKeeper = Property{}
 	}
@@ -238,7 +258,7 @@ func (r *reader) importAnsibleInventory(f File) bool {
 		return false
 	}
 	groups := groupsOf(f)
-	brokers := findGroup(groups, brokerGroupPattern)
+	brokers := findGroup(groups, brokerGroupRegex)
 	if len(brokers.hosts) == 0 {
 		return false
 	}

@@ -51,7 +51,7 @@ func (r *reader) withoutJinjaBlocks(text string) string {
 		case depth > 0 || strings.Contains(line, "{%"):
 			lines[i] = name + "=" + unresolvedValue
 		}
-		depth += len(r.patterns.blockStart.FindAllString(line, -1)) - len(r.patterns.blockEnd.FindAllString(line, -1))
+		depth += len(blockStartRegex().FindAllString(line, -1)) - len(blockEndRegex().FindAllString(line, -1))
 	}
 	return strings.Join(lines, "\n")
 }

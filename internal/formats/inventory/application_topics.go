@@ -10,6 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var (
+	partitionsKeyRegex = regex.Lazy(`(?i)^(.*topic.*[._-])(num[._-]?)?partitions?([._-]?(count|num))?$`)
+	numSuffixRegex     = regex.Lazy(`(?i)num[._-]$`)
+)
+
 // Topics returns the topics that an application creates, as far as its settings show them. Such
 // settings have no standard names. A topic is recognized by a number of partitions next to a
 // replication factor, as in app.topics.orders.partitions and app.topics.orders.replicas.
@@ -20,13 +25,12 @@ func (a *Application) Topics(profile string) (topics []Topic) {
 		return nil
 	}
 	effective, _ := configfile.SelectProfile(a.Properties, profile)
-	partitions := regex.Cached(`(?i)^(.*topic.*[._-])(num[._-]?)?partitions?([._-]?(count|num))?$`)
 	for _, p := range effective {
-		parts := partitions.FindStringSubmatch(p.Name)
+		parts := partitionsKeyRegex().FindStringSubmatch(p.Name)
 		if parts == nil {
 			continue
 		}
-		prefix := regex.Cached(`(?i)num[._-]$`).ReplaceAllString(parts[1], "")
+		prefix := numSuffixRegex().ReplaceAllString(parts[1], "")
 		sibling := func(pattern string) (found Property) {
 			name := regexp.MustCompile(`(?i)^` + regexp.QuoteMeta(prefix) + `(` + pattern + `)$`)
 			for _, other := range effective {
@@ -59,10 +63,15 @@ func (a *Application) Topics(profile string) (topics []Topic) {
 	return topics
 }
 
+var (
+	topicPrefixRegex     = regex.Lazy(`(?i)(?:^|\.)topics\.([\w.-]+?)(\.creation)?\.$`)
+	genericTopicKeyRegex = regex.Lazy(`(?i)^(defaults?|config|settings|\d+)$`)
+)
+
 // topicNameInPrefix returns the key that follows "topics" in a prefix such as app.topics.orders., or "".
 func topicNameInPrefix(prefix string) string {
-	parts := regex.Cached(`(?i)(?:^|\.)topics\.([\w.-]+?)(\.creation)?\.$`).FindStringSubmatch(prefix)
-	if parts == nil || regex.Cached(`(?i)^(defaults?|config|settings|\d+)$`).MatchString(parts[1]) {
+	parts := topicPrefixRegex().FindStringSubmatch(prefix)
+	if parts == nil || genericTopicKeyRegex().MatchString(parts[1]) {
 		return ""
 	}
 	return parts[1]

@@ -147,9 +147,11 @@ func (a *Application) findSourceOfChannels(sources []Application) int {
 	return found
 }
 
+var channelPrefixRegex = regex.Lazy(`^mp\.messaging\.(?:incoming|outgoing)\.[^.]+\.`)
+
 func (a *Application) overridesChannelOf(source *Application) bool {
 	return slices.ContainsFunc(source.Properties, func(p Property) bool {
-		channel := regex.Cached(`^mp\.messaging\.(?:incoming|outgoing)\.[^.]+\.`).FindString(p.Name)
+		channel := channelPrefixRegex().FindString(p.Name)
 		if channel == "" {
 			return false
 		}

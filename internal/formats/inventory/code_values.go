@@ -90,9 +90,11 @@ func (r *Resolver) RunsOtherCommand(a *Application, file string) bool {
 		slices.ContainsFunc(r.sources, func(s resolverSource) bool { return s.application.runsCommand(command) })
 }
 
+var kafkaKeyRegex = regex.Lazy(`kafka|bootstrap|broker`)
+
 // HasKafkaSettings reports whether the program's settings files or containers configure Kafka.
 func (r *Resolver) HasKafkaSettings() bool {
-	return slices.ContainsFunc(r.names, regex.Cached(`kafka|bootstrap|broker`).MatchString)
+	return slices.ContainsFunc(r.names, kafkaKeyRegex().MatchString)
 }
 
 func simplifyName(name string) string {
@@ -192,16 +194,20 @@ func chooseProperty(found []Property, areOwn bool) Property {
 	return last
 }
 
+var clientKeyRegex = regex.Lazy(`kafka|produc|consum|topic|broker`)
+
 // withSuffix returns the properties that have a simplified name, or else that concern Kafka and end with it.
 func (r *Resolver) withSuffix(suffix string, isExact bool) (found []Property) {
 	for i, name := range r.names {
 		if name == suffix || (!isExact && strings.HasSuffix(name, suffix) &&
-			regex.Cached(`kafka|produc|consum|topic|broker`).MatchString(name)) {
+			clientKeyRegex().MatchString(name)) {
 			found = append(found, r.properties[i])
 		}
 	}
 	return found
 }
+
+var topicNameRegex = regex.Lazy(`^[A-Za-z][\w.-]{1,200}$`)
 
 // TopicNames returns the valid names among the values for a topic. A value may be a comma-separated list.
 func (r *Resolver) TopicNames(values []Property) (names []Property) {
@@ -209,7 +215,7 @@ func (r *Resolver) TopicNames(values []Property) (names []Property) {
 		p, ok := r.Resolve(p)
 		for name := range strings.SplitSeq(p.Value, ",") {
 			p.Value = strings.TrimSpace(name)
-			if ok && regex.Cached(`^[A-Za-z][\w.-]{1,200}$`).MatchString(p.Value) && p.Value != "true" &&
+			if ok && topicNameRegex().MatchString(p.Value) && p.Value != "true" &&
 				p.Value != "false" &&
 				!slices.ContainsFunc(names, func(known Property) bool { return known.Value == p.Value }) {
 				names = append(names, p)

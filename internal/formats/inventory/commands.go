@@ -56,7 +56,7 @@ func (r *reader) overrideArguments(command ...*yamltree.Node) (found []Property)
 		if !strings.Contains(line, "--override") || strings.HasPrefix(line, "#") {
 			continue
 		}
-		for _, parts := range r.patterns.override.FindAllStringSubmatch(line, -1) {
+		for _, parts := range overrideFlagRegex().FindAllStringSubmatch(line, -1) {
 			found = append(found, Property{Name: parts[1], Value: parts[2], Location: at})
 		}
 	}
@@ -69,7 +69,7 @@ func (r *reader) withExports(variables []Property, command ...*yamltree.Node) []
 	exported := map[string]string{}
 	for at, line := range linesOf(command...) {
 		for strings.Contains(line, "export") {
-			parts := r.patterns.export.FindStringSubmatch(line)
+			parts := exportedVariableRegex().FindStringSubmatch(line)
 			if parts == nil {
 				break
 			}

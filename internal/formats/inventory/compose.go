@@ -80,6 +80,8 @@ func (s *composeService) get(keys ...string) (n *yamltree.Node) {
 
 func (s *composeService) valueAt(keys ...string) Property { return configfile.ValueAt(s.get(keys...)) }
 
+var dataVolumeRegex = regex.Lazy(`.:/(var/lib/kafka|bitnami/kafka|kafka)(/data|:|/?$)`)
+
 // isLasting reports whether Compose restarts a broker and keeps its data on a volume.
 func (s *composeService) isLasting() bool {
 	policy := s.get("deploy", "restart_policy")
@@ -87,7 +89,7 @@ func (s *composeService) isLasting() bool {
 		(policy != nil && !policy.Get("condition").HasText("none"))
 	return isRestarted && slices.ContainsFunc(s.get("volumes").ItemsOrNil(), func(volume *yamltree.Node) bool {
 		mount := cmp.Or(volume.TrimmedText(), "source:"+volume.Get("target").TrimmedText())
-		return regex.Cached(`.:/(var/lib/kafka|bitnami/kafka|kafka)(/data|:|/?$)`).MatchString(mount)
+		return dataVolumeRegex().MatchString(mount)
 	})
 }
 

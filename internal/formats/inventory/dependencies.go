@@ -35,13 +35,17 @@ func (r *reader) importDependencies(cache *dependency.Cache) {
 	}
 }
 
+var projectNameByFile = map[string]regex.Pattern{
+	"go.mod":         regex.Lazy(`(?m)^module +\S*?([\w.-]+)(?:/v\d+)?\s*$`),
+	"package.json":   regex.Lazy(`"name" *: *"(?:@[\w.-]+/)?([\w.-]+)"`),
+	"pyproject.toml": regex.Lazy(`(?m)^name *= *"([\w.-]+)"`),
+	"pom.xml":        regex.Lazy(`<artifactId>([\w.-]+)<`),
+}
+
 // declaredName returns the name that a dependency file gives its project, or "".
 func declaredName(f File) string {
-	pattern := map[string]string{
-		"go.mod": `(?m)^module +\S*?([\w.-]+)(?:/v\d+)?\s*$`, "package.json": `"name" *: *"(?:@[\w.-]+/)?([\w.-]+)"`,
-		"pyproject.toml": `(?m)^name *= *"([\w.-]+)"`, "pom.xml": `<artifactId>([\w.-]+)<`,
-	}[path.Base(f.Path)]
-	if pattern == "" {
+	pattern := projectNameByFile[path.Base(f.Path)]
+	if pattern == nil {
 		return ""
 	}
 	text := f.Text
@@ -49,7 +53,7 @@ func declaredName(f File) string {
 		_, after, _ := strings.Cut(rest, "</parent>")
 		text = before + after
 	}
-	if parts := regex.Cached(pattern).FindStringSubmatch(text); parts != nil {
+	if parts := pattern().FindStringSubmatch(text); parts != nil {
 		return parts[1]
 	}
 	return ""

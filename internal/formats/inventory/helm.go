@@ -51,10 +51,12 @@ func (r *reader) importRemoteChart(remote *RemoteChart) {
 	}
 }
 
+var helmValueRegex = regex.Lazy(`\{\{-?\s*\$?\.Values\.([\w.]+)\s*-?\}\}`)
+
 // newChartValues returns the values of a release, with plain references to other values replaced, as many charts
 // do with Helm's tpl function.
 func newChartValues(remote *RemoteChart) *chartValues {
-	expander := configfile.Expander{Pattern: `\{\{-?\s*\$?\.Values\.([\w.]+)\s*-?\}\}`, Budget: configfile.MaxBytes}
+	expander := configfile.Expander{Pattern: helmValueRegex, Budget: configfile.MaxBytes}
 	expander.Lookup = func(match []string) (Property, bool) {
 		p := configfile.ValueAt(remote.Values, strings.Split(match[1], ".")...)
 		return p, p.Value != ""
@@ -379,13 +381,13 @@ func IsNamedAfterBrokers(name string) bool {
 		!slices.ContainsFunc(words, func(word string) bool { return slices.Contains(tools, word) })
 }
 
+var operatorChartRegex = regex.Lazy(
+	`(?:kafka|strimzi|confluent).*-(?:operator|crds?)\b|^koperator$|confluent-for-kubernetes`,
+)
+
 // IsOperatorChart reports whether a chart's name is that of an operator or its CRDs, which install no cluster.
 func IsOperatorChart(name string) bool {
-	return regex.Cached(
-		`(?:kafka|strimzi|confluent).*-(?:operator|crds?)\b|^koperator$|confluent-for-kubernetes`,
-	).MatchString(
-		name,
-	)
+	return operatorChartRegex().MatchString(name)
 }
 
 // lastElementWithKafka returns the last element of a path that mentions Kafka, and the name of the file.

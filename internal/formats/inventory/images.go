@@ -92,11 +92,13 @@ func isBrokerImage(image string) bool {
 		slices.Contains([]string{"", "-native", "-docker", "-kraft", "-broker"}, after))
 }
 
+var imageVersionRegex = regex.Lazy(`:(?:.*kafka-|2\.1[1-3]-)?v?(\d)\.(\d+)[^/:]*$`)
+
 // versionOfImage returns the Kafka version that an image tag implies. Confluent Platform 7.x
 // contains Kafka 3.x, and 8.x contains 4.x (docs.confluent.io, "Supported Versions and Interoperability").
 func versionOfImage(image Property) Property {
 	reference, _, _ := strings.Cut(configfile.WithDefaults(image.Value), "@")
-	parts := regex.Cached(`:(?:.*kafka-|2\.1[1-3]-)?v?(\d)\.(\d+)[^/:]*$`).FindStringSubmatch(reference)
+	parts := imageVersionRegex().FindStringSubmatch(reference)
 	if parts == nil {
 		return Property{}
 	}

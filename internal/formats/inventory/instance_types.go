@@ -23,8 +23,10 @@ func definesBrokerInstances(b *hclsyntax.Block) bool {
 	}, resourceType(b)) && isNameForBrokers(b.Labels[1])
 }
 
+var brokerNameRegex = regex.Lazy(`(?i)(^brokers?|kafka([_-](broker|node|server|pool)s?)?)[_-]?\d*$`)
+
 func isNameForBrokers(name string) bool {
-	return regex.Cached(`(?i)(^brokers?|kafka([_-](broker|node|server|pool)s?)?)[_-]?\d*$`).MatchString(name)
+	return brokerNameRegex().MatchString(name)
 }
 
 // instanceType returns the instance type of a block for which definesBrokerInstances is true.
@@ -71,9 +73,11 @@ func (r *reader) storageClassThroughput(name string) Property {
 		parameter("DiskMBpsReadWrite", "MB/s"))
 }
 
+var leadingNumberRegex = regex.Lazy(`^[1-9]\d*`)
+
 // withUnit appends a unit to the number that a value starts with. The result is missing if there is no number.
 func withUnit(p Property, unit string) Property {
-	p.Value = regex.Cached(`^[1-9]\d*`).FindString(p.Value)
+	p.Value = leadingNumberRegex().FindString(p.Value)
 	if p.Value != "" {
 		p.Value += " " + unit
 	}

@@ -53,9 +53,11 @@ func (s *jinjaScope) evaluate(expression string) *yamltree.Node {
 	return value
 }
 
+var jinjaLiteralRegex = regex.Lazy(`^(?:\d+|(?i:true|false)|'[^']*'|"[^"]*")$`)
+
 func (s *jinjaScope) evaluateOperand(text string) *yamltree.Node {
 	switch {
-	case regex.Cached(`^(?:\d+|(?i:true|false)|'[^']*'|"[^"]*")$`).MatchString(text):
+	case jinjaLiteralRegex().MatchString(text):
 		return scalarAt(strings.Trim(text, `'"`), configfile.Location{})
 	case strings.HasPrefix(text, "(") && strings.HasSuffix(text, ")"):
 		return s.evaluate(text[1 : len(text)-1])
@@ -77,9 +79,11 @@ func (s *jinjaScope) evaluateOperand(text string) *yamltree.Node {
 	return value
 }
 
+var subscriptRegex = regex.Lazy(`\[['"]([\w-]+)['"]\]`)
+
 // dottedReference converts a reference such as item['name'] to item.name. It returns "" for other expressions.
 func dottedReference(text string) string {
-	name := regex.Cached(`\[['"]([\w-]+)['"]\]`).ReplaceAllString(strings.TrimPrefix(text, "."), ".$1")
+	name := subscriptRegex().ReplaceAllString(strings.TrimPrefix(text, "."), ".$1")
 	if strings.ContainsAny(name, " {}()[]'\":#,+*/") {
 		return ""
 	}

@@ -14,27 +14,36 @@ import (
 // This file reads the environment variables that Dockerfiles, start scripts and Terraform give to an application.
 // It takes only those for acks and replication factors, because an address alone does not show a client.
 
+var scriptNameRegex = regex.Lazy(`(?i)\.(?:sh|bash|zsh|bat|cmd|ps1|mk)$|^(?:makefile|justfile)$`)
+
 // IsScript reports whether a file consists of commands.
 func IsScript(name string) bool {
-	return regex.Cached(`(?i)\.(?:sh|bash|zsh|bat|cmd|ps1|mk)$|^(?:makefile|justfile)$`).MatchString(path.Base(name))
+	return scriptNameRegex().MatchString(path.Base(name))
 }
 
 // IsTiltfile reports whether a file configures Tilt, which runs an application on a developer's cluster.
 func IsTiltfile(name string) bool { return strings.HasPrefix(path.Base(name), "Tiltfile") }
 
+var dockerfileNameRegex = regex.Lazy(`(?i)(?:^|\.)(?:docker|container)file(?:$|[._-])`)
+
 // IsDockerfile reports whether a file describes how to build an image.
 func IsDockerfile(name string) bool {
-	return regex.Cached(`(?i)(?:^|\.)(?:docker|container)file(?:$|[._-])`).MatchString(path.Base(name))
+	return dockerfileNameRegex().MatchString(path.Base(name))
 }
+
+var (
+	envInstructionRegex  = regex.Lazy(`(?i)^\s*ENV\s`)
+	exportStatementRegex = regex.Lazy(`^\s*(?:export|declare -x)\s`)
+)
 
 // importLaunchVariables must run after all containers have been imported.
 func (r *reader) importLaunchVariables() {
 	for _, f := range r.files {
 		switch {
 		case IsDockerfile(f.Path):
-			r.addDefaultVariables(f, variablesAfter(f, `(?i)^\s*ENV\s`))
+			r.addDefaultVariables(f, variablesAfter(f, envInstructionRegex))
 		case IsScript(f.Path) && len(r.files) > 1:
-			r.addDefaultVariables(f, variablesAfter(f, `^\s*(?:export|declare -x)\s`))
+			r.addDefaultVariables(f, variablesAfter(f, exportStatementRegex))
 		case path.Ext(f.Path) == ".tf":
 			r.importTerraformVariables(f)
 		}
@@ -46,7 +55,7 @@ func isLaunchVariable(s clue.Setting) bool {
 }
 
 // variablesAfter returns the variables with plain values in the statements that start with a pattern.
-func variablesAfter(f File, keyword string) (all []Property) {
+func variablesAfter(f File, keyword regex.Pattern) (all []Property) {
 	settings := clue.Settings(f.Text)
 	if len(settings) == 0 {
 		return nil
@@ -54,7 +63,7 @@ func variablesAfter(f File, keyword string) (all []Property) {
 	lines := strings.Split(f.Text, "\n")
 	isInStatement := make([]bool, len(lines))
 	for i, line := range lines {
-		isInStatement[i] = regex.Cached(keyword).MatchString(line) ||
+		isInStatement[i] = keyword().MatchString(line) ||
 			(i > 0 && isInStatement[i-1] && strings.HasSuffix(strings.TrimSpace(lines[i-1]), `\`))
 	}
 	for _, s := range settings {
@@ -123,6 +132,11 @@ func (r *reader) applicationAround(file string) string {
 	return cmp.Or(strings.Trim(path.Base(root), "./"), "application")
 }
 
+var (
+	terraformNameRegex      = regex.Lazy(`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`)
+	terraformReferenceRegex = regex.Lazy(`\b(?:var|local)\.[\w-]+`)
+)
+
 // importTerraformVariables imports the variables of the containers and functions in a Terraform file, such as those of
 // an ECS task definition. Each is named after the last name before it that is not that of a variable.
 func (r *reader) importTerraformVariables(f File) {
@@ -134,11 +148,7 @@ func (r *reader) importTerraformVariables(f File) {
 	lines := strings.Split(f.Text, "\n")
 	var a Application
 	for i, line := range lines {
-		parts := regex.Cached(
-			`^(?:resource +"\w+"|module) +"([\w-]+)"|\bname"? *[=:] *"([a-z][a-z\d-]*)"`,
-		).FindStringSubmatch(
-			line,
-		)
+		parts := terraformNameRegex().FindStringSubmatch(line)
 		if parts != nil {
 			r.addApplication(a)
 			a = Application{Name: parts[1] + parts[2], Location: configfile.Location{File: f.Path, Line: i + 1}}
@@ -146,9 +156,7 @@ func (r *reader) importTerraformVariables(f File) {
 		for ; len(settings) > 0 && settings[0].ValueLine <= i+1; settings = settings[1:] {
 			s := settings[0]
 			p := Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: i + 1}}
-			e := m.definitions[regex.Cached(`\b(?:var|local)\.[\w-]+`).FindString(
-				line[max(0, strings.Index(line, s.Key)):],
-			)]
+			e := m.definitions[terraformReferenceRegex().FindString(line[max(0, strings.Index(line, s.Key)):])]
 			if e != nil {
 				p.Value, p.Location = textOf(m.evaluate(e)), locationOf(m.definitionOf(e).Range())
 			}

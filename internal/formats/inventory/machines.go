@@ -52,6 +52,8 @@ func (m *terraformModule) callsMachineModule(b *hclsyntax.Block) bool {
 			"volume", "subnet")
 }
 
+var zooKeeperMachineRegex = regex.Lazy(`(?i)(?:^|[_-])` + zooKeeperGroupPattern + `[_-]?\d*$`)
+
 // importVirtualMachines records the machines of a resource or module call if it is named after brokers or ZooKeeper,
 // or starts a broker. A resource with a generic name has that of its module.
 func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
@@ -68,7 +70,7 @@ func (r *reader) importVirtualMachines(m *terraformModule, b *hclsyntax.Block) {
 	list := &r.machines
 	switch {
 	case len(found.scripts) > 0 || isNameForBrokers(found.name):
-	case regex.Cached(`(?i)(?:^|[_-])` + zooKeeperGroupPattern + `[_-]?\d*$`).MatchString(found.name):
+	case zooKeeperMachineRegex().MatchString(found.name):
 		list = &r.zooKeeperMachines
 	default:
 		return
@@ -101,10 +103,12 @@ func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Pro
 	return countAt(instances, cmp.Or(count.Location, size.Location, locationOf(b.TypeRange))), commonValue(zones)
 }
 
+var cloudResourceRegex = regex.Lazy(`^(?:aws_|google_|azurerm_|$)`)
+
 // zoneOfInstance returns the zone or subnet of the current instance of a block. An unresolved value is returned only
 // if it is the same for all instances. Private clouds are left out, because they often have just one zone.
 func (m *terraformModule) zoneOfInstance(b *hclsyntax.Block) (zone Property) {
-	if !regex.Cached(`^(?:aws_|google_|azurerm_|$)`).MatchString(resourceType(b)) ||
+	if !cloudResourceRegex().MatchString(resourceType(b)) ||
 		findAttribute(b.Body, "zones", "availability_zones", "subnet_ids") != nil {
 		return Property{}
 	}
@@ -125,9 +129,11 @@ func (m *terraformModule) zoneOfInstance(b *hclsyntax.Block) (zone Property) {
 	return zone
 }
 
+var serverStartRegex = regex.Lazy(`(?m)^[^#\n]*kafka-server-start`)
+
 // findStartScripts returns the file of a resource, and the files that it reads, if they start a broker.
 func (m *terraformModule) findStartScripts(b *hclsyntax.Block) (files []string) {
-	startsBroker := regex.Cached(`(?m)^[^#\n]*kafka-server-start`).MatchString
+	startsBroker := serverStartRegex().MatchString
 	if startsBroker(m.textOfBlock(b)) {
 		files = append(files, b.TypeRange.Filename)
 	}
@@ -242,6 +248,8 @@ func (r *reader) noteMachines(all []virtualMachines) {
 		text, all[0].name, "")
 }
 
+var brokerIDLineRegex = regex.Lazy(`(?m)^[^#\n]*(?:broker|node)\\?\.id\b.*`)
+
 // countFixedIDs returns 1 if the only template of a cluster has a literal ID, because a second
 // broker with that ID could not start. The result is missing if another file may replace the ID, or
 // if the cluster lists several controllers.
@@ -253,7 +261,7 @@ func (r *reader) countFixedIDs(c *Cluster) Property {
 		return Property{}
 	}
 	for _, f := range r.files {
-		for _, line := range regex.Cached(`(?m)^[^#\n]*(?:broker|node)\\?\.id\b.*`).FindAllString(f.Text, -1) {
+		for _, line := range brokerIDLineRegex().FindAllString(f.Text, -1) {
 			if (f.Path != id.File && !strings.HasSuffix(f.Path, "meta.properties")) || strings.ContainsAny(line, "{$") {
 				return Property{}
 			}

@@ -14,13 +14,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var templateParameterRegex = regex.Lazy(`\$\{\{(\w+)\}\}|\$\{(\w+)\}`)
+
 // importOpenShiftTemplate imports the objects of a Template, with its parameters replaced as `oc process` does.
 // A value that is just one parameter is located where the parameter gets its value.
 func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 	values := parametersOf(f, n)
 	isUsed := map[string]bool{}
 	expander := configfile.Expander{
-		Pattern: `\$\{\{(\w+)\}\}|\$\{(\w+)\}`,
+		Pattern: templateParameterRegex,
 		Budget:  configfile.MaxBytes,
 		Lookup: func(match []string) (Property, bool) {
 			name := match[1] + match[2]
@@ -51,10 +53,12 @@ func (r *reader) importOpenShiftTemplate(f File, n *yamltree.Node) {
 	}
 }
 
+var replicationParameterRegex = regex.Lazy(`(?:^|KAFKA\w*_|TOPIC\w*_)REPLICATION_FACTOR$|TOPIC\w*_REPLICAS$`)
+
 // isReplicationParameter reports whether a parameter is named after the replication of Kafka's topics.
 func isReplicationParameter(name string) bool {
 	return clue.SettingNamed(name) == clue.MinISR ||
-		regex.Cached(`(?:^|KAFKA\w*_|TOPIC\w*_)REPLICATION_FACTOR$|TOPIC\w*_REPLICAS$`).MatchString(name)
+		replicationParameterRegex().MatchString(name)
 }
 
 // parametersOf returns the parameters of a Template that have a value, by name.
@@ -97,8 +101,10 @@ func withTemplateParameters(f File, variables []Property) []Property {
 	return variables
 }
 
+var templateKindRegex = regex.Lazy(`kind"?: *"?Template\b`)
+
 func hasOpenShiftTemplate(text string) bool {
-	return strings.Contains(text, "objects") && regex.Cached(`kind"?: *"?Template\b`).MatchString(text)
+	return strings.Contains(text, "objects") && templateKindRegex().MatchString(text)
 }
 
 // An openShiftTemplate is a file with templates.

@@ -77,9 +77,11 @@ func (a *Application) runs(name string) bool {
 	return name != "" && (a.isCalled(name) || isSameWorkloadName(a.Image, name))
 }
 
+var commandFolderRegex = regex.Lazy(`(?:^|/)(?:cmd|bin)/([^/]+)/`)
+
 // commandOf returns the binary that a source file belongs to, as api for cmd/api/main.go, or "" if all may use it.
 func (p *Program) commandOf(file string) string {
-	parts := regex.Cached(`(?:^|/)(?:cmd|bin)/([^/]+)/`).FindStringSubmatch(strings.TrimPrefix(file, p.Root+"/"))
+	parts := commandFolderRegex().FindStringSubmatch(strings.TrimPrefix(file, p.Root+"/"))
 	if parts != nil {
 		return parts[1]
 	}

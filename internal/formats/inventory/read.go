@@ -31,7 +31,6 @@ type reader struct {
 	projectNames map[string]string // by the folder of each dependency file, the name that it declares, or ""
 	projectRoots []string          // the folders of the applications that depend on a Kafka client
 
-	patterns          patterns
 	topicFormats      []topicFormat
 	topicSettingNames map[string]string // by their letters
 
@@ -113,7 +112,6 @@ func ReadWithCache(files []File, cache *dependency.Cache) *Inventory {
 func newReader(files []File) *reader {
 	return &reader{
 		files:         slices.Clone(files),
-		patterns:      compilePatterns(),
 		ledger:        newLedger(),
 		topicFormats:  topicFormats,
 		imported:      map[string]bool{},
@@ -213,7 +211,7 @@ func (r *reader) readProperties(f File) error {
 	switch _, isApplication := configfile.ProfileOfFile(f.Path); {
 	case err != nil:
 		return err
-	case r.patterns.templateLine.MatchString(f.Text):
+	case templateLineRegex().MatchString(f.Text):
 		return configfile.ErrTemplate
 	case isEnvFile(f.Path) && isBrokerConfig(all) && r.isNextToComposeFile(f): // It only supplies variables.
 	case !isApplication && isBrokerConfig(all):

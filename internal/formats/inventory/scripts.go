@@ -24,7 +24,7 @@ func (r *reader) importTopicCommands(f File) {
 	}
 	// In a script that is too long, variables stay unresolved.
 	variables, _ := configfile.ReadProperties(f.Text, configfile.Location{})
-	for _, parts := range r.patterns.envPair.FindAllStringSubmatch(f.Text, -1) {
+	for _, parts := range envPairRegex().FindAllStringSubmatch(f.Text, -1) {
 		variables = append(variables, Property{Name: parts[1], Value: parts[2]})
 	}
 	for i := range variables {
@@ -92,7 +92,7 @@ func findTopicCommands(f File) (commands []Property) {
 // Ansible loop, or nil.
 func (r *reader) readOptions(command Property, variables []Property, item *yamltree.Node) (options []Property) {
 	text := command.Value
-	for _, match := range r.patterns.topicOption.FindAllStringSubmatchIndex(text, -1) {
+	for _, match := range topicOptionRegex().FindAllStringSubmatchIndex(text, -1) {
 		p := Property{
 			Name:     text[match[2]:match[3]],
 			Value:    strings.TrimRight(text[match[4]:match[5]], ",]"),
@@ -109,9 +109,11 @@ func (r *reader) readOptions(command Property, variables []Property, item *yamlt
 	return options
 }
 
+var templateOrQuoteRegex = regex.Lazy(`(\{\{[^}]*\}\})|["']`)
+
 // withoutShellQuotes removes the quotes of a word, except for those in Jinja's expressions.
 func withoutShellQuotes(word string) string {
-	return regex.Cached(`(\{\{[^}]*\}\})|["']`).ReplaceAllString(word, "$1")
+	return templateOrQuoteRegex().ReplaceAllString(word, "$1")
 }
 
 // Limits on the loops of scripts, because an array can include itself and many commands can use it.
@@ -123,7 +125,7 @@ const (
 // findLoops returns the words over which the loops of a script run, by the name of their variable.
 func (r *reader) findLoops(script string, variables []Property) map[string][]string {
 	lists := map[string][]string{}
-	for _, parts := range r.patterns.loop.FindAllStringSubmatch(script, -1) {
+	for _, parts := range shellLoopRegex().FindAllStringSubmatch(script, -1) {
 		name, text := parts[1]+parts[3], strings.NewReplacer(`"`, "", "'", "", `\`, "").Replace(parts[2]+parts[4])
 		if array, isArray := strings.CutSuffix(strings.TrimLeft(strings.TrimSpace(text), "${"), "[@]}"); isArray {
 			lists[name] = append(lists[name], lists[array]...)

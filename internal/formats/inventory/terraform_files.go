@@ -175,6 +175,8 @@ func (m *terraformModule) decode(text string) cty.Value {
 	return d.value
 }
 
+var decimalRegex = regex.Lazy(`^-?\d{1,19}(\.\d{1,19})?$`)
+
 func valueOfNode(n *yamltree.Node) cty.Value {
 	switch text := configfile.ValueAt(n).Value; {
 	case n == nil:
@@ -193,7 +195,7 @@ func valueOfNode(n *yamltree.Node) cty.Value {
 		return cty.TupleVal(items)
 	case !n.Quoted && (text == "true" || text == "false"):
 		return cty.BoolVal(text == "true")
-	case !n.Quoted && regex.Cached(`^-?\d{1,19}(\.\d{1,19})?$`).MatchString(text):
+	case !n.Quoted && decimalRegex().MatchString(text):
 		return cty.MustParseNumberVal(text)
 	}
 	return cty.StringVal(n.Text)

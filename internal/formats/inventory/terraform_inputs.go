@@ -100,6 +100,10 @@ func (r *reader) checkModuleSource(m *terraformModule, call *hclsyntax.Block) {
 	}
 }
 
+var durabilityInputRegex = regex.Lazy(
+	`^(?:kafka_|msk_|topics?_|default_)*(?:(replication_factor)|min_insync_replicas)$`,
+)
+
 // findUnusedInputs returns the variables for replication that nothing in a module reads. An attribute of a
 // variable counts only if the variable cannot be passed on as a whole.
 func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
@@ -126,11 +130,7 @@ func (m *terraformModule) findUnusedInputs() (found []IneffectiveSetting) {
 		}
 	}
 	for _, p := range inputs {
-		parts := regex.Cached(
-			`^(?:kafka_|msk_|topics?_|default_)*(?:(replication_factor)|min_insync_replicas)$`,
-		).FindStringSubmatch(
-			p.Name,
-		)
+		parts := durabilityInputRegex().FindStringSubmatch(p.Name)
 		if parts == nil || regexp.MustCompile(`[."]`+p.Name+`\b`).MatchString(code.String()) {
 			continue
 		}

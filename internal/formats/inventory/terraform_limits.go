@@ -150,13 +150,15 @@ type meteredExpr struct {
 	role  nodeRole
 }
 
+var hugeExponentRegex = regex.Lazy(`^[-+]?[\d.]+[eEpP][-+]?\d{5,}$`)
+
 // Value returns the node's value, or an unknown one once the expression has no steps left.
 func (e *meteredExpr) Value(context *hcl.EvalContext) (cty.Value, hcl.Diagnostics) {
 	if !e.meter.charge(1) {
 		return cty.DynamicVal, nil
 	}
 	value, problems := e.Expression.Value(context)
-	if e.role == usedAsOperand && regex.Cached(`^[-+]?[\d.]+[eEpP][-+]?\d{5,}$`).MatchString(knownString(value)) {
+	if e.role == usedAsOperand && hugeExponentRegex().MatchString(knownString(value)) {
 		e.meter.charge(math.MaxInt)
 	}
 	if value.Type() == cty.NilType || !e.meter.charge(len(problems)) ||
@@ -276,11 +278,13 @@ func (m *terraformMeter) limitGrowth(functions map[string]function.Function) {
 	}
 }
 
+var formatVerbRegex = regex.Lazy(`%[-+# ]*(\d*)(?:\.(\d*))?(\[?)`)
+
 // formattedBytes estimates the padding that format adds, and the text of the arguments that it repeats by index.
 func formattedBytes(arguments []cty.Value) (total int) {
 	sizes := terraformMeter{expressionSteps: maxExpressionSteps}
 	sizes.chargeValue(cty.TupleVal(arguments[1:]))
-	for _, verb := range regex.Cached(`%[-+# ]*(\d*)(?:\.(\d*))?(\[?)`).FindAllStringSubmatch(knownString(arguments[0]),
+	for _, verb := range formatVerbRegex().FindAllStringSubmatch(knownString(arguments[0]),
 		-1) {
 		width, _ := strconv.ParseInt(verb[1], 10, 32) // A number that is out of range yields the largest one.
 		precision, _ := strconv.ParseInt(verb[2], 10, 32)

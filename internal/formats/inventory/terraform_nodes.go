@@ -47,9 +47,11 @@ func definesEKSNodes(text string) bool {
 	return clue.ContainsAny(text, `resource "aws_eks_node_group"`, `"terraform-aws-modules/eks/aws"`)
 }
 
+var localModuleSourceRegex = regex.Lazy(`(?m)^[^#/\n]*\bsource\s*=\s*"(\.[^"]*)"`)
+
 // localModulesIn returns the folders of the local modules that a file calls.
 func localModulesIn(f File) (folders []string) {
-	for _, parts := range regex.Cached(`(?m)^[^#/\n]*\bsource\s*=\s*"(\.[^"]*)"`).FindAllStringSubmatch(f.Text, -1) {
+	for _, parts := range localModuleSourceRegex().FindAllStringSubmatch(f.Text, -1) {
 		folders = append(folders, path.Join(path.Dir(f.Path), parts[1]))
 	}
 	return folders
@@ -70,21 +72,27 @@ func filesOfModuleTree(root string, byFolder map[string][]File) []File {
 	return files
 }
 
+var (
+	otherNodeSourceRegex = regex.Lazy(
+		`(?m)^[^#\n]*(?:(?:source|chart) *= *"[^"]*karpenter|resource "aws_(?:autoscaling_group|eks_fargate_profile)")`,
+	)
+	subnetsAssignmentRegex = regex.Lazy(`^(?:[^#/]*[\s{])?subnet(?:_id)?s\s*=\s*(.*\S)`)
+	singleSubnetRegex      = regex.Lazy(`^\[\s*(?:"subnet-\w+"|[\w.-]+(?:\[(?:\d+|var\.\w+)\](?:\.id)?|\.id))\s*\]$`)
+)
+
 // findOnlySubnet returns the subnet of all EKS nodes. It is missing unless every list of subnets in their files has the
 // same single item, and nothing else adds nodes.
 func findOnlySubnet(files []File) Property {
 	var lists []Property
 	for _, f := range files {
-		if regex.Cached(
-			`(?m)^[^#\n]*(?:(?:source|chart) *= *"[^"]*karpenter|resource "aws_(?:autoscaling_group|eks_fargate_profile)")`,
-		).MatchString(f.Text) {
+		if otherNodeSourceRegex().MatchString(f.Text) {
 			return Property{}
 		}
 		if !definesEKSNodes(f.Text) {
 			continue
 		}
 		for i, line := range strings.Split(f.Text, "\n") {
-			parts := regex.Cached(`^(?:[^#/]*[\s{])?subnet(?:_id)?s\s*=\s*(.*\S)`).FindStringSubmatch(line)
+			parts := subnetsAssignmentRegex().FindStringSubmatch(line)
 			if parts != nil {
 				lists = append(lists, Property{
 					Value: parts[1], Location: configfile.Location{File: f.Path, Line: i + 1},
@@ -94,9 +102,7 @@ func findOnlySubnet(files []File) Property {
 	}
 	only := commonValue(lists)
 	// A bare variable in brackets may be a list, as in Terraform 0.11.
-	if !regex.Cached(`^\[\s*(?:"subnet-\w+"|[\w.-]+(?:\[(?:\d+|var\.\w+)\](?:\.id)?|\.id))\s*\]$`).MatchString(
-		only.Value,
-	) {
+	if !singleSubnetRegex().MatchString(only.Value) {
 		return Property{}
 	}
 	return only

@@ -30,8 +30,10 @@ const OtherWorkspaces = "other"
 // maxWorkspaces limits the environments of one module, because each is read and audited on its own.
 const maxWorkspaces = 50
 
-// selectorPattern matches the references that select an environment.
-const selectorPattern = `\bvar\.(\w+_)?(env|environment|stage|workspace)(_name)?\b|\bterraform\.workspace\b`
+// workspaceSelectorRegex matches the references that select an environment.
+var workspaceSelectorRegex = regex.Lazy(
+	`\bvar\.(\w+_)?(env|environment|stage|workspace)(_name)?\b|\bterraform\.workspace\b`,
+)
 
 // Workspaces returns a file for each environment of the Terraform modules that define a cluster or a topic. Like a
 // tfvars file, it selects that environment if it is passed to Read.
@@ -39,7 +41,7 @@ func Workspaces(files []File) (found []File) {
 	terraform := slices.DeleteFunc(slices.Clone(files), func(f File) bool {
 		return !isTerraformFile(f.Path) || len(f.Text) > configfile.MaxBytes
 	})
-	if !slices.ContainsFunc(terraform, func(f File) bool { return regex.Cached(selectorPattern).MatchString(f.Text) }) {
+	if !slices.ContainsFunc(terraform, func(f File) bool { return workspaceSelectorRegex().MatchString(f.Text) }) {
 		return nil
 	}
 	r := newReader(files)
@@ -115,7 +117,7 @@ func (m *terraformModule) defaultOf(selector string) string {
 // apart. There are none if a tfvars file or the module's folder selects the environment.
 func (m *terraformModule) findWorkspaces(modules []*terraformModule) (selector string, names []string) {
 	for _, reference := range slices.Sorted(maps.Keys(m.definitions)) {
-		if !regex.Cached(selectorPattern).MatchString(reference) ||
+		if !workspaceSelectorRegex().MatchString(reference) ||
 			path.Ext(m.definitions[reference].Range().Filename) == ".tfvars" {
 			continue
 		}
@@ -212,10 +214,12 @@ func (u *selectorUses) addNode(m *terraformModule, node hclsyntax.Node, isValida
 	}
 }
 
+var workspaceNameRegex = regex.Lazy(`^\w[\w.-]*$`)
+
 // workspaces returns the sorted names, including the selector's default. If none is clearly production and other
 // values are allowed, a name for those is added.
 func (u *selectorUses) workspaces(current string) []string {
-	isInvalid := func(name string) bool { return !regex.Cached(`^\w[\w.-]*$`).MatchString(name) }
+	isInvalid := func(name string) bool { return !workspaceNameRegex().MatchString(name) }
 	if !u.isDecisive || !slices.ContainsFunc(u.values, func(name string) bool { return !isInvalid(name) }) {
 		return nil
 	}

@@ -9,6 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var (
+	describedTopicRegex = regex.Lazy(
+		`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s*(?:Configs: ?(\S*))?`,
+	)
+	describedReplicasRegex = regex.Lazy(`Replicas: ?([\d,]+)`)
+	configsHeaderRegex     = regex.Lazy(`(?i)configs for (topic '?([\w.-]+)|broker)`)
+	describedSettingRegex  = regex.Lazy(`^\s*([\w.]+)=(.*?) sensitive=false`)
+)
+
 // importToolOutput imports the output of kafka-topics, kafka-configs, kafka-consumer-groups and
 // kafka-share-groups with --describe. It reports whether the file contains any.
 func (r *reader) importToolOutput(f File) bool {
@@ -19,26 +28,20 @@ func (r *reader) importToolOutput(f File) bool {
 	var settings []Property
 	brokerIDs := map[string]bool{}
 	topic := -1
-	topicLine := regex.Cached(
-		`Topic: ?(\S+)\s.*PartitionCount: ?(\d+)\s+ReplicationFactor: ?(\d+)\s*(?:Configs: ?(\S*))?`,
-	)
-	replicasLine := regex.Cached(`Replicas: ?([\d,]+)`)
-	headerLine := regex.Cached(`(?i)configs for (topic '?([\w.-]+)|broker)`)
-	settingLine := regex.Cached(`^\s*([\w.]+)=(.*?) sensitive=false`)
 	for i, line := range strings.Split(f.Text, "\n") {
 		at := configfile.Location{File: f.Path, Line: i + 1}
-		if parts := topicLine.FindStringSubmatch(line); parts != nil {
+		if parts := describedTopicRegex().FindStringSubmatch(line); parts != nil {
 			t := &r.Topics[r.describedTopic(parts[1], at)]
 			t.Partitions, t.ReplicationFactor = Property{Value: parts[2], Location: at},
 				Property{Value: parts[3], Location: at}
 			t.Settings = configfile.Override(t.Settings, splitTopicConfigs(parts[4], at))
-		} else if parts := replicasLine.FindStringSubmatch(line); parts != nil {
+		} else if parts := describedReplicasRegex().FindStringSubmatch(line); parts != nil {
 			for _, id := range splitList(parts[1]) {
 				brokerIDs[id] = true
 			}
-		} else if parts := headerLine.FindStringSubmatch(line); parts != nil {
+		} else if parts := configsHeaderRegex().FindStringSubmatch(line); parts != nil {
 			topic = r.describedTopic(parts[2], at)
-		} else if parts := settingLine.FindStringSubmatch(line); parts != nil && topic < 0 {
+		} else if parts := describedSettingRegex().FindStringSubmatch(line); parts != nil && topic < 0 {
 			settings = append(settings, Property{Name: parts[1], Value: parts[2], Location: at})
 		} else if parts != nil {
 			r.Topics[topic].Settings = configfile.Override(r.Topics[topic].Settings, []Property{
@@ -102,6 +105,11 @@ func (r *reader) addDescribedCluster(f File, brokerIDCount int, settings []Prope
 	}
 }
 
+var (
+	groupRowRegex      = regex.Lazy(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+[\d-]+\s+[\d-]+\s+[\d-]+\s+(\S+)`)
+	shareGroupRowRegex = regex.Lazy(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+([\d-]+)`)
+)
+
 // importGroupDescriptions imports each group in the tables of kafka-consumer-groups and
 // kafka-share-groups. The latter has no column for members.
 func (r *reader) importGroupDescriptions(f File) {
@@ -111,14 +119,12 @@ func (r *reader) importGroupDescriptions(f File) {
 		isShare         bool
 	}
 	groups := map[string]*group{}
-	row := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+[\d-]+\s+[\d-]+\s+[\d-]+\s+(\S+)`)
-	shareRow := regex.Cached(`^\s*(\S+)\s+([\w.-]+)\s+\d+\s+([\d-]+)`)
 	isShare := false
 	for i, line := range strings.Split(f.Text, "\n") {
-		parts := row.FindStringSubmatch(line)
+		parts := groupRowRegex().FindStringSubmatch(line)
 		isShare = strings.Contains(line, " START-OFFSET") || (isShare && !strings.HasPrefix(line, "GROUP "))
 		if isShare {
-			parts = shareRow.FindStringSubmatch(line)
+			parts = shareGroupRowRegex().FindStringSubmatch(line)
 		}
 		if parts == nil {
 			continue

@@ -17,6 +17,11 @@ import (
 // isProse reports whether a file is documentation or data, and was only found in a folder.
 func (r *reader) isProse(f File) bool { return !f.IsNamed && len(r.files) > 1 && clue.IsProse(f.Path) }
 
+var (
+	placeholderValueRegex = regex.Lazy(`[:\[,]\s*\$\{`)
+	kafkaAssignmentRegex  = regex.Lazy(`(?i)kafka[\w.-]*"?[ \t]*[:=]`)
+)
+
 // noteUnreadable reports a file that could not be parsed, if it can hold settings of Kafka. The address of the
 // brokers in a template is not enough.
 func (r *reader) noteUnreadable(f File, err error) {
@@ -25,14 +30,14 @@ func (r *reader) noteUnreadable(f File, err error) {
 		return
 	}
 	isTemplate := errors.Is(err, configfile.ErrTemplate) ||
-		(path.Ext(f.Path) == ".json" && regex.Cached(`[:\[,]\s*\$\{`).MatchString(f.Text))
+		(path.Ext(f.Path) == ".json" && placeholderValueRegex().MatchString(f.Text))
 	if isTemplate {
 		err = errors.New("the file is a template with conditions or expressions that cannot be evaluated")
 	}
 	isRelated := clue.NamesKafka(path.Base(f.Path)) ||
 		(clue.ConcernsKafka(f.Text) && clue.MayDecideDurability(f.Text)) ||
 		(!isTemplate &&
-			(regex.Cached(`(?i)kafka[\w.-]*"?[ \t]*[:=]`).MatchString(f.Text) || clue.DefinesClient(f.Text)))
+			(kafkaAssignmentRegex().MatchString(f.Text) || clue.DefinesClient(f.Text)))
 	if mayHide := mayHideCriticalFinding(f); mayHide || isRelated || f.IsNamed || len(r.files) == 1 {
 		r.note(configfile.Location{File: f.Path}, mayHide, "not read: %v", err)
 	}
@@ -86,6 +91,16 @@ func (r *reader) noteUnreadSettings() {
 	}
 }
 
+var logstashBlockRegex = regex.Lazy(`\bkafka[ \t]*\{`)
+
+const logstashOptionStart = `(?m)^[^#\n]*\b`
+
+var (
+	logstashTopicRegex     = regex.Lazy(logstashOptionStart + `topic_id\s*=>`)
+	logstashAcksRegex      = regex.Lazy(logstashOptionStart + `acks\s*=>`)
+	logstashKnownAcksRegex = regex.Lazy(logstashOptionStart + `acks\s*=>\s*["']?([01]|(\$\{\w+:)?(all|-1))\b`)
+)
+
 // noteLogstashOutputs reports the Kafka outputs of Logstash whose acks is missing or unknown. The default of the plugin
 // logstash-output-kafka is 1, so no line shows the weak value. noteWeakLines reports a literal one.
 func (r *reader) noteLogstashOutputs() {
@@ -94,15 +109,14 @@ func (r *reader) noteLogstashOutputs() {
 			continue
 		}
 		at := configfile.Location{File: f.Path, Line: 1}
-		for i, rest := range regex.Cached(`\bkafka[ \t]*\{`).Split(f.Text, -1) {
+		for i, rest := range logstashBlockRegex().Split(f.Text, -1) {
 			block := untilClosingBrace(rest)
-			has := func(pattern string) bool { return regex.Cached(`(?m)^[^#\n]*\b` + pattern).MatchString(block) }
 			switch {
-			case i == 0 || !has(`topic_id\s*=>`):
-			case !has(`acks\s*=>`):
+			case i == 0 || !logstashTopicRegex().MatchString(block):
+			case !logstashAcksRegex().MatchString(block):
 				r.note(at, true,
 					`this Logstash output can lose records, because its default is acks=1; set acks => "all"`)
-			case !has(`acks\s*=>\s*["']?([01]|(\$\{\w+:)?(all|-1))\b`):
+			case !logstashKnownAcksRegex().MatchString(block):
 				r.note(at, true, `acks of this Logstash output may be 0 or 1; set acks => "all"`)
 			}
 			at.Line += strings.Count(rest, "\n")
@@ -110,10 +124,12 @@ func (r *reader) noteLogstashOutputs() {
 	}
 }
 
+var braceTokenRegex = regex.Lazy(`"[^"\n]*"|'[^'\n]*'|#.*|[{}]`)
+
 // untilClosingBrace returns the body of a block, given the text after its opening brace.
 func untilClosingBrace(text string) string {
 	depth := 1
-	for _, match := range regex.Cached(`"[^"\n]*"|'[^'\n]*'|#.*|[{}]`).FindAllStringIndex(text, -1) {
+	for _, match := range braceTokenRegex().FindAllStringIndex(text, -1) {
 		if c := text[match[0]]; c == '{' {
 			depth++
 		} else if c == '}' {

@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
-	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file reads YAML in which a deployment tool fills in a few values, as with Jinja and Handlebars.
@@ -51,22 +50,22 @@ func (r *reader) withoutTemplateSyntax(template string) (text string, ok bool) {
 		if depth == 0 && !strings.Contains(line, "{{") && !strings.Contains(line, "{%") {
 			continue
 		}
-		opened := len(r.patterns.blockStart.FindAllString(line, -1))
+		opened := len(blockStartRegex().FindAllString(line, -1))
 		trimmed := strings.TrimSpace(line)
 		switch {
 		case depth > 0 || opened > 0 || strings.HasPrefix(trimmed, "{%"):
-			if r.patterns.structure.MatchString(line) {
+			if templateStructureRegex().MatchString(line) {
 				return "", false
 			}
 			lines[i] = ""
 		case strings.HasPrefix(trimmed, "{{"):
 			return "", false
 		default:
-			lines[i] = r.patterns.expression.ReplaceAllStringFunc(line, func(expression string) string {
+			lines[i] = templateExpressionRegex().ReplaceAllStringFunc(line, func(expression string) string {
 				return openMark + cmp.Or(variableIn(expression), "unknown") + closeMark
 			})
 		}
-		depth = max(0, depth+opened-len(r.patterns.blockEnd.FindAllString(line, -1)))
+		depth = max(0, depth+opened-len(blockEndRegex().FindAllString(line, -1)))
 	}
 	// The values of a Helm template are known only after rendering.
 	return strings.Join(lines, "\n"), !strings.Contains(template, ".Values.") &&
@@ -116,7 +115,7 @@ func (r *reader) resolveVariables(p Property, item *yamltree.Node) Property {
 	if !strings.Contains(p.Value, "{{") {
 		return p
 	}
-	expander := configfile.Expander{Pattern: r.patterns.expression.String(), Budget: configfile.MaxSubstitutedBytes}
+	expander := configfile.Expander{Pattern: templateExpressionRegex, Budget: configfile.MaxSubstitutedBytes}
 	expander.Lookup = func(match []string) (Property, bool) {
 		value := configfile.ValueAt(r.evaluateJinja(match[0], p.File, item))
 		return value, value.Value != ""
@@ -176,7 +175,7 @@ func groupOfFile(file string) string {
 // isForBrokers reports whether a variable belongs to the group of the brokers or of a stage, which overrides all.
 func isForBrokers(n *yamltree.Node) bool {
 	_, isStage := stage.OfName(groupOfFile(n.File))
-	return isStage || regex.Cached("^"+brokerGroupPattern+"$").MatchString(groupOfFile(n.File))
+	return isStage || brokerGroupRegex().MatchString(groupOfFile(n.File))
 }
 
 func isRoleDefault(file string) bool { return strings.Contains("/"+file, "/defaults/") }
@@ -213,7 +212,7 @@ func (r *reader) variablesBeside(template string, keys []string) (found []*yamlt
 func (r *reader) collectAnsibleVariables() {
 	for _, f := range r.files {
 		r.collectInventory(f)
-		if (!r.patterns.variablesFile.MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") &&
+		if (!variablesFileRegex().MatchString(f.Path) && !strings.Contains(f.Text, "- hosts:") &&
 			!strings.Contains(f.Text, "\n  hosts:")) ||
 			strings.Contains(f.Text, "apiVersion:") {
 			continue

@@ -143,14 +143,14 @@ func isTerraformFile(name string) bool { return path.Ext(name) == ".tf" || path.
 
 // suppliesVariables reports whether the values of a file take effect in other files.
 func (r *reader) suppliesVariables(name string) bool {
-	return isTerraformFile(name) || isEnvFile(name) || r.patterns.variablesFile.MatchString(name)
+	return isTerraformFile(name) || isEnvFile(name) || variablesFileRegex().MatchString(name)
 }
 
 // overriddenVariables returns the keys of a role's defaults or of shared tfvars to which another file gives a value.
 func (r *reader) overriddenVariables(f File) map[string]bool {
 	isOverridden := map[string]bool{}
 	for _, other := range r.files {
-		if (isRoleDefault(f.Path) && !isRoleDefault(other.Path) && r.patterns.variablesFile.MatchString(other.Path)) ||
+		if (isRoleDefault(f.Path) && !isRoleDefault(other.Path) && variablesFileRegex().MatchString(other.Path)) ||
 			(path.Ext(f.Path) == ".tfvars" && f.Module == "" && other.Module == path.Dir(f.Path)) {
 			for _, s := range clue.Settings(other.Text) {
 				isOverridden[s.Key] = true
@@ -177,6 +177,11 @@ func (r *reader) explainsReplicas(f File, weak []clue.Setting, replicas string) 
 	})
 }
 
+var (
+	terraformBlockRegex = regex.Lazy(`^(?:locals|variable|resource|module|data)\b.*\{`)
+	evaluatedBlockRegex = regex.Lazy(`^(?:locals|variable|resource +"\w*kafka_topic")`)
+)
+
 // evaluatedLines returns the lines of a Terraform file from which the importer takes the values that topics use.
 func (r *reader) evaluatedLines(f File) map[int]bool {
 	if !isTerraformFile(f.Path) ||
@@ -186,8 +191,8 @@ func (r *reader) evaluatedLines(f File) map[int]bool {
 	isEvaluated := map[int]bool{0: true} // A tfvars file has no blocks.
 	for i, line := range strings.Split(f.Text, "\n") {
 		isEvaluated[i+1] = isEvaluated[i]
-		if regex.Cached(`^(?:locals|variable|resource|module|data)\b.*\{`).MatchString(line) {
-			isEvaluated[i+1] = regex.Cached(`^(?:locals|variable|resource +"\w*kafka_topic")`).MatchString(line)
+		if terraformBlockRegex().MatchString(line) {
+			isEvaluated[i+1] = evaluatedBlockRegex().MatchString(line)
 		}
 	}
 	return isEvaluated

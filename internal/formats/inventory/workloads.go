@@ -151,7 +151,7 @@ func (r *reader) readBrokerWorkload(w *workload) (b brokerWorkload, ok bool) {
 			continue
 		}
 		b = brokerWorkload{workload: w, node: c.node(), image: c.image}
-		runsTool := r.patterns.clientTool.MatchString(command) && !strings.Contains(command, "kafka-server-start")
+		runsTool := clientToolRegex().MatchString(command) && !strings.Contains(command, "kafka-server-start")
 		hasSettings := slices.ContainsFunc(b.settings, func(p Property) bool { return p.Location != c.image.Location })
 		if !isServer && (runsTool || (kindOf(w.resource) != "StatefulSet" && !hasSettings)) {
 			continue
@@ -418,10 +418,15 @@ func addCounts(total, more Property) Property {
 // isLocalAddress reports whether an address of ZooKeeper or a controller is in the same pod.
 func isLocalAddress(address string) bool { return clue.ContainsAny(address, "localhost", "127.0.0.1") }
 
+var (
+	firstHostLabelRegex = regex.Lazy(`^[\w-]*`)
+	serviceSuffixRegex  = regex.Lazy(`-(\d+|headless|client|svc|service|[ch]s)$`)
+)
+
 // zooKeeperReplicas returns the size of the ZooKeeper workload of some brokers. It is the one with the name in their
 // zookeeper.connect, or else the one next to that Service or to the brokers. Brokers that run their own have none.
 func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
-	host := regex.Cached(`^[\w-]*`).FindString(address)
+	host := firstHostLabelRegex().FindString(address)
 	file := brokers.resource.File
 	if isLocalAddress(address) ||
 		slices.ContainsFunc(entriesAt(brokers.pod, "containers/*/ports/*"), func(port yamltree.Entry) bool {
@@ -433,7 +438,7 @@ func (r *reader) zooKeeperReplicas(brokers *workload, address string) Property {
 		file = service.File
 	}
 	found := slices.DeleteFunc(slices.Clone(r.zooKeepers), func(w workload) bool {
-		return regex.Cached(`-(\d+|headless|client|svc|service|[ch]s)$`).ReplaceAllString(host, "") != w.name &&
+		return serviceSuffixRegex().ReplaceAllString(host, "") != w.name &&
 			host != w.name && !w.resource.Get("spec", "serviceName").HasText(cmp.Or(host, "?"))
 	})
 	if len(found) == 0 {

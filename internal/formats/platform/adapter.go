@@ -63,10 +63,15 @@ func isUnknown(s scenario.Setting) bool {
 	return s.Value == diag.RedactedPlaceholder || strings.Contains(s.Value, "${")
 }
 
+var (
+	secretNameRegex      = regex.Lazy(`password|secret`)
+	numberOrBooleanRegex = regex.Lazy(`^(-?[\d.]+|true|false)$`)
+)
+
 // mayBePrivate reports whether a setting may hold an address, a path or a secret of the existing cluster.
 func mayBePrivate(s scenario.Setting) bool {
-	return regex.Cached(`password|secret`).MatchString(s.Name) ||
-		!regex.Cached(`^(-?[\d.]+|true|false)$`).MatchString(s.Value)
+	return secretNameRegex().MatchString(s.Name) ||
+		!numberOrBooleanRegex().MatchString(s.Value)
 }
 
 // TopicSettings returns the accepted settings of a topic. The topic's Config must match them.

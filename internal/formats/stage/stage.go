@@ -147,16 +147,23 @@ func IsTestOrExampleFolder(name string) bool {
 	return s.IsTestOrExample()
 }
 
+var (
+	testFileRegex = regex.Lazy(
+		`_test\.go$|_test\.exs$|_spec\.rb$|[.-](test|spec)\.[cm]?[jt]sx?$|^(conftest|tests)\.py$`,
+	)
+	likelyTestFileRegex = regex.Lazy(
+		`([._-](tests?|spec)|[a-z0-9](Tests?|Spec|IT))\.\w+$|^([Tt]ests?[._-]|[Tt]est[A-Z])`,
+	)
+)
+
 // OfTestFile returns the stage of a source file that is named like a test. It is strong if the language's tools
 // reserve the name, and weak for a name that a program may also have. Nothing in src/main is a test.
 func OfTestFile(file string) (s Stage, ok bool) {
 	switch name := path.Base(file); {
 	case strings.Contains("/"+file, "/src/main/"):
-	case regex.Cached(`_test\.go$|_test\.exs$|_spec\.rb$|[.-](test|spec)\.[cm]?[jt]sx?$|^(conftest|tests)\.py$`).MatchString(name):
+	case testFileRegex().MatchString(name):
 		return Stage{Test, Development, Strong}, true
-	case regex.Cached(`([._-](tests?|spec)|[a-z0-9](Tests?|Spec|IT))\.\w+$|^([Tt]ests?[._-]|[Tt]est[A-Z])`).MatchString(
-		name,
-	):
+	case likelyTestFileRegex().MatchString(name):
 		return Stage{Test, Development, Weak}, true
 	}
 	return Stage{}, false
@@ -173,10 +180,12 @@ func IsRegion(word string) bool {
 	return false
 }
 
+var testSuffixRegex = regex.Lazy(`([a-z0-9])(Tests?|Fixtures)\b`)
+
 // Words returns the lower-case words of a name. It splits prod2 and functionalTest, and joins pre-prod.
 func Words(name string) (words []string) {
 	if strings.Contains(name, "Test") || strings.Contains(name, "Fixtures") {
-		name = regex.Cached(`([a-z0-9])(Tests?|Fixtures)\b`).ReplaceAllString(name, "$1-$2")
+		name = testSuffixRegex().ReplaceAllString(name, "$1-$2")
 	}
 	for _, word := range strings.FieldsFunc(strings.ToLower(name), func(c rune) bool {
 		return !unicode.IsLetter(c) && !unicode.IsDigit(c)

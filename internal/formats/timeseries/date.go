@@ -11,31 +11,27 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
-// timeFormats holds the regular expressions for times of day and for dates, which may be followed
-// by a time.
-type timeFormats struct{ timeOfDayPattern, timeWithDotsPattern, datePattern, monthNameDatePattern, timeRangePattern, wholeHourPattern *regexp.Regexp }
+const (
+	secondsPattern         = `(\d\d)(?:[.,](\d{1,9}))?`
+	meridiemAndZonePattern = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
+	timeSuffix             = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
+)
 
-func newTimeFormats() timeFormats {
-	const (
-		secondsPattern         = `(\d\d)(?:[.,](\d{1,9}))?`
-		meridiemAndZonePattern = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
-		timeSuffix             = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
-	)
-	return timeFormats{
-		// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
-		timeOfDayPattern: regex.Cached(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + secondsPattern + `)?` +
-			meridiemAndZonePattern),
-		// Matches 14.30.15, which Italian spreadsheets write after a date.
-		timeWithDotsPattern: regex.Cached(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + secondsPattern + `)?` +
-			meridiemAndZonePattern),
-		// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
-		datePattern: regex.Cached(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
-		// Matches Mar 31, 2026.
-		monthNameDatePattern: regex.Cached(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + timeSuffix),
-		timeRangePattern:     regex.Cached(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`),
-		wholeHourPattern:     regex.Cached(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`),
-	}
-}
+// Patterns for times of day and for dates, which may be followed by a time.
+var (
+	// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
+	timeOfDayRegex = regex.Lazy(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + secondsPattern + `)?` +
+		meridiemAndZonePattern)
+	// Matches 14.30.15, which Italian spreadsheets write after a date.
+	timeWithDotsRegex = regex.Lazy(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + secondsPattern + `)?` +
+		meridiemAndZonePattern)
+	// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
+	dateRegex = regex.Lazy(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix)
+	// Matches Mar 31, 2026.
+	monthNameDateRegex = regex.Lazy(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + timeSuffix)
+	timeRangeRegex     = regex.Lazy(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`)
+	wholeHourRegex     = regex.Lazy(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`)
+)
 
 // A timestamp is the parsed value of a cell in the time column.
 type timestamp struct {
@@ -46,8 +42,8 @@ type timestamp struct {
 }
 
 // isTime reports whether a cell is a date or a time of day.
-func (f *timeFormats) isTime(cell string) bool {
-	return splitTimeOfDay(f.timeOfDayPattern, cell) != nil || f.splitDate(cell) != nil
+func isTime(cell string) bool {
+	return splitTimeOfDay(timeOfDayRegex(), cell) != nil || splitDate(cell) != nil
 }
 
 // splitTimeOfDay splits a time of day into its components. It returns nil for anything else, such
@@ -64,23 +60,23 @@ func splitTimeOfDay(pattern *regexp.Regexp, cell string) []string {
 
 // normalizeTimeOfDay replaces a range (14:00-15:00) with its start, and adds the minutes to a whole
 // hour (2 PM, 14 Uhr).
-func (f *timeFormats) normalizeTimeOfDay(cell string) string {
-	if parts := f.timeRangePattern.FindStringSubmatch(cell); parts != nil {
+func normalizeTimeOfDay(cell string) string {
+	if parts := timeRangeRegex().FindStringSubmatch(cell); parts != nil {
 		return parts[1]
 	}
-	return f.wholeHourPattern.ReplaceAllString(cell, "$1:00 $2")
+	return wholeHourRegex().ReplaceAllString(cell, "$1:00 $2")
 }
 
 // splitDate splits a cell into the first date field, the separator, the second and third date
 // fields, and the time of day. It returns nil if the cell has no date.
-func (f *timeFormats) splitDate(cell string) []string {
+func splitDate(cell string) []string {
 	if weekday, rest, ok := strings.Cut(cell, " "); ok && !isDigit(cell[0]) && parseMonth(weekday) == 0 {
 		cell = strings.TrimSpace(rest) // Drop a leading weekday, as in "Tue, 31 Mar 2026".
 	}
-	if parts := f.monthNameDatePattern.FindStringSubmatch(cell); parts != nil {
+	if parts := monthNameDateRegex().FindStringSubmatch(cell); parts != nil {
 		return []string{parts[2], " ", parts[1], parts[3], parts[4]}
 	}
-	if parts := f.datePattern.FindStringSubmatch(cell); parts != nil {
+	if parts := dateRegex().FindStringSubmatch(cell); parts != nil {
 		return parts[1:]
 	}
 	return nil
@@ -88,10 +84,10 @@ func (f *timeFormats) splitDate(cell string) []string {
 
 // parseTimestamp parses a date, a time of day or both. If the order of day and month is ambiguous,
 // dayFirst decides it.
-func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
-	date := f.splitDate(cell)
+func parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
+	date := splitDate(cell)
 	clock := cell
-	pattern := f.timeOfDayPattern
+	pattern := timeOfDayRegex()
 	if date != nil {
 		if ts.at, err = parseDate(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
 			return ts, err
@@ -103,8 +99,8 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 		if clock == "" {
 			return ts, nil
 		}
-		if f.timeWithDotsPattern.MatchString(clock) {
-			pattern = f.timeWithDotsPattern
+		if timeWithDotsRegex().MatchString(clock) {
+			pattern = timeWithDotsRegex()
 		}
 	}
 	parts := splitTimeOfDay(pattern, clock)

@@ -99,17 +99,23 @@ type promQLRateFunction struct {
 	scaleFactor float64
 }
 
+var (
+	labelSelectorRegex = regex.Lazy(`\{[^{}]*\}`)
+	rangeSelectorRegex = regex.Lazy(`\[(\d+)([smhd])[^\]]*\]`)
+	rateFunctionRegex  = regex.Lazy(`\b(i?rate|deriv|increase)\(`)
+	scaleFactorRegex   = regex.Lazy(`([*/]) *(\d+)`)
+)
+
 // parseSeriesName returns a series name without its labels, and the rate function applied to it, if
 // any.
 func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 	if !strings.ContainsAny(heading, "{(") {
 		return heading, fn
 	}
-	name = regex.Cached(`\{[^{}]*\}`).ReplaceAllString(heading, " ")
-	rangePattern := regex.Cached(`\[(\d+)([smhd])[^\]]*\]`)
-	window := rangePattern.FindStringSubmatch(name)
-	name = rangePattern.ReplaceAllString(name, " ")
-	switch call := regex.Cached(`\b(i?rate|deriv|increase)\(`).FindStringSubmatch(name); {
+	name = labelSelectorRegex().ReplaceAllString(heading, " ")
+	window := rangeSelectorRegex().FindStringSubmatch(name)
+	name = rangeSelectorRegex().ReplaceAllString(name, " ")
+	switch call := rateFunctionRegex().FindStringSubmatch(name); {
 	case call == nil:
 		return name, fn
 	case call[1] != "increase":
@@ -120,7 +126,7 @@ func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 	}
 	fn.scaleFactor = 1
 	// Undo constant factors in the query, such as "* 60", which turns a per-second rate into a per-minute rate.
-	for _, operation := range regex.Cached(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) {
+	for _, operation := range scaleFactorRegex().FindAllStringSubmatch(name, -1) {
 		n := float64(max(1, parseDigits(operation[2])))
 		if operation[1] == "*" {
 			fn.scaleFactor /= n
@@ -313,13 +319,15 @@ func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
 	return isInUnitPosition || isRate
 }
 
+var counterNameRegex = regex.Lazy(`per_?sec.*count$|water[ _]?mark`)
+
 // isCounterName reports whether a name denotes a value that only increases: a Prometheus counter, a
 // log end offset, or the Count attribute that a Kafka meter has next to its rates (Yammer's
 // MeterMBean).
 func isCounterName(name string, words []headingWord) bool {
 	normalized := strings.ToLower(strings.TrimRight(name, " )"))
 	if strings.HasSuffix(normalized, "_total") ||
-		regex.Cached(`per_?sec.*count$|water[ _]?mark`).MatchString(normalized) {
+		counterNameRegex().MatchString(normalized) {
 		return true
 	}
 	return slices.ContainsFunc(words, func(w headingWord) bool {

@@ -52,12 +52,12 @@ func (s *csvSheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 
 // hasTimesOfDay reports whether a column holds times of day.
 func (s *csvSheet) hasTimesOfDay(column int) bool {
-	return splitTimeOfDay(s.timeFormats.timeOfDayPattern, s.firstValue(column)) != nil
+	return splitTimeOfDay(timeOfDayRegex(), s.firstValue(column)) != nil
 }
 
 // hasOnlyDates reports whether a column holds dates without times.
 func (s *csvSheet) hasOnlyDates(column int) bool {
-	return s.timeFormats.splitDate(s.firstValue(column)) != nil &&
+	return splitDate(s.firstValue(column)) != nil &&
 		!slices.ContainsFunc(s.rows, func(r row) bool { return strings.Contains(r.cell(column), ":") })
 }
 

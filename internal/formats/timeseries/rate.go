@@ -190,12 +190,13 @@ func errNoValues() error {
 	return errors.New("there is no numeric column besides the times; use two columns, a time and a rate")
 }
 
+var totalLabelRegex = regex.Lazy(`(?i)="(_*(total|sum|all|gesamt|summe|alle|tous|todos|tutti|totale)_*|\*)"`)
+
 // rejectSeriesThatMayBeTotal returns an error if one of the series may be the sum of the others.
 func (t *Table) rejectSeriesThatMayBeTotal(series []int) error {
 	if !t.HasLabeledSeries {
 		return nil
 	}
-	totalPattern := regex.Cached(`(?i)="(_*(total|sum|all|gesamt|summe|alle|tous|todos|tutti|totale)_*|\*)"`)
 	labels := 0
 	for _, i := range series {
 		labels = max(labels, strings.Count(t.Headings[i], `="`))
@@ -205,7 +206,7 @@ func (t *Table) rejectSeriesThatMayBeTotal(series []int) error {
 		case strings.Count(heading, `="`) < labels:
 			return fmt.Errorf("the series %s lacks a label that the others have and may be their total; "+
 				"query sum(...) of the series that you need", heading)
-		case len(series) > 1 && totalPattern.MatchString(heading):
+		case len(series) > 1 && totalLabelRegex().MatchString(heading):
 			return fmt.Errorf("the series %s may be the total of the others; remove its rows, or select the series, "+
 				"such as column: %s", heading, t.formatColumnNames(series[:1]))
 		}

@@ -15,9 +15,8 @@ import (
 type csvSheet struct {
 	headings        []string
 	rows            []row
-	timeColumnIndex int         // index of the column that holds the times
-	separator       rune        // column separator
-	timeFormats     timeFormats // patterns for dates and times
+	timeColumnIndex int  // index of the column that holds the times
+	separator       rune // column separator
 }
 
 type row struct {
@@ -25,12 +24,14 @@ type row struct {
 	cells      []string
 }
 
+var spreadsheetErrorRegex = regex.Lazy(`(?m)^"?#([\pL/0-9]+[!?]|N/[ADV]|NV|#+)"?[\t;,|]`)
+
 // readSheet splits text into headings and rows.
 //
 // Lines that begin with # are comments. The first data row may be preceded by a title and by a line
 // of headings, which may be the last comment.
 func readSheet(text string, separator rune) (*csvSheet, error) {
-	s := &csvSheet{separator: separator, timeFormats: newTimeFormats()}
+	s := &csvSheet{separator: separator}
 	switch separator {
 	case '|':
 		text = stripTableBorders(text)
@@ -38,7 +39,7 @@ func readSheet(text string, separator rune) (*csvSheet, error) {
 		text = spacesToTabs(text)
 		separator = '\t'
 	}
-	if at := regex.Cached(`(?m)^"?#([\pL/0-9]+[!?]|N/[ADV]|NV|#+)"?[\t;,|]`).FindStringIndex(text); at != nil {
+	if at := spreadsheetErrorRegex().FindStringIndex(text); at != nil {
 		return nil, fmt.Errorf("line %d: the row starts with a spreadsheet error; replace it with the time",
 			1+strings.Count(text[:at[0]], "\n"))
 	}

@@ -40,13 +40,14 @@ func detectSeparator(text string) (separator rune, rest string) {
 	return separator, text
 }
 
+var tableBorderRegex = regex.Lazy(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
+
 // stripTableBorders removes the horizontal lines and outer vertical bars of tables from psql, MySQL
 // and Markdown, and psql's "(24 rows)" footer. Line numbers are preserved.
 func stripTableBorders(text string) string {
-	borderPattern := regex.Cached(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		if borderPattern.MatchString(line) {
+		if tableBorderRegex().MatchString(line) {
 			line = ""
 		}
 		lines[i] = strings.Trim(strings.TrimSpace(line), "|")
@@ -54,10 +55,12 @@ func stripTableBorders(text string) string {
 	return strings.Join(lines, "\n")
 }
 
+var dateAndTimeRegex = regex.Lazy(`(\d{1,4}[-./]\d{1,2}[-./]\d{1,4}) +(\d{1,2}:\d\d)`)
+
 // spacesToTabs replaces the spaces between columns with tabs. A date and the time that follows it
 // stay in one column.
 func spacesToTabs(text string) string {
-	text = regex.Cached(`(\d{1,4}[-./]\d{1,2}[-./]\d{1,4}) +(\d{1,2}:\d\d)`).ReplaceAllString(text, "${1}T$2")
+	text = dateAndTimeRegex().ReplaceAllString(text, "${1}T$2")
 	var out strings.Builder
 	quoted := false
 	afterSpace := true

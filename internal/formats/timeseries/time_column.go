@@ -30,7 +30,7 @@ func (s *csvSheet) findTimeColumn() {
 	for column, heading := range s.headings {
 		score := 0
 		switch first := s.firstValue(column); {
-		case s.timeFormats.isTime(first):
+		case isTime(first):
 			score += 2
 		case column > 0 && !hasNumber(s.firstValue(0)) && isUnixTimestamp(first):
 			score++
@@ -51,7 +51,7 @@ func (s *csvSheet) findTimeColumn() {
 	}
 	for _, r := range s.rows {
 		if s.timeColumnIndex < len(r.cells) {
-			r.cells[s.timeColumnIndex] = s.timeFormats.normalizeTimeOfDay(r.cells[s.timeColumnIndex])
+			r.cells[s.timeColumnIndex] = normalizeTimeOfDay(r.cells[s.timeColumnIndex])
 		}
 	}
 }
@@ -116,7 +116,7 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 			return nil, false, fmt.Errorf("%s: the time in column %d is missing", r.location(), s.timeColumnIndex+1)
 		}
 	}
-	if !s.timeFormats.isTime(s.rows[0].cell(s.timeColumnIndex)) {
+	if !isTime(s.rows[0].cell(s.timeColumnIndex)) {
 		return s.parseNumericTimes()
 	}
 	// Parse all rows in both date orders if necessary, because a single date such as 3/5 may be in
@@ -179,7 +179,7 @@ func (s *csvSheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 	times := make([]timestamp, len(s.rows))
 	for i, r := range s.rows {
 		var err error
-		if times[i], err = s.timeFormats.parseTimestamp(r.cell(s.timeColumnIndex), dayFirst); err != nil {
+		if times[i], err = parseTimestamp(r.cell(s.timeColumnIndex), dayFirst); err != nil {
 			return nil, i, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumnIndex), err)
 		}
 	}

@@ -50,8 +50,7 @@ func (c ClockTime) TimeOfDaySince(other ClockTime) time.Duration {
 // ParseClockTime parses a time of day with an optional date and time zone, such as 14:30,
 // 2026-03-31 14:30 or 14:30+02:00.
 func ParseClockTime(text string) (ClockTime, error) {
-	f := newTimeFormats()
-	ts, err := f.parseTimestamp(text, true)
+	ts, err := parseTimestamp(text, true)
 	if err == nil && ts.wallClock.TimeOfDay > day {
 		err = errors.New("is not a valid time of day; use a format such as 14:30")
 	}

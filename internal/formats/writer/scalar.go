@@ -8,19 +8,22 @@ import (
 	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
+var yamlSyntaxRegex = regex.Lazy(`^$|^[-?:#&*!|>'"%@~ ` + "`" + `]|^(---|\.\.\.|<<)|[,\[\]{}]|: | #|[: ]$|^(?i:null)$`)
+
 // Text formats a phrase, such as the target of a fault, as the value in a map. It adds quotes only if
 // the phrase could be mistaken for YAML syntax. For the items of a flow-style list, use Value.
 func Text(text string) string {
-	const syntax = `^$|^[-?:#&*!|>'"%@~ ` + "`" + `]|^(---|\.\.\.|<<)|[,\[\]{}]|: | #|[: ]$|^(?i:null)$`
-	if text != Printable(text) || regex.Cached(syntax).MatchString(text) {
+	if text != Printable(text) || yamlSyntaxRegex().MatchString(text) {
 		return strconv.Quote(text)
 	}
 	return text
 }
 
+var plainValueRegex = regex.Lazy(`^-?\w[\w./ -]*$`)
+
 // Value formats a value from a user's file. It quotes everything except words, numbers and paths.
 func Value(text string) string {
-	isPlain := regex.Cached(`^-?\w[\w./ -]*$`).MatchString(text)
+	isPlain := plainValueRegex().MatchString(text)
 	if isPlain && !strings.EqualFold(text, "null") && !strings.HasSuffix(text, " ") {
 		return text
 	}

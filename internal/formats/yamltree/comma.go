@@ -32,6 +32,8 @@ func (n *Node) joinSplitEntry(e Entry) bool {
 	return true
 }
 
+var thousandsGroupRegex = regex.Lazy(`^\d{3}(\D|$)`)
+
 // joinSplitItem is joinSplitEntry for a list. It leaves lists of plain numbers and names, such as
 // [1,101], unchanged.
 func (n *Node) joinSplitItem(item *Node) bool {
@@ -39,7 +41,7 @@ func (n *Node) joinSplitItem(item *Node) bool {
 		return false
 	}
 	previous := n.Items[len(n.Items)-1]
-	if !previous.isContinuedBy(item.Text, item.Position) || !regex.Cached(`^\d{3}(\D|$)`).MatchString(item.Text) {
+	if !previous.isContinuedBy(item.Text, item.Position) || !thousandsGroupRegex().MatchString(item.Text) {
 		return false
 	}
 	isBareNumber := strings.Trim(previous.Text, "0123456789,") == ""

@@ -15,10 +15,12 @@ func LooksLikeJSON(text string) bool {
 		strings.HasPrefix(strings.TrimSpace(strings.TrimSpace(text)[1:]), `"`)
 }
 
+var stringOrTrailingCommaRegex = regex.Lazy(`"(?:[^"\\\n]|\\.)*"|,\s*[}\]]`)
+
 // FindJSONError returns the first syntax error of a JSON text. It allows a comma before a closing
 // bracket, as YAML and .NET do. The message never quotes the text, which may contain secrets.
 func FindJSONError(text string) (p Problem, found bool) {
-	text = regex.Cached(`"(?:[^"\\\n]|\\.)*"|,\s*[}\]]`).ReplaceAllStringFunc(text, func(match string) string {
+	text = stringOrTrailingCommaRegex().ReplaceAllStringFunc(text, func(match string) string {
 		if match[0] == ',' {
 			return " " + match[1:]
 		}

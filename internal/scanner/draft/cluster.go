@@ -66,10 +66,12 @@ func (b *builder) writeStrimziCluster() {
 
 const rackGuessReason = "the files do not list the zones"
 
+var minorVersionRegex = regex.Lazy(`^\d\.\d+`)
+
 // writeVersion writes the Kafka version, or the nearest one that a scenario accepts.
 func (b *builder) writeVersion() {
 	version := b.Cluster.Version
-	number := regex.Cached(`^\d\.\d+`).FindString(configfile.WithDefaults(version.Value))
+	number := minorVersionRegex().FindString(configfile.WithDefaults(version.Value))
 	version.Value = number
 	switch zooKeeper, hasZooKeeper := b.Cluster.FindZooKeeper(); {
 	case number == "" && hasZooKeeper:

@@ -57,17 +57,18 @@ func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
 	return strings.TrimPrefix(service+"-"+stem, "-"), path.Join(service, file)
 }
 
+var genericFolderRegex = regex.Lazy(
+	`(?i)^(kafka)?[_-]?((writer|reader|produce|producer|consume|consumer|publisher|client|util|helper)s?|src|lib|pkg|internal|cmd)?$`,
+)
+
 // folderName returns the nearest folder with a specific name if a file has a generic one, such as
 // writer.go, and otherwise "".
 func folderName(file string) string {
-	generic := regex.Cached(
-		`(?i)^(kafka)?[_-]?((writer|reader|produce|producer|consume|consumer|publisher|client|util|helper)s?|src|lib|pkg|internal|cmd)?$`,
-	)
-	if !generic.MatchString(strings.TrimSuffix(path.Base(file), path.Ext(file))) {
+	if !genericFolderRegex().MatchString(strings.TrimSuffix(path.Base(file), path.Ext(file))) {
 		return ""
 	}
 	for _, folder := range slices.Backward(strings.Split(path.Dir(file), "/")) {
-		if !generic.MatchString(folder) {
+		if !genericFolderRegex().MatchString(folder) {
 			return strings.Trim(folder, ".")
 		}
 	}

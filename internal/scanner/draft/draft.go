@@ -207,7 +207,9 @@ func (b *builder) write() {
 	b.Text = []byte(b.out.String())
 }
 
+var apiVersionRegex = regex.Lazy(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`)
+
 // IsManifest reports whether source contains one or more Kubernetes manifests.
 func IsManifest(source []byte) bool {
-	return regex.Cached(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(textfile.Normalize(source))
+	return apiVersionRegex().Match(textfile.Normalize(source))
 }

@@ -162,7 +162,9 @@ func usualValue(name string, brokers int) string {
 	}[name]
 }
 
-const irrelevantSettingPattern = `^(process\.roles|controller\.quorum\.(voters|boot)|zookeeper|broker\.rack|log\.dir|.*listener|.*ssl\.|.*sasl\.)`
+var irrelevantSettingRegex = regex.Lazy(
+	`^(process\.roles|controller\.quorum\.(voters|boot)|zookeeper|broker\.rack|log\.dir|.*listener|.*ssl\.|.*sasl\.)`,
+)
 
 // isRelevant reports whether a setting belongs in the scenario. Secrets, addresses and the roles of
 // nodes do not.
@@ -170,7 +172,7 @@ func (b *builder) isRelevant(scope kafkaconfig.SettingScope, p inventory.Propert
 	if scope == kafkaconfig.BrokerScope && p.Name == kafkaconfig.ZooKeeperSessionSetting {
 		return true
 	}
-	if diag.ContainsSecretSettingName(p.Name) || regex.Cached(irrelevantSettingPattern).MatchString(p.Name) {
+	if diag.ContainsSecretSettingName(p.Name) || irrelevantSettingRegex().MatchString(p.Name) {
 		return false
 	}
 	_, isModelled := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), p.Name)

@@ -128,13 +128,15 @@ func readExport(text string, isTopic func(string) bool) (export, error) {
 	return x, cmp.Or(err, errors.New(cmp.Or(problem, "all its rates are 0")))
 }
 
+var trafficHeadingRegex = regex.Lazy(`(?i)traffic|throughput|(bytes|messages)_?in|/s\b`)
+
 // isMeantAsTraffic reports whether the user named a table, or its name or headings suggest traffic. Most CSV files
 // in a repository hold other data.
 func isMeantAsTraffic(f inventory.File) bool {
 	const headingBytes = 256
 	headings, _, _ := strings.Cut(f.Text[:min(len(f.Text), headingBytes)], "\n")
 	return f.IsNamed ||
-		regex.Cached(`(?i)traffic|throughput|(bytes|messages)_?in|/s\b`).MatchString(filepath.Base(f.Path)+" "+headings)
+		trafficHeadingRegex().MatchString(filepath.Base(f.Path)+" "+headings)
 }
 
 // rateOf returns the records per second of a topic, which is one of count.

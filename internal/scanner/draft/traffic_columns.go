@@ -16,10 +16,12 @@ import (
 
 // This file reads a traffic export that has a column for each topic or broker.
 
-const (
-	headingWordPattern   = `[\w.-]+`
-	brokerWordPattern    = `^(?i:[a-z_.-]*[_.-]|broker|node|kafka|b)?\d+(\..*)?$`
-	aggregateWordPattern = `^(?i:total|sum|all|cluster|avg|average|mean|median|min|minimum|max|maximum|peak|p\d+)$`
+var (
+	headingWordRegex   = regex.Lazy(`[\w.-]+`)
+	brokerWordRegex    = regex.Lazy(`^(?i:[a-z_.-]*[_.-]|broker|node|kafka|b)?\d+(\..*)?$`)
+	aggregateWordRegex = regex.Lazy(
+		`^(?i:total|sum|all|cluster|avg|average|mean|median|min|minimum|max|maximum|peak|p\d+)$`,
+	)
 )
 
 // An export is the content of a traffic file.
@@ -105,22 +107,21 @@ func sumOfRates(rates []float64) (sum float64) {
 // It removes topics and brokers from the table's headings. Otherwise, email-sent would be read as a metric, and the end
 // of "Broker 1 MB/s" as a record size.
 func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (columns []rateColumn, unused []string) {
-	words := regex.Cached(headingWordPattern)
 	values := table.ValueColumnIndexes()
 	headings := slices.Clone(table.Headings)
 	byUnit := map[timeseries.Unit][]rateColumn{}
 	isShared := sharedWords(table.Headings, values)
 	for _, i := range values {
 		c := rateColumn{index: i, heading: headings[i]}
-		table.Headings[i] = words.ReplaceAllStringFunc(c.heading, func(word string) string {
+		table.Headings[i] = headingWordRegex().ReplaceAllStringFunc(c.heading, func(word string) string {
 			if c.topic == "" && !isShared(word) && isTopic(word) {
 				c.topic = word
 				return ""
 			}
 			return word
 		})
-		anonymous := words.ReplaceAllStringFunc(table.Headings[i], func(word string) string {
-			if !isShared(word) && regex.Cached(brokerWordPattern).MatchString(word) {
+		anonymous := headingWordRegex().ReplaceAllStringFunc(table.Headings[i], func(word string) string {
+			if !isShared(word) && brokerWordRegex().MatchString(word) {
 				return ""
 			}
 			return word
@@ -145,7 +146,7 @@ func findRateColumns(table *timeseries.Table, isTopic func(string) bool) (column
 	isShared = sharedWords(table.Headings, used)
 	for i := range columns {
 		c := &columns[i]
-		c.others = slices.DeleteFunc(words.FindAllString(table.Headings[c.index], -1), isShared)
+		c.others = slices.DeleteFunc(headingWordRegex().FindAllString(table.Headings[c.index], -1), isShared)
 	}
 	for _, i := range values {
 		if _, isUsed := slices.BinarySearch(used, i); !isUsed {
@@ -160,7 +161,7 @@ func sharedWords(headings []string, columns []int) func(word string) bool {
 	counts := map[string]int{}
 	for _, i := range columns {
 		for _, word := range slices.Compact(
-			slices.Sorted(slices.Values(regex.Cached(headingWordPattern).FindAllString(headings[i], -1))),
+			slices.Sorted(slices.Values(headingWordRegex().FindAllString(headings[i], -1))),
 		) {
 			counts[word]++
 		}
@@ -175,7 +176,7 @@ func checkDisjoint(columns []rateColumn) error {
 	for _, c := range columns {
 		isPart := len(c.others) == 0 && (c.topic != "" || (c.broker && first.topic == ""))
 		isOtherTopic := first.topic != "" && c.topic == "" && len(c.others) == 1 &&
-			!regex.Cached(aggregateWordPattern).MatchString(c.others[0])
+			!aggregateWordRegex().MatchString(c.others[0])
 		if (!isPart && !isOtherTopic) || (c.broker != first.broker && first.topic != "") || seen[c.heading] {
 			return fmt.Errorf("the column %q may overlap with the others; "+
 				"keep one column for each topic or for each broker, or only the total", c.heading)

@@ -186,16 +186,21 @@ func (g *group) findHomes(all []*Environment, hosts []string, file string) []*En
 	return addressed
 }
 
+var (
+	mskBrokerPrefixRegex = regex.Lazy(`^b-\d+\.`)
+	serviceSuffixRegex   = regex.Lazy(`^(-kafka)?(-bootstrap|-brokers|-headless|-\d+)?$`)
+)
+
 // hasHost reports whether a host is named after the environment's cluster, as Strimzi, Helm charts and MSK do it.
 func (e *Environment) hasHost(host string) bool {
 	names := []string{e.cluster}
 	if c := e.Cluster(); c != nil {
 		names = []string{c.Name, c.DeployedName}
 	}
-	service, _, _ := strings.Cut(regex.Cached(`^b-\d+\.`).ReplaceAllString(host, ""), ".")
+	service, _, _ := strings.Cut(mskBrokerPrefixRegex().ReplaceAllString(host, ""), ".")
 	return slices.ContainsFunc(names, func(name string) bool {
 		suffix, found := strings.CutPrefix(service, name)
 		return name != "" && (service == strings.ReplaceAll(name, "-", "") ||
-			(found && regex.Cached(`^(-kafka)?(-bootstrap|-brokers|-headless|-\d+)?$`).MatchString(suffix)))
+			(found && serviceSuffixRegex().MatchString(suffix)))
 	})
 }

@@ -16,19 +16,23 @@ import (
 // localAddress matches the names by which a program reaches its own machine.
 const localAddress = `(localhost|127\.0\.0\.1|host\.docker\.internal)`
 
+var (
+	remoteCommandRegex = regex.Lazy(`\b(kubectl|oc|ssh) `)
+	// Kafka's sample server.properties keeps its logs in /tmp.
+	sampleBrokerRegex = regex.Lazy(`(?m)^(advertised\.[\w.]+ *=.*` + localAddress + `|log\.dirs? *= */tmp/)`)
+)
+
 // labelLaptopFiles marks the files whose content shows that they are for a developer's machine.
 func labelLaptopFiles(members []*member) {
-	// Kafka's sample server.properties keeps its logs in /tmp.
-	const sampleBroker = `(?m)^(advertised\.[\w.]+ *=.*` + localAddress + `|log\.dirs? *= */tmp/)`
 	var composeFiles, scripts []*member
 	for _, m := range members {
 		switch extension := path.Ext(m.Path); {
 		case m.isCompose():
 			composeFiles = append(composeFiles, m)
 		case !m.isAboutKafka:
-		case inventory.IsScript(m.Path) && !regex.Cached(`\b(kubectl|oc|ssh) `).MatchString(m.Text):
+		case inventory.IsScript(m.Path) && !remoteCommandRegex().MatchString(m.Text):
 			scripts = append(scripts, m)
-		case m.isLocalTool(), extension == ".properties" && regex.Cached(sampleBroker).MatchString(m.Text):
+		case m.isLocalTool(), extension == ".properties" && sampleBrokerRegex().MatchString(m.Text):
 			m.markAsLaptop()
 		}
 	}
@@ -44,34 +48,43 @@ func labelLaptopFiles(members []*member) {
 	labelLocalVariables(members, composeFiles)
 }
 
+var (
+	localBrokersRegex   = regex.Lazy(`(?im)^[^#=\n]*(broker|bootstrap|kafka)[^=\n]*=\W*` + localAddress + `:`)
+	durabilityWordRegex = regex.Lazy(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`)
+)
+
 // labelLocalVariables marks the .env files with which a developer runs the source code against localhost. One that has
 // a setting for durability stays, because a deployment may replace only its address.
 func labelLocalVariables(members, composeFiles []*member) {
-	const localBrokers = `(?im)^[^#=\n]*(broker|bootstrap|kafka)[^=\n]*=\W*` + localAddress + `:`
 	if !slices.ContainsFunc(members, func(m *member) bool { return m.Code != nil && m.isShared() }) {
 		return
 	}
 	for _, m := range members {
 		if path.Base(m.Path) != ".env" || !m.isShared() || m.IsNamed ||
-			!regex.Cached(localBrokers).MatchString(m.Text) {
+			!localBrokersRegex().MatchString(m.Text) {
 			continue
 		}
 		isForCompose := slices.ContainsFunc(composeFiles, func(c *member) bool {
 			return c.kind == Production && path.Dir(c.Path) == path.Dir(m.Path)
 		})
 		if !isForCompose &&
-			!regex.Cached(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`).MatchString(m.Text) {
+			!durabilityWordRegex().MatchString(m.Text) {
 			m.markAsDoubtful("env-files", "localhost is the address in "+m.Path)
 		}
 	}
 }
 
+var (
+	localCommandRegex = regex.Lazy(`(?m)^[^#\n]*(` + localAddress +
+		`:\d*(909\d|2181)\b|docker[ -]compose |docker (exec|run) )`)
+	variableWithDefaultRegex = regex.Lazy(`\$\{\w+:?[-=][^}]*\}`)
+)
+
 // labelScript marks a script that addresses localhost. The default of a variable counts only if the files have a
 // broker for laptops, because a pipeline may set the variable.
 func (m *member) labelScript(hasLaptop bool) {
-	isLocal := regex.Cached(`(?m)^[^#\n]*(` + localAddress +
-		`:\d*(909\d|2181)\b|docker[ -]compose |docker (exec|run) )`).MatchString
-	if isLocal(regex.Cached(`\$\{\w+:?[-=][^}]*\}`).ReplaceAllString(m.Text, "")) {
+	isLocal := localCommandRegex().MatchString
+	if isLocal(variableWithDefaultRegex().ReplaceAllString(m.Text, "")) {
 		m.markAsLaptop()
 	} else if hasLaptop && isLocal(m.Text) {
 		m.mayBeRemote = m.isShared()
@@ -92,14 +105,18 @@ func (m *member) isLocalTool() bool {
 	})
 }
 
-func isLocalHost(host string) bool { return regex.Cached(`^` + localAddress + `$`).MatchString(host) }
+var localHostRegex = regex.Lazy(`^` + localAddress + `$`)
+
+func isLocalHost(host string) bool { return localHostRegex().MatchString(host) }
+
+var composeServicesRegex = regex.Lazy(`(?m)^["']?services["']?:`)
 
 func (m *member) isCompose() bool {
 	extension := path.Ext(m.Path)
 	return m.Rendering == nil && (extension == ".yml" || extension == ".yaml") &&
 		(strings.Contains(path.Base(m.Path), "compose") ||
 			(strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") &&
-				regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text)))
+				composeServicesRegex().MatchString(m.Text)))
 }
 
 // canBeLaptop reports whether the content may decide the label. It may not if the user has named the
@@ -128,19 +145,27 @@ func markServers(members, composeFiles []*member, clusters []*inventory.Cluster)
 	}
 }
 
+var restartPolicyRegex = regex.Lazy(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`)
+
 // isRestarted reports whether a Compose file restarts any of its services.
 func (m *member) isRestarted() bool {
-	return regex.Cached(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`).MatchString(m.Text)
+	return restartPolicyRegex().MatchString(m.Text)
 }
+
+var (
+	onLaptopRegex = regex.Lazy(
+		`(?im)^[^#\n]*(advertise.*` + localAddress + `|host\.docker\.internal|image:.*redpanda)`,
+	)
+	localAddressRegex = regex.Lazy(localAddress)
+)
 
 // findLaptopFiles returns the paths of the Compose clusters that have one broker or are advertised on localhost.
 func findLaptopFiles(members, composeFiles []*member) map[string]bool {
-	const onLaptop = `(?im)^[^#\n]*(advertise.*` + localAddress + `|host\.docker\.internal|image:.*redpanda)`
 	isLaptop := map[string]bool{}
 	text := strings.Builder{}
 	var files []inventory.File
 	for _, m := range composeFiles {
-		isLaptop[m.Path] = m.kind == Development || regex.Cached(onLaptop).MatchString(m.Text)
+		isLaptop[m.Path] = m.kind == Development || onLaptopRegex().MatchString(m.Text)
 		m.mayBeServer = m.isShared() && !isLaptop[m.Path]
 		if m.isAboutKafka {
 			files = append(files, m.File)
@@ -153,13 +178,12 @@ func findLaptopFiles(members, composeFiles []*member) map[string]bool {
 			files = append(files, m.File)
 		}
 	}
-	local := regex.Cached(localAddress)
 	clusters := readInventory(files, nil).Clusters
 	markServers(members, composeFiles, clusters)
 	for _, c := range clusters {
 		advertised, _ := configfile.Find(c.Settings, "advertised.listeners", "advertised.host.name")
 		brokers, _ := inventory.Count(c.Brokers)
-		if c.Format == inventory.Compose && (brokers == 1 || local.MatchString(advertised.Value)) {
+		if c.Format == inventory.Compose && (brokers == 1 || localAddressRegex().MatchString(advertised.Value)) {
 			for _, file := range c.Files {
 				isLaptop[file] = true
 			}
@@ -177,6 +201,8 @@ func isHelper(name string) bool {
 		strings.HasSuffix(name, "server.properties")
 }
 
+var extendedFileRegex = regex.Lazy(`\bfile: *["']?([\w./-]+)`)
+
 // markComposeProjects marks the given files, the scripts and variables that they use, and the Compose
 // files next to them that add no brokers.
 func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bool) {
@@ -190,7 +216,7 @@ func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bo
 			strings.Contains(strings.ToLower(m.Text), "listeners") {
 			isUsedElsewhere[m.Path] = true
 			isUsedElsewhere[path.Join(folder, ".env")] = true
-			for _, extended := range namesIn(m.Text, `\bfile: *["']?([\w./-]+)`) {
+			for _, extended := range namesIn(m.Text, extendedFileRegex) {
 				isUsedElsewhere[path.Join(folder, extended)] = true
 			}
 		}

@@ -99,13 +99,15 @@ func (m *member) installsKafkaChart() bool {
 	})
 }
 
+var kafkaConfigurationRegex = regex.Lazy(
+	`KAFKA_|(?i:bootstrap|brokers|kafka[._-]\w+ *[=:])|kafka"?: *[\n{]|kind: Kafka`,
+)
+
 // configuresKafka reports whether a variant seems to define a cluster, a topic or a client. An operator's
 // subscription or a namespace called kafka does not.
 func (m *member) configuresKafka() bool {
 	return m.isAboutKafka && (m.Rendering == nil || m.installsKafkaChart() || clue.MayDecideDurability(m.Text) ||
-		regex.Cached(`KAFKA_|(?i:bootstrap|brokers|kafka[._-]\w+ *[=:])|kafka"?: *[\n{]|kind: Kafka`).MatchString(
-			m.Text,
-		))
+		kafkaConfigurationRegex().MatchString(m.Text))
 }
 
 // labelOfOwnName returns the label that the name of the file gives, without its folders.
@@ -157,6 +159,8 @@ func (b *labeller) labelRendering(r *inventory.Rendering) label {
 	return l
 }
 
+var variableBlockRegex = regex.Lazy(`(?m)^variable\s+"?([\w-]+)`)
+
 // assignModules finds the Terraform module of each tfvars file: the one in its folder, or else the one that
 // declares most of its variables, or of those the nearest.
 func assignModules(members []*member) {
@@ -168,7 +172,7 @@ func assignModules(members []*member) {
 			if declared[folder] == nil {
 				declared[folder] = map[string]bool{}
 			}
-			for _, name := range namesIn(m.Text, `(?m)^variable\s+"?([\w-]+)`) {
+			for _, name := range namesIn(m.Text, variableBlockRegex) {
 				declared[folder][name] = true
 			}
 			isAboutKafka[folder] = isAboutKafka[folder] || m.isAboutKafka
@@ -179,7 +183,7 @@ func assignModules(members []*member) {
 		switch name := path.Base(m.Path); {
 		case path.Ext(name) != ".tfvars":
 		case declared[path.Dir(m.Path)] == nil:
-			m.Module = bestModule(m.Path, namesIn(m.Text, assignmentPattern), folders, declared)
+			m.Module = bestModule(m.Path, namesIn(m.Text, assignmentRegex), folders, declared)
 		case name != "terraform.tfvars" && !strings.HasSuffix(name, ".auto.tfvars"): // Terraform always reads these.
 			m.Module = path.Dir(m.Path)
 		}
@@ -187,12 +191,12 @@ func assignModules(members []*member) {
 	}
 }
 
-// assignmentPattern matches the name of a variable in a tfvars file.
-const assignmentPattern = `(?m)^([\w-]+)\s*=`
+// assignmentRegex matches the name of a variable in a tfvars file.
+var assignmentRegex = regex.Lazy(`(?m)^([\w-]+)\s*=`)
 
 // namesIn returns the distinct texts that the first group of a pattern matches.
-func namesIn(text, pattern string) (names []string) {
-	for _, parts := range regex.Cached(pattern).FindAllStringSubmatch(text, -1) {
+func namesIn(text string, pattern regex.Pattern) (names []string) {
+	for _, parts := range pattern().FindAllStringSubmatch(text, -1) {
 		names = append(names, parts[1])
 	}
 	slices.Sort(names)
@@ -250,22 +254,26 @@ func separateVariants(members []*member, hasEnvironmentsFolder bool) {
 	}
 }
 
+var clusterOrSettingRegex = regex.Lazy(
+	`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`,
+)
+
 // needsOwnEnvironment is false for a values file directly in the folder of a chart that has only clients without a weak
 // setting. Several of those can be audited together, because none hides a finding of another.
 func (m *member) needsOwnEnvironment() bool {
 	return !m.isLocalChart() || path.Dir(m.entry()) != m.base() || m.installsKafkaChart() ||
 		len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
-		regex.Cached(`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`).MatchString(
-			m.Text,
-		)
+		clusterOrSettingRegex().MatchString(m.Text)
 }
+
+var resourceNameRegex = regex.Lazy(`(?m)^  name: *(\S+)`)
 
 // definedNames returns the names of a variant's resources or variables.
 func (m *member) definedNames() []string {
 	if m.Rendering == nil {
-		return namesIn(m.Text, assignmentPattern)
+		return namesIn(m.Text, assignmentRegex)
 	}
-	names := namesIn(m.Text, `(?m)^  name: *(\S+)`)
+	names := namesIn(m.Text, resourceNameRegex)
 	for _, chart := range m.RemoteCharts {
 		names = append(names, chart.ReleaseName+"/"+chart.Name)
 	}

@@ -31,6 +31,13 @@ func reconsiderClusters(all []*Environment) map[string]bool {
 	return isDeployed
 }
 
+var (
+	publicDomainRegex  = regex.Lazy(`\w\.(com|net|org|cloud|gov|edu|[a-z]{2})(:|,|$)`)
+	exampleDomainRegex = regex.Lazy(`\b(example\.\w+|nip\.io|localtest\.me|lvh\.me)\b`)
+	variableOrIPRegex  = regex.Lazy(`\$|\b\d+\.\d+\.\d+\.\d+\b`)
+	homeNetworkRegex   = regex.Lazy(`\b(192\.168|0\.0)\.`)
+)
+
 // reconsider reports whether a file that defines the environment's cluster is for production.
 func (e *Environment) reconsider(m *member) bool {
 	own := m.labelOfOwnName()
@@ -40,14 +47,14 @@ func (e *Environment) reconsider(m *member) bool {
 	advertised, _ := configfile.Find(e.Cluster().Settings, "advertised.listeners", "advertised.host.name")
 	address := configfile.WithDefaults(advertised.Value)
 	if !m.mayBeServer || e.Cluster().Format != inventory.Compose || e.Cluster().File != m.Path ||
-		regex.Cached(localAddress).MatchString(address) {
+		localAddressRegex().MatchString(address) {
 		return false
 	}
-	isPublic := regex.Cached(`\w\.(com|net|org|cloud|gov|edu|[a-z]{2})(:|,|$)`).MatchString(address) &&
-		!regex.Cached(`\b(example\.\w+|nip\.io|localtest\.me|lvh\.me)\b`).MatchString(address)
+	isPublic := publicDomainRegex().MatchString(address) &&
+		!exampleDomainRegex().MatchString(address)
 	// A name without a dot is known only inside Docker's network. A variable or an IP address may be anything.
-	isExternal := regex.Cached(`\$|\b\d+\.\d+\.\d+\.\d+\b`).MatchString(address) &&
-		!regex.Cached(`\b(192\.168|0\.0)\.`).MatchString(address)
+	isExternal := variableOrIPRegex().MatchString(address) &&
+		!homeNetworkRegex().MatchString(address)
 	if m.isRestarted() && (isPublic || m.hasDevelopmentSibling(e.group.members)) {
 		return true
 	}
@@ -57,9 +64,11 @@ func (e *Environment) reconsider(m *member) bool {
 	return false
 }
 
+var defaultComposeNameRegex = regex.Lazy(`^(docker-)?compose\.ya?ml$`)
+
 // hasDevelopmentSibling reports whether the file is compose.yml beside a compose.dev.yml that concerns Kafka.
 func (m *member) hasDevelopmentSibling(members []*member) bool {
-	return regex.Cached(`^(docker-)?compose\.ya?ml$`).MatchString(path.Base(m.Path)) &&
+	return defaultComposeNameRegex().MatchString(path.Base(m.Path)) &&
 		slices.ContainsFunc(members, func(other *member) bool {
 			s, _ := stage.OfName(path.Base(other.Path))
 			return s.Name == stage.Dev && path.Dir(other.Path) == path.Dir(m.Path) && other.isAboutKafka &&

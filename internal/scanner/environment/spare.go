@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // This file finds the definitions of clusters that are not deployed, because production has its brokers elsewhere.
@@ -41,10 +42,12 @@ func (d *discovery) findSpareClusters(all []*Environment) map[string]label {
 	return labels
 }
 
+var uncleanElectionRegex = regex.Lazy(`(?m)^\s*(unclean\.leader\.election\.enable\s*=\s*true)`)
+
 // setsRiskyDefault reports whether an image has a weak value, which a deployment may leave as it is.
 func setsRiskyDefault(m *member) bool {
 	return len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
-		len(namesIn(m.Text, `(?m)^\s*(unclean\.leader\.election\.enable\s*=\s*true)`)) > 0
+		len(namesIn(m.Text, uncleanElectionRegex)) > 0
 }
 
 // findDefinitions returns what defines the clusters of production.

@@ -37,33 +37,45 @@ func doubtfulLabel(name, at, doubt string) label {
 	return label{words: []string{name + "?"}, name: name, kind: Development, path: at, doubt: doubt}
 }
 
+var quickstartNameRegex = regex.Lazy(`(?i)^quick-?start[._-].*\.(properties|json)$`)
+
 // isQuickstart reports whether a settings file has a name such as quickstart-s3.properties.
 func (m *member) isQuickstart() bool {
-	return regex.Cached(`(?i)^quick-?start[._-].*\.(properties|json)$`).MatchString(path.Base(m.Path))
+	return quickstartNameRegex().MatchString(path.Base(m.Path))
 }
+
+var distributionFolderRegex = regex.Lazy(
+	`(^|/)(kafka_2\.\d+|confluent|[\w-]*kafka-connect[\w-]*)-\d+\.\d+\.[\w.-]+/(etc|config)/.*\.(properties|json)$`,
+)
 
 // isInDistribution reports whether a file comes with an unpacked release of Kafka, Confluent Platform or a connector.
 // The brokers' files do not count, because an installation edits them in place.
 func (m *member) isInDistribution() bool {
-	return regex.Cached(
-		`(^|/)(kafka_2\.\d+|confluent|[\w-]*kafka-connect[\w-]*)-\d+\.\d+\.[\w.-]+/(etc|config)/.*\.(properties|json)$`,
-	).MatchString(m.Path) &&
+	return distributionFolderRegex().MatchString(m.Path) &&
 		!clue.ContainsAny(path.Base(m.Path), "server", "broker", "controller", "zookeeper")
 }
 
+var (
+	stockExampleNameRegex    = regex.Lazy(`^connect-(console-|file-|mirror-maker).*\.properties$`)
+	stockExampleContentRegex = regex.Lazy(`(?m)^topics? *= *connect-test\s*$|^A\.bootstrap\.servers *= *A_host1`)
+)
+
 // isStockExample reports whether a file from Kafka's config folder still has the topic or the hosts of the example.
 func (m *member) isStockExample() bool {
-	return regex.Cached(`^connect-(console-|file-|mirror-maker).*\.properties$`).MatchString(path.Base(m.Path)) &&
-		regex.Cached(`(?m)^topics? *= *connect-test\s*$|^A\.bootstrap\.servers *= *A_host1`).MatchString(m.Text)
+	return stockExampleNameRegex().MatchString(path.Base(m.Path)) &&
+		stockExampleContentRegex().MatchString(m.Text)
 }
+
+var (
+	stockClientNameRegex    = regex.Lazy(`^(producer|consumer|connect-standalone|connect-distributed)\.properties$`)
+	stockClientAddressRegex = regex.Lazy(`(?m)^(bootstrap\.servers|metadata\.broker\.list|zookeeper\.connect) *= *` +
+		localAddress)
+)
 
 // isStockClient reports whether a client's file from Kafka's config folder still addresses localhost.
 func (m *member) isStockClient() bool {
-	return regex.Cached(`^(producer|consumer|connect-standalone|connect-distributed)\.properties$`).MatchString(
-		path.Base(m.Path),
-	) &&
-		regex.Cached(`(?m)^(bootstrap\.servers|metadata\.broker\.list|zookeeper\.connect) *= *`+
-			localAddress).MatchString(m.Text)
+	return stockClientNameRegex().MatchString(path.Base(m.Path)) &&
+		stockClientAddressRegex().MatchString(m.Text)
 }
 
 func isIncidentalCode(f inventory.File) bool { return f.Code != nil && f.Code.IsIncidental }

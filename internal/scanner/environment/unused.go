@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // unusedName is the name of the environment of the files that nothing deploys.
@@ -60,12 +62,16 @@ func (m *member) hasPersistentVariant(byPath map[string]*member) bool {
 	return other != nil && other.isAboutKafka && slices.Equal(workloadKinds(m.Text), workloadKinds(other.Text))
 }
 
+var workloadKindRegex = regex.Lazy(`kind: *"?(Kafka|StatefulSet)\b`)
+
 // workloadKinds tells an alternative from a file that only adds volumes.
 func workloadKinds(text string) []string {
 	return slices.Compact(namesIn(strings.ReplaceAll(strings.ReplaceAll(text, "DeploymentConfig", "StatefulSet"),
 		"Deployment", "StatefulSet"),
-		`kind: *"?(Kafka|StatefulSet)\b`))
+		workloadKindRegex))
 }
+
+var moduleSourceRegex = regex.Lazy(`(?m)^[^#/\n]*\bsource\s*=\s*"([^"?]+)`)
 
 // findModuleCalls reports for the Terraform modules below each folder called modules whether they are called. It
 // omits such a folder unless production calls one of its modules from outside, because Terragrunt or other
@@ -80,7 +86,7 @@ func findModuleCalls(members []*member) map[string]bool {
 		}
 		folder := path.Dir(m.Path)
 		modules = append(modules, folder)
-		for _, source := range namesIn(m.Text, `(?m)^[^#/\n]*\bsource\s*=\s*"([^"?]+)`) {
+		for _, source := range namesIn(m.Text, moduleSourceRegex) {
 			isSource[path.Base(source)] = true
 			if strings.HasPrefix(source, ".") && libraryOf(folder) == "" && m.kind == Production {
 				isLibraryUsed[libraryOf(path.Join(folder, source))] = true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // addArgoApplication adds a release for each source of an Application that is a chart.
@@ -115,6 +116,8 @@ func (b *builder) addArgoValues(helm *yamltree.Node, isOptional bool) {
 	}
 }
 
+var argoParameterRegex = regex.Lazy(`\{\{\s*\.?([\w.-]+)\s*\}\}`)
+
 // addArgoApplicationSet adds the Application for each element of the list generators. For any other generator,
 // it adds the template once, with its parameters unresolved.
 func (s *search) addArgoApplicationSet(n *yamltree.Node) {
@@ -131,7 +134,7 @@ func (s *search) addArgoApplicationSet(n *yamltree.Node) {
 		}
 	}
 	for _, element := range elements {
-		expander := configfile.Expander{Pattern: `\{\{\s*\.?([\w.-]+)\s*\}\}`, Budget: configfile.MaxBytes}
+		expander := configfile.Expander{Pattern: argoParameterRegex, Budget: configfile.MaxBytes}
 		expander.Lookup = func(match []string) (configfile.Property, bool) {
 			value := element.Get(strings.Split(match[1], ".")...)
 			if value == nil {

@@ -54,6 +54,11 @@ func (s *search) loadCharts() {
 	}
 }
 
+var (
+	kafkaSettingRegex    = regex.Lazy(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`)
+	commentOrPolicyRegex = regex.Lazy(`(?m)^\s*#.*|include "[\w.-]*(?i:networkpolicy|egress)[\w.-]*"`)
+)
+
 func (s *search) loadChart(folder string) *chart {
 	c := &chart{folder: folder}
 	read := func(base string) *yamltree.Node {
@@ -77,7 +82,6 @@ func (s *search) loadChart(folder string) *chart {
 	contents := slices.Concat(s.Below(path.Join(folder, "templates")), s.Below(path.Join(folder, "charts")))
 	c.hasTemplates = len(contents) > 0
 	c.files = append(c.files, contents...)
-	const commentOrPolicy = `(?m)^\s*#.*|include "[\w.-]*(?i:networkpolicy|egress)[\w.-]*"`
 	c.concernsKafka = slices.ContainsFunc(c.files, func(name string) bool {
 		if path.Ext(name) == ".tgz" {
 			return concernsKafka(path.Base(name))
@@ -85,9 +89,9 @@ func (s *search) loadChart(folder string) *chart {
 		text, _ := s.Read(name)       // Rendering reports a file that cannot be read.
 		if path.Ext(name) == ".tpl" { // Charts often share helpers, which mention Kafka only for a network policy.
 			return concernsKafka(text) && (clue.MayDecideDurability(text) ||
-				regex.Cached(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`).MatchString(text))
+				kafkaSettingRegex().MatchString(text))
 		}
-		return (concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, ""))) ||
+		return (concernsKafka(text) && concernsKafka(commentOrPolicyRegex().ReplaceAllString(text, ""))) ||
 			concernsKafka(path.Base(name))
 	})
 	c.isParent = c.concernsKafka && s.definesReleases(c)
@@ -137,12 +141,14 @@ func (c *chart) archiveOf(name string) string {
 	return ""
 }
 
+var archiveNameRegex = regex.Lazy(`^(.+?)-v?(\d+\..*)$`)
+
 // splitArchiveName returns the parts of a file name such as kafka-26.0.0.tgz. Both are "" for another kind of file.
 func splitArchiveName(file string) (name, version string) {
 	if path.Ext(file) != ".tgz" {
 		return "", ""
 	}
-	if parts := regex.Cached(`^(.+?)-v?(\d+\..*)$`).FindStringSubmatch(clue.Stem(file)); parts != nil {
+	if parts := archiveNameRegex().FindStringSubmatch(clue.Stem(file)); parts != nil {
 		return parts[1], parts[2]
 	}
 	return clue.Stem(file), ""
@@ -239,6 +245,8 @@ func (c *chart) isBitnamiKafka() bool {
 		})
 }
 
+var valuesReferenceRegex = regex.Lazy(`\.Values\.[\w.]+`)
+
 // addVendored records a copy of a well-known chart, so that the inventory can check the keys of its values.
 func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 	if values == nil || (!c.isBitnamiKafka() && c.name != "cp-kafka") {
@@ -253,7 +261,7 @@ func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
 	}}
 	for _, name := range b.search.Below(path.Join(c.folder, "templates")) {
 		text, _ := b.search.Read(name) // Rendering reports a file that cannot be read.
-		v.UsedKeys = append(v.UsedKeys, regex.Cached(`\.Values\.[\w.]+`).FindAllString(text, -1)...)
+		v.UsedKeys = append(v.UsedKeys, valuesReferenceRegex().FindAllString(text, -1)...)
 	}
 	b.Vendored = append(b.Vendored, v)
 }

@@ -101,10 +101,12 @@ func mayInstallBrokersOrTopics(name string) bool {
 		(hasAnyWord(name, "strimzi") && !inventory.IsOperatorChart(name))
 }
 
+var chartReferenceRegex = regex.Lazy(`\b(?:chart|path)"?\s*[:=]\s*["']?(?:\$\{path\.\w+\})?([^\s"'{$,}]*)([{$])?`)
+
 // namesLocalChart reports whether a text refers to a local chart with some property. A reference that ends in a
 // placeholder may be to any chart that starts like it.
 func (s *search) namesLocalChart(text string, hasProperty func(*chart) bool) bool {
-	for _, match := range regex.Cached(`\b(?:chart|path)"?\s*[:=]\s*["']?(?:\$\{path\.\w+\})?([^\s"'{$,}]*)([{$])?`).FindAllStringSubmatch(text, -1) {
+	for _, match := range chartReferenceRegex().FindAllStringSubmatch(text, -1) {
 		written := strings.TrimLeft(match[1], "./")
 		isPrefix := match[2] != ""
 		if slices.ContainsFunc(s.chartList, func(c *chart) bool {

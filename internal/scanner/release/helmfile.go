@@ -3,6 +3,7 @@ package release
 import (
 	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -49,16 +50,22 @@ type helmfile struct {
 	unused   []string // the values files of parts that are switched off
 }
 
+var (
+	helmfilesKeyRegex = regex.Lazy(`(?m)^helmfiles:`)
+	basesKeyRegex     = regex.Lazy(`(?m)^(?:bases|environments):`)
+	releasesKeyRegex  = regex.Lazy(`(?m)^releases:`)
+)
+
 // findHelmfileReleases adds the releases of the state files. A file that another one includes is read only through it.
 func (s *search) findHelmfileReleases() {
-	for _, keys := range []string{"helmfiles", "bases|environments", "releases"} {
+	for _, keys := range []*regexp.Regexp{helmfilesKeyRegex(), basesKeyRegex(), releasesKeyRegex()} {
 		for _, name := range s.names {
 			if !isHelmfile(name) || s.isLoaded[name] {
 				continue
 			}
 			switch text, _ := s.Read(name); { // Scanning has reported an error.
-			case !regex.Cached(`(?m)^(?:` + keys + `):`).MatchString(text):
-			case keys == "helmfiles" || s.mayReachKafka(name, text):
+			case !keys.MatchString(text):
+			case keys == helmfilesKeyRegex() || s.mayReachKafka(name, text):
 				helmfile{search: s, name: name, environment: defaultEnvironment}.addEnvironments()
 			default: // Its values files must not be mistaken for those of another chart.
 				s.digestHelmfile(name, text)
@@ -70,11 +77,13 @@ func (s *search) findHelmfileReleases() {
 	}
 }
 
+var parentPathRegex = regex.Lazy(`\.\./[\w./-]*`)
+
 // mayReachKafka reports whether a Helmfile, the files in its folder or those that it names outside may concern Kafka.
 // It saves running the templates of hundreds of unrelated services.
 func (s *search) mayReachKafka(name, text string) bool {
 	names := slices.Clone(s.Below(path.Dir(name)))
-	for _, relative := range regex.Cached(`\.\./[\w./-]*`).FindAllString(text, -1) {
+	for _, relative := range parentPathRegex().FindAllString(text, -1) {
 		if target := path.Join(path.Dir(name), relative); s.Exists(target) {
 			names = append(names, target)
 		} else if below := s.Below(target); len(below) > 0 {
@@ -119,6 +128,11 @@ func (h *helmfile) state() *yamltree.Node {
 
 func (h *helmfile) resolve(name string) string { return path.Join(path.Dir(h.name), name) }
 
+var (
+	documentSeparatorRegex = regex.Lazy(`(?m)^---[ \t\r]*$`)
+	stateValuesKeyRegex    = regex.Lazy(`(?m)^(?:environments|values|bases):`)
+)
+
 // load evaluates the documents of a state file one after another, each with the values that the earlier ones define.
 func (h *helmfile) load(name string, depth int) {
 	h.search.isLoaded[name] = true
@@ -133,7 +147,7 @@ func (h *helmfile) load(name string, depth int) {
 		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err))
 	}
 	line := 0
-	for _, document := range regex.Cached(`(?m)^---[ \t\r]*$`).Split(text, -1) {
+	for _, document := range documentSeparatorRegex().Split(text, -1) {
 		t := Template{
 			File:        name,
 			Text:        strings.Repeat("\n", line) + document,
@@ -142,7 +156,7 @@ func (h *helmfile) load(name string, depth int) {
 		}
 		line += strings.Count(document, "\n")
 		e, err := h.search.evaluate(t, h.state())
-		if isTemplated(document) && regex.Cached(`(?m)^(?:environments|values|bases):`).MatchString(document) &&
+		if isTemplated(document) && stateValuesKeyRegex().MatchString(document) &&
 			strings.Contains(document, "Values") {
 			// The document may use the values that it defines. Before version 1, Helmfile rendered it twice for that.
 			trial := *h
@@ -168,10 +182,12 @@ func (h *helmfile) load(name string, depth int) {
 	}
 }
 
+var conditionalListRegex = regex.Lazy(`\{\{-? *if (?:not )?\.Values[\w.]+ *-?\}\}((?:\s*- [\w./-]+)+)\s*\{\{`)
+
 // findSwitchedOff returns the files that a document adds to the values only if one of these values is changed. They
 // belong to the Helmfile, and must not be read as settings of their own.
 func (h *helmfile) findSwitchedOff(document string) (names []string) {
-	for _, block := range regex.Cached(`\{\{-? *if (?:not )?\.Values[\w.]+ *-?\}\}((?:\s*- [\w./-]+)+)\s*\{\{`).FindAllStringSubmatch(document, -1) {
+	for _, block := range conditionalListRegex().FindAllStringSubmatch(document, -1) {
 		for word := range strings.FieldsSeq(block[1]) {
 			name := h.resolve(word)
 			if h.search.Exists(name) && strings.Contains(document, "environments:") && !stage.IsProduction(word) {
@@ -284,6 +300,8 @@ func (h *helmfile) isWithin(name string) bool {
 	return h != nil && (h.name == name || h.parent.isWithin(name))
 }
 
+var chartKeyRegex = regex.Lazy(`\bchart: *(.*)`)
+
 // noteUnassigned reports a skipped part that belongs to no release, and so may define further ones.
 func (h *helmfile) noteUnassigned(g gap) {
 	text := g.text
@@ -294,7 +312,7 @@ func (h *helmfile) noteUnassigned(g gap) {
 	}
 	mayDecide := (clue.ConcernsKafka(text) && clue.MayDecideDurability(text)) ||
 		h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
-	for _, match := range regex.Cached(`\bchart: *(.*)`).FindAllStringSubmatch(text, -1) {
+	for _, match := range chartKeyRegex().FindAllStringSubmatch(text, -1) {
 		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) ||
 			(isTemplated(match[1]) && concernsKafka(text+textOf(h.state())))
 	}

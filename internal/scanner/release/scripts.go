@@ -46,23 +46,30 @@ func (s *search) findScriptReleases() {
 	}
 }
 
+var (
+	shellAssignmentRegex     = regex.Lazy(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`)
+	commandSubstitutionRegex = regex.Lazy(`\$\([^()]*\)`)
+)
+
+var shellVariableRegex = regex.Lazy(`\$(\w+)|\$\{(\w+)[^{}]*\}`)
+
 // commandsOf returns the words of each command of a script, with its literal variables replaced.
 func commandsOf(file, text string) (commands [][]*yamltree.Node) {
 	variables := map[string]string{}
-	expander := configfile.Expander{Pattern: `\$(\w+)|\$\{(\w+)[^{}]*\}`, Budget: configfile.MaxBytes}
+	expander := configfile.Expander{Pattern: shellVariableRegex, Budget: configfile.MaxBytes}
 	expander.Lookup = func(match []string) (configfile.Property, bool) {
 		name := match[1] + match[2]
 		return configfile.Property{Name: name, Value: cmp.Or(variables[name], "${"+name+"}")}, true
 	}
 	var words []*yamltree.Node
 	for i, line := range strings.Split(text, "\n") {
-		parts := regex.Cached(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`).FindStringSubmatch(line)
+		parts := shellAssignmentRegex().FindStringSubmatch(line)
 		if parts != nil {
 			variables[parts[1]] = parts[2]
 		}
 		line, _, _ = strings.Cut(" "+line, " #")
 		line, continues := strings.CutSuffix(strings.TrimSpace(line), `\`)
-		line = regex.Cached(`\$\([^()]*\)`).ReplaceAllLiteralString(line, unknownValue)
+		line = commandSubstitutionRegex().ReplaceAllLiteralString(line, unknownValue)
 		for word := range strings.FieldsSeq(
 			strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line)),
 		) {
@@ -134,9 +141,11 @@ func (c *helmCommand) version() *yamltree.Node {
 	return nil
 }
 
+var folderVariableRegex = regex.Lazy(`^\$\{\w+\}/`)
+
 // withoutFolderVariable removes a leading variable from a path. It usually is the folder of the script or repository.
 func withoutFolderVariable(name string) string {
-	return regex.Cached(`^\$\{\w+\}/`).ReplaceAllLiteralString(name, "")
+	return folderVariableRegex().ReplaceAllLiteralString(name, "")
 }
 
 // fromScript returns the nearest file or folder that a path in a script can name, or "".

@@ -89,13 +89,18 @@ func (s *search) evaluate(t Template, state *yamltree.Node) (e evaluated, err er
 	return e, err
 }
 
+var (
+	controlActionOrCommentRegex = regex.Lazy(`\{\{(?:\$\w+ :?= |if |else|end|range |with ).*?\}\}|(?m)^\s*#.*`)
+	releaseSyntaxRegex          = regex.Lazy(`(?im)^[ \t-]*\{\{|toYaml|indent |\.ya?ml|\.gotmpl|<<|inherit|` +
+		`\b(?:chart|version|installed|enabled|brokers|servers|kafka)"?:|replica|persistence|topics|provisioning`)
+)
+
 // mayChangeRelease reports whether a skipped part of a template may change which chart is installed, its size, its
 // storage or its durability. A block that has only other literal keys cannot.
 func mayChangeRelease(source string) bool {
-	text := regex.Cached(`\{\{(?:\$\w+ :?= |if |else|end|range |with ).*?\}\}|(?m)^\s*#.*`).ReplaceAllString(source, "")
+	text := controlActionOrCommentRegex().ReplaceAllString(source, "")
 	return clue.MayDecideDurability(text) ||
-		regex.Cached(`(?im)^[ \t-]*\{\{|toYaml|indent |\.ya?ml|\.gotmpl|<<|inherit|`+
-			`\b(?:chart|version|installed|enabled|brokers|servers|kafka)"?:|replica|persistence|topics|provisioning`).MatchString(text)
+		releaseSyntaxRegex().MatchString(text)
 }
 
 func replaceText(root *yamltree.Node, from, to string) *yamltree.Node {
@@ -134,13 +139,15 @@ func withSupplied(n, moved *yamltree.Node, supplied map[*yamltree.Node]*yamltree
 	return moved
 }
 
+var wordRegex = regex.Lazy(`[\w-]+`)
+
 // sourceInState returns the only value of the environment that equals a value in the output, and whose path the
 // action names. It returns nil if there is none.
 func sourceInState(state, n *yamltree.Node, key string, line TemplateLine) *yamltree.Node {
 	if line.Action == "" {
 		return nil
 	}
-	names := regex.Cached(`[\w-]+`).FindAllString(line.Scope+" "+line.Action, -1)
+	names := wordRegex().FindAllString(line.Scope+" "+line.Action, -1)
 	if strings.Contains(line.Action, "toYaml") {
 		names = append(names, key)
 	}

@@ -34,9 +34,11 @@ func (b *builder) digestRelease() {
 	b.search.digestValues(b.values, files)
 }
 
+var parentYAMLPathRegex = regex.Lazy(`\.\./[\w./-]*\.ya?ml`)
+
 // digestHelmfile adds the values that a Helmfile which is not evaluated may take from files outside its folder.
 func (s *search) digestHelmfile(name, text string) {
-	for _, relative := range regex.Cached(`\.\./[\w./-]*\.ya?ml`).FindAllString(text, -1) {
+	for _, relative := range parentYAMLPathRegex().FindAllString(text, -1) {
 		values, _ := s.readMap(path.Join(path.Dir(name), relative)) // A patch does not edit a file that is invalid.
 		s.digestValues(values, slices.DeleteFunc(slices.Clone(s.Below(path.Dir(name))), func(own string) bool {
 			return !isYAML(own) && path.Ext(own) != ".gotmpl"

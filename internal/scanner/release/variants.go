@@ -155,6 +155,8 @@ func (s *search) addVariant(c *chart, folder string, files []string, hasSections
 	b.finish()
 }
 
+var topLevelKeyRegex = regex.Lazy(`(?m)^(\w[\w.-]*):`)
+
 // readCandidate returns the values in a file that may be a values file and belongs to no release yet.
 func (s *search) readCandidate(name string) *yamltree.Node {
 	if !isYAML(name) || s.isUsed[name] || hasAnyWord(path.Base(name), "secret", "secrets", "compose") {
@@ -179,7 +181,7 @@ func (s *search) readCandidate(name string) *yamltree.Node {
 	if err != nil {
 		text, _ := s.Read(name)
 		values = &yamltree.Node{Kind: yamltree.Map}
-		for _, match := range regex.Cached(`(?m)^(\w[\w.-]*):`).FindAllStringSubmatch(text, -1) {
+		for _, match := range topLevelKeyRegex().FindAllStringSubmatch(text, -1) {
 			values.Entries = append(values.Entries, yamltree.Entry{Key: match[1]})
 		}
 	}

@@ -14,8 +14,8 @@ import (
 // This file infers the values of placeholders from the files that exist. If a release has the values file
 // values-{{name}}.yaml, then each such file is a deployment.
 
-// placeholderPattern matches a parameter of an ApplicationSet or a variable of a script.
-const placeholderPattern = `\{\{[^{}]*\}\}|\$\{\w+\}`
+// placeholderRegex matches a parameter of an ApplicationSet or a variable of a script.
+var placeholderRegex = regex.Lazy(`\{\{[^{}]*\}\}|\$\{\w+\}`)
 
 // maxMatches limits the releases of a search that are inferred, because several placeholders multiply them.
 const maxMatches = 1000
@@ -28,7 +28,7 @@ type binding struct {
 
 func (b binding) expander() *configfile.Expander {
 	return &configfile.Expander{
-		Pattern: placeholderPattern,
+		Pattern: placeholderRegex,
 		Budget:  configfile.MaxBytes,
 		Lookup: func(match []string) (configfile.Property, bool) {
 			value, found := b.values[strings.ReplaceAll(match[0], " ", "")]
@@ -42,13 +42,12 @@ func (b binding) isForProduction() bool { return slices.ContainsFunc(b.names, st
 // findBindings returns a binding for each values file that a path with placeholders can name. resolve returns the
 // file that a path without placeholders names.
 func (s *search) findBindings(written string, resolve func(written string) string) (all []binding) {
-	placeholder := regex.Cached(placeholderPattern)
 	tail := written
 	if strings.HasPrefix(tail, "$") && !strings.HasPrefix(tail, "${") { // Argo CD's reference to another source.
 		_, tail, _ = strings.Cut(tail, "/")
 	}
-	keys := placeholder.FindAllString(tail, -1)
-	literals := placeholder.Split(strings.TrimLeft(path.Clean(tail), "./"), -1)
+	keys := placeholderRegex().FindAllString(tail, -1)
+	literals := placeholderRegex().Split(strings.TrimLeft(path.Clean(tail), "./"), -1)
 	if len(keys) == 0 || len(keys) != len(literals)-1 || !isYAML(tail) {
 		return nil
 	}

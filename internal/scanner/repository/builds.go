@@ -20,12 +20,14 @@ import (
 // maxBuildFiles limits the work. In a repository with more, every program counts as built.
 const maxBuildFiles = 500
 
+var buildFileRegex = regex.Lazy(
+	`(?i)(^|/)(\.github/|\.circleci/|ci/.*\.ya?ml$|[^/]*(goreleaser|skaffold|taskfile|magefile|earthfile|procfile|jenkinsfile|` +
+		`gitlab-ci|cloudbuild|compose|\.ko\.|\.bazel|\.nix|serverless)[^/]*$)`,
+)
+
 func isBuildFile(name string) bool {
 	return inventory.IsDockerfile(name) || inventory.IsScript(name) || inventory.IsTiltfile(name) ||
-		regex.Cached(
-			`(?i)(^|/)(\.github/|\.circleci/|ci/.*\.ya?ml$|[^/]*(goreleaser|skaffold|taskfile|magefile|earthfile|procfile|jenkinsfile|`+
-				`gitlab-ci|cloudbuild|compose|\.ko\.|\.bazel|\.nix|serverless)[^/]*$)`,
-		).MatchString(name)
+		buildFileRegex().MatchString(name)
 }
 
 // markTools sets the Use of the source files whose program is not built.
@@ -84,6 +86,8 @@ func (r *Repository) useOf(folder string, isGoCommand bool, dockerfiles []string
 	return r.useInBuildFiles(folder, isGoCommand, mention)
 }
 
+var buildAllCommandsRegex = regex.Lazy(`go (build|install).*/\.\.\.|cmd/[$*%{]|(wildcard|ls|find) \S*cmd`)
+
 // useInBuildFiles returns what the build files do with the program in a folder, given the pattern of its name.
 func (r *Repository) useInBuildFiles(folder string, isGoCommand bool, mention *regexp.Regexp) inventory.Use {
 	builds, ok := r.readBuildFiles()
@@ -96,7 +100,7 @@ func (r *Repository) useInBuildFiles(folder string, isGoCommand bool, mention *r
 			isOwn := strings.HasPrefix(f.Path, folder+"/") && (isGoBuild || !isGoCommand)
 			switch {
 			case isGoCommand &&
-				regex.Cached(`go (build|install).*/\.\.\.|cmd/[$*%{]|(wildcard|ls|find) \S*cmd`).MatchString(line):
+				buildAllCommandsRegex().MatchString(line):
 				return inventory.Built
 			case !isOwn && !mention.MatchString(line):
 				buildsOthers = buildsOthers || isGoBuild
@@ -127,13 +131,15 @@ func (r *Repository) readBuildFiles() (files []inventory.File, ok bool) {
 	return r.code.builds, r.code.buildError == nil && len(r.code.builds) <= maxBuildFiles
 }
 
+var brokerPropertyRegex = regex.Lazy(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`)
+
 // markImageFiles marks the brokers' properties files that are built into an image. A Dockerfile at the top of the
 // repository counts only for the files that it copies.
 func (r *Repository) markImageFiles(files []inventory.File) {
 	for i := range files {
 		f := &files[i]
 		if path.Ext(f.Path) != ".properties" ||
-			!regex.Cached(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`).MatchString(f.Text) {
+			!brokerPropertyRegex().MatchString(f.Text) {
 			continue
 		}
 		builds, _ := r.readBuildFiles() // A file that is not marked stays a cluster.
@@ -152,11 +158,11 @@ func (r *Repository) isTop(folder string) bool {
 	return !slices.ContainsFunc(r.names, func(name string) bool { return !strings.HasPrefix(name, folder+"/") })
 }
 
+var firstCopySourceRegex = regex.Lazy(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`)
+
 // isCopiedBy reports whether a Dockerfile copies a file by its name. The build context may be any folder above it.
 func isCopiedBy(dockerfile inventory.File, file string) bool {
-	for _, parts := range regex.Cached(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`).FindAllStringSubmatch(
-		dockerfile.Text, -1,
-	) {
+	for _, parts := range firstCopySourceRegex().FindAllStringSubmatch(dockerfile.Text, -1) {
 		for context := dockerfile.Path; context != path.Dir(context); {
 			context = path.Dir(context)
 			if path.Join(context, parts[1]) == path.Clean(file) {

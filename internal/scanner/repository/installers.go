@@ -18,6 +18,8 @@ type installerIndex struct {
 	patterns []string // the keys that have a wildcard
 }
 
+var pathKeyRegex = regex.Lazy(`(?m)^[ -]*path: *["']?([\w.*/-]+)`)
+
 // markInstallers sets the Installers of the files. It sets none unless all build files were read.
 func (r *Repository) markInstallers(files []inventory.File) {
 	builds, ok := r.readBuildFiles()
@@ -32,7 +34,7 @@ func (r *Repository) markInstallers(files []inventory.File) {
 	for _, f := range r.files {
 		if render.IsGitOpsManifest(f.Text) {
 			isGitOps[f.Path] = true
-			all.add(f.Path, findPaths(f.Text, `(?m)^[ -]*path: *["']?([\w.*/-]+)`))
+			all.add(f.Path, findPaths(f.Text, pathKeyRegex))
 		}
 	}
 	deployers := map[string]string{} // a GitOps file by the folder above each kustomization that it deploys
@@ -51,23 +53,31 @@ func (r *Repository) markInstallers(files []inventory.File) {
 	}
 }
 
+var (
+	copySourcesRegex    = regex.Lazy(`(?im)^\s*(?:COPY|ADD)[ \t]+(.*)[ \t]\S`)
+	pathWordRegex       = regex.Lazy(`([\w*-]*[./][\w.*/-]*[\w*])`)
+	folderArgumentRegex = regex.Lazy(`\s(?:-[fk]|build|cd) +["']?([\w*-]+)`)
+)
+
 // pathsInBuildFile returns what a Dockerfile copies, or the words of another file that look like paths.
 func pathsInBuildFile(f inventory.File) (paths []string) {
 	if !inventory.IsDockerfile(f.Path) {
-		return append(findPaths(f.Text, `([\w*-]*[./][\w.*/-]*[\w*])`),
-			findPaths(f.Text, `\s(?:-[fk]|build|cd) +["']?([\w*-]+)`)...)
+		return append(findPaths(f.Text, pathWordRegex),
+			findPaths(f.Text, folderArgumentRegex)...)
 	}
-	for _, sources := range regex.Cached(`(?im)^\s*(?:COPY|ADD)[ \t]+(.*)[ \t]\S`).FindAllStringSubmatch(f.Text, -1) {
+	for _, sources := range copySourcesRegex().FindAllStringSubmatch(f.Text, -1) {
 		paths = append(paths, strings.Fields(sources[1])...)
 	}
 	return paths
 }
 
+var variableRegex = regex.Lazy(`\{\{.*?\}\}|\$\{[^}\n]*\}|\$\(\w+\)|\$\w+`)
+
 // findPaths returns the matches of a pattern's group. A variable is a wildcard, except at the start of a path, where
 // it stands for a folder above the file.
-func findPaths(text, pattern string) (paths []string) {
-	text = regex.Cached(`\{\{.*?\}\}|\$\{[^}\n]*\}|\$\(\w+\)|\$\w+`).ReplaceAllString(text, "*")
-	for _, match := range regex.Cached(pattern).FindAllStringSubmatch(text, -1) {
+func findPaths(text string, pattern regex.Pattern) (paths []string) {
+	text = variableRegex().ReplaceAllString(text, "*")
+	for _, match := range pattern().FindAllStringSubmatch(text, -1) {
 		if name := strings.TrimPrefix(match[1], "*/"); strings.Trim(name, "*./") != "" {
 			paths = append(paths, name)
 		}

@@ -35,13 +35,11 @@ const (
 	always
 )
 
+var accessoryRegex = regex.Lazy(`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`)
+
 // isAccessory reports whether a name is that of something which is installed beside Kafka, and defines no cluster.
 func isAccessory(name string) bool {
-	return regex.Cached(
-		`(?i)operator|crds?\b|exporter|secret|sops|decrypt|vault|-ui\b|/releases/|/install\b`,
-	).MatchString(
-		name,
-	)
+	return accessoryRegex().MatchString(name)
 }
 
 // omitMissing describes a reference that is not among the files. It is not quoted, because it may contain a token.
@@ -120,9 +118,11 @@ func (s *resolution) mentionsKafka(name string) bool {
 	return clue.ConcernsKafka(text)
 }
 
+var helmChartsSectionRegex = regex.Lazy(`(?m)^helmCharts:.*(\n([ #-].*)?$)*`)
+
 // withoutHelmCharts removes that field from the text of a kustomization.
 func withoutHelmCharts(text string) string {
-	return regex.Cached(`(?m)^helmCharts:.*(\n([ #-].*)?$)*`).ReplaceAllString(text, "")
+	return helmChartsSectionRegex().ReplaceAllString(text, "")
 }
 
 // mayPatchDurability reports whether patches for unknown manifests may change a setting, a count or a volume.
@@ -203,11 +203,20 @@ func setsAcks(f render.File) bool {
 	})
 }
 
+var (
+	kindLineRegex     = regex.Lazy(`(?m)^kind:(.*)`)
+	kafkaWordRegex    = regex.Lazy(`(?i)kafka|broker|zookeeper`)
+	harmlessKindRegex = regex.Lazy(
+		`^(Ingress|\w*Route|Service|ServiceAccount|\w*Role(Binding)?|\w+Policy|\w+Monitor|PrometheusRule|Certificate|Issuer|KafkaUser|` +
+			`\w*Secret|PodDisruptionBudget|HorizontalPodAutoscaler|VirtualService|Namespace|PersistentVolume(Claim)?)$`,
+	)
+)
+
 // hasNoKafkaSettings reports whether a template plainly has only resources that cannot change durability. An
 // application's Deployment can do so only if its chart sets acks.
 func hasNoKafkaSettings(template render.File, hasAcks bool) bool {
-	kinds := regex.Cached(`(?m)^kind:(.*)`).FindAllStringSubmatch(template.Text, -1)
-	isApplication := !hasAcks && !regex.Cached(`(?i)kafka|broker|zookeeper`).MatchString(path.Base(template.Path)) &&
+	kinds := kindLineRegex().FindAllStringSubmatch(template.Text, -1)
+	isApplication := !hasAcks && !kafkaWordRegex().MatchString(path.Base(template.Path)) &&
 		!inventory.IsNamedAfterBrokers(path.Base(strings.Split(template.Path, "/templates/")[0])) &&
 		!strings.Contains(strings.ToLower(template.Text), "advertised")
 	isOnlyChecks := len(kinds) == 0 &&
@@ -217,10 +226,7 @@ func hasNoKafkaSettings(template render.File, hasAcks bool) bool {
 		!slices.ContainsFunc(kinds, func(kind []string) bool {
 			name := strings.Trim(kind[1], " \r\"'")
 			return (!isApplication || (name != "Deployment" && name != "DaemonSet")) &&
-				!regex.Cached(
-					`^(Ingress|\w*Route|Service|ServiceAccount|\w*Role(Binding)?|\w+Policy|\w+Monitor|PrometheusRule|Certificate|Issuer|KafkaUser|`+
-						`\w*Secret|PodDisruptionBudget|HorizontalPodAutoscaler|VirtualService|Namespace|PersistentVolume(Claim)?)$`,
-				).MatchString(name)
+				!harmlessKindRegex().MatchString(name)
 		})
 }
 

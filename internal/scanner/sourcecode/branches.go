@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -146,11 +147,13 @@ func (e *evaluator) comparisons() (groups [][]comparison) {
 	return groups
 }
 
+var durabilitySettingRegex = regex.Lazy(`(?i)acks|auto.?commit$|offset.store`)
+
 // addCases adds to a setting that differs between branches the cases of the first variable that changes it.
 func (s *search) addCases(setting *inventory.CodeSetting, at site, scope kafkaconfig.SettingScope, e *evaluator) {
 	const maxCases = 32
 	if (len(setting.Values) <= 1 && !setting.MayBeUnset && !setting.IsUnknown) ||
-		!matches(`(?i)acks|auto.?commit$|offset.store`, setting.Name) {
+		!durabilitySettingRegex().MatchString(setting.Name) {
 		return
 	}
 	count := 0

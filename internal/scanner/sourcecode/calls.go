@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -39,20 +40,25 @@ const (
 // Regular expressions for the name of a function that cannot be followed. One that is called for its effect, and
 // that none of them matches, may change any setting that it gets.
 const (
-	// harmlessCalls read or register a configuration, or create a client from it.
-	harmlessCalls = reporting + `|` + checkingCalls + `|` + creatingCalls +
-		`|(?i:foreach$)|(^|\.)(super|this|__init__|AddSingleton)$|` +
-		`(^|\.)[a-z]\w*\.(set|with)[A-Z]\w*$`
 	// checkingCalls start with a whole word, unlike enable_checkpoints and requiredAcks.
 	checkingCalls = `(^|\.)_?(?i:validate|validator|is_?valid|verify|check|assert|require)([A-Z_.]|$)`
 	// creatingCalls are constructors and factories, unlike tune_producer.
 	creatingCalls = `(^|\.)(_?(?i:(new|create|make|build)\w*(producer|consumer|streams))|` +
 		`((AIO)?Kafka|Avro|Serializing|Deserializing)?(Producer|Consumer|Streams))$`
-	// fillingCalls change their argument even if their result is used.
-	fillingCalls = `(?i)^(bind|load|unmarshal|decode|process|parse|read|configure|apply|merge|populate|override)`
 	// securityNames and connectionNames supply only what a client needs to connect, so the other defaults still apply.
-	securityNames   = `(?i:tls|sasl|security|credential|auth([^o]|$))|(^|_)(ssl|SSL)|Ssl|[a-z]SSL`
-	connectionNames = securityNames + `|(?i:connection)`
+	securityNames = `(?i:tls|sasl|security|credential|auth([^o]|$))|(^|_)(ssl|SSL)|Ssl|[a-z]SSL`
+)
+
+var (
+	connectionNameRegex = regex.Lazy(securityNames + `|(?i:connection)`)
+	// harmlessCallRegex read or register a configuration, or create a client from it.
+	harmlessCallRegex = regex.Lazy(reporting + `|` + checkingCalls + `|` + creatingCalls +
+		`|(?i:foreach$)|(^|\.)(super|this|__init__|AddSingleton)$|` +
+		`(^|\.)[a-z]\w*\.(set|with)[A-Z]\w*$`)
+	// fillingCallRegex change their argument even if their result is used.
+	fillingCallRegex = regex.Lazy(
+		`(?i)^(bind|load|unmarshal|decode|process|parse|read|configure|apply|merge|populate|override)`,
+	)
 )
 
 func (e *evaluator) call(n *syntax.Node, f *frame) value {
@@ -79,9 +85,11 @@ func (e *evaluator) call(n *syntax.Node, f *frame) value {
 	return v
 }
 
+var getterRegex = regex.Lazy(`^(?:[gG]et|is)([A-Z])(\w*)$`)
+
 // cutGetter returns the field that a call such as getAcks() reads.
 func cutGetter(n *syntax.Node) (field string, isGetter bool) {
-	parts := compile(`^(?:[gG]et|is)([A-Z])(\w*)$`).FindStringSubmatch(n.Name())
+	parts := getterRegex().FindStringSubmatch(n.Name())
 	if parts == nil || len(n.Items) > 0 || n.Receiver() == nil {
 		return "", false
 	}
@@ -141,6 +149,15 @@ func (e *evaluator) arguments(call *syntax.Node, parameters string, f *frame) (v
 	return v
 }
 
+var (
+	saramaPackageRegex           = regex.Lazy(`(?i)sarama|^cluster$`)
+	saramaDefaultConfigRegex     = regex.Lazy(`^DefaultSarama\w+Config$`)
+	saramaNameRegex              = regex.Lazy(`(?i)sarama`)
+	springPropertiesBuilderRegex = regex.Lazy(
+		`^build(Producer|Consumer|Streams)Properties$|^getConfigurationProperties$`,
+	)
+)
+
 // libraryCall evaluates the functions of client libraries and frameworks that build a configuration.
 func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool) {
 	name := n.Name()
@@ -154,13 +171,13 @@ func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool
 		return bound(name, n.Left, f), true
 	case isOption && n.Right == nil:
 		return e.arguments(n, name+"...", f), true
-	case name == "NewConfig" && len(n.Items) == 0 && matches(`(?i)sarama|^cluster$`, qualifier),
-		matches(`^DefaultSarama\w+Config$`, name), qualifier == "goka" && name == "DefaultConfig",
+	case name == "NewConfig" && len(n.Items) == 0 && saramaPackageRegex().MatchString(qualifier),
+		saramaDefaultConfigRegex().MatchString(name), qualifier == "goka" && name == "DefaultConfig",
 		n.Path() == "kafkapubsub.MinimalConfig":
 		return value{}, true
-	case name == "NewClient" && matches(`(?i)sarama`, qualifier):
+	case name == "NewClient" && saramaNameRegex().MatchString(qualifier):
 		return e.arguments(n, "- *", f), true
-	case matches(`^build(Producer|Consumer|Streams)Properties$|^getConfigurationProperties$`, name):
+	case springPropertiesBuilderRegex().MatchString(name):
 		return value{usesSettings: true}, true
 	case syntax.HasWord("producerPrefix consumerPrefix", name) && len(n.Items) == 1:
 		return combine(literal(strings.TrimSuffix(name, "Prefix")+".", n), e.evaluate(n.Items[0], f), "+"), true
@@ -168,13 +185,19 @@ func (e *evaluator) libraryCall(n *syntax.Node, f *frame) (v value, isKnown bool
 	return value{}, false
 }
 
+var (
+	lookupCallRegex = regex.Lazy(
+		`(?i)(^|[._])(get|lookup|must|read|require)?_?env(iron(ment)?)?(var(iable)?)?(as|or|with|_|int|bool|string|duration|\.|$)[^.]*$|` +
+			`(^|\.)(get(required)?(property|string|int\d*|integer|long|short|bool|boolean|duration|value|section|stringslice|stringlist|ordefault|orthrow|orelse)?|` +
+			`config|field|property|propertyornull)$|flags?\.(string|int|bool|duration)$`,
+	)
+	lookupKeyRegex = regex.Lazy(`^[A-Za-z][\w.:-]*$`)
+)
+
 // lookup evaluates a call that reads an environment variable or a setting, such as getenv(NAME, DEFAULT).
 func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
-	const names = `(?i)(^|[._])(get|lookup|must|read|require)?_?env(iron(ment)?)?(var(iable)?)?(as|or|with|_|int|bool|string|duration|\.|$)[^.]*$|` +
-		`(^|\.)(get(required)?(property|string|int\d*|integer|long|short|bool|boolean|duration|value|section|stringslice|stringlist|ordefault|orthrow|orelse)?|` +
-		`config|field|property|propertyornull)$|flags?\.(string|int|bool|duration)$`
 	isSetter := n.Receiver() != nil && len(n.Items) == 2 && syntax.HasWord(entrySetters, n.Name())
-	if len(n.Items) == 0 || isSetter || !matches(names, n.Path()) {
+	if len(n.Items) == 0 || isSetter || !lookupCallRegex().MatchString(n.Path()) {
 		return value{}, false
 	}
 	arguments := e.arguments(n, "key default", f).bindings
@@ -186,7 +209,7 @@ func (e *evaluator) lookup(n *syntax.Node, f *frame) (v value, isLookup bool) {
 	if n.Name() == "Field" && key.node == nil {
 		return fallback, true
 	}
-	if !matches(`^[A-Za-z][\w.:-]*$`, key.only()) {
+	if !lookupKeyRegex().MatchString(key.only()) {
 		return value{}, false
 	}
 	v = placeholder(key.only(), n)
@@ -212,17 +235,23 @@ func (e *evaluator) viperDefault(key string, use *syntax.Node) value {
 	})
 }
 
+var (
+	staticReceiverRegex  = regex.Lazy(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`)
+	mapConstructorRegex  = regex.Lazy(`Map\.(of|entry)$|singletonMap$|(^|\.)entry$|KeyValuePair`)
+	listConstructorRegex = regex.Lazy(`list|set|seq|array|append|^of$`)
+)
+
 // standardCall evaluates a call of a function that the project does not define.
 func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	name := normalize(n.Name())
 	receiver := n.Receiver()
 	isStatic := receiver == nil || (receiver.Kind == syntax.Name &&
-		matches(`^([A-Z][a-z]\w*|strconv|strings|time|copy|aws|sarama|kafka|_)$`, receiver.Text))
+		staticReceiverRegex().MatchString(receiver.Text))
 	if change, isSetter := e.setter(n, f); isSetter && (receiver != nil || n.Right != nil) {
 		return e.evaluate(receiver, f).merge(change)
 	}
 	switch field, isGetter := cutGetter(n); {
-	case isStatic && len(n.Items) > 1 && matches(`Map\.(of|entry)$|singletonMap$|(^|\.)entry$|KeyValuePair`, n.Path()):
+	case isStatic && len(n.Items) > 1 && mapConstructorRegex().MatchString(n.Path()):
 		return e.entries(n.Items, f)
 	case isStatic && durationUnit(name) != "" && len(n.Items) == 1:
 		return combine(e.evaluate(n.Items[0], f), literal(durationUnit(name), n), "*")
@@ -234,7 +263,7 @@ func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 		return value{}
 	case isStatic && (syntax.HasWord(collections, name) || name == "of"):
 		return e.mergeAll(n.Items, f).merge(e.blockChanges(n.Right, f)).merge(value{
-			isList: matches(`list|set|seq|array|append|^of$`, name),
+			isList: listConstructorRegex().MatchString(name),
 		})
 	case syntax.HasWord(conversions, name) && isStatic && len(n.Items) > 0:
 		return e.evaluate(n.Items[0], f)
@@ -250,9 +279,11 @@ func (e *evaluator) standardCall(n *syntax.Node, f *frame) value {
 	return e.unknownCall(n, f)
 }
 
+var formatVerbRegex = regex.Lazy(`%[sdv]`)
+
 // format evaluates a call such as Sprintf("%s-v%d", topic, version).
 func (e *evaluator) format(n *syntax.Node, f *frame) value {
-	parts := compile(`%[sdv]`).Split(e.evaluate(n.Items[0], f).only(), -1)
+	parts := formatVerbRegex().Split(e.evaluate(n.Items[0], f).only(), -1)
 	if len(parts) != len(n.Items) {
 		return unknown()
 	}
@@ -285,6 +316,11 @@ func (e *evaluator) unknownCall(n *syntax.Node, f *frame) value {
 	return v
 }
 
+var (
+	optionsSuffixRegex   = regex.Lazy(`(?i)(params|options|kwargs|dict|config|properties)$`)
+	leadingTypeNameRegex = regex.Lazy(`^[A-Z]\w*`)
+)
+
 // suppliesConnection reports whether a call only returns settings for the connection, judging by its name or by the
 // declared type of its receiver.
 func (e *evaluator) suppliesConnection(call *syntax.Node, f *frame) bool {
@@ -297,16 +333,16 @@ func (e *evaluator) suppliesConnection(call *syntax.Node, f *frame) bool {
 	if receiver != nil && e.evaluate(receiver, f).hasKeys() && len(call.Items) > 0 {
 		return false
 	}
-	if matches(connectionNames, call.Name()) {
+	if connectionNameRegex().MatchString(call.Name()) {
 		return true
 	}
 	if receiver.Name() == "" || len(call.Items) > 0 ||
-		!matches(`(?i)(params|options|kwargs|dict|config|properties)$`, call.Name()) {
+		!optionsSuffixRegex().MatchString(call.Name()) {
 		return false
 	}
 	return slices.ContainsFunc(e.rankSources(receiver.Name(), "", e.byPath[call.File.Path]), func(s rankedSource) bool {
 		_, rest, isTyped := strings.Cut(s.text, " "+receiver.Name()+": ")
-		return isTyped && matches(connectionNames, compile(`^[A-Z]\w*`).FindString(rest))
+		return isTyped && connectionNameRegex().MatchString(leadingTypeNameRegex().FindString(rest))
 	})
 }
 
@@ -319,6 +355,8 @@ func (e *evaluator) entries(items []*syntax.Node, f *frame) (v value) {
 	}
 	return v
 }
+
+var setterRegex = regex.Lazy(`^(set|Set|with|With)[A-Z]`)
 
 // setter returns the entries that a method adds to its receiver.
 func (e *evaluator) setter(n *syntax.Node, f *frame) (v value, isSetter bool) {
@@ -336,7 +374,7 @@ func (e *evaluator) setter(n *syntax.Node, f *frame) (v value, isSetter bool) {
 		return value{bindings: []binding{{}}}, true
 	case syntax.HasWord("partitions replicas subscription", name):
 		return e.arguments(n, name, f), true
-	case matches(`^(set|Set|with|With)[A-Z]`, n.Name()) && len(n.Items) > 0:
+	case setterRegex().MatchString(n.Name()) && len(n.Items) > 0:
 		return e.arguments(n, strings.TrimPrefix(strings.TrimPrefix(name, "set"), "with")+"...", f), true
 	}
 	return value{}, false

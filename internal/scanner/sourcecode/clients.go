@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -115,6 +116,8 @@ func (at *site) scopes(group *match, isOpen bool) (scopes []kafkaconfig.SettingS
 	return scopes
 }
 
+var deliveryGuaranteeRegex = regex.Lazy(`_ONCE`)
+
 // addFrameworkSettings handles the settings that can lose records, but that no client of a scenario has.
 func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, config value) {
 	switch async, replicas := e.find(config.bindings, "async"), e.find(config.bindings, replicaKeys); {
@@ -125,7 +128,7 @@ func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, 
 			Text: "this writer has Async: true and no Completion, so the application does not notice failed sends; " +
 				"set Completion, or remove Async",
 		})
-	case at.node.Path() == "KafkaSink.builder" && !matches(`_ONCE`, s.byPath[at.node.File.Path].text):
+	case at.node.Path() == "KafkaSink.builder" && !deliveryGuaranteeRegex().MatchString(s.byPath[at.node.File.Path].text):
 		s.note(inventory.Note{
 			Location: locationOf(at.node),
 			Text: "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's " +
@@ -139,13 +142,14 @@ func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, 
 	}
 }
 
+var statefulOperatorRegex = regex.Lazy(
+	`\.(groupByKey|groupBy|join|leftJoin|outerJoin|repartition|toTable|addStateStore)\s*[({]|Materialized\.`,
+)
+
 // hasInternalTopics reports whether a project has an operation for which Kafka Streams creates a topic.
 func (s *search) hasInternalTopics(project string) bool {
 	return slices.ContainsFunc(s.sourcesWith("streams"), func(f *source) bool {
-		return matches(
-			`\.(groupByKey|groupBy|join|leftJoin|outerJoin|repartition|toTable|addStateStore)\s*[({]|Materialized\.`,
-			f.text,
-		) &&
+		return statefulOperatorRegex().MatchString(f.text) &&
 			s.projectOf(f.path) == project
 	})
 }
@@ -212,6 +216,8 @@ func (s *search) keysOf(l *library, scope kafkaconfig.SettingScope) []settingKey
 	return all
 }
 
+var exactlyOnceRegex = regex.Lazy(`(?i)exactly_once`)
+
 func (s *search) settings(
 	e *evaluator,
 	config value,
@@ -228,7 +234,7 @@ func (s *search) settings(
 		}
 	}
 	m := e.find(config.bindings, "processingguarantee")
-	if scope == producerScope && matches(`(?i)exactly_once`, m.only()) {
+	if scope == producerScope && exactlyOnceRegex().MatchString(m.only()) {
 		m.value = literal("all", m.node) // Kafka Streams then uses transactions.
 		all = append(slices.DeleteFunc(all, func(s inventory.CodeSetting) bool { return s.Name == "acks" }),
 			m.setting("acks"))

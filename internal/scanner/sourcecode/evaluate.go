@@ -1,7 +1,6 @@
 package sourcecode
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -58,6 +57,8 @@ func (e *evaluator) evaluate(n *syntax.Node, f *frame) value {
 	return v
 }
 
+var securityNameRegex = regex.Lazy(securityNames)
+
 func (e *evaluator) compute(n *syntax.Node, f *frame) (v value) {
 	switch n.Kind {
 	case syntax.String:
@@ -78,7 +79,7 @@ func (e *evaluator) compute(n *syntax.Node, f *frame) (v value) {
 		return e.pair(n, f)
 	case syntax.Spread:
 		v = e.evaluate(n.Left, f)
-		if !v.hasKeys() && n.Left.Kind != syntax.Call && matches(securityNames, n.Left.Name()) {
+		if !v.hasKeys() && n.Left.Kind != syntax.Call && securityNameRegex().MatchString(n.Left.Name()) {
 			return v.closed()
 		}
 		return v
@@ -141,10 +142,16 @@ func (e *evaluator) pair(n *syntax.Node, f *frame) value {
 	return bound(n.Text, n.Right, f)
 }
 
+var (
+	constantNameRegex       = regex.Lazy(`^[A-Z][A-Z\d_]+$`)
+	durabilityConstantRegex = regex.Lazy(`ACK|COMMIT|STORE`)
+)
+
 // entry returns a map with one entry.
 func (e *evaluator) entry(key, content *syntax.Node, f *frame) value {
 	v := e.boundTo(e.evaluate(key, f), content, f)
-	if name := key.Name(); v.isUnknown && matches(`^[A-Z][A-Z\d_]+$`, name) && !matches(`ACK|COMMIT|STORE`, name) {
+	if name := key.Name(); v.isUnknown && constantNameRegex().MatchString(name) &&
+		!durabilityConstantRegex().MatchString(name) {
 		return bound(name, content, f) // The constant of another library has about the name of its setting.
 	}
 	return v
@@ -247,11 +254,9 @@ func durationUnit(name string) string {
 	}[strings.TrimSuffix(name, "s")]
 }
 
-func isRandomName(name string) bool { return matches(`(?i)uuid|guid|random|randint|nanoid`, name) }
+var randomNameRegex = regex.Lazy(`(?i)uuid|guid|random|randint|nanoid`)
 
-func matches(pattern, s string) bool { return compile(pattern).MatchString(s) }
-
-func compile(pattern string) *regexp.Regexp { return regex.Cached(pattern) }
+func isRandomName(name string) bool { return randomNameRegex().MatchString(name) }
 
 // constant returns the value of a name that a language or a client library defines.
 func constant(n *syntax.Node) (v value, isConstant bool) {
@@ -267,7 +272,7 @@ func constant(n *syntax.Node) (v value, isConstant bool) {
 	case qualifier == "time" && durationUnit(name) != "":
 		return literal(durationUnit(name), n), true
 	case syntax.HasWord(enumTypes, qualifier),
-		n.File.Language == syntax.Go && qualifier != "" && matches(goEnumMembers, name):
+		n.File.Language == syntax.Go && qualifier != "" && goEnumMemberRegex().MatchString(name):
 		return literal(name, n), true
 	case n.File.Language.Platform() == syntax.Java &&
 		(syntax.HasWord(keyClasses, qualifier) || (qualifier == "" && syntax.HasWord(importedKeys, name))):
@@ -302,6 +307,8 @@ func (e *evaluator) member(n *syntax.Node, f *frame) value {
 	return e.memberOf(object, n.Text, n)
 }
 
+var configNameRegex = regex.Lazy(`(?i)conf|cfg|setting`)
+
 // memberOf returns a member of an object. If the object does not show it, the nearest fields with the name do.
 func (e *evaluator) memberOf(object value, name string, n *syntax.Node) value {
 	found := e.find(object.bindings, normalize(name))
@@ -311,7 +318,7 @@ func (e *evaluator) memberOf(object value, name string, n *syntax.Node) value {
 		// Too many objects have such a field.
 	case found.node == nil || found.mayBeUnset:
 		v = v.or(e.field(name, n.Receiver().Name(), n))
-	case !found.isOverridable && !matches(`(?i)conf|cfg|setting`, n.Receiver().Path()):
+	case !found.isOverridable && !configNameRegex().MatchString(n.Receiver().Path()):
 		// Reflection may fill a configuration from a file.
 		return v
 	}
@@ -329,6 +336,8 @@ func settingPath(n *syntax.Node, name string) string {
 	return name
 }
 
+var environmentSectionRegex = regex.Lazy(`(?i)env(iron)?\}$`)
+
 // element returns the value of container[key].
 func (e *evaluator) element(container, key *syntax.Node, f *frame) value {
 	object := e.evaluate(container, f)
@@ -342,7 +351,7 @@ func (e *evaluator) element(container, key *syntax.Node, f *frame) value {
 	if found := e.find(object.bindings, normalize(name)); found.node != nil {
 		return found.value
 	}
-	if section := object.only(); lacksDefault(section) && !matches(`(?i)env(iron)?\}$`, section) {
+	if section := object.only(); lacksDefault(section) && !environmentSectionRegex().MatchString(section) {
 		name = section[len("${"):len(section)-1] + "." + name
 	}
 	return placeholder(name, key)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -18,23 +19,40 @@ import (
 const (
 	reporting = `(?i:(^|[._])(log|logger|logging|slog|zap|logrus|console|fmt|errors|metrics?|stats|span|tracer)([._]|$))|Log(ger)?\b|` +
 		`(?i:print|debug|trace|(^|\.)(log\w*|info\w*|warn\w*|error\w*|exception|inc|observe|labels|WithLabelValues|writeline)$)`
-	// decoding functions only inspect or convert a record.
-	decoding = `(^|\.)(?i:new|str|string|len|int|bytes|dict|list|isinstance|loads?|dumps?|get\w*|read\w*|stringify|time|\w*(parse|decode|unmarshal|` +
-		`seriali[sz]e|convert|extract|valid|format|unpack)\w*)$|(^|\.)(to|from|is|has|plainTo|map)[A-Z_]\w*$`
-	starting = `(?i:(exec|pool|worker)\w*\.(submit|execute))$|(^|\.)(runAsync|supplyAsync|create_task|ensure_future|run_in_executor|launch|` +
-		`setImmediate|setTimeout|startVirtualThread|QueueUserWorkItem|StartNew|Task\.Run)$`
-	queuing = `(?i)(queue|channel|(^|[._])q)(\.writer)?\.(put|put_nowait|offer|add|tryadd|enqueue|push|trywrite|writeasync)$`
-	// durableQueue matches the queues that may be stored outside the process.
-	durableQueue = `(?i)redis|sqs|celery|bull|rabbit|amqp|\brq\b|hazelcast`
-	waiting      = `(?i)(^|\.)(wait\w*|await\w*|whenall|gather|allof|invokeall|as_completed|onidle|pause\w*|drain\w*|flush\w*|promise\.all\w*|` +
-		`\w*PoolExecutor|TaskGroup|runBlocking|coroutineScope|supervisorScope)$`
-	committing = `(^|\.)(commitSync|commitAsync|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
-		`MarkCommitRecords|StoreOffsets?|StoreMessage|store_offsets|commitOffsets?|commitMessage)$|(?i:(consumer|(^|\.)c)\.commit)$`
-	// effects store a record or pass it on, unless the name shows that they only report on the processing.
-	effects  = `(?i)produce|send|publish|emit|save|insert|upsert|update|write|store|persist|process|handle|dispatch|forward|execute`
 	followUp = `(?i)dlq|dlt|dead|err|fail|invalid|skip|status|track|metric|stat(s|istic)|count|offset|health|heartbeat|last|time`
-	polling  = `(?i:consumer|reader|kafka\w*|(^|\.)[cr])\.([pP]oll|getone|getmany|[cC]onsume|ReadMessage|FetchMessage)$|` +
-		`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`
+)
+
+var (
+	pollingRegex = regex.Lazy(
+		`(?i:consumer|reader|kafka\w*|(^|\.)[cr])\.([pP]oll|getone|getmany|[cC]onsume|ReadMessage|FetchMessage)$|` +
+			`\.Poll(Fetches|Records)$|(?i:claim)\.Messages$`,
+	)
+	committingRegex = regex.Lazy(
+		`(^|\.)(commitSync|commitAsync|acknowledge|MarkMessage|MarkOffset|CommitMessages?|CommitRecords|CommitUncommittedOffsets|` +
+			`MarkCommitRecords|StoreOffsets?|StoreMessage|store_offsets|commitOffsets?|commitMessage)$|(?i:(consumer|(^|\.)c)\.commit)$`,
+	)
+	waitingRegex = regex.Lazy(
+		`(?i)(^|\.)(wait\w*|await\w*|whenall|gather|allof|invokeall|as_completed|onidle|pause\w*|drain\w*|flush\w*|promise\.all\w*|` +
+			`\w*PoolExecutor|TaskGroup|runBlocking|coroutineScope|supervisorScope)$`,
+	)
+	queuingRegex = regex.Lazy(
+		`(?i)(queue|channel|(^|[._])q)(\.writer)?\.(put|put_nowait|offer|add|tryadd|enqueue|push|trywrite|writeasync)$`,
+	)
+	// durableQueueRegex matches the queues that may be stored outside the process.
+	durableQueueRegex = regex.Lazy(`(?i)redis|sqs|celery|bull|rabbit|amqp|\brq\b|hazelcast`)
+	// decodingRegex functions only inspect or convert a record.
+	decodingRegex = regex.Lazy(
+		`(^|\.)(?i:new|str|string|len|int|bytes|dict|list|isinstance|loads?|dumps?|get\w*|read\w*|stringify|time|\w*(parse|decode|unmarshal|` +
+			`seriali[sz]e|convert|extract|valid|format|unpack)\w*)$|(^|\.)(to|from|is|has|plainTo|map)[A-Z_]\w*$`,
+	)
+	startingRegex = regex.Lazy(
+		`(?i:(exec|pool|worker)\w*\.(submit|execute))$|(^|\.)(runAsync|supplyAsync|create_task|ensure_future|run_in_executor|launch|` +
+			`setImmediate|setTimeout|startVirtualThread|QueueUserWorkItem|StartNew|Task\.Run)$`,
+	)
+	// effectRegex store a record or pass it on, unless the name shows that they only report on the processing.
+	effectRegex = regex.Lazy(
+		`(?i)produce|send|publish|emit|save|insert|upsert|update|write|store|persist|process|handle|dispatch|forward|execute`,
+	)
 )
 
 // A handler is the code that receives records: the rest of a poll loop, or a listener.
@@ -207,7 +225,7 @@ func pollLoop(poll *syntax.Node) *syntax.Node {
 
 func isPoll(n *syntax.Node) bool {
 	if n.Kind == syntax.Call {
-		return n.Receiver() != nil && matches(polling, n.Path()) &&
+		return n.Receiver() != nil && pollingRegex().MatchString(n.Path()) &&
 			(n.Name() != "Consume" || n.File.Language != syntax.Go)
 	}
 	isIterated := n.Loop != nil && n.Parent != nil && n.Parent.Kind == syntax.Assign && n.Parent.Right == n &&
@@ -286,26 +304,28 @@ func (h *handler) add(kind stepKind, n *syntax.Node) {
 	h.steps = append(h.steps, step{kind, n})
 }
 
+var reportingRegex = regex.Lazy(reporting)
+
 func (h *handler) addCall(n *syntax.Node) {
 	name := n.Path()
 	getsRecord := h.lastUse > n.Left.Position
 	isStatement := isDiscarded(n) || n.Prefix == "await" ||
 		(n.Parent != nil && (n.Parent.Kind == syntax.Block || n.Parent.Left.Name() == "err"))
 	switch {
-	case matches(committing, name) || h.onlyCommits(n):
+	case committingRegex().MatchString(name) || h.onlyCommits(n):
 		if n.Prefix != "defer" && (getsRecord || len(n.Items) == 0) && h.runsInline(n) {
 			h.add(commit, n)
 		}
-	case matches(waiting, name), len(n.Items) == 0 && syntax.HasWord("get join result", n.Name()):
+	case waitingRegex().MatchString(name), len(n.Items) == 0 && syntax.HasWord("get join result", n.Name()):
 		h.add(wait, n)
-	case matches(reporting, name) || isIteration(n):
+	case reportingRegex().MatchString(name) || isIteration(n):
 	case h.usesRecord(n) && h.runsInBackground(n):
 		h.add(backgroundTask, n)
-	case getsRecord && matches(queuing, name) && !matches(durableQueue, name+" "+strings.Join(n.File.Imports, " ")):
+	case getsRecord && queuingRegex().MatchString(name) && !durableQueueRegex().MatchString(name+" "+strings.Join(n.File.Imports, " ")):
 		h.add(queued, n)
 	case getsRecord && batchOf(n) != "":
 		h.add(batched, n)
-	case matches(decoding, name):
+	case decodingRegex().MatchString(name):
 		h.addDecodingTarget(n)
 	case h.usesRecord(n) && isStatement:
 		h.add(processing, n)
@@ -323,9 +343,11 @@ func (h *handler) addDecodingTarget(n *syntax.Node) {
 	}
 }
 
+var capitalizedRegex = regex.Lazy(`^[A-Z]`)
+
 func isConstructor(n *syntax.Node) bool {
 	return (n.Right != nil && n.Right.Kind == syntax.List) ||
-		(n.Receiver() == nil && n.File.Language != syntax.Go && matches(`^[A-Z]`, n.Name()))
+		(n.Receiver() == nil && n.File.Language != syntax.Go && capitalizedRegex().MatchString(n.Name()))
 }
 
 // runsInline reports whether a node is outside all callbacks of the handler.
@@ -344,15 +366,18 @@ func (h *handler) runsInBackground(n *syntax.Node) bool {
 		return true
 	case !isDiscarded(n):
 		return false
-	case language == syntax.JavaScript && !matches(starting, n.Path()):
+	case language == syntax.JavaScript && !startingRegex().MatchString(n.Path()):
 		functions := h.functionsOf(n)
 		return syntax.HasWord("then catch", n.Name()) ||
 			(len(functions) > 0 &&
 				!slices.ContainsFunc(functions, func(f *syntax.Node) bool { return f.Prefix != "async" }))
 	default:
-		return matches(starting, n.Path()) || (language == syntax.CSharp && strings.HasSuffix(n.Name(), "Async"))
+		return startingRegex().MatchString(n.Path()) ||
+			(language == syntax.CSharp && strings.HasSuffix(n.Name(), "Async"))
 	}
 }
+
+var batchNameRegex = regex.Lazy(`(?i)batch|buffer|pending|bulk`)
 
 // batchOf returns the name of the batch to which a call adds, or "".
 func batchOf(call *syntax.Node) string {
@@ -361,7 +386,7 @@ func batchOf(call *syntax.Node) string {
 		name = call.Items[0].Name()
 	}
 	if !syntax.HasWord("append add addall addrange push extend", normalize(call.Name())) ||
-		!matches(`(?i)batch|buffer|pending|bulk`, name) {
+		!batchNameRegex().MatchString(name) {
 		return ""
 	}
 	return name
@@ -400,8 +425,11 @@ func commitBeforeWork(s step, isCertain bool) inventory.EarlyCommit {
 	}
 }
 
+var followUpRegex = regex.Lazy(followUp)
+
 func (s step) hasEffect() bool {
-	return (s.kind == processing || s.kind == derivation) && matches(effects, s.Name()) && !matches(followUp, s.Path())
+	return (s.kind == processing || s.kind == derivation) && effectRegex().MatchString(s.Name()) &&
+		!followUpRegex().MatchString(s.Path())
 }
 
 // commitBeforeEffect returns a commit, here or in a function that gets the record, after which the record is still
@@ -468,9 +496,11 @@ func (h *handler) callee(call *syntax.Node) *handler {
 	return inner
 }
 
+var commitNameRegex = regex.Lazy(`(?i)commit|^_?ack|mark`)
+
 // onlyCommits reports whether a call runs a function of the project that commits and does no work on the record.
 func (h *handler) onlyCommits(call *syntax.Node) bool {
-	if !matches(`(?i)commit|^_?ack|mark`, call.Name()) {
+	if !commitNameRegex().MatchString(call.Name()) {
 		return false
 	}
 	inner := h.callee(call)

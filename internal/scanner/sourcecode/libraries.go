@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -22,12 +23,15 @@ const (
 		"BOOTSTRAP_SERVERS_CONFIG CLIENT_ID_CONFIG LINGER_MS_CONFIG BATCH_SIZE_CONFIG KEY_SERIALIZER_CLASS_CONFIG " +
 		"VALUE_SERIALIZER_CLASS_CONFIG " +
 		"MIN_IN_SYNC_REPLICAS_CONFIG"
-	goEnumMembers = `^(WaitFor(All|Local)|NoResponse|Require(All|One|None)|Compression(None|GZIP|Snappy|LZ4|ZSTD)|Gzip|Snappy|Lz4|Zstd|` +
-		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+)$`
 	// acksKeys are the normalized names of acks in all libraries.
 	acksKeys = "acks requiredacks requireacks requestrequiredacks producerrequiredacks produceracks"
 	// sections are the normalized keys under which any library accepts a nested map of settings.
 	sections = "config conf configs properties defaulttopicconfig topicconfigs configentries"
+)
+
+var goEnumMemberRegex = regex.Lazy(
+	`^(WaitFor(All|Local)|NoResponse|Require(All|One|None)|Compression(None|GZIP|Snappy|LZ4|ZSTD)|Gzip|Snappy|Lz4|Zstd|` +
+		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+)$`,
 )
 
 // A role is what a call does.
@@ -73,7 +77,7 @@ type library struct {
 	name     string // for the defaults of its patterns; "" if it has none
 	client   kafkaconfig.ClientLibrary
 	platform syntax.Language
-	imports  string // a regular expression for an import, as in syntax.File.Imports
+	imports  importPatterns
 	// goPackage is the default name of a Go package. Only calls in that package match.
 	goPackage string
 	patterns  []pattern
@@ -86,11 +90,30 @@ type library struct {
 	setsAcksInSend bool
 }
 
+// importPatterns match the imports of a library.
+type importPatterns struct {
+	parsed regex.Pattern // an element of syntax.File.Imports
+	inText regex.Pattern // an import in the text of a file
+	blank  regex.Pattern // a Go import for its side effects
+}
+
+// importsOf derives the patterns from a regular expression for an element of syntax.File.Imports.
+func importsOf(parsed string) importPatterns {
+	inText := strings.ReplaceAll(parsed, `"`, `["']`)
+	inText = strings.ReplaceAll(inText, `^\w+ `, `(import|from) `)
+	inText = strings.ReplaceAll(inText, "^from", "from")
+	return importPatterns{
+		parsed: regex.Lazy(parsed),
+		inText: regex.Lazy("(?m)" + inText),
+		blank:  regex.Lazy(`\b_ "\S*` + parsed),
+	}
+}
+
 // libraries lists all tables. A framework comes before the library that it wraps.
 var libraries = slices.Concat(jvmLibraries(), goLibraries, pythonLibraries(), nodeLibraries(), []library{{
 	client:   kafkaconfig.Librdkafka,
 	platform: syntax.CSharp,
-	imports:  `Confluent\.Kafka`,
+	imports:  importsOf(`Confluent\.Kafka`),
 	sharedBy: "Confluent.Kafka",
 	patterns: []pattern{
 		{role: producer, names: "ProducerBuilder", parameters: "*"},
@@ -103,30 +126,36 @@ var libraries = slices.Concat(jvmLibraries(), goLibraries, pythonLibraries(), no
 func jvmLibraries() []library {
 	const java, commits = kafkaconfig.Java, "enable.auto.commit=false"
 	return []library{
-		{name: "Spring", client: java, platform: syntax.Java, imports: `springframework\.kafka`, patterns: []pattern{
-			{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
-			{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
-			{
-				role:       producer,
-				names:      "template|kafka.send template|kafka.sendDefault",
-				parameters: "topic",
-				traits:     implicit | fromSettings,
+		{
+			name:     "Spring",
+			client:   java,
+			platform: syntax.Java,
+			imports:  importsOf(`springframework\.kafka`),
+			patterns: []pattern{
+				{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
+				{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
+				{
+					role:       producer,
+					names:      "template|kafka.send template|kafka.sendDefault",
+					parameters: "topic",
+					traits:     implicit | fromSettings,
+				},
+				{role: consumer, names: "KafkaListener", traits: implicit | fromSettings, defaults: commits},
+				{role: topic, names: "TopicBuilder.name", parameters: "topic", traits: builder},
 			},
-			{role: consumer, names: "KafkaListener", traits: implicit | fromSettings, defaults: commits},
-			{role: topic, names: "TopicBuilder.name", parameters: "topic", traits: builder},
-		}},
+		},
 		{
 			name:     "Micronaut",
 			client:   java,
 			platform: syntax.Java,
-			imports:  `micronaut\.configuration\.kafka`,
+			imports:  importsOf(`micronaut\.configuration\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "KafkaClient", traits: fromSettings},
 				{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
 			},
 		},
 		{
-			name: "Kafka Streams", client: java, platform: syntax.Java, imports: `apache\.kafka\.streams`,
+			name: "Kafka Streams", client: java, platform: syntax.Java, imports: importsOf(`apache\.kafka\.streams`),
 			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence " +
 				"application.id=group.id",
 			patterns: []pattern{
@@ -144,7 +173,7 @@ func jvmLibraries() []library {
 				},
 			},
 		},
-		{name: "Flink", client: java, platform: syntax.Java, imports: `flink\..*kafka`, patterns: []pattern{
+		{name: "Flink", client: java, platform: syntax.Java, imports: importsOf(`flink\..*kafka`), patterns: []pattern{
 			{role: producer, names: "KafkaSink.builder", traits: builder},
 			{role: consumer, names: "KafkaSource.builder", traits: builder},
 			{
@@ -159,33 +188,44 @@ func jvmLibraries() []library {
 			},
 		}},
 		{
-			client: java, platform: syntax.Java, imports: `apache\.camel`, keys: "requestRequiredAcks=acks",
+			client: java, platform: syntax.Java, imports: importsOf(`apache\.camel`), keys: "requestRequiredAcks=acks",
 			patterns: []pattern{
 				{role: producer, names: ".to .toD .wireTap", traits: endpoint | fromSettings},
 				{role: consumer, names: "from", traits: endpoint | fromSettings | needsGroup},
 			},
 		},
-		{name: "Alpakka", client: java, platform: syntax.Java, imports: `(akka|pekko)\.kafka`, patterns: []pattern{
-			{role: producer, names: "ProducerSettings", traits: builder | fromSettings},
-			{role: consumer, names: "ConsumerSettings", traits: builder | fromSettings, defaults: commits},
-		}},
+		{
+			name:     "Alpakka",
+			client:   java,
+			platform: syntax.Java,
+			imports:  importsOf(`(akka|pekko)\.kafka`),
+			patterns: []pattern{
+				{role: producer, names: "ProducerSettings", traits: builder | fromSettings},
+				{role: consumer, names: "ConsumerSettings", traits: builder | fromSettings, defaults: commits},
+			},
+		},
 		{
 			name:     "the Scala client",
 			client:   java,
 			platform: syntax.Java,
-			imports:  `(fs2|zio)\.kafka`,
+			imports:  importsOf(`(fs2|zio)\.kafka`),
 			patterns: []pattern{
 				{role: producer, names: "ProducerSettings", traits: builder},
 				{role: consumer, names: "ConsumerSettings", traits: builder, defaults: commits},
 			},
 		},
-		{client: java, platform: syntax.Java, imports: `reactor\.kafka|vertx\.(\w+\.)?kafka`, patterns: []pattern{
-			{role: producer, names: "SenderOptions.create", parameters: "*", traits: builder},
-			{role: consumer, names: "ReceiverOptions.create", parameters: "*", traits: builder},
-			{role: producer, names: "KafkaProducer|KafkaWriteStream.create", parameters: "- *"},
-			{role: consumer, names: "KafkaConsumer|KafkaReadStream.create", parameters: "- *"},
-		}},
-		{client: java, platform: syntax.Java, imports: `apache\.kafka`, patterns: []pattern{
+		{
+			client:   java,
+			platform: syntax.Java,
+			imports:  importsOf(`reactor\.kafka|vertx\.(\w+\.)?kafka`),
+			patterns: []pattern{
+				{role: producer, names: "SenderOptions.create", parameters: "*", traits: builder},
+				{role: consumer, names: "ReceiverOptions.create", parameters: "*", traits: builder},
+				{role: producer, names: "KafkaProducer|KafkaWriteStream.create", parameters: "- *"},
+				{role: consumer, names: "KafkaConsumer|KafkaReadStream.create", parameters: "- *"},
+			},
+		},
+		{client: java, platform: syntax.Java, imports: importsOf(`apache\.kafka`), patterns: []pattern{
 			{role: producer, names: "KafkaProducer", parameters: "*"},
 			{role: consumer, names: "KafkaConsumer", parameters: "*", traits: needsGroup},
 			{role: topic, names: "NewTopic", parameters: "topic partitions replicas", traits: builder},
@@ -198,7 +238,7 @@ var goLibraries = []library{
 	{
 		client:    kafkaconfig.Sarama,
 		platform:  syntax.Go,
-		imports:   `(IBM|Shopify)/sarama[.\w]*"`,
+		imports:   importsOf(`(IBM|Shopify)/sarama[.\w]*"`),
 		goPackage: "sarama",
 		patterns: []pattern{
 			{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
@@ -212,7 +252,7 @@ var goLibraries = []library{
 	{
 		client:    kafkaconfig.Sarama,
 		platform:  syntax.Go,
-		imports:   `watermill-kafka.*/kafka"`,
+		imports:   importsOf(`watermill-kafka.*/kafka"`),
 		goPackage: "kafka",
 		sections:  "overwritesaramaconfig",
 		patterns: []pattern{
@@ -223,7 +263,7 @@ var goLibraries = []library{
 	{
 		client:    kafkaconfig.Sarama,
 		platform:  syntax.Go,
-		imports:   `gocloud\.dev/pubsub/kafkapubsub"`,
+		imports:   importsOf(`gocloud\.dev/pubsub/kafkapubsub"`),
 		goPackage: "kafkapubsub",
 		patterns: []pattern{
 			{role: producer, names: "OpenTopic", parameters: "- * topic"},
@@ -234,7 +274,7 @@ var goLibraries = []library{
 		name:      "kafka.NewWriter",
 		client:    kafkaconfig.KafkaGo,
 		platform:  syntax.Go,
-		imports:   `segmentio/kafka-go"`,
+		imports:   importsOf(`segmentio/kafka-go"`),
 		goPackage: "kafka",
 		patterns: []pattern{
 			{role: producer, names: "Writer", traits: builder},
@@ -248,7 +288,7 @@ var goLibraries = []library{
 	{
 		client:    kafkaconfig.Librdkafka,
 		platform:  syntax.Go,
-		imports:   `confluent-kafka-go.*/kafka"`,
+		imports:   importsOf(`confluent-kafka-go.*/kafka"`),
 		goPackage: "kafka",
 		patterns: []pattern{
 			{role: producer, names: "NewProducer", parameters: "*"},
@@ -258,7 +298,10 @@ var goLibraries = []library{
 		},
 	},
 	{
-		client: kafkaconfig.FranzGo, platform: syntax.Go, imports: `franz-go/pkg/k(go|adm)"`, goPackage: "kgo",
+		client:    kafkaconfig.FranzGo,
+		platform:  syntax.Go,
+		imports:   importsOf(`franz-go/pkg/k(go|adm)"`),
+		goPackage: "kgo",
 		keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms " +
 			"RecordRetries=retries " +
 			"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms " +
@@ -281,7 +324,7 @@ func pythonLibraries() []library {
 			name:     "Faust",
 			client:   kafkaconfig.AIOKafka,
 			platform: syntax.Python,
-			imports:  `^\w+ faust\b`,
+			imports:  importsOf(`^\w+ faust\b`),
 			keys:     "producer_acks=acks",
 			patterns: []pattern{
 				{
@@ -295,7 +338,7 @@ func pythonLibraries() []library {
 		{
 			client:   kafkaconfig.AIOKafka,
 			platform: syntax.Python,
-			imports:  `^from faststream\.kafka\b`,
+			imports:  importsOf(`^from faststream\.kafka\b`),
 			sharedBy: "faststream.kafka",
 			keys:     "auto_commit=enable_auto_commit ack_policy=enable_auto_commit",
 			patterns: faststreamPatterns,
@@ -303,7 +346,7 @@ func pythonLibraries() []library {
 		{
 			client:   kafkaconfig.Librdkafka,
 			platform: syntax.Python,
-			imports:  `^from faststream\.confluent\b`,
+			imports:  importsOf(`^from faststream\.confluent\b`),
 			sharedBy: "faststream.confluent",
 			keys:     "auto_commit=enable.auto.commit ack_policy=enable.auto.commit",
 			patterns: faststreamPatterns,
@@ -311,7 +354,7 @@ func pythonLibraries() []library {
 		{
 			client:   kafkaconfig.AIOKafka,
 			platform: syntax.Python,
-			imports:  `^from faststream\.kafka\.fastapi\b`,
+			imports:  importsOf(`^from faststream\.kafka\.fastapi\b`),
 			patterns: []pattern{
 				// Unlike FastStream's other routers, it creates a broker.
 				{role: producer, names: "KafkaRouter", traits: needsSend},
@@ -320,7 +363,7 @@ func pythonLibraries() []library {
 		{
 			client:   kafkaconfig.Librdkafka,
 			platform: syntax.Python,
-			imports:  `^\w+ confluent_kafka\b`,
+			imports:  importsOf(`^\w+ confluent_kafka\b`),
 			patterns: []pattern{
 				{role: producer, names: "Producer SerializingProducer AvroProducer AIOProducer", parameters: "*"},
 				{role: consumer, names: "Consumer DeserializingConsumer AvroConsumer AIOConsumer", parameters: "*"},
@@ -328,21 +371,31 @@ func pythonLibraries() []library {
 				newTopic,
 			},
 		},
-		{client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^\w+ aiokafka\b`, patterns: []pattern{
-			{role: producer, names: "AIOKafkaProducer"},
-			{role: consumer, names: "AIOKafkaConsumer", parameters: "topic...", traits: needsGroup},
-			newTopic,
-		}},
-		{client: kafkaconfig.KafkaPython, platform: syntax.Python, imports: `^\w+ kafka\b`, patterns: []pattern{
-			{role: producer, names: "KafkaProducer"},
-			{role: consumer, names: "KafkaConsumer", parameters: "topic...", traits: needsGroup},
-			{role: other, names: "KafkaAdminClient"},
-			newTopic,
-		}},
+		{
+			client:   kafkaconfig.AIOKafka,
+			platform: syntax.Python,
+			imports:  importsOf(`^\w+ aiokafka\b`),
+			patterns: []pattern{
+				{role: producer, names: "AIOKafkaProducer"},
+				{role: consumer, names: "AIOKafkaConsumer", parameters: "topic...", traits: needsGroup},
+				newTopic,
+			},
+		},
+		{
+			client:   kafkaconfig.KafkaPython,
+			platform: syntax.Python,
+			imports:  importsOf(`^\w+ kafka\b`),
+			patterns: []pattern{
+				{role: producer, names: "KafkaProducer"},
+				{role: consumer, names: "KafkaConsumer", parameters: "topic...", traits: needsGroup},
+				{role: other, names: "KafkaAdminClient"},
+				newTopic,
+			},
+		},
 		{
 			name:     "pykafka",
 			platform: syntax.Python,
-			imports:  `^\w+ pykafka\b`,
+			imports:  importsOf(`^\w+ pykafka\b`),
 			keys:     "required_acks=acks",
 			patterns: []pattern{
 				{role: producer, names: "get_producer get_sync_producer", defaults: "acks=1"},
@@ -368,7 +421,7 @@ func nodeLibraries() []library {
 		{
 			client:         kafkaconfig.KafkaJS,
 			platform:       js,
-			imports:        `"@nestjs/microservices`,
+			imports:        importsOf(`"@nestjs/microservices`),
 			sections:       "options client producer send consumer run subscribe",
 			setsAcksInSend: true,
 			patterns: []pattern{
@@ -378,7 +431,7 @@ func nodeLibraries() []library {
 		{
 			client:         kafkaconfig.KafkaJS,
 			platform:       js,
-			imports:        `"kafkajs"`,
+			imports:        importsOf(`"kafkajs"`),
 			sharedBy:       "kafkajs",
 			setsAcksInSend: true,
 			patterns: []pattern{
@@ -392,7 +445,7 @@ func nodeLibraries() []library {
 			name:     "Confluent's promise API",
 			client:   kafkaconfig.Librdkafka,
 			platform: js,
-			imports:  `"@confluentinc/kafka-javascript"`,
+			imports:  importsOf(`"@confluentinc/kafka-javascript"`),
 			sharedBy: "@confluentinc/kafka-javascript",
 			sections: "kafkajs",
 			keys:     "idempotent=enable.idempotence autoCommit=enable.auto.commit sessionTimeout=session.timeout.ms",
@@ -401,97 +454,122 @@ func nodeLibraries() []library {
 				{role: consumer, names: ".consumer", parameters: "*", defaults: "enable.auto.offset.store=false"},
 			}, callbackAPI...),
 		},
-		{client: kafkaconfig.Librdkafka, platform: js, imports: `"node-rdkafka"`, patterns: callbackAPI},
+		{client: kafkaconfig.Librdkafka, platform: js, imports: importsOf(`"node-rdkafka"`), patterns: callbackAPI},
 		// These libraries are not modelled, so the Java client is simulated with their acks.
-		{name: "kafka-node", platform: js, imports: `"kafka-node"`, keys: "requireAcks=acks", patterns: []pattern{
-			{role: producer, names: "Producer HighLevelProducer", parameters: "- *", defaults: "acks=1"}, createTopics,
-		}},
-		{name: "no-kafka", platform: js, imports: `"no-kafka"`, keys: "requiredAcks=acks", patterns: []pattern{
-			{role: producer, names: "Producer", parameters: "*", defaults: "acks=1"},
-		}},
+		{
+			name:     "kafka-node",
+			platform: js,
+			imports:  importsOf(`"kafka-node"`),
+			keys:     "requireAcks=acks",
+			patterns: []pattern{
+				{
+					role:       producer,
+					names:      "Producer HighLevelProducer",
+					parameters: "- *",
+					defaults:   "acks=1",
+				},
+				createTopics,
+			},
+		},
+		{
+			name:     "no-kafka",
+			platform: js,
+			imports:  importsOf(`"no-kafka"`),
+			keys:     "requiredAcks=acks",
+			patterns: []pattern{
+				{role: producer, names: "Producer", parameters: "*", defaults: "acks=1"},
+			},
+		},
 	}
 }
 
-// usePatterns returns the calls that name the topics of a client that is created elsewhere.
-func usePatterns(platform syntax.Language) []pattern {
-	const sender, receiver = "produc|kafka|publish|broker|router|transaction|^p$.", "consum|kafka|^c$."
-	return map[syntax.Language][]pattern{
-		syntax.Java: {
-			{role: send, names: "ProducerRecord Record|Schema.setTopic stream.to", parameters: "topic"},
-			{
-				role:       subscribe,
-				names:      receiver + "subscribe Subscriptions?.topics builder.stream builder.table",
-				parameters: "topic",
-			},
+// Qualifiers for the receivers of calls that send and subscribe.
+const (
+	onProducer = "produc|kafka|publish|broker|router|transaction|^p$."
+	onConsumer = "consum|kafka|^c$."
+)
+
+// usePatterns holds the calls that name the topics of a client that is created elsewhere.
+var usePatterns = map[syntax.Language][]pattern{
+	syntax.Java: {
+		{role: send, names: "ProducerRecord Record|Schema.setTopic stream.to", parameters: "topic"},
+		{
+			role:       subscribe,
+			names:      onConsumer + "subscribe Subscriptions?.topics builder.stream builder.table",
+			parameters: "topic",
 		},
-		syntax.Go: {
-			{role: send, names: "sarama.ProducerMessage kafka.TopicPartition kgo.Record"},
-			{role: send, names: ".Produce .ProduceSync .TryProduce"},
-			{role: subscribe, names: receiver + "Subscribe .SubscribeTopics", parameters: "topic"},
-			{role: subscribe, names: ".Consume", parameters: "- topic"},
+	},
+	syntax.Go: {
+		{role: send, names: "sarama.ProducerMessage kafka.TopicPartition kgo.Record"},
+		{role: send, names: ".Produce .ProduceSync .TryProduce"},
+		{role: subscribe, names: onConsumer + "Subscribe .SubscribeTopics", parameters: "topic"},
+		{role: subscribe, names: ".Consume", parameters: "- topic"},
+	},
+	syntax.Python: {
+		{
+			role:       send,
+			names:      onProducer + "send " + onProducer + "send_and_wait .produce " + onProducer + "publisher",
+			parameters: "topic",
 		},
-		syntax.Python: {
-			{
-				role:       send,
-				names:      sender + "send " + sender + "send_and_wait .produce " + sender + "publisher",
-				parameters: "topic",
-			},
-			{role: send, names: sender + "publish", parameters: "- topic"},
-			{role: subscribe, names: receiver + "subscribe", parameters: "topic"},
-		},
-		syntax.JavaScript: {
-			{role: send, names: sender + "send .sendBatch", parameters: "*"},
-			{role: send, names: ".produce kafka|client.emit", parameters: "topic"},
-			{role: subscribe, names: receiver + "subscribe " + receiver + "run", parameters: "*"},
-			{role: subscribe, names: "EventPattern MessagePattern", parameters: "topic"},
-		},
-		syntax.CSharp: {
-			{role: send, names: ".Produce .ProduceAsync", parameters: "topic"},
-			{role: subscribe, names: receiver + "Subscribe", parameters: "topic"},
-		},
-	}[platform]
+		{role: send, names: onProducer + "publish", parameters: "- topic"},
+		{role: subscribe, names: onConsumer + "subscribe", parameters: "topic"},
+	},
+	syntax.JavaScript: {
+		{role: send, names: onProducer + "send .sendBatch", parameters: "*"},
+		{role: send, names: ".produce kafka|client.emit", parameters: "topic"},
+		{role: subscribe, names: onConsumer + "subscribe " + onConsumer + "run", parameters: "*"},
+		{role: subscribe, names: "EventPattern MessagePattern", parameters: "topic"},
+	},
+	syntax.CSharp: {
+		{role: send, names: ".Produce .ProduceAsync", parameters: "topic"},
+		{role: subscribe, names: onConsumer + "Subscribe", parameters: "topic"},
+	},
 }
 
-// unsupportedImports matches the frameworks whose clients are not read.
-const unsupportedImports = `\b(KafkaFlow|MassTransit\.Kafka|Silverback\.\S*Kafka|DotNetCore\.CAP\.Kafka|quixstreams|bytewax\.connectors\.kafka|` +
-	`lovoo/goka|sarama-cluster|optiopay/kafka|platformatic/kafka|"sinek"|"kafka-streams"|beam\.sdk\.io\.kafka|apache_beam\.io\.kafka|` +
-	`pyflink\.\S*kafka|storm\.kafka|streaming\.kafka0\d+|kafka\.javaapi|monix\.kafka|cakesolutions\.kafka|` +
-	`(go-)?micro/\S*broker/kafka|sdk-go/protocol/kafka_\w+|go-queue/kq|(Wolverine|Rebus|MessagingGateway)\.Kafka)`
+// unsupportedImportRegex matches the frameworks whose clients are not read.
+var unsupportedImportRegex = regex.Lazy(
+	`\b(KafkaFlow|MassTransit\.Kafka|Silverback\.\S*Kafka|DotNetCore\.CAP\.Kafka|quixstreams|bytewax\.connectors\.kafka|` +
+		`lovoo/goka|sarama-cluster|optiopay/kafka|platformatic/kafka|"sinek"|"kafka-streams"|beam\.sdk\.io\.kafka|apache_beam\.io\.kafka|` +
+		`pyflink\.\S*kafka|storm\.kafka|streaming\.kafka0\d+|kafka\.javaapi|monix\.kafka|cakesolutions\.kafka|` +
+		`(go-)?micro/\S*broker/kafka|sdk-go/protocol/kafka_\w+|go-queue/kq|(Wolverine|Rebus|MessagingGateway)\.Kafka)`,
+)
 
-// otherLanguageClients returns a regular expression for the use of a Kafka client in a language that is not
-// read, by the extension of its files. It returns "" for other files.
-func otherLanguageClients(extension string) string {
-	const c, jvm = `rd_kafka_new|RdKafka::\w+::create|cppkafka::|KafkaProducer`, `Kafka(Producer|Consumer|Streams)\b|jackdaw`
-	const beam, dotNet = `\bbrod(_\w+)?[.:]|KafkaEx\.|BroadwayKafka|Kaffe\.|Elsa\.|erlkaf`, `(Producer|Consumer)Builder`
-	return map[string]string{
-		".rb":     `Kafka\.new|Rdkafka::Config|Karafka::App|WaterDrop::Producer|Racecar|DeliveryBoy`,
-		".rs":     `\b(rdkafka|rskafka)::|kafka::(producer|consumer)::`,
-		".php":    `RdKafka\\|Junges\\Kafka|longlang\\phpkafka`,
-		".c":      c,
-		".cc":     c,
-		".cpp":    c,
-		".cxx":    c,
-		".hpp":    c,
-		".ex":     beam,
-		".exs":    beam,
-		".erl":    beam,
-		".clj":    jvm,
-		".groovy": jvm,
-		".fs":     dotNet,
-		".vb":     dotNet,
-		".lua":    `resty\.kafka`,
-		".swift":  `KafkaProducer|KafkaConsumer`,
-		".dart":   `package:kafka`,
-		".pl":     `Kafka::Producer`,
-		".pm":     `Kafka::Producer`,
-		".hs":     `Kafka\.(Producer|Consumer)`,
-		".ipynb":  `Kafka(Producer|Consumer)\(|confluent_kafka`,
-	}[extension]
+var (
+	cClientRegex      = regex.Lazy(`rd_kafka_new|RdKafka::\w+::create|cppkafka::|KafkaProducer`)
+	jvmClientRegex    = regex.Lazy(`Kafka(Producer|Consumer|Streams)\b|jackdaw`)
+	beamClientRegex   = regex.Lazy(`\bbrod(_\w+)?[.:]|KafkaEx\.|BroadwayKafka|Kaffe\.|Elsa\.|erlkaf`)
+	dotNetClientRegex = regex.Lazy(`(Producer|Consumer)Builder`)
+)
+
+// otherLanguageClients matches the use of a Kafka client in a language that is not read, by the extension of its files.
+var otherLanguageClients = map[string]regex.Pattern{
+	".rb":     regex.Lazy(`Kafka\.new|Rdkafka::Config|Karafka::App|WaterDrop::Producer|Racecar|DeliveryBoy`),
+	".rs":     regex.Lazy(`\b(rdkafka|rskafka)::|kafka::(producer|consumer)::`),
+	".php":    regex.Lazy(`RdKafka\\|Junges\\Kafka|longlang\\phpkafka`),
+	".c":      cClientRegex,
+	".cc":     cClientRegex,
+	".cpp":    cClientRegex,
+	".cxx":    cClientRegex,
+	".hpp":    cClientRegex,
+	".ex":     beamClientRegex,
+	".exs":    beamClientRegex,
+	".erl":    beamClientRegex,
+	".clj":    jvmClientRegex,
+	".groovy": jvmClientRegex,
+	".fs":     dotNetClientRegex,
+	".vb":     dotNetClientRegex,
+	".lua":    regex.Lazy(`resty\.kafka`),
+	".swift":  regex.Lazy(`KafkaProducer|KafkaConsumer`),
+	".dart":   regex.Lazy(`package:kafka`),
+	".pl":     regex.Lazy(`Kafka::Producer`),
+	".pm":     regex.Lazy(`Kafka::Producer`),
+	".hs":     regex.Lazy(`Kafka\.(Producer|Consumer)`),
+	".ipynb":  regex.Lazy(`Kafka(Producer|Consumer)\(|confluent_kafka`),
 }
 
 // importOf returns the import by which a file uses the library, or "".
 func (l *library) importOf(file *syntax.File) string {
-	i := slices.IndexFunc(file.Imports, compile(l.imports).MatchString)
+	i := slices.IndexFunc(file.Imports, l.imports.parsed().MatchString)
 	if i >= 0 && file.Language.Platform() == l.platform {
 		return file.Imports[i]
 	}
@@ -500,8 +578,7 @@ func (l *library) importOf(file *syntax.File) string {
 
 // isImportedIn is a quick test for an import in the text of a file.
 func (l *library) isImportedIn(text string) bool {
-	return matches("(?m)"+
-		strings.NewReplacer(`"`, `["']`, `^\w+ `, `(import|from) `, "^from", "from").Replace(l.imports), text)
+	return l.imports.inText().MatchString(text)
 }
 
 // packageIn returns the name of a Go library in a file that imports it.

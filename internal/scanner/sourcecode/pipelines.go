@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -15,11 +16,14 @@ import (
 const (
 	committableSources = "committableSource committablePartitionedSource commitWithMetadataSource " +
 		"sourceWithOffsetContext"
-	// plumbing matches the calls that only connect stages, or select and wrap their elements.
-	plumbing = `(^|\.)(map\w*|flatMap\w*|filter\w*|collect|foreach|match|single|via|to|toMat|run|runWith|grouped\w*|batch|throttle|recover\w*|` +
-		`successful|completedFuture|then\w+|value|key|record|trim|strip\w*|with[A-Z]\w*|commit\w*|noSender)$|^(Committer|Sink|Keep)\.`
 	// maxCalls limits how deeply the calls of a handler are followed.
 	maxCalls = 4
+)
+
+// plumbingRegex matches the calls that only connect stages, or select and wrap their elements.
+var plumbingRegex = regex.Lazy(
+	`(^|\.)(map\w*|flatMap\w*|filter\w*|collect|foreach|match|single|via|to|toMat|run|runWith|grouped\w*|batch|throttle|recover\w*|` +
+		`successful|completedFuture|then\w+|value|key|record|trim|strip\w*|with[A-Z]\w*|commit\w*|noSender)$|^(Committer|Sink|Keep)\.`,
 )
 
 // stagesAfter returns the method calls that are chained to an expression, in their order.
@@ -41,6 +45,8 @@ type stream struct {
 	hasUnknownCall bool
 }
 
+var streamCommitterRegex = regex.Lazy(`^(Committer|commit(Scala|Java)dsl)$`)
+
 // addStreamCommit checks the stages that are chained to a committable source.
 func (s *search) addStreamCommit(source *syntax.Node) {
 	stages := stagesAfter(source)
@@ -55,7 +61,7 @@ func (s *search) addStreamCommit(source *syntax.Node) {
 	}
 	nodes := source.File.Nodes[source.Position+1 : end+1]
 	if !slices.ContainsFunc(nodes, func(n *syntax.Node) bool {
-		return matches(`^(Committer|commit(Scala|Java)dsl)$`, n.Name())
+		return streamCommitterRegex().MatchString(n.Name())
 	}) {
 		return // The offsets are committed elsewhere, possibly by the actor.
 	}
@@ -81,18 +87,18 @@ func (st *stream) collect(nodes []*syntax.Node, depth int) {
 	}
 	for _, n := range nodes {
 		switch name := n.Path(); {
-		case n.Kind != syntax.Call || matches(reporting, name):
+		case n.Kind != syntax.Call || reportingRegex().MatchString(name):
 		case isTell(n) || (startsFuture(n) && isDropped(n)):
 			st.handOff = cmp.Or(st.handOff, n)
 		case startsFuture(n):
 			st.hasEffect = true
-		case (len(functionsIn(n.File, n)) == 0 && (matches(plumbing, name) || matches(decoding, name))) ||
+		case (len(functionsIn(n.File, n)) == 0 && (plumbingRegex().MatchString(name) || decodingRegex().MatchString(name))) ||
 			isConstructor(n):
 		case depth < maxCalls && len(st.functionsOf(n)) == 1 && !st.functionsOf(n)[0].IsClass:
 			function := st.functionsOf(n)[0]
 			st.collect(function.File.Nodes[function.Position+1:max(function.Position, function.Right.Position)+1],
 				depth+1)
-		case matches(effects, n.Name()) && !matches(followUp, name):
+		case effectRegex().MatchString(n.Name()) && !followUpRegex().MatchString(name):
 			st.hasEffect = true
 		default:
 			st.hasUnknownCall = true
@@ -100,15 +106,19 @@ func (st *stream) collect(nodes []*syntax.Node, depth int) {
 	}
 }
 
+var followUpActorRegex = regex.Lazy(followUp + `|monitor|reply|sender$|^self$|probe`)
+
 // isTell reports whether a call sends to an actor without waiting, and not only to report on the processing.
 func isTell(n *syntax.Node) bool {
 	return n.File.Language.Platform() == syntax.Java && n.Name() == "tell" && n.Receiver() != nil && len(n.Items) > 0 &&
-		!matches(followUp+`|monitor|reply|sender$|^self$|probe`, n.Receiver().Name())
+		!followUpActorRegex().MatchString(n.Receiver().Name())
 }
 
 func startsFuture(n *syntax.Node) bool {
-	return syntax.HasWord("ask Future", n.Name()) || matches(starting, n.Path())
+	return syntax.HasWord("ask Future", n.Name()) || startingRegex().MatchString(n.Path())
 }
+
+var awaitingOperatorRegex = regex.Lazy(`^(mapAsync|flatMap|via)`)
 
 // isDropped reports whether nothing waits for a future. It is a statement before others, or the result of a
 // synchronous stage after which no stage could wait for it.
@@ -133,23 +143,25 @@ func isDropped(future *syntax.Node) bool {
 		return false
 	}
 	return !slices.ContainsFunc(stagesAfter(stage), func(later *syntax.Node) bool {
-		return matches(`^(mapAsync|flatMap|via)`, later.Name())
+		return awaitingOperatorRegex().MatchString(later.Name())
 	})
 }
+
+var synchronousRouteRegex = regex.Lazy(`(?i)waitForTaskToComplete|InOut\b|ManualCommit`)
 
 // addRouteCommits marks the consumers of Camel whose routes end in a queue in memory. Camel commits a record when
 // its route returns, and such a queue does not wait for a one-way exchange.
 func (s *search) addRouteCommits() {
 	for _, c := range s.clients {
 		if c.traits&endpoint == 0 || c.Scope != consumerScope ||
-			matches(`(?i)waitForTaskToComplete|InOut\b|ManualCommit`, s.byPath[c.node.File.Path].text) {
+			synchronousRouteRegex().MatchString(s.byPath[c.node.File.Path].text) {
 			continue
 		}
 		steps := s.routeFrom(c.node, 0)
 		isCertain := true
 		for i, n := range steps {
 			switch scheme, name := s.targetOf(n); {
-			case syntax.HasWord("seda vm disruptor", scheme) && !matches(followUp, name) && c.EarlyCommit.File == "":
+			case syntax.HasWord("seda vm disruptor", scheme) && !followUpRegex().MatchString(name) && c.EarlyCommit.File == "":
 				c.EarlyCommit = inventory.EarlyCommit{
 					Location: locationOf(n), IsCertain: isCertain && !slices.ContainsFunc(steps[i+1:], isWorkOfRoute),
 					Cause: "commits of records that are only queued in memory",

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -91,12 +92,12 @@ func mayConstruct(f *source, all []library) bool {
 		return l.platform == f.language.Platform() && mayMatch(f, l.patterns) &&
 			(l.sharedBy != "" || l.isImportedIn(f.text))
 	}) || mentionsDecisiveSetting(f.text) || strings.Contains(f.text, "PRE_PROCESSING") ||
-		matches(unsupportedImports, f.text)
+		unsupportedImportRegex().MatchString(f.text)
 }
 
 // mayUse is a quick test for a file that sends or receives records.
 func mayUse(f *source) bool {
-	return mayMatch(f, usePatterns(f.language.Platform())) ||
+	return mayMatch(f, usePatterns[f.language.Platform()]) ||
 		clue.ContainsAny(f.text, "Message(", "Messages(", ".poll(", ".Consume(", "PollFetches", "PollRecords",
 			"eachMessage", "eachBatch", "onsumer:") ||
 		clue.ContainsAny(f.text, strings.Fields(committableSources)...) || mayWrap(f.text)
@@ -107,12 +108,38 @@ func mayMatch(f *source, patterns []pattern) bool {
 		for name := range strings.FieldsSeq(p.names) {
 			if qualifier, last := cutQualifier(name); containsWord(f.text, last) &&
 				(qualifier == "" || qualifier[0] > 'Z' || qualifier[0] < 'A' ||
-					matches(qualifier, f.text)) {
+					qualifiers[qualifier].exact().MatchString(f.text)) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+type qualifierPatterns struct{ exact, anyCase regex.Pattern }
+
+// qualifiers holds the regular expressions of every qualifier in libraries and usePatterns.
+var qualifiers = collectQualifiers()
+
+func collectQualifiers() map[string]qualifierPatterns {
+	all := map[string]qualifierPatterns{}
+	add := func(patterns []pattern) {
+		for _, p := range patterns {
+			for name := range strings.FieldsSeq(p.names) {
+				qualifier, _ := cutQualifier(name)
+				if _, exists := all[qualifier]; !exists {
+					all[qualifier] = qualifierPatterns{regex.Lazy(qualifier), regex.Lazy("(?i)" + qualifier)}
+				}
+			}
+		}
+	}
+	for _, l := range libraries {
+		add(l.patterns)
+	}
+	for _, patterns := range usePatterns { // order: an entry depends only on its key
+		add(patterns)
+	}
+	return all
 }
 
 func cutQualifier(name string) (qualifier, last string) {
@@ -174,7 +201,7 @@ func (s *search) isOwnFunction(n *syntax.Node, p *pattern, l *library) bool {
 		return false
 	}
 	isImported := slices.ContainsFunc(n.File.Imports, func(line string) bool {
-		return matches(l.imports, line) && containsWord(line, n.Name())
+		return l.imports.parsed().MatchString(line) && containsWord(line, n.Name())
 	})
 	return (!isImported && len(s.functionsOf(n)) > 0) || len(functionsIn(n.File, n)) > 0
 }
@@ -187,7 +214,7 @@ func (p *pattern) nodesIn(f *syntax.File, l *library) (found []*syntax.Node) {
 			receiver := o.Receiver().Name()
 			switch {
 			case strings.Contains(name, ".") &&
-				((qualifier == "" && receiver == "") || !matches("(?i)"+qualifier, receiver)):
+				((qualifier == "" && receiver == "") || !qualifiers[qualifier].anyCase().MatchString(receiver)):
 			case !strings.Contains(name, ".") && l != nil && l.goPackage != "" && receiver != l.packageIn(f):
 			case p.traits&marker != 0:
 				found = append(found, enclosingLiteral(o))

@@ -15,17 +15,20 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
 // IsFile reports whether a file is source code, in any language that can have a Kafka client.
 func IsFile(name string) bool {
-	return syntax.LanguageOf(name) != 0 || otherLanguageClients(path.Ext(name)) != ""
+	return syntax.LanguageOf(name) != 0 || otherLanguageClients[path.Ext(name)] != nil
 }
+
+var generatedFileRegex = regex.Lazy(`\.(min\.js|d\.ts|pb\.go)$`)
 
 // IsCandidate reports whether a file is source code, and not the output of a compiler.
 func IsCandidate(name string) bool {
-	return IsFile(name) && !matches(`\.(min\.js|d\.ts|pb\.go)$`, name)
+	return IsFile(name) && !generatedFileRegex().MatchString(name)
 }
 
 // IsRelevant reports whether a candidate may concern Kafka, or supply values to a file that does.

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -24,13 +25,15 @@ func (s *search) noteUnread(at configfile.Location, text string) {
 	s.note(inventory.Note{Location: at, Text: text, AffectsDurability: true, IsUnread: true})
 }
 
+var commentLineRegex = regex.Lazy(`^\s*(#|//|/?\*|;|%|--)`)
+
 func (s *search) noteOtherLanguage(f inventory.File) {
-	pattern := otherLanguageClients(path.Ext(f.Path))
-	if pattern == "" {
+	pattern := otherLanguageClients[path.Ext(f.Path)]
+	if pattern == nil {
 		return
 	}
 	for i, line := range strings.Split(f.Text, "\n") {
-		if matches(pattern, line) && !matches(`^\s*(#|//|/?\*|;|%|--)`, line) {
+		if pattern().MatchString(line) && !commentLineRegex().MatchString(line) {
 			s.noteUnread(configfile.Location{File: f.Path, Line: i + 1},
 				"not read: this code uses a Kafka client, but its language is not supported")
 			return
@@ -38,12 +41,14 @@ func (s *search) noteOtherLanguage(f inventory.File) {
 	}
 }
 
+var clientWordRegex = regex.Lazy(`(?i)produc|consum|writer|reader|topic`)
+
 // noteUnparsed reports the files that could not be parsed. The limits on the work matter only for those that may
 // construct a client. isExhausted reports that a limit was reached while their settings were followed.
 func (s *search) noteUnparsed(constructing, using []*source, all []library, isExhausted bool) {
 	for _, f := range slices.Concat(constructing, using) {
 		if f.err != nil && !errors.Is(f.err, errTooMuchCode) &&
-			matches(`(?i)produc|consum|writer|reader|topic`, f.text) && !isBundle(f) {
+			clientWordRegex().MatchString(f.text) && !isBundle(f) {
 			s.note(inventory.Note{
 				Location:          configfile.Location{File: f.path},
 				Text:              "not read: " + f.err.Error(),
@@ -59,6 +64,8 @@ func (s *search) noteUnparsed(constructing, using []*source, all []library, isEx
 	}
 }
 
+var clientConstructorRegex = regex.Lazy(`Kafka(Producer|Consumer)[<(\[]`)
+
 // mayConfigure reports whether a file may construct a client or change its settings. A listener or a template of a
 // framework gets its settings elsewhere.
 func mayConfigure(f *source, all []library) bool {
@@ -68,16 +75,18 @@ func mayConfigure(f *source, all []library) bool {
 			return p.traits&implicit != 0
 		})
 	}
-	return mayConstruct(f, explicit) || matches(`Kafka(Producer|Consumer)[<(\[]`, f.text) ||
+	return mayConstruct(f, explicit) || clientConstructorRegex().MatchString(f.text) ||
 		(mayWrap(f.text) && foreignImports(&syntax.File{Imports: importLines(f.text)}, all) != "")
 }
+
+var importLineRegex = regex.Lazy(`^(import|from|using|global using|\} from) |require\(|^(\w+ )?"\S+/\S+"$`)
 
 // importLines returns the lines that look like imports, without parsing the file.
 func importLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if mentionsClient(line) || clue.ContainsAny(line, "franz-go", "camel") {
 			line = strings.TrimSpace(line)
-			if matches(`^(import|from|using|global using|\} from) |require\(|^(\w+ )?"\S+/\S+"$`, line) {
+			if importLineRegex().MatchString(line) {
 				lines = append(lines, line)
 			}
 		}
@@ -85,12 +94,14 @@ func importLines(text string) (lines []string) {
 	return lines
 }
 
+var kafkaEndpointRegex = regex.Lazy(`"kafka:|\bkafka\(`)
+
 // importedLibrary returns the first library that a file imports for Kafka, or nil.
 func importedLibrary(f *source, all []library) *library {
 	imports := strings.Join(importLines(f.text), "\n")
 	for i := range all {
 		if l := &all[i]; l.platform == f.language.Platform() && l.isImportedIn(imports) &&
-			(l.patterns[0].traits&endpoint == 0 || matches(`"kafka:|\bkafka\(`, f.text)) {
+			(l.patterns[0].traits&endpoint == 0 || kafkaEndpointRegex().MatchString(f.text)) {
 			return l
 		}
 	}
@@ -109,7 +120,7 @@ func (s *search) noteImportsWithoutClient(all []library) {
 		}
 		switch l, project := importedLibrary(f, all), s.projectOf(f.path); {
 		case l == nil:
-		case l.goPackage != "" && matches(`\b_ "\S*`+l.imports, f.text):
+		case l.goPackage != "" && l.imports.blank().MatchString(f.text):
 			s.noteUnread(configfile.Location{File: f.path},
 				"not read: this code registers the driver "+l.goPackage+", whose clients are opened by a URL")
 		default:
@@ -130,11 +141,13 @@ func (s *search) noteImportsWithoutClient(all []library) {
 	}
 }
 
+var buildFolderRegex = regex.Lazy(`(^|/)(dist|build|out|static|public)/`)
+
 // isBundle reports whether a build tool has generated a file from others.
 func isBundle(f *source) bool {
 	const minifiedLineBytes = 1000
 	return f.language == syntax.JavaScript && clue.ContainsAny(f.text, "webpack", "sourceMappingURL") &&
-		(matches(`(^|/)(dist|build|out|static|public)/`, f.path) ||
+		(buildFolderRegex().MatchString(f.path) ||
 			slices.ContainsFunc(strings.Split(f.text, "\n"), func(line string) bool {
 				return len(line) > minifiedLineBytes
 			}))
@@ -144,7 +157,7 @@ func isBundle(f *source) bool {
 func (s *search) noteUnattributed(files []*syntax.File, all []library) {
 	for _, f := range files {
 		imported := slices.DeleteFunc(slices.Clone(all), func(l library) bool { return l.importOf(f) == "" })
-		if name := compile(unsupportedImports).FindString(strings.Join(f.Imports, "\n")); name != "" {
+		if name := unsupportedImportRegex().FindString(strings.Join(f.Imports, "\n")); name != "" {
 			s.noteUnread(configfile.Location{File: f.Path},
 				"not read: the clients of "+strings.Trim(name, `"`)+" are not supported")
 		} else if n := s.indirectConstructor(f, imported); n != nil {
@@ -180,6 +193,11 @@ func (s *search) indirectConstructor(f *syntax.File, imported []library) *syntax
 	return nil
 }
 
+var (
+	kafkaNameRegex      = regex.Lazy(`(?i)kafka`)
+	typeInspectionRegex = regex.Lazy(`(?i)isinstance|issubclass|cast|mock|patch|typevar|inject`)
+)
+
 // isUsedAsValue reports whether the name of a constructor is an argument, a value or a superclass.
 func (l *library) isUsedAsValue(n *syntax.Node) bool {
 	switch parent, qualifier := n.Parent, n.Receiver().Name(); {
@@ -188,11 +206,11 @@ func (l *library) isUsedAsValue(n *syntax.Node) bool {
 		return false
 	case l.platform == syntax.Java || l.platform == syntax.CSharp:
 		return parent.Kind == syntax.Member && parent.Text == "new"
-	case l.goPackage == "" && !matches(`(?i)kafka`, qualifier) &&
+	case l.goPackage == "" && !kafkaNameRegex().MatchString(qualifier) &&
 		!containsWord(strings.Join(n.File.Imports, " "), n.Text):
 		return false
 	case parent.Kind == syntax.Call:
-		return parent.Left != n && !matches(`(?i)isinstance|issubclass|cast|mock|patch|typevar|inject`, parent.Path())
+		return parent.Left != n && !typeInspectionRegex().MatchString(parent.Path())
 	default:
 		return parent.Kind == syntax.Function || (parent.Kind == syntax.Assign && parent.Right == n)
 	}
@@ -216,6 +234,13 @@ func skippedConstructor(f *syntax.File, all []library) string {
 	return ""
 }
 
+var (
+	injectionFrameworkRegex = regex.Lazy(`spring|smallrye|quarkus|micronaut|microprofile|\.inject\.`)
+	sendCallRegex           = regex.Lazy(
+		`(?i)producer\.(send|send_and_wait|sendmessages?|produce|produceasync)$|\.WriteMessages$`,
+	)
+)
+
 // sendWithoutProducer returns a call that sends with a library of which the repository creates no producer, or nil.
 func (s *search) sendWithoutProducer(f *syntax.File, imported []library) *syntax.Node {
 	isKnown := func(l library) bool {
@@ -225,15 +250,14 @@ func (s *search) sendWithoutProducer(f *syntax.File, imported []library) *syntax
 		})
 	}
 	// These frameworks inject a producer that the settings files configure.
-	isInjected := matches(`spring|smallrye|quarkus|micronaut|microprofile|\.inject\.`, strings.Join(f.Imports, " "))
+	isInjected := injectionFrameworkRegex().MatchString(strings.Join(f.Imports, " "))
 	if len(imported) == 0 || isInjected || slices.ContainsFunc(imported, isKnown) ||
 		(s.code[f.Path] != nil && len(s.code[f.Path].Clients) > len(s.sites[f])) {
 		return nil
 	}
 	for _, n := range f.Nodes {
 		if n.Kind == syntax.Call &&
-			matches(`(?i)producer\.(send|send_and_wait|sendmessages?|produce|produceasync)$|\.WriteMessages$`,
-				n.Path()) && !isInProbe(n) {
+			sendCallRegex().MatchString(n.Path()) && !isInProbe(n) {
 			return n
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -46,7 +47,7 @@ func (s *search) clientsFor(f *syntax.File, scope kafkaconfig.SettingScope) (nea
 func (s *search) addUses(files []*syntax.File) {
 	var variants []*client
 	for _, f := range files {
-		for _, p := range usePatterns(f.Language.Platform()) {
+		for _, p := range usePatterns[f.Language.Platform()] {
 			for _, n := range p.nodesIn(f, nil) {
 				variants = append(variants, s.addUse(site{pattern: &p, node: n})...)
 			}
@@ -59,7 +60,8 @@ func (s *search) addUses(files []*syntax.File) {
 func (s *search) addUse(at site) (variants []*client) {
 	scope := map[role]kafkaconfig.SettingScope{send: producerScope, subscribe: consumerScope}[at.role]
 	clients, isOwn := s.clientsFor(at.node.File, scope)
-	if len(clients) == 0 || matches(committing, at.node.Parent.Path()) { // franz-go also commits with a Record.
+	if len(clients) == 0 ||
+		committingRegex().MatchString(at.node.Parent.Path()) { // franz-go also commits with a Record.
 		return nil
 	}
 	e := newEvaluator(s.index, nil)
@@ -177,6 +179,8 @@ type stray struct {
 	isCertain bool // the key is a library's own, and not one that the project may also use for its settings
 }
 
+var acksValueRegex = regex.Lazy(`^(\$\{|-?[01]$|[A-Za-z]+$)`)
+
 func (s *search) straysIn(f *syntax.File) (all []stray) {
 	for _, n := range f.Nodes {
 		key, content := bindingAt(n)
@@ -184,7 +188,7 @@ func (s *search) straysIn(f *syntax.File) (all []stray) {
 			continue
 		}
 		v := newEvaluator(s.index, nil).evaluate(content, nil)
-		if len(v.texts) > 0 && matches(`^(\$\{|-?[01]$|[A-Za-z]+$)`, v.texts[0].value) {
+		if len(v.texts) > 0 && acksValueRegex().MatchString(v.texts[0].value) {
 			all = append(all, stray{
 				match{value: v, node: content},
 				syntax.HasWord("ACKS_CONFIG request.required.acks Producer.RequiredAcks withAcks", key),
@@ -221,6 +225,8 @@ func bindingAt(n *syntax.Node) (key string, content *syntax.Node) {
 	return "", nil
 }
 
+var producerWordRegex = regex.Lazy(`(?i)produc`)
+
 func (s *search) placeStrays(project string, strays []stray) {
 	all := strays[0].match
 	for _, other := range strays[1:] {
@@ -249,7 +255,7 @@ func (s *search) placeStrays(project string, strays []stray) {
 		switch isOneOfSeveral := stray.node.Branch != nil && len(all.texts) > 1; {
 		case isPlaced || !isWeak:
 		case !isOneOfSeveral &&
-			(stray.isCertain || (!hasProducer && matches(`(?i)produc`, s.byPath[stray.node.File.Path].text))):
+			(stray.isCertain || (!hasProducer && producerWordRegex().MatchString(s.byPath[stray.node.File.Path].text))):
 			code := s.codeOf(stray.node.File.Path)
 			code.Clients = append(code.Clients, inventory.CodeClient{
 				Scope: producerScope, Library: libraryOf(stray.node.File), Location: locationOf(stray.node),

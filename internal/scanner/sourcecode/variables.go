@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 )
 
@@ -107,17 +108,23 @@ func (e *evaluator) definition(n *syntax.Node, f *frame) value {
 	return e.evaluate(n.Right, f)
 }
 
+var (
+	envTagRegex     = regex.Lazy(`\b(?:env|envconfig):"([\w.]+)`)
+	configTagRegex  = regex.Lazy(`\b(?:mapstructure|yaml|koanf|toml|json|long):"(\w[\w.-]*)`)
+	defaultTagRegex = regex.Lazy(`\b(?:default|envDefault|env-default)(?::"|=)([^"]*)"`)
+)
+
 // annotated returns the value that a framework injects because of an annotation or a Go struct tag.
 func (e *evaluator) annotated(n *syntax.Node, f *frame) (v value) {
 	if n.Kind == syntax.String {
-		name := compile(`\b(?:env|envconfig):"([\w.]+)`).FindStringSubmatch(n.Text)
+		name := envTagRegex().FindStringSubmatch(n.Text)
 		if name == nil {
-			name = compile(`\b(?:mapstructure|yaml|koanf|toml|json|long):"(\w[\w.-]*)`).FindStringSubmatch(n.Text)
+			name = configTagRegex().FindStringSubmatch(n.Text)
 		}
 		if name != nil {
 			v = placeholder(name[1], n)
 		}
-		fallback := compile(`\b(?:default|envDefault|env-default)(?::"|=)([^"]*)"`).FindStringSubmatch(n.Text)
+		fallback := defaultTagRegex().FindStringSubmatch(n.Text)
 		if fallback != nil {
 			return v.orElse(literal(fallback[1], n))
 		}
@@ -178,6 +185,8 @@ func (e *evaluator) parameter(n *syntax.Node, f *frame) (v value) {
 	return unknown()
 }
 
+var registeringRegex = regex.Lazy(registering)
+
 // injected returns the objects that a .NET project registers for a parameter of the type
 // ProducerConfig or ConsumerConfig.
 func (e *evaluator) injected(parameter *syntax.Node) (v value) {
@@ -188,7 +197,7 @@ func (e *evaluator) injected(parameter *syntax.Node) (v value) {
 			continue
 		}
 		for _, f := range e.sourcesWith(class) {
-			if matches(registering, f.text) && e.projectOf(f.path) == e.projectOf(parameter.File.Path) {
+			if registeringRegex().MatchString(f.text) && e.projectOf(f.path) == e.projectOf(parameter.File.Path) {
 				v = v.or(e.registered(class, f))
 			}
 		}
@@ -199,16 +208,22 @@ func (e *evaluator) injected(parameter *syntax.Node) (v value) {
 // registering matches the methods that register a service in .NET.
 const registering = `Add(Keyed)?(Singleton|Scoped|Transient)`
 
+// registrationByClass matches a registration that names the class of its service.
+var registrationByClass = map[string]regex.Pattern{
+	"ProducerConfig": regex.Lazy(registering + `(<|\(typeof\()ProducerConfig\b`),
+	"ConsumerConfig": regex.Lazy(registering + `(<|\(typeof\()ConsumerConfig\b`),
+}
+
 // registered returns the objects of a class that a file registers, directly or as the result of a lambda.
 func (e *evaluator) registered(class string, f *source) (v value) {
 	if e.tree(f) == nil {
 		return unknown()
 	}
-	if matches(registering+`(<|\(typeof\()`+class+`\b`, f.text) { // Any expression may then supply the object.
+	if registrationByClass[class]().MatchString(f.text) { // Any expression may then supply the object.
 		v = unknown()
 	}
 	for _, call := range f.tree.Nodes {
-		if call.Kind != syntax.Call || len(call.Items) == 0 || !matches(registering, call.Name()) {
+		if call.Kind != syntax.Call || len(call.Items) == 0 || !registeringRegex().MatchString(call.Name()) {
 			continue
 		}
 		last := call.Items[len(call.Items)-1]
@@ -385,6 +400,8 @@ func (v value) withoutRemovals() value {
 	return v
 }
 
+var modifyingCallRegex = regex.Lazy(`(?i)^(set|with|let$)`)
+
 // escape returns unknown entries if o is passed to a function that cannot be followed, and that is called only
 // for its effect. If o is a map, its own methods count too.
 func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
@@ -398,9 +415,9 @@ func (e *evaluator) escape(o *syntax.Node, isMap bool) value {
 	}
 	isModelled := syntax.HasWord(entrySetters+" "+mapSetters+" "+collections+" "+blockCalls+" "+removers+" clear",
 		normalize(call.Name())) ||
-		(call.Receiver() == o && matches(`(?i)^(set|with|let$)`, call.Name()))
-	if isModelled || isLibraryPackage(o.File, call.Receiver().Name()) || matches(harmlessCalls, call.Path()) ||
-		matches(securityNames, call.Name()) ||
+		(call.Receiver() == o && modifyingCallRegex().MatchString(call.Name()))
+	if isModelled || isLibraryPackage(o.File, call.Receiver().Name()) || harmlessCallRegex().MatchString(call.Path()) ||
+		securityNameRegex().MatchString(call.Name()) ||
 		len(e.functionsOf(call)) > 0 {
 		return value{}
 	}
@@ -478,7 +495,8 @@ func (e *evaluator) changeByCall(call, argument *syntax.Node, f *frame) (v value
 		}
 	}
 	isOption := call.File.Language == syntax.Go && call.Left.Kind == syntax.Name && declaringFunction(call.Left) != nil
-	if isOption || (len(functions) == 0 && matches(fillingCalls, call.Name()) && !matches(securityNames, call.Name())) {
+	if isOption ||
+		(len(functions) == 0 && fillingCallRegex().MatchString(call.Name()) && !securityNameRegex().MatchString(call.Name())) {
 		return value{bindings: []binding{{}}}
 	}
 	return v

@@ -6,13 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/clue"
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
+
+var producerContextRegex = regex.Lazy(`(?i)kafka|produc|["']acks["']|acks_config|required_?acks`)
 
 // weakSettings returns the lines of a source file that plainly set a weak value. In code that is not about
 // producers, a variable called acks is a counter.
 func weakSettings(f inventory.File) []clue.Setting {
 	all := clue.WeakSettings(f.Path, f.Text)
-	if len(all) == 0 || matches(`(?i)kafka|produc|["']acks["']|acks_config|required_?acks`, f.Path+f.Text) {
+	if len(all) == 0 || producerContextRegex().MatchString(f.Path+f.Text) {
 		return all
 	}
 	return nil

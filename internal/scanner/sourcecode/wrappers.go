@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -12,19 +13,23 @@ import (
 // This file finds the clients of packages that are in neither the tables nor the repository, such as the wrapper of an
 // organization. It recognizes them by the names of their constructors.
 
+var wrapperSuffixRegex = regex.Lazy(`^(_?[gG]roup|Runner|Builder|Factory|Client|For)?(\(|\[|<.*>\()`)
+
 // mayWrap is a quick test for a file that creates a client with a wrapper.
 func mayWrap(text string) bool {
 	for _, word := range []string{"producer", "publisher", "consumer", "subscriber"} {
 		word = word[1:] // The first letter may be a capital.
 		for _, rest, found := strings.Cut(text, word); found; _, rest, found = strings.Cut(rest, word) {
-			if matches(`^(_?[gG]roup|Runner|Builder|Factory|Client|For)?(\(|\[|<.*>\()`,
-				rest[:min(len(rest), maxTextBytes)]) {
+			if wrapperSuffixRegex().MatchString(rest[:min(len(rest), maxTextBytes)]) {
 				return true
 			}
 		}
 	}
 	return false
 }
+
+// anyImport stands for the imports of a wrapper, which are not known.
+var anyImport = importsOf("")
 
 // addWrappers adds the clients of wrappers in the files that create no other.
 func (s *search) addWrappers(files []*syntax.File, all []library) {
@@ -37,10 +42,11 @@ func (s *search) addWrappers(files []*syntax.File, all []library) {
 		// A framework for .NET registers its clients with the host, and its name need not mention Kafka.
 		mayRegister := f.Language == syntax.CSharp && !hasClient[s.projectOf(f.Path)]
 		if (imports == "" && !mayRegister) || len(s.sites[f]) > 0 ||
-			matches(unsupportedImports, strings.Join(f.Imports, "\n")) {
+			unsupportedImportRegex().MatchString(strings.Join(f.Imports, "\n")) {
 			continue
 		}
 		l := &library{
+			imports:  anyImport,
 			platform: f.Language.Platform(), keys: "requiredAcks=acks requireAcks=acks autoCommit=enable.auto.commit",
 		}
 		for _, n := range f.Nodes {
@@ -55,23 +61,40 @@ func (s *search) addWrappers(files []*syntax.File, all []library) {
 	}
 }
 
+var (
+	kafkaIdentifierRegex      = regex.Lazy(`\w*Kafka\w*`)
+	localOrTracingImportRegex = regex.Lazy(`"(\.|[@~]/)|^from ?\.|telemetry|tracing`)
+)
+
 // foreignImports returns the imports of a file that mention Kafka, but are not those of a modelled library.
 func foreignImports(f *syntax.File, all []library) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(f.Imports), func(line string) bool {
-		return !strings.Contains(strings.ToLower(compile(`\w*Kafka\w*`).ReplaceAllString(line, "")), "kafka") ||
-			matches(`"(\.|[@~]/)|^from ?\.|telemetry|tracing`, line) ||
-			slices.ContainsFunc(all, func(l library) bool { return l.client != 0 && matches(l.imports, line) })
+		return !strings.Contains(strings.ToLower(kafkaIdentifierRegex().ReplaceAllString(line, "")), "kafka") ||
+			localOrTracingImportRegex().MatchString(line) ||
+			slices.ContainsFunc(
+				all,
+				func(l library) bool { return l.client != 0 && l.imports.parsed().MatchString(line) },
+			)
 	}), " ")
 }
 
+const (
+	wrapperNameStart = `^([A-Z]\w*|(new|create|make|build|get|init)\w*)?(?i:(`
+	wrapperNameEnd   = `)(runner|builder|factory|client|for)?)$`
+)
+
+var (
+	producerWrapperRegex = regex.Lazy(wrapperNameStart + `producer|publisher` + wrapperNameEnd)
+	consumerWrapperRegex = regex.Lazy(wrapperNameStart + `consumer(_?group)?|subscriber` + wrapperNameEnd)
+)
+
 // wrapperRole returns the kind of client that a call creates, judging by its name, or 0.
 func wrapperRole(n *syntax.Node) role {
-	const start, end = `^([A-Z]\w*|(new|create|make|build|get|init)\w*)?(?i:(`, `)(runner|builder|factory|client|for)?)$`
 	switch {
 	case n.Kind != syntax.Call || isZeroValue(n):
-	case matches(start+`producer|publisher`+end, n.Name()):
+	case producerWrapperRegex().MatchString(n.Name()):
 		return producer
-	case matches(start+`consumer(_?group)?|subscriber`+end, n.Name()):
+	case consumerWrapperRegex().MatchString(n.Name()):
 		return consumer
 	}
 	return 0
@@ -149,7 +172,9 @@ func (s *search) completeWrapper(c *client) {
 
 func isRegistration(call *syntax.Node) bool { return strings.HasPrefix(call.Name(), "Add") }
 
-func isCommit(n *syntax.Node) bool { return n.Kind == syntax.Call && matches(committing, n.Path()) }
+func isCommit(n *syntax.Node) bool {
+	return n.Kind == syntax.Call && committingRegex().MatchString(n.Path())
+}
 
 // isWrapperHandler reports whether a function is a callback that commits, in a file that creates a wrapper's consumer.
 func (s *search) isWrapperHandler(function *syntax.Node) bool {

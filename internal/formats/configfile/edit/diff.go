@@ -9,13 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
+var sensitiveKeyRegex = regex.Lazy(
+	`(?i)token|pass\b|pwd|[^a-z]pw\b|auth\b|authorization|[^a-z]pin\b|key["']?\s*[:=]|dsn|jdbc|connection.?string|webhook|[:/][^\s:/@,]+@|PRIVATE KEY|[\w+/]{40}`,
+)
+
 // isSensitive reports whether a line may hold a secret: it names one, or it is the value of a name
 // on the line before.
 func isSensitive(lines []line, i int) bool {
 	namesSecret := func(text string) bool {
-		return diag.ContainsSecretSettingName(text) || regex.Cached(
-			`(?i)token|pass\b|pwd|[^a-z]pw\b|auth\b|authorization|[^a-z]pin\b|key["']?\s*[:=]|dsn|jdbc|connection.?string|webhook|[:/][^\s:/@,]+@|PRIVATE KEY|[\w+/]{40}`,
-		).MatchString(text)
+		return diag.ContainsSecretSettingName(text) || sensitiveKeyRegex().MatchString(text)
 	}
 	text := lines[i].text
 	isContinuation := i > 0 &&

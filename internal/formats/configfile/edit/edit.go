@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
-	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // Files holds the edited copies of some files.
@@ -116,7 +115,8 @@ func settingPattern(name string) string {
 
 // KeyIn returns the key under which a line of text assigns a setting, such as KAFKA_MIN_INSYNC_REPLICAS, or "".
 func KeyIn(text, name string) string {
-	parts := regex.Cached(`(?i)^[^#]*?([\w.-]*(?:` + settingPattern(name) + `))["']?\s*[:=]`).FindStringSubmatch(text)
+	assignment := regexp.MustCompile(`(?i)^[^#]*?([\w.-]*(?:` + settingPattern(name) + `))["']?\s*[:=]`)
+	parts := assignment.FindStringSubmatch(text)
 	if parts == nil {
 		return ""
 	}

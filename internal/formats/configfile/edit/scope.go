@@ -71,10 +71,12 @@ func (s *Scope) Explains(before, after string) bool {
 	return isAligned && !slices.ContainsFunc(offsets, func(offset int) bool { return !s.isAt(placeOf(after, offset)) })
 }
 
+var anchorRegex = regex.Lazy(`[\s\[{,]&[\w-]+\s`)
+
 // HasOtherUses reports whether the edit of a file may reach anything else through an alias or a variable. texts holds
 // the files that may refer to a variable, by their paths.
 func (s *Scope) HasOtherUses(file, before, after string, texts map[string]string) bool {
-	if regex.Cached(`[\s\[{,]&[\w-]+\s`).MatchString(before) &&
+	if anchorRegex().MatchString(before) &&
 		!s.Explains(expandAliases(file, before), expandAliases(file, after)) {
 		return true
 	}
@@ -120,12 +122,19 @@ func (s *Scope) followReferences(names []string, isHCL bool, texts map[string]st
 	return count, true
 }
 
+var (
+	referenceStartRegex       = regex.Lazy(`(?:\$[{(]*|\{\{[ -]*)$`)
+	memberAccessRegex         = regex.Lazy(`(?:\$\{|[\w\])]\.|, *"|\[")$`)
+	nameRestOrAssignmentRegex = regex.Lazy(`^(?:\w|"? *=[^=])`)
+	commentLineRegex          = regex.Lazy(`^\s*(?:#|//)`)
+)
+
 // findReferences returns the offsets of $NAME, ${NAME}, $(NAME) and {{ NAME }}, and in Terraform also of var.NAME
 // and other selections. It leaves out comments.
 func findReferences(text, name string, isHCL bool) (offsets []int) {
-	start := regex.Cached(`(?:\$[{(]*|\{\{[ -]*)$`)
+	start := referenceStartRegex()
 	if isHCL {
-		start = regex.Cached(`(?:\$\{|[\w\])]\.|, *"|\[")$`)
+		start = memberAccessRegex()
 	}
 	for from := 0; ; {
 		i := strings.Index(text[from:], name)
@@ -135,8 +144,8 @@ func findReferences(text, name string, isHCL bool) (offsets []int) {
 		i, from = from+i, from+i+len(name)
 		line := text[lineStart(text, i):i]
 		span := start.FindStringIndex(line)
-		if span != nil && !regex.Cached(`^(?:\w|"? *=[^=])`).MatchString(text[from:]) &&
-			!regex.Cached(`^\s*(?:#|//)`).MatchString(line) {
+		if span != nil && !nameRestOrAssignmentRegex().MatchString(text[from:]) &&
+			!commentLineRegex().MatchString(line) {
 			offsets = append(offsets, i-len(line)+span[0])
 		}
 	}
@@ -157,19 +166,32 @@ type place struct {
 	context []string // the words before it on its line, those of the enclosing blocks, and the kind of its resource
 }
 
+var (
+	topicWordRegex    = regex.Lazy(`(?i)topics?(?:\b|_)`)
+	replicasWordRegex = regex.Lazy(`(?i)replicas(?: |$)`)
+)
+
 func (s *Scope) isAt(p place) bool {
-	isTopic := regex.Cached(`(?i)topics?(?:\b|_)`).MatchString
+	isTopic := topicWordRegex().MatchString
 	return s.keys.MatchString(p.key) ||
-		(s.Includes("replication_factor") && regex.Cached(`(?i)replicas(?: |$)`).MatchString(p.key) &&
+		(s.Includes("replication_factor") && replicasWordRegex().MatchString(p.key) &&
 			!strings.Contains(strings.ToLower(p.key), "sync") &&
 			(isTopic(p.key) || slices.ContainsFunc(p.context, isTopic)))
 }
 
 const wordPattern = `-?\w[\w.-]*`
 
+var (
+	wordRegex            = regex.Lazy(wordPattern)
+	capturedWordRegex    = regex.Lazy(`(` + wordPattern + `)`)
+	openPlaceholderRegex = regex.Lazy(`\$\{([\w.-]+):-?$`)
+	keyOrFlagRegex       = regex.Lazy(`([\w.-]+)["'\]]*(?::|\s*=(?:[^=]|$))|(--[\w-]+)`)
+	nameFieldRegex       = regex.Lazy(`\b(?:(?:name|key|path)["']? *[:=] *["']?|variable ")([\w./-]+)`)
+)
+
 func placeOf(text string, offset int) place {
-	last := func(pattern, text string) string {
-		all := regex.Cached(pattern).FindAllStringSubmatch(text, -1)
+	last := func(pattern regex.Pattern, text string) string {
+		all := pattern().FindAllStringSubmatch(text, -1)
 		if len(all) == 0 {
 			return ""
 		}
@@ -177,20 +199,20 @@ func placeOf(text string, offset int) place {
 	}
 	line := text[lineStart(text, offset):offset]
 	before := text[max(0, offset-maxKeyDistance):offset]
-	placeholder := last(`\$\{([\w.-]+):-?$`, line)
+	placeholder := last(openPlaceholderRegex, line)
 	if placeholder != "" {
 		line = line[:strings.LastIndex(line, "${")]
 	}
-	key := last(`([\w.-]+)["'\]]*(?::|\s*=(?:[^=]|$))|(--[\w-]+)`, line)
+	key := last(keyOrFlagRegex, line)
 	switch key {
 	case "":
-		key = last(`(`+wordPattern+`)`, before)
+		key = last(capturedWordRegex, before)
 	case "value", "default":
-		key = last(`\b(?:(?:name|key|path)["']? *[:=] *["']?|variable ")([\w./-]+)`, before)
+		key = last(nameFieldRegex, before)
 	}
 	return place{
 		strings.TrimSpace(key + " " + placeholder),
-		regex.Cached(wordPattern).FindAllString(line+"\n"+enclosingLines(text, offset), -1),
+		wordRegex().FindAllString(line+"\n"+enclosingLines(text, offset), -1),
 	}
 }
 
@@ -259,7 +281,7 @@ func (s *Scope) findReplacedValues(before, after string) (offsets []int, isAlign
 
 // wordsOf leaves out the words that only introduce a setting.
 func wordsOf(text string) (all []word) {
-	for _, span := range regex.Cached(wordPattern).FindAllStringIndex(text, -1) {
+	for _, span := range wordRegex().FindAllStringIndex(text, -1) {
 		if w := text[span[0]:span[1]]; !slices.Contains([]string{"name", "value", "-override", "export"}, w) {
 			all = append(all, word{TrimHash(w), span[0]})
 		}

@@ -158,9 +158,11 @@ func (l *chartLoader) list(folder string) (files []*loader.BufferedFile, subchar
 	return files, subcharts
 }
 
+var placeholderVersionRegex = regex.Lazy(`(?m)^(version|appVersion):[ "']*(?:[{@%$]|[A-Z_<]).*$`)
+
 // withValidVersions replaces the placeholders that a release pipeline fills in a Chart.yaml.
 func withValidVersions(metadata string) string {
-	metadata = regex.Cached(`(?m)^(version|appVersion):[ "']*(?:[{@%$]|[A-Z_<]).*$`).ReplaceAllString(metadata,
+	metadata = placeholderVersionRegex().ReplaceAllString(metadata,
 		"$1: 0.0.0")
 	if !strings.Contains("\n"+metadata, "\nversion:") {
 		metadata += "\nversion: 0.0.0\n"

@@ -255,12 +255,17 @@ func (h *helmRun) renderHalves(templates []template, err error, output map[strin
 	}
 }
 
+var (
+	errorExpressionRegex = regex.Lazy(`at <([^>]*)>:`)
+	valuesPathRegex      = regex.Lazy(`^\$?(\.Values(?:\.\w+)+)$`)
+)
+
 // explain returns the reason for an error of the engine. From the message, it takes only the path of a value.
 func (h *helmRun) explain(err error) string {
-	expressions := regex.Cached(`at <([^>]*)>:`).FindAllStringSubmatch(err.Error(), -1)
+	expressions := errorExpressionRegex().FindAllStringSubmatch(err.Error(), -1)
 	if len(expressions) > 0 {
 		innermost := expressions[len(expressions)-1][1]
-		if name := regex.Cached(`^\$?(\.Values(?:\.\w+)+)$`).FindStringSubmatch(innermost); name != nil {
+		if name := valuesPathRegex().FindStringSubmatch(innermost); name != nil {
 			return name[1] + " is not set, or has the wrong type"
 		}
 	}
@@ -275,9 +280,11 @@ func (h *helmRun) describeMissingDependencies() string {
 		"); run `helm dependency build`"
 }
 
+var errorLocationRegex = regex.Lazy(`([^\s(:]+):(\d+)`)
+
 // locate returns the line that an error of the engine names, in the given source or, if that is "", in any.
 func (h *helmRun) locate(err error, source string) configfile.Location {
-	for _, parts := range regex.Cached(`([^\s(:]+):(\d+)`).FindAllStringSubmatch(err.Error(), -1) {
+	for _, parts := range errorLocationRegex().FindAllStringSubmatch(err.Error(), -1) {
 		if file := h.sources[parts[1]]; file != "" && (source == "" || file == source) {
 			line, _ := strconv.Atoi(parts[2]) // The pattern matches only digits.
 			return configfile.Location{File: file, Line: line}

@@ -54,6 +54,8 @@ type helmfileRun struct {
 	files    []string
 }
 
+var modifyingFunctionRegex = regex.Lazy(`\b(?:set|unset|setValueAtPath|\w*[mM]erge\w*) `)
+
 func (j *HelmfileJob) run(texts map[string]string) response {
 	h := &helmfileRun{HelmfileJob: j, texts: texts}
 	h.root = gotemplate.New(j.File).Funcs(h.functions()).Option("missingkey=error")
@@ -62,7 +64,7 @@ func (j *HelmfileJob) run(texts map[string]string) response {
 		return failed(configfile.Location{}, "the syntax of the template is invalid")
 	}
 	data := h.data()
-	changesValues := regex.Cached(`\b(?:set|unset|setValueAtPath|\w*[mM]erge\w*) `).MatchString(j.Text)
+	changesValues := modifyingFunctionRegex().MatchString(j.Text)
 	for range maxFailures {
 		out := &stepWriter{run: h}
 		out.Lines = make([]release.TemplateLine, 1)
@@ -116,6 +118,8 @@ func (h *helmfileRun) parse() error {
 	return nil
 }
 
+var envComparisonRegex = regex.Lazy(`\b(?:eq|ne) .*\(env "`)
+
 // addSteps puts a mark before each node of a list, so that the writer can follow the execution.
 func (h *helmfileRun) addSteps(list *parse.ListNode, scope string) {
 	if list == nil {
@@ -138,7 +142,7 @@ func (h *helmfileRun) addSteps(list *parse.ListNode, scope string) {
 		case *parse.IfNode:
 			// A comparison with an empty variable would select the branch for a developer's machine.
 			condition := n.Pipe.String()
-			if regex.Cached(`\b(?:eq|ne) .*\(env "`).MatchString(condition) && !strings.Contains(condition, "default") {
+			if envComparisonRegex().MatchString(condition) && !strings.Contains(condition, "default") {
 				h.steps[len(h.steps)-1].disable()
 			}
 			h.addBranches(&n.BranchNode, scope)
@@ -181,6 +185,8 @@ func unknownPipe() *parse.PipeNode {
 	return pipeOf(&parse.StringNode{NodeType: parse.NodeString, Text: release.UnknownOutput})
 }
 
+var variableAssignmentRegex = regex.Lazy(`\{\{(\$\w+) = `)
+
 // disable makes the result of an action unknown. It removes a block, and makes the variables that it assigns unknown.
 func (s *step) disable() {
 	if action, isAction := (*s.node).(*parse.ActionNode); isAction {
@@ -188,7 +194,7 @@ func (s *step) disable() {
 		return
 	}
 	assignments := &parse.ListNode{NodeType: parse.NodeList}
-	for _, match := range regex.Cached(`\{\{(\$\w+) = `).FindAllStringSubmatch(s.source, -1) {
+	for _, match := range variableAssignmentRegex().FindAllStringSubmatch(s.source, -1) {
 		if !strings.Contains(s.source, match[1]+" := ") && !s.isGone {
 			pipe := unknownPipe()
 			pipe.IsAssign = true
@@ -207,6 +213,8 @@ type stepWriter struct {
 	line int // of the template
 }
 
+var valueStartRegex = regex.Lazy(`: +["']?$`)
+
 // Write receives a mark, a text node or the result of an action.
 func (w *stepWriter) Write(p []byte) (int, error) {
 	text := string(p)
@@ -216,7 +224,7 @@ func (w *stepWriter) Write(p []byte) (int, error) {
 		w.line = h.steps[h.current].line
 		switch {
 		case !h.steps[h.current].isGone:
-		case regex.Cached(`: +["']?$`).MatchString(w.lastLine()) && !strings.Contains(h.steps[h.current].source, "\n"):
+		case valueStartRegex().MatchString(w.lastLine()) && !strings.Contains(h.steps[h.current].source, "\n"):
 			w.writeLine(release.UnknownOutput)
 		default:
 			w.skip()
@@ -235,10 +243,12 @@ func (w *stepWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+var envCallRegex = regex.Lazy(`[{( ]env "`)
+
 // filterResult returns what an action writes. The value of an environment variable without a default is unknown.
 // An unknown block of YAML is skipped.
 func (w *stepWriter) filterResult(text, source string) string {
-	if strings.Trim(text, `"'`) == "" && regex.Cached(`[{( ]env "`).MatchString(source) &&
+	if strings.Trim(text, `"'`) == "" && envCallRegex().MatchString(source) &&
 		!strings.Contains(source, "default") {
 		text = release.UnknownOutput
 	}

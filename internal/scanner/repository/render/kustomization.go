@@ -205,7 +205,9 @@ func (r Reference) Resolve(folder string) string {
 	return path.Join(folder, r.Path)
 }
 
+var remoteResourceRegex = regex.Lazy(`^[^/]*[:@]|^[\w-]+(\.[\w-]+)+/`)
+
 // IsRemote reports whether a reference that is not among the files starts with a scheme, a user or a host.
 func (r Reference) IsRemote() bool {
-	return regex.Cached(`^[^/]*[:@]|^[\w-]+(\.[\w-]+)+/`).MatchString(r.Path)
+	return remoteResourceRegex().MatchString(r.Path)
 }

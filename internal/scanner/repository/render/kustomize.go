@@ -185,9 +185,11 @@ func wrap(folder, overlay string) string {
 	return string(text)
 }
 
+var imageOverrideRegex = regex.Lazy(`(?s)^(?:([^=]*)=)?(.*?)(?::([^:/@]*))?(?:@(.*))?$`)
+
 // parseImageOverride parses Argo CD's form of an image override, [NAME=]IMAGE[:TAG][@DIGEST].
 func parseImageOverride(text string) types.Image {
-	parts := regex.Cached(`(?s)^(?:([^=]*)=)?(.*?)(?::([^:/@]*))?(?:@(.*))?$`).FindStringSubmatch(text)
+	parts := imageOverrideRegex().FindStringSubmatch(text)
 	return types.Image{Name: cmp.Or(parts[1], parts[2]), NewName: parts[2], NewTag: parts[3], Digest: parts[4]}
 }
 
@@ -263,6 +265,8 @@ func (k *kustomizeRun) allowMissingTargets(own *types.Kustomization, folder stri
 	}
 }
 
+var substitutionRegex = regex.Lazy(`\$?\$\{(\w+)(:?[=-])?([^{}]*)\}`)
+
 // newSubstitution returns a function that replaces ${NAME} and ${NAME:=DEFAULT}, as Flux's postBuild does. A
 // variable with neither a value nor a default stays, because a Secret in the cluster may define it.
 func newSubstitution(variablesYAML string) func(string) string {
@@ -271,7 +275,7 @@ func newSubstitution(variablesYAML string) func(string) string {
 	if err != nil {
 		variables = &yaml.Node{}
 	}
-	expander := configfile.Expander{Pattern: `\$?\$\{(\w+)(:?[=-])?([^{}]*)\}`, Budget: maxSubstitutedBytes}
+	expander := configfile.Expander{Pattern: substitutionRegex, Budget: maxSubstitutedBytes}
 	expander.Lookup = func(match []string) (configfile.Property, bool) {
 		p := configfile.Property{Name: match[1], Value: field(variables, match[1]).Value}
 		switch {

@@ -14,10 +14,13 @@ import (
 
 // This file changes the text of templates where Helm's engine has no option. Line numbers stay the same.
 
+var templateTokenRegex = regex.Lazy(
+	"(?s)\"(?:[^\"\\\\]|\\\\.)*\"|`[^`]*`|/\\*.*?\\*/|values\\.|[$.]?\\w+|[()|]|\\s*-?\\}\\}",
+)
+
 // rewriteFunctions replaces the functions that use the clock, random numbers or the order of a map, and makes
 // `required` return a placeholder.
 func rewriteFunctions(text string) string {
-	tokens := regex.Cached("(?s)\"(?:[^\"\\\\]|\\\\.)*\"|`[^`]*`|/\\*.*?\\*/|values\\.|[$.]?\\w+|[()|]|\\s*-?\\}\\}")
 	return replaceActions(text, func(action string) string {
 		if !clue.ContainsAny(action, "now", "rand", "uuid", "gen", "keys", "values ", "shuffle", "crypt", "htpasswd",
 			"ago", "required") {
@@ -26,7 +29,7 @@ func rewriteFunctions(text string) string {
 		// what follows the current command at each depth
 		depth := 0
 		filters := map[int]string{}
-		return tokens.ReplaceAllStringFunc(action, func(token string) string {
+		return templateTokenRegex().ReplaceAllStringFunc(action, func(token string) string {
 			text, filter := replacementFor(token)
 			if token == "|" || token == ")" || strings.HasSuffix(token, "}}") {
 				text = filters[depth] + token
@@ -93,6 +96,8 @@ func replacementFor(token string) (text, filter string) {
 	return token, ""
 }
 
+var blockActionRegex = regex.Lazy(`(?s)\{\{-?\s*(define|block|if|range|with|end)\b.*?\}\}`)
+
 // definitionsIn returns a template that has the definitions of another, but no output.
 func definitionsIn(text []byte) []byte {
 	if !bytes.Contains(text, []byte("define ")) {
@@ -101,7 +106,7 @@ func definitionsIn(text []byte) []byte {
 	var out []byte
 	depth := 0
 	start := -1
-	for _, at := range regex.Cached(`(?s)\{\{-?\s*(define|block|if|range|with|end)\b.*?\}\}`).FindAllSubmatchIndex(text,
+	for _, at := range blockActionRegex().FindAllSubmatchIndex(text,
 		-1) {
 		switch keyword := string(text[at[2]:at[3]]); {
 		case keyword == "define" && depth == 0:
@@ -126,15 +131,16 @@ const (
 	missingValue = "${requiredValue}" // the result of `required` for a value that is not set
 )
 
+var templateNameRegex = regex.Lazy(`\b(define|block|include|template)\s+"([^"\\]+)"`)
+
 // defineStubs returns definitions of the named templates that are included but not defined, so that a chart
 // renders without a library chart such as common.
 func defineStubs(root *chart.Chart) (stubs []byte) {
-	pattern := regex.Cached(`\b(define|block|include|template)\s+"([^"\\]+)"`)
 	var used []string
 	isDefined := map[string]bool{}
 	for charts := []*chart.Chart{root}; len(charts) > 0; charts = append(charts[1:], charts[0].Dependencies()...) {
 		for _, f := range charts[0].Templates {
-			for _, parts := range pattern.FindAllStringSubmatch(string(f.Data), -1) {
+			for _, parts := range templateNameRegex().FindAllStringSubmatch(string(f.Data), -1) {
 				used = append(used, parts[2])
 				isDefined[parts[2]] = isDefined[parts[2]] || parts[1] == "define" || parts[1] == "block"
 			}
@@ -149,6 +155,10 @@ func defineStubs(root *chart.Chart) (stubs []byte) {
 	return stubs
 }
 
+var commonHelperRegex = regex.Lazy(
+	`^common\.(labels\.|affinities\.|images\.\w*pullsecrets$|storage\.class$|validations\.|errors\.|warnings\.)`,
+)
+
 // stubFor returns the body of a missing template, judging by the conventions for names.
 func stubFor(name string) string {
 	switch {
@@ -158,13 +168,13 @@ func stubFor(name string) string {
 		return `{{if and (kindIs "map" .) .Release}}{{.Release.Name}}{{else}}unnamed{{end}}`
 	case strings.HasSuffix(name, "kubeversion"):
 		return "1." + kubernetesMinor + ".0"
-	case regex.Cached(
-		`^common\.(labels\.|affinities\.|images\.\w*pullsecrets$|storage\.class$|validations\.|errors\.|warnings\.)`,
-	).MatchString(name):
+	case commonHelperRegex().MatchString(name):
 		return "" // These templates of Bitnami's library do not affect Kafka.
 	}
 	return stubOutput
 }
+
+var placeholderLineRegex = regex.Lazy(`^\s*(\$\{(?:notVendored|requiredValue)\})`)
 
 // removePlaceholderLines removes the lines in which a placeholder stands for a block of YAML. It returns the first
 // placeholder that may stand for a setting, judging by the keys above it.
@@ -175,7 +185,7 @@ func removePlaceholderLines(text string) (rest, placeholder string) {
 	var out strings.Builder
 	from := 0
 	for _, l := range readLines(0, text) {
-		found := regex.Cached(`^\s*(\$\{(?:notVendored|requiredValue)\})`).FindStringSubmatch(l.text)
+		found := placeholderLineRegex().FindStringSubmatch(l.text)
 		if found == nil {
 			continue
 		}
