@@ -42,14 +42,6 @@ type Quotas struct {
 	ReplacesFailedBrokers bool // the other brokers need no space for the replicas of a failed one
 }
 
-// QuotasOf returns the quotas of the built-in provider that offers the hardware's instance type.
-func QuotasOf(h *scenario.Hardware) Quotas {
-	if provider := ProviderOf(h); provider != "" {
-		return ProviderCatalogue(provider).Quotas(h)
-	}
-	return Quotas{CanRemoveBrokers: true}
-}
-
 // Quotas returns the catalogue's quotas for the hardware. If the catalogue lacks the instance type, the
 // result has only the quotas that apply to all types.
 func (c *Catalogue) Quotas(h *scenario.Hardware) Quotas {

@@ -26,10 +26,9 @@ func TestQuotasAreFoundFromTheHardware(t *testing.T) {
 		},
 		"m5.large-gp2": {Provider: "Kafka on EC2", VolumeSize: 16 * unit.TiB, CanRemoveBrokers: true},
 		"i3en.2xlarge": {Provider: "Kafka on EC2", CanRemoveBrokers: true},
-		"container":    {CanRemoveBrokers: true},
 	} {
 		h, _ := scenario.HardwareByName(name)
-		if got := QuotasOf(h); got != want {
+		if got := ProviderCatalogue(ProviderOf(h)).Quotas(h); got != want {
 			t.Errorf("%s: got %+v, want %+v", name, got, want)
 		}
 	}

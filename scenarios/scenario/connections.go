@@ -106,19 +106,6 @@ func (l *ConnectionLoad) Limit() float64 {
 // Utilization returns the load as a fraction of Limit.
 func (l *ConnectionLoad) Utilization() float64 { return l.BytesPerSecond / l.Limit() }
 
-// AddDelay applies a delay in each direction to a connection of the cluster c.
-func (l *ConnectionLoad) AddDelay(c *Cluster, delay time.Duration) {
-	l.RTT += 2 * delay
-	switch w := c.DelayedWindows(delay); {
-	case l.Producer != nil:
-		l.Window = w.Produce(&l.Producer.Config)
-	case l.Group != nil:
-		l.Window = w.Fetch(&l.Group.Config)
-	default:
-		l.Window = w.Replication()
-	}
-}
-
 // IsSlow reports whether a long round trip or a small buffer makes the connection slower than default
 // buffers are between the zones of a region, which are up to maxRegionalRTT apart.
 func (l *ConnectionLoad) IsSlow() bool {

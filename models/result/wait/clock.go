@@ -19,13 +19,8 @@ const (
 // A Clock keeps the cumulative seconds that one queue has spent in each state. Times must not
 // decrease from one call to the next. The zero value has charged nothing yet.
 type Clock struct {
-	// Resolution is the shortest time between two marks of the history. Within that time, the order
-	// of states is not kept.
-	Resolution time.Duration
-
 	states    []State
 	totals    []float64 // seconds in each of the states, up to chargedTo
-	current   int       // 1 + the index of the state since chargedTo; 0 if there is none
 	chargedTo time.Duration
 
 	markTimes  []time.Duration
@@ -33,27 +28,18 @@ type Clock struct {
 	thinAt     int       // the number of marks at which they are thinned next
 }
 
-// Switch charges the time since the previous call to the current state, and enters state s. The time
-// before a clock's first state is not charged.
-func (c *Clock) Switch(now time.Duration, s State) {
-	if c.current > 0 && c.states[c.current-1] == s {
-		return
-	}
-	c.advance(now)
-	c.current = 1 + c.indexOf(s)
-}
-
-// Charge divides the period from start to end among states, in proportion to shares. It is for the
-// flow model, where a queue alternates between states within one step. It leaves the clock without a
-// current state.
+// Charge divides the period from start to end among states, in proportion to shares. The time since the
+// previous period is not charged.
 func (c *Clock) Charge(start, end time.Duration, shares Parts) {
-	c.advance(start)
-	c.current = 0
+	if start > c.chargedTo {
+		c.mark()
+		c.chargedTo = start
+	}
 	total := shares.Total()
 	if end <= c.chargedTo || total == 0 {
 		return
 	}
-	c.markBefore(end)
+	c.mark()
 	for i := range shares {
 		index := c.indexOf(shares[i].State)
 		c.totals[index] += float64((end-c.chargedTo).Seconds()*shares[i].Seconds) / total
@@ -61,16 +47,7 @@ func (c *Clock) Charge(start, end time.Duration, shares Parts) {
 	c.chargedTo = end
 }
 
-// State returns the current state, or the zero State if there is none.
-func (c *Clock) State() State {
-	if c.current == 0 {
-		return State{}
-	}
-	return c.states[c.current-1]
-}
-
-// AddBetween adds to parts the time that was charged between from and to. The current state is taken
-// to last until to.
+// AddBetween adds to parts the time that was charged between from and to.
 func (c *Clock) AddBetween(parts *Parts, from, to time.Duration) {
 	if to <= from {
 		return
@@ -78,36 +55,15 @@ func (c *Clock) AddBetween(parts *Parts, from, to time.Duration) {
 	first, last := c.positionOf(from), c.positionOf(to)
 	for i, s := range c.states {
 		// Differences below a nanosecond are rounding errors of the cumulative sums.
-		if seconds := last.total(c, i) - first.total(c, i); seconds >= time.Nanosecond.Seconds() {
+		if seconds := last.total(i) - first.total(i); seconds >= time.Nanosecond.Seconds() {
 			parts.Add(s, seconds)
 		}
 	}
 }
 
-// Reset empties the clock and keeps its memory.
-func (c *Clock) Reset() {
-	*c = Clock{
-		Resolution: c.Resolution, states: c.states[:0], totals: c.totals[:0],
-		markTimes: c.markTimes[:0], markTotals: c.markTotals[:0],
-	}
-}
-
-// advance charges the current state up to now. It marks the start of the period, unless the period
-// ends within Resolution of the previous mark.
-func (c *Clock) advance(now time.Duration) {
-	if now <= c.chargedTo {
-		return
-	}
-	c.markBefore(now)
-	if c.current > 0 {
-		c.totals[c.current-1] += (now - c.chargedTo).Seconds()
-	}
-	c.chargedTo = now
-}
-
-// markBefore adds the totals to the history before they are advanced to next.
-func (c *Clock) markBefore(next time.Duration) {
-	if n := len(c.markTimes); n > 0 && (c.markTimes[n-1] == c.chargedTo || next-c.markTimes[n-1] <= c.Resolution) {
+// mark adds the totals to the history before they advance.
+func (c *Clock) mark() {
+	if n := len(c.markTimes); n > 0 && c.markTimes[n-1] == c.chargedTo {
 		return
 	}
 	if len(c.markTimes) >= max(c.thinAt, minMarksToThin) {
@@ -138,16 +94,15 @@ func (c *Clock) totalsOfMark(m int) []float64 {
 	return c.markTotals[m*len(c.states) : (m+1)*len(c.states)]
 }
 
-// A position is a time in a clock's history: a fraction of the way between two sets of totals, plus
-// the seconds in the current state that have not been charged yet.
+// A position is a time in a clock's history: a fraction of the way between two sets of totals.
 type position struct {
-	before, after       []float64
-	fraction, uncharged float64
+	before, after []float64
+	fraction      float64
 }
 
 func (c *Clock) positionOf(t time.Duration) position {
 	if t >= c.chargedTo || len(c.markTimes) == 0 {
-		return position{before: c.totals, after: c.totals, uncharged: max(0, t-c.chargedTo).Seconds()}
+		return position{before: c.totals, after: c.totals}
 	}
 	next := max(1, sort.Search(len(c.markTimes), func(m int) bool { return c.markTimes[m] > t }))
 	p := position{before: c.totalsOfMark(next - 1), after: c.totals}
@@ -162,12 +117,8 @@ func (c *Clock) positionOf(t time.Duration) position {
 }
 
 // total returns the cumulative seconds of the state with index i.
-func (p *position) total(c *Clock, i int) float64 {
-	seconds := p.before[i] + float64(p.fraction*(p.after[i]-p.before[i]))
-	if i == c.current-1 {
-		seconds += p.uncharged
-	}
-	return seconds
+func (p *position) total(i int) float64 {
+	return p.before[i] + float64(p.fraction*(p.after[i]-p.before[i]))
 }
 
 // indexOf returns the index of a state, and adds the state if it is new.

@@ -26,11 +26,7 @@ func TestClockMatchesTheFullHistory(t *testing.T) {
 			p.end = now + 10*time.Second
 			p.state = states[2]
 		}
-		if i%2 == 0 {
-			clock.Switch(now, p.state)
-		} else {
-			clock.Charge(now, p.end, Parts{{p.state, 7}})
-		}
+		clock.Charge(now, p.end, Parts{{p.state, 7}})
 		history = append(history, p)
 		now = p.end
 	}

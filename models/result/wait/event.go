@@ -1,6 +1,6 @@
 // Package wait accounts for the time that records spend waiting, as databases do with wait events.
 //
-// While a model simulates, it keeps a Clock for each queue, and sets it to the Event that the head
+// While a model simulates, it keeps a Clock for each queue, and charges time to the Event that the head
 // of the queue is waiting for. A record that waited in the queue from one time to another gets the
 // Parts that the clock accumulated in between, so nothing is stored for each record. A Recorder keeps
 // the parts of the peak of a metric and of the observations near its percentiles, and returns them
