@@ -32,19 +32,11 @@ func mustRunWithoutCause(t *testing.T, path string, overrides ...string) *result
 	return set
 }
 
-// TestMainExample checks what the comments in the scenario of `make run` promise.
+// TestMainExample checks that the day of `make run` ends in unclean elections. .ci/run checks its objectives.
 func TestMainExample(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	set := mustRunWithoutCause(t, "docs/examples/day.yaml")
-	if len(set.Objectives) != 2 || set.Yearly == nil {
-		t.Fatalf("got %d objectives and the year %v, want two and a year", len(set.Objectives), set.Yearly)
-	}
-	for _, o := range set.Objectives {
-		if o.Verdict != result.Pass {
-			t.Errorf("%s: %s: %s", o.Expression, o.Verdict, o.Words)
-		}
-	}
+	set := mustRunWithoutCause(t, "docs/examples/day.yaml", "objectives=[]")
 	for _, name := range []string{"elections.unclean", "records.truncated", "under_replicated.time", "rebalances"} {
 		m, found := set.Metric(name)
 		if !found || !(slices.Min(set.Values(m)) > 0) {
@@ -61,8 +53,9 @@ func TestYearHasItsOwnFaults(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	const path = "testdata/day-and-year.yaml"
-	day := mustRunWithoutCause(t, path, "year=null", "objectives=[]")
-	both := mustRunWithoutCause(t, path)
+	day := mustRunWithoutCause(t, path, "objectives=[]")
+	both := mustRunWithoutCause(t, path,
+		"year.faults=[{process: exponential, each: broker, mtbf: 876 h, kind: broker_crash, duration: 1 min}]")
 	if day.Yearly != nil || !slices.Equal(day.Fingerprints, both.Fingerprints) {
 		t.Error("the year changes the scenario's own runs, or is simulated without an objective")
 	}

@@ -6,8 +6,6 @@ topics: [{name: t, partitions: 3, replication_factor: 3, config: {min.insync.rep
 producers: [{name: p, topic: t, rate: 30/s, record_size: 1 KiB, config: {acks: 1}}]
 consumers: [{group: g, topics: [t], members: 1, processing: 1 ms}]
 faults: [{process: exponential, each: broker, mtbf: 87.6 h, kind: broker_crash, duration: 1 min}]
-year:
-  faults: [{process: exponential, each: broker, mtbf: 876 h, kind: broker_crash, duration: 1 min}]
 objectives:
   - max(produce.stall{topic=t}) < 5 s
   - max(produce.stall{period=year, topic=t}) < 5 s

@@ -117,7 +117,8 @@ func commandStubs() []commandStub {
 			"mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/",
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
-		{`^make run +#`, "TestMainExample runs its scenario, and .ci/run the target", ""},
+		{`^make run +#`, ".ci/run runs its scenario", ""},
+		{`^bin/kafkasim check docs/examples/day.yaml `, "docs/guide.md checks a copy of that file", ""},
 		{`^make test +#`, "this test is part of it", ""},
 		{
 			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,

@@ -133,7 +133,8 @@ func (s *resolver) warnAboutRareFaults() {
 		}
 	}
 	share := -math.Expm1(-expected) // Compute the probability that a run has at least one failure.
-	if expected == 0 || share >= rareFaultThreshold {
+	areFaultsOfYear := s.spec.YearFaults == nil && slices.Contains(s.spec.FurtherAnalyses(), scenario.OneYear)
+	if expected == 0 || share >= rareFaultThreshold || areFaultsOfYear {
 		return
 	}
 	runs := "none"

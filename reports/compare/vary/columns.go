@@ -31,11 +31,16 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	if variesProtocolOrClient(keys) && len(runs[0].Spec.Groups) > 0 && runs[0].Set.Years == nil {
 		candidates = withConsumptionColumns(candidates, keys, runs[0].Spec)
 	}
+	if variesUncleanElections(keys) {
+		candidates = slices.Concat(electionColumns, candidates)
+	}
 	if variesGroupSize(keys) && runs[0].Set.Years == nil {
 		candidates = slices.Concat(scalingColumns(runs[0].Set.ConsumerHoursUnit()), candidates)
 	}
 	for _, c := range candidates {
-		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
+		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool {
+			return isSameMetric(runs[0].Set, other.Metric, c.Metric)
+		})
 		isRelevant := slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) >= c.minValueToShow })
 		if isDuplicate || !isRelevant {
 			continue
@@ -112,6 +117,8 @@ func defaultColumns(hoursUnit string) []Column {
 		newMeanColumn(metricname.RestartTime, "restart"),
 		newMaxColumn(metricname.ProduceStall, "longest stall"),
 		newMaxColumn(metricname.LagTime, "peak lag"),
+		columnInYear(silentlyLostColumn),
+		columnInYear(rejectedRecordsColumn),
 		newMeanColumn(metricname.ConsumersTime, hoursUnit),
 		newMaxColumn(metricname.NodesWait, "node wait"),
 		newMeanColumn(metricname.NodesTime, "node-hours"),

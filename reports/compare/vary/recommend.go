@@ -45,44 +45,82 @@ type rankingCriterion struct {
 	penaltyWeight           int
 	objectiveMetricPrefixes []string // prefixes of the metric names by which an objective can limit this criterion
 	valueOf                 func(*VariantRun) float64
+	analysis                scenario.Analysis // the source of the value
 }
 
 // rankingCriteria lists the criteria by which options are ranked, most important first. Silently
 // lost records weigh more than all other criteria together.
 var rankingCriteria = []rankingCriterion{
+	silentLossCriterion,
+	silentLossCriterion.inYear(),
+	rejectionCriterion,
+	rejectionCriterion.inYear(),
 	{
-		"silently loses %s", "silently lose far more records", "records", 0.1, 4,
-		[]string{metricname.RecordsLostAcked, "durability."},
-		silentlyLostColumn.valueOf,
+		valueFormat:             "stalls writes for up to %s",
+		farWorsePhrase:          "stall writes far longer",
+		unit:                    "s",
+		minComparedValue:        noticeableDelaySeconds,
+		penaltyWeight:           1,
+		objectiveMetricPrefixes: []string{metricname.ProduceStall},
+		valueOf:                 newMaxColumn(metricname.ProduceStall, "").valueOf,
 	},
 	{
-		"rejects %s", "reject far more records", "records", 1, 1,
-		[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.ProduceSuccess},
-		rejectedRecordsColumn.valueOf,
+		valueFormat:             "has a peak lag of %s",
+		farWorsePhrase:          "have far more lag",
+		unit:                    "s",
+		minComparedValue:        noticeableDelaySeconds,
+		penaltyWeight:           1,
+		objectiveMetricPrefixes: []string{"lag.", metricname.DeliveryLatency},
+		valueOf:                 newMaxColumn(metricname.LagTime, "").valueOf,
 	},
-	{
-		"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1,
-		[]string{metricname.ProduceStall},
-		newMaxColumn(metricname.ProduceStall, "").valueOf,
+	reportedCriterion("duplicates %s", "records", 1, newMeanColumn(metricname.RecordsDuplicatedConsumed, "").valueOf),
+	reportedCriterion("reorders %s", "records", 1, newMeanColumn(metricname.RecordsOutOfOrder, "").valueOf),
+	reportedCriterion("has a p99 produce latency of %s", "s", 0.001, produceLatencyP99),
+	reportedCriterion("keeps %s of window state", "bytes", 1, windowStateColumn.valueOf),
+	reportedCriterion("delays window results by %s", "s", noticeableDelaySeconds, windowDelayColumn.valueOf),
+	reportedCriterion("finishes the reassignment in %s",
+		"s", noticeableDelaySeconds, newMeanColumn(metricname.ReassignTime, "").valueOf),
+	reportedCriterion("finishes the rolling restart in %s",
+		"s", noticeableDelaySeconds, newMeanColumn(metricname.RestartTime, "").valueOf),
+}
+
+var silentLossCriterion = rankingCriterion{
+	valueFormat:             "silently loses %s",
+	farWorsePhrase:          "silently lose far more records",
+	unit:                    "records",
+	minComparedValue:        0.1,
+	penaltyWeight:           5,
+	objectiveMetricPrefixes: []string{metricname.RecordsLostAcked, "durability."},
+	valueOf:                 silentlyLostColumn.valueOf,
+}
+
+var rejectionCriterion = rankingCriterion{
+	valueFormat:      "rejects %s",
+	farWorsePhrase:   "reject far more records",
+	unit:             "records",
+	minComparedValue: 1,
+	penaltyWeight:    1,
+	objectiveMetricPrefixes: []string{
+		metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.ProduceSuccess,
 	},
-	{
-		"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1,
-		[]string{"lag.", metricname.DeliveryLatency},
-		newMaxColumn(metricname.LagTime, "").valueOf,
-	},
-	{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsDuplicatedConsumed, "").valueOf},
-	{"reorders %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsOutOfOrder, "").valueOf},
-	{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
-	{"keeps %s of window state", "", "bytes", 1, 0, nil, windowStateColumn.valueOf},
-	{"delays window results by %s", "", "s", noticeableDelaySeconds, 0, nil, windowDelayColumn.valueOf},
-	{
-		"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil,
-		newMeanColumn(metricname.ReassignTime, "").valueOf,
-	},
-	{
-		"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil,
-		newMeanColumn(metricname.RestartTime, "").valueOf,
-	},
+	valueOf: rejectedRecordsColumn.valueOf,
+}
+
+// reportedCriterion returns a criterion that the summary mentions, but that does not affect the ranking.
+func reportedCriterion(
+	valueFormat, unit string,
+	minComparedValue float64,
+	valueOf func(*VariantRun) float64,
+) rankingCriterion {
+	return rankingCriterion{valueFormat: valueFormat, unit: unit, minComparedValue: minComparedValue, valueOf: valueOf}
+}
+
+// inYear returns the same criterion for the year that was added to a run.
+func (c *rankingCriterion) inYear() rankingCriterion {
+	yearly := *c
+	yearly.analysis = scenario.OneYear
+	yearly.valueOf = valueInYear(c.valueOf)
+	return yearly
 }
 
 func produceLatencyP99(run *VariantRun) float64 {
@@ -166,9 +204,8 @@ func (t *Table) describeRecommendationReason() string {
 		text = fmt.Sprintf("%d of %d options meet %s. %s",
 			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
-	silentLoss := rankingCriteria[0]
 	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
-		return silentLoss.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
+		return silentLossCriterion.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
 	}) {
 		text += " The recommended option does lose some acknowledged records, but few enough to meet your objectives."
 	}
@@ -285,9 +322,13 @@ func (t *Table) describeAlternative(row int) string {
 	sentences := []string{t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."}
 	var drawbacks []string
 	for _, c := range rankingCriteria {
+		source := t.Runs[row].Set.OfAnalysis(c.analysis)
+		if source == nil {
+			continue
+		}
 		value := formatColumnValue(c.valueOf(&t.Runs[row]), c.unit)
 		if c.unit == "records" {
-			value += " records " + t.RecordCountPeriod()
+			value += " records " + source.Years.DescribePeriod()
 		}
 		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " +
 			formatColumnValue(c.valueOf(&t.Runs[chosen]), c.unit) + "."

@@ -27,6 +27,20 @@ func scalingColumns(hoursUnit string) []Column {
 	)
 }
 
+// variesUncleanElections reports whether a key allows or forbids unclean elections. That choice trades truncated
+// records against time without a leader.
+func variesUncleanElections(keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool {
+		return strings.HasSuffix(key, "unclean.leader.election.enable")
+	})
+}
+
+// electionColumns lists the columns of such a comparison.
+var electionColumns = alwaysShown(
+	newMeanColumn(metricname.RecordsTruncated, "truncated"),
+	newMaxColumn(metricname.ProduceStall, "longest stall"),
+)
+
 // alwaysShown marks columns to be shown whatever their values, because "no difference" is part of the answer.
 func alwaysShown(columns ...Column) []Column {
 	for i := range columns {
