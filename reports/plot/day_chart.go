@@ -14,11 +14,11 @@ import (
 
 // The layout of a DayChart, in points.
 const (
-	dayTitleHeight  = 13
-	dayCurveHeight  = 34
+	dayTitleHeight  = 15
+	dayCurveHeight  = 32
 	dayEventsHeight = 9
 	dayPanelHeight  = dayTitleHeight + dayCurveHeight + dayEventsHeight
-	dayAxisHeight   = 26
+	dayAxisHeight   = 24
 	dayLeftMargin   = 36
 	dayRightMargin  = 4
 )
@@ -59,7 +59,7 @@ func DayChart(set *result.Set, lagLabel string) *Figure {
 		width:       figureWidth,
 		tooltips:    ch.tooltipsOfSteps,
 	}
-	f.height = f.titleHeight() + 2*marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
+	f.height = f.titleHeight() + marginPoints + ch.lane.height() + ch.panelsHeight() + dayAxisHeight
 	f.draw = func(c draw.Canvas) {
 		area := ch.areaOfPanels(c)
 		ch.draw(area)
@@ -71,7 +71,8 @@ func DayChart(set *result.Set, lagLabel string) *Figure {
 func (ch *dayChart) panelsHeight() vg.Length { return dayPanelHeight * vg.Length(len(ch.panels)) }
 
 func (ch *dayChart) areaOfPanels(c draw.Canvas) draw.Canvas {
-	area := draw.Crop(c, dayLeftMargin, -dayRightMargin, 0, -ch.lane.height())
+	// The chart has no legend, so the labels of its markers can use the top margin.
+	area := draw.Crop(c, dayLeftMargin, -dayRightMargin, 0, marginPoints-ch.lane.height())
 	area.Min.Y = area.Max.Y - ch.panelsHeight()
 	return area
 }

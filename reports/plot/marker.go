@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A marker shows an event on a time chart, such as a fault or an alert: a vertical line, shading
@@ -37,6 +38,9 @@ func faultMarkers(faults []result.Fault) []marker {
 		m.shade = faultShade
 		if len(faults) > 1 {
 			m.label = f.ShortName()
+			if f.Kind == scenario.NetworkPartition { // A "partition" could be that of a topic.
+				m.label = "network partition"
+			}
 		}
 		if f.Until != result.NoEndTime {
 			m.endSeconds = f.Until.Seconds()

@@ -67,6 +67,7 @@ func dayLossFigures(set *result.Set, findings []finding) []keyFigure {
 		none.note = "not fully simulated"
 	}
 	lost := mainFigureOf(findings, metricname.RecordsLostAcked, none)
+	lost.style = cmp.Or(styleOfObjectives(set, set, metricname.RecordsLostAcked), lost.style)
 	if bound, isKnown := lossBound(set); isKnown {
 		note := "calculated bound: " + format.ApproximateQuantity(bound, "records")
 		if bound > 0 {
@@ -81,7 +82,7 @@ func dayLossFigures(set *result.Set, findings []finding) []keyFigure {
 	return []keyFigure{lost, {
 		label: truncationLabel(set) + " after being read",
 		value: format.ApproximateQuantity(truncated, "records"),
-		note:  "records" + perRunSuffix(set) + "; the loss and the nines leave these out",
+		note:  "records" + perRunSuffix(set) + "; the nines leave these out",
 		style: styleWarning,
 	}}
 }

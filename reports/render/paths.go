@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	maxPathsInSummary = 3
-	maxPathsInReport  = 50 // A scenario can have thousands of paths, which only the JSON lists.
-	maxSimilarTopics  = 3  // More topics in the same position of a path share one row.
+	maxExpandedPaths = 3
+	maxPathsInReport = 50 // A scenario can have thousands of paths, which only the JSON lists.
+	maxSimilarTopics = 3  // More topics in the same position of a path share one row.
 )
 
 // pathSection shows where the records of each path were lost or duplicated, and where they can be. The worst path
@@ -26,7 +26,7 @@ func pathSection(set *result.Set) section {
 	more := section{id: "more-paths", title: "More paths", visibility: inFullOutputAndPages, isCollapsed: true}
 	for i := range paths[:min(len(paths), maxPathsInReport)] {
 		view := section{blocks: []block{pathView{Path: mergeSimilarTopics(paths[i])}}}
-		if i < maxPathsInSummary {
+		if i < maxExpandedPaths {
 			s.blocks = append(s.blocks, view)
 		} else {
 			more.blocks = append(more.blocks, view)

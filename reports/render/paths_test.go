@@ -67,7 +67,7 @@ func TestPathInEachFormat(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	golden.File(t, "testdata/path-80.txt", sectionText(t, pathSection(set), TerminalOptions{}))
+	golden.File(t, "testdata/path-80.txt", sectionText(t, worstPathSection(set), TerminalOptions{}))
 	golden.File(t, "testdata/path-full-40.txt", sectionText(t, pathSection(set), TerminalOptions{
 		Width: 40, ShowAllTables: true,
 	}))
@@ -92,8 +92,12 @@ func TestSummaryShowsTheWorstPaths(t *testing.T) {
 		set.Paths[i].Lost = counts[0]
 		set.Paths[i].Duplicated = counts[1]
 	}
-	for isFull, want := range map[bool][]string{false: {"p4", "p2", "p1"}, true: {"p4", "p2", "p1", "p3", "p0"}} {
-		text := sectionText(t, pathSection(set), TerminalOptions{ShowAllTables: isFull})
+	for isFull, want := range map[bool][]string{false: {"p4"}, true: {"p4", "p2", "p1", "p3", "p0"}} {
+		s := worstPathSection(set)
+		if isFull {
+			s = pathSection(set)
+		}
+		text := sectionText(t, s, TerminalOptions{ShowAllTables: isFull})
 		got := []string{}
 		for line := range strings.Lines(text) {
 			if producer, _, isTitle := strings.Cut(line, " → "); isTitle {

@@ -28,10 +28,10 @@ func listRootCause(set *result.Set) []summaryLine {
 	return append(lines, listBestFix(set, c)...)
 }
 
-// isMinorCause reports whether a cause explains a stall, lag or duplicates that miss no objective.
+// isMinorCause reports whether a cause belongs to no objective, and the line on its outcome describes it well enough.
 func isMinorCause(c *result.OtherCause) bool {
 	return c.Objective == 0 && len(c.Cures) == 0 && slices.Contains([]string{
-		metricname.ProduceStall, metricname.LagTime,
+		metricname.ProduceStall, metricname.LagTime, metricname.RecordsLostBuffer, metricname.RecordsLostExpired,
 		metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed,
 	}, c.Metric)
 }

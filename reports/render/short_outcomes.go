@@ -29,10 +29,15 @@ func outcomeLineBuilders(set *result.Set, findings []finding) []summaryLineBuild
 	)
 }
 
-// isInHeadline reports whether the headline gives a metric's value as the reason why an objective fails.
+// isInHeadline reports whether the headline of resultVerdict is the first finding, and that is about the given metric.
 func isInHeadline(set *result.Set, findings []finding, metric string) bool {
-	return len(findings) > 0 && slices.Contains(findings[0].metrics, metric) && set.UnsurvivedFault() == "" &&
-		slices.ContainsFunc(objectivesWithVerdict(set, result.Fail), findings[0].explains)
+	if len(findings) == 0 || !slices.Contains(findings[0].metrics, metric) || set.UnsurvivedFault() != "" {
+		return false
+	}
+	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
+		return slices.ContainsFunc(failed, findings[0].explains)
+	}
+	return set.SurvivedFault() == "" && (len(set.Objectives) == 0 || isOutageUndecided(set))
 }
 
 // listLosses returns a line for each kind of loss, and one that compares the loss of acknowledged records with its
@@ -114,19 +119,17 @@ func listLag(set *result.Set, findings []finding) []summaryLine {
 		return summarizeLag(set)
 	}
 	label := mostLaggingGroupLabel(set)
-	var peak, recovery string
-	if !isInHeadline(set, findings, metricname.LagTime) || findings[0].labels != label {
+	note := lagShorterThanOutageNote(set, lag)
+	var lines []summaryLine
+	if !isInHeadline(set, findings, metricname.LagTime) || findings[0].labels != label || note != "" {
 		group, _ := result.LabelValue(label, "group")
-		peak = "peaks at " + format.ApproximateQuantity(lag, "s") + peakLagTimeSuffix(set, label) +
+		text := "peaks at " + format.ApproximateQuantity(lag, "s") + peakLagTimeSuffix(set, label) +
 			prefixIfAny(" in group ", group) + mainReasonSuffix(set, metricname.LagTime+label)
+		lines = []summaryLine{{label: "Lag", text: text + note}}
 	} else if at, found := catchUpTime(set, label); found {
-		recovery = "the group caught up at " + formatSampledTime(set, at)
+		lines = []summaryLine{{label: "Recovery", text: "the group caught up at " + formatSampledTime(set, at)}}
 	}
-	text := strings.TrimPrefix(peak+recovery+lagShorterThanOutageNote(set, lag), ". ")
-	if text == "" {
-		return summarizeStrandedGroups(set)
-	}
-	return append([]summaryLine{{label: "Lag", text: text}}, summarizeStrandedGroups(set)...)
+	return append(lines, summarizeStrandedGroups(set)...)
 }
 
 // mainReasonSuffix returns a phrase such as ", mainly waiting for replication" for a delay whose cause the short report
@@ -183,12 +186,16 @@ func describeConsumerActivity(set *result.Set) string {
 	return strings.Join(parts, ", ")
 }
 
-// listWriteStalls returns the lines on the longest write stall, unless the headline has it, and on offline topics.
+// listWriteStalls returns the lines on the longest write stall, unless the headline or the cause has it, and on
+// offline topics.
 func listWriteStalls(set *result.Set, findings []finding) (lines []summaryLine) {
 	stall := set.MaxOrZero(metricname.ProduceStall)
 	slow := describeSlowWrites(set, stall)
 	note := lateAcksNote(set, stall)
 	isStated := set.UnsurvivedFault() != "" || isInHeadline(set, findings, metricname.ProduceStall)
+	if c := set.Cause; c != nil && c.Metric == metricname.ProduceStall && c.Facts.Form == result.NamesStall {
+		isStated = isStated || len(set.StalledTopics()) <= 1
+	}
 	if stall >= minNoticeableSeconds && (!isStated || slow != "" || note != "") {
 		text := "stall for up to " + format.ApproximateQuantity(stall, "s") +
 			prefixIfAny(" on ", formatTopicNames(set, set.StalledTopics())) +

@@ -30,6 +30,7 @@ func dayWithYear(v result.Verdict) *result.Set {
 	set.Yearly = resultWithMetrics(gaugeMetric("durability.acked.nines", 7.4), gaugeMetric("loss.probability", 1),
 		gaugeMetric("records.lost.acked", 9100))
 	set.Yearly.Years = &result.YearlyResult{Span: 1}
+	set.Yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=1"}}}
 	const metric = "durability.acked.nines{period=year}"
 	set.Objectives = []result.ObjectiveResult{{
 		Expression: metric + " >= 7", Metric: metric, Verdict: v, Observed: 7.4, Unit: "nines",

@@ -26,7 +26,8 @@ func listYearlyDurability(set *result.Set) []summaryLine {
 	text := nines.value + " " + describeYearlyPeriod(yearly)
 	switch probability := yearly.MeanOrZero(metricname.LossProbability); {
 	case probability >= 0.5:
-		text += " (about " + formatAckedRecords(yearly.MeanOrZero(metricname.RecordsLostAcked)) + " lost)"
+		lost := format.ApproximateQuantity(yearly.MeanOrZero(metricname.RecordsLostAcked), "records")
+		text += " (random failures lose about " + withNoun(lost, "record") + ")"
 	case probability > 0:
 		text += " (the chance of any loss is " + format.Probability(probability) + ")"
 	default:

@@ -53,14 +53,19 @@ func addUnfailedObjectives(set *result.Set, findings []finding, sentences []stri
 		sentences[0] = strings.TrimSuffix(sentence, ".") + ": " + strings.ToLower(sentences[0][:1]) + sentences[0][1:]
 		return sentences, objectivesStyle
 	}
-	outage, _ := set.DescribeOnlyOutage()
-	if set.SurvivedFault() != "" || (outage != "" && objectivesStyle != styleSuccess) {
+	if set.SurvivedFault() != "" || isOutageUndecided(set) {
 		return colourByObjectives(set, sentences, s)
 	}
 	if len(findings) > 0 && findings[0].isOnlyForHeadline {
 		sentences = findingSentences(findings)
 	}
 	return slices.Insert(sentences, 0, sentence), objectivesStyle
+}
+
+// isOutageUndecided reports whether a scenario without a failed objective tests one outage, and not all objectives pass.
+func isOutageUndecided(set *result.Set) bool {
+	outage, _ := set.DescribeOnlyOutage()
+	return outage != "" && len(objectivesWithVerdict(set, result.Pass)) < len(set.Objectives)
 }
 
 // colourByObjectives adds the sentence on objectives of which none failed to a verdict in style s, and returns their

@@ -80,11 +80,12 @@ func TestWaitOfOtherProblemFollowsItsCause(t *testing.T) {
 	set.Cause.Subject = "records.lost.acked"
 	set.Cause.Metric = "records.lost.acked"
 	set.Cause.Others = nil
-	if text := renderTerminal(t, set, render.TerminalOptions{}); strings.Contains(text, "\n  Time ") {
+	full := render.TerminalOptions{ShowAllTables: true}
+	if text := renderTerminal(t, set, full); strings.Contains(text, "\n  Time ") {
 		t.Errorf("the summary has a wait that no cause refers to:\n%s", text)
 	}
 	set.Cause.Others = []result.OtherCause{{Subject: set.Waits[0].Metric, Kind: "commit", Why: "slow"}}
-	text := renderTerminal(t, set, render.TerminalOptions{})
+	text := renderTerminal(t, set, full)
 	if !regexp.MustCompile(`\n  Also .*\n  Time `).MatchString(text) || strings.Count(text, "\n  Time ") != 1 {
 		t.Errorf("the wait does not follow its cause:\n%s", text)
 	}

@@ -54,7 +54,7 @@ func TestNinesBesideFailoverStateWhatTheyLeaveOut(t *testing.T) {
 		}
 		yearly.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=all"}}}
 		set := &result.Set{Yearly: yearly}
-		messages.Check(t, name, withYearlyNines(set, nil)[0].note)
+		messages.Check(t, name, yearlyKeyFigures(set)[0].note)
 		if name == "all regions" {
 			set.About.Faults = []result.Fault{{Kind: scenario.GroupSwitchToMirror, Peers: "cluster west"}}
 			messages.Check(t, "section", sectionText(t, ninesSection(set), TerminalOptions{}))
