@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"text/tabwriter"
 	"time"
 
 	"github.com/cockroachdb/datadriven"
@@ -163,36 +162,22 @@ func (s *script) planner(t *testing.T, d *datadriven.TestData, catalogue *plan.C
 	return p
 }
 
+// formatReport returns the verdict and the lead of a report, and the sections that the argument "show" names.
 func formatReport(r *render.CapacityReport, d *datadriven.TestData) string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "%s: %s\n", r.Verdict, r.Headline)
-	for _, text := range []string{r.Details, r.Cause, r.Fix} {
-		if text != "" {
-			fmt.Fprintln(&out, text)
-		}
-	}
-	for _, step := range r.Decisions {
-		fmt.Fprintf(&out, "%s: %s\n", step.Label, step.Text)
+	var text strings.Builder
+	if err := r.WriteTerminal(&text, render.TerminalOptions{Width: 200, ShowAllTables: true}); err != nil {
+		return err.Error()
 	}
 	titles, _ := d.Arg("show")
-	for _, s := range r.Sections {
-		if !slices.ContainsFunc(titles.Vals, func(title string) bool { return strings.HasPrefix(s.Title, title) }) {
-			continue
-		}
-		fmt.Fprintf(&out, "== %s\n", s.Title)
-		for _, row := range s.Table {
-			fmt.Fprintln(&out, strings.TrimRight(strings.Join(row, "\t"), "\t"))
-		}
-		for _, step := range s.Steps {
-			fmt.Fprintf(&out, "%s: %s\n", step.Label, step.Text)
-		}
-		for _, note := range s.Notes {
-			fmt.Fprintln(&out, "-", note)
+	sections := strings.Split(strings.TrimSpace(text.String()), "\n\n")
+	shown := fmt.Sprintf("%s: %s\n", r.Verdict, sections[0])
+	for _, s := range sections[1:] {
+		switch {
+		case strings.HasPrefix(s, " "): // The lead has no title.
+			shown += s + "\n"
+		case slices.ContainsFunc(titles.Vals, func(title string) bool { return strings.HasPrefix(s, title) }):
+			shown += "== " + s + "\n"
 		}
 	}
-	var aligned strings.Builder
-	w := tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0)
-	_, _ = w.Write([]byte(out.String())) // Writing to a strings.Builder cannot fail.
-	_ = w.Flush()
-	return aligned.String()
+	return shown
 }
