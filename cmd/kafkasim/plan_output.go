@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/reports/capacity"
 )
 
 // createPlanOutputs creates the files for --json, --markdown and --report. It returns the first two
@@ -25,11 +25,10 @@ func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, err
 func (s *session) writeCapacityReport(
 	o *planOptions,
 	out map[string]*outputFile,
-	r *render.CapacityReport,
+	r *capacity.Report,
 	jsonValue any,
 ) error {
-	page := *r
-	page.Metadata = []string{"kafkasim " + kafkasim.Version}
+	page := r.WithMetadata("kafkasim " + kafkasim.Version)
 	return errors.Join(s.writeFormats(o.formatPaths, out, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, jsonValue) },
 		writeMarkdown: page.WriteMarkdown,

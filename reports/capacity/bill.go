@@ -101,24 +101,24 @@ func (b *Bill) formatTotal() string {
 	return format.Money(b.today.Cost.Total(), b.today.Catalogue.Currency)
 }
 
-func (b *Bill) sections() []render.CapacitySection {
-	cost := render.CapacitySection{
-		Title: "Cost",
-		Notes: b.assumptions,
-		Table: append([][]string{{"", "per month"}, {"total", b.formatTotal()}}, costRows([]plan.Plan{*b.today})...),
-	}
+func (b *Bill) sections() []render.Section {
+	cost := render.NewSection("Cost")
+	cost.AddRows([]string{"", "per month"}, []string{"total", b.formatTotal()})
+	cost.AddRows(costRows([]plan.Plan{*b.today})...)
+	cost.AddNotes(b.assumptions...)
 	savings := stepsSection("Possible savings", &b.request, b.savings)
-	if len(b.savings) > 0 {
-		addNotef(
-			&savings, "The savings are calculated. To simulate a cheaper cluster, "+
+	switch {
+	case len(b.savings) == 0:
+	case b.today.Catalogue.IsBuiltIn():
+		savings.AddNotef(
+			"The savings are calculated. To simulate a cheaper cluster, "+
 				"run `kafkasim plan FILE --optimize --provider %s`.",
 			b.savings[len(b.savings)-1].Plan.Catalogue.Provider,
 		)
-		if !b.today.Catalogue.IsBuiltIn() {
-			savings.Notes = []string{"The savings are calculated, not simulated."}
-		}
+	default:
+		savings.AddNotes("The savings are calculated, not simulated.")
 	}
-	return []render.CapacitySection{cost, savings}
+	return []render.Section{cost, savings}
 }
 
 // BillJSON is the monthly cost of an existing cluster in the --json output.
@@ -151,8 +151,9 @@ func (b *Bill) AuditCost() *audit.Cost {
 	}
 	cost := &audit.Cost{Provider: c.Provider, MonthlyPrice: b.today.Cost.Total(), Assumptions: b.assumptions}
 	cost.Summary = fmt.Sprintf("The cluster costs %s per month: %s.", b.formatTotal(), format.List(items))
-	for _, step := range stepsSection("", &b.request, b.savings).Steps {
-		cost.Savings = append(cost.Savings, step.Label+" per month: "+step.Text)
+	for i := range b.savings {
+		label, text := describeStep(&b.request, b.savings, i)
+		cost.Savings = append(cost.Savings, label+" per month: "+text)
 	}
 	return cost
 }

@@ -4,8 +4,6 @@
 package capacity
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -76,14 +74,13 @@ func (p *Planner) PlatformNotes() []string {
 	return nil
 }
 
-// withPlatformNotes puts the PlatformNotes, if there are any, before the other sections of a report.
-func (p *Planner) withPlatformNotes(r *render.CapacityReport) *render.CapacityReport {
+// addPlatformNotes adds a section with the PlatformNotes, if there are any.
+func (p *Planner) addPlatformNotes(r *Report) {
 	if notes := p.PlatformNotes(); len(notes) > 0 {
-		r.Sections = slices.Insert(r.Sections, 0, render.CapacitySection{
-			Title: "Changes for " + p.InstanceCatalogue.Platform.Name, Notes: notes,
-		})
+		s := render.NewSection("Changes for " + p.InstanceCatalogue.Platform.Name)
+		s.AddNotes(notes...)
+		r.AddSections(s)
 	}
-	return r
 }
 
 // peakDemand returns the demand at the top of the requested load range. Every planned cluster must

@@ -163,7 +163,7 @@ func (s *script) planner(t *testing.T, d *datadriven.TestData, catalogue *plan.C
 }
 
 // formatReport returns the verdict and the lead of a report, and the sections that the argument "show" names.
-func formatReport(r *render.CapacityReport, d *datadriven.TestData) string {
+func formatReport(r *Report, d *datadriven.TestData) string {
 	var text strings.Builder
 	if err := r.WriteTerminal(&text, render.TerminalOptions{Width: 200, ShowAllTables: true}); err != nil {
 		return err.Error()

@@ -23,7 +23,7 @@ type CeilingJSON struct {
 }
 
 // ReportOnCeiling reports the result of a search for the cluster's ceiling.
-func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport, ClusterJSON) {
+func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*Report, ClusterJSON) {
 	x := &CeilingJSON{
 		LimitedBy:    found.Limit.Name,
 		Evidence:     found.Limit.Evidence,
@@ -38,51 +38,50 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 	}
 	bytes := format.ApproximateQuantity(x.BytesPerSecond, "bytes/s")
 	records := format.ApproximateQuantity(x.RecordsPerSecond, "records")
-	r := &render.CapacityReport{
-		Title:        "Ceiling of " + c.Spec.Name,
-		Verdict:      result.Pass,
-		Caveats:      inputWarnings(c.Spec, c.LoadAssumption),
-		ScenarioYAML: string(c.ScenarioSource),
-		Headline:     fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy),
-		Details:      x.Evidence,
-		Sections: []render.CapacitySection{
-			c.limitsSection("Calculated limits"),
-			{Title: "What was tested", Notes: append(describeCeilingSearch(&found), x.Caveats...)},
-		},
+	a := &Answer{
+		Verdict:  result.Pass,
+		Headline: fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy),
+		Details:  x.Evidence,
 	}
+	tested := render.NewSection("What was tested")
+	tested.AddNotes(describeCeilingSearch(&found)...)
+	tested.AddNotes(x.Caveats...)
 	switch {
 	case !found.IsFound:
 		x.LimitedBy = "unknown"
 		x.Evidence = ""
-		r.Verdict = result.Inconclusive
-		r.Headline = "The search for the ceiling did not finish."
-		r.Details = "Allow more time with --max-time 5m."
+		a.Verdict = result.Inconclusive
+		a.Headline = "The search for the ceiling did not finish."
+		a.Details = "Allow more time with --max-time 5m."
 		known := "below "
 		if found.Factor > 0 {
 			known = "between " + bytes + " and "
 		}
-		r.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) +
-			". " + r.Details
+		a.Details = "The ceiling is " + known + formatLoad(c.PlanningRequest.Demand.PeakIngress, found.FailedFactor) +
+			". " + a.Details
 	case found.Factor == 0:
-		r.Verdict = result.Fail
-		r.Headline = "No load passes: even a light load fails because of " + x.LimitedBy + "."
-		r.Details += " Use `kafkasim run` to find the cause."
+		a.Verdict = result.Fail
+		a.Headline = "No load passes: even a light load fails because of " + x.LimitedBy + "."
+		a.Details += " Use `kafkasim run` to find the cause."
 	case found.Factor < 1:
-		r.Verdict = result.Fail
-		r.Details = r.Details + " The ceiling is only " + format.WholePercent(found.Factor) +
+		a.Verdict = result.Fail
+		a.Details = a.Details + " The ceiling is only " + format.WholePercent(found.Factor) +
 			" of the scenario's peak load."
 	default:
-		r.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
+		a.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
 	if len(c.Spec.Faults) > 0 && !found.TestsScenario {
 		const warning = "The scenario's faults were not tested; add an objective that must hold during them."
-		r.Details = r.Details + " " + warning
+		a.Details = a.Details + " " + warning
 		x.Caveats = append(x.Caveats, warning)
 	}
 	if warning := c.describeDiskLimit(found); warning != "" {
-		r.Details = r.Details + " " + warning
+		a.Details = a.Details + " " + warning
 		x.Caveats = append(x.Caveats, warning)
 	}
+	r := newReport("Ceiling of "+c.Spec.Name, a, inputWarnings(c.Spec, c.LoadAssumption))
+	r.AddSections(c.limitsSection("Calculated limits"), tested)
+	r.AddScenario(string(c.ScenarioSource))
 	j := c.JSON()
 	j.Ceiling = x
 	return r, j

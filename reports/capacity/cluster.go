@@ -96,63 +96,68 @@ func (c *Cluster) JSON() ClusterJSON {
 
 // Report describes how much load the cluster can sustain, which resource runs out first, and how
 // much additional brokers help.
-func (c *Cluster) Report() *render.CapacityReport {
+func (c *Cluster) Report() *Report {
 	d, usages := &c.PlanningRequest.Demand, c.assess().Usages
-	r := c.newReport()
-	c.setVerdict(r)
-	c.explainSharedMachine(r, c.Spec, usages)
-	r.Chart = utilizationChart(d.ToleratedFailure, chartColumn{"used", usages})
+	a := &Answer{}
+	c.setVerdict(a)
+	c.explainSharedMachine(a, c.Spec, usages)
+	if c.Bill != nil {
+		a.Details += " The cluster costs " + c.Bill.formatTotal() + " per month."
+	}
+	r := c.newReport(a)
+	if c.Bill != nil {
+		r.AddSections(c.Bill.sections()...)
+	}
+	r.SetChart(utilizationChart(d.ToleratedFailure, chartColumn{"used", usages}).Figure)
 	utilization := utilizationSection("Utilization at peak load", usages)
-	addNotef(
-		&utilization,
-		"The table is for an average broker at sustained rates. `kafkasim run` reports the busiest broker, "+
+	utilization.AddNotef(
+		"The table is for an average broker at sustained rates. `kafkasim run` reports the busiest broker, " +
 			"and counts burst capacity.",
 	)
-	r.Sections = []render.CapacitySection{
+	r.AddSections(
 		c.limitsSection("Limits"), utilization, c.burstSection(), c.moreBrokersSection(), c.diskSection(),
 		compressionSection(c.Spec), c.recoverySection(usages),
 		uploadsSection(c.Spec), compactionSection(c.Spec),
-	}
-	if c.Bill != nil {
-		r.Details += " The cluster costs " + c.Bill.formatTotal() + " per month."
-		r.KeyFigures[0] = render.CapacityFigure{
-			Label: "Cost per month",
-			Value: c.Bill.formatTotal(),
-			Note:  describeBrokers(c.brokerCount(), c.Bill.today.Machine.Name),
-		}
-		r.Sections = append(c.Bill.sections(), r.Sections...)
-	}
+	)
+	r.AddScenario(string(c.ScenarioSource))
 	return r
 }
 
-// newReport returns a report on the cluster without a verdict or sections.
-func (c *Cluster) newReport() *render.CapacityReport {
-	first := &c.assess().Limits[0]
-	return &render.CapacityReport{
-		Title:        "Capacity of " + c.Spec.Name,
-		Caveats:      inputWarnings(c.Spec, c.LoadAssumption),
-		ScenarioYAML: string(c.ScenarioSource),
-		KeyFigures: []render.CapacityFigure{
-			{Label: "Brokers", Value: strconv.Itoa(c.brokerCount()), Note: c.hardware().Name},
-			{Label: "Peak load", Value: formatLoad(c.PlanningRequest.Demand.PeakIngress, 1)},
-			{Label: "Capacity", Value: c.formatCapacityAt(first), Note: "without headroom"},
-			{Label: "Bottleneck", Value: format.WholePercent(first.Used) + " used", Note: first.Name},
-		},
+// newReport returns a report on the cluster with its key figures, but without sections.
+func (c *Cluster) newReport(a *Answer) *Report {
+	r := newReport("Capacity of "+c.Spec.Name, a, inputWarnings(c.Spec, c.LoadAssumption))
+	if c.Bill != nil {
+		r.AddKeyFigure(
+			"Cost per month",
+			c.Bill.formatTotal(),
+			describeBrokers(c.brokerCount(), c.Bill.today.Machine.Name),
+		)
+	} else {
+		r.AddKeyFigure("Brokers", strconv.Itoa(c.brokerCount()), c.hardware().Name)
 	}
+	first := &c.assess().Limits[0]
+	r.AddKeyFigure("Peak load", formatLoad(c.PlanningRequest.Demand.PeakIngress, 1), "")
+	r.AddKeyFigure("Capacity", c.formatCapacityAt(first), "without headroom")
+	r.AddKeyFigure("Bottleneck", format.WholePercent(first.Used)+" used", first.Name)
+	return r
 }
 
 // moreBrokersSection returns the capacity with one more broker per zone, and with two more. A single
 // new broker is no option, because rack awareness keeps the replicas of the other zones where they are.
-func (c *Cluster) moreBrokersSection() render.CapacitySection {
+func (c *Cluster) moreBrokersSection() render.Section {
 	d := &c.PlanningRequest.Demand
 	b := c.BrokerCapacity
 	n := c.brokerCount()
 	if b.IsShared(c.tightestUsage().Resource) {
-		return render.CapacitySection{}
+		return render.Section{}
 	}
-	s := render.CapacitySection{
-		Title: "With more brokers", Table: [][]string{{"", "capacity", "gain", "lasts", "reassignment", "throttle"}},
+	s := render.NewSection("With more brokers")
+	headers := []string{"", "capacity", "gain", "lasts", "reassignment", "throttle"}
+	if b.HasManagedStorage { // Omit the reassignment, because the brokers have no data to move.
+		headers = headers[:4]
 	}
+	s.AddRows(headers)
+	hasNamedLimit := false
 	current := c.assess().Limits[0].Traffic
 	isStalled := false
 	for _, added := range []int{max(1, d.Zones), 2 * max(1, d.Zones)} {
@@ -174,26 +179,25 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 		} else {
 			isStalled = true
 		}
-		s.Table = append(s.Table, []string{
+		cells := []string{
 			format.Count(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle,
-		})
-		if len(s.Notes) == 0 && (first.IsOfClient() || first.Topic != "") {
-			addNotef(&s, "With %s, the capacity is limited by %s.", format.Count(n+added, "broker"), first.Name)
+		}
+		s.AddRows(cells[:len(headers)])
+		if !hasNamedLimit && (first.IsOfClient() || first.Topic != "") {
+			hasNamedLimit = true
+			s.AddNotef("With %s, the capacity is limited by %s.", format.Count(n+added, "broker"), first.Name)
 		}
 	}
-	if b.HasManagedStorage { // Omit the reassignment, because the brokers have no data to move.
-		for i := range s.Table {
-			s.Table[i] = s.Table[i][:4]
-		}
+	if b.HasManagedStorage {
 		return s
 	}
 	if isStalled {
-		addNotef(&s, "Peak traffic leaves no bandwidth for a reassignment.")
+		s.AddNotef("Peak traffic leaves no bandwidth for a reassignment.")
 	}
 	addBrokerReplacementNote(&s, d.EstimateBrokerReplacement(b, n), d)
 	if !isStalled && d.MaxRereplicationTime > 0 && d.ToleratedFailure != plan.Healthy {
-		addNotef(
-			&s, "These throttles include live replica traffic and use all spare bandwidth. "+
+		s.AddNotef(
+			"These throttles include live replica traffic and use all spare bandwidth. "+
 				"The utilization table instead spreads re-replication over %s.",
 			format.RoundedDuration(d.MaxRereplicationTime),
 		)
@@ -202,35 +206,35 @@ func (c *Cluster) moreBrokersSection() render.CapacitySection {
 }
 
 // burstSection lists the resources whose peak load exceeds their sustained rate.
-func (c *Cluster) burstSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Burst credits"}
+func (c *Cluster) burstSection() render.Section {
+	s := render.NewSection("Burst credits")
 	for _, x := range c.PlanningRequest.Demand.BurstLimits(c.hardware(), c.brokerCount()) {
 		if x.BurstDuration == 0 {
-			addNotef(&s, "At peak load, %s exceeds even its burst rate.", x.Resource.Label())
+			s.AddNotef("At peak load, %s exceeds even its burst rate.", x.Resource.Label())
 			continue
 		}
-		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.",
+		s.AddNotef("At peak load, %s runs out of burst credits after %s and drops to %s.",
 			x.Resource.Label(), format.RoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
 	}
 	return s
 }
 
-func (c *Cluster) diskSection() render.CapacitySection {
+func (c *Cluster) diskSection() render.Section {
 	d := &c.PlanningRequest.Demand
 	n := c.brokerCount()
-	s := render.CapacitySection{Title: "Disk space"}
+	s := render.NewSection("Disk space")
 	if c.BrokerCapacity.HasManagedStorage {
 		return s
 	}
-	addNotef(
-		&s, "Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per "+
+	s.AddNotef(
+		"Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per "+
 			"replica, and 20 %% stays free.",
 		format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)),
 		format.DiskSize(c.assess().RequiredDiskSize), describeRoomForLostBroker(d, c.BrokerCapacity, n),
 	)
 	size := cmp.Or(float64(c.BrokerCapacity.DiskSize), c.assess().RequiredDiskSize)
 	if d.TieredBytes > 0 {
-		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.",
+		s.AddNotef("At peak load, a disk of %s is full after an object store outage of %s.",
 			format.DiskSize(size), format.RoundedDuration(d.LongestObjectStoreOutage(n, size)))
 	}
 	return s
@@ -246,10 +250,10 @@ func localDiskHint(h *scenario.Hardware) string {
 }
 
 // recoverySection gives the load above which recovery is too slow, if that is below the capacity.
-func (c *Cluster) recoverySection(usages []plan.ResourceUsage) render.CapacitySection {
-	s := render.CapacitySection{Title: "Recovery time", IsDetail: true}
+func (c *Cluster) recoverySection(usages []plan.ResourceUsage) render.Section {
+	s := render.NewDetailSection("Recovery time")
 	if first := plan.FirstToReachLimit(usages); first.State.IsRecovery() {
-		addNotef(&s, "Above %s, %s takes longer than its target.",
+		s.AddNotef("Above %s, %s takes longer than its target.",
 			formatLoad(c.PlanningRequest.Demand.PeakIngress, first.SafeGrowthFactor()), first.State.Label())
 	}
 	return s

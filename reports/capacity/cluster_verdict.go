@@ -44,7 +44,7 @@ func isOverloadedByFailure(u *plan.ResourceUsage) bool {
 }
 
 // setVerdict reports the capacity, which is the load at the first limit, and then the headroom.
-func (c *Cluster) setVerdict(r *render.CapacityReport) {
+func (c *Cluster) setVerdict(a *Answer) {
 	limits, growth, u := c.assess().Limits, c.PlanningRequest.MonthlyGrowth, c.tightestUsage()
 	first := &limits[0]
 	brokers := describeBrokers(c.brokerCount(), c.hardware().Name)
@@ -55,40 +55,40 @@ func (c *Cluster) setVerdict(r *render.CapacityReport) {
 	if !isHardware {
 		subject = "The cluster"
 	}
-	r.Details = "The load is " + formatLoad(c.PlanningRequest.Demand.PeakIngress, 1) + "."
+	a.Details = "The load is " + formatLoad(c.PlanningRequest.Demand.PeakIngress, 1) + "."
 	switch {
 	case first.Traffic < 1:
-		r.Verdict = result.Fail
-		r.Headline = subject + " can carry only " + capacity + "."
+		a.Verdict = result.Fail
+		a.Headline = subject + " can carry only " + capacity + "."
 		if first.IsDiskSpace() {
-			r.Headline = "The disks are too small: " + brokers + " can store the records of only " +
+			a.Headline = "The disks are too small: " + brokers + " can store the records of only " +
 				c.formatCapacityAt(first) + "."
 		} else if isHardware {
-			r.Headline = "The cluster is too small: " + r.Headline
+			a.Headline = "The cluster is too small: " + a.Headline
 		}
-		r.Cause, r.Fix = c.explainLimit(first)
+		a.Cause, a.Fix = c.explainLimit(first)
 		if first.IsOfClient() && u.FractionOfAllowedLoad() > 1 {
-			r.Details += " " + c.describeHeadroom(&u)
+			a.Details += " " + c.describeHeadroom(&u)
 		}
 	case isOverloadedByFailure(&u):
-		r.Verdict = result.Fail
-		r.Headline = fmt.Sprintf("%s can carry %s, but not the current load with %s.",
+		a.Verdict = result.Fail
+		a.Headline = fmt.Sprintf("%s can carry %s, but not the current load with %s.",
 			subject, c.formatCapacityAt(first), u.State.Label())
-		r.Cause, r.Fix = format.Sentence(describeBottleneck(&u)+" would be at "+format.WholePercent(u.Utilization())),
+		a.Cause, a.Fix = format.Sentence(describeBottleneck(&u)+" would be at "+format.WholePercent(u.Utilization())),
 			c.describeFixFor(&u)
 	default:
-		r.Verdict = result.Pass
-		r.Headline = subject + " can carry " + capacity + "."
-		r.Details += fmt.Sprintf(" If it grows by %s per month, the capacity lasts %s. %s",
+		a.Verdict = result.Pass
+		a.Headline = subject + " can carry " + capacity + "."
+		a.Details += fmt.Sprintf(" If it grows by %s per month, the capacity lasts %s. %s",
 			format.Percent(growth), formatTimeToGrow(first.Traffic, growth), c.describeHeadroom(&u))
 		if u.FractionOfAllowedLoad() > 1 {
-			r.Fix = c.describeFixFor(&u)
+			a.Fix = c.describeFixFor(&u)
 		}
 		if _, warning := describeToleratedFailure(c.Spec, c.PlanningRequest.Demand.ToleratedFailure); warning != "" {
-			r.Details += " " + warning[:len(warning)-1]
+			a.Details += " " + warning[:len(warning)-1]
 		}
 	}
-	r.Details += c.describeOtherConcerns(r.Verdict)
+	a.Details += c.describeOtherConcerns(a.Verdict)
 }
 
 // describeHeadroom compares the tightest usage with its recommended maximum.
@@ -236,14 +236,16 @@ func describeConnectionFix(spec *scenario.Spec, limit *plan.Limit) string {
 }
 
 // limitsSection lists the lowest limits.
-func (c *Cluster) limitsSection(title string) render.CapacitySection {
+func (c *Cluster) limitsSection(title string) render.Section {
 	const maxRows = 6
-	s, limits := render.CapacitySection{Title: title, Table: [][]string{{"", "total load"}}}, c.assess().Limits
+	s := render.NewSection(title)
+	s.AddRows([]string{"", "total load"})
+	limits := c.assess().Limits
 	for i := range limits {
 		if l := &limits[i]; i < maxRows || l == firstClusterLimit(limits) {
-			s.Table = append(s.Table, []string{l.Name, c.formatCapacityAt(l)})
+			s.AddRows([]string{l.Name, c.formatCapacityAt(l)})
 		}
 	}
-	addNotef(&s, "Each limit is that of the busiest broker or consumer in a healthy cluster, without headroom.")
+	s.AddNotef("Each limit is that of the busiest broker or consumer in a healthy cluster, without headroom.")
 	return s
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -15,62 +14,59 @@ const monthsPerYear = 12
 
 // fillDecisionPage turns a report into a page for readers who approve the plan and have not seen the
 // command: one line per decision, then the evidence. Technical sections are collapsed.
-func (p *Planner) fillDecisionPage(r *render.CapacityReport) {
-	r.Title, r.KeyFigures, r.Chart = "Kafka cost and risk", nil, costChart(p.comparedPlans())
-	add := func(label, text string) {
-		if text != "" {
-			r.Decisions = append(r.Decisions, render.CapacityStep{Label: label, Text: text})
-		}
-	}
+func (p *Planner) fillDecisionPage(r *Report) {
+	r.SetChart(costChart(p.comparedPlans()).Figure)
 	if r.Verdict != result.Fail {
-		r.KeyFigures = p.decisionFigures()
-		add("Provider", p.decideProvider())
+		p.addDecisionFigures(r)
+		r.AddLeadLine("Provider", p.decideProvider())
 		for _, choice := range []safetyChoice{acksChoice, replicasChoice, zonesChoice, standbyChoice} {
 			text := p.decideSafety(choice)
 			if choice == zonesChoice {
 				text += p.describeTwoZones()
 			}
-			add(string(choice), text)
+			r.AddLeadLine(string(choice), text)
 		}
 		if !p.Request.Demand.HasStandby {
-			add(
+			r.AddLeadLine(
 				"Risk", "Without a standby, a region outage stops Kafka. If the region never returns, "+
 					"all data is lost.",
 			)
 		}
-		add(p.summarizeSavings())
-		add("Growth", p.describeGrowthCost())
+		r.AddLeadLine(p.summarizeSavings())
+		r.AddLeadLine("Growth", p.describeGrowthCost())
 	}
 	prices := p.pricesSection()
 	if slices.ContainsFunc(p.comparedPlanners(), func(x *Planner) bool {
 		return x.BestPlan().Partitions != p.BestPlan().Partitions
 	}) {
-		addNotef(
-			&prices, "Consumer costs can differ between the providers, "+
+		prices.AddNotef(
+			"Consumer costs can differ between the providers, " +
 				"because the number of consumers depends on each plan's number of partitions.",
 		)
 	}
 	providers := p.providersSection()
-	providers.IsDetail = !slices.ContainsFunc(p.Providers, func(x *Planner) bool { return x.status() != p.status() })
-	r.Sections = append([]render.CapacitySection{
+	if !slices.ContainsFunc(p.Providers, func(x *Planner) bool { return x.status() != p.status() }) {
+		providers.MarkAsDetail()
+	}
+	r.AddSections(
 		p.safetySection(), p.savingsSection(), p.durabilitySection(), prices, providers, p.safetyMethodSection(),
 		p.safetyBillsSection(),
-	}, p.detailSections()...)
+	)
+	r.AddSections(p.detailSections()...)
 }
 
-// decisionFigures returns the price, and the choices that it includes.
-func (p *Planner) decisionFigures() []render.CapacityFigure {
-	figures := []render.CapacityFigure{{Label: "Cost per month", Value: p.formatPrice(p.BestPlan().Cost.Total())}}
+// addDecisionFigures adds the price, and the choices that it includes.
+func (p *Planner) addDecisionFigures(r *Report) {
+	r.AddKeyFigure("Cost per month", p.formatPrice(p.BestPlan().Cost.Total()), "")
 	if slices.ContainsFunc(p.SafetyOptions, func(o SafetyOption) bool { return o.choice == acksChoice && !o.isSafer }) {
-		figures = append(figures, render.CapacityFigure{Label: "Writes", Value: "acks=all"})
+		r.AddKeyFigure("Writes", "acks=all", "")
 	}
 	standby := "none"
 	if p.Request.Demand.HasStandby {
 		standby = "included"
 	}
-	return append(figures,
-		render.CapacityFigure{Label: "Replicas", Value: format.Significant(p.Request.Demand.ReplicationFactor, 2)},
-		render.CapacityFigure{Label: "Standby", Value: standby})
+	r.AddKeyFigure("Replicas", format.Significant(p.Request.Demand.ReplicationFactor, 2), "")
+	r.AddKeyFigure("Standby", standby, "")
 }
 
 // describeGrowthCost says how long the brokers last, and what the load of a year from now costs.

@@ -18,7 +18,7 @@ func (c *Cluster) ReportOnAddedLoad(
 	name string,
 	spec *scenario.Spec,
 	after *plan.SizingRequest,
-) (*render.CapacityReport, AddedLoadJSON) {
+) (*Report, AddedLoadJSON) {
 	before := &c.PlanningRequest.Demand
 	b := c.BrokerCapacity
 	n := c.brokerCount()
@@ -38,54 +38,56 @@ func (c *Cluster) ReportOnAddedLoad(
 	}
 	without := before.ResourceUsages(b, n)
 	with := after.Demand.ResourceUsages(b, n)
-	r := combined.newReport()
-	setAddedLoadVerdict(r, &fit, describeBrokers(n, c.hardware().Name), name)
+	a := &Answer{}
+	setAddedLoadVerdict(a, &fit, describeBrokers(n, c.hardware().Name), name)
 	if first := firstClusterLimit(combined.assess().Limits); fit.Fits && first.Traffic < 1 {
-		r.Verdict = result.Fail
-		r.Headline = fmt.Sprintf("No: the cluster cannot also carry %s.", name)
-		r.Details = "It can carry only " + combined.formatCapacityAt(first) + ", limited by " + first.Name + "."
-		r.Cause, r.Fix = combined.explainLimit(first)
+		a.Verdict = result.Fail
+		a.Headline = fmt.Sprintf("No: the cluster cannot also carry %s.", name)
+		a.Details = "It can carry only " + combined.formatCapacityAt(first) + ", limited by " + first.Name + "."
+		a.Cause, a.Fix = combined.explainLimit(first)
 	} else if !fit.Fits && fit.BottleneckAfter.Resource == plan.Uploads {
-		r.Fix = combined.describeFixFor(&fit.BottleneckAfter)
+		a.Fix = combined.describeFixFor(&fit.BottleneckAfter)
 	}
-	c.explainSharedMachine(r, spec, with)
-	r.Chart = utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
-		chartColumn{"after", with})
+	c.explainSharedMachine(a, spec, with)
+	r := combined.newReport(a)
+	r.SetChart(utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
+		chartColumn{"after", with}).Figure)
 	current := utilizationSection("Utilization without the added load", without)
-	current.IsDetail = true
-	r.Sections = []render.CapacitySection{
+	current.MarkAsDetail()
+	r.AddSections(
 		c.headroomSection(&fit, &after.Demand, spec),
 		utilizationSection("Utilization with the added load", with),
 		compressionSection(spec),
 		current,
 		uploadsSection(spec),
 		compactionSection(spec),
-	}
-	fitJSON.Fits = r.Verdict == result.Pass
+	)
+	r.AddScenario(string(c.ScenarioSource))
+	fitJSON.Fits = a.Verdict == result.Pass
 	return r, fitJSON
 }
 
 // setAddedLoadVerdict reports whether the added load fits, and otherwise what would make it fit.
-func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityCheck, brokers, added string) {
+func setAddedLoadVerdict(a *Answer, fit *plan.WorkloadCapacityCheck, brokers, added string) {
 	was := &fit.BottleneckBefore
 	u := &fit.BottleneckAfter
-	r.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
+	a.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
 		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()),
 		format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
-		r.Verdict = result.Pass
-		r.Headline = fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
+		a.Verdict = result.Pass
+		a.Headline = fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
 		return
 	}
-	r.Verdict = result.Fail
-	r.Headline = fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
+	a.Verdict = result.Fail
+	a.Headline = fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
 	if was.Load > u.Capacity*u.MaxUtilization {
-		r.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.",
+		a.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.",
 			brokers, added)
 	}
-	r.Fix = "More brokers of this type do not help. Run `kafkasim plan` to find another instance type."
+	a.Fix = "More brokers of this type do not help. Run `kafkasim plan` to find another instance type."
 	if fit.MissingBrokers > 0 {
-		r.Fix = "Add " + format.Count(fit.MissingBrokers, "broker") + "."
+		a.Fix = "Add " + format.Count(fit.MissingBrokers, "broker") + "."
 	}
 }
 
@@ -94,32 +96,32 @@ func (c *Cluster) headroomSection(
 	fit *plan.WorkloadCapacityCheck,
 	after *plan.Demand,
 	spec *scenario.Spec,
-) render.CapacitySection {
-	s := render.CapacitySection{Title: "Headroom"}
+) render.Section {
+	s := render.NewSection("Headroom")
 	before := &c.PlanningRequest.Demand
-	addNotef(&s, "Peak load rises from %s to %s, assuming that all producers peak together and no quota limits them.",
+	s.AddNotef("Peak load rises from %s to %s, assuming that all producers peak together and no quota limits them.",
 		formatLoad(before.PeakIngress, 1), formatLoad(after.PeakIngress, 1))
 	switch {
 	case math.IsInf(fit.MaxWorkloadMultiple, 1):
 	case fit.Fits:
-		addNotef(&s, "The cluster has room for %s times the added load.",
+		s.AddNotef("The cluster has room for %s times the added load.",
 			format.NumberRoundedDown(fit.MaxWorkloadMultiple))
 	case fit.MaxWorkloadMultiple > 0:
-		addNotef(&s, "The cluster has room for only %s of the added load.",
+		s.AddNotef("The cluster has room for only %s of the added load.",
 			format.WholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
 	}
 	// Below 1, the utilization section reports the slow recovery.
 	if room := fit.MaxWorkloadMultipleForRecovery; fit.Fits && room >= 1 && room < fit.MaxWorkloadMultiple {
-		addNotef(&s, "Above %s times the added load, %s is saturated, so recovery takes longer than its target.",
+		s.AddNotef("Above %s times the added load, %s is saturated, so recovery takes longer than its target.",
 			format.NumberRoundedDown(room), describeBottleneck(&fit.RecoveryBottleneck))
 	}
 	for _, warning := range plan.QuotaWarnings(spec) {
-		s.Notes = append(s.Notes, format.Sentence(warning))
+		s.AddNotes(format.Sentence(warning))
 	}
 	n := c.brokerCount()
 	if c.BrokerCapacity.DiskSize == 0 {
-		addNotef(
-			&s, "Each broker needs %s of disk space instead of %s. To check whether it has enough, "+
+		s.AddNotef(
+			"Each broker needs %s of disk space instead of %s. To check whether it has enough, "+
 				"set the disk size with --disk.",
 			format.DiskSize(after.RequiredDiskSize(c.BrokerCapacity, n)),
 			format.DiskSize(before.RequiredDiskSize(c.BrokerCapacity, n)),

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -34,10 +33,6 @@ func formatTimeToGrow(factor, monthlyGrowth float64) string {
 
 func (p *Planner) formatPrice(price float64) string {
 	return format.Money(price, p.InstanceCatalogue.Currency)
-}
-
-func addNotef(s *render.CapacitySection, format string, args ...any) {
-	s.Notes = append(s.Notes, fmt.Sprintf(format, args...))
 }
 
 // describeBrokers describes a number of brokers, as in "9 m7g.xlarge brokers".

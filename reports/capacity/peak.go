@@ -159,21 +159,21 @@ func objectivesWithoutData(t *peak.Trial) []string {
 }
 
 // Report returns the page.
-func (p *PeakPage) Report() *render.CapacityReport {
-	r := &render.CapacityReport{
-		Title:         p.Spec.Name + " at " + p.describeTraffic(),
+func (p *PeakPage) Report() *Report {
+	a := &Answer{
 		Verdict:       p.Verdict(),
+		Headline:      p.headline(),
+		Details:       strings.Join(p.details(), " "),
 		HardwareGuess: p.guessedHardware(),
-		Caveats:       inputWarnings(p.Spec, p.LoadAssumption),
-		ScenarioYAML:  string(p.ScenarioSource),
-		KeyFigures:    p.keyFigures(),
-		Chart:         p.limitChart(),
 	}
-	r.Headline, r.Details = p.headline(), strings.Join(p.details(), " ")
-	r.Sections = []render.CapacitySection{
+	r := newReport(p.Spec.Name+" at "+p.describeTraffic(), a, inputWarnings(p.Spec, p.LoadAssumption))
+	p.addKeyFigures(r)
+	r.SetChart(p.limitChart().Figure)
+	r.AddSections(
 		p.limitSection(), p.changeSection(), p.priceSection(), p.outageSection(), p.providerSection(),
 		p.assumptionSection(), p.commandSection(), p.allLimitsSection(),
-	}
+	)
+	r.AddScenario(string(p.ScenarioSource))
 	return r
 }
 
@@ -304,28 +304,19 @@ func (p *PeakPage) money(amount float64) string {
 	return format.Money(amount, p.Answer.Today.Catalogue.Currency)
 }
 
-func (p *PeakPage) keyFigures() []render.CapacityFigure {
+func (p *PeakPage) addKeyFigures(r *Report) {
 	a := p.Answer
 	load := p.PlanningRequest.Demand.PeakIngress
-	figures := []render.CapacityFigure{
-		{Label: "Peak load", Value: formatLoad(load, a.Traffic.Factor), Note: formatLoad(load, 1) + " today"},
-	}
+	r.AddKeyFigure("Peak load", formatLoad(load, a.Traffic.Factor), formatLoad(load, 1)+" today")
 	if len(a.Today.Limits) > 0 {
-		figures = append(figures, render.CapacityFigure{
-			Label: "Holds up to", Value: formatMultiple(a.Today.Limits[0].Traffic), Note: a.Today.Limits[0].Name,
-		})
+		r.AddKeyFigure("Holds up to", formatMultiple(a.Today.Limits[0].Traffic), a.Today.Limits[0].Name)
 	}
 	if p.todaysPrice() > 0 {
-		figures = append(figures, render.CapacityFigure{
-			Label: "Bill today", Value: p.money(p.todaysPrice()), Note: "per month",
-		})
+		r.AddKeyFigure("Bill today", p.money(p.todaysPrice()), "per month")
 	}
 	if c := a.Recommended(); c != nil && c.Price.WithPeak > 0 {
-		figures = append(figures, render.CapacityFigure{
-			Label: "New bill", Value: p.money(c.Price.WithPeak), Note: p.pricedPeriod(),
-		})
+		r.AddKeyFigure("New bill", p.money(c.Price.WithPeak), p.pricedPeriod())
 	}
-	return figures
 }
 
 // exceededCount returns the number of limits below the requested traffic.
@@ -358,8 +349,8 @@ func (p *PeakPage) limitChart() *plot.BarChart {
 	return chart
 }
 
-func (p *PeakPage) limitSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "What breaks first"}
+func (p *PeakPage) limitSection() render.Section {
+	s := render.NewSection("What breaks first")
 	shown := p.shownLimits()
 	for _, l := range shown {
 		text := fmt.Sprintf("%s, %s used today. %s", format.Capitalize(l.Name), format.WholePercent(l.Used), l.Evidence)
@@ -367,64 +358,61 @@ func (p *PeakPage) limitSection() render.CapacitySection {
 			text += fmt.Sprintf(" At %sx, it needs %s.",
 				format.Number(p.Answer.Traffic.Factor), format.DiskSize(p.peakDiskBytes()))
 		}
-		s.Steps = append(s.Steps, render.CapacityStep{Label: "At " + formatMultiple(l.Traffic), Text: text})
+		s.AddLine("At "+formatMultiple(l.Traffic), text)
 	}
 	if more := p.exceededCount() - len(shown); more > 0 {
-		addNotef(&s, "The traffic also exceeds %s.", format.Count(more, "further limit"))
+		s.AddNotef("The traffic also exceeds %s.", format.Count(more, "further limit"))
 	}
 	return s
 }
 
-func (p *PeakPage) allLimitsSection() render.CapacitySection {
+func (p *PeakPage) allLimitsSection() render.Section {
 	const maxMultiple = 10 // of the requested traffic
 	highest := maxMultiple * max(1, p.Answer.Traffic.Factor)
-	s := render.CapacitySection{
-		Title:    "All limits up to " + format.Number(highest) + "x",
-		IsDetail: true,
-		Table:    [][]string{{"", "reached at", "used today"}},
-	}
+	s := render.NewDetailSection("All limits up to " + format.Number(highest) + "x")
+	s.AddRows([]string{"", "reached at", "used today"})
+	showsCPU := false
 	for i, l := range p.Answer.Today.Limits {
 		if i > 0 && l.Traffic > highest {
 			break
 		}
-		s.Table = append(s.Table, []string{l.Name, formatMultiple(l.Traffic), format.WholePercent(l.Used)})
+		s.AddRows([]string{l.Name, formatMultiple(l.Traffic), format.WholePercent(l.Used)})
+		showsCPU = showsCPU || (l.Kind == plan.BrokerResource && l.Resource == plan.CPU)
 	}
-	if slices.ContainsFunc(p.Answer.Today.Limits[:len(s.Table)-1], func(l plan.Limit) bool {
-		return l.Kind == plan.BrokerResource && l.Resource == plan.CPU
-	}) {
-		addNotef(
-			&s, "The CPU figures are for the large requests that saturated brokers receive. Below that, "+
+	if showsCPU {
+		s.AddNotef(
+			"The CPU figures are for the large requests that saturated brokers receive. Below that, " +
 				"brokers use more CPU for many small requests.",
 		)
 	}
 	return s
 }
 
-func (p *PeakPage) assumptionSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Assumptions"}
+func (p *PeakPage) assumptionSection() render.Section {
+	s := render.NewSection("Assumptions")
 	catalogues := []*plan.Catalogue{p.Answer.Today.Catalogue}
-	addNotef(&s, "The limits are those of a healthy cluster, without headroom, with all producers at their peak.")
+	s.AddNotef("The limits are those of a healthy cluster, without headroom, with all producers at their peak.")
 	if p.HasAssumedGroups {
-		addNotef(&s, "The groups of --groups count as load on the brokers. Their own limits are unknown.")
+		s.AddNotef("The groups of --groups count as load on the brokers. Their own limits are unknown.")
 	}
 	if len(p.Answer.Changes) > 0 {
-		addNotef(
-			&s, "The changes leave about 10 %% of spare throughput and 5 %% of spare disk space. "+
+		s.AddNotef(
+			"The changes leave about 10 %% of spare throughput and 5 %% of spare disk space. " +
 				"Make them before the peak, because rebalancing needs spare capacity too.",
 		)
 	}
 	if slices.ContainsFunc(p.Answer.Providers, func(other peak.Alternative) bool { return other.Cluster != nil }) {
-		addNotef(&s, "The clusters of other providers have the headroom that `kafkasim plan` gives a new cluster.")
+		s.AddNotef("The clusters of other providers have the headroom that `kafkasim plan` gives a new cluster.")
 	}
 	if p.todaysPrice() > 0 {
 		for _, other := range p.Answer.Providers {
 			catalogues = append(catalogues, other.Catalogue)
 		}
-		s.Notes = append(s.Notes, describePrices(catalogues...)[0])
+		s.AddNotes(describePrices(catalogues...)[0])
 	}
 	if c := p.Answer.Today; p.todaysPrice() > 0 && c.Catalogue.FindInstanceType(c.Hardware()) == nil {
-		addNotef(
-			&s, "The instance type is unknown, so the brokers are priced as the cheapest type that can carry the load.",
+		s.AddNotef(
+			"The instance type is unknown, so the brokers are priced as the cheapest type that can carry the load.",
 		)
 	}
 	return s

@@ -143,9 +143,9 @@ func describeClientChanges(was, is *scenario.Spec) []string {
 
 func optionName(i int) string { return "Option " + strconv.Itoa(i+1) }
 
-func (p *PeakPage) changeSection() render.CapacitySection {
+func (p *PeakPage) changeSection() render.Section {
 	a := p.Answer
-	s := render.CapacitySection{Title: "Changes that make it hold"}
+	s := render.NewSection("Changes that make it hold")
 	var options [][]string
 	for _, c := range a.Changes {
 		options = append(options, p.describeChange(c))
@@ -161,25 +161,23 @@ func (p *PeakPage) changeSection() render.CapacitySection {
 		if len(own) == 0 {
 			own = []string{"Keep the brokers as they are."}
 		}
-		s.Steps = append(s.Steps, render.CapacityStep{Label: optionName(i), Text: strings.Join(own, " ")})
+		s.AddLine(optionName(i), strings.Join(own, " "))
 	}
 	if len(shared) > 0 {
-		s.Steps = append(s.Steps, render.CapacityStep{
-			Label: "Also", Text: "Every option needs these changes. " + strings.Join(shared, " "),
-		})
+		s.AddLine("Also", "Every option needs these changes. "+strings.Join(shared, " "))
 	}
 	p.addNotesOnPermanentChanges(&s)
 	if c := a.Rejected; c != nil {
-		addNotef(&s, "This is not enough, because in its simulation, %s: %s",
+		s.AddNotef("This is not enough, because in its simulation, %s: %s",
 			strings.TrimSuffix(c.Trial.Failure, "."), strings.Join(p.describeChange(c), " "))
 	}
 	if !a.Holds && len(a.Changes) == 0 {
-		addNotef(&s, "None was found. To see the cause and what helps, run `%s`.", p.RunCommand)
+		s.AddNotef("None was found. To see the cause and what helps, run `%s`.", p.RunCommand)
 	}
 	return s
 }
 
-func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
+func (p *PeakPage) addNotesOnPermanentChanges(s *render.Section) {
 	sets := func(key string) bool {
 		return slices.ContainsFunc(p.Answer.Changes, func(c *peak.Cluster) bool {
 			return slices.ContainsFunc(c.Overrides, func(o scenario.Override) bool {
@@ -190,41 +188,41 @@ func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
 	today := p.Answer.Today
 	q := today.Catalogue.Quotas(today.Hardware())
 	if sets(".hardware.disk") && q.VolumeSize > 0 && !q.CanShrinkVolumes && p.Answer.Traffic.For > 0 {
-		addNotef(s, "A volume cannot shrink, so larger disks are also paid for after the peak.")
+		s.AddNotef("A volume cannot shrink, so larger disks are also paid for after the peak.")
 	}
 	for i, c := range p.Answer.Changes {
 		if after := c.Price.BrokersAfterwards; c.Price.Kept > 0 && after < c.Brokers() {
-			addNotef(s, "With %s, move the partitions back %s after the peak starts, and go down to %d brokers.",
+			s.AddNotef("With %s, move the partitions back %s after the peak starts, and go down to %d brokers.",
 				strings.ToLower(optionName(i)), format.RoundedDuration(c.Price.Kept), after)
 		}
 	}
 	if sets(".partitions") {
-		addNotef(s, "Partitions cannot be removed, and adding them moves keys to other partitions.")
+		s.AddNotef("Partitions cannot be removed, and adding them moves keys to other partitions.")
 	}
 }
 
-func (p *PeakPage) priceSection() render.CapacitySection {
+func (p *PeakPage) priceSection() render.Section {
 	var names []string
 	for i := range p.Answer.Changes {
 		names = append(names, strings.ToLower(optionName(i)))
 	}
 	s := p.comparisonSection("Cost", names, p.Answer.Changes)
 	if len(names) > 0 && p.Answer.Traffic.For > 0 {
-		addNotef(
-			&s, "Changes that can be undone are priced only for the peak. Add the days on which you prepare for it.",
+		s.AddNotef(
+			"Changes that can be undone are priced only for the peak. Add the days on which you prepare for it.",
 		)
 	}
 	i := slices.IndexFunc(p.Answer.Changes, func(c *peak.Cluster) bool { return c.Price.Kept > p.Answer.Traffic.For })
 	if i >= 0 {
-		addNotef(&s, "Brokers that add disk space are priced for %s, until the records of the peak have expired.",
+		s.AddNotef("Brokers that add disk space are priced for %s, until the records of the peak have expired.",
 			format.RoundedDuration(p.Answer.Changes[i].Price.Kept))
 	}
 	return s
 }
 
 // comparisonSection returns a table with a row for today's cluster and for each of some others.
-func (p *PeakPage) comparisonSection(title string, names []string, clusters []*peak.Cluster) render.CapacitySection {
-	s := render.CapacitySection{Title: title}
+func (p *PeakPage) comparisonSection(title string, names []string, clusters []*peak.Cluster) render.Section {
+	s := render.NewSection(title)
 	if len(clusters) == 0 {
 		return s
 	}
@@ -233,9 +231,9 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 		for _, c := range clusters {
 			cells = append(cells, cell(c))
 		}
-		s.Table = append(s.Table, cells)
+		s.AddRows(cells)
 	}
-	s.Table = [][]string{slices.Concat([]string{"", "today"}, names)}
+	s.AddRows(slices.Concat([]string{"", "today"}, names))
 	today := p.money(p.todaysPrice())
 	if p.Answer.Traffic.For > 0 {
 		row("month of the peak", today, func(c *peak.Cluster) string { return p.money(c.Price.WithPeak) })
@@ -295,10 +293,9 @@ func describeTrial(c *peak.Cluster) string {
 	return "holds"
 }
 
-func (p *PeakPage) providerSection() render.CapacitySection {
-	var names, notes []string
+func (p *PeakPage) providerSection() render.Section {
+	var names, descriptions, notes []string
 	var clusters []*peak.Cluster
-	var steps []render.CapacityStep
 	for _, other := range p.Answer.Providers {
 		c := other.Cluster
 		title := other.Catalogue.Title
@@ -316,31 +313,31 @@ func (p *PeakPage) providerSection() render.CapacitySection {
 			first := p.describeChange(p.Answer.Changes[0])
 			own = slices.DeleteFunc(own, func(text string) bool { return slices.Contains(first, text) })
 		}
-		steps = append(steps, render.CapacityStep{
-			Label: other.Catalogue.Provider, Text: title + ": " + strings.Join(own, " "),
-		})
+		descriptions = append(descriptions, title+": "+strings.Join(own, " "))
 		if c.Trial != nil && c.Trial.Failure != "" {
 			notes = append(notes,
 				fmt.Sprintf("In the simulation of %s, %s.", title, strings.TrimSuffix(c.Trial.Failure, ".")))
 		}
 	}
 	s := p.comparisonSection("Other providers", names, clusters)
-	s.Steps = steps
-	s.Notes = notes
+	for i, name := range names {
+		s.AddLine(name, descriptions[i])
+	}
+	s.AddNotes(notes...)
 	if len(clusters) > 0 {
-		addNotef(&s, "The prices leave out the migration and the people who operate the cluster.")
+		s.AddNotef("The prices leave out the migration and the people who operate the cluster.")
 	}
 	if len(clusters) > 0 && len(p.Answer.Changes) > 0 {
-		addNotef(&s, "Topics and clients need the same changes as in option 1.")
+		s.AddNotef("Topics and clients need the same changes as in option 1.")
 	}
 	return s
 }
 
-func (p *PeakPage) commandSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Commands that simulate each option", IsDetail: true}
+func (p *PeakPage) commandSection() render.Section {
+	s := render.NewDetailSection("Commands that simulate each option")
 	add := func(name string, c *peak.Cluster) {
 		fix := result.Fix{Overrides: overrideTexts(c)}
-		addNotef(&s, "%s: `%s %s`", name, p.RunCommand, strings.Join(fix.OverrideFlags(), " "))
+		s.AddNotef("%s: `%s %s`", name, p.RunCommand, strings.Join(fix.OverrideFlags(), " "))
 	}
 	for i, c := range p.Answer.Changes {
 		add(optionName(i), c)

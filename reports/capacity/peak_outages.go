@@ -68,12 +68,12 @@ func outageName(o *peak.Outage) string {
 	return "a broker is patched"
 }
 
-func (p *PeakPage) outageSection() render.CapacitySection {
+func (p *PeakPage) outageSection() render.Section {
 	a := p.Answer
-	s := render.CapacitySection{Title: "If a broker is patched or a zone fails during the peak"}
+	s := render.NewSection("If a broker is patched or a zone fails during the peak")
 	outages := slices.DeleteFunc(slices.Clone(a.Outages), func(o peak.Outage) bool { return o.Trial == nil })
 	if len(outages) < len(a.Outages) {
-		addNotef(&s, "Not simulated, because %s.", cmp.Or(p.NotSimulatedReason, "--no-proof was given"))
+		s.AddNotef("Not simulated, because %s.", cmp.Or(p.NotSimulatedReason, "--no-proof was given"))
 	}
 	if len(outages) == 0 {
 		return s
@@ -83,7 +83,7 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 		for i := range outages {
 			cells = append(cells, cell(&outages[i]))
 		}
-		s.Table = append(s.Table, cells)
+		s.AddRows(cells)
 	}
 	cluster := "with option 1"
 	if a.Holds {
@@ -95,24 +95,24 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 		row(f.label, func(o *peak.Outage) string { return f.format(o.Trial.Results) })
 	}
 	row("replicas catch up in", p.describeResync)
-	addNotef(
-		&s, "The catch-up time is calculated for constant peak load. Writes can be slower than usual until then, "+
+	s.AddNotef(
+		"The catch-up time is calculated for constant peak load. Writes can be slower than usual until then, " +
 			"and the simulated figures may leave that out.",
 	)
 	for _, f := range outageFigures {
 		for i := range outages {
 			if o := outages[i].Trial.Results.FindOmission(f.metrics...); o != nil {
-				addNotef(&s, "The figure for %s is incomplete, because %s.", f.label, o.Reason)
+				s.AddNotef("The figure for %s is incomplete, because %s.", f.label, o.Reason)
 				break
 			}
 		}
 	}
 	for i := range outages {
 		if o := &outages[i]; o.Trial.Failure != "" {
-			addNotef(&s, "If %s, %s.", outageName(o), strings.TrimSuffix(o.Trial.Failure, "."))
+			s.AddNotef("If %s, %s.", outageName(o), strings.TrimSuffix(o.Trial.Failure, "."))
 		}
 		for _, w := range p.outageWarnings(&outages[i]) {
-			addNotef(&s, "%s.", format.Capitalize(w.Message))
+			s.AddNotef("%s.", format.Capitalize(w.Message))
 		}
 	}
 	return s

@@ -9,40 +9,51 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Report returns the report on the recommended clusters and on their simulations so far.
-func (p *Planner) Report() *render.CapacityReport {
-	r := p.verdict()
-	r.Title, r.Caveats = "Capacity plan", p.inputWarnings()
+func (p *Planner) Report() *Report {
+	r := newReport(p.title(), p.verdict(), p.inputWarnings())
 	if len(p.Recommendation.Plans) == 0 {
-		r.Sections = []render.CapacitySection{p.otherInstanceTypesSection(), p.assumptionsSection()}
+		r.AddSections(p.otherInstanceTypesSection(), p.assumptionsSection())
 		return r
 	}
 	best := &p.Recommendation.Plans[0]
-	r.KeyFigures, r.ScenarioYAML = p.keyFigures(), p.ScenarioYAML(best)
-	r.Chart = utilizationChart(p.Request.Demand.ToleratedFailure, chartColumn{"used", best.ResourceUsages})
-	if p.isDecisionPage {
+	p.addPlatformNotes(r)
+	switch {
+	case p.isDecisionPage:
 		p.fillDecisionPage(r)
-		return p.withPlatformNotes(r)
-	}
-	if len(p.Providers) > 0 {
+	case len(p.Providers) > 0:
+		p.addKeyFigures(r)
 		p.compareProviders(r)
-		return p.withPlatformNotes(r)
+	default:
+		p.addKeyFigures(r)
+		r.SetChart(utilizationChart(p.Request.Demand.ToleratedFailure, chartColumn{"used", best.ResourceUsages}).Figure)
+		r.AddSections(
+			p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(),
+			p.safetySection(),
+			p.savingsSection(), p.tradeoffsSection(), p.growthSection(),
+			utilizationSection("Utilization at peak load", best.ResourceUsages), p.loadRangeSection(),
+			p.assumptionsSection(), p.pricesSection(),
+			p.safetyMethodSection(), p.operationsSection(), p.otherInstanceTypesSection(), p.awsGuidanceSection(),
+		)
 	}
-	r.Sections = []render.CapacitySection{
-		p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(),
-		p.safetySection(),
-		p.savingsSection(), p.tradeoffsSection(), p.growthSection(),
-		utilizationSection("Utilization at peak load", best.ResourceUsages), p.loadRangeSection(),
-		p.assumptionsSection(), p.pricesSection(),
-		p.safetyMethodSection(), p.operationsSection(), p.otherInstanceTypesSection(), p.awsGuidanceSection(),
+	r.AddScenario(p.ScenarioYAML(best))
+	return r
+}
+
+func (p *Planner) title() string {
+	hasPlan := p.BestPlan() != nil
+	switch {
+	case hasPlan && p.isDecisionPage:
+		return "Kafka cost and risk"
+	case hasPlan && len(p.Providers) > 0:
+		return "Kafka costs by provider"
 	}
-	return p.withPlatformNotes(r)
+	return "Capacity plan"
 }
 
 // inputWarnings returns the warnings about possibly misread scenario files and about the assumed
@@ -102,7 +113,7 @@ func (p *Planner) ExceededGroupLimit() *plan.Limit {
 }
 
 // groupLimitVerdict returns the verdict if a consumer group cannot keep up on the best plan.
-func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.CapacityReport {
+func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *Answer {
 	load := p.Request.Demand.PeakIngress
 	fix := "Add partitions and consumers, or process records faster."
 	if l.Kind == plan.HotPartition {
@@ -111,7 +122,7 @@ func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.Capac
 	} else if l.Kind == plan.ClientQuota {
 		fix = "Raise the quota."
 	}
-	return &render.CapacityReport{
+	return &Answer{
 		Verdict: result.Fail,
 		Headline: fmt.Sprintf("The plan can carry only %s of %s, limited by %s.",
 			format.WholePercent(math.Floor(100*l.Traffic)/100), formatLoad(load, 1), l.Name),
@@ -119,13 +130,13 @@ func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.Capac
 	}
 }
 
-// verdict returns a report that has only the verdict, with the cause and the fix of a failure.
-func (p *Planner) verdict() *render.CapacityReport {
+// verdict returns the answer, with the cause and the fix of a failure.
+func (p *Planner) verdict() *Answer {
 	peak := p.peakDemand()
 	failure, warning := describeToleratedFailure(p.Spec, peak.ToleratedFailure)
 	load := formatLoad(peak.PeakIngress, 1) + failure
 	if len(p.Recommendation.Plans) == 0 {
-		return &render.CapacityReport{
+		return &Answer{
 			Verdict:  result.Fail,
 			Headline: "No cluster of these instance types can carry " + load + ".",
 			Details:  p.InstanceCatalogue.UnsupportedReason(&peak),
@@ -140,7 +151,7 @@ func (p *Planner) verdict() *render.CapacityReport {
 		return p.groupLimitVerdict(l, brokers)
 	}
 	if failed := objectiveExpressions(p.DurabilityVerdicts, result.Fail); len(failed) > 0 {
-		return &render.CapacityReport{
+		return &Answer{
 			Verdict:  result.Fail,
 			Headline: "The best plan is not durable enough: it fails " + strings.Join(failed, " and ") + ".",
 			Details:  fmt.Sprintf("Its %s can carry %s.", brokers, load),
@@ -155,21 +166,21 @@ func (p *Planner) verdict() *render.CapacityReport {
 	if p.isDecisionPage {
 		details := fmt.Sprintf("%s A cluster of %s can carry it%s. %s%s%s",
 			p.describeWorkload(), brokers, failure, warning, evidence, p.describeZoneOutage())
-		return &render.CapacityReport{Verdict: verdict, Headline: recommendation, Details: details}
+		return &Answer{Verdict: verdict, Headline: recommendation, Details: details}
 	}
 	if len(p.SafetyOptions) > 1 {
 		evidence = "The price includes " + p.formatPrice(-p.extraCostOf(&p.SafetyOptions[1])) +
 			" for a standby in another region. " + evidence
 	}
 	if len(p.Providers) > 0 {
-		return &render.CapacityReport{
+		return &Answer{
 			Verdict: verdict, Headline: recommendation,
 			Details: fmt.Sprintf("%s can carry %s. %s%s%s",
 				brokers, strings.TrimSuffix(load, ","), warning, evidence+p.describeUnsimulatedParts(),
 				p.describeRunnersUp()),
 		}
 	}
-	return &render.CapacityReport{
+	return &Answer{
 		Verdict:  verdict,
 		Headline: fmt.Sprintf("%s can carry %s for %s per month.", brokers, load, p.formatPrice(best.Cost.Total())),
 		Details:  warning + p.describeHeadroom() + " " + evidence + p.describeUnsimulatedParts(),
@@ -181,24 +192,24 @@ func (p *Planner) hasFailedSimulation() bool {
 }
 
 // failedSimulationVerdict returns the verdict if no simulated plan passed.
-func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
+func (p *Planner) failedSimulationVerdict() *Answer {
 	best := &p.SimulationOutcomes[0]
-	r := &render.CapacityReport{
+	a := &Answer{
 		Verdict: result.Fail, Headline: "No plan passed the simulation.", FailedSimulation: best.Results,
 		Details: fmt.Sprintf("With %s, %s.",
 			describeBrokers(best.Plan.Brokers, best.Plan.Machine.Name), strings.TrimSuffix(best.FailureReason, ".")),
 	}
 	if p.NotSimulatedReason != "" {
-		r.Headline = "The best plan failed the simulation, and not all alternatives were simulated."
+		a.Headline = "The best plan failed the simulation, and not all alternatives were simulated."
 	}
 	// Without a scenario, plan does not accept --set.
 	if c := best.Results.Cause; c != nil && len(c.Cures) > 0 && p.Spec == nil {
-		r.Details += fmt.Sprintf(
+		a.Details += fmt.Sprintf(
 			" To try a fix, save the plan with --write %[1]s and add the fix's flag to `kafkasim run %[1]s`.",
 			result.ShellQuote(p.OutputPath),
 		)
 	}
-	return r
+	return a
 }
 
 // describeHeadroom gives the safe capacity of the best plan, and how long it lasts.
@@ -272,25 +283,21 @@ func objectiveExpressions(objectives []result.ObjectiveResult, verdicts ...resul
 	return expressions
 }
 
-// keyFigures returns the size, price, load and capacity of the best cluster.
-func (p *Planner) keyFigures() []render.CapacityFigure {
+// addKeyFigures adds the size, price, load and capacity of the best cluster.
+func (p *Planner) addKeyFigures(r *Report) {
 	best := &p.Recommendation.Plans[0]
 	peak := p.peakDemand()
-	figures := []render.CapacityFigure{
-		{Label: "Brokers", Value: strconv.Itoa(best.Brokers), Note: best.Machine.Name + ", " + describeDisk(best.Disk)},
-		{Label: "Cost per month", Value: p.formatPrice(best.Cost.Total()), Note: p.InstanceCatalogue.Region},
-		{Label: "Peak load", Value: formatLoad(peak.PeakIngress, 1)},
-	}
+	r.AddKeyFigure("Brokers", strconv.Itoa(best.Brokers), best.Machine.Name+", "+describeDisk(best.Disk))
+	r.AddKeyFigure("Cost per month", p.formatPrice(best.Cost.Total()), p.InstanceCatalogue.Region)
+	r.AddKeyFigure("Peak load", formatLoad(peak.PeakIngress, 1), "")
 	if p.hasFailedSimulation() { // Omit the calculated capacity, which the simulation did not confirm.
-		return figures
+		return
 	}
-	capacity := render.CapacityFigure{
-		Label: "Safe capacity", Value: formatLoad(peak.PeakIngress, best.SafeGrowthFactor(&peak)),
-	}
+	note := ""
 	if best.Disk.Volume != nil {
-		capacity.Note = "with upgraded volumes"
+		note = "with upgraded volumes"
 	}
-	return append(figures, capacity)
+	r.AddKeyFigure("Safe capacity", formatLoad(peak.PeakIngress, best.SafeGrowthFactor(&peak)), note)
 }
 
 // describeUnsimulatedParts returns sentences, each after a space, on the parts of the plan that a

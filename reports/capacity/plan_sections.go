@@ -23,12 +23,12 @@ func tableRow[T any](name string, items []T, cell func(*T) string) []string {
 }
 
 // planComparisonSection returns a table that shows the best planned clusters side by side.
-func (p *Planner) planComparisonSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Plans"}
+func (p *Planner) planComparisonSection() render.Section {
+	s := render.NewSection("Plans")
 	plans := p.Recommendation.Plans
 	peak := p.peakDemand()
 	addRow := func(name string, cell func(*plan.Plan) string) {
-		s.Table = append(s.Table, tableRow(name, plans, cell))
+		s.AddRows(tableRow(name, plans, cell))
 	}
 	addRow("", func(x *plan.Plan) string { return x.Machine.Name })
 	addRow("brokers", func(x *plan.Plan) string { return strconv.Itoa(x.Brokers) })
@@ -40,21 +40,21 @@ func (p *Planner) planComparisonSection() render.CapacitySection {
 	})
 	addRow("consumers per group", func(x *plan.Plan) string { return strconv.Itoa(x.ConsumersPerGroup) })
 	addRow("cost per month", func(x *plan.Plan) string { return p.formatPrice(x.Cost.Total()) })
-	s.Table = append(s.Table, costRows(plans)...)
+	s.AddRows(costRows(plans)...)
 	addRow("safe capacity", func(x *plan.Plan) string {
 		return formatLoad(peak.PeakIngress, x.SafeGrowthFactor(&peak))
 	})
 	addRow("  limited by", func(x *plan.Plan) string { return x.FirstToReachLimit(&peak).Resource.Label() })
-	s.Notes = []string{p.explainBrokerCount()}
+	s.AddNotes(p.explainBrokerCount())
 	if n := plans[0].ReplicaFetchers(&peak); n > 1 && !p.InstanceCatalogue.HasManagedStorage() {
-		addNotef(&s, "The plan needs num.replica.fetchers=%d, so that a restarted broker catches up in time.", n)
+		s.AddNotef("The plan needs num.replica.fetchers=%d, so that a restarted broker catches up in time.", n)
 	}
 	for i := 1; i < len(plans); i++ {
-		s.Notes = append(s.Notes, p.describeTradeOff(&plans[0], &plans[i]))
+		s.AddNotes(p.describeTradeOff(&plans[0], &plans[i]))
 	}
 	for i := range p.RunnersUp {
 		if x := p.RunnersUp[i]; x.Brokers < plans[0].Brokers {
-			addNotef(&s, "An unverified alternative with fewer brokers is %s, for about %s per month.",
+			s.AddNotef("An unverified alternative with fewer brokers is %s, for about %s per month.",
 				describeCluster(&x), p.formatPrice(x.Cost.Total()))
 		}
 	}
@@ -109,14 +109,15 @@ func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 }
 
 // loadRangeSection returns the cheapest cluster for a low, the expected and a high load.
-func (p *Planner) loadRangeSection() render.CapacitySection {
-	s := render.CapacitySection{
-		Title: "Plans for other loads", IsDetail: p.Request.UsesDefaultLoadRange(),
-		Table: [][]string{{"peak load", "brokers", "disk per broker", "cost per month", "safe capacity"}},
+func (p *Planner) loadRangeSection() render.Section {
+	s := render.NewSection("Plans for other loads")
+	if p.Request.UsesDefaultLoadRange() {
+		s.MarkAsDetail()
 	}
+	s.AddRows([]string{"peak load", "brokers", "disk per broker", "cost per month", "safe capacity"})
 	for _, h := range p.Recommendation.PlansByLoad {
 		rate := p.Request.Demand.PeakIngress
-		s.Table = append(s.Table, []string{
+		s.AddRows([]string{
 			formatLoad(rate, h.LoadFactor),
 			fmt.Sprintf("%d %s", h.Plan.Brokers, h.Plan.Machine.Name),
 			describeDisk(h.Plan.Disk),
@@ -125,23 +126,23 @@ func (p *Planner) loadRangeSection() render.CapacitySection {
 		})
 	}
 	if p.Request.UsesDefaultLoadRange() && p.Spec == nil {
-		addNotef(&s, "If you are unsure of the load, plan for a range, as in --in 150..250MB/s.")
+		s.AddNotef("If you are unsure of the load, plan for a range, as in --in 150..250MB/s.")
 	}
 	return s
 }
 
 // autoscalerSection returns the recommended KEDA settings if the consumer groups are autoscaled.
-func (p *Planner) autoscalerSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Autoscaler"}
+func (p *Planner) autoscalerSection() render.Section {
+	s := render.NewSection("Autoscaler")
 	d := p.peakDemand()
 	if d.Autoscaled {
 		x := p.Recommendation.Plans[0].KEDASettings(&d)
-		addNotef(
-			&s, "Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, "+
+		s.AddNotef(
+			"Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, "+
 				"ensureEvenDistributionOfPartitions true.", x.LagThreshold, x.MinConsumers, x.MaxConsumers,
 		)
-		addNotef(
-			&s, "KEDA's lag includes up to 5 s of processed but uncommitted records, "+
+		s.AddNotef(
+			"KEDA's lag includes up to 5 s of processed but uncommitted records, "+
 				"so a lower threshold would keep all %d consumers running for no benefit.", x.MaxConsumers,
 		)
 	}
@@ -149,7 +150,7 @@ func (p *Planner) autoscalerSection() render.CapacitySection {
 }
 
 // growthSection lists the limits that the best plan reaches as the load grows, lowest first.
-func (p *Planner) growthSection() render.CapacitySection {
+func (p *Planner) growthSection() render.Section {
 	a := &p.Recommendation
 	peak := p.peakDemand()
 	type limit struct {
@@ -178,35 +179,31 @@ func (p *Planner) growthSection() render.CapacitySection {
 		"The cluster is overloaded. The bottleneck is " + describeBottleneck(&a.Bottleneck) + ".",
 	})
 	slices.SortStableFunc(limits, func(a, b limit) int { return cmp.Compare(a.factor, b.factor) })
-	s := render.CapacitySection{
-		Title: "If the load grows by " + format.Percent(p.Request.MonthlyGrowth) + " per month", IsDetail: true,
-	}
+	s := render.NewDetailSection("If the load grows by " + format.Percent(p.Request.MonthlyGrowth) + " per month")
 	for _, l := range limits {
-		s.Steps = append(s.Steps, render.CapacityStep{
-			Label: formatLoad(peak.PeakIngress, l.factor) + " in " +
-				formatTimeToGrow(l.factor, p.Request.MonthlyGrowth),
-			Text: l.text,
-		})
+		s.AddLine(formatLoad(peak.PeakIngress, l.factor)+" in "+
+			formatTimeToGrow(l.factor, p.Request.MonthlyGrowth),
+			l.text)
 	}
 	if a.Plans[0].Disk.Volume != nil {
-		addNotef(&s, "The planned volumes are sized for today's load. Upgrade them as the load grows.")
+		s.AddNotef("The planned volumes are sized for today's load. Upgrade them as the load grows.")
 	}
 	return s
 }
 
 // operationsSection returns how long it takes to add, replace and restart brokers.
-func (p *Planner) operationsSection() render.CapacitySection {
+func (p *Planner) operationsSection() render.Section {
 	a := &p.Recommendation
-	s := render.CapacitySection{Title: "Reassignment and recovery times", IsDetail: true}
+	s := render.NewDetailSection("Reassignment and recovery times")
 	if p.InstanceCatalogue.HasManagedStorage() {
 		return s
 	}
 	if a.ScaleOut.Duration != scenario.Forever {
-		addNotef(&s, "After adding one broker per zone, the reassignment takes %s.", describeReassignment(a.ScaleOut))
+		s.AddNotef("After adding one broker per zone, the reassignment takes %s.", describeReassignment(a.ScaleOut))
 	}
 	addBrokerReplacementNote(&s, a.BrokerReplacement, &p.Request.Demand)
 	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
-		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.",
+		s.AddNotef("After an hour with %s, the replicas need %s to catch up.",
 			p.Request.Demand.ToleratedFailure.Label(), format.RoundedDuration(a.ResyncTime))
 	}
 	return s
@@ -215,23 +212,24 @@ func (p *Planner) operationsSection() render.CapacitySection {
 // addBrokerReplacementNote adds the time that a replacement broker needs to catch up. It adds
 // nothing if the replication factor is 1, or if the other brokers have no spare capacity to send
 // the data.
-func addBrokerReplacementNote(s *render.CapacitySection, m plan.ReassignmentEstimate, d *plan.Demand) {
+func addBrokerReplacementNote(s *render.Section, m plan.ReassignmentEstimate, d *plan.Demand) {
 	if m.Duration != scenario.Forever && d.ReplicationFactor > 1 {
-		addNotef(s, "Re-replicating a replaced broker takes %s.", describeReassignment(m))
+		s.AddNotef("Re-replicating a replaced broker takes %s.", describeReassignment(m))
 	}
 }
 
 // otherInstanceTypesSection explains why each of the other instance types was not chosen. For types
 // that would work but cost more, it gives only their number and the highest extra cost.
-func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
+func (p *Planner) otherInstanceTypesSection() render.Section {
 	a := &p.Recommendation
 	var extraCosts []float64
-	s := render.CapacitySection{Title: "Instance types", Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
+	s := render.NewSection("Instance types")
+	lastHeader := "bottleneck"
 	if len(a.Plans) > 0 {
-		s.Title = "Other instance types"
-		s.IsDetail = true
-		s.Table[0][3] = "with only " + format.Count(a.Plans[0].Brokers, "broker")
+		s = render.NewDetailSection("Other instance types")
+		lastHeader = "with only " + format.Count(a.Plans[0].Brokers, "broker")
 	}
+	s.AddRows([]string{"", "brokers", "cost", lastHeader})
 	for i := range a.Alternatives {
 		x := &a.Alternatives[i].Plan
 		bottleneck := &a.Alternatives[i].BottleneckAtBestPlanSize
@@ -240,7 +238,7 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 			extraCosts = append(extraCosts, extra)
 			continue
 		}
-		s.Table = append(s.Table, []string{
+		s.AddRows([]string{
 			x.Machine.Name,
 			strconv.Itoa(x.Brokers),
 			fmt.Sprintf("%+.0f %%", 100*extra),
@@ -248,7 +246,7 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 		})
 	}
 	for _, r := range a.Rejected {
-		s.Table = append(s.Table, []string{
+		s.AddRows([]string{
 			r.Machine.Name,
 			"over " + strconv.Itoa(r.Brokers),
 			"",
@@ -256,7 +254,7 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 		})
 	}
 	if len(extraCosts) > 0 {
-		addNotef(&s, "%s would also work, for up to %s more.",
+		s.AddNotef("%s would also work, for up to %s more.",
 			format.Count(len(extraCosts), "other instance type"), format.WholePercent(slices.Max(extraCosts)))
 	}
 	return s
@@ -270,62 +268,62 @@ func describeUtilization(u *plan.ResourceUsage) string {
 
 // awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and
 // why they differ from the plan. It is empty for a type that MSK does not offer.
-func (p *Planner) awsGuidanceSection() render.CapacitySection {
+func (p *Planner) awsGuidanceSection() render.Section {
 	a := &p.Recommendation
-	s := render.CapacitySection{Title: "What AWS recommends for this instance type", IsDetail: true}
+	s := render.NewDetailSection("What AWS recommends for this instance type")
 	if a.Plans[0].Machine.MSK == nil {
 		return s
 	}
-	addNotef(
-		&s, "The AWS sizing guide (2022) gives %s, with no headroom, "+
+	s.AddNotef(
+		"The AWS sizing guide (2022) gives %s, with no headroom, "+
 			"no allowance for failures and no check of disk space.", format.Count(a.AWSGuideBrokers, "broker"),
 	)
 	if a.MSKScriptBrokers > 0 {
-		addNotef(
-			&s, "The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, "+
+		s.AddNotef(
+			"The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, "+
 				"reassignment and consumer catch-up.", a.MSKScriptBrokers,
 		)
 	}
 	if a.MSKExpressBrokers > 0 {
-		addNotef(&s, "For MSK Express brokers of this size, the script gives %d.", a.MSKExpressBrokers)
+		s.AddNotef("For MSK Express brokers of this size, the script gives %d.", a.MSKExpressBrokers)
 	}
 	return s
 }
 
 // compressionSection returns a section with the compression ratios that convert a scenario's
 // produce rates into broker load. It is empty if the spec is nil or nothing is compressed.
-func compressionSection(spec *scenario.Spec) render.CapacitySection {
-	s := render.CapacitySection{Title: "Assumptions"}
+func compressionSection(spec *scenario.Spec) render.Section {
+	s := render.NewSection("Assumptions")
 	if spec != nil && spec.DescribeCompressionRatios() != "" {
-		addNotef(&s, "The load is counted after compression. %s", spec.DescribeCompressionRatios())
+		s.AddNotef("The load is counted after compression. %s", spec.DescribeCompressionRatios())
 	}
 	return s
 }
 
 // assumptionsSection lists the values that were assumed because the user did not specify them.
-func (p *Planner) assumptionsSection() render.CapacitySection {
+func (p *Planner) assumptionsSection() render.Section {
 	d := &p.Request.Demand
 	s := compressionSection(p.Spec)
 	if p.ReplicationFactorReason != "" {
-		addNotef(&s, "The plan uses %s (--copies).", p.ReplicationFactorReason)
+		s.AddNotef("The plan uses %s (--copies).", p.ReplicationFactorReason)
 	}
 	if d.MeanToPeakRatio == 1 && p.Spec == nil {
-		addNotef(&s, "The load is constant all day (--swing).")
+		s.AddNotef("The load is constant all day (--swing).")
 	}
 	if d.ConsumerGroupsPerByte > 0 {
-		addNotef(
-			&s, "Each consumer processes %s (--member). After an outage of %s, "+
+		s.AddNotef(
+			"Each consumer processes %s (--member). After an outage of %s, "+
 				"all consumers must catch up within %s (--catch-up).",
 			formatLoad(d.ConsumerThroughput, 1), format.RoundedDuration(d.ToleratedConsumerOutage),
 			format.RoundedDuration(d.MaxCatchUpTime),
 		)
 	}
 	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 && !p.InstanceCatalogue.HasManagedStorage() {
-		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).",
+		s.AddNotef("A lost disk must be re-replicated within %s (--refill).",
 			format.RoundedDuration(d.MaxRereplicationTime))
 	}
 	if len(p.Recommendation.Plans) > 0 {
-		s.Notes = append(s.Notes, p.describeCPUUncertainty())
+		s.AddNotes(p.describeCPUUncertainty())
 	}
 	return s
 }

@@ -92,22 +92,23 @@ func (p *Planner) comparedPlans() (plans []plan.Plan) {
 }
 
 // compareProviders fills a report with the comparison of providers and the details of the best one.
-func (p *Planner) compareProviders(r *render.CapacityReport) {
-	r.Title, r.Chart = "Kafka costs by provider", costChart(p.comparedPlans())
-	r.Sections = append([]render.CapacitySection{
+func (p *Planner) compareProviders(r *Report) {
+	r.SetChart(costChart(p.comparedPlans()).Figure)
+	r.AddSections(
 		p.providersSection(),
 		p.safetySection(),
 		p.savingsSection(),
 		p.durabilitySection(),
 		p.pricesSection(),
 		p.safetyMethodSection(),
-	}, p.detailSections()...)
+	)
+	r.AddSections(p.detailSections()...)
 }
 
 // detailSections returns the collapsed sections that end a comparison.
-func (p *Planner) detailSections() []render.CapacitySection {
+func (p *Planner) detailSections() []render.Section {
 	plans := p.comparedPlans()
-	all := []render.CapacitySection{
+	all := []render.Section{
 		billsSection("Monthly bills by provider",
 			tableRow("", plans, func(x *plan.Plan) string { return x.Catalogue.Title }), plans),
 		p.planComparisonSection(),
@@ -120,40 +121,41 @@ func (p *Planner) detailSections() []render.CapacitySection {
 		all = append(all, p.tradeoffsSection())
 	}
 	for i := range all {
-		all[i].IsDetail = true
+		all[i].MarkAsDetail()
 	}
 	return all
 }
 
-func billsSection(title string, headers []string, plans []plan.Plan) render.CapacitySection {
+func billsSection(title string, headers []string, plans []plan.Plan) render.Section {
 	total := tableRow("total", plans, func(x *plan.Plan) string {
 		return format.Money(x.Cost.Total(), x.Catalogue.Currency)
 	})
-	return render.CapacitySection{
-		Title: title, IsDetail: true, IsWide: true, Table: append([][]string{headers, total}, costRows(plans)...),
-	}
+	s := render.NewDetailSection(title)
+	s.SplitTableToFit()
+	s.AddRows(headers, total)
+	s.AddRows(costRows(plans)...)
+	return s
 }
 
-func (p *Planner) providersSection() render.CapacitySection {
+func (p *Planner) providersSection() render.Section {
 	if len(p.Providers) == 0 {
-		return render.CapacitySection{}
+		return render.Section{}
 	}
-	s := render.CapacitySection{
-		Title: "Providers",
-		Table: [][]string{{"", "per month", "with savings", "simulation", "brokers"}},
-		Notes: []string{p.describeWorkload()},
-	}
+	s := render.NewSection("Providers")
+	s.AddNotes(p.describeWorkload())
+	rows := [][]string{{"", "per month", "with savings", "simulation", "brokers"}}
 	hasSavings := false
 	for _, x := range p.Providers {
 		c := x.InstanceCatalogue
 		best := x.BestPlan()
 		if best == nil {
-			s.Notes = append(s.Notes,
-				cmp.Or(c.UnsupportedReason(&x.Request.Demand), c.Title+" has no cluster that can carry the load."))
+			s.AddNotes(
+				cmp.Or(c.UnsupportedReason(&x.Request.Demand), c.Title+" has no cluster that can carry the load."),
+			)
 			continue
 		}
 		hasSavings = hasSavings || len(x.Recommendation.Savings) > 0
-		s.Table = append(s.Table, []string{
+		rows = append(rows, []string{
 			c.Title,
 			p.formatPrice(best.Cost.Total()),
 			p.formatPrice(x.priceAfterSavings()),
@@ -161,24 +163,27 @@ func (p *Planner) providersSection() render.CapacitySection {
 			proof.PlanName(best),
 		})
 		if x.hasFailedSimulation() {
-			addNotef(&s, "%s: %s.", c.Title, x.SimulationOutcomes[0].FailureReason)
+			s.AddNotef("%s: %s.", c.Title, x.SimulationOutcomes[0].FailureReason)
 		}
 		if x.brokersRequiredBySimulation() > 0 {
-			addNotef(&s, "%s was enlarged, because a smaller cluster failed the simulation.", c.Title)
+			s.AddNotef("%s was enlarged, because a smaller cluster failed the simulation.", c.Title)
 		}
 		if x.NotSimulatedReason != "" {
-			s.Notes = append(s.Notes, format.Sentence(x.NotSimulatedReason))
+			s.AddNotes(format.Sentence(x.NotSimulatedReason))
 		}
 		if c.Managed != nil && x != p {
-			s.Notes = append(s.Notes, c.Managed.Internals)
+			s.AddNotes(c.Managed.Internals)
 		}
 	}
 	if best := p.BestPlan(); best != nil && best.Cost.Consumers > 0 {
-		addNotef(&s, "The prices leave out the consumers' machines, which cost another %s per month with %s.",
+		s.AddNotef("The prices leave out the consumers' machines, which cost another %s per month with %s.",
 			p.formatPrice(best.Cost.Consumers), p.InstanceCatalogue.Title)
 	}
-	for i := 0; !hasSavings && i < len(s.Table); i++ {
-		s.Table[i] = slices.Delete(s.Table[i], 2, 3)
+	for _, row := range rows {
+		if !hasSavings {
+			row = slices.Delete(row, 2, 3)
+		}
+		s.AddRows(row)
 	}
 	return s
 }
@@ -271,24 +276,28 @@ func costChart(plans []plan.Plan) *plot.StackedBarChart {
 }
 
 // pricesSection gives the origin of the prices, and what they leave out.
-func (p *Planner) pricesSection() render.CapacitySection {
+func (p *Planner) pricesSection() render.Section {
 	var catalogues []*plan.Catalogue
 	for _, x := range p.comparedPlanners() {
 		catalogues = append(catalogues, x.InstanceCatalogue)
 	}
-	s := render.CapacitySection{Title: "Prices", Notes: describePrices(catalogues...)}
-	addNotef(
-		&s, "The totals leave out the consumers' machines, which are priced at one core per consumer. "+
-			"They also leave out staff, producers, Kubernetes, monitoring, load balancers, "+
+	title := "Prices"
+	if p.isDecisionPage {
+		title = "Limits of this estimate"
+	}
+	s := render.NewSection(title)
+	s.AddNotes(describePrices(catalogues...)...)
+	s.AddNotef(
+		"The totals leave out the consumers' machines, which are priced at one core per consumer. " +
+			"They also leave out staff, producers, Kubernetes, monitoring, load balancers, " +
 			"reads from tiered storage, support and taxes.",
 	)
 	if slices.ContainsFunc(catalogues, func(c *plan.Catalogue) bool { return c.Cloud != p.InstanceCatalogue.Cloud }) {
-		addNotef(&s, "Each price assumes that the clients run in the same cloud as the brokers.")
+		s.AddNotef("Each price assumes that the clients run in the same cloud as the brokers.")
 	}
 	if p.isDecisionPage {
-		s.Title = "Limits of this estimate"
 		if text := strings.TrimSpace(p.describeUnsimulatedParts()); text != "" {
-			s.Notes = append(s.Notes, text)
+			s.AddNotes(text)
 		}
 	}
 	return s

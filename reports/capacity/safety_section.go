@@ -13,26 +13,27 @@ import (
 )
 
 // safetySection shows the price, durability, RPO and RTO of the safety options side by side.
-func (p *Planner) safetySection() render.CapacitySection {
-	s := render.CapacitySection{Title: "The price of safety", IsWide: true}
+func (p *Planner) safetySection() render.Section {
+	s := render.NewSection("The price of safety")
+	s.SplitTableToFit()
 	options := p.SafetyOptions
 	if len(options) == 0 {
 		return s
 	}
 	addRow := func(name string, cell func(*SafetyOption) string) {
-		s.Table = append(s.Table, tableRow(name, options, cell))
+		s.AddRows(tableRow(name, options, cell))
 	}
 	addRow("", func(o *SafetyOption) string { return o.Name })
 	addRow("cost per month", func(o *SafetyOption) string { return p.formatPrice(o.Cluster.MonthlyPrice) })
 	addRow("brokers", (*SafetyOption).formatBrokers)
 	if i := slices.IndexFunc(options, func(o SafetyOption) bool { return o.Durability != nil }); i >= 0 {
-		s.Table = append(s.Table, durabilityRows(options)...)
-		addNotef(&s, "%s Downtime is how long an average partition cannot accept writes.",
+		s.AddRows(durabilityRows(options)...)
+		s.AddNotef("%s Downtime is how long an average partition cannot accept writes.",
 			strings.TrimSpace("The yearly figures assume typical failure rates. "+options[i].coverage))
 	}
 	if slices.ContainsFunc(options[1:], func(o SafetyOption) bool { return o.tradesLossForUptime(&options[0]) }) {
-		addNotef(
-			&s, "With acks=all, writes pause whenever they cannot be replicated. This adds downtime, "+
+		s.AddNotef(
+			"With acks=all, writes pause whenever they cannot be replicated. This adds downtime, " +
 				"but prevents loss.",
 		)
 	}
@@ -42,26 +43,28 @@ func (p *Planner) safetySection() render.CapacitySection {
 	}
 	addRow("region outage: RPO", func(o *SafetyOption) string { return o.Region.formatRPO() })
 	addRow("region outage: RTO", func(o *SafetyOption) string { return o.Region.formatRTO() })
-	addNotef(
-		&s, "RPO is the acknowledged data that is lost if the zone or region never returns. "+
+	s.AddNotef(
+		"RPO is the acknowledged data that is lost if the zone or region never returns. " +
 			"RTO is the time until writes resume.",
 	)
 	if o := &options[len(options)-1]; o.choice == standbyChoice {
-		s.Notes = append(s.Notes, p.describeStandbyCost(o))
-		addNotef(
-			&s, "The standby's RTO is an assumption: producers switch regions after %s. "+
+		s.AddNotes(p.describeStandbyCost(o))
+		s.AddNotef(
+			"The standby's RTO is an assumption: producers switch regions after %s. "+
 				"Writes during that time may fail, and are not counted in the RPO.",
 			format.RoundedDuration(plan.FailoverDelay),
 		)
 	}
+	var problems []string
 	for i := range options {
 		note := "Some figures are missing: " + options[i].Problem + "."
-		if options[i].Problem != "" && !slices.Contains(s.Notes, note) {
-			s.Notes = append(s.Notes, note)
+		if options[i].Problem != "" && !slices.Contains(problems, note) {
+			problems = append(problems, note)
 		}
 	}
+	s.AddNotes(problems...)
 	if len(p.SimulationOutcomes) == 0 && p.NotSimulatedReason == "" {
-		addNotef(&s, "Remove --no-proof to simulate the missing figures.")
+		s.AddNotef("Remove --no-proof to simulate the missing figures.")
 	}
 	return s
 }
@@ -105,33 +108,33 @@ func (p *Planner) describeStandbyCost(o *SafetyOption) string {
 }
 
 // safetyMethodSection has the assumptions of the safety table that only engineers need.
-func (p *Planner) safetyMethodSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "How the risks were estimated", IsDetail: true}
+func (p *Planner) safetyMethodSection() render.Section {
+	s := render.NewDetailSection("How the risks were estimated")
 	for i := range p.SafetyOptions {
 		o := &p.SafetyOptions[i]
 		text := describeCluster(o.planner.BestPlan())
 		if o.choice == replicasChoice {
 			text += fmt.Sprintf(", and min.insync.replicas=%g", o.planner.Request.Demand.ReplicationFactor-1)
 		}
-		s.Steps = append(s.Steps, render.CapacityStep{Label: o.Name, Text: text + "."})
+		s.AddLine(o.Name, text+".")
 	}
-	if len(s.Steps) == 0 {
+	if len(p.SafetyOptions) == 0 {
 		return s
 	}
 	if d := p.SafetyOptions[0].Durability; d != nil {
-		addNotef(
-			&s, "Each nine of durability means ten times fewer lost records. At 6 nines, "+
+		s.AddNotef(
+			"Each nine of durability means ten times fewer lost records. At 6 nines, " +
 				"one acknowledged record in a million is lost.",
 		)
-		addNotef(&s, `"No loss" means that no simulated failure lost a record. It is not a guarantee.`)
-		addNotef(&s, "More replicas or acknowledgements do not protect against an operator who wipes all replicas.")
+		s.AddNotef(`"No loss" means that no simulated failure lost a record. It is not a guarantee.`)
+		s.AddNotef("More replicas or acknowledgements do not protect against an operator who wipes all replicas.")
 	}
-	addNotef(&s, "The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
+	s.AddNotef("The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
 		format.RoundedDuration(plan.StandbyRTT), p.InstanceCatalogue.RegionTransferPrice, p.InstanceCatalogue.Currency)
 	return s
 }
 
-func (p *Planner) safetyBillsSection() render.CapacitySection {
+func (p *Planner) safetyBillsSection() render.Section {
 	var plans []plan.Plan
 	for i := range p.SafetyOptions {
 		plans = append(plans, *p.SafetyOptions[i].planner.BestPlan())

@@ -68,33 +68,36 @@ func describeSavingKind(req *plan.SizingRequest, steps []plan.SavingStep) (actio
 }
 
 // stepsSection lists savings that add up. Its title has the monthly cost before and after them.
-func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep) (s render.CapacitySection) {
+func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep) (s render.Section) {
 	if len(steps) == 0 {
 		return s
 	}
 	c := steps[0].Plan.Catalogue
 	from := format.Money(steps[0].Plan.Cost.Total()+steps[0].Saving, c.Currency)
 	to := format.Money(steps[len(steps)-1].Plan.Cost.Total(), c.Currency)
-	s.Title = title + " per month"
+	s = render.NewSection(title + " per month")
 	if from != to {
-		s.Title = fmt.Sprintf("%s: from %s to %s per month", title, from, to)
+		s = render.NewSection(fmt.Sprintf("%s: from %s to %s per month", title, from, to))
 	}
 	for i := range steps {
-		action, drawback := describeSaving(req, steps[:i+1])
-		after := steps[i].Plan.Cost.Total()
-		saving := math.Round(after+steps[i].Saving) - math.Round(after) // The rounded steps then add up.
-		if steps[i].Kind == plan.Autoscaling {
-			saving = math.Round(steps[i].ConsumerSaving)
-		}
-		label := "Save "
-		if saving < 0 { // A simulated autoscaler can cost more than a fixed group.
-			label = "Pay "
-		}
-		s.Steps = append(s.Steps, render.CapacityStep{
-			Label: label + format.Money(math.Abs(saving), c.Currency), Text: action + " Drawback: " + drawback,
-		})
+		s.AddLine(describeStep(req, steps, i))
 	}
 	return s
+}
+
+// describeStep returns the amount that steps[i] saves, and its action and drawback.
+func describeStep(req *plan.SizingRequest, steps []plan.SavingStep, i int) (label, text string) {
+	action, drawback := describeSaving(req, steps[:i+1])
+	after := steps[i].Plan.Cost.Total()
+	saving := math.Round(after+steps[i].Saving) - math.Round(after) // The rounded steps then add up.
+	if steps[i].Kind == plan.Autoscaling {
+		saving = math.Round(steps[i].ConsumerSaving)
+	}
+	label = "Save "
+	if saving < 0 { // A simulated autoscaler can cost more than a fixed group.
+		label = "Pay "
+	}
+	return label + format.Money(math.Abs(saving), steps[0].Plan.Catalogue.Currency), action + " Drawback: " + drawback
 }
 
 func savingsJSON(req *plan.SizingRequest, steps []plan.SavingStep) (all []ClusterPlanJSON) {
@@ -112,39 +115,39 @@ func savingsJSON(req *plan.SizingRequest, steps []plan.SavingStep) (all []Cluste
 }
 
 // savingsSection shows the steps from the stated options to the cheapest safe cluster.
-func (p *Planner) savingsSection() render.CapacitySection {
+func (p *Planner) savingsSection() render.Section {
 	if n := len(p.AppliedSavings); n > 0 {
 		s := stepsSection("Savings in this plan", p.Request, p.AppliedSavings)
 		final := p.formatPrice(p.BestPlan().Cost.Total())
 		if final != p.formatPrice(p.AppliedSavings[n-1].Plan.Cost.Total()) {
-			addNotef(&s, "The cluster was sized again after these steps, and costs %s per month.", final)
+			s.AddNotef("The cluster was sized again after these steps, and costs %s per month.", final)
 		}
 		return s
 	}
 	s := stepsSection("Possible savings", p.Request, p.Recommendation.Savings)
-	if len(s.Steps) > 0 {
+	if len(p.Recommendation.Savings) > 0 {
 		unchanged := "Replication and retention stay the same."
 		isTiering := func(x plan.SavingStep) bool { return x.Kind == plan.TieredStorage }
 		if slices.ContainsFunc(p.Recommendation.Savings, isTiering) &&
 			p.InstanceCatalogue.TieringRaisesRetention(p.Request.Demand) {
 			unchanged = "Replication stays the same."
 		}
-		addNotef(&s, "%s The savings are calculated; add --optimize to plan and simulate the resulting cluster.",
+		s.AddNotef("%s The savings are calculated; add --optimize to plan and simulate the resulting cluster.",
 			unchanged)
 	}
 	return s
 }
 
 // tradeoffsSection lists the savings that relax a requirement or rest on an assumption.
-func (p *Planner) tradeoffsSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Other savings per month, each on its own"}
+func (p *Planner) tradeoffsSection() render.Section {
+	s := render.NewSection("Other savings per month, each on its own")
 	cost := &p.BestPlan().Cost
 	d := &p.Request.Demand
 	if saved := cost.Consumers * (1 - d.MeanToPeakRatio); saved >= 1 && !p.Request.CanAutoscale {
-		addNotef(&s, "Save %s on the consumers' machines if they are autoscaled.", p.formatPrice(saved))
+		s.AddNotef("Save %s on the consumers' machines if they are autoscaled.", p.formatPrice(saved))
 	}
 	for _, c := range p.Recommendation.Tradeoffs {
-		addNotef(&s, "Save %s %s (%s).",
+		s.AddNotef("Save %s %s (%s).",
 			p.formatPrice(cost.Total()-c.Plan.Cost.Total()), c.RelaxedRequirement, describeCluster(&c.Plan))
 	}
 	return s

@@ -3,7 +3,6 @@ package capacity
 import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -18,23 +17,23 @@ func hardwareGuess(spec *scenario.Spec, bottleneck *plan.ResourceUsage) *result.
 }
 
 // explainSharedMachine corrects a verdict whose bottleneck is a machine that all brokers share.
-func (c *Cluster) explainSharedMachine(r *render.CapacityReport, spec *scenario.Spec, usages []plan.ResourceUsage) {
+func (c *Cluster) explainSharedMachine(a *Answer, spec *scenario.Spec, usages []plan.ResourceUsage) {
 	u := plan.FirstToExceedMaxUtilization(usages)
 	if !c.BrokerCapacity.IsShared(u.Resource) {
 		return
 	}
-	r.HardwareGuess = hardwareGuess(spec, &u)
+	a.HardwareGuess = hardwareGuess(spec, &u)
 	switch {
-	case r.HardwareGuess != nil:
-		r.Verdict = result.Inconclusive
-		r.Fix = ""
+	case a.HardwareGuess != nil:
+		a.Verdict = result.Inconclusive
+		a.Fix = ""
 	case u.FractionOfAllowedLoad() > 1:
-		r.Fix = "All brokers share one machine, so more brokers do not help. " +
+		a.Fix = "All brokers share one machine, so more brokers do not help. " +
 			"Run `kafkasim plan` to find an instance type."
 	case spec.Clusters[0].Brokers[0].Omitted.Has(u.Resource.HardwareName()):
-		r.Details += " The scenario names no instance type, so all brokers share one machine; " +
+		a.Details += " The scenario names no instance type, so all brokers share one machine; " +
 			"name yours in cluster.hardware."
 	default:
-		r.Details += " All brokers share one machine."
+		a.Details += " All brokers share one machine."
 	}
 }

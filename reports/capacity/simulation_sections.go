@@ -17,15 +17,17 @@ import (
 )
 
 // simulationSection returns the section that compares planned values with simulated ones.
-func (p *Planner) simulationSection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Simulation"}
+func (p *Planner) simulationSection() render.Section {
+	s := render.NewSection("Simulation")
 	if len(p.SimulationOutcomes) > 0 {
 		p.addSimulationTable(&s)
 		p.addSimulationNotes(&s)
-		s.Charts = p.simulationCharts
 	}
 	if p.NotSimulatedReason != "" {
-		s.Notes = append(s.Notes, format.Sentence(p.NotSimulatedReason))
+		s.AddNotes(format.Sentence(p.NotSimulatedReason))
+	}
+	if len(p.SimulationOutcomes) > 0 {
+		s.AddCharts(p.simulationCharts)
 	}
 	return s
 }
@@ -58,9 +60,9 @@ func (p *Planner) simulationCharts() []*plot.Figure {
 }
 
 // addSimulationTable adds a table with one column per simulated plan.
-func (p *Planner) addSimulationTable(s *render.CapacitySection) {
+func (p *Planner) addSimulationTable(s *render.Section) {
 	addRow := func(name string, cell func(*proof.PlanVerification) string) {
-		s.Table = append(s.Table, tableRow(name, p.SimulationOutcomes, cell))
+		s.AddRows(tableRow(name, p.SimulationOutcomes, cell))
 	}
 	addRow("", func(x *proof.PlanVerification) string { return proof.PlanName(&x.Plan) })
 	addRow("result", func(x *proof.PlanVerification) string {
@@ -82,25 +84,25 @@ func (p *Planner) addSimulationTable(s *render.CapacitySection) {
 
 // addSimulationNotes explains why plans failed or were enlarged, and how to decide inconclusive
 // objectives.
-func (p *Planner) addSimulationNotes(s *render.CapacitySection) {
+func (p *Planner) addSimulationNotes(s *render.Section) {
 	best := &p.SimulationOutcomes[0]
 	for i := range p.SimulationOutcomes {
 		x := &p.SimulationOutcomes[i]
 		for _, why := range x.EarlierFailures {
-			addNotef(s, "%s. Brokers were added.", strings.TrimSuffix(why, "."))
+			s.AddNotef("%s. Brokers were added.", strings.TrimSuffix(why, "."))
 		}
 		// The verdict explains the first plan. If adding brokers does not help, all plans fail for that reason.
 		if x.FailureReason != "" && i > 0 && !best.ScalingDoesNotHelp {
-			addNotef(s, "%s: %s.", proof.PlanName(&x.Plan), strings.TrimSuffix(x.FailureReason, "."))
+			s.AddNotef("%s: %s.", proof.PlanName(&x.Plan), strings.TrimSuffix(x.FailureReason, "."))
 		}
 	}
 	for _, g := range p.GuessesThatPreventProof() {
-		addNotef(s, "The value of %s is a guess, so the plan cannot be proven. Supply it with --set %s=VALUE.",
+		s.AddNotef("The value of %s is a guess, so the plan cannot be proven. Supply it with --set %s=VALUE.",
 			g.Key(), g.Path)
 	}
 	for _, expression := range objectiveExpressions(p.userObjectives(best), result.Inconclusive) {
 		if len(p.GuessesThatPreventProof()) == 0 {
-			addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.",
+			s.AddNotef("%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.",
 				expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
@@ -205,28 +207,28 @@ func formatWorstValue(x *proof.PlanVerification, metric string) string {
 
 // durabilitySection returns the section with the yearly model's verdicts or, if that model was not
 // run, the command that runs it.
-func (p *Planner) durabilitySection() render.CapacitySection {
-	s := render.CapacitySection{Title: "Durability over a year"}
+func (p *Planner) durabilitySection() render.Section {
+	s := render.NewSection("Durability over a year")
 	for i := range p.DurabilityVerdicts {
 		o := &p.DurabilityVerdicts[i]
 		estimate := format.Interval(o.CI95.Low, o.CI95.High, o.Unit)
 		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
 			estimate = format.Quantity(o.Observed, o.Unit) + " (" + estimate + ")"
 		}
-		addNotef(&s, "%s: %s, with an estimate of %s.", o.Expression, verdictLabel(o.Verdict), estimate)
+		s.AddNotef("%s: %s, with an estimate of %s.", o.Expression, verdictLabel(o.Verdict), estimate)
 	}
 	if len(p.DurabilityVerdicts) > 0 {
 		if p.DurabilityCoverage != "" {
-			s.Notes = append(s.Notes, p.DurabilityCoverage)
+			s.AddNotes(p.DurabilityCoverage)
 		}
 		return s
 	}
 	for i := range p.DurabilityObjectives {
-		addNotef(&s, "%s: not proven. Run `kafkasim run %s --years 1` to test it, which can take a few minutes.",
+		s.AddNotef("%s: not proven. Run `kafkasim run %s --years 1` to test it, which can take a few minutes.",
 			p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
 	}
 	if len(p.DurabilityObjectives) > 0 && p.OutputPath == PlaceholderOutputPath {
-		addNotef(&s, "Create that file with --write %s.", PlaceholderOutputPath)
+		s.AddNotef("Create that file with --write %s.", PlaceholderOutputPath)
 	}
 	return s
 }

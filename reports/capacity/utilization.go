@@ -13,11 +13,12 @@ import (
 // utilizationSection returns a table of a broker's utilization at peak load, with one column per
 // resource and one row per cluster state. The limits differ between states, so each group of states
 // is followed by its own limits.
-func utilizationSection(title string, usages []plan.ResourceUsage) render.CapacitySection {
+func utilizationSection(title string, usages []plan.ResourceUsage) render.Section {
+	s := render.NewSection(title)
 	if quotas := quotaUsages(usages); len(quotas) > 0 {
-		s := render.CapacitySection{Title: title, Table: [][]string{{"", "per broker", "used", "limit"}}}
+		s.AddRows([]string{"", "per broker", "used", "limit"})
 		for _, u := range quotas {
-			s.Table = append(s.Table, []string{
+			s.AddRows([]string{
 				u.Resource.Label(),
 				formatCapacity(u),
 				format.WholePercent(u.Utilization()),
@@ -34,12 +35,12 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 		}
 		return cells
 	}
-	s := render.CapacitySection{Title: title, Table: [][]string{
+	s.AddRows(
 		row("", states[0], func(u plan.ResourceUsage) string { return u.Resource.Label() }),
 		row("sustained capacity", states[0], formatCapacity),
-	}}
+	)
 	for i, state := range states {
-		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string {
+		s.AddRows(row(state[0].State.Label(), state, func(u plan.ResourceUsage) string {
 			return format.WholePercent(u.Utilization())
 		}))
 		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b plan.ResourceUsage) bool {
@@ -49,18 +50,18 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 			if state[0].State.IsRecovery() {
 				name = "  limit during recovery"
 			}
-			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string {
+			s.AddRows(row(name, state, func(u plan.ResourceUsage) string {
 				return format.WholePercent(u.MaxUtilization)
 			}))
 		}
 	}
-	addNotef(
-		&s, "CPU is the least that the load needs. Monitoring and run show more, "+
+	s.AddNotef(
+		"CPU is the least that the load needs. Monitoring and run show more, " +
 			"because small requests use spare CPU time.",
 	)
 	if slices.ContainsFunc(usages, func(u plan.ResourceUsage) bool { return u.State == plan.ZoneLost }) {
-		addNotef(
-			&s, "In a zone outage, each remaining broker serves more consumers. Its disk load does not rise, "+
+		s.AddNotef(
+			"In a zone outage, each remaining broker serves more consumers. Its disk load does not rise, " +
 				"because Kafka does not re-create the lost replicas.",
 		)
 	}
@@ -70,9 +71,9 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 	if len(recoveries) == 0 {
 		return s
 	}
-	addNotef(&s, "Recovery may use a broker's full capacity, because it is temporary.")
+	s.AddNotef("Recovery may use a broker's full capacity, because it is temporary.")
 	if u := plan.UsageClosestToLimit(recoveries); u.FractionOfAllowedLoad() > 1 {
-		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.",
+		s.AddNotef("Recovery takes longer than its target, because %s would be at %s.",
 			describeBottleneck(&u), format.WholePercent(u.Utilization()))
 	}
 	return s
