@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/reports/trace"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -80,11 +81,11 @@ func (s *session) explainAndTrace(
 	file *outputFile,
 ) error {
 	if o.replayFlags.metricsToExplain != "" {
-		text, err := replayer.Explain(ctx, o.replayFlags.replayRequest(), s.outputWidth())
+		entries, err := replayer.Explain(ctx, o.replayFlags.replayRequest())
 		if err != nil {
 			return err
 		}
-		if err := s.print(text); err != nil {
+		if err := s.print(render.ExplanationText(s.outputWidth(), entries...)); err != nil {
 			return err
 		}
 	}

@@ -136,8 +136,9 @@ func checkExplanation(
 	fail := func(format string, args ...any) {
 		t.Helper()
 		var text strings.Builder
-		if err := explain.Write(&text, x, 120); err != nil {
-			t.Fatal(err)
+		text.WriteString(x.Title + "\n" + x.Why + "\n")
+		for i := range x.Steps {
+			text.WriteString(x.FormatTimestamp(x.Steps[i].At) + "  " + x.Steps[i].Description + "\n")
 		}
 		t.Errorf("seed %d, %s: "+format+"\n%s",
 			append(append([]any{seed, x.Subject.Metric}, args...), text.String())...)

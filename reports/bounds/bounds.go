@@ -3,7 +3,6 @@
 package bounds
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,55 +56,59 @@ func Compute(spec *scenario.Spec) Report {
 // Text formats the report as text. Each upper bound is followed by the terms from which it is
 // calculated, and each term by its formula and input values.
 func (r *Report) Text(width int) []byte {
-	var out bytes.Buffer
-	fmt.Fprintf(&out, "%s: upper bounds\n", r.Scenario)
+	var head, note, assumptions render.Section
+	head.AddUnwrappedText(r.Scenario + ": upper bounds")
 	for _, warning := range r.InputWarnings {
-		render.WriteHangingIndent(&out, "warning: ", warning, width)
+		head.AddHangingText("warning: ", warning)
 	}
-	writeSection := func(title string, bounds []guarantee.Bound) {
-		fmt.Fprintf(&out, "\n%s\n", title)
-		for i := range bounds {
-			writeBound(&out, &bounds[i], width)
-		}
-	}
-	writeSection("WORST CASE IN ANY RUN", r.UpperBounds)
 	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool {
 		return b.Metric == metricname.RecordsLostAcked && !b.Known
 	}) {
-		out.WriteString("\n")
-		render.WriteHangingIndent(&out, "",
+		note.AddHangingText("",
 			"\"No bound\" means that no formula covers every possible run of this scenario. "+
-				"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).", width)
+				"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).")
 	}
-	writeSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage)
-	out.WriteString("\nASSUMPTIONS\n")
+	assumptions.AddUnwrappedText("ASSUMPTIONS")
 	for _, a := range r.Assumptions {
-		render.WriteHangingIndent(&out, "  - ", a, width)
+		assumptions.AddHangingText("  - ", a)
 	}
-	return out.Bytes()
+	return render.PlainText(width,
+		head,
+		boundSection("WORST CASE IN ANY RUN", r.UpperBounds),
+		note,
+		boundSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage),
+		assumptions)
 }
 
-// writeBound writes the upper bound on one metric, followed by the terms from which it is
+func boundSection(title string, bounds []guarantee.Bound) (s render.Section) {
+	s.AddUnwrappedText(title)
+	for i := range bounds {
+		addBound(&s, &bounds[i])
+	}
+	return s
+}
+
+// addBound adds the upper bound on one metric, followed by the terms from which it is
 // calculated.
-func writeBound(out *bytes.Buffer, b *guarantee.Bound, width int) {
+func addBound(s *render.Section, b *guarantee.Bound) {
 	prefix := fmt.Sprintf("%-28s ", b.Metric)
 	switch {
 	case !b.Known:
-		render.WriteHangingIndent(out, prefix, "no bound: "+b.None, width)
+		s.AddHangingText(prefix, "no bound: "+b.None)
 	case b.Why != "":
-		render.WriteHangingIndent(out, prefix, formatValueWithUnit(b.Value, b.Unit)+": "+b.Why, width)
+		s.AddHangingText(prefix, formatValueWithUnit(b.Value, b.Unit)+": "+b.Why)
 	default:
-		render.WriteHangingIndent(out, prefix, formatValueWithUnit(b.Value, b.Unit), width)
+		s.AddHangingText(prefix, formatValueWithUnit(b.Value, b.Unit))
 	}
 	for i := range b.Terms {
 		if t := &b.Terms[i]; t.None == "" || t.None != b.None {
-			writeBoundTerm(out, t, b.Unit, width)
+			addBoundTerm(s, t, b.Unit)
 		}
 	}
 }
 
-// writeBoundTerm writes the name, value, formula and inputs of one term of a bound.
-func writeBoundTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int) {
+// addBoundTerm adds the name, value, formula and inputs of one term of a bound.
+func addBoundTerm(s *render.Section, t *guarantee.Term, unit string) {
 	name := t.Name
 	if t.Of != "" {
 		name += ", " + t.Of
@@ -117,18 +120,18 @@ func writeBoundTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int
 	if t.None != "" {
 		value = "no bound: " + t.None
 	}
-	render.WriteHangingIndent(out, "  "+name+": ", value, width)
+	s.AddHangingText("  "+name+": ", value)
 	if len(t.Inputs) == 0 && t.None != "" {
 		return
 	}
-	render.WriteHangingIndent(out, "      = ", t.Formula, width)
+	s.AddHangingText("      = ", t.Formula)
 	numbers := make([]string, 0, len(t.Inputs))
 	for _, in := range t.Inputs {
 		// Use non-breaking spaces between a number and its unit.
 		numbers = append(numbers, in.Name+" "+strings.ReplaceAll(formatValueWithUnit(in.Value, in.Unit), " ", "\u00a0"))
 	}
 	if len(numbers) > 0 {
-		render.WriteHangingIndent(out, "        ", strings.Join(numbers, "; "), width)
+		s.AddHangingText("        ", strings.Join(numbers, "; "))
 	}
 }
 

@@ -137,12 +137,12 @@ func AutoscalerDecisions(spec *scenario.Spec, set *result.Set) *Explanation {
 	peak := toDuration(worst.Wait.At)
 	e.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s.", s.group.Name,
 		format.RoundedSeconds(worst.Wait.Seconds), s.formatTime(peak))
-	e.timelineIntro = "These are the autoscaler's last decisions before the peak, and its first ones after it:"
+	e.TimelineIntro = "These are the autoscaler's last decisions before the peak, and its first ones after it:"
 	e.rules = autoscalerRules(s.scalingDuringBacklog().limit.Held)
 	if worst.Wait.Seconds < MinReportedDelay.Seconds() {
 		e.Title = "The lag of group " + s.group.Name +
 			" stayed below 1 s."
-		e.timelineIntro = "These are its autoscaler's last decisions:"
+		e.TimelineIntro = "These are its autoscaler's last decisions:"
 		e.Why = ""
 		e.rules = nil
 		peak = spec.Duration

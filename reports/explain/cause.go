@@ -122,9 +122,9 @@ func (e *Explanation) Cause() *result.Cause {
 	if e.eventLog != nil {
 		c.Machines = timeline.Machines(e.eventLog)
 	}
-	if e.timelineIntro != "" {
+	if e.TimelineIntro != "" {
 		c.Where = "based on a sampled incident"
-		c.Title = e.Title + " " + e.timelineIntro
+		c.Title = e.Title + " " + e.TimelineIntro
 	}
 	for _, step := range e.Steps {
 		c.Steps = append(c.Steps, result.TimelineEvent{At: step.At, Words: step.Description})

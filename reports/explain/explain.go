@@ -47,15 +47,16 @@ type Explanation struct {
 	Why     string        // the cause, without a capital letter or a final period
 	Kind    string        // the largest reason or way; "" for a figure that has neither
 	At      time.Duration // when the problem began; 0 if it has no specific time
-	Steps   []timeline.Step
-	Fixes   []result.Fix // the caller sets them
+	// TimelineIntro introduces Steps if they are not simply the events of the run.
+	TimelineIntro string
+	Steps         []timeline.Step
+	Fixes         []result.Fix // the caller sets them
 
 	wait           *wait.Wait // the wait that Why describes, or nil
 	causes         []string   // see description
 	startsWithName bool       // see description
 	rules          []rule
 	situation      situation
-	timelineIntro  string        // introduces Steps if they are not simply the events of the run
 	eventLog       *eventlog.Log // the source of Steps, or nil
 }
 

@@ -66,7 +66,7 @@ func (e *Explanation) AddTimeline(log *eventlog.Log) {
 		timeline.Query{Metric: metricname.ProduceStall, Topic: q.Topic})) {
 		return
 	}
-	e.timelineIntro = fmt.Sprintf("The timeline is a sample of the incident at %s, simulated on a small copy of "+
+	e.TimelineIntro = fmt.Sprintf("The timeline is a sample of the incident at %s, simulated on a small copy of "+
 		"the cluster. "+
 		"The copy has its own brokers, partitions and clock, so its names and times differ from those in your "+
 		"scenario. "+

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -89,11 +90,7 @@ func addTimeline(t *testing.T, e *explain.Explanation, spec *scenario.Spec, set 
 
 func write(t *testing.T, e *explain.Explanation) string {
 	t.Helper()
-	var text strings.Builder
-	if err := explain.Write(&text, e, 100); err != nil {
-		t.Fatal(err)
-	}
-	return text.String()
+	return strings.TrimPrefix(string(render.ExplanationText(100, explain.Entry{Explanation: e})), "\n")
 }
 
 // The record of the timeline belongs to the subject's group, although another group has earlier duplicates.

@@ -79,6 +79,15 @@ func (d *Document) WriteMarkdown(w io.Writer) error { return d.writeMarkdown(w) 
 // WriteHTML writes the document as a self-contained HTML page.
 func (d *Document) WriteHTML(w io.Writer) error { return d.writeHTML(w) }
 
+// PlainText formats sections that have no verdict as text without colours, wrapped at width columns.
+func PlainText(width int, sections ...Section) []byte {
+	out := &terminalWriter{TerminalOptions: TerminalOptions{Width: width, ShowAllTables: true, keepsWordsWhole: true}}
+	for _, s := range sections {
+		s.writeTerminal(out)
+	}
+	return []byte(out.text.String())
+}
+
 // NewSection returns an empty section.
 func NewSection(title string) Section { return section{title: title} }
 
@@ -143,6 +152,15 @@ func (s *Section) AddNotes(texts ...string) {
 
 // AddNotef appends a formatted item of a bullet list.
 func (s *Section) AddNotef(format string, args ...any) { s.AddNotes(fmt.Sprintf(format, args...)) }
+
+// AddHangingText appends a prefix and a text whose continuation lines are aligned with its start. If too few
+// columns remain after the prefix, the text starts on a new line.
+func (s *Section) AddHangingText(prefix, text string) {
+	s.blocks = append(s.blocks, hangingText(prefix, text))
+}
+
+// AddUnwrappedText appends a line that the terminal does not wrap.
+func (s *Section) AddUnwrappedText(text string) { s.blocks = append(s.blocks, unwrappedText(text)) }
 
 // AddCharts appends charts, which are built only for an HTML page.
 func (s *Section) AddCharts(build func() []*plot.Figure) {

@@ -3,27 +3,47 @@ package render
 import (
 	"bytes"
 	"strings"
+	"unicode/utf8"
 )
 
-// WriteHangingIndent writes prefix followed by text, wrapped at spaces to the given width, and
-// aligns continuation lines with the start of the text. A word that is too long is not split. If
-// fewer than 20 columns remain after the prefix, the text starts on a new line.
-func WriteHangingIndent(out *bytes.Buffer, prefix, text string, width int) {
-	indent := len([]rune(prefix))
-	if width-indent < 20 {
-		out.WriteString(strings.TrimRight(prefix, " ") + "\n")
-		prefix = "    "
-		indent = 4
+// An indentedText is a paragraph with a fixed layout in the terminal. It is wrapped between words, and a word that
+// is too long is not split. Pages show it as an ordinary paragraph.
+type indentedText struct {
+	prefix string // starts the first line
+	indent int    // of the other lines, in columns
+	words  []string
+	// minWidth is the number of columns that the words need after the indent, or 0. With fewer, they start on a new
+	// line.
+	minWidth int
+}
+
+// hangingText returns a block whose continuation lines are aligned with the start of the text.
+func hangingText(prefix, text string) indentedText {
+	const minWidth = 20
+	return indentedText{prefix, utf8.RuneCountInString(prefix), strings.Fields(text), minWidth}
+}
+
+// unwrappedText returns a block that the terminal shows as one line, which may be empty.
+func unwrappedText(text string) indentedText { return indentedText{prefix: text} }
+
+// wrap returns the lines of the text, each with its line break.
+func (t indentedText) wrap(width int) string {
+	const narrowIndent = 4
+	var out strings.Builder
+	if t.minWidth > 0 && width-t.indent < t.minWidth {
+		out.WriteString(strings.TrimRight(t.prefix, " ") + "\n")
+		t.prefix = spaces(narrowIndent)
+		t.indent = narrowIndent
 	}
-	out.WriteString(prefix)
-	column := indent
-	for i, word := range strings.Fields(text) {
-		length := len([]rune(word))
+	out.WriteString(t.prefix)
+	column := utf8.RuneCountInString(t.prefix)
+	for i, word := range t.words {
+		length := utf8.RuneCountInString(word)
 		switch {
 		case i == 0:
 		case column+1+length > width:
-			out.WriteString("\n" + strings.Repeat(" ", indent))
-			column = indent
+			out.WriteString("\n" + spaces(t.indent))
+			column = t.indent
 		default:
 			out.WriteByte(' ')
 			column++
@@ -31,5 +51,22 @@ func WriteHangingIndent(out *bytes.Buffer, prefix, text string, width int) {
 		out.WriteString(word)
 		column += length
 	}
-	out.WriteByte('\n')
+	return out.String() + "\n"
+}
+
+func (t indentedText) asParagraph() paragraph {
+	return plainParagraph(strings.TrimSpace(t.prefix + strings.Join(t.words, " ")))
+}
+
+func (t indentedText) writeTerminal(out *terminalWriter) {
+	out.text.WriteString(SanitizeLines(t.wrap(out.Width)))
+}
+
+func (t indentedText) writeMarkdown(m *markdownWriter) { t.asParagraph().writeMarkdown(m) }
+
+func (t indentedText) writeHTML(h *htmlWriter) { t.asParagraph().writeHTML(h) }
+
+// WriteHangingIndent writes a message that is not part of a report, in the layout of Section.AddHangingText.
+func WriteHangingIndent(out *bytes.Buffer, prefix, text string, width int) {
+	out.WriteString(hangingText(prefix, text).wrap(width))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -105,7 +106,8 @@ producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B}]
 faults: [{at: 5 s, kind: broker_crash, target: leader of t-0}]
 `, "batch")
 	for i, seconds := range explain.ValuesByRun(r.Results, "produce.stall") {
-		text, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1}, 200)
+		entries, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: "stall", RunNumber: i + 1})
+		text := render.ExplanationText(200, entries...)
 		// The timeline and the cause.
 		for _, figure := range []string{format.Seconds(seconds), format.RoundedSeconds(seconds)} {
 			if err != nil || !strings.Contains(string(text), " "+figure+" ") {

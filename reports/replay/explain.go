@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -16,10 +15,10 @@ import (
 )
 
 // Explain describes, step by step, the events that caused the requested outcomes, such as lost
-// records or stalled writes. Lines are at most width columns wide.
-func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
+// records or stalled writes.
+func (r *Replayer) Explain(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
 	if r.Results.Plane == modelname.Yearly {
-		return r.explainYearlyResult(ctx, q, width)
+		return r.explainYearlyResult(ctx, q)
 	}
 	set := r.Results
 	skippedRuns := 0
@@ -31,7 +30,7 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 		skippedRuns = q.RunNumber - 1
 	}
 	subjects, missing := q.selectSubjects(r.Spec, set)
-	var text bytes.Buffer
+	var entries []explain.Entry
 	for _, subject := range subjects {
 		e := explain.Explain(r.Spec, set, subject)
 		run := skippedRuns + subject.Run
@@ -39,33 +38,35 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 			return nil, err
 		}
 		e.Fixes = r.fixesOf(set, &subject)
-		fmt.Fprintf(&text, "\n%s, run %d of %d\n", baseName(subject.Metric), run, r.Results.Replications)
-		if err := r.writeExplanation(&text, e, width); err != nil {
-			return nil, err
-		}
+		heading := fmt.Sprintf("%s, run %d of %d", baseName(subject.Metric), run, r.Results.Replications)
+		entries = append(entries, r.newEntry(e, heading))
 	}
 	if r.errTooLarge != nil {
-		fmt.Fprintf(&text, "\nNote: %v.\n", r.errTooLarge)
+		entries = append(entries, remark(fmt.Sprintf("Note: %v.", r.errTooLarge)))
 	}
-	if err := r.writeScalingExplanation(ctx, &text, q, width); err != nil {
+	scaling, err := r.explainScaling(ctx, q)
+	if err != nil {
 		return nil, err
 	}
+	entries = append(entries, scaling...)
 	if q.MetricNames == SelectWorstMetrics {
-		r.writeUnexplainedMetricHints(&text, subjects, set, skippedRuns)
+		entries = append(entries, unexplainedMetricHints(subjects, set, skippedRuns)...)
 	}
-	writeMetricsThatDidNotOccur(&text, missing, q.RunNumber, r.Results)
-	return text.Bytes(), nil
+	return append(entries, metricsThatDidNotOccur(missing, q.RunNumber, r.Results)...), nil
 }
 
-// writeExplanation writes an explanation in the same terms as the report. It modifies e.
-func (r *Replayer) writeExplanation(text *bytes.Buffer, e *explain.Explanation, width int) error {
+// remark returns an entry without an explanation.
+func remark(lines ...string) explain.Entry { return explain.Entry{Lines: lines} }
+
+// newEntry returns an entry for an explanation in the same terms as the report. It modifies e.
+func (r *Replayer) newEntry(e *explain.Explanation, heading ...string) explain.Entry {
 	wording := r.Results.About.CauseWording()
 	e.Why = wording.Text(e.Why)
 	e.Fixes = wording.Fixes(e.Fixes)
 	for i := range e.Steps {
 		e.Steps[i].Description = wording.Text(e.Steps[i].Description)
 	}
-	return explain.Write(text, e, width)
+	return explain.Entry{Lines: heading, Explanation: e}
 }
 
 // resultOfRun returns a result that has only the run with the given index. A result of several runs is
@@ -99,58 +100,58 @@ func setsSamePath(fix *result.Fix, override string) bool {
 	return slices.ContainsFunc(fix.Overrides, func(o string) bool { return strings.HasPrefix(o, path+"=") })
 }
 
-// writeScalingExplanation explains an autoscaler's decisions around the time of peak consumer lag. It uses the
+// explainScaling explains an autoscaler's decisions around the time of peak consumer lag. It uses the
 // requested run, or else the first, whose decisions the result stores.
-func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buffer, q ExplainRequest, width int) error {
+func (r *Replayer) explainScaling(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
 	names := strings.Split(q.MetricNames, ",")
 	requested := slices.Contains(names, explain.AutoscalerPseudoMetric)
 	switch {
 	case !requested && q.MetricNames != SelectWorstMetrics && !slices.Contains(names, selectAllMetrics):
-		return nil
+		return nil, nil
 	case len(r.Results.Decisions) == 0:
 		if requested {
-			fmt.Fprintf(text, "\nThe autoscalers of %s made no decisions.\n", r.Spec.Name)
+			return []explain.Entry{remark(fmt.Sprintf("The autoscalers of %s made no decisions.", r.Spec.Name))}, nil
 		}
-		return nil
+		return nil, nil
 	}
 	n := max(1, q.RunNumber)
 	set, err := r.resultOfRun(ctx, n-1)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	e := explain.AutoscalerDecisions(r.Spec, set)
 	if e == nil {
-		return nil
+		return nil, nil
 	}
 	if requested && e.Why != "" {
 		e.Fixes = r.fixesOf(set, &e.Subject)
 	}
-	fmt.Fprintf(text, "\n%s, run %d of %d\n", explain.AutoscalerPseudoMetric, n, r.Results.Replications)
-	return r.writeExplanation(text, e, width)
+	heading := fmt.Sprintf("%s, run %d of %d", explain.AutoscalerPseudoMetric, n, r.Results.Replications)
+	return []explain.Entry{r.newEntry(e, heading)}, nil
 }
 
-// writeUnexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.
-func (r *Replayer) writeUnexplainedMetricHints(
-	text *bytes.Buffer,
-	explained []result.Subject,
-	set *result.Set,
-	skippedRuns int,
-) {
+// unexplainedMetricHints lists the losses and duplicates that also occurred, with the flag that explains each.
+func unexplainedMetricHints(explained []result.Subject, set *result.Set, skippedRuns int) (hints []explain.Entry) {
 	for _, metric := range slices.Concat(explain.LossMetrics, explain.DuplicateMetrics) {
 		isExplained := slices.ContainsFunc(explained, func(s result.Subject) bool {
 			return baseName(s.Metric) == metric
 		})
 		if n := slices.IndexFunc(explain.ValuesByRun(set, metric), func(v float64) bool { return v > 0 }); n >= 0 &&
 			!isExplained {
-			fmt.Fprintf(text, "\n%s also occurred, first in run %d. Use --explain=%s to see why.\n",
+			hint := fmt.Sprintf("%s also occurred, first in run %d. Use --explain=%s to see why.",
 				metric, skippedRuns+n+1, strings.TrimPrefix(metric, "records."))
+			hints = append(hints, remark(hint))
 		}
 	}
+	return hints
 }
 
-// writeMetricsThatDidNotOccur writes a line such as "No record was lost" for each requested
+// metricsThatDidNotOccur returns a line such as "No record was lost" for each requested
 // category of metrics that stayed at zero.
-func writeMetricsThatDidNotOccur(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
+func metricsThatDidNotOccur(missing [][]string, replication int, set *result.Set) []explain.Entry {
+	if len(missing) == 0 {
+		return nil
+	}
 	where := fmt.Sprintf("any of the %d runs", set.Replications)
 	if set.Replications == 1 {
 		where = "the only run"
@@ -158,24 +159,22 @@ func writeMetricsThatDidNotOccur(text *bytes.Buffer, missing [][]string, replica
 	if replication != 0 {
 		where = fmt.Sprintf("run %d", replication)
 	}
-	if len(missing) == 0 {
-		return
-	}
-	fmt.Fprintln(text)
+	var lines []string
 	for _, group := range missing {
 		switch {
 		case slices.Equal(group, explain.WindowMetrics):
 			if set.MeanOrZero(metricname.WindowsTotal) > 0 {
-				fmt.Fprintf(text, "No window result was wrong or missing in %s.\n", where)
+				lines = append(lines, fmt.Sprintf("No window result was wrong or missing in %s.", where))
 			}
 		case slices.Equal(group, explain.LossMetrics):
-			fmt.Fprintf(text, "No record was lost in %s%s.\n", where, set.DescribeTruncatedRecords())
+			lines = append(lines, fmt.Sprintf("No record was lost in %s%s.", where, set.DescribeTruncatedRecords()))
 		case slices.Equal(group, explain.DuplicateMetrics):
-			fmt.Fprintf(text, "No record was written or processed twice in %s.\n", where)
+			lines = append(lines, fmt.Sprintf("No record was written or processed twice in %s.", where))
 		case slices.Contains(group, metricname.ProduceStall):
-			fmt.Fprintf(text, "No partition stalled for a second or more in %s.\n", where)
+			lines = append(lines, fmt.Sprintf("No partition stalled for a second or more in %s.", where))
 		default:
-			fmt.Fprintf(text, "%s: none in %s.\n", strings.Join(group, ", "), where)
+			lines = append(lines, fmt.Sprintf("%s: none in %s.", strings.Join(group, ", "), where))
 		}
 	}
+	return []explain.Entry{remark(lines...)}
 }

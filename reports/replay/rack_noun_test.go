@@ -24,11 +24,11 @@ faults:
   - {at: 7 s, kind: partition, between: [[zone a], [zone c]], duration: 1 s}
 objectives: [max(produce.stall) < 20 s]
 `, "TOPIC", topic), "batch")
-	explanation, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: replay.SelectWorstMetrics}, 200)
+	entries, err := r.Explain(t.Context(), replay.ExplainRequest{MetricNames: replay.SelectWorstMetrics})
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := bytes.NewBuffer(explanation)
+	text := bytes.NewBuffer(render.ExplanationText(200, entries...))
 	if err := render.WriteMarkdown(text, r.Results); err != nil {
 		t.Fatal(err)
 	}

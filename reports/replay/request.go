@@ -65,7 +65,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		case "lag":
 			name = metricname.LagTime
 		case explain.AutoscalerPseudoMetric:
-			continue // Skip "autoscaler", which is not a metric; writeScalingExplanation handles it.
+			continue // Skip "autoscaler", which is not a metric; explainScaling handles it.
 		}
 		metric := name
 		if !slices.Contains(explain.ExplainableMetrics, metric) {

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -17,12 +16,12 @@ import (
 // explainYearlyResult explains a result of the yearly model. In each requested group of related
 // metrics, such as all kinds of record loss, it picks the largest metric. It then replays one
 // incident of the type that contributes most to that metric.
-func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
+func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest) ([]explain.Entry, error) {
 	groups, err := q.yearlyMetricGroups(r.Results)
 	if err != nil {
 		return nil, err
 	}
-	var text bytes.Buffer
+	var entries []explain.Entry
 	var missing [][]string
 	for _, group := range groups {
 		metric := explain.MetricWithLargestMean(r.Results, group)
@@ -38,12 +37,9 @@ func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest, wi
 			missing = append(missing, group)
 			continue
 		}
-		if err := r.writeIncidentExplanation(&text, incident, metric, width); err != nil {
-			return nil, err
-		}
+		entries = append(entries, r.explainIncident(incident, metric))
 	}
-	writeMetricsThatDidNotOccur(&text, missing, 0, r.Results)
-	return text.Bytes(), nil
+	return append(entries, metricsThatDidNotOccur(missing, 0, r.Results)...), nil
 }
 
 // firstIncidentLog returns the event log of the first incident that explainYearlyResult describes, or nil.
@@ -96,21 +92,14 @@ func failsObjective(set *result.Set, metric string) bool {
 	})
 }
 
-func (r *Replayer) writeIncidentExplanation(
-	text *bytes.Buffer,
-	x *models.RecordedIncident,
-	metric string,
-	width int,
-) error {
-	fmt.Fprintf(text, "\n%s, main cause: %s\nOne such incident (%s expected per run):\n",
-		metric, r.Results.About.CauseWording().Text(x.Cause.Description), format.Number(x.Cause.ExpectedCountPerRun))
+func (r *Replayer) explainIncident(x *models.RecordedIncident, metric string) explain.Entry {
+	cause := metric + ", main cause: " + r.Results.About.CauseWording().Text(x.Cause.Description)
+	intro := "One such incident (" + format.Number(x.Cause.ExpectedCountPerRun) + " expected per run):"
 	e := explain.SampledIncident(x.Log, x.Results, metric)
 	if e == nil {
-		_, err := fmt.Fprintln(text,
-			"It did not occur in this incident, because it is rare or takes longer to develop.")
-		return err
+		return remark(cause, intro, "It did not occur in this incident, because it is rare or takes longer to develop.")
 	}
-	return r.writeExplanation(text, e, width)
+	return r.newEntry(e, cause, intro)
 }
 
 // findYearlyRootCause explains the worst outcome of the yearly model and each one that fails an objective, by one

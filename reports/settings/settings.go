@@ -2,7 +2,6 @@
 package settings
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -79,8 +78,9 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 // Text formats the settings, one per line. If groupDefaults is set, default values are listed once
 // at the end.
 func Text(heading string, all []scenario.ComponentSettings, groupDefaults bool, width int) []byte {
-	var out bytes.Buffer
-	render.WriteHangingIndent(&out, "", heading, width)
+	var head render.Section
+	head.AddHangingText("", heading)
+	sections := []render.Section{head}
 	var kinds []string
 	defaults := make(map[string][]string)
 	for _, owner := range all {
@@ -99,23 +99,26 @@ func Text(heading string, all []scenario.ComponentSettings, groupDefaults bool, 
 				defaults[kind] = append(defaults[kind], assignment)
 			}
 		}
-		out.WriteByte('\n')
-		render.WriteHangingIndent(&out, "", formatPaths(owner.ComponentPaths), width)
-		writeSettingRows(&out, rows, width)
+		var s render.Section
+		s.AddHangingText("", formatPaths(owner.ComponentPaths))
+		addSettingRows(&s, rows)
 		if len(rows) == 0 {
-			out.WriteString("  " + owner.DefaultsSource + "'s defaults\n")
+			s.AddUnwrappedText("  " + owner.DefaultsSource + "'s defaults")
 		}
+		sections = append(sections, s)
 	}
 	for _, kind := range kinds {
-		out.WriteString("\n" + kind + "\n")
-		render.WriteHangingIndent(&out, "  ", strings.Join(defaults[kind], ", "), width)
+		var s render.Section
+		s.AddUnwrappedText(kind)
+		s.AddHangingText("  ", strings.Join(defaults[kind], ", "))
+		sections = append(sections, s)
 	}
-	return out.Bytes()
+	return render.PlainText(width, sections...)
 }
 
-// writeSettingRows writes settings in aligned columns. Unusually long names and values overflow
+// addSettingRows adds settings in aligned columns. Unusually long names and values overflow
 // their column instead of widening it.
-func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width int) {
+func addSettingRows(s *render.Section, rows []scenario.EffectiveSetting) {
 	const maxNameWidth, maxValueWidth = 38, 18
 	nameWidth := 0
 	valueWidth := 0
@@ -128,12 +131,13 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 		}
 	}
 	for i, e := range rows {
-		render.WriteHangingIndent(out,
-			fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.OwnName, valueWidth, formatValue(e.OwnValue)), describeOrigin(e),
-			width)
+		s.AddHangingText(
+			fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.OwnName, valueWidth, formatValue(e.OwnValue)),
+			describeOrigin(e),
+		)
 		// Print a setting's explanation once, after the last of the adjacent rows that share it.
 		if e.StatusReason != "" && (i+1 == len(rows) || rows[i+1].StatusReason != e.StatusReason) {
-			render.WriteHangingIndent(out, "      ", e.StatusReason+".", width)
+			s.AddHangingText("      ", e.StatusReason+".")
 		}
 	}
 }

@@ -1,0 +1,129 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/explain"
+)
+
+// ExplanationText formats the output of --explain, wrapped at width columns. Each entry follows a blank line.
+func ExplanationText(width int, entries ...explain.Entry) (text []byte) {
+	const minWidth = 60
+	for _, entry := range entries {
+		text = append(text, '\n')
+		text = append(text, PlainText(max(width, minWidth), entrySections(entry)...)...)
+	}
+	return text
+}
+
+func entrySections(entry explain.Entry) []section {
+	var head section
+	for _, line := range entry.Lines {
+		head.AddUnwrappedText(line)
+	}
+	e := entry.Explanation
+	if e == nil {
+		return []section{head}
+	}
+	head.blocks = append(head.blocks, explanationParagraph("", 0, e.Title))
+	if e.Why != "" {
+		head.blocks = append(head.blocks, explanationParagraph("Root cause: ", 2, e.Why))
+	}
+	return slices.Concat([]section{head}, explainedStepSections(e), []section{explainedBehaviorSection(e)},
+		explainedFixSections(e.Fixes))
+}
+
+// explainedStepSections returns the introduction to the timeline of an explanation, and its steps.
+func explainedStepSections(e *explain.Explanation) []section {
+	var intro, steps section
+	if e.TimelineIntro != "" {
+		intro.blocks = []block{explanationParagraph("", 0, e.TimelineIntro)}
+	}
+	columns := 0
+	for i := range e.Steps {
+		columns = max(columns, utf8.RuneCountInString(e.FormatTimestamp(e.Steps[i].At)))
+	}
+	for i := range e.Steps {
+		prefix := fmt.Sprintf("  %*s  ", columns, e.FormatTimestamp(e.Steps[i].At))
+		steps.blocks = append(steps.blocks, explanationParagraph(prefix, columns+4, e.Steps[i].Description))
+	}
+	return []section{intro, steps}
+}
+
+func explainedBehaviorSection(e *explain.Explanation) section {
+	s := NewSection("Why")
+	for _, b := range e.Behaviors() {
+		s.blocks = append(s.blocks,
+			explanationParagraph("  - ", 4, b.Description),
+			explanationParagraph("    ", 4, "("+b.Source+")"))
+	}
+	return s
+}
+
+// explainedFixSections lists fixes under their headings, with the --set flags that apply them.
+func explainedFixSections(fixes []result.Fix) (sections []section) {
+	for i := range fixes {
+		fix := &fixes[i]
+		if i == 0 || headingOf(fix) != headingOf(&fixes[i-1]) {
+			sections = append(sections, NewSection(headingOf(fix)))
+		}
+		s := &sections[len(sections)-1]
+		s.blocks = append(s.blocks,
+			explanationParagraph("  - ", 4, fix.Setting),
+			explanationParagraph("    Trade-off: ", 4, fix.TradeOff))
+		prefix := "    Try:   "
+		for _, flag := range fix.OverrideFlags() {
+			s.AddUnwrappedText(prefix + flag)
+			prefix = spaces(len(prefix))
+		}
+	}
+	return sections
+}
+
+// headingOf returns the heading under which a fix is listed. Only a fix with an improvement has been simulated.
+func headingOf(fix *result.Fix) string {
+	if fix.Improvement == "" {
+		return "What may help"
+	}
+	return "What would have prevented or reduced it"
+}
+
+// explanationParagraph returns a paragraph whose first line starts with prefix, and whose other lines are indented.
+func explanationParagraph(prefix string, indent int, text string) indentedText {
+	if text == "" {
+		prefix = strings.TrimRight(prefix, " ")
+	}
+	return indentedText{prefix: prefix, indent: indent, words: splitExplanation(text)}
+}
+
+// splitExplanation splits text at spaces for wrapping, but keeps a number together with its unit.
+func splitExplanation(text string) []string {
+	var out []string
+	for f := range strings.FieldsSeq(text) {
+		if n := len(out); n > 0 && looksLikeNumber(out[n-1]) && isUnitInExplanation(f) {
+			out[n-1] += " " + f
+			continue
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// looksLikeNumber reports whether a word starts and ends with a digit, ignoring opening brackets.
+func looksLikeNumber(s string) bool {
+	s = strings.TrimLeft(s, "([")
+	isDigit := func(c byte) bool { return c >= '0' && c <= '9' }
+	return s != "" && isDigit(s[0]) && isDigit(s[len(s)-1])
+}
+
+func isUnitInExplanation(s string) bool {
+	switch strings.TrimRight(s, ".,;:)") {
+	case "s", "ms", "µs", "ns", "min", "h", "B", "KiB", "MiB", "GiB", "%":
+		return true
+	}
+	return false
+}
