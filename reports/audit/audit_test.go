@@ -227,7 +227,7 @@ func simulateFindings(t *testing.T, setup *Setup) string {
 	simulate := func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 		return models.Simulate(ctx, spec, models.Options{Workers: 1, Version: "test"})
 	}
-	lab := laboratory{setup: setup, simulate: simulate, runs: map[string][]run{}}
+	lab := laboratory{setup: setup, sims: newSimulations(simulate, false)}
 	var out strings.Builder
 	findings := inspect(setup).findings
 	for i := range findings {

@@ -202,8 +202,8 @@ func checkFinding(t *testing.T, setup *Setup, f *Finding) {
 // checkEvidence simulates the findings about topics and the cluster. Each must show its harm and a gain.
 func checkEvidence(t *testing.T, setup *Setup, findings []Finding) {
 	t.Helper()
-	lab := laboratory{setup: setup, runs: map[string][]run{}}
-	lab.simulate = func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
+	lab := laboratory{setup: setup, sims: newSimulations(nil, false)}
+	lab.sims.simulate = func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 		return models.Simulate(ctx, spec, models.Options{Workers: 1, Version: "test"})
 	}
 	for _, f := range findings {

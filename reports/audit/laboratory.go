@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/format"
-	"github.com/kafkasim/kafkasim/sim/parallel"
 )
 
 // A laboratory runs the experiments of one environment.
@@ -19,8 +18,7 @@ type laboratory struct {
 	environment string
 	setup       *Setup
 	report      *Report
-	simulate    Simulator
-	runs        map[string][]run // by runsKey; shared by all environments
+	sims        *simulations // shared by all environments
 }
 
 // A run is a simulation with its outcome.
@@ -29,17 +27,6 @@ type run struct {
 	spec *scenario.Spec
 	set  *result.Set
 	err  error
-}
-
-// runAll simulates in parallel the runs that have no error yet. Their logs were emptied to save time, although the
-// audited cluster is not new. A panic becomes the error of its run.
-func (l *laboratory) runAll(ctx context.Context, runs []run) {
-	parallel.For(len(runs), func(i int) {
-		if r := &runs[i]; r.err == nil {
-			r.spec.Clusters[0].EstablishedProducers = true
-			r.err = bug.Catch(func() (err error) { r.set, err = l.simulate(ctx, r.what, r.spec); return err })
-		}
-	})
 }
 
 // summarize returns the message of an error without a stack trace.
@@ -99,13 +86,13 @@ func (f *Finding) addResult(r testResult) {
 func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 	e := f.experiment
 	key := l.runsKey(e)
-	runs := l.runs[key]
+	runs := l.sims.runs[key]
 	if runs == nil {
 		for _, t := range e.trials() {
 			runs = append(runs, l.prepare(t, &e.incident))
 		}
-		l.runAll(ctx, runs)
-		l.runs[key] = runs
+		l.sims.runAll(ctx, runs)
+		l.sims.runs[key] = runs
 	}
 	if runs[0].err != nil {
 		return testResult{

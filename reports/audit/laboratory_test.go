@@ -47,8 +47,8 @@ func TestFixNeedsAGain(t *testing.T) {
 	const lostBefore = 100
 	for lostAfter, wantsGain := range map[float64]bool{0: true, 50: true, 95: false, 200: false} {
 		setup := setupWithAcksOne(t)
-		lab := laboratory{setup: setup, runs: map[string][]run{}}
-		lab.simulate = func(_ context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
+		lab := laboratory{setup: setup, sims: newSimulations(nil, false)}
+		lab.sims.simulate = func(_ context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 			lost := lostAfter
 			if spec.Producers[0].Config.Acks != scenario.AcksAll {
 				lost = lostBefore

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -22,39 +22,48 @@ const simulationBudget = 12 * work.PerCPUSecond
 // simulations shares results and a budget between the environments of an audit.
 type simulations struct {
 	simulate Simulator
-	isBrief  bool // leave out what only a full report shows
-	runs     map[string][]run
-
-	mutex sync.Mutex // guards spent and sets while runs are in progress
-	spent work.Units
-	sets  map[string]*result.Set // by the hash of the scenario
+	isBrief  bool             // leave out what only a full report shows
+	runs     map[string][]run // by runsKey
+	runner   trials.Runner
+	spent    work.Units
 }
 
 func newSimulations(simulate Simulator, isBrief bool) *simulations {
-	return &simulations{simulate: simulate, isBrief: isBrief, sets: map[string]*result.Set{}, runs: map[string][]run{}}
+	return &simulations{simulate: simulate, isBrief: isBrief, runs: map[string][]run{}}
 }
 
 func (s *simulations) newLaboratory(environment string, setup *Setup, r *Report) *laboratory {
-	return &laboratory{environment: environment, setup: setup, report: r, simulate: s.run, runs: s.runs}
+	return &laboratory{environment: environment, setup: setup, report: r, sims: s}
 }
 
-// run simulates a scenario, unless it has the result. The budget is checked only while no run is in
-// progress, so it does not depend on the order in which runs end.
-func (s *simulations) run(ctx context.Context, what string, spec *scenario.Spec) (*result.Set, error) {
-	hash := spec.ComputeHash()
-	s.mutex.Lock()
-	set := s.sets[hash]
-	s.mutex.Unlock()
-	if set != nil {
-		return set, nil
+// runAll simulates the runs that have no error yet, and charges them to the budget. Their logs were emptied to save
+// time, although the audited cluster is not new. A panic becomes the error of its run.
+func (s *simulations) runAll(ctx context.Context, runs []run) {
+	var started []*run
+	var batch []trials.Trial
+	for i := range runs {
+		r := &runs[i]
+		if r.err != nil {
+			continue
+		}
+		r.spec.Clusters[0].EstablishedProducers = true
+		simulate := func() (set *result.Set, err error) {
+			err = bug.Catch(func() (err error) {
+				set, err = s.simulate(ctx, r.what, r.spec)
+				return err
+			})
+			return set, err
+		}
+		started = append(started, r)
+		batch = append(batch, trials.Trial{Key: r.spec.ComputeHash(), Simulate: simulate})
 	}
-	set, err := s.simulate(ctx, what, spec)
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if err == nil && s.sets[hash] == nil {
-		s.sets[hash], s.spent = set, s.spent+set.Work.Total()
+	for i, o := range s.runner.Run(batch...) {
+		started[i].set = o.Set
+		started[i].err = o.Err
+		if o.Err == nil && !o.IsRepeated {
+			s.spent += o.Set.Work.Total()
+		}
 	}
-	return set, err
 }
 
 // complete adds what only simulations show to the reports of the production environments. Findings are tested in one

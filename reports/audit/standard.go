@@ -102,7 +102,7 @@ func (l *laboratory) runOrdinaryFailures(ctx context.Context, isOpen, wantsAll b
 	for _, c := range cases {
 		runs = append(runs, run{what: "simulating the ordinary failures", spec: c.Spec})
 	}
-	l.runAll(ctx, runs)
+	l.sims.runAll(ctx, runs)
 	for i, c := range cases {
 		if err := runs[i].err; err != nil {
 			r.addFailedCase(fmt.Sprintf("The failure %q", c.Description), summarize(err), isBrief(c.Name))

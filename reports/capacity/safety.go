@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -196,12 +197,11 @@ func (p *Planner) SimulateSafetyOptions(evaluate ScenarioEvaluator, all bool) (i
 	if all {
 		stages = append(stages, (*SafetyOption).simulateZoneOutage, (*SafetyOption).simulateYear)
 	}
-	results := map[string]*result.Set{} // A standby usually leaves the primary cluster unchanged.
-	evaluateOnce := func(spec *scenario.Spec) (set *result.Set, err error) {
-		if results[spec.SHA256] == nil {
-			results[spec.SHA256], err = evaluate(spec)
-		}
-		return results[spec.SHA256], err
+	var runner trials.Runner // A standby usually leaves the primary cluster unchanged.
+	evaluateOnce := func(spec *scenario.Spec) (*result.Set, error) {
+		simulate := func() (*result.Set, error) { return evaluate(spec) }
+		outcome := runner.Run(trials.Trial{Key: spec.SHA256, Simulate: simulate})[0]
+		return outcome.Set, outcome.Err
 	}
 	isComplete = true
 	for _, simulate := range stages {

@@ -130,7 +130,7 @@ func TestResultDoesNotDependOnTheOrderOfRuns(t *testing.T) {
 	parallel := reruntest.Simulate(t, slowGroup, "flow")
 	reversed := reruntest.Simulate(t, slowGroup, "flow")
 	reversed.Set.Work = nil // as in a merged result
-	reversed.Rerunner.ParallelFor = func(n int, do func(int)) {
+	reversed.Rerunner.Trials.ParallelFor = func(n int, do func(int)) {
 		for i := n - 1; i >= 0; i-- {
 			do(i)
 		}

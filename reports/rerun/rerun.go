@@ -13,9 +13,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/trials"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
-	"github.com/kafkasim/kafkasim/sim/parallel"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
@@ -50,15 +50,15 @@ func (j *Job) key() string {
 // A Rerunner simulates extra runs for one result, and keeps track of their work. It is not safe for concurrent use.
 type Rerunner struct {
 	// Simulate returns a result of one run. It is called concurrently.
-	Simulate    func(context.Context, Job) (*result.Set, error)
-	ParallelFor result.ForEachFunc
+	Simulate func(context.Context, Job) (*result.Set, error)
+	Trials   trials.Runner
 
 	spec *scenario.Spec
 	set  *result.Set
 
 	budget
-	quickRuns map[int]*result.Set    // of the unchanged scenario, by run
-	kept      map[string]*result.Set // by Job.key; nil unless KeepResults was called
+	quickRuns    map[int]*result.Set // of the unchanged scenario, by run
+	keepsResults bool
 }
 
 // New returns a Rerunner for a result of the batch or flow model. cache holds the samples of that result.
@@ -79,16 +79,16 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 		return models.Rerun(ctx, job.Changed, options, job.Run)
 	}
 	return &Rerunner{
-		Simulate: simulate, ParallelFor: parallel.For, spec: spec, set: set, budget: budget{limit: maxWork},
+		Simulate: simulate, spec: spec, set: set, budget: budget{limit: maxWork},
 	}
 }
 
 // KeepResults makes the Rerunner keep the results of Run, so that repeating a job is free. Each run measures all
 // objectives, so the searches for several of them can share it.
-func (r *Rerunner) KeepResults() { r.kept = map[string]*result.Set{} }
+func (r *Rerunner) KeepResults() { r.keepsResults = true }
 
 // Kept returns the kept result of a job, or nil.
-func (r *Rerunner) Kept(job *Job) *result.Set { return r.kept[job.key()] }
+func (r *Rerunner) Kept(job *Job) *result.Set { return r.Trials.Kept(job.key()) }
 
 // Start sets the budget, unless an earlier call has. It repeats the given run to measure its work, because a
 // result that was merged from parts has no record of its own.
@@ -103,19 +103,19 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 		if isFlow {
 			jobs = append(jobs, Job{Run: run, Changed: r.spec, IsQuick: true})
 		}
-		sets, errs := r.simulateAll(ctx, jobs)
-		for _, err := range errs {
-			if err != nil {
-				return err
+		outcomes := r.simulateAll(ctx, jobs, false)
+		for _, o := range outcomes {
+			if o.Err != nil {
+				return o.Err
 			}
 		}
-		if full == nil && !isRepetition(sets[0], r.set, run) {
+		if full == nil && !isRepetition(outcomes[0].Set, r.set, run) {
 			return ErrNotRepeatable
 		}
-		full = sets[0].Work
+		full = outcomes[0].Set.Work
 		if isFlow {
-			quick = sets[1]
-			r.quickRuns = map[int]*result.Set{run: sets[1]}
+			quick = outcomes[1].Set
+			r.quickRuns = map[int]*result.Set{run: quick}
 		}
 	}
 	r.allocate(r.spec, r.set, full, quick)
@@ -140,34 +140,32 @@ func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 	} else {
 		jobs = jobs[:min(len(jobs), r.countWithinLimit(r.runCost))]
 	}
-	sets, _ := r.simulateAll(ctx, jobs)
-	for i, set := range sets {
-		if r.Kept(&jobs[i]) != nil {
-			continue
-		}
-		r.chargeRun(&jobs[i], set)
-		if r.kept != nil {
-			r.kept[jobs[i].key()] = set
+	sets := make([]*result.Set, len(jobs))
+	for i, o := range r.simulateAll(ctx, jobs, r.keepsResults) {
+		sets[i] = o.Set
+		if !o.IsRepeated {
+			r.chargeRun(&jobs[i], o.Set)
 		}
 	}
 	return sets
 }
 
-func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job) ([]*result.Set, []error) {
-	sets := make([]*result.Set, len(jobs))
-	errs := make([]error, len(jobs))
-	r.ParallelFor(len(jobs), func(i int) {
-		ofJob := progress.Part(ctx, r.shareOfRun())
-		sets[i], errs[i] = r.Kept(&jobs[i]), ctx.Err()
-		if sets[i] == nil && errs[i] == nil {
-			sets[i], errs[i] = r.Simulate(ofJob, jobs[i])
+func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job, keepsResults bool) []trials.Outcome {
+	batch := make([]trials.Trial, len(jobs))
+	for i := range jobs {
+		if keepsResults {
+			batch[i].Key = jobs[i].key()
 		}
-		progress.Finish(ofJob)
-		if errs[i] != nil {
-			sets[i] = nil
+		batch[i].Simulate = func() (*result.Set, error) {
+			ofJob := progress.Part(ctx, r.shareOfRun())
+			defer progress.Finish(ofJob)
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+			return r.Simulate(ofJob, jobs[i])
 		}
-	})
-	return sets, errs
+	}
+	return r.Trials.Run(batch...)
 }
 
 // QuickRun returns a quick run of a scenario, or nil if it fails. Start has already simulated one of the
