@@ -46,7 +46,8 @@ func (a *About) CauseWording() CauseWording {
 			phrases = append(phrases, `[Rr]ack `+regexp.QuoteMeta(name))
 		}
 	}
-	return CauseWording{regexp.MustCompile(`\b(` + strings.Join(phrases, "|") + `)([^\w-]|$)`)}
+	// A timeline quotes the sides of a network fault in square brackets, which do not start a phrase.
+	return CauseWording{regexp.MustCompile(`(^|[ (])(` + strings.Join(phrases, "|") + `)([^\w-]|$)`)}
 }
 
 // Text converts one sentence.
