@@ -1,8 +1,8 @@
-// Package agreement tests that the flow model agrees with the batch model for each fault and
-// feature, on clusters that are larger than the reduced ones from which the flow model samples. It
-// contains only tests.
+// Package agreement has the tests that compare the batch, flow and yearly models with each other, and
+// no other code. README.md describes their methods and tolerances.
 //
-// Each file in testdata is a text/template that generates scenarios:
+// TestModelsAgree covers each fault and feature, on clusters that are larger than the reduced ones
+// from which the flow model samples. Each testdata/*.tmpl is a text/template that generates its scenarios:
 //
 //   - {{pick 15 18 24}} is one of its arguments, chosen by the seed.
 //   - {{if .Enabled}}...{{end}} encloses the fault or feature under test. The same scenario without

@@ -13,7 +13,7 @@ type mutation struct {
 
 const (
 	batchTestPackage       = "./models/batch"
-	flowTestPackage        = "./models"
+	flowTestPackage        = "./models/agreement"
 	swarmTestPattern       = "TestSwarm$"
 	flowVsBatchTestPattern = "TestFlowModelAccuracy/"
 )

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"cmp"
@@ -16,6 +16,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -198,7 +199,7 @@ func runFileWithModel(
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(context.Background(), spec, Options{
+	set, err := models.Simulate(context.Background(), spec, models.Options{
 		Plane: model, Workers: runtime.GOMAXPROCS(0), SamplesPerIncident: max(1, runs/2),
 	})
 	if err != nil {

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"bytes"
@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -42,9 +43,9 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 }
 
 // TestEveryFaultIsComparedBetweenModels checks that each fault kind is compared either by
-// TestFlowModelAgreesWithBatchModel or by a template of package agreement.
+// TestFlowModelAgreesWithBatchModel or by a template of TestModelsAgree.
 func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
-	files, err := filepath.Glob("agreement/testdata/*.tmpl")
+	files, err := filepath.Glob("testdata/*.tmpl")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,11 +60,10 @@ func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
 	generated := faultKindsSupportedByBothModels()
 	for _, kind := range scenario.AllFaultKinds {
 		inTemplate := regexp.MustCompile(`(kind: |")` + kind.String() + `\b`) // The quote matches an argument of pick.
-		// Exempt cluster evacuation, because it needs two clusters. TestModelsFailOverProducer in
-		// package agreement compares it.
+		// Exempt cluster evacuation, because it needs two clusters. TestModelsFailOverProducer compares it.
 		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) &&
 			!inTemplate.MatchString(templates.String()) {
-			t.Errorf("no scenario compares %s between the models; add a template to agreement/testdata", kind)
+			t.Errorf("no scenario compares %s between the models; add a template to testdata", kind)
 		}
 	}
 }
@@ -72,7 +72,7 @@ func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
 // It first uses a few runs. If any metric seems to differ, it repeats the comparison with enough
 // runs for a confidence interval.
 func compareModels(text string) (found []propertyViolation, err error) {
-	cache := new(Cache)
+	cache := new(models.Cache)
 	for _, stage := range []struct {
 		runs    int
 		differs func(batch, flow []float64, allowed float64) bool

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"math"
@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -105,7 +106,7 @@ faults: [{at: 1 h, kind: service_wrong, target: new, share: 0.00001 %}]
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(t.Context(), spec, Options{Plane: "flow", Workers: 2})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "flow", Workers: 2})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"math"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -180,7 +181,7 @@ func TestYearlyModelRejectsServices(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	_, err := ChooseModel(spec, "years")
+	_, err := models.ChooseModel(spec, "years")
 	if err == nil {
 		t.Fatal("no error")
 	}

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -32,7 +33,7 @@ func runYAMLInBatchAndFlowModels(
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		set, err := Simulate(t.Context(), spec, Options{Plane: model, Workers: 2, SamplesPerIncident: 4})
+		set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 2, SamplesPerIncident: 4})
 		if err != nil {
 			t.Fatal(err)
 		}

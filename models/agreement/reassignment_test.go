@@ -1,4 +1,4 @@
-package models_test
+package agreement
 
 import (
 	"math"
@@ -37,8 +37,8 @@ producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count:
 		{"disk.full.after", "cluster.hardware={profile: m7g.xlarge, disk: 300 MB}"},
 	}[:effort.ByTestMode(1, 6, 6)] {
 		spec := mustParse(t, "moving", []byte(text), c.override)
-		batchMean := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "batch", &cache), c.metric), nil)
-		flowMean := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "flow", &cache), c.metric), nil)
+		batchMean := stat.Mean(valuesPerRun(simulateWithModel(t, spec, "batch", &cache), c.metric), nil)
+		flowMean := stat.Mean(valuesPerRun(simulateWithModel(t, spec, "flow", &cache), c.metric), nil)
 		t.Logf("%s: %.1f s, as a day %.1f s", c.override, batchMean, flowMean)
 		if !(math.Abs(flowMean/batchMean-1) < 0.2) {
 			t.Errorf("%s: %s is %.1f s, and as a day %.1f s", c.override, c.metric, batchMean, flowMean)

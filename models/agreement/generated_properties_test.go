@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"errors"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -28,7 +29,7 @@ type propertyCheck func(g generatedScenarioRunner, spec *scenario.Spec) ([]prope
 // the scenario.
 func checkPropertyOnGeneratedScenarios(
 	t *testing.T,
-	models []string,
+	modelNames []string,
 	count int,
 	generate func(seed int) *scenarioDraft,
 	check propertyCheck,
@@ -41,14 +42,14 @@ func checkPropertyOnGeneratedScenarios(
 		if err != nil {
 			t.Fatalf("%v\n%s", err, text)
 		}
-		for _, model := range models {
-			if _, err := ChooseModel(spec, model); err != nil {
+		for _, model := range modelNames {
+			if _, err := models.ChooseModel(spec, model); err != nil {
 				continue
 			}
 			accepted++
 			t.Run(fmt.Sprint(model, "-", seed), func(t *testing.T) {
 				checkGeneratedScenario(t, text, func(text string) ([]propertyViolation, error) {
-					g := generatedScenarioRunner{scenarioYAML: text, modelName: model, cache: new(Cache)}
+					g := generatedScenarioRunner{scenarioYAML: text, modelName: model, cache: new(models.Cache)}
 					spec, err := g.parse()
 					if err != nil {
 						return nil, err

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"math"
@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const diskFailureScenario = `scenario: disks-die
@@ -26,7 +26,7 @@ func runYearlyModel(t *testing.T, text string, overrides ...scenario.Override) *
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(t.Context(), spec, Options{Workers: runtime.GOMAXPROCS(0)})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Workers: runtime.GOMAXPROCS(0)})
 	if err != nil {
 		t.Fatal(err)
 	}

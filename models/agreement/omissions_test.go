@@ -1,7 +1,8 @@
-package models_test
+package agreement
 
 import (
 	"math"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -194,8 +195,13 @@ func TestIdleTrafficIsWithheldOnlyForALimitOfZero(t *testing.T) {
 // Without a quorum, a producer without idempotence writes its batch again after every request timeout.
 func TestDuplicatesWithoutAQuorumHaveNoData(t *testing.T) {
 	t.Parallel()
-	spec, set := runRegressionScenario(t, "rack-loss-after-its-brokers-crashed",
-		"replications=1", "producers.app.config={enable.idempotence: false}")
+	const path = "../testdata/regressions/rack-loss-after-its-brokers-crashed.yaml"
+	source, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec := mustParse(t, path, source, "replications=1", "producers.app.config={enable.idempotence: false}")
+	set := simulateWithModel(t, spec, "flow", nil)
 	if got := evaluateAtMost(spec, set, "records.duplicated.produced", 1e6); got.Verdict != result.NoData {
 		t.Errorf("%v (%s), want no data", got.Verdict, got.Words)
 	}

@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"math"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -35,7 +36,7 @@ func simulateCompacted(t *testing.T, model string, settings ...string) *result.S
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	set, err := Simulate(t.Context(), spec, Options{Plane: model, Workers: 1})
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1})
 	if err != nil {
 		t.Fatal(err)
 	}

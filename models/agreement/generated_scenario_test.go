@@ -1,4 +1,4 @@
-package models
+package agreement
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
+	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -141,16 +142,13 @@ func (d *scenarioDraft) toYAML() string {
 type generatedScenarioRunner struct {
 	scenarioYAML, modelName string
 	runCount                int
-	cache                   *Cache // cache of incidents simulated for the flow model; may be nil
+	cache                   *models.Cache // cache of incidents simulated for the flow model; may be nil
 }
 
 // parse parses the scenario with overrides of the form "path=value".
 func (g generatedScenarioRunner) parse(overrides ...string) (*scenario.Spec, error) {
 	all := []scenario.Override{{Path: "replications", Value: fmt.Sprint(max(1, g.runCount))}}
-	for _, o := range overrides {
-		path, value, _ := strings.Cut(o, "=")
-		all = append(all, scenario.Override{Path: path, Value: value})
-	}
+	all = append(all, toOverrides(overrides)...)
 	spec, problems := scenarios.Parse("generated.yaml", []byte(g.scenarioYAML), all)
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("invalid scenario: %v", problems)
@@ -164,7 +162,7 @@ func (g generatedScenarioRunner) simulate(overrides ...string) (*result.Set, err
 	if err != nil {
 		return nil, err
 	}
-	return Simulate(context.Background(), spec, Options{
+	return models.Simulate(context.Background(), spec, models.Options{
 		Plane: g.modelName, Workers: runtime.GOMAXPROCS(0), Cache: g.cache,
 	})
 }

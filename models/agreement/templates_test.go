@@ -50,18 +50,18 @@ func TestModelsAgree(t *testing.T) {
 				effort.SkipUnlessLong(t, "the other templates")
 			}
 			for seed := range effort.ByTestMode(0, 1, 3) {
-				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareModels(t, file, seed) })
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareOnTemplate(t, file, seed) })
 			}
 		})
 	}
 }
 
-func compareModels(t *testing.T, file string, seed int) {
+func compareOnTemplate(t *testing.T, file string, seed int) {
 	t.Helper()
-	text := generate(t, file, seed, true)
+	text := expandTemplate(t, file, seed, true)
 	cache := new(models.Cache)
 	t.Log(text)
-	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
+	control := simulate(t, expandTemplate(t, file, seed, false), "batch", 2, nil)
 	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
 	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil),
 		simulate(t, text, "flow", runs, cache))
@@ -78,7 +78,7 @@ func compareModels(t *testing.T, file string, seed int) {
 			"%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
 			f.name, f.flow, f.batch, f.standardError, runs, f.control,
 		)
-		if limit := toleranceOf(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
+		if limit := templateTolerance(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
 			t.Errorf("%s differs by more than %.0f %% and two standard errors", f.name, 100*limit)
 		}
 	}
@@ -87,9 +87,9 @@ func compareModels(t *testing.T, file string, seed int) {
 	}
 }
 
-// toleranceOf returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
+// templateTolerance returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
 // gap.
-func toleranceOf(scenarioText, figureName string) float64 {
+func templateTolerance(scenarioText, figureName string) float64 {
 	_, rest, _ := strings.Cut(scenarioText, "# known gap: "+figureName+" differs by up to ")
 	var percent float64
 	if _, err := fmt.Sscan(rest, &percent); err != nil {
@@ -187,9 +187,9 @@ func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
 	return sums
 }
 
-// generate returns the scenario of a template for a seed, with or without the fault or feature
+// expandTemplate returns the scenario of a template for a seed, with or without the fault or feature
 // under test.
-func generate(t *testing.T, file string, seed int, enabled bool) string {
+func expandTemplate(t *testing.T, file string, seed int, enabled bool) string {
 	t.Helper()
 	random := rng.New(uint64(seed), "agreement", filepath.Base(file))
 	pick := func(choices ...any) any { return choices[random.IntN(len(choices))] }
