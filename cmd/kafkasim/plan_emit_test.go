@@ -17,13 +17,13 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A deployment is the version and the settings of a cluster with one topic.
@@ -33,20 +33,19 @@ type deployment struct {
 }
 
 // generateDeployment returns random settings, some of which each platform rejects. Any combination is valid.
-func generateDeployment(random *rng.Stream) deployment {
+func generateDeployment(random *builder.Builder) deployment {
 	pick := func(list string) map[string]string {
 		picked := map[string]string{}
 		for pair := range strings.FieldsSeq(list) {
 			name, values, _ := strings.Cut(pair, "=")
 			if random.IntN(3) == 0 {
-				choices := strings.Split(values, "|")
-				picked[name] = choices[random.IntN(len(choices))]
+				picked[name] = random.Pick(strings.Split(values, "|")...)
 			}
 		}
 		return picked
 	}
 	return deployment{
-		version: scenario.Versions[random.IntN(len(scenario.Versions))].String(),
+		version: builder.Pick(random, scenario.Versions...).String(),
 		broker: pick(
 			`auto.create.topics.enable=true broker.session.timeout.ms=12000 group.min.session.timeout.ms=3000 log.retention.hours=12|96
 			log.roll.hours=6 log.segment.bytes=268435456 log.segment.delete.delay.ms=1000 message.max.bytes=2000000 min.insync.replicas=1|2
@@ -137,10 +136,10 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 	}
 	for seed := range effort.ByTestMode(6, 15, 300) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
-			random := rng.New(uint64(seed), "emit", "settings")
+			random := builder.New(uint64(seed), "emit", "settings")
 			dir := t.TempDir()
 			target := targets[seed%len(targets)]
-			written := generateDeployment(&random)
+			written := generateDeployment(random)
 			rules := platform.BuiltIn(target[1])
 			path := filepath.Join(dir, "mine.yaml")
 			broker, _ := json.Marshal(written.broker)

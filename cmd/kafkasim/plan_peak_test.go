@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
@@ -54,7 +55,7 @@ func setFlags(overrides []string) (flags []string) {
 // generatePeakQuestion returns a cluster that usually holds today, and the flags of a peak.
 func generatePeakQuestion(seed int) (text string, flags []string) {
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	pick := func(values ...float64) float64 { return values[r.IntN(len(values))] }
+	pick := func(values ...float64) float64 { return builder.Pick(r, values...) }
 	machines := []struct {
 		name    string
 		diskMBs float64 // sustained write rate
@@ -67,7 +68,9 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 		{"i3en.xlarge", 250},
 		{"express.m7g.large", 48},
 	}
-	m, brokers, topics := machines[r.IntN(len(machines))], pick(3, 3, 6), 1+r.IntN(3)
+	m := builder.Pick(r, machines...)
+	brokers := pick(3, 3, 6)
+	topics := 1 + r.IntN(3)
 	total, hours := m.diskMBs*brokers/3*pick(0.1, 0.25, 0.4, 0.6), pick(2, 6, 24)
 	disk := fmt.Sprintf(", disk: %.0f GB", math.Ceil(total*3.6*hours*3/brokers/pick(0.2, 0.4, 0.6))+200)
 	switch {
@@ -94,28 +97,27 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 			scaler = fmt.Sprintf(", autoscaler: {kind: keda, lag_threshold: 1000, min: 2, max: %.0f}", members)
 		}
 		topicLines = append(
-			topicLines, fmt.Sprintf("  - {name: t%d, partitions: %.0f, replication_factor: 3, "+
+			topicLines, fmt.Sprintf("{name: t%d, partitions: %.0f, replication_factor: 3, "+
 				"config: {min.insync.replicas: 2, retention.ms: %.0f}}", i, partitions, hours*3.6e6),
 		)
 		producers = append(
-			producers, fmt.Sprintf("  - {name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}",
+			producers, fmt.Sprintf("{name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}",
 				i, size, curve, keys),
 		)
 		groups = append(
-			groups, fmt.Sprintf("  - {group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}",
+			groups, fmt.Sprintf("{group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}",
 				i, members, pick(0.1, 0.3, 0.5)*members*size/rate, scaler),
 		)
 	}
-	lines := slices.Concat([]string{
-		"scenario: generated",
-		"duration: 24 h",
-		"runs: 6",
-		fmt.Sprintf("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}",
-			brokers, m.name, disk),
-		"topics:",
-	}, topicLines, []string{"producers:"}, producers, []string{"consumers:"}, groups)
+	var d builder.Document
+	d.Linef("scenario: generated\nduration: 24 h\nruns: 6")
+	d.Linef("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}",
+		brokers, m.name, disk)
+	d.List("topics", topicLines...)
+	d.List("producers", producers...)
+	d.List("consumers", groups...)
 	if r.IntN(4) == 0 {
-		lines = append(lines, "faults: [{at: 12 h, kind: broker_crash, target: broker 1, duration: 10 min}]")
+		d.Linef("faults: [{at: 12 h, kind: broker_crash, target: broker 1, duration: 10 min}]")
 	}
 	objectives := "max(produce.stall) < 60 s, max(lag.time) < 5 min"
 	if disk != "" {
@@ -125,7 +127,8 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 	if duration := pick(0, 16, 48); duration > 0 {
 		flags = append(flags, "--for", fmt.Sprint(duration, "h"))
 	}
-	return strings.Join(append(lines, "objectives: ["+objectives+"]", ""), "\n"), flags
+	d.Linef("objectives: [%s]", objectives)
+	return d.YAML(), flags
 }
 
 // TestFirstChangeMakesGeneratedClustersHold checks the answers of `plan --traffic` with `run --traffic`. The runs have

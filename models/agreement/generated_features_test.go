@@ -3,6 +3,7 @@ package agreement
 import (
 	"fmt"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -23,7 +24,7 @@ func clusterScenarioFeatures() []generatedScenarioFeature {
 		{"two-replicas", func(d *scenarioDraft) { d.replicationFactor = 2 }},
 		{"one-replica", func(d *scenarioDraft) { d.replicationFactor = 1 }},
 		{"min-isr", func(d *scenarioDraft) {
-			d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 2, 3)))
+			d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", d.PickInt(2, 3)))
 		}},
 		{"unclean-election", func(d *scenarioDraft) {
 			d.topicConfig = append(d.topicConfig, "unclean.leader.election.enable: true")
@@ -124,8 +125,8 @@ func consumerScenarioFeatures() []generatedScenarioFeature {
 // addFaultSupportedByBothModels adds a fault of a kind that both models accept, with whatever else the fault needs.
 // It returns false for any other kind.
 func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bool {
-	at := randomChoice(d, 15, 20)
-	duration := randomChoice(d, 6, 20, 40)
+	at := d.PickInt(15, 20)
+	duration := d.PickInt(6, 20, 40)
 	add := func(format string, args ...any) {
 		d.addFault("at: %d s, kind: %s, %s", at, kind, fmt.Sprintf(format, args...))
 	}
@@ -133,17 +134,17 @@ func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bo
 	throttle := fmt.Sprintf("throttle: %d KB/s", 3*d.recordsPerSecond*d.recordSizeBytes/1000)
 	switch kind { //nolint:exhaustive // package agreement compares the other faults
 	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss:
-		add("target: %s, duration: %d s", randomChoice(d, "leader of events-0", "broker 2"), duration)
+		add("target: %s, duration: %d s", d.Pick("leader of events-0", "broker 2"), duration)
 	case scenario.ReplaceBroker:
 		add("target: leader of events-0, duration: %d s", duration)
 	case scenario.RackLoss:
 		d.clusterEntries = append(d.clusterEntries, "racks: [a, b, c]")
 		add("target: rack b, duration: %d s", duration)
 	case scenario.RollingRestart:
-		add("target: %s, duration: 2 s, pause: 8 s", randomChoice(d, "each", "members of readers"))
+		add("target: %s, duration: 2 s, pause: 8 s", d.Pick("each", "members of readers"))
 		d.durationSeconds = max(d.durationSeconds, at+20*d.brokerCount)
 	case scenario.ConsumerCrash, scenario.ConsumerPause, scenario.ConsumerStop:
-		add("target: member 1 of readers, duration: %d s", randomChoice(d, duration, 55))
+		add("target: member 1 of readers, duration: %d s", builder.Pick(d, duration, 55))
 	case scenario.SlowDownstream:
 		add("target: member 1 of readers, factor: %.0f, duration: %d s", 2/min(d.consumerUtilization, 1), duration)
 	case scenario.NodeLoss:
@@ -154,7 +155,7 @@ func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bo
 		add("to: [2, 3, 4], %s", throttle)
 	case scenario.AddBrokers:
 		d.brokerCount, d.partitionCount = min(d.brokerCount, 9), 2*min(d.brokerCount, 9)
-		add("count: %d, %s", randomChoice(d, 1, 3), throttle)
+		add("count: %d, %s", d.PickInt(1, 3), throttle)
 	case scenario.RemoveBroker:
 		d.brokerCount = max(d.brokerCount, 4)
 		add("target: broker 4, %s", throttle)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -137,7 +138,7 @@ func TestClientFaultDoesNotAffectOtherClients(t *testing.T) {
 			if strings.Contains(fault, "node_loss") {
 				d.consumerGroupEntries = append(d.consumerGroupEntries, "nodes: {members: 1, start: 20 s, pool: own}")
 			} else {
-				fault += fmt.Sprintf(", duration: %d s", randomChoice(d, 10, 40))
+				fault += fmt.Sprintf(", duration: %d s", d.PickInt(10, 40))
 			}
 			d.addFault("at: 10 s, %s", fault)
 			return d
@@ -224,13 +225,13 @@ func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(), effort.ByTestMode(1, len(faults), 6*len(faults)),
 		func(seed int) *scenarioDraft {
 			d := newScenarioDraft("longer run", seed)
-			d.replicationFactor = randomChoice(d, 3, 3, 2)
+			d.replicationFactor = d.PickInt(3, 3, 2)
 			d.consumerCount = 0
-			d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
+			d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", d.PickInt(1, 2)))
 			// Use a replication throttle below the broker's incoming traffic.
 			slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount)
 			d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s",
-				strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
+				strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), d.PickInt(20, 30))
 			return d
 		}, checkOutageTimesNeverDecrease)
 }
@@ -277,7 +278,7 @@ func checkOutageTimesNeverDecrease(
 func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 	draft := func(seed int) *scenarioDraft {
 		d := newScenarioDraft("replacement", seed)
-		d.brokerCount = randomChoice(d, 3, 3, 6)
+		d.brokerCount = d.PickInt(3, 3, 6)
 		d.partitionCount = 2 * d.brokerCount
 		d.consumerCount = 0
 		return d
@@ -295,7 +296,7 @@ func TestReplacementAndDiskLossAgreeOnGeneratedScenarios(t *testing.T) {
 				d.recordSizeBytes = 100_000
 				d.recordsPerSecond = int(loads[seed%len(loads)] * 1000 * float64(d.brokerCount) / 3)
 				d.durationSeconds = int(lengths[seed%len(lengths)] * 7200)
-				d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", randomChoice(d, 2, 10))
+				d.addFault("at: 2 h, kind: replace_broker, target: broker 1, duration: %d min", d.PickInt(2, 10))
 				return d
 			}, checkReplacementMatchesDiskLoss)
 	})
@@ -339,7 +340,7 @@ func checkReplacementMatchesDiskLoss(g generatedScenarioRunner, spec *scenario.S
 // that they never process records faster than their processing time allows.
 func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 	backlogs := []func(d *scenarioDraft){
-		func(d *scenarioDraft) { d.consumerUtilization = randomChoice(d, 1.5, 3) },
+		func(d *scenarioDraft) { d.consumerUtilization = builder.Pick(d, 1.5, 3) },
 		func(d *scenarioDraft) {
 			d.rateOverrideYAML = fmt.Sprintf(
 				"{shape: constant, rate: %d/s, bursts: [{at: 20 s, factor: 5, hold: 20 s}]}", d.recordsPerSecond,
@@ -348,14 +349,14 @@ func TestConsumersNeverExceedProcessingCapacity(t *testing.T) {
 		func(d *scenarioDraft) { d.addFault("at: 15 s, kind: broker_pause, target: each, duration: 25 s") },
 		func(d *scenarioDraft) {
 			d.addFault("at: 15 s, kind: %s, target: members of readers, duration: 25 s",
-				randomChoice(d, "consumer_crash", "consumer_pause", "consumer_stop"))
+				d.Pick("consumer_crash", "consumer_pause", "consumer_stop"))
 		},
 	}
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
 		effort.ByTestMode(1, len(backlogs), 10*len(backlogs)), func(seed int) *scenarioDraft {
 			d := newScenarioDraft("capacity", seed)
-			d.consumerUtilization = randomChoice(d, 0.5, 0.8)
-			d.threadsPerConsumer = randomChoice(d, 1, 1, 4)
+			d.consumerUtilization = builder.Pick(d, 0.5, 0.8)
+			d.threadsPerConsumer = d.PickInt(1, 1, 4)
 			d.consumerGroupEntries[0] = "client: java"
 			d.groupConfig = []string{"max.poll.records: 20"}
 			backlogs[seed%len(backlogs)](d)
@@ -429,14 +430,14 @@ func TestReassignmentTimeFollowsItsThrottle(t *testing.T) {
 	checkPropertyOnGeneratedScenarios(t, batchAndFlowModelNames(),
 		effort.ByTestMode(1, len(reassignments), 5*len(reassignments)), func(seed int) *scenarioDraft {
 			d := newScenarioDraft("throttle", seed)
-			d.brokerCount = randomChoice(d, 4, 6)
+			d.brokerCount = d.PickInt(4, 6)
 			d.recordsPerSecond = 20
 			d.recordSizeBytes = 100_000
 			d.durationSeconds = 240
 			d.partitionCount = 3 * d.brokerCount
 			d.producerEntries = append(d.producerEntries[:2], "keys: {count: 10000}")
 			d.addFault("at: 90 s, kind: %s, throttle: %d MB/s",
-				reassignments[seed%len(reassignments)], randomChoice(d, 5, 8))
+				reassignments[seed%len(reassignments)], d.PickInt(5, 8))
 			return d
 		}, checkReassignmentTimeFollowsThrottle)
 }

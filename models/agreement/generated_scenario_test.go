@@ -8,20 +8,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A scenarioDraft is a generated scenario before it is written as YAML. It has one topic, "events",
 // with the producer "app" and the consumer group "readers". The string slices hold entries of YAML
 // maps, as in "acks: all", or items of YAML lists.
 type scenarioDraft struct {
-	random rng.Stream
+	*builder.Builder
 
 	durationSeconds, drainSeconds    int
 	brokerCount, partitionCount      int
@@ -43,28 +43,24 @@ type scenarioDraft struct {
 // simulates in a fraction of a second. The same purpose and seed always give the same scenario.
 func newScenarioDraft(purpose string, seed int) *scenarioDraft {
 	d := &scenarioDraft{
-		random: rng.New(uint64(seed), "generated", purpose), durationSeconds: 90, drainSeconds: 60,
+		Builder: builder.New(uint64(seed), "generated", purpose), durationSeconds: 90, drainSeconds: 60,
 		replicationFactor: 3, threadsPerConsumer: 1, hardware: "m7g.xlarge",
 	}
-	d.brokerCount = randomChoice(d, 3, 3, 4, 6, 9, 12)
-	d.partitionCount = d.brokerCount * randomChoice(d, 1, 2)
-	d.consumerCount = randomChoice(d, 2, 3)
-	d.recordsPerSecond = randomChoice(d, 60, 120)
-	d.recordSizeBytes = randomChoice(d, 500, 2000, 8000)
-	d.consumerUtilization = randomChoice(d, 0.001, 0.02, 0.2, 0.4)
-	d.acks = randomChoice(d, "1", "all")
+	d.brokerCount = d.PickInt(3, 3, 4, 6, 9, 12)
+	d.partitionCount = d.brokerCount * d.PickInt(1, 2)
+	d.consumerCount = d.PickInt(2, 3)
+	d.recordsPerSecond = d.PickInt(60, 120)
+	d.recordSizeBytes = d.PickInt(500, 2000, 8000)
+	d.consumerUtilization = builder.Pick(d, 0.001, 0.02, 0.2, 0.4)
+	d.acks = d.Pick("1", "all")
 	d.producerEntries = []string{
-		"client: " + randomChoice(d, "java", "java", "franz-go"), fmt.Sprint("instances: ", randomChoice(d, 1, 3)),
+		"client: " + d.Pick("java", "java", "franz-go"), fmt.Sprint("instances: ", d.PickInt(1, 3)),
 	}
-	if randomChoice(d, true, false) {
+	if builder.Pick(d, true, false) {
 		d.producerEntries = append(d.producerEntries, "keys: {count: 10000}")
 	}
-	d.consumerGroupEntries = []string{"client: " + randomChoice(d, "java", "java", "franz-go")}
+	d.consumerGroupEntries = []string{"client: " + d.Pick("java", "java", "franz-go")}
 	return d
-}
-
-func randomChoice[T any](d *scenarioDraft, choices ...T) T {
-	return choices[d.random.IntN(len(choices))]
 }
 
 func (d *scenarioDraft) addFault(format string, args ...any) {
@@ -88,24 +84,19 @@ func yamlMap(entries ...[]string) string {
 			}
 		}
 	}
-	return "{" + strings.Join(all, ", ") + "}"
+	return builder.Map(all...)
 }
 
 func (d *scenarioDraft) toYAML() string {
-	var b strings.Builder
-	list := func(key string, items ...string) {
-		if len(items) > 0 {
-			fmt.Fprintf(&b, "%s:\n  - %s\n", key, strings.Join(items, "\n  - "))
-		}
-	}
-	fmt.Fprintf(&b, "scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s\n",
+	var b builder.Document
+	b.Linef("scenario: generated\nduration: %d s\ndrain: %d s\nwarmup: 5 s",
 		d.durationSeconds, d.drainSeconds)
-	fmt.Fprintf(&b, "cluster: %s\n",
+	b.Linef("cluster: %s",
 		yamlMap([]string{fmt.Sprint("brokers: ", d.brokerCount), "hardware: " + d.hardware}, d.clusterEntries))
 	for _, entry := range d.topLevelEntries {
-		fmt.Fprintln(&b, entry)
+		b.Linef("%s", entry)
 	}
-	list("topics", append([]string{yamlMap([]string{
+	b.List("topics", append([]string{yamlMap([]string{
 		"name: events",
 		fmt.Sprint("partitions: ", d.partitionCount),
 		fmt.Sprint("replication_factor: ", d.replicationFactor),
@@ -115,7 +106,7 @@ func (d *scenarioDraft) toYAML() string {
 	if rate == "" {
 		rate = fmt.Sprintf("%d/s", d.recordsPerSecond)
 	}
-	list("producers", append([]string{yamlMap([]string{
+	b.List("producers", append([]string{yamlMap([]string{
 		"name: app", "topic: events", "rate: " + rate, fmt.Sprintf("record_size: %d B", d.recordSizeBytes),
 		"config: " + yamlMap([]string{"acks: " + d.acks}, d.producerConfig),
 	}, d.producerEntries)}, d.extraProducers...)...)
@@ -133,9 +124,9 @@ func (d *scenarioDraft) toYAML() string {
 			}, d.processingEntries),
 		}, d.consumerGroupEntries)}
 	}
-	list("consumers", append(groups, d.extraConsumerGroups...)...)
-	list("faults", d.faults...)
-	return b.String()
+	b.List("consumers", append(groups, d.extraConsumerGroups...)...)
+	b.List("faults", d.faults...)
+	return b.YAML()
 }
 
 // A generatedScenarioRunner simulates variants of one scenario text in one model.

@@ -12,12 +12,12 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 const (
@@ -191,8 +191,8 @@ func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
 // under test.
 func expandTemplate(t *testing.T, file string, seed int, enabled bool) string {
 	t.Helper()
-	random := rng.New(uint64(seed), "agreement", filepath.Base(file))
-	pick := func(choices ...any) any { return choices[random.IntN(len(choices))] }
+	random := builder.New(uint64(seed), "agreement", filepath.Base(file))
+	pick := func(choices ...any) any { return builder.Pick(random, choices...) }
 	parsed, err := template.New(filepath.Base(file)).Funcs(template.FuncMap{"pick": pick}).ParseFiles(file)
 	if err != nil {
 		t.Fatal(err)

@@ -2,13 +2,12 @@ package batch
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // randomForwardingScenario returns a scenario in which a consumer group forwards records to another
@@ -16,21 +15,19 @@ import (
 // written data, so any loss or duplicate is caused by the group. Java producers allow only one
 // request in flight, because with more a new leader may reject batches permanently (KAFKA-14359).
 func randomForwardingScenario(seed uint64, delivery string) testScenario {
-	s := rng.New(seed, "deliveries", "faults")
-	pick := func(words ...string) string { return words[s.IntN(len(words))] }
-	var faults strings.Builder
-	for range 1 + s.IntN(4) {
-		lasts := 4 + s.IntN(15)
-		fmt.Fprintf(&faults, "  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+s.IntN(25000), pick(
-			fmt.Sprintf("consumer_crash, target: member %d of g", 1+s.IntN(3)),
-			fmt.Sprintf("consumer_pause, target: member %d of g", 1+s.IntN(3)),
-			fmt.Sprintf("consumer_stop, target: member %d of g", 1+s.IntN(3)),
-			fmt.Sprintf("broker_crash, target: broker %d", 1+s.IntN(3)),
-			fmt.Sprintf("broker_stop, target: broker %d", 1+s.IntN(3)),
-			fmt.Sprintf("broker_pause, target: broker %d", 1+s.IntN(3)),
+	b := builder.New(seed, "deliveries", "faults")
+	for range 1 + b.IntN(4) {
+		lasts := 4 + b.IntN(15)
+		b.Itemf("{at: %d ms, kind: %s, duration: %d s}", 3000+b.IntN(25000), b.Pick(
+			fmt.Sprintf("consumer_crash, target: member %d of g", 1+b.IntN(3)),
+			fmt.Sprintf("consumer_pause, target: member %d of g", 1+b.IntN(3)),
+			fmt.Sprintf("consumer_stop, target: member %d of g", 1+b.IntN(3)),
+			fmt.Sprintf("broker_crash, target: broker %d", 1+b.IntN(3)),
+			fmt.Sprintf("broker_stop, target: broker %d", 1+b.IntN(3)),
+			fmt.Sprintf("broker_pause, target: broker %d", 1+b.IntN(3)),
 		), lasts)
 	}
-	client := pick("java", "java", "franz-go")
+	client := b.Pick("java", "java", "franz-go")
 	one := "max.in.flight.requests.per.connection: 1, "
 	writes := one
 	if client == "franz-go" { // Omit the max.in.flight limit, because franz-go has no such setting.
@@ -42,12 +39,12 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one +
 			"linger.ms: 5}}\n" +
 			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n",
-				writes, pick("2000", "10000", "60000")),
+				writes, b.Pick("2000", "10000", "60000")),
 		consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, "+
 			"client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, "+
 			"auto.offset.reset: earliest}}\n",
-			delivery, client, pick("eager", "cooperative"), pick("0.1 ms", "5 ms")),
-		faultsYAML: faults.String(), drainTime: "4 min",
+			delivery, client, b.Pick("eager", "cooperative"), b.Pick("0.1 ms", "5 ms")),
+		faultsYAML: b.YAML(), drainTime: "4 min",
 	}
 }
 

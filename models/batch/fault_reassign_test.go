@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // reassignmentScenario returns a scenario that produces 4 MB/s to four partitions on brokers 1 and
@@ -136,31 +136,29 @@ func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 	t.Parallel()
 	for n := range effort.ByTestMode(1, 10, 1500) {
-		r := rng.New(uint64(n), "moves", "faults")
-		pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
-		faults := ""
+		b := builder.New(uint64(n), "moves", "faults")
 		for range 3 {
-			faults += fmt.Sprintf("  - {at: %d ms, kind: %s%s}\n", 2000+r.IntN(25000),
-				pick("reassign, to: [1, 2, 3]", "reassign, to: [3, 4, 5]", "reassign, to: [2, 4, 5, 1]",
+			b.Itemf("{at: %d ms, kind: %s%s}", 2000+b.IntN(25000),
+				b.Pick("reassign, to: [1, 2, 3]", "reassign, to: [3, 4, 5]", "reassign, to: [2, 4, 5, 1]",
 					"add_brokers, count: 1", "replace_broker, target: random"),
-				pick("", ", throttle: 300 KB/s", ", throttle: 2 MB/s"))
-			faults += fmt.Sprintf("  - {at: %d ms, kind: %s, duration: %d s}\n", 2000+r.IntN(25000),
-				pick("broker_crash, target: random", "broker_stop, target: random",
+				b.Pick("", ", throttle: 300 KB/s", ", throttle: 2 MB/s"))
+			b.Itemf("{at: %d ms, kind: %s, duration: %d s}", 2000+b.IntN(25000),
+				b.Pick("broker_crash, target: random", "broker_stop, target: random",
 					"broker_pause, target: leader of events-0", "machine_loss, target: random", "rolling_restart",
 					"disk_loss, target: random", "controller_crash, target: active controller",
-					"partition, between: [[broker 3], [broker 1, broker 4, clients]]"), 1+r.IntN(15))
+					"partition, between: [[broker 3], [broker 1, broker 4, clients]]"), 1+b.IntN(15))
 		}
 		a := testScenario{
 			clusterYAML: fmt.Sprintf("brokers: 5, kafka: %q, controllers: %s%s",
-				pick("4.0", "4.2", "4.3"), pick("0", "1"),
-				pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
+				b.Pick("4.0", "4.2", "4.3"), b.Pick("0", "1"),
+				b.Pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
 			topicsYAML: fmt.Sprintf("  - {name: events, partitions: 4, replication_factor: %s, "+
 				"config: {min.insync.replicas: %s, unclean.leader.election.enable: %s}}\n",
-				pick("1", "2", "3", "3"), pick("1", "2"), pick("false", "false", "true")),
+				b.Pick("1", "2", "3", "3"), b.Pick("1", "2"), b.Pick("false", "false", "true")),
 			producersYAML: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " +
-				pick("1", "all") + "}}\n",
+				b.Pick("1", "all") + "}}\n",
 			consumersYAML: "  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}\n",
-			faultsYAML:    faults, duration: "45 s", drainTime: "10 s",
+			faultsYAML:    b.YAML(), duration: "45 s", drainTime: "10 s",
 		}
 		if _, err := a.newRunner(t).runner.Run(t.Context(), n); err != nil {
 			t.Errorf("%v\n%s", err, a.yaml())

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 const crashOfFirst = "  - {at: 9 s, kind: consumer_crash, target: member 1 of first, duration: 2 s}\n"
@@ -216,15 +216,14 @@ func TestSwitchInOneClusterHasPath(t *testing.T) {
 // randomPipeline returns a chain or a diamond of groups with random guarantees and faults. It has one final group,
 // which is called last.
 func randomPipeline(seed uint64) testScenario {
-	random := rng.New(seed, "lineage", "pipeline")
-	pick := func(words ...string) string { return words[random.IntN(len(words))] }
+	b := builder.New(seed, "lineage", "pipeline")
 	var writers string
 	group := func(name, topics, output string) string {
-		keys := pick("", "", "deduplicate: true, ")
+		keys := b.Pick("", "", "deduplicate: true, ")
 		if output == "" {
-			keys += pick("", "", "delivery: at_most_once")
+			keys += b.Pick("", "", "delivery: at_most_once")
 		} else {
-			delivery := pick("at_least_once", "at_least_once", "at_least_once", "exactly_once", "exactly_once",
+			delivery := b.Pick("at_least_once", "at_least_once", "at_least_once", "exactly_once", "exactly_once",
 				"at_most_once")
 			keys += "delivery: " + delivery + ", forward: " + output
 			if delivery == "exactly_once" {
@@ -232,12 +231,12 @@ func randomPipeline(seed uint64) testScenario {
 					", transactions: {every: 2 s}, config: {transaction.timeout.ms: 8000}}\n"
 			} else {
 				writers += "  - {name: " + name +
-					", config: {enable.idempotence: false, request.timeout.ms: 1000, acks: " + pick("all", "all", "1") +
+					", config: {enable.idempotence: false, request.timeout.ms: 1000, acks: " + b.Pick("all", "all", "1") +
 					"}}\n"
 			}
 		}
-		text := pipelineGroup(name, topics, keys, "isolation.level: "+pick("read_committed", "read_uncommitted"))
-		switch variant := random.IntN(6); {
+		text := pipelineGroup(name, topics, keys, "isolation.level: "+b.Pick("read_committed", "read_uncommitted"))
+		switch variant := b.IntN(6); {
 		case strings.Contains(keys, "exactly_once") || strings.Contains(keys, "at_most_once"):
 		case variant == 0:
 			return fmt.Sprintf("  - {group: %s, topics: [%s], members: 2, processing: 1 ms, protocol: share, "+
@@ -257,17 +256,17 @@ func randomPipeline(seed uint64) testScenario {
 		{{"a", "b"}, {"a", "b"}, {"b", ""}},
 		{{"a", "b"}, {"a", "c"}, {"b, c", ""}},
 		{{"a", "b"}, {"a", "c"}, {"b, c", "d"}},
-	}[random.IntN(5)]
+	}[b.IntN(5)]
 	s := pipelineScenario("", group("first", shape[0][0], shape[0][1]), group("second", shape[1][0], shape[1][1]),
 		group("last", shape[2][0], shape[2][1]))
 	s.producersYAML = "  - {name: p, topic: a, rate: 20/s, record_size: 100 B, config: {enable.idempotence: false, " +
 		"request.timeout.ms: 1000}}\n" + writers
-	for range 1 + random.IntN(3) {
-		member := fmt.Sprintf("member %d of %s", 1+random.IntN(2), pick("first", "second", "last"))
-		s.faultsYAML += fmt.Sprintf("  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+random.IntN(14000), pick(
+	for range 1 + b.IntN(3) {
+		member := fmt.Sprintf("member %d of %s", 1+b.IntN(2), b.Pick("first", "second", "last"))
+		s.faultsYAML += fmt.Sprintf("  - {at: %d ms, kind: %s, duration: %d s}\n", 3000+b.IntN(14000), b.Pick(
 			"consumer_crash, target: "+member, "consumer_crash, target: "+member, "consumer_pause, target: "+member,
-			fmt.Sprintf("broker_pause, target: broker %d", 1+random.IntN(3)), "producer_crash, target: producer p",
-		), 2+random.IntN(8))
+			fmt.Sprintf("broker_pause, target: broker %d", 1+b.IntN(3)), "producer_crash, target: producer p",
+		), 2+b.IntN(8))
 	}
 	return s
 }

@@ -4,13 +4,15 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 )
 
 // writeFault writes one fault of random kind, target, start time and duration, so that faults and
 // recoveries overlap.
 func (s *scenarioGenerator) writeFault() {
 	at := s.randomDuration(0, s.scenarioDuration-time.Millisecond)
-	if s.withProbability(0.3) {
+	if s.Bernoulli(0.3) {
 		at = at.Truncate(10 * time.Second) // Round the start time down so that some faults start at the same instant.
 	}
 	kinds := []func(at, duration string){
@@ -18,13 +20,13 @@ func (s *scenarioGenerator) writeFault() {
 		s.writeNetworkDegradation, s.writeControllerFault, s.writeClientFault, s.writeConfigChange,
 	}
 	duration := formatMillis(s.randomDuration(50*time.Millisecond, 40*time.Second))
-	kinds[s.IntN(len(kinds))](formatMillis(at), duration)
+	builder.Pick(s, kinds...)(formatMillis(at), duration)
 }
 
 // randomDurationEntry returns a fault's YAML duration entry, or occasionally "" to make the fault
 // permanent.
 func (s *scenarioGenerator) randomDurationEntry(duration string) string {
-	if s.withProbability(0.12) {
+	if s.Bernoulli(0.12) {
 		return ""
 	}
 	return ", duration: " + duration
@@ -32,24 +34,24 @@ func (s *scenarioGenerator) randomDurationEntry(duration string) string {
 
 // writeBrokerFault writes a random fault that targets brokers.
 func (s *scenarioGenerator) writeBrokerFault(at, duration string) {
-	kind := s.pickRandom("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss",
+	kind := s.Pick("broker_crash", "broker_crash", "broker_stop", "broker_pause", "machine_loss", "disk_loss",
 		"slow_disk", "rack_loss", "rolling_restart")
 	target := s.randomBrokerTarget()
 	extra := ""
 	switch kind {
 	case "slow_disk":
-		extra = ", factor: " + s.pickRandom("3", "50")
+		extra = ", factor: " + s.Pick("3", "50")
 	case "rack_loss":
 		target = fmt.Sprintf("rack %d", 1+s.IntN(s.rackCount))
 	case "rolling_restart":
 		target = "each"
-		extra = ", pause: " + s.pickRandom("0 s", "1 s", "10 s")
+		extra = ", pause: " + s.Pick("0 s", "1 s", "10 s")
 	case "machine_loss":
-		if s.withProbability(0.2) {
+		if s.Bernoulli(0.2) {
 			target = s.randomControllerTarget()
 		}
 	}
-	s.writeLine("  - {at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.randomDurationEntry(duration))
+	s.Itemf("{at: %s, kind: %s, target: %s%s%s}", at, kind, target, extra, s.randomDurationEntry(duration))
 }
 
 // randomBrokerTarget returns a random fault target that selects one or more brokers.
@@ -62,7 +64,7 @@ func (s *scenarioGenerator) randomBrokerTarget() string {
 	case 4:
 		return "follower of " + s.randomPartition()
 	case 5:
-		if s.withProbability(0.3) {
+		if s.Bernoulli(0.3) {
 			return "each"
 		}
 		return fmt.Sprintf("rack %d", 1+s.IntN(s.rackCount))
@@ -79,7 +81,7 @@ func (s *scenarioGenerator) randomPartition() string {
 
 // randomControllerTarget returns a random fault target that selects a controller.
 func (s *scenarioGenerator) randomControllerTarget() string {
-	if s.controllerCount > 0 && s.withProbability(0.5) {
+	if s.controllerCount > 0 && s.Bernoulli(0.5) {
 		return fmt.Sprintf("controller %d", 101+s.IntN(s.controllerCount))
 	}
 	return "active controller"
@@ -88,7 +90,7 @@ func (s *scenarioGenerator) randomControllerTarget() string {
 // writeNetworkPartition writes a network partition between two random sets of servers and clients.
 func (s *scenarioGenerator) writeNetworkPartition(at, duration string) {
 	if sides, ok := s.randomNetworkFaultSides(); ok {
-		s.writeLine("  - {at: %s, kind: partition, between: %s%s}", at, sides, s.randomDurationEntry(duration))
+		s.Itemf("{at: %s, kind: partition, between: %s%s}", at, sides, s.randomDurationEntry(duration))
 	}
 }
 
@@ -118,30 +120,30 @@ func (s *scenarioGenerator) randomNetworkFaultSides() (text string, ok bool) {
 
 // writeNetworkDegradation writes a random network delay or packet loss fault.
 func (s *scenarioGenerator) writeNetworkDegradation(at, duration string) {
-	where := "target: " + s.pickRandom(s.randomBrokerTarget(), "clients", "active controller", "producer p0")
-	if sides, ok := s.randomNetworkFaultSides(); ok && s.withProbability(0.5) {
+	where := "target: " + s.Pick(s.randomBrokerTarget(), "clients", "active controller", "producer p0")
+	if sides, ok := s.randomNetworkFaultSides(); ok && s.Bernoulli(0.5) {
 		where = "between: " + sides
 	}
-	if s.withProbability(0.5) {
-		s.writeLine("  - {at: %s, kind: network_loss, %s, loss: %s%s}",
-			at, where, s.pickRandom("1 %", "20 %", "90 %"), s.randomDurationEntry(duration))
+	if s.Bernoulli(0.5) {
+		s.Itemf("{at: %s, kind: network_loss, %s, loss: %s%s}",
+			at, where, s.Pick("1 %", "20 %", "90 %"), s.randomDurationEntry(duration))
 		return
 	}
 	delay := s.randomDuration(time.Millisecond, time.Second)
-	s.writeLine("  - {at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}",
+	s.Itemf("{at: %s, kind: network_delay, %s, delay: %s, jitter: %s%s}",
 		at, where, formatMillis(delay), formatMillis(delay/2), s.randomDurationEntry(duration))
 }
 
 // writeControllerFault writes the crash of a random controller.
 func (s *scenarioGenerator) writeControllerFault(at, duration string) {
-	s.writeLine("  - {at: %s, kind: controller_crash, target: %s%s}",
+	s.Itemf("{at: %s, kind: controller_crash, target: %s%s}",
 		at, s.randomControllerTarget(), s.randomDurationEntry(duration))
 }
 
 // writeClientFault writes a random fault that targets a producer or a consumer.
 func (s *scenarioGenerator) writeClientFault(at, duration string) {
-	if len(s.groupIndexes) == 0 || s.withProbability(0.2) {
-		s.writeLine("  - {at: %s, kind: producer_crash, target: producer p%d%s}",
+	if len(s.groupIndexes) == 0 || s.Bernoulli(0.2) {
+		s.Itemf("{at: %s, kind: producer_crash, target: producer p%d%s}",
 			at, s.IntN(s.producerCount), s.randomDurationEntry(duration))
 		return
 	}
@@ -149,21 +151,21 @@ func (s *scenarioGenerator) writeClientFault(at, duration string) {
 	member := fmt.Sprintf("member %d of g%d", 1+s.IntN(s.memberCountByGroup[g]), g)
 	switch s.IntN(6) {
 	case 0, 1:
-		s.writeLine("  - {at: %s, kind: consumer_crash, target: %s%s}", at, member, s.randomDurationEntry(duration))
+		s.Itemf("{at: %s, kind: consumer_crash, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	case 2:
-		s.writeLine("  - {at: %s, kind: consumer_stop, target: %s%s}", at, member, s.randomDurationEntry(duration))
+		s.Itemf("{at: %s, kind: consumer_stop, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	case 3, 4:
-		s.writeLine("  - {at: %s, kind: consumer_pause, target: %s%s}", at, member, s.randomDurationEntry(duration))
+		s.Itemf("{at: %s, kind: consumer_pause, target: %s%s}", at, member, s.randomDurationEntry(duration))
 	default:
-		s.writeLine("  - {at: %s, kind: slow_downstream, target: %s, factor: %s%s}",
-			at, member, s.pickRandom("2", "100"), s.randomDurationEntry(duration))
+		s.Itemf("{at: %s, kind: slow_downstream, target: %s, factor: %s%s}",
+			at, member, s.Pick("2", "100"), s.randomDurationEntry(duration))
 	}
 }
 
 // writeConfigChange writes a random change of a topic's configuration.
 func (s *scenarioGenerator) writeConfigChange(at, _ string) {
-	change := s.pickRandom("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
+	change := s.Pick("min.insync.replicas: 1", "min.insync.replicas: 2", "min.insync.replicas: 3",
 		"unclean.leader.election.enable: true", "unclean.leader.election.enable: false", "retention.ms: 1000")
-	s.writeLine("  - {at: %s, kind: config_change, topic: t%d, config: {%s}}",
+	s.Itemf("{at: %s, kind: config_change, topic: t%d, config: {%s}}",
 		at, s.IntN(len(s.partitionCounts)), change)
 }

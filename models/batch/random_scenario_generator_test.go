@@ -6,15 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 )
 
 // A scenarioGenerator writes a random scenario that covers the features of the batch model. It
 // produces YAML, so a failing case can be saved and rerun. The seed determines everything. Rates
 // are low to keep a simulated hour cheap, and they never affect whether an invariant holds.
 type scenarioGenerator struct {
-	rng.Stream
-	yamlText strings.Builder
+	*builder.Builder
 
 	scenarioDuration                    time.Duration
 	brokerCount                         int
@@ -37,80 +36,62 @@ type scenarioGenerator struct {
 
 // generateRandomScenario returns the random scenario for a seed, as YAML, and its duration.
 func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
-	s := &scenarioGenerator{Stream: rng.New(seed, "swarm", "scenario")}
+	s := &scenarioGenerator{Builder: builder.New(seed, "swarm", "scenario")}
 	// Short scenarios are more frequent, because most bugs need only a few faults to appear.
 	s.scenarioDuration = time.Duration(60+s.IntN(240)) * time.Second
-	if s.withProbability(0.2) {
+	if s.Bernoulli(0.2) {
 		s.scenarioDuration = time.Duration(300+s.IntN(300)) * time.Second
 	}
-	if more := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "more")}); more.withProbability(0.6) {
-		s.extraSettingsGenerator = more
-	}
-	if limits := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "limits")}); limits.withProbability(0.4) {
-		s.sizeLimitAndTxnGenerator = limits
-	}
-	autoscaling := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "autoscalers")})
-	if autoscaling.withProbability(0.25) {
-		s.autoscalerGenerator = autoscaling
-	}
-	forwarding := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "copies")})
-	if forwarding.withProbability(0.25) {
-		s.forwardingGenerator = forwarding
-	}
-	next := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "consumer protocol")})
-	if next.withProbability(0.3) {
-		s.consumerProtocolGenerator = next
-	}
-	deliveryModes := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "deliveries")})
-	if deliveryModes.withProbability(0.4) {
-		s.deliveryModeGenerator = deliveryModes
-	}
-	if failures := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "failures")}); failures.withProbability(0.3) {
-		s.processingFailureGenerator = failures
-	}
-	s.writeLine("scenario: swarm-%d", seed)
-	s.writeLine("duration: %s", formatMillis(s.scenarioDuration))
-	s.writeLine("drain: %s", formatMillis(s.randomDuration(5*time.Second, 90*time.Second)))
-	s.writeLine("warmup: %s", formatMillis(s.randomDuration(0, 10*time.Second)))
-	s.writeLine("replications: 1")
-	s.writeLine("seed: %d", s.Uint64()>>12)
+	s.extraSettingsGenerator = newFeatureGenerator(seed, "more", 0.6)
+	s.sizeLimitAndTxnGenerator = newFeatureGenerator(seed, "limits", 0.4)
+	s.autoscalerGenerator = newFeatureGenerator(seed, "autoscalers", 0.25)
+	s.forwardingGenerator = newFeatureGenerator(seed, "copies", 0.25)
+	s.consumerProtocolGenerator = newFeatureGenerator(seed, "consumer protocol", 0.3)
+	s.deliveryModeGenerator = newFeatureGenerator(seed, "deliveries", 0.4)
+	s.processingFailureGenerator = newFeatureGenerator(seed, "failures", 0.3)
+	s.Linef("scenario: swarm-%d", seed)
+	s.Linef("duration: %s", formatMillis(s.scenarioDuration))
+	s.Linef("drain: %s", formatMillis(s.randomDuration(5*time.Second, 90*time.Second)))
+	s.Linef("warmup: %s", formatMillis(s.randomDuration(0, 10*time.Second)))
+	s.Linef("replications: 1")
+	s.Linef("seed: %d", s.Uint64()>>12)
 	s.writeCluster()
-	s.writeLine("topics:")
+	s.Linef("topics:")
 	for i := range 1 + s.IntN(3) {
 		s.writeTopic(i)
 	}
-	s.writeLine("producers:")
+	s.Linef("producers:")
 	s.producerCount = 1 + s.IntN(3)
 	for i := range s.producerCount {
 		s.writeProducer(i)
 	}
 	if n := s.IntN(4); n > 0 {
-		s.writeLine("consumers:")
+		s.Linef("consumers:")
 		for i := range n {
 			s.writeConsumerGroup(i)
 		}
 	}
 	if n := s.IntN(10); n > 0 {
-		s.writeLine("faults:")
+		s.Linef("faults:")
 		for range n {
 			s.writeFault()
 		}
 	}
-	text = s.yamlText.String()
+	text = s.YAML()
 	if s.forwardingGenerator != nil {
-		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.yamlText.String(), 1)
+		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.YAML(), 1)
 	}
 	return text, s.scenarioDuration
 }
 
-func (s *scenarioGenerator) writeLine(format string, args ...any) {
-	fmt.Fprintf(&s.yamlText, format+"\n", args...)
+// newFeatureGenerator returns the generator of an optional feature with probability p, and otherwise nil.
+func newFeatureGenerator(seed uint64, feature string, p float64) *scenarioGenerator {
+	b := builder.New(seed, "swarm", feature)
+	if !b.Bernoulli(p) {
+		return nil
+	}
+	return &scenarioGenerator{Builder: b}
 }
-
-func (s *scenarioGenerator) withProbability(p float64) bool { return s.Float64() < p }
-
-// pickRandom returns one of words at random.
-func (s *scenarioGenerator) pickRandom(words ...string) string { return words[s.IntN(len(words))] }
 
 // randomDuration returns a uniformly distributed duration between low and high, in whole
 // milliseconds.
@@ -129,8 +110,8 @@ type configBuilder struct {
 
 // maybeSet adds a setting with probability p, using one of the values at random.
 func (c *configBuilder) maybeSet(p float64, name string, values ...string) {
-	if c.generator.withProbability(p) {
-		c.set(name, c.generator.pickRandom(values...))
+	if c.generator.Bernoulli(p) {
+		c.set(name, c.generator.Pick(values...))
 	}
 }
 
@@ -140,7 +121,7 @@ func (c *configBuilder) set(name, value string) {
 
 // maybeSetMillis adds a setting with probability p, using a random number of milliseconds.
 func (c *configBuilder) maybeSetMillis(p float64, name string, low, high time.Duration) {
-	if c.generator.withProbability(p) {
+	if c.generator.Bernoulli(p) {
 		c.set(name, fmt.Sprint(c.generator.randomDuration(low, high).Milliseconds()))
 	}
 }
@@ -152,7 +133,7 @@ func (c *configBuilder) maybeOverrideMillis(
 	name string,
 	low, high time.Duration,
 ) (d time.Duration, set bool) {
-	if c.generator.extraSettingsGenerator == nil || !c.generator.extraSettingsGenerator.withProbability(p) {
+	if c.generator.extraSettingsGenerator == nil || !c.generator.extraSettingsGenerator.Bernoulli(p) {
 		return 0, false
 	}
 	d = c.generator.extraSettingsGenerator.randomDuration(low, high)
@@ -169,26 +150,26 @@ func (c *configBuilder) remove(name string) {
 	c.entries = slices.DeleteFunc(c.entries, func(e string) bool { return strings.HasPrefix(e, name+": ") })
 }
 
-func (c *configBuilder) String() string { return "{" + strings.Join(c.entries, ", ") + "}" }
+func (c *configBuilder) String() string { return builder.Map(c.entries...) }
 
 // writeCluster writes a random cluster and its broker settings.
 func (s *scenarioGenerator) writeCluster() {
 	s.brokerCount = 1 + s.IntN(6)
-	if s.brokerCount < 3 && s.withProbability(0.7) {
+	if s.brokerCount < 3 && s.Bernoulli(0.7) {
 		s.brokerCount = 3 // Make clusters of one or two brokers rare, because they barely exercise replication.
 	}
 	s.controllerCount = s.IntN(4)
 	s.rackCount = 1 + s.IntN(min(3, s.brokerCount))
-	s.writeLine("cluster:")
-	s.writeLine("  kafka: %q", s.pickRandom("4.0", "4.1", "4.2", "4.3"))
+	s.Linef("cluster:")
+	s.Linef("  kafka: %q", s.Pick("4.0", "4.1", "4.2", "4.3"))
 	listed := s.writeBrokers()
-	s.writeLine("  controllers: %d", s.controllerCount)
+	s.Linef("  controllers: %d", s.controllerCount)
 	if !listed {
-		s.writeLine("  racks: %d", s.rackCount)
+		s.Linef("  racks: %d", s.rackCount)
 	}
-	s.writeLine("  hardware: %s", s.pickRandom("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
-	if s.withProbability(0.5) {
-		s.writeLine("  features: {eligible_leader_replicas: %s}", s.pickRandom("true", "false"))
+	s.Linef("  hardware: %s", s.Pick("container", "m5.large-gp2", "i3en.2xlarge", "d2.xlarge-2016"))
+	if s.Bernoulli(0.5) {
+		s.Linef("  features: {eligible_leader_replicas: %s}", s.Pick("true", "false"))
 	}
 	c := &configBuilder{generator: s}
 	c.maybeSet(0.3, "num.replica.fetchers", "1", "2", "3")
@@ -209,8 +190,8 @@ func (s *scenarioGenerator) writeCluster() {
 	c.maybeSet(0.2, "unclean.leader.election.enable", "true", "false")
 	c.maybeSetMillis(0.3, "group.initial.rebalance.delay.ms", 0, 3*time.Second)
 	c.maybeSetMillis(0.5, "log.retention.check.interval.ms", time.Second, time.Minute)
-	if s.extraSettingsGenerator != nil && s.extraSettingsGenerator.withProbability(0.3) {
-		c.replace("replica.fetch.min.bytes", s.extraSettingsGenerator.pickRandom("2", "1000", "1000000"))
+	if s.extraSettingsGenerator != nil && s.extraSettingsGenerator.Bernoulli(0.3) {
+		c.replace("replica.fetch.min.bytes", s.extraSettingsGenerator.Pick("2", "1000", "1000000"))
 	}
 	// Stay within 2 s, because the value must not exceed replica.lag.time.max.ms.
 	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)
@@ -229,16 +210,16 @@ func (s *scenarioGenerator) writeCluster() {
 			fmt.Sprint(s.consumerProtocolGenerator.randomDuration(6*time.Second, 20*time.Second).Milliseconds()))
 		c.set("group.consumer.heartbeat.interval.ms",
 			fmt.Sprint(s.consumerProtocolGenerator.randomDuration(200*time.Millisecond, 5*time.Second).Milliseconds()))
-		c.set("group.consumer.assignment.interval.ms", s.consumerProtocolGenerator.pickRandom("0", "1000", "10000"))
+		c.set("group.consumer.assignment.interval.ms", s.consumerProtocolGenerator.Pick("0", "1000", "10000"))
 	}
-	s.writeLine("  config: %s", c)
+	s.Linef("  config: %s", c)
 }
 
 // writeBrokers writes either a broker count or a list of brokers with explicit, possibly
 // unbalanced, racks. It reports whether it wrote a list.
 func (s *scenarioGenerator) writeBrokers() (listed bool) {
-	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.withProbability(0.4) {
-		s.writeLine("  brokers: %d", s.brokerCount)
+	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.Bernoulli(0.4) {
+		s.Linef("  brokers: %d", s.brokerCount)
 		return false
 	}
 	brokers := make([]string, s.brokerCount)
@@ -249,13 +230,13 @@ func (s *scenarioGenerator) writeBrokers() (listed bool) {
 		}
 		brokers[b] = fmt.Sprintf("{rack: %d}", rack+1)
 	}
-	s.writeLine("  brokers: [%s]", strings.Join(brokers, ", "))
+	s.Linef("  brokers: [%s]", strings.Join(brokers, ", "))
 	return true
 }
 
 // randomReplicaAssignment returns a random explicit replica assignment for a topic, or "".
 func (s *scenarioGenerator) randomReplicaAssignment(partitions, rf int) string {
-	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.withProbability(0.4) {
+	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.Bernoulli(0.4) {
 		return ""
 	}
 	all := make([]string, partitions)
@@ -277,7 +258,7 @@ func (s *scenarioGenerator) randomReplicaAssignment(partitions, rf int) string {
 func (s *scenarioGenerator) writeTopic(i int) {
 	partitions := 1 + s.IntN(8)
 	rf := 1 + s.IntN(min(3, s.brokerCount))
-	if s.brokerCount >= 3 && s.withProbability(0.5) {
+	if s.brokerCount >= 3 && s.Bernoulli(0.5) {
 		rf = 3
 	}
 	s.partitionCounts = append(s.partitionCounts, partitions)
@@ -289,38 +270,38 @@ func (s *scenarioGenerator) writeTopic(i int) {
 	c.maybeSet(0.2, "retention.bytes", "1", "100000", "1000000")
 	c.maybeSet(0.3, "segment.ms", "500", "5000", "30000")
 	c.maybeSet(0.2, "flush.messages", "1", "7", "1000")
-	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.4) {
-		c.set("max.message.bytes", s.sizeLimitAndTxnGenerator.pickRandom("500", "3000", "30000"))
+	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.Bernoulli(0.4) {
+		c.set("max.message.bytes", s.sizeLimitAndTxnGenerator.Pick("500", "3000", "30000"))
 	}
-	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}",
+	s.Itemf("{name: t%d, partitions: %d, replication_factor: %d%s, config: %s}",
 		i, partitions, rf, s.randomReplicaAssignment(partitions, rf), c)
 }
 
 // writeProducer writes producer number i, which uses either the Java or the franz-go client.
 func (s *scenarioGenerator) writeProducer(i int) {
-	java := s.withProbability(0.6)
-	s.writeLine("  - name: p%d", i)
-	s.writeLine("    topic: t%d", s.IntN(len(s.partitionCounts)))
-	s.writeLine("    instances: %d", 1+s.IntN(3))
+	java := s.Bernoulli(0.6)
+	s.Itemf("name: p%d", i)
+	s.Linef("    topic: t%d", s.IntN(len(s.partitionCounts)))
+	s.Linef("    instances: %d", 1+s.IntN(3))
 	s.writeProducerRate()
-	s.writeLine("    record_size: %s",
-		s.pickRandom("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
-	arrivals := s.pickRandom("poisson", "even")
-	if s.withProbability(0.3) {
-		s.writeLine("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.pickRandom("0", "0.9", "1.5"))
+	s.Linef("    record_size: %s",
+		s.Pick("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
+	arrivals := s.Pick("poisson", "even")
+	if s.Bernoulli(0.3) {
+		s.Linef("    keys: {count: %d, skew: %s}", 1+s.IntN(100), s.Pick("0", "0.9", "1.5"))
 	} else {
-		s.writeLine("    partitioner: %s", s.pickRandom("default", "avoid_under_replicated", "avoid_unavailable"))
+		s.Linef("    partitioner: %s", s.Pick("default", "avoid_under_replicated", "avoid_unavailable"))
 	}
-	acks := s.pickRandom("0", "1", "all", "all")
-	if s.deliveryModeGenerator != nil && acks != "0" && s.deliveryModeGenerator.withProbability(0.3) {
+	acks := s.Pick("0", "1", "all", "all")
+	if s.deliveryModeGenerator != nil && acks != "0" && s.deliveryModeGenerator.Bernoulli(0.3) {
 		arrivals = "after_ack"
 	}
-	s.writeLine("    arrivals: %s", arrivals)
+	s.Linef("    arrivals: %s", arrivals)
 	c := &configBuilder{generator: s}
 	c.set("acks", acks)
 	c.maybeSet(0.3, "linger.ms", "0", "1", "50", "500")
 	c.maybeSet(0.2, "compression.type", "none", "lz4", "zstd")
-	if acks == "all" && s.withProbability(0.3) {
+	if acks == "all" && s.Bernoulli(0.3) {
 		c.set("enable.idempotence", "false")
 	}
 	options := &configBuilder{generator: s}
@@ -334,20 +315,20 @@ func (s *scenarioGenerator) writeProducer(i int) {
 		options.maybeSet(0.3, "record_delivery_timeout", "1 s", "3 s", "15 s")
 		options.maybeSet(0.3, "produce_request_timeout", "200 ms", "2 s", "30 s")
 		options.maybeSet(0.3, "retry_backoff", "10 ms", "1 s")
-		s.writeLine("    client: franz-go")
-		s.writeLine("    client_options: %s", options)
+		s.Linef("    client: franz-go")
+		s.Linef("    client_options: %s", options)
 	}
 	if s.sizeLimitAndTxnGenerator != nil && acks == "all" && !slices.Contains(c.entries, "enable.idempotence: false") &&
-		s.sizeLimitAndTxnGenerator.withProbability(0.6) {
+		s.sizeLimitAndTxnGenerator.Bernoulli(0.6) {
 		c.set("transactional.id", "t")
-		c.set("transaction.timeout.ms", s.sizeLimitAndTxnGenerator.pickRandom("1000", "15000", "60000"))
+		c.set("transaction.timeout.ms", s.sizeLimitAndTxnGenerator.Pick("1000", "15000", "60000"))
 	}
-	s.writeLine("    config: %s", c)
+	s.Linef("    config: %s", c)
 }
 
 // addJavaProducerConfig adds random settings that exist only in the Java producer.
 func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
-	s.writeLine("    client: java")
+	s.Linef("    client: java")
 	c.maybeSet(0.3, "batch.size", "0", "1000", "100000")
 	c.maybeSet(0.3, "buffer.memory", "100000", "500000")
 	c.maybeSet(0.3, "max.block.ms", "0", "100", "5000")
@@ -358,7 +339,7 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 	c.maybeSet(0.2, "metadata.max.age.ms", "1000", "20000")
 	c.maybeSetMillis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
 	// Draw both timeouts together, because delivery.timeout.ms must be at least linger.ms + request.timeout.ms.
-	if s.withProbability(0.4) {
+	if s.Bernoulli(0.4) {
 		request := s.randomDuration(200*time.Millisecond, 20*time.Second)
 		delivery := request + 500*time.Millisecond + s.randomDuration(0, 5*time.Second)
 		c.set("request.timeout.ms", fmt.Sprint(request.Milliseconds()))
@@ -373,13 +354,13 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 // writeProducerRate writes a producer's rate, which is usually constant.
 func (s *scenarioGenerator) writeProducerRate() {
 	switch n := 20 + s.IntN(100); {
-	case s.withProbability(0.7):
-		s.writeLine("    rate: %d/s", n)
-	case s.withProbability(0.5):
-		s.writeLine("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, "+
+	case s.Bernoulli(0.7):
+		s.Linef("    rate: %d/s", n)
+	case s.Bernoulli(0.5):
+		s.Linef("    rate: {shape: steps, steps: [{at: 0 s, rate: %d/s}, {at: 20 s, rate: %d/s}, {at: 40 s, "+
 			"rate: 10/s}]}", n, 3*n)
 	default:
-		s.writeLine("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
+		s.Linef("    rate: {shape: diurnal, peak: %d/s, peak_to_trough: 5, period: 1 min}", n)
 	}
 }
 
@@ -387,7 +368,7 @@ func (s *scenarioGenerator) writeProducerRate() {
 func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	read := []int{s.IntN(len(s.partitionCounts))}
 	for t := range s.partitionCounts {
-		if t != read[0] && s.withProbability(0.3) {
+		if t != read[0] && s.Bernoulli(0.3) {
 			read = append(read, t)
 		}
 	}
@@ -398,28 +379,28 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	members := 1 + s.IntN(4)
 	s.groupIndexes = append(s.groupIndexes, i)
 	s.memberCountByGroup = append(s.memberCountByGroup, members)
-	java := s.withProbability(0.6)
-	s.writeLine("  - group: g%d", i)
-	s.writeLine("    topics: [%s]", strings.Join(names, ", "))
-	s.writeLine("    members: %d", members)
-	protocol := s.pickRandom("eager", "cooperative")
-	usesConsumerProtocol := s.consumerProtocolGenerator != nil && s.consumerProtocolGenerator.withProbability(0.7)
+	java := s.Bernoulli(0.6)
+	s.Itemf("group: g%d", i)
+	s.Linef("    topics: [%s]", strings.Join(names, ", "))
+	s.Linef("    members: %d", members)
+	protocol := s.Pick("eager", "cooperative")
+	usesConsumerProtocol := s.consumerProtocolGenerator != nil && s.consumerProtocolGenerator.Bernoulli(0.7)
 	if usesConsumerProtocol {
 		protocol = "consumer"
 	}
-	s.writeLine("    protocol: %s", protocol)
+	s.Linef("    protocol: %s", protocol)
 	to := slices.Max(read) + 1 // Forward only to higher-numbered topics, to avoid cycles.
 	forwards := s.forwardingGenerator != nil && to < len(s.partitionCounts)
-	s.writeLine("    processing: %s%s}",
-		s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
+	s.Linef("    processing: %s%s}",
+		s.Pick("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
 			"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"),
 		s.randomFailureSettings(forwards))
 	delivery := s.randomDeliveryGuarantee(forwards)
-	commit := s.pickRandom("after_processing", "after_each_poll", "before_processing")
+	commit := s.Pick("after_processing", "after_each_poll", "before_processing")
 	if delivery == "" {
-		s.writeLine("    commit: %s", commit)
+		s.Linef("    commit: %s", commit)
 	} else {
-		s.writeLine("    delivery: %s", delivery)
+		s.Linef("    delivery: %s", delivery)
 	}
 	c := &configBuilder{generator: s}
 	c.maybeSetMillis(0.6, "session.timeout.ms", 6*time.Second, 20*time.Second)
@@ -432,36 +413,36 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 	c.maybeSetMillis(0.3, "fetch.max.wait.ms", 10*time.Millisecond, 2*time.Second)
 	c.maybeSet(0.6, "auto.offset.reset", "earliest", "latest", "none")
 	c.maybeOverrideMillis(0.3, "auto.commit.interval.ms", 5*time.Second, time.Minute)
-	if s.withProbability(0.3) {
+	if s.Bernoulli(0.3) {
 		c.set("group.instance.id", fmt.Sprintf("g%d", i))
 	}
-	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.6) {
+	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.Bernoulli(0.6) {
 		c.set("isolation.level", "read_committed")
 	}
 	if protocol == "eager" {
 		c.maybeSet(0.4, "partition.assignment.strategy", "range", "sticky")
 	}
 	if java {
-		s.writeLine("    client: java")
+		s.Linef("    client: java")
 		c.maybeSetMillis(0.3, "max.poll.interval.ms", time.Second, time.Minute)
 		c.maybeSetMillis(0.2, "request.timeout.ms", time.Second, 30*time.Second)
 	} else {
-		s.writeLine("    client: franz-go")
+		s.Linef("    client: franz-go")
 		options := &configBuilder{generator: s}
 		options.maybeSet(0.3, "metadata_min_age", "50 ms", "1 s")
 		options.maybeSet(0.3, "retry_backoff", "10 ms", "1 s")
-		s.writeLine("    client_options: %s", options)
+		s.Linef("    client_options: %s", options)
 	}
 	if usesConsumerProtocol {
 		c.adaptToConsumerProtocol(s.consumerProtocolGenerator, java)
 	}
-	s.writeLine("    config: %s", c)
+	s.Linef("    config: %s", c)
 	if forwards {
-		s.writeLine("    forward: t%d", s.forwardingGenerator.IntN(len(s.partitionCounts)-to)+to)
+		s.Linef("    forward: t%d", s.forwardingGenerator.IntN(len(s.partitionCounts)-to)+to)
 		s.forwardingGenerator.writeForwardingProducer(i, delivery == "exactly_once")
 	}
 	if s.autoscalerGenerator != nil {
-		s.writeLine("    autoscaler: %s", s.autoscalerGenerator.randomAutoscaler(members))
+		s.Linef("    autoscaler: %s", s.autoscalerGenerator.randomAutoscaler(members))
 	}
 }
 
@@ -473,18 +454,18 @@ func (s *scenarioGenerator) randomFailureSettings(forwards bool) string {
 	}
 	f := s.processingFailureGenerator
 	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}",
-		f.pickRandom("0.01 %", "1 %", "20 %", "100 %"), f.pickRandom("0 s", "300 ms", "20 s", "forever"))
-	finalAction := f.pickRandom("dead_letter", "skip")
+		f.Pick("0.01 %", "1 %", "20 %", "100 %"), f.Pick("0 s", "300 ms", "20 s", "forever"))
+	finalAction := f.Pick("dead_letter", "skip")
 	// Avoid dead letters in a forwarding group, because a dead-lettered record would have no forwarded copy.
 	if forwards {
 		finalAction = "skip"
-	} else if f.withProbability(0.4) {
+	} else if f.Bernoulli(0.4) {
 		return text + ", on_failure: retry_topic, retries: {after: " +
-			f.pickRandom("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " +
-			f.pickRandom("block", finalAction) + "}"
+			f.Pick("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " +
+			f.Pick("block", finalAction) + "}"
 	}
 	return text +
-		f.pickRandom("", ", on_failure: "+finalAction,
+		f.Pick("", ", on_failure: "+finalAction,
 			", on_failure: block, retries: {after: [0 s, 1 s], then: "+finalAction+"}",
 			", on_failure: block, retries: {after: [100 ms, 5 s], then: block}")
 }
@@ -495,20 +476,20 @@ func (c *configBuilder) adaptToConsumerProtocol(generator *scenarioGenerator, ja
 	for _, name := range []string{"session.timeout.ms", "heartbeat.interval.ms"} {
 		c.remove(name)
 	}
-	if java && generator.withProbability(0.3) {
-		c.set("group.remote.assignor", generator.pickRandom("uniform", "range"))
+	if java && generator.Bernoulli(0.3) {
+		c.set("group.remote.assignor", generator.Pick("uniform", "range"))
 	}
 }
 
 // randomDeliveryGuarantee returns a random delivery guarantee for a group, or "" for none.
 func (s *scenarioGenerator) randomDeliveryGuarantee(forwards bool) string {
 	switch {
-	case s.deliveryModeGenerator == nil || s.deliveryModeGenerator.withProbability(0.3):
+	case s.deliveryModeGenerator == nil || s.deliveryModeGenerator.Bernoulli(0.3):
 		return ""
 	case forwards:
-		return s.deliveryModeGenerator.pickRandom("at_most_once", "at_least_once", "exactly_once", "exactly_once")
+		return s.deliveryModeGenerator.Pick("at_most_once", "at_least_once", "exactly_once", "exactly_once")
 	}
-	return s.deliveryModeGenerator.pickRandom("at_most_once", "at_least_once")
+	return s.deliveryModeGenerator.Pick("at_most_once", "at_least_once")
 }
 
 // writeForwardingProducer writes the settings of the producer through which a group forwards
@@ -521,19 +502,19 @@ func (s *scenarioGenerator) writeForwardingProducer(group int, transactional boo
 		c.maybeSet(0.5, "acks", "0", "1", "all")
 	}
 	c.maybeSet(0.3, "linger.ms", "0", "50")
-	if s.withProbability(0.4) {
-		s.writeLine("  - {name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}",
-			group, c, s.pickRandom("1", "100", "10000"))
+	if s.Bernoulli(0.4) {
+		s.Itemf("{name: g%d, client: franz-go, config: %s, client_options: {max_buffered_records: %s}}",
+			group, c, s.Pick("1", "100", "10000"))
 		return
 	}
 	c.maybeSet(0.5, "buffer.memory", "50000", "1000000")
 	c.maybeSet(0.3, "max.request.size", "2000", "100000")
-	s.writeLine("  - {name: g%d, client: java, config: %s}", group, c)
+	s.Itemf("{name: g%d, client: java, config: %s}", group, c)
 }
 
 // randomAutoscaler returns the YAML for an autoscaler that changes a group's size frequently.
 func (s *scenarioGenerator) randomAutoscaler(members int) string {
-	rules := s.pickRandom("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
+	rules := s.Pick("kind: keda, cooldown_period: 10 s, polling_interval: 5 s",
 		"kind: threshold, metric: lag, scale_up_above: 20, scale_down_below: 5, cooldown: 0 s",
 		"kind: threshold, metric: cpu, scale_up_above: 50 %, scale_down_below: 40 %, increment: 3, decrement: 2, "+
 			"cooldown: 5 s",

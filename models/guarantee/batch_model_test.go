@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A randomClusterConfig is a small, randomly chosen cluster and topic configuration.
@@ -102,12 +102,12 @@ func consecutiveFaults(kind, what string, all, first, n int) []string {
 // targets.
 func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	t.Parallel()
-	draw := rng.New(1, "guarantee", "setups")
+	draw := builder.New(1, "guarantee", "setups")
 	for i := range effort.ByTestMode(8, 30, 1000) {
 		s := randomClusterConfig{
 			brokers:     3 + draw.IntN(3),
-			controllers: []int{0, 1, 3}[draw.IntN(3)],
-			acks:        []string{"all", "all", "1"}[draw.IntN(3)],
+			controllers: draw.PickInt(0, 1, 3),
+			acks:        draw.Pick("all", "all", "1"),
 		}
 		s.racks = draw.IntN(s.brokers + 1)
 		s.replicationFactor = 1 + draw.IntN(3)

@@ -6,32 +6,31 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // randomPipeline returns a producer, a forwarding group and a final group with two faults. Every third pipeline
 // forwards to a second cluster.
 func randomPipeline(seed uint64) string {
-	draw := rng.New(seed, "guarantee", "pipelines")
-	pick := func(choices ...string) string { return choices[draw.IntN(len(choices))] }
+	b := builder.New(seed, "guarantee", "pipelines")
 	group := func() string {
-		return "members: 2, processing: 1 ms, config: {auto.offset.reset: " + pick("earliest", "earliest", "latest") +
-			pick("", ", isolation.level: read_committed") + "}"
+		return "members: 2, processing: 1 ms, config: {auto.offset.reset: " + b.Pick("earliest", "earliest", "latest") +
+			b.Pick("", ", isolation.level: read_committed") + "}"
 	}
 	faults := []string{
 		"consumer_crash, target: member 1 of first", "consumer_crash, target: member 1 of last",
 		"consumer_pause, target: member 1 of first",
 		"producer_crash, target: producer p", "broker_crash, target: leader of a-0",
 		"machine_loss, target: leader of b-0",
-		"group_switch, target: members of first, offsets: " + pick("translated", "latest", "earliest"),
-		"group_switch, target: members of last, offsets: " + pick("translated", "latest", "earliest"),
+		"group_switch, target: members of first, offsets: " + b.Pick("translated", "latest", "earliest"),
+		"group_switch, target: members of last, offsets: " + b.Pick("translated", "latest", "earliest"),
 	}
-	first := draw.IntN(len(faults))
-	second := (first + 1 + draw.IntN(len(faults)-1)) % len(faults)
+	first := b.IntN(len(faults))
+	second := (first + 1 + b.IntN(len(faults)-1)) % len(faults)
 	clusters := "{east: {brokers: 3}}"
 	other := "east"
 	if seed%3 == 0 {
@@ -51,16 +50,15 @@ consumers:
   - {group: first, cluster: east, topics: [a], forward: {topic: b, cluster: OTHER}, delivery: %s, %s}
   - {group: last, cluster: OTHER, topics: [b], %s, %s}
 faults: [{at: 22 s, duration: 50 s, kind: %s}, {at: 93 s, duration: 20 s, kind: %s}]
-`, seed, clusters, pick("1", "2", "2"), pick("source: outbox", "config: {acks: all}", "config: {acks: 1}"),
-		pick("exactly_once", "exactly_once", "at_least_once", "at_most_once"), group(),
-		pick("deduplicate: true", "delivery: at_least_once", "delivery: at_most_once"), group(), faults[first],
+`, seed, clusters, b.Pick("1", "2", "2"), b.Pick("source: outbox", "config: {acks: all}", "config: {acks: 1}"),
+		b.Pick("exactly_once", "exactly_once", "at_least_once", "at_most_once"), group(),
+		b.Pick("deduplicate: true", "delivery: at_least_once", "delivery: at_most_once"), group(), faults[first],
 		faults[second]), "OTHER", other)
 }
 
 // randomFailover returns a group that moves to a mirror of its topic, in which a second producer writes too.
 func randomFailover(seed uint64) string {
-	draw := rng.New(seed, "guarantee", "failovers")
-	pick := func(choices ...string) string { return choices[draw.IntN(len(choices))] }
+	b := builder.New(seed, "guarantee", "failovers")
 	return fmt.Sprintf(`scenario: failover
 seed: %d
 duration: 3 min
@@ -74,9 +72,9 @@ consumers:
   - {group: mm2, cluster: east, topics: [t], framework: connect, members: 1, processing: 1 ms, forward: {topic: t, cluster: west}}
   - {group: last, cluster: east, topics: [t], members: 2, processing: 1 ms, config: {auto.offset.reset: earliest}%s}
 faults: [{at: 90 s, kind: group_switch, target: members of last, duration: 20 s, offsets: %s}%s]
-`, seed, pick("", ", source: outbox"), pick("", ", deduplicate: true"),
+`, seed, b.Pick("", ", source: outbox"), b.Pick("", ", deduplicate: true"),
 		[...]string{"translated, every: 10 s", "latest", "earliest"}[seed%3],
-		pick("", ", {at: 90 s, kind: machine_loss, target: cluster east}"))
+		b.Pick("", ", {at: 90 s, kind: machine_loss, target: cluster east}"))
 }
 
 // checkClaims fails if a run has counted what the settings rule out. It returns the number of counts above 0, and

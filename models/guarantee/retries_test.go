@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // TestRetryGuaranteesHoldInBatchModel crashes and pauses leaders and cuts them off from the
@@ -17,26 +17,26 @@ import (
 func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	draw := rng.New(1, "guarantee", "retries")
+	draw := builder.New(1, "guarantee", "retries")
 	duplicated := 0.0
 	reordered := 0.0
 	for i := range effort.ByTestMode(0, 24, 1000) {
-		client := []string{"java", "franz-go"}[draw.IntN(2)]
-		config := []string{
+		client := draw.Pick("java", "franz-go")
+		config := draw.Pick(
 			"acks: all",
 			"acks: all, enable.idempotence: false",
 			"acks: 1",
 			"acks: 0",
 			"acks: all, enable.idempotence: false, max.in.flight.requests.per.connection: 1",
-		}[draw.IntN(5)]
-		fault := []string{
+		)
+		fault := draw.Pick(
 			"broker_crash, target: leader of t-0",
 			"broker_pause, target: leader of t-0",
 			"broker_stop, target: leader of t-0",
 			"broker_pause, target: follower of t-0",
 			"partition, between: [[leader of t-0], [rack 1, rack 2, rack 3]]",
 			"network_loss, target: leader of t-0, loss: 60 %",
-		}[draw.IntN(6)]
+		)
 		source := fmt.Sprintf(`scenario: retries
 duration: 40 s
 drain: 2 min

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -19,7 +21,6 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // An evaluatedRun is one simulated run whose alert rules have been evaluated.
@@ -151,8 +152,7 @@ func TestCauseIsDeterminedPerAlertInstance(t *testing.T) {
 // and alert rules. The consumer groups range from idle to overloaded. Some alert thresholds are
 // always exceeded, and some never.
 func generateScenarioAndRules(seed uint64) (scenario, faults, rules string) {
-	r := rng.New(seed, "alerts", "trial")
-	pick := func(options ...string) string { return options[r.IntN(len(options))] }
+	b := builder.New(seed, "alerts", "trial")
 	scenario = fmt.Sprintf(`scenario: generated
 seed: %d
 duration: 3 min
@@ -162,28 +162,28 @@ cluster: {brokers: 3}
 topics: [{name: t, partitions: 2, replication_factor: %s, config: {min.insync.replicas: 2}}]
 producers: [{name: p, topic: t, rate: 20/s, record_size: 100 B}]
 consumers:
-`, seed, pick("5 s", "15 s"), pick("2", "3"))
+`, seed, b.Pick("5 s", "15 s"), b.Pick("2", "3"))
 	for _, group := range []string{"a", "b"} {
 		scenario += fmt.Sprintf(
 			"  - {group: %s, topics: [t], members: 1, processing: {time: %s}, config: {max.poll.records: 10}}\n",
-			group, pick("1 ms", "1 ms", "100 ms"),
+			group, b.Pick("1 ms", "1 ms", "100 ms"),
 		)
 	}
 	var drawn, objectives []string
-	for range 1 + r.IntN(2) {
-		drawn = append(drawn, fmt.Sprintf("{at: %d s, duration: 60 s, %s}", 10+r.IntN(80), pick(
+	for range 1 + b.IntN(2) {
+		drawn = append(drawn, fmt.Sprintf("{at: %d s, duration: 60 s, %s}", 10+b.IntN(80), b.Pick(
 			"kind: consumer_crash, target: members of a", "kind: consumer_pause, target: member 1 of b",
 			"kind: slow_downstream, target: members of a, factor: 100", "kind: broker_crash, target: broker 2")))
 	}
 	rules = "groups:\n- name: g\n  rules:\n"
 	for i := range 8 {
-		threshold := pick("20", "90", "300", "800", "1500")
-		rules += fmt.Sprintf("  - {alert: R%d, for: %s, expr: '%s'}\n", i, pick("0s", "30s", "90s"), pick(
+		threshold := b.Pick("20", "90", "300", "800", "1500")
+		rules += fmt.Sprintf("  - {alert: R%d, for: %s, expr: '%s'}\n", i, b.Pick("0s", "30s", "90s"), b.Pick(
 			"sum by (consumergroup) (kafka_consumergroup_lag) > "+threshold, "kafka_consumergroup_lag > "+threshold,
 			"sum(kafka_burrow_total_lag) > "+threshold, "kafka_cluster_partition_atminisr > 0", "up == 0",
 			"kafka_log_log_size > 100000"))
 		objectives = append(objectives,
-			fmt.Sprintf(`"alert(R%d%s) < 1 h"`, i, pick("", "", "{consumergroup=a}", "{partition=1}")))
+			fmt.Sprintf(`"alert(R%d%s) < 1 h"`, i, b.Pick("", "", "{consumergroup=a}", "{partition=1}")))
 	}
 	return scenario + "objectives: [" + strings.Join(objectives, ", ") + "]\n",
 		"faults: [" + strings.Join(drawn, ", ") + "]\n", rules

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -74,7 +75,7 @@ func vary(files []inventory.File, variable *regexp.Regexp, random *rand.Rand) []
 			case strings.Contains(strings.ToLower(parts[1]), "acks"):
 				values = []string{parts[2], "0", "1"}
 			}
-			return parts[1] + values[random.IntN(len(values))]
+			return parts[1] + builder.Pick(random, values...)
 		})
 	}
 	return files

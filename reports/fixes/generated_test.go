@@ -3,14 +3,13 @@ package fixes_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
-	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -99,43 +98,40 @@ func worstProblem(set *result.Set) string {
 // consumer groups and one injected fault. Most clients get the same randomly chosen settings, so
 // that they tend to share a problem. One scenario in five uses the flow model.
 func randomMultiClientScenario(seed uint64) (text, model string) {
-	random := rng.New(seed, "advice", "several clients")
-	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
+	b := builder.New(seed, "advice", "several clients")
 	producer := func() string {
-		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}",
+		return b.Pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}",
 			"client: franz-go",
 			"config: {buffer.memory: 40000, max.block.ms: 200}",
 			"config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
 	}
 	group := func() string {
-		return pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager",
+		return b.Pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager",
 			"processing: {time: 1 ms}, client: franz-go",
 			"processing: {time: 150 ms}", "processing: {time: 40 ms}, commit: before_processing")
 	}
-	mostly := func(shared string, other func() string) string { return pick(shared, shared, shared, other()) }
-	var b strings.Builder
-	fmt.Fprintf(&b, "scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8\n", seed, seed+1)
-	fmt.Fprintf(&b,
-		"cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:\n",
-		pick("1", "1", "0"))
+	mostly := func(shared string, other func() string) string { return b.Pick(shared, shared, shared, other()) }
+	b.Linef("scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8", seed, seed+1)
+	b.Linef("cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:",
+		b.Pick("1", "1", "0"))
 	for _, name := range []string{"a", "b"} {
-		fmt.Fprintf(&b, "  - {name: %s, partitions: 3, replication_factor: %s}\n", name,
-			pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2",
+		b.Itemf("{name: %s, partitions: 3, replication_factor: %s}", name,
+			b.Pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2",
 				"2, config: {min.insync.replicas: 2}"))
 	}
-	b.WriteString("producers:\n")
+	b.Linef("producers:")
 	shared := producer()
-	for i := range 2 + random.IntN(2) {
-		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n",
-			i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
+	for i := range 2 + b.IntN(2) {
+		b.Itemf("{name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}",
+			i+1, "aba"[i], b.Pick("5", "10"), mostly(shared, producer))
 	}
-	b.WriteString("consumers:\n")
+	b.Linef("consumers:")
 	shared = group()
 	for i := range 2 {
-		fmt.Fprintf(&b, "  - {group: g%d, topics: [%c], members: %s, %s}\n",
-			i+1, "ab"[i], pick("1", "2"), mostly(shared, group))
+		b.Itemf("{group: g%d, topics: [%c], members: %s, %s}",
+			i+1, "ab"[i], b.Pick("1", "2"), mostly(shared, group))
 	}
-	fmt.Fprintf(&b, "faults: [{at: 3 s, duration: %s, %s}]\n", pick("12 s", "15 s"), pick(
+	b.Linef("faults: [{at: 3 s, duration: %s, %s}]", b.Pick("12 s", "15 s"), b.Pick(
 		"kind: broker_pause, target: broker 2", "kind: broker_pause, target: leader of a-0",
 		"kind: broker_crash, target: broker 2",
 		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2",
@@ -143,7 +139,7 @@ func randomMultiClientScenario(seed uint64) (text, model string) {
 		"kind: slow_downstream, target: member 1 of g2, factor: 5",
 	))
 	if seed%5 == 4 {
-		return b.String(), "flow"
+		return b.YAML(), "flow"
 	}
-	return b.String(), "batch"
+	return b.YAML(), "batch"
 }

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A TestTarget is the simulation model or command for which test scenarios are generated.
@@ -139,8 +139,7 @@ func (r templateResolver) resolve(path, entry string, value any) any {
 	case string:
 		if name, isVariable := strings.CutPrefix(value, "$"); isVariable {
 			choices := slices.Concat(r.variableChoicesByModel["all"][name], r.variableChoicesByModel[r.model][name])
-			random := rng.New(r.seed, path+entry, "variable")
-			return choices[random.IntN(len(choices))]
+			return builder.Pick(builder.New(r.seed, path+entry, "variable"), choices...)
 		}
 	}
 	return value

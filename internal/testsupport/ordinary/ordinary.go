@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 )
 
 // A Scenario is a generated scenario.
@@ -44,8 +44,7 @@ type group struct {
 }
 
 type generator struct {
-	random rng.Stream
-	text   strings.Builder
+	*builder.Builder
 
 	// hasLongJobs selects an hour of rare records that take seconds or minutes, instead of minutes of
 	// frequent records that take microseconds or milliseconds.
@@ -68,51 +67,45 @@ func Generate(seed int) Scenario {
 }
 
 func (g *generator) generate(seed int) string {
-	g.random = rng.New(uint64(seed), "ordinary", "scenario")
+	g.Builder = builder.New(uint64(seed), "ordinary", "scenario")
 	g.clients = []string{"java", "java", "librdkafka", "franz-go"}
 	if seed >= FirstLibrarySeed {
 		g.clients = []string{"sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka"}
 	}
-	g.hasLongJobs = g.chance(0.2)
-	g.brokers = pick(g, 3, 3, 3, 6, 6, 9)
-	g.printf("cluster: {brokers: %d, racks: 3, controllers: 3, hardware: m6i.2xlarge}\n", g.brokers)
+	g.hasLongJobs = g.Bernoulli(0.2)
+	g.brokers = g.PickInt(3, 3, 3, 6, 6, 9)
+	g.Linef("cluster: {brokers: %d, racks: 3, controllers: 3, hardware: m6i.2xlarge}", g.brokers)
 	g.addTopics()
 	g.addProducers()
 	g.addGroups()
 	firstAt, lastEnd := g.addFaults()
 	header := fmt.Sprintf("scenario: ordinary-%d\nduration: %.0f s\n", seed, lastEnd+g.recoverySeconds(lastEnd-firstAt))
-	return header + g.text.String() + "objectives: [records.lost.acked == 0]\n"
+	return header + g.YAML() + "objectives: [records.lost.acked == 0]\n"
 }
 
-func pick[T any](g *generator, choices ...T) T { return choices[g.random.IntN(len(choices))] }
-
-func (g *generator) chance(p float64) bool { return g.random.Float64() < p }
-
-func (g *generator) printf(format string, args ...any) { fmt.Fprintf(&g.text, format, args...) }
-
 func (g *generator) addTopics() {
-	g.printf("topics:\n")
-	for i := range pick(g, 2, 2, 3) {
-		t := topic{name: fmt.Sprint("t", i), partitions: pick(g, 6, 6, 12, 24)}
-		replicas := pick(g, 3, 3, 3, 2)
-		g.printf("  - {name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d}}\n",
-			t.name, t.partitions, replicas, pick(g, replicas-1, replicas-1, 2))
+	g.Linef("topics:")
+	for i := range g.PickInt(2, 2, 3) {
+		t := topic{name: fmt.Sprint("t", i), partitions: g.PickInt(6, 6, 12, 24)}
+		replicas := g.PickInt(3, 3, 3, 2)
+		g.Itemf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d}}",
+			t.name, t.partitions, replicas, builder.Pick(g, replicas-1, replicas-1, 2))
 		g.topics = append(g.topics, t)
 	}
 }
 
 // addProducers gives each topic a producer of its own, or lets the first producer write to two topics.
 func (g *generator) addProducers() {
-	g.printf("producers:\n")
+	g.Linef("producers:")
 	for first := 0; first < len(g.topics); {
 		topics := g.topics[first : first+1]
-		if first == 0 && g.chance(0.35) {
+		if first == 0 && g.Bernoulli(0.35) {
 			topics = g.topics[:2]
 		}
 		first += len(topics)
-		rate := pick(g, 20.0, 40, 80)
+		rate := builder.Pick(g, 20.0, 40, 80)
 		if g.hasLongJobs {
-			rate = pick(g, 0.02, 0.1, 1)
+			rate = builder.Pick(g, 0.02, 0.1, 1)
 		}
 		for i := range topics {
 			topics[i].rate = rate
@@ -122,21 +115,21 @@ func (g *generator) addProducers() {
 }
 
 func (g *generator) addProducer(topics []topic) {
-	client := pick(g, g.clients...)
-	acks := "acks: " + pick(g, "all", "all", "1")
-	config := fmt.Sprintf("%s, linger.ms: %d", acks, pick(g, 5, 20, 100))
+	client := builder.Pick(g, g.clients...)
+	acks := "acks: " + g.Pick("all", "all", "1")
+	config := fmt.Sprintf("%s, linger.ms: %d", acks, g.PickInt(5, 20, 100))
 	switch {
 	case client == "kafkajs": // KafkaJS does not linger.
 		config = acks
 	case client != "java":
-	case g.chance(0.25):
+	case g.Bernoulli(0.25):
 		config += ", delivery.timeout.ms: 30000, request.timeout.ms: 15000"
-	case g.chance(0.25) && len(topics) == 1: // The parts of a split producer would not share the buffer.
+	case g.Bernoulli(0.25) && len(topics) == 1: // The parts of a split producer would not share the buffer.
 		config += ", buffer.memory: 1048576, max.block.ms: 1000"
 	}
 	keys := fmt.Sprintf("client: %s, instances: %d, record_size: %s, keys: %s, config: {%s}",
-		g.withVersion(client), pick(g, 1, 2, 4, 8), pick(g, "500 B", "2 KiB", "10 KiB"),
-		pick(g, "none", "{count: 5000}"), config)
+		g.withVersion(client), g.PickInt(1, 2, 4, 8), g.Pick("500 B", "2 KiB", "10 KiB"),
+		g.Pick("none", "{count: 5000}"), config)
 	topicsPerPart := len(topics)
 	if g.splitsProducers {
 		topicsPerPart = 1
@@ -144,7 +137,7 @@ func (g *generator) addProducer(topics []topic) {
 	var names []string
 	for part := range slices.Chunk(topics, topicsPerPart) {
 		name := "to-" + part[0].name
-		g.printf("  - {name: %s, topics: [%s], rate: %g/s, %s}\n",
+		g.Itemf("{name: %s, topics: [%s], rate: %g/s, %s}",
 			name, namesOf(part), part[0].rate*float64(len(part)), keys)
 		names = append(names, name)
 	}
@@ -156,7 +149,7 @@ func (g *generator) withVersion(client string) string {
 	if client != "kafka-python" {
 		return client
 	}
-	return client + ", client_version: " + pick(g, "2.0.2", "2.3.0", "3.0.0")
+	return client + ", client_version: " + g.Pick("2.0.2", "2.3.0", "3.0.0")
 }
 
 func namesOf(topics []topic) string {
@@ -169,10 +162,10 @@ func namesOf(topics []topic) string {
 
 // addGroups gives each topic a consumer group. The last group may also read the topic before its own.
 func (g *generator) addGroups() {
-	g.printf("consumers:\n")
+	g.Linef("consumers:")
 	for i := range g.topics {
 		topics := g.topics[i : i+1]
-		if i == len(g.topics)-1 && g.chance(0.25) {
+		if i == len(g.topics)-1 && g.Bernoulli(0.25) {
 			topics = g.topics[i-1:]
 		}
 		g.addGroup(fmt.Sprint("g", i), topics)
@@ -180,28 +173,28 @@ func (g *generator) addGroups() {
 }
 
 func (g *generator) addGroup(name string, topics []topic) {
-	client := pick(g, g.clients...)
-	protocol := pick(g, "eager", "cooperative", "consumer")
-	members := pick(g, 2, 3, 6) // These divide every partition count, so all members get as many partitions.
+	client := builder.Pick(g, g.clients...)
+	protocol := g.Pick("eager", "cooperative", "consumer")
+	members := g.PickInt(2, 3, 6) // These divide every partition count, so all members get as many partitions.
 	switch {
-	case client == "java" && g.chance(0.3):
+	case client == "java" && g.Bernoulli(0.3):
 		protocol = "share"
-		members = pick(g, 3, 6, 12)
+		members = g.PickInt(3, 6, 12)
 	case (client == "franz-go" || client == "sarama") && protocol == "consumer":
 		protocol = "cooperative"
 	case slices.Contains([]string{"kafka-go", "kafkajs", "kafka-python", "aiokafka"}, client):
 		protocol = "eager"
 	}
-	x := group{name: name, utilization: pick(g, 0.0002, 0.005, 0.1, 0.3, 0.5)}
+	x := group{name: name, utilization: builder.Pick(g, 0.0002, 0.005, 0.1, 0.3, 0.5)}
 	if g.hasLongJobs {
-		x.utilization = pick(g, 0.1, 0.3, 0.5)
+		x.utilization = builder.Pick(g, 0.1, 0.3, 0.5)
 	}
 	rate := 0.0
 	for _, t := range topics {
 		rate += t.rate
 	}
 	seconds := x.utilization * float64(members) / rate
-	x.pollLimit = pick(g, 300.0, 300, 60)
+	x.pollLimit = builder.Pick(g, 300.0, 300, 60)
 	if protocol == "share" {
 		x.pollLimit = 30
 		seconds = min(seconds, x.pollLimit/3)
@@ -209,8 +202,8 @@ func (g *generator) addGroup(name string, topics []topic) {
 	}
 	x.pollLimit = max(x.pollLimit, math.Ceil(3*seconds))
 	// A full poll normally takes at most a third of its limit.
-	records := max(1, min(pick(g, 500, 500, 100), int(x.pollLimit/3/seconds)))
-	if 500*seconds > x.pollLimit && g.chance(0.15) {
+	records := max(1, min(g.PickInt(500, 500, 100), int(x.pollLimit/3/seconds)))
+	if 500*seconds > x.pollLimit && g.Bernoulli(0.15) {
 		records = 500
 		g.isOverloaded = true
 	}
@@ -218,8 +211,8 @@ func (g *generator) addGroup(name string, topics []topic) {
 		g.isOverloaded = true
 	}
 	x.pollSeconds = float64(records) * seconds
-	g.printf("  - {group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, "+
-		"batch: %d}%s}\n",
+	g.Itemf("{group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, "+
+		"batch: %d}%s}",
 		name, namesOf(topics), g.withVersion(client), members, protocol, 1000*seconds, records,
 		g.groupConfig(client, protocol, x.pollLimit))
 	g.groups = append(g.groups, x)
@@ -244,7 +237,7 @@ func (g *generator) groupConfig(client, protocol string, pollLimit float64) stri
 		return ""
 	}
 	config := ""
-	if g.chance(0.25) {
+	if g.Bernoulli(0.25) {
 		config = ", commit: after_each_poll"
 	}
 	// These have no limit on the time between polls.

@@ -15,8 +15,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/models/result/wait"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A Scenario is a generated scenario and the explanation that it should get.
@@ -41,10 +41,10 @@ func KindCount() int { return len(bottlenecks) }
 func Generate(seed int) Scenario {
 	all := bottlenecks
 	b := all[seed%len(all)]
-	g := &generator{random: rng.New(uint64(seed), "planted", "scenario"), parts: map[string]object{}}
+	g := &generator{random: builder.New(uint64(seed), "planted", "scenario"), parts: map[string]object{}}
 	g.addHealthyScenario()
 	g.apply(b.setup)
-	harmless := g.expand(harmlessFaults[g.random.IntN(len(harmlessFaults))] + ", at: $(5..25) s")
+	harmless := g.expand(g.random.Pick(harmlessFaults...) + ", at: $(5..25) s")
 	header := fmt.Sprintf("scenario: planted-%d-%s\nseed: %d\nruns: %d\nobjectives: [\"%s(%s) < %s\"]\n",
 		seed, b.name, seed+1, b.goal.runCount(), b.goal.statistic, b.goal.metric, b.goal.limit)
 	faults := []string{harmless}
@@ -82,7 +82,7 @@ type object map[string]any
 // A generator holds a scenario as named parts: "run" for the top-level keys, "cluster", and the topics,
 // producers and groups.
 type generator struct {
-	random     rng.Stream
+	random     *builder.Builder
 	parts      map[string]object
 	topicCount int
 }
@@ -143,8 +143,7 @@ func (g *generator) expand(text string) string {
 		fields := parameter.FindStringSubmatch(match)
 		from, to, isRange := strings.Cut(fields[2], "..")
 		if !isRange {
-			choices := strings.Split(fields[2], "|")
-			return choices[g.random.IntN(len(choices))]
+			return g.random.Pick(strings.Split(fields[2], "|")...)
 		}
 		n := wholeNumber(from) + g.random.IntN(wholeNumber(to)-wholeNumber(from)+1)
 		if fields[1] == "" {
@@ -166,14 +165,22 @@ func wholeNumber(value any) (n int) {
 
 // yaml returns the scenario with the given faults, and without its header.
 func (g *generator) yaml(faults []string) string {
-	lines := append(g.parts["run"].entries(), fmt.Sprint("cluster: ", g.parts["cluster"]))
+	var d builder.Document
+	for _, entry := range g.parts["run"].entries() {
+		d.Linef("%s", entry)
+	}
+	d.Linef("cluster: %s", g.parts["cluster"])
 	for _, list := range [][2]string{{"topics", "t"}, {"producers", "p"}, {"consumers", "g"}} {
-		lines = append(lines, list[0]+":")
+		d.Linef("%s:", list[0])
 		for i := range g.topicCount {
-			lines = append(lines, fmt.Sprint("  - ", g.parts[list[1]+strconv.Itoa(i)]))
+			d.Itemf("%s", g.parts[list[1]+strconv.Itoa(i)])
 		}
 	}
-	return strings.Join(lines, "\n") + "\nfaults:\n  - {" + strings.Join(faults, "}\n  - {") + "}\n"
+	d.Linef("faults:")
+	for _, fault := range faults {
+		d.Itemf("{%s}", fault)
+	}
+	return d.YAML()
 }
 
 // entries returns "key: value" for each key, in alphabetical order.
@@ -185,4 +192,4 @@ func (o object) entries() (all []string) {
 }
 
 // String returns the object in YAML's flow style.
-func (o object) String() string { return "{" + strings.Join(o.entries(), ", ") + "}" }
+func (o object) String() string { return builder.Map(o.entries()...) }

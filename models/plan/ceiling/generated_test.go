@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
@@ -19,7 +20,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 var (
@@ -39,19 +39,18 @@ func knownGaps() map[int]int {
 // generateCluster returns a scenario with about 10 MB/s. Each of its parts reaches its limit at a random
 // multiple of that, so that any of them may be the first.
 func generateCluster(seed int) string {
-	r := rng.New(uint64(seed), "cluster", "limits")
-	pick := func(values ...int) int { return values[r.IntN(len(values))] }
-	multiple := func(low, high float64) float64 { return low * math.Pow(high/low, r.Float64()) }
-	brokers, topicCount := pick(3, 3, 4, 6, 6, 9), pick(1, 2, 3)
+	b := builder.New(uint64(seed), "cluster", "limits")
+	multiple := func(low, high float64) float64 { return low * math.Pow(high/low, b.Float64()) }
+	brokers, topicCount := b.PickInt(3, 3, 4, 6, 6, 9), b.PickInt(1, 2, 3)
 	var topics, producers, groups []string
 	stored := 0.0
 	for i := range topicCount {
-		partitions, hours, size, rate := pick(3, 6, 12, 20, 30), pick(1, 2, 6, 24), pick(1000, 4000, 20000),
+		partitions, hours, size, rate := b.PickInt(3, 6, 12, 20, 30), b.PickInt(1, 2, 6, 24), b.PickInt(1000, 4000, 20000),
 			10e6/float64(topicCount)
 		config := fmt.Sprintf("retention.ms: %d, segment.bytes: 100000000", hours*3600_000)
 		keys := ""
 		quota := ""
-		switch r.IntN(8) {
+		switch b.IntN(8) {
 		case 0:
 			config = fmt.Sprintf("remote.storage.enable: true, retention.ms: 604800000, local.%s", config)
 		case 1:
@@ -61,18 +60,18 @@ func generateCluster(seed int) string {
 		case 2, 3:
 			keys = fmt.Sprintf(", keys: {count: 1000, skew: %.2f}", multiple(0.3, 1.2))
 		}
-		if r.IntN(6) == 0 {
+		if b.IntN(6) == 0 {
 			quota = fmt.Sprintf(", config: {producer_byte_rate: %.0f}", rate/3*multiple(2, 20))
 		}
 		stored += rate * float64(hours) * 3600 * 3 / float64(brokers)
 		topics = append(topics, fmt.Sprintf("{name: t%d, partitions: %d, replication_factor: %d, config: {%s}}",
-			i, partitions, pick(2, 3, 3), config))
+			i, partitions, b.PickInt(2, 3, 3), config))
 		producers = append(
 			producers, fmt.Sprintf("{name: p%[1]d, topic: t%[1]d, instances: %d, rate: %.0f/s, record_size: %d B%s%s}",
-				i, pick(2, 8, 20), rate/float64(size), size, keys, quota),
+				i, b.PickInt(2, 8, 20), rate/float64(size), size, keys, quota),
 		)
-		for k := range pick(1, 1, 2) {
-			members := pick(2, 4, 6, 12)
+		for k := range b.PickInt(1, 1, 2) {
+			members := b.PickInt(2, 4, 6, 12)
 			seconds := float64(min(members, partitions)*size) / rate / multiple(5, 100)
 			groups = append(groups, fmt.Sprintf("{group: g%d-%d, topics: [t%d], members: %d, processing: %.0f us}",
 				i, k, i, members, 1e6*seconds))
@@ -92,7 +91,7 @@ cluster:
 topics: [%s]
 producers: [%s]
 consumers: [%s]
-`, seed, brokers, pick(1, 2, 4), pick(2, 4, 8), perBroker*multiple(6, 60), perBroker*multiple(4, 50),
+`, seed, brokers, b.PickInt(1, 2, 4), b.PickInt(2, 4, 8), perBroker*multiple(6, 60), perBroker*multiple(4, 50),
 		max(20, stored/1e9)*multiple(4, 50),
 		strings.Join(topics, ", "), strings.Join(producers, ",\n  "), strings.Join(groups, ",\n  "))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -49,8 +50,6 @@ type testClient struct {
 	isNotInBaseline             bool
 }
 
-func pickOne[T any](p *testProject, values ...T) T { return values[p.random.IntN(len(values))] }
-
 // newName returns a unique name that does not resemble any other generated name.
 func (p *testProject) newName() string {
 	p.nameCounter++
@@ -61,14 +60,14 @@ const safeProducerConfig, safeCommitMode = "acks: all", "after_each_poll"
 
 func (p *testProject) newProducer(setting string) *testClient {
 	return &testClient{
-		name: p.newName(), producerRateOrConsumerCount: pickOne(p, 100, 200, 400), producerConfigOrCommitMode: setting,
+		name: p.newName(), producerRateOrConsumerCount: builder.Pick(p.random, 100, 200, 400), producerConfigOrCommitMode: setting,
 	}
 }
 
 func (p *testProject) newGroup(commit string) *testClient {
 	return &testClient{
 		name:                        p.newName(),
-		producerRateOrConsumerCount: pickOne(p, 2, 4),
+		producerRateOrConsumerCount: builder.Pick(p.random, 2, 4),
 		producerConfigOrCommitMode:  commit,
 		autoOffsetReset:             "earliest",
 		maxLagSeconds:               60,
@@ -78,17 +77,17 @@ func (p *testProject) newGroup(commit string) *testClient {
 func (p *testProject) newTopic() *testTopic {
 	return &testTopic{
 		name:              p.newName(),
-		partitions:        pickOne(p, 6, 12),
+		partitions:        builder.Pick(p.random, 6, 12),
 		replicationFactor: 3,
 		minISR:            2,
-		retentionMS:       pickOne(p, 86400000, 604800000),
-		retentionBytes:    pickOne(p, -1, 1<<30),
+		retentionMS:       builder.Pick(p.random, 86400000, 604800000),
+		retentionBytes:    builder.Pick(p.random, -1, 1<<30),
 		cleanupPolicy:     "delete",
 		producers: []*testClient{
-			p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1")),
+			p.newProducer(safeProducerConfig), p.newProducer(builder.Pick(p.random, safeProducerConfig, "acks: 1")),
 		},
 		consumerGroups: []*testClient{
-			p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing")),
+			p.newGroup(safeCommitMode), p.newGroup(builder.Pick(p.random, safeCommitMode, "before_processing")),
 		},
 	}
 }
@@ -178,7 +177,7 @@ func (p *testProject) parseScenarioFiles(t *testing.T, cache map[string]*scenari
 }
 
 func (p *testProject) pickFile() *testScenarioFile {
-	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testScenarioFile) bool {
+	return builder.Pick(p.random, slices.DeleteFunc(slices.Clone(p.files), func(f *testScenarioFile) bool {
 		return f.isNotInBaseline
 	})...)
 }
@@ -186,7 +185,7 @@ func (p *testProject) pickFile() *testScenarioFile {
 // pickTopic picks a random topic that existed in the baseline, or was split from a baseline topic.
 func (p *testProject) pickTopic() (*testScenarioFile, *testTopic) {
 	f := p.pickFile()
-	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool {
+	return f, builder.Pick(p.random, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool {
 		return t.isNotInBaseline
 	})...)
 }
@@ -196,7 +195,7 @@ func (p *testProject) pickTopic() (*testScenarioFile, *testTopic) {
 func (p *testProject) pickClient(setting string) *testClient {
 	for {
 		_, t := p.pickTopic()
-		c := pickOne(p, slices.Concat(t.producers, t.consumerGroups)...)
+		c := builder.Pick(p.random, slices.Concat(t.producers, t.consumerGroups)...)
 		if c.producerConfigOrCommitMode == setting && !c.isNotInBaseline {
 			return c
 		}
