@@ -32,7 +32,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build dist check test real long lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy benchmarks
+.PHONY: help run build dist check test real long exhaustive measure lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -70,13 +70,32 @@ check: lint ## run the Go linters and the quick tests
 
 # The slowest packages are listed first, so that they start first.
 test: ## run all tests except those on real Kafka
-	$(PARALLEL_TEST) -timeout 40m -skip '^TestReal' ./models ./cmd/kafkasim ./models/batch ./...
+	$(PARALLEL_TEST) -timeout 40m -skip '^TestReal' ./cmd/kafkasim ./models/agreement ./models ./models/batch ./...
 
 real: ## run the tests on real Kafka (needs make kafka-image)
 	KAFKASIM_REQUIRE_KAFKA=1 go test -vet=off -timeout 40m -run '^TestReal' ./harness/...
 
-long: ## run all tests at their full size (more than an hour)
-	KAFKASIM_LONG=1 $(TEST) -timeout 4h ./...
+long: ## run make test with the slow cases and more seeds
+	KAFKASIM_LONG=1 $(TEST) -timeout 2h -skip '^TestReal' ./models/agreement ./cmd/kafkasim ./...
+
+exhaustive: ## run every search in full, and all tests on real Kafka (hours)
+	KAFKASIM_LONG=1 KAFKASIM_EXHAUSTIVE=1 $(TEST) -timeout 8h ./...
+
+# The tests that use internal/testsupport/survey, and their packages.
+SURVEYS ?= TestOrdinary|TestPlantedBottlenecks|TestPredictedFixEffects|TestMergingInRandom|GeneratedClusters
+SURVEY_PACKAGES := ./models/agreement ./models/batch ./models/plan/ceiling ./reports/fixes ./cmd/kafkasim \
+	./internal/testsupport/planted
+# The first seed, by default a new one every time, and the number of seeds. Seeds from 100000 select other clients in
+# TestOrdinaryScenarios.
+FROM ?= $$((10000 + $$(date +%s) % 80000))
+COUNT ?= 40
+
+measure: ## report the rates of SURVEYS on COUNT (40) fresh seeds
+	@mkdir -p out
+	@from=$(FROM); echo "Measuring $(COUNT) seeds from $$from. The details are in out/measure.log."; \
+	KAFKASIM_MEASURE_FROM=$$from KAFKASIM_MEASURE_COUNT=$(COUNT) \
+		$(TEST) -v -timeout 8h -run '$(SURVEYS)' $(SURVEY_PACKAGES) >out/measure.log; code=$$?; \
+	sed -n -e 's/.*: rate: Test/Test/p' -e '/--- FAIL/p' out/measure.log; exit $$code
 
 lint: ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...

@@ -68,7 +68,7 @@ func loadRegressionScenario(t *testing.T, name string, overrides []string) (spec
 	}
 	for _, match := range regexp.MustCompile(`(?m)^# (model|long): ([\w ]+)$`).FindAllStringSubmatch(string(source),
 		-1) {
-		if match[1] == "model" || effort.ByTestMode(0, 0, 1) > 0 {
+		if match[1] == "model" || effort.IsLong() {
 			planes = append(planes, strings.Fields(match[2])...)
 		}
 	}

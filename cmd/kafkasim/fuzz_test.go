@@ -15,7 +15,7 @@ import (
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestValidateAndRunAccept/^17$' -v
 func TestValidateAndRunAcceptTheSameScenarios(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.ByTestMode(1, 2, 500)) {
+	for seed := range uint64(effort.SearchSize(1, 2, 500)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			text := generateScenario(seed)

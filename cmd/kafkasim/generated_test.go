@@ -34,14 +34,14 @@ const generatedScenarioFile = "generated.yaml"
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
 // the automatic choice must accept every valid scenario.
-// `make test` runs only a few scenarios, without the search for faults and fixes. `make long` runs all of them
-// with it. To repeat one scenario:
+// `make test` runs only a few scenarios, without the search for faults and fixes. `make long` adds the search,
+// the first rows and all rejections, and `make exhaustive` all rows. To repeat one scenario:
 //
-//	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
+//	KAFKASIM_LONG=1 KAFKASIM_EXHAUSTIVE=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	isLong := effort.ByTestMode(false, false, true)
+	const longRowCount = 5
 	// The rows of the flow and yearly models are the cheapest of their first ten; others take up to half
 	// a minute. A new feature reshuffles the rows, so choose again if this test becomes slow.
 	sampleRows := map[string][]int{"batch": {0, 1, 2}, "flow": {9}, "years": {8}, planTarget: {0, 1, 2}}
@@ -60,11 +60,11 @@ func TestGeneratedPairs(t *testing.T) {
 				if name == "years" && row%8 != 0 {
 					commands = commands[:2]
 				}
-				if isLong || slices.Contains(sample, row) {
+				if effort.IsExhaustive() || (effort.IsLong() && row < longRowCount) || slices.Contains(sample, row) {
 					t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
 				}
 				row++
-				if !isLong && row > slices.Max(sample) {
+				if !effort.IsLong() && row > slices.Max(sample) {
 					break
 				}
 			}
@@ -77,7 +77,7 @@ func TestGeneratedScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for model, count := range map[string]int{
-		"batch": effort.ByTestMode(0, 8, 1500), "flow": effort.ByTestMode(0, 2, 200),
+		"batch": effort.SearchSize(0, 8, 1500), "flow": effort.SearchSize(0, 2, 200),
 	} {
 		tester := newScenarioTester(t, model)
 		for seed := range count {
@@ -194,7 +194,7 @@ func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario,
 		}
 		text := ""
 		_, seen := s.minimizedFailures.LoadOrStore(err.Error(), true)
-		if !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
+		if !seen && !errors.Is(err, errResourceLimit) && effort.IsLong() {
 			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.YAMLText, func(smaller string) bool {
 				if s.featureCatalog.CheckScenario(s.generatorTarget, smaller) != nil {
 					return false

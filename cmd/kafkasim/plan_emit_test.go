@@ -134,7 +134,7 @@ func TestGeneratedPlansEmitOnlyWhatThePlatformAcceptsAndWhatWasSimulated(t *test
 		{"msk-express", "msk-express", emitTerraform},
 		{"gcp", platform.Strimzi, emitStrimzi},
 	}
-	for seed := range effort.ByTestMode(6, 15, 300) {
+	for seed := range effort.SearchSize(6, 15, 300) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			random := builder.New(uint64(seed), "emit", "settings")
 			dir := t.TempDir()

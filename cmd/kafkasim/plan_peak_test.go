@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -21,11 +21,6 @@ import (
 
 // blackFridayScenario has a burst on its second day. The tests keep only the first, which is an ordinary day.
 const blackFridayScenario = "../../reports/fixes/testdata/black-friday.yaml"
-
-var (
-	firstPeakSeed = flag.Int("peak.from", 1, "the first seed of TestFirstChangeMakesGeneratedClustersHold")
-	peakSeedCount = flag.Int("peak.count", 0, "the number of its seeds")
-)
 
 // peakAnswer holds the keys of capacity.PeakJSON that the tests read.
 type peakAnswer struct {
@@ -132,13 +127,14 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 }
 
 // TestFirstChangeMakesGeneratedClustersHold checks the answers of `plan --traffic` with `run --traffic`. The runs have
-// another seed than the simulations of plan. -peak.from and -peak.count select the clusters, and -v prints the tally.
+// another seed than the simulations of plan.
 func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	var held, changed, missed int
-	for i := range cmp.Or(*peakSeedCount, effort.ByTestMode(1, 1, 100)) {
-		seed := *firstPeakSeed + i
+	const answerHolds = "the answer holds"
+	changed := 0
+	s := survey.New(t, survey.Range(1, effort.ByTestMode(1, 1, 5)), nil)
+	for _, seed := range s.Seeds {
 		dir := t.TempDir()
 		text, flags := generatePeakQuestion(seed)
 		writeFileUnder(t, dir, "s.yaml", text)
@@ -146,28 +142,28 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 		answer, code := planPeak(t, path, flags...)
 		switch {
 		case answer.Holds && code == exitOK:
-			held++
 		case !answer.Holds && code == exitObjectiveFailed && len(answer.Changes) > 0 && answer.Changes[0].IsConfirmed:
 			changed++
 			flags = append(flags, setFlags(answer.Changes[0].Overrides)...)
 		default:
-			missed++
-			t.Errorf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s",
+			s.Check(t, seed, answerHolds, "no confirmed change")
+			t.Logf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s",
 				seed, flags, code, answer.Holds, answer.Changes, text)
 			continue
 		}
 		t.Logf("seed %d: %v", seed, flags)
 		got := executeWithoutSearch(models.Simulate,
 			slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...)
+		gap := ""
 		if got.exitCode != exitOK {
-			missed++
-			t.Errorf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
+			gap = "the run does not pass"
+			t.Logf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
 		}
+		s.Check(t, seed, answerHolds, gap)
 	}
-	if changed == 0 && *peakSeedCount == 0 {
+	if changed == 0 && !s.IsMeasurement {
 		t.Error("no cluster needed a change, so none was checked")
 	}
-	t.Logf("%d clusters hold, %d have a change, and %d answers are wrong or missing", held, changed, missed)
 }
 
 func TestOtherProvidersCostAsMuchAsTheirPlans(t *testing.T) {

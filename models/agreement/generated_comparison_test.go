@@ -27,8 +27,8 @@ import (
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
-	// The seeds of make long cover every kind of fault and every scenario feature.
-	for seed := range effort.ByTestMode(1, 8, 160) {
+	// The seeds of make exhaustive cover every kind of fault and every scenario feature.
+	for seed := range effort.SearchSize(1, 8, 160) {
 		// Each pass over the features is shifted by one, so that a feature is paired with different
 		// kinds of fault.
 		kind := kinds[seed%len(kinds)]

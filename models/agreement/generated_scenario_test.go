@@ -186,7 +186,7 @@ func checkGeneratedScenario(t *testing.T, text string, check scenarioCheck) {
 		messages = append(messages, v.message)
 	}
 	t.Errorf("%s\nin this scenario:\n%s", strings.Join(messages, "\n"), text)
-	if effort.ByTestMode(false, false, true) {
+	if effort.IsLong() {
 		t.Logf("shrunk to:\n%s", shrink.MinimizeYAML(text, func(smaller string) bool {
 			again, err := check(smaller)
 			return err == nil &&

@@ -1,7 +1,6 @@
 package agreement
 
 import (
-	"fmt"
 	"math"
 
 	"gonum.org/v1/gonum/floats"
@@ -69,12 +68,11 @@ func headlineFigures(spec *scenario.Spec) (all []headlineFigure) {
 // headlineDifferences describes the headline figures whose means differ between the models by more than
 // headlineFactor, whether or not the flow model lists them as approximations. Once the batch model has all
 // its runs, it leaves out the differences that sampling noise can explain.
-func (s *study) headlineDifferences() (found []string) {
+func (s *study) headlineDifferences() (found []difference) {
 	for _, f := range headlineFigures(s.parse("flow")) {
 		batch, flow := s.pairedRuns(f.label, f.metrics...)
 		if isSignificant(batch, flow, f.negligible) {
-			found = append(found, fmt.Sprintf("%s%s: %.4g in the flow model, %.4g in the batch model",
-				f.name, f.label, stat.Mean(flow, nil), stat.Mean(batch, nil)))
+			found = append(found, difference{f.name + f.label, stat.Mean(batch, nil), stat.Mean(flow, nil)})
 		}
 	}
 	return found

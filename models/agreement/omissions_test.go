@@ -83,7 +83,7 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 		_, err := models.ChooseModel(spec, "batch")
 		return err
 	}}
-	for seed := range effort.ByTestMode(1, 4, 600) {
+	for seed := range effort.SearchSize(1, 4, 600) {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()
 			x := catalog.RandomScenario(target, uint64(seed))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/internal/testsupport/ordinary"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -18,90 +19,83 @@ import (
 )
 
 var (
-	firstSeed    = flag.Int("ordinary.from", 0, "first seed of the ordinary scenarios and pipelines")
-	seedCount    = flag.Int("ordinary.count", 0, "number of ordinary scenarios or pipelines; 0 follows the test mode")
 	scenarioDir  = flag.String("ordinary.save", "", "folder in which to save the scenarios that are reported")
 	scenarioFile = flag.String("ordinary.file", "", "scenario to check instead of generated ones")
 )
 
-// requiredAgreement is the share of scenarios in which the models must agree on every headline figure.
-const requiredAgreement = 0.95
+const modelsAgree = "the models agree"
 
-// TestOrdinaryScenarios checks the rules of rules_test.go on generated scenarios, in both models. No
-// scenario may break a rule, and 95 % must agree on every headline figure.
+// TestOrdinaryScenarios checks the rules of rules_test.go on generated scenarios, in both models, and surveys whether
+// the models agree on every headline figure.
 func TestOrdinaryScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
-	checkAgreement(t, ordinaryScenarios(t, ordinary.Generate),
-		func(t *testing.T, x ordinary.Scenario) (differences, broken []string) {
+	knownGaps := survey.Gaps{}
+	checkAgreement(t, knownGaps, ordinary.Generate,
+		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {
 			t.Helper()
 			s := newStudy(t, x)
 			return s.headlineDifferences(), s.brokenRules()
 		})
 }
 
-// checkAgreement fails if a scenario breaks a rule, or if the models differ in too many scenarios.
+// A difference is a figure on which the models disagree, with its mean in each.
+type difference struct {
+	figure      string
+	batch, flow float64
+}
+
+// checkAgreement surveys the figures that differ. A broken rule always fails the test, also in a measurement.
 func checkAgreement(
 	t *testing.T,
-	all []namedScenario,
-	compare func(*testing.T, ordinary.Scenario) (differences, broken []string),
+	knownGaps survey.Gaps,
+	generate func(seed int) ordinary.Scenario,
+	compare func(*testing.T, ordinary.Scenario) (differences []difference, broken []string),
 ) {
 	t.Helper()
-	compared := 0
-	differing := 0
-	for _, x := range all {
-		t.Run(x.name, func(t *testing.T) {
-			differences, broken := compare(t, x.Scenario)
-			for _, message := range broken {
-				t.Error(message)
-			}
-			if len(differences)+len(broken) > 0 {
-				t.Logf("%s\nin this scenario:\n%s", strings.Join(differences, "\n"), x.YAML)
-				x.save(t)
-			}
-			compared++
-			if len(differences) > 0 {
-				differing++
-			}
-		})
+	differingFigures := func(t *testing.T, x ordinary.Scenario) string {
+		t.Helper()
+		differences, broken := compare(t, x)
+		for _, message := range broken {
+			t.Error(message)
+		}
+		var names []string
+		for _, d := range differences {
+			t.Logf("%s: %.4g in the flow model, %.4g in the batch model", d.figure, d.flow, d.batch)
+			names = append(names, d.figure)
+		}
+		if len(differences)+len(broken) > 0 {
+			t.Logf("in this scenario:\n%s", x.YAML)
+			saveScenario(t, x.BatchYAML)
+		}
+		return strings.Join(names, ", ")
 	}
-	t.Logf("the models agree in %d of %d scenarios", compared-differing, compared)
-	if float64(compared-differing) < requiredAgreement*float64(compared) {
-		t.Errorf("the models differ in %d of %d scenarios; -v prints them", differing, compared)
-	}
-}
-
-type namedScenario struct {
-	name string
-	ordinary.Scenario
-}
-
-func (x *namedScenario) save(t *testing.T) {
-	t.Helper()
-	if *scenarioDir == "" {
-		return
-	}
-	if err := os.WriteFile(filepath.Join(*scenarioDir, x.name+".yaml"), []byte(x.BatchYAML), 0o600); err != nil {
-		t.Error(err)
-	}
-}
-
-func ordinaryScenarios(t *testing.T, generate func(seed int) ordinary.Scenario) (all []namedScenario) {
-	t.Helper()
 	if *scenarioFile != "" {
 		text, err := os.ReadFile(*scenarioFile)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return []namedScenario{{"file", ordinary.Scenario{YAML: string(text), BatchYAML: string(text)}}}
+		if names := differingFigures(t, ordinary.Scenario{YAML: string(text), BatchYAML: string(text)}); names != "" {
+			t.Errorf("the models differ in %s", names)
+		}
+		return
 	}
-	count := *seedCount
-	if count == 0 {
-		count = effort.ByTestMode(0, 2, 200)
+	s := survey.New(t, survey.Range(0, effort.ByTestMode(0, 2, 20)), knownGaps)
+	for _, seed := range s.Seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			s.Check(t, seed, modelsAgree, differingFigures(t, generate(seed)))
+		})
 	}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
-		all = append(all, namedScenario{fmt.Sprint(seed), generate(seed)})
+}
+
+func saveScenario(t *testing.T, text string) {
+	t.Helper()
+	if *scenarioDir == "" {
+		return
 	}
-	return all
+	path := filepath.Join(*scenarioDir, filepath.Base(t.Name())+".yaml")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Error(err)
+	}
 }
 
 // A study compares the two models on one scenario.

@@ -34,8 +34,8 @@ const (
 // errors of the batch model's. The fault or feature must at least double one of those figures, so
 // that the comparison cannot pass by ignoring it.
 //
-// `make long` compares three scenarios per template with 30 runs each. `make test` compares one,
-// and uses 30 runs only if the first four differ by more than 20 %. It skips the slow templates.
+// `make exhaustive` compares three scenarios per template with 30 runs each. The other targets compare one,
+// and use 30 runs only if the first four differ by more than 20 %. `make test` skips the slow templates.
 func TestModelsAgree(t *testing.T) {
 	effort.SkipIfShort(t)
 	files, err := filepath.Glob("testdata/*" + templateSuffix)
@@ -49,7 +49,7 @@ func TestModelsAgree(t *testing.T) {
 			if slices.Contains(slow, name) {
 				effort.SkipUnlessLong(t, "the other templates")
 			}
-			for seed := range effort.ByTestMode(0, 1, 3) {
+			for seed := range effort.SearchSize(0, 1, 3) {
 				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareOnTemplate(t, file, seed) })
 			}
 		})
@@ -62,12 +62,12 @@ func compareOnTemplate(t *testing.T, file string, seed int) {
 	cache := new(models.Cache)
 	t.Log(text)
 	control := simulate(t, expandTemplate(t, file, seed, false), "batch", 2, nil)
-	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
-	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+	runs := effort.SearchSize(0, screeningRunCount, fullRunCount)
+	figures := collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
 		simulate(t, text, "flow", runs, cache))
 	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
 		runs = fullRunCount
-		figures = collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+		figures = collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
 			simulate(t, text, "flow", runs, cache))
 	}
 	for _, f := range figures {
@@ -115,8 +115,9 @@ func (f figure) isClose() bool {
 // collectFigures returns the figures to compare. The flow model times incidents to about a second,
 // so a stall or lag that is below one second in both models counts as none. A scenario adds a metric
 // with a line "# also compare: NAME".
-func collectFigures(scenarioText string, control, batch, flow *result.Set) []figure {
-	recordsPerSecond := stat.Mean(sumPerRun(batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
+func collectFigures(t *testing.T, scenarioText string, control, batch, flow *result.Set) []figure {
+	t.Helper()
+	recordsPerSecond := stat.Mean(sumPerRun(t, batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
 	var figures []figure
 	type quantity struct {
 		name, statistic string
@@ -138,10 +139,17 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 			},
 			1,
 		},
-		{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1},
 		{"produce.stall", "value", []string{"produce.stall"}, 1},
-		{"max(lag.time)", "max", []string{"lag.time"}, 1},
-		{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond},
+	}
+	groups := mustParse(t, "generated.yaml", []byte(scenarioText)).Groups
+	if len(groups) > 0 {
+		quantities = append(quantities,
+			quantity{"max(lag.time)", "max", []string{"lag.time"}, 1},
+			quantity{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond})
+	}
+	if slices.ContainsFunc(groups, func(g scenario.Group) bool { return g.Windows != nil }) {
+		quantities = append(quantities,
+			quantity{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1})
 	}
 	for line := range strings.Lines(scenarioText) {
 		if name, found := strings.CutPrefix(strings.TrimSpace(line), "# also compare: "); found {
@@ -151,12 +159,14 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 	for _, q := range quantities {
 		f := figure{name: q.name, negligibleBelow: q.negligibleBelow}
 		variance := 0.0
-		f.control = stat.Mean(sumPerRun(control, q.statistic, q.metrics...), nil)
+		if _, found := control.Metric(q.metrics[0]); found { // The control lacks the metrics of the feature under test.
+			f.control = stat.Mean(sumPerRun(t, control, q.statistic, q.metrics...), nil)
+		}
 		for _, model := range []struct {
 			set  *result.Set
 			mean *float64
 		}{{batch, &f.batch}, {flow, &f.flow}} {
-			values := sumPerRun(model.set, q.statistic, q.metrics...)
+			values := sumPerRun(t, model.set, q.statistic, q.metrics...)
 			*model.mean = stat.Mean(values, nil)
 			variance += stat.Variance(values, nil) / float64(len(values))
 		}
@@ -166,22 +176,24 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 	return figures
 }
 
-// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A metric that
-// has no value in a run, such as the lag of a scenario without consumers, counts as 0.
-func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
+// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A missing value fails the test,
+// unless the flow model computed 0 and withheld it as unconfirmed.
+func sumPerRun(t *testing.T, set *result.Set, statistic string, metrics ...string) []float64 {
+	t.Helper()
 	sums := make([]float64, set.Replications)
 	for _, name := range metrics {
-		m, ok := set.Metric(name)
-		if !ok {
-			if !slices.ContainsFunc(scenario.Metrics, func(m scenario.Metric) bool { return m.Name == name }) {
-				panic("agreement: unknown metric " + name)
-			}
+		var values []float64
+		if m, found := set.Metric(name); found {
+			values = result.DropNaN(m.PerRunValues(statistic))
+		}
+		if omission := set.FindOmission(name); len(values) == 0 && omission != nil && omission.AppliesOnlyToZero {
 			continue
 		}
-		for i, v := range m.PerRunValues(statistic) {
-			if !math.IsNaN(v) {
-				sums[i] += v
-			}
+		if len(values) < len(sums) {
+			t.Errorf("the %s model reports %s in %d of %d runs", set.Plane, name, len(values), len(sums))
+		}
+		for i, v := range values {
+			sums[i] += v
 		}
 	}
 	return sums

@@ -133,7 +133,7 @@ func behindIdleCluster(spec *scenario.Spec) *scenario.Spec {
 func TestRandomScenariosRunInSecondCluster(t *testing.T) {
 	t.Parallel()
 	brokerNumber := regexp.MustCompile(`broker (\d+)`)
-	for seed := uint64(1); seed <= effort.ByTestMode[uint64](1, 3, 400); seed++ {
+	for seed := uint64(1); seed <= uint64(effort.SearchSize(1, 3, 400)); seed++ {
 		text, _ := generateRandomScenario(seed)
 		spec := behindIdleCluster(mustParse(t, text))
 		r := runWithinClusters(t, spec)

@@ -152,7 +152,7 @@ func TestDeliveryGuaranteesHoldUnderRandomFaults(t *testing.T) {
 		t.Run(delivery, func(t *testing.T) {
 			duplicated := 0
 			lost := 0
-			for seed := range uint64(effort.ByTestMode(2, 15, 2000)) {
+			for seed := range uint64(effort.SearchSize(2, 15, 2000)) {
 				maxCopies, missing := checkDeliveryGuarantee(t, seed, delivery)
 				if maxCopies > 1 {
 					duplicated++

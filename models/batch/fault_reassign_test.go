@@ -135,7 +135,7 @@ func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 // and checks that no replication invariant is violated.
 func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 	t.Parallel()
-	for n := range effort.ByTestMode(1, 10, 1500) {
+	for n := range effort.SearchSize(1, 10, 1500) {
 		b := builder.New(uint64(n), "moves", "faults")
 		for range 3 {
 			b.Itemf("{at: %d ms, kind: %s%s}", 2000+b.IntN(25000),

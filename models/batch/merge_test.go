@@ -3,6 +3,7 @@ package batch
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
 	"runtime"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
@@ -266,32 +268,57 @@ func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
 	}
 }
 
-// Every run must keep its invariants and bounds. Its events change only if it reads merged batches. Retention may end a
-// segment a few records earlier or later, because the sizes and times within a merged batch are averages.
+// Every run must keep its invariants and bounds. A run with the same events must have the same counts, unless retention
+// ends a segment a few records earlier or later, because the sizes and times within a merged batch are averages.
+//
+// The events change if a run reads merged batches. Later faults then hit other records, so the test surveys whether
+// the counts stay close.
 func TestMergingInRandomScenarios(t *testing.T) {
-	first := flagValue[uint64]("swarm.first")
+	const countsAgree = "the counts agree"
+	s := survey.New(t, survey.Range(1, effort.ByTestMode(3, 6, 40)), survey.Gaps{
+		{Seed: 11, Property: countsAgree}: "acked, duplicated.consumed",
+		{Seed: 12, Property: countsAgree}: "delivered, in_flight_at_end, lost.retention, lost.skipped",
+		{Seed: 13, Property: countsAgree}: "delivered, in_flight_at_end",
+		{Seed: 40, Property: countsAgree}: "out_of_order",
+	})
 	same := 0
-	for seed := first; seed < first+max(3, uint64(2*simulatedHoursToTest())); seed++ {
+	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			text, _ := generateRandomScenario(seed)
+			text, _ := generateRandomScenario(uint64(seed))
 			if seed%3 == 0 {
-				text = randomTieredScenario(seed)
+				text = randomTieredScenario(uint64(seed))
 			}
 			plain, merging := newMergingRunners(t, text)
 			got, err := runWithEventBudget(merging.runner, merging.runner.model.prepared.topology.originalSpec)
 			if err != nil {
 				t.Fatal(err)
 			}
-			want := plain.run(0)
-			if want.result.Fingerprint == got.Fingerprint && recordCounts(got)["records.lost.retention"] == 0 {
+			want := plain.run(0).result
+			if want.Fingerprint == got.Fingerprint && recordCounts(got)["records.lost.retention"] == 0 {
 				same++
-				assertSameCounts(t, want.result, got)
+				assertSameCounts(t, want, got)
 			}
+			s.Check(t, seed, countsAgree, strings.Join(differingTotals(want, got), ", "))
 		})
 	}
-	if same == 0 {
+	if same == 0 && !s.IsMeasurement {
 		t.Error("merging changed the events of every run")
 	}
+}
+
+// differingTotals returns the counts of records, without labels, that differ by more than 0.1 % of all records. That is
+// less than a second of a random scenario's traffic.
+func differingTotals(plain, merged result.Replication) (names []string) {
+	want := recordCounts(plain)
+	got := recordCounts(merged)
+	tolerance := 0.001 * want["records.generated"]
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		outcome, isCount := strings.CutPrefix(name, "records.")
+		if isCount && !strings.Contains(name, "{") && !(math.Abs(got[name]-want[name]) <= tolerance) {
+			names = append(names, outcome)
+		}
+	}
+	return names
 }
 
 func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {

@@ -44,7 +44,7 @@ func simulatedHoursToTest() float64 {
 	if hours := flagValue[float64]("swarm.hours"); hours > 0 {
 		return hours
 	}
-	return effort.ByTestMode(0.25, 3, 200)
+	return effort.ByTestMode(0.25, 3, float64(effort.SearchSize(0, 0, 200)))
 }
 
 // TestSwarm runs random scenarios with random faults, each for a few simulated minutes. Every run

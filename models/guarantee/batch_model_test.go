@@ -103,7 +103,7 @@ func consecutiveFaults(kind, what string, all, first, n int) []string {
 func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	t.Parallel()
 	draw := builder.New(1, "guarantee", "setups")
-	for i := range effort.ByTestMode(8, 30, 1000) {
+	for i := range effort.SearchSize(8, 30, 1000) {
 		s := randomClusterConfig{
 			brokers:     3 + draw.IntN(3),
 			controllers: draw.PickInt(0, 1, 3),

@@ -109,10 +109,10 @@ func TestNoModelCountsWhatAStepCannotDo(t *testing.T) {
 	positive := 0
 	ruledOut := 0
 	var texts []string
-	for seed := range uint64(effort.ByTestMode(0, 24, 1000)) {
+	for seed := range uint64(effort.SearchSize(0, 24, 1000)) {
 		texts = append(texts, randomPipeline(seed))
 	}
-	for seed := range uint64(effort.ByTestMode(0, 3, 100)) {
+	for seed := range uint64(effort.SearchSize(0, 3, 100)) {
 		texts = append(texts, randomFailover(seed))
 	}
 	for _, text := range texts {

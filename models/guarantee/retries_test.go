@@ -20,7 +20,7 @@ func TestRetryGuaranteesHoldInBatchModel(t *testing.T) {
 	draw := builder.New(1, "guarantee", "retries")
 	duplicated := 0.0
 	reordered := 0.0
-	for i := range effort.ByTestMode(0, 24, 1000) {
+	for i := range effort.SearchSize(0, 24, 1000) {
 		client := draw.Pick("java", "franz-go")
 		config := draw.Pick(
 			"acks: all",

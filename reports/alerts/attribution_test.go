@@ -219,7 +219,7 @@ func TestNoObjectiveIsSatisfiedByAFalseAlarm(t *testing.T) {
 	cache := &models.Cache{}
 	satisfied := 0
 	withFalseAlarm := 0
-	for seed := range uint64(effort.ByTestMode(4, 12, 200)) {
+	for seed := range uint64(effort.SearchSize(4, 12, 200)) {
 		scenarioText, faults, text := generateScenarioAndRules(seed + 1)
 		model, rules := []string{"batch", "flow"}[seed%2], mustReadRules(t, text)
 		x := simulateWithRules(t, scenarioText+faults, model, rules, cache)

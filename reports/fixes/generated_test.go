@@ -3,63 +3,68 @@ package fixes_test
 import (
 	"fmt"
 	"slices"
-	"sync/atomic"
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
-	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // TestPredictedFixEffectsHoldWithOtherSeeds finds fixes for generated scenarios with several
 // producers and groups, and then runs each fix with another seed. The metric has to fall within the
 // fix's prediction interval.
 //
-// One value in twenty falls outside a 95 % interval by chance, so such cases are only logged. The
-// test fails if there are enough of them to refute a coverage of 95 %, by a one-sided binomial test
-// at 1 %. With 200 fixes, 18 may fall outside. A fix that is reported as proven must always hold.
+// Every scenario with a problem should get a fix. The known gaps list those that do not, and the fixes that miss
+// their 95 % interval, as one in twenty does by chance. A fix that is reported as proven must always hold.
 func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 	t.Parallel()
-	count := effort.ByTestMode(2, 5, 200)
-	var offered, misses, ran, advised atomic.Int64
-	t.Run("scenario", func(t *testing.T) {
-		for seed := range uint64(count) {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				ran.Add(1)
-				text, model := randomMultiClientScenario(seed)
-				t.Log(text)
-				c := reruntest.Simulate(t, text, model)
-				metric := worstProblem(c.Set)
-				if metric == "" {
-					return
-				}
-				found := search(t, c, metric).Cures
-				if len(found) == 0 {
-					return
-				}
-				advised.Add(1)
-				for i := range found {
-					offered.Add(1)
-					if !isFixEffectReproduced(t, c, &found[i], 1000+seed) {
-						misses.Add(1)
-					}
-				}
-			})
-		}
-	})
-	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval",
-		advised.Load(), ran.Load(), offered.Load(), misses.Load())
-	const twoSidedConfidence = 0.98
-	if stats.ClopperPearsonInterval(int(misses.Load()), int(offered.Load()), twoSidedConfidence).Low > 0.05 {
-		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), offered.Load())
+	const (
+		getsFix   = "the scenario gets a fix"
+		fixesHold = "all fixes are within their intervals"
+		noProblem = "nothing to fix"
+	)
+	// A gap names the metric that has no fix, or the last setting of each fix that misses its interval.
+	knownGaps := survey.Gaps{
+		{Seed: 4, Property: getsFix}:    noProblem,
+		{Seed: 12, Property: getsFix}:   "records.lost.unconfirmed",
+		{Seed: 13, Property: fixesHold}: "producers.p3.config.request.timeout.ms=5000",
+		{Seed: 14, Property: fixesHold}: "consumers.g1.members=6, consumers.g2.processing.threads=4",
+		{Seed: 17, Property: fixesHold}: "consumers.g1.members=6",
+		{Seed: 18, Property: getsFix}:   "produce.stall",
+		{Seed: 19, Property: getsFix}:   noProblem,
 	}
-	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSidedConfidence).High < 0.7 ||
-		advised.Load() == 0 {
-		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct",
-			advised.Load(), ran.Load())
+	s := survey.New(t, survey.Range(0, effort.ByTestMode(2, 5, 20)), knownGaps)
+	for _, seed := range s.Seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			text, model := randomMultiClientScenario(uint64(seed))
+			t.Log(text)
+			c := reruntest.Simulate(t, text, model)
+			metric := worstProblem(c.Set)
+			if metric == "" {
+				s.Check(t, seed, getsFix, noProblem)
+				return
+			}
+			found := search(t, c, metric).Cures
+			if len(found) == 0 {
+				s.Check(t, seed, getsFix, metric)
+				return
+			}
+			s.Check(t, seed, getsFix, "")
+			var missed []string
+			for i := range found {
+				holds := isFixEffectReproduced(t, c, &found[i], uint64(1000+seed))
+				s.Count("a fix is within its interval", holds)
+				if !holds {
+					settings := found[i].Overrides
+					missed = append(missed, settings[len(settings)-1])
+				}
+			}
+			s.Check(t, seed, fixesHold, strings.Join(missed, ", "))
+		})
 	}
 }
 

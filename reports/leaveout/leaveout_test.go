@@ -147,7 +147,7 @@ func TestHarmlessFaultIsNotBlamedForARareLoss(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	withLoss := 0
-	for seed := range effort.ByTestMode(0, 6, 100) {
+	for seed := range effort.SearchSize(0, 6, 100) {
 		c := reruntest.Simulate(t, twoGroups, "batch", fmt.Sprint("seed=", seed+1), "duration=8 s", "drain=20 s",
 			"runs=4",
 			"producers.pa.rate=500/s", "producers.pa.config={acks: 1, linger.ms: 0}",

@@ -67,7 +67,7 @@ func listTests(t *testing.T, dir string) (names []string) {
 // TestEveryMutationIsCaught activates each mutation in turn and runs the tests that must catch it.
 // It fails if they pass.
 func TestEveryMutationIsCaught(t *testing.T) {
-	if !effort.ByTestMode(false, false, true) {
+	if !effort.IsLong() {
 		t.Skip("rebuilds the model tests and takes several minutes; run it with make long")
 	}
 	root, err := filepath.Abs("../../..")

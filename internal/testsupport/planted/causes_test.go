@@ -7,22 +7,17 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"testing"
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/reports/rerun"
-	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-var (
-	firstSeed   = flag.Int("planted.from", 0, "first seed of TestPlantedBottlenecks")
-	seedCount   = flag.Int("planted.count", 0, "number of scenarios in TestPlantedBottlenecks; 0 follows the test mode")
-	scenarioDir = flag.String("planted.save", "", "folder in which TestPlantedBottlenecks saves its scenarios")
-)
+var scenarioDir = flag.String("planted.save", "", "folder in which TestPlantedBottlenecks saves its scenarios")
 
 const (
 	sumTolerance   = 0.05 // of a wait's figure
@@ -32,50 +27,34 @@ const (
 	bothModels      = "both"
 )
 
-// A check is a property that a percentage of the scenarios must have in each model. With 0, it is only counted.
-type check struct {
-	name            string
-	requiredPercent int
-}
-
-type checkID int
-
+// These are the properties that each scenario should have.
 const (
-	partsAddUp checkID = iota
-	sharesAgree
-	bottleneckIsCause
-	harmlessFaultIsNotBlamed
-	faultsAreTested
-	plantedFaultIsBlamed
-	fixMeetsObjective
-	firstStepMeetsObjective
+	partsAddUp               = "the parts add up"
+	sharesAgree              = "the shares agree"
+	bottleneckIsCause        = "the bottleneck is the cause"
+	harmlessFaultIsNotBlamed = "the harmless fault is not blamed"
+	fixMeetsObjective        = "the first fix meets the objective"
 )
 
-func checks() []check {
-	return []check{
-		partsAddUp:               {"the parts add up", 100},
-		sharesAgree:              {"the shares agree", 100},
-		bottleneckIsCause:        {"the bottleneck is the cause", 95},
-		harmlessFaultIsNotBlamed: {"the harmless fault is not blamed", 100},
-		faultsAreTested:          {"the faults are tested", 0},
-		plantedFaultIsBlamed:     {"the planted fault is blamed", 0},
-		fixMeetsObjective:        {"the first fix meets the objective", 90},
-		firstStepMeetsObjective:  {"its first step meets the objective", 0},
-	}
-}
+// These properties are only counted.
+const (
+	faultsAreTested         = "the faults are tested"
+	plantedFaultIsBlamed    = "the planted fault is blamed"
+	firstStepMeetsObjective = "the first step meets the objective"
+)
 
 // TestPlantedBottlenecks runs scenarios with a known cause in both models, and checks their waits, causes and
-// fixes. With -v, it prints the tallies and one line for each miss.
+// fixes. With -v, it prints the rates and one line for each miss.
 func TestPlantedBottlenecks(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	all := &tally{outcomes: map[tallyKey][]bool{}}
-	t.Cleanup(func() { all.report(t) }) // This runs after the parallel subtests.
-	for _, seed := range selectedSeeds() {
+	// A gap is named after the kind of its bottleneck.
+	all := survey.New(t, fixedSeeds(), survey.Gaps{})
+	for _, seed := range all.Seeds {
 		s := Generate(seed)
 		t.Run(fmt.Sprint(seed, "-", s.Kind), func(t *testing.T) {
 			t.Parallel()
-			c := &trial{t: t, tally: all, Scenario: &s, seed: seed, file: saveScenario(t, &s, seed)}
+			c := &trial{t: t, survey: all, Scenario: &s, seed: seed, file: saveScenario(t, &s, seed)}
 			var sets []*result.Set
 			for _, c.model = range modelsFor(&s) {
 				set := c.run(kafkasim.Options{SkipReplay: true})
@@ -84,7 +63,7 @@ func TestPlantedBottlenecks(t *testing.T) {
 				c.checkFix(set)
 				sets = append(sets, set)
 			}
-			c.model = bothModels // name: a row of the tally
+			c.model = bothModels // name: a row of the survey
 			if len(sets) == 2 {
 				c.checkShares(sets[0], sets[1])
 			}
@@ -92,18 +71,11 @@ func TestPlantedBottlenecks(t *testing.T) {
 	}
 }
 
-// selectedSeeds returns the seeds that the flags select, 300 in make long, and otherwise a sample of cheap kinds.
-func selectedSeeds() (seeds []int) {
-	count := *seedCount
-	if count == 0 {
-		count = effort.ByTestMode(0, 0, 300)
-	}
-	for i := range count {
-		seeds = append(seeds, *firstSeed+i)
-	}
+// fixedSeeds returns a seed for each kind of bottleneck in make long, and otherwise a sample of cheap kinds.
+func fixedSeeds() (seeds []int) {
 	sample := []string{"producer-quota", "single-replica", "crashed-member", "poll-exceeds-limit"}
-	for seed := *firstSeed; count == 0 && seed < *firstSeed+KindCount(); seed++ {
-		if slices.Contains(sample, Generate(seed).Kind) {
+	for seed := range KindCount() {
+		if effort.IsLong() || slices.Contains(sample, Generate(seed).Kind) {
 			seeds = append(seeds, seed)
 		}
 	}
@@ -127,7 +99,7 @@ func saveScenario(t *testing.T, s *Scenario, seed int) (file string) {
 type trial struct {
 	*Scenario
 	t           *testing.T
-	tally       *tally
+	survey      *survey.Survey
 	seed        int
 	file, model string
 }
@@ -145,14 +117,18 @@ func (c *trial) run(o kafkasim.Options, overrides ...string) *result.Set {
 	return set
 }
 
-// count adds an outcome to the tally, and logs the details of a miss.
-func (c *trial) count(id checkID, holds bool, details string) {
+// check adds an outcome to the survey, and logs the details of a miss.
+func (c *trial) check(property string, holds bool, details string) {
 	c.t.Helper()
-	c.tally.add(tallyKey{id, c.model}, holds)
+	gap := ""
 	if !holds {
-		c.t.Logf("miss: seed %d, %s, %s: expected that %s; %s", c.seed, c.Kind, c.model, checks()[id].name, details)
+		gap = c.Kind
+		c.t.Log(details)
 	}
+	c.survey.Check(c.t, c.seed, c.model+": "+property, gap)
 }
+
+func (c *trial) count(property string, holds bool) { c.survey.Count(c.model+": "+property, holds) }
 
 // checkSums compares the parts of each wait with its own figure, and with the metric of its run.
 func (c *trial) checkSums(set *result.Set) {
@@ -166,7 +142,7 @@ func (c *trial) checkSums(set *result.Set) {
 				w.Metric, metric, w.Seconds, w.Parts.Total()))
 		}
 	}
-	c.count(partsAddUp, len(set.Waits) > 0 && wrong == nil, fmt.Sprint(len(set.Waits), " waits ", wrong))
+	c.check(partsAddUp, len(set.Waits) > 0 && wrong == nil, fmt.Sprint(len(set.Waits), " waits ", wrong))
 }
 
 func (c *trial) checkCause(set *result.Set) {
@@ -175,14 +151,14 @@ func (c *trial) checkCause(set *result.Set) {
 	if cause == nil {
 		cause = &result.Cause{}
 	}
-	c.count(bottleneckIsCause, o.IsMissed() && cause.Kind == string(c.Reason) && cause.Subject == c.Subject,
+	c.check(bottleneckIsCause, o.IsMissed() && cause.Kind == string(c.Reason) && cause.Subject == c.Subject,
 		fmt.Sprintf("%s is %.4g (%s), and the cause is %q for %q",
 			o.Expression, o.Observed, o.Verdict, cause.Kind, cause.Subject))
 	faults := fmt.Sprintf("the faults are %v, and fault %d is harmless", cause.Faults, c.HarmlessFault)
-	c.count(harmlessFaultIsNotBlamed, !slices.Contains(cause.Faults, c.HarmlessFault), faults)
-	c.count(faultsAreTested, cause.Faults != nil, faults)
+	c.check(harmlessFaultIsNotBlamed, !slices.Contains(cause.Faults, c.HarmlessFault), faults)
+	c.count(faultsAreTested, cause.Faults != nil)
 	if c.PlantedFault > 0 {
-		c.count(plantedFaultIsBlamed, slices.Contains(cause.Faults, c.PlantedFault), faults)
+		c.count(plantedFaultIsBlamed, slices.Contains(cause.Faults, c.PlantedFault))
 	}
 }
 
@@ -193,11 +169,11 @@ func (c *trial) checkFix(set *result.Set) {
 	if len(steps) > 0 {
 		holds, details = c.meetsObjectiveWith(&steps[len(steps)-1])
 	}
-	c.count(fixMeetsObjective, holds, details)
+	c.check(fixMeetsObjective, holds, details)
 	if len(steps) > 1 {
-		holds, details = c.meetsObjectiveWith(&steps[0])
+		holds, _ = c.meetsObjectiveWith(&steps[0])
 	}
-	c.count(firstStepMeetsObjective, holds, details)
+	c.count(firstStepMeetsObjective, holds)
 }
 
 // stepsOfFirstFix returns the first fix and the steps that build on it. Each includes the flags of those before it.
@@ -217,8 +193,8 @@ func stepsOfFirstFix(cause *result.Cause) []result.Fix {
 func (c *trial) meetsObjectiveWith(fix *result.Fix) (holds bool, details string) {
 	overrides := append(slices.Clone(fix.Overrides), fmt.Sprint("seed=", c.seed+otherSeedOffset))
 	o := &c.run(kafkasim.Options{SkipCause: true}, overrides...).Objectives[0]
-	return o.Observed < o.Limit &&
-		!o.IsMissed(), fmt.Sprintf("%s is %.4g with %v", o.Expression, o.Observed, fix.Overrides)
+	holds = o.Observed < o.Limit && !o.IsMissed()
+	return holds, fmt.Sprintf("%s is %.4g with %v", o.Expression, o.Observed, fix.Overrides)
 }
 
 func (c *trial) checkShares(batch, flow *result.Set) {
@@ -235,38 +211,5 @@ func (c *trial) checkShares(batch, flow *result.Set) {
 			different = append(different, fmt.Sprintf("%s %.0f %% and %.0f %%", reason, 100*a, 100*b))
 		}
 	}
-	c.count(sharesAgree, different == nil, fmt.Sprintf("the batch and flow models have %q", different))
-}
-
-type tallyKey struct {
-	check checkID
-	model string
-}
-
-// A tally collects the outcomes of all trials. It is safe for concurrent use.
-type tally struct {
-	mutex    sync.Mutex
-	outcomes map[tallyKey][]bool
-}
-
-func (y *tally) add(key tallyKey, holds bool) {
-	y.mutex.Lock()
-	defer y.mutex.Unlock()
-	y.outcomes[key] = append(y.outcomes[key], holds)
-}
-
-func (y *tally) report(t *testing.T) {
-	t.Helper()
-	for id, c := range checks() {
-		for _, model := range []string{modelname.Batch, modelname.Flow, bothModels} {
-			outcomes := y.outcomes[tallyKey{checkID(id), model}]
-			total, held := len(outcomes), len(slices.DeleteFunc(outcomes, func(holds bool) bool { return !holds }))
-			switch line := fmt.Sprintf("%s: %s in %d of %d scenarios", model, c.name, held, total); {
-			case 100*held < c.requiredPercent*total:
-				t.Errorf("%s, want %d %%", line, c.requiredPercent)
-			case total > 0:
-				t.Log(line)
-			}
-		}
-	}
+	c.check(sharesAgree, different == nil, fmt.Sprintf("the batch and flow models have %q", different))
 }

@@ -65,12 +65,12 @@ func TestScenariosAreValidAndNumberTheirFaults(t *testing.T) {
 	}
 }
 
-// TestHealthyAndFixedScenariosMeetTheObjective checks the premises of TestPlantedBottlenecks, twice for each kind:
+// TestHealthyAndFixedScenariosMeetTheObjective checks the premises of TestPlantedBottlenecks, for each kind:
 // the harmless fault does no harm, and a fix exists.
 func TestHealthyAndFixedScenariosMeetTheObjective(t *testing.T) {
 	effort.SkipUnlessLong(t, "TestPlantedBottlenecks")
 	t.Parallel()
-	for seed := range 2 * KindCount() {
+	for seed := range KindCount() * effort.SearchSize(0, 1, 2) {
 		s := Generate(seed)
 		for _, model := range modelsFor(&s) {
 			options := models.Options{Plane: model, Workers: 1, Cache: &models.Cache{}}

@@ -1,10 +1,7 @@
 package ceiling
 
 import (
-	"cmp"
-	"flag"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -13,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -22,18 +20,23 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-var (
-	firstSeed = flag.Int("clusters.from", 601, "first seed of the generated clusters")
-	seedCount = flag.Int("clusters.count", 0, "number of generated clusters; 0 selects it by the test mode")
-)
-
 // agreement is the product's target for the difference between the calculation and a simulation, in percent.
 const agreement = 15
 
-// knownGaps returns the seeds that miss the agreement, with the smallest tolerance that each one meets, in steps of
-// 5 percent. The test fails if that tolerance changes. models/plan/README.md describes the causes.
-func knownGaps() map[int]int {
-	return map[int]int{402: 35, 602: 30, 618: 20, 628: 25, 629: 20, 630: 20, 703: 30, 712: 25, 720: 30}
+const capacitiesAgree = "the capacities agree"
+
+// knownGaps has the seeds that miss the agreement, with the smallest tolerance that each one meets, in steps of
+// 5 percent. models/plan/README.md describes the causes.
+var knownGaps = survey.Gaps{
+	{Seed: 402, Property: capacitiesAgree}: "35 %",
+	{Seed: 602, Property: capacitiesAgree}: "30 %",
+	{Seed: 618, Property: capacitiesAgree}: "20 %",
+	{Seed: 628, Property: capacitiesAgree}: "25 %",
+	{Seed: 629, Property: capacitiesAgree}: "20 %",
+	{Seed: 630, Property: capacitiesAgree}: "20 %",
+	{Seed: 703, Property: capacitiesAgree}: "30 %",
+	{Seed: 712, Property: capacitiesAgree}: "25 %",
+	{Seed: 720, Property: capacitiesAgree}: "30 %",
 }
 
 // generateCluster returns a scenario with about 10 MB/s. Each of its parts reaches its limit at a random
@@ -164,15 +167,15 @@ func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit, tolerance 
 // model, and with hours in the flow model.
 func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 	effort.SkipIfShort(t)
-	var seeds []int
-	for i := range cmp.Or(*seedCount, effort.ByTestMode(0, 1, 7)) {
-		seeds = append(seeds, *firstSeed+i)
-	}
-	if *seedCount == 0 && effort.ByTestMode(0, 0, 1) > 0 {
-		seeds = slices.AppendSeq(seeds, maps.Keys(knownGaps()))
+	seeds := survey.Range(601, effort.ByTestMode(0, 1, 7))
+	if effort.IsLong() {
+		for c := range knownGaps { // order: the seeds are sorted below
+			seeds = append(seeds, c.Seed)
+		}
 	}
 	slices.Sort(seeds)
-	for _, seed := range slices.Compact(seeds) {
+	clusters := survey.New(t, slices.Compact(seeds), knownGaps)
+	for _, seed := range clusters.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			source := generateCluster(seed)
 			spec := parseWithTraffic(t, source, scenario.Traffic{Factor: 1})
@@ -212,9 +215,12 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 					}
 					return ""
 				}))
-			if want := cmp.Or(knownGaps()[seed], agreement); got != want {
-				t.Errorf("the capacities agree within %d %%, want %d %%\n%+v\n%s", got, want, limits[:3], source)
+			gap := ""
+			if got > agreement {
+				gap = fmt.Sprintf("%d %%", got)
+				t.Logf("%+v\n%s", limits[:3], source)
 			}
+			clusters.Check(t, seed, capacitiesAgree, gap)
 		})
 	}
 }
