@@ -65,16 +65,19 @@ func TestCPUTimeScalesLinearlyWithScenarioSize(t *testing.T) {
 // measureCPUTime returns the user and system CPU time that runWithAllOutputs takes for a scenario.
 func measureCPUTime(tb testing.TB, text string) time.Duration {
 	tb.Helper()
-	used := func() time.Duration {
-		var u syscall.Rusage
-		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-			tb.Fatal(err)
-		}
-		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-	}
-	before := used()
+	before := processCPUTime(tb)
 	runWithAllOutputs(tb, text)
-	return used() - before
+	return processCPUTime(tb) - before
+}
+
+// processCPUTime returns the user and system CPU time of this process, so it is of no use in a parallel test.
+func processCPUTime(tb testing.TB) time.Duration {
+	tb.Helper()
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		tb.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // BenchmarkRunLarge measures a large scenario and one a quarter of its size, including the table,
