@@ -44,10 +44,9 @@ func syntheticLeaderCrashResult(
 
 func syntheticHeader(spec *scenario.Spec, origin result.Origin, seed uint64) result.Header {
 	return result.Header{
-		// name: made up
 		Version:    kafkasim.Version,
 		Origin:     origin,
-		Plane:      "law",
+		Plane:      "law", // name: made up
 		Scenario:   spec.Name,
 		SpecSHA256: spec.SHA256,
 		Seed:       seed,

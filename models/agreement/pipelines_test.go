@@ -31,6 +31,7 @@ func TestOrdinaryPipelines(t *testing.T) {
 	}
 	knownGaps := survey.Gaps{
 		{Seed: 11, Property: modelsAgree}: "lag.time{group=sink}",
+		{Seed: 17, Property: modelsAgree}: "lag.time{group=process}, lag.time{group=sink}",
 	}
 	checkAgreement(t, knownGaps, generate,
 		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {

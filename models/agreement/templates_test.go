@@ -159,7 +159,8 @@ func collectFigures(t *testing.T, scenarioText string, control, batch, flow *res
 	for _, q := range quantities {
 		f := figure{name: q.name, negligibleBelow: q.negligibleBelow}
 		variance := 0.0
-		if _, found := control.Metric(q.metrics[0]); found { // The control lacks the metrics of the feature under test.
+		// The control has no value for what only the fault or feature causes, such as the pause of a rebalance.
+		if len(valuesPerRun(control, q.metrics[0])) > 0 {
 			f.control = stat.Mean(sumPerRun(t, control, q.statistic, q.metrics...), nil)
 		}
 		for _, model := range []struct {

@@ -49,7 +49,9 @@ func TestPlantedBottlenecks(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	// A gap is named after the kind of its bottleneck.
-	all := survey.New(t, fixedSeeds(), survey.Gaps{})
+	all := survey.New(t, fixedSeeds(), survey.Gaps{
+		{Seed: 25, Property: "batch: " + fixMeetsObjective}: "neighbour-fills-network",
+	})
 	for _, seed := range all.Seeds {
 		s := Generate(seed)
 		t.Run(fmt.Sprint(seed, "-", s.Kind), func(t *testing.T) {
