@@ -40,7 +40,10 @@ func generatorInputFiles() []scenario.File {
 
 // generateScenario returns the YAML of the random scenario for seed.
 func generateScenario(seed uint64) string {
-	g := &scenarioGenerator{Builder: builder.New(seed, "anyone", "scenario"), settingsBySection: documentedKafkaSettings()}
+	g := &scenarioGenerator{
+		Builder:           builder.New(seed, "anyone", "scenario"),
+		settingsBySection: documentedKafkaSettings(),
+	}
 	g.timeScale = g.Pick("seconds", "seconds", "seconds", "seconds", "a day", "a day", "years")
 	g.Linef("scenario: anyone-%d", seed)
 	g.Linef("duration: %s",

@@ -117,7 +117,10 @@ func (f figure) isClose() bool {
 // with a line "# also compare: NAME".
 func collectFigures(t *testing.T, scenarioText string, control, batch, flow *result.Set) []figure {
 	t.Helper()
-	recordsPerSecond := stat.Mean(sumPerRun(t, batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
+	recordsPerSecond := stat.Mean(
+		sumPerRun(t, batch, "value", "records.generated"),
+		nil,
+	) / batch.About.Duration.Seconds()
 	var figures []figure
 	type quantity struct {
 		name, statistic string

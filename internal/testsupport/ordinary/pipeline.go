@@ -121,9 +121,17 @@ func (p *pipeline) addFault(after int, format string, args ...any) {
 func (p *pipeline) outageSeconds() int { return p.PickInt(20, 60) }
 
 func (p *pipeline) stopStep() {
-	p.addFault(0, "%s, target: member 1 of %s, duration: %d s",
-		p.Pick("consumer_crash", "consumer_crash", "consumer_stop"), builder.Pick(p, p.groups[:len(p.groups)-1]...).name,
-		p.outageSeconds())
+	p.addFault(
+		0,
+		"%s, target: member 1 of %s, duration: %d s",
+		p.Pick(
+			"consumer_crash",
+			"consumer_crash",
+			"consumer_stop",
+		),
+		builder.Pick(p, p.groups[:len(p.groups)-1]...).name,
+		p.outageSeconds(),
+	)
 }
 
 func (p *pipeline) cutLink() {

@@ -48,8 +48,25 @@ func generateCluster(seed int) string {
 	var topics, producers, groups []string
 	stored := 0.0
 	for i := range topicCount {
-		partitions, hours, size, rate := b.PickInt(3, 6, 12, 20, 30), b.PickInt(1, 2, 6, 24), b.PickInt(1000, 4000, 20000),
-			10e6/float64(topicCount)
+		partitions, hours, size, rate := b.PickInt(
+			3,
+			6,
+			12,
+			20,
+			30,
+		), b.PickInt(
+			1,
+			2,
+			6,
+			24,
+		), b.PickInt(
+			1000,
+			4000,
+			20000,
+		),
+			10e6/float64(
+				topicCount,
+			)
 		config := fmt.Sprintf("retention.ms: %d, segment.bytes: 100000000", hours*3600_000)
 		keys := ""
 		quota := ""

@@ -60,7 +60,9 @@ const safeProducerConfig, safeCommitMode = "acks: all", "after_each_poll"
 
 func (p *testProject) newProducer(setting string) *testClient {
 	return &testClient{
-		name: p.newName(), producerRateOrConsumerCount: builder.Pick(p.random, 100, 200, 400), producerConfigOrCommitMode: setting,
+		name:                        p.newName(),
+		producerRateOrConsumerCount: builder.Pick(p.random, 100, 200, 400),
+		producerConfigOrCommitMode:  setting,
 	}
 }
 
