@@ -19,9 +19,9 @@ snapshot:
 builds:
   - main: ./cmd/kafkasim
     targets: [linux_amd64, linux_arm64, darwin_amd64, darwin_arm64, windows_amd64]
-    # .ci/run compiles the tests with the same settings, so this build reuses their cache.
+    # The Makefile compiles the tests with the same settings, so this build reuses their cache.
     env: [CGO_ENABLED=0]
-    flags: [-trimpath]
+    flags: [-trimpath, -gcflags=all=-dwarf=false]
     ldflags: ["-s -w -X github.com/kafkasim/kafkasim.linkedVersion={{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
 

@@ -6,7 +6,7 @@
 FROM golang:1.26 AS build
 WORKDIR /source
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -o /kafkasim ./cmd/kafkasim
+RUN CGO_ENABLED=0 GOGC=400 go build -trimpath -gcflags=all=-dwarf=false -ldflags=-s -o /kafkasim ./cmd/kafkasim
 
 FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/

@@ -10,10 +10,21 @@ BENCH ?= .
 # The Kafka release for `make kafka-image`. harness/image/release.go lists the supported ones.
 KAFKA_VERSION ?= 4.3.1
 
-# GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.
-LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
+# All targets compile with the same settings, so that they share Go's build cache. Leaving out debug
+# information saves time and space; stack traces and profiles do not need it. Your own GOFLAGS come
+# last and take precedence. The race detector needs `make test CGO_ENABLED=1 GOFLAGS=-race`.
+CGO_ENABLED := 0
+override GOFLAGS := -trimpath -gcflags=all=-dwarf=false -ldflags=-s $(or $(GOFLAGS),$(shell GOTOOLCHAIN=local go env GOFLAGS 2>/dev/null))
+export CGO_ENABLED GOFLAGS
+# GOGC=400 trades memory for CPU time. It is not exported, so kafkasim runs with its own setting.
+GO := GOGC=400 go
+
+LINT := GOGC=400 '$(CURDIR)/bin/golangci-lint'
 # harness/clients/goclient is a module of its own, so the linter has to run in its folder.
-GOCLIENT_LINT := lint=$$(go tool -n -modfile=.tools/lint/go.mod golangci-lint) && cd harness/clients/goclient && GOGC=400 "$$lint"
+GOCLIENT_LINT := cd harness/clients/goclient && $(LINT)
+
+# $(call announce,PROGRAM) explains the wait if the program has not been built before.
+announce = [ -e $(1) ] || echo 'Building $(1). The first build takes a few minutes.' >&2
 
 # Tests run with nice, because a real broker that gets no CPU for three seconds is fenced. One more
 # package runs than there are cores, because the harness's tests mostly wait for clients. GOGC=400
@@ -32,7 +43,7 @@ IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/nu
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
 .DEFAULT_GOAL := help
-.PHONY: help run build dist check test real long exhaustive measure lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy benchmarks
+.PHONY: help run build goflags dist check test real long exhaustive measure lint fmt lint-web fmt-web lint-python bench fuzz golden kafka-image verify accuracy benchmarks
 
 help: ## print this help
 	@echo 'usage: make TARGET'
@@ -43,16 +54,27 @@ run: bin/kafkasim ## run the README's scenario or SCENARIO, and write out/report
 	@bin/kafkasim run $(SCENARIO) --report out/report.html || [ $$? = 99 ] # a failed objective is a valid result
 
 build: ## build bin/kafkasim
-	@go build -o bin/kafkasim ./cmd/kafkasim
+	@$(call announce,bin/kafkasim)
+	@$(GO) build -o bin/kafkasim ./cmd/kafkasim
 
 # make detects faster than go build that nothing has changed. Folders are prerequisites too, so that
 # deleting a file triggers a build.
 bin/kafkasim: go.mod go.sum cmd/internal/assistant/SKILL.md $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
-	@go build -o $@ ./cmd/kafkasim && touch $@
+	@$(call announce,$@)
+	@$(GO) build -o $@ ./cmd/kafkasim && touch $@
+
+# go tool would ignore the flags above, and compile the standard library a second time.
+bin/golangci-lint: .tools/lint/go.mod .tools/lint/go.sum go.mod
+	@$(call announce,$@)
+	@$(GO) build -modfile=$< -o $@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint && touch $@
+
+# Scripts that call go themselves read the flags from this target.
+goflags:
+	@printf '%s\n' "$$GOFLAGS"
 
 # GoReleaser ignores the commit in a repository without a remote, and takes any tag for a version.
 VERSION_TAG := git describe --tags --match 'v[0-9]*.*.*' 2>/dev/null
-GORELEASER = GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=. \
+GORELEASER = GOGC=400 GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=. \
 	GORELEASER_CURRENT_TAG=$$($(VERSION_TAG) --abbrev=0 || echo v0.0.0) EXACT_TAG=$$($(VERSION_TAG) --exact-match) goreleaser
 
 # GoReleaser has no flags for its targets and its folder, so it reads an edited configuration.
@@ -97,14 +119,14 @@ measure: ## report the rates of SURVEYS on COUNT (40) fresh seeds
 		$(TEST) -v -timeout 8h -run '$(SURVEYS)' $(SURVEY_PACKAGES) >out/measure.log; code=$$?; \
 	sed -n -e 's/.*: rate: Test/Test/p' -e '/--- FAIL/p' out/measure.log; exit $$code
 
-lint: ## lint the Go code (the first run builds the linter for minutes)
+lint: bin/golangci-lint ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...
 	$(GOCLIENT_LINT) run ./...
 
 lint-python: ## lint and type-check the Python clients (needs Python 3.11)
 	harness/clients/pythonclient/lint.sh
 
-fmt: ## format the Go code
+fmt: bin/golangci-lint ## format the Go code
 	$(LINT) fmt ./...
 	$(GOCLIENT_LINT) fmt ./...
 
@@ -135,8 +157,8 @@ fuzz: ## fuzz each target for FUZZTIME (30s)
 
 golden: ## regenerate the golden files; review the diff afterwards
 	@scripted=$$(go list -f '{{join .TestImports " "}} {{join .XTestImports " "}} {{.ImportPath}}' ./... | awk '/cockroachdb\/datadriven/ { print $$NF }'); \
-	GOLDEN=update go test $$(go list ./... | grep -vxF "$$scripted") && \
-	{ [ -z "$$scripted" ] || GOLDEN=update go test $$scripted -rewrite; }
+	GOLDEN=update $(GO) test $$(go list ./... | grep -vxF "$$scripted") && \
+	{ [ -z "$$scripted" ] || GOLDEN=update $(GO) test $$scripted -rewrite; }
 	@git diff --stat
 
 kafka-image: ## build the test image of KAFKA_VERSION (needs root on Debian)
@@ -157,4 +179,4 @@ accuracy: build ## compare all of scenarios/verify with real Kafka (hours)
 	bin/kafkasim verify --suite all --repetitions 5 --json out/accuracy/verification.json --report out/accuracy/report.html --plots out/accuracy --keep out/accuracy
 
 benchmarks: ## compare with published benchmarks and update docs/benchmarks.md
-	KAFKASIM_LONG=1 GOLDEN=update go test ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v
+	KAFKASIM_LONG=1 GOLDEN=update $(GO) test ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v

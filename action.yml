@@ -53,8 +53,8 @@ runs:
       run: |
         [ -z "$OLD_GOROOT" ] || echo "$OLD_GOROOT/bin" >> "$GITHUB_PATH"
         unset GOOS GOARCH GOROOT
-        export CGO_ENABLED=0 GOFLAGS=-trimpath GOTOOLCHAIN=auto GOWORK=off
-        go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -ldflags="-X github.com/kafkasim/kafkasim.linkedVersion=$VERSION" -o "$RUNNER_TEMP/kafkasim/" ./cmd/kafkasim
+        export CGO_ENABLED=0 GOGC=400 GOFLAGS='-trimpath -gcflags=all=-dwarf=false' GOTOOLCHAIN=auto GOWORK=off
+        go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -ldflags="-s -X github.com/kafkasim/kafkasim.linkedVersion=$VERSION" -o "$RUNNER_TEMP/kafkasim/" ./cmd/kafkasim
     # The cache is saved before the check, which may fail the job.
     - if: steps.built.outputs.cache-hit != 'true'
       uses: actions/cache/save@v6
