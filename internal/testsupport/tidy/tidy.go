@@ -4,8 +4,8 @@
 //   - Core packages do not import network or process packages, even through third-party modules.
 //   - No result depends on map iteration order.
 //   - A single simulation run starts no goroutine.
+//   - No package variable is assigned or modified.
 //   - Every string that is used as the name of a metric or model is one, also in tests.
-//   - No Go file exceeds the line limit.
 //
 // The package contains only tests. ARCHITECTURE.md gives the reasons for the rules.
 package tidy
