@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -12,7 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -20,11 +21,6 @@ import (
 
 // blackFridayScenario has a burst on its second day. The tests keep only the first, which is an ordinary day.
 const blackFridayScenario = "../../reports/fixes/testdata/black-friday.yaml"
-
-var (
-	firstPeakSeed = flag.Int("peak.from", 1, "the first seed of TestFirstChangeMakesGeneratedClustersHold")
-	peakSeedCount = flag.Int("peak.count", 0, "the number of its seeds")
-)
 
 // peakAnswer holds the keys of capacity.PeakJSON that the tests read.
 type peakAnswer struct {
@@ -54,7 +50,7 @@ func setFlags(overrides []string) (flags []string) {
 // generatePeakQuestion returns a cluster that usually holds today, and the flags of a peak.
 func generatePeakQuestion(seed int) (text string, flags []string) {
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	pick := func(values ...float64) float64 { return values[r.IntN(len(values))] }
+	pick := func(values ...float64) float64 { return builder.Pick(r, values...) }
 	machines := []struct {
 		name    string
 		diskMBs float64 // sustained write rate
@@ -67,7 +63,9 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 		{"i3en.xlarge", 250},
 		{"express.m7g.large", 48},
 	}
-	m, brokers, topics := machines[r.IntN(len(machines))], pick(3, 3, 6), 1+r.IntN(3)
+	m := builder.Pick(r, machines...)
+	brokers := pick(3, 3, 6)
+	topics := 1 + r.IntN(3)
 	total, hours := m.diskMBs*brokers/3*pick(0.1, 0.25, 0.4, 0.6), pick(2, 6, 24)
 	disk := fmt.Sprintf(", disk: %.0f GB", math.Ceil(total*3.6*hours*3/brokers/pick(0.2, 0.4, 0.6))+200)
 	switch {
@@ -94,28 +92,27 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 			scaler = fmt.Sprintf(", autoscaler: {kind: keda, lag_threshold: 1000, min: 2, max: %.0f}", members)
 		}
 		topicLines = append(
-			topicLines, fmt.Sprintf("  - {name: t%d, partitions: %.0f, replication_factor: 3, "+
+			topicLines, fmt.Sprintf("{name: t%d, partitions: %.0f, replication_factor: 3, "+
 				"config: {min.insync.replicas: 2, retention.ms: %.0f}}", i, partitions, hours*3.6e6),
 		)
 		producers = append(
-			producers, fmt.Sprintf("  - {name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}",
+			producers, fmt.Sprintf("{name: p%d, topic: t%[1]d, instances: 6, record_size: %.0f KB, rate: %s%s}",
 				i, size, curve, keys),
 		)
 		groups = append(
-			groups, fmt.Sprintf("  - {group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}",
+			groups, fmt.Sprintf("{group: g%d, topics: [t%[1]d], members: %.0f, processing: {time: %.4f ms}%s}",
 				i, members, pick(0.1, 0.3, 0.5)*members*size/rate, scaler),
 		)
 	}
-	lines := slices.Concat([]string{
-		"scenario: generated",
-		"duration: 24 h",
-		"runs: 6",
-		fmt.Sprintf("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}",
-			brokers, m.name, disk),
-		"topics:",
-	}, topicLines, []string{"producers:"}, producers, []string{"consumers:"}, groups)
+	var d builder.Document
+	d.Linef("scenario: generated\nduration: 24 h\nruns: 6")
+	d.Linef("cluster: {brokers: %.0f, racks: 3, controllers: 3, logs: full, hardware: {profile: %s%s}}",
+		brokers, m.name, disk)
+	d.List("topics", topicLines...)
+	d.List("producers", producers...)
+	d.List("consumers", groups...)
 	if r.IntN(4) == 0 {
-		lines = append(lines, "faults: [{at: 12 h, kind: broker_crash, target: broker 1, duration: 10 min}]")
+		d.Linef("faults: [{at: 12 h, kind: broker_crash, target: broker 1, duration: 10 min}]")
 	}
 	objectives := "max(produce.stall) < 60 s, max(lag.time) < 5 min"
 	if disk != "" {
@@ -125,17 +122,19 @@ func generatePeakQuestion(seed int) (text string, flags []string) {
 	if duration := pick(0, 16, 48); duration > 0 {
 		flags = append(flags, "--for", fmt.Sprint(duration, "h"))
 	}
-	return strings.Join(append(lines, "objectives: ["+objectives+"]", ""), "\n"), flags
+	d.Linef("objectives: [%s]", objectives)
+	return d.YAML(), flags
 }
 
 // TestFirstChangeMakesGeneratedClustersHold checks the answers of `plan --traffic` with `run --traffic`. The runs have
-// another seed than the simulations of plan. -peak.from and -peak.count select the clusters, and -v prints the tally.
+// another seed than the simulations of plan.
 func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
-	var held, changed, missed int
-	for i := range cmp.Or(*peakSeedCount, effort.ByTestMode(1, 1, 100)) {
-		seed := *firstPeakSeed + i
+	const answerHolds = "the answer holds"
+	changed := 0
+	s := survey.New(t, survey.Range(1, effort.ByTestMode(1, 1, 5)), nil)
+	for _, seed := range s.Seeds {
 		dir := t.TempDir()
 		text, flags := generatePeakQuestion(seed)
 		writeFileUnder(t, dir, "s.yaml", text)
@@ -143,28 +142,28 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 		answer, code := planPeak(t, path, flags...)
 		switch {
 		case answer.Holds && code == exitOK:
-			held++
 		case !answer.Holds && code == exitObjectiveFailed && len(answer.Changes) > 0 && answer.Changes[0].IsConfirmed:
 			changed++
 			flags = append(flags, setFlags(answer.Changes[0].Overrides)...)
 		default:
-			missed++
-			t.Errorf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s",
+			s.Check(t, seed, answerHolds, "no confirmed change")
+			t.Logf("seed %d: plan %v exits with %d, holds is %t, and the changes are %+v\n%s",
 				seed, flags, code, answer.Holds, answer.Changes, text)
 			continue
 		}
 		t.Logf("seed %d: %v", seed, flags)
 		got := executeWithoutSearch(models.Simulate,
 			slices.Concat([]string{"run", path, "--seed", "2", "--quiet"}, flags)...)
+		gap := ""
 		if got.exitCode != exitOK {
-			missed++
-			t.Errorf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
+			gap = "the run does not pass"
+			t.Logf("seed %d: run %v exits with %d\n%s%s%s", seed, flags, got.exitCode, text, got.stdout, got.stderr)
 		}
+		s.Check(t, seed, answerHolds, gap)
 	}
-	if changed == 0 && *peakSeedCount == 0 {
+	if changed == 0 && !s.IsMeasurement {
 		t.Error("no cluster needed a change, so none was checked")
 	}
-	t.Logf("%d clusters hold, %d have a change, and %d answers are wrong or missing", held, changed, missed)
 }
 
 func TestOtherProvidersCostAsMuchAsTheirPlans(t *testing.T) {

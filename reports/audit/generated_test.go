@@ -17,6 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/formats/inventory"
 	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -74,7 +75,7 @@ func vary(files []inventory.File, variable *regexp.Regexp, random *rand.Rand) []
 			case strings.Contains(strings.ToLower(parts[1]), "acks"):
 				values = []string{parts[2], "0", "1"}
 			}
-			return parts[1] + values[random.IntN(len(values))]
+			return parts[1] + builder.Pick(random, values...)
 		})
 	}
 	return files
@@ -202,8 +203,8 @@ func checkFinding(t *testing.T, setup *Setup, f *Finding) {
 // checkEvidence simulates the findings about topics and the cluster. Each must show its harm and a gain.
 func checkEvidence(t *testing.T, setup *Setup, findings []Finding) {
 	t.Helper()
-	lab := laboratory{setup: setup, runs: map[string][]run{}}
-	lab.simulate = func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
+	lab := laboratory{setup: setup, sims: newSimulations(nil, false)}
+	lab.sims.simulate = func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
 		return models.Simulate(ctx, spec, models.Options{Workers: 1, Version: "test"})
 	}
 	for _, f := range findings {

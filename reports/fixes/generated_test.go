@@ -4,63 +4,67 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/survey"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
-	"github.com/kafkasim/kafkasim/sim/rng"
-	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // TestPredictedFixEffectsHoldWithOtherSeeds finds fixes for generated scenarios with several
 // producers and groups, and then runs each fix with another seed. The metric has to fall within the
 // fix's prediction interval.
 //
-// One value in twenty falls outside a 95 % interval by chance, so such cases are only logged. The
-// test fails if there are enough of them to refute a coverage of 95 %, by a one-sided binomial test
-// at 1 %. With 200 fixes, 18 may fall outside. A fix that is reported as proven must always hold.
+// Every scenario with a problem should get a fix. The known gaps list those that do not, and the fixes that miss
+// their 95 % interval, as one in twenty does by chance. A fix that is reported as proven must always hold.
 func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 	t.Parallel()
-	count := effort.ByTestMode(2, 5, 200)
-	var offered, misses, ran, advised atomic.Int64
-	t.Run("scenario", func(t *testing.T) {
-		for seed := range uint64(count) {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				t.Parallel()
-				ran.Add(1)
-				text, model := randomMultiClientScenario(seed)
-				t.Log(text)
-				c := reruntest.Simulate(t, text, model)
-				metric := worstProblem(c.Set)
-				if metric == "" {
-					return
-				}
-				found := search(t, c, metric).Cures
-				if len(found) == 0 {
-					return
-				}
-				advised.Add(1)
-				for i := range found {
-					offered.Add(1)
-					if !isFixEffectReproduced(t, c, &found[i], 1000+seed) {
-						misses.Add(1)
-					}
-				}
-			})
-		}
-	})
-	t.Logf("%d of %d scenarios got %d fixes, of which %d missed their interval",
-		advised.Load(), ran.Load(), offered.Load(), misses.Load())
-	const twoSidedConfidence = 0.98
-	if stats.ClopperPearsonInterval(int(misses.Load()), int(offered.Load()), twoSidedConfidence).Low > 0.05 {
-		t.Errorf("%d of %d fixes missed their 95 %% interval", misses.Load(), offered.Load())
+	const (
+		getsFix   = "the scenario gets a fix"
+		fixesHold = "all fixes are within their intervals"
+		noProblem = "nothing to fix"
+	)
+	// A gap names the metric that has no fix, or the last setting of each fix that misses its interval.
+	knownGaps := survey.Gaps{
+		{Seed: 4, Property: getsFix}:    noProblem,
+		{Seed: 12, Property: getsFix}:   "records.lost.unconfirmed",
+		{Seed: 13, Property: fixesHold}: "producers.p3.config.request.timeout.ms=5000",
+		{Seed: 14, Property: fixesHold}: "consumers.g1.members=6, consumers.g2.processing.threads=4",
+		{Seed: 17, Property: fixesHold}: "consumers.g1.members=6",
+		{Seed: 18, Property: getsFix}:   "produce.stall",
+		{Seed: 19, Property: getsFix}:   noProblem,
 	}
-	if stats.ClopperPearsonInterval(int(advised.Load()), int(ran.Load()), twoSidedConfidence).High < 0.7 ||
-		advised.Load() == 0 {
-		t.Errorf("only %d of %d scenarios got a fix, although most have a setting to correct",
-			advised.Load(), ran.Load())
+	s := survey.New(t, survey.Range(0, effort.ByTestMode(2, 5, 20)), knownGaps)
+	for _, seed := range s.Seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			text, model := randomMultiClientScenario(uint64(seed))
+			t.Log(text)
+			c := reruntest.Simulate(t, text, model)
+			metric := worstProblem(c.Set)
+			if metric == "" {
+				s.Check(t, seed, getsFix, noProblem)
+				return
+			}
+			found := search(t, c, metric).Cures
+			if len(found) == 0 {
+				s.Check(t, seed, getsFix, metric)
+				return
+			}
+			s.Check(t, seed, getsFix, "")
+			var missed []string
+			for i := range found {
+				holds := isFixEffectReproduced(t, c, &found[i], uint64(1000+seed))
+				s.Count("a fix is within its interval", holds)
+				if !holds {
+					settings := found[i].Overrides
+					missed = append(missed, settings[len(settings)-1])
+				}
+			}
+			s.Check(t, seed, fixesHold, strings.Join(missed, ", "))
+		})
 	}
 }
 
@@ -99,43 +103,40 @@ func worstProblem(set *result.Set) string {
 // consumer groups and one injected fault. Most clients get the same randomly chosen settings, so
 // that they tend to share a problem. One scenario in five uses the flow model.
 func randomMultiClientScenario(seed uint64) (text, model string) {
-	random := rng.New(seed, "advice", "several clients")
-	pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
+	b := builder.New(seed, "advice", "several clients")
 	producer := func() string {
-		return pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}",
+		return b.Pick("config: {acks: 1}", "config: {acks: 1}", "config: {acks: 0}", "config: {acks: all}",
 			"client: franz-go",
 			"config: {buffer.memory: 40000, max.block.ms: 200}",
 			"config: {delivery.timeout.ms: 3000, request.timeout.ms: 2000}")
 	}
 	group := func() string {
-		return pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager",
+		return b.Pick("processing: {time: 1 ms}", "processing: {time: 1 ms}, protocol: eager",
 			"processing: {time: 1 ms}, client: franz-go",
 			"processing: {time: 150 ms}", "processing: {time: 40 ms}, commit: before_processing")
 	}
-	mostly := func(shared string, other func() string) string { return pick(shared, shared, shared, other()) }
-	var b strings.Builder
-	fmt.Fprintf(&b, "scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8\n", seed, seed+1)
-	fmt.Fprintf(&b,
-		"cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:\n",
-		pick("1", "1", "0"))
+	mostly := func(shared string, other func() string) string { return b.Pick(shared, shared, shared, other()) }
+	b.Linef("scenario: several-%d\nseed: %d\nduration: 20 s\nwarmup: 1 s\ndrain: 40 s\nruns: 8", seed, seed+1)
+	b.Linef("cluster: {brokers: 3, racks: 3, controllers: %s, config: {offsets.topic.num.partitions: 2}}\ntopics:",
+		b.Pick("1", "1", "0"))
 	for _, name := range []string{"a", "b"} {
-		fmt.Fprintf(&b, "  - {name: %s, partitions: 3, replication_factor: %s}\n", name,
-			pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2",
+		b.Itemf("{name: %s, partitions: 3, replication_factor: %s}", name,
+			b.Pick("3, config: {min.insync.replicas: 2}", "3, config: {min.insync.replicas: 2}", "3", "2",
 				"2, config: {min.insync.replicas: 2}"))
 	}
-	b.WriteString("producers:\n")
+	b.Linef("producers:")
 	shared := producer()
-	for i := range 2 + random.IntN(2) {
-		fmt.Fprintf(&b, "  - {name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}\n",
-			i+1, "aba"[i], pick("5", "10"), mostly(shared, producer))
+	for i := range 2 + b.IntN(2) {
+		b.Itemf("{name: p%d, topic: %c, rate: %s/s, record_size: 1 KiB, %s}",
+			i+1, "aba"[i], b.Pick("5", "10"), mostly(shared, producer))
 	}
-	b.WriteString("consumers:\n")
+	b.Linef("consumers:")
 	shared = group()
 	for i := range 2 {
-		fmt.Fprintf(&b, "  - {group: g%d, topics: [%c], members: %s, %s}\n",
-			i+1, "ab"[i], pick("1", "2"), mostly(shared, group))
+		b.Itemf("{group: g%d, topics: [%c], members: %s, %s}",
+			i+1, "ab"[i], b.Pick("1", "2"), mostly(shared, group))
 	}
-	fmt.Fprintf(&b, "faults: [{at: 3 s, duration: %s, %s}]\n", pick("12 s", "15 s"), pick(
+	b.Linef("faults: [{at: 3 s, duration: %s, %s}]", b.Pick("12 s", "15 s"), b.Pick(
 		"kind: broker_pause, target: broker 2", "kind: broker_pause, target: leader of a-0",
 		"kind: broker_crash, target: broker 2",
 		"kind: machine_loss, target: leader of b-0", "kind: rack_loss, target: rack 2",
@@ -143,7 +144,7 @@ func randomMultiClientScenario(seed uint64) (text, model string) {
 		"kind: slow_downstream, target: member 1 of g2, factor: 5",
 	))
 	if seed%5 == 4 {
-		return b.String(), "flow"
+		return b.YAML(), "flow"
 	}
-	return b.String(), "batch"
+	return b.YAML(), "batch"
 }

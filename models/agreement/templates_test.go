@@ -12,12 +12,12 @@ import (
 
 	"gonum.org/v1/gonum/stat"
 
+	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 const (
@@ -34,8 +34,8 @@ const (
 // errors of the batch model's. The fault or feature must at least double one of those figures, so
 // that the comparison cannot pass by ignoring it.
 //
-// `make long` compares three scenarios per template with 30 runs each. `make test` compares one,
-// and uses 30 runs only if the first four differ by more than 20 %. It skips the slow templates.
+// `make exhaustive` compares three scenarios per template with 30 runs each. The other targets compare one,
+// and use 30 runs only if the first four differ by more than 20 %. `make test` skips the slow templates.
 func TestModelsAgree(t *testing.T) {
 	effort.SkipIfShort(t)
 	files, err := filepath.Glob("testdata/*" + templateSuffix)
@@ -49,25 +49,25 @@ func TestModelsAgree(t *testing.T) {
 			if slices.Contains(slow, name) {
 				effort.SkipUnlessLong(t, "the other templates")
 			}
-			for seed := range effort.ByTestMode(0, 1, 3) {
-				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareModels(t, file, seed) })
+			for seed := range effort.SearchSize(0, 1, 3) {
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareOnTemplate(t, file, seed) })
 			}
 		})
 	}
 }
 
-func compareModels(t *testing.T, file string, seed int) {
+func compareOnTemplate(t *testing.T, file string, seed int) {
 	t.Helper()
-	text := generate(t, file, seed, true)
+	text := expandTemplate(t, file, seed, true)
 	cache := new(models.Cache)
 	t.Log(text)
-	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
-	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
-	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+	control := simulate(t, expandTemplate(t, file, seed, false), "batch", 2, nil)
+	runs := effort.SearchSize(0, screeningRunCount, fullRunCount)
+	figures := collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
 		simulate(t, text, "flow", runs, cache))
 	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
 		runs = fullRunCount
-		figures = collectFigures(text, control, simulate(t, text, "batch", runs, nil),
+		figures = collectFigures(t, text, control, simulate(t, text, "batch", runs, nil),
 			simulate(t, text, "flow", runs, cache))
 	}
 	for _, f := range figures {
@@ -78,7 +78,7 @@ func compareModels(t *testing.T, file string, seed int) {
 			"%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
 			f.name, f.flow, f.batch, f.standardError, runs, f.control,
 		)
-		if limit := toleranceOf(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
+		if limit := templateTolerance(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
 			t.Errorf("%s differs by more than %.0f %% and two standard errors", f.name, 100*limit)
 		}
 	}
@@ -87,9 +87,9 @@ func compareModels(t *testing.T, file string, seed int) {
 	}
 }
 
-// toleranceOf returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
+// templateTolerance returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
 // gap.
-func toleranceOf(scenarioText, figureName string) float64 {
+func templateTolerance(scenarioText, figureName string) float64 {
 	_, rest, _ := strings.Cut(scenarioText, "# known gap: "+figureName+" differs by up to ")
 	var percent float64
 	if _, err := fmt.Sscan(rest, &percent); err != nil {
@@ -115,8 +115,12 @@ func (f figure) isClose() bool {
 // collectFigures returns the figures to compare. The flow model times incidents to about a second,
 // so a stall or lag that is below one second in both models counts as none. A scenario adds a metric
 // with a line "# also compare: NAME".
-func collectFigures(scenarioText string, control, batch, flow *result.Set) []figure {
-	recordsPerSecond := stat.Mean(sumPerRun(batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
+func collectFigures(t *testing.T, scenarioText string, control, batch, flow *result.Set) []figure {
+	t.Helper()
+	recordsPerSecond := stat.Mean(
+		sumPerRun(t, batch, "value", "records.generated"),
+		nil,
+	) / batch.About.Duration.Seconds()
 	var figures []figure
 	type quantity struct {
 		name, statistic string
@@ -138,10 +142,17 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 			},
 			1,
 		},
-		{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1},
 		{"produce.stall", "value", []string{"produce.stall"}, 1},
-		{"max(lag.time)", "max", []string{"lag.time"}, 1},
-		{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond},
+	}
+	groups := mustParse(t, "generated.yaml", []byte(scenarioText)).Groups
+	if len(groups) > 0 {
+		quantities = append(quantities,
+			quantity{"max(lag.time)", "max", []string{"lag.time"}, 1},
+			quantity{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond})
+	}
+	if slices.ContainsFunc(groups, func(g scenario.Group) bool { return g.Windows != nil }) {
+		quantities = append(quantities,
+			quantity{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1})
 	}
 	for line := range strings.Lines(scenarioText) {
 		if name, found := strings.CutPrefix(strings.TrimSpace(line), "# also compare: "); found {
@@ -151,12 +162,15 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 	for _, q := range quantities {
 		f := figure{name: q.name, negligibleBelow: q.negligibleBelow}
 		variance := 0.0
-		f.control = stat.Mean(sumPerRun(control, q.statistic, q.metrics...), nil)
+		// The control has no value for what only the fault or feature causes, such as the pause of a rebalance.
+		if len(valuesPerRun(control, q.metrics[0])) > 0 {
+			f.control = stat.Mean(sumPerRun(t, control, q.statistic, q.metrics...), nil)
+		}
 		for _, model := range []struct {
 			set  *result.Set
 			mean *float64
 		}{{batch, &f.batch}, {flow, &f.flow}} {
-			values := sumPerRun(model.set, q.statistic, q.metrics...)
+			values := sumPerRun(t, model.set, q.statistic, q.metrics...)
 			*model.mean = stat.Mean(values, nil)
 			variance += stat.Variance(values, nil) / float64(len(values))
 		}
@@ -166,33 +180,35 @@ func collectFigures(scenarioText string, control, batch, flow *result.Set) []fig
 	return figures
 }
 
-// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A metric that
-// has no value in a run, such as the lag of a scenario without consumers, counts as 0.
-func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
+// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A missing value fails the test,
+// unless the flow model computed 0 and withheld it as unconfirmed.
+func sumPerRun(t *testing.T, set *result.Set, statistic string, metrics ...string) []float64 {
+	t.Helper()
 	sums := make([]float64, set.Replications)
 	for _, name := range metrics {
-		m, ok := set.Metric(name)
-		if !ok {
-			if !slices.ContainsFunc(scenario.Metrics, func(m scenario.Metric) bool { return m.Name == name }) {
-				panic("agreement: unknown metric " + name)
-			}
+		var values []float64
+		if m, found := set.Metric(name); found {
+			values = result.DropNaN(m.PerRunValues(statistic))
+		}
+		if omission := set.FindOmission(name); len(values) == 0 && omission != nil && omission.AppliesOnlyToZero {
 			continue
 		}
-		for i, v := range m.PerRunValues(statistic) {
-			if !math.IsNaN(v) {
-				sums[i] += v
-			}
+		if len(values) < len(sums) {
+			t.Errorf("the %s model reports %s in %d of %d runs", set.Plane, name, len(values), len(sums))
+		}
+		for i, v := range values {
+			sums[i] += v
 		}
 	}
 	return sums
 }
 
-// generate returns the scenario of a template for a seed, with or without the fault or feature
+// expandTemplate returns the scenario of a template for a seed, with or without the fault or feature
 // under test.
-func generate(t *testing.T, file string, seed int, enabled bool) string {
+func expandTemplate(t *testing.T, file string, seed int, enabled bool) string {
 	t.Helper()
-	random := rng.New(uint64(seed), "agreement", filepath.Base(file))
-	pick := func(choices ...any) any { return choices[random.IntN(len(choices))] }
+	random := builder.New(uint64(seed), "agreement", filepath.Base(file))
+	pick := func(choices ...any) any { return builder.Pick(random, choices...) }
 	parsed, err := template.New(filepath.Base(file)).Funcs(template.FuncMap{"pick": pick}).ParseFiles(file)
 	if err != nil {
 		t.Fatal(err)
