@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 )
 
 func mustMean(t *testing.T, set *result.Set, name string) float64 {
@@ -43,8 +44,16 @@ func TestMainExample(t *testing.T) {
 			t.Errorf("%s is not positive in every run", name)
 		}
 	}
-	if truncated, bound := mustMean(t, set, "records.truncated"),
-		mustMean(t, set, "loss.bound.acked"); truncated > bound {
+	// As in the batch model, consumers wait while the cut-off followers hold back the high watermark. That takes
+	// at least replica.lag.time.max.ms (30 s), whereas the failover takes 9 s.
+	lag := set.MeasuredWait("lag.time", wait.Max)
+	if !slices.ContainsFunc(lag.Parts, func(p wait.Part) bool {
+		return p.Event == wait.SilentFollower && p.Seconds >= 30
+	}) {
+		t.Errorf("the peak lag consists of %v, want 30 s or more of waiting for followers", lag.Parts)
+	}
+	truncated := mustMean(t, set, "records.truncated")
+	if bound := mustMean(t, set, "loss.bound.acked"); truncated > bound {
 		t.Errorf("%v records were truncated, but the bound is %v", truncated, bound)
 	}
 }

@@ -50,7 +50,7 @@ func (st *Stage) commitStallCause(topic, partition int, x *effects.ReadOutage) w
 		return wait.NoReplica
 	case running < st.TopicAt(topic, at).EffectiveMinISR():
 		return wait.TooFewReplicas
-	case x.WaitsForFollower:
+	case x.WaitsForFollower, x.EndsBeforeFailover:
 		return wait.SilentFollower
 	case x.ChangesLeader || running < len(replicas):
 		return wait.LeaderFailover

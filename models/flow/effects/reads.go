@@ -32,7 +32,9 @@ type ReadOutage struct {
 	RecordsUnreadAtStart float64  // number of records that were unread when the outage began
 	// the leader appends records, but a failed follower in the ISR holds back the high watermark
 	WaitsForFollower bool
-	AppendedRecords  float64 // records from before ProducerExpiryCutoff that reach the log nevertheless
+	// the records become visible before a later fault of the same incident stalls writes and replaces the leader
+	EndsBeforeFailover bool
+	AppendedRecords    float64 // records from before ProducerExpiryCutoff that reach the log nevertheless
 	// time in which producers write each waiting record at the end; 0 if all become visible at once
 	FlushSecondsPerRecord    float64
 	MemberResumeTimes        []ConsumerResumeTime

@@ -103,6 +103,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		}
 		x.WaitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 &&
 			x.From.Add(setup.MetadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
+		x.EndsBeforeFailover = o.FailoverTime > 0 && x.HiddenUntil() <= writes.From
 		st.explainHiddenRecords(&x, breakdown.Stall{Span: writes, Cause: r.stallCause})
 		st.explainResumption(&x, p)
 		st.Effects.AddReadOutage(g, x)
