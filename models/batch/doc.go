@@ -134,4 +134,16 @@
 // no state. It takes the outcome of each record from the ledger, so an explanation cannot
 // contradict the ledger. The event log keeps every batch and range, up to maxEventLogEntries. The scene
 // of a replay is recorded without them, and dates the losses of merged batches (playback_losses.go).
+//
+// # Busy producers
+//
+// A busy producer has an event for each batch instead of each record. producer_load.go selects such producers,
+// models/kafka/producer/load.go works out how many records a batch can take before anything else happens, and
+// workload.RecordStream draws their times and sizes. A change to a client's rules for appending a record needs the
+// same change in its runLimit (load_runs.go).
+//
+// # Adding an event
+//
+// Append a kind in event.go. Its row in eventDispatchRules (event_table.go) names the process that must be running
+// and the handler.
 package batch

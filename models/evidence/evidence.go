@@ -2,6 +2,8 @@
 //
 // The same function lists what a scenario uses and what the scenarios of the stored measurements in
 // reports/studies/accuracy used. A test writes the latter to measured.json, and fails if that file is out of date.
+//
+// After you store a measurement, run that test with GOLDEN=update. A new feature needs a line in uses.go.
 package evidence
 
 import (

@@ -4,8 +4,8 @@
 //
 // There is no global clock. A run is a sequence of stages, and each stage covers the whole run. Every stage
 // is a package below this one with an Input, which lists the earlier stages that it uses, and a Stage, which
-// holds its state. Its package comment says what it reads, owns and changes. ARCHITECTURE.md lists the
-// stages, the exceptions to this pattern, and which of Kafka's mechanisms exist in both models.
+// holds its state. Its package comment says what it reads, owns and changes. README.md lists
+// which of Kafka's mechanisms exist in both models.
 //
 // This package only connects them:
 //
@@ -15,5 +15,29 @@
 //   - run.go, summary.go, recording.go and sampled_incident.go run the remaining stages for the result that a
 //     caller asks for.
 //
-// TestFlowModelAccuracy in package models compares the flow model with the batch model.
+// TestFlowModelAccuracy in models/agreement compares the flow model with the batch model.
+//
+// # Stages
+//
+// A stage uses only those before it: setup, faults, cleaners, load, uploads, disks, catchup, effects, incidents,
+// degradation, overload, producers, transactions, standby, calls, consumers, latency, regions, lineage, windowing,
+// results, scraping. These are the exceptions to the pattern:
+//
+//   - Instead of a Stage, setup has a Run, effects a Log, lineage a Graph, and scraping a Scraper and a
+//     SceneRecorder.
+//   - uploads gets the sizes of logs from the later stage disks, through a callback.
+//   - cleaners runs when another stage first reads its logs.
+//   - producers runs overload, and results runs lineage, windowing and the counts of regions.
+//   - scraping observes the groups of consumers while they run, through a consumers.View.
+//
+// A stage that creates a write stall or a write limit attaches a breakdown.Cause, which later stages charge to the
+// clients that wait for it. The stages after consumers see a producer or a group only through its Outcome or View,
+// and through the methods of its stage.
+//
+// # Other packages
+//
+// Package consumers drives the features of groups, which cannot access the fields of a group: rebalance, coldreads,
+// bursts, retention, remotereads, statestore, forwarding and sharegroup. Package limitations lists the
+// approximations and omissions of a result, and flowtest and stagetest support tests. The remaining packages take
+// neither the Run nor a stage, and work only on their arguments.
 package flow

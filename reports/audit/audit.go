@@ -1,5 +1,3 @@
-// Package audit finds the settings that make a Kafka setup lose records or stop writes. Rules find
-// the suspect settings. A simulation then measures the consequence of each, and tests its fix.
 package audit
 
 import (

@@ -1,22 +1,3 @@
-// Package explain states why a run missed an objective, lost or duplicated records, stalled or lagged.
-//
-// The models measure what records waited for (models/result/wait) and how they were lost or duplicated
-// (models/result/way). This package selects the subjects, and describes their largest events and ways with the
-// settings that govern them. The number of consumers, the arrival rate, slowdowns and the faults on a link come from
-// the origin of the wait, and the decisions of an autoscaler from its run. The sentences are the same for all models:
-// events.go and ways.go have one for each event and way, and objectives.go maps each metric to what explains it.
-//
-// Sentences and rules are written with the Java client's settings, and get the names of the client's library from a
-// kafkaconfig.Vocabulary. Where libraries behave differently, they read package clientrules (libraries.go).
-//
-// Some text is inferred from settings and metrics instead:
-//   - The causes of figures that have neither a wait nor ways, such as reordering, the loss bound, recovery times,
-//     disk usage, wrong results and windows (figures.go and services.go).
-//   - Figures within the clause of a measured event: what fills a disk, the duration of a full poll, the size of a
-//     state, the rate of a resource's user, and the slowdown of a service.
-//
-// A clause may state the settings that govern a measured event. It must not claim a mechanism that was not measured,
-// so it names all settings that can be the limit.
 package explain
 
 import (

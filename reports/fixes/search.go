@@ -12,6 +12,10 @@
 // If no single change meets the goal, the next round starts from the best one and its own largest parts. Once the
 // first failed objective is met, further steps address the others. An objective that these steps do not reach gets a
 // fix of its own, which starts from the original scenario and uses the rest of the budget.
+//
+// A new fix is one row of the table, with its trade-off and whether it costs money or weakens a guarantee, and a
+// scenario in testdata. Rows use the Java client's setting names, and convert them with a kafkaconfig.Vocabulary.
+// They read models/kafka/clientrules instead of comparing libraries.
 package fixes
 
 import (

@@ -21,4 +21,8 @@
 // are the titles of transparent rectangles. Figures are 380 points wide: a phone shows one at full
 // size, and a desktop shows two side by side. TestReportsRenderInBrowser (cmd/kafkasim) opens every
 // kind of page in Chromium at widths of 400 and 1280 pixels.
+//
+// The terminal shows a shortReport (short_*.go), while --full and the pages show a resultReport. A feature's
+// summary line appears in both if it is in leadingFeatureLineBuilders or trailingFeatureLineBuilders. day.go has
+// the key figures of runs of an hour or more, and lead_chart.go chooses the first chart.
 package render

@@ -2,6 +2,8 @@
 // model or the harness for real Kafka clusters) passes the state of the group to a Scaler, and
 // starts and stops members according to the Scaler's decisions. The package does not depend on a
 // clock, on Kafka or on Kafka's clients.
+//
+// A new autoscaler needs a file with its keys and its Evaluate method, and an entry in Kinds.
 package autoscale
 
 import "time"

@@ -1,5 +1,3 @@
-// Package diag provides the building blocks of diagnostics for scenarios and runs: the Problem and Warning
-// types and their kinds, suggestions for misspelled names, and the redaction of secrets.
 package diag
 
 import (

@@ -1,5 +1,7 @@
 // Package hardware embeds the shipped machine profiles and the providers' catalogues.
 // Package scenario decodes them.
+//
+// To change a price or add a provider, edit or add a file in the folder catalogue, and list a new one in Providers.
 package hardware
 
 import (

@@ -1,7 +1,3 @@
-// Package kafkaconfig describes Kafka's broker, topic, producer and consumer settings: their names,
-// defaults and valid ranges. It decodes the settings that the models use into BrokerConfig,
-// TopicConfig, ProducerConfig and ConsumerConfig, and classifies every other setting as harmless,
-// not modelled or invalid.
 package kafkaconfig
 
 import (

@@ -1,6 +1,9 @@
 // Package operator models a Kubernetes operator that monitors and repairs a Kafka cluster. It
 // compares the observed state with the desired state and takes one action at a time. It has no
 // clock and no side effects, so the same code can operate a simulated cluster or a real one.
+//
+// This package only decides. models/batch/operator.go, models/flow/catchup/operator.go and
+// harness/fault/operator.go supply the cluster state and carry out the action.
 package operator
 
 import (

@@ -1,11 +1,3 @@
-// Package scenario defines Spec, the description of one simulation: clusters, topics, clients,
-// services, faults and objectives. It also holds the tables of fault kinds, metrics and hardware.
-//
-// A Spec is complete (every default is filled in), resolved (names are indices) and validated, and
-// it never changes once it is built. Package parse builds one from YAML.
-//
-// Spec.SHA256 is a hash of the JSON encoding of a Spec, and stored results refer to it. Field names,
-// field order, tags and the numbers of enums must therefore not change.
 package scenario
 
 import (

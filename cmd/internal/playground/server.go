@@ -3,6 +3,9 @@
 // The state of the page is the text of a scenario file. The page posts that text with the user's edits,
 // and the server streams back the new text, its controls and its result. The browser code in web/
 // neither parses YAML nor simulates anything.
+//
+// A control is one line in controls.go. A lesson is a scenario in tour/ and an entry in tour/lessons.json, whose
+// key events tour_test.go checks. Terms are defined in web/glossary.js.
 package playground
 
 import (

@@ -1,6 +1,3 @@
-// Package inventory finds the Kafka clusters, topics and applications that a set of configuration
-// files defines. It detects the format of each file and passes it to the importer for that format.
-// Every value keeps its file and line, and a value that the files do not give stays empty.
 package inventory
 
 import (

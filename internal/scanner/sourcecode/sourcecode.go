@@ -4,6 +4,10 @@
 // matter, and an evaluator follows their arguments through variables, functions and files. A value from the
 // environment or from a settings file becomes a placeholder such as ${KAFKA_ACKS:1}, which the inventory
 // fills for each deployment. What cannot be followed is marked as unknown.
+//
+// libraries.go has a table for each library. branches.go decides which branches run, wrappers.go finds the clients
+// of unknown packages, handlers.go and pipelines.go find early commits, and unread.go accounts for each file that
+// uses a client.
 package sourcecode
 
 import (

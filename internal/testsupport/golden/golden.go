@@ -1,5 +1,9 @@
 // Package golden compares the output of a test with a file in testdata. With GOLDEN=update, it
 // rewrites the file instead. Review the changes as a user would read them.
+//
+// File compares a whole output, and NewMessages compares messages with the sections of a txtar file. Without
+// -short, -run or -skip, an update also removes the sections that no case checked, so call KeepUnchecked before you
+// skip a subtest that has messages.
 package golden
 
 import (

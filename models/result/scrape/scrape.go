@@ -1,6 +1,9 @@
 // Package scrape models what Prometheus would have scraped during one run. The simulation records
 // the state of brokers, partitions and consumer groups at each scrape in a Run. The MetricFamilies
 // function maps that state to the metric names that exporters use.
+//
+// For a new series, add a row to families.go, and for an MBean to aliases.go. Its values are a TimeSeries in
+// scrape.Run, filled by models/batch/world_scrape.go and models/flow/scraping.
 package scrape
 
 import (

@@ -1,0 +1,22 @@
+// Package diag provides the building blocks of diagnostics for scenarios and runs: the Problem and Warning
+// types and their kinds, suggestions for misspelled names, and the redaction of secrets.
+//
+// A new warning needs a kind in kinds.go, and is raised with Kind.Warning.
+//
+// # Where code reads words
+//
+// Code inspects kinds and fields, so that rewording a message cannot change a result. If a decision depends on a
+// sentence, set a field where the sentence is built, and store it under "facts" (docs/contract.md). These are the
+// exceptions in the whole module:
+//
+//   - The stored_wording.go files derive kinds and facts for files that were stored without them.
+//   - Stored sentences always have "rack", and models/result/stored_rack_noun.go converts them. A new phrase about
+//     racks in a cause or fix needs an entry in storedRackPhrases. A sentence that a report builds takes
+//     About.RackNoun.
+//   - Importers and the harness read the messages of other programs, such as Kafka, Docker and the YAML parser.
+//   - Some stored or generated phrases serve as identifiers. Each is a constant that ARCHITECTURE.md lists.
+//   - scenarios.Questions repeats the "# Question:" lines of the shipped scenarios, to put them in order.
+//   - The parser takes the examples for an error message from the text after "such as" in a key's description. Test
+//     generators find aliases in the schema by parse.AliasDescriptionPrefix.
+//   - For display, code may shorten a message at its punctuation, omit repeated sentences and join two sentences.
+package diag
