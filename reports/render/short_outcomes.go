@@ -174,6 +174,8 @@ func describeConsumerActivity(set *result.Set) string {
 	}
 	if len(autoscaledGroups(set)) == 1 && len(set.LabelledMetrics(metricname.ConsumersTime)) <= 1 {
 		least, most := groupSizeRange(set.Decisions)
+		// The decisions are those of the first run, and another run may have grown further.
+		most = max(most, int(set.MaxOrZero(metricname.ConsumersMembers))/max(1, set.Decisions[0].Concurrency))
 		size := set.Decisions[0].DescribeGroupSize(most)
 		if least < most {
 			size = format.Int(least) + " to " + size
