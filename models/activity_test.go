@@ -25,6 +25,7 @@ producers: [{name: p, topic: t, rate: 5/s, record_size: 1 KB, config: {acks: 1}}
 consumers:
   - group: g
     topics: [t]
+    processing: 1 ms
     autoscaler: {kind: schedule, steps: [{at: 0 s, members: 1}, {at: 10 min, members: 3}]}
 faults:
   - {at: 30 min, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 1 min}

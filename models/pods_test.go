@@ -111,7 +111,7 @@ func TestReportCountsPodsAndConsumers(t *testing.T) {
 		if err := render.WriteTerminal(&out, set, render.TerminalOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		counts := regexp.MustCompile(fmt.Sprintf(`\b%d \D{1,20}%d \S+`, pods, 3*pods))
+		counts := regexp.MustCompile(fmt.Sprintf(`\b%d \D{1,20}%d [^\s,]+`, pods, 3*pods))
 		got := counts.FindString(strings.Join(strings.Fields(out.String()), " "))
 		if got == "" {
 			t.Errorf("the report does not count %d pods with 3 consumers each:\n%s", pods, &out)

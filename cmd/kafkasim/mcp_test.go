@@ -141,7 +141,7 @@ func TestMCPRunsTheSkillsExampleAndItsFix(t *testing.T) {
 	c := startMCP(t)
 	fix := regexp.MustCompile(`set: \["(.*)"\]`).FindStringSubmatch(assistant.Skill)[1]
 	c.expect("run", toolArgs{"scenario": skillScenario()}, false,
-		`^leader-crash\n[^\n]*1 of 3 objectives fails.*Why .*Fix .*Try +--set `+fix+`.*fail  loss.bound.acked`)
+		`^leader-crash\n[^\n]*1 of 3 objectives fails.*fail  loss.bound.acked.*Why .*Fix .*Try +--set `+fix+``)
 	c.expect("run", toolArgs{"scenario": skillScenario(), "set": []string{fix}}, false, `(pass  .*){3}`)
 }
 
