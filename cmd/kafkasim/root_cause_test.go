@@ -14,7 +14,7 @@ import (
 // that section must give the same cause for the lag.
 func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 	effort.SkipIfShort(t)
-	whyLine := regexp.MustCompile(`\n  Why +(.*(?:\n {4,}.*)*)`)
+	whyLine := regexp.MustCompile(`\n  Why(?: lost)? +(.*(?:\n {4,}.*)*)`)
 	rootCause := regexp.MustCompile(`\nRoot cause: (.*(?:\n  \S.*)*)`)
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, c := range []struct {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // resultWithSeries returns a result of one run with samples every step, and a fault from the second
@@ -19,7 +20,10 @@ func resultWithSeries(t *testing.T, step time.Duration, run *resulttest.RunBuild
 	h := resulttest.NewExampleHeader()
 	h.Grid = result.Grid{Step: step, Count: 7}
 	h.About = result.About{
-		Duration: 6 * step, Faults: []result.Fault{{At: step, Until: 4 * step, Words: "rack loss: rack a"}},
+		Duration: 6 * step,
+		Faults: []result.Fault{
+			{At: step, Until: 4 * step, Words: "rack loss: rack a", Kind: scenario.RackLoss, Target: "rack a"},
+		},
 	}
 	return resulttest.NewResultSet(t, h, run)
 }

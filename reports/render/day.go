@@ -66,15 +66,9 @@ func dayLossFigures(set *result.Set, findings []finding) []keyFigure {
 		none.value = "unknown"
 		none.note = "not fully simulated"
 	}
+	none.note = withLossBound(set, none.note)
 	lost := mainFigureOf(findings, metricname.RecordsLostAcked, none)
 	lost.style = cmp.Or(styleOfObjectives(set, set, metricname.RecordsLostAcked), lost.style)
-	if bound, isKnown := lossBound(set); isKnown {
-		note := "calculated bound: " + format.ApproximateQuantity(bound, "records")
-		if bound > 0 {
-			note += " (loose)"
-		}
-		lost.note = joinNonEmpty([]string{lost.note, note}, "; ")
-	}
 	truncated := set.TruncatedAfterReading()
 	if truncated == 0 {
 		return []keyFigure{lost}

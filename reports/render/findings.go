@@ -131,6 +131,7 @@ func lossFindings(set *result.Set) (all []finding) {
 		}
 		switch kind.metricName {
 		case metricname.RecordsLostAcked:
+			f.figures[0].note = withLossBound(set, f.figures[0].note)
 			f.metrics = append(f.metrics, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
 				metricname.LossProbability)
 		case metricname.RecordsLostRetention:

@@ -59,14 +59,14 @@ func groupFailoverNote(set *result.Set) string {
 	return " Groups do not fail over in the yearly model, but wait for their own cluster."
 }
 
-const ninesHint = "for the nines per year, run with --nines"
+const ninesHint = "run with --nines to get the nines per year"
 
 // yearlyKeyFigures returns the durability of the year beside a result, if it is known. For a day without a year, the
 // figure explains how to get it.
 func yearlyKeyFigures(set *result.Set) []keyFigure {
 	if set.Yearly == nil {
 		if isDay(set) && set.Origin == result.Simulated {
-			return []keyFigure{{label: "Durability", value: "not estimated", note: ninesHint}}
+			return []keyFigure{{label: "Durability", value: "unknown", note: ninesHint}}
 		}
 		return nil
 	}

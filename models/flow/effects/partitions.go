@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -64,7 +65,12 @@ type Elections struct {
 
 // RecordUncleanElections records when the unclean elections of an incident take place.
 func (log *Log) RecordUncleanElections(incident *PartitionImpact, count int) {
-	log.uncleanElections = append(log.uncleanElections, Elections{incident.ElectionTime(), count})
+	at := incident.ElectionTime()
+	// The leader may fail long after the incident's first fault. The election then ends the write stall.
+	if end := incident.ProduceStall.To; end != scenario.Forever {
+		at = max(at, incident.At.Add(end))
+	}
+	log.uncleanElections = append(log.uncleanElections, Elections{at, count})
 }
 
 // UncleanElections returns the elections that RecordUncleanElections has added.
