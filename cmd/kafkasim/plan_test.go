@@ -42,7 +42,7 @@ func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 func executePlan(t *testing.T, simulate models.Simulator, args ...string) (commandResult, capacity.RecommendationJSON) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "plan.json")
-	got := executeCommand(simulate, slices.Concat(args, []string{"--json", path})...)
+	got := executeWithoutSearch(simulate, slices.Concat(args, []string{"--json", path})...)
 	var decoded capacity.RecommendationJSON
 	if got.exitCode == exitUsage {
 		return got, decoded
