@@ -9,6 +9,7 @@
 //     it is the control. Call pick outside of this block, so that both get the same values.
 //   - "# known gap: FIGURE differs by up to 30 %" keeps a case that misses the tolerance from getting
 //     worse. The flow model must report such a gap as an approximation.
+//   - "# known gap: the flow model omits METRIC" counts a metric without a value as 0.
 //
 // To see the figures of one template:
 //

@@ -118,7 +118,7 @@ func (f figure) isClose() bool {
 func collectFigures(t *testing.T, scenarioText string, control, batch, flow *result.Set) []figure {
 	t.Helper()
 	recordsPerSecond := stat.Mean(
-		sumPerRun(t, batch, "value", "records.generated"),
+		sumPerRun(t, scenarioText, batch, "value", "records.generated"),
 		nil,
 	) / batch.About.Duration.Seconds()
 	var figures []figure
@@ -164,13 +164,13 @@ func collectFigures(t *testing.T, scenarioText string, control, batch, flow *res
 		variance := 0.0
 		// The control has no value for what only the fault or feature causes, such as the pause of a rebalance.
 		if len(valuesPerRun(control, q.metrics[0])) > 0 {
-			f.control = stat.Mean(sumPerRun(t, control, q.statistic, q.metrics...), nil)
+			f.control = stat.Mean(sumPerRun(t, scenarioText, control, q.statistic, q.metrics...), nil)
 		}
 		for _, model := range []struct {
 			set  *result.Set
 			mean *float64
 		}{{batch, &f.batch}, {flow, &f.flow}} {
-			values := sumPerRun(t, model.set, q.statistic, q.metrics...)
+			values := sumPerRun(t, scenarioText, model.set, q.statistic, q.metrics...)
 			*model.mean = stat.Mean(values, nil)
 			variance += stat.Variance(values, nil) / float64(len(values))
 		}
@@ -181,8 +181,8 @@ func collectFigures(t *testing.T, scenarioText string, control, batch, flow *res
 }
 
 // sumPerRun returns, for each run, the sum of one statistic over the named metrics. A missing value fails the test,
-// unless the flow model computed 0 and withheld it as unconfirmed.
-func sumPerRun(t *testing.T, set *result.Set, statistic string, metrics ...string) []float64 {
+// unless the flow model computed 0 and withheld it as unconfirmed, or the scenario lists it as a known gap.
+func sumPerRun(t *testing.T, scenarioText string, set *result.Set, statistic string, metrics ...string) []float64 {
 	t.Helper()
 	sums := make([]float64, set.Replications)
 	for _, name := range metrics {
@@ -193,8 +193,12 @@ func sumPerRun(t *testing.T, set *result.Set, statistic string, metrics ...strin
 		if omission := set.FindOmission(name); len(values) == 0 && omission != nil && omission.AppliesOnlyToZero {
 			continue
 		}
-		if len(values) < len(sums) {
-			t.Errorf("the %s model reports %s in %d of %d runs", set.Plane, name, len(values), len(sums))
+		want := len(sums)
+		if strings.Contains(scenarioText, fmt.Sprintf("# known gap: the %s model omits %s\n", set.Plane, name)) {
+			want = 0
+		}
+		if len(values) != want {
+			t.Errorf("the %s model reports %s in %d runs, want %d", set.Plane, name, len(values), want)
 		}
 		for i, v := range values {
 			sums[i] += v
