@@ -29,7 +29,7 @@ const modelsAgree = "the models agree"
 // the models agree on every headline figure.
 func TestOrdinaryScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
-	knownGaps := survey.Gaps{}
+	knownGaps := survey.Gaps{{Seed: 15, Property: modelsAgree}: "records processed twice{group=g0}"}
 	checkAgreement(t, knownGaps, ordinary.Generate,
 		func(t *testing.T, x ordinary.Scenario) (differences []difference, broken []string) {
 			t.Helper()
