@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -59,13 +60,13 @@ func groupFailoverNote(set *result.Set) string {
 	return " Groups do not fail over in the yearly model, but wait for their own cluster."
 }
 
-const ninesHint = "run with --nines to get the nines per year"
+const ninesHint = "add an objective on durability.acked.nines{period=year}"
 
 // yearlyKeyFigures returns the durability of the year beside a result, if it is known. For a day without a year, the
 // figure explains how to get it.
 func yearlyKeyFigures(set *result.Set) []keyFigure {
 	if set.Yearly == nil {
-		if isDay(set) && set.Origin == result.Simulated {
+		if needsNinesHint(set) {
 			return []keyFigure{{label: "Durability", value: "unknown", note: ninesHint}}
 		}
 		return nil
@@ -118,7 +119,7 @@ func summarizeYearlyCause(set *result.Set) []summaryLine {
 func describePeriod(set *result.Set) string {
 	switch {
 	case set.Years != nil:
-		return describeYearlyPeriod(set)
+		return set.Years.DescribePeriod()
 	case set.About.Duration == 0:
 		return "per run"
 	}
@@ -147,4 +148,11 @@ func describeOmittedRegionLoss(y *result.YearlyResult) string {
 		}
 	}
 	return ""
+}
+
+// needsNinesHint reports whether a result without a year could have one, and is long enough for readers to expect it.
+func needsNinesHint(set *result.Set) bool {
+	isYearly := func(o result.ObjectiveResult) bool { return !scenario.IsOfOwnRuns(o.Metric) }
+	return isDay(set) && set.Origin == result.Simulated && set.HardwareGuess == nil &&
+		!slices.ContainsFunc(set.Objectives, isYearly)
 }

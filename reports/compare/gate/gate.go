@@ -52,7 +52,7 @@ type Severity uint8
 // The severities of a finding, from lowest to highest.
 const (
 	SeverityInfo Severity = iota // the finding is informational and does not affect the check
-	// the finding reports a rename, addition, removal or caveat, and is always shown
+	// the finding reports a rename, addition, removal or caveat, and is always shown.
 	SeverityNotice
 	SeverityWarning      // the finding warns of a probable mistake in the scenario's files
 	SeverityPreexisting  // the finding reports a problem that the baseline already had

@@ -19,11 +19,11 @@ type FileState uint8
 // The states of a scenario file.
 const (
 	FileNotInArguments FileState = iota // the scenario file exists, but is not among the command's arguments
-	// the file and its folder are missing; the baseline may have been written in another directory
+	// the file and its folder are missing; the baseline may have been written in another directory.
 	FileNotFound
-	// the file is missing, but the scenario may have moved to a file outside the arguments
+	// the file is missing, but the scenario may have moved to a file outside the arguments.
 	FilePossiblyMoved
-	// the scenario was deleted: it is in none of the checked files, which cover its old location
+	// the scenario was deleted: it is in none of the checked files, which cover its old location.
 	FileDeleted
 )
 
