@@ -99,7 +99,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 			Requested: o.Analyses,
 			Simulator: o.AnalysisSimulator,
 			Model:     models.Options{Workers: o.Workers, Version: Version, Cache: o.Cache},
-			SkipCause: o.SkipCause,
+			Replayer:  o.Replayer,
 		})
 	}
 	if err != nil {

@@ -49,10 +49,14 @@ func (s *session) addComparedAnalyses(
 	o *compareOptions,
 ) error {
 	options := s.analysisOptions(o.parallelism)
-	options.SkipCause = true
 	for i := range sides {
 		if sides[i].spec != nil {
 			options.Requested = append(options.Requested, sides[i].spec.FurtherAnalyses()...)
+			continue
+		}
+		for _, saved := range sides[i].Set.Objectives {
+			analysis, _ := scenario.AnalysisOf(saved.Metric)
+			options.Requested = append(options.Requested, analysis)
 		}
 	}
 	options.Requested = analyses.Supported(side.spec, options.Requested)

@@ -72,14 +72,14 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	}
 	models.MarkExceededQuotas(set, spec)
 	models.MarkHardwareGuess(set, spec)
-	addAnalyses := func(ctx context.Context) error {
-		return analyses.Add(ctx, spec, set, s.analysisOptions(runtime.GOMAXPROCS(0)))
-	}
-	if err := s.showLaterPhases(ctx, spec, o.quiet, addAnalyses); err != nil {
-		return err
-	}
 	replayer := replay.Replayer{
 		Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch,
+	}
+	options := s.analysisOptions(runtime.GOMAXPROCS(0))
+	options.Replayer = &replayer
+	addAnalyses := func(ctx context.Context) error { return analyses.Add(ctx, spec, set, options) }
+	if err := s.showLaterPhases(ctx, spec, o.quiet, addAnalyses); err != nil {
+		return errors.Join(wrapIfInterrupted(ctx, err), s.writeRunOutputs(set, o, out))
 	}
 	// A run from a partial result that an earlier kafkasim version wrote may not replay
 	// identically. In that case the results are still merged, but no root cause is reported.

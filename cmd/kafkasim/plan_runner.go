@@ -50,7 +50,7 @@ func (s *session) simulateForPlan(
 	fixed := *spec
 	fixed.Precision = nil
 	options := kafkasim.Options{Plane: run.ModelName, SkipCause: !run.FindsRootCause, SkipReplay: true}
-	options.SkipAnalyses = true // A plan simulates a year only for the cluster that it has chosen.
+	options.SkipAnalyses = true // The planner decides which of its trials need a year.
 	return s.simulateWithProgress(ctx, &fixed, options, display, func(o *models.Options) {
 		o.SamplesPerIncident = run.SamplesPerIncident
 	})

@@ -214,7 +214,9 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	var replayer replay.Replayer
 	options := kafkasim.Options{
 		Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer, SkipReplay: !o.needsReplay(),
-		Analyses: o.requestedAnalyses(),
+	}
+	if !spec.NeedsYearlyModel() {
+		options.Analyses = o.requestedAnalyses()
 	}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
@@ -176,6 +177,9 @@ func wrapProblemMessages(text string, width int) string {
 // without errors: no model supports it, or its alert rules cannot be loaded.
 func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
 	_, err := models.ChooseModel(spec, modelname.Auto)
+	if err == nil {
+		err = analyses.Check(spec)
+	}
 	if err == nil && len(spec.Alerts) > 0 {
 		_, err = alerts.Load(spec, modelname.Auto)
 	}

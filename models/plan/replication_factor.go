@@ -72,7 +72,7 @@ func requiredDurabilityNines(objectives []scenario.Objective) float64 {
 	most := 0.0
 	for i := range objectives {
 		o := &objectives[i]
-		if !IsDurabilityMetric(o.Metric) || (o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual) {
+		if !isDurabilityMetric(o.Metric) || (o.Op != scenario.OpGreater && o.Op != scenario.OpGreaterEqual) {
 			continue
 		}
 		required := o.Value
@@ -84,9 +84,11 @@ func requiredDurabilityNines(objectives []scenario.Objective) float64 {
 	return most
 }
 
-// IsDurabilityMetric reports whether a metric measures how rare losses are over years, which a
-// simulated day cannot determine. Every metric with the label period=year counts as one.
-func IsDurabilityMetric(metric string) bool {
+func isDurabilityMetric(metric string) bool { return strings.HasPrefix(metric, "durability.") }
+
+// NeedsYear reports whether a plan judges a metric over a year. It does so for durability even without the label
+// period=year, because a simulated day cannot determine how rare losses are.
+func NeedsYear(metric string) bool {
 	analysis, _ := scenario.AnalysisOf(metric)
-	return analysis == scenario.OneYear || strings.HasPrefix(metric, "durability.")
+	return analysis == scenario.OneYear || isDurabilityMetric(metric)
 }

@@ -67,6 +67,7 @@ func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d
 		}
 	}
 	visit(root.Get("faults"))
+	visit(root.Get("year"))
 	text = rewrite.ReplaceScalars(text, edits)
 	topics := root.Get("topics")
 	placed := false

@@ -34,3 +34,6 @@ func (s *Set) SourceMetric(metric string) (*Metric, bool) {
 	source, name := s.Source(metric)
 	return source.Metric(name)
 }
+
+// ShareAnalysesOf gives s the further analyses of another result of the same scenario.
+func (s *Set) ShareAnalysesOf(other *Set) { s.Yearly = other.Yearly }

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -23,8 +24,8 @@ type Options struct {
 	// Simulator is called for each simulation, with a copy of Model.
 	Simulator models.Simulator
 	Model     models.Options
-	// SkipCause skips the explanation of failed objectives.
-	SkipCause bool
+	// Replayer, if set, receives what its FindRootCause needs to explain the failed objectives of the analyses.
+	Replayer *replay.Replayer
 }
 
 // Check returns an error if a further analysis of the scenario cannot run.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
-	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -15,13 +14,14 @@ import (
 // many incidents as the one before.
 const maxRoundsOfYear = 3
 
-// simulateYear returns the result of a year, with the cause of its failed objectives. It has no verdicts, because
+// simulateYear returns the result of a year. It has no verdicts, because
 // those are listed in the result of the scenario's own runs.
 func simulateYear(ctx context.Context, year *scenario.Spec, o *Options) (*result.Set, error) {
-	replayer := replay.Replayer{Spec: year, ModelName: modelname.Yearly, IncidentCache: o.Model.Cache}
 	options := o.Model
 	options.Plane = modelname.Yearly
-	options.OnYearlyStudy = replayer.SetYearlyIncidents
+	if o.Replayer != nil {
+		options.OnYearlyStudy = o.Replayer.SetIncidentsOfAddedYear
+	}
 	rounds := 0
 	options.DesiredRunCount = func(done *result.Set) int {
 		rounds++
@@ -34,13 +34,8 @@ func simulateYear(ctx context.Context, year *scenario.Spec, o *Options) (*result
 	if err != nil {
 		return nil, err
 	}
-	isBeyondLimit := func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }
-	if !o.SkipCause && slices.ContainsFunc(objectives.Evaluate(set, year), isBeyondLimit) {
-		replayer.Results = set
-		err = replayer.FindRootCause(ctx)
-	}
 	set.Objectives = nil
-	return set, err
+	return set, nil
 }
 
 // needsMoreSamples reports whether only the sampling error leaves an objective undecided.

@@ -273,6 +273,7 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 	if err != nil {
 		return err
 	}
+	spec.YearFaults = nil // Every option has the typical failures of its planned hardware.
 	year := spec.ExtendedToYears(1)
 	year.Name = "a year (" + o.Name + ")"
 	set, err := evaluate(year)

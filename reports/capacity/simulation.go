@@ -174,7 +174,7 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 // the yearly model can evaluate.
 func DurabilityObjectives(spec *scenario.Spec) []scenario.Objective {
 	return slices.DeleteFunc(slices.Clone(spec.Objectives), func(o scenario.Objective) bool {
-		return !plan.IsDurabilityMetric(o.Metric)
+		return !plan.NeedsYear(o.Metric)
 	})
 }
 

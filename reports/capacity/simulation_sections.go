@@ -177,7 +177,7 @@ func (p *Planner) userObjectives(x *proof.PlanVerification) []result.ObjectiveRe
 		all = all[max(0, len(all)-len(p.ObjectiveExpressions)):]
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(o result.ObjectiveResult) bool {
-		return plan.IsDurabilityMetric(o.Metric)
+		return plan.NeedsYear(o.Metric)
 	})
 }
 

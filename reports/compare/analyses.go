@@ -8,24 +8,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// rowsOfFurtherAnalyses compares the metrics that do not come from the results' own runs, such as those of their
-// years. These are the metrics of the objectives, and the durability and the loss of each analysis that they need.
-func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples) {
-	if o.OnlyOwnRuns {
-		return nil
-	}
-	for _, metric := range p.metricsOfFurtherAnalyses() {
-		isSelected := func(pattern string) bool { return matchesPattern(pattern, metric) }
-		if len(o.MetricPatterns) > 0 && !slices.ContainsFunc(o.MetricPatterns, isSelected) {
-			continue
-		}
-		if row := p.newRowOfAnalysis(metric, o.SignificanceLevel); row != nil {
-			rows = append(rows, row)
-		}
-	}
-	return rows
-}
-
 func (p *resultPair) metricsOfFurtherAnalyses() (metrics []string) {
 	for _, o := range slices.Concat(p.a.Objectives, p.b.Objectives) {
 		analysis, _ := scenario.AnalysisOf(o.Metric)
@@ -38,32 +20,58 @@ func (p *resultPair) metricsOfFurtherAnalyses() (metrics []string) {
 	return slices.Compact(metrics)
 }
 
-// newRowOfAnalysis returns the row of a metric with its verdict, or nil unless both results have observed it.
-func (p *resultPair) newRowOfAnalysis(metric string, alpha float64) *rowWithSamples {
-	analysis, name := scenario.AnalysisOf(metric)
-	a, b := p.a.OfAnalysis(analysis), p.b.OfAnalysis(analysis)
-	if a == nil || b == nil {
-		return nil
+// rowsOfFurtherAnalyses compares the metrics that do not come from the results' own runs, such as those of their
+// years. These are the metrics of the objectives, and the durability and the loss of each analysis that they need.
+// It also returns the metrics whose analysis one of the results lacks.
+func (p *resultPair) rowsOfFurtherAnalyses(o *Options) (rows []*rowWithSamples, missing []SkippedMetric) {
+	if o.OnlyOwnRuns {
+		return nil, nil
 	}
-	pair := resultPair{a: a, b: b, hasPairedReplications: canPairReplications(a, b)}
+	for _, metric := range p.metricsOfFurtherAnalyses() {
+		isSelected := func(pattern string) bool { return matchesPattern(pattern, metric) }
+		if len(o.MetricPatterns) > 0 && !slices.ContainsFunc(o.MetricPatterns, isSelected) {
+			continue
+		}
+		analysis, name := scenario.AnalysisOf(metric)
+		pair := resultPair{a: p.a.OfAnalysis(analysis), b: p.b.OfAnalysis(analysis)}
+		if pair.a == nil || pair.b == nil {
+			missing = append(missing, SkippedMetric{Metric: metric, Reason: "it was not simulated for both results"})
+		} else if row := pair.newRowOfExpectedValues(name); row != nil {
+			row.Metric = metric
+			row.CategoryHeading = pair.a.Years.DescribePeriod()
+			rows = append(rows, row)
+		}
+	}
+	return rows, missing
+}
+
+// newRowOfExpectedValues returns the row of a metric of two years, or nil unless both have observed it. The difference
+// is significant if the intervals of the expected values are disjoint. A rank test of the runs would miss rare losses,
+// and would ignore that all runs are drawn from the same simulated incidents.
+func (p *resultPair) newRowOfExpectedValues(name string) *rowWithSamples {
 	base, _ := result.SplitMetricName(name)
 	definition, _ := scenario.MetricByName(base)
 	selected := selectedMetric{name: name, definition: definition}
-	if reason, _ := pair.reasonToSkipMetric(selected); reason != "" {
+	if reason, _ := p.reasonToSkipMetric(selected); reason != "" {
 		return nil
 	}
-	row := pair.newRow(selected, "value")
-	pair.assignVerdicts([]*rowWithSamples{row}, alpha)
-	pair.adjustForAcksZero([]*rowWithSamples{row})
-	// All runs of a year are drawn from the same simulated incidents. The rank test ignores the error of those
-	// incidents, but the metric's interval includes it.
-	inA, _ := a.Metric(name)
-	inB, _ := b.Metric(name)
-	areDisjoint := inA.CI95.High < inB.CI95.Low || inB.CI95.High < inA.CI95.Low
-	if row.hasSignificanceTest && !areDisjoint {
+	inA, _ := p.a.Metric(name)
+	inB, _ := p.b.Metric(name)
+	row := p.newRow(selected, "value")
+	row.Estimator = "mean"
+	row.EstimateA = estimateReportedByResult(inA, p.a.Replications)
+	row.EstimateB = estimateReportedByResult(inB, p.b.Replications)
+	row.computeDifference()
+	row.computeSampleSize()
+	switch {
+	case inA.Mean == inB.Mean:
+		row.Verdict = Equal
+	case inA.CI95.High < inB.CI95.Low || inB.CI95.High < inA.CI95.Low:
+		row.rankShiftFromAToB = inB.Mean - inA.Mean
+		row.Verdict = row.directionalVerdict()
+	default:
 		row.Verdict = NotSignificant
 	}
-	row.Metric = metric
-	row.CategoryHeading = "per year"
+	p.adjustForAcksZero([]*rowWithSamples{row})
 	return row
 }

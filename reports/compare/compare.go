@@ -43,8 +43,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)
-	furtherRows := p.rowsOfFurtherAnalyses(&o)
-	if len(chosen)+len(furtherRows) == 0 && len(o.MetricPatterns) > 0 {
+	furtherRows, missing := p.rowsOfFurtherAnalyses(&o)
+	if len(chosen)+len(furtherRows)+len(missing) == 0 && len(o.MetricPatterns) > 0 {
 		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them",
 			ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
@@ -87,11 +87,12 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		c.testTotalLoss(rows)
 	}
 	c.addWarnings(&p, rows)
+	c.SkippedMetrics = append(c.SkippedMetrics, missing...)
 	for _, r := range furtherRows {
 		c.Rows = append(c.Rows, r.Row)
 	}
 	if o.FailOnRegression {
-		c.checkRegressions(slices.Concat(rows, furtherRows), o.TolerancePercent)
+		c.checkRegressions(slices.Concat(rows, furtherRows), missing, o.TolerancePercent)
 	}
 	return c, nil
 }

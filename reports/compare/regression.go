@@ -46,8 +46,8 @@ func (c *Comparison) computeGeometricMeans() {
 const ungatedMetric = metricname.NetworkCrossZone
 
 // checkRegressions marks the rows in which B is significantly worse than A by more than percent,
-// and stores the overall verdict in c.RegressionCheck.
-func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
+// and stores the overall verdict in c.RegressionCheck. The check cannot pass while metrics are missing.
+func (c *Comparison) checkRegressions(rows []*rowWithSamples, missing []SkippedMetric, percent float64) {
 	g := &RegressionCheckResult{TolerancePercent: percent, Verdict: RegressionCheckNoData, Regressions: []string{}}
 	c.RegressionCheck = g
 	hasEnoughRuns := false
@@ -75,6 +75,8 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 	case len(g.Regressions) > 0:
 		g.Verdict = RegressionCheckFail
 		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))
+	case len(missing) > 0:
+		g.Message = missing[0].Metric + " was not compared, because " + missing[0].Reason + "."
 	case c.IsSameRun:
 		g.Verdict = RegressionCheckPass
 		g.Message = "A and B are the same run."

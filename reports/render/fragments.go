@@ -16,11 +16,6 @@ func SummaryHTML(set, previous *result.Set) string {
 	d := resultReport(set)
 	d.chart = nil
 	d.lead = nil
-	// Leave out the hint at --nines, because the page has no command line.
-	d.keyFigures = slices.DeleteFunc(
-		d.keyFigures,
-		func(f keyFigure) bool { return set.Yearly == nil && slices.Contains(yearlyKeyFigures(set), f) },
-	)
 	if previous != nil {
 		d.keyFigures = addPreviousValues(d.keyFigures, set, previous)
 		d.verdict = leadWithOutcome(d.verdict, set, previous)

@@ -156,7 +156,7 @@ func baseMetricNames(set *result.Set) []string {
 func durabilityTable(set *result.Set) *table {
 	period := "per run"
 	if set.Years != nil {
-		period = describeYearlyPeriod(set)
+		period = set.Years.DescribePeriod()
 	}
 	t := &table{
 		title:   "durability " + period,

@@ -65,7 +65,7 @@ const ninesHint = "run with --nines to get the nines per year"
 // figure explains how to get it.
 func yearlyKeyFigures(set *result.Set) []keyFigure {
 	if set.Yearly == nil {
-		if isDay(set) && set.Origin == result.Simulated {
+		if needsNinesHint(set) {
 			return []keyFigure{{label: "Durability", value: "unknown", note: ninesHint}}
 		}
 		return nil
@@ -118,7 +118,7 @@ func summarizeYearlyCause(set *result.Set) []summaryLine {
 func describePeriod(set *result.Set) string {
 	switch {
 	case set.Years != nil:
-		return describeYearlyPeriod(set)
+		return set.Years.DescribePeriod()
 	case set.About.Duration == 0:
 		return "per run"
 	}

@@ -13,8 +13,8 @@ import (
 func listYearlyDurability(set *result.Set) []summaryLine {
 	yearly := set.Yearly
 	if yearly == nil {
-		if isDay(set) && set.Origin == result.Simulated {
-			return []summaryLine{{label: "Durability", text: ninesHint}}
+		if needsNinesHint(set) {
+			return []summaryLine{{label: "Durability", text: "not estimated; " + ninesHint}}
 		}
 		return nil
 	}
@@ -23,7 +23,7 @@ func listYearlyDurability(set *result.Set) []summaryLine {
 	if hasAckedProducers, _ := yearly.ProducerAckModes(); !isKnown || !hasAckedProducers {
 		return []summaryLine{{"Durability", loss.clause, styleWarning}}
 	}
-	text := nines.value + " " + describeYearlyPeriod(yearly)
+	text := nines.value + " " + yearly.Years.DescribePeriod()
 	switch probability := yearly.MeanOrZero(metricname.LossProbability); {
 	case probability >= 0.5:
 		lost := format.ApproximateQuantity(yearly.MeanOrZero(metricname.RecordsLostAcked), "records")
@@ -75,7 +75,7 @@ func summarizeYearlyTables(set *result.Set) (lines []summaryLine) {
 	nines = result.DropNaN(nines)
 	if len(nines) > 1 {
 		text := format.RoundedInterval(slices.Min(nines), slices.Max(nines), "") + " nines " +
-			describeYearlyPeriod(set) + ", depending on the assumed failure rates"
+			set.Years.DescribePeriod() + ", depending on the assumed failure rates"
 		lines = append(lines, summaryLine{label: "Range", text: text})
 	}
 	return lines

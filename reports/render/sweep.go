@@ -187,7 +187,7 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
-			column.Title = "write downtime " + describeYearlyPeriod(set)
+			column.Title = "write downtime " + set.Years.DescribePeriod()
 			label = format.ApproximateQuantity(value, "s")
 		}
 		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label, IsLowerBound: t.IsLowerBound(i, k)})

@@ -18,19 +18,6 @@ import (
 // acksZeroNote explains why the yearly model cannot give the durability of records sent with acks=0.
 const acksZeroNote = "the yearly model does not count records that are lost with acks=0"
 
-// describeYearlyPeriod returns "per year" or a phrase such as "in 10 years".
-func describeYearlyPeriod(set *result.Set) string {
-	years := set.Years.Span
-	// Round to whole years, because a year may be given as 8,760 or 8,766 hours.
-	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole {
-		years = whole
-	}
-	if years == 1 {
-		return "per year"
-	}
-	return "in " + format.Number(years) + " years"
-}
-
 // unavailableSeconds converts the availability of writes to the downtime of an average partition in
 // the simulated period.
 func unavailableSeconds(set *result.Set, availability float64) float64 {
@@ -40,7 +27,7 @@ func unavailableSeconds(set *result.Set, availability float64) float64 {
 // yearlyFindings returns the findings of the yearly model: silent loss, records that producers fail
 // to send, and write downtime.
 func yearlyFindings(set *result.Set) []finding {
-	period := describeYearlyPeriod(set)
+	period := set.Years.DescribePeriod()
 	all := []finding{yearlyLossFinding(set)}
 	if unsent := set.MeanOrZero(metricname.RecordsLostClientCrash); unsent >= 1.5 {
 		value := format.ApproximateQuantity(unsent, "records")
@@ -76,7 +63,7 @@ func yearlyLossFinding(set *result.Set) finding {
 	if hasAcksZeroProducers && !hasAckedProducers {
 		return finding{clause: "durability is unknown, because " + acksZeroNote, style: styleWarning}
 	}
-	period := describeYearlyPeriod(set)
+	period := set.Years.DescribePeriod()
 	mean := set.MeanOrZero(metricname.RecordsLostAcked)
 	probability := set.MeanOrZero(metricname.LossProbability)
 	f := finding{
@@ -127,7 +114,7 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 		nines = "≥ " + nines
 	}
 	return keyFigure{
-		label: "Durability " + describeYearlyPeriod(set),
+		label: "Durability " + set.Years.DescribePeriod(),
 		value: nines,
 		note:  "of acknowledged records",
 	}, true
@@ -137,7 +124,7 @@ func ninesKeyFigure(set *result.Set) (figure keyFigure, isKnown bool) {
 // returns nil if none loses any.
 func lossByCauseChart(set *result.Set) *plot.Figure {
 	const maxRows = 6
-	period := describeYearlyPeriod(set)
+	period := set.Years.DescribePeriod()
 	chart := plot.BarChart{
 		Title:   "Largest causes of lost and rejected records",
 		Columns: []plot.BarColumn{{Title: "records " + period}, {Title: "incidents " + period}},
@@ -193,7 +180,7 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 			Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low),
 		}
 		text := "an average partition is unavailable for " +
-			format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
+			format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + set.Years.DescribePeriod()
 		if format.RoundedQuantity(interval.Low, "s") != format.RoundedQuantity(interval.High, "s") {
 			text += " (" + format.RoundedInterval(interval.Low, interval.High, "s") + ")"
 		}
@@ -248,12 +235,12 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		text := "no simulated incident lost an acknowledged record"
 		if p.CI95.High > 0 {
 			text += "; the chance of any loss is below " + format.Probability(p.CI95.High) + " " +
-				describeYearlyPeriod(set)
+				set.Years.DescribePeriod()
 		}
 		return text
 	}
 	if p.Mean < 0.5 {
-		period := describeYearlyPeriod(set)
+		period := set.Years.DescribePeriod()
 		usual := "years"
 		if set.Years.Span < 0.99 {
 			usual = "runs"
@@ -264,7 +251,7 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
-		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set),
+		formatAckedRecords(stats.Median(values)), set.Years.DescribePeriod(),
 		format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
 }
 
@@ -277,7 +264,7 @@ func describeYearlyTruncation(set *result.Set) string {
 	}
 	truncated, _ := set.Metric(metricname.RecordsTruncated)
 	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero(metricname.RecordsLostAcked),
-		"records") + " records " + describeYearlyPeriod(set)
+		"records") + " records " + set.Years.DescribePeriod()
 	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
 		return "Incidents delete an average of " + mean +
 			" that consumers have already read. These records do not count as lost."
@@ -343,7 +330,7 @@ func yearlyModelTables(set *result.Set) []*table {
 		})
 	}
 	sensitivity := &table{
-		title: "sensitivity, " + describeYearlyPeriod(set),
+		title: "sensitivity, " + set.Years.DescribePeriod(),
 		headers: []columnHeader{
 			{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2},
 		},

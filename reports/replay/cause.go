@@ -25,10 +25,13 @@ import (
 // r.Results.Waits. It does nothing if the result was measured on real Kafka or is partial.
 func (r *Replayer) FindRootCause(ctx context.Context) error {
 	set := r.Results
-	switch {
-	case set.Origin != result.Simulated || set.Partial:
+	if set.Origin != result.Simulated || set.Partial {
 		return nil
-	case set.Plane == modelname.Yearly:
+	}
+	if err := r.explainAddedYear(ctx); err != nil {
+		return err
+	}
+	if set.Plane == modelname.Yearly {
 		return r.findYearlyRootCause(progress.BeginPhase(ctx, replayPhase))
 	}
 	if err := r.measureMissingCauses(ctx); err != nil {

@@ -31,9 +31,13 @@ type Replayer struct {
 
 	lastEventLog *eventlog.Log
 	// of a run that was too large for an event log, after which no other run is tried
-	errTooLarge     error
-	yearlyIncidents *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
+	errTooLarge          error
+	yearlyIncidents      *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
+	incidentsOfAddedYear *models.YearlyStudy // those behind Results.Yearly
 }
+
+// SetIncidentsOfAddedYear is like SetYearlyIncidents, for the year that is added to the result.
+func (r *Replayer) SetIncidentsOfAddedYear(study *models.YearlyStudy) { r.incidentsOfAddedYear = study }
 
 // SetYearlyIncidents stores the incidents of the yearly model so that they can be replayed. Pass it as
 // models.Options.OnYearlyStudy.

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // explainYearlyResult explains a result of the yearly model. In each requested group of related
@@ -101,6 +102,24 @@ func (r *Replayer) explainIncident(x *models.RecordedIncident, metric string) ex
 		return remark(cause, intro, "It did not occur in this incident, because it is rare or takes longer to develop.")
 	}
 	return r.newEntry(e, cause, intro)
+}
+
+// explainAddedYear stores the cause of the failed yearly objectives in r.Results.Yearly, if there are any.
+func (r *Replayer) explainAddedYear(ctx context.Context) error {
+	failed := slices.DeleteFunc(slices.Clone(r.Results.Objectives), func(o result.ObjectiveResult) bool {
+		source, _ := r.Results.Source(o.Metric)
+		return source != r.Results.Yearly || !o.IsBeyondLimit()
+	})
+	if len(failed) == 0 {
+		return nil
+	}
+	year := *r.Results.Yearly // An earlier copy of the result may share the original.
+	year.Objectives = failed
+	ofYear := Replayer{Results: &year, yearlyIncidents: r.incidentsOfAddedYear}
+	err := ofYear.findYearlyRootCause(progress.BeginPhase(ctx, replayPhase))
+	year.Objectives = nil
+	r.Results.Yearly = &year
+	return err
 }
 
 // findYearlyRootCause explains the worst outcome of the yearly model and each one that fails an objective, by one

@@ -109,15 +109,17 @@ func (s *Server) run(ctx context.Context, spec *scenario.Spec, previous []string
 
 // simulate stores the result and its replay in replayer.Results.
 func (s *Server) simulate(ctx context.Context, spec *scenario.Spec, replayer *replay.Replayer, out *stream) error {
+	simulate := func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
+		o.SamplingProgress = func(_ string, done, total int) {
+			out.sendProgress("Simulating incidents", done, total)
+		}
+		return s.config.Simulate(ctx, spec, o)
+	}
 	_, err := kafkasim.Run(ctx, spec, kafkasim.Options{
 		SkipCause: true, Replayer: replayer, Alerts: s.config.Alerts, Cache: s.cache.incidentsForRun(),
-		Progress: func(done, total int) { out.sendProgress("Simulating runs", done, total) },
-		Simulator: func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-			o.SamplingProgress = func(_ string, done, total int) {
-				out.sendProgress("Simulating incidents", done, total)
-			}
-			return s.config.Simulate(ctx, spec, o)
-		},
+		Progress:          func(done, total int) { out.sendProgress("Simulating runs", done, total) },
+		Simulator:         simulate,
+		AnalysisSimulator: simulate,
 	})
 	if err == nil {
 		err = replayer.RecordPlayback(ctx)

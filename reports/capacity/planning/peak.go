@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -86,9 +87,32 @@ func (r *Runner) AnswerPeak(ctx context.Context, search *peak.Search, page *capa
 	return Status{Outcome: outcomes[page.Verdict()]}, nil
 }
 
-// simulatePeak simulates a scenario in the model that `kafkasim run` would choose, with as many of its runs as fit
-// into maxWorkPerPeakTrial. It is safe for concurrent use.
+// simulatePeak simulates a trial. It runs the further analyses, which take far longer, only if the scenario's own runs
+// miss no objective.
 func (r *Runner) simulatePeak(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
+	set, err := r.simulateOwnRuns(ctx, spec)
+	if err != nil || len(spec.FurtherAnalyses()) == 0 || missesObjective(set) {
+		return set, err
+	}
+	own := set.Objectives
+	err = analyses.Add(ctx, spec, set, analyses.Options{
+		Simulator: models.Simulate, Model: models.Options{Workers: 1, Cache: r.Cache},
+	})
+	for i := range own { // Keep the verdicts of simulatePeakWithoutBaselines.
+		if scenario.IsOfOwnRuns(own[i].Metric) {
+			set.Objectives[i] = own[i]
+		}
+	}
+	return set, err
+}
+
+func missesObjective(set *result.Set) bool {
+	return slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() })
+}
+
+// simulateOwnRuns simulates a scenario in the model that `kafkasim run` would choose, with as many of its runs as fit
+// into maxWorkPerPeakTrial. It is safe for concurrent use.
+func (r *Runner) simulateOwnRuns(ctx context.Context, spec *scenario.Spec) (*result.Set, error) {
 	model, err := models.ChooseModel(spec, modelname.Auto)
 	if err != nil {
 		return nil, err
@@ -124,6 +148,9 @@ func (r *Runner) simulatePeak(ctx context.Context, spec *scenario.Spec) (*result
 func canSkipBaselines(spec *scenario.Spec) bool {
 	const minLagSeconds = 30 // A group that keeps up lags by far less than minLagSeconds.
 	return !slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
+		if !scenario.IsOfOwnRuns(o.Metric) {
+			return false
+		}
 		switch name, _ := result.SplitMetricName(o.Metric); name {
 		case metricname.LagTime, metricname.ProduceStall:
 			return o.Aggregate != scenario.AggregateMax || o.Value < minLagSeconds
@@ -157,7 +184,7 @@ func (r *Runner) simulatePeakWithoutBaselines(
 				o.Verdict = result.Pass
 			}
 		}
-		if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }) {
+		if missesObjective(set) {
 			return set, nil
 		}
 		first, spent = cmp.Or(first, set), spent+meter.Add(set.Work)

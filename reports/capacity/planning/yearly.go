@@ -26,7 +26,7 @@ func (r *Runner) verifyYearlyObjectives(ctx context.Context, p *Provider) error 
 	// Reuse the verdicts if the plan was already simulated with the yearly model.
 	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == modelname.Yearly {
 		p.DurabilityVerdicts = slices.DeleteFunc(slices.Clone(p.SimulationOutcomes[0].Results.Objectives),
-			func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
+			func(o result.ObjectiveResult) bool { return !plan.NeedsYear(o.Metric) })
 		p.DurabilityCoverage = p.SimulationOutcomes[0].Results.Years.DescribeCoverage()
 	} else if !r.SkipsSimulation && p.Status.Outcome == Passed {
 		year := p.OneYearDurabilitySpec(spec)

@@ -173,7 +173,7 @@ func (e *BaselineEntry) write(out *strings.Builder) {
 	}
 	if len(e.KeyMetricsByName) > 0 {
 		out.WriteString("  figures:\n")
-		for _, f := range keyMetricStatistics {
+		for _, f := range storedStatistics {
 			if value, ok := e.KeyMetricsByName[f.title()]; ok {
 				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoteYAML(value))
 			}

@@ -49,8 +49,11 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 	findingCount := len(c.Findings)
 	if in.ComparisonScope == ScopePerTopic {
 		metrics = perTopicRowPatterns()
-	} else if before.Years != nil && after.Years != nil {
-		c.compareYearlyDurability(before, after, analysis)
+	}
+	if before.Years != nil && after.Years != nil {
+		for _, labels := range comparedLabels(after, in.ComparisonScope) {
+			c.compareYearlyDurability(before, after, labels, analysis)
+		}
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
 	comparison, err := compare.Compare(

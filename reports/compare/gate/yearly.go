@@ -14,10 +14,10 @@ import (
 // compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
 // The yearly model computes expected losses, so it reveals losses that are too rare to appear in
 // most runs. A regression is reported together with the cause whose losses grew most.
-func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set, analysis scenario.Analysis) {
+func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set, labels string, analysis scenario.Analysis) {
 	for _, x := range []struct{ name, lossPrefix string }{
-		{metricname.DurabilityAckedNines, "lost.acked"},
-		{metricname.DurabilityEndToEndNines, "lost."},
+		{metricname.DurabilityAckedNines + labels, "lost.acked"},
+		{metricname.DurabilityEndToEndNines + labels, "lost."},
 	} {
 		was, _ := before.Metric(x.name)
 		is, _ := now.Metric(x.name)
@@ -45,6 +45,19 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set, analys
 			return
 		}
 	}
+}
+
+// comparedLabels returns the labels of the durabilities that are compared: those of the topics, or none for the total.
+func comparedLabels(set *result.Set, scope ComparisonScope) (all []string) {
+	if scope != ScopePerTopic {
+		return []string{""}
+	}
+	for _, m := range set.LabelledMetrics(metricname.DurabilityEndToEndNines) {
+		if _, labels := result.SplitMetricName(m.Name); strings.Contains(labels, "topic=") {
+			all = append(all, labels)
+		}
+	}
+	return all
 }
 
 // hasSignificantlyFewerNines reports whether m has fewer nines than other: its confidence interval

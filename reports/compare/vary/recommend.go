@@ -140,7 +140,11 @@ func (c *rankingCriterion) isWorseByFactor(a, b *VariantRun, factor float64) boo
 // hasObjective reports whether the scenario has an objective that limits the criterion.
 func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
-		return slices.ContainsFunc(c.objectiveMetricPrefixes, func(prefix string) bool {
+		analysis, _ := scenario.AnalysisOf(o.Metric)
+		if spec.IsAnalysis(analysis) {
+			analysis = scenario.OwnRuns
+		}
+		return analysis == c.analysis && slices.ContainsFunc(c.objectiveMetricPrefixes, func(prefix string) bool {
 			return strings.HasPrefix(o.Metric, prefix)
 		})
 	})
@@ -205,7 +209,9 @@ func (t *Table) describeRecommendationReason() string {
 			len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
 	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
-		return silentLossCriterion.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
+		inYear := silentLossCriterion.inYear()
+		return silentLossCriterion.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio) ||
+			inYear.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
 	}) {
 		text += " The recommended option does lose some acknowledged records, but few enough to meet your objectives."
 	}

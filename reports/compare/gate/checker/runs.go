@@ -99,7 +99,9 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 ) (set, first *result.Set, err error) {
 	start := ck.opts.Now()
 	// Give this scenario an equal share of the time that is left for all remaining simulations.
-	deadline := start.Add(ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount))
+	share := ck.deadline.Sub(start) / time.Duration(ck.remainingEvaluationCount)
+	// The runs get as much of it as each further analysis of each of the two versions.
+	deadline := start.Add(share / time.Duration(1+2*len(ck.analyses)))
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
@@ -130,7 +132,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(
 		set = last
 		first = last
 	}
-	first.Yearly = last.Yearly // The year is simulated once, after the last round.
+	first.ShareAnalysesOf(last) // They run once, after the last round.
 	return set, first, nil
 }
 
