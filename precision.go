@@ -64,7 +64,8 @@ func runYearlyModelUntilPrecisionReached(
 	var last *result.Set
 	timedOut := false
 	options.DesiredRunCount = func(done *result.Set) int {
-		last, timedOut = done, deadlineCtx.Err() != nil
+		last = done
+		timedOut = deadlineCtx.Err() != nil
 		if timedOut || done.RelativeError(spec.Precision.Metric) <= spec.Precision.RelativeError {
 			return done.Replications
 		}

@@ -130,7 +130,8 @@ func restoreNames(r *result.Replication, reduced, named *scenario.Spec) {
 	producers := map[string]string{}
 	groups := map[string]string{}
 	add := func(names map[string]string, label func(string) string, from, to string) {
-		names[from], labels = to, append(labels, label(from), label(to))
+		names[from] = to
+		labels = append(labels, label(from), label(to))
 	}
 	for i := range reduced.Topics {
 		add(topics, metricname.OfTopic, reduced.Topics[i].Name, named.Topics[i].Name)
@@ -147,8 +148,10 @@ func restoreNames(r *result.Replication, reduced, named *scenario.Spec) {
 	}
 	for i := range r.Waits {
 		w := &r.Waits[i]
-		w.Metric, w.Topic, w.Producer, w.Group = relabel(w.Metric), topics[w.Topic], producers[w.Producer],
-			groups[w.Group]
+		w.Metric = relabel(w.Metric)
+		w.Topic = topics[w.Topic]
+		w.Producer = producers[w.Producer]
+		w.Group = groups[w.Group]
 		for k := range w.Users {
 			w.Users[k].Name = cmp.Or(producers[w.Users[k].Name], groups[w.Users[k].Name])
 		}

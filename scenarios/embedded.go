@@ -3,11 +3,11 @@ package scenarios
 import (
 	"embed"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
@@ -28,10 +28,12 @@ type EmbeddedScenario struct {
 	Source   []byte
 }
 
+var descriptionPattern = regex.Lazy(`(?m)^description:.*\n([ \t].*\n|\n)*`)
+
 // Description returns the value of the scenario's description key. It parses only that key, so that
 // listing all scenarios is fast.
 func (e *EmbeddedScenario) Description() string {
-	key := regexp.MustCompile(`(?m)^description:.*\n([ \t].*\n|\n)*`).Find(e.Source)
+	key := descriptionPattern().Find(e.Source)
 	if root, _ := yamltree.Read(key, false); root.Get("description") != nil {
 		return strings.TrimSpace(root.Get("description").Text)
 	}

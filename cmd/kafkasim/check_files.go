@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -63,6 +63,8 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 	return found, skippedFiles, nil
 }
 
+var scenarioKeyPattern = regex.Lazy(`(?m)^(["']?|\{?\s*")scenario["']?\s*:`)
+
 // isScenario reports whether source has a top-level "scenario" key. If source cannot be parsed, it
 // looks for a line that starts with that key.
 func isScenario(source []byte) bool {
@@ -76,7 +78,7 @@ func isScenario(source []byte) bool {
 	if root, problems := yamltree.Read(source, false); len(problems) == 0 {
 		return root.Get("scenario") != nil
 	}
-	return regexp.MustCompile(`(?m)^(["']?|\{?\s*")scenario["']?\s*:`).Match(source)
+	return scenarioKeyPattern().Match(source)
 }
 
 // readBaseline reads the baseline file at path. It returns nil if path is empty, or if the file

@@ -56,9 +56,9 @@ func embeddedScenarios() []scenarioListing {
 	for _, e := range scenarios.Embedded() {
 		all = append(all, scenarioListing{e.Name, e.Folder, e.Question, e.Description()})
 	}
-	questions := scenarios.Questions
 	slices.SortStableFunc(all, func(a, b scenarioListing) int {
-		return cmp.Compare(slices.Index(questions, a.QuestionAnswered), slices.Index(questions, b.QuestionAnswered))
+		return cmp.Compare(slices.Index(scenarios.Questions, a.QuestionAnswered),
+			slices.Index(scenarios.Questions, b.QuestionAnswered))
 	})
 	return all
 }

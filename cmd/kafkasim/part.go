@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -28,12 +28,14 @@ func (f *runRangeFlag) addFlags(cmd *cobra.Command) {
 		"simulate only runs `FIRST..LAST`, as in 201..400, and write them to --json for \"kafkasim merge\"")
 }
 
+var runRangePattern = regex.Lazy(`^(\d{1,9})\.\.(\d{1,9})$`)
+
 // validate parses --part and rejects flags that need the complete result.
 func (f *runRangeFlag) validate(o *runOptions) error {
 	if f.rawValue == "" {
 		return nil
 	}
-	match := regexp.MustCompile(`^(\d{1,9})\.\.(\d{1,9})$`).FindStringSubmatch(f.rawValue)
+	match := runRangePattern().FindStringSubmatch(f.rawValue)
 	if match != nil {
 		// Atoi cannot fail here, because the pattern allows at most nine digits.
 		f.runRange.First, _ = strconv.Atoi(match[1])

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/peak"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -122,8 +122,10 @@ func withOwnCatalogueFirst(catalogues []*plan.Catalogue, h *scenario.Hardware, o
 		0, own)
 }
 
+var kubernetesSuffixPattern = regex.Lazy(`([MGT]i)$`)
+
 func parseDiskSize(text string) (unit.Bytes, error) {
-	kubernetesSuffix := regexp.MustCompile(`([MGT]i)$`) // Manifests write 2Ti for 2 TiB.
+	kubernetesSuffix := kubernetesSuffixPattern() // Manifests write 2Ti for 2 TiB.
 	size, err := quantity.ParseSize(kubernetesSuffix.ReplaceAllString(text, "${1}B"))
 	if err != nil || size <= 0 {
 		return 0, usageError(fmt.Errorf("--disk %s is not valid; use a size such as 2TB", text))

@@ -341,7 +341,8 @@ func (s *hardwareProfileSearch) normalEquations(
 	jacobian *mat.Dense,
 ) (hessian *mat.SymDense, descent *mat.VecDense) {
 	n := len(x)
-	hessian, descent = mat.NewSymDense(n, nil), mat.NewVecDense(n, nil)
+	hessian = mat.NewSymDense(n, nil)
+	descent = mat.NewVecDense(n, nil)
 	for k := range simulated {
 		if math.IsNaN(s.measuredLogValues[k]) {
 			continue

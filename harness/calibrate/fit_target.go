@@ -115,12 +115,11 @@ func latencyFitTargets(metric string) []fitTarget {
 	// run-to-run variation of the 90th percentile as the geometric mean of the variations of the
 	// median and the 99th percentile.
 	p90Scatter := func(set *result.Set) float64 { return math.Sqrt(scatterOf("p50")(set) * scatterOf("p99")(set)) }
-	kinds := latencyStatisticNames
 	return []fitTarget{
-		{metric, kinds[0], 0.05, 0.5, quantile(0.5), scatterOf("p50")},
-		{metric, kinds[1], 0.08, 0.5, mean, scatterOf("mean")},
-		{metric, kinds[2], 0.08, 0.5, quantile(0.9), p90Scatter},
-		{metric, kinds[3], 0.15, 0.5, quantile(0.99), scatterOf("p99")},
+		{metric, latencyStatisticNames[0], 0.05, 0.5, quantile(0.5), scatterOf("p50")},
+		{metric, latencyStatisticNames[1], 0.08, 0.5, mean, scatterOf("mean")},
+		{metric, latencyStatisticNames[2], 0.08, 0.5, quantile(0.9), p90Scatter},
+		{metric, latencyStatisticNames[3], 0.15, 0.5, quantile(0.99), scatterOf("p99")},
 	}
 }
 

@@ -50,16 +50,15 @@ func (p *Profile) WriteText(w io.Writer) error {
 // relativeErrorTable returns a table of the measured values and the fitted profile's relative
 // errors, with one row per metric of each measurement.
 func (p *Profile) relativeErrorTable() [][]string {
-	kinds := latencyStatisticNames
 	head := []string{"measured, simulation error"}
-	for _, k := range kinds {
+	for _, k := range latencyStatisticNames {
 		head = append(head, k, "")
 	}
 	rows := [][]string{head}
 	for i := 0; i < len(p.MetricComparisons); {
 		first := &p.MetricComparisons[i]
 		row := []string{first.Metric}
-		for _, k := range kinds {
+		for _, k := range latencyStatisticNames {
 			if i < len(p.MetricComparisons) && p.MetricComparisons[i].Metric == first.Metric &&
 				p.MetricComparisons[i].Scenario == first.Scenario && p.MetricComparisons[i].Statistic == k {
 				row = append(row, p.MetricComparisons[i].formatValue(p.MetricComparisons[i].Measured),

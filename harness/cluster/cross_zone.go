@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
@@ -117,9 +117,11 @@ func (c *Cluster) CrossZoneTraffic(ctx context.Context) (tally.CrossZoneTraffic,
 	return c.layout.parseCrossZoneCounters(strings.Join(outputs, "")), nil
 }
 
+var portCounterPattern = regex.Lazy(`(?m)^\[(\d+):(\d+)\] .* --[sd]port (\d+)`)
+
 // parseCrossZoneCounters sums the output of iptables-save, whose rules start with [PACKETS:BYTES].
 func (l *clusterLayout) parseCrossZoneCounters(rules string) (traffic tally.CrossZoneTraffic) {
-	for _, match := range regexp.MustCompile(`(?m)^\[(\d+):(\d+)\] .* --[sd]port (\d+)`).FindAllStringSubmatch(rules,
+	for _, match := range portCounterPattern().FindAllStringSubmatch(rules,
 		-1) {
 		packets, _ := strconv.ParseFloat(match[1], 64) // The pattern matches only valid numbers.
 		bytes, _ := strconv.ParseFloat(match[2], 64)

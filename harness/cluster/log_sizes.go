@@ -3,9 +3,10 @@ package cluster
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // LogBytesByTopic returns the size of each topic's segments, summed over all replicas. Unlike
@@ -19,11 +20,13 @@ func (c *Cluster) LogBytesByTopic(ctx context.Context) (map[string]int64, error)
 	return sumSegmentSizes(strings.Join(listings, "")), nil
 }
 
+var segmentSizePattern = regex.Lazy(`(?m)^(\d{1,18}) .*/(.+)-\d+/\d+\.log$`)
+
 // sumSegmentSizes sums lines of the form "SIZE PATH" by topic. It skips deleted
 // partitions, whose directories Kafka renames and keeps for a minute.
 func sumSegmentSizes(listing string) map[string]int64 {
 	sizes := map[string]int64{}
-	for _, match := range regexp.MustCompile(`(?m)^(\d{1,18}) .*/(.+)-\d+/\d+\.log$`).FindAllStringSubmatch(listing,
+	for _, match := range segmentSizePattern().FindAllStringSubmatch(listing,
 		-1) {
 		size, _ := strconv.ParseInt(match[1], 10, 64) // The pattern matches only valid numbers.
 		sizes[match[2]] += size

@@ -2,12 +2,14 @@ package describe
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+var softwareVersionPattern = regex.Lazy(`v(\d+\.\d+)`)
 
 // detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
 // and the finalized metadata.version. why explains how the version was determined.
@@ -17,7 +19,7 @@ func detectVersion(software string, metadata int16) (version scenario.Version, w
 	if metadata > 0 {
 		metadataNote = fmt.Sprintf("; metadata.version is %d (Kafka %s)", metadata, release)
 	}
-	if found := regexp.MustCompile(`v(\d+\.\d+)`).FindStringSubmatch(software); found != nil {
+	if found := softwareVersionPattern().FindStringSubmatch(software); found != nil {
 		version, why = nearestModelledVersion(found[1])
 		if why == "" {
 			why = "inferred from the brokers' API versions"
@@ -37,15 +39,17 @@ func detectVersion(software string, metadata int16) (version scenario.Version, w
 	return scenario.V43, "a guess: the version could not be detected"
 }
 
+var releaseBefore4Pattern = regex.Lazy(`^[0-3]\.`)
+
 // nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
 // two differ.
 func nearestModelledVersion(release string) (version scenario.Version, remark string) {
-	modelled := scenario.Versions
-	if i := slices.IndexFunc(modelled, func(v scenario.Version) bool { return v.String() == release }); i >= 0 {
-		return modelled[i], ""
+	if i := slices.IndexFunc(scenario.Versions,
+		func(v scenario.Version) bool { return v.String() == release }); i >= 0 {
+		return scenario.Versions[i], ""
 	}
 	version = scenario.V43
-	if regexp.MustCompile(`^[0-3]\.`).MatchString(release) {
+	if releaseBefore4Pattern().MatchString(release) {
 		version = scenario.V37
 	}
 	return version, "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"

@@ -226,9 +226,10 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 	var others, onBroker []Partition
 	for _, p := range all {
 		if slices.Contains(p.Replicas, node) {
-			others, onBroker = append(others,
-				p.withReplicas(slices.DeleteFunc(slices.Clone(p.Replicas), func(b int) bool { return b == node }))),
-				append(onBroker, p.withReplicas([]int{node}))
+			others = append(others, p.withReplicas(slices.DeleteFunc(slices.Clone(p.Replicas), func(b int) bool {
+				return b == node
+			})))
+			onBroker = append(onBroker, p.withReplicas([]int{node}))
 		}
 	}
 	return e.withReplicationThrottle(ctx, task, move.Throttle, others, onBroker, func() error {

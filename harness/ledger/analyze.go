@@ -207,8 +207,10 @@ func (a *runAnalyzer) collectRunCounts() *tally.Counts {
 		s.Groups = append(s.Groups, a.groupLedgers[g].groupStatistics(&a.spec.Groups[g]))
 		s.Groups[g].Windows = a.scoreWindows(&a.groupLedgers[g])
 	}
-	s.CrossZone, s.Tiered = a.runObservations.CrossZone, a.tieredStorageCounts()
-	s.Paths, s.Regions = a.lineage.counts, a.regionCounts()
+	s.CrossZone = a.runObservations.CrossZone
+	s.Tiered = a.tieredStorageCounts()
+	s.Paths = a.lineage.counts
+	s.Regions = a.regionCounts()
 	a.addServiceCounts(s)
 	a.addBrokerResourceUsage(s)
 	return s

@@ -54,7 +54,8 @@ type groupVisit struct {
 
 // readRoutes finds the routes of all producers.
 func (a *runAnalyzer) readRoutes() error {
-	l, paths := &a.lineage, a.spec.Paths()
+	l := &a.lineage
+	paths := a.spec.Paths()
 	l.routesByProducer = make([][]route, len(a.spec.Producers))
 	l.copies = map[recordAt][]logPosition{}
 	l.visits = map[recordAt]*groupVisit{}

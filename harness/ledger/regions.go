@@ -33,8 +33,9 @@ func (a *runAnalyzer) readMirrorJournal(file *journal.File) {
 				sent:          true,
 				sentBeforeEnd: at <= a.runEnd,
 			}
-			sends, open[key], a.lineage.mirrorSends[key] = append(sends, c), append(open[key], c),
-				append(a.lineage.mirrorSends[key], c)
+			sends = append(sends, c)
+			open[key] = append(open[key], c)
+			a.lineage.mirrorSends[key] = append(a.lineage.mirrorSends[key], c)
 		case (e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed) && len(open[key]) > 0 && at <= a.runEnd:
 			a.completeCopy(open[key][0], key.record, group, e)
 			open[key] = open[key][1:]
@@ -88,7 +89,8 @@ func (a *runAnalyzer) regionCounts() (counts tally.Regions) {
 	if len(a.spec.Clusters) == 1 {
 		return counts
 	}
-	counts.Delay, counts.Ends = a.linkDelays(), a.spec.PipelineEnds()
+	counts.Delay = a.linkDelays()
+	counts.Ends = a.spec.PipelineEnds()
 	for p := range a.spec.Producers {
 		if recovery, found := a.recoveryOf(p); found {
 			counts.Recoveries = append(counts.Recoveries, recovery)

@@ -221,17 +221,20 @@ func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
 	if g.Delivery == scenario.ExactlyOnce {
 		j.CommitMode = "transaction"
 	}
-	j.WaitsForCommit, j.Forwarding = g.Delivery == scenario.AtMostOnce, p.newJavaForwardingConfig(g)
+	j.WaitsForCommit = g.Delivery == scenario.AtMostOnce
+	j.Forwarding = p.newJavaForwardingConfig(g)
 	settings := p.consumerProperties(g)
 	switch {
 	case g.Client.HasOwnNames():
-		j.Assignor, settings = chosenAssignor(g), toOwnSettings(g.Client, kafkaconfig.ConsumerScope, settings)
+		j.Assignor = chosenAssignor(g)
+		settings = toOwnSettings(g.Client, kafkaconfig.ConsumerScope, settings)
 	case g.Client == scenario.Librdkafka:
 		fillLibrdkafkaConsumerConfig(j, g, settings)
 	case g.IsShareGroup():
 		p.fillShareConsumerConfig(j, g, settings)
 	case g.Windows != nil:
-		j.Windows, settings = p.newJavaWindowsConfig(g), p.streamsSettings(g, settings)
+		j.Windows = p.newJavaWindowsConfig(g)
+		settings = p.streamsSettings(g, settings)
 	}
 	j.PropertiesPerClient = []map[string]string{settings}
 	j.StartAtNanos = time.Now().Add(p.startDelay()).UnixNano()

@@ -139,7 +139,8 @@ func (m *consumer) endTransaction(ctx context.Context) {
 	f.commitDeadlineNanos = 0
 	e := journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: nowNanos()}
 	if !committed {
-		e.Kind, e.ErrorCode = journal.CommitFailed, journalErrorCode(err)
+		e.Kind = journal.CommitFailed
+		e.ErrorCode = journalErrorCode(err)
 		m.partitionPositions.discardUncommittedProgress()
 	}
 	_, e.GroupGeneration = m.client.GroupMetadata()

@@ -283,7 +283,9 @@ func (in *producerInstance) journalSendResult(id journal.RecordID, due int64, re
 	}
 	switch {
 	case err != nil:
-		e.Kind, e.ErrorCode, e.Offset = journal.RecordFailed, journalErrorCode(err), 0
+		e.Kind = journal.RecordFailed
+		e.ErrorCode = journalErrorCode(err)
+		e.Offset = 0
 	case in.spec.Config.Acks == scenario.AcksNone:
 		e.Offset = -1
 	}

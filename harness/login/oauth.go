@@ -9,10 +9,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // tokenCacheTTL is how long an OAuth token is reused for new connections.
@@ -84,6 +85,8 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 	}
 }
 
+var errorCodePattern = regex.Lazy(`^[a-z_]{1,40}$`)
+
 func requestToken(
 	ctx context.Context,
 	client *http.Client,
@@ -115,7 +118,7 @@ func requestToken(
 	const maxBodyBytes = 1 << 20
 	err = json.NewDecoder(io.LimitReader(response.Body, maxBodyBytes)).Decode(&body)
 	switch {
-	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error):
+	case errorCodePattern().MatchString(body.Error):
 		// Report only error codes such as invalid_client, because free text may contain secrets.
 		return "", fmt.Errorf("it returned the error %s", body.Error)
 	case response.StatusCode != http.StatusOK:

@@ -8,12 +8,13 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A certStore holds the contents of a keystore or truststore.
@@ -150,11 +151,13 @@ func certificateChainForKey(key crypto.PrivateKey, all []*x509.Certificate) (cha
 	return chain
 }
 
+var pemBlockPattern = regex.Lazy(`-+BEGIN ([A-Z0-9 ]+)-+([^-]*)-+END`)
+
 // readPEM reads certificates and an optional private key. The text may be on a single line, as in a
 // .properties file. If keyPassword is nil, keys are skipped.
 func readPEM(text string, keyPassword *string) (s certStore, err error) {
 	var key crypto.PrivateKey
-	for _, block := range regexp.MustCompile(`-+BEGIN ([A-Z0-9 ]+)-+([^-]*)-+END`).FindAllStringSubmatch(text, -1) {
+	for _, block := range pemBlockPattern().FindAllStringSubmatch(text, -1) {
 		der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(block[2]), ""))
 		switch {
 		case err != nil:

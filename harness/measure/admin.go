@@ -50,7 +50,8 @@ func (a *admin) connect(seeds []string) error {
 	if err != nil {
 		return err
 	}
-	a.client, a.kadm = client, kadm.NewClient(client)
+	a.client = client
+	a.kadm = kadm.NewClient(client)
 	return nil
 }
 

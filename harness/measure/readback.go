@@ -207,8 +207,8 @@ func (a *admin) topicIndex(name string) int {
 func (r *finalLogState) addTo(o *ledger.RunObservations) {
 	o.FinalLogsByPartition = merged(o.FinalLogsByPartition, r.recordsByPartition)
 	o.TransactionMarkerOffsets = merged(o.TransactionMarkerOffsets, r.txnMarkerOffsets)
-	o.LogStartOffsets, o.LogEndOffsets = merged(o.LogStartOffsets, r.logStartOffsets),
-		merged(o.LogEndOffsets, r.logEndOffsets)
+	o.LogStartOffsets = merged(o.LogStartOffsets, r.logStartOffsets)
+	o.LogEndOffsets = merged(o.LogEndOffsets, r.logEndOffsets)
 	for g := range o.Spec.Groups {
 		r.committedOffsetsByGroup[g] = merged(o.CommittedOffsetsByGroup[g], r.committedOffsetsByGroup[g])
 	}

@@ -391,7 +391,8 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 
 // readLogsOf adds the partition logs, the committed offsets and the metadata log of a cluster to the observations.
 func (r *repetition) readLogsOf(ctx context.Context, x *region) error {
-	o, seeds := &r.observations, x.cluster.ObserverServers()
+	o := &r.observations
+	seeds := x.cluster.ObserverServers()
 	logState, err := x.readFinalLogState(ctx, seeds)
 	if err != nil {
 		return err

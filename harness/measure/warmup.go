@@ -209,7 +209,8 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 		if now := time.Now(); now.After(next) {
 			next = next.Add(warmupWindow)
 			w.P95LatencyByWindow = append(w.P95LatencyByWindow, window.takeP95())
-			w.Duration, w.IsLatencyStable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
+			w.Duration = now.Sub(begin)
+			w.IsLatencyStable = consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
 			if w.Duration >= maxWarmup || (w.Duration >= minWarmup && w.IsLatencyStable) {
 				return w
 			}

@@ -165,8 +165,8 @@ func (m *clusterMonitor) recordWatermarks(
 				m.watermarks = append(m.watermarks, watermark)
 				// An isolated broker still acts as the leader after its replacement.
 				if p.LeaderEpoch >= m.latestEpochs[watermark.Partition] {
-					m.latestWatermarks[watermark.Partition], m.latestEpochs[watermark.Partition] = watermark,
-						p.LeaderEpoch
+					m.latestWatermarks[watermark.Partition] = watermark
+					m.latestEpochs[watermark.Partition] = p.LeaderEpoch
 				}
 			}
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A GCPause is a stop-the-world pause of a broker's JVM for a young or full garbage collection. The
@@ -23,21 +25,23 @@ const (
 	timestampLayout  = "2006-01-02 15:04:05"
 )
 
+var becomeFollowerLinePattern = regex.Lazy(timestampPattern + `.*Started fetchers as part of become-follower`)
+
 // ReplicaFetcherStartTimes returns, in order, the times at which a broker started fetching
 // partitions as a follower, according to its application log. The first such time after a broker
 // starts marks the end of loading its partitions from disk.
 func ReplicaFetcherStartTimes(log []byte) (found []time.Time) {
-	line := regexp.MustCompile(timestampPattern + `.*Started fetchers as part of become-follower`)
-	for _, m := range matchLines(log, line, "Started fetchers") {
+	for _, m := range matchLines(log, becomeFollowerLinePattern(), "Started fetchers") {
 		found = append(found, parseTimestamp(m))
 	}
 	return found
 }
 
+var gcPauseLinePattern = regex.Lazy(timestampPattern + gcPausePattern)
+
 // GCPauses returns the garbage collection pauses in a broker's log, in order.
 func GCPauses(log []byte) (found []GCPause) {
-	line := regexp.MustCompile(timestampPattern + gcPausePattern)
-	for _, m := range matchLines(log, line, "Pause") {
+	for _, m := range matchLines(log, gcPauseLinePattern(), "Pause") {
 		took := time.Duration(parseInt(m[4]))*time.Millisecond + time.Duration(parseInt(m[5]))*time.Microsecond
 		found = append(found, GCPause{End: parseTimestamp(m), Duration: took})
 	}

@@ -169,7 +169,8 @@ func (d *decoder) decodeControlRecord(key, value []byte, c MetadataChange) error
 	}
 	v := protocolReader{data: value}
 	v.int16() // skip the version of the leader change message
-	c.Kind, c.NodeID = ControllerElected, v.int32()
+	c.Kind = ControllerElected
+	c.NodeID = v.int32()
 	if v.failed {
 		return fmt.Errorf("the election at offset %d cannot be read", c.Offset)
 	}

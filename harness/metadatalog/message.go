@@ -49,7 +49,9 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 	var err error
 	switch key {
 	case apiKeyTopicRecord:
-		c.Kind, c.Topic, c.TopicID = TopicCreated, r.compactString(), r.uuid()
+		c.Kind = TopicCreated
+		c.Topic = r.compactString()
+		c.TopicID = r.uuid()
 		d.topics[c.TopicID] = &topicState{name: c.Topic, partitions: map[int32]*PartitionRegistration{}}
 		d.addChange(c)
 	case apiKeyRemoveTopic:
@@ -59,7 +61,9 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 	case apiKeyPartitionChange:
 		err = d.applyPartitionChange(r, c)
 	case apiKeyFeatureLevel:
-		c.Kind, c.Feature, c.FeatureLevel = FeatureLevelSet, r.compactString(), r.int16()
+		c.Kind = FeatureLevelSet
+		c.Feature = r.compactString()
+		c.FeatureLevel = r.int16()
 		d.addChange(c)
 	case apiKeyRegisterBroker:
 		d.applyRegisterBroker(r, version, c)
@@ -75,7 +79,8 @@ func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
 }
 
 func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
-	c.Kind, c.TopicID = TopicRemoved, r.uuid()
+	c.Kind = TopicRemoved
+	c.TopicID = r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
 		return fmt.Errorf("it removes an unknown topic: %x", c.TopicID)
@@ -89,7 +94,9 @@ func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 // applyPartitionRecord decodes a PartitionRecord and registers the partition.
 func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c MetadataChange) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
-	c.Kind, c.Partition, c.TopicID = PartitionRegistered, r.int32(), r.uuid()
+	c.Kind = PartitionRegistered
+	c.Partition = r.int32()
+	c.TopicID = r.uuid()
 	s := &PartitionRegistration{
 		Replicas:         r.compactInt32Array(),
 		ISR:              r.compactInt32Array(),
@@ -97,7 +104,8 @@ func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c Meta
 		AddingReplicas:   r.compactInt32Array(),
 		Leader:           r.int32(),
 	}
-	s.LeaderEpoch, s.PartitionEpoch = r.int32(), r.int32()
+	s.LeaderEpoch = r.int32()
+	s.PartitionEpoch = r.int32()
 	if version >= 1 {
 		for range max(0, r.compactLength()) {
 			r.uuid() // skip the log directory ID of each replica
@@ -129,7 +137,9 @@ func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c Meta
 // leader field increments the leader epoch even if the leader is unchanged, and every change
 // increments the partition epoch.
 func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) error {
-	c.Kind, c.Partition, c.TopicID = PartitionChanged, r.int32(), r.uuid()
+	c.Kind = PartitionChanged
+	c.Partition = r.int32()
+	c.TopicID = r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
 		return fmt.Errorf("it changes a partition of an unknown topic: %x", c.TopicID)
@@ -141,7 +151,9 @@ func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) erro
 	before := *s
 	r.readTaggedFields(func(tag uint64, field *protocolReader) { applyPartitionChangeField(s, tag, field) })
 	s.PartitionEpoch++
-	c.Topic, c.PreviousRegistration, c.PartitionRegistration = t.name, before, *s
+	c.Topic = t.name
+	c.PreviousRegistration = before
+	c.PartitionRegistration = *s
 	d.addChange(c)
 	return nil
 }
@@ -211,7 +223,8 @@ func (d *decoder) clearELR(name string, c MetadataChange) {
 
 // applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
 func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c MetadataChange) {
-	c.Kind, c.NodeID = BrokerRegistered, r.int32()
+	c.Kind = BrokerRegistered
+	c.NodeID = r.int32()
 	if version >= 2 {
 		r.int8() // skip the IsMigratingZkBroker flag
 	}
@@ -250,7 +263,8 @@ func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataCha
 	stopping := int8(0)
 	switch key {
 	case apiKeyUnregisterBroker, apiKeyFenceBroker, apiKeyUnfenceBroker, apiKeyBrokerRegistrationChange:
-		c.NodeID, c.BrokerEpoch = r.int32(), r.int64()
+		c.NodeID = r.int32()
+		c.BrokerEpoch = r.int64()
 	default:
 		return nil
 	}

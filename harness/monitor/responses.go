@@ -21,7 +21,8 @@ func followPOSTRedirects(next *http.Request, earlier []*http.Request) error {
 
 // statusError describes a response whose status is not 2xx.
 func (p *Prometheus) statusError(response *http.Response, body []byte) error {
-	code, reason := response.StatusCode, p.sanitizeServerText(errorTextFromBody(body))
+	code := response.StatusCode
+	reason := p.sanitizeServerText(errorTextFromBody(body))
 	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s",
 		p.baseURL.Host, code, http.StatusText(code)))
 	if target, err := response.Location(); err == nil && code/100 == 3 {

@@ -157,8 +157,9 @@ func (c *Calibration) fitMedian(ctx context.Context) error {
 		// measure. Beyond the published range of round trips, the time is added in the client instead.
 		network := min(factor, maxRoundTripFactor)
 		client := time.Duration(max(0, factor-maxRoundTripFactor) * float64(time.Millisecond))
-		h.RTTSameRack, h.RTTCrossRack, h.Wakeup = scaled(base.RTTSameRack, network), scaled(base.RTTCrossRack, network),
-			scaled(base.Wakeup, network)
+		h.RTTSameRack = scaled(base.RTTSameRack, network)
+		h.RTTCrossRack = scaled(base.RTTCrossRack, network)
+		h.Wakeup = scaled(base.Wakeup, network)
 		h.ClientDelay = scaled(scenario.Latency{
 			Median: base.ClientDelay.Median + client, P99: base.ClientDelay.P99 + client,
 		}, 1)

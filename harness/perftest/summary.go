@@ -3,11 +3,11 @@ package perftest
 
 import (
 	"errors"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -27,10 +27,12 @@ type Quantiles struct{ P50, P99, P999 time.Duration }
 const summaryPattern = `(\d{1,15}) (?:steady state )?records sent, (\d{1,9}[.,]\d+) records/sec \((\d{1,6}[.,]\d+) MB/sec\),` +
 	`.* (\d{1,9}) ms 50th, \d+ ms 95th, (\d{1,9}) ms 99th, (\d{1,9}) ms 99\.9th`
 
+var summaryLinePattern = regex.Lazy(summaryPattern)
+
 // ParseSummary reads the last summary line of the tool's output. With --warmup-records, that is the line
 // without the warm-up.
 func ParseSummary(output []byte) (Summary, error) {
-	lines := regexp.MustCompile(summaryPattern).FindAllStringSubmatch(string(output), -1)
+	lines := summaryLinePattern().FindAllStringSubmatch(string(output), -1)
 	if len(lines) == 0 {
 		return Summary{},
 			errors.New(
@@ -43,7 +45,9 @@ func ParseSummary(output []byte) (Summary, error) {
 		return v
 	}
 	millis := func(i int) time.Duration { return time.Duration(number(i)) * time.Millisecond }
-	records, rate, mebibytes := number(1), number(2), number(3)
+	records := number(1)
+	rate := number(2)
+	mebibytes := number(3)
 	s := Summary{Rate: unit.Rate(rate), Latency: Quantiles{millis(4), millis(5), millis(6)}}
 	if records == 0 || rate == 0 || s.Latency.P50 > s.Latency.P99 || s.Latency.P99 > s.Latency.P999 {
 		return Summary{},

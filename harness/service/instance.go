@@ -62,8 +62,8 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	if err != nil {
 		return nil, fmt.Errorf("service: %w", err)
 	}
-	in.threadSemaphore, in.client = make(chan struct{}, in.Services[in.ServiceIndex].Threads),
-		NewClient(in.Services, in.SocketDir, in.InstanceIndex)
+	in.threadSemaphore = make(chan struct{}, in.Services[in.ServiceIndex].Threads)
+	in.client = NewClient(in.Services, in.SocketDir, in.InstanceIndex)
 	ctx, cancel := context.WithCancel(ctx)
 	// Calls run in the instance's context, not the request's, so work continues after a caller
 	// times out.

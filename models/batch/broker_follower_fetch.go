@@ -285,7 +285,8 @@ func (s *servers) addBatchesToResponse(
 	from kafka.Offset,
 	limit int64,
 ) int64 {
-	log, p := &leader.log, appendZero(&m.partitions)
+	log := &leader.log
+	p := appendZero(&m.partitions)
 	p.partition = leader.partition
 	p.replica = followerID
 	p.fromOffset = from

@@ -100,8 +100,9 @@ func (s *servers) fillTieredLogs() {
 		if prior := s.tiered.priorData[rep.partition]; prior.Bytes() > 0 {
 			maxAge, maxBytes := s.tieredConfigOf(rep).LocalRetention()
 			prior.Trim(now, 0, maxAge, maxBytes)
-			rep.log.tiers.prior, rep.log.activeSegmentBytes, rep.log.activeSegmentStartTime = prior, prior.HeadBytes,
-				prior.RolledAt
+			rep.log.tiers.prior = prior
+			rep.log.activeSegmentBytes = prior.HeadBytes
+			rep.log.activeSegmentStartTime = prior.RolledAt
 		}
 	}
 }

@@ -132,7 +132,9 @@ func (s *servers) advanceCopyTask(now sim.Time, m *remoteLogManager, t *copyTask
 		if now <= s.loadEndTime {
 			s.tiered.counts.UploadedBytes += float64(t.segment.Bytes)
 		}
-		*remote, rep.log.tiers.knownUploadEnd, t.segment = append(*remote, t.segment), t.segment.End, tiered.Segment{}
+		*remote = append(*remote, t.segment)
+		rep.log.tiers.knownUploadEnd = t.segment.End
+		t.segment = tiered.Segment{}
 	}
 	if t.limit < 0 {
 		t.limit = s.cluster.transactions.lastStableOffset(rep.partition, rep.highWatermark)
@@ -145,7 +147,9 @@ func (s *servers) advanceCopyTask(now sim.Time, m *remoteLogManager, t *copyTask
 		t.dueAt = now.Add(copyQuotaRetryInterval)
 	default:
 		m.copyTraffic.RecordBytes(now, next.Bytes)
-		t.segment, t.sentUpTo, t.dueAt = next, next.Start, now.Add(cluster.ObjectStore.Latency)
+		t.segment = next
+		t.sentUpTo = next.Start
+		t.dueAt = now.Add(cluster.ObjectStore.Latency)
 		if next.Start == 0 {
 			t.unsentPriorBytes = s.tiered.priorData[rep.partition].HeadBytes
 		}

@@ -45,10 +45,12 @@ func (cl *clients) onKgoCommitTimer(now sim.Time, i memberID) {
 		return
 	}
 	if len(c.positions) > 0 {
-		c.queuedRequest, c.queuedPositions = request, m.appendUncommittedPositions(c.queuedPositions[:0])
+		c.queuedPositions = m.appendUncommittedPositions(c.queuedPositions[:0])
+		c.queuedRequest = request
 		return
 	}
-	c.request, c.positions = request, m.appendUncommittedPositions(c.positions[:0])
+	c.positions = m.appendUncommittedPositions(c.positions[:0])
+	c.request = request
 	cl.beginAutoCommit(now, i)
 }
 

@@ -77,7 +77,8 @@ func (r *polledRecord) computeTimeUntil(elapsed time.Duration) time.Duration {
 // takeHead removes the first n records from r, which must have more, and returns them.
 func (c *cluster) takeHead(r *polledRecord, n int32) polledRecord {
 	head := *r
-	head.count, head.finishDelay = n, r.finishDelayOf(n-1)
+	head.finishDelay = r.finishDelayOf(n - 1)
+	head.count = n
 	if !r.isParallel {
 		head.baseProcessingTime = r.baseProcessingTime / time.Duration(r.count) * time.Duration(n)
 		r.startDelay = head.finishDelay

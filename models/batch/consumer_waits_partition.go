@@ -36,7 +36,8 @@ type partitionWaits struct {
 // setStatus records the status of a partition from now on.
 func (w *groupWaits) setStatus(now sim.Time, k groupPartitionID, status partitionStatus) {
 	if p := &w.partitions[k]; p.status != status {
-		p.status, w.needsScan = status, w.needsScan || status.blocker != ""
+		p.status = status
+		w.needsScan = w.needsScan || status.blocker != ""
 		if status.blocker == wait.RequestTimeout || status.blocker == wait.LeaderFailover {
 			p.silentBroker = status.broker
 		}

@@ -135,8 +135,8 @@ func (inj *injector) advancePodRollingRestart(
 	pollInterval time.Duration,
 ) time.Duration {
 	if s.currentNode < 0 {
-		s.currentNode, s.currentPodMembers = a.affectedNodes[s.nextNodeIndex],
-			inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
+		s.currentPodMembers = inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
+		s.currentNode = a.affectedNodes[s.nextNodeIndex]
 		s.nextNodeIndex += len(s.currentPodMembers)
 		for _, n := range s.currentPodMembers {
 			inj.clients.stopMember(now, inj.memberOf(n))

@@ -68,7 +68,8 @@ func (w *world) countOutcome(c *outcomeCounts, n int32, v *verdict) {
 // settle determines the outcome of a range in its own topic, and counts it. A record with a family is counted later,
 // once all of its copies are placed.
 func (w *world) settle(c *outcomeCounts, x *finalPlace) {
-	r, v := &w.cluster.records[x.record], w.verdictInTopic(x)
+	r := &w.cluster.records[x.record]
+	v := w.verdictInTopic(x)
 	w.logRecordOutcome(x.record, v.outcome, v.way)
 	if w.isDestroyed(x, &v) && !w.cluster.lineage.isSentAgain(x.record) {
 		w.countDestroyed(c, x, &v)

@@ -75,7 +75,8 @@ func (w *world) hasSurvivingOutput(original recordID, scenarioGroup int) bool {
 		if int(w.cluster.lineage.links[id].group) != scenarioGroup || x.batch == noBatch {
 			continue
 		}
-		b, v := &w.cluster.batches[x.batch], w.verdictInTopic(x)
+		b := &w.cluster.batches[x.batch]
+		v := w.verdictInTopic(x)
 		if b.outcome == batchAcked && !b.aborted && !w.isDestroyed(x, &v) {
 			return true
 		}

@@ -259,7 +259,8 @@ func (m *throughputMeter) sampleWarmupStall(now sim.Time, p kafka.PartitionID) {
 		spans, i := c.stallSpans(p, from, noBatch)
 		o := c.observationOf(spans, i)
 		c.setBrokerOrigin(o, spans)
-		*longest, out.WarmupStallWait = now.Sub(from), *o
+		*longest = now.Sub(from)
+		out.WarmupStallWait = *o
 		out.WarmupStallWait.Parts = slices.Clone(o.Parts)
 	}
 }

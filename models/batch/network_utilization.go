@@ -76,11 +76,12 @@ func (m *utilizationMeter) writeToCounts(s *tally.Counts) {
 		brokerMean := utilizationBetween(m.latestUsage[b], m.usageAtStart[b])
 		// Use the mean as a lower limit of the peak, because the load may last less than a second.
 		brokerPeak := brokerMean.elementwiseMax(m.peakByBroker[b])
-		s.Brokers[b].MeanUtilization, s.Brokers[b].PeakUtilization = brokerMean.busiestResourceUtilization(),
-			brokerPeak.busiestResourceUtilization()
+		s.Brokers[b].MeanUtilization = brokerMean.busiestResourceUtilization()
+		s.Brokers[b].PeakUtilization = brokerPeak.busiestResourceUtilization()
 		mean, peak = mean.elementwiseMax(brokerMean), peak.elementwiseMax(brokerPeak)
 	}
-	s.MeanUtilization, s.PeakUtilization = mean.busiestResourceUtilization(), peak.busiestResourceUtilization()
+	s.MeanUtilization = mean.busiestResourceUtilization()
+	s.PeakUtilization = peak.busiestResourceUtilization()
 	for i, name := range resourceNames {
 		s.UtilizationByResource = append(s.UtilizationByResource, tally.ResourceUtilization{
 			Name:            name,

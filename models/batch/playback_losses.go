@@ -116,7 +116,8 @@ func (l *lossRecorder) countBatch(id batchID) {
 				l.countRange(&lost)
 			}
 		}
-		*outcome, index = eventlog.OutcomeUndetermined, index+c.records[r].count
+		*outcome = eventlog.OutcomeUndetermined
+		index += c.records[r].count
 	}
 }
 

@@ -616,7 +616,8 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 
 // onBatchMoved counts the records of a batch as waiting for the partition that its producer has picked instead.
 func (cl *clients) onBatchMoved(now sim.Time, i producerID, local producer.BatchID) {
-	p, id := &cl.cluster.producers[i], cl.globalBatchID(i, local)
+	p := &cl.cluster.producers[i]
+	id := cl.globalBatchID(i, local)
 	b := &cl.cluster.batches[id]
 	from := b.partition
 	to := p.firstPartition + kafka.PartitionID(p.stateMachine.Batch(local).Partition)

@@ -229,7 +229,8 @@ func (cl *clients) onBatchOpened(now sim.Time, i producerID, local producer.Batc
 func (cl *clients) onRangeCreated(now sim.Time, i producerID, e *producer.Effect) {
 	c := cl.cluster
 	times := evenTimes{e.Records.FirstAt, e.Records.LastAt, int32(e.Records.Count)}
-	p, id := &c.producers[i], c.generateRecords(i, times)
+	p := &c.producers[i]
+	id := c.generateRecords(i, times)
 	switch {
 	case e.Batch != producer.NoBatch:
 		b := &c.batches[cl.globalBatchID(i, e.Batch)]
@@ -241,7 +242,8 @@ func (cl *clients) onRangeCreated(now sim.Time, i producerID, e *producer.Effect
 		if b.firstRecord < 0 {
 			unacked-- // See onBatchOpened.
 		}
-		*link, b.maxTimestamp = id, times.last
+		*link = id
+		b.maxTimestamp = times.last
 		c.addUnackedRecords(now, b.partition, unacked)
 	case e.Outcome == 0:
 		p.load.waitingAtEnd += e.Records.Count

@@ -230,7 +230,9 @@ func (c *cluster) returnRecords(b *batchState, isSelected func(recordID) bool) {
 		id := *link
 		next := &c.records[id].nextInBatch
 		if isSelected(id) {
-			*link, *next, r.failed = *next, -1, append(r.failed, id)
+			*link = *next
+			*next = -1
+			r.failed = append(r.failed, id)
 			b.recordCount--
 		} else {
 			link = next

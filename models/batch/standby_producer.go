@@ -268,7 +268,8 @@ func (c *cluster) readdress(id recordID, to *producerState) {
 
 // recoveringGroupsOf returns the current readers of a topic, and the groups downstream in its cluster except mirrors.
 func (c *cluster) recoveringGroupsOf(topic int) []topicSubscriber {
-	spec, readers := c.topology.spec, c.currentReadersOf(topic)
+	spec := c.topology.spec
+	readers := c.currentReadersOf(topic)
 	if len(readers) == 0 {
 		return nil
 	}

@@ -74,7 +74,8 @@ func (c *cluster) splitOffTail(id recordID, n int32) {
 // batch, and the index of the record in it. The range is -1 if the batch ends before that.
 func (c *cluster) findRecord(id recordID, n int32) (recordID, int32) {
 	for id >= 0 && n >= c.records[id].count {
-		id, n = c.records[id].nextInBatch, n-c.records[id].count
+		n -= c.records[id].count
+		id = c.records[id].nextInBatch
 	}
 	return id, n
 }

@@ -40,8 +40,9 @@ func (p *topology) forwardingTopic(group int32) int {
 // own.
 func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 	extended := *spec
-	extended.Producers, extended.Topics, extended.Groups = slices.Clip(extended.Producers),
-		slices.Clip(extended.Topics), slices.Clone(extended.Groups)
+	extended.Producers = slices.Clip(extended.Producers)
+	extended.Topics = slices.Clip(extended.Topics)
+	extended.Groups = slices.Clone(extended.Groups)
 	for i := range extended.Groups {
 		g := &extended.Groups[i]
 		if producerSpecForGroup(g) == nil {

@@ -301,7 +301,8 @@ func (l *spanLog) coarsen() {
 	now := l.end
 	var buffer [waitStageCount]stageSpan
 	for len(old) > 0 {
-		start, sums := old[0].from, append(buffer[:0], old[0])
+		start := old[0].from
+		sums := append(buffer[:0], old[0])
 		for old = old[1:]; len(old) > 0 && old[0].to-start <= (now-old[0].to)/windowsPerAge; old = old[1:] {
 			sums = addToSums(sums, &old[0])
 		}

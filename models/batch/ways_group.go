@@ -117,7 +117,8 @@ func (cl *clients) notePosition(
 	case source == eventlog.FromCommittedOffset && h.switched.way != way.None:
 		forward, back = h.switched, h.switched
 	case source == eventlog.FromCommittedOffset:
-		forward, back = mishap{way.OfEarlyCommit(m.config), cmp.Or(h.handover.at, now)}, h.handover
+		forward = mishap{way.OfEarlyCommit(m.config), cmp.Or(h.handover.at, now)}
+		back = h.handover
 	case h.reset == way.NoCommittedOffset || h.reset == way.NewPartitions:
 		back = h.handover
 	}

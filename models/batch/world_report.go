@@ -50,7 +50,8 @@ func (w *world) collectRunCounters() *tally.Counts {
 	w.cluster.consumers.nodePools.FillNodeMetrics(w.engine.Now(), s)
 	w.addBrokerCounts(s)
 	w.addServiceCounts(s)
-	s.Tiered, s.Regions.Delay = w.servers.tieredCounts(), w.cluster.crossRegionDelay()
+	s.Tiered = w.servers.tieredCounts()
+	s.Regions.Delay = w.cluster.crossRegionDelay()
 	s.Regions.Recoveries = w.cluster.recoveries()
 	s.Regions.Ends = w.preparedScenario.routes.ends
 	s.FoldStandbyGroups(w.topology.standbyGroups)

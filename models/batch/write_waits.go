@@ -367,7 +367,8 @@ func (c *cluster) recordSpans(id batchID, from, until sim.Time) spanList {
 	w := appendedPath(b)
 	delays := &c.writes.commitDelays
 	c.appendWriteSpans(out, &w, from, min(until, b.lastAppendAt))
-	from, *delays = max(from, b.lastAppendAt), (*delays)[:0]
+	from = max(from, b.lastAppendAt)
+	*delays = (*delays)[:0]
 	c.copyReplicationDelays(delays, b.partition, from, until)
 	addFetch := func(from, to sim.Time) { out.add(from, to, stageFollowerFetch, w.broker) }
 	for _, s := range *delays {

@@ -35,11 +35,12 @@ func (l *useList) addIf(isUsed bool, kind, words string) {
 
 func usesOf(spec *scenario.Spec) []use {
 	var l useList
-	words := faultWords
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		name := f.Kind.String()
-		u := use{kind: name, words: cmp.Or(words[f.Kind], strings.ReplaceAll(name, "_", " ")+" faults"), isFault: true}
+		u := use{
+			kind: name, words: cmp.Or(faultWords[f.Kind], strings.ReplaceAll(name, "_", " ")+" faults"), isFault: true,
+		}
 		switch {
 		case f.IsRegionLoss() && f.Duration == scenario.Forever:
 			// Containers can lose a whole region, but not the page cache of one machine.

@@ -75,7 +75,8 @@ func Compare(before, after *Setup, topics []Pair) Diff {
 			c.diff.Stronger = append(c.diff.Stronger, d.Change)
 		}
 	}
-	c.diff.Producers, c.diff.Groups = dedupe(c.diff.Producers), dedupe(c.diff.Groups)
+	c.diff.Producers = dedupe(c.diff.Producers)
+	c.diff.Groups = dedupe(c.diff.Groups)
 	return c.diff
 }
 

@@ -164,9 +164,8 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
 
 // sorted returns all guarantees, ordered by kind and level.
 func (l *guaranteeListBuilder) sorted() []Guarantee {
-	order := allGuaranteeKinds
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
-		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)),
+		return cmp.Or(cmp.Compare(slices.Index(allGuaranteeKinds, a.Kind), slices.Index(allGuaranteeKinds, b.Kind)),
 			cmp.Compare(a.Level, b.Level))
 	})
 	return l.guarantees

@@ -174,13 +174,16 @@ func (r *route) describeStep(i int) result.PathStep {
 	switch step.Kind {
 	case scenario.ProducerStep:
 		p := &r.spec.Producers[step.Index]
-		cluster, loss, duplication = r.spec.Topics[p.Topic].Cluster, producerLoss(p), r.producerDuplication(step)
+		cluster = r.spec.Topics[p.Topic].Cluster
+		loss = producerLoss(p)
+		duplication = r.producerDuplication(step)
 		if p.Location != nil {
 			cluster = p.Location.Cluster
 		}
 	case scenario.TopicStep:
-		cluster, loss, duplication = r.spec.Topics[step.Index].Cluster, r.topicLoss(step.Index),
-			risk{protection: "a topic only stores records"}
+		cluster = r.spec.Topics[step.Index].Cluster
+		loss = r.topicLoss(step.Index)
+		duplication = risk{protection: "a topic only stores records"}
 		out.After = r.writers[step.Index]
 	case scenario.FailoverStep:
 		cluster = r.spec.Groups[step.Index].Cluster
@@ -189,8 +192,9 @@ func (r *route) describeStep(i int) result.PathStep {
 			out.Standby = r.spec.Clusters[x.Cluster].Name
 		}
 	case scenario.GroupStep:
-		cluster, loss, duplication = r.spec.Groups[step.Index].Cluster, r.groupLoss(step.Index),
-			r.groupDuplication(step)
+		cluster = r.spec.Groups[step.Index].Cluster
+		loss = r.groupLoss(step.Index)
+		duplication = r.groupDuplication(step)
 		if r.followsFailover(i) {
 			out.After = []int{i - 1}
 		}

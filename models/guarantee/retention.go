@@ -26,7 +26,8 @@ func DescribeRetention(spec *scenario.Spec) []Guarantee {
 	limits := make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		names[i], limits[i] = s.TopicName(i), "records are retained "+describeRetentionTime(t)
+		names[i] = s.TopicName(i)
+		limits[i] = "records are retained " + describeRetentionTime(t)
 		if t.Config.RetentionBytes != scenario.Unbounded {
 			limits[i] += ", " + describeRetentionSize(t)
 		}

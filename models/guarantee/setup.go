@@ -116,8 +116,8 @@ func (s *Setup) addTopic(index int) {
 	it.peakRateOrMemberCount = roundLoad(it.peakRateOrMemberCount)
 	name := func(c *matchItem) string { return c.name }
 	settings := func(c *matchItem) string { return c.settingsKey }
-	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name),
-		s.groupTopics.joinClientAttribute(index, name)
+	it.producerNames = s.producerTopics.joinClientAttribute(index, name)
+	it.groupNames = s.groupTopics.joinClientAttribute(index, name)
 	traits := s.topics[index]
 	// Clear the cluster index, so that reordering the clusters does not change the settings key.
 	traits.clusterIndex = 0

@@ -13,8 +13,8 @@ func (c *setupComparison) compareSubscriptions(topics []Pair) {
 	successors := map[int][]int{}
 	origins := map[int][]int{}
 	for _, p := range c.diff.Groups {
-		successors[p.OldIndex], origins[p.NewIndex] = append(successors[p.OldIndex], p.NewIndex),
-			append(origins[p.NewIndex], p.OldIndex)
+		successors[p.OldIndex] = append(successors[p.OldIndex], p.NewIndex)
+		origins[p.NewIndex] = append(origins[p.NewIndex], p.OldIndex)
 	}
 	names := map[string]bool{}
 	for i := range c.after.Spec.Groups {

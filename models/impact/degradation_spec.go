@@ -122,7 +122,9 @@ func (r *reducedDegradation) extendFor(sample *degradationSample) bool {
 		return false
 	}
 	spec := *r.spec // Copy the scenario, because an idle runner may still refer to it.
-	spec.Faults, spec.Clusters, r.spec = slices.Clone(spec.Faults), slices.Clone(spec.Clusters), &spec
+	spec.Faults = slices.Clone(spec.Faults)
+	spec.Clusters = slices.Clone(spec.Clusters)
+	r.spec = &spec
 	r.setDuration(wanted)
 	return true
 }

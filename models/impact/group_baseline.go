@@ -203,7 +203,9 @@ func (s *Sampler) groupBaselineSpec(
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
 	// Simulate no more consumers than have work, so that brokers get no extra load.
 	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active)))
-	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), groupBaselineRunCount
+	partitions := perMember * members
+	duration := s.groupBaselineDurationOf(topic, &g)
+	maxRuns := groupBaselineRunCount
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		// The partition with the worst assignment collapses first, so keep as many as possible.

@@ -41,8 +41,8 @@ func (t ReassignmentTraffic) rounded() ReassignmentTraffic {
 		return math.Exp2(math.Round(perDoubling*math.Log2(max(v, 1))) / perDoubling)
 	}
 	t.Rate = unit.ByteRate(roundLog(float64(t.Rate), 4)) // Round the rate to four steps per doubling, about 19 % apart.
-	t.PeerBrokerCount, t.FetchersPerPeer = min(int(math.Round(roundLog(float64(t.PeerBrokerCount), 2))),
-		minReducedBrokers-1), max(1, t.FetchersPerPeer)
+	t.PeerBrokerCount = min(int(math.Round(roundLog(float64(t.PeerBrokerCount), 2))), minReducedBrokers-1)
+	t.FetchersPerPeer = max(1, t.FetchersPerPeer)
 	perFetcher := math.Round(roundLog(float64(t.PartitionCount)/float64(t.PeerBrokerCount*t.FetchersPerPeer), 2))
 	t.PartitionCount = min(int(perFetcher), fillerPartitionsPerFetcher) * t.PeerBrokerCount * t.FetchersPerPeer
 	return t

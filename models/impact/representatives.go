@@ -106,8 +106,8 @@ func (s *Sampler) topicProfiles(topic int, writes profile, members int) (inciden
 	if slices.Contains(clients.needsShortFetches, true) {
 		writes.addSettings(clients.needsShortFetches)
 	}
-	incident, baseline = profile{writes.settings, slices.Clone(writes.sizes)},
-		profile{writes.settings, slices.Clone(writes.sizes)}
+	incident = profile{writes.settings, slices.Clone(writes.sizes)}
+	baseline = profile{writes.settings, slices.Clone(writes.sizes)}
 	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.
 		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))),
 			strongInfluence)

@@ -54,7 +54,8 @@ func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
 		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
 			f.Duration = instant(f.At+f.Duration) - instant(f.At)
 		}
-		f.At, f.Line = instant(f.At), 0
+		f.At = instant(f.At)
+		f.Line = 0
 	}
 	return t
 }

@@ -189,7 +189,8 @@ func (w LatencyWaits) Nearest(seconds float64) wait.Observation {
 		})
 		for i := max(0, above-1); i < min(above+1, len(s.observations)); i++ {
 			if o := &s.observations[i]; len(o.Parts) > 0 && math.Abs(o.Parts.Total()-seconds) < distance {
-				nearest, distance = *o, math.Abs(o.Parts.Total()-seconds)
+				nearest = *o
+				distance = math.Abs(o.Parts.Total() - seconds)
 			}
 		}
 	}

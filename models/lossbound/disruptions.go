@@ -89,7 +89,8 @@ func mergeChoices(choices [][]disruption, limit int) (merged [][]disruption) {
 					union = append(union, d)
 				}
 				u := &union[k]
-				u.nodes, u.unknownNodeCount = slices.Concat(u.nodes, d.nodes), max(u.unknownNodeCount, len(d.nodes))
+				u.nodes = slices.Concat(u.nodes, d.nodes)
+				u.unknownNodeCount = max(u.unknownNodeCount, len(d.nodes))
 				slices.Sort(u.nodes)
 				u.nodes = slices.Compact(u.nodes)
 			}

@@ -12,7 +12,8 @@ import (
 // Kafka places the topics for which Assignments returns nil, and the partitions that add_partitions
 // faults create, which come last.
 func Replicas(spec *scenario.Spec, seed uint64) [][][]kafka.BrokerID {
-	all, assignments := make([][][]kafka.BrokerID, len(spec.Topics)), Assignments(spec, seed)
+	all := make([][][]kafka.BrokerID, len(spec.Topics))
+	assignments := Assignments(spec, seed)
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
 		place := NewPlacer(&spec.Clusters[topic.Cluster], topic.Name, topic.ReplicationFactor, seed)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -118,10 +118,12 @@ func ParseCatalogue(source []byte) (*Catalogue, error) {
 	return decodeCatalogue(source, quantityDecoder(quantity.ParseThroughput), quantityDecoder(quantity.ParseSize))
 }
 
+var byteQuantityPattern = regex.Lazy(`: [\d.]+ [MGT]i?B(/s)?`)
+
 // convertQuantities replaces the sizes and rates in a built-in catalogue with plain numbers. Decoding
 // those is much faster than using quantityDecoder, which would dominate the time of a calculated plan.
 func convertQuantities(source []byte) []byte {
-	return regexp.MustCompile(`: [\d.]+ [MGT]i?B(/s)?`).ReplaceAllFunc(source, func(match []byte) []byte {
+	return byteQuantityPattern().ReplaceAllFunc(source, func(match []byte) []byte {
 		text := string(match[len(": "):])
 		if strings.HasSuffix(text, "/s") {
 			if rate, err := quantity.ParseThroughput(text); err == nil {

@@ -9,7 +9,8 @@ import (
 // compactedBytes returns the size of a cleaned topic if all its logs are just due for a pass, before
 // replication.
 func compactedBytes(spec *scenario.Spec, topic int) unit.Bytes {
-	t, p := &spec.Topics[topic], compaction.MeanPartition(spec, topic)
+	t := &spec.Topics[topic]
+	p := compaction.MeanPartition(spec, topic)
 	cycle := p.SteadyCycle(&spec.Clusters[t.Cluster].Config.Cleaner)
 	bytes := cycle.LiveBytes +
 		float64(p.BytesPerSecond()*(cycle.DirtySeconds+min(t.Config.Compaction.MinLag, year).Seconds()))

@@ -88,7 +88,8 @@ func setConfigValue(owner *yamltree.Node, name, value string) {
 	}
 	config := owner.Get("config")
 	others := slices.DeleteFunc(slices.Clone(config.Entries), func(e yamltree.Entry) bool { return e.Key == name })
-	config.Kind, config.Entries = yamltree.Map, append(others, yamltree.Entry{
+	config.Kind = yamltree.Map
+	config.Entries = append(others, yamltree.Entry{
 		Key: name, Value: &yamltree.Node{Kind: yamltree.Scalar, Text: value, Quoted: true},
 	})
 }

@@ -20,7 +20,8 @@ func (r Resource) HardwareName() string {
 // PeakUtilization returns the share of a resource of broker b's hardware that the peak traffic of a
 // healthy cluster needs. It leaves out the CPU time per request.
 func PeakUtilization(spec *scenario.Spec, cluster, b int, resource string) (highest float64) {
-	c, d := &spec.Clusters[cluster], peakTraffic(spec, cluster)
+	c := &spec.Clusters[cluster]
+	d := peakTraffic(spec, cluster)
 	capacity := CapacityOf(c.Brokers[b].Hardware)
 	for _, u := range d.ResourceUsages(&capacity, len(c.Brokers)) {
 		if u.State == Healthy && u.Resource.HardwareName() == resource {

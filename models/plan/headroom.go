@@ -34,8 +34,8 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 	for _, u := range before.ResourceUsages(b, n) {
 		was[[2]uint8{uint8(u.Resource), uint8(u.State)}] = u
 	}
-	fit, uses := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)},
-		after.ResourceUsages(b, n)
+	fit := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}
+	uses := after.ResourceUsages(b, n)
 	fit.BottleneckAfter = usageClosestToHardLimit(uses)
 	fit.Fits = fit.BottleneckAfter.FractionOfAllowedLoad() <= 1
 	fit.BottleneckBefore = was[[2]uint8{uint8(fit.BottleneckAfter.Resource), uint8(fit.BottleneckAfter.State)}]

@@ -39,8 +39,8 @@ func (d *Demand) SetLoad(l DailyLoad) {
 	d.RetainedBytes = unit.Bytes(math.Round(maxRetainedRecords(c, day, l.Retention)))
 	d.PendingDeleteBytes = unit.Bytes(float64(l.Peak) * kafkaconfig.DefaultFileDeleteDelay.Seconds())
 	if l.LocalRetention > 0 {
-		d.TieredBytes, d.RetainedBytes = d.RetainedBytes,
-			unit.Bytes(math.Round(maxRetainedRecords(c, day, l.LocalRetention)))
+		d.TieredBytes = d.RetainedBytes
+		d.RetainedBytes = unit.Bytes(math.Round(maxRetainedRecords(c, day, l.LocalRetention)))
 	}
 }
 
@@ -112,7 +112,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	if spec.HasTieredStorage() {
 		d.setStorageTiers()
 	}
-	d.TLSShare, d.followerReadShare = spec.TLSShare(0), partialFollowerReadShare(spec)
+	d.TLSShare = spec.TLSShare(0)
+	d.followerReadShare = partialFollowerReadShare(spec)
 	d.leaderOnlyReadShare = readShareOf(spec, lacksClientRack)
 	d.setConsumerThroughput(spec)
 	d.setCleanerLoad(spec)

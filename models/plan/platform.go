@@ -90,16 +90,15 @@ func (c *Catalogue) TieringRaisesRetention(d Demand) bool {
 
 // kafkaVersion returns the version of a cluster that replaces was, which may be nil.
 func (c *Catalogue) kafkaVersion(was *scenario.Cluster) scenario.Version {
-	all := scenario.Versions
-	version := all[len(all)-1]
+	version := scenario.Versions[len(scenario.Versions)-1]
 	if was != nil {
 		version = was.Version
 	} else if c.Managed != nil {
-		i := slices.IndexFunc(all, func(v scenario.Version) bool {
+		i := slices.IndexFunc(scenario.Versions, func(v scenario.Version) bool {
 			return strings.HasPrefix(c.Managed.KafkaVersion, v.String())
 		})
 		if i >= 0 {
-			version = all[i]
+			version = scenario.Versions[i]
 		}
 	}
 	if c.Platform == nil {

@@ -123,15 +123,16 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 		a.Alternatives[i].BottleneckAtBestPlanSize = UsageClosestToLimit(c.usagesWithBrokers(&a.Alternatives[i].Plan,
 			&high, best.Brokers))
 	}
-	a.Savings, a.Tradeoffs = c.findSavings(req, best), c.findTradeoffs(req, &high, best)
+	a.Savings = c.findSavings(req, best)
+	a.Tradeoffs = c.findTradeoffs(req, &high, best)
 	a.Bottleneck = best.FirstToSaturate(&high)
 	a.LoadFactorAtSaturation = a.Bottleneck.LoadFactorAtSaturation()
 	a.LoadFactorAtFullVolumes = 0
 	if best.Disk.Volume != nil {
 		a.LoadFactorAtFullVolumes = DiskSpace.loadFactorAtSaturation(best.ResourceUsages)
 	}
-	a.ScaleOut, a.BrokerReplacement = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones)),
-		high.EstimateBrokerReplacement(&b, best.Brokers)
+	a.ScaleOut = high.EstimateScaleOut(&b, best.Brokers, max(1, high.Zones))
+	a.BrokerReplacement = high.EstimateBrokerReplacement(&b, best.Brokers)
 	if high.ToleratedFailure != Healthy {
 		a.ResyncTime = high.ResyncTime(&b, best.Brokers, high.ToleratedFailure, ZoneOutageDuration)
 	}
@@ -158,7 +159,8 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 // cheapest.
 func selectPlansToDisplay(plans []Plan, d *Demand) (first, others []Plan) {
 	first = plans[:1:1]
-	fewest, factor := plans[0].Brokers, plans[0].FirstToSaturate(d).LoadFactorAtSaturation()
+	fewest := plans[0].Brokers
+	factor := plans[0].FirstToSaturate(d).LoadFactorAtSaturation()
 	for _, p := range plans[1:] {
 		f := p.FirstToSaturate(d).LoadFactorAtSaturation()
 		if len(first) < maxDisplayedPlans && (p.Brokers < fewest || f > factor*1.1) {

@@ -94,7 +94,8 @@ func NewAbout(spec *scenario.Spec) About {
 	if spec.Traffic != nil {
 		a.Traffic = spec.Traffic.String()
 	}
-	a.Settings, a.StrandedGroups = appendPodCountsToSummary(a.Settings, spec), spec.StrandedGroups()
+	a.Settings = appendPodCountsToSummary(a.Settings, spec)
+	a.StrandedGroups = spec.StrandedGroups()
 	for _, end := range spec.PipelineEnds() {
 		if end.BrokenAt != scenario.Forever {
 			a.UnrecoverableGroups = append(a.UnrecoverableGroups, spec.Groups[end.Group].Name)

@@ -91,13 +91,15 @@ func MergeAlerts(alerts []Alert) Alert {
 		merged.Fired = max(merged.Fired, a.Fired)
 		merged.False += a.False
 		merged.Blind = merged.Blind && a.Blind
-		merged.Error, merged.FalseTime, merged.Labels = cmp.Or(merged.Error, a.Error),
-			max(merged.FalseTime, a.FalseTime), SharedLabels(merged.Labels, a.Labels)
+		merged.Error = cmp.Or(merged.Error, a.Error)
+		merged.FalseTime = max(merged.FalseTime, a.FalseTime)
+		merged.Labels = SharedLabels(merged.Labels, a.Labels)
 		if a.Stream != merged.Stream {
 			merged.Stream = ""
 		}
 	}
-	merged.Fired, merged.After = max(merged.Fired, merged.RunsWithFaultDetected()), SummarizeAlertDelays(merged.Times)
+	merged.Fired = max(merged.Fired, merged.RunsWithFaultDetected())
+	merged.After = SummarizeAlertDelays(merged.Times)
 	return merged
 }
 

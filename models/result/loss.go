@@ -35,7 +35,6 @@ type durabilityScope struct {
 // total and its lost record counts. index maps metric names to positions in columns.
 func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []durabilityScope {
 	var scopes []durabilityScope
-	lostNames := LostRecordMetricNames
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
 		s := durabilityScope{
@@ -54,7 +53,7 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 				}
 			}
 		case metricname.RecordsGenerated:
-			lost = lostNames
+			lost = LostRecordMetricNames
 		default:
 			continue
 		}
@@ -214,7 +213,8 @@ func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metr
 	k := sz.summarize(keptValues)
 	kept.Samples = k.perRunValues
 	kept.Quantiles = k.quantiles
-	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).perRunValues, sz.summarize(ranked).quantiles
+	nines.Samples = sz.summarize(ninesValues).perRunValues
+	nines.Quantiles = sz.summarize(ranked).quantiles
 	return []Metric{kept, nines}
 }
 

@@ -73,8 +73,8 @@ func (sz *metricSummarizer) summarize(values []float64) perRunStats {
 		ci95:         UnknownInterval(),
 	}
 	if observed := DropNaN(values); len(observed) > 0 {
-		f.mean, f.ci95 = meanOf(observed),
-			fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
+		f.mean = meanOf(observed)
+		f.ci95 = fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
 			// Clamp the interval at 0, because non-negative values cannot have a negative mean.
 			f.ci95 = f.ci95.clamp(math.Inf(1))
@@ -129,10 +129,9 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
 	if merged.Count() == 0 {
 		return
 	}
-	levels := pooledQuantileLevels
-	m.Quantiles = make([]Quantile, len(levels))
-	for i, value := range merged.Quantiles(levels) {
-		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.sketchUnitsPerMetricUnit}
+	m.Quantiles = make([]Quantile, len(pooledQuantileLevels))
+	for i, value := range merged.Quantiles(pooledQuantileLevels) {
+		m.Quantiles[i] = Quantile{P: pooledQuantileLevels[i], Value: value / d.sketchUnitsPerMetricUnit}
 	}
 	m.Histogram = newHistogram(merged, d.sketchUnitsPerMetricUnit)
 	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.studentTIntervals)

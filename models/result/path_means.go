@@ -66,10 +66,13 @@ func (c *pathCollector) means(paths []Path) []Path {
 		if c.runs > 0 {
 			total = c.totals[i]
 		}
-		p.Lost, p.Duplicated, p.Steps = mean(total.Lost()), mean(total.Duplicated), slices.Clone(p.Steps)
+		p.Lost = mean(total.Lost())
+		p.Duplicated = mean(total.Duplicated)
+		p.Steps = slices.Clone(p.Steps)
 		for k, s := range total.Steps {
-			p.Steps[k].Lost, p.Steps[k].Duplicated, p.Steps[k].Deduplicated = mean(s.Lost), mean(s.Duplicated),
-				mean(s.Deduplicated)
+			p.Steps[k].Lost = mean(s.Lost)
+			p.Steps[k].Duplicated = mean(s.Duplicated)
+			p.Steps[k].Deduplicated = mean(s.Deduplicated)
 		}
 		p.admitCountedRisks()
 	}

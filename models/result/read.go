@@ -222,7 +222,9 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	f.decodeSeries(s, errs)
 	s.Activity = f.Activity
 	f.decodeFingerprints(s, errs)
-	s.Decisions, s.Operator, s.Reassignment = f.decodeScalingDecisions(errs), f.decodeOperatorLog(errs), f.Reassignment
+	s.Decisions = f.decodeScalingDecisions(errs)
+	s.Operator = f.decodeOperatorLog(errs)
+	s.Reassignment = f.Reassignment
 	s.Guarantees = f.Guarantees
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {
@@ -231,7 +233,8 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	}
 	s.Cause = f.decodeCause(s, errs)
 	s.Replay = f.Replay
-	s.Years, s.Exact = f.decodeYearlyResult(errs), f.decodeExactWindows(errs)
+	s.Years = f.decodeYearlyResult(errs)
+	s.Exact = f.decodeExactWindows(errs)
 	if err := validatePaths(s.Paths); err != nil {
 		*errs = append(*errs, err)
 	}
@@ -330,8 +333,7 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 }
 
 func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
-	names := RecordCountMetricNames
-	for _, name := range names {
+	for _, name := range RecordCountMetricNames {
 		if e, found := f.RecordCounts.lookup(name); found {
 			s.Ledger = append(s.Ledger, RecordCountSummary{
 				Name: name, Mean: float64(e.MeanPerRun), Total: float64(e.TotalOfAllRuns),
@@ -339,7 +341,7 @@ func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
 		}
 	}
 	for _, e := range f.RecordCounts {
-		if !slices.Contains(names, e.name) {
+		if !slices.Contains(RecordCountMetricNames, e.name) {
 			errs.addf("ledger: %s is not a record count", e.name)
 		}
 	}

@@ -1,9 +1,9 @@
 package result
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -49,6 +49,12 @@ func (f *Fault) rackNames() (names []string) {
 	return names
 }
 
+var yamlCommentPattern = regex.Lazy(`(?m)(^|\s)#.*`)
+
+var zoneTermPattern = regex.Lazy(`\bzone_loss\b|\bzones?"?[:=]|\btarget"?[:=]\W*zone `)
+
+var rackTargetPattern = regex.Lazy(`\btarget"?[:=]\W*rack `)
+
 // callsRacksZones reports whether the scenario's source uses the word zone, and no fault uses rack.
 func (a *About) callsRacksZones() bool {
 	var relevant strings.Builder // Regular expressions are slow on thousands of lines.
@@ -57,8 +63,8 @@ func (a *About) callsRacksZones() bool {
 			relevant.WriteString(line)
 		}
 	}
-	source := regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(relevant.String(), "") + "\n" +
+	source := yamlCommentPattern().ReplaceAllString(relevant.String(), "") + "\n" +
 		strings.Join(a.Overrides, "\n")
-	return regexp.MustCompile(`\bzone_loss\b|\bzones?"?[:=]|\btarget"?[:=]\W*zone `).MatchString(source) &&
-		!regexp.MustCompile(`\btarget"?[:=]\W*rack `).MatchString(source)
+	return zoneTermPattern().MatchString(source) &&
+		!rackTargetPattern().MatchString(source)
 }

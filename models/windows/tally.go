@@ -143,7 +143,8 @@ func (t *Tally) Counts() *Counts {
 		open += t.windowChanges[i]
 		ids += t.recordIDChanges[i]
 		if size := round(open)*windowBytes + round(ids)*recordIDBytes; size > c.StateBytes {
-			c.StateBytes, c.DeduplicationBytes = size, round(ids)*recordIDBytes
+			c.StateBytes = size
+			c.DeduplicationBytes = round(ids) * recordIDBytes
 		}
 	}
 	return c

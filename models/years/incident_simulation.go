@@ -103,7 +103,8 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	}
 	x.metricImpacts = s.metrics.excessOverBaseline(values, baseline)
 	x.outages = c.Outages
-	x.leavesReplicaUnaffected, x.lossExposure = s.layout.leavesReplicaUnaffected(x), s.layout.lossExposureOf(x)
+	x.leavesReplicaUnaffected = s.layout.leavesReplicaUnaffected(x)
+	x.lossExposure = s.layout.lossExposureOf(x)
 	return nil
 }
 

@@ -189,8 +189,10 @@ func (l *clusterLayout) sampleFaultsOfFailure(fault int, at time.Duration, n int
 			return nil
 		}
 		one := *f
-		one.Process, one.IsSampled, one.Duration, one.Target = nil, true, meanDowntimeOfStratum(&p.Duration, n),
-			p.Failures[n%len(p.Failures)].Target
+		one.Process = nil
+		one.IsSampled = true
+		one.Duration = meanDowntimeOfStratum(&p.Duration, n)
+		one.Target = p.Failures[n%len(p.Failures)].Target
 		faults = []scenario.Fault{one}
 	} else {
 		units := l.possibleTargetsByFault[fault]

@@ -133,7 +133,9 @@ func (ev *ruleEvaluator) evaluateUpTo(ctx context.Context, to int) {
 			ev.recordError(err)
 			ev.nextEvalIndex++
 			if errors.Is(err, errSampleLimit) {
-				ev.nextEvalIndex, ev.activeAlerts, ev.errorText = math.MaxInt, nil, err.Error()
+				ev.nextEvalIndex = math.MaxInt
+				ev.activeAlerts = nil
+				ev.errorText = err.Error()
 			}
 		}
 		ev.clearCache()

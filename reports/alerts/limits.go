@@ -41,7 +41,8 @@ func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err 
 		if !ok {
 			return nil
 		}
-		seconds, reads := span.Seconds()+s.Range.Seconds(), s.Range.Seconds()/step(s)
+		seconds := span.Seconds() + s.Range.Seconds()
+		reads := s.Range.Seconds() / step(s)
 		for _, parent := range path {
 			if outer, ok := parent.(*parser.SubqueryExpr); ok {
 				seconds, reads = seconds+outer.Range.Seconds(), reads*max(1, outer.Range.Seconds()/step(outer))

@@ -162,8 +162,8 @@ func (qe *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, fro
 	}
 	qe.openQueries = append(qe.openQueries, engineQuery)
 	if a.Matrix, err = qe.executeWithSampleLimits(ctx, engineQuery).Matrix(); err == nil {
-		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSampleCount = a.Matrix,
-			qe.cachedSampleCount+a.TotalSamples()
+		qe.resultCache[queryKey{q.text, g, from, to}] = a.Matrix
+		qe.cachedSampleCount += a.TotalSamples()
 	}
 	return a, err
 }

@@ -121,8 +121,8 @@ func (ev *ruleEvaluator) reportPendingAlert(a *result.Alert, pending []*alert, t
 	for _, x := range pending {
 		due := x.activeSinceEval + ev.evalsUntilFiring()
 		if t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
-			a.Due[0], a.Instances = (ev.elapsedTimeAtEval(due) - first).Seconds(),
-				append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
+			a.Due[0] = (ev.elapsedTimeAtEval(due) - first).Seconds()
+			a.Instances = append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
 			}

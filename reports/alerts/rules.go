@@ -219,7 +219,8 @@ func (r *ruleParser) parseRule(n *yaml.Node, parsed *rule) bool {
 	}
 	errs := unnamed.Validate(rulefmt.RuleNode{}, model.UTF8Validation, newPromQLParser())
 	for i := range errs {
-		at, message := n, strings.Replace(errs[i].Unwrap().Error(), "template: __alert_rule:", "template line ", 1)
+		at := n
+		message := strings.Replace(errs[i].Unwrap().Error(), "template: __alert_rule:", "template line ", 1)
 		if strings.HasPrefix(message, "could not parse expression") {
 			at = mappingValue(n, "expr")
 		}

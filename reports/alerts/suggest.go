@@ -52,7 +52,8 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 	seen := map[string]bool{}
 	for _, other := range names {
 		if key := trim(other); !seen[key] {
-			seen[key], all = true, append(all, suggestion{other, trigramSimilarity(wanted, trigrams(key))})
+			seen[key] = true
+			all = append(all, suggestion{other, trigramSimilarity(wanted, trigrams(key))})
 		}
 	}
 	threshold := minScore

@@ -61,7 +61,8 @@ func (p *Project) applyConfig(r *Report, a *acceptor) {
 	for i := range r.Findings {
 		p.noteNestedConfig(a, r.Findings[i].File)
 	}
-	r.Notes, r.ActionNotes = slices.Insert(r.Notes, 0, a.notes...), slices.Insert(r.ActionNotes, 0, a.notes...)
+	r.Notes = slices.Insert(r.Notes, 0, a.notes...)
+	r.ActionNotes = slices.Insert(r.ActionNotes, 0, a.notes...)
 }
 
 // isWithin reports whether a name is that of a parent or lies below it, as the environment prod/main does for prod.

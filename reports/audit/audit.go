@@ -383,7 +383,8 @@ func (r *Report) Groups() (groups []Group) {
 	}
 	for i := range groups {
 		merged[i].Subjects = distinct(merged[i].Subjects)
-		groups[i].Title, groups[i].Environments = merged[i].title(), distinct(groups[i].Environments)
+		groups[i].Title = merged[i].title()
+		groups[i].Environments = distinct(groups[i].Environments)
 		groups[i].OtherFixes = otherFixes(groups[i].Findings)
 	}
 	return groups

@@ -41,7 +41,8 @@ func (p *Project) Run(ctx context.Context, simulate Simulator) (*Report, error) 
 		for k := range own.Findings {
 			own.Findings[k].Environment = t.Name
 			if !e.IsProduction {
-				own.Findings[k].Severity, own.Findings[k].isDemoted = Info, own.Findings[k].Severity == Critical
+				own.Findings[k].isDemoted = own.Findings[k].Severity == Critical
+				own.Findings[k].Severity = Info
 			}
 		}
 		r.Findings = append(r.Findings, own.Findings...)

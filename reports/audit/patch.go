@@ -345,8 +345,8 @@ func (p *patcher) check(edited *edit.Files, applied []attempt) checkResult {
 	if err != nil {
 		return checkResult{objection: omittedUnread + " (" + summarize(err) + ")"}
 	}
-	c, scope := checkResult{states: slices.Clone(p.states), resolved: files, harm: map[problem]bool{}},
-		scopeOf(applied...)
+	c := checkResult{states: slices.Clone(p.states), resolved: files, harm: map[problem]bool{}}
+	scope := scopeOf(applied...)
 	parallel.For(len(indexes), func(k int) {
 		c.states[indexes[k]] = newPatchState(p.states[indexes[k]].patchTarget, inspect(setups[k]))
 	})

@@ -217,7 +217,8 @@ func (t *Target) notes() []inventory.Note {
 // Generate returns the scenario of an environment without the overrides. reference returns the name by which the
 // scenario refers to a file.
 func (p *Project) Generate(t *Target, reference func(path string) string) (*draft.Draft, error) {
-	found, read := *t.Inventory, fileReader(t.Files, func(path string) string { return path })
+	found := *t.Inventory
+	read := fileReader(t.Files, func(path string) string { return path })
 	found.AlertFiles = slices.DeleteFunc(slices.Clone(found.AlertFiles), func(name string) bool {
 		text, err := read(name)
 		if err != nil || p.CheckAlerts == nil {

@@ -66,7 +66,9 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 	failure := followersThenDiskLoss(replicas)
 	switch {
 	case replicas == 1:
-		f.Rule, f.statement, failure = "single-replica", "only one replica", diskLoss()
+		f.Rule = "single-replica"
+		f.statement = "only one replica"
+		failure = diskLoss()
 	case replicas == 2 && in.isGuess(owner, minISRSetting): // Neither value is safe.
 		f.Severity = Warning
 		f.Rule = "min-isr"
@@ -77,7 +79,9 @@ func (in *inspector) checkReplication(t *scenario.Topic, base trial) (isCritical
 	case in.isGuess(owner, minISRSetting) || (in.isGuess(owner, "replication_factor") && minISR > 1):
 		return false
 	case minISR >= replicas:
-		f.Rule, f.symptoms, failure = "no-spare-replica", nil, leaderCrash()
+		f.Rule = "no-spare-replica"
+		f.symptoms = nil
+		failure = leaderCrash()
 		f.statement = fmt.Sprintf("%d replicas and min.insync.replicas=%d, so writes stop when one broker is down",
 			replicas, minISR)
 		if replicas >= safeReplicationFactor {
@@ -270,13 +274,14 @@ func (in *inspector) checkQuorum() {
 	})
 	switch {
 	case voters < 3 && c.Controllers == 0:
-		f.statement, f.experiment = "One broker takes the controller quorum down with it",
-			&experiment{combinedNodeCrash(), base, fixed}
+		f.statement = "One broker takes the controller quorum down with it"
+		f.experiment = &experiment{combinedNodeCrash(), base, fixed}
 	case i >= 0 && len(c.Racks()) > 1 && !in.isGuess(owner, "racks"):
-		f.statement, f.experiment = "One zone takes the controller quorum down with it",
-			&experiment{zoneLoss(c.VoterRacks()[i]), base, fixed}
+		f.statement = "One zone takes the controller quorum down with it"
+		f.experiment = &experiment{zoneLoss(c.VoterRacks()[i]), base, fixed}
 	case voters < 3:
-		f.Severity, f.experiment = Warning, &experiment{controllerAndBrokerCrash(), base, fixed}
+		f.Severity = Warning
+		f.experiment = &experiment{controllerAndBrokerCrash(), base, fixed}
 		f.statement = fmt.Sprintf("The cluster has only %s, so no partition can get a new leader while %s is down",
 			format.Count(voters, in.controllerNoun()), map[int]string{1: "that node", 2: "either"}[voters])
 	default:

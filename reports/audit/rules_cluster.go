@@ -236,10 +236,11 @@ func (in *inspector) checkStorage() {
 		statement: format.Capitalize(in.clusterTitle()) +
 			" has no persistent storage, so a broker that is replaced starts without its records",
 	}
-	base, failure := in.unreplicated, brokerReplacement()
+	base := in.unreplicated
+	failure := brokerReplacement()
 	if base.topic == nil {
-		base, failure = in.newTrial(in.mostReplicatedTopic(), nil).withOwnNodes(),
-			replacementOfAllBrokers(len(in.cluster.Brokers))
+		base = in.newTrial(in.mostReplicatedTopic(), nil).withOwnNodes()
+		failure = replacementOfAllBrokers(len(in.cluster.Brokers))
 		f.Severity = Warning
 		f.Evidence = "One broker at a time recovers from the other replicas, " +
 			"if the next restart waits until it has caught up."

@@ -44,7 +44,8 @@ func (c client) withGroup(t trial, keys string) trial {
 func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 	const storeSetting, batch = "enable.auto.offset.store", "processing: {time: 50 ms, batch: 500}"
 	const consequence = ", so a crash can skip records"
-	base.metric, base.describe = metricname.RecordsLostSkipped, describeCount(metricname.RecordsLostSkipped, "skipped")
+	base.metric = metricname.RecordsLostSkipped
+	base.describe = describeCount(metricname.RecordsLostSkipped, "skipped")
 	f := Finding{Severity: Critical, Rule: "offset-store"}
 	setting := "enable.auto.commit"
 	failure := consumerCrashDuringBatch()
@@ -87,7 +88,8 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 // addCommitInCode reports a group whose application commits records before it has processed them. The trial uses
 // the Java client, because the cause does not depend on the library.
 func (c client) addCommitInCode(early inventory.EarlyCommit, base trial) {
-	base.metric, base.describe = metricname.RecordsLostSkipped, describeCount(metricname.RecordsLostSkipped, "skipped")
+	base.metric = metricname.RecordsLostSkipped
+	base.describe = describeCount(metricname.RecordsLostSkipped, "skipped")
 	withCommit := func(mode string) trial {
 		t := base
 		t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, processing: 50 ms, commit: %s}",

@@ -107,8 +107,8 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 		if needed := p.Config.RequestTimeout + advisedRetryTime; p.Config.DeliveryTimeout < needed {
 			fix = "Set %s and " + c.toType(s.Name, needed.Milliseconds()) +
 				", so that there is time to retry after a request has timed out."
-			fixed.producerSettings[s.Name], changes = fmt.Sprint(needed.Milliseconds()),
-				append(changes, c.change(s.Name, needed.Milliseconds()))
+			fixed.producerSettings[s.Name] = fmt.Sprint(needed.Milliseconds())
+			changes = append(changes, c.change(s.Name, needed.Milliseconds()))
 		}
 	}
 	c.add(Finding{
@@ -169,8 +169,8 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	fixed := base
 	fixed.producerSettings = withSetting(base.producerSettings, idempotenceSetting, "true")
 	delete(fixed.producerSettings, inFlightSetting)
-	f.statement, f.changes = "idempotence disabled, so retries can duplicate and reorder records",
-		[]change{c.change(idempotenceSetting, true)}
+	f.statement = "idempotence disabled, so retries can duplicate and reorder records"
+	f.changes = []change{c.change(idempotenceSetting, true)}
 	companions := []string{c.toType("acks", "all"), "at most 5 requests in flight"}
 	if c.Library.HasOwnNames() {
 		f.statement = c.assignment(idempotenceSetting, false) + c.origin(idempotenceSetting) +
@@ -184,8 +184,8 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 			return s.Name == inFlightSetting
 		}) {
 			fixed.producerSettings[s.Name] = s.Value
-			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)),
-				append(f.changes, c.change(s.Name, s.Value))
+			companions = append(companions, c.assignment(s.Name, s.Value))
+			f.changes = append(f.changes, c.change(s.Name, s.Value))
 		}
 	}
 	f.Fix = "Set " + c.toType(idempotenceSetting, true) + ", with " + format.List(companions) + "."
@@ -203,7 +203,9 @@ func (c client) checkSocketTimeout(p *scenario.Producer, base trial) {
 	if wait < time.Minute {
 		return
 	}
-	fixed, advised, outage := base, fmt.Sprint(kafkaconfig.AdvisedSocketTimeout.Milliseconds()), leaderCutOff()
+	fixed := base
+	advised := fmt.Sprint(kafkaconfig.AdvisedSocketTimeout.Milliseconds())
+	outage := leaderCutOff()
 	fixed.producerSettings = withSetting(base.producerSettings, setting, advised)
 	if racks := c.in.cluster.Racks(); len(racks) >= safeReplicationFactor {
 		outage = zoneLoss(racks[0])

@@ -64,7 +64,8 @@ func (in *inspector) isVersionKnown() bool {
 // the application is certain to be affected.
 func (in *inspector) addIncompatibility(d *draft.Dependency, rows []kafkaconfig.Incompatibility) {
 	library := d.Library.DisplayName()
-	row, name := rows[0], "The dependency on "+library+" "+d.Versions.String()
+	row := rows[0]
+	name := "The dependency on " + library + " " + d.Versions.String()
 	isCertain := func(row kafkaconfig.Incompatibility) bool { return d.Doubt == "" && row.IsCertain(len(d.Groups) > 0) }
 	if i := slices.IndexFunc(rows, isCertain); i >= 0 {
 		row = rows[i]

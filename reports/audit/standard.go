@@ -109,7 +109,9 @@ func (l *laboratory) runOrdinaryFailures(ctx context.Context, isOpen, wantsAll b
 			continue
 		}
 		o := outcomeOf(runs[i].set, scale)
-		o.Failure, o.IsBrief, o.IsLagKnown = c.Description, isBrief(c.Name), setup.isGrounded(standard.ConsumerCrash)
+		o.Failure = c.Description
+		o.IsBrief = isBrief(c.Name)
+		o.IsLagKnown = setup.isGrounded(standard.ConsumerCrash)
 		r.Failures = append(r.Failures, o)
 		if o.IsBrief {
 			r.addUnexplainedLoss(&o, setup)

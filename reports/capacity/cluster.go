@@ -97,7 +97,8 @@ func (c *Cluster) JSON() ClusterJSON {
 // Report describes how much load the cluster can sustain, which resource runs out first, and how
 // much additional brokers help.
 func (c *Cluster) Report() *Report {
-	d, usages := &c.PlanningRequest.Demand, c.assess().Usages
+	d := &c.PlanningRequest.Demand
+	usages := c.assess().Usages
 	a := &Answer{}
 	c.setVerdict(a)
 	c.explainSharedMachine(a, c.Spec, usages)

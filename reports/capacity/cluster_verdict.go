@@ -45,7 +45,9 @@ func isOverloadedByFailure(u *plan.ResourceUsage) bool {
 
 // setVerdict reports the capacity, which is the load at the first limit, and then the headroom.
 func (c *Cluster) setVerdict(a *Answer) {
-	limits, growth, u := c.assess().Limits, c.PlanningRequest.MonthlyGrowth, c.tightestUsage()
+	limits := c.assess().Limits
+	growth := c.PlanningRequest.MonthlyGrowth
+	u := c.tightestUsage()
 	first := &limits[0]
 	brokers := describeBrokers(c.brokerCount(), c.hardware().Name)
 	capacity := c.formatCapacityAt(first) + ", limited by " + first.Name

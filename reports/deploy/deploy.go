@@ -6,12 +6,12 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/platform"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -175,11 +175,13 @@ func formatComment(title string, items []string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
+var nonAlphanumericPattern = regex.Lazy(`[^a-z0-9]+`)
+
 // resourceName returns a name that Kubernetes, MSK and Terraform all accept. A name that has to be
 // changed gets a hash, so that different names stay different.
 func resourceName(name string) string {
 	const maxLength = 30 // Strimzi appends pool names and suffixes, and Kubernetes allows 63 characters.
-	clean := strings.TrimLeft(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(strings.ToLower(name), "-"),
+	clean := strings.TrimLeft(nonAlphanumericPattern().ReplaceAllString(strings.ToLower(name), "-"),
 		"-0123456789")
 	clean = strings.TrimRight(clean[:min(len(clean), maxLength)], "-")
 	if clean == name && name != "" {

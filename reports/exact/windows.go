@@ -196,7 +196,9 @@ func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 			continue
 		}
 		e := shared
-		e.Fault, e.Words, e.Covers = m.number, spec.DescribeFault(m.fault), result.CoversStart
+		e.Fault = m.number
+		e.Words = spec.DescribeFault(m.fault)
+		e.Covers = result.CoversStart
 		if m.isEnd {
 			e.Covers = result.CoversEnd
 		}

@@ -16,7 +16,8 @@ import (
 // This file has the clauses about consumer groups, apart from their capacity.
 
 func (s situation) describeLongPoll() string {
-	g, perRecord := s.group, s.timePerRecord()
+	g := s.group
+	perRecord := s.timePerRecord()
 	if s.consumerRules().HeartbeatsBetweenRecords {
 		return "a consumer" + s.ofGroupUnlessNamed() +
 			" sends no heartbeats during a slow record, and is evicted after " + s.sessionTimeout()
@@ -54,7 +55,8 @@ func (s situation) describeResizes() string {
 }
 
 func (s situation) describeMissingMembers() string {
-	g, failover := s.group, switchOf(s.spec, s.group.Name)
+	g := s.group
+	failover := switchOf(s.spec, s.group.Name)
 	from, to := s.period()
 	switch scaling := s.scalingDuringBacklog(); {
 	case failover != nil && failover.Duration != scenario.Forever && failover.At < to &&

@@ -38,7 +38,8 @@ func endsOnStandby(spec *scenario.Spec, lag *wait.Wait) bool {
 // describeBrokenPipeline names a stranded group that keeps a final group from recovering. It
 // returns "" if there is none.
 func (s situation) describeBrokenPipeline() string {
-	asked, stranded := parseLabels(s.subject.Metric).group, s.spec.StrandedGroups()
+	asked := parseLabels(s.subject.Metric).group
+	stranded := s.spec.StrandedGroups()
 	for _, end := range s.spec.PipelineEnds() {
 		name := s.spec.Groups[end.Group].Name
 		i := slices.IndexFunc(stranded, func(x scenario.StrandedGroup) bool {
@@ -120,7 +121,8 @@ func (s situation) describeUnmirrored() string {
 		name := s.spec.Topics[t].Name
 		for i := range s.spec.Groups {
 			if g := &s.spec.Groups[i]; slices.Contains(g.Topics, t) {
-				readers, hasMirror = append(readers, g.Name), hasMirror || s.spec.IsMirror(g)
+				readers = append(readers, g.Name)
+				hasMirror = hasMirror || s.spec.IsMirror(g)
 			}
 		}
 		if hasMirror || len(readers) == 0 {

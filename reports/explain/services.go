@@ -140,8 +140,9 @@ func (s situation) describeWindows() string {
 	label := metricname.OfGroup(s.group.Name)
 	value := func(metric string) float64 { return s.set.MeanOrZero(metric + label) }
 	loss := MetricWithLargestMean(s.set, LossMetrics)
-	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost),
-		value(metricname.WindowsWrongDuplicated)
+	late := value(metricname.WindowsWrongLate)
+	lost := value(metricname.WindowsWrongLost)
+	duplicated := value(metricname.WindowsWrongDuplicated)
 	// A lost record and a late one can both split a session, remove its stop event or empty a window.
 	either := value(metricname.WindowsWrongTimeout) + value(metricname.WindowsWrongSplit) +
 		value(metricname.WindowsMissing)

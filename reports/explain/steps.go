@@ -47,7 +47,8 @@ func (e *Explanation) CanHaveTimeline() bool {
 // AddTimeline adds the events of the subject's record or stall from the event log of its run. It ignores the
 // sample of an incident that happened at another time.
 func (e *Explanation) AddTimeline(log *eventlog.Log) {
-	s, q := &e.situation, e.situation.query()
+	s := &e.situation
+	q := e.situation.query()
 	if !log.IsSample {
 		e.addSteps(log, q)
 		return

@@ -128,7 +128,8 @@ func (s situation) openSentence(state wait.State, share float64) (opening string
 	if share >= nearlyAll {
 		part = "all"
 	}
-	latency, l := statistic+" latency", parseLabels(s.wait.Metric)
+	latency := statistic + " latency"
+	l := parseLabels(s.wait.Metric)
 	isOwnWork := (state.Side == wait.Forwarder && state.Event.Reason() != wait.NoMember) || slices.Contains(
 		[]wait.Reason{wait.Processing, wait.Downstream, wait.Commit, wait.Reprocessing}, state.Event.Reason())
 	switch baseOf(s.wait.Metric) {

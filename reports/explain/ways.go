@@ -53,7 +53,8 @@ func (r wayRow) like(events ...wait.Event) wayRow {
 // describeWays describes the largest way of the subject. It continues with the wait that led to it, or else with
 // the second way if that is large.
 func (s situation) describeWays() description {
-	ways, table := s.subject.Ways, wayTable()
+	ways := s.subject.Ways
+	table := wayTable()
 	d := description{kind: s.way.Way.String(), startsWithName: true}
 	d.add(table[s.way.Way].sentence(s), s.forClients(table[s.way.Way].rules...))
 	d.append(s.describeForwarding())
@@ -73,7 +74,8 @@ func (s situation) describeWays() description {
 		return x.Way != s.way.Way || (x.Way.IsSwitch() && x.Where != s.way.Where)
 	})
 	if i >= 0 && ways[i].Records >= minSecondShare*ways.Total() {
-		row, other := table[ways[i].Way], s.withWay(ways[i])
+		row := table[ways[i].Way]
+		other := s.withWay(ways[i])
 		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(other),
 			other.forClients(row.rules...))
 		d.append(other.describeForwarding())

@@ -48,9 +48,8 @@ func (c *change) valueAt(rung int) value { return c.values[min(rung, len(c.value
 
 // findCandidates returns the candidates for the problem at some sites, the most promising first.
 func findCandidates(sites []*site, g *goal) (all []*candidate) {
-	table := settings
-	for i := range table {
-		c := &candidate{setting: &table[i], row: i, class: table[i].class(), hasTarget: map[string]bool{}}
+	for i := range settings {
+		c := &candidate{setting: &settings[i], row: i, class: settings[i].class(), hasTarget: map[string]bool{}}
 		for _, s := range sites {
 			// A change that does not help the worst site would not improve the goal's figure.
 			c.addSite(s, g)

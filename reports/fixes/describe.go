@@ -113,7 +113,9 @@ func describeKeys(keys []string, valuesByKey map[string][]string) string {
 // describe returns the change at a rung, followed by a colon and its benefit, and the trade-off. Both name the
 // brokers that come with a higher replication factor. namedKeys are the further keys that they mention.
 func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, tradeOff string, namedKeys []string) {
-	text, tradeOff, namedKeys = c.describeAction(rung), c.describeTradeOff(), slices.Clone(c.namedKeys)
+	text = c.describeAction(rung)
+	tradeOff = c.describeTradeOff()
+	namedKeys = slices.Clone(c.namedKeys)
 	var brokers, racks int
 	for i := range before.Clusters {
 		was := &before.Clusters[i]

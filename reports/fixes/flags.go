@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -77,14 +78,17 @@ func addsReplicasOrBrokers(all overrides) bool {
 	return setsKey(all, "brokers") || setsKey(all, "replication_factor")
 }
 
+var numberedPathPattern = regex.Lazy(`^(.*\D)\d+(\D*)$`)
+
+var namedPathPattern = regex.Lazy(`^(\w+\.).+?(\.(?:config|client_options|autoscaler|processing)\..+|\.\w+)$`)
+
 // flagsOf returns the --set flags of a variant of the original scenario, with wildcards where they give the
 // same scenario. The flags for producers.app-1 to producers.app-30 become one for producers.app-*. Four or more
 // flags that differ only in the name become one for producers.*.
 func flagsOf(original *scenario.Spec, v *variant) (flags []string) {
 	const minCopies, minNames = 2, 4
-	all := withWildcards(original, v, v.overrides, regexp.MustCompile(`^(.*\D)\d+(\D*)$`), minCopies)
-	name := regexp.MustCompile(`^(\w+\.).+?(\.(?:config|client_options|autoscaler|processing)\..+|\.\w+)$`)
-	for _, o := range withoutRedundant(original, v, withWildcards(original, v, all, name, minNames)) {
+	all := withWildcards(original, v, v.overrides, numberedPathPattern(), minCopies)
+	for _, o := range withoutRedundant(original, v, withWildcards(original, v, all, namedPathPattern(), minNames)) {
 		flags = append(flags, o.String())
 	}
 	return flags

@@ -116,7 +116,8 @@ func (r *round) chooseMode(ctx context.Context) {
 		return
 	}
 	if set := r.rerunner.QuickRun(ctx, r.from.spec, r.number); set != nil {
-		quick, full := rerun.Run{Set: set}, r.goal.Shortfall(r.base)
+		quick := rerun.Run{Set: set}
+		full := r.goal.Shortfall(r.base)
 		if math.Abs(r.goal.Shortfall(quick)-full) <= quickTolerance*(full-r.goal.safeBound()) {
 			r.base = quick
 			r.isQuick = true

@@ -238,12 +238,12 @@ func (t *target) kafkaSetting(javaName string) string {
 	var own, java []kafkaconfig.SettingRule
 	switch {
 	case t.producer != nil:
-		own, java = t.producer.Client.ProducerRules(&t.producer.Config),
-			kafkaconfig.ProducerSettingRules(&t.producer.Config)
+		own = t.producer.Client.ProducerRules(&t.producer.Config)
+		java = kafkaconfig.ProducerSettingRules(&t.producer.Config)
 	case t.group != nil:
 		g := t.group
-		own, java = g.Client.ConsumerRules(g.Protocol, &g.Config),
-			kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config)
+		own = g.Client.ConsumerRules(g.Protocol, &g.Config)
+		java = kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config)
 	case t.topic != nil:
 		java = kafkaconfig.TopicSettingRules(&t.topic.Config)
 	default:

@@ -11,7 +11,8 @@ import (
 // hitsOnlyOtherClients reports whether an entry's fault targets a topic, producer or group that shares only
 // the brokers with the subject.
 func (s *study) hitsOnlyOtherClients(entry int) bool {
-	f, topics := &s.spec.Faults[s.entries[entry][0]], s.topicsOfSubject()
+	f := &s.spec.Faults[s.entries[entry][0]]
+	topics := s.topicsOfSubject()
 	isUnused := func(hit ...int) bool {
 		return len(topics) > 0 && !slices.ContainsFunc(hit, func(t int) bool { return slices.Contains(topics, t) })
 	}

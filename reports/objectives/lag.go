@@ -27,7 +27,8 @@ func (ev *objectiveEvaluator) evaluateWorstGroup(groups []result.Metric) result.
 	for i := range groups {
 		objective := *ev.objective
 		own := *ev
-		objective.Metric, own.objective = groups[i].Name, &objective
+		objective.Metric = groups[i].Name
+		own.objective = &objective
 		outcomes[i] = evaluateObjective(&own)
 	}
 	severity := []result.Verdict{result.NoData, result.Pass, result.Inconclusive, result.Fail}

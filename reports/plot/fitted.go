@@ -100,8 +100,9 @@ func categoryMarkerStyle(i int) draw.GlyphStyle {
 		draw.RingGlyph{},
 		draw.CrossGlyph{},
 	}
-	colours := seriesPalette
-	return draw.GlyphStyle{Color: colours[i%len(colours)], Radius: 3, Shape: shapes[(i+i/len(colours))%len(shapes)]}
+	return draw.GlyphStyle{
+		Color: seriesPalette[i%len(seriesPalette)], Radius: 3, Shape: shapes[(i+i/len(seriesPalette))%len(shapes)],
+	}
 }
 
 // A calibrationPointMarker draws a CalibrationPoint with its error bar.

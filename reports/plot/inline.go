@@ -6,13 +6,14 @@ import (
 	"html"
 	"image/color"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/vgsvg"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // A tooltip is a region of a figure that shows text when the pointer hovers over it.
@@ -58,10 +59,12 @@ func (f *Figure) WriteInlineSVG(w io.Writer) error {
 	return nil
 }
 
+var svgTextPattern = regex.Lazy(`<text ([^>]*?font-weight:(\w+);[^>]*?font-size:([0-9.]+)px[^>]*)>([^<]*)</text>`)
+
 // addTextLengths sets the textLength of each SVG text element to the width used for layout, so that
 // the text fits whichever font the browser substitutes.
 func addTextLengths(svg string) string {
-	texts := regexp.MustCompile(`<text ([^>]*?font-weight:(\w+);[^>]*?font-size:([0-9.]+)px[^>]*)>([^<]*)</text>`)
+	texts := svgTextPattern()
 	return texts.ReplaceAllStringFunc(svg, func(element string) string {
 		part := texts.FindStringSubmatch(element)
 		size, err := strconv.ParseFloat(part[3], 64)

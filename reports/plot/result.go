@@ -108,13 +108,12 @@ const maxLinesPerChart = 24
 // too many lines, only those with the highest peaks are shown.
 func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) {
 	var lines []chartLine
-	colours := seriesPalette
 	all := b.seriesWithLabel(base, key)
 	for n, s := range seriesWithHighestPeaks(all) {
-		l := b.chartLineForSeries(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
+		l := b.chartLineForSeries(s.Name, lineLabel(s.Name, key), seriesPalette[n%len(seriesPalette)])
 		l.colour.A = 0xff
-		if n >= len(colours) {
-			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+n/len(colours))), 2)
+		if n >= len(seriesPalette) {
+			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+n/len(seriesPalette))), 2)
 		}
 		lines = append(lines, l)
 	}

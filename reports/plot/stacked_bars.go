@@ -42,7 +42,8 @@ func (s *StackedBarChart) draw(c draw.Canvas) {
 	scale := 0.0
 	labelWidth := vg.Length(0)
 	for _, row := range s.Rows {
-		scale, labelWidth = max(scale, row.Total.Value), max(labelWidth, style.Width(row.Total.Label))
+		scale = max(scale, row.Total.Value)
+		labelWidth = max(labelWidth, style.Width(row.Total.Label))
 	}
 	for i, row := range s.Rows {
 		top := c.Max.Y - vg.Length(stackedRowHeight*i)

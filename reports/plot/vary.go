@@ -34,7 +34,6 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 // them.
 func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	ch := newTimeChart(&t.Runs[0].Set.About, unit)
-	colours := seriesPalette
 	differ := false
 	for i := range t.Runs[:min(len(t.Runs), maxLinesPerChart)] {
 		set := t.Runs[i].Set
@@ -42,9 +41,11 @@ func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 		if !found {
 			continue
 		}
-		l := chartLine{timeSeries: seriesFromResult(set, s), label: t.RowName(i), colour: colours[i%len(colours)]}
-		if i >= len(colours) {
-			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+i/len(colours))), 2)
+		l := chartLine{
+			timeSeries: seriesFromResult(set, s), label: t.RowName(i), colour: seriesPalette[i%len(seriesPalette)],
+		}
+		if i >= len(seriesPalette) {
+			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+i/len(seriesPalette))), 2)
 		}
 		if len(ch.lines) > 0 {
 			differ = differ || !slices.Equal(ch.lines[0].meanValues, l.meanValues)

@@ -73,7 +73,8 @@ func newWaitStack(t *wait.Timeline) *waitStack {
 		values := slices.Repeat([]float64{math.NaN()}, s.intervalCount)
 		for i, seconds := range series.Seconds {
 			if seconds > 0 {
-				values[i], totals[i] = seconds, totals[i]+seconds
+				values[i] = seconds
+				totals[i] += seconds
 			}
 		}
 		style := StyleOfReason(series.Reason)

@@ -99,7 +99,8 @@ func briefOutcomes(r *audit.Report) []audit.Outcome {
 }
 
 func failureSections(r *audit.Report) []section {
-	title, brief := "Ordinary failures"+inFirstEnvironment(r), briefOutcomes(r)
+	title := "Ordinary failures" + inFirstEnvironment(r)
+	brief := briefOutcomes(r)
 	return []section{
 		{
 			title:      title,

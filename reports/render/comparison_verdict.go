@@ -249,8 +249,8 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 			sentences, v.notesTooFewRuns = describeLackOfDifferences(c)
 			v.details = joinNonEmpty(append([]string{v.details}, sentences...), " ")
 		}
-		v.label, v.details = string(g.Verdict),
-			joinNonEmpty(slices.Concat([]string{v.details}, losses, describeComparedCoverage(c)), " ")
+		v.label = string(g.Verdict)
+		v.details = joinNonEmpty(slices.Concat([]string{v.details}, losses, describeComparedCoverage(c)), " ")
 		return v
 	}
 	s := styleSuccess

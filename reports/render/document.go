@@ -1,10 +1,10 @@
 package render
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -41,9 +41,11 @@ type verdict struct {
 	notesTooFewRuns bool
 }
 
+var sentenceEndPattern = regex.Lazy(`\. [^a-z]`)
+
 // verdictFromText returns a verdict whose headline is the first sentence of text.
 func verdictFromText(text string, s style) verdict {
-	if end := regexp.MustCompile(`\. [^a-z]`).FindStringIndex(text); end != nil {
+	if end := sentenceEndPattern().FindStringIndex(text); end != nil {
 		return verdict{headline: text[:end[0]+1], details: text[end[0]+2:], style: s}
 	}
 	return verdict{headline: text, style: s}

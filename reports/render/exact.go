@@ -41,10 +41,9 @@ func exactSection(set *result.Set) section {
 
 // exactMetricsWith returns the metrics of a window that have an outcome, in the order of the catalogue.
 func exactMetricsWith(w *result.ExactWindow, outcome result.ExactOutcome) (names []string) {
-	catalogue := scenario.Metrics
-	for i := range catalogue {
-		if w.Metrics[catalogue[i].Name].Outcome == outcome {
-			names = append(names, catalogue[i].Name)
+	for i := range scenario.Metrics {
+		if w.Metrics[scenario.Metrics[i].Name].Outcome == outcome {
+			names = append(names, scenario.Metrics[i].Name)
 		}
 	}
 	return names
@@ -109,9 +108,8 @@ func exactWindowBlocks(set *result.Set, entries []result.ExactWindow) (blocks []
 		return append(blocks, paragraph{"Not simulated: ", styleWarning, period + ". " + w.Skipped.Words})
 	}
 	t := &table{title: period, headers: []columnHeader{{"flow", 0}, {"batch", 0}, {"batch is", 0}}}
-	catalogue := scenario.Metrics
-	for i := range catalogue {
-		m := &catalogue[i]
+	for i := range scenario.Metrics {
+		m := &scenario.Metrics[i]
 		f, found := w.Metrics[m.Name]
 		isZero := m.Kind == scenario.CountMetric && !(f.Flow > 0) && !(f.Batch > 0) &&
 			f.Outcome != result.ExactNotReproduced

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -43,6 +43,8 @@ func (h *htmlWriter) writef(format string, args ...any) {
 // escapedHTML is escaped text that writef inserts as it is.
 type escapedHTML string
 
+var wordBreakPattern = regex.Lazy(`([.,={_/]|\b\()(\pL)`)
+
 // breakableHeading escapes a heading and allows line breaks after the punctuation in its long words,
 // so that a narrow screen does not break a metric or key name between two letters.
 func breakableHeading(text string) escapedHTML {
@@ -53,11 +55,13 @@ func breakableHeading(text string) escapedHTML {
 	for i, word := range words {
 		if displayWidth(word) >= minLength {
 			words[i] = `<span class="long-word">` +
-				regexp.MustCompile(`([.,={_/]|\b\()(\pL)`).ReplaceAllString(word, "$1<wbr>$2") + "</span>"
+				wordBreakPattern().ReplaceAllString(word, "$1<wbr>$2") + "</span>"
 		}
 	}
 	return escapedHTML(strings.Join(words, " "))
 }
+
+var codeSpanPattern = regex.Lazy("`([^`]+)`")
 
 // withInlineCode escapes a text and turns its `code spans` into code elements.
 func withInlineCode(text string) escapedHTML {
@@ -66,7 +70,7 @@ func withInlineCode(text string) escapedHTML {
 	if !strings.Contains(text, "`") {
 		return escapedHTML(escaped.String())
 	}
-	return escapedHTML(regexp.MustCompile("`([^`]+)`").ReplaceAllString(escaped.String(), "<code>$1</code>"))
+	return escapedHTML(codeSpanPattern().ReplaceAllString(escaped.String(), "<code>$1</code>"))
 }
 
 // writeElement writes an element with a class and a text, unless the text is empty.

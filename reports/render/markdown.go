@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -202,21 +202,27 @@ func markdownBold(text string) string {
 	return "**" + escapeMarkdown(text) + "**"
 }
 
+var htmlEntityPattern = regex.Lazy(`&(#?\w+;)`)
+
+var issueReferencePattern = regex.Lazy(`#(\d)`)
+
+var userMentionPattern = regex.Lazy(`(^|\W)@(\w)`)
+
 // escapeMarkdown escapes text so that Markdown displays it literally and does not start a heading
 // or a list. It inserts zero-width spaces so that GitHub does not turn @name into a mention or #123
 // into an issue link.
 func escapeMarkdown(text string) string {
 	text = sanitizeLine(text)
 	if strings.Contains(text, "&") {
-		text = regexp.MustCompile(`&(#?\w+;)`).ReplaceAllString(text, "&amp;$1")
+		text = htmlEntityPattern().ReplaceAllString(text, "&amp;$1")
 	}
 	text = strings.NewReplacer(
 		`\`, `\\`, "|", `\|`, "<", "&lt;", ">", "&gt;", "*", `\*`, "_", `\_`, "~~", `\~\~`, "`", "\\`", "[", `\[`, "]",
 		`\]`,
 	).Replace(text)
 	if strings.ContainsAny(text, "#@") {
-		text = regexp.MustCompile(`#(\d)`).ReplaceAllString(text, "#&#8203;$1")
-		text = regexp.MustCompile(`(^|\W)@(\w)`).ReplaceAllString(text, "$1@&#8203;$2")
+		text = issueReferencePattern().ReplaceAllString(text, "#&#8203;$1")
+		text = userMentionPattern().ReplaceAllString(text, "$1@&#8203;$2")
 	}
 	first, _, _ := strings.Cut(text, " ")
 	switch {

@@ -149,7 +149,8 @@ func describeConsumerRecovery(set *result.Set) (phrases []string) {
 		case m.Unfinished.Runs > 0:
 			unfinished = append(unfinished, group)
 		case !math.IsNaN(m.Mean):
-			recovered, longest = append(recovered, group), max(longest, set.MaxOrZero(m.Name))
+			recovered = append(recovered, group)
+			longest = max(longest, set.MaxOrZero(m.Name))
 		}
 	}
 	all, _ := set.Metric(metricname.RTOConsumers)
@@ -313,11 +314,10 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.Row) []string {
 	a := -float64(betweenRegions.EstimateA.Value)
 	b := -float64(betweenRegions.EstimateB.Value)
-	kinds := recordLossKinds
-	lostByKind := make([][2]float64, len(kinds))
-	for k := range kinds {
+	lostByKind := make([][2]float64, len(recordLossKinds))
+	for k := range recordLossKinds {
 		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool {
-			return r.Metric == kinds[k].metricName && r.Statistic == "value"
+			return r.Metric == recordLossKinds[k].metricName && r.Statistic == "value"
 		})
 		if i >= 0 {
 			lostByKind[k] = [2]float64{float64(c.Rows[i].EstimateA.Value), float64(c.Rows[i].EstimateB.Value)}
@@ -339,7 +339,7 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 		return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b)
 	})
 	if k >= 0 {
-		noun = kinds[k].pluralDescription.String()
+		noun = recordLossKinds[k].pluralDescription.String()
 	}
 	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}
 }

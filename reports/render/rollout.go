@@ -138,8 +138,8 @@ func describeStepImpact(set *result.Set, label string, reachedRuns int) string {
 		prefix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications)
 		suffix = " per run that reached it"
 	}
-	users, wrong := scale*set.MeanOrZero(metricname.RolloutUsersAffected+label),
-		scale*set.MeanOrZero(metricname.RequestsWrong+label)
+	users := scale * set.MeanOrZero(metricname.RolloutUsersAffected+label)
+	wrong := scale * set.MeanOrZero(metricname.RequestsWrong+label)
 	switch {
 	case users == 0:
 		return prefix + "none affected"

@@ -148,7 +148,8 @@ func variantMetadata(model string, runs int, seed uint64, version string) []stri
 func tradeOffColumns(t *vary.Table) []plot.BarColumn {
 	var byRank [3][]plot.BarColumn
 	for k := range t.Columns {
-		c, column := &t.Columns[k], tradeOffColumn(t, k)
+		c := &t.Columns[k]
+		column := tradeOffColumn(t, k)
 		if !t.IsColumnShown(k) ||
 			!slices.ContainsFunc(column.Bars, func(b plot.Bar) bool { return b.Label != column.Bars[0].Label }) {
 			continue
@@ -184,7 +185,8 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		column.Title = "records " + c.Title + " " + t.RecordCountPeriod()
 	}
 	for i := range t.Rows {
-		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
+		value := float64(t.Rows[i].ColumnValues[k])
+		label := t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
 			column.Title = "write downtime " + set.Years.DescribePeriod()

@@ -121,8 +121,8 @@ func describeObjectiveCount(n, total int, singular, plural string) string {
 // describeUnfailedObjectives returns the sentence on the objectives of a result in which no objective failed.
 func describeUnfailedObjectives(set *result.Set) (string, style) {
 	total := len(set.Objectives)
-	inconclusive, noData := len(objectivesWithVerdict(set, result.Inconclusive)),
-		len(objectivesWithVerdict(set, result.NoData))
+	inconclusive := len(objectivesWithVerdict(set, result.Inconclusive))
+	noData := len(objectivesWithVerdict(set, result.NoData))
 	switch {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning

@@ -86,7 +86,8 @@ func verificationReport(v *verify.Verification) *document {
 		}})
 	}
 	if v.Series != nil { // Dozens of scenarios would push the series' figures off the screen.
-		d.lead, d.sections = nil, append(seriesSections(v.Series), d.sections...)
+		d.lead = nil
+		d.sections = append(seriesSections(v.Series), d.sections...)
 		for i := range scenarios {
 			scenarios[i].visibility = inPagesOnly
 		}
@@ -182,7 +183,8 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 		return cmp.Compare(a.summary.IntervalCoverage, b.summary.IntervalCoverage)
 	})
 	if len(items) > maxRows {
-		items, chart.Caption = items[:maxRows], fmt.Sprintf("the %d least accurate of %d", maxRows, len(items))
+		chart.Caption = fmt.Sprintf("the %d least accurate of %d", maxRows, len(items))
+		items = items[:maxRows]
 	}
 	for _, x := range items {
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: x.name})

@@ -75,7 +75,8 @@ func summarizeFirstWait(set *result.Set) []summaryLine {
 	if len(waits) == 0 {
 		return nil
 	}
-	w, reasons := waits[0], mainReasons(waits[0])
+	w := waits[0]
+	reasons := mainReasons(waits[0])
 	reasons = reasons[:min(len(reasons), maxReasonsInSummary)]
 	figure := format.RoundedSeconds(w.Seconds) + prefixIfAny(" in ", describeWaitRun(set, w))
 	lines := []summaryLine{{label: waitLabel, text: nameWaitFigure(w) + " (" + figure + "):"}}

@@ -125,7 +125,9 @@ type Limit struct {
 // LimitOf converts an objective. It returns false for one that is not a bound on a metric.
 func LimitOf(o *scenario.Objective) (Limit, bool) {
 	l := Limit{Measure: MeasureOf(o.Metric, wait.StatisticOf(o))}
-	op, value, definition := o.Op, o.Value, l.Definition()
+	op := o.Op
+	value := o.Value
+	definition := l.Definition()
 	isDistribution := definition.Kind == scenario.DistributionMetric
 	switch o.Aggregate {
 	case scenario.AggregateProbability: // The inner condition describes a bad run.

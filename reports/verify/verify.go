@@ -156,8 +156,9 @@ func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistributio
 	}
 	// The mean is 0/0, which is NaN, if there are no scores.
 	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores)))
-	s.RelativeError, s.MedianIntervalScoreRatio, s.IntervalWidthToSpreadRatio = finiteMedian(errors),
-		finiteMedian(scores), finiteMedian(widths)
+	s.RelativeError = finiteMedian(errors)
+	s.MedianIntervalScoreRatio = finiteMedian(scores)
+	s.IntervalWidthToSpreadRatio = finiteMedian(widths)
 	return s
 }
 

@@ -132,7 +132,8 @@ func (k *kedaScaler) Evaluate(state *GroupState) Decision {
 		if !ok {
 			return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 		}
-		k.lastPolledReading, k.isTriggerActive = reading, reading.activationValue > k.activationThreshold
+		k.lastPolledReading = reading
+		k.isTriggerActive = reading.activationValue > k.activationThreshold
 		if to := k.applyActivation(now, n); to != n {
 			return Decision{Members: to, MetricValue: reading.activationValue, DesiredMembers: to}
 		}

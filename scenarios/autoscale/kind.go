@@ -36,12 +36,11 @@ var Kinds = []Kind{
 
 // FindKind returns the autoscaler kind with the given name, and whether it exists.
 func FindKind(name string) (Kind, bool) {
-	all := Kinds
-	i := slices.IndexFunc(all, func(k Kind) bool { return k.Name == name })
+	i := slices.IndexFunc(Kinds, func(k Kind) bool { return k.Name == name })
 	if i < 0 {
 		return Kind{}, false
 	}
-	return all[i], true
+	return Kinds[i], true
 }
 
 // kind returns the Kind of the configured autoscaler. It panics if the kind is unknown, so that a

@@ -45,7 +45,8 @@ func (c *ClientCatalog) Convert(from *ClientCatalog, name, value string) Convers
 func (c *ClientCatalog) convertModelled(from *ClientCatalog, name, value string) Conversion {
 	kafkaName := name
 	if s := findByOwnName(from.dialect.counterparts, name); s != nil && (s.kafkaName == name || !c.IsModelled(name)) {
-		kafkaName, value = s.kafkaName, s.syntax.toKafka(value)
+		kafkaName = s.kafkaName
+		value = s.syntax.toKafka(value)
 	}
 	if name == assignorSetting {
 		value = toAssignorProtocolNames(value)

@@ -57,11 +57,10 @@ var pluginSettingGroups = []pluginSettingGroup{
 // findPluginSettingGroup returns the first group of plugin settings with a prefix that matches
 // name, or nil.
 func findPluginSettingGroup(name string) *pluginSettingGroup {
-	families := pluginSettingGroups
-	for i := range families {
-		for prefix := range strings.FieldsSeq(families[i].namePrefixes) {
+	for i := range pluginSettingGroups {
+		for prefix := range strings.FieldsSeq(pluginSettingGroups[i].namePrefixes) {
 			if strings.HasPrefix(name, prefix) {
-				return &families[i]
+				return &pluginSettingGroups[i]
 			}
 		}
 	}

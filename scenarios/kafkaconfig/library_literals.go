@@ -91,16 +91,15 @@ const cooperativeSticky = "cooperative-sticky"
 // names. It returns text unchanged if it does not recognize one of them.
 func toAssignorProtocolNames(text string) string {
 	var names []string
-	known := assignorProtocolNames
 	for _, item := range splitListValue(strings.Trim(text, "(){} ")) {
-		i := slices.IndexFunc(known, func(name string) bool {
+		i := slices.IndexFunc(assignorProtocolNames, func(name string) bool {
 			keyword, _, _ := strings.Cut(name, "-")
 			return strings.Contains(strings.ToLower(item), keyword)
 		})
 		if i < 0 {
 			return text
 		}
-		names = append(names, known[i])
+		names = append(names, assignorProtocolNames[i])
 	}
 	return strings.Join(names, ",")
 }

@@ -154,13 +154,12 @@ func (s SettingScope) explainUnknownLibrdkafkaSetting(name string) string {
 
 // WriteLibrdkafkaReference writes the Markdown reference of librdkafka's settings.
 func WriteLibrdkafkaReference(out *strings.Builder) {
-	synonyms := librdkafkaSynonyms
 	for _, scope := range []SettingScope{ProducerScope, ConsumerScope} {
 		fmt.Fprintf(out, "| Setting of a %s | Default | Description |\n|---|---|---|\n", scope)
 		for _, rule := range Librdkafka.Rules(scope) {
 			names := []string{rule.Name}
-			for _, synonym := range slices.Sorted(maps.Keys(synonyms)) {
-				if synonyms[synonym] == rule.Name {
+			for _, synonym := range slices.Sorted(maps.Keys(librdkafkaSynonyms)) {
+				if librdkafkaSynonyms[synonym] == rule.Name {
 					names = append(names, synonym)
 				}
 			}

@@ -76,7 +76,8 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 		}
 	}
 	if _, has := s.lookupField("from"); has { // Require either these keys or from:, whose file can supply them.
-		out.Required, out.OneOf = nil, []*jsonSchema{{Required: out.Required}, {Required: []string{"from"}}}
+		out.OneOf = []*jsonSchema{{Required: out.Required}, {Required: []string{"from"}}}
+		out.Required = nil
 	}
 	return out
 }

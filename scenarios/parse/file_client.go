@@ -200,8 +200,9 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 	f.decode = func(r *parser, label string, n *node) {
 		p := &dst.val
 		p.hasOnlySettings = n.Use("topic") == nil && n.Use("topics") == nil && n.Use("rate") == nil
-		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings,
-			!p.hasOnlySettings && n.Use("topics") == nil, peekMeanRecordSize(n)
+		p.needsRecordSize = !p.hasOnlySettings
+		p.needsTopic = !p.hasOnlySettings && n.Use("topics") == nil
+		p.meanRecordSize = peekMeanRecordSize(n)
 		arrivals := n.Use("arrivals")
 		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.Text != "after_ack")
 		read(r, label, n)

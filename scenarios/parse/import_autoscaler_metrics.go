@@ -136,12 +136,13 @@ func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
 			normalized = strings.TrimSuffix(normalized, statistic)
 		}
 	}
-	all := knownMonitoringMetrics
-	i := slices.IndexFunc(all, func(s monitoringMetric) bool { return normalizeMetricName(s.name) == normalized })
+	i := slices.IndexFunc(knownMonitoringMetrics, func(s monitoringMetric) bool {
+		return normalizeMetricName(s.name) == normalized
+	})
 	if i < 0 {
 		return monitoringMetric{}, false
 	}
-	return all[i], true
+	return knownMonitoringMetrics[i], true
 }
 
 // normalizeMetricName returns name in lower case, with only its letters and digits.

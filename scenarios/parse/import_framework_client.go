@@ -45,8 +45,8 @@ func (c *settingsOwner) extractSettings(file *classifiedProperties) clientSettin
 	if slices.Contains(c.modelledSettings, "acks") {
 		ambiguous = append(ambiguous, file.oddlyNamedAcks...)
 	}
-	s.ambiguousChannels, s.unknownProperties = channels,
-		slices.DeleteFunc(slices.Clone(file.unknownProperties), isIrrelevant)
+	s.ambiguousChannels = channels
+	s.unknownProperties = slices.DeleteFunc(slices.Clone(file.unknownProperties), isIrrelevant)
 	for _, h := range append(custom, file.knownProperties...) {
 		if isIrrelevant(h) {
 			continue

@@ -34,7 +34,8 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 		}
 		switch {
 		case word == ")" && len(open) > 0:
-			open, closed = open[:len(open)-1], append(closed, open[len(open)-1])
+			closed = append(closed, open[len(open)-1])
+			open = open[:len(open)-1]
 		case word == keepsPartitionsMark && len(closed) > 0:
 			closed[len(closed)-1] = 0
 		case isCall && slices.Contains([]string{"", "sum", "avg", "max"}, function):

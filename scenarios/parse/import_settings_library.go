@@ -160,7 +160,8 @@ func (r *parser) canonicalEntries(c *kafkaconfig.ClientCatalog, entries []mapEnt
 				r.addCaveat(written[i].Position, "%s is ignored, because %s is the same setting; keep one",
 					written[i].Key, e.Key)
 			}
-			canonical[i], written[i] = converted, e
+			canonical[i] = converted
+			written[i] = e
 		}
 	}
 	var usable []mapEntry

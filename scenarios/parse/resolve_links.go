@@ -125,7 +125,8 @@ func (s *resolver) locateProducer(p *scenario.Producer, f *rawProducer) {
 			destinations = append(destinations, x.To)
 		}
 	}
-	p.Location, p.Zones = &scenario.Location{Cluster: region}, s.resolveZones(&f.zones, region)
+	p.Location = &scenario.Location{Cluster: region}
+	p.Zones = s.resolveZones(&f.zones, region)
 	if s.requireLinks(&f.location, region, destinations) {
 		p.Location.Buffers.Send = s.spec.Clusters[region].DistantWindows().Send(p.Config.SendBuffer)
 	}
@@ -148,7 +149,8 @@ func (s *resolver) locateGroup(g *scenario.Group, f *rawConsumerGroup) {
 	if region < 0 {
 		region = destination
 	}
-	g.Location, g.Zones = &scenario.Location{Cluster: region}, s.resolveZones(&f.zones, region)
+	g.Location = &scenario.Location{Cluster: region}
+	g.Zones = s.resolveZones(&f.zones, region)
 	if s.requireLinks(&f.location, region, []int{g.Cluster}) {
 		g.Location.Buffers.Receive = s.spec.Clusters[region].DistantWindows().Receive(g.Config.ReceiveBuffer)
 	}

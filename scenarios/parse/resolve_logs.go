@@ -20,7 +20,8 @@ func firstLogCopy(s *scenario.Spec, cluster int) (at time.Duration, cause string
 		}
 		switch {
 		case f.Move != nil || f.Kind == scenario.DiskLoss || (f.Process != nil && f.Process.Emptied > 0):
-			at, cause = f.At, "the "+f.Kind.String()
+			at = f.At
+			cause = "the " + f.Kind.String()
 		case s.Clusters[cluster].HasAutomaticBrokerReplacement() && f.Target.Kind != scenario.TargetGroupMember:
 			at = f.At
 			cause = "a replacement by the operator"

@@ -112,7 +112,8 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 			float64(c.Operator.Throttle))
 	}
 	for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
-		f, t := &s.spec.Faults[i], newTraffic()
+		f := &s.spec.Faults[i]
+		t := newTraffic()
 		inflow := s.spec.PartitionWriteRatesByTopic(f.At)
 		if f.Kind == scenario.ReplaceBroker {
 			t.addReplacedBroker(&l, inflow, max(1, f.Target.Node))
@@ -192,7 +193,8 @@ func predictFullDisk(spec *scenario.Spec, cluster int) (full *scenario.Broker, a
 				l.replicasByPartition[p] = to
 			}
 		}
-		from, moved = until, ", given "+spec.Faults[i].Reference()
+		from = until
+		moved = ", given " + spec.Faults[i].Reference()
 	}
 	return nil, 0, ""
 }
@@ -215,7 +217,8 @@ func firstFullDisk(
 		}
 		return nil
 	}
-	full, at = fullAt(until), until
+	at = until
+	full = fullAt(until)
 	for before := time.Duration(0); full != nil && at-before > at/1000+1; {
 		middle := before + (at-before)/2
 		if b := fullAt(middle); b != nil {

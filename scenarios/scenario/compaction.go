@@ -65,7 +65,8 @@ func (s *Spec) compactedBytes(topic int, rate float64, elapsed time.Duration, ph
 	if rate <= 0 {
 		return 0
 	}
-	c, live := &t.Config.Compaction, s.LiveBytes(topic)/float64(t.Partitions)
+	c := &t.Config.Compaction
+	live := s.LiveBytes(topic) / float64(t.Partitions)
 	segment := min(float64(t.Config.SegmentBytes), rate*t.Config.MaxSegmentTime().Seconds())
 	dirty := min(live*c.MinDirtyRatio/(1-c.MinDirtyRatio), rate*c.MaxLag.Seconds())
 	cycle := segment * max(1, math.Ceil(dirty/segment))

@@ -115,7 +115,8 @@ func (g *Group) canonicalForwardProducer() *Producer {
 	if g.Writer == nil {
 		return nil
 	}
-	config, defaults := g.Writer.Config, kafkaconfig.DefaultProducerConfig(g.Writer.Client)
+	config := g.Writer.Config
+	defaults := kafkaconfig.DefaultProducerConfig(g.Writer.Client)
 	commitInterval := g.Writer.CommitEvery
 	zeroIfDefault(&commitInterval, DefaultTransactionCommitInterval)
 	if g.Writer.Client == g.Client && config == defaults && commitInterval == 0 {

@@ -175,7 +175,8 @@ func clientDefaultsName(c Client) string {
 
 func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	defaultConfig := kafkaconfig.DefaultProducerConfig(p.Client)
-	simulated, defaults = p.Client.ProducerRules(&p.Config), p.Client.ProducerRules(&defaultConfig)
+	simulated = p.Client.ProducerRules(&p.Config)
+	defaults = p.Client.ProducerRules(&defaultConfig)
 	if p.Client != FranzGo {
 		return simulated, defaults
 	}
@@ -186,8 +187,8 @@ func (p *Producer) settingRules() (simulated, defaults []kafkaconfig.SettingRule
 
 func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 	defaultConfig := kafkaconfig.DefaultConsumerConfig(g.Client, g.Protocol)
-	simulated, defaults = g.Client.ConsumerRules(g.Protocol, &g.Config),
-		g.Client.ConsumerRules(g.Protocol, &defaultConfig)
+	simulated = g.Client.ConsumerRules(g.Protocol, &g.Config)
+	defaults = g.Client.ConsumerRules(g.Protocol, &defaultConfig)
 	simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool {
 		if g.IsShareGroup() {
 			return kafkaconfig.IsRejectedByShareConsumer(r.Name)

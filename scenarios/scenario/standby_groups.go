@@ -32,7 +32,8 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 		}
 		f := &s.Faults[failover.Fault]
 		x := StandbyGroup{failover, len(out.Groups), f.At, f.At + min(f.Duration, Forever-f.At), f.Switch}
-		all, out.Groups = append(all, x), append(out.Groups, s.groupOnStandby(&failover))
+		all = append(all, x)
+		out.Groups = append(out.Groups, s.groupOnStandby(&failover))
 		for i := range out.Faults {
 			later := &out.Faults[i]
 			t := &later.Target
@@ -49,8 +50,10 @@ func (s *Spec) WithStandbyGroups() (*Spec, StandbyGroups) {
 // Its input is local, but its output may have stayed behind a link.
 func (s *Spec) groupOnStandby(x *Failover) Group {
 	g := s.Groups[x.Group]
-	g.Cluster, g.Topics, g.Forward, g.Nodes = x.Cluster, slices.Compact(slices.Sorted(slices.Values(x.Topics))),
-		x.Forward, nil
+	g.Cluster = x.Cluster
+	g.Topics = slices.Compact(slices.Sorted(slices.Values(x.Topics)))
+	g.Forward = x.Forward
+	g.Nodes = nil
 	if g.Forward != nil && s.LinkBetween(x.Cluster, s.Topics[*g.Forward].Cluster) != nil {
 		g.Location = &Location{
 			Cluster: x.Cluster,

@@ -79,7 +79,8 @@ func (s *Spec) WithoutQuotas() *Spec {
 	}
 	for i := range result.Groups {
 		g := &result.Groups[i]
-		g.Config.Quota, g.Writer = Quota{}, unlimited(g.Writer)
+		g.Config.Quota = Quota{}
+		g.Writer = unlimited(g.Writer)
 		if g.Processing.Failing != nil {
 			clone := *g.Processing.Failing
 			clone.Writer, g.Processing.Failing = unlimited(clone.Writer), &clone

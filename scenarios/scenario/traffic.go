@@ -39,7 +39,9 @@ func (t Traffic) Override() Override {
 // copies of the curve.
 func (c *RateCurve) Scale(factor float64) {
 	scale := func(rate unit.Rate) unit.Rate { return min(rate*unit.Rate(factor), quantity.MaxRatePerSecond) }
-	c.Peak, c.Trough, c.Points = scale(c.Peak), scale(c.Trough), slices.Clone(c.Points)
+	c.Peak = scale(c.Peak)
+	c.Trough = scale(c.Trough)
+	c.Points = slices.Clone(c.Points)
 	for i := range c.Points {
 		c.Points[i].Rate = scale(c.Points[i].Rate)
 	}

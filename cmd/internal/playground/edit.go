@@ -28,14 +28,17 @@ func (s *Server) prepare(ctx context.Context, r *request) (*scenario.Spec, *scen
 	spec, problems := s.config.Parse(fileName, []byte(text), s.readFile)
 	for _, p := range problems {
 		if p.File != fileName {
-			p.Line, p.Message = 0, p.Error()
+			p.Message = p.Error()
+			p.Line = 0
 		}
 		view.Problems = append(view.Problems, problem{p.Line, p.Message})
 	}
 	if len(problems) > 0 {
 		return nil, view
 	}
-	view.Name, view.Duration, view.Panels = spec.Name, spec.Duration.Seconds(), buildPanels(spec)
+	view.Name = spec.Name
+	view.Duration = spec.Duration.Seconds()
+	view.Panels = buildPanels(spec)
 	return spec, view
 }
 

@@ -60,7 +60,8 @@ func MayDecideDurability(text string) bool { return DefinesResource(text) || len
 func MayHideFinding(ctx context.Context, file io.Reader) bool {
 	var concernsKafka, hasSetting bool
 	return search(ctx, file, func(text string) bool {
-		concernsKafka, hasSetting = concernsKafka || ConcernsKafka(text), hasSetting || len(Settings(text)) > 0
+		concernsKafka = concernsKafka || ConcernsKafka(text)
+		hasSetting = hasSetting || len(Settings(text)) > 0
 		return (concernsKafka && hasSetting) || DefinesResource(text) || DefinesClient(text)
 	})
 }

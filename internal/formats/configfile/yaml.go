@@ -149,7 +149,8 @@ func (c *converter) convert(from *yaml.Node, at nesting) *yamltree.Node {
 	case yaml.AliasNode:
 		return c.convert(from.Alias, at.below(""))
 	case yaml.MappingNode:
-		n.Kind, n.Entries = yamltree.Map, c.convertEntries(from.Content, at)
+		n.Kind = yamltree.Map
+		n.Entries = c.convertEntries(from.Content, at)
 	case yaml.SequenceNode:
 		n.Kind = yamltree.List
 		for _, item := range from.Content {

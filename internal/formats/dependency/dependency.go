@@ -128,7 +128,8 @@ func (f *Finder) resolve(folders []string) (clients []Client) {
 	for _, e := range declared {
 		k := slices.IndexFunc(clients, func(c Client) bool { return c.Library == e.pkg.library })
 		if k < 0 {
-			k, clients = len(clients), append(clients, f.newClient(&e, folders))
+			k = len(clients)
+			clients = append(clients, f.newClient(&e, folders))
 		}
 		if e.pkg.defaults != "" {
 			clients[k].framework.name = e.pkg.name

@@ -118,7 +118,8 @@ func (f *file) entries() []entry {
 			shared, _ := f.cache.entries.LoadOrStore(cacheKey{f.kind, f.names, f.name, f.text}, sync.OnceValue(parse))
 			parse = shared.(func() []entry)
 		}
-		f.found, f.isParsed = parse(), true
+		f.found = parse()
+		f.isParsed = true
 	}
 	return f.found
 }

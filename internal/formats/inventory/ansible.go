@@ -96,9 +96,12 @@ func (r *reader) findRoleProject() string {
 
 // completeAnsibleCluster gives a cluster what it lacks and another file describes, apart from settings.
 func (r *reader) completeAnsibleCluster(c, from *Cluster) {
-	c.Brokers, c.Controllers = firstPresent(c.Brokers, from.Brokers), firstPresent(c.Controllers, from.Controllers)
-	c.Voters, c.RackAwareness = firstPresent(c.Voters, from.Voters), firstPresent(c.RackAwareness, from.RackAwareness)
-	c.ZooKeeper, c.Version = firstPresent(c.ZooKeeper, from.ZooKeeper), firstPresent(c.Version, from.Version)
+	c.Brokers = firstPresent(c.Brokers, from.Brokers)
+	c.Controllers = firstPresent(c.Controllers, from.Controllers)
+	c.Voters = firstPresent(c.Voters, from.Voters)
+	c.RackAwareness = firstPresent(c.RackAwareness, from.RackAwareness)
+	c.ZooKeeper = firstPresent(c.ZooKeeper, from.ZooKeeper)
+	c.Version = firstPresent(c.Version, from.Version)
 	if c.hosts == nil {
 		c.hosts = from.hosts
 	}

@@ -73,10 +73,11 @@ func (r *reader) importContainerTasks(list *yamltree.Node) (found bool) {
 				found = true
 			}
 		} else if n := s.node(); n.isBroker() {
-			c.Version, c.hasContainer, c.Brokers = versionOfImage(s.image), c.hasContainer && isComplete,
-				r.countHosts(t.group)
-			brokers, isPerHost = append(brokers, n),
-				len(brokers) == 0 && nodeAt(t.task, loopKeys+" with_sequence") == nil
+			c.Version = versionOfImage(s.image)
+			c.hasContainer = c.hasContainer && isComplete
+			c.Brokers = r.countHosts(t.group)
+			isPerHost = len(brokers) == 0 && nodeAt(t.task, loopKeys+" with_sequence") == nil
+			brokers = append(brokers, n)
 		}
 	}
 	if len(brokers) == 0 {

@@ -245,7 +245,8 @@ func (c *Cluster) describeHosts(groups []hostGroup) {
 	zooKeepers := firstPresent(findGroup(groups, zooKeeperGroupRegex).count())
 	c.Brokers = firstPresent(brokers.count())
 	c.hosts = brokers.hosts
-	c.Controllers, c.ZooKeeper = firstPresent(zooKeepers, c.Controllers), zooKeepers
+	c.Controllers = firstPresent(zooKeepers, c.Controllers)
+	c.ZooKeeper = zooKeepers
 	if controllers := findGroup(groups, controllerGroupRegex); controllers.count().Value != "" {
 		c.setControllers(controllers.count(), slices.Contains(brokers.hosts, controllers.hosts[0]))
 		c.ZooKeeper = Property{}

@@ -139,7 +139,8 @@ func (c *Cluster) describeNodes(nodes []node) {
 // describeSettings fills in what the settings of some of a cluster's brokers reveal.
 func (c *Cluster) describeSettings(brokers []node) {
 	first := brokers[0]
-	c.Settings, c.RackAwareness = first.settings, firstPresent(c.RackAwareness, first.get("broker.rack"))
+	c.Settings = first.settings
+	c.RackAwareness = firstPresent(c.RackAwareness, first.get("broker.rack"))
 	for _, other := range brokers[1:] {
 		for _, p := range slices.Concat(first.settings, other.settings) {
 			_, isKnown := configfile.Find(c.Conflicts, p.Name)
@@ -162,7 +163,8 @@ func (c *Cluster) setControllers(count Property, isCombined bool) {
 	c.Controllers = count
 	c.Voters = Property{}
 	if isCombined {
-		c.Controllers, c.Voters = countAt(0, count.Location), count
+		c.Controllers = countAt(0, count.Location)
+		c.Voters = count
 	}
 }
 

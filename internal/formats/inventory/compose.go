@@ -204,7 +204,10 @@ func (r *reader) addComposeCluster(c *Cluster, nodes []node) {
 	}
 	voters, _ := Count(c.Voters)
 	if listed, _ := Count(nodes[0].quorumSize()); voters > 0 && listed > voters { // The files lack some of the hosts.
-		c.Brokers, c.BrokerRacks, c.MinBrokers, c.Voters = Property{}, nil, listed, nodes[0].quorumSize()
+		c.Brokers = Property{}
+		c.BrokerRacks = nil
+		c.MinBrokers = listed
+		c.Voters = nodes[0].quorumSize()
 	}
 	r.composeNodes[c] = nodes
 	if i < 0 {

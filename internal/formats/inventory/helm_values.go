@@ -467,8 +467,8 @@ func (v *chartValues) topicOf(n *yamltree.Node) Topic {
 	value := func(key string, role keyRole) Property {
 		return firstPresent(scalarValue(n.Get(key), ""), v.topicDefault(role))
 	}
-	t.Partitions, t.ReplicationFactor = value("partitions", roleTopicPartitions),
-		value("replicationFactor", roleTopicReplicas)
+	t.Partitions = value("partitions", roleTopicPartitions)
+	t.ReplicationFactor = value("replicationFactor", roleTopicReplicas)
 	if list := n.Get("config"); list.TrimmedText() != "" { // The incubator chart has NAME=VALUE,NAME=VALUE.
 		t.Settings = nil
 		for _, pair := range splitList(list.Text) {

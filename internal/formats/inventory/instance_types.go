@@ -61,7 +61,8 @@ func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
 			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.Get("storage", "class").TrimmedText()))
 		}
 	}
-	c.InstanceType, c.DiskThroughput = commonValue(types), commonValue(throughputs)
+	c.InstanceType = commonValue(types)
+	c.DiskThroughput = commonValue(throughputs)
 }
 
 // storageClassThroughput returns the throughput that a StorageClass provisions with the CSI driver

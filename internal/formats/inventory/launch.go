@@ -158,7 +158,8 @@ func (r *reader) importTerraformVariables(f File) {
 			p := Property{Name: s.Key, Value: s.Value, Location: configfile.Location{File: f.Path, Line: i + 1}}
 			e := m.definitions[terraformReferenceRegex().FindString(line[max(0, strings.Index(line, s.Key)):])]
 			if e != nil {
-				p.Value, p.Location = textOf(m.evaluate(e)), locationOf(m.definitionOf(e).Range())
+				p.Value = textOf(m.evaluate(e))
+				p.Location = locationOf(m.definitionOf(e).Range())
 			}
 			if _, isCount := Count(p); !isCount && clue.AcksOf(p.Value) == "" {
 				p.Value = unresolvedValue

@@ -96,7 +96,9 @@ func (m *terraformModule) describeInstances(b *hclsyntax.Block) (total, zone Pro
 	var zones []Property
 	if !isKnown || !m.forEachInstance(b, func() {
 		n, ok := Count(firstPresent(m.attribute(own, strings.Fields(machineCountKeys)...), Property{Value: "1"}))
-		instances, isKnown, zones = instances+n, isKnown && ok, append(zones, m.zoneOfInstance(b))
+		instances += n
+		isKnown = isKnown && ok
+		zones = append(zones, m.zoneOfInstance(b))
 	}) || !isKnown {
 		return Property{}, Property{}
 	}
@@ -225,7 +227,8 @@ func (c *Cluster) runOn(brokers, zooKeepers []virtualMachines) bool {
 	if count.Value == "" || (c.Brokers.Value != "" && c.Brokers.Value != count.Value) {
 		return false
 	}
-	c.Brokers, c.MachineZone = firstPresent(c.Brokers, count), sharedZone(brokers)
+	c.Brokers = firstPresent(c.Brokers, count)
+	c.MachineZone = sharedZone(brokers)
 	zooKeepers = slices.DeleteFunc(zooKeepers, func(m virtualMachines) bool { return m.root != brokers[0].root })
 	if c.Controllers.Value == "" {
 		c.Controllers = countMachines(zooKeepers)

@@ -213,8 +213,9 @@ func (r *reader) applyFixedValues() {
 // such as premium-6x-8 names its number of brokers, and a business plan has three (Aiven's
 // documentation of horizontal scaling).
 func (r *reader) addAivenCluster(c *Cluster, plan Property, settings []Property) {
-	c.Format, c.RackAwareness, c.Controllers = "Aiven", Property{Value: "true", Location: c.Location},
-		countAt(usualReplicas, c.Location)
+	c.Format = "Aiven"
+	c.RackAwareness = Property{Value: "true", Location: c.Location}
+	c.Controllers = countAt(usualReplicas, c.Location)
 	tier, size, _ := strings.Cut(plan.Value, "-")
 	if count, _, hasCount := strings.Cut(size, "x-"); hasCount {
 		c.Brokers = Property{Value: count, Location: plan.Location}

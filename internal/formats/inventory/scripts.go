@@ -126,7 +126,8 @@ const (
 func (r *reader) findLoops(script string, variables []Property) map[string][]string {
 	lists := map[string][]string{}
 	for _, parts := range shellLoopRegex().FindAllStringSubmatch(script, -1) {
-		name, text := parts[1]+parts[3], strings.NewReplacer(`"`, "", "'", "", `\`, "").Replace(parts[2]+parts[4])
+		name := parts[1] + parts[3]
+		text := strings.NewReplacer(`"`, "", "'", "", `\`, "").Replace(parts[2] + parts[4])
 		if array, isArray := strings.CutSuffix(strings.TrimLeft(strings.TrimSpace(text), "${"), "[@]}"); isArray {
 			lists[name] = append(lists[name], lists[array]...)
 		} else {

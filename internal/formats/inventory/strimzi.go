@@ -108,8 +108,8 @@ func (c *Cluster) describeNodePools(pools []strimzi.NodePool) {
 			continue
 		}
 		if pool.IsBroker {
-			brokers, ephemeral = addCounts(brokers, replicas),
-				firstPresent(ephemeral, strimziEphemeralStorage(pool.Spec))
+			brokers = addCounts(brokers, replicas)
+			ephemeral = firstPresent(ephemeral, strimziEphemeralStorage(pool.Spec))
 			c.DiskSize = firstPresent(strimziDiskSize(pool.Spec), c.DiskSize)
 		}
 		if pool.IsController {
@@ -118,7 +118,8 @@ func (c *Cluster) describeNodePools(pools []strimzi.NodePool) {
 		}
 	}
 	if brokers.Value != "" { // Node pools replace the replicas and the storage of the Kafka resource.
-		c.Brokers, c.EphemeralStorage = brokers, ephemeral
+		c.Brokers = brokers
+		c.EphemeralStorage = ephemeral
 	}
 	if controllers.Value != "" {
 		c.setControllers(controllers, isCombined)

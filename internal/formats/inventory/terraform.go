@@ -39,7 +39,8 @@ func (r *reader) findTerraformModules() (roots, modules []*terraformModule) {
 	files := r.newTerraformFiles()
 	for _, f := range r.terraform {
 		if dir := path.Dir(f.Path); !isSeen[dir] && clue.ContainsAny(f.Text, "kafka", "msk", "redpanda") {
-			isSeen[dir], modules = true, append(modules, r.newTerraformModule(dir, files))
+			isSeen[dir] = true
+			modules = append(modules, r.newTerraformModule(dir, files))
 		}
 	}
 	isCalled := map[*terraformModule]bool{}
@@ -262,9 +263,11 @@ func configurationARN(cluster *hclsyntax.Block) hclsyntax.Expression {
 // or Cloud Posse. configuration is the block that has its broker settings, and may be nil.
 func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsyntax.Block) {
 	c := m.newCluster(b)
-	c.Format, c.Controllers, c.RackAwareness = FormatMSK, countAt(usualReplicas, c.Location),
-		Property{Value: "true", Location: c.Location}
-	c.Version, c.Brokers = m.attribute(b.Body, "kafka_version"), m.attribute(b.Body, "number_of_broker_nodes")
+	c.Format = FormatMSK
+	c.Controllers = countAt(usualReplicas, c.Location)
+	c.RackAwareness = Property{Value: "true", Location: c.Location}
+	c.Version = m.attribute(b.Body, "kafka_version")
+	c.Brokers = m.attribute(b.Body, "number_of_broker_nodes")
 	c.RackCount = m.length(findAttribute(b.Body, "client_subnets", "broker_node_client_subnets", "subnet_ids"))
 	c.InstanceType = m.attribute(b.Body, "instance_type", "broker_node_instance_type", "broker_instance_type")
 	c.ZooKeeper = zooKeeperOfMSK(c.Version)

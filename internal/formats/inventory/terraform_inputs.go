@@ -43,7 +43,8 @@ func (m *terraformModule) withDefaults(constraint hclsyntax.Expression, value ct
 	items := []cty.Value{}
 	for key, item := range value.Elements() {
 		item = m.withDefaults(call.Args[0], item, append(slices.Clip(owners), knownString(key)))
-		attributes[knownString(key)], items = item, append(items, item)
+		attributes[knownString(key)] = item
+		items = append(items, item)
 	}
 	switch {
 	case call.Name == "set" && cty.CanSetVal(items):

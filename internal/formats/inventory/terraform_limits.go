@@ -209,8 +209,9 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 		}
 	case *hclsyntax.ConditionalExpr:
 		c := *e
-		c.Condition, c.TrueResult, c.FalseResult = m.instrument(e.Condition), m.instrument(e.TrueResult),
-			m.instrument(e.FalseResult)
+		c.Condition = m.instrument(e.Condition)
+		c.TrueResult = m.instrument(e.TrueResult)
+		c.FalseResult = m.instrument(e.FalseResult)
 		return &c
 	case *hclsyntax.FunctionCallExpr:
 		c := *e
@@ -218,12 +219,15 @@ func (m *terraformMeter) copyNode(node hclsyntax.Expression) hclsyntax.Expressio
 		return &c
 	case *hclsyntax.ForExpr:
 		c := *e
-		c.CollExpr, c.KeyExpr, c.ValExpr, c.CondExpr = m.instrument(e.CollExpr), m.instrument(e.KeyExpr),
-			m.instrument(e.ValExpr), m.instrument(e.CondExpr)
+		c.CollExpr = m.instrument(e.CollExpr)
+		c.KeyExpr = m.instrument(e.KeyExpr)
+		c.ValExpr = m.instrument(e.ValExpr)
+		c.CondExpr = m.instrument(e.CondExpr)
 		return &c
 	case *hclsyntax.IndexExpr:
 		c := *e
-		c.Collection, c.Key = m.instrumentAs(usedInPart, e.Collection), m.instrumentAs(usedAsOperand, e.Key)
+		c.Collection = m.instrumentAs(usedInPart, e.Collection)
+		c.Key = m.instrumentAs(usedAsOperand, e.Key)
 		return &c
 	case *hclsyntax.RelativeTraversalExpr:
 		return &hclsyntax.RelativeTraversalExpr{

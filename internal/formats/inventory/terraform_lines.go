@@ -72,7 +72,9 @@ func treeOf(e hclsyntax.Expression) *yamltree.Node {
 	case *hclsyntax.FunctionCallExpr:
 		children = e.Args
 	default:
-		n.Kind, n.Text, n.Quoted = yamltree.Scalar, literalText(e), true
+		n.Kind = yamltree.Scalar
+		n.Text = literalText(e)
+		n.Quoted = true
 	}
 	for _, child := range children {
 		n.Items = append(n.Items, treeOf(child))
@@ -128,7 +130,8 @@ func (m *terraformModule) findLine(owners, keys []string, value string) (found c
 		for _, index := range indexes {
 			for k := range len(owners) * len(keys) {
 				if at, exists := index[indexKey{owners[k/len(keys)], keys[k%len(keys)], value}]; exists {
-					found, lines[at] = at, true
+					found = at
+					lines[at] = true
 				}
 			}
 		}
@@ -282,7 +285,8 @@ func (m *terraformModule) settingsOfParts(parts []hclsyntax.Expression) (all []P
 				origins[len(origins)-1] = at
 			}
 			if strings.HasSuffix(line, "\n") {
-				origins, at.Line = append(origins, at), min(at.Line+1, part.Range().End.Line)
+				origins = append(origins, at)
+				at.Line = min(at.Line+1, part.Range().End.Line)
 			}
 		}
 	}

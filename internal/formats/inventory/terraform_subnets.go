@@ -60,7 +60,8 @@ func (m *terraformModule) defineSubnets() {
 			modules[b.Labels[0]] = m.subnetOutputs(b)
 		}
 	}
-	m.context.Variables["aws_subnet"], m.context.Variables["module"] = cty.ObjectVal(subnets), cty.ObjectVal(modules)
+	m.context.Variables["aws_subnet"] = cty.ObjectVal(subnets)
+	m.context.Variables["module"] = cty.ObjectVal(modules)
 }
 
 // subnetOutputs returns the subnet lists of a call of the VPC module of terraform-aws-modules, or of

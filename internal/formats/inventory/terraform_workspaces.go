@@ -103,8 +103,8 @@ func (r *reader) importRootModule(m *terraformModule, modules []*terraformModule
 // withWorkspace returns a copy of the module in which a selector has a value.
 func (m *terraformModule) withWorkspace(selector, name string) *terraformModule {
 	instance := m.newInstance()
-	instance.workspace, instance.definitions[selector] = name,
-		literalAt(cty.StringVal(name), locationOf(m.definitions[selector].Range()))
+	instance.workspace = name
+	instance.definitions[selector] = literalAt(cty.StringVal(name), locationOf(m.definitions[selector].Range()))
 	instance.evaluateDefinitions()
 	return instance
 }

@@ -32,8 +32,8 @@ func (r *reader) importToolOutput(f File) bool {
 		at := configfile.Location{File: f.Path, Line: i + 1}
 		if parts := describedTopicRegex().FindStringSubmatch(line); parts != nil {
 			t := &r.Topics[r.describedTopic(parts[1], at)]
-			t.Partitions, t.ReplicationFactor = Property{Value: parts[2], Location: at},
-				Property{Value: parts[3], Location: at}
+			t.Partitions = Property{Value: parts[2], Location: at}
+			t.ReplicationFactor = Property{Value: parts[3], Location: at}
 			t.Settings = configfile.Override(t.Settings, splitTopicConfigs(parts[4], at))
 		} else if parts := describedReplicasRegex().FindStringSubmatch(line); parts != nil {
 			for _, id := range splitList(parts[1]) {

@@ -336,7 +336,8 @@ func (b *brokerWorkload) canJoin(others []brokerWorkload) bool {
 	stem := func(name string) string {
 		return strings.TrimSuffix(strings.TrimSuffix(strings.TrimSuffix(name, "s"), "-controller"), "-broker")
 	}
-	first, quorum := &others[0], b.quorumList().Value
+	first := &others[0]
+	quorum := b.quorumList().Value
 	sharesQuorum := quorum != "" && !isLocalAddress(quorum) && quorum == first.quorumList().Value
 	return (sharesQuorum || (stem(b.name) == stem(first.name) && b.isController() != first.isController())) &&
 		isNextTo(first.resource.File, b.resource.File) &&
@@ -374,16 +375,21 @@ func (r *reader) addWorkloadCluster(set []brokerWorkload) {
 			c.Files = append(c.Files, b.resource.File)
 		}
 		if b.isController() {
-			controllers, isCombined = addCounts(controllers, b.replicas), isCombined && b.isBroker()
+			controllers = addCounts(controllers, b.replicas)
+			isCombined = isCombined && b.isBroker()
 		}
 		if !b.isBroker() {
 			continue
 		}
 		brokers = append(brokers, b.node)
 		if len(brokers) == 1 {
-			c.Name, c.Format, c.Location, c.Version = b.name, kindOf(b.resource), b.Location, versionOfImage(b.image)
+			c.Name = b.name
+			c.Format = kindOf(b.resource)
+			c.Location = b.Location
+			c.Version = versionOfImage(b.image)
 		}
-		c.Brokers, c.RackAwareness = addCounts(c.Brokers, b.replicas), firstPresent(c.RackAwareness, b.rack)
+		c.Brokers = addCounts(c.Brokers, b.replicas)
+		c.RackAwareness = firstPresent(c.RackAwareness, b.rack)
 		c.EphemeralStorage = firstPresent(c.EphemeralStorage, b.ephemeralStorage)
 		for _, claim := range b.resource.Get("spec", "volumeClaimTemplates").Values() {
 			c.DiskSize = firstPresent(c.DiskSize,

@@ -52,7 +52,8 @@ func (a *Adapter) BrokerSettings(c *scenario.Cluster) (kept []scenario.Setting) 
 func withAcceptedSynonym(rules *Rules, s scenario.Setting, all []scenario.Setting) scenario.Setting {
 	for _, rule := range kafkaconfig.TopicSettingRules(new(kafkaconfig.ClusterTopicDefaults(all))) {
 		if names := kafkaconfig.BrokerSynonyms(rule.Name); slices.Contains(names, s.Name) && rules.Accepts(names[0]) {
-			s.Name, s.Value = names[0], rule.Get()
+			s.Name = names[0]
+			s.Value = rule.Get()
 		}
 	}
 	return s

@@ -71,7 +71,8 @@ func merge(old *yaml.Node, want *yamltree.Node) *yaml.Node {
 			n.Style = yaml.DoubleQuotedStyle
 		}
 	case yamltree.List:
-		n.Kind, n.Content = yaml.SequenceNode, mergeItems(old, want.Items)
+		n.Kind = yaml.SequenceNode
+		n.Content = mergeItems(old, want.Items)
 		if len(want.Items) == 0 || want.Items[0].Kind != yamltree.Map {
 			n.Style = yaml.FlowStyle
 		}

@@ -2,12 +2,12 @@ package rewrite
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -35,13 +35,17 @@ func SetInPlace(source string, overrides []scenario.Override) (text string, skip
 	return text, skipped
 }
 
+var plainTextPattern = regex.Lazy(`^[A-Za-z0-9./][A-Za-z0-9_./ -]*$`)
+
 // FormatScalar formats a YAML scalar, with quotes only where they are needed.
 func FormatScalar(n *yamltree.Node) string {
-	if !n.Quoted && regexp.MustCompile(`^[A-Za-z0-9./][A-Za-z0-9_./ -]*$`).MatchString(n.Text) {
+	if !n.Quoted && plainTextPattern().MatchString(n.Text) {
 		return n.Text
 	}
 	return compactJSON(n)
 }
+
+var plainWordPattern = regex.Lazy(`^[A-Za-z0-9./][A-Za-z0-9_./-]*$`)
 
 // ReplaceFilePaths returns a scenario's source in which the path of each referenced file is
 // replaced by the result of calling name on it. This lets the scenario be used from another
@@ -51,14 +55,13 @@ func ReplaceFilePaths(text string, files []scenario.File, name func(string) stri
 	if len(problems) > 0 {
 		return text
 	}
-	simple := regexp.MustCompile(`^[A-Za-z0-9./][A-Za-z0-9_./-]*$`)
 	var edits []ScalarEdit
 	var visit func(n *yamltree.Node)
 	visit = func(n *yamltree.Node) {
 		isFile := n.Kind == yamltree.Scalar &&
 			slices.ContainsFunc(files, func(f scenario.File) bool { return f.Name == n.Text })
 		if moved := name(n.Text); isFile && moved != n.Text {
-			if n.Quoted || !simple.MatchString(moved) {
+			if n.Quoted || !plainWordPattern().MatchString(moved) {
 				moved = QuoteJSON(moved)
 			}
 			edits = append(edits, ScalarEdit{n, moved})
@@ -80,20 +83,21 @@ type ScalarEdit struct {
 	Text string
 }
 
+var quotedScalarPattern = regex.Lazy(`^("(\\.|[^"\\])*"|'(''|[^'])*')`)
+
 // ReplaceScalars returns the source with all edits applied. It applies them last to first, so that the
 // positions of the remaining edits stay valid.
 func ReplaceScalars(source string, edits []ScalarEdit) string {
 	slices.SortFunc(edits, func(a, b ScalarEdit) int {
 		return cmp.Or(cmp.Compare(b.Node.Line, a.Node.Line), cmp.Compare(b.Node.Column, a.Node.Column))
 	})
-	quoted := regexp.MustCompile(`^("(\\.|[^"\\])*"|'(''|[^'])*')`)
 	lines := strings.Split(source, "\n")
 	for _, e := range edits {
 		line := []rune(lines[e.Node.Line-1])
 		left := string(line[:e.Node.Column-1])
 		right := string(line[e.Node.Column-1:])
 		if e.Node.Quoted {
-			right = quoted.ReplaceAllString(right, "")
+			right = quotedScalarPattern().ReplaceAllString(right, "")
 		} else {
 			right = strings.TrimPrefix(right, e.Node.Text)
 		}
@@ -101,6 +105,8 @@ func ReplaceScalars(source string, edits []ScalarEdit) string {
 	}
 	return strings.Join(lines, "\n")
 }
+
+var lineStartPattern = regex.Lazy(`(?m)^.`)
 
 // SetSection returns a scenario's YAML source with section in it. section is a top-level
 // key and its value. It replaces the existing key, or is appended if the key is missing.
@@ -122,7 +128,7 @@ func SetSection(text, section string) string {
 		return indentedJSON(root)
 	}
 	if root.Column > 1 {
-		section = regexp.MustCompile(`(?m)^.`).ReplaceAllString(section, strings.Repeat(" ", root.Column-1)+"$0")
+		section = lineStartPattern().ReplaceAllString(section, strings.Repeat(" ", root.Column-1)+"$0")
 	}
 	if i < 0 {
 		end := len(lines)

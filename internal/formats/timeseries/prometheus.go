@@ -132,7 +132,8 @@ func tableFromSeries(series []Series) (*Table, error) {
 			c.timestamps = append(c.timestamps, time.Duration(math.Round((s.At-first)*1e9)))
 			c.cells = append(c.cells, s.Value)
 		}
-		t.columns, t.Headings = append(t.columns, c), append(t.Headings, formatSeriesName(series[i].Metric))
+		t.columns = append(t.columns, c)
+		t.Headings = append(t.Headings, formatSeriesName(series[i].Metric))
 	}
 	t.alignTimes()
 	return t, nil

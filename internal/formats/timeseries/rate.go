@@ -59,7 +59,8 @@ func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err 
 		case err != nil:
 			return info, nil, err
 		case k == 0:
-			info, sum = columnInfo, t.resample(&t.columns[i], values)
+			sum = t.resample(&t.columns[i], values)
+			info = columnInfo
 			continue
 		case columnInfo.Unit != info.Unit:
 			return info, nil,

@@ -410,7 +410,8 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 			n.Text = from.Value.Value
 		}
 	case *ast.BoolNode, *ast.IntegerNode, *ast.FloatNode, *ast.InfinityNode, *ast.NanNode:
-		n.Kind, n.Text = Scalar, from.GetToken().Value
+		n.Kind = Scalar
+		n.Text = from.GetToken().Value
 	default:
 		n.Kind = Empty
 		l.add(n.Position, "YAML %s is not supported in a scenario", strings.ToLower(from.Type().String()))

@@ -134,7 +134,8 @@ func (b *builder) writeHardware() {
 	b.out.Section("  hardware:", func() {
 		b.value("    profile", c.InstanceType)
 		b.value("    disk", c.DiskSize)
-		throughput, limit := c.DiskThroughput, scenario.VolumeBandwidth(c.InstanceType.Value)
+		throughput := c.DiskThroughput
+		limit := scenario.VolumeBandwidth(c.InstanceType.Value)
 		if rate, err := quantity.ParseThroughput(throughput.Value); err == nil && limit > 0 {
 			if rate > limit {
 				throughput.Value = fmt.Sprintf("%g MB/s", float64(limit)/1e6)

@@ -84,8 +84,8 @@ func (b *builder) removeClusterSettings() configfile.Location {
 }
 
 func (t *topic) removeSettings() configfile.Location {
-	t.Partitions, t.Settings = inventory.Property{},
-		[]inventory.Property{{Name: "min.insync.replicas", Location: t.Location}}
+	t.Partitions = inventory.Property{}
+	t.Settings = []inventory.Property{{Name: "min.insync.replicas", Location: t.Location}}
 	return t.Location
 }
 

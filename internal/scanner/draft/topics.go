@@ -140,7 +140,8 @@ func (b *builder) writeReplicationFactor(t *topic) {
 // replicationOf returns the value that determines a topic's replication factor. If the value is missing,
 // isAbsent reports that the files do not contain it, as opposed to containing one that is not known.
 func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent bool) {
-	c, brokerDefault := b.Cluster, b.brokerDefault(DefaultReplicationSetting)
+	c := b.Cluster
+	brokerDefault := b.brokerDefault(DefaultReplicationSetting)
 	_, differs := configfile.Find(c.Conflicts, DefaultReplicationSetting)
 	brokers, _ := inventory.Count(c.Brokers)
 	isCreatedElsewhere := !t.isDefined &&

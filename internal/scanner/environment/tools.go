@@ -101,6 +101,7 @@ func (e *Environment) WithProgram() *Environment {
 	found := *e.Inventory
 	p := &inventory.Program{Root: path.Dir(e.source)}
 	p.File = e.source
-	found.Programs, with.Inventory = append(slices.Clip(found.Programs), p), &found
+	found.Programs = append(slices.Clip(found.Programs), p)
+	with.Inventory = &found
 	return &with
 }

@@ -13,7 +13,8 @@ func findWorkspaces(members []*member) (found []*member) {
 	files := make([]inventory.File, len(members))
 	byPath := map[string]*member{}
 	for i, m := range members {
-		files[i], byPath[m.Path] = m.File, m
+		files[i] = m.File
+		byPath[m.Path] = m
 	}
 	var all []inventory.File
 	// Reading the module reports the failure.

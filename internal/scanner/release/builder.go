@@ -123,7 +123,8 @@ func (b *builder) addUnreadFile(at configfile.Location, name string, err error) 
 		return
 	}
 	text, _ := b.search.Read(name) // err describes the problem.
-	b.Inputs, b.ConcernsKafka = append(b.Inputs, name), b.ConcernsKafka || concernsKafka(text)
+	b.Inputs = append(b.Inputs, name)
+	b.ConcernsKafka = b.ConcernsKafka || concernsKafka(text)
 	b.gaps = append(b.gaps, newGap(configfile.Location{File: name}, "%v", err).withText(text))
 }
 

@@ -73,7 +73,8 @@ func (s *search) loadChart(folder string) *chart {
 		}
 		return n
 	}
-	c.metadata, c.values = read("Chart.yaml"), read("values.yaml")
+	c.metadata = read("Chart.yaml")
+	c.values = read("values.yaml")
 	c.name = cmp.Or(c.metadata.Get("name").TrimmedText(), path.Base(folder))
 	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(),
 		read("requirements.yaml").Get("dependencies").ItemsOrNil())

@@ -70,7 +70,8 @@ func (s *search) findHelmfileReleases() {
 			default: // Its values files must not be mistaken for those of another chart.
 				s.digestHelmfile(name, text)
 				for _, own := range s.Below(path.Dir(name)) {
-					s.isLoaded[name], s.isUsed[own] = true, s.isUsed[own] || path.Dir(own) == path.Dir(name)
+					s.isLoaded[name] = true
+					s.isUsed[own] = s.isUsed[own] || path.Dir(own) == path.Dir(name)
 				}
 			}
 		}

@@ -49,7 +49,8 @@ func (r *Release) NoteAbout(at configfile.Location, text string, mayHideFinding 
 	switch own := ownPart(r.Entry, at.File); {
 	case !mayHideFinding || stage.IsProduction(r.Entry) || slices.ContainsFunc(r.Names, stage.IsProduction):
 	case r.Entry != at.File && stage.IsNonProduction(own):
-		n.Location, n.Text = configfile.Location{File: r.Entry}, n.String()
+		n.Text = n.String()
+		n.Location = configfile.Location{File: r.Entry}
 	case slices.ContainsFunc(r.Names, isSurelyOther):
 		n.Text = "in " + r.Names[slices.IndexFunc(r.Names, isSurelyOther)] + ", " + text
 		n.AffectsDurability = false

@@ -212,7 +212,8 @@ func (b *builder) finishLocalCommand(c *helmCommand, hasLiteral, hasVariableFile
 		}
 	case !hasLiteral && (len(b.Inputs) == 0 || b.search.isUsed[b.Entry]):
 	default:
-		b.Base, b.isTrial = b.Chart, stage.IsNonProduction(ownPart(c.File, b.Chart))
+		b.Base = b.Chart
+		b.isTrial = stage.IsNonProduction(ownPart(c.File, b.Chart))
 		if b.isTrial {
 			b.Entry = c.File
 		}

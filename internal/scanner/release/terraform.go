@@ -125,7 +125,8 @@ func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
 	switch e := e.(type) {
 	case *hclsyntax.LiteralValueExpr:
 		if text, err := convert.Convert(e.Val, cty.String); err == nil && text.IsKnown() && !text.IsNull() {
-			n.Text, n.Quoted = text.AsString(), e.Val.Type() == cty.String
+			n.Text = text.AsString()
+			n.Quoted = e.Val.Type() == cty.String
 		}
 	case *hclsyntax.TemplateWrapExpr:
 		return s.nodeOf(e.Wrapped)
@@ -134,7 +135,9 @@ func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
 		for _, part := range e.Parts {
 			text.WriteString(s.nodeOf(part).Text)
 		}
-		n.Text, n.Quoted, n.IsBlock = text.String(), true, e.Range().End.Line > n.Line
+		n.Text = text.String()
+		n.Quoted = true
+		n.IsBlock = e.Range().End.Line > n.Line
 	case *hclsyntax.ScopeTraversalExpr:
 		if root := e.Traversal.RootName(); root == "path" {
 			n.Text = "."

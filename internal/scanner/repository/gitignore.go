@@ -25,8 +25,8 @@ func parseIgnoreRules(folder, text string) (rules []ignoreRule) {
 		r := ignoreRule{folder: folder}
 		line, r.isNegated = strings.CutPrefix(line, "!")
 		line, r.isFolderOnly = strings.CutSuffix(line, "/")
-		r.isAnchored, r.glob = strings.Contains(line, "/"),
-			strings.NewReplacer("{", `\{`, "}", `\}`).Replace(strings.TrimPrefix(line, "/"))
+		r.isAnchored = strings.Contains(line, "/")
+		r.glob = strings.NewReplacer("{", `\{`, "}", `\}`).Replace(strings.TrimPrefix(line, "/"))
 		// The pattern matches what is inside a folder, but not the folder.
 		if contents, found := strings.CutSuffix(r.glob, "/**"); found {
 			r.glob = contents + "/**/*"

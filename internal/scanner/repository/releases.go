@@ -116,8 +116,9 @@ func (s *resolution) addRelease(rel *release.Release, c renderedChart, r *result
 		if out.IsFailed && len(rel.RemoteCharts) == 0 {
 			return
 		}
-		f.Text, rendering.Origins, rendering.OtherDigest = out.Text, s.redirectVendored(rel, out),
-			rel.OtherDigest+out.OtherDigest
+		rendering.OtherDigest = rel.OtherDigest + out.OtherDigest
+		rendering.Origins = s.redirectVendored(rel, out)
+		f.Text = out.Text
 		rendering.Inputs = sortedSet(slices.Concat(rendering.Inputs, findUsedFiles(job.Files, out.Origins)))
 	}
 	for _, name := range rendering.Inputs {

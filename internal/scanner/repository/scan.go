@@ -115,8 +115,8 @@ func (sc *scanner) enter(folder string, entries []fs.DirEntry, git gitState) git
 			text, _ := sc.read(name, configfile.MaxBytes) // Without its rules, more files are read, not fewer.
 			git.rules = append(slices.Clip(git.rules), parseIgnoreRules(folder, string(text))...)
 		} else if e.Name() == ".git" && e.IsDir() {
-			git.root, git.tracked = folder,
-				sync.OnceValue(func() trackedPaths { return sc.readIndex(path.Join(name, "index")) })
+			git.root = folder
+			git.tracked = sync.OnceValue(func() trackedPaths { return sc.readIndex(path.Join(name, "index")) })
 		}
 	}
 	return git

@@ -91,7 +91,9 @@ func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) 
 	}
 	for _, scope := range scopes {
 		c := base
-		c.Scope, c.Group, c.Settings = scope, alternatives(group.value), s.settings(e, config, at.library, scope)
+		c.Scope = scope
+		c.Group = alternatives(group.value)
+		c.Settings = s.settings(e, config, at.library, scope)
 		for i := range c.Settings {
 			s.addCases(&c.Settings[i], at, scope, e)
 		}
@@ -128,7 +130,8 @@ func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, 
 			Text: "this writer has Async: true and no Completion, so the application does not notice failed sends; " +
 				"set Completion, or remove Async",
 		})
-	case at.node.Path() == "KafkaSink.builder" && !deliveryGuaranteeRegex().MatchString(s.byPath[at.node.File.Path].text):
+	case at.node.Path() == "KafkaSink.builder" &&
+		!deliveryGuaranteeRegex().MatchString(s.byPath[at.node.File.Path].text):
 		s.note(inventory.Note{
 			Location: locationOf(at.node),
 			Text: "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's " +

@@ -275,9 +275,8 @@ func (s *search) acksName(l *library) string {
 
 // libraryOf returns the first client library that a file imports, or 0.
 func libraryOf(f *syntax.File) kafkaconfig.ClientLibrary {
-	all := libraries
-	if i := slices.IndexFunc(all, func(l library) bool { return l.importOf(f) != "" }); i >= 0 {
-		return all[i].client
+	if i := slices.IndexFunc(libraries, func(l library) bool { return l.importOf(f) != "" }); i >= 0 {
+		return libraries[i].client
 	}
 	return 0
 }

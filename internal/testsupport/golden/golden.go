@@ -52,7 +52,8 @@ type Messages struct {
 func NewMessages(tb testing.TB) *Messages {
 	tb.Helper()
 	m := &Messages{path: filepath.Join("testdata", "messages", tb.Name()+".txtar"), sections: map[string]string{}}
-	m.isChecked, m.keepsUnchecked = map[string]bool{}, isPartialRun()
+	m.isChecked = map[string]bool{}
+	m.keepsUnchecked = isPartialRun()
 	text, _ := read(tb, m.path)
 	for _, f := range txtar.Parse(text).Files {
 		m.sections[f.Name] = string(f.Data)

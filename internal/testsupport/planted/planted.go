@@ -10,11 +10,11 @@ package planted
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/internal/testsupport/builder"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 )
@@ -39,8 +39,7 @@ func KindCount() int { return len(bottlenecks) }
 
 // Generate returns the scenario with the given seed, which must not be negative.
 func Generate(seed int) Scenario {
-	all := bottlenecks
-	b := all[seed%len(all)]
+	b := bottlenecks[seed%len(bottlenecks)]
 	g := &generator{random: builder.New(uint64(seed), "planted", "scenario"), parts: map[string]object{}}
 	g.addHealthyScenario()
 	g.apply(b.setup)
@@ -132,13 +131,15 @@ func (g *generator) apply(settings string) {
 	}
 }
 
+var parameterPattern = regex.Lazy(`\$(load)?\(([^)]*)\)`)
+
 // expand replaces each parameter in text with a random value:
 //
 //	$(a|b)        one of the alternatives
 //	$(5..15)      a whole number in the range
 //	$load(40..60) a processing time that keeps g0 busy for that percentage of the time
 func (g *generator) expand(text string) string {
-	parameter := regexp.MustCompile(`\$(load)?\(([^)]*)\)`)
+	parameter := parameterPattern()
 	return parameter.ReplaceAllStringFunc(text, func(match string) string {
 		fields := parameter.FindStringSubmatch(match)
 		from, to, isRange := strings.Cut(fields[2], "..")

@@ -326,6 +326,7 @@ func Explain(metric string, statistic wait.Statistic, figure float64, sources ..
 		w.At = heaviest.at.Seconds()
 		w.Origin = heaviest.origin
 	}
-	w.Statistic, w.Timeline = statistic, highest.timeline.Timeline()
+	w.Statistic = statistic
+	w.Timeline = highest.timeline.Timeline()
 	return w, found
 }

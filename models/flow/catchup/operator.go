@@ -217,7 +217,8 @@ func (cs *clusterSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker 
 	}
 	cs.faults = slices.DeleteFunc(cs.faults, func(x *faults.BrokerFault) bool { return x == b })
 	if i := slices.IndexFunc(cs.jobs, func(j job) bool { return j.brokerFault == b }); i >= 0 {
-		tasks, cs.jobs = cs.jobs[i].taskIndexes, slices.Delete(cs.jobs, i, i+1)
+		tasks = cs.jobs[i].taskIndexes
+		cs.jobs = slices.Delete(cs.jobs, i, i+1)
 	}
 	return tasks
 }

@@ -59,7 +59,8 @@ func (cs *clusterSimulator) recordCopyLimits(step time.Duration) {
 // still running when the load ends.
 func (cs *clusterSimulator) recordJobDetails(j *job) {
 	for _, i := range j.taskIndexes {
-		task, copied := &cs.clusterOperations.Reassignments[i], cs.copiedFraction(j)
+		task := &cs.clusterOperations.Reassignments[i]
+		copied := cs.copiedFraction(j)
 		task.Details = &result.ReassignmentDetails{CopiedFraction: copied, LimitedBy: cs.describeCopyLimit(j)}
 		// Logs that still grow have no fixed total.
 		if copied >= 0.01 && copied < 0.99 && cs.Spec.Clusters[cs.clusterIndex].FullLogs {

@@ -232,8 +232,9 @@ func (c *simulator) simulateBroker(index int, partitions []int32) int {
 		if n := min(counts[class], logsPerClass); len(logs[class]) < n {
 			l := c.newLog(p)
 			l.Copies = float64(counts[class]) / float64(n)
-			b.Logs, logs[class], c.logsByClass[class] = append(b.Logs, l), append(logs[class], l),
-				append(c.logsByClass[class], l)
+			b.Logs = append(b.Logs, l)
+			logs[class] = append(logs[class], l)
+			c.logsByClass[class] = append(c.logsByClass[class], l)
 			c.result.byPartition[p] = cmp.Or(c.result.byPartition[p], l)
 		}
 	}

@@ -192,7 +192,8 @@ func (a *unevenArrivals) deliverFlushes(g *group) {
 		waiting := max(1, sent.Count*float64(2*g.oneWayNetworkDelay)/float64(setup.ShortestGroupStep))
 		if isSpread && sent.Count > waiting && !g.usesBatchCalls() {
 			first, rest := sent.Split(waiting)
-			sent, spread = first, append(spread, rest)
+			sent = first
+			spread = append(spread, rest)
 		}
 		if g.deliver(sent) {
 			hasDelivered = true

@@ -398,7 +398,8 @@ func (b *blockingRetries) processHeldRange(
 		q.recordsUntilFailure -= records
 	}
 	first, rest := l.Split(records)
-	*l, end = rest, max(first.To, at.Add(time.Duration(records/speed*float64(time.Second))))
+	*l = rest
+	end = max(first.To, at.Add(time.Duration(records/speed*float64(time.Second))))
 	hadToWait = first.Redelivered || max(wait, end.Sub(first.To)) > NegligibleWait
 	switch topic := g.partitions[first.Partition].topicIndex; {
 	case first.Redelivered:

@@ -101,7 +101,8 @@ func (d *departure) translateOffsets(topic int) {
 		if g.partitions[p].topicIndex != topic {
 			continue
 		}
-		at, offset := &d.positions[p], g.translatedOffset(p)
+		at := &d.positions[p]
+		offset := g.translatedOffset(p)
 		if offset >= 0 {
 			at.translatedOffset = max(at.translatedOffset, offset)
 			at.checkpointAt = g.now

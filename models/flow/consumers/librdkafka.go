@@ -162,7 +162,8 @@ func (g *group) burstRecords(m *member, at sim.Time) float64 {
 	total := backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
-		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.unabortedRateAt(at), backlog.Epsilon)
+		p := &g.producerSpecs[s.ProducerIndex]
+		rate := max(s.unabortedRateAt(at), backlog.Epsilon)
 		instanceRate := rate / float64(max(1, p.Instances))
 		burst := 1 + instanceRate*s.Config.Linger.Seconds()/float64(s.PartitionCount())
 		if p.Keys.Count == 0 {

@@ -40,7 +40,8 @@ func (g *group) noteTimeBetweenPolls(m *member) {
 func (g *group) setBusy(m *member, period timespan.Span) {
 	m.busy = (timespan.Span{})
 	if !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
-		m.busy, m.busyLimit = period, g.busyLimitOf(m)
+		m.busyLimit = g.busyLimitOf(m)
+		m.busy = period
 	}
 }
 

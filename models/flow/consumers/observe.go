@@ -89,8 +89,8 @@ func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 		v.secondsSinceCommitByMember[i] = at.Sub(g.members[i].lastCommitTime(g, at)).Seconds()
 	}
 	for k := range g.streams {
-		v.arrivedByStream[k], v.ratesByStream[k] = g.streams[k].unabortedRecordsBetween(0, at),
-			g.streams[k].unabortedRateAt(at)
+		v.arrivedByStream[k] = g.streams[k].unabortedRecordsBetween(0, at)
+		v.ratesByStream[k] = g.streams[k].unabortedRateAt(at)
 	}
 	v.offsets = v.offsets[:0]
 	for p := range g.partitions {

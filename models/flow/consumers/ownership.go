@@ -464,7 +464,8 @@ func (g *group) totalLag(now sim.Time) (all, visible float64) {
 	}
 	visible = all
 	for _, p := range g.blockedPartitions {
-		x, arrived := &g.partitions[p], g.arrivedWhileBlocked(p, now)
+		x := &g.partitions[p]
+		arrived := g.arrivedWhileBlocked(p, now)
 		n := max(0, x.backlogWith(arrived)-x.baselineInFlightRecords)
 		all += n + x.neverVisibleRecords
 		if x.recordsVisibleAt > now || g.isReadableAt(p, now) {

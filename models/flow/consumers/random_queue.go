@@ -82,7 +82,8 @@ func (q *randomQueue) draw(g *group, period timespan.Span, level int) {
 		q.levels = append(q.levels, drawnLag{})
 	}
 	lag := &q.levels[level]
-	left, expected := float64(q.maxLevelRecords-lag.recordCount), g.recordsBetween(period.From, period.To)
+	left := float64(q.maxLevelRecords - lag.recordCount)
+	expected := g.recordsBetween(period.From, period.To)
 	if left <= 0 {
 		return
 	}
@@ -193,7 +194,9 @@ func (q *randomQueue) fetch(g *group, m *queueMember) (available int) {
 		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
 		waiting := &q.waitingByPartition[m.partitions[m.nextPartition]]
 		if n := min(len(*waiting), limit); n > 0 {
-			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
+			m.fetched = append(m.fetched, (*waiting)[:n]...)
+			*waiting = (*waiting)[n:]
+			fetches--
 			if available == 0 || !g.spec.IsShareGroup() {
 				available += n
 			}

@@ -90,8 +90,8 @@ func (g *group) appendByPartition(out []backlog.Range, member int32, l backlog.R
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
 			part := l
-			part.Partition, part.Count = int32(p),
-				min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
+			part.Partition = int32(p)
+			part.Count = min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
 			out = append(out, part)
 			l.Count -= part.Count
 		}

@@ -101,7 +101,8 @@ func (g *group) runShareStep(next sim.Time) {
 
 // applyShareAssignment applies a change of the assignment, which does not interrupt the partition's other members.
 func (g *group) applyShareAssignment(v *rebalance.OwnershipChange) {
-	x, members := &g.partitions[v.Partition], g.share.Assign(v)
+	x := &g.partitions[v.Partition]
+	members := g.share.Assign(v)
 	if len(members) == 0 {
 		g.stallSharedPartition(v.Partition)
 		x.ownerIndex = noOwner
@@ -166,7 +167,8 @@ func (g *group) releaseStalledRecords() {
 // moveArrivalsToSharedBacklog appends the records that a blocked partition has received by the given time to its
 // backlog, and returns their number.
 func (g *group) moveArrivalsToSharedBacklog(p int32, until sim.Time) float64 {
-	x, arrived := &g.partitions[p], g.arrivedWhileBlocked(p, until)
+	x := &g.partitions[p]
+	arrived := g.arrivedWhileBlocked(p, until)
 	x.backlog = backlog.Extend(x.backlog, x.aboveHighWatermark)
 	x.backlog = backlog.Extend(x.backlog, backlog.Range{
 		Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: until, Partition: p,

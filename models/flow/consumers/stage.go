@@ -47,6 +47,8 @@ func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }
 
 // Reset discards the groups and their observers, and empties the node pools.
 func (st *Stage) Reset() {
-	st.groups, st.nodePools, st.newObserver = make([]*group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
+	st.groups = make([]*group, len(st.Spec.Groups))
+	st.nodePools = nodes.New(st.Spec, 0)
+	st.newObserver = nil
 	st.remoteReaders = st.newRemoteReaders()
 }

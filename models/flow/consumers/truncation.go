@@ -77,7 +77,8 @@ func (g *group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
 		share := 0.0
 		for p := range g.partitions {
 			if x := &g.partitions[p]; x.ownerIndex == i && truncated[p] > 0 && x.blockedSince == sim.Never {
-				records, share = records+truncated[p], share+g.partitionFractionOfMember(int32(p), m)
+				records += truncated[p]
+				share += g.partitionFractionOfMember(int32(p), m)
 			}
 		}
 		if records == 0 {

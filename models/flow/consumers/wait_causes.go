@@ -103,7 +103,8 @@ func (st *Stage) newRestoreCause(g *group) func() wait.Parts {
 			l := st.Cleaners.CleanedLog(topic, n)
 			now := g.now.Seconds()
 			if l != previous { // Similar partitions share a log.
-				previous, size = l, l.Size(now)
+				size = l.Size(now)
+				previous = l
 				obsolete = min(size, l.Bytes.Between(l.Checkpoint(now), now)) *
 					(1 - l.Survival(l.Checkpoint(now), now, now))
 			}

@@ -113,7 +113,8 @@ func (w *groupWaits) addPartsOf(g *group, r waitingRecord, parts *wait.Parts) {
 // noteOldest notes the record of groupMetrics.previousStepLag.
 func (w *groupWaits) noteOldest(g *group, oldest waitingRecord) {
 	if w != nil {
-		w.previousOldest, w.longestLag = g.identify(oldest), max(w.longestLag, oldest.age)
+		w.previousOldest = g.identify(oldest)
+		w.longestLag = max(w.longestLag, oldest.age)
 	}
 }
 

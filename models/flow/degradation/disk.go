@@ -106,7 +106,8 @@ func (st *Stage) simulateSlowDisk(
 		}
 		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
 		disk.SetSlowdown(now, factor)
-		dirty, written := float64(disk.DirtyBytes(now, 0)), disk.BytesWritten(now, 0)
+		dirty := float64(disk.DirtyBytes(now, 0))
+		written := disk.BytesWritten(now, 0)
 		trial := disk
 		trial.Append(now, 0, unit.Bytes(wanted))
 		allowed := float64(max(1, disk.ThrottleRatio(dirty)) * max(1, float64(trial.BytesWritten(next, 0)-written)))

@@ -162,7 +162,8 @@ func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault)
 	for n := range w.RecordFractionByPartition {
 		w.RecordFractionByPartition[n] = s.RecordFractionOfPartition(n)
 	}
-	instances, named := w.Instances, namedInstances(faults, client, w.Instances)
+	instances := w.Instances
+	named := namedInstances(faults, client, w.Instances)
 	for _, number := range append(named, 0) {
 		w.Instances = 1
 		if number == 0 {

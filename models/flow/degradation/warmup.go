@@ -39,7 +39,8 @@ func (st *Stage) warmupFaults() map[int][]degradingFault {
 func (st *Stage) warmupFault(b *faults.BrokerFault, broker kafka.BrokerID) (f degradingFault, ok bool) {
 	mean := st.Load.MeanLoadOf(broker)
 	start := b.LogRecoveryEnd()
-	h, traffic := mean.Hardware, mean.TrafficAt(start, len(mean.Brokers))
+	h := mean.Hardware
+	traffic := mean.TrafficAt(start, len(mean.Brokers))
 	w := host.JITWarmupOf(h)
 	bytes := traffic.CPUUtilization(h)
 	progress, slowdown := w.ProgressPerSecond(h, math.Inf(1))

@@ -86,7 +86,8 @@ func (st *Stage) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t, p in
 	if !topic.Config.IsTiered() {
 		return
 	}
-	segment, pending := max(1, topic.ClosedSegmentBytes(recent)), st.pendingUploadBytes(s, t, p)
+	segment := max(1, topic.ClosedSegmentBytes(recent))
+	pending := st.pendingUploadBytes(s, t, p)
 	if st.PriorLogAge(t) > 0 && st.TopicAt(t, -1).Config.IsTiered() {
 		c.UploadedBytes += st.Tiered().BytesNotUploaded(t, p, recent, -1)
 	}

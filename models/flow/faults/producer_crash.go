@@ -118,8 +118,8 @@ func (st *Stage) LongestWaitBetweenCrashes(s *recordstream.Stream, stall timespa
 	stall.From = st.MeasuredPartOf(stall).From
 	for _, c := range st.CrashesOf(s.ProducerIndex) {
 		if s.ForwardingGroupIndex == setup.NoIndex && c.RunningFraction == 1 && c.From < stall.To && c.To > stall.From {
-			longest, stall.From = timespan.Longer(longest, timespan.Span{From: stall.From, To: c.From}),
-				min(c.To, stall.To)
+			longest = timespan.Longer(longest, timespan.Span{From: stall.From, To: c.From})
+			stall.From = min(c.To, stall.To)
 		}
 	}
 	return timespan.Longer(longest, stall)

@@ -40,7 +40,8 @@ func (st *Stage) appendFaultWithLogRecovery(all []BrokerFault, b BrokerFault) []
 	if !unclean || b.LosesLogs() || b.Downtime == scenario.Forever {
 		return append(all, st.assumeReplacement(b))
 	}
-	c, active := &st.Cluster, st.activeSegmentSizes(b.At.Add(-b.timeSinceLastAppend))
+	c := &st.Cluster
+	active := st.activeSegmentSizes(b.At.Add(-b.timeSinceLastAppend))
 	for _, x := range b.Brokers {
 		bytes := 0.0
 		machine := c.Broker(x).Hardware

@@ -79,7 +79,8 @@ const targetIsDown = "its target is already down"
 func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.Stream) ([]BrokerFault, string) {
 	spec := st.Spec
 	f := &st.Spec.Faults[group[0]]
-	at, controllerIDs := sim.Time(f.At), votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
+	at := sim.Time(f.At)
+	controllerIDs := votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
 	var brokers []kafka.BrokerID
 	for _, k := range group {
 		brokers = append(brokers, st.ChooseBrokers(&spec.Faults[k].Target, all, at, random)...)

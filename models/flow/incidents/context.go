@@ -74,7 +74,8 @@ func (st *Stage) sparesWritesTo(x *incident, topic int) bool {
 // addContext adds the network partitions and controller outages that can affect an incident. It adds
 // none if a controller is active throughout and no broker is cut off.
 func (st *Stage) addContext(x *incident) {
-	start, clusterIndex := x.brokerFaults[0].At, st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
+	start := x.brokerFaults[0].At
+	clusterIndex := st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
 	cluster := &st.Spec.Clusters[clusterIndex]
 	history := st.Faults.QuorumOf(clusterIndex)
 	_, runEnd := st.LoadAndRunEnd()

@@ -205,8 +205,8 @@ func (x *incident) splitIntoInterchangeableBrokers() {
 			part := x.brokerFaults[i]
 			key := keys[rest[0]]
 			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
-			split, rest = append(split, part),
-				slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
+			split = append(split, part)
+			rest = slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
 			x.brokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
 		}
 	}

@@ -74,8 +74,8 @@ func (st *Stage) countLosses(p int32, class *partitionClass, at sim.Time, o *imp
 	tail := float64(o.UnreplicatedRecords.DrawRecordCount(st.random.Float64()))
 	lastWrite := at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime))
 	ways := waysInRun(o, at)
-	ways.LostAcked, ways.Truncated = ways.LostAcked.ScaledTo(o.LostAckedRecords),
-		ways.Truncated.ScaledTo(o.TruncatedRecords)
+	ways.LostAcked = ways.LostAcked.ScaledTo(o.LostAckedRecords)
+	ways.Truncated = ways.Truncated.ScaledTo(o.TruncatedRecords)
 	ways.LostAcked.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
 	ways.Truncated.Merge(way.Of(way.UnreplicatedTail, tail, at.Sub(0)))
 	st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, lastWrite, effects.RecordLosses{
@@ -125,7 +125,8 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 	topic, number := st.Cluster.TopicOf(p)
 	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
-		until, waited := gap.To, st.longestWaitInGap(s, number, gap, recovery)
+		until := gap.To
+		waited := st.longestWaitInGap(s, number, gap, recovery)
 		if reroute := others.rerouteTimeFor(&st.Spec.Producers[s.ProducerIndex]); reroute < gap.To {
 			until = reroute
 			if limit := s.Config.DeliveryTimeout; limit != scenario.Forever {

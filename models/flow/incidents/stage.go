@@ -49,7 +49,8 @@ type Stage struct {
 
 // Start seeds the random streams of the incidents, and prepares what all incidents use.
 func (st *Stage) Start() {
-	st.random, st.flushRandom = rng.New(st.Seed, "incidents", "draws"), rng.New(st.Seed, "incidents", "flushes")
+	st.random = rng.New(st.Seed, "incidents", "draws")
+	st.flushRandom = rng.New(st.Seed, "incidents", "flushes")
 	st.longestStallsWithoutQuorum = map[int]time.Duration{}
 	st.exactlyOnceGroups = nil
 	st.causesByEvent = map[wait.Event]*breakdown.Cause{}

@@ -52,9 +52,11 @@ func (st *Stage) causeOfPhase(
 		}
 		path.Broker = cmp.Or(path.Broker, st.BrokerNumber(replicas[failed]))
 		if b.IsDiskFull && event == wait.NoReplica {
-			event, path.Broker = wait.LeaderDiskFull, st.BrokerNumber(replicas[failed])
+			event = wait.LeaderDiskFull
+			path.Broker = st.BrokerNumber(replicas[failed])
 		} else if b.IsDiskFull && event == wait.TooFewReplicas {
-			event, path.Broker = wait.ReplicaDiskFull, st.BrokerNumber(replicas[failed])
+			event = wait.ReplicaDiskFull
+			path.Broker = st.BrokerNumber(replicas[failed])
 		}
 	}
 	return event, path

@@ -79,7 +79,8 @@ func (st *Stage) recordMarkerOutages(x *incident, classes []partitionClass, outc
 // sampleCoordinatorOutages samples how long an incident stalls the partitions of __transaction_state
 // that the transactional producers use.
 func (st *Stage) sampleCoordinatorOutages(x *incident, draw int) error {
-	at, clusterIndex := x.brokerFaults[0].At, st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
+	at := x.brokerFaults[0].At
+	clusterIndex := st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
 	for i := range st.Spec.Producers {
 		p := &st.Spec.Producers[i]
 		if !impact.HoldsRecordsDuringCommits(p) || st.Spec.Topics[p.Topic].Cluster != clusterIndex {

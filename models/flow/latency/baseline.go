@@ -201,7 +201,9 @@ func (st *Stage) MeanHealthyLatency(group int) (time.Duration, error) {
 // topic, at the rate just before the given time. Unlike MeanHealthyLatency, it includes neither the
 // processing nor the group's own transaction.
 func (st *Stage) MeanFetchLatency(group, topic int, at sim.Time) (time.Duration, error) {
-	g, rate, n := &st.Spec.Groups[group], st.MeanPartitionRate(topic, max(0, at-1)), st.groupIndexInTopic(group, topic)
+	g := &st.Spec.Groups[group]
+	rate := st.MeanPartitionRate(topic, max(0, at-1))
+	n := st.groupIndexInTopic(group, topic)
 	if rate == 0 {
 		return 0, nil
 	}

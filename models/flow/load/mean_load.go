@@ -83,7 +83,9 @@ func (l *MeanBrokerLoad) sumStreams(duration time.Duration) {
 		stored.Add(step, in)
 		sent.Add(step, out)
 	}
-	l.streams, l.storedBytes, l.sentBytes = nil, stored.Curve(), sent.Curve()
+	l.streams = nil
+	l.storedBytes = stored.Curve()
+	l.sentBytes = sent.Curve()
 }
 
 // TrafficAt returns the traffic of one broker at the given time, if leadership is spread over the

@@ -142,7 +142,8 @@ func (o *simulator) peakIn(x timespan.Span) (p peak) {
 	isSteady := true
 	for i := range o.writers {
 		s := &o.stage.Streams[i]
-		highest[i], mean[i] = s.PeakRate(x.From, x.To), s.RecordsBetween(x.From, x.To)/seconds
+		highest[i] = s.PeakRate(x.From, x.To)
+		mean[i] = s.RecordsBetween(x.From, x.To) / seconds
 		isSteady = isSteady && highest[i] <= flatPeakRatio*mean[i]
 	}
 	if isSteady {

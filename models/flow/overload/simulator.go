@@ -159,7 +159,8 @@ func (o *simulator) setDemand(i int, x timespan.Span) {
 		b := o.backlogs[s.ProducerClientIndex]
 		w.offered = w.queue.OfferedRecords(x) / seconds
 		unassigned = b.BlockedRecords(w.queue)
-		w.hasFullBuffer, allowed = b.IsFull(), b.QuotaRate(x)*s.FractionOfProducerRate
+		w.hasFullBuffer = b.IsFull()
+		allowed = b.QuotaRate(x) * s.FractionOfProducerRate
 	}
 	w.demand = w.ledFraction * min(allowed, w.offered+w.heldRecords/seconds)
 	w.isLimited = false

@@ -88,7 +88,8 @@ func (p *Producer) addStallLatency(
 ) {
 	add := backlog.AddUniformDistribution
 	if p.Spec.Location != nil {
-		add, expired = addFineUniformDistribution, expired+p.droppedDuring(x)
+		expired += p.droppedDuring(x)
+		add = addFineUniformDistribution
 	}
 	add(&p.latency, shortest, longest, records-max(expired, unmeasured))
 	p.waits.addStalled(x, shortest, longest, records-max(expired, unmeasured))

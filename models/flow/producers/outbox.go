@@ -133,15 +133,17 @@ func (r *relay) holdStalledRecords(stream int, active timespan.Span) {
 			continue
 		}
 		before, after := x, x
-		before.To, before.StallsNewRecordsUntil, after.From = active.To, min(x.StallsNewRecordsUntil, active.To),
-			active.To
+		before.To = active.To
+		before.StallsNewRecordsUntil = min(x.StallsNewRecordsUntil, active.To)
+		after.From = active.To
 		r.Effects.ReplaceWriteStall(k, before)
 		r.Effects.AddWriteStall(after)
 		from := max(x.From, active.From)
 		outage.From = max(outage.From, from)
 		stalledFraction += x.RecordFraction
 		records += float64(x.RecordFraction * s.SentRecords(from, max(from, before.StallsNewRecordsUntil)))
-		held.From, r.causes = min(held.From, from), append(r.causes, breakdown.Stall{Span: before.Span, Cause: x.Cause})
+		held.From = min(held.From, from)
+		r.causes = append(r.causes, breakdown.Stall{Span: before.Span, Cause: x.Cause})
 	}
 	if stalledFraction >= rounding.AllRecordsFractionThreshold {
 		r.outages = append(r.outages, outage)
@@ -250,7 +252,9 @@ func (r *relay) setRateOfClients(sent *workload.Curve) *sendqueue.Outcome {
 		own := &sendqueue.Outcome{OfferedRate: sent}
 		if shared := w.Backlog; shared != nil { // All runs share the backlog of a quota.
 			*own = *shared
-			own.OfferedRate, own.Delays, own.Latency = sent, slices.Clip(shared.Delays), stats.Sketch{}
+			own.OfferedRate = sent
+			own.Delays = slices.Clip(shared.Delays)
+			own.Latency = stats.Sketch{}
 			own.Latency.Merge(&shared.Latency)
 		}
 		if client == r.index {

@@ -140,7 +140,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 			in.throttled = breakdown.CauseOf(wait.Throttled)
 		}
 		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
-		in.stalls, in.limits = st.takeStallsOf(i), st.takeLimitsOf(i)
+		in.stalls = st.takeStallsOf(i)
+		in.limits = st.takeLimitsOf(i)
 		in.crashes = st.Faults.CrashesOf(i)
 		in.degradedLatencies = st.degradedLatenciesOf(i)
 		if e := w.crashEffects; e != nil {
@@ -379,8 +380,8 @@ func (sp *synchronousProducer) endWait(x *blockingStall, w waitingInstances, at 
 func (sp *synchronousProducer) runStep(step timespan.Span) {
 	seconds := step.To.Sub(step.From).Seconds()
 	instances := float64(sp.spec.Instances)
-	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances),
-		sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
+	active := max(backlog.Epsilon, instances-sp.blockedInstances)
+	demand := sp.demand.Integral(step.To) - sp.demand.Integral(step.From)
 	latency := sp.secondsPerRecord
 	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.Contains(step.From) })
 	if degraded >= 0 {

@@ -60,8 +60,8 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 			if endless {
 				x.To = last
 			}
-			n, expired := x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil),
-				p.expiredRecords(&x, drops)
+			n := x.RecordFraction * p.OfferedRecords(x.From, x.StallsNewRecordsUntil)
+			expired := p.expiredRecords(&x, drops)
 			lost += expired
 			p.expiredWays.Add(p.expiryOf(&x, expired))
 			p.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})

@@ -71,7 +71,8 @@ func (d *Delay) OldestAcceptedIn(period timespan.Span) (createdAt sim.Time, caus
 
 // With returns a copy that has one more sample.
 func (d *Delay) With(x DelaySample) *Delay {
-	out, i := *d, sort.Search(len(d.Samples), func(i int) bool { return d.Samples[i].To > x.To })
+	out := *d
+	i := sort.Search(len(d.Samples), func(i int) bool { return d.Samples[i].To > x.To })
 	out.Samples = slices.Insert(slices.Clone(d.Samples), i, x)
 	return &out
 }

@@ -152,8 +152,8 @@ func (st *Stage) countGap(stream int, t *takeover, historyStart sim.Time) gap {
 			g.records += s.RecordsBetween(x.From, x.To)
 		}
 	}
-	g.records, st.missingPeriods[origin] = max(0, g.records-replaced),
-		timespan.Union(append(st.missingPeriods[origin], period))
+	g.records = max(0, g.records-replaced)
+	st.missingPeriods[origin] = timespan.Union(append(st.missingPeriods[origin], period))
 	return g
 }
 

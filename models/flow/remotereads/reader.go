@@ -148,7 +148,8 @@ func (r *Reader) mergeFetches() {
 func (r *Reader) collectDemands(readBytes float64, processingRate func(member int32) float64) {
 	brokers := r.pool.in.Cluster.Brokers()
 	maxBytes := float64(r.group.Config.FetchMaxBytes)
-	r.demands, r.stepStart = append(r.demands, make([]readerDemand, len(brokers)+1)...), *r.now
+	r.demands = append(r.demands, make([]readerDemand, len(brokers)+1)...)
+	r.stepStart = *r.now
 	for i := range r.fetches {
 		f := &r.fetches[i]
 		bytes, seconds := tiered.EstimateFetch(r.cluster, f.partitions, readBytes, r.segmentBytes, maxBytes)

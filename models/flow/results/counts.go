@@ -116,8 +116,8 @@ func (st *Stage) producerResults(
 		r := &out.ByTopic[k]
 		r.Ways.AddScaled(&st.Effects.LossWays()[i][k], 1)
 		r.Ways.Duplicated.Merge(writtenTwice[k])
-		r.Ways.LostToRetention, r.Ways.LostSkipped = unprocessed[k].DeletedWays.Counts(),
-			unprocessed[k].SkippedWays.Counts()
+		r.Ways.LostToRetention = unprocessed[k].DeletedWays.Counts()
+		r.Ways.LostSkipped = unprocessed[k].SkippedWays.Counts()
 		written := min(expiredButWritten[k], r.LostExpired)
 		pending[k] += min(neverRead[k], written)
 		r.LostExpired -= written
@@ -147,8 +147,9 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 		left -= records
 		return records
 	}
-	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired),
-		take(r.LostToFullBuffer)
+	r.InFlightAtEnd = take(r.InFlightAtEnd)
+	r.LostExpired = take(r.LostExpired)
+	r.LostToFullBuffer = take(r.LostToFullBuffer)
 	r.LostToClientCrash = take(r.LostToClientCrash)
 	r.Acked = left
 	r.Truncated = later.Truncated
@@ -165,7 +166,8 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	r.Ways.LostExpired.Merge(way.Of(way.TransactionTimeout, float64(aborted), 0))
 	r.LostExpired += aborted
 	left -= aborted
-	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
+	r.LostToRetention = take(later.LostToRetention)
+	r.LostSkipped = take(later.LostSkipped)
 	r.InFlightAtEnd += take(later.InFlightAtEnd)
 	expiredInFlight := r.WrittenButReportedFailed
 	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.

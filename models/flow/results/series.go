@@ -36,7 +36,8 @@ func (st *Stage) timeSeries() []result.Series {
 		offered := 0.0
 		for i := range st.Spec.Producers {
 			p := st.Producers.Outcome(i)
-			generated, offered = generated+p.GeneratedRecords(before, now), offered+p.OfferedRecords(before, now)
+			generated += p.GeneratedRecords(before, now)
+			offered += p.OfferedRecords(before, now)
 		}
 		seconds := st.TimeGrid.Step.Seconds()
 		series[tally.GeneratedRateSeriesIndex].Values[k] = generated / seconds

@@ -73,7 +73,8 @@ func (st *Stage) Replication(number int) (result.Replication, error) {
 	st.intervals = st.Load.SteadyIntervals(st.Degradation.Spans())
 	series := st.timeSeries()
 	counts := st.RecordCounts()
-	counts.Regions.Delay, counts.Regions.Recoveries = st.Latency.CrossRegionDelay(), st.Regions.Recoveries()
+	counts.Regions.Delay = st.Latency.CrossRegionDelay()
+	counts.Regions.Recoveries = st.Regions.Recoveries()
 	counts.Regions.Ends = st.PipelineEnds
 	st.fillCompaction(counts)
 	st.FillBrokerLoad(counts, st.intervals)

@@ -92,8 +92,8 @@ func (s *SceneRecorder) recordNode(n int) {
 		if !slices.Contains(b.Brokers, kafka.BrokerID(n+1)) {
 			continue
 		}
-		outage, fencing := statePeriod{timespan.Span{From: b.At, To: b.RestartAt()}, playback.Down},
-			s.Faults.FencedPeriod(b)
+		outage := statePeriod{timespan.Span{From: b.At, To: b.RestartAt()}, playback.Down}
+		fencing := s.Faults.FencedPeriod(b)
 		fencing.From = s.sampledFencingTime(b, n, fencing.From)
 		if b.IsDiskFull {
 			s.scene.AddFullDisk(playback.MillisOf(b.At))
@@ -111,14 +111,15 @@ func (s *SceneRecorder) recordNode(n int) {
 			fenced = append(fenced, statePeriod{fencing, 1})
 		}
 	}
-	node.State, node.Fenced = s.trackOf(slices.Concat(outages, starts, s.slowPeriods(cluster, node.ID))),
-		s.trackOf(fenced)
+	node.State = s.trackOf(slices.Concat(outages, starts, s.slowPeriods(cluster, node.ID)))
+	node.Fenced = s.trackOf(fenced)
 }
 
 // sampledFencingTime returns when broker n left its ISRs in the sample of a fault, if that was shortly
 // before the nominal fencing time. A session begins at the last heartbeat, which precedes the fault.
 func (s *SceneRecorder) sampledFencingTime(b *faults.BrokerFault, n int, nominal sim.Time) sim.Time {
-	first, heartbeat := nominal, s.Spec.Clusters[s.Cluster.ClusterOf(b.Brokers[0])].Config.HeartbeatInterval
+	first := nominal
+	heartbeat := s.Spec.Clusters[s.Cluster.ClusterOf(b.Brokers[0])].Config.HeartbeatInterval
 	for _, p := range s.Cluster.PartitionsOn(kafka.BrokerID(n + 1)) {
 		for i := range s.Effects.ImpactsByPartition()[p] {
 			o := &s.Effects.ImpactsByPartition()[p][i]

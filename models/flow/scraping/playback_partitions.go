@@ -38,7 +38,8 @@ func (s *SceneRecorder) recordPartitions(histories []partitionHistory) {
 				stalls = append(stalls, statePeriod{shown, 1})
 			}
 		}
-		p.Stalled, p.UncleanElections = s.trackOf(stalls), unclean.Accumulate()
+		p.Stalled = s.trackOf(stalls)
+		p.UncleanElections = unclean.Accumulate()
 		s.scene.Partitions = append(s.scene.Partitions, p)
 	}
 }

@@ -36,7 +36,8 @@ func (s *Scraper) ObserveGroup(group int, v *consumers.View) consumers.Observer 
 	}
 	hasCoordinator := s.Spec.Clusters[spec.Cluster].CanCreateOffsetsTopic()
 	x.output.CoordinatorUpSeries = s.twoValuedSeries(outages, 0, scrape.BoolToFloat(hasCoordinator))
-	x.output.MemberCount, x.output.LagSeconds = scrape.ConstantSeries(float64(spec.Members)), scrape.ConstantSeries(0)
+	x.output.MemberCount = scrape.ConstantSeries(float64(spec.Members))
+	x.output.LagSeconds = scrape.ConstantSeries(0)
 	for _, p := range v.Partitions() {
 		offsets := make([]float64, s.metrics.ScrapeCount)
 		x.committedOffsets = append(x.committedOffsets, offsets)

@@ -89,8 +89,9 @@ func New(c *Config) *Queue {
 		shortestStep: max(minStepLength, c.Duration/MaxSteps), longestStep: max(time.Second, c.Duration/MinSteps),
 		bisectionSteps: exactBisectionSteps,
 	}
-	q.outcome.OfferedRate, q.outcome.Cause, q.throttled = c.OfferedRate, new(breakdown.Cause),
-		breakdown.CauseOf(wait.Throttled)
+	q.outcome.OfferedRate = c.OfferedRate
+	q.outcome.Cause = new(breakdown.Cause)
+	q.throttled = breakdown.CauseOf(wait.Throttled)
 	q.stepLength = q.shortestStep
 	q.loadEnd = c.OfferedRate.End()
 	q.rateChanges = append(c.OfferedRate.Breakpoints(), q.warmupEnd, q.loadEnd)

@@ -71,7 +71,8 @@ func New(
 	keyShares *workload.PartitionFractionCache,
 	offeredRate func(p *Scenario, producer int) *workload.Curve,
 ) *Scenario {
-	configured, spec := spec.Producers, withoutRelayTimeouts(spec)
+	configured := spec.Producers
+	spec := withoutRelayTimeouts(spec)
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
 	layout := tally.NewTimeSeriesLayout(spec)
 	paths := spec.Paths()
@@ -112,7 +113,8 @@ func New(
 		p.StreamIndexesByTopic[t] = append(p.StreamIndexesByTopic[t], i)
 	}
 	p.indexClientsByTopic()
-	p.KeysByTopic, p.HasTieredStorage = keysOfCleanedTopics(spec), spec.HasTieredStorage()
+	p.KeysByTopic = keysOfCleanedTopics(spec)
+	p.HasTieredStorage = spec.HasTieredStorage()
 	p.UploadDiskReadShares = uploadDiskReadShares(spec)
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware

@@ -48,7 +48,8 @@ func (s *Group) addStalledBatches(stalls []effects.StreamStall) {
 
 // nextBatchRecords returns the size of the oldest batch that waits in a partition.
 func (s *Group) nextBatchRecords(p int32) float64 {
-	records, oldest := s.config.BatchRecords, s.core.OldestRecord(p, s.core.PartitionState(p).BlockedSince)
+	records := s.config.BatchRecords
+	oldest := s.core.OldestRecord(p, s.core.PartitionState(p).BlockedSince)
 	for _, b := range s.stalledBatches[p] {
 		if b.Contains(oldest) {
 			records = max(records, b.records)

@@ -44,7 +44,8 @@ func findStateOutages(
 		config.StateReplicationFactor)
 	random := rng.New(run.Seed, "group/"+g.Name, "share state")
 	for i := range all {
-		b, busy := &all[i], busyFraction(all[i].At)
+		b := &all[i]
+		busy := busyFraction(all[i].At)
 		isStopped := func(r kafka.BrokerID) bool { return slices.Contains(b.Brokers, r) }
 		for p, x := range partitionsOf(run.Spec, g) {
 			replicas := placed[batch.ShareStatePartitionFor(g, run.Spec.Topics[x.topic].Name, x.number)]

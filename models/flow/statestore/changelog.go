@@ -43,7 +43,9 @@ func NewChangelog(
 // sizeAndRate returns the size of the changelog, and the bytes per second at which each of the given number of
 // members can read it with the bandwidth that its leaders have to spare. Later restores are recorded at that rate.
 func (c *Changelog) sizeAndRate(now sim.Time, maxRate float64, members int) (bytes, rate float64) {
-	sizes, rates, writeRate := c.logSizes(now), c.run.PartitionWriteRates(now), 0.0
+	sizes := c.logSizes(now)
+	rates := c.run.PartitionWriteRates(now)
+	writeRate := 0.0
 	for n := range c.run.Spec.Topics[c.topic].Partitions {
 		p := c.run.Cluster.FirstPartition(c.topic) + n
 		bytes += sizes[p]
@@ -51,7 +53,8 @@ func (c *Changelog) sizeAndRate(now sim.Time, maxRate float64, members int) (byt
 	}
 	mean := c.meanLoadOf(c.leaders[0])
 	leaders := float64(len(c.leaders))
-	h, regular := mean.Hardware, mean.TrafficAt(now, len(mean.Brokers))
+	h := mean.Hardware
+	regular := mean.TrafficAt(now, len(mean.Brokers))
 	uncached := max(0, 1-float64(h.PageCache)*writeRate/max(1, regular.DiskWrite)/max(1, bytes))
 	const minShare = 0.1 // assumed share of a resource that the regular traffic saturates
 	spare := float64(h.NetworkBase) * max(minShare, 1-regular.NetworkOut/float64(h.NetworkBase))

@@ -148,7 +148,8 @@ func (c *Topology) BrokersOf(clusterIndex int) []kafka.BrokerID {
 // BrokersWithTLSCost returns a cluster's brokers, with the mean cost of TLS included in their CPU time
 // per MB.
 func BrokersWithTLSCost(spec *scenario.Spec, cluster int) []scenario.Broker {
-	original, share := spec.Clusters[cluster].Brokers, spec.TLSShare(cluster)
+	original := spec.Clusters[cluster].Brokers
+	share := spec.TLSShare(cluster)
 	if share == 0 {
 		return original
 	}

@@ -97,7 +97,8 @@ func (u *simulator) addLogsOfNewlyTieredTopics(at sim.Time) {
 			continue
 		}
 		u.isTiered[t] = true
-		logs, rates := u.logSizesAt(at-1), u.PartitionWriteRates(at)
+		logs := u.logSizesAt(at - 1)
+		rates := u.PartitionWriteRates(at)
 		written := u.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
 		for p := range u.PartitionsOfTopic(t) {
 			u.backlog[p] = max(0, logs[p]-u.TopicAt(t, at).ClosedSegmentBytes(rates[p])/2)

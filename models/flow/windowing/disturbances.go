@@ -113,7 +113,8 @@ func (st *Stage) interleavedStreamTime(
 	s *recordstream.Stream, x *effects.StreamStall, end sim.Time,
 ) func(sim.Time, *rng.Stream) sim.Time {
 	batchSeconds := func(s *recordstream.Stream) float64 {
-		p, rate := &st.Spec.Producers[s.ProducerIndex], s.RecordsBetween(x.From, end)/end.Sub(x.From).Seconds()
+		p := &st.Spec.Producers[s.ProducerIndex]
+		rate := s.RecordsBetween(x.From, end) / end.Sub(x.From).Seconds()
 		if rate > 0 && s.ForwardingGroupIndex == setup.NoIndex {
 			return setup.RecordsPerFullBatch(p) * float64(p.Instances*s.PartitionCount()) / rate
 		}

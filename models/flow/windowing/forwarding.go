@@ -54,7 +54,8 @@ func (p *forwardingPeriod) prepare(isOvertaken func(at sim.Time) bool) {
 			backlog = x.UnforwardedByStream[p.streamIndex] - p.samples[0].UnforwardedByStream[p.streamIndex]
 		}
 		done = max(done, p.input.RecordsBetween(0, x.At)-backlog)
-		p.forwarded, p.isOvertaken = append(p.forwarded, done), append(p.isOvertaken, isOvertaken(x.At))
+		p.forwarded = append(p.forwarded, done)
+		p.isOvertaken = append(p.isOvertaken, isOvertaken(x.At))
 	}
 }
 

@@ -102,7 +102,8 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 	// Maps each partition to its index within its topic. It is built lazily, as few members exceed their quota.
 	var index []int32
 	for i := range s.members {
-		member, owned := OwnerIndex(i), s.retainablePartitions(i)
+		member := OwnerIndex(i)
+		owned := s.retainablePartitions(i)
 		quota := s.minQuota
 		switch {
 		case len(owned) < s.minQuota:

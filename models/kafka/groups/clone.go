@@ -22,7 +22,9 @@ func (m *Member) IsInPoll() bool { return m.cfg.rules.RunsInBackground || m.isIn
 // on the copy, which has no wake-up scheduled yet.
 func (m *Member) CloneWithKey(key MemberKey, assigned []int32) Member {
 	t := *m
-	t.cfg.Member, t.key, t.unreadJoinResponse.Key = key.Member, key, key
+	t.cfg.Member = key.Member
+	t.key = key
+	t.unreadJoinResponse.Key = key
 	t.wakeAt = sim.Never
 	t.isLeader = false
 	t.syncGroupAssignment = nil

@@ -266,7 +266,9 @@ func (c *consumerGroup) replaceStaticMember(staticIndex int, r GroupRequest) int
 	m.leftTemporarily = false
 	m.epoch = 0
 	m.previousEpoch = 0
-	m.subscription, m.sessionDeadline, m.rebalanceDeadline = r.Subscription, noDeadline(), noDeadline()
+	m.subscription = r.Subscription
+	m.sessionDeadline = noDeadline()
+	m.rebalanceDeadline = noDeadline()
 	c.targetAssignment = c.targetAssignment.withMemberKeyReplaced(former, m.key)
 	for _, p := range m.assignedPartitions {
 		c.ownerByPartition[p] = m.key

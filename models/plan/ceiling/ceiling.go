@@ -115,7 +115,8 @@ func (s *Search) Run() (r Result, err error) {
 	r.FailedFactor = b.failed
 	r.Limit = b.failure.limit
 	r.Objectives = b.objectives
-	r.IsFound, r.UsesFlowModel = err == nil, b.passed > 0 && s.modelFor(b.passed) != modelname.Batch
+	r.IsFound = err == nil
+	r.UsesFlowModel = b.passed > 0 && s.modelFor(b.passed) != modelname.Batch
 	if err == nil && b.failure.stage != noStage && b.passed > 0 {
 		r.Limit = boundLimit
 		if minGain*b.passed < bound.Traffic { // Otherwise no experiment could gain enough.

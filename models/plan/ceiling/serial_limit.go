@@ -26,7 +26,8 @@ type experiment struct {
 // findSerialLimit names the connection, thread or partition that limits a cluster with no saturated
 // resource. It adds more of each in turn, and returns the first that raises the throughput.
 func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
-	load, model := experimentLoad*b.passed, s.modelFor(b.failed)
+	load := experimentLoad * b.passed
+	model := s.modelFor(b.failed)
 	fallback := Limit{
 		b.failure.limit.Name,
 		"No single cause was found: adding connections, threads or partitions alone gains little.",

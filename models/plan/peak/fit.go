@@ -138,8 +138,10 @@ func (s *Search) fitNewCluster(base *Cluster, c *plan.Catalogue, g goal) *Cluste
 	parallel.For(len(fitted), func(i int) {
 		start := *base
 		p := &plans[i]
-		start.Catalogue, start.demand, start.plan, start.PlatformNotes = c, &today, p,
-			p.PlatformNotes(base.Spec, nil, &d)
+		start.PlatformNotes = p.PlatformNotes(base.Spec, nil, &d)
+		start.plan = p
+		start.demand = &today
+		start.Catalogue = c
 		fitted[i] = s.fit(start, p.Overrides(base.Spec, &d), g)
 		if fitted[i] != nil {
 			fitted[i].Price = s.priceOf(fitted[i], fitted[i])

@@ -64,13 +64,12 @@ const HandlerIdleTimeMetricName = "kafka_server_kafkarequesthandlerpool_requesth
 //   - Strimzi's metrics reporter exports a meter as a counter and keeps "persec"
 //     (YammerCollector.java): kafka_server_brokertopicmetrics_messagesinpersec_total.
 func AliasFamilies() (all []MetricFamily) {
-	families := MetricFamilies
 	find := func(name string) MetricFamily {
-		i := slices.IndexFunc(families, func(f MetricFamily) bool { return strings.EqualFold(f.Name, name) })
+		i := slices.IndexFunc(MetricFamilies, func(f MetricFamily) bool { return strings.EqualFold(f.Name, name) })
 		if i < 0 {
 			panic("scrape: an alias of the unknown family " + name)
 		}
-		return families[i]
+		return MetricFamilies[i]
 	}
 	for _, m := range gaugeMBeans() {
 		f := find(m.domainAndType + "_" + m.name)

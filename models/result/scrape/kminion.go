@@ -15,7 +15,8 @@ func (e *Exposition) kminionUpRows() (all []metricRow) {
 	failures := make([][]TimeSeries, len(e.Spec.Clusters))
 	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		responds, removed := e.responsivenessSeriesByNode[b], e.zeroThenOneSeries(e.brokerRemovalTime(n))
+		responds := e.responsivenessSeriesByNode[b]
+		removed := e.zeroThenOneSeries(e.brokerRemovalTime(n))
 		failures[n.ClusterIndex] = append(failures[n.ClusterIndex], DerivedSeries(func(k int) float64 {
 			return BoolToFloat(responds.At(k) == 0 && removed.At(k) == 0)
 		}, responds, removed))

@@ -244,7 +244,8 @@ func brokerIngressRows(inBytes bool) metricRowsFunc {
 				}
 				records := sumSeries(led, e.ScrapeCount)
 				series := DerivedSeries(func(k int) float64 { return math.Floor(scale * records.At(k)) }, records)
-				topics, all = append(topics, series), append(all, e.newNodeMetricRow(b, series, e.Spec.Topics[t].Name))
+				topics = append(topics, series)
+				all = append(all, e.newNodeMetricRow(b, series, e.Spec.Topics[t].Name))
 			}
 			all = append(all, e.newNodeMetricRow(b, sumSeries(topics, e.ScrapeCount)))
 		}
@@ -305,7 +306,8 @@ func (e *Exposition) logSizeRows() []metricRow {
 func (e *Exposition) diskUsageRows(label func(broker int) string) []metricRow {
 	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return c.SizeBytes })
 	for i := range all {
-		all[i].labelValues, all[i].nodeIndex = []string{label(all[i].nodeIndex)}, externalExporterIndex
+		all[i].labelValues = []string{label(all[i].nodeIndex)}
+		all[i].nodeIndex = externalExporterIndex
 	}
 	return all
 }

@@ -60,7 +60,8 @@ func (c *Counts) addRolloutTotals(l *metricValueList, label string, callers []in
 		}
 		hasRollout = true
 		if r.HasAlarm {
-			alarms, detection = alarms+1, max(detection, c.detectionTime(q, r.AlarmAt).Seconds())
+			alarms++
+			detection = max(detection, c.detectionTime(q, r.AlarmAt).Seconds())
 		}
 		for _, step := range q.Rollout.Steps {
 			if r.hasReached(q.Rollout, step) {

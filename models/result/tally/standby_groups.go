@@ -29,7 +29,8 @@ func (g *Group) addLaterPeriod(o *Group) {
 	g.HasRebalancePause = g.HasRebalancePause || o.HasRebalancePause
 	g.LongestRestore = max(g.LongestRestore, o.LongestRestore)
 	g.LagPeak.addLaterPeriod(&o.LagPeak)
-	g.LagRecords, g.LagTime = union(g.LagRecords, o.LagRecords), union(g.LagTime, o.LagTime)
+	g.LagRecords = union(g.LagRecords, o.LagRecords)
+	g.LagTime = union(g.LagTime, o.LagTime)
 	g.CommittedOffsetLag = union(g.CommittedOffsetLag, o.CommittedOffsetLag)
 	g.MemberCountDistribution = union(g.MemberCountDistribution, o.MemberCountDistribution)
 	g.TotalMemberRunTime += o.TotalMemberRunTime

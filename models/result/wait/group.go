@@ -217,7 +217,8 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 	for i := range steps {
 		s := &steps[i]
 		start := from + time.Duration(i)*length
-		s.Load, s.records = loadAt(start+length/2), arrivals.Total(start, start+length)
+		s.Load = loadAt(start + length/2)
+		s.records = arrivals.Total(start, start+length)
 		if needed := s.records * s.Busiest.Share / consumerRate; needed > length.Seconds() {
 			backlogSeconds += needed - length.Seconds()
 			overloadedSteps++
@@ -255,7 +256,8 @@ func (h *GroupHistory) loadsOf(records []float64, arrivals *Arrivals) func(at ti
 	load := Load{}
 	return func(at time.Duration) Load {
 		if i := h.indexAt(at); i != index {
-			index, load = i, h.assignments[i].divide(records, arrivals)
+			load = h.assignments[i].divide(records, arrivals)
+			index = i
 		}
 		return load
 	}

@@ -120,7 +120,9 @@ func (r *Recorder) Explain(metric string, statistic Statistic, figure float64) (
 		return w, false
 	}
 	w.Parts.AddAll(b.parts, 1/b.weight)
-	w.At, w.Origin, w.Timeline = b.at.Seconds(), b.origin, r.Timeline()
+	w.At = b.at.Seconds()
+	w.Origin = b.origin
+	w.Timeline = r.Timeline()
 	return w, true
 }
 

@@ -113,9 +113,8 @@ func (r *Recorder) Timeline() *Timeline {
 			t.Series[s].Seconds[i] += part.Seconds
 		}
 	}
-	order := Reasons
 	slices.SortFunc(t.Series, func(a, b ReasonSeries) int {
-		return slices.Index(order, a.Reason) - slices.Index(order, b.Reason)
+		return slices.Index(Reasons, a.Reason) - slices.Index(Reasons, b.Reason)
 	})
 	return t
 }

@@ -335,8 +335,10 @@ type ProcessingTime struct {
 // starting at time 0. They do not depend on ActivityByGroup, which is derived from them.
 func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 	withoutActivity := *d
-	withoutActivity.ActivityByGroup, d = nil, &withoutActivity
-	boundaries, peaks := append(d.disruptionTimes(), 0), d.peakArrivalRates()
+	withoutActivity.ActivityByGroup = nil
+	d = &withoutActivity
+	boundaries := append(d.disruptionTimes(), 0)
+	peaks := d.peakArrivalRates()
 	if d.sharesServiceByGroup[group] {
 		boundaries = append(boundaries, d.intervalBoundaries...)
 	} else {

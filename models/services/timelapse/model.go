@@ -89,8 +89,8 @@ func NewModel(spec *scenario.Spec) *Model {
 	m.intervalBoundaries = append(m.intervalBoundaries, m.stepTimes()...)
 	for i, route := range m.routes {
 		q := &spec.Requests[route.Source]
-		m.requestRateCurves, m.callsPerArrival = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)),
-			append(m.callsPerArrival, spec.CallFanOut(route.Service))
+		m.requestRateCurves = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration))
+		m.callsPerArrival = append(m.callsPerArrival, spec.CallFanOut(route.Service))
 		m.intervalBoundaries = append(m.intervalBoundaries, m.requestRateCurves[i].Breakpoints()...)
 		attemptSeconds := q.Backoff.Seconds()
 		if q.Timeout != scenario.Forever {

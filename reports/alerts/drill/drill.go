@@ -208,7 +208,9 @@ func (d *Drill) forEachHealthyDay(
 			return fmt.Errorf("a healthy day: %w", err)
 		}
 		spec := *runs[0].Spec
-		spec.Faults, runs[0].Spec, runs[0].HasMaintenance = nil, &spec, true
+		spec.Faults = nil
+		runs[0].Spec = &spec
+		runs[0].HasMaintenance = true
 		return visit(day, runs[0])
 	})
 }

@@ -50,7 +50,8 @@ func (d *Drill) planFailures() {
 	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.recordRatesOverDay(c)) }
 	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.recordRatesOverDay(c)) }
 	add := func(f failure, load func(*scenario.RateCurve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
-		f.startsAt, f.spec = at, d.constantLoadSpec(at+d.observationPeriod(), load)
+		f.spec = d.constantLoadSpec(at+d.observationPeriod(), load)
+		f.startsAt = at
 		f.spec.Faults = faults(f.spec)
 		if len(f.spec.Faults) == 0 { // No faults means that the failure does not apply to this cluster, so skip it.
 			return

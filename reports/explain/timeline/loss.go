@@ -73,7 +73,8 @@ func (tl *builder) addLogLossSteps(id int32) {
 		tl.addClusterSteps(p, end.At, end.At+tl.clusterOf(p).Config.SessionTimeout, -1)
 		return
 	}
-	first, changes := &appends[0], tl.trackBatchReplicas(r.Batch)
+	first := &appends[0]
+	changes := tl.trackBatchReplicas(r.Batch)
 	successor := tl.findLeaderWithoutBatch(first, changes)
 	until := first.At
 	for _, c := range changes {
@@ -158,7 +159,8 @@ func (tl *builder) addDropSteps(id int32) {
 		return
 	}
 	drop := &tl.DroppedRecords[i]
-	blocked, maxBlock := drop.At-tl.Records[id].At, tl.producerOf(id).Vocabulary().Name("max.block.ms")
+	blocked := drop.At - tl.Records[id].At
+	maxBlock := tl.producerOf(id).Vocabulary().Name("max.block.ms")
 	held := fmt.Sprintf("the producer has buffered %s (%s)",
 		format.Count(drop.BufferedRecords, "record"), format.Bytes(float64(drop.BufferedBytes)))
 	switch {

@@ -43,7 +43,8 @@ func Covers(metric string) bool { return stepsOf(metric) != nil }
 // Of returns the timeline of the first loss or duplicate, or of the longest stall or lag, that matches a
 // query. It returns false if the log has none.
 func Of(log *eventlog.Log, q Query) (Timeline, bool) {
-	tl, addSteps := &builder{Log: log, query: q}, stepsOf(q.Metric)
+	tl := &builder{Log: log, query: q}
+	addSteps := stepsOf(q.Metric)
 	if addSteps == nil || !addSteps(tl) {
 		return Timeline{}, false
 	}

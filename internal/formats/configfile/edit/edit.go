@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // Files holds the edited copies of some files.
@@ -171,17 +172,21 @@ func (f *Files) HasSetting(at configfile.Location, name string) bool {
 	return regexp.MustCompile(`(?i)` + keyPattern(name) + `\b`).MatchString(f.lineAt(at))
 }
 
+var wordBoundaryPattern = regex.Lazy(`([a-z])_?([A-Z])|_`)
+
 // keyPattern returns a regular expression for a name with any separators between its words.
 func keyPattern(name string) string {
-	return strings.ReplaceAll(regexp.MustCompile(`([a-z])_?([A-Z])|_`).ReplaceAllString(name, "$1.$2"), ".", "[._-]?")
+	return strings.ReplaceAll(wordBoundaryPattern().ReplaceAllString(name, "$1.$2"), ".", "[._-]?")
 }
+
+var namedAcksPattern = regex.Lazy(`(?i)^(?:(require_?)n?one|(wait_?for_?)local|no(_?)response)$`)
 
 // formatLike adapts a new value to the spelling of the old one, which follows the text before.
 func formatLike(old, value, before, file string) string {
 	if isNumber := old[0] <= '9'; value == "-1" && !isNumber { // For acks, both mean the same.
 		value = "all"
 	}
-	named := regexp.MustCompile(`(?i)^(?:(require_?)n?one|(wait_?for_?)local|no(_?)response)$`).FindStringSubmatch(old)
+	named := namedAcksPattern().FindStringSubmatch(old)
 	switch {
 	case value == "all" && strings.HasSuffix(file, ".json") && !strings.HasSuffix(before, `"`) && old[0] <= '9':
 		return "-1"

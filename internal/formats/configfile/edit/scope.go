@@ -53,8 +53,8 @@ func NewScope(names ...string) *Scope {
 	for _, name := range names {
 		family := FamilyOf(name)
 		if !s.Includes(name) {
-			s.families, patterns = append(s.families, family),
-				append(patterns, cmp.Or(spellings[family], keyPattern(name)))
+			s.families = append(s.families, family)
+			patterns = append(patterns, cmp.Or(spellings[family], keyPattern(name)))
 		}
 	}
 	s.keys = regexp.MustCompile(`(?i)` + strings.Join(patterns, "|"))

@@ -238,7 +238,8 @@ func (h *helmRun) renderHalves(templates []template, err error, output map[strin
 		rendered, lintErr := h.execute(engine.Engine{LintMode: true}, templates) // LintMode ignores `fail`.
 		output[templates[0].name] = rendered[templates[0].name]
 		if lintErr != nil {
-			err, reason = lintErr, h.explain(lintErr)
+			reason = h.explain(lintErr)
+			err = lintErr
 		}
 		h.fail(h.locate(err, templates[0].source), reason)
 		return

@@ -202,7 +202,8 @@ func (s *step) disable() {
 			assignments.Nodes = append(assignments.Nodes, &parse.ActionNode{NodeType: parse.NodeAction, Pipe: pipe})
 		}
 	}
-	*s.node, s.isGone = assignments, true
+	*s.node = assignments
+	s.isGone = true
 }
 
 // A stepWriter collects the output of a template, and the step that has written each line.

@@ -256,8 +256,8 @@ func (k *kustomizeRun) allowMissingTargets(own *types.Kustomization, folder stri
 				break
 			}
 			target := &types.Selector{}
-			target.Kind, target.Name = field(resource.Content[0], "kind").Value,
-				regexp.QuoteMeta(field(field(resource.Content[0], "metadata"), "name").Value)
+			target.Kind = field(resource.Content[0], "kind").Value
+			target.Name = regexp.QuoteMeta(field(field(resource.Content[0], "metadata"), "name").Value)
 			if body, err := yaml.Marshal(&resource); err == nil && target.Kind != "" {
 				own.Patches = append(own.Patches, types.Patch{Patch: string(body), Target: target})
 			}

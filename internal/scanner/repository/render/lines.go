@@ -138,7 +138,8 @@ func (l *line) describe(scopes []scope, content string) []scope {
 	case l.key == "name" && l.path == ".metadata":
 		l.resource.name = l.value
 	case l.key == "name" || l.key == "path":
-		top.label, top.words = l.value, top.words.with(l.value)
+		top.label = l.value
+		top.words = top.words.with(l.value)
 	case l.key == "value":
 		l.label = top.label
 	}

@@ -148,8 +148,8 @@ func defineStubs(root *chart.Chart) (stubs []byte) {
 	}
 	for _, name := range used {
 		if !isDefined[name] && !strings.Contains(name, "/templates/") {
-			isDefined[name], stubs = true,
-				fmt.Appendf(stubs, `{{define "%s"}}%s{{end}}`, name, stubFor(strings.ToLower(name)))
+			isDefined[name] = true
+			stubs = fmt.Appendf(stubs, `{{define "%s"}}%s{{end}}`, name, stubFor(strings.ToLower(name)))
 		}
 	}
 	return stubs

@@ -42,7 +42,8 @@ func (p *parser) assignment(target *Node, isDeclared bool) *Node {
 	case p.accept("-= *= /="):
 		n.Text = operator.text
 	case !operator.startsLine && target.Kind == Name && p.accept("++ --"):
-		n.Text, n.Right = operator.text[:1]+"=", p.add(&Node{Kind: Number, Text: "1"})
+		n.Text = operator.text[:1] + "="
+		n.Right = p.add(&Node{Kind: Number, Text: "1"})
 		return p.add(n)
 	case n.IsDeclaration:
 		return p.add(n)
