@@ -157,8 +157,8 @@ fuzz: ## fuzz each target for FUZZTIME (30s)
 
 golden: ## regenerate the golden files; review the diff afterwards
 	@scripted=$$(go list -f '{{join .TestImports " "}} {{join .XTestImports " "}} {{.ImportPath}}' ./... | awk '/cockroachdb\/datadriven/ { print $$NF }'); \
-	GOLDEN=update $(GO) test $$(go list ./... | grep -vxF "$$scripted") && \
-	{ [ -z "$$scripted" ] || GOLDEN=update $(GO) test $$scripted -rewrite; }
+	GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' $$(go list ./... | grep -vxF "$$scripted") && \
+	{ [ -z "$$scripted" ] || GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' $$scripted -rewrite; }
 	@git diff --stat
 
 guide: ## regenerate the output and pictures of docs/guide.md (needs Chromium)
@@ -182,4 +182,4 @@ accuracy: build ## compare all of scenarios/verify with real Kafka (hours)
 	bin/kafkasim verify --suite all --repetitions 5 --json out/accuracy/verification.json --report out/accuracy/report.html --plots out/accuracy --keep out/accuracy
 
 benchmarks: ## compare with published benchmarks and update docs/benchmarks.md
-	KAFKASIM_LONG=1 GOLDEN=update $(GO) test ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v
+	KAFKASIM_LONG=1 GOLDEN=update $(GO) test -timeout 40m -skip '^TestReal' ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v

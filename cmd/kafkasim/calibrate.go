@@ -140,8 +140,8 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 		}
 		// Save the measurement before fitting, so that a failed fit can be repeated without
 		// measuring again.
-		if err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) }); err !=
-			nil {
+		err := outputs[o.jsonPath].commitWith(func(w io.Writer) error { return measured[0].WriteJSON(w) })
+		if err != nil {
 			return err
 		}
 	}

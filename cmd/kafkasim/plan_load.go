@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -57,7 +57,7 @@ func (s *session) readPlanWorkload(
 		}
 	case len(blanks) > 0:
 		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
-	case slices.ContainsFunc(guessedRates(w.spec), func(g scenario.Guess) bool {
+	case slices.ContainsFunc(planning.GuessedRates(w.spec), func(g scenario.Guess) bool {
 		return !strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
 	}):
 		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, " +
@@ -81,10 +81,6 @@ func (s *session) readPlanWorkload(
 	return w, w.writeOverridesIntoSource()
 }
 
-func guessedRates(spec *scenario.Spec) []scenario.Guess {
-	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool { return g.Key() != "rate" })
-}
-
 // checkWorkloadFlags rejects flags that contradict the scenario. --in and --groups may replace guesses.
 func (w *planWorkload) checkWorkloadFlags(s *session, isFlagSet func(flag string) bool, o *planOptions) error {
 	for _, flag := range []string{"swing", "groups", "retention", "copies", "objective", "autoscale"} {
@@ -105,7 +101,7 @@ func (w *planWorkload) checkWorkloadFlags(s *session, isFlagSet func(flag string
 		return errors.New("--ceiling does not use --survive; add the fault to the scenario, " +
 			"with an objective that must hold during it")
 	}
-	if isFlagSet("in") && plan.HasTraffic(w.spec) && len(guessedRates(w.spec)) < len(w.spec.Producers) {
+	if isFlagSet("in") && plan.HasTraffic(w.spec) && len(planning.GuessedRates(w.spec)) < len(w.spec.Producers) {
 		if len(w.spec.Producers) > 1 {
 			return fmt.Errorf("--in cannot be combined with a scenario that has its own rates; "+
 				"set each producer's share, as in --set producers.%s.rate=RATE", w.spec.Producers[0].Name)
@@ -143,14 +139,13 @@ func (w *planWorkload) parse(s *session) error {
 }
 
 // assignTopicRates distributes the total rate over the topics in proportion to their partition counts.
-// The total comes from --in, or else is defaultTopicRate per topic.
+// The total comes from --in, or else is assumed.
 func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error {
 	recordSize, err := quantity.ParseSize(o.recordSize)
 	if err != nil {
 		return usageError(fmt.Errorf("--record: %w", err))
 	}
-	topics := len(w.spec.Topics)
-	likely := defaultTopicRate * unit.ByteRate(topics)
+	var likely unit.ByteRate
 	if hasRateFlag {
 		low, middle, high, err := parseRateRange(o.ingressRate, recordSize)
 		if err != nil {
@@ -160,17 +155,11 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		w.minLoadFactor = float64(low / middle)
 		w.maxLoadFactor = float64(high / middle)
 	} else {
-		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; "+
-			"set the actual rate with --in, as in --in 50MB/s",
-			format.ByteRate(float64(likely), 3), format.Count(topics, "topic"))
+		likely, w.assumedLoadNote = planning.AssumeRate(w.spec)
 	}
 	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.RateOverrides(w.spec, likely, recordSize)...)
 	return nil
 }
-
-// defaultTopicRate is the write rate assumed for a topic whose rate is unknown. It matches the
-// scenarios that `kafkasim init` writes.
-const defaultTopicRate = 1000 * unit.ByteRate(unit.KiB)
 
 // writeOverridesIntoSource writes the overrides into the scenario's source text, from which the
 // planned scenario is generated. Those whose target is not in the text, such as an imported topic,

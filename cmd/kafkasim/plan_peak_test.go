@@ -134,6 +134,7 @@ func TestFirstChangeMakesGeneratedClustersHold(t *testing.T) {
 	const answerHolds = "the answer holds"
 	changed := 0
 	s := survey.New(t, survey.Range(1, effort.ByTestMode(1, 1, 5)), nil)
+	s.ExtendIfExhaustive(survey.Range(1, 100))
 	for _, seed := range s.Seeds {
 		dir := t.TempDir()
 		text, flags := generatePeakQuestion(seed)

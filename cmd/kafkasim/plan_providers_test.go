@@ -248,8 +248,10 @@ func TestYearOfLargePlanWithAcksOneFinishes(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
+	defer cancel()
 	before := processCPUTime(t)
-	if _, err := models.Simulate(t.Context(), spec.ExtendedToYears(1), models.Options{Workers: 1}); err != nil {
+	if _, err := models.Simulate(ctx, spec.ExtendedToYears(1), models.Options{Workers: 1}); err != nil {
 		t.Error(err)
 	}
 	if used := processCPUTime(t) - before; used > 4*time.Minute {

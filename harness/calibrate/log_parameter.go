@@ -164,12 +164,14 @@ func newLognormalSigmaParameter(
 // These bounds limit the values of calibrated hardware parameters.
 const (
 	minParameterDuration = time.Microsecond
-	// upper bound, equal to the longest hardware duration that a scenario file accepts
+	// maxParameterDuration is the upper bound, equal to the longest hardware duration that a scenario file accepts.
 	maxParameterDuration = time.Minute
 	minIdleCores         = 1e-4 // lower bound on idle and background CPU use, in cores
-	// largest fraction of the cores that an idle broker may use; leaves enough for three brokers
+	// maxIdleCPUFraction is the largest fraction of the cores that an idle broker may use; leaves enough
+	// for three brokers.
 	maxIdleCPUFraction = 0.25
-	// largest fraction of the cores that other processes may use; leaves enough for the brokers
+	// maxBackgroundCPUFraction is the largest fraction of the cores that other processes may use; leaves
+	// enough for the brokers.
 	maxBackgroundCPUFraction = 0.2
 	minLognormalSigma        = 0.01
 	maxLognormalSigma        = 3.0

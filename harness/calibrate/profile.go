@@ -48,7 +48,7 @@ type ParameterSource string
 
 // A hardware parameter is either fitted by simulation or measured directly.
 const (
-	// the value was fitted so that simulated latencies match those of a healthy cluster
+	// SourceFitted means that the value was fitted so that simulated latencies match those of a healthy cluster.
 	SourceFitted           ParameterSource = "fitted"
 	SourceMeasuredDirectly ParameterSource = "read" // the value was measured directly on the cluster, without a model
 )

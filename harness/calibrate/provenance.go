@@ -106,8 +106,9 @@ func nonEmpty(values ...string) []string {
 func LocalMachine() Machine {
 	m := Machine{Cores: runtime.NumCPU(), OSArch: runtime.GOOS + "/" + runtime.GOARCH}
 	m.CPUModel = readProcField("/proc/cpuinfo", "model name")
-	if kibibytes, err := strconv.ParseFloat(strings.TrimSuffix(readProcField("/proc/meminfo", "MemTotal"), " kB"),
-		64); err == nil {
+	memory := strings.TrimSuffix(readProcField("/proc/meminfo", "MemTotal"), " kB")
+	kibibytes, err := strconv.ParseFloat(memory, 64)
+	if err == nil {
 		m.Memory = fmt.Sprintf("%.1f GiB", kibibytes/(1<<20))
 	}
 	if text, err := os.ReadFile("/proc/sys/kernel/osrelease"); err == nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -122,7 +123,7 @@ func (c *Cluster) clientRequest(command []string, file string) testcontainers.Co
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.NetworkMode = container.NetworkMode(c.networks[0].ID)
 			h.LogConfig = container.LogConfig{Type: "none"}
-			h.Sysctls = sysctls
+			h.Sysctls = maps.Clone(sysctls)
 			h.Binds = []string{filepath.Dir(file) + ":" + filepath.Dir(file)}
 		},
 	}

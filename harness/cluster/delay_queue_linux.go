@@ -23,7 +23,8 @@ import (
 const (
 	maxQueuedPackets   = 1 << 20  // maximum number of packets that the kernel queue holds at one time
 	netlinkBufferBytes = 16 << 20 // size of the buffer for packet notifications that have not been read yet
-	// bytes copied per packet to identify its TCP connection: the longest IPv4 header and two ports
+	// headerCopyBytes is the number of bytes copied per packet to identify its TCP connection: the longest
+	// IPv4 header and two ports.
 	headerCopyBytes = 64
 	maxPacketBytes  = 1<<16 - 1 // size of the largest IP packet
 )

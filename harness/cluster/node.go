@@ -202,8 +202,9 @@ func (c *Cluster) signalContainerProcess(
 	}
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
-	if _, err := c.engine.Client().ContainerKill(engineCtx, container,
-		client.ContainerKillOptions{Signal: strconv.Itoa(int(s))}); err != nil {
+	_, err := c.engine.Client().ContainerKill(engineCtx, container,
+		client.ContainerKillOptions{Signal: strconv.Itoa(int(s))})
+	if err != nil {
 		return time.Time{}, engine.ExplainError(err)
 	}
 	return time.Now(), nil

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"strconv"
@@ -115,7 +116,7 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 		h.CapAdd = []string{"NET_ADMIN"}
 		h.LogConfig = readableLogConfig()
 		h.NetworkMode = container.NetworkMode(c.networks[0].ID)
-		h.Sysctls = sysctls
+		h.Sysctls = maps.Clone(sysctls)
 	}
 	request.EndpointSettingsModifier = func(all map[string]*dockernet.EndpointSettings) {
 		all[c.networks[0].ID] = endpointSettings(c.layout.clientSubnet, n)

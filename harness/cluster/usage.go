@@ -68,8 +68,8 @@ func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
 		return ResourceUsage{}, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
 	}
 	var err error
-	if u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath)); err !=
-		nil {
+	u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath))
+	if err != nil {
 		return ResourceUsage{}, fmt.Errorf("cannot read the volume usage of %s: %w", n, err)
 	}
 	cpu, err := n.readProcessCPU()

@@ -16,7 +16,7 @@ type sendStatus uint8
 
 const (
 	sendPending sendStatus = iota // the record is still queued in the application or in the Kafka client
-	// the client reported success; with acks=0, the record was only written to the network
+	// sendAcked means that the client reported success; with acks=0, the record was only written to the network.
 	sendAcked
 	sendFailed      // the client reported an error
 	sendDropped     // the record was dropped because the client's buffer was full

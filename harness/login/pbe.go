@@ -23,7 +23,7 @@ import (
 const (
 	oidPBES2      = "1.2.840.113549.1.5.13" // PBES2, defined in RFC 8018
 	oidMD5WithDES = "1.2.840.113549.1.5.3"  // PBE with MD5 and DES (RFC 8018); openssl pkcs8 -v1 PBE-MD5-DES
-	// PBE with SHA-1 and triple DES (RFC 7292); openssl pkcs8 -v1 PBE-SHA1-3DES
+	// oidSHA1WithTripleDES is PBE with SHA-1 and triple DES (RFC 7292); openssl pkcs8 -v1 PBE-SHA1-3DES.
 	oidSHA1WithTripleDES = "1.2.840.113549.1.12.1.3"
 )
 

@@ -126,10 +126,8 @@ func (m *clusterMonitor) watchBroker(ctx context.Context, client *kgo.Client, a 
 	request, topicIndexes := a.newLatestOffsetsRequest(consumerReplicaID)
 	for {
 		since := time.Since(loadStart.Add(-watermarkPollHeadStart))
-		if !fault.SleepUntil(
-			ctx, time.Now().Add(watermarkPollInterval-
-				(since%watermarkPollInterval+watermarkPollInterval)%watermarkPollInterval),
-		) {
+		sinceLastPoll := (since%watermarkPollInterval + watermarkPollInterval) % watermarkPollInterval
+		if !fault.SleepUntil(ctx, time.Now().Add(watermarkPollInterval-sinceLastPoll)) {
 			return
 		}
 		sentAt := time.Now()
@@ -247,8 +245,9 @@ func readHostCPUTime() (busy, external time.Duration) {
 		return 0, 0
 	}
 	var user, nice, system, idle, iowait, irq, softirq, steal int64
-	if _, err := fmt.Sscanf(string(text), "cpu %d %d %d %d %d %d %d %d",
-		&user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal); err != nil {
+	_, err = fmt.Sscanf(string(text), "cpu %d %d %d %d %d %d %d %d",
+		&user, &nice, &system, &idle, &iowait, &irq, &softirq, &steal)
+	if err != nil {
 		return 0, 0
 	}
 	const tick = 10 * time.Millisecond

@@ -19,17 +19,20 @@ type ChangeKind uint8
 const (
 	TopicCreated ChangeKind = iota + 1 // a topic was created; the change has Topic and TopicID
 	TopicRemoved                       // a topic was deleted; the change has Topic and TopicID
-	// a partition was created; the change has Topic, TopicID, Partition and PartitionRegistration
+	// PartitionRegistered means that a partition was created; the change has Topic, TopicID, Partition and
+	// PartitionRegistration.
 	PartitionRegistered
-	// a partition's leader, ISR, ELR or replicas changed; the change has the old and new registration
+	// PartitionChanged means that a partition's leader, ISR, ELR or replicas changed; the change has the
+	// old and new registration.
 	PartitionChanged
-	// a broker registered; the change has NodeID, BrokerEpoch and Fenced
+	// BrokerRegistered means that a broker registered; the change has NodeID, BrokerEpoch and Fenced.
 	BrokerRegistered
 	BrokerUnregistered // a broker was unregistered; the change has NodeID and BrokerEpoch
-	// a broker was fenced; the change has NodeID, BrokerEpoch and InControlledShutdown
+	// BrokerFenced means that a broker was fenced; the change has NodeID, BrokerEpoch and InControlledShutdown.
 	BrokerFenced
 	BrokerUnfenced // a broker was unfenced; the change has NodeID and BrokerEpoch
-	// a broker began a controlled shutdown; the change has NodeID and BrokerEpoch
+	// BrokerInControlledShutdown means that a broker began a controlled shutdown; the change has NodeID
+	// and BrokerEpoch.
 	BrokerInControlledShutdown
 	ControllerElected // a new active controller was elected; the change has its NodeID
 	FeatureLevelSet   // a feature level was set; the change has Feature and FeatureLevel

@@ -87,8 +87,9 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 // thread. It returns the HTTP status.
 func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int) {
 	var origin RequestOrigin
-	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex,
-		&origin.StartUnixNano); err != nil {
+	_, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex,
+		&origin.StartUnixNano)
+	if err != nil {
 		return http.StatusBadRequest
 	}
 	network := in.Services[in.ServiceIndex].Network

@@ -27,8 +27,11 @@ import (
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
-	// The seeds of make exhaustive cover every kind of fault and every scenario feature.
-	for seed := range effort.SearchSize(1, 8, 160) {
+	count := effort.SearchSize(1, 8, 160)
+	if effort.IsLong() { // Cover every kind of fault and every scenario feature.
+		count = max(count, len(kinds), len(features))
+	}
+	for seed := range count {
 		// Each pass over the features is shifted by one, so that a feature is paired with different
 		// kinds of fault.
 		kind := kinds[seed%len(kinds)]

@@ -102,6 +102,7 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 		{Seed: 41, Property: noFalseZero}: "loss.probability, records.lost.acked, records.lost.skipped, records.truncated",
 		{Seed: 52, Property: noFalseZero}: "elections.clean",
 	})
+	s.ExtendIfExhaustive(survey.Range(0, 600))
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {
 			t.Parallel()

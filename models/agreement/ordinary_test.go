@@ -80,6 +80,7 @@ func checkAgreement(
 		return
 	}
 	s := survey.New(t, survey.Range(0, effort.ByTestMode(0, 2, 20)), knownGaps)
+	s.ExtendIfExhaustive(survey.Range(0, 200))
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s.Check(t, seed, modelsAgree, differingFigures(t, generate(seed)))

@@ -181,7 +181,7 @@ func collectFigures(t *testing.T, scenarioText string, control, batch, flow *res
 }
 
 // sumPerRun returns, for each run, the sum of one statistic over the named metrics. A missing value fails the test,
-// unless the flow model computed 0 and withheld it as unconfirmed, or the scenario lists it as a known gap.
+// unless the scenario lists it as a known gap.
 func sumPerRun(t *testing.T, scenarioText string, set *result.Set, statistic string, metrics ...string) []float64 {
 	t.Helper()
 	sums := make([]float64, set.Replications)
@@ -189,9 +189,6 @@ func sumPerRun(t *testing.T, scenarioText string, set *result.Set, statistic str
 		var values []float64
 		if m, found := set.Metric(name); found {
 			values = result.DropNaN(m.PerRunValues(statistic))
-		}
-		if omission := set.FindOmission(name); len(values) == 0 && omission != nil && omission.AppliesOnlyToZero {
-			continue
 		}
 		want := len(sums)
 		if strings.Contains(scenarioText, fmt.Sprintf("# known gap: the %s model omits %s\n", set.Plane, name)) {

@@ -131,14 +131,15 @@ func (s *servers) onProduceTimeout(now sim.Time, b int) {
 		return // Ignore this timer, because the broker's timeout has since been rescheduled.
 	}
 	br.nextProduceTimeoutAt = sim.Never
-	for s.purgeCompletedRequests(br); br.produceTimeoutHeadIndex <
-		len(br.produceTimeoutQueue); s.purgeCompletedRequests(br) {
+	s.purgeCompletedRequests(br)
+	for br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue) {
 		t := br.produceTimeoutQueue[br.produceTimeoutHeadIndex]
 		if t.deadline > now {
 			s.schedulePurgatoryTimer(t.deadline, b)
 			return
 		}
 		s.failDelayedRequest(now, t.message, producer.ProduceTimedOut)
+		s.purgeCompletedRequests(br)
 	}
 }
 

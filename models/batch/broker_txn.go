@@ -209,7 +209,8 @@ type txnCoordinatorStatus uint8
 
 const (
 	txnCoordinatorReady txnCoordinatorStatus = iota
-	// there is no transaction coordinator, or __transaction_state is below min ISR
+	// txnCoordinatorUnavailable means that there is no transaction coordinator, or __transaction_state is
+	// below min ISR.
 	txnCoordinatorUnavailable
 	txnCoordinatorUnresponsive // the coordinator or one of its in-sync followers does not respond
 )

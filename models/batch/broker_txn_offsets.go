@@ -13,9 +13,10 @@ type txnOffsetCommitResult uint8
 
 const (
 	txnOffsetsAccepted txnOffsetCommitResult = iota
-	// the offset commit must be retried, for example because the group is rebalancing
+	// txnOffsetsRetry means that the offset commit must be retried, for example because the group is rebalancing.
 	txnOffsetsRetry
-	// the offset commit failed, because the member left the group or did not finish processing
+	// txnOffsetsRejected means that the offset commit failed, because the member left the group or did not
+	// finish processing.
 	txnOffsetsRejected
 )
 

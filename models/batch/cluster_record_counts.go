@@ -172,8 +172,7 @@ func (c *cluster) checkRecordOrder(group int, partition groupPartitionID, done c
 		*last = done.number
 		return
 	}
-	c.metrics.consumptionBySubscription[c.topology.groups[group].partitions[partition].subscriptionIndex].outOfOrder += int64(
-		done.count,
-	)
+	subscription := c.topology.groups[group].partitions[partition].subscriptionIndex
+	c.metrics.consumptionBySubscription[subscription].outOfOrder += int64(done.count)
 	c.partitionMeter.onOutOfOrder(group, partition, done.count)
 }

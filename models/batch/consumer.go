@@ -23,10 +23,11 @@ import (
 const (
 	positionEarliest kafka.Offset = -2
 	positionLatest   kafka.Offset = -1
-	// position is unknown until the group's committed offset has been fetched
+	// positionUnknown means that the position is unknown until the group's committed offset has been fetched.
 	positionUnknown     kafka.Offset = -3
 	positionAtTimestamp kafka.Offset = -4 // start at the first record at or after the time in positionHint
-	// start at the first record that is at most positionHint older than the newest record
+	// positionAtAgeBeforeNewest means to start at the first record that is at most positionHint older than
+	// the newest record.
 	positionAtAgeBeforeNewest kafka.Offset = -5
 )
 

@@ -15,14 +15,17 @@ type attemptResult uint8
 
 const (
 	attemptSucceeded attemptResult = iota
-	// processing failed, and the record blocks its partition until it is retried; a share consumer releases it
+	// attemptRetryInPlace means that processing failed, and the record blocks its partition until it is
+	// retried; a share consumer releases it.
 	attemptRetryInPlace
 	attemptNeedsRetryTopic // processing failed, and the record must still be written to the retry topic
-	// processing failed, and the record has been passed to the retry topic's producer
+	// attemptSentToRetryTopic means that processing failed, and the record has been passed to the retry
+	// topic's producer.
 	attemptSentToRetryTopic
 	attemptSkipped      // processing failed, and the consumer skips the record
 	attemptDeadLettered // processing failed, and the record counts as a dead letter
-	// processing was not attempted, because the consumer is backing off after an earlier failure
+	// attemptPostponed means that processing was not attempted, because the consumer is backing off after
+	// an earlier failure.
 	attemptPostponed
 )
 

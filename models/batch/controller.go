@@ -44,9 +44,10 @@ const (
 	// metadataApplyTimePerPartition is the time that a broker takes to apply one changed partition: 20 ms
 	// for 6,667 topics after KAFKA-14735 (apache/kafka PR 13280).
 	metadataApplyTimePerPartition = 3 * time.Microsecond
-	// a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
+	// connectionSetupTimeout is a broker's socket.connection.setup.timeout.ms, before ±20 % jitter.
 	connectionSetupTimeout = 10 * time.Second
-	// upper limit of the connection setup timeout (socket.connection.setup.timeout.max.ms)
+	// maxConnectionSetupTimeout is the upper limit of the connection setup timeout
+	// (socket.connection.setup.timeout.max.ms).
 	maxConnectionSetupTimeout = 30 * time.Second
 )
 

@@ -364,7 +364,7 @@ const (
 	memoryBytesPerProducer      = 12 << 10
 	memoryBytesPerConnection    = 200 // the accounting of the waits between one client and one broker
 	memoryBytesPerConsumerGroup = 20 << 10
-	// memory per consumer, excluding its metadata for each subscribed partition
+	// memoryBytesPerConsumer is the memory per consumer, excluding its metadata for each subscribed partition.
 	memoryBytesPerConsumer            = 8 << 10
 	memoryBytesPerSubscribedPartition = 12
 )

@@ -269,9 +269,8 @@ func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 		return throttledFollower
 	case m.replacedBroker >= 0:
 		r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker))
-		if r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(
-			inj.cluster.replicas[r].indexInAssignment,
-		) {
+		state := &inj.cluster.controlPlane.committedPartitionStates[p]
+		if r >= 0 && !state.AbsentReplicas.Has(inj.cluster.replicas[r].indexInAssignment) {
 			return throttledLeader
 		}
 	case m.newAssignments[p] == nil:

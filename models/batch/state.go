@@ -49,7 +49,8 @@ const (
 	batchAcked                               // the batch was acknowledged or, with acks=0, handed to the network
 	batchFailed                              // the producer reported the batch to the application as failed
 	batchProducerCrashed                     // the producer crashed before the batch completed
-	// the batch holds an offset commit or group metadata, written by a coordinator
+	// batchFromGroupCoordinator means that the batch holds an offset commit or group metadata, written by
+	// a coordinator.
 	batchFromGroupCoordinator
 	batchFreed // the batchID is unused
 )

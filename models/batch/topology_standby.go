@@ -80,10 +80,8 @@ func (p *topology) destinationsOf(producer int) (all []destination) {
 // firstPartitionInGroup returns the index of a topic's first partition among those of a group that reads it.
 func (p *topology) firstPartitionInGroup(group, topic int) int {
 	subscribers := p.topics[topic].subscribers
-	return int(
-		subscribers[slices.IndexFunc(subscribers,
-			func(s topicSubscriber) bool { return s.groupIndex == group })].firstPartitionIndexInGroup,
-	)
+	i := slices.IndexFunc(subscribers, func(s topicSubscriber) bool { return s.groupIndex == group })
+	return int(subscribers[i].firstPartitionIndexInGroup)
 }
 
 // declaredTopic returns the topic under which the results of a group in one of its topics are reported.

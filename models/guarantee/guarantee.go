@@ -27,7 +27,7 @@ const (
 	CleanElections        = "clean_leaders" // whether unclean leader elections are ruled out
 	NoDuplicates          = "no_duplicates" // whether producer retries never duplicate a record
 	OrderedRetries        = "in_order"      // whether producer retries preserve record order
-	// whether a consumer group skips or reprocesses records after a consumer crash
+	// NoSkippedRecords states whether a consumer group skips or reprocesses records after a consumer crash.
 	NoSkippedRecords = "none_skipped"
 	OffsetReset      = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )

@@ -227,7 +227,7 @@ type MatchStrictness uint8
 // The values of MatchStrictness, from the strictest to the loosest.
 const (
 	SameName MatchStrictness = iota
-	// pairs topics by name, by the same producers, or by the same partition count and load
+	// SameWorkload pairs topics by name, by the same producers, or by the same partition count and load.
 	SameWorkload
 	AnySimilarity // pairs topics by any one shared attribute, and detects splits and merges
 )

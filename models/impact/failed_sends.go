@@ -133,9 +133,8 @@ func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
 	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || (!losesWrite && !losesRequests) {
 		return
 	}
-	partitions := int(
-		math.Round(roundToPowerOfSqrt2(min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex)))),
-	)
+	perConnection := min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex))
+	partitions := int(math.Round(roundToPowerOfSqrt2(perConnection)))
 	k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
 	if losesRequests && k.log2Rate == stallTimingLog2Rate {
 		k.log2Rate = min(maxLog2Rate,

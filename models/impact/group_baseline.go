@@ -37,11 +37,11 @@ type GroupBaseline struct {
 const (
 	baselineGroupName     = "group"
 	groupBaselineRunCount = 4
-	// simulated time before measuring starts, so that clients can reach all partitions
+	// baselineWarmup is the simulated time before measuring starts, so that clients can reach all partitions.
 	baselineWarmup           = 2 * time.Second
 	groupBaselineDuration    = 6 * time.Second
 	maxGroupBaselineDuration = 10 * time.Minute
-	// number of processing times that a baseline covers, within maxGroupBaselineDuration
+	// baselineJobCount is the number of processing times that a baseline covers, within maxGroupBaselineDuration.
 	baselineJobCount          = 60
 	minBaselineJobCount       = 10        // number of processing times that it covers in any case
 	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers

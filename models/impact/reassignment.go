@@ -14,9 +14,10 @@ import (
 // produce latency of another topic is measured.
 const (
 	fillerRecordSize = 500 * unit.KiB
-	// enough partitions to fill a fetch response of the default replica.fetch.response.max.bytes
+	// fillerPartitionsPerFetcher is enough partitions to fill a fetch response of the default
+	// replica.fetch.response.max.bytes.
 	fillerPartitionsPerFetcher = 10
-	// long enough to cover one 11 s cycle of a replication throttle's bursts
+	// reassignmentMeasurementTime is long enough to cover one 11 s cycle of a replication throttle's bursts.
 	reassignmentMeasurementTime = 12 * time.Second
 )
 

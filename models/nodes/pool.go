@@ -149,13 +149,12 @@ func (np *nodePool) reconcileSpareCapacity(now sim.Time) {
 
 // removeIdleNodes removes the empty nodes whose idle timeout has expired by now, newest first.
 func (np *nodePool) removeIdleNodes(now sim.Time) {
-	for ; len(np.emptyNodesUnneededSince) > 0 &&
-		np.emptyNodesUnneededSince[0].Add(np.config.Idle) <=
-			now; np.emptyNodesUnneededSince = np.emptyNodesUnneededSince[1:] {
+	for len(np.emptyNodesUnneededSince) > 0 && np.emptyNodesUnneededSince[0].Add(np.config.Idle) <= now {
 		last := len(np.nodes) - 1
 		for len(np.nodes[last].pods) > 0 {
 			last--
 		}
 		np.removeNode(np.emptyNodesUnneededSince[0].Add(np.config.Idle), np.nodes[last])
+		np.emptyNodesUnneededSince = np.emptyNodesUnneededSince[1:]
 	}
 }

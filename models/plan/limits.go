@@ -25,10 +25,10 @@ type LimitKind string
 // The kinds of limits.
 const (
 	GroupMembers LimitKind = "group_members" // the busiest consumer of a group has several partitions
-	// the busiest consumer has one partition of an evenly loaded topic
+	// GroupPartitions is the busiest consumer has one partition of an evenly loaded topic.
 	GroupPartitions LimitKind = "group_partitions"
 	HotPartition    LimitKind = "hot_partition" // skewed keys overload the consumer of one partition
-	// the in-flight window of a share group on an evenly loaded topic
+	// RecordLocks is the in-flight window of a share group on an evenly loaded topic.
 	RecordLocks       LimitKind = "record_locks"
 	BrokerResource    LimitKind = "broker_resource"    // a Resource of the busiest broker
 	ProviderQuota     LimitKind = "provider_quota"     // a managed service's limit per broker

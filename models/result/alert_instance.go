@@ -13,9 +13,9 @@ type AlertCause string
 // are false alarms.
 const (
 	CausedByFault AlertCause = "fault"
-	// an injected fault made the alert pending, but the producers stopped before it fired
+	// PendingAfterFault means that an injected fault made the alert pending, but the producers stopped before it fired.
 	PendingAfterFault AlertCause = "still_pending"
-	// the alert detected a real problem that was not caused by an injected fault
+	// CausedByOtherProblem means that the alert detected a real problem that was not caused by an injected fault.
 	CausedByOtherProblem AlertCause = "scenario_trouble"
 	FiresWithoutFault    AlertCause = "fires_without_fault"
 	PendingBeforeFault   AlertCause = "pending_before_fault"

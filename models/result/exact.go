@@ -57,7 +57,7 @@ const (
 	ExactDiffers     ExactOutcome = "differs"      // beyond ExactFactor and the variation between runs
 	ExactWithinNoise ExactOutcome = "within_noise" // beyond ExactFactor, but within the variation between runs
 	ExactNotComputed ExactOutcome = "not_computed" // one of the models has no figure
-	// the figure depends on the time before the window; Batch is unknown
+	// ExactNotReproduced means that the figure depends on the time before the window; Batch is unknown.
 	ExactNotReproduced ExactOutcome = "not_reproduced"
 )
 

@@ -9,7 +9,7 @@ type Kind = scenario.MetricKind
 const (
 	Count = scenario.CountMetric // a metric with one integer per run
 	Gauge = scenario.GaugeMetric // a metric with one real number per run
-	// a metric with one numerator and denominator per run; the quotient is in [0, 1]
+	// Ratio is a metric with one numerator and denominator per run; the quotient is in [0, 1].
 	Ratio        = scenario.RatioMetric
 	Distribution = scenario.DistributionMetric // a metric with many values per run, such as a latency
 )

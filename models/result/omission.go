@@ -85,6 +85,7 @@ func (s *Set) SetOmissions(omissions []Omission) {
 			o.AppliesOnlyToZero = false
 		}
 		if len(o.Metrics) > 0 {
+			o.Metrics = slices.Clone(o.Metrics) // The caller may pass a shared table.
 			s.Omissions = append(s.Omissions, o)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // again, one at a time, as threads become free. Merging loses and rejects no request, and the times
 // of merged calls differ by about a thousandth of their wait.
 const (
-	// number of calls in memory (about 23 MB) at which merging of queued calls starts
+	// defaultCallMergeThreshold is the number of calls in memory (about 23 MB) at which merging of queued calls starts.
 	defaultCallMergeThreshold = 1 << 18
 	// mergeTimePrecisionBits determines how close in time calls must be to be merged. A queue's
 	// waiting time is divided into up to 2^mergeTimePrecisionBits time buckets.

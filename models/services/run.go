@@ -213,9 +213,10 @@ func (r *Run) addRoute(route Route) {
 
 // The event types. An event's entity is a call unless noted otherwise.
 const (
-	// an external request arrives; the event's entity is the index of its request source
+	// evRequestArrival fires when an external request arrives; the event's entity is the index of its request source.
 	evRequestArrival int64 = iota
-	// a caller's oldest outstanding call may have timed out; the event's entity identifies the caller
+	// evTimeoutCheck fires when a caller's oldest outstanding call may have timed out; the event's entity
+	// identifies the caller.
 	evTimeoutCheck
 	evCallArrival       // a call reaches its instance over the network
 	evWorkDone          // a call's service time has elapsed
@@ -224,7 +225,7 @@ const (
 	evPublishAcked      // a call's published record was acknowledged
 	evPublishFailed     // a call's published record was rejected
 	evSplitCallDeadline // a call that was split from a merged queue entry may have timed out
-	// a thread of a scaled-down instance is available again; the entity is the instance
+	// evThreadIdleEnds fires when a thread of a scaled-down instance is available again; the entity is the instance.
 	evThreadIdleEnds
 )
 

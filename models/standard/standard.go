@@ -42,7 +42,7 @@ func (s SkippedCase) String() string { return s.Description + ": " + s.Reason }
 
 // The start time of a standard fault and the longest duration of its scenario.
 const (
-	// time under load before the fault starts, so that clients and groups can settle
+	// faultStart is the time under load before the fault starts, so that clients and groups can settle.
 	faultStart           = 15 * time.Second
 	maxFaultCaseDuration = 5 * time.Minute
 )

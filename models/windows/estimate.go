@@ -31,7 +31,7 @@ type DisturbanceKind int
 const (
 	Delay  DisturbanceKind = iota // the event is processed at a later stream time, or is still pending at the end
 	Repeat                        // the event is processed a second time
-	// a new owner of the partition processes the event again; StreamTime is that of the store
+	// Replay means that a new owner of the partition processes the event again; StreamTime is that of the store.
 	Replay
 	Loss      // the event is never processed
 	Elsewhere // the event goes to a topic that the group does not read

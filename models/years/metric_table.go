@@ -25,9 +25,10 @@ type aggregation uint8
 
 const (
 	aggregateNone aggregation = iota // the yearly model does not report the metric
-	// the values of all incidents are added up, as for record counts, event counts and times
+	// aggregateSum means that the values of all incidents are added up, as for record counts, event counts and times.
 	aggregateSum
-	// the metric is a ratio; its denominator minus its numerator is added up over incidents
+	// aggregateRatioDeficit means that the metric is a ratio; its denominator minus its numerator is added
+	// up over incidents.
 	aggregateRatioDeficit
 	aggregateMax       // the metric is the maximum over all incidents
 	aggregateFaultFree // incidents do not change the value of the metric

@@ -19,7 +19,8 @@ import (
 // them is not a false alarm. docs/alerts.md lists the thresholds.
 const (
 	maxAcceptableLag = 30 * time.Second
-	// lag limit during maintenance; longer than it takes to redeploy a consumer group
+	// maxAcceptableLagInMaintenance is the lag limit during maintenance; longer than it takes to redeploy
+	// a consumer group.
 	maxAcceptableLagInMaintenance = 10 * time.Minute
 	maxDiskUsageFraction          = 0.8
 )

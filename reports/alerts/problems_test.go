@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-func TestRealProblemWithoutFaultIsNotFalseAlarm(t *testing.T) {
+func TestProblemWithoutFaultIsNotFalseAlarm(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
 	const scenario = `scenario: trouble

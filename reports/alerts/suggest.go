@@ -12,7 +12,8 @@ import (
 
 const (
 	maxSuggestionsPerSelector = 3 // most similar series to suggest for a PromQL selector that matches nothing
-	// most selectors per run that get suggestions; keeps the run time linear in the rule count
+	// maxSelectorsWithSuggestions is the most selectors per run that get suggestions; keeps the run time
+	// linear in the rule count.
 	maxSelectorsWithSuggestions = 200
 )
 
@@ -61,9 +62,8 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 		if s.similarity < threshold || len(found) == maxSuggestionsPerSelector {
 			break
 		}
-		if len(
-			e.findSeries([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)}),
-		) > 0 {
+		byName := labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)
+		if len(e.findSeries([]*labels.Matcher{byName})) > 0 {
 			found = append(found, s.text)
 			threshold = max(threshold, s.similarity-margin)
 		}

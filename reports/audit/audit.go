@@ -22,7 +22,8 @@ type Severity string
 
 // The severities, worst first.
 const (
-	// one ordinary failure can lose acknowledged records or stop writes, or a client cannot connect
+	// Critical means that one ordinary failure can lose acknowledged records or stop writes, or a client
+	// cannot connect.
 	Critical Severity = "critical"
 	Warning  Severity = "warning" // it takes two failures, or the damage is visible to the producer
 	Info     Severity = "info"

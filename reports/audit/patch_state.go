@@ -63,8 +63,8 @@ func newPatchState(t patchTarget, in *inspector) *patchState {
 	for i := range setup.Definition.Ineffective {
 		s.defects[problem{"ineffective", strconv.Itoa(i)}] = true // Any further one is a new defect.
 	}
-	s.defects[problem{"unwritable", "__consumer_offsets"}] = in.defaultMinISR() >
-		in.cluster.Config.OffsetsReplicationFactor
+	lacksReplicas := in.defaultMinISR() > in.cluster.Config.OffsetsReplicationFactor
+	s.defects[problem{"unwritable", "__consumer_offsets"}] = lacksReplicas
 	log := in.transactionLog()
 	s.defects[problem{"unwritable", transactionTopic}] = log.minISR > log.replicas || in.lacksBrokersFor(log.replicas)
 	for _, spec := range in.specs {

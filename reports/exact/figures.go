@@ -107,8 +107,8 @@ func measure(spec *scenario.Spec, period span, simulate func(*scenario.Spec) (*r
 		if ((m.kind == countFigure && f.value > 0) || (m.kind == recoveryFigure && !math.IsNaN(f.value))) &&
 			period.from > 0 {
 			if before == nil {
-				if before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from})); err !=
-					nil {
+				before, err = simulate(limitedTo(spec, span{max(0, period.from-leadTime), period.from}))
+				if err != nil {
 					return nil, err
 				}
 			}

@@ -22,21 +22,23 @@ import (
 func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 	t.Parallel()
 	const (
-		getsFix   = "the scenario gets a fix"
-		fixesHold = "all fixes are within their intervals"
-		noProblem = "nothing to fix"
+		hasProblem = "the scenario has a problem"
+		getsFix    = "the problem gets a fix"
+		fixesHold  = "all fixes are within their intervals"
+		noProblem  = "nothing to fix"
 	)
 	// A gap names the metric that has no fix, or the last setting of each fix that misses its interval.
 	knownGaps := survey.Gaps{
-		{Seed: 4, Property: getsFix}:    noProblem,
-		{Seed: 12, Property: getsFix}:   "records.lost.unconfirmed",
-		{Seed: 13, Property: fixesHold}: "producers.p3.config.request.timeout.ms=5000",
-		{Seed: 14, Property: fixesHold}: "consumers.g1.members=6, consumers.g2.processing.threads=4",
-		{Seed: 17, Property: fixesHold}: "consumers.g1.members=6",
-		{Seed: 18, Property: getsFix}:   "produce.stall",
-		{Seed: 19, Property: getsFix}:   noProblem,
+		{Seed: 4, Property: hasProblem}:  noProblem,
+		{Seed: 12, Property: getsFix}:    "records.lost.unconfirmed",
+		{Seed: 13, Property: fixesHold}:  "producers.p3.config.request.timeout.ms=5000",
+		{Seed: 14, Property: fixesHold}:  "consumers.g1.members=6, consumers.g2.processing.threads=4",
+		{Seed: 17, Property: fixesHold}:  "consumers.g1.members=6",
+		{Seed: 18, Property: getsFix}:    "produce.stall",
+		{Seed: 19, Property: hasProblem}: noProblem,
 	}
 	s := survey.New(t, survey.Range(0, effort.ByTestMode(2, 5, 20)), knownGaps)
+	s.ExtendIfExhaustive(survey.Range(0, 200))
 	for _, seed := range s.Seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
@@ -45,9 +47,10 @@ func TestPredictedFixEffectsHoldWithOtherSeeds(t *testing.T) {
 			c := reruntest.Simulate(t, text, model)
 			metric := worstProblem(c.Set)
 			if metric == "" {
-				s.Check(t, seed, getsFix, noProblem)
+				s.Check(t, seed, hasProblem, noProblem)
 				return
 			}
+			s.Check(t, seed, hasProblem, "")
 			found := search(t, c, metric).Cures
 			if len(found) == 0 {
 				s.Check(t, seed, getsFix, metric)

@@ -182,9 +182,10 @@ type metricTrafficRequirement uint8
 
 const (
 	needsNoRecords metricTrafficRequirement = iota // the metric is meaningful even without any records
-	// the metric is meaningful only if a producer generated records
+	// needsProducedRecords means that the metric is meaningful only if a producer generated records.
 	needsProducedRecords
-	// the metric is meaningful only if records were written to a topic that a consumer group reads
+	// needsConsumedRecords means that the metric is meaningful only if records were written to a topic
+	// that a consumer group reads.
 	needsConsumedRecords
 )
 

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -218,22 +219,23 @@ func (ch *dayChart) tooltipsOfSteps(c draw.Canvas) (all []tooltip) {
 // describeSteps returns the tooltip for the time between two points.
 func (ch *dayChart) describeSteps(from, to int) string {
 	start, end := ch.timeOf(from), ch.timeOf(to)
-	text := ch.xAxis.formatTime(start) + " to " + ch.xAxis.formatTime(end)
+	var text strings.Builder
+	text.WriteString(ch.xAxis.formatTime(start) + " to " + ch.xAxis.formatTime(end))
 	for i := range ch.panels {
 		p := &ch.panels[i]
-		text += fmt.Sprintf("\n%s: %s", p.title, formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
+		fmt.Fprintf(&text, "\n%s: %s", p.title, formatChartValue(maxOrZero(p.values[from+1:to+1]), p.unit))
 		count := 0
 		for k := from + 1; k <= to && k < len(p.events.counts); k++ {
 			count += p.events.counts[k]
 		}
 		if count > 0 {
-			text += fmt.Sprintf("\n%s: up to %s", format.Capitalize(p.events.name), format.Int(count))
+			fmt.Fprintf(&text, "\n%s: up to %s", format.Capitalize(p.events.name), format.Int(count))
 		}
 	}
 	for i := range ch.markers {
 		if event := ch.markers[i].describeEventAt(end, end-start, ch.xAxis.formatTime); event != "" {
-			text += "\n" + event
+			text.WriteString("\n" + event)
 		}
 	}
-	return text
+	return text.String()
 }

@@ -51,13 +51,12 @@ func (m *markdownWriter) writeKeyFigures(figures []keyFigure) {
 	if len(figures) == 0 {
 		return
 	}
-	labels := "|"
-	values := "|"
+	var labels, values strings.Builder
 	for _, f := range figures {
-		labels += " " + escapeMarkdown(f.label) + " |"
-		values += " " + markdownBold(f.value) + prefixIfAny("<br>", escapeMarkdown(f.note)) + " |"
+		labels.WriteString(" " + escapeMarkdown(f.label) + " |")
+		values.WriteString(" " + markdownBold(f.value) + prefixIfAny("<br>", escapeMarkdown(f.note)) + " |")
 	}
-	m.writeParagraph(labels + "\n|" + strings.Repeat("---|", len(figures)) + "\n" + values)
+	m.writeParagraph("|" + labels.String() + "\n|" + strings.Repeat("---|", len(figures)) + "\n|" + values.String())
 }
 
 func (s section) writeMarkdown(m *markdownWriter) {

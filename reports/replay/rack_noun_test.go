@@ -44,7 +44,7 @@ objectives: [max(produce.stall) < 20 s]
 func TestScenarioWithZonesIsDescribedWithoutRacks(t *testing.T) {
 	t.Parallel()
 	text := describeZoneOutage(t, "orders")
-	if lines := regexp.MustCompile(`(?i).*[ (]racks?[ .,)].*`).FindAllString(text, -1); lines != nil {
+	if lines := regexp.MustCompile(`(?im)^(.*[ (])?racks?[ .,)].*`).FindAllString(text, -1); lines != nil {
 		t.Errorf("these lines mention racks:\n%s", strings.Join(lines, "\n"))
 	}
 }

@@ -156,6 +156,9 @@ func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job, keepsResults boo
 		if keepsResults {
 			batch[i].Key = jobs[i].key()
 		}
+		if r.Trials.Kept(batch[i].Key) != nil { // Its Simulate is not called.
+			progress.Finish(progress.Part(ctx, r.shareOfRun()))
+		}
 		batch[i].Simulate = func() (*result.Set, error) {
 			ofJob := progress.Part(ctx, r.shareOfRun())
 			defer progress.Finish(ofJob)

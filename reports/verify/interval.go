@@ -14,10 +14,11 @@ const (
 	pooledSignificanceLevel   = 0.03
 	scenarioSignificanceLevel = 0.01
 	metricSignificanceLevel   = 0.01
-	// significance level for the accuracy goal that intervals cover 95 % (docs/contract.md)
+	// accuracyGoalSignificanceLevel is the significance level for the accuracy goal that intervals cover
+	// 95 % (docs/contract.md).
 	accuracyGoalSignificanceLevel = 0.05
 	minSimulatedRuns              = 39 // fewest simulated runs that can give a 95 % prediction interval: ⌈2/0.05⌉ − 1
-	// fewest runs on real Kafka for a verdict, because a single run could be a fluke
+	// minRepetitions is the fewest runs on real Kafka for a verdict, because a single run could be a fluke.
 	minRepetitions = 2
 )
 

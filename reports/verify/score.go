@@ -11,9 +11,11 @@ import (
 // Accuracy targets for the simulator's predictions (docs/contract.md).
 const (
 	maxRelativeError = 0.10 // highest relative error of a predicted median that meets the accuracy target
-	// highest acceptable ratio of prediction interval width to the spread of measured values
+	// maxIntervalWidthToSpreadRatio is the highest acceptable ratio of prediction interval width to the
+	// spread of measured values.
 	maxIntervalWidthToSpreadRatio = 2.0
-	// denominator for the relative error of a predicted time when the measured median is 0
+	// zeroMedianErrorScaleSeconds is the denominator for the relative error of a predicted time when the
+	// measured median is 0.
 	zeroMedianErrorScaleSeconds = 0.05
 )
 

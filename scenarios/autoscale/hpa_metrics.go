@@ -39,9 +39,10 @@ type hpaScalingMode uint8
 
 const (
 	scaleByPodAverage hpaScalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
-	// External and Object metrics with target type AverageValue: the desired size is value/target
+	// scaleByAverageValue is for External and Object metrics with target type AverageValue: the desired
+	// size is value/target.
 	scaleByAverageValue
-	// target type Value: the desired size is the ready members times value/target
+	// scaleByValue is for target type Value: the desired size is the ready members times value/target.
 	scaleByValue
 )
 

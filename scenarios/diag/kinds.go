@@ -3,7 +3,7 @@ package diag
 // Kinds of warnings about a load that exceeds a capacity.
 const (
 	BrokersOverloaded Kind = "brokers_overloaded" // Subject is the resource, and Detail describes the onset
-	// like BrokersOverloaded, but the results ignore its effects
+	// UnsimulatedOverload is like BrokersOverloaded, but the results ignore its effects.
 	UnsimulatedOverload     Kind = "unsimulated_overload"
 	ProviderQuotaExceeded   Kind = "provider_quota_exceeded" // the results ignore the provider's throttling
 	CleanerOverloaded       Kind = "cleaner_overloaded"

@@ -19,9 +19,9 @@ type SettingStatus uint8
 const (
 	Modelled     SettingStatus = iota // the simulation uses the setting's value
 	InvalidValue                      // Kafka would reject the value; the report shows a warning
-	// the simulation ignores a value that matters in real Kafka; the report shows a warning
+	// NotModelled means that the simulation ignores a value that matters in real Kafka; the report shows a warning.
 	NotModelled
-	// the simulation ignores the setting, but already behaves as its value specifies
+	// ValueAssumedByModels means that the simulation ignores the setting, but already behaves as its value specifies.
 	ValueAssumedByModels
 	NoEffectOnResults // the setting does not affect the results, whatever its value
 )

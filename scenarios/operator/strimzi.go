@@ -10,12 +10,12 @@ import (
 // These constants are Strimzi's defaults for rolling restarts, from KafkaReconciler (new
 // BackOff(250, 2, 10)) and ClusterOperatorConfig.
 const (
-	// delay before the first retry of a pod restart; doubles after each failed attempt
+	// initialRestartBackoff is the delay before the first retry of a pod restart; doubles after each failed attempt.
 	initialRestartBackoff = 250 * time.Millisecond
 	maxRestartAttempts    = 10 // restart attempts per pod in one reconciliation
-	// how long Strimzi waits for a pod to become ready (STRIMZI_OPERATION_TIMEOUT_MS)
+	// readinessTimeout is how long Strimzi waits for a pod to become ready (STRIMZI_OPERATION_TIMEOUT_MS).
 	readinessTimeout = 5 * time.Minute
-	// time between periodic reconciliations (STRIMZI_FULL_RECONCILIATION_INTERVAL_MS)
+	// reconcileInterval is the time between periodic reconciliations (STRIMZI_FULL_RECONCILIATION_INTERVAL_MS).
 	reconcileInterval = 2 * time.Minute
 )
 

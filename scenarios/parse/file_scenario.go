@@ -15,7 +15,7 @@ const (
 	maxBrokers      = 10_000 // maximum number of brokers in all clusters together
 	maxControllers  = 15
 	maxPartitions   = 1_000_000 // maximum number of partitions, per topic and in total
-	// maximum replication factor; equals kafka.MaxReplicas, as replica sets are 32-bit masks
+	// maxReplicas is the maximum replication factor; equals kafka.MaxReplicas, as replica sets are 32-bit masks.
 	maxReplicas    = 32
 	maxTopics      = 100_000
 	maxClients     = 100_000 // maximum number of instances per producer or members per group

@@ -51,10 +51,10 @@ const (
 	noEffectMarker = "-"           // marks a property that does not affect the results
 	membersKey     = "members"     // marks a property that holds the number of members in a consumer group
 	concurrencyKey = "concurrency" // marks a property that holds the number of consumers per process
-	// marks a property that holds the topic of one of the application's named clients
+	// channelTopicMarker marks a property that holds the topic of one of the application's named clients.
 	channelTopicMarker     = "topic"
 	channelTransportMarker = "via" // marks a property that selects a client's messaging system, such as Kafka
-	// marks a property that is not modelled; a description of its effect follows the prefix
+	// notModelledPrefix marks a property that is not modelled; a description of its effect follows the prefix.
 	notModelledPrefix = "!"
 	// unknownNamePrefix marks a name that the framework does not define and silently ignores. It is
 	// followed by the correct name, or by the prefix under which the framework accepts Kafka's

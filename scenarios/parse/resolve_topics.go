@@ -153,8 +153,8 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 // quotePattern formats a name or a pattern with a * for a message, quoting it only if it is
 // invalid.
 func quotePattern(text string) string {
-	if quantity.QuoteName(strings.Replace(text, numberWildcard, "1", 1)) ==
-		strings.Replace(text, numberWildcard, "1", 1) {
+	example := strings.Replace(text, numberWildcard, "1", 1)
+	if quantity.QuoteName(example) == example {
 		return text
 	}
 	return quantity.Quote(text)

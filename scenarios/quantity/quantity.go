@@ -275,16 +275,17 @@ func StripThousandsSeparators(text string) string {
 	if head < 1 || head > 3 || text[0] == '0' {
 		return text
 	}
-	plain := text[:head]
+	var plain strings.Builder
+	plain.WriteString(text[:head])
 	rest := text[head:]
 	for rest != "" && strings.ContainsRune(",_' ", rune(rest[0])) && digits(rest[1:]) == 3 {
-		plain += rest[1:4]
+		plain.WriteString(rest[1:4])
 		rest = rest[4:]
 	}
-	if len(plain) == head {
+	if plain.Len() == head {
 		return text
 	}
-	return plain + rest
+	return plain.String() + rest
 }
 
 // CheckSeparators returns an error with the correction if the number at the start of text has thousands

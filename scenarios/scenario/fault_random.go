@@ -11,7 +11,7 @@ type FaultDistribution uint8
 
 // Distributions of random faults.
 const (
-	// exponential times between failures: the failure rate does not depend on age
+	// ExponentialFaults has exponential times between failures: the failure rate does not depend on age.
 	ExponentialFaults FaultDistribution = iota
 	WeibullFaults
 	LognormalFaults

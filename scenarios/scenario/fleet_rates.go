@@ -42,7 +42,7 @@ type evidenceLevel string
 const (
 	evidencePublished        evidenceLevel = "published" // the rate was published by the system's vendor or operator
 	evidenceQuotedSecondhand evidenceLevel = "quoted"    // the rate comes from a paper, as quoted by other authors
-	// the rate was interpolated between published figures, or estimated without data
+	// evidenceEstimated means that the rate was interpolated between published figures, or estimated without data.
 	evidenceEstimated evidenceLevel = "judgement"
 )
 

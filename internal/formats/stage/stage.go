@@ -27,7 +27,7 @@ type Strength int
 // The strengths, in increasing order.
 const (
 	Contextual Strength = iota // counts only among other environments, as in envs/int
-	// may also name a service or a country, so it needs a sibling stage or a conventional place
+	// Weak may also name a service or a country, so it needs a sibling stage or a conventional place.
 	Weak
 	Moderate // counts if the rest of the name is generic, as in test-cluster but not in test-results
 	Strong   // also counts at the end of any name, as in orders-staging, and overrules prod

@@ -29,11 +29,9 @@ const (
 
 // These are the properties that each scenario should have.
 const (
-	partsAddUp               = "the parts add up"
-	sharesAgree              = "the shares agree"
-	bottleneckIsCause        = "the bottleneck is the cause"
-	harmlessFaultIsNotBlamed = "the harmless fault is not blamed"
-	fixMeetsObjective        = "the first fix meets the objective"
+	sharesAgree       = "the shares agree"
+	bottleneckIsCause = "the bottleneck is the cause"
+	fixMeetsObjective = "the first fix meets the objective"
 )
 
 // These properties are only counted.
@@ -52,6 +50,7 @@ func TestPlantedBottlenecks(t *testing.T) {
 	all := survey.New(t, fixedSeeds(), survey.Gaps{
 		{Seed: 25, Property: "batch: " + fixMeetsObjective}: "neighbour-fills-network",
 	})
+	all.ExtendIfExhaustive(survey.Range(0, 300))
 	for _, seed := range all.Seeds {
 		s := Generate(seed)
 		t.Run(fmt.Sprint(seed, "-", s.Kind), func(t *testing.T) {
@@ -144,7 +143,9 @@ func (c *trial) checkSums(set *result.Set) {
 				w.Metric, metric, w.Seconds, w.Parts.Total()))
 		}
 	}
-	c.check(partsAddUp, len(set.Waits) > 0 && wrong == nil, fmt.Sprint(len(set.Waits), " waits ", wrong))
+	if len(set.Waits) == 0 || wrong != nil {
+		c.t.Errorf("%s model: the parts of %d waits do not add up: %v", c.model, len(set.Waits), wrong)
+	}
 }
 
 func (c *trial) checkCause(set *result.Set) {
@@ -156,8 +157,9 @@ func (c *trial) checkCause(set *result.Set) {
 	c.check(bottleneckIsCause, o.IsMissed() && cause.Kind == string(c.Reason) && cause.Subject == c.Subject,
 		fmt.Sprintf("%s is %.4g (%s), and the cause is %q for %q",
 			o.Expression, o.Observed, o.Verdict, cause.Kind, cause.Subject))
-	faults := fmt.Sprintf("the faults are %v, and fault %d is harmless", cause.Faults, c.HarmlessFault)
-	c.check(harmlessFaultIsNotBlamed, !slices.Contains(cause.Faults, c.HarmlessFault), faults)
+	if slices.Contains(cause.Faults, c.HarmlessFault) {
+		c.t.Errorf("%s model: faults %v are blamed, but fault %d is harmless", c.model, cause.Faults, c.HarmlessFault)
+	}
 	c.count(faultsAreTested, cause.Faults != nil)
 	if c.PlantedFault > 0 {
 		c.count(plantedFaultIsBlamed, slices.Contains(cause.Faults, c.PlantedFault))

@@ -2,7 +2,8 @@
 // two modes:
 //
 //   - As a regression test (make test, make long), it runs fixed seeds and lists their known gaps by name. It fails
-//     if a gap appears, changes or disappears. It shows nothing about other seeds.
+//     if a gap appears, changes or disappears. It shows nothing about other seeds. make exhaustive adds more seeds,
+//     whose gaps are only counted.
 //   - As a measurement (make measure), it runs fresh seeds and reports how often each property holds. A gap does not
 //     fail it.
 package survey
@@ -14,6 +15,8 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // make measure sets these environment variables.
@@ -37,6 +40,7 @@ type Survey struct {
 	IsMeasurement bool
 
 	known         Gaps
+	unpinned      []int // seeds whose gaps are only counted
 	mutex         sync.Mutex
 	checked, held map[string]int // by property
 }
@@ -59,6 +63,19 @@ func New(tb testing.TB, fixedSeeds []int, known Gaps) *Survey {
 		}
 	})
 	return s
+}
+
+// ExtendIfExhaustive adds the seeds that the survey lacks, if it runs in make exhaustive. Their gaps are only counted.
+func (s *Survey) ExtendIfExhaustive(seeds []int) {
+	if s.IsMeasurement || !effort.IsExhaustive() {
+		return
+	}
+	for _, seed := range seeds {
+		if !slices.Contains(s.Seeds, seed) {
+			s.Seeds = append(s.Seeds, seed)
+			s.unpinned = append(s.unpinned, seed)
+		}
+	}
 }
 
 func readNumber(tb testing.TB, variable string) (n int, isSet bool) {
@@ -99,7 +116,7 @@ func (s *Survey) Check(tb testing.TB, seed int, property, gap string) {
 	s.Count(property, gap == "")
 	known := s.known[Case{seed, property}]
 	switch {
-	case s.IsMeasurement || gap == known:
+	case s.IsMeasurement || slices.Contains(s.unpinned, seed) || gap == known:
 		if gap != "" {
 			tb.Logf("seed %d has a gap in %q: %s", seed, property, gap)
 		}

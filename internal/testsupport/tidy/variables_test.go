@@ -13,10 +13,12 @@ import (
 
 // TestPackageVariablesNeverChange protects the tables that parallel runs and tests share. It follows a table
 // into the local variables that are declared from it, but not through calls or the fields of other values.
+// It also checks the lazy patterns, to save a second type check of the module.
 func TestPackageVariablesNeverChange(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	p := loadModule(t)
+	t.Run("lazy patterns compile", func(t *testing.T) { checkLazyPatterns(t, p) })
 	for _, file := range p.files {
 		for _, e := range findSharedWrites(p.info, file) {
 			t.Errorf("%s: changing %s modifies a package variable; use slices.Clone, slices.Clip or maps.Clone first",

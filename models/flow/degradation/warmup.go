@@ -47,9 +47,8 @@ func (st *Stage) warmupFault(b *faults.BrokerFault, broker kafka.BrokerID) (f de
 	if bytes*slowdown < minWarmupUtilization {
 		return f, false
 	}
-	requestCores := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0].RequestCores[st.Cluster.ClusterOf(
-		broker,
-	)]
+	sample := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0]
+	requestCores := sample.RequestCores[st.Cluster.ClusterOf(broker)]
 	if requestCores > 0 { // Not every profile has this estimate.
 		progress, slowdown = w.ProgressPerSecond(h, requestCores/h.CPUPerRequest.Seconds())
 	}

@@ -18,7 +18,7 @@ const (
 	WaitsInBuffer      StallKind = iota // the records fill the client's buffer and expire after delivery.timeout.ms
 	WaitsForCommit                      // the application holds the records back, without a limit
 	FailsInTransaction                  // the records are lost when their transaction is aborted
-	// the client gives the records up, because it has no retries left or finds no leader
+	// FailsInClient means that the client gives the records up, because it has no retries left or finds no leader.
 	FailsInClient
 )
 

@@ -210,11 +210,10 @@ func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespa
 			limit.MaxRecordsPerSecond, awaited = l.maxRate()
 		} else {
 			awaited = l.slowestResource()
-			if awaited != nil && o.longestDelay > 0 {
-				limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
-			} else {
+			if awaited == nil || o.longestDelay <= 0 {
 				continue
 			}
+			limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
 		}
 		limit.Cause = o.causeOf(awaited, x.From)
 		limits = append(limits, limit)

@@ -119,7 +119,8 @@ const (
 	evResponse                                // a response reaches a member; Arg is the payload index
 	evTimer                                   // a coordinator timer fires; Arg is the payload index
 	evGroupMetadataStored                     // the group metadata is stored; Arg is the version of its record
-	// a member finds the coordinator; Arg is the member's incarnation, as for the next three kinds
+	// evCoordinatorFound fires when a member finds the coordinator; Arg is the member's incarnation, as
+	// for the next three kinds.
 	evCoordinatorFound
 	evWakeMember
 	evPartitionsRevoked

@@ -192,9 +192,8 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 			for b := range layout.BrokerCount() {
 				var t load.Traffic
 				t.SetRegular(&w, b, bytes)
-				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(
-					w.LeaderCountsByBroker[b],
-				)
+				index := layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)
+				series[index].Values[k] = float64(w.LeaderCountsByBroker[b])
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.NetworkIn
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut)].Values[k] = t.NetworkOut
 				series[layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite)].Values[k] = t.DiskWrite

@@ -72,7 +72,7 @@ func New(
 	offeredRate func(p *Scenario, producer int) *workload.Curve,
 ) *Scenario {
 	configured := spec.Producers
-	spec := withoutRelayTimeouts(spec)
+	spec = withoutRelayTimeouts(spec)
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
 	layout := tally.NewTimeSeriesLayout(spec)
 	paths := spec.Paths()

@@ -83,8 +83,7 @@ func (c *Topology) ReplicasLeaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 		return c.replicasByPartition[p]
 	}
 	all := slices.DeleteFunc(slices.Clone(c.replicasByPartition[p]), func(b kafka.BrokerID) bool {
-		return b ==
-			leader
+		return b == leader
 	})
 	return slices.Insert(all, 0, leader)
 }

@@ -25,7 +25,7 @@ type MetadataPolicy uint8
 // The values of MetadataPolicy.
 const (
 	MetadataFromLeastLoaded MetadataPolicy = iota // from the least loaded broker, after retry.backoff.ms
-	// from the brokers in turn, and only urgent requests before a minimum age
+	// MetadataAfterMinAge requests metadata from the brokers in turn, and only urgent requests before a minimum age.
 	MetadataAfterMinAge
 	MetadataFromAnyResponsive // from several brokers at once, after an error or at a scan
 )

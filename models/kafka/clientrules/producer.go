@@ -240,7 +240,8 @@ const (
 	ExpireOnTimer                           // at once with all its records, even in flight
 	ExpireBeforeSending                     // before it is sent or retried
 	ExpireAtScan                            // at a periodic scan, record by record
-	// a partition's next batch only after a failed attempt or lookup, later ones in any case
+	// ExpireAfterFailure expires a partition's next batch only after a failed attempt or lookup, later
+	// ones in any case.
 	ExpireAfterFailure
 )
 

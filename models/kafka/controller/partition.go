@@ -28,19 +28,21 @@ type AlterPartitionError uint8
 // (core/.../cluster/Partition.scala, handleAlterPartitionError).
 const (
 	AlterOK AlterPartitionError = iota + 1
-	// STALE_BROKER_EPOCH: the sender's broker epoch is out of date, which fails the whole request
+	// AlterStaleBrokerEpoch stands for STALE_BROKER_EPOCH: the sender's broker epoch is out of date, which
+	// fails the whole request.
 	AlterStaleBrokerEpoch
 	AlterUnknownTopicOrPartition // UNKNOWN_TOPIC_OR_PARTITION
-	// NOT_CONTROLLER: the request has newer epochs than this controller
+	// AlterNotController stands for NOT_CONTROLLER: the request has newer epochs than this controller.
 	AlterNotController
 	AlterFencedLeaderEpoch // FENCED_LEADER_EPOCH: the request's leader epoch is out of date
-	// INVALID_REQUEST: the sender is not the leader, or the requested ISR is invalid
+	// AlterInvalidRequest stands for INVALID_REQUEST: the sender is not the leader, or the requested ISR is invalid.
 	AlterInvalidRequest
-	// INVALID_UPDATE_VERSION: the request's partition epoch is out of date
+	// AlterInvalidUpdateVersion stands for INVALID_UPDATE_VERSION: the request's partition epoch is out of date.
 	AlterInvalidUpdateVersion
-	// INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has a stale epoch
+	// AlterIneligibleReplica stands for INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has
+	// a stale epoch.
 	AlterIneligibleReplica
-	// NEW_LEADER_ELECTED: the change was applied and the leader changed
+	// AlterNewLeaderElected stands for NEW_LEADER_ELECTED: the change was applied and the leader changed.
 	AlterNewLeaderElected
 )
 

@@ -97,7 +97,8 @@ type QuorumChange uint8
 // Quorum changes.
 const (
 	QuorumUnchanged QuorumChange = iota + 1 // no change to the active controller or to a pending election
-	// an election is under way; LeaderID becomes active at LeaderActiveAt unless the quorum changes again
+	// QuorumElecting means that an election is under way; LeaderID becomes active at LeaderActiveAt unless
+	// the quorum changes again.
 	QuorumElecting
 	QuorumLost    // no active controller until enough voters are back
 	QuorumResumed // the old leader is active again without an election; do not call Activate

@@ -109,7 +109,8 @@ type revocationKind uint8
 const (
 	noRevocation revocationKind = iota
 	revokeBeforeJoin
-	// a franz-go or librdkafka member is revoking the partitions that its SyncGroup response no longer assigns
+	// revokeAfterSync means that a franz-go or librdkafka member is revoking the partitions that its
+	// SyncGroup response no longer assigns.
 	revokeAfterSync
 	revokeToReconcile // a consumer-protocol member is revoking partitions to reach its new assignment
 	revokeToClose

@@ -77,7 +77,8 @@ const (
 	MemberJoining                     // JoinGroup sent (PREPARING_REBALANCE)
 	MemberSyncing                     // SyncGroup sent (COMPLETING_REBALANCE)
 	MemberStable                      // the member has its assignment
-	// the member is committing offsets and revoking partitions before its next JoinGroup (still STABLE in Java)
+	// MemberRejoining means that the member is committing offsets and revoking partitions before its next
+	// JoinGroup (still STABLE in Java).
 	MemberRejoining
 	MemberLeft   // the client was closed
 	MemberFenced // the member is permanently excluded from the group

@@ -27,7 +27,7 @@ type groupWriteReason uint8
 
 const (
 	writeForEmptyGroup groupWriteReason = iota + 1 // the group became empty; no request waits for the write
-	// the leader sent its assignment; SyncGroup requests wait for the write
+	// writeForAssignment means that the leader sent its assignment; SyncGroup requests wait for the write.
 	writeForAssignment
 	writeForStaticRejoin // a static member restarted; its JoinGroup waits for the write
 )

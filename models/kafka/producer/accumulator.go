@@ -292,8 +292,7 @@ func (a *accumulator) firstPartitionToDrain(id kafka.BrokerID, from int32) int32
 func (a *accumulator) partitionsToDrain(id kafka.BrokerID, start int32) iter.Seq[int32] {
 	return func(yield func(partition int32) bool) {
 		led := a.partitionsLedBy(id)
-		for partition := a.nonEmptyPartitions.nextCommonMember(led, start); partition >=
-			0; partition = a.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+		for partition := range a.nonEmptyPartitions.commonMembers(led, start) {
 			if !yield(partition) {
 				return
 			}

@@ -64,17 +64,19 @@ const (
 	batchLingering                          // the batch is waiting for linger.ms to elapse
 	batchHasSequence                        // the batch has been assigned a sequence number
 	batchRetried                            // the batch was requeued after a failed send
-	// a producer epoch bump has rewritten the batch's sequence number since it was last sent
+	// batchSequenceReset means that a producer epoch bump has rewritten the batch's sequence number since
+	// it was last sent.
 	batchSequenceReset
-	// the broker may have appended the batch, so an idempotent franz-go producer must not fail it
+	// batchPossiblyInLog means that the broker may have appended the batch, so an idempotent franz-go
+	// producer must not fail it.
 	batchPossiblyInLog
-	// franz-go has received no response for the batch since it last sent it
+	// batchAwaitingResponse means that franz-go has received no response for the batch since it last sent it.
 	batchAwaitingResponse
-	// the Java client created the batch by splitting one that was too large
+	// batchFromSplit means that the Java client created the batch by splitting one that was too large.
 	batchFromSplit
-	// the next failed attempt of an earlier batch uses up no retry of this one
+	// batchMissesAttempt means that the next failed attempt of an earlier batch uses up no retry of this one.
 	batchMissesAttempt
-	// the partitioner chose the partition of its records; only for the common steps
+	// batchHasNoKey means that the partitioner chose the partition of its records; only for the common steps.
 	batchHasNoKey
 )
 
@@ -284,8 +286,8 @@ func (p *Producer) OldestBatch(partition int32) *Batch {
 	if partition != AnyPartition && p.acc.partitions[partition].bufferedRecordCount == 0 {
 		return nil
 	}
-	for id := p.acc.incompleteBatches.head; id !=
-		NoBatch; id = p.acc.batches[id].linksByList[incompleteBatchList].next {
+	first := p.acc.incompleteBatches.head
+	for id := first; id != NoBatch; id = p.acc.batches[id].linksByList[incompleteBatchList].next {
 		if b := &p.acc.batches[id]; partition == AnyPartition || b.Partition == partition {
 			return b
 		}

@@ -160,8 +160,7 @@ func (p *Producer) awaitConnection(now sim.Time, id kafka.BrokerID) {
 		return
 	}
 	led := p.acc.partitionsLedBy(id)
-	for partition := p.acc.readyPartitions.nextCommonMember(led, 0); partition >=
-		0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
+	for partition := range p.acc.readyPartitions.commonMembers(led, 0) {
 		q := &p.acc.partitions[partition]
 		q.muted = true
 		q.connectingTo = id

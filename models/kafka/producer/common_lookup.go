@@ -169,8 +169,7 @@ func (p *Producer) giveUpPartition(now sim.Time, q *producerPartition, out []Eff
 func (p *Producer) handleLeaderlessBatches(now sim.Time, out []Effect) []Effect {
 	waiting := p.acc.nonEmptyPartitions
 	leaderless := p.acc.leaderlessPartitions
-	for partition := waiting.nextCommonMember(leaderless, 0); partition >=
-		0; partition = waiting.nextCommonMember(leaderless, partition+1) {
+	for partition := range waiting.commonMembers(leaderless, 0) {
 		q := &p.acc.partitions[partition]
 		for q.queue.head != NoBatch && !q.muted {
 			outcome := p.leaderlessOutcome(now, q)

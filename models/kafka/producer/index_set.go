@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"iter"
 	"math/bits"
 	"slices"
 )
@@ -47,6 +48,18 @@ func (s indexSet) nextCommonMember(t indexSet, from int32) int32 {
 		word = s[w] & t[w]
 	}
 	return int32(w<<6 + bits.TrailingZeros64(word))
+}
+
+// commonMembers yields the members of both sets in ascending order, starting at from. The loop may
+// add and remove members.
+func (s indexSet) commonMembers(t indexSet, from int32) iter.Seq[int32] {
+	return func(yield func(int32) bool) {
+		for i := s.nextCommonMember(t, from); i >= 0; i = s.nextCommonMember(t, i+1) {
+			if !yield(i) {
+				return
+			}
+		}
+	}
 }
 
 // previousMemberCyclic returns the largest member that is smaller than before. If there is none, it

@@ -346,8 +346,7 @@ func (p *Producer) backOffKgo(now sim.Time, id kafka.BrokerID) {
 // filling during the dial.
 func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	led := p.acc.partitionsLedBy(id)
-	for partition := p.acc.nonEmptyPartitions.nextCommonMember(led, 0); partition >=
-		0; partition = p.acc.nonEmptyPartitions.nextCommonMember(led, partition+1) {
+	for partition := range p.acc.nonEmptyPartitions.commonMembers(led, 0) {
 		q := &p.acc.partitions[partition]
 		if q.awaitingMetadata {
 			continue

@@ -85,8 +85,7 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 		return d, out
 	}
 	for _, from := range [2]int32{b.nextDrainPartition, 0} {
-		for partition := p.acc.readyPartitions.nextCommonMember(led, from); partition >=
-			0; partition = p.acc.readyPartitions.nextCommonMember(led, partition+1) {
+		for partition := range p.acc.readyPartitions.commonMembers(led, from) {
 			q := &p.acc.partitions[partition]
 			if p.config.Idempotence && (q.inFlightRecordCount >= idempotentRecordsInFlight ||
 				p.sequenceTracker.shouldStopDrain(&p.acc, q, q.queue.head)) {
@@ -215,8 +214,7 @@ func (p *Producer) applyMetadataLibrdkafka(now sim.Time, partitions []PartitionM
 		b.backoffUntil = 0
 		led := p.acc.partitionsLedBy(kafka.BrokerID(id))
 		if ForgetsNewLeader(&p.rng) {
-			for partition := led.nextCommonMember(led, 0); partition >=
-				0; partition = led.nextCommonMember(led, partition+1) {
+			for partition := range led.commonMembers(led, 0) {
 				forgotten = append(forgotten, partition)
 			}
 		}

@@ -114,16 +114,14 @@ func (p *partitionPicker) pickAmongAllPartitions(adaptive bool) int32 {
 	nonEmpty := p.acc.nonEmptyPartitions
 	fullWeight := 1
 	queued := 0
-	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >=
-		0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+	for partition := range nonEmpty.commonMembers(nonEmpty, 0) {
 		length := int(p.acc.partitions[partition].queuedBatchCount)
 		fullWeight = max(fullWeight, length+1)
 		queued += length
 	}
 	// Each partition has fullWeight consecutive numbers. Skip as many of its last ones as it has batches.
 	drawn := p.rng.IntN(p.knownPartitionCount*fullWeight - queued)
-	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >=
-		0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+	for partition := range nonEmpty.commonMembers(nonEmpty, 0) {
 		length := int(p.acc.partitions[partition].queuedBatchCount)
 		if drawn < int(partition+1)*fullWeight-length {
 			break

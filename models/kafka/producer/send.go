@@ -9,8 +9,7 @@ import (
 // sendReadyBatches sends ready batches to all brokers marked by markBrokerForDrain.
 func (p *Producer) sendReadyBatches(now sim.Time, out []Effect) []Effect {
 	p.acc.hasBrokersToDrain = false
-	for b := p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, 0); b >=
-		0; b = p.acc.brokersToDrain.nextCommonMember(p.acc.brokersToDrain, b+1) {
+	for b := range p.acc.brokersToDrain.commonMembers(p.acc.brokersToDrain, 0) {
 		p.acc.brokersToDrain.remove(b)
 		out = p.sendToBroker(now, kafka.BrokerID(b), out)
 	}

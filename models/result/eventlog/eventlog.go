@@ -311,7 +311,8 @@ type TruncationReason uint8
 // The values of TruncationReason.
 const (
 	_ TruncationReason = iota
-	// the replica truncated its log because the leader had different records at those offsets, or none
+	// DivergedFromLeader means that the replica truncated its log because the leader had different records
+	// at those offsets, or none.
 	DivergedFromLeader
 	UnsyncedDataLost // the machine was lost before the data was flushed to disk
 	DisksLost        // the broker's disks were lost
@@ -389,16 +390,19 @@ type StartOffsetSource uint8
 const (
 	_                   StartOffsetSource = iota
 	FromCommittedOffset                   // the consumer starts at its group's committed offset
-	// the consumer applies auto.offset.reset, because the committed offset is missing or out of range
+	// FromAutoOffsetReset means that the consumer applies auto.offset.reset, because the committed offset
+	// is missing or out of range.
 	FromAutoOffsetReset
 	FromEarliest         // the consumer starts at the log start offset because of auto.offset.reset
 	FromLatest           // the consumer starts at the high watermark because of auto.offset.reset
 	FromTruncationOffset // the consumer resumes at the offset at which the log was truncated
-	// a franz-go consumer resumes at the log start offset after retention deleted its position
+	// FromLogStart means that a franz-go consumer resumes at the log start offset after retention deleted its position.
 	FromLogStart
-	// the consumer starts at the first record within the duration set by auto.offset.reset
+	// FromResetByDuration means that the consumer starts at the first record within the duration set by
+	// auto.offset.reset.
 	FromResetByDuration
-	// a franz-go consumer that cannot locate a data loss resumes one minute before its last record
+	// FromOneMinuteRewind means that a franz-go consumer that cannot locate a data loss resumes one minute
+	// before its last record.
 	FromOneMinuteRewind
 )
 

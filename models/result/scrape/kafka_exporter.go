@@ -13,7 +13,7 @@ const (
 	// ExporterTimeout is how long kafka_exporter waits for one response (Sarama's Net.ReadTimeout).
 	ExporterTimeout         = 30 * time.Second
 	metadataRefreshInterval = 30 * time.Second // default of kafka_exporter's --refresh.metadata flag
-	// default of Prometheus' scrape_timeout; a shorter scrape interval lowers it
+	// scrapeTimeout is the default of Prometheus' scrape_timeout; a shorter scrape interval lowers it.
 	scrapeTimeout = 10 * time.Second
 )
 

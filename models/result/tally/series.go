@@ -25,7 +25,8 @@ const (
 // Offsets of the time series of one broker, for SeriesLayout.BrokerSeriesIndex.
 const (
 	SeriesLeaderCount = iota // series of the number of partitions that the broker leads
-	// series of the bytes per second that the broker receives, averaged over each sampling interval
+	// SeriesNetworkIn is the series of the bytes per second that the broker receives, averaged over each
+	// sampling interval.
 	SeriesNetworkIn
 	SeriesNetworkOut
 	SeriesDiskWrite

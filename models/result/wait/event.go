@@ -67,7 +67,7 @@ type Event string
 // Events of a producer, and of the path between a client and a broker.
 const (
 	RelayDown Event = "no_producer/relay_down" // a record stays in an outbox whose relay is down
-	// an acknowledged record stays in an outbox, and is then sent again
+	// RelayRepeat means that an acknowledged record stays in an outbox, and is then sent again.
 	RelayRepeat       Event = "no_producer/repeat"
 	Lingering         Event = "linger/batch"            // a batch waits for linger.ms or more records
 	OpenTransaction   Event = "transaction/open"        // an open transaction holds back read_committed consumers
@@ -135,7 +135,7 @@ const (
 	DownstreamCall    Event = "downstream/call" // the time that a service or a slow_downstream fault adds
 	SyncCommit        Event = "commit/sync"
 	FailedRecord      Event = "retry_backoff/failed" // a record whose processing failed waits for a retry
-	// work is repeated after max.poll.interval.ms expired
+	// ReprocessingAfterEviction means that work is repeated after max.poll.interval.ms expired.
 	ReprocessingAfterEviction   Event = "reprocessing/eviction"
 	ReprocessingAfterFailure    Event = "reprocessing/failure"     // work is repeated after a crash or an offset reset
 	ReprocessingAfterFailover   Event = "reprocessing/failover"    // work is repeated from the offsets on the standby

@@ -26,10 +26,10 @@ const (
 	UnreplicatedTail    Way = iota + 1 // the leader died before its successor had fetched the last records
 	LaggingFollower                    // the same, but the successor was in the ISR although it was far behind
 	PlannedLeaderChange                // a controlled shutdown, preferred election or reassignment replaced the leader
-	// a paused or isolated leader kept accepting records until it was replaced, or later
+	// ZombieLeader means that a paused or isolated leader kept accepting records until it was replaced, or later.
 	ZombieLeader
 	UncleanElection // a replica outside the ISR became the leader
-	// the ISR and ELR were empty, and the last leader returned with an incomplete log
+	// LastKnownLeader means that the ISR and ELR were empty, and the last leader returned with an incomplete log.
 	LastKnownLeader
 	MachineLoss         // the leader's replica lost its page cache with its machine
 	DiskLoss            // the leader's replica lost its disks

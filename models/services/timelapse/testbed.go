@@ -75,7 +75,8 @@ type consumer struct {
 const (
 	evService sim.Kind = iota
 	evArrival          // a request or record arrives; the event's entity is an index into arrivalSources
-	// Kafka responds to a published record; the event's entity is 1 on success, and its argument identifies the call
+	// evPublishDone fires when Kafka responds to a published record; the event's entity is 1 on success,
+	// and its argument identifies the call.
 	evPublishDone
 )
 

@@ -203,8 +203,9 @@ func (d *Drill) forEachHealthyDay(
 ) error {
 	return d.runParallel(stage, d.HealthyDayCount, func(day int) error {
 		var runs []*scrape.Run
-		if _, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs),
-			first+day); err != nil {
+		_, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs),
+			first+day)
+		if err != nil {
 			return fmt.Errorf("a healthy day: %w", err)
 		}
 		spec := *runs[0].Spec

@@ -30,7 +30,7 @@ const (
 const (
 	loadChangeInterval = 5 * time.Minute
 	relativeLoadStdDev = 0.05 // standard deviation of the load, as a fraction of the load
-	// correlation between the random load variations of consecutive 5-minute intervals
+	// loadNoiseAutocorrelation is the correlation between the random load variations of consecutive 5-minute intervals.
 	loadNoiseAutocorrelation     = 0.7
 	brokerDowntime               = 30 * time.Second
 	delayBetweenBrokerRestarts   = time.Minute // time between consecutive broker restarts in a rolling restart

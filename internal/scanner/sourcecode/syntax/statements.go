@@ -159,16 +159,16 @@ func (p *parser) isSwitch(t *token) bool {
 }
 
 func (p *parser) isFunctionKeyword(t *token) bool {
-	return t.text ==
-		[...]string{
-			Kotlin:     "fun",
-			Scala:      "def",
-			Go:         "func",
-			Python:     "def",
-			JavaScript: "function",
-			TypeScript: "function",
-			CSharp:     "",
-		}[p.language]
+	keywords := [...]string{
+		Kotlin:     "fun",
+		Scala:      "def",
+		Go:         "func",
+		Python:     "def",
+		JavaScript: "function",
+		TypeScript: "function",
+		CSharp:     "",
+	}
+	return t.text == keywords[p.language]
 }
 
 func (p *parser) isClassKeyword(t *token) bool {

@@ -64,7 +64,7 @@ type Kind uint8
 
 // The kinds of nodes.
 const (
-	// an expression that is not followed; Go's Text is <- for receiving Left, and send for sending it
+	// Unknown is an expression that is not followed; Go's Text is <- for receiving Left, and send for sending it.
 	Unknown Kind = iota
 	Name         // Text
 	Number       // Text
@@ -76,7 +76,8 @@ const (
 	Pair         // Left: Right, or Text: Right if the key is an identifier
 	Spread       // Python's **Left
 	Binary       // Left Text Right
-	// Left Text Right; Right is nil in a declaration without a value, and Items may hold a zero value of Go
+	// Assign has the form Left Text Right; Right is nil in a declaration without a value, and Items may
+	// hold a zero value of Go.
 	Assign
 	Block    // the statements in Items; Text names the parameter of a Kotlin lambda
 	Choice   // Items holds alternatives, of which at most one runs

@@ -1,0 +1,28 @@
+package planning
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// defaultTopicRate is the write rate assumed for a topic whose rate is unknown. It matches the
+// scenarios that `kafkasim init` writes.
+const defaultTopicRate = 1000 * unit.ByteRate(unit.KiB)
+
+// AssumeRate returns the total write rate for a scenario that has none, and a note on that assumption.
+func AssumeRate(spec *scenario.Spec) (total unit.ByteRate, note string) {
+	topics := len(spec.Topics)
+	total = defaultTopicRate * unit.ByteRate(topics)
+	return total, fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; "+
+		"set the actual rate with --in, as in --in 50MB/s",
+		format.ByteRate(float64(total), 3), format.Count(topics, "topic"))
+}
+
+// GuessedRates returns the rates that a scenario marks as guesses.
+func GuessedRates(spec *scenario.Spec) []scenario.Guess {
+	return slices.DeleteFunc(slices.Clone(spec.Guesses), func(g scenario.Guess) bool { return g.Key() != "rate" })
+}
