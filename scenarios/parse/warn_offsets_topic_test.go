@@ -50,6 +50,7 @@ func TestWarnsAboutExpiredOffsets(t *testing.T) {
 		"faults.0.duration=6 d":         false,
 		"faults.0.target=member 1 of g": false,
 		"consumers.g.members=1":         true,
+
 		"cluster.config.offsets.retention.minutes=20160":      false,
 		"cluster.config.offsets.retention.minutes=2147483647": false,
 	} {
