@@ -62,8 +62,8 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	if err != nil {
 		return nil, fmt.Errorf("service: %w", err)
 	}
-	in.threadSemaphore, in.client = make(chan struct{}, in.Services[in.ServiceIndex].Threads),
-		NewClient(in.Services, in.SocketDir, in.InstanceIndex)
+	in.threadSemaphore = make(chan struct{}, in.Services[in.ServiceIndex].Threads)
+	in.client = NewClient(in.Services, in.SocketDir, in.InstanceIndex)
 	ctx, cancel := context.WithCancel(ctx)
 	// Calls run in the instance's context, not the request's, so work continues after a caller
 	// times out.
@@ -87,8 +87,9 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 // thread. It returns the HTTP status.
 func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int) {
 	var origin RequestOrigin
-	if _, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex,
-		&origin.StartUnixNano); err != nil {
+	_, err := fmt.Sscan(r.Header.Get(originHeader), &origin.RequestGeneratorIndex,
+		&origin.StartUnixNano)
+	if err != nil {
 		return http.StatusBadRequest
 	}
 	network := in.Services[in.ServiceIndex].Network

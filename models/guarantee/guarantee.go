@@ -27,7 +27,7 @@ const (
 	CleanElections        = "clean_leaders" // whether unclean leader elections are ruled out
 	NoDuplicates          = "no_duplicates" // whether producer retries never duplicate a record
 	OrderedRetries        = "in_order"      // whether producer retries preserve record order
-	// whether a consumer group skips or reprocesses records after a consumer crash
+	// NoSkippedRecords states whether a consumer group skips or reprocesses records after a consumer crash.
 	NoSkippedRecords = "none_skipped"
 	OffsetReset      = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )
@@ -164,9 +164,8 @@ func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
 
 // sorted returns all guarantees, ordered by kind and level.
 func (l *guaranteeListBuilder) sorted() []Guarantee {
-	order := allGuaranteeKinds
 	slices.SortStableFunc(l.guarantees, func(a, b Guarantee) int {
-		return cmp.Or(cmp.Compare(slices.Index(order, a.Kind), slices.Index(order, b.Kind)),
+		return cmp.Or(cmp.Compare(slices.Index(allGuaranteeKinds, a.Kind), slices.Index(allGuaranteeKinds, b.Kind)),
 			cmp.Compare(a.Level, b.Level))
 	})
 	return l.guarantees

@@ -37,11 +37,11 @@ type GroupBaseline struct {
 const (
 	baselineGroupName     = "group"
 	groupBaselineRunCount = 4
-	// simulated time before measuring starts, so that clients can reach all partitions
+	// baselineWarmup is the simulated time before measuring starts, so that clients can reach all partitions.
 	baselineWarmup           = 2 * time.Second
 	groupBaselineDuration    = 6 * time.Second
 	maxGroupBaselineDuration = 10 * time.Minute
-	// number of processing times that a baseline covers, within maxGroupBaselineDuration
+	// baselineJobCount is the number of processing times that a baseline covers, within maxGroupBaselineDuration.
 	baselineJobCount          = 60
 	minBaselineJobCount       = 10        // number of processing times that it covers in any case
 	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers
@@ -203,7 +203,9 @@ func (s *Sampler) groupBaselineSpec(
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
 	// Simulate no more consumers than have work, so that brokers get no extra load.
 	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active)))
-	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), groupBaselineRunCount
+	partitions := perMember * members
+	duration := s.groupBaselineDurationOf(topic, &g)
+	maxRuns := groupBaselineRunCount
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		// The partition with the worst assignment collapses first, so keep as many as possible.

@@ -22,7 +22,8 @@ type Severity string
 
 // The severities, worst first.
 const (
-	// one ordinary failure can lose acknowledged records or stop writes, or a client cannot connect
+	// Critical means that one ordinary failure can lose acknowledged records or stop writes, or a client
+	// cannot connect.
 	Critical Severity = "critical"
 	Warning  Severity = "warning" // it takes two failures, or the damage is visible to the producer
 	Info     Severity = "info"
@@ -383,7 +384,8 @@ func (r *Report) Groups() (groups []Group) {
 	}
 	for i := range groups {
 		merged[i].Subjects = distinct(merged[i].Subjects)
-		groups[i].Title, groups[i].Environments = merged[i].title(), distinct(groups[i].Environments)
+		groups[i].Title = merged[i].title()
+		groups[i].Environments = distinct(groups[i].Environments)
 		groups[i].OtherFixes = otherFixes(groups[i].Findings)
 	}
 	return groups

@@ -39,16 +39,16 @@ func (st *Stage) warmupFaults() map[int][]degradingFault {
 func (st *Stage) warmupFault(b *faults.BrokerFault, broker kafka.BrokerID) (f degradingFault, ok bool) {
 	mean := st.Load.MeanLoadOf(broker)
 	start := b.LogRecoveryEnd()
-	h, traffic := mean.Hardware, mean.TrafficAt(start, len(mean.Brokers))
+	h := mean.Hardware
+	traffic := mean.TrafficAt(start, len(mean.Brokers))
 	w := host.JITWarmupOf(h)
 	bytes := traffic.CPUUtilization(h)
 	progress, slowdown := w.ProgressPerSecond(h, math.Inf(1))
 	if bytes*slowdown < minWarmupUtilization {
 		return f, false
 	}
-	requestCores := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0].RequestCores[st.Cluster.ClusterOf(
-		broker,
-	)]
+	sample := st.Load.SampleLoad(start, start.Add(time.Second), time.Second)[0]
+	requestCores := sample.RequestCores[st.Cluster.ClusterOf(broker)]
 	if requestCores > 0 { // Not every profile has this estimate.
 		progress, slowdown = w.ProgressPerSecond(h, requestCores/h.CPUPerRequest.Seconds())
 	}

@@ -159,7 +159,8 @@ func (o *simulator) setDemand(i int, x timespan.Span) {
 		b := o.backlogs[s.ProducerClientIndex]
 		w.offered = w.queue.OfferedRecords(x) / seconds
 		unassigned = b.BlockedRecords(w.queue)
-		w.hasFullBuffer, allowed = b.IsFull(), b.QuotaRate(x)*s.FractionOfProducerRate
+		w.hasFullBuffer = b.IsFull()
+		allowed = b.QuotaRate(x) * s.FractionOfProducerRate
 	}
 	w.demand = w.ledFraction * min(allowed, w.offered+w.heldRecords/seconds)
 	w.isLimited = false
@@ -209,11 +210,10 @@ func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespa
 			limit.MaxRecordsPerSecond, awaited = l.maxRate()
 		} else {
 			awaited = l.slowestResource()
-			if awaited != nil && o.longestDelay > 0 {
-				limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
-			} else {
+			if awaited == nil || o.longestDelay <= 0 {
 				continue
 			}
+			limit.BrokerDelay = min(o.longestDelay, awaited.roundDuration)
 		}
 		limit.Cause = o.causeOf(awaited, x.From)
 		limits = append(limits, limit)

@@ -36,7 +36,8 @@ func (st *Stage) timeSeries() []result.Series {
 		offered := 0.0
 		for i := range st.Spec.Producers {
 			p := st.Producers.Outcome(i)
-			generated, offered = generated+p.GeneratedRecords(before, now), offered+p.OfferedRecords(before, now)
+			generated += p.GeneratedRecords(before, now)
+			offered += p.OfferedRecords(before, now)
 		}
 		seconds := st.TimeGrid.Step.Seconds()
 		series[tally.GeneratedRateSeriesIndex].Values[k] = generated / seconds
@@ -191,9 +192,8 @@ func (st *Stage) fillBrokerSeries(series []result.Series) {
 			for b := range layout.BrokerCount() {
 				var t load.Traffic
 				t.SetRegular(&w, b, bytes)
-				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(
-					w.LeaderCountsByBroker[b],
-				)
+				index := layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)
+				series[index].Values[k] = float64(w.LeaderCountsByBroker[b])
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.NetworkIn
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut)].Values[k] = t.NetworkOut
 				series[layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite)].Values[k] = t.DiskWrite
