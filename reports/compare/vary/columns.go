@@ -28,15 +28,7 @@ func selectColumns(keys []string, runs []VariantRun) []Column {
 	}
 	varyingCount := 0
 	candidates, limit := candidateColumns(runs)
-	if variesProtocolOrClient(keys) && len(runs[0].Spec.Groups) > 0 && runs[0].Set.Years == nil {
-		candidates = withConsumptionColumns(candidates, keys, runs[0].Spec)
-	}
-	if variesUncleanElections(keys) {
-		candidates = slices.Concat(electionColumns, candidates)
-	}
-	if variesGroupSize(keys) && runs[0].Set.Years == nil {
-		candidates = slices.Concat(scalingColumns(runs[0].Set.ConsumerHoursUnit()), candidates)
-	}
+	candidates = withColumnsOfKeys(candidates, keys, &runs[0])
 	for _, c := range candidates {
 		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool {
 			return isSameMetric(runs[0].Set, other.Metric, c.Metric)

@@ -10,6 +10,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
+// withColumnsOfKeys puts the columns that show the trade-off of the varied keys before the other candidates.
+func withColumnsOfKeys(candidates []Column, keys []string, first *VariantRun) []Column {
+	if variesProtocolOrClient(keys) && len(first.Spec.Groups) > 0 && first.Set.Years == nil {
+		candidates = withConsumptionColumns(candidates, keys, first.Spec)
+	}
+	if variesUncleanElections(keys) {
+		candidates = slices.Concat(electionColumns, candidates)
+	}
+	if variesGroupSize(keys) && first.Set.Years == nil {
+		candidates = slices.Concat(scalingColumns(first.Set.ConsumerHoursUnit()), candidates)
+	}
+	return candidates
+}
+
 // variesGroupSize reports whether a key selects or configures an autoscaler. That choice trades the cost of consumers
 // against lag and rebalances.
 func variesGroupSize(keys []string) bool {
