@@ -118,7 +118,7 @@ func commandStubs() []commandStub {
 		},
 		{`^make build$`, "bin/kafkasim is there", ""},
 		{`^make run +#`, ".ci/run runs its scenario", ""},
-		{`^bin/kafkasim check docs/examples/day.yaml `, "docs/guide.md checks a copy of that file", ""},
+		{`^bin/kafkasim check docs/examples/day.yaml --baseline baseline`, "docs/guide.md checks that file", ""},
 		{`^make test +#`, "this test is part of it", ""},
 		{
 			`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`,

@@ -85,6 +85,9 @@ func (c *ScenarioReport) compareAnalysis(in *Input, analysis scenario.Analysis) 
 	return areEqual, nil
 }
 
+// minReportedImprovement is the relative change below which an improvement is not worth a line.
+const minReportedImprovement = 0.001
+
 // addDifferences adds a finding for each regression in a comparison, and one for all improvements.
 func (c *ScenarioReport) addDifferences(comparison *compare.Comparison, analysis scenario.Analysis, evidence string) {
 	var better []string
@@ -92,12 +95,13 @@ func (c *ScenarioReport) addDifferences(comparison *compare.Comparison, analysis
 		r.Metric = analysis.Label(r.Metric)
 		message := fmt.Sprintf("%s %s → %s", r.Title(),
 			format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
+		isTiny := math.Abs(float64(r.RelativeChange)) < minReportedImprovement
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(&r):
 			c.Findings = append(c.Findings, Finding{
 				Severity: SeverityFailure, Message: "worse: " + message, Detail: evidence,
 			})
-		case r.Verdict == compare.Better && r.DuplicateOf == "":
+		case r.Verdict == compare.Better && r.DuplicateOf == "" && !isTiny:
 			better = append(better, message)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // Measurements holds the time series read from one file of monitoring data.
@@ -328,6 +329,8 @@ func (m *Measurements) splitAllByConsumerGroup(
 	return all, ignored, nil
 }
 
+var groupLabelRegex = regex.Lazy(`(?i)\b(?:consumer[_ ]?)?group(?:[_ ]?id)?="([^"]*)"`)
+
 // splitByConsumerGroup splits the columns of one quantity by simulated consumer group, and also
 // returns the names of the columns of groups that are not simulated. If no column belongs to a
 // simulated group, the columns are returned unsplit.
@@ -340,7 +343,7 @@ func (m *Measurements) splitByConsumerGroup(
 		combined.consumerGroup = consumerGroupNamedIn(combined.name, groups)
 		return []quantityColumns{combined}, nil
 	}
-	label := regexp.MustCompile(`(?i)\b(?:consumer[_ ]?)?group(?:[_ ]?id)?="([^"]*)"`)
+	label := groupLabelRegex()
 	var names []string
 	for _, column := range combined.columnIndexes {
 		name := ""

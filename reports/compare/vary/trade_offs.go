@@ -73,10 +73,14 @@ func (t *Table) summarizeScaling() []SummaryLine {
 	}
 	describe := func(row int) string {
 		run := &t.Runs[row]
-		return fmt.Sprintf("%s uses %s %s, with %s and a peak lag of %s.",
+		text := fmt.Sprintf("%s uses %s %s, with a peak lag of %s",
 			t.OptionName(row), formatColumnValue(t.consumerSeconds(row), "member-seconds"), run.Set.ConsumerHoursUnit(),
-			format.Count(int(math.Round(run.Set.MeanOrZero(metricname.Rebalances))), "rebalance"),
 			formatColumnValue(newMaxColumn(metricname.LagTime, "").valueOf(run), "s"))
+		rebalances := newMeanColumn(metricname.Rebalances, "").valueOf(run)
+		if math.IsNaN(rebalances) {
+			return text + "; the rebalances that its faults may cause were not computed."
+		}
+		return text + " and " + format.Count(int(math.Round(rebalances)), "rebalance") + "."
 	}
 	return []SummaryLine{{"Trade-off", describe(leanest) + " " + describe(largest)}}
 }

@@ -3,9 +3,10 @@ package vary
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // SplitValues splits a comma-separated list of values. Commas inside brackets, braces or quotes do
@@ -50,10 +51,12 @@ func SplitValues(text string) ([]string, error) {
 	return values, nil
 }
 
+var groupedDigitsRegex = regex.Lazy(`^[1-9]\d{0,2},(0\d\d(\D.*)?|\d{3}(/| [A-Za-z]).*)$`)
+
 // isSplitNumber reports whether two values with a comma between them make sense only as one number, as
 // in 1,000 and 2,500/s.
 func isSplitNumber(text string) bool {
-	return regexp.MustCompile(`^[1-9]\d{0,2},(0\d\d(\D.*)?|\d{3}(/| [A-Za-z]).*)$`).MatchString(text)
+	return groupedDigitsRegex().MatchString(text)
 }
 
 // maxValueNameLength is the length, in characters, of the longest value that a table shows verbatim.
