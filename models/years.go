@@ -104,7 +104,11 @@ func simulateYearlyModelWithSamples(
 	sampleCount int,
 ) (*result.Set, error) {
 	const shareOfStudy = 0.9 // The sensitivity analysis reuses most of its incidents.
-	ctx = progress.BeginPhase(ctx, "simulating years")
+	phase := "simulating years"
+	if sampleCount > defaultSamplesPerIncidentClass {
+		phase += " more precisely"
+	}
+	ctx = progress.BeginPhase(ctx, phase)
 	study, err := newYearlyStudy(progress.Part(ctx, shareOfStudy), spec, options, sampleCount, nil)
 	if err != nil {
 		return nil, err

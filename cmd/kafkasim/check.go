@@ -38,6 +38,7 @@ type checkOptions struct {
 	failOnVersionDrift bool
 	requiresRuns       bool
 	maxTime            time.Duration
+	timePerAnalysis    time.Duration // 0 if --max-time is given
 	modelName          string
 	quiet              bool
 	parallelism        int
@@ -68,6 +69,9 @@ func (s *session) checkCommand() *cobra.Command {
 			if cmd.Flags().Changed("seed") {
 				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(seed, 10))
 			}
+			if !cmd.Flags().Changed("max-time") {
+				o.timePerAnalysis = 5 * time.Minute
+			}
 			return s.runCheck(cmd.Context(), args, &o)
 		},
 	}
@@ -86,7 +90,8 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false,
 		"also fail if metrics changed only because of a different kafkasim version")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute,
-		"add runs until all verdicts are conclusive, for at most `TIME` in total")
+		"add runs until all verdicts are conclusive, for at most `TIME` in total; "+
+			"the default grows by 5m for each scenario with period=year")
 	flags.BoolVar(&o.requiresRuns, "require-runs", false,
 		"exit with 1 instead of 98 if no run at all finishes within --max-time")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
@@ -231,6 +236,7 @@ func (s *session) checkerOptions(o *checkOptions) *checker.Options {
 		FailOnVersionDrift: o.failOnVersionDrift,
 		ModelName:          o.modelName,
 		MaxTime:            o.maxTime,
+		TimePerAnalysis:    o.timePerAnalysis,
 		Now:                time.Now,
 		Simulate: func(ctx context.Context, run checker.Simulation) (*result.Set, error) {
 			return s.simulateForCheck(ctx, run, o)

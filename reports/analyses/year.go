@@ -10,32 +10,33 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// maxRoundsOfYear limits how often a year is simulated while an objective is undecided. Each round samples twice as
-// many incidents as the one before.
-const maxRoundsOfYear = 3
-
 // simulateYear returns the result of a year. It has no verdicts, because
 // those are listed in the result of the scenario's own runs.
+//
+// If an objective is undecided, the year is simulated once more with twice as many incidents. If that does not finish,
+// the first result is returned with the error.
 func simulateYear(ctx context.Context, year *scenario.Spec, o *Options) (*result.Set, error) {
 	options := o.Model
 	options.Plane = modelname.Yearly
 	if o.Replayer != nil {
 		options.OnYearlyStudy = o.Replayer.SetIncidentsOfAddedYear
 	}
-	rounds := 0
+	var first *result.Set
 	options.DesiredRunCount = func(done *result.Set) int {
-		rounds++
-		if rounds < maxRoundsOfYear && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
+		if first == nil && slices.ContainsFunc(objectives.Evaluate(done, year), needsMoreSamples) {
+			first = done
 			return 2 * done.Replications
 		}
 		return done.Replications
 	}
 	set, err := o.Simulator(ctx, year, options)
 	if err != nil {
-		return nil, err
+		set = first
 	}
-	set.Objectives = nil
-	return set, nil
+	if set != nil {
+		set.Objectives = nil
+	}
+	return set, err
 }
 
 // needsMoreSamples reports whether only the sampling error leaves an objective undecided.

@@ -60,7 +60,7 @@ func groupFailoverNote(set *result.Set) string {
 	return " Groups do not fail over in the yearly model, but wait for their own cluster."
 }
 
-const ninesHint = "add an objective on durability.acked.nines{period=year}"
+const ninesHint = "add an objective on nines with the label {period=year}"
 
 // yearlyKeyFigures returns the durability of the year beside a result, if it is known. For a day without a year, the
 // figure explains how to get it.

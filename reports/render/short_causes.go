@@ -58,7 +58,9 @@ func listBestFix(set *result.Set, c *result.Cause) []summaryLine {
 	best.Cures = fixes[:lastStepIndex(fixes, 0)+1]
 	lines := summarizeFixes(set, &best)
 	if len(summarizeFixes(set, c)) > len(lines) {
-		lines = append(lines, summaryLine{label: "Or", text: "the full report has an alternative fix"})
+		lines = append(lines, summaryLine{
+			label: "Or", text: "there is another fix; see --full, or Root cause in the report",
+		})
 	}
 	return lines
 }

@@ -30,7 +30,8 @@ type nameRule struct {
 }
 
 func moduleNameRules() []nameRule {
-	labels := []string{"partition"} // Only the time series of lag.committed have this label.
+	// Only the time series of lag.committed have a partition, and only objectives have a period.
+	labels := []string{"partition", scenario.PeriodLabel}
 	for _, m := range scenario.Metrics {
 		labels = append(labels, m.AllowedLabels...)
 	}

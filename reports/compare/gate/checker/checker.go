@@ -26,6 +26,7 @@ type Options struct {
 	FailOnVersionDrift bool
 	ModelName          string
 	MaxTime            time.Duration // for all scenarios together
+	TimePerAnalysis    time.Duration // added to MaxTime for each further analysis of each scenario, such as its year
 
 	Now func() time.Time
 	// Simulate returns the runs that finish before the deadline, which may be none. A missed deadline is not an error.
@@ -71,9 +72,13 @@ func Evaluate(
 			changed++
 		}
 	}
+	maxTime := o.MaxTime
+	for i := range candidates {
+		maxTime += o.TimePerAnalysis * time.Duration(len(candidates[i].Spec.FurtherAnalyses()))
+	}
 	ck := scenarioChecker{
 		opts:              o,
-		deadline:          o.Now().Add(o.MaxTime),
+		deadline:          o.Now().Add(maxTime),
 		significanceLevel: familywiseAlpha / float64(max(changed, 1)),
 	}
 	var entries []gate.BaselineEntry
