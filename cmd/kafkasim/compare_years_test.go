@@ -34,7 +34,11 @@ func fakeYearlySimulator(_ context.Context, spec *scenario.Spec, _ models.Option
 	set := emptyPartialResult(spec, spec.Replications)
 	set.Partial, set.Plane, set.About = false, "years", result.NewAbout(spec)
 	nines := result.Metric{
-		Name: "durability.acked.nines", Kind: result.Ratio, Mean: 5.2, CI95: result.Interval{Low: 5.1, High: 5.4},
+		Name: "durability.acked.nines",
+		Unit: "nines",
+		Kind: result.Ratio,
+		Mean: 5.2,
+		CI95: result.Interval{Low: 5.1, High: 5.4},
 	}
 	set.Years = &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{Median: 0.002, P99: 0.005}}
 	if spec.Producers[0].Config.Acks == scenario.AcksAll {
