@@ -1,7 +1,7 @@
 """The client process of a measured run that uses librdkafka, kafka-python or aiokafka.
 
-Its argument is the path of a plan file. Like harness/clients/javaclient, it prints "ready" when its clients
-are connected, and executes JSON commands from stdin until stdin is closed.
+Its argument is the path of a plan file. Like harness/clients/javaclient, it prints "ready"
+when its clients are connected, and executes JSON commands from stdin until stdin is closed.
 """
 
 import importlib
