@@ -97,12 +97,19 @@ func (s *Set) ProducerAckModes() (withAcks, withoutAcks bool) {
 	return withAcks, withoutAcks
 }
 
-// CountWritesWithAcksAll returns how many of the guarantees on the replicas of a write rest on acks=all.
-func (s *Set) CountWritesWithAcksAll() (count int) {
-	for _, g := range s.Guarantees {
-		if g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksAll) {
-			count++
+// DiffersInAcksAll reports whether a producer that both results have uses acks=all in only one of them.
+func (s *Set) DiffersInAcksAll(other *Set) bool {
+	for _, own := range s.Guarantees {
+		if own.Kind != "copies" {
+			continue
+		}
+		isShared := func(subject string) bool { return slices.Contains(own.Subjects, subject) }
+		for _, theirs := range other.Guarantees {
+			if theirs.Kind == own.Kind && slices.ContainsFunc(theirs.Subjects, isShared) &&
+				own.CitesAcks(kafkaconfig.AcksAll) != theirs.CitesAcks(kafkaconfig.AcksAll) {
+				return true
+			}
 		}
 	}
-	return count
+	return false
 }

@@ -60,7 +60,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		GeometricMeans:        []GeometricMean{},
 		Warnings:              []string{},
 		ChangedSettings:       changedSettings(&a, &b),
-		DiffersInAcksAll:      a.Set.CountWritesWithAcksAll() != b.Set.CountWritesWithAcksAll(),
+		DiffersInAcksAll:      a.Set.DiffersInAcksAll(b.Set),
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {

@@ -92,7 +92,7 @@ const AcksAllTradeOff = "With acks=all, a failed follower stalls writes too, unt
 // summarizeAcks returns a line on the price of acks=all, if the options differ in where they use it.
 func (t *Table) summarizeAcks() []SummaryLine {
 	for i := range t.Runs {
-		if t.Runs[i].Set.CountWritesWithAcksAll() != t.Runs[0].Set.CountWritesWithAcksAll() {
+		if t.Runs[i].Set.DiffersInAcksAll(t.Runs[0].Set) {
 			return []SummaryLine{{"Trade-off", AcksAllTradeOff}}
 		}
 	}
