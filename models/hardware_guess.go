@@ -27,7 +27,7 @@ func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
 			for b, broker := range spec.Clusters[c].Brokers {
 				if broker.Omitted.Has(resource) &&
 					isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
-					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource)
+					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource, 1)
 					set.Warnings = slices.Insert(set.Warnings, 0, diag.HardwareGuess.Warning(set.HardwareGuess.Words))
 					return
 				}

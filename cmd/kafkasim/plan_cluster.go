@@ -31,19 +31,11 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 	if traffic != nil && spec.Traffic != nil {
 		return usageError(errors.New("--traffic needs a scenario with today's traffic; remove its traffic key"))
 	}
-	q, err := o.planRequestFromSpec(spec)
+	cluster, err := o.newCluster(spec)
 	if err != nil {
-		return usageError(err)
+		return err
 	}
 	c := &spec.Clusters[0]
-	q.Demand.SetZoneCountFromCluster(c)
-	b := plan.CapacityOf(c.Brokers[0].Hardware)
-	b.DiskSize = c.Brokers[0].Hardware.Disk
-	if o.diskSize != "" {
-		if b.DiskSize, err = parseDiskSize(o.diskSize); err != nil {
-			return err
-		}
-	}
 	if err := planning.CheckSameHardware(c); err != nil {
 		return usageError(err)
 	}
@@ -54,23 +46,20 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 	if traffic != nil {
 		catalogues = withOwnCatalogueFirst(catalogues, c.Brokers[0].Hardware, o)
 	}
-	catalogues[0].ApplyPublishedLimits(&b, c.Brokers[0].Hardware)
+	catalogues[0].ApplyPublishedLimits(cluster.BrokerCapacity, c.Brokers[0].Hardware)
 	out, err := s.createPlanOutputs(o)
 	if err != nil {
 		return err
 	}
-	cluster := &capacity.Cluster{
-		Spec:            spec,
-		PlanningRequest: q,
-		BrokerCapacity:  &b,
-		ScenarioSource:  l.scenarioText.source,
-		LoadAssumption:  l.assumedLoadNote,
-	}
+	cluster.ScenarioSource = l.scenarioText.source
+	cluster.LoadAssumption = l.assumedLoadNote
+	cluster.HasGuessedRates = l.hasGuessedRates
 	cluster.HasAssumedGroups = l.hasAssumedGroups
+	existing := &existingCluster{cluster, l, catalogues[0], o}
 	if o.addedWorkloadPath != "" {
-		return s.reportAddedWorkload(l.scenarioText, cluster, out, o)
+		return s.reportAddedWorkload(existing, out, o)
 	}
-	cluster.Bill = capacity.NewBill(catalogues[0], spec, q, b.DiskSize)
+	cluster.Bill = capacity.NewBill(catalogues[0], spec, cluster.PlanningRequest, cluster.BrokerCapacity.DiskSize)
 	if cluster.Bill != nil && l.assumedLoadNote != "" {
 		cluster.Bill.DropResizingAdvice("the traffic is only assumed")
 	}
@@ -79,6 +68,9 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 	}
 	if traffic != nil {
 		search := planning.NewPeakSearch(l.scenarioText.parseWithOverrides, cluster, catalogues, *traffic)
+		if err := existing.checkGuessesAtPeak(search); err != nil {
+			return err
+		}
 		return s.reportPeak(ctx, search,
 			&capacity.PeakPage{Cluster: cluster, RunCommand: o.peakRunCommand(l.overrides)}, out, o)
 	}
@@ -88,7 +80,30 @@ func (s *session) reportClusterCapacity(ctx context.Context, isFlagSet func(flag
 		catalogues,
 		scenario.Traffic{Factor: 1},
 	)
-	return s.reportTodaysCapacity(search, cluster, out, o)
+	existing.checkGuessesToday()
+	err = s.reportTodaysCapacity(search, cluster, out, o)
+	if err == nil && cluster.DependsOnGuess() {
+		return silentExitError(exitInconclusive)
+	}
+	return err
+}
+
+// newCluster returns the cluster of a scenario with its load, but without its provider's limits.
+func (o *planOptions) newCluster(spec *scenario.Spec) (*capacity.Cluster, error) {
+	q, err := o.planRequestFromSpec(spec)
+	if err != nil {
+		return nil, usageError(err)
+	}
+	c := &spec.Clusters[0]
+	q.Demand.SetZoneCountFromCluster(c)
+	b := plan.CapacityOf(c.Brokers[0].Hardware)
+	b.DiskSize = c.Brokers[0].Hardware.Disk
+	if o.diskSize != "" {
+		if b.DiskSize, err = parseDiskSize(o.diskSize); err != nil {
+			return nil, err
+		}
+	}
+	return &capacity.Cluster{Spec: spec, PlanningRequest: q, BrokerCapacity: &b}, nil
 }
 
 // reportTodaysCapacity writes the report on a cluster. Only its JSON needs the search for changes.
@@ -105,8 +120,9 @@ func (s *session) reportTodaysCapacity(
 	if err != nil {
 		return err
 	}
-	page := capacity.PeakPage{Cluster: cluster, Answer: answer}
-	return s.writeCapacityReport(o, out, cluster.Report(), page.JSON())
+	report := cluster.Report()
+	page := capacity.PeakPage{Cluster: cluster, Answer: answer, HardwareGuess: report.HardwareGuess}
+	return s.writeCapacityReport(o, out, report, page.JSON())
 }
 
 // withOwnCatalogueFirst puts the provider that offers the hardware before those of --provider, which are then

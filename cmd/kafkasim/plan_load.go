@@ -20,10 +20,12 @@ import (
 // A planWorkload is the scenario that defines the load for `kafkasim plan`.
 type planWorkload struct {
 	scenarioText     scenarioText // unparsed scenario, including the --set overrides
+	fileSource       []byte       // the scenario as written, with its comments
 	spec             *scenario.Spec
 	minLoadFactor    float64 // lowest expected write rate, as a fraction of the most likely rate
 	maxLoadFactor    float64
 	assumedLoadNote  string // note on the assumed load; "" if the scenario defines it
+	hasGuessedRates  bool   // assumedLoadNote is about rates that the scenario marks as guesses
 	hasAssumedGroups bool   // --groups replaced the scenario's consumers
 	// overrides turn the scenario's file into spec. They include those that flags such as --in and --groups imply.
 	overrides []scenario.Override
@@ -40,7 +42,7 @@ func (s *session) readPlanWorkload(
 	if err != nil {
 		return nil, err
 	}
-	w := &planWorkload{scenarioText: texts[0], minLoadFactor: 1, maxLoadFactor: 1}
+	w := &planWorkload{scenarioText: texts[0], fileSource: texts[0].source, minLoadFactor: 1, maxLoadFactor: 1}
 	blanks := plan.ZeroRateOverrides(string(w.scenarioText.source))
 	w.scenarioText.overrides = slices.Concat(blanks, w.scenarioText.overrides)
 	if err := w.parse(s); err != nil {
@@ -60,6 +62,7 @@ func (s *session) readPlanWorkload(
 	case slices.ContainsFunc(planning.GuessedRates(w.spec), func(g scenario.Guess) bool {
 		return !strings.HasPrefix(g.Reason, draft.ShareOfKnownTraffic)
 	}):
+		w.hasGuessedRates = true
 		w.assumedLoadNote = "the produce rate is a guess; set it with --in, as in --in 50MB/s, " +
 			"or edit the scenario and delete the guess mark"
 	}

@@ -137,11 +137,13 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 			func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 				simulations++
 				if simulations <= c.simulations {
-					return emptyPartialResult(spec, 30), nil
+					return healthyDay(spec, 30), nil
 				}
 				<-ctx.Done()
 				if simulations == 1 {
-					return emptyPartialResult(spec, c.runs), ctx.Err()
+					set := healthyDay(spec, c.runs)
+					set.Partial = true
+					return set, ctx.Err()
 				}
 				return nil, ctx.Err()
 			}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")

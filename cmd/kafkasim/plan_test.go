@@ -24,12 +24,38 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+// healthyDay returns a result that meets the objectives which every plan has.
+func healthyDay(spec *scenario.Spec, runs int) *result.Set {
+	set := emptyPartialResult(spec, runs)
+	set.Partial = false
+	for _, name := range []string{"lag.drain", "lag.time", "records.lost.acked", "records.lost.buffer"} {
+		set.Metrics = append(set.Metrics, result.Metric{
+			Name:    name,
+			Kind:    result.Count,
+			Samples: []result.PerRunValues{{Name: "value", Values: make([]float64, runs)}},
+		})
+	}
+	return set
+}
+
+func TestPlanWithoutDataDoesNotHold(t *testing.T) {
+	t.Parallel()
+	simulate := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		set := healthyDay(spec, spec.Replications)
+		set.Metrics = set.Metrics[1:]
+		return set, nil
+	}
+	got, decoded := executePlan(t, simulate, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet")
+	if got.exitCode != exitInconclusive || decoded.Plans[0].Simulation.Passed {
+		t.Errorf("%+v", got)
+	}
+}
+
 // simulatorOverloadedBelow returns a fake simulator that reports an overload for clusters with
 // fewer than minBrokers brokers.
 func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 	return func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		set := emptyPartialResult(spec, spec.Replications)
-		set.Partial = false
+		set := healthyDay(spec, spec.Replications)
 		if n := len(spec.Clusters[0].Brokers); n < minBrokers {
 			set.Warnings = []diag.Warning{result.OverloadWarning(n, "disk", "")}
 		}
@@ -95,8 +121,9 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 	chromium := browser.Require(t)
 	page := filepath.Join(t.TempDir(), "plan.html")
 	simulateDay := func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
-		set := emptyPartialResult(spec, 1)
-		set.Partial, set.Grid, set.About = false, result.Grid{Step: time.Hour, Count: 24}, result.NewAbout(spec)
+		set := healthyDay(spec, 1)
+		set.Grid = result.Grid{Step: time.Hour, Count: 24}
+		set.About = result.NewAbout(spec)
 		for _, name := range []string{"disk.write{broker=1}", "network.in{broker=1}", "network.out{broker=1}"} {
 			line := result.SeriesSummary{Name: name}
 			for h := range 24 {
@@ -306,8 +333,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 	years := 0
 	simulate := func(nines float64) models.Simulator {
 		return func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
-			set := emptyPartialResult(spec, 30)
-			set.Partial = false
+			set := healthyDay(spec, 30)
 			if o.Plane != "years" {
 				return set, nil
 			}

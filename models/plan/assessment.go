@@ -37,13 +37,19 @@ func Assess(spec *scenario.Spec, d *Demand, b *BrokerCapacity) *Assessment {
 
 // LimitsWithBrokers returns the limits after the partitions have been rebalanced over n brokers.
 func (a *Assessment) LimitsWithBrokers(n int) []Limit {
-	spec := withBrokerCount(a.finder.DeclaredSpec(), n)
+	return newLimitFinder(rebalanced(a.finder.DeclaredSpec(), n),
+		a.finder.PartitionShareCache).findLimits(a.capacity, 0)
+}
+
+// rebalanced returns a copy of a scenario whose partitions are spread over n brokers.
+func rebalanced(spec *scenario.Spec, n int) *scenario.Spec {
+	spec = withBrokerCount(spec, n)
 	spec.Clusters[0].BalancedLeaders = true
 	spec.Topics = slices.Clone(spec.Topics)
 	for t := range spec.Topics {
 		spec.Topics[t].Assignment = nil
 	}
-	return newLimitFinder(spec, a.finder.PartitionShareCache).findLimits(a.capacity, 0)
+	return spec
 }
 
 // withBrokerCount returns a copy of a scenario whose first cluster has n brokers, spread over its racks.

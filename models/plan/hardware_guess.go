@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -62,8 +63,8 @@ func peakTraffic(spec *scenario.Spec, cluster int) Demand {
 }
 
 // NewHardwareGuess describes a cluster whose default hardware is saturated, and suggests the cheapest
-// instance type on which the same number of brokers carries the peak traffic.
-func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result.HardwareGuess {
+// instance type on which the same number of brokers carries a multiple of the peak traffic.
+func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string, traffic float64) *result.HardwareGuess {
 	c := &spec.Clusters[cluster]
 	g := &result.HardwareGuess{Resource: resource}
 	var onDefault []scenario.Broker
@@ -84,28 +85,72 @@ func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result
 		subject, format.Count(onDefault[0].Hardware.Cores, "core"),
 		cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource),
 	)
-	if name := cheapestSufficientType(peakTraffic(spec, cluster), len(c.Brokers)); name != "" {
-		g.Set = c.OverridePath() + ".hardware=" + name
-		g.Words += "Name your hardware, or try a type that fits the load: --set " + g.Set
-	} else {
-		g.Words += "Name your hardware in " + c.OverridePath() +
-			".hardware. No AWS instance type carries the load with " +
-			format.Count(len(c.Brokers), "broker") + "; `kafkasim plan` finds a cluster that does."
+	key := c.OverridePath() + ".hardware"
+	name, obstacle := cheapestSufficientType(spec, cluster, traffic)
+	if name == "" {
+		advice := "; `kafkasim plan` finds a cluster that does."
+		if obstacle != nil {
+			advice = ", because it exceeds the limit of " + obstacle.Name + "."
+		}
+		g.Words += "Name your hardware in " + key + ". No AWS instance type carries the load with " +
+			format.Count(len(c.Brokers), "broker") + advice
+		return g
 	}
+	load := "the load"
+	if len(spec.Clusters) > 1 {
+		load = "the load of an average broker"
+	}
+	g.Set = key + "=" + name
+	g.Words += "Name your hardware, or try a type that fits " + load + ": --set " + g.Set
 	return g
 }
 
-// cheapestSufficientType returns the cheapest AWS instance type whose hardware profile meets the demand
-// with n brokers, or "".
-func cheapestSufficientType(d Demand, n int) string {
+// cheapestSufficientType returns the cheapest AWS instance type that leaves an average broker its headroom,
+// and with which a multiple of the traffic exceeds none of FindLimits. If there is none, it returns the first
+// limit of the type that comes closest, or nil if no type has the headroom.
+func cheapestSufficientType(spec *scenario.Spec, cluster int, traffic float64) (name string, obstacle *Limit) {
+	d := peakTraffic(spec, cluster)
+	d.PeakIngress *= unit.ByteRate(traffic)
+	n := len(spec.Clusters[cluster].Brokers)
+	keyShares := new(workload.PartitionFractionCache)
 	types := AWSCatalogue().Machines
 	slices.SortStableFunc(types, func(a, b InstanceType) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
 	for i := range types {
-		if h, found := scenario.HardwareByName(types[i].Name); found {
-			if b := CapacityOf(h); d.FewestSufficientBrokers(&b, n, n) == n {
-				return types[i].Name
-			}
+		h, found := scenario.HardwareByName(types[i].Name)
+		if !found {
+			continue
+		}
+		b := CapacityOf(h)
+		if d.FewestSufficientBrokers(&b, n, n) != n {
+			continue
+		}
+		if len(spec.Clusters) > 1 { // FindLimits needs a single cluster.
+			return types[i].Name, nil
+		}
+		b.DiskSize = h.Disk
+		limits := newLimitFinder(withHardware(spec, h), keyShares).findLimits(&b, 0)
+		if len(limits) == 0 || !limits[0].IsExceededAt(traffic) {
+			return types[i].Name, nil
+		}
+		first := &limits[0]
+		if first.IsOfClient() && first.Kind != ClientConnections { // No hardware raises this limit.
+			return "", first
+		}
+		if obstacle == nil || first.Traffic > obstacle.Traffic {
+			obstacle = first
 		}
 	}
-	return ""
+	return "", obstacle
+}
+
+// withHardware returns a copy of a scenario in which all brokers of the first cluster have hardware h.
+func withHardware(spec *scenario.Spec, h *scenario.Hardware) *scenario.Spec {
+	changed := *spec
+	changed.Clusters = slices.Clone(spec.Clusters)
+	c := &changed.Clusters[0]
+	c.Brokers = slices.Clone(c.Brokers)
+	for i := range c.Brokers {
+		c.Brokers[i].Hardware = h
+	}
+	return &changed
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -11,6 +12,17 @@ import (
 // consumerRejoinTime is the longest that restarted consumers need before they read again. It is an
 // estimate of the session timeout plus a rebalance.
 const consumerRejoinTime = 2 * time.Minute
+
+// UnsettledObjectives returns the objectives that have no data, or are inconclusive for a reason that more runs
+// do not remove. They never count as holding. A lack of runs alone is accepted, because a plan simulates few.
+func UnsettledObjectives(objectives []result.ObjectiveResult) (unsettled []result.ObjectiveResult) {
+	for _, o := range objectives {
+		if o.Verdict == result.NoData || (o.Verdict == result.Inconclusive && o.Needs == 0) {
+			unsettled = append(unsettled, o)
+		}
+	}
+	return unsettled
+}
 
 // ApplyObjectives tightens the demand to meet the objectives on lag after a consumer outage and on
 // broker utilization. All other objectives can only be checked by simulation.

@@ -1,8 +1,10 @@
 package plan
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -137,7 +139,9 @@ func (s *savingSearch) try(kind SavingKind, d Demand, p *Plan) {
 	}
 	ok := true
 	if s.existing != nil && s.existingIngress > 0 && kind != FollowerFetching {
-		step.BufferSettings, ok = bufferSettingsFor(s.existing, p.Brokers, float64(d.PeakIngress/s.existingIngress))
+		loadFactor := float64(d.PeakIngress / s.existingIngress)
+		step.BufferSettings, ok = bufferSettingsFor(s.existing, p.Brokers, loadFactor)
+		ok = ok && p.canCarryBusiestBroker(s.existing, loadFactor)
 		if p.Disk.Volume == nil && p.Catalogue.Managed == nil {
 			step.LocalDiskBytes = float64(d.RetainedBytes) * d.ReplicationFactor / float64(p.Brokers)
 		}
@@ -147,6 +151,22 @@ func (s *savingSearch) try(kind SavingKind, d Demand, p *Plan) {
 		s.demand = d
 		s.cost = step.Plan.Cost
 	}
+}
+
+// canCarryBusiestBroker reports whether the plan's brokers have the throughput for a multiple of a scenario's
+// load with the scenario's own partitions. The plan itself assumes an even load.
+func (p *Plan) canCarryBusiestBroker(spec *scenario.Spec, loadFactor float64) bool {
+	if slices.ContainsFunc(spec.Topics, func(t scenario.Topic) bool { return t.ReplicationFactor > p.Brokers }) {
+		return false
+	}
+	b := p.BrokerCapacity()
+	profile, _ := scenario.HardwareByName(p.hardwareProfile())
+	h := *profile
+	h.Cores = b.Cores
+	f := newLimitFinder(withHardware(rebalanced(spec, p.Brokers), &h), new(workload.PartitionFractionCache))
+	f.addBrokerLimits(&b)
+	f.addPartitionQuotas(&b)
+	return !slices.ContainsFunc(f.limits, func(l Limit) bool { return l.IsExceededAt(loadFactor) })
 }
 
 // bufferSettingsFor returns the socket buffer settings that a scenario's cluster needs with another number

@@ -64,7 +64,7 @@ func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, di
 	assume(
 		c.FindInstanceType(cluster.Brokers[0].Hardware) == nil,
 		"The instance type is unknown, so the brokers are priced as "+b.today.Machine.Name+
-			", the cheapest type that can carry the load.",
+			", the cheapest type that could carry an evenly spread load.",
 	)
 	assume(diskSize == 0 && b.today.Disk.Volume != nil,
 		"The disk size is unknown, so each broker is priced with the "+describeDisk(b.today.Disk)+" that it needs.")

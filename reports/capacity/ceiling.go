@@ -70,6 +70,13 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*Report, ClusterJSON) {
 	default:
 		a.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
+	for _, warning := range describeUnsettled(found.Objectives.Results) {
+		if a.Verdict == result.Pass {
+			a.Verdict = result.Inconclusive
+		}
+		a.Details += " " + warning
+		x.Caveats = append(x.Caveats, warning)
+	}
 	if len(c.Spec.Faults) > 0 && !found.TestsScenario {
 		const warning = "The scenario's faults were not tested; add an objective that must hold during them."
 		a.Details = a.Details + " " + warning

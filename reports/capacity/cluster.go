@@ -26,18 +26,30 @@ type Cluster struct {
 	Bill           *Bill // nil if the cluster cannot be priced
 	// HasAssumedGroups is set if --groups replaced the scenario's consumers, whose size and speed are then unknown.
 	HasAssumedGroups bool
+	// HasGuessedRates is set if LoadAssumption is about guesses that FindDecidingGuesses varies.
+	HasGuessedRates bool
 
-	assessment *plan.Assessment // set by assess
-	allLimits  []plan.Limit     // set by assess; includes the limits of placeholders
+	decidingGuesses []string         // sentences; set by FindDecidingGuesses
+	assessment      *plan.Assessment // set by assess
+	allLimits       []plan.Limit     // set by assess; includes the limits of placeholders
 }
 
 func (c *Cluster) brokerCount() int { return len(c.Spec.Clusters[0].Brokers) }
 
 func (c *Cluster) hardware() *scenario.Hardware { return c.Spec.Clusters[0].Brokers[0].Hardware }
 
-// Limits returns the limits of the cluster for a peak of the given duration, or for ever if it is 0.
-func (c *Cluster) Limits(peak time.Duration) []plan.Limit {
-	return c.withoutGuessedClients(plan.FindLimits(c.Spec, c.BrokerCapacity, peak))
+// LimitsOf returns the limits of a changed version of the cluster for a peak of the given duration, or for
+// ever if it is 0.
+func (c *Cluster) LimitsOf(spec *scenario.Spec, b *plan.BrokerCapacity, peak time.Duration) []plan.Limit {
+	return c.withoutGuessedClients(plan.FindLimits(spec, b, peak))
+}
+
+// CarriesLoadAs reports whether a changed version of the cluster carries its load, also during the failure
+// that it must survive.
+func (c *Cluster) CarriesLoadAs(changed *Cluster) bool {
+	u := changed.tightestUsage()
+	limits := c.withoutGuessedClients(slices.Clone(changed.allLimits))
+	return limits[0].Traffic >= 1 && !isOverloadedByFailure(&u)
 }
 
 // withoutGuessedClients removes the limits of consumers and producers that are only placeholders.
@@ -52,12 +64,13 @@ func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 // isOfPlaceholderInstance reports whether a limit is the connections of an imported producer that still has guesses
 // and the default of one instance. Importers cannot count a producer's instances.
 func (c *Cluster) isOfPlaceholderInstance(l plan.Limit) bool {
+	prefix := "producers." + l.Producer + "."
 	return l.Kind == plan.ClientConnections &&
 		slices.ContainsFunc(c.Spec.Producers, func(p scenario.Producer) bool {
 			return p.Name == l.Producer && p.Instances == 1
 		}) &&
 		slices.ContainsFunc(c.Spec.Guesses, func(g scenario.Guess) bool {
-			return strings.HasPrefix(g.Path, "producers."+l.Producer+".")
+			return strings.HasPrefix(g.Path, prefix)
 		})
 }
 
@@ -102,6 +115,7 @@ func (c *Cluster) Report() *Report {
 	a := &Answer{}
 	c.setVerdict(a)
 	c.explainSharedMachine(a, c.Spec, usages)
+	c.withholdGuessedAnswer(a)
 	if c.Bill != nil {
 		a.Details += " The cluster costs " + c.Bill.formatTotal() + " per month."
 	}

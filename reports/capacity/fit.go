@@ -32,6 +32,7 @@ func (c *Cluster) ReportOnAddedLoad(
 	}
 	fitJSON := AddedLoadJSON{
 		fit.Fits, newUtilizationJSON(&fit.BottleneckAfter), nil, fit.MissingBrokers, c.JSON(), combined.capacityJSON(),
+		c.decidingGuesses,
 	}
 	if !math.IsInf(fit.MaxWorkloadMultiple, 1) {
 		fitJSON.MaxCopiesOfAddedLoad = &fit.MaxWorkloadMultiple
@@ -42,13 +43,15 @@ func (c *Cluster) ReportOnAddedLoad(
 	setAddedLoadVerdict(a, &fit, describeBrokers(n, c.hardware().Name), name)
 	if first := firstClusterLimit(combined.assess().Limits); fit.Fits && first.Traffic < 1 {
 		a.Verdict = result.Fail
-		a.Headline = fmt.Sprintf("No: the cluster cannot also carry %s.", name)
+		a.Headline = fmt.Sprintf("the cluster cannot also carry %s.", name)
 		a.Details = "It can carry only " + combined.formatCapacityAt(first) + ", limited by " + first.Name + "."
 		a.Cause, a.Fix = combined.explainLimit(first)
 	} else if !fit.Fits && fit.BottleneckAfter.Resource == plan.Uploads {
 		a.Fix = combined.describeFixFor(&fit.BottleneckAfter)
 	}
+	a.Headline = c.formatYesOrNo(a.Verdict == result.Pass) + a.Headline
 	c.explainSharedMachine(a, spec, with)
+	c.withholdGuessedAnswer(a)
 	r := combined.newReport(a)
 	r.SetChart(utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without},
 		chartColumn{"after", with}).Figure)
@@ -67,6 +70,13 @@ func (c *Cluster) ReportOnAddedLoad(
 	return r, fitJSON
 }
 
+// HasRoomForLoad reports whether the brokers keep their headroom and exceed no limit, as an added load requires.
+func (c *Cluster) HasRoomForLoad() bool {
+	n := c.brokerCount()
+	return c.PlanningRequest.Demand.FewestSufficientBrokers(c.BrokerCapacity, n, n) == n &&
+		firstClusterLimit(c.assess().Limits).Traffic >= 1
+}
+
 // setAddedLoadVerdict reports whether the added load fits, and otherwise what would make it fit.
 func setAddedLoadVerdict(a *Answer, fit *plan.WorkloadCapacityCheck, brokers, added string) {
 	was := &fit.BottleneckBefore
@@ -76,13 +86,13 @@ func setAddedLoadVerdict(a *Answer, fit *plan.WorkloadCapacityCheck, brokers, ad
 		format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
 		a.Verdict = result.Pass
-		a.Headline = fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
+		a.Headline = fmt.Sprintf("%s can also carry %s.", brokers, added)
 		return
 	}
 	a.Verdict = result.Fail
-	a.Headline = fmt.Sprintf("No: %s cannot also carry %s.", brokers, added)
+	a.Headline = fmt.Sprintf("%s cannot also carry %s.", brokers, added)
 	if was.Load > u.Capacity*u.MaxUtilization {
-		a.Headline = fmt.Sprintf("No: the cluster of %s has less headroom than recommended even without %s.",
+		a.Headline = fmt.Sprintf("the cluster of %s has less headroom than recommended even without %s.",
 			brokers, added)
 	}
 	a.Fix = "More brokers of this type do not help. Run `kafkasim plan` to find another instance type."

@@ -218,7 +218,8 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 		if i < len(p.SimulationOutcomes) {
 			x := &p.SimulationOutcomes[i]
 			entry.Simulation = &SimulationJSON{
-				x.FailureReason == "", x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
+				x.FailureReason == "" && len(p.unsettledObjectives(x)) == 0,
+				x.FailureReason, x.EarlierFailures, x.Results.SpecSHA256,
 			}
 		}
 		all = append(all, entry)
@@ -315,4 +316,6 @@ type AddedLoadJSON struct {
 	ExtraBrokersNeeded   int         `json:"brokers_missing"`
 	WithoutAddedLoad     ClusterJSON `json:"before"`
 	WithAddedLoad        ClusterJSON `json:"after"`
+	// a sentence on each guess that decides whether the workload fits
+	Uncertainties []string `json:"uncertainties,omitempty"`
 }

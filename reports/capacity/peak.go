@@ -30,6 +30,8 @@ type PeakPage struct {
 	RunCommand string
 	// NotSimulatedReason is a clause on why simulations are missing; empty if none are, or if none were requested.
 	NotSimulatedReason string
+	// HardwareGuess is that of the report on today's capacity, if the page supplies its JSON. It may be nil.
+	HardwareGuess *result.HardwareGuess
 }
 
 // Verdict returns Pass if the cluster holds and Fail if it does not. It returns Inconclusive if a guess decides the
@@ -47,8 +49,8 @@ func (p *PeakPage) Verdict() result.Verdict {
 // uncertainties returns a sentence on each reason why the answer could be wrong.
 func (p *PeakPage) uncertainties() []string {
 	a := p.Answer
-	sentences := []string{}
-	if p.guessedHardware() != nil {
+	sentences := append([]string{}, p.guessesThatDecide()...)
+	if p.HardwareGuess != nil || p.exhaustedDefaultResource() != "" {
 		sentences = append(sentences, "The traffic exceeds a limit of hardware that the scenario does not specify.")
 	}
 	if !a.Holds {
@@ -73,11 +75,8 @@ func (p *PeakPage) describeMissingData() (sentences []string) {
 	if guessed := p.guessedInputs(); len(guessed) > 0 {
 		sentences = append(sentences, "The answer depends on a guess of "+format.List(guessed)+".")
 	}
-	if undecided := objectivesWithoutData(p.Answer.Today.Trial); len(undecided) > 0 {
-		sentences = append(sentences, "The simulation has no data for "+format.List(undecided)+".")
-	}
-	if p.Answer.Today.Trial != nil {
-		return sentences
+	if t := p.Answer.Today.Trial; t != nil {
+		return append(sentences, describeUnsettled(t.Results.Objectives)...)
 	}
 	if unchecked := objectivesWithoutLimit(p.Answer.Today.Spec); len(unchecked) > 0 {
 		sentences = append(sentences, "Only a simulation can check "+format.List(unchecked)+".")
@@ -123,48 +122,63 @@ func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
 	return expressions
 }
 
-// guessedHardware returns nil unless the traffic exhausts a resource for which the scenario names no hardware.
-func (p *PeakPage) guessedHardware() *result.HardwareGuess {
+// guessesThatDecide returns the sentences on deciding guesses. They concern the limits, so there are none if
+// the cluster fails its simulation within them.
+func (p *PeakPage) guessesThatDecide() []string {
+	if !p.Answer.Holds && p.Answer.Today.Trial != nil {
+		return nil
+	}
+	return p.decidingGuesses
+}
+
+// exhaustedDefaultResource returns a resource that the traffic exhausts and for which the scenario names no
+// hardware, or "".
+func (p *PeakPage) exhaustedDefaultResource() string {
 	for _, l := range p.Answer.Today.Limits {
 		resource := l.Resource.HardwareName()
 		if l.Kind == plan.BrokerResource && l.Traffic < p.Answer.Traffic.Factor &&
 			p.Spec.Clusters[0].Brokers[0].Omitted.Has(resource) {
-			return plan.NewHardwareGuess(p.Spec, 0, resource)
+			return resource
 		}
 	}
-	return nil
+	return ""
 }
 
-// guessedInputs names the unknown inputs that could turn a yes into a no.
+// guessedInputs names the unknown inputs that could turn a yes into a no at a value that cannot be calculated.
 func (p *PeakPage) guessedInputs() (names []string) {
-	if p.LoadAssumption != "" {
+	if p.LoadAssumption != "" && (!p.HasGuessedRates || len(objectivesWithoutLimit(p.Spec)) > 0) {
 		names = append(names, "today's traffic")
 	}
 	if hasGuessedTopicRates(p.Spec) {
 		names = append(names, "the traffic of each topic")
 	}
+	isLagSimulated := p.needsSimulationOfConsumers()
 	if p.HasAssumedGroups || slices.ContainsFunc(p.Spec.Guesses, func(g scenario.Guess) bool {
-		return slices.Contains([]string{"group", "members", "processing"}, g.Key())
+		return g.Key() == "group" || (isLagSimulated && (g.Key() == "members" || g.Key() == "processing"))
 	}) {
 		names = append(names, "the consumers")
 	}
 	return names
 }
 
-func objectivesWithoutData(t *peak.Trial) []string {
-	if t == nil {
-		return nil
-	}
-	return objectiveExpressions(t.Results.Objectives, result.NoData)
+// needsSimulationOfConsumers reports whether slower consumers can miss an objective although they keep up.
+func (p *PeakPage) needsSimulationOfConsumers() bool {
+	unchecked := objectivesWithoutLimit(p.Spec)
+	return slices.ContainsFunc(p.Spec.Objectives, func(o scenario.Objective) bool {
+		isOfConsumers := strings.HasPrefix(o.Metric, "lag.") || strings.HasPrefix(o.Metric, metricname.DeliveryLatency)
+		return isOfConsumers && slices.Contains(unchecked, o.Expression)
+	})
 }
 
 // Report returns the page.
 func (p *PeakPage) Report() *Report {
 	a := &Answer{
-		Verdict:       p.Verdict(),
-		Headline:      p.headline(),
-		Details:       strings.Join(p.details(), " "),
-		HardwareGuess: p.guessedHardware(),
+		Verdict:  p.Verdict(),
+		Headline: p.headline(),
+		Details:  strings.Join(p.details(), " "),
+	}
+	if resource := p.exhaustedDefaultResource(); resource != "" {
+		a.HardwareGuess = plan.NewHardwareGuess(p.Spec, 0, resource, p.Answer.Traffic.Factor)
 	}
 	r := newReport(p.Spec.Name+" at "+p.describeTraffic(), a, inputWarnings(p.Spec, p.LoadAssumption))
 	p.addKeyFigures(r)
@@ -200,6 +214,8 @@ func (p *PeakPage) headline() string {
 		return "Yes: the cluster holds at " + p.describeTraffic() + "."
 	case p.Answer.Holds:
 		return "Probably: no known limit is reached at " + p.describeTraffic() + "."
+	case len(p.guessesThatDecide()) > 0:
+		return "Probably not: a limit is exceeded at " + p.describeTraffic() + "."
 	}
 	return "No: the cluster does not hold at " + p.describeTraffic() + "."
 }
@@ -216,6 +232,7 @@ func (p *PeakPage) details() (sentences []string) {
 	} else if len(a.Today.Limits) > 0 {
 		add("The first limit is %s, at %s.", a.Today.Limits[0].Name, formatMultiple(a.Today.Limits[0].Traffic))
 	}
+	sentences = append(sentences, p.guessesThatDecide()...)
 	sentences = append(sentences, p.describeConcerns()...)
 	if a.Holds {
 		sentences = append(sentences, p.describeMissingData()...)
@@ -226,10 +243,17 @@ func (p *PeakPage) details() (sentences []string) {
 	case c.Price.WithPeak > 0 && a.Holds:
 		add("The bill is %s.", p.compareWithToday(c))
 	case c.Price.WithPeak > 0:
-		add("With the cheapest change, it holds, and the bill is %s.", p.compareWithToday(c))
+		outcome := "it holds"
+		if c.Trial != nil && !p.isConfirmed(c.Trial) {
+			outcome = "it probably holds"
+		}
+		add("With the cheapest change, %s, and the bill is %s.", outcome, p.compareWithToday(c))
 		if a.Traffic.For > 0 && c.Price.Afterwards > p.todaysPrice()+1 {
 			add("It then stays at %s per month.", p.money(c.Price.Afterwards))
 		}
+	}
+	if c := a.Recommended(); c != nil && c.Trial != nil && !a.Holds {
+		sentences = append(sentences, describeUnsettled(c.Trial.Results.Objectives)...)
 	}
 	sentences = append(sentences, p.describeLostKeyOrder(a.Recommended())...)
 	if c := a.Recommended(); c != nil && c.Trial == nil {
@@ -412,7 +436,8 @@ func (p *PeakPage) assumptionSection() render.Section {
 	}
 	if c := p.Answer.Today; p.todaysPrice() > 0 && c.Catalogue.FindInstanceType(c.Hardware()) == nil {
 		s.AddNotef(
-			"The instance type is unknown, so the brokers are priced as the cheapest type that can carry the load.",
+			"The instance type is unknown, so the brokers are priced as the cheapest type that could carry " +
+				"an evenly spread load.",
 		)
 	}
 	return s

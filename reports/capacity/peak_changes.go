@@ -287,7 +287,7 @@ func describeTrial(c *peak.Cluster) string {
 		return "not run"
 	case c.Trial.Failure != "":
 		return "fails"
-	case len(objectivesWithoutData(c.Trial)) > 0:
+	case !c.Trial.Holds():
 		return "incomplete"
 	}
 	return "holds"

@@ -15,7 +15,7 @@ type PeakJSON struct {
 	Traffic    float64 `json:"traffic"`
 	ForSeconds float64 `json:"for_seconds,omitempty"`
 	Holds      bool    `json:"holds"`
-	Verdict    string  `json:"verdict"` // inconclusive if Holds depends on a guess or lacks its simulation
+	Verdict    string  `json:"verdict"` // Holds is true only for a pass
 	// Uncertainties has a sentence on each reason for an inconclusive verdict, and is empty otherwise.
 	Uncertainties []string     `json:"uncertainties"`
 	Limits        []LimitJSON  `json:"limits"`  // lowest first
@@ -41,7 +41,7 @@ type ChangeJSON struct {
 	Price           float64 `json:"usd_per_month"`
 	PriceAfterwards float64 `json:"usd_per_month_afterwards,omitempty"` // only for a temporary peak
 	AddedConsumers  float64 `json:"added_consumers_usd,omitempty"`      // not part of the totals
-	// a simulation computed all objectives, and missed none
+	// see PeakPage.isConfirmed
 	IsConfirmed bool `json:"confirmed"`
 }
 
@@ -60,7 +60,7 @@ func (p *PeakPage) JSON() PeakJSON {
 		ClusterJSON:   p.Cluster.JSON(),
 		Traffic:       a.Traffic.Factor,
 		ForSeconds:    a.Traffic.For.Seconds(),
-		Holds:         a.Holds,
+		Holds:         p.Verdict() == result.Pass,
 		Verdict:       p.Verdict().String(),
 		Uncertainties: p.uncertainties(),
 		Limits:        []LimitJSON{},
@@ -86,10 +86,15 @@ func (p *PeakPage) JSON() PeakJSON {
 			figures[f.key] = result.Figure(f.valueIn(o.Trial.Results))
 		}
 		j.Outages = append(j.Outages, OutageJSON{
-			o.Trial.Spec.Faults[0].Kind.String(), o.Duration.Seconds(), o.Trial.Failure == "", figures,
+			o.Trial.Spec.Faults[0].Kind.String(), o.Duration.Seconds(), p.isConfirmed(o.Trial), figures,
 		})
 	}
 	return j
+}
+
+// isConfirmed reports whether a trial holds, and the inputs that it shares with the answer are not in doubt.
+func (p *PeakPage) isConfirmed(t *peak.Trial) bool {
+	return t.Holds() && p.Verdict() != result.Inconclusive
 }
 
 func (p *PeakPage) changeJSON(c *peak.Cluster) ChangeJSON {
@@ -99,7 +104,7 @@ func (p *PeakPage) changeJSON(c *peak.Cluster) ChangeJSON {
 		Overrides:      overrideTexts(c),
 		Price:          c.Price.WithPeak,
 		AddedConsumers: c.Price.AddedConsumers,
-		IsConfirmed:    c.Trial != nil && c.Trial.Failure == "" && len(objectivesWithoutData(c.Trial)) == 0,
+		IsConfirmed:    p.isConfirmed(c.Trial),
 	}
 	if p.Answer.Traffic.For > 0 {
 		j.PriceAfterwards = c.Price.Afterwards

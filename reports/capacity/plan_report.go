@@ -261,6 +261,11 @@ func (p *Planner) describeEvidence() (result.Verdict, string) {
 			unproven = append(unproven, p.DurabilityObjectives[i].Expression)
 		}
 	}
+	for _, o := range p.unsettledObjectives(&p.SimulationOutcomes[0]) {
+		if !slices.Contains(unproven, o.Expression) {
+			unproven = append(unproven, o.Expression)
+		}
+	}
 	if len(unproven) > 0 {
 		return result.Inconclusive,
 			"The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."

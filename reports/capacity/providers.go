@@ -35,6 +35,13 @@ func (p *Planner) status() planStatus {
 	return planPassed
 }
 
+func (p *Planner) describeStatus() string {
+	if p.status() == planPassed && p.HasUnsettledObjectives() {
+		return "no failure"
+	}
+	return [...]string{"passes", "not run", "fails"}[p.status()]
+}
+
 // CompareRank orders providers by price, with those that passed their simulation first, and those that
 // failed it or have no plan last.
 func (p *Planner) CompareRank(other *Planner) int {
@@ -159,7 +166,7 @@ func (p *Planner) providersSection() render.Section {
 			c.Title,
 			p.formatPrice(best.Cost.Total()),
 			p.formatPrice(x.priceAfterSavings()),
-			[...]string{"passes", "not run", "fails"}[x.status()],
+			x.describeStatus(),
 			proof.PlanName(best),
 		})
 		if x.hasFailedSimulation() {

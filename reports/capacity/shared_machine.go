@@ -13,7 +13,7 @@ func hardwareGuess(spec *scenario.Spec, bottleneck *plan.ResourceUsage) *result.
 	if bottleneck.FractionOfAllowedLoad() <= 1 || !spec.Clusters[0].Brokers[0].Omitted.Has(resource) {
 		return nil
 	}
-	return plan.NewHardwareGuess(spec, 0, resource)
+	return plan.NewHardwareGuess(spec, 0, resource, 1)
 }
 
 // explainSharedMachine corrects a verdict whose bottleneck is a machine that all brokers share.

@@ -101,7 +101,7 @@ func (s *script) reportCeiling(t *testing.T, d *datadriven.TestData) string {
 	var observed float64
 	if d.MaybeScanArgs(t, "observed", &observed) {
 		found.Objectives = ceiling.Objectives{AreFromFlowModel: found.UsesFlowModel, Results: []result.ObjectiveResult{
-			{Expression: c.Spec.Objectives[0].Expression, Observed: observed, Unit: "s"},
+			{Expression: c.Spec.Objectives[0].Expression, Verdict: result.Pass, Observed: observed, Unit: "s"},
 		}}
 	}
 	r, j := c.ReportOnCeiling(found)

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
@@ -168,6 +169,34 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 		spec.Replications = min(spec.Replications, max(1, int(maxWorkPerPlan/batch.EstimateWork(spec))))
 	}
 	return spec, nil
+}
+
+// unsettledObjectives returns the objectives that keep a simulated plan from holding, although none has failed.
+func (p *Planner) unsettledObjectives(x *proof.PlanVerification) []result.ObjectiveResult {
+	all := slices.DeleteFunc(slices.Clone(x.Results.Objectives), func(o result.ObjectiveResult) bool {
+		return plan.NeedsYear(o.Metric)
+	})
+	if x == &p.SimulationOutcomes[0] {
+		all = append(all, p.DurabilityVerdicts...)
+	}
+	return plan.UnsettledObjectives(all)
+}
+
+// HasUnsettledObjectives reports whether the simulations of the best plan have left an objective unsettled.
+func (p *Planner) HasUnsettledObjectives() bool {
+	return len(p.SimulationOutcomes) > 0 && len(p.unsettledObjectives(&p.SimulationOutcomes[0])) > 0
+}
+
+// describeUnsettled returns a sentence on each unsettled objective.
+func describeUnsettled(objectives []result.ObjectiveResult) (sentences []string) {
+	for _, o := range plan.UnsettledObjectives(objectives) {
+		text := "The simulation cannot confirm "
+		if o.Verdict == result.NoData {
+			text = "The simulation has no data for "
+		}
+		sentences = append(sentences, format.Sentence(text+o.Expression+prefixed(": ", o.Words)))
+	}
+	return sentences
 }
 
 // DurabilityObjectives returns the objectives of a scenario that concern rare losses, which only

@@ -69,7 +69,8 @@ func (p *Planner) addSimulationTable(s *render.Section) {
 		switch {
 		case x.FailureReason != "":
 			return "fails"
-		case len(objectiveExpressions(p.userObjectives(x), result.Inconclusive, result.NoData)) > 0:
+		case len(objectiveExpressions(p.userObjectives(x), result.Inconclusive, result.NoData)) > 0,
+			len(p.unsettledObjectives(x)) > 0:
 			return "no failure"
 		}
 		return "passes"
@@ -100,10 +101,14 @@ func (p *Planner) addSimulationNotes(s *render.Section) {
 		s.AddNotef("The value of %s is a guess, so the plan cannot be proven. Supply it with --set %s=VALUE.",
 			g.Key(), g.Path)
 	}
-	for _, expression := range objectiveExpressions(p.userObjectives(best), result.Inconclusive) {
-		if len(p.GuessesThatPreventProof()) == 0 {
+	if len(p.GuessesThatPreventProof()) > 0 {
+		return
+	}
+	s.AddNotes(describeUnsettled(p.unsettledObjectives(best))...)
+	for _, o := range p.userObjectives(best) {
+		if o.Verdict == result.Inconclusive && o.Needs > 0 {
 			s.AddNotef("%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.",
-				expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+				o.Expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
 }

@@ -185,8 +185,6 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 	for i := range spec.Objectives {
 		o := &spec.Objectives[i]
 		r := &set.Objectives[i]
-		isTooHigh := r.Observed > o.Value && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
-		isTooLow := r.Observed < o.Value && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 		if r.Verdict == result.NoData && set.HasUnsimulatedOverload() {
 			return outcome{
 				limit: Limit{
@@ -198,7 +196,7 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 		if r.Verdict == result.NoData {
 			return outcome{limit: Limit{"the objective " + o.Expression, "The simulation has no data for it."}}
 		}
-		if r.IsMissed() || isTooHigh || isTooLow {
+		if r.IsBeyondLimit() {
 			return outcome{
 				limit: Limit{
 					"the objective " + o.Expression,

@@ -106,7 +106,7 @@ func (c *Cluster) hasFailed() bool { return c.Trial != nil && c.Trial.Failure !=
 type Answer struct {
 	Traffic scenario.Traffic
 	Today   *Cluster
-	Holds   bool
+	Holds   bool       // no limit is exceeded and no objective is missed, though some may be unsettled
 	Changes []*Cluster // complete alternatives, cheapest first; empty if the cluster holds
 	// Rejected is the first calculated change that failed its simulation, or nil.
 	Rejected  *Cluster
@@ -131,6 +131,12 @@ func (a *Answer) Recommended() *Cluster {
 		return a.Changes[0]
 	}
 	return nil
+}
+
+// IsWithinLimits calculates whether the traffic stays within the limits of today's cluster.
+func (s *Search) IsWithinLimits() (bool, error) {
+	today, err := s.evaluate(Cluster{Catalogue: s.Catalogue}, s.Overrides)
+	return err == nil && today.reaches(s.Traffic.Factor), err
 }
 
 // Run answers the question. It returns an error only if the scenario is invalid.

@@ -34,6 +34,11 @@ type Trial struct {
 	Failure string // why the cluster does not hold; empty if it does
 }
 
+// Holds reports whether the trial, which may be nil, has neither failed nor left an objective unsettled.
+func (t *Trial) Holds() bool {
+	return t != nil && t.Failure == "" && len(plan.UnsettledObjectives(t.Results.Objectives)) == 0
+}
+
 // An Outage is a failure at the busiest time of the peak.
 type Outage struct {
 	State    plan.ClusterState // BrokerLost for a patched broker, or ZoneLost

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/ceiling"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -47,6 +48,8 @@ func (r *Runner) FindCeiling(
 		status = earlyStopStatus(ctx, "the ceiling is a lower bound")
 	case found.Factor == 0:
 		status = Status{Outcome: Failed}
+	case len(plan.UnsettledObjectives(found.Objectives.Results)) > 0:
+		status = Status{Outcome: Inconclusive}
 	}
 	return found, status, nil
 }

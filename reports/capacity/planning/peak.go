@@ -44,16 +44,17 @@ func NewPeakSearch(
 		}
 	}
 	search.Overrides = append(search.Overrides, search.Demand.TieringOverrides(cluster.Spec)...)
-	search.Parse = parseWith
+	search.Parse = func(overrides ...scenario.Override) (*scenario.Spec, error) {
+		spec, err := parseWith(overrides...)
+		if err == nil { // The rewritten source may have lost its comments.
+			spec.Guesses = slices.DeleteFunc(slices.Clone(cluster.Spec.Guesses), func(g scenario.Guess) bool {
+				return capacity.IsOverridden(g, overrides)
+			})
+		}
+		return spec, err
+	}
 	search.Limits = func(spec *scenario.Spec, b *plan.BrokerCapacity) []plan.Limit {
-		guessed := *spec
-		guessed.Guesses = cluster.Spec.Guesses // The rewritten source may have lost its comments.
-		return (&capacity.Cluster{
-			Spec:             &guessed,
-			BrokerCapacity:   b,
-			LoadAssumption:   cluster.LoadAssumption,
-			HasAssumedGroups: cluster.HasAssumedGroups,
-		}).Limits(traffic.For)
+		return cluster.LimitsOf(spec, b, traffic.For)
 	}
 	return search
 }

@@ -113,6 +113,9 @@ func (r *Runner) Recommend(ctx context.Context, all []*Provider) (*Provider, err
 	if err := r.compareSafetyOptions(ctx, p); err != nil {
 		return nil, err
 	}
+	if p.Status.Outcome == Passed && p.HasUnsettledObjectives() {
+		p.Status = Status{Outcome: Inconclusive}
+	}
 	return p, nil
 }
 

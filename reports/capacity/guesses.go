@@ -1,0 +1,74 @@
+package capacity
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/models/plan/guess"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A Calculation reports whether the cluster that some files describe carries its load. It must be safe
+// for concurrent use.
+type Calculation func(files [][]byte) (holds bool, err error)
+
+// FindDecidingGuesses records the guesses in the files that decide a calculation whose result is holds.
+// The cluster's reports then name them, and are inconclusive. A value that an override replaces is no guess.
+func (c *Cluster) FindDecidingGuesses(files [][]byte, overrides []scenario.Override, holds bool, calc Calculation) {
+	search := guess.Search{
+		Files: files,
+		IsVaried: func(v *guess.Value) bool {
+			return !IsOverridden(v.Guess, overrides) && !contradictsKnownTraffic(v, holds)
+		},
+		ChangesAnswer: func(edited [][]byte) (bool, error) {
+			other, err := calc(edited)
+			return other != holds, err
+		},
+	}
+	for _, t := range search.Run() {
+		c.decidingGuesses = append(c.decidingGuesses, t.Describe())
+	}
+}
+
+// DependsOnGuess reports whether FindDecidingGuesses has found any.
+func (c *Cluster) DependsOnGuess() bool { return len(c.decidingGuesses) > 0 }
+
+// IsOverridden reports whether one of the overrides replaces a guess.
+func IsOverridden(g scenario.Guess, overrides []scenario.Override) bool {
+	return slices.ContainsFunc(overrides, func(o scenario.Override) bool {
+		rest, found := strings.CutPrefix(g.Path, o.Path)
+		return found && (rest == "" || rest[0] == '.')
+	})
+}
+
+// contradictsKnownTraffic reports whether another value would change traffic that the user has given. Importers
+// convert bytes to records with the guessed record size, so smaller records cannot excuse an overload.
+func contradictsKnownTraffic(v *guess.Value, holds bool) bool {
+	isRateImported := strings.Contains(v.RateLine, scenario.SourceComment) ||
+		strings.Contains(v.RateLine, draft.ShareOfKnownTraffic)
+	return strings.HasPrefix(v.Reason, draft.ShareOfKnownTraffic) ||
+		(!holds && isRateImported && v.Key() == "record_size")
+}
+
+// withholdGuessedAnswer makes an answer inconclusive if a guess decides it.
+func (c *Cluster) withholdGuessedAnswer(a *Answer) {
+	if c.DependsOnGuess() {
+		a.Verdict = result.Inconclusive
+		a.Details = strings.Join(c.decidingGuesses, " ") + " " + a.Details
+	}
+}
+
+// formatYesOrNo returns the first words of a headline.
+func (c *Cluster) formatYesOrNo(isYes bool) string {
+	switch {
+	case isYes && c.DependsOnGuess():
+		return "Probably: "
+	case isYes:
+		return "Yes: "
+	case c.DependsOnGuess():
+		return "Probably not: "
+	}
+	return "No: "
+}
