@@ -175,8 +175,8 @@ linters:
       # The command line, the harness and the reader of repositories are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness|internal/scanner/repository)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: '^(cmd/kafkasim|harness/clients/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
-      # Commands access users' files only in files.go and package folder. memory.go reads system files.
-      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
+      # Commands access users' files only in files.go and package folder.
+      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/files\.go$)', linters: [forbidigo], text: by session.files alone}
       # The browser driver is test code.
       - {path: ^internal/testsupport/browser/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.

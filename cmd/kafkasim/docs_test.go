@@ -394,7 +394,7 @@ func mainForDocCommands() {
 		os.Args = append(os.Args, few[os.Args[1]])
 	}
 	p := program{
-		simulateRunRange: simulateRunRangeWithMemoryLimit,
+		simulateRunRange: models.SimulateRunRange,
 		checkMeasurable:  checkMeasurable,
 		getenv:           os.Getenv,
 		skipSearch:       true,

@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/memory"
 	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/models"
 )
@@ -29,8 +30,9 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // newProgram returns the program with its real dependencies.
 func newProgram() program {
 	return program{
-		simulate:              withMemoryLimit(models.Simulate),
-		simulateRunRange:      simulateRunRangeWithMemoryLimit,
+		simulate:              models.Simulate,
+		simulateRunRange:      models.SimulateRunRange,
+		process:               memory.CurrentProcess(),
 		measureOnRealKafka:    measureKafka,
 		checkMeasurable:       checkMeasurable,
 		measureHealthyCluster: measureHealthy,

@@ -1,10 +1,19 @@
 package main
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"math"
-	"os"
+	"strings"
 	"testing"
+	"testing/fstest"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/memory"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -32,28 +41,48 @@ func TestLowMemoryLimitsParallelism(t *testing.T) {
 	}
 }
 
-func TestFreeMemoryIsMinOfAvailableAndCgroupLimit(t *testing.T) {
+// fakeProcess returns a process with a constant limit and live heap.
+func fakeProcess(limit, live unit.Bytes) *memory.Process {
+	return &memory.Process{
+		Files:          fstest.MapFS{},
+		GoLimit:        limit,
+		ReadHeap:       func() memory.Heap { return memory.Heap{Live: live} },
+		CollectGarbage: func() {},
+		SetSoftLimit:   func(unit.Bytes) {},
+	}
+}
+
+func TestMemoryGuard(t *testing.T) {
 	t.Parallel()
-	const proc, limit = "/proc/meminfo", "/sys/fs/cgroup/memory.max"
-	meminfo := "MemTotal:       24683012 kB\nMemFree:        19356000 kB\nMemAvailable:   20000 kB\nBuffers:  1 kB\n"
-	for name, c := range map[string]struct {
-		files map[string]string
-		want  unit.Bytes
+	const file = "testdata/memory-without-warning.yaml"
+	messages := golden.NewMessages(t)
+	for _, c := range []struct {
+		command     string
+		limit, live unit.Bytes
+		starts      bool
 	}{
-		"nothing known": {want: math.MaxInt64},
-		"no container":  {files: map[string]string{proc: meminfo}, want: 20000 << 10},
-		"no limit":      {files: map[string]string{proc: meminfo, limit: "max\n"}, want: 20000 << 10},
-		"a limit":       {files: map[string]string{proc: meminfo, limit: "8000\n"}, want: 8000},
-		"a large limit": {files: map[string]string{proc: meminfo, limit: "80000000\n"}, want: 20000 << 10},
+		{command: "run --plane batch --runs 1", limit: 16e9, starts: true},
+		{command: "run --plane batch --parallel 8", limit: 40e9, starts: true},
+		{command: "run --plane batch --runs 1", limit: 16e9, live: 15e9, starts: true},
+		{command: "run --plane flow", limit: 1e9, starts: true},
+		{command: "run --plane batch", limit: 4e9},
+		{command: "run --plane batch --part 1..2 --json -", limit: 4e9},
+		{command: "compare --plane batch " + file, limit: 4e9},
 	} {
-		got := freeMemory(func(name string) ([]byte, error) {
-			if text, ok := c.files[name]; ok {
-				return []byte(text), nil
+		started := false
+		p := program{process: fakeProcess(c.limit, c.live)}
+		p.simulate = func(ctx context.Context, _ *scenario.Spec, _ models.Options) (*result.Set, error) {
+			started = true
+			if c.live == 0 {
+				return nil, errors.New("the simulation started")
 			}
-			return nil, os.ErrNotExist
-		})
-		if got != c.want {
-			t.Errorf("%s: %d bytes, want %d", name, got, c.want)
+			<-ctx.Done()
+			return nil, ctx.Err()
 		}
+		got := executeProgram(p, append(strings.Fields(c.command), file)...)
+		if started != c.starts || got.exitCode != exitRuntimeError || got.stdout != "" {
+			t.Errorf("%+v: started is %t, with %+v", c, started, got)
+		}
+		messages.Check(t, fmt.Sprintf("%s, with %d of %d GB in use", c.command, c.live/1e9, c.limit/1e9), got.stderr)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os/signal"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
+	"github.com/kafkasim/kafkasim/cmd/internal/memory"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -33,6 +35,7 @@ type program struct {
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
 	calibrateHardware     calibrateFunc              // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
+	process               *memory.Process            // if nil, memory is not guarded
 	getenv                func(string) string
 	skipSearch            bool // for tests; see kafkasim.Options.SkipSearch
 	// startGracePeriod returns a channel that receives when an interrupted command is abandoned. If it is nil, only a
@@ -51,6 +54,7 @@ type session struct {
 	stderr          *stickyErrorWriter // standard error, which receives progress and error messages
 	files           *fileManager       // tracks input and output files
 	incidentCache   models.Cache       // simulated incident impacts, reused between runs of the flow model
+	memoryNotices   sync.Map           // the names whose memory estimate has been printed
 	alertRuleFiles  []string           // Prometheus alert rule files given with --alerts
 	printAllTables  bool               // whether --full was given, which prints all result tables
 	toolScenario    []byte             // in a tool call of `kafkasim mcp`, the scenario named "-"; otherwise nil
@@ -70,6 +74,7 @@ func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout
 		stdout:    &stickyErrorWriter{dest: stdout, status: status},
 		stderr:    &stickyErrorWriter{dest: stderr, status: status},
 	}
+	s.guardSimulators()
 	s.files.logf = s.logf
 	s.files.protectStdStreams(stdin, stdout, stderr)
 	return s.executeUntilInterrupted(ctx, args)
@@ -80,7 +85,10 @@ func (s *session) execute(ctx context.Context, args []string) int {
 	err := bug.Catch(func() error {
 		root := s.rootCommand()
 		root.SetArgs(args)
-		return root.ExecuteContext(ctx)
+		if isServer(root, args) {
+			return root.ExecuteContext(ctx)
+		}
+		return s.watchMemory(ctx, root.ExecuteContext)
 	})
 	if bugErr, isBug := errors.AsType[*bug.Error](err); isBug {
 		s.reportBug(bugErr, args)

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // addExactWindows adds the comparison of --exact to a result, with a progress display of its own. For a result of
@@ -28,7 +29,15 @@ func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set 
 	displayed.Name += " --exact"
 	p := s.newProgressDisplay(&displayed, o.quiet)
 	observed, stop := p.start(ctx)
-	err := exact.AddComparison(observed, spec, set, s.modelOptions(o, p))
+	admit := func(bytesPerRun unit.Bytes, workers int) (int, error) {
+		return s.admitRuns(memoryDemand{
+			name:        displayed.Name,
+			bytesPerRun: bytesPerRun,
+			workers:     workers,
+			advice:      "reduce the producers' rate or the duration of the faults, or remove --exact",
+		})
+	}
+	err := exact.AddGuardedComparison(observed, spec, set, s.modelOptions(o, p), admit)
 	stop()
 	p.endRuns()
 	if err != nil && ctx.Err() != nil {

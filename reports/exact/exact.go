@@ -17,6 +17,7 @@ package exact
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -49,10 +50,25 @@ const (
 
 // AddComparison stores the result of Compare in set.Exact. If the comparison is interrupted or fails, it adds a warning
 // instead, because the rest of the result is still reported.
-func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) (err error) {
-	if set.Exact, err = Compare(ctx, spec, set, options); err != nil {
+func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) error {
+	return AddGuardedComparison(ctx, spec, set, options, nil)
+}
+
+// A MemoryGuard is called before the batch model starts, with the estimate for the largest window. It returns how many
+// of the workers may run at once, or an error that ends the comparison.
+type MemoryGuard func(bytesPerRun unit.Bytes, workers int) (int, error)
+
+// AddGuardedComparison is AddComparison with a guard, which may be nil.
+func AddGuardedComparison(
+	ctx context.Context,
+	spec *scenario.Spec,
+	set *result.Set,
+	options models.Options,
+	guard MemoryGuard,
+) (err error) {
+	if set.Exact, err = Compare(ctx, spec, set, options, guard); err != nil {
 		outcome := "failed"
-		if ctx.Err() != nil {
+		if ctx.Err() != nil && errors.Is(context.Cause(ctx), ctx.Err()) {
 			outcome = "was interrupted"
 		}
 		set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
@@ -63,17 +79,18 @@ func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, op
 
 // Compare returns the comparison for set, which is a result of spec. It returns nil unless set comes from the flow
 // model, and an empty list if spec has no scheduled fault. Options.Progress counts the runs of the batch model, and
-// Options.Plane is ignored.
+// Options.Plane is ignored. The guard may be nil.
 func Compare(
 	ctx context.Context,
 	spec *scenario.Spec,
 	set *result.Set,
 	options models.Options,
+	guard MemoryGuard,
 ) ([]result.ExactWindow, error) {
 	if set.Plane != modelname.Flow {
 		return nil, nil
 	}
-	s := &study{spec: spec, options: options}
+	s := &study{spec: spec, options: options, guard: guard}
 	s.options.Progress = nil
 	s.options.Cache = cmp.Or(options.Cache, &models.Cache{})
 	err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows"))
@@ -98,10 +115,11 @@ func Compare(
 type study struct {
 	spec      *scenario.Spec
 	options   models.Options
-	firstRun  *longRun   // determines the windows
-	windows   []*window  // in chronological order
-	batchWork work.Units // of one run of all windows that are not skipped
-	flowWork  work.Units // of the same in the flow model
+	guard     MemoryGuard // may be nil
+	firstRun  *longRun    // determines the windows
+	windows   []*window   // in chronological order
+	batchWork work.Units  // of one run of all windows that are not skipped
+	flowWork  work.Units  // of the same in the flow model
 }
 
 // A trial holds the simulations of one window for one run.
@@ -173,10 +191,15 @@ func (s *study) startTrial(ctx context.Context, run *longRun, measured span) (*t
 // simulateBatchModel adds the batch figures to as many trials of each window as the budget allows, and at least one.
 func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, total int)) error {
 	var trials []*trial
-	workers := s.options.Workers
 	for _, w := range s.openWindows() {
 		trials = append(trials, w.trials[:max(1, min(len(w.trials), int(usualWork/s.batchWork)))]...)
-		workers = min(workers, int(maxMemory/batch.EstimateMemory(w.trials[0].excerpt.spec)))
+	}
+	if len(trials) == 0 {
+		return ctx.Err()
+	}
+	workers, err := s.chooseWorkerCount(len(trials))
+	if err != nil {
+		return err
 	}
 	var mutex sync.Mutex
 	done := 0
@@ -184,7 +207,7 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 		mutex.Lock()
 		defer mutex.Unlock()
 		done += runs
-		if onProgress != nil && len(trials) > 0 {
+		if onProgress != nil {
 			onProgress(done, len(trials))
 		}
 	}
@@ -200,6 +223,19 @@ func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, to
 		}
 		return err
 	})
+}
+
+// chooseWorkerCount returns how many of the given runs of the batch model fit in memory at once. A window must be open.
+func (s *study) chooseWorkerCount(runs int) (int, error) {
+	var largest unit.Bytes
+	for _, w := range s.openWindows() {
+		largest = max(largest, batch.EstimateMemory(w.trials[0].excerpt.spec))
+	}
+	workers := min(s.options.Workers, runs, int(maxMemory/largest))
+	if s.guard == nil {
+		return workers, nil
+	}
+	return s.guard(largest, workers)
 }
 
 // forEach calls do for each i from 0 to n-1 on up to the given number of goroutines, and returns the first error in

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // testScenario has 40 records/s for two hours, and 120 records/s after that.
@@ -59,7 +60,7 @@ func resultOf(spec *scenario.Spec, model string) *result.Set {
 func compareWith(t *testing.T, assignments ...string) []result.ExactWindow {
 	t.Helper()
 	spec := parseWith(t, assignments...)
-	windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1})
+	windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,7 +209,7 @@ func TestNothingIsComparedWithoutFlowModelOrScheduledFault(t *testing.T) {
 		t.Errorf("without faults, got %#v, want an empty list", windows)
 	}
 	spec := parseWith(t, `faults=[{at: 1 h, kind: broker_crash, target: broker 1}]`)
-	windows, err := Compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{})
+	windows, err := Compare(t.Context(), spec, resultOf(spec, "batch"), models.Options{}, nil)
 	if windows != nil || err != nil {
 		t.Errorf("for the batch model, got %v and %v", windows, err)
 	}
@@ -224,7 +225,7 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 		var progress []int
 		windows, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{
 			Workers: workers, Progress: func(done, _ int) { progress = append(progress, done) },
-		})
+		}, nil)
 		text, jsonErr := json.Marshal(windows)
 		if err != nil || jsonErr != nil || windows[0].BatchRuns != 3 || !slices.Equal(progress, []int{0, 1, 2, 3}) {
 			t.Fatalf("got %s with progress %v: %v", text, progress, errors.Join(err, jsonErr))
@@ -249,6 +250,17 @@ func TestCancellationStopsComparison(t *testing.T) {
 	windows := set.Exact
 	if windows != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v and %v", windows, err)
+	}
+}
+
+func TestMemoryGuardEndsComparison(t *testing.T) {
+	t.Parallel()
+	spec := parseWith(t, shortPause)
+	tooLarge := errors.New("too large")
+	reject := func(unit.Bytes, int) (int, error) { return 0, tooLarge }
+	_, err := Compare(t.Context(), spec, resultOf(spec, "flow"), models.Options{Workers: 1}, reject)
+	if !errors.Is(err, tooLarge) {
+		t.Errorf("got %v, want the guard's error", err)
 	}
 }
 

@@ -73,7 +73,11 @@ func (s *Server) runWhenFree(ctx context.Context, req *request, out *stream) err
 	if spec == nil {
 		return nil
 	}
-	return s.run(ctx, spec, req.Previous, out)
+	run := func(ctx context.Context) error { return s.run(ctx, spec, req.Previous, out) }
+	if s.config.Watch == nil {
+		return run(ctx)
+	}
+	return s.config.Watch(ctx, run)
 }
 
 // run does the same work as `kafkasim run`, but sends the result before the slower search for a fix.

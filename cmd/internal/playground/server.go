@@ -49,6 +49,8 @@ type Config struct {
 	Simulate  models.Simulator
 	Alerts    models.AlertLoader
 	TimeLimit time.Duration // for one request, including the search for a fix
+	// Watch, if not nil, calls the work of each request. It may cancel the work and return the reason.
+	Watch func(ctx context.Context, work func(context.Context) error) error
 }
 
 // A Server serves the playground to clients that have its token.
