@@ -10,14 +10,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A clusterLayout holds what the yearly model derives from a scenario: the replica placement and
-// peak load of each partition, and the components that can fail.
+// A clusterLayout holds what the yearly model derives from a scenario: the replica placement,
+// the traffic of each topic, and the components that can fail.
 type clusterLayout struct {
 	spec            *scenario.Spec
 	loadCyclePeriod time.Duration // period after which the producers' load repeats
 	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
 	replicaPlacementsByRun [][][]int
-	peakRateByPartition    []float64 // peak records/s per partition
+	trafficByTopic         []topicTraffic
+	scopeByLabels          map[string]*recordScope // has no entry for the metrics without labels
 	// peak records/s of all partitions, except those that an outbox sends again if they fail
 	peakRateWithoutOutbox  float64
 	possibleTargetsByFault [][]scenario.Target // for each random fault, the targets that it can hit

@@ -67,14 +67,18 @@ func TestCoverageFollowsRandomFaults(t *testing.T) {
 func TestPeakRatesFollowForwardingChain(t *testing.T) {
 	t.Parallel()
 	l := newClusterLayout(parseTwoRegions(t, ""))
-	l.computePeakRates()
+	l.computeTraffic()
+	var rates []float64
+	for _, traffic := range l.trafficByTopic {
+		rates = append(rates, traffic.peakRate)
+	}
 	want := []float64{100, 100, 100}
-	if !slices.Equal(l.peakRateByPartition, want) || l.peakRateWithoutOutbox != 300 {
+	if !slices.Equal(rates, want) || l.peakRateWithoutOutbox != 300 {
 		t.Errorf("peak rates %v, of which %v can be rejected; want %v and all",
-			l.peakRateByPartition, l.peakRateWithoutOutbox, want)
+			rates, l.peakRateWithoutOutbox, want)
 	}
 	l = newClusterLayout(parseTwoRegions(t, "", scenario.Override{Path: "producers.app.source", Value: "outbox"}))
-	l.computePeakRates()
+	l.computeTraffic()
 	if l.peakRateWithoutOutbox != 200 {
 		t.Errorf("with an outbox, %v records/s can be rejected; want only the 200 that groups forward",
 			l.peakRateWithoutOutbox)

@@ -24,25 +24,48 @@ func (e lossExposure) records(leaderLoss float64) float64 {
 	return e.recordsOnLostReplicaSets + float64(e.recordRateOfLostLeaders*leaderLoss)
 }
 
+// A topicExposure is the part of an incident's lossExposure that concerns one topic.
+type topicExposure struct {
+	lossExposure
+	hasLostReplicaSet   bool
+	recordsPerPartition float64 // records at risk in any one partition, if it loses all replicas
+}
+
+// An incidentExposure holds the lossExposure of all topics together, and that of each topic.
+type incidentExposure struct {
+	lossExposure
+	byTopic []topicExposure // indexed like Spec.Topics
+}
+
 // lossExposureOf returns how much traffic and how many records an incident's outages put at risk.
-func (l *clusterLayout) lossExposureOf(x *incident) lossExposure {
+func (l *clusterLayout) lossExposureOf(x *incident) incidentExposure {
+	exposed := incidentExposure{byTopic: make([]topicExposure, len(l.spec.Topics))}
 	affected := x.affectedBrokers()
+	if len(affected) == 0 {
+		return exposed
+	}
 	first, last := sim.Never, sim.Time(0)
 	for _, o := range x.outages {
 		first, last = min(first, o.From), max(last, o.From)
 	}
-	if len(affected) == 0 {
-		return lossExposure{}
-	}
-	allAffected := func(replicas []int) bool { return countReplicasOn(replicas, affected) == len(replicas) }
-	exposed := lossExposure{
-		recordsOnLostReplicaSets: float64(l.peakRateOf(x.runIndex, allAffected)*
-			(last.Sub(first)+maxUnflushedTime).Seconds()) + l.unconsumedRecordsOf(x.runIndex, allAffected),
-	}
-	if !l.allWritersUseAcksAll() {
-		exposed.recordRateOfLostLeaders = l.peakRateOf(x.runIndex, func(replicas []int) bool {
-			return affected[replicas[0]]
-		})
+	placement := l.replicaPlacementsByRun[x.runIndex]
+	for t, traffic := range l.trafficByTopic {
+		partitions := l.spec.Topics[t].Partitions
+		rate := traffic.peakRate / float64(partitions)
+		e := &exposed.byTopic[t]
+		e.recordsPerPartition = float64(rate * (last.Sub(first) + maxUnflushedTime + traffic.unconsumedAge).Seconds())
+		for _, replicas := range placement[:partitions] {
+			if countReplicasOn(replicas, affected) == len(replicas) {
+				e.hasLostReplicaSet = true
+				e.recordsOnLostReplicaSets += e.recordsPerPartition
+			}
+			if traffic.hasWriterWithoutAcksAll && affected[replicas[0]] {
+				e.recordRateOfLostLeaders += rate
+			}
+		}
+		placement = placement[partitions:]
+		exposed.recordsOnLostReplicaSets += e.recordsOnLostReplicaSets
+		exposed.recordRateOfLostLeaders += e.recordRateOfLostLeaders
 	}
 	return exposed
 }
@@ -52,14 +75,16 @@ func (l *clusterLayout) lossExposureOf(x *incident) lossExposure {
 // the traffic, in seconds, that a partition may lose with its leader.
 func (l *clusterLayout) lossBoundOf(ctx context.Context, x incident, leaderLoss float64) lossBound {
 	if len(x.faults) == 0 {
-		return lossBound{}
+		return lossBound{exposure: l.lossExposureOf(&x)}
 	}
 	end := x.simulationDuration() + maxCatchUpTime
 	x.outages = l.flowModelWithFaults(x.faults, end).Outages(ctx, x.runIndex)
 	for i := range x.outages {
 		x.outages[i].To = min(x.outages[i].To, sim.Time(end))
 	}
-	return lossBound{acked: l.lossExposureOf(&x).records(leaderLoss), rejected: l.maxRejectedRecordsIn(x.outages)}
+	return lossBound{
+		exposure: l.lossExposureOf(&x), leaderLoss: leaderLoss, rejected: l.maxRejectedRecordsIn(x.outages),
+	}
 }
 
 // maxRejectedRecordsIn returns how many records are produced while so many brokers are down or catching
@@ -103,28 +128,17 @@ func (l *clusterLayout) toleratedMissingReplicas() int {
 	return tolerated
 }
 
-// unconsumedRecordsOf returns an upper bound on the retained records that no group consumes, in the
-// partitions whose replicas satisfy include. Consumed records do not count as lost when a partition
-// loses its last replica.
-func (l *clusterLayout) unconsumedRecordsOf(number int, include func(replicas []int) bool) (records float64) {
-	first := 0
-	for t := range l.spec.Topics {
-		topic := &l.spec.Topics[t]
-		isConsumed := slices.ContainsFunc(l.spec.Groups, func(g scenario.Group) bool {
-			return slices.Contains(g.Topics, t)
-		})
-		for p := first; p < first+topic.Partitions && !isConsumed; p++ {
-			if include(l.replicaPlacementsByRun[number][p]) {
-				records += float64(l.peakRateByPartition[p] * l.oldestRecordAge().Seconds())
-			}
-		}
-		first += topic.Partitions
-	}
-	return records
+// A topicTraffic describes how a topic is written and read.
+type topicTraffic struct {
+	peakRate                float64 // records/s, including forwarded ones
+	hasWriterWithoutAcksAll bool
+	// unconsumedAge is the age of the oldest records, or 0 if a group consumes the topic. Consumed records
+	// do not count as lost when a partition loses its last replica.
+	unconsumedAge time.Duration
 }
 
-// computePeakRates sets the peak record rate of each partition.
-func (l *clusterLayout) computePeakRates() {
+// computeTraffic sets the traffic of each topic.
+func (l *clusterLayout) computeTraffic() {
 	produced := make([]float64, len(l.spec.Topics))
 	relayed := 0.0
 	for i := range l.spec.Producers {
@@ -137,12 +151,37 @@ func (l *clusterLayout) computePeakRates() {
 			relayed += peak
 		}
 	}
-	for t, peak := range l.withForwardedRates(produced) {
-		for range l.spec.Topics[t].Partitions {
-			l.peakRateByPartition = append(l.peakRateByPartition, peak/float64(l.spec.Topics[t].Partitions))
+	rates := l.withForwardedRates(produced)
+	l.peakRateWithoutOutbox = max(0, sumValues(rates)-relayed)
+	age := l.oldestRecordAge()
+	for _, rate := range rates {
+		l.trafficByTopic = append(l.trafficByTopic, topicTraffic{peakRate: rate, unconsumedAge: age})
+	}
+	l.markTopicClients()
+}
+
+// markTopicClients records which topics are consumed, and which are written without acks=all.
+func (l *clusterLayout) markTopicClients() {
+	for i := range l.spec.Producers {
+		if p := &l.spec.Producers[i]; p.Config.Acks != scenario.AcksAll {
+			for _, t := range l.spec.TopicsWrittenBy(p) {
+				l.trafficByTopic[t].hasWriterWithoutAcksAll = true
+			}
 		}
 	}
-	l.peakRateWithoutOutbox = max(0, sumValues(l.peakRateByPartition)-relayed)
+	for i := range l.spec.Groups {
+		g := &l.spec.Groups[i]
+		for _, t := range g.Topics {
+			l.trafficByTopic[t].unconsumedAge = 0
+		}
+		if isForwardingWithoutAcksAll(g) {
+			l.trafficByTopic[*g.Forward].hasWriterWithoutAcksAll = true
+		}
+	}
+}
+
+func isForwardingWithoutAcksAll(g *scenario.Group) bool {
+	return g.Writer != nil && g.Writer.Config.Acks != scenario.AcksAll
 }
 
 // withForwardedRates returns the record rate of each topic, including the records that groups forward to it. Each pass
@@ -164,16 +203,4 @@ func (l *clusterLayout) withForwardedRates(produced []float64) []float64 {
 		rates = next
 	}
 	return rates
-}
-
-// peakRateOf returns the total peak rate of the partitions whose replicas, in the given run,
-// satisfy include.
-func (l *clusterLayout) peakRateOf(number int, include func(replicas []int) bool) float64 {
-	sum := 0.0
-	for i, replicas := range l.replicaPlacementsByRun[number] {
-		if include(replicas) {
-			sum += l.peakRateByPartition[i]
-		}
-	}
-	return sum
 }

@@ -37,11 +37,12 @@ func TestRecordsAtRiskCoverAffectedPartitions(t *testing.T) {
 	} {
 		s := clusterLayout{
 			spec: &scenario.Spec{
-				Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: c.acks}}},
-				Groups:    make([]scenario.Group, 1),
+				Topics: []scenario.Topic{{Partitions: 3}},
 			},
 			replicaPlacementsByRun: [][][]int{{{1, 2}, {2, 3}, {3, 1}}},
-			peakRateByPartition:    []float64{load, load, load},
+			trafficByTopic: []topicTraffic{
+				{peakRate: 3 * load, hasWriterWithoutAcksAll: c.acks != scenario.AcksAll},
+			},
 		}
 		x := incident{}
 		for i, b := range c.brokers {
@@ -49,7 +50,7 @@ func TestRecordsAtRiskCoverAffectedPartitions(t *testing.T) {
 				Brokers: []kafka.BrokerID{b}, From: sim.Time(time.Duration(i) * time.Minute), To: sim.Time(time.Hour),
 			})
 		}
-		if got := s.lossExposureOf(&x); got != c.want {
+		if got := s.lossExposureOf(&x).lossExposure; got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
 		}
 	}
@@ -64,8 +65,11 @@ func TestTopicWithoutConsumersPutsItsWholeLogAtRisk(t *testing.T) {
 			Topics:   []scenario.Topic{topic, topic},
 			Groups:   []scenario.Group{{Topics: []int{0}}},
 		},
-		replicaPlacementsByRun: [][][]int{{{1}, {1}}}, peakRateByPartition: []float64{100, 10},
+		replicaPlacementsByRun: [][][]int{{{1}, {1}}},
 	}
+	l.computeTraffic()
+	l.trafficByTopic[0].peakRate = 100
+	l.trafficByTopic[1].peakRate = 10
 	var x incident
 	x.outages = []flow.Outage{{Brokers: []kafka.BrokerID{1}, To: sim.Time(time.Hour)}}
 	got := l.lossExposureOf(&x).recordsOnLostReplicaSets
@@ -93,19 +97,19 @@ faults:
 		t.Fatal(problems)
 	}
 	l := newClusterLayout(spec)
-	l.computePeakRates()
+	l.computeTraffic()
 	l.replicaPlacementsByRun = [][][]int{l.replicaPlacementOfRun(0)}
 	boundOf := func(faults ...scenario.Fault) lossBound {
 		return l.lossBoundOf(t.Context(), incident{faults: faults}, 0)
 	}
 	one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...)
-	if one != (lossBound{}) || two.acked != 0 || two.rejected < 100*3600 {
+	if one.exposure.records(0) != 0 || one.rejected != 0 || two.exposure.records(0) != 0 || two.rejected < 100*3600 {
 		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records",
 			one, two)
 	}
 	// The third disk fails 30 min later. The topic has no consumer, so its 7 days of records are at risk too.
 	wantAcked := 100 * (30*time.Minute + maxUnflushedTime + 7*24*time.Hour).Seconds()
-	if all := boundOf(spec.Faults...); math.Abs(all.acked-wantAcked) > 1 || all.rejected < 100*1800 {
+	if all := boundOf(spec.Faults...); math.Abs(all.exposure.records(0)-wantAcked) > 1 || all.rejected < 100*1800 {
 		t.Errorf("three lost disks give %+v, want %.0f acknowledged records and at least 30 min of rejected ones",
 			all, wantAcked)
 	}

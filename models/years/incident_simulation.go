@@ -29,7 +29,7 @@ type incidentImpact struct {
 	metricImpacts           metricValues
 	outages                 []flow.Outage
 	leavesReplicaUnaffected bool // whether every partition kept a replica on an unaffected broker
-	lossExposure
+	exposure                incidentExposure
 }
 
 // simulateWithFaults runs the flow model once, for the given duration and with only the given
@@ -85,6 +85,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	if len(x.faults) == 0 {
 		x.metricImpacts = make(metricValues, len(s.metrics.columns))
 		x.leavesReplicaUnaffected = true
+		x.exposure = s.layout.lossExposureOf(x)
 		return nil
 	}
 	s.extendRunForCatchUp(ctx, x)
@@ -104,7 +105,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	x.metricImpacts = s.metrics.excessOverBaseline(values, baseline)
 	x.outages = c.Outages
 	x.leavesReplicaUnaffected = s.layout.leavesReplicaUnaffected(x)
-	x.lossExposure = s.layout.lossExposureOf(x)
+	x.exposure = s.layout.lossExposureOf(x)
 	return nil
 }
 

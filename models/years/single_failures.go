@@ -115,6 +115,7 @@ func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 		name:                faultIdentifier(f),
 		expectedCountPerRun: l.frequencyPerRun(f),
 		isHumanError:        f.Process.Human,
+		targetsReplicaSet:   f.Process.Together.Copies,
 		faultIndexes:        []int{fault},
 	}
 }

@@ -66,12 +66,16 @@ type incidentClass struct {
 	faultIndexes            []int   // indexes into Spec.Faults of the faults that cause these incidents
 	// simulated examples; empty if the possible losses are too small to be worth simulating
 	simulatedIncidents []incident
-	lossBound          lossBound // averaged over example incidents; used if none was simulated
+	lossBounds         []lossBound // those of example incidents; used if none was simulated
+	targetsReplicaSet  bool        // whether each incident takes down all replicas of a random partition
 }
 
-// A lossBound holds upper bounds on the records that one incident loses after and before their
-// acknowledgement.
-type lossBound struct{ acked, rejected float64 }
+// A lossBound limits the records that one incident loses after and before their acknowledgement.
+type lossBound struct {
+	exposure   incidentExposure
+	leaderLoss float64 // seconds of traffic that a partition may lose with its leader
+	rejected   float64 // records of all topics
+}
 
 // An incident is a set of overlapping faults and their measured impact.
 type incident struct {
@@ -85,7 +89,8 @@ type incident struct {
 // New simulates the random faults of a scenario and returns the resulting Study.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, error) {
 	s := &Study{Options: options, faultFreeRuns: new(sync.Map), layout: newClusterLayout(spec)}
-	s.layout.computePeakRates()
+	s.layout.computeTraffic()
+	s.layout.computeScopes()
 	for i := range spec.Faults {
 		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault,
 			spec.IndependentFailureTargets(&spec.Faults[i]))
@@ -170,16 +175,13 @@ func (s *Study) sampleAndAddIncidentClass(
 		i := slices.IndexFunc(s.BaseStudy.incidentClasses, func(o incidentClass) bool { return o.name == k.name })
 		if i >= 0 {
 			k.simulatedIncidents = s.BaseStudy.incidentClasses[i].simulatedIncidents
-			k.lossBound = s.BaseStudy.incidentClasses[i].lossBound
+			k.lossBounds = s.BaseStudy.incidentClasses[i].lossBounds
 			s.incidentClasses[at] = *k
 			return nil
 		}
 	}
-	first := drawIncidents(initialSampleCount)
-	for i := range first {
-		bound := s.layout.lossBoundOf(ctx, first[i], s.maxSecondsLostPerLeaderFailure())
-		k.lossBound.acked += bound.acked / float64(len(first))
-		k.lossBound.rejected += bound.rejected / float64(len(first))
+	for _, x := range drawIncidents(initialSampleCount) {
+		k.lossBounds = append(k.lossBounds, s.layout.lossBoundOf(ctx, x, s.maxSecondsLostPerLeaderFailure()))
 	}
 	s.incidentClasses[at] = *k
 	if !s.isLossUncertaintyAbove(k, negligibleLossFraction) {

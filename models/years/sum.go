@@ -44,6 +44,7 @@ func (s *Study) expectedPerRun(q impactMeasure) meanWithConfidenceInterval {
 // frequencyOfImpact returns the expected number of incidents per run for which the measure q, such
 // as lost records, is positive.
 func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
+	scope := s.layout.scopeByLabels[q.metricLabels]
 	return sumOverIncidentClasses(0, s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
 		hits := 0
 		for _, x := range k.simulatedIncidents {
@@ -52,7 +53,7 @@ func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
 			}
 		}
 		switch {
-		case hits == 0 && ((k.cannotLoseAckedRecords && q.isOnlyAckedLoss) || !q.includesAckedLoss):
+		case hits == 0 && ((scope.isSafeFrom(k) && q.isOnlyAckedLoss) || !q.includesAckedLoss):
 			return meanWithConfidenceInterval{}
 		case len(k.simulatedIncidents) == 0:
 			return meanWithConfidenceInterval{0, 0, 1}
@@ -99,21 +100,24 @@ func square(x float64) float64 { return x * x }
 
 // impactPerIncident estimates the mean value of the measure q for one incident of kind k.
 func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithConfidenceInterval {
+	scope := s.layout.scopeByLabels[q.metricLabels]
 	switch {
 	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords:
 		// Return zero if the loss is ruled out, or if an unsimulated incident has no bound for this metric.
 		return meanWithConfidenceInterval{}
-	case len(k.simulatedIncidents) == 0 && q.isOnlyAckedLoss:
-		return meanWithConfidenceInterval{0, 0, k.lossBound.acked}
 	case len(k.simulatedIncidents) == 0:
-		return meanWithConfidenceInterval{0, 0, k.lossBound.acked + k.lossBound.rejected}
+		acked, rejected := scope.meanLossBound(k)
+		if q.isOnlyAckedLoss {
+			return meanWithConfidenceInterval{0, 0, acked}
+		}
+		return meanWithConfidenceInterval{0, 0, acked + rejected}
 	}
 	values := make([]float64, len(k.simulatedIncidents))
 	for i, x := range k.simulatedIncidents {
 		values[i] = q.valueOf(x.metricImpacts)
 	}
 	if slices.Min(values) == 0 && slices.Max(values) == 0 {
-		if k.cannotLoseAckedRecords || !q.includesAckedLoss {
+		if !q.includesAckedLoss || scope.isSafeFrom(k) {
 			return meanWithConfidenceInterval{}
 		}
 		return meanWithConfidenceInterval{
@@ -172,6 +176,7 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 // maxSecondsLostPerLeaderFailure seconds of traffic.
 func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
 	at := s.metrics.indexOf(metricname.LossBoundAcked + labels)
+	scope := s.layout.scopeByLabels[labels]
 	sum := 0.0
 	lossSeconds := s.maxSecondsLostPerLeaderFailure()
 	for i := range k.simulatedIncidents {
@@ -180,7 +185,8 @@ func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) 
 		if at >= 0 {
 			limit = x.metricImpacts[at]
 		}
-		sum += max(1, min(limit, x.records(lossSeconds)))
+		atRisk := min(limit, scope.recordsAtRisk(x.exposure, lossSeconds))
+		sum += max(1, atRisk+scope.recordsSparedByChance(k, x.exposure))
 	}
 	return sum / float64(len(k.simulatedIncidents))
 }
@@ -193,8 +199,8 @@ func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
 	longest := 0.0
 	for i := range s.singleFailureClassCount {
 		for _, x := range s.incidentClasses[i].simulatedIncidents {
-			if x.recordRateOfLostLeaders > 0 && x.recordsOnLostReplicaSets == 0 {
-				longest = max(longest, x.metricImpacts[at]/x.recordRateOfLostLeaders)
+			if x.exposure.recordRateOfLostLeaders > 0 && x.exposure.recordsOnLostReplicaSets == 0 {
+				longest = max(longest, x.metricImpacts[at]/x.exposure.recordRateOfLostLeaders)
 			}
 		}
 	}

@@ -96,6 +96,7 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 			name:                   x.name,
 			rngStreamName:          x.rngStreamName,
 			cannotLoseAckedRecords: x.cannotLoseAcked,
+			targetsReplicaSet:      true,
 			frequencyRelativeError: relativeError,
 			frequencyWarning:       warning,
 		}, x.paths); err != nil {
