@@ -69,16 +69,21 @@ func (s situation) largestPart(metric string, keys ...string) labelledPart {
 // worst returns the situation of the group, topic or producer with the largest mean of the subject's metric,
 // unless the subject has labels itself.
 func (s situation) worst() situation {
-	name := s.subject.Metric
-	if name == s.baseMetric() {
-		name = ""
-		for _, m := range s.set.LabelledMetrics(s.baseMetric()) {
-			if m.Mean > s.set.MeanOrZero(name) {
-				name = m.Name
-			}
+	return s.at(worstLabels(s.set, s.subject.Metric))
+}
+
+// worstLabels returns the labels of a metric. If it has none, it returns those with the largest mean.
+func worstLabels(set *result.Set, metric string) labels {
+	if metric != baseOf(metric) {
+		return parseLabels(metric)
+	}
+	worst := ""
+	for _, m := range set.LabelledMetrics(metric) {
+		if m.Mean > set.MeanOrZero(worst) {
+			worst = m.Name
 		}
 	}
-	return s.at(parseLabels(name))
+	return parseLabels(worst)
 }
 
 // causeOf describes the first of some other metrics that has anything to explain. The text is empty if none has.
@@ -145,12 +150,17 @@ func (s situation) describeFailures() string {
 	return "calls of " + cmp.Or(s.group.Name, "a group") + " to a service fail"
 }
 
-// describeRebalances counts the rebalances of a group. It adds their trigger only if the group's longest lag has
-// waited for one in the same run.
+// describeRebalances counts the rebalances of a group. It adds their trigger only if its autoscaler is flapping,
+// or if the group's longest lag has waited for one in the same run.
 func (s situation) describeRebalances() string {
 	s = s.worst()
 	label := metricname.OfGroup(s.group.Name)
 	text := s.group.Name + " rebalanced " + format.Times(int(s.valueInRun(metricname.Rebalances+label)))
+	decisions := slices.DeleteFunc(slices.Clone(s.set.Decisions),
+		func(d result.Decision) bool { return d.Group != s.group.Name })
+	if isFlapping(decisions) {
+		return text + ". Its autoscaler is flapping: it scales down and then up again soon after"
+	}
 	s.wait = s.set.MeasuredWait(metricname.LagTime+label, wait.Max)
 	if s.wait != nil && s.wait.Run == s.subject.Run {
 		for _, p := range s.wait.Parts.ByReason() {

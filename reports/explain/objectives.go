@@ -14,6 +14,7 @@ type mapping struct {
 	explainedBy        []string
 	reasons            []wait.Reason // if not empty, only these reasons of a wait concern the objective
 	concernsForwarders bool          // only the lag of groups that forward their records concerns it
+	concernsWorstGroup bool          // only the lag of the group with the largest figure concerns it
 	intro              string        // a sentence that connects the objective with the wait
 	// describe explains the figure by its own breakdown, if none of explainedBy does.
 	describe func(situation) string
@@ -109,7 +110,12 @@ func delayMappings() []mappingRow {
 		{names(metricname.RequestsLatency), mapping{describe: situation.describeBusiestService}},
 		{
 			names(metricname.RebalancePause, metricname.Rebalances),
-			mapping{explainedBy: lag, reasons: groupPauses, describe: situation.describeRebalances},
+			mapping{
+				explainedBy:        lag,
+				reasons:            groupPauses,
+				concernsWorstGroup: true,
+				describe:           situation.describeRebalances,
+			},
 		},
 		{names(metricname.NodesWait), mapping{explainedBy: lag, reasons: []wait.Reason{wait.NoMember}}},
 		{names(metricname.ProduceLatency, metricname.ProduceAvailability), mapping{explainedBy: stall}},

@@ -183,9 +183,22 @@ func describeConsumerActivity(set *result.Set) string {
 		parts = append(parts, size)
 	}
 	if n := int(math.Round(set.MeanOrZero(metricname.Rebalances))); n > 0 {
-		parts = append(parts, format.Count(n, "rebalance"))
+		parts = append(parts, format.Count(n, "rebalance")+describeMostRebalancedGroup(set))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// describeMostRebalancedGroup returns a phrase such as " (760 in group billing)" if one of several groups has
+// most of the rebalances.
+func describeMostRebalancedGroup(set *result.Set) string {
+	groups := set.LabelledMetrics(metricname.Rebalances)
+	for _, m := range groups {
+		if len(groups) > 1 && m.Mean >= 1 && m.Mean > set.MeanOrZero(metricname.Rebalances)/2 {
+			group, _ := result.LabelValue(m.Name, "group")
+			return " (" + format.Int(int(math.Round(m.Mean))) + " in group " + group + ")"
+		}
+	}
+	return ""
 }
 
 // listWriteStalls returns the lines on the longest write stall, unless the headline or the cause has it, and on
