@@ -372,22 +372,33 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 func suggestMetrics(name string, names []string) string {
 	// Matching whole components of a name, such as latency or records.lost, is a better hint than a
 	// small edit distance.
-	var containing []string
-	for _, n := range names {
-		if strings.Contains("."+n+".", "."+name+".") {
-			containing = append(containing, n)
-		}
-	}
-	if len(containing) > 0 {
+	if containing := namesContaining(name, names); len(containing) > 0 {
 		return "did you mean one of " + strings.Join(containing, ", ") + "?"
 	}
 	if hint := closeMatchHint(name, names); hint != "" {
 		return hint
 	}
+	if family := metricFamilyIn(name, names); len(family) > 1 {
+		return "did you mean one of " + strings.Join(family, ", ") + "?"
+	}
 	slices.SortStableFunc(names, func(a, b string) int {
 		return diag.EditDistance(name, a) - diag.EditDistance(name, b)
 	})
 	return "the closest matches are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists them all"
+}
+
+// namesContaining returns the names that contain part as one or more whole components.
+func namesContaining(part string, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(n string) bool {
+		return !strings.Contains("."+n+".", "."+part+".")
+	})
+}
+
+// metricFamilyIn returns the names that start with the last word of an unknown name. Other tools put
+// the subject last, as in consumer.lag and kafka_consumergroup_lag.
+func metricFamilyIn(unknown string, names []string) []string {
+	lastWord := unknown[strings.LastIndexAny(unknown, "._- ")+1:]
+	return slices.DeleteFunc(slices.Clone(names), func(n string) bool { return !strings.HasPrefix(n, lastWord+".") })
 }
 
 func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, error) {

@@ -64,6 +64,8 @@ func (s *resolver) collectWarnings() {
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()
 	s.warnAboutVacuousObjectives()
+	s.warnAboutPercentagesAsNines()
+	s.warnAboutCappedMinISR()
 	s.warnAboutRareFaults()
 	slices.SortStableFunc(s.spec.Warnings, compareByPosition)
 }
@@ -132,4 +134,18 @@ func suggestQuorumFix(c *scenario.Cluster, racks []string) string {
 	}
 	return fmt.Sprintf("put a controller in a third rack, such as controllers: [{rack: %s}]",
 		strings.Join(racks[:3], "}, {rack: "))
+}
+
+// warnAboutCappedMinISR warns about the first topic whose min.insync.replicas exceeds its replication
+// factor. Thousands of topics can inherit the same mistake from their cluster.
+func (s *resolver) warnAboutCappedMinISR() {
+	for i := range s.spec.Topics {
+		if t := &s.spec.Topics[i]; t.Config.MinInsyncReplicas > t.ReplicationFactor {
+			s.warn("min_isr_capped", s.file.topics.val[i].node.Position,
+				"topic %s has min.insync.replicas=%d, which is capped at its replication factor of %d; "+
+					"lower min.insync.replicas, or raise replication_factor",
+				t.Name, t.Config.MinInsyncReplicas, t.ReplicationFactor)
+			return
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"math"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -88,6 +89,30 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 				return
 			}
 		}
+	}
+}
+
+// warnAboutPercentagesAsNines warns about objectives that compare nines with what looks like a percentage.
+func (s *resolver) warnAboutPercentagesAsNines() {
+	const maxPlausibleNines = 30
+	for i := range s.spec.Objectives {
+		o := &s.spec.Objectives[i]
+		name, _, _ := strings.Cut(o.Metric, "{")
+		metric, _ := scenario.MetricByName(name)
+		limit := o.Value
+		if o.Aggregate == scenario.AggregateProbability {
+			limit = o.InnerValue
+		}
+		if metric.Unit != "nines" || limit <= maxPlausibleNines {
+			continue
+		}
+		percent := limit
+		if percent >= 100 {
+			percent = 99.999 // Give an example, because 100 % has no number of nines.
+		}
+		s.warnCaveat("percentage_as_nines", s.file.objectives.val[i].node.Position,
+			"%s is compared with %v, but is a number of nines, not a percentage; for %v %%, write %.3g",
+			name, limit, percent, -math.Log10(1-percent/100))
 	}
 }
 

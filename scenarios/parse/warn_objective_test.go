@@ -78,3 +78,30 @@ func TestExpectKeyDoesNotChangeObjectivesOrHash(t *testing.T) {
 	checkProblems(t, messages, "produce.stal",
 		mustReject(t, objectivesScenario+"expect:\n  - max(produce.stal) < 16 s\n"))
 }
+
+func TestWarnsAboutUnreachableLimits(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	for _, c := range []struct {
+		set  string
+		want diag.Kind // "" if no warning is expected
+	}{
+		{"objectives.0=durability.acked.nines{period=year} >= 99.999", "percentage_as_nines"},
+		{"objectives.0=durability.end_to_end.nines >= 100", "percentage_as_nines"},
+		{"objectives.0=P(durability.acked.nines < 99.95) < 0.1", "percentage_as_nines"},
+		{"objectives.0=durability.acked.nines >= 11", ""},
+		{"objectives.0=records.lost.acked < 99", ""},
+		{"topics.orders.config.min.insync.replicas=4", "min_isr_capped"},
+		{"topics.orders.config.min.insync.replicas=3", ""},
+	} {
+		checkSingleWarning(t, messages, c.set, mustParse(t, objectivesScenario, c.set).Warnings, c.want)
+	}
+}
+
+func TestSuggestsLagMetricsForNamesOfOtherTools(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	for _, name := range []string{"consumer.lag", "kafka_consumergroup_lag"} {
+		checkProblems(t, messages, name, mustReject(t, objectivesScenario+"  - max("+name+") < 100\n"))
+	}
+}
