@@ -72,8 +72,6 @@ func (s *session) auditCommand() *cobra.Command {
 			case isLive && o.patchPath+o.files.environment+o.files.cluster+o.files.profile != "":
 				return usageError(errors.New("--patch, --environment, --cluster and --profile apply to files; " +
 					"for a live cluster, the findings include the commands that fix them"))
-			case o.formats.sharesStdout():
-				return usageError(errSharedStdout)
 			case o.patchPath == "-" || o.scenarioPath == "-" || o.sarifPath == "-":
 				return usageError(errors.New("--patch, --write and --sarif cannot write to stdout; give a file name"))
 			}

@@ -154,7 +154,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if len(invalid) > 0 {
 		report.Scenarios = invalid
 		report.Notes = append(report.Notes, "Nothing was run. Fix the errors first.")
-		s.logf("%s", strings.TrimRight(problems, "\n"))
+		s.logProblems(problems)
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	removed, err := s.matchBaseline(baseline, o, names, candidates)

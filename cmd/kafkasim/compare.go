@@ -135,8 +135,6 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	switch {
 	case names[0] == "-" && names[1] == "-":
 		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
-	case o.sharesStdout():
-		return 0, usageError(errSharedStdout)
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
 		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05",
 			o.significanceLevel))
@@ -254,11 +252,21 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 // checkModelSupport returns an error if the given model cannot simulate one of the specs, or if one of
 // their further analyses cannot run.
 func checkModelSupport(specs []*scenario.Spec, model string, requested ...scenario.Analysis) error {
+	if err := checkOwnRunsSupport(specs, model); err != nil {
+		return err
+	}
 	for _, spec := range specs {
-		if _, err := models.ChooseModel(spec, model); err != nil {
+		if err := analyses.Check(spec, requested...); err != nil {
 			return &exitError{exitInvalidInput, err}
 		}
-		if err := analyses.Check(spec, requested...); err != nil {
+	}
+	return nil
+}
+
+// checkOwnRunsSupport is like checkModelSupport for commands that run no further analysis.
+func checkOwnRunsSupport(specs []*scenario.Spec, model string) error {
+	for _, spec := range specs {
+		if _, err := models.ChooseModel(spec, model); err != nil {
 			return &exitError{exitInvalidInput, err}
 		}
 	}

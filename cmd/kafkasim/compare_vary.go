@@ -50,8 +50,6 @@ func (o *compareOptions) validateVaryFlags(names []string) error {
 		return usageError(
 			errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"),
 		)
-	case o.sharesStdout():
-		return usageError(errSharedStdout)
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -282,12 +280,13 @@ func (s *session) parseScenarioVariants(
 		return nil
 	}
 	if len(slices.Compact(slices.Clone(messages))) == 1 {
-		s.logf("%s", strings.TrimRight(messages[0], "\n"))
+		s.logProblems(messages[0])
 		return silentExitError(exitInvalidInput)
 	}
 	for i := range variants {
 		if messages[i] != "" {
-			s.logf("with %s:\n%s", variants[i].label, strings.TrimRight(messages[i], "\n"))
+			s.logf("with %s:", variants[i].label)
+			s.logProblems(messages[i])
 		}
 	}
 	return silentExitError(exitInvalidInput)

@@ -23,6 +23,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/reports/analyses"
 	"github.com/kafkasim/kafkasim/reports/capacity/planning"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -86,6 +87,32 @@ func TestGeneratedScenarios(t *testing.T) {
 					tester.commandLines(seed)[:1])
 			})
 		}
+	}
+}
+
+// TestGeneratedScenariosWithYear passes random scenarios with objectives on their year to run, check and compare.
+// The label is not in features.yaml, because it would add a simulated year to many rows of every model.
+func TestGeneratedScenariosWithYear(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	tester := newScenarioTester(t, "batch")
+	checkOwnRuns := tester.generatorTarget.CheckSupported
+	tester.generatorTarget.CheckSupported = func(spec *scenario.Spec) error {
+		return cmp.Or(checkOwnRuns(spec), analyses.Check(spec, scenario.OneYear))
+	}
+	for seed := range effort.SearchSize(0, 1, 100) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			commands := tester.commandLines(seed)
+			for i := range commands {
+				commands[i] = append(commands[i],
+					"--set", "year.faults=[{process: exponential, each: broker, mtbf: 4000 h, "+
+						"kind: broker_crash, duration: 30 s}]",
+					"--set", "objectives=['durability.acked.nines{period=year} >= 5', "+
+						"'max(produce.stall{period=year,topic=events}) < 1 s', 'max(lag.time) < 1 min']")
+			}
+			tester.checkAccepted(t, tester.featureCatalog.RandomScenario(tester.generatorTarget, uint64(seed)),
+				commands)
+		})
 	}
 }
 

@@ -22,15 +22,12 @@ func (o *formatPaths) addFlags(cmd *cobra.Command, subject string) {
 	flags.StringVar(&o.markdownPath, "markdown", "", "write "+subject+" as Markdown to `FILE` (- for stdout)")
 }
 
-// sharesStdout reports whether both formats go to stdout.
-func (o formatPaths) sharesStdout() bool { return o.jsonPath == "-" && o.markdownPath == "-" }
-
-var errSharedStdout = errors.New("--json and --markdown cannot both write to stdout; give one of them a file name")
-
 // createFormatOutputs creates the files for --json and --markdown and returns them keyed by path.
 func (s *session) createFormatOutputs(o formatPaths) (out map[string]*outputFile, err error) {
-	if o.sharesStdout() {
-		return nil, usageError(errSharedStdout)
+	if o.jsonPath == "-" && o.markdownPath == "-" {
+		return nil, usageError(
+			errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"),
+		)
 	}
 	out = map[string]*outputFile{}
 	for _, path := range []string{o.jsonPath, o.markdownPath} {

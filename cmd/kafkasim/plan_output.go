@@ -11,9 +11,6 @@ import (
 // createPlanOutputs creates the files for --json, --markdown and --report. It returns the first two
 // keyed by path.
 func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, error) {
-	if o.sharesStdout() {
-		return nil, usageError(errSharedStdout)
-	}
 	out, err := s.createFormatOutputs(o.formatPaths)
 	if err != nil {
 		return nil, err

@@ -224,7 +224,7 @@ func (s *session) parseScenarios(
 		specs = append(specs, spec)
 	}
 	if messages.Len() > 0 {
-		s.logf("%s", strings.TrimRight(messages.String(), "\n"))
+		s.logProblems(messages.String())
 		return nil, silentExitError(exitInvalidInput)
 	}
 	return specs, nil

@@ -28,11 +28,14 @@ func terminalWidth(w io.Writer) (columns int, ok bool) {
 
 // outputWidth returns the number of columns available for output: $COLUMNS if set, else the
 // terminal's width, else defaultOutputWidth.
-func (s *session) outputWidth() int {
+func (s *session) outputWidth() int { return s.widthOf(s.stdout.dest) }
+
+// widthOf is like outputWidth for any stream.
+func (s *session) widthOf(dest io.Writer) int {
 	if columns, err := strconv.Atoi(s.getenv("COLUMNS")); err == nil && columns > 0 {
 		return columns
 	}
-	if columns, ok := terminalWidth(s.stdout.dest); ok {
+	if columns, ok := terminalWidth(dest); ok {
 		return columns
 	}
 	return defaultOutputWidth

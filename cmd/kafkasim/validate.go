@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"slices"
 	"strings"
@@ -119,7 +120,8 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 		if asJSON {
 			continue
 		}
-		output := s.wrapIfTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
+		messages := parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings)))
+		output := s.wrapIfTerminal(s.stdout.dest, messages)
 		if v.Valid {
 			output += name + ": valid\n" + formatTracePeaks(spec) + formatPodCounts(spec)
 		}
@@ -135,13 +137,18 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 	return silentExitError(code)
 }
 
-// wrapIfTerminal word-wraps validation messages if stdout is a terminal. Otherwise each message
+// wrapIfTerminal word-wraps validation messages if dest is a terminal. Otherwise each message
 // stays on one line, so that scripts and editors can parse it.
-func (s *session) wrapIfTerminal(text string) string {
-	if _, ok := terminalWidth(s.stdout.dest); !ok {
+func (s *session) wrapIfTerminal(dest io.Writer, text string) string {
+	if _, ok := terminalWidth(dest); !ok {
 		return text
 	}
-	return wrapProblemMessages(text, s.outputWidth())
+	return wrapProblemMessages(text, s.widthOf(dest))
+}
+
+// logProblems writes formatted validation messages to stderr.
+func (s *session) logProblems(text string) {
+	s.logf("%s", strings.TrimRight(s.wrapIfTerminal(s.stderr.dest, text), "\n"))
 }
 
 // wrapProblemMessages word-wraps formatted validation messages to width. Continuation lines are

@@ -70,7 +70,7 @@ func (s *session) readSavedMeasurements(
 		spec.SHA256 = sets[i].SpecSHA256
 		saved[spec.Name] = sets[i]
 	}
-	return specs, saved, checkModelSupport(specs, modelname.Auto)
+	return specs, saved, checkOwnRunsSupport(specs, modelname.Auto)
 }
 
 // readSavedMeasurement reads a scenario's saved measurement, and returns it with the form of t that

@@ -1,7 +1,7 @@
 package result
 
 import (
-	"math"
+	"cmp"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -9,15 +9,17 @@ import (
 // OfAnalysis returns the result of an analysis of the scenario, which may be s itself. It returns nil if the analysis
 // has not run.
 func (s *Set) OfAnalysis(a scenario.Analysis) *Set {
-	const maxSpanError = 0.001 // A simulated year has no leap day.
 	switch {
 	case a == scenario.OwnRuns:
 		return s
-	case s.Yearly == nil && s.Years != nil && math.Abs(s.Years.Span-1) < maxSpanError:
+	case s.Yearly == nil && s.Years != nil && scenario.IsOneYear(s.Years.Span):
 		return s
 	}
 	return s.Yearly
 }
+
+// YearlyBreakdown returns the Years of the added year, or else those of s. It is nil if the yearly model has not run.
+func (s *Set) YearlyBreakdown() *YearlyResult { return cmp.Or(s.Yearly, s).Years }
 
 // Source returns the result that holds the metric of an objective, and the metric's name in that result. If the
 // metric's analysis has not run, Source returns s and the unchanged name, which s does not have.

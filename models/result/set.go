@@ -184,6 +184,9 @@ type Interval struct {
 // UnknownInterval returns an Interval with NaN at both ends.
 func UnknownInterval() Interval { return Interval{Low: math.NaN(), High: math.NaN()} }
 
+// IsBelow reports whether i lies entirely below other. It is false if one of the two facing ends is unknown.
+func (i Interval) IsBelow(other Interval) bool { return i.High < other.Low }
+
 // Known reports whether at least one end of the interval is known.
 func (i Interval) Known() bool { return !math.IsNaN(i.Low) || !math.IsNaN(i.High) }
 

@@ -66,7 +66,7 @@ func (p *resultPair) newRowOfExpectedValues(name string) *rowWithSamples {
 	switch {
 	case inA.Mean == inB.Mean:
 		row.Verdict = Equal
-	case inA.CI95.High < inB.CI95.Low || inB.CI95.High < inA.CI95.Low:
+	case inA.CI95.IsBelow(inB.CI95) || inB.CI95.IsBelow(inA.CI95):
 		row.rankShiftFromAToB = inB.Mean - inA.Mean
 		row.Verdict = row.directionalVerdict()
 	default:

@@ -103,7 +103,7 @@ func (in *Input) toResultDescription() ResultDescription {
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
 		About: &s.About, Alerts: s.Alerts, Objectives: s.Objectives, ConsumerHoursUnit: s.ConsumerHoursUnit(),
-		Years: cmp.Or(s.Yearly, s).Years,
+		Years: s.YearlyBreakdown(),
 	}
 }
 

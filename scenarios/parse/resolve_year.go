@@ -39,8 +39,8 @@ func (s *resolver) resolveYear() {
 	for i := range year.spec.Clusters {
 		resolved.Fleets = append(resolved.Fleets, year.spec.Clusters[i].Fleet)
 	}
+	resolved.Unsupported = year.spec.Unsupported
 	s.spec.YearFaults = resolved
-	s.spec.Unsupported = append(s.spec.Unsupported, year.spec.Unsupported...)
 }
 
 // checkYearFaultsAreRandom reports whether the list has entries, and each of them is a fleet or a random fault.

@@ -66,7 +66,8 @@ func (s *Spec) FurtherAnalyses(requested ...Analysis) []Analysis {
 
 // IsAnalysis reports whether the scenario's own runs are the given analysis, as they are with --years 1.
 func (s *Spec) IsAnalysis(a Analysis) bool {
-	return a == OwnRuns || (s.Duration == simulatedYear && s.YearFaults == nil && s.NeedsYearlyModel())
+	years := float64(s.Duration) / float64(Year)
+	return a == OwnRuns || (IsOneYear(years) && s.YearFaults == nil && s.NeedsYearlyModel())
 }
 
 // ForAnalysis returns the scenario that an analysis simulates. Unless that is s itself, it has only the objectives of

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -11,10 +12,18 @@ import (
 // simulatedYear is the duration of a scenario that is extended to one year.
 const simulatedYear = 8760 * time.Hour
 
+// IsOneYear reports whether a duration, as a multiple of Year, counts as one year. Both 365 and 365.25 days do.
+func IsOneYear(years float64) bool {
+	const tolerance = 0.001
+	return math.Abs(years-1) < tolerance
+}
+
 // YearFaults holds the failures that replace a scenario's random faults when it is extended to years.
 type YearFaults struct {
 	Random []Fault         // without those of the fleets
 	Fleets []FailurePreset // indexed like Spec.Clusters
+	// Unsupported is like Spec.Unsupported for these faults. It does not block the scenario's own runs.
+	Unsupported []Problem `json:"-"`
 }
 
 // withoutLines returns the form of y that is hashed. y may be nil.
@@ -68,6 +77,7 @@ func (s *Spec) applyYearFaults() {
 		return
 	}
 	s.YearFaults = nil
+	s.Unsupported = slices.Concat(s.Unsupported, year.Unsupported)
 	s.Faults = slices.Clone(year.Random)
 	s.Clusters = slices.Clone(s.Clusters)
 	for i := range s.Clusters {

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -67,7 +66,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	c.TotalObjectiveCount = len(in.Current.Set.Objectives)
 	// A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
 	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0
-	c.Coverage = cmp.Or(in.Current.Set.Yearly, in.Current.Set).Years.DescribeCoverage()
+	c.Coverage = in.Current.Set.YearlyBreakdown().DescribeCoverage()
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}

@@ -2,7 +2,6 @@ package gate
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -63,9 +62,7 @@ func comparedLabels(set *result.Set, scope ComparisonScope) (all []string) {
 // hasSignificantlyFewerNines reports whether m has fewer nines than other: its confidence interval
 // lies entirely below other's, and the means differ by more than ninesTolerance.
 func hasSignificantlyFewerNines(m, other *result.Metric) bool {
-	upperBound := m.CI95.High
-	return !math.IsNaN(upperBound) && !math.IsNaN(m.Mean) && upperBound < other.CI95.Low &&
-		m.Mean+ninesTolerance < other.Mean
+	return m.CI95.IsBelow(other.CI95) && m.Mean+ninesTolerance < other.Mean
 }
 
 func formatNines(m *result.Metric) string {

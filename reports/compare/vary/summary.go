@@ -1,7 +1,6 @@
 package vary
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -55,7 +54,7 @@ func (t *Table) Summary() Summary {
 func (t *Table) summarizeCoverage() (lines []SummaryLine) {
 	coverage := func(row int) string {
 		set := t.Runs[row].Set
-		return cmp.Or(set.Yearly, set).Years.DescribeCoverage()
+		return set.YearlyBreakdown().DescribeCoverage()
 	}
 	for i := range t.Runs {
 		text := coverage(i)
