@@ -98,10 +98,7 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 		return err
 	}}
 	const noFalseZero = "no metric wrongly passes as 0"
-	s := survey.New(t, survey.Range(0, effort.ByTestMode(1, 4, 60)), survey.Gaps{
-		{Seed: 41, Property: noFalseZero}: "loss.probability, records.lost.acked, records.lost.skipped, records.truncated",
-		{Seed: 52, Property: noFalseZero}: "elections.clean",
-	})
+	s := survey.New(t, survey.Range(0, effort.ByTestMode(1, 4, 60)), survey.Gaps{})
 	s.ExtendIfExhaustive(survey.Range(0, 600))
 	for _, seed := range s.Seeds {
 		t.Run(strconv.Itoa(seed), func(t *testing.T) {

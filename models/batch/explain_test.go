@@ -86,6 +86,7 @@ func TestExplanationRegressionSeeds(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, seed := range []uint64{
 		1053, // In this seed, the lost record is the copy in a retry topic.
+		1057, // In this seed, a group never processes a record.
 		1091, // In this seed, a restarted producer has no metadata, and max.block.ms is 0.
 		1313, // In this seed, the explanation has more steps than are shown, and one is the network partition.
 		1326, // In this seed, a cooperative franz-go consumer misses a rebalance.

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -65,6 +66,9 @@ func (s situation) describeSilentMember() string {
 }
 
 func (s situation) describeStuckMember() string {
+	if s.group.Config.ResetNone && s.set.HasWarning(diag.NoValidOffset) {
+		return "a consumer without a valid offset stops reading with " + s.consumerSetting("auto.offset.reset", "none")
+	}
 	if s.consumerRules().HeartbeatsBetweenRecords {
 		return "a consumer that is stuck on a record keeps its partitions until it has missed its heartbeats for " +
 			s.sessionTimeout()

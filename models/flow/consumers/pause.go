@@ -130,6 +130,9 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 	if len(owned) == 0 || g.partitions[owned[0]].ownerIndex == member {
 		return 0
 	}
+	if g.spec.Delivery == scenario.AtMostOnce { // The commit that precedes processing fails for a removed member.
+		return 0
+	}
 	paused := timespan.Span{From: m.pause.since, To: g.now}
 	var limit float64 // per partition
 	switch n := float64(len(owned)); {

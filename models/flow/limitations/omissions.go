@@ -310,6 +310,15 @@ func (s scopeQuery) clusterOmissions() []omission {
 			[]string{metricname.RecordsLostAcked, metricname.RecordsTruncated},
 			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
 		},
+		{
+			s.HasFault(func(f *scenario.Fault) bool {
+				isInRegion := func(p *scenario.Producer) bool { return p.Location.IsIn(f.Target.Cluster) }
+				return f.IsRegionLoss() && f.Duration != scenario.Forever && s.hasProducer(isInRegion)
+			}),
+			[]string{metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.RecordsLostSkipped},
+			"the flow model does not simulate the unflushed records of a region that fails with its producers " +
+				"and returns",
+		},
 	}
 }
 

@@ -140,8 +140,10 @@ func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord
 			consider(x)
 		}
 	}
+	// If the group has processed nothing, it has also waited for the records that count as lost.
+	hasProcessed := longestAge > 0
 	for id, r := range tl.Records {
-		if r.Outcome != eventlog.InFlight || r.Batch == eventlog.NoIndex {
+		if (hasProcessed && r.Outcome != eventlog.InFlight) || r.Batch == eventlog.NoIndex {
 			continue
 		}
 		if b := &tl.Batches[r.Batch]; b.AppendCount > 0 && tl.groupReadsPartition(int(current), b.Partition) {
